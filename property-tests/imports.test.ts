@@ -143,7 +143,7 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/protocols": ["etcd web", "discovery fleet"],
   "adapters/serve": ["cluster", "page fleetctl"],
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
-  "adapters/check": ["report programs queue", "cluster exec"],
+  "adapters/check": ["report procfile programs queue", "cluster exec"],
   "adapters/explain": ["import rerun rebuild compare service-log", "what-if replay"],
   viz: ["analysis live status", "pictures", "page", "report plan dashboard", "tui"],
   "viz/analysis": ["timeline", "explain violation", "incident", "compare rebuild"],

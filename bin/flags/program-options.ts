@@ -4,15 +4,23 @@ import type { ProgramOptions } from "../../adapters/check/cluster/index.js";
 import { isSameFile, statusOf } from "../output/index.js";
 import { append, warnReplaced } from "./repeated.js";
 import { wholeNumber } from "./scenario.js";
+import {
+  addServerOptions,
+  type ServerFlags,
+  whyNotForClient,
+  wordsOfClient,
+} from "./server-options.js";
 
 /** An option as it was typed. One without a value has an empty one. */
 interface Typed {
   readonly option: Option;
   readonly value: string;
+  /** Whether it came before the first `--program`. */
+  readonly isLeading: boolean;
 }
 
 /** The options that `run` and `check` take in place of a scenario. */
-export interface ProgramFlags {
+export interface ProgramFlags extends ServerFlags {
   readonly program?: readonly string[];
   /** The options of each program, by its position. Those before the first program are its own too. */
   readonly perProgram?: readonly (readonly Typed[])[];
@@ -21,7 +29,7 @@ export interface ProgramFlags {
 }
 
 /** A `--program` with its options. */
-interface GivenProgram extends ProgramOptions {
+export interface GivenProgram extends ProgramOptions {
   readonly file: string;
   readonly upgradeTo?: string;
 }
@@ -39,7 +47,7 @@ const optionsOfProgram = (): Option[] => [
   new Option("--arg <word>", "after --program: an argument for it; can be repeated"),
   new Option(
     "--env <name=value>",
-    "after --program: an environment variable; can be repeated",
+    "after --program or --procfile: an environment variable; can be repeated",
   ).argParser(variable),
   new Option("--copies <n>", "after --program: number of its copies (default: 3)").argParser(
     wholeNumber(1, 50),
@@ -54,7 +62,7 @@ const optionsOfProgram = (): Option[] => [
   ).argParser(wholeNumber(1, 65_535)),
   new Option(
     "--upgrade-to <file>",
-    "after --program: roll this next version out host by host, and in odd seeds roll it back",
+    "after --program: roll this next version out host by host, and in odd seeds roll it back. With --procfile, the folder of a second checkout",
   ),
   new Option("--no-rollback", "with --upgrade-to: roll back in no seed"),
 ];
@@ -63,13 +71,17 @@ const optionsOfProgram = (): Option[] => [
 export function addProgramOptions(command: Command, conflicts: string[] = []): Command {
   const about =
     "in place of a scenario: run this JavaScript file or Go package on the hosts app-1 to app-3, beside three etcd members. If repeated, each program has hosts named after its file";
-  command.addOption(new Option("--program <file>", about).argParser(append).conflicts(conflicts));
+  addServerOptions(command).addOption(
+    new Option("--program <file>", about).argParser(append).conflicts(conflicts),
+  );
   for (const option of optionsOfProgram()) {
-    command
-      .addOption(option)
-      .on(`option:${option.name()}`, (value?: string) =>
-        note(command, { option, value: value ?? "" }),
-      );
+    command.addOption(option).on(`option:${option.name()}`, (value?: string) =>
+      note(command, {
+        option,
+        value: value ?? "",
+        isLeading: command.opts().program === undefined,
+      }),
+    );
   }
   return command.option("--no-etcd", "with --program: leave out the etcd members and their faults");
 }
@@ -89,31 +101,54 @@ function note(command: Command, typed: Typed): void {
   ]);
 }
 
+/** Whether the command line names programs in place of a scenario. */
+export const hasPrograms = ({ program, procfile }: ProgramFlags): boolean =>
+  (program ?? procfile) !== undefined;
+
+const OF_PROCFILE = ["env", "upgrade-to", "no-rollback"];
+
+/** A Procfile takes the options before the first program, and those of an upgrade wherever they stand. */
+function ofProcfile({ procfile, perProgram = [] }: ProgramFlags): Typed[] {
+  if (procfile === undefined) return [];
+  return perProgram
+    .flat()
+    .filter(({ option, isLeading }) => isLeading || /upgrade|rollback/.test(option.name()));
+}
+
+const ofProgram = (flags: ProgramFlags, position: number): Typed[] =>
+  (flags.perProgram?.[position] ?? []).filter((typed) => !ofProcfile(flags).includes(typed));
+
 /** The programs of a command line, with their options as `cluster().program()` takes them. */
-export function programsOf({ program = [], perProgram = [] }: ProgramFlags): GivenProgram[] {
-  return program.map((file, i) => {
-    const values = (name: string): string[] =>
-      (perProgram[i] ?? [])
-        .filter(({ option }) => option.name() === name)
-        .map(({ value }) => value);
-    const [copies] = values("copies");
-    const [upgradeTo] = values("upgrade-to");
-    const restart = RESTARTS.find((each) => values("restart").includes(each));
-    return {
-      file,
-      args: values("arg"),
-      serves: values("serves").map(Number),
-      environment: Object.fromEntries(values("env").map((text) => text.split(/=(.*)/s, 2))),
-      ...(copies === undefined ? {} : { copies: Number(copies) }),
-      ...(restart === undefined ? {} : { restart }),
-      ...(upgradeTo === undefined ? {} : { upgradeTo }),
-      ...(values("no-rollback").length === 0 ? {} : { rollback: false }),
-    };
-  });
+export function programsOf(flags: ProgramFlags): GivenProgram[] {
+  return (flags.program ?? []).map((file, i) => givenOf(file, ofProgram(flags, i)));
+}
+
+/** The same for `--procfile`. */
+export function procfileOf(flags: ProgramFlags): GivenProgram | undefined {
+  return flags.procfile === undefined ? undefined : givenOf(flags.procfile, ofProcfile(flags));
+}
+
+function givenOf(file: string, typed: readonly Typed[]): GivenProgram {
+  const values = (name: string): string[] =>
+    typed.filter(({ option }) => option.name() === name).map(({ value }) => value);
+  const [copies] = values("copies");
+  const [upgradeTo] = values("upgrade-to");
+  const restart = RESTARTS.find((each) => values("restart").includes(each));
+  return {
+    file,
+    args: values("arg"),
+    serves: values("serves").map(Number),
+    environment: Object.fromEntries(values("env").map((text) => text.split(/=(.*)/s, 2))),
+    ...(copies === undefined ? {} : { copies: Number(copies) }),
+    ...(restart === undefined ? {} : { restart }),
+    ...(upgradeTo === undefined ? {} : { upgradeTo }),
+    ...(values("no-rollback").length === 0 ? {} : { rollback: false }),
+  };
 }
 
 /** The words that give another command the same programs. */
-export function wordsOfPrograms({ program = [], perProgram = [], etcd }: ProgramFlags): string[] {
+export function wordsOfPrograms(flags: ProgramFlags): string[] {
+  const { procfile, program = [], etcd } = flags;
   const wordsOf = ({ option, value }: Typed): string[] => {
     const flag = `--${option.name()}`;
     if (!option.required) return [flag];
@@ -121,14 +156,23 @@ export function wordsOfPrograms({ program = [], perProgram = [], etcd }: Program
     return value.startsWith("-") ? [`${flag}=${value}`] : [flag, value];
   };
   return [
-    ...program.flatMap((file, i) => ["--program", file, ...(perProgram[i] ?? []).flatMap(wordsOf)]),
+    ...(procfile === undefined
+      ? []
+      : ["--procfile", procfile, ...ofProcfile(flags).flatMap(wordsOf)]),
+    ...program.flatMap((file, i) => ["--program", file, ...ofProgram(flags, i).flatMap(wordsOf)]),
+    ...wordsOfClient(flags),
     ...(etcd === false ? ["--no-etcd"] : []),
   ];
 }
 
 /** Says why an option that goes with `--program` cannot be used; null if all that are given can. */
 export function whyNotForProgram(flags: ProgramFlags): string | null {
-  if (flags.program === undefined) {
+  const ofClient = whyNotForClient(flags, hasPrograms(flags));
+  if (ofClient !== null) return ofClient;
+  const foreign = ofProcfile(flags).find(({ option }) => !OF_PROCFILE.includes(option.name()));
+  if (foreign !== undefined)
+    return `option '${foreign.option.flags}' does not apply to a Procfile; change its lines`;
+  if (!hasPrograms(flags)) {
     if (flags.etcd === false) {
       return "option '--no-etcd' needs '--program <file>', because a scenario names its own hosts";
     }
@@ -144,7 +188,10 @@ export function whyNotForProgram(flags: ProgramFlags): string | null {
   const twice = ports.find((port, i) => ports.indexOf(port) < i);
   if (twice !== undefined)
     return `option '--serves ${twice}' is given for two programs, but a port leads to only one`;
-  for (const { file, upgradeTo, rollback } of programsOf(flags)) {
+  for (const { file, upgradeTo, rollback } of [
+    ...programsOf(flags),
+    procfileOf(flags) ?? [],
+  ].flat()) {
     if (upgradeTo === undefined && rollback === false) {
       return "option '--no-rollback' needs '--upgrade-to <file>' for the same program";
     }

@@ -1,9 +1,16 @@
 import { basename, resolve, sep } from "node:path";
-import { cluster, type Settings } from "../../adapters/check/cluster/index.js";
+import { type Cluster, cluster, type Settings } from "../../adapters/check/cluster/index.js";
+import { readCheckouts } from "../../adapters/check/procfile/index.js";
 import { programNames } from "../../core/host/index.js";
 import { RESERVED_NAMES, readProgram, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "../output/index.js";
-import { type ProgramFlags, programsOf } from "./program-options.js";
+import {
+  type GivenProgram,
+  hasPrograms,
+  type ProgramFlags,
+  procfileOf,
+  programsOf,
+} from "./program-options.js";
 import {
   accept,
   loadCode,
@@ -12,13 +19,14 @@ import {
   type ScenarioFlags,
   withFlags,
 } from "./scenario.js";
+import { wantsRegisters } from "./server-options.js";
 
 /** The words of scenarios, and the names of the cluster's own hosts and units. */
 const RESERVED = [...RESERVED_NAMES, "host", "etcd", "etcd2", "fleet"];
 
 /** Names the unit and the hosts of each program after its file. A single program is `app`. */
-function groupNames(files: readonly string[]): string[] {
-  if (files.length === 1) return ["app"];
+function groupNames(files: readonly string[], lines: readonly string[]): string[] {
+  if (files.length === 1 && lines.length === 0) return ["app"];
   const names: string[] = [];
   for (const file of programNames(files.map((each) => resolve(each).replaceAll(sep, "/")))) {
     const words = file
@@ -30,12 +38,45 @@ function groupNames(files: readonly string[]): string[] {
       .join("-")
       .replace(/-(?=\d)/g, "")
       .replace(/^(?=\d)/, "app");
-    const wanted = RESERVED.includes(stem) ? `${stem}-app` : stem;
+    const wanted = [...RESERVED, ...lines].includes(stem) ? `${stem}-app` : stem;
     let name = wanted;
     for (let count = 2; names.includes(name); count++) name = `${wanted}${count}`;
     names.push(name);
   }
   return names;
+}
+
+/** Adds the lines of `--procfile`. The first `--program` is the package of their binary if they use it, and the others run beside them. */
+function withProcfile(
+  hosts: Cluster,
+  flags: ProgramFlags,
+): { hosts: Cluster; programs: GivenProgram[]; lines: string[] } {
+  const [given, programs] = [procfileOf(flags), programsOf(flags)];
+  if (given === undefined) return { hosts, programs, lines: [] };
+  const [first] = programs;
+  const all = {
+    ...given,
+    program: first?.file,
+    environment: { ...given.environment, ...first?.environment },
+  };
+  const lines = accept(readCheckouts(given.file, all));
+  keepInput(given.file);
+  for (const file of new Set(lines.flatMap(({ file, next }) => [file, next?.file ?? file]))) {
+    accept(readProgram(file));
+    keepInput(file);
+  }
+  const isPlain =
+    first?.args?.length === 0 &&
+    first.serves?.length === 0 &&
+    (first.copies ?? first.restart) === undefined;
+  const isOfLines = isPlain && lines.some(({ file }) => file === resolve(first.file));
+  const options = isOfLines ? all : { ...given, program: first?.file };
+  if (!isOfLines && first !== undefined) accept(readCheckouts(given.file, options));
+  return {
+    hosts: hosts.procfile(given.file, options),
+    programs: programs.slice(Number(isOfLines)),
+    lines: lines.map(({ host }) => host),
+  };
 }
 
 /** Opens the scenario at `path`, or that of `--program`. Ends the program if it can't. */
@@ -44,24 +85,37 @@ export function openSubject(
   flags: ScenarioFlags & ProgramFlags,
   faults: Settings | "default" = "default",
 ): Promise<Scenario> {
-  const { program } = flags;
-  if (program === undefined) return openScenario(path ?? "", flags);
+  const { procfile, ports, write = "", read = "", header: headers = [] } = flags;
+  if (!hasPrograms(flags)) return openScenario(path ?? "", flags);
   if (path !== undefined) {
-    const position = { file: "--program", line: 1, column: 1 };
+    const position = {
+      file: procfile === undefined ? "--program" : "--procfile",
+      line: 1,
+      column: 1,
+    };
     const [found, expected] = [`also the scenario ${path}`, "a program or a scenario"];
     const advice = "A scenario names its programs under `programs:`.";
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
-  const groups = groupNames(program);
-  let hosts = cluster({ faults, ...(flags.etcd === false ? ({ etcd: false } as const) : {}) });
-  for (const [i, { file, ...options }] of programsOf(flags).entries()) {
+  const empty = cluster({ faults, ...(flags.etcd === false ? ({ etcd: false } as const) : {}) });
+  let { hosts, programs, lines } = withProcfile(empty, flags);
+  const groups = groupNames(
+    programs.map(({ file }) => file),
+    lines,
+  );
+  for (const [i, { file, ...options }] of programs.entries()) {
     for (const version of options.upgradeTo === undefined ? [file] : [file, options.upgradeTo]) {
       accept(readProgram(version));
       keepInput(version);
     }
     hosts = hosts.program(`${groups[i]}.service`, file, options);
   }
-  const name = program.map((file) => basename(resolve(file))).join("+");
+  if (ports !== undefined)
+    hosts = hosts.workload({ ports, write, read, headers, registers: wantsRegisters(flags) });
+  const name = [procfile ?? [], programs.map(({ file }) => file)]
+    .flat()
+    .map((file) => basename(resolve(file)))
+    .join("+");
   return loadCode(withFlags({ ...hosts.scenario, name }, flags), flags.invariants);
 }
 

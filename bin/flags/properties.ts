@@ -21,7 +21,7 @@ import {
 import { nearest, pluginSpecOf, readText, type Scenario } from "../../sim/scenario/index.js";
 import { EXIT } from "../terminal/exit.js";
 import { openSubject } from "./program.js";
-import type { ProgramFlags } from "./program-options.js";
+import { hasPrograms, type ProgramFlags } from "./program-options.js";
 import { append } from "./repeated.js";
 import { accept, refuse, type ScenarioFlags } from "./scenario.js";
 
@@ -104,7 +104,7 @@ export async function openWithProperties(
   const properties = joinProperties(modules);
   if (properties.list.length === 0) badModule([...files.values()].join(", "), "only faults");
   const withFaults = modules.filter(({ faults }) => faults !== undefined);
-  if (flags.program === undefined || withFaults.length === 0) {
+  if (!hasPrograms(flags) || withFaults.length === 0) {
     return { scenario: await openSubject(path, flags), properties };
   }
   try {

@@ -179,12 +179,14 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   };
 }
 
-/** The programs that `--allow-untested` names. Only these names change the verdict on a run. */
+/** The programs, hosts and ports that `--allow-untested` names. Only these names change the verdict on a run. */
 export function excusedPrograms(
-  { programs = [] }: Scenario,
+  { programs = [], hosts }: Scenario,
   { allowUntested = [] }: ScenarioFlags,
 ): string[] {
-  return programNames(programs.map(({ module }) => module)).filter((name) =>
+  if (programs.length === 0) return [];
+  const files = programNames(programs.map(({ module }) => module));
+  return [...new Set([...files, ...hosts.map(({ name }) => name), "ports"])].filter((name) =>
     allowUntested.includes(name),
   );
 }

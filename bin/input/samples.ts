@@ -6,6 +6,10 @@ import { PACKAGE_FOLDER } from "../terminal/package.js";
 export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly about: string }> =
   new Map([
     [
+      "server",
+      { path: "samples/server/Procfile", about: "the Procfile of a store in Node, with a bug" },
+    ],
+    [
       "program",
       {
         path: "scenarios/programs/payment/wrong.mjs",

@@ -47,6 +47,19 @@ export function liveScreen({
   return enabled && canDraw ? new TerminalScreen(terminal) : NO_SCREEN;
 }
 
+/** Prints the title once a minute, for work that can take an hour where no terminal shows it. */
+export function minuteScreen(): LiveScreen {
+  let dueMs = Date.now() + 60_000;
+  return {
+    ...NO_SCREEN,
+    show(view) {
+      if (Date.now() < dueMs) return;
+      dueMs = Date.now() + 60_000;
+      console.error(printable((typeof view === "function" ? view() : view).title));
+    },
+  };
+}
+
 /** Stands in until Ink is loaded. */
 const drawTitle: Drawing = ({ title }, { columns }) => [printable(title).slice(0, columns)];
 

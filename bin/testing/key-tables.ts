@@ -39,6 +39,8 @@ const LINKS: Readonly<Record<string, string>> = {
   clients: "#clients",
   plugins: "plugins.md",
   programs: "programs.md#what-a-program-is",
+  procfile: "servers.md#the-procfile",
+  workload: "servers.md#the-client",
   without_etcd: "programs.md#without-etcd",
   localhost: "programs.md#network",
   quiet_time: "quiet-time.md",

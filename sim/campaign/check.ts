@@ -1,3 +1,4 @@
+import { withFirstRun } from "./first-run.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner, RunTask, Subject } from "./runner.js";
 import { runSeeds, type SeedOptions } from "./seeds.js";
@@ -55,11 +56,12 @@ export async function runCheck(
   const beganMs = Date.now();
   const isTried = ({ scenario, seed }: RunTask) =>
     triesPrograms && scenario.programs !== undefined && seed === from;
+  const run = withFirstRun(seeds, again ?? seeds);
   const trying: Runner = {
     size: seeds.size,
     startsCold: seeds.startsCold === true,
     run: (task, signal) =>
-      seeds.run({ ...task, triesPrograms: isTried(task), hashesFailure: triesPrograms }, signal),
+      run({ ...task, triesPrograms: isTried(task), hashesFailure: triesPrograms }, signal),
   };
   const { tallies, failed, failedAfterMs } = await runSeeds(trying, subjects, limits);
   const tookMs = Date.now() - beganMs;

@@ -77,6 +77,10 @@ export class ProgramCounter {
       this.#loops.started(key, host, textOf(fields, "module"), at);
       this.#start(key, textOf(fields, "module"), this.#versions.started(host, fields));
     }
+    if (kind === "program.confirmed") {
+      for (const [each, server] of this.#processes)
+        server.hasWorked ||= each.startsWith(`${fields.server} `);
+    }
     const process = this.#processes.get(key);
     if (process === undefined) return;
     const { program, lastLine, hasWorked } = process;
@@ -98,6 +102,9 @@ export class ProgramCounter {
       case "program.printed":
         noteWarning(program, textOf(fields, "text"));
         process.lastLine = textOf(fields, "text").trim() || lastLine;
+        return;
+      case "program.file-inherited":
+        program.realFiles = addCalls(program.realFiles, [textOf(fields, "file")]);
         return;
       case "program.file-failed":
         program.diskErrors = addCalls(program.diskErrors, [textOf(fields, "code")]);

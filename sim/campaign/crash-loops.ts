@@ -80,9 +80,7 @@ export class CrashLoops {
       const loop = loopIn(streak, calmSince);
       const [first, last] = [loop[0], loop.at(-1)];
       if (first === undefined || last === undefined) return [];
-      const lives = loop
-        .slice(last.isLate ? -UNPROVOKED_MIN : 0)
-        .map((each) => each.at - each.startedAt);
+      const lives = loop.slice(-UNPROVOKED_MIN).map((each) => each.at - each.startedAt);
       const hasReturned = startedAt !== null && end - startedAt > Math.max(...lives) + START;
       const isOverdue = end - Math.max(calmSince, first.at) >= GRACE;
       return isOverdue && !hasReturned

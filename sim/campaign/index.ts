@@ -14,6 +14,7 @@
  */
 
 export { allocateYoung, keepHeapSmall } from "../threads/index.js";
+export type { AuditResult } from "./audits.js";
 export { type Broken, brokenIn, isProperty, labelOf } from "./broken.js";
 export {
   type CampaignOptions,

@@ -146,6 +146,7 @@ export class JudgedRun {
   /** The time to advance to, at most a second ahead; null if the verdict needs no more. */
   get nextStop(): Micros | null {
     const { at } = this.simulation;
+    if (this.watched?.judges.some(({ isDone }) => isDone)) return null;
     const end = this.#options.until ?? Number.POSITIVE_INFINITY;
     return at < end && this.#violated === null ? Math.min(at + SECOND, end) : null;
   }
@@ -190,6 +191,7 @@ export class JudgedRun {
         programs: found.programs.counts,
         properties: watched?.monitor.tested ?? [],
         histories: countHistory(simulation, found.isHistoryDecided),
+        ...Object.assign({}, ...(watched?.judges ?? []).map(({ tested }) => tested)),
       },
       crash: null,
       hash: summary?.hash ?? "",

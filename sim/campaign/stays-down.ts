@@ -21,12 +21,12 @@ export class StaysDown implements RunJudge {
   brokenAt(at: Micros, ends: boolean): Broken | null {
     if (!ends) return null;
     this.#programs.finish(at);
-    const { allowUntested = [] } = this.scenario;
+    const { allowUntested = [], workload } = this.scenario;
     for (const { name, said, requests, crashLoops = [] } of this.#programs.counts) {
       for (const { host, since, ending, isTotal, needsNoFault } of crashLoops) {
-        if (allowUntested.includes(name)) continue;
+        if (allowUntested.includes(name) || allowUntested.includes(host)) continue;
         // A standby, or a wrong setup. The check reports both with what it has left untested.
-        if (needsNoFault && (!isTotal || said + requests === 0)) continue;
+        if (workload === undefined && needsNoFault && (!isTotal || said + requests === 0)) continue;
         const first = this.#endings.filter((each) => each.host === host && each.at === since);
         return {
           kind: "eventually",

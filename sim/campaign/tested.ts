@@ -13,6 +13,17 @@ export interface Tested {
   readonly properties: readonly TestedProperty[];
   /** Null without clients whose history is checked for linearizability. */
   readonly histories: TestedHistories | null;
+  /** Absent without the built-in client. */
+  readonly workload?: TestedWorkload;
+}
+
+/** The writes of the built-in client. */
+interface TestedWorkload {
+  readonly confirmed: number;
+  /** Runs that had confirmed writes, and in which all were read back. */
+  readonly audited: number;
+  /** The hosts that gave no reply at the end of some run, while others served. */
+  readonly silent: readonly string[];
 }
 
 /** The faults of one kind. Each count is a part of the one before it. */
@@ -49,6 +60,8 @@ export interface TestedProgram {
   readonly ioAtLoad?: readonly string[];
   /** The same for the calls from which a Go program got an error. */
   readonly refused?: readonly string[];
+  /** The real files that a line of a Procfile has opened for writing. Absent if there is none. */
+  readonly realFiles?: readonly string[];
   /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
   readonly points?: readonly { readonly name: string; readonly struck: number }[];
   /** The errors, such as `ENOSPC`, that faults of the disk gave its file calls. Absent if there is none. */
@@ -143,6 +156,7 @@ export const INPUTS_MAX = 100;
 export function addTested(earlier: Tested, later: Tested): Tested {
   const [one, other] = [earlier.histories, later.histories];
   return {
+    ...earlier,
     runs: earlier.runs + later.runs,
     faults: merge(earlier.faults, later.faults, ({ kind }) => kind, addFaults),
     programs: merge(earlier.programs, later.programs, ({ name }) => name, addPrograms),
@@ -152,6 +166,15 @@ export function addTested(earlier: Tested, later: Tested): Tested {
       one === null || other === null
         ? (one ?? other)
         : sum(one, other, ["decided", "undecided", "requests", "succeeded", "reads"]),
+    ...(later.workload && { workload: addWorkloads(earlier.workload, later.workload) }),
+  };
+}
+
+function addWorkloads(one: TestedWorkload | undefined, other: TestedWorkload): TestedWorkload {
+  if (one === undefined) return other;
+  return {
+    ...sum(one, other, ["confirmed", "audited"]),
+    silent: addCalls(one.silent, other.silent),
   };
 }
 
@@ -222,6 +245,7 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
     ...(other.diskErrors && { diskErrors: addCalls(one.diskErrors, other.diskErrors) }),
     ...(other.refused && { refused: addCalls(one.refused, other.refused) }),
+    ...(other.realFiles && { realFiles: addCalls(one.realFiles, other.realFiles) }),
     ...(other.points && { points: addPoints(one.points, other.points) }),
     ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),
     endings,

@@ -86,7 +86,9 @@ export function tryPrograms(
     ({ at }, i) => i < facts.length || at < (first?.endedAt ?? Infinity),
   );
   const difference = differenceOf(origin.seed, facts, again);
-  const untested = programNames(programs.map(({ module }) => module)).flatMap((module) => {
+  // The first run of a workload has tried its servers, which make no claims.
+  const untried = origin.scenario.workload === undefined ? programs : [];
+  const untested = programNames(untried.map(({ module }) => module)).flatMap((module) => {
     const starts = ({ kind, data }: LogRecord) =>
       kind === "program.started" && fieldsOf(data).module === module;
     if (facts.some(starts) && onlyCrash(facts, module) === null) return [];

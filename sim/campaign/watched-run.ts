@@ -1,5 +1,6 @@
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";
+import { Audits } from "./audits.js";
 import { brokenByCrash } from "./broken.js";
 import { type Property, PropertyMistake } from "./property.js";
 import { nextSecond, PropertyMonitor } from "./property-monitor.js";
@@ -11,13 +12,19 @@ import { StaysDown } from "./stays-down.js";
 /** If several fail at once, the first is reported. */
 function judgesOf({ scenario }: RunOrigin): RunJudge[] {
   if (scenario.programs === undefined) return [];
-  return [new RuntimeErrors(scenario.allowUntested ?? []), new StaysDown(scenario)];
+  return [
+    new RuntimeErrors(scenario.allowUntested ?? []),
+    new StaysDown(scenario),
+    ...(scenario.workload ? [new Audits()] : []),
+  ];
 }
 
 /** A run whose properties are checked while it proceeds. Advance it here, not with the simulation's own method. */
 export class WatchedRun {
   readonly simulation: Simulation;
   readonly monitor: PropertyMonitor;
+  /** @internal */
+  readonly judges: readonly RunJudge[];
 
   constructor(
     origin: RunOrigin,
@@ -39,7 +46,8 @@ export class WatchedRun {
       },
     });
     const { hosts } = this.simulation;
-    this.monitor = new PropertyMonitor(runHeader(origin), properties, hosts, judgesOf(origin));
+    this.judges = judgesOf(origin);
+    this.monitor = new PropertyMonitor(runHeader(origin), properties, hosts, this.judges);
     for (const record of opening) this.monitor.record(record);
   }
 

@@ -100,6 +100,7 @@ export {
   serviceNodes,
   type UnitSpec,
   variantOf,
+  type Workload,
 } from "./scenario.js";
 export { settle } from "./settle.js";
 export {

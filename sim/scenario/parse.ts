@@ -203,6 +203,7 @@ function resolve(
     ...resolveDraws(source, raw, hosts, clients),
     ...resolveStart(source, raw, names, safeguards.maxReboots),
     ...resolveWithoutEtcd(source, raw, hosts),
+    ...resolveServers(source, raw, hosts),
     ...resolveLocalhost(source, raw, hosts),
     ...(raw.quiet_time === undefined ? {} : { quietTime: raw.quiet_time }),
     ...resolveKubernetes(source, raw, hosts, names, includes),
@@ -226,6 +227,21 @@ function resolveWithoutEtcd(
     );
   }
   return { withoutEtcd: true };
+}
+
+function resolveServers(
+  source: SourceDocument,
+  { procfile, workload }: RawScenario,
+  hosts: Scenario["hosts"],
+): Pick<Scenario, "procfile" | "workload"> {
+  for (const [key, names = []] of Object.entries({
+    procfile: procfile?.hosts,
+    workload: workload && [workload.host],
+  })) {
+    for (const name of names.filter((each) => hosts.every((host) => host.name !== each)))
+      source.report([key], "E_SCENARIO_VALUE", name, "the name of a host", "Add it to `hosts`.");
+  }
+  return { ...(procfile && { procfile }), ...(workload && { workload }) };
 }
 
 function resolveLocalhost(

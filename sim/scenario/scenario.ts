@@ -99,10 +99,29 @@ export interface Scenario {
   readonly withoutEtcd?: true | undefined;
   /** By TCP port, the host that programs reach at `localhost`. */
   readonly localhost?: Readonly<Record<string, string>> | undefined;
+  /** The hosts that stand for the lines of a Procfile, and the folders of its first and its next checkout. */
+  readonly procfile?:
+    | { readonly hosts: readonly string[]; readonly folders: readonly string[] }
+    | undefined;
+  readonly workload?: Workload | undefined;
   /** Whether etcd and fleet sleep while nothing happens, or an audit checks that they could. Default: `simulate`. */
   readonly quietTime?: QuietTimeMode | undefined;
   /** Absent if no host is a node of Kubernetes. */
   readonly kubernetes?: KubernetesSpec | undefined;
+}
+
+/** What the built-in client asks of the programs. The requests have `{key}` and `{value}`. */
+export interface Workload {
+  /** The client's own host. */
+  readonly host: string;
+  readonly ports: readonly number[];
+  readonly write: string;
+  readonly read: string;
+  readonly headers: readonly string[];
+  /** Whether it also uses shared keys, for the property `linearizable`. */
+  readonly registers: boolean;
+  /** The client only finds out whether the servers work. A check sets this, and no file or log has it. */
+  readonly isFirstRun?: boolean;
 }
 
 /** A plugin or a program, in a form that threads and logs can carry. `loadPlugins` loads its code. */

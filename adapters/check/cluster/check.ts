@@ -96,7 +96,11 @@ export async function checkProperties(
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
   const planned: Runner = {
     size: 1,
-    run: (task, abort) => THIS_THREAD.run({ ...task, plan: planFor(task.seed) }, abort),
+    run: (task, abort) =>
+      THIS_THREAD.run(
+        { ...task, plan: task.scenario.workload?.isFirstRun ? task.plan : planFor(task.seed) },
+        abort,
+      ),
   };
   const runner = faults === undefined ? THIS_THREAD : planned;
   const subject = { scenario, invariants, properties: { list: properties, modules: null } };

@@ -10,6 +10,7 @@ import {
 } from "../../../sim/campaign/index.js";
 import { withoutExtras } from "../../../sim/faults/index.js";
 import { BUGS, type BugName, nearest, type Scenario } from "../../../sim/scenario/index.js";
+import type { ProcfileOptions } from "../procfile/index.js";
 import { gapsOf, uncaughtLines } from "../report/index.js";
 import { discardsResult, framesAbove } from "./call-site.js";
 import {
@@ -21,13 +22,15 @@ import {
   storyOf,
 } from "./check.js";
 import { saveLog } from "./failure-log.js";
-import { type ProgramOptions, programOf } from "./programs.js";
+import { type ProgramOptions, pathOf, programOf } from "./programs.js";
 import {
   type Additions,
+  accepted,
   type ClusterOptions,
   type ScenarioFile,
   scenarioOf,
 } from "./scenario-file.js";
+import { serversOf, type WorkloadOptions } from "./servers.js";
 import { readAction, type TimelineAction } from "./words.js";
 
 /** Options of `check`. */
@@ -113,6 +116,28 @@ export class Cluster {
   program(unit: string, file: string | URL, options: ProgramOptions = {}): Cluster {
     const programs = [...this.#additions.programs, programOf(unit, file, options)];
     return new Cluster(this.#options, { ...this.#additions, programs }, this.#properties);
+  }
+
+  /**
+   * Runs each line of a Procfile on a host of its own, without the simulated etcd. docs/guides/servers.md has an example.
+   *
+   * @throws TypeError with the line that cannot run
+   */
+  procfile(file: string | URL, options: ProcfileOptions = {}): Cluster {
+    if (this.#additions.procfile !== undefined)
+      throw new TypeError("procfile: a cluster can have only one");
+    const servers = accepted(serversOf(pathOf(file), options));
+    const programs = [...this.#additions.programs, ...servers.programs];
+    return new Cluster(
+      { ...this.#options, etcd: false },
+      { ...this.#additions, ...servers, programs },
+      this.#properties,
+    );
+  }
+
+  /** Adds the built-in client. A check then fails if a confirmed write is lost, or if the service takes no writes after the faults. */
+  workload(workload: WorkloadOptions): Cluster {
+    return new Cluster(this.#options, { ...this.#additions, workload }, this.#properties);
   }
 
   /**

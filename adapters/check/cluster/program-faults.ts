@@ -17,15 +17,16 @@ export function troubledTime(duration: Micros): { readonly from: Micros; readonl
  * Returns the default faults of a cluster with programs, as the value of a scenario's `faults`. Outages may be longer than
  * usual leases and deadlines. Clocks do not drift, because correct users of leases rely on their rate.
  *
- * @param units - the units of the programs. The hosts of `app.service` are the group `app`
+ * @param units - the units of the programs.
  * @param hasEtcd - false leaves out the faults that need a member
+ * @param hosts - by default, those of `app.service` are the group `app`
  */
 export function programFaults(
   duration: Micros,
   units: readonly string[],
   hasEtcd = true,
+  hosts: readonly string[] = units.map((unit) => unit.replace(/\.service$/, "")),
 ): Readonly<Record<string, unknown>> {
-  const hosts = units.map((unit) => unit.replace(/\.service$/, ""));
   // A glob makes a kill or a stop look for a host on which the unit runs.
   const running = units.map((unit) => `${unit}*`);
   const members = ["leader", "follower"];

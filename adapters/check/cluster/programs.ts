@@ -31,6 +31,9 @@ export interface Program extends ProgramOptions {
   readonly path: string;
   /** The same for `upgradeTo`. */
   readonly nextPath?: string;
+  /** Of a line of a Procfile: its only host, and how the next checkout starts it. */
+  readonly host?: string;
+  readonly nextLine?: Pick<ProgramOptions, "args" | "environment">;
 }
 
 const COPIES_MAX = 50;
@@ -78,7 +81,7 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
 const isFile = (file: unknown): boolean => typeof file === "string" || file instanceof URL;
 
 /** The path of a program from the working directory. It ends with a name, also for the Go package `.`. */
-function pathOf(file: string | URL): string {
+export function pathOf(file: string | URL): string {
   const isUrl = typeof file !== "string" || file.startsWith("file:");
   const whole = resolve(isUrl ? fileURLToPath(file) : file);
   return join(relative(".", resolve(whole, "..")), basename(whole)).replaceAll(sep, "/");
@@ -99,21 +102,24 @@ export function filesOf(programs: readonly Program[]): string[] {
 const quoted = (word: string): string => JSON.stringify(word).replaceAll("%", "%%");
 
 /** @param files - of all programs of the cluster, among which each has a name of its own */
-function commandOf(path: string, { args = [] }: Program, files: readonly string[]): string {
+function commandOf(path: string, { args = [] }: ProgramOptions, files: readonly string[]): string {
   const words = [`/opt/${programNames(files)[files.indexOf(path)]}`, ...args].map((word) =>
     quoted(String(word)).replaceAll("$", "$$$$"),
   );
   return [...(isGoProgram(path) ? [] : ["/usr/bin/node"]), ...words].join(" ");
 }
 
+const environmentOf = ({ environment = {} }: ProgramOptions): string[] =>
+  Object.entries(environment).map((entry) => `Environment=${quoted(entry.join("="))}`);
+
 function unitText(program: Program, files: readonly string[]): string {
-  const { path, nextPath, environment = {}, restart = "always" } = program;
+  const { path, nextPath, restart = "always" } = program;
   return [
     "[Service]",
     `ExecStart=${commandOf(path, program, files)}`,
     // systemd's 90 s for a process that ignores SIGTERM would outlast the run.
     ...(nextPath === undefined ? [] : ["TimeoutStopSec=5"]),
-    ...Object.entries(environment).map((entry) => `Environment=${quoted(entry.join("="))}`),
+    ...environmentOf(program),
     `Restart=${restart}`,
     "RestartSec=1",
     "StartLimitInterval=0",
@@ -121,7 +127,8 @@ function unitText(program: Program, files: readonly string[]): string {
   ].join("\n");
 }
 
-const groupOf = ({ unit }: Program): string => unit.replace(/\.service$/, "");
+/** The name by which a scenario means the hosts of a program. */
+export const groupOf = ({ unit, host }: Program): string => host ?? unit.replace(/\.service$/, "");
 
 /** Returns the groups of hosts that run programs, as a scenario file has them. */
 export function programGroups(
@@ -130,17 +137,27 @@ export function programGroups(
 ): Readonly<Record<string, unknown>>[] {
   return programs.map((program, i) => {
     const units = [{ name: program.unit, command: "start", content: unitText(program, files) }];
-    const coreos = { update: { "reboot-strategy": "off" }, units };
-    return {
-      group: groupOf(program),
-      count: program.copies ?? 3,
-      address: `10.0.${i + 2}.1`,
-      member: false,
-      os: { version: "1000.0.0" },
-      boot: "1s..2s",
-      cloud_config: `#cloud-config\n${JSON.stringify({ coreos })}\n`,
-    };
+    const names =
+      program.host === undefined
+        ? { group: groupOf(program), count: program.copies ?? 3 }
+        : { name: program.host };
+    return { ...names, ...plainHost(i, units) };
   });
+}
+
+/** The keys of a group that runs only these units. @param position - among such groups */
+export function plainHost(
+  position: number,
+  units: readonly object[],
+): Readonly<Record<string, unknown>> {
+  const coreos = { update: { "reboot-strategy": "off" }, units };
+  return {
+    address: `10.0.${position + 2}.1`,
+    member: false,
+    os: { version: "1000.0.0" },
+    boot: "1s..2s",
+    cloud_config: `#cloud-config\n${JSON.stringify({ coreos })}\n`,
+  };
 }
 
 /** Returns the key `localhost` of a scenario file, if a program needs it. @throws TypeError if two programs serve one port */
@@ -165,9 +182,16 @@ export function programUpgrades(
   duration: Micros,
 ): Readonly<Record<string, unknown>>[] {
   const { from, until } = troubledTime(duration);
+  const settings = programs.flatMap(({ host, nextPath, nextLine }) => {
+    if (nextPath === undefined || nextLine === undefined) return [];
+    const command = `ExecStart=${commandOf(nextPath, nextLine, files)}`;
+    return [[host, ["ExecStart=", command, ...environmentOf(nextLine), ""].join("\n")]];
+  });
+  const lines = settings.map(([host]) => host);
   return programs.flatMap((program) => {
-    const { unit, nextPath, rollback } = program;
-    if (nextPath === undefined) return [];
+    const { host, unit, nextPath, rollback } = program;
+    // One entry moves all lines of a Procfile, so that they take turns.
+    if (nextPath === undefined || lines.indexOf(host) > 0) return [];
     return {
       at: writeDuration(from),
       do: "upgrade-program",
@@ -176,6 +200,7 @@ export function programUpgrades(
       command: commandOf(nextPath, program, files),
       within: writeDuration(until - from),
       rollback,
+      ...(host !== undefined && { hosts: lines, settings: Object.fromEntries(settings) }),
     };
   });
 }

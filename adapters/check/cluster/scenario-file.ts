@@ -18,7 +18,16 @@ import {
 } from "../../../sim/scenario/index.js";
 import { withPlugins } from "../../../sim/simulation/index.js";
 import { programFaults } from "./program-faults.js";
-import { filesOf, type Program, programGroups, programUpgrades, servedPorts } from "./programs.js";
+import {
+  filesOf,
+  groupOf,
+  type Program,
+  plainHost,
+  programGroups,
+  programUpgrades,
+  servedPorts,
+} from "./programs.js";
+import type { Servers, WorkloadOptions } from "./servers.js";
 import type { TimelineAction } from "./words.js";
 
 /** Part of a scenario file, with its keys. */
@@ -63,6 +72,8 @@ export interface ClusterOptions {
 /** What the calls after `cluster()` add to it. */
 export interface Additions {
   readonly programs: readonly Program[];
+  readonly procfile?: Servers["procfile"];
+  readonly workload?: WorkloadOptions;
   readonly units: readonly { readonly name: string; readonly text: string }[];
   readonly timeline: readonly {
     readonly at: string;
@@ -107,13 +118,18 @@ function withoutPlugins(
   const { scenario: given, ...changes } = options;
   const base = given === undefined ? null : readGiven(given);
   const isChanged =
+    additions.workload !== undefined ||
     Object.values(changes).some((value) => value !== undefined) ||
     additions.units.length + additions.timeline.length + additions.programs.length > 0;
   if (base !== null && !isChanged) return base;
   if (options.etcd === false) checkWithoutEtcd(options, additions);
   const ownFiles = base?.scenario.programs?.map(({ module }) => module) ?? [];
   const files = [...ownFiles, ...filesOf(additions.programs)];
-  const lines = linesOf(rawOf(changes, base, additions, files), additions, files);
+  const lines = linesOf(
+    withServers(rawOf(changes, base, additions, files), additions),
+    additions,
+    files,
+  );
   const text = `{\n${lines.map(({ json }) => json).join("\n")}\n}\n`;
   const file = base?.path ?? "cluster";
   const parsed = parseScenario(text, {
@@ -161,7 +177,8 @@ function readGiven(given: string | URL): ScenarioFile {
   return { scenario: accepted(parseScenario(text, options)), text, path };
 }
 
-function accepted<T>(parsed: Parsed<T>): T {
+/** @throws TypeError with the file and line of each problem */
+export function accepted<T>(parsed: Parsed<T>): T {
   if (parsed.ok) return parsed.value;
   throw refusal(parsed.diagnostics, ({ position: { file, line } }) => `${file}:${line}`);
 }
@@ -224,6 +241,17 @@ function rawOf(
   };
 }
 
+/** Adds the keys of a Procfile and of the built-in client, which gets a host of its own. */
+function withServers(raw: Settings, { programs, procfile, workload }: Additions): Settings {
+  const all = { ...raw, ...(procfile && { procfile }) };
+  if (workload === undefined) return all;
+  if (programs.length === 0 && raw.programs === undefined)
+    throw new TypeError("workload: there is no server; add a procfile() or a program()");
+  const host = programs.map(groupOf).includes("client") ? "orrery-client" : "client";
+  const hosts = [...(raw.hosts as Settings[]), { name: host, ...plainHost(programs.length, []) }];
+  return { ...all, hosts, workload: { ...workload, host } };
+}
+
 /** A line of the scenario, and the call that it comes from. */
 interface Line {
   readonly json: string;
@@ -254,8 +282,9 @@ function linesOf(
     faults === "default" && programs.length > 0
       ? programFaults(
           readDuration(String(duration)) ?? 0,
-          programs.map(({ unit }) => unit),
+          [...new Set(programs.map(({ unit }) => unit))],
           raw.without_etcd !== true,
+          programs.map(groupOf),
         )
       : faultsOf(faults, String(duration), names);
   const options = { ...others, ...servedPorts(programs), duration, faults: chosen };

@@ -101,7 +101,7 @@ export function findingOf(run: FailedRun): Finding {
     ...refusedIn(timeline),
     state: [
       ...versionLines(timeline),
-      ...latestClaims(claims),
+      ...(scenario.workload === undefined ? latestClaims(claims) : []),
       ...stateOf(timeline.latest, units, about.settings),
     ],
   };

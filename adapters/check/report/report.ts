@@ -204,6 +204,8 @@ function failureLines({ findings, searched }: SubjectReport, { realTime }: Check
 function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
   if (untested.length === 0) return [];
   const difference = doubts?.difference ?? undefined;
+  if (doubts?.difference === null && tally.tested.workload !== undefined)
+    return ["No verdict, because the first run failed:", ...untested.map((line) => `  ${line}`)];
   const hasProperties = tally.subject.properties !== undefined;
   return gapsOf({ untested, difference, hasProperties }).split("\n");
 }
@@ -215,6 +217,7 @@ function failedText(report: CheckReport, failures: number): string {
 }
 
 function totals({ name, tally }: SubjectReport, report: CheckReport): string[] {
+  if (tally.doubts?.difference === null && tally.tested.workload !== undefined) return [];
   const { tookMs, realTime } = report;
   const { sometimes = [], skipInvariants } = tally.subject.scenario;
   const situations: ReadonlyMap<string, number> = tally.situations;

@@ -26,12 +26,24 @@ const INPUTS: Readonly<Record<PropertyInput, (name: string) => string>> = {
 };
 
 /** Tells what runs have tested. Properties of kind `sometimes` are left out, because every report lists them. */
-export function testedLines({ runs, faults, programs, properties, histories }: Tested): string[] {
+export function testedLines({
+  runs,
+  faults,
+  programs,
+  properties,
+  histories,
+  workload,
+}: Tested): string[] {
   if (runs === 0) return [];
   return [
     ...faultLines(faults),
     ...rolloutLines(programs),
-    ...programs.flatMap(programLines),
+    ...programs.flatMap((program) => programLines(program, workload !== undefined)),
+    ...(workload === undefined
+      ? []
+      : [
+          `${counted(workload.confirmed, "confirmed write")}; all were read back after the faults ${inRuns(workload.audited)}`,
+        ]),
     ...(histories === null ? [] : [historyLine(histories)]),
     ...properties.filter(({ kind }) => kind !== "sometimes").map(propertyLine),
   ].map(printable);
@@ -83,7 +95,10 @@ function rolloutLines(programs: readonly TestedProgram[]): string[] {
   return upgrades === "" ? [] : [`versions: ${upgrades}; ${rollbacks || "no rollback"}`];
 }
 
-function programLines({ name, started, said, endings, points }: TestedProgram): string[] {
+function programLines(
+  { name, started, said, endings, points }: TestedProgram,
+  hasClient: boolean,
+): string[] {
   const ways = new Map<string, number>();
   for (const ending of endings) {
     const way = wayOf(ending);
@@ -91,7 +106,7 @@ function programLines({ name, started, said, endings, points }: TestedProgram): 
   }
   const ended = [...ways].map(([way, count]) => `${count} ${way}`).join(", ") || "none ended";
   return [
-    `${name}: ${counted(started, "process", "processes")} made ${counted(said, "claim")}; ${ended}`,
+    `${name}: ${counted(started, "process", "processes")}${hasClient && said === 0 ? "" : ` made ${counted(said, "claim")}`}; ${ended}`,
     ...limited(endings.flatMap(errorLines)).map((line) => `  ${line}`),
     ...(points === undefined ? [] : [`  ${pointLine(points)}`]),
   ];

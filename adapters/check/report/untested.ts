@@ -4,6 +4,7 @@ import {
   isProperty,
   type Property,
   type Tally,
+  type TestedProgram,
   THIS_THREAD,
   wordOf,
 } from "../../../sim/campaign/index.js";
@@ -22,6 +23,7 @@ import {
   setupZeros,
   upgradeZeros,
   verdictZeros,
+  workloadZeros,
   workZeros,
 } from "./zeros.js";
 
@@ -52,12 +54,12 @@ export async function gapsIn(
   { tally, failure, doubts }: CheckRow,
   { extent, allowed = [], howToAllow }: Call,
 ): Promise<Gaps> {
-  const refusals = tally.tested.programs.flatMap(({ name, refused }) =>
-    refused === undefined ? [] : printable(`${name}: ${REFUSED}${refused.join("; ")}`),
-  );
+  const refusals = tally.tested.programs.flatMap(caveatsOf).map(printable);
   if (doubts !== null) {
     const untested =
-      doubts.difference === null ? [...refusals, ...doubts.untested] : [NOT_DETERMINISTIC];
+      doubts.difference === null
+        ? [...refusals, ...doubts.untested.map(printable)]
+        : [NOT_DETERMINISTIC];
     return { untested, warnings: [] };
   }
   if (failure !== null || extent === "interrupted") return { untested: [], warnings: [] };
@@ -70,7 +72,8 @@ export async function gapsIn(
     warnings.push(`the cluster's health is unknown, because ${text}`);
   const zeros = [
     ...programZeros(tally.tested),
-    ...setupZeros(tally.tested),
+    ...setupZeros(tally),
+    ...workloadZeros(tally.tested),
     ...workZeros(tally.tested),
     ...verdictZeros(tally),
     ...diskZeros(tally),
@@ -96,6 +99,18 @@ export async function gapsIn(
     }
   }
   return { untested: untested.map(printable), warnings: warnings.map(printable) };
+}
+
+/** Where a program's world has differed from a new, real host. */
+function caveatsOf({ name, refused, realFiles }: TestedProgram): string[] {
+  return [
+    ...(refused === undefined ? [] : [`${name}: ${REFUSED}${refused.join("; ")}`]),
+    ...(realFiles === undefined
+      ? []
+      : [
+          `${name} changed its copy of the real ${realFiles.join(", ")}. If a native run has left that data, remove it, because each host begins with it`,
+        ]),
+  ];
 }
 
 async function propertyGaps(tally: Tally): Promise<string[]> {

@@ -113,7 +113,9 @@ export function upgradeZeros({ subject: { scenario }, tested: { programs } }: Ta
 }
 
 /** Programs that showed no sign of work. */
-export function programZeros({ runs, programs }: Tested): Zero[] {
+export function programZeros({ runs, programs, workload }: Tested): Zero[] {
+  // The built-in client has seen them work.
+  if (workload !== undefined) return [];
   const silent = programs.filter(({ said, requests }) => said + requests === 0);
   const idle = silent.filter(({ communicated }) => communicated === 0);
   // Beside a program that works, an idle one may be a standby.
@@ -139,13 +141,14 @@ export function programZeros({ runs, programs }: Tested): Zero[] {
 }
 
 /** Copies that fail at each start even without faults. Beside a living copy that may be a standby, and otherwise the setup is wrong. */
-export function setupZeros({ programs }: Tested): Zero[] {
+export function setupZeros({ subject: { scenario }, tested: { programs } }: Tally): Zero[] {
   return programs.flatMap(({ name, crashLoops = [] }): Zero[] => {
-    const loop = crashLoops.find(({ isTotal }) => isTotal) ?? crashLoops[0];
+    const loops = crashLoops.filter(({ host }) => !scenario.allowUntested?.includes(host));
+    const loop = loops.find(({ isTotal }) => isTotal) ?? loops[0];
     if (loop === undefined) return [];
     const { host, ending, isTotal } = loop;
     const text = `${name} stayed down on ${isTotal ? "all hosts" : host} even without faults: its last start ${howEnded(ending)}; check its arguments and environment`;
-    return [{ name, text, fails: isTotal, isProven: true }];
+    return [{ name, text, fails: isTotal || scenario.procfile !== undefined, isProven: true }];
   });
 }
 
@@ -182,14 +185,33 @@ export function diskZeros({ subject: { scenario }, tested: { faults, programs } 
 
 /** Says so if nothing could tell working programs from programs that merely run. */
 export function verdictZeros({ subject: { scenario }, tested }: Tally): Zero[] {
-  const { programs, properties, histories } = tested;
-  const hasJudge = properties.length > 0 || scenario.expect.length > 0 || histories !== null;
+  const { programs, properties, histories, workload } = tested;
+  const hasJudge =
+    properties.length > 0 ||
+    scenario.expect.length > 0 ||
+    histories !== null ||
+    workload !== undefined;
   // `programZeros` reports programs that do nothing at all.
   const hasTraffic = programs.some(({ requests, communicated }) => requests + communicated > 0);
   if (hasJudge || !hasTraffic || programs.some(({ said }) => said > 0)) return [];
   const text =
-    "only crashes were looked for, because there is no property and no program made a claim; add a property";
+    "only crashes were looked for, because there is no property and no program made a claim; add a property, or let the built-in client judge with --ports, --write and --read";
   return [{ name: "properties", text, fails: false }];
+}
+
+/** Runs in which the built-in client could not tell whether all writes were kept. */
+export function workloadZeros({ runs, workload }: Tested): Zero[] {
+  if (workload === undefined) return [];
+  const { audited, silent } = workload;
+  const text = `in ${runs - audited} of ${counted(runs, "run")} a loss could not be ruled out, because no write was confirmed, reads got no clear reply, or the faults ended too late`;
+  return [
+    ...(audited === runs ? [] : [{ name: "writes", text, fails: audited === 0 }]),
+    ...silent.map((name) => ({
+      name,
+      text: `${name} gave no reply at the end of a run, while other servers did`,
+      fails: false,
+    })),
+  ];
 }
 
 function endingText(ending: TestedEnding, started: number): string {

@@ -83,6 +83,7 @@ export function checkCommand(): Command {
       "after",
       `
 Examples:
+  orrery check --procfile Procfile --ports 8001,8002 --write 'PUT /{key} {value}' --read 'GET /{key}'
   orrery check --program worker.js --properties mine.mjs --seeds 100
   orrery check --program v1.js --upgrade-to v2.js --properties mine.mjs
   orrery check --program server.js --copies 1 --program client.js --properties unique:issued

@@ -1,5 +1,5 @@
 import type { InvariantMode } from "../../../core/checks/cluster/index.js";
-import { type ProgramFlags, whyNotForProgram } from "../../flags/program-options.js";
+import { hasPrograms, type ProgramFlags, whyNotForProgram } from "../../flags/program-options.js";
 import type { ScenarioFlags } from "../../flags/scenario.js";
 
 /** Options of `orrery check`. */
@@ -14,8 +14,6 @@ export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   readonly keepGoing?: true;
   readonly shrink: boolean;
   readonly json?: true;
-  /** Modules or names of properties. */
-  readonly properties?: readonly string[];
   /** A shell command, of which copies run in real time. */
   readonly exec?: string;
   readonly queue?: string;
@@ -29,7 +27,7 @@ export type Mode = "scenario" | "suite" | "properties" | "program" | "exec";
 
 export function modeOf(paths: readonly string[], flags: CheckFlags): Mode {
   if (flags.exec !== undefined) return "exec";
-  if (flags.program !== undefined) return "program";
+  if (hasPrograms(flags)) return "program";
   if (flags.properties !== undefined) return "properties";
   return paths.length === 1 && flags.for === undefined ? "scenario" : "suite";
 }
@@ -44,6 +42,12 @@ const REFUSALS: readonly (readonly [
   given: Given,
   reason: string,
 ])[] = [
+  [
+    ["exec"],
+    "--procfile <file>",
+    ({ procfile }) => procfile !== undefined,
+    "--exec runs a real command in place of simulated servers",
+  ],
   [
     ["exec"],
     "--program <file>",

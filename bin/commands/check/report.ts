@@ -14,6 +14,7 @@ import {
   type ShrunkScenario,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
+import { hasPrograms } from "../../flags/program-options.js";
 import { loadCode, modeWords } from "../../flags/scenario.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
@@ -72,7 +73,7 @@ export async function reportOn(
     return { ...row, name, ...NO_FAILURE, ...NO_FILES, untested, warnings: [] };
   // A scenario file has no place for properties, and `--program` has no such file.
   const hasFile =
-    flags.properties === undefined && flags.program === undefined && !isProperty(failure.first);
+    flags.properties === undefined && !hasPrograms(flags) && !isProperty(failure.first);
   const source =
     out !== undefined && hasFile ? sourceOf(words[0] ?? "", variant, scenario) : undefined;
   const onProgress = (title: string) => screen.show({ title });

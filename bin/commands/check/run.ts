@@ -18,7 +18,7 @@ import { FlagError } from "../../flags/live.js";
 import { refuse } from "../../flags/scenario.js";
 import { EXIT } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
-import { type LiveScreen, liveScreen } from "../../terminal/live-screen.js";
+import { type LiveScreen, liveScreen, minuteScreen } from "../../terminal/live-screen.js";
 import { type CheckFlags, type Mode, modeOf } from "./flags.js";
 import { writeLogOnly } from "./out.js";
 import { reportOn } from "./report.js";
@@ -50,7 +50,8 @@ export async function check(paths: readonly string[], flags: CheckFlags): Promis
   if (flags.queue !== undefined) refusePlugins(opened);
   const interruption = new Interruption();
   const { signal } = interruption;
-  const screen = liveScreen({ enabled: flags.json !== true });
+  const isUnwatched = flags.procfile !== undefined && !process.stderr.isTTY;
+  const screen = isUnwatched ? minuteScreen() : liveScreen({ enabled: flags.json !== true });
   const subjects: NamedSubject[] = [];
   const suiteMs = mode === "suite" ? SUITE_SHRINK_MS : undefined;
   let runners: OpenRunners | null = null;

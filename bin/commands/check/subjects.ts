@@ -5,7 +5,12 @@ import {
 } from "../../../sim/campaign/index.js";
 import { counterfactual, type Scenario, variantOf } from "../../../sim/scenario/index.js";
 import { refusePrograms } from "../../flags/program.js";
-import { programsOf, wordsOfPrograms } from "../../flags/program-options.js";
+import {
+  hasPrograms,
+  procfileOf,
+  programsOf,
+  wordsOfPrograms,
+} from "../../flags/program-options.js";
 import { openWithProperties } from "../../flags/properties.js";
 import {
   excusedPrograms,
@@ -38,12 +43,12 @@ export async function openSubjects(
   const mode = modeOf(paths, flags);
   if (mode === "suite")
     return paths.length === 0 ? openPackagedSuite(flags) : openSuite(paths, flags);
-  const { program, exec, properties: modules = [] } = flags;
+  const { exec, properties: modules = [] } = flags;
   const [path = exec === undefined ? undefined : SERVED] = paths;
   const { scenario, properties } = await openWithProperties(path, flags);
   if (exec !== undefined) refusePrograms(scenario, path ?? SERVED);
   const words = [
-    ...(program === undefined ? [path ?? ""] : wordsOfPrograms(flags)),
+    ...(hasPrograms(flags) ? wordsOfPrograms(flags) : [path ?? ""]),
     ...modules.flatMap((module) => ["--properties", module]),
     ...choiceOf(flags),
     ...changesOf(flags),
@@ -51,10 +56,12 @@ export async function openSubjects(
   ];
   const invariants =
     exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
-  const versions = programsOf(flags).map(({ file, upgradeTo }) =>
-    upgradeTo === undefined ? asTyped(file) : `${asTyped(file)} to ${asTyped(upgradeTo)}`,
-  );
-  const name = exec ?? (program === undefined ? scenario.name : versions.join(" and "));
+  const versions = [procfileOf(flags) ?? programsOf(flags)]
+    .flat()
+    .map(({ file, upgradeTo }) =>
+      upgradeTo === undefined ? asTyped(file) : `${asTyped(file)} to ${asTyped(upgradeTo)}`,
+    );
+  const name = exec ?? (versions.join(" and ") || scenario.name);
   return [{ scenario, invariants, properties, name, words, variant: flags }];
 }
 

@@ -28,7 +28,7 @@ import {
   reportOf,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
-import type { ProgramFlags } from "../../flags/program-options.js";
+import { hasPrograms, type ProgramFlags } from "../../flags/program-options.js";
 import { openWithProperties, propertyLines } from "../../flags/properties.js";
 import {
   accept,
@@ -54,8 +54,6 @@ export interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFl
   readonly quiet?: true;
   readonly verbose?: true;
   readonly brief?: true;
-  /** Modules or names of properties. */
-  readonly properties?: readonly string[];
 }
 
 /** The action of `orrery run`. */
@@ -64,7 +62,7 @@ export async function run(
   flags: RunFlags,
   command: Command,
 ): Promise<void> {
-  if (path === undefined && flags.program === undefined) return listScenarios(command);
+  if (path === undefined && !hasPrograms(flags)) return listScenarios(command);
   keepHeapSmall();
   const { scenario, properties: loaded } = await openWithProperties(path, flags);
   const properties = loaded?.list ?? (scenario.programs === undefined ? null : []);

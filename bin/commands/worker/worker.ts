@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
+import { readCheckouts } from "../../../adapters/check/procfile/index.js";
 import {
   Crew,
   type ForeignCampaign,
@@ -27,6 +28,7 @@ const QUEUE_VARIABLE = "ORRERY_QUEUE";
 interface WorkerFlags {
   readonly workers: number;
   readonly untilIdle?: string;
+  readonly procfile?: readonly string[];
   readonly program?: readonly string[];
   readonly properties?: readonly string[];
 }
@@ -45,6 +47,11 @@ export function workerCommand(): Command {
     .option(
       "--program <file>",
       "a program that scenarios may run; no code comes from the queue (repeatable)",
+      collect,
+    )
+    .option(
+      "--procfile <file>",
+      "the same for the programs of a Procfile; start the worker where the check starts (repeatable)",
       collect,
     )
     .option(
@@ -82,7 +89,13 @@ const WATCH_MS = 1_000;
 
 async function work(
   url = process.env[QUEUE_VARIABLE] ?? "",
-  { workers: threads, untilIdle, program = [], properties: modules = [] }: WorkerFlags,
+  {
+    workers: threads,
+    untilIdle,
+    procfile = [],
+    program = [],
+    properties: modules = [],
+  }: WorkerFlags,
 ): Promise<number> {
   if (url === "") {
     const advice = `Add it, or set ${QUEUE_VARIABLE}`;
@@ -90,7 +103,8 @@ async function work(
   }
   const idleMaxMs =
     untilIdle === undefined ? Infinity : readDurationFlag("--until-idle", untilIdle) / 1_000;
-  const programs = program.map((path) =>
+  const lines = procfile.flatMap((path) => accept(readCheckouts(path, { program: program[0] })));
+  const programs = [...program, ...lines.map(({ file }) => file)].map((path) =>
     pluginSpecOf(isGoProgram(path) ? resolve(path) : path, accept(readProgram(path))),
   );
   const properties = await Promise.all(

@@ -44,6 +44,15 @@ export const PROGRAM_NETWORK = {
       `${text("server")} answered ${host}'s ${text("method")} ${text("path")} with ${text("status")}`,
     isMinor: () => true,
   },
+  "program.confirmed": {
+    about: "A server confirmed a write of the built-in client",
+    sentence: ({ text }) => `${text("server")} confirmed "${text("request")}"`,
+    isMinor: () => true,
+  },
+  "program.audited": {
+    about: "The built-in client has looked for its confirmed writes",
+    sentence: ({ text }) => text("evidence") || text("detail"),
+  },
   "program.disconnected": {
     about: "A connection of a program was refused or reset, or timed out",
     sentence: ({ host, text }) =>
@@ -58,6 +67,10 @@ export const PROGRAM_NETWORK = {
     about: "A fault of the disk let a change of a program's file fail for the first time",
     sentence: ({ host, text }) =>
       `${host}'s ${text("call")} of ${text("file")} failed with ${text("code")}`,
+  },
+  "program.file-inherited": {
+    about: "A line of a Procfile began to change its copy of a real file",
+    sentence: ({ host, text }) => `${host} began with the data of the real file ${text("file")}`,
   },
   "program.file-lost": {
     about: "A power loss undid changes of a program's file that were not synced",

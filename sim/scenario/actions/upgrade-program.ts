@@ -36,6 +36,10 @@ export const upgradeProgram = defineAction({
     unit: unitName.describe("Unit name"),
     hosts,
     command: text.describe("The new ExecStart=, such as /usr/bin/node /opt/v2.js"),
+    settings: z
+      .record(z.string(), text)
+      .optional()
+      .describe("By host, more lines for [Service], such as another ExecStart="),
     within: positiveDuration.describe("Time for the rollout and its rollback"),
     rollback: z.boolean().default(true).describe("Whether odd seeds roll back"),
   },
@@ -43,10 +47,11 @@ export const upgradeProgram = defineAction({
     unit: json.text,
     hosts: json.nodes,
     command: json.text,
+    settings: z.record(z.string(), json.text).optional(),
     within: json.duration,
     rollback: z.boolean(),
   },
-  perform({ unit, hosts: all, command, within, rollback }, world, { seed }) {
+  perform({ unit, hosts: all, command, settings, within, rollback }, world, { seed }) {
     if (all.length === 0) return;
     const generator = createGenerator(seed, `upgrade ${unit} ${world.at}`);
     const order = permutation(generator, all.length).flatMap((i) => all[i] ?? []);
@@ -57,7 +62,7 @@ export const upgradeProgram = defineAction({
     const changes = [
       ...upgraded.map((host) => ({
         host,
-        dropIn: `[Service]\nExecStart=\nExecStart=${command}\n`,
+        dropIn: `[Service]\nExecStart=\nExecStart=${command}\n${settings?.[world.name(host)] ?? ""}`,
       })),
       ...(goesBack ? upgraded.toReversed() : []).map((host) => {
         return { host, dropIn: world.hosts[host]?.files.get(dropInOf(unit)) ?? "" };

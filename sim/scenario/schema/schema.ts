@@ -35,6 +35,7 @@ import { butaneAdditions, ignitionFields } from "./ignition.js";
 import { kubernetesSchema } from "./kubernetes.js";
 import { packageKeys } from "./packages.js";
 import { hostRebootSchema, rebootSchema } from "./reboot.js";
+import { procfileSchema, workloadSchema } from "./servers.js";
 import { expectSchema, operatorSchema, timelineSchema } from "./timeline.js";
 import { updateSchema } from "./update.js";
 
@@ -432,6 +433,14 @@ const rareFields = {
     .record(z.string(), z.string())
     .optional()
     .describe("By TCP port, the host that programs reach at localhost, such as { 6379: redis-1 }"),
+  procfile: procfileSchema
+    .optional()
+    .describe(
+      "Programs run as the lines of a Procfile do: a port of localhost leads to the host that opened it",
+    ),
+  workload: workloadSchema
+    .optional()
+    .describe("The built-in client, which checks that the programs keep confirmed writes"),
   without_etcd: z
     .boolean()
     .default(false)

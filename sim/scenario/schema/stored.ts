@@ -35,6 +35,7 @@ import {
   zoneTable,
 } from "./json-fields.js";
 import { packageFields } from "./packages.js";
+import { procfileSchema, workloadSchema } from "./servers.js";
 
 const link = z.strictObject({
   latency: positiveSpan,
@@ -467,6 +468,8 @@ const changeable = {
   quietTime: z.enum(QUIET_TIMES).optional(),
   programs: z.array(z.strictObject({ module: text, hash: text })).optional(),
   localhost: z.record(z.string(), text).optional(),
+  procfile: procfileSchema.optional(),
+  workload: workloadSchema.optional(),
   withoutEtcd: z.literal(true).optional(),
   kubernetes: kubernetesJson.optional(),
 };

@@ -15,6 +15,7 @@ import {
   timeOf,
   writes,
 } from "./arguments.js";
+import { inFirstCheckout } from "./checkouts.js";
 import type { Disk } from "./disk.js";
 import { Errno, fileError, unless } from "./errors.js";
 import type { FileNode } from "./file-node.js";
@@ -23,9 +24,10 @@ import type { OpenFile } from "./open-file.js";
 
 type Call = (disk: Disk, owner: Process, ...given: never[]) => unknown;
 
-function absolute({ directory }: Process, given: unknown): string {
+function absolute(owner: Process, given: unknown): string {
   const path = pathOf(given);
-  return path === "" || path.startsWith("/") ? path : `${directory ?? process.cwd()}/${path}`;
+  const isWhole = path === "" || path.startsWith("/");
+  return inFirstCheckout(owner, isWhole ? path : `${owner.directory ?? process.cwd()}/${path}`);
 }
 
 /** Gives the errors of `task` the name of a system call, and the paths as the program wrote them. */

@@ -104,6 +104,7 @@ export class Disk {
     }
     const place = this.#placeToOpen(path, flags);
     const node = place.node ?? overlay.create(S_IFREG | (mode & ~owner.umask));
+    if (writes(flags)) this.#noteInherited(owner, place);
     if (node.isFile && writes(flags)) overlay.ownData(node);
     if (place.node === null) this.changeNames(owner, "open", place.path, (set) => set(place, node));
     else if (flags & O_CREAT && flags & O_EXCL) throw new Errno("EEXIST");
@@ -171,7 +172,10 @@ export class Disk {
     const names: NameChange[] = [];
     let isDone = false;
     try {
-      change((place, node) => names.push(this.#setName(syscall, place, node)));
+      change((place, node) => {
+        this.#noteInherited(owner, place);
+        names.push(this.#setName(syscall, place, node));
+      });
       isDone = true;
     } finally {
       // A recursive mkdir can fail halfway.
@@ -202,6 +206,12 @@ export class Disk {
       const ofData = entry?.data ? this.#lastChanges.get(entry.data) : undefined;
       return how === null ? [] : { path, how, last: ofData ?? this.#lastChanges.get(path) };
     });
+  }
+
+  /** A native run of a Procfile leaves its data in the checkout, where every host finds it. */
+  #noteInherited({ host, unit }: Process, { node, name: file }: Place): void {
+    if (this.#run.simulation.scenario.procfile !== undefined && node?.isFile && node.data === null)
+      this.#run.record(host, "program.file-inherited", { unit, file });
   }
 
   #placeToOpen(path: string, flags: number): Place {

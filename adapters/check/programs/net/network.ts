@@ -32,7 +32,13 @@ export class ProgramNetwork implements Extension, Kernels {
   /** By `node:port`. */
   readonly #ports = new Map<string, OpenPort>();
   /** Those that were ever open. */
-  readonly #opened = new Set<string>();
+  readonly #opened = new Map<string, { readonly host: string; readonly port: number }>();
+  /** By port, the host that has opened it last. */
+  readonly #owners = new Map<number, NodeIndex>();
+  /** The hosts whose programs have reached a program on another host, or were reached by one. */
+  readonly #paired = new Set<NodeIndex>();
+  /** The ports that each host has dialled. */
+  readonly #dialled = new Map<string, Set<number>>();
   #ephemeral = 0;
 
   constructor(readonly run: ProgramRun) {
@@ -70,17 +76,48 @@ export class ProgramNetwork implements Extension, Kernels {
 
   /** `resolve` for a client, whose `localhost` may lead elsewhere. It also fails the run if that wants etcd, and the run has none. */
   dial(process: Process, name: string, port: number): Address {
-    const { localhost, withoutEtcd } = this.run.simulation.scenario;
+    const { localhost, withoutEtcd, procfile, workload } = this.run.simulation.scenario;
     const host = this.find(process, name);
     const isOwn = this.#opened.has(`${process.node}:${port}`);
     const server = localhost?.[port];
     if (server !== undefined && host?.ip === LOOPBACK && !isOwn)
       return this.resolve(process, server, port);
+    // The built-in client stands for one on the server's own machine.
+    if (host !== undefined && process.host === workload?.host)
+      return { node: host.node, ip: LOOPBACK, port };
+    const owner = procfile && host?.ip === LOOPBACK && !isOwn ? this.#owners.get(port) : undefined;
+    if (host !== undefined)
+      this.#dialled.set(process.host, (this.#dialled.get(process.host) ?? new Set()).add(port));
+    if (host !== undefined && this.#opened.has(`${owner ?? host.node}:${port}`))
+      this.notePeers(process.node, owner ?? host.node);
+    if (owner !== undefined) return { node: owner, ip: LOOPBACK, port };
     // On another host, a real etcd may be down or yet to start.
     const mayBeServed = host !== undefined && (isOwn || host.node !== process.node);
-    if (port === CLIENT_PORT && withoutEtcd && !mayBeServed)
+    if (port === CLIENT_PORT && withoutEtcd && !mayBeServed && procfile === undefined)
       throw process.refuse(`etcd (${name}:${port})`, `but ${NO_ETCD}`);
     return this.resolve(process, name, port);
+  }
+
+  /** The TCP ports that were ever open, the oldest first. */
+  get openedPorts(): { readonly host: string; readonly port: number }[] {
+    return [...this.#opened.values()];
+  }
+
+  notePeers(one: NodeIndex, other: NodeIndex): void {
+    if (one !== other) this.#paired.add(one).add(other);
+  }
+
+  hasPeer(host: string): boolean {
+    return this.#paired.has(this.run.simulation.nodeNamed(host));
+  }
+
+  /** The ports that a host has dialled, and that nobody has ever served. */
+  vainPortsOf(host: string): number[] {
+    const isOfEtcd = (port: number): boolean =>
+      port === CLIENT_PORT && !this.run.simulation.scenario.withoutEtcd;
+    return [...(this.#dialled.get(host) ?? [])].filter(
+      (port) => !this.#owners.has(port) && !isOfEtcd(port),
+    );
   }
 
   /** Opens a connection to whatever `find` gives when its first segment arrives. */
@@ -135,7 +172,8 @@ export class ProgramNetwork implements Extension, Kernels {
     if (this.listenerAt({ node, ip: LOOPBACK, port }) !== null) return null;
     const key = `${node}:${port}`;
     this.#ports.set(key, listener);
-    this.#opened.add(key);
+    this.#opened.set(key, { host: listener.owner.host, port });
+    this.#owners.set(port, node);
     return () => void this.#ports.delete(key);
   }
 

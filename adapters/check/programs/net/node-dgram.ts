@@ -194,7 +194,8 @@ class DatagramSocket extends EventEmitter {
     const { run } = owner;
     const ip = to.ip === LOOPBACK ? LOOPBACK : owner.address;
     const from = { ...addressInfo({ ip, port: this.#local?.port ?? 0 }), size: bytes.length };
-    const nodes = to.node < 0 ? run.simulation.scenario.hosts.map(({ index }) => index) : [to.node];
+    const nodes =
+      to.node < 0 ? run.simulation.scenario.hosts.map(({ index }) => index) : [this.#nodeOf(to)];
     for (const node of nodes) {
       const isOwn = node === owner.node;
       if (isOwn && isMulticast(to.ip) && !this.#loopsBack) continue;
@@ -209,12 +210,21 @@ class DatagramSocket extends EventEmitter {
         // Of several sockets on one port, Linux gives a unicast to the last.
         for (const taker of to.node < 0 ? takers : takers.slice(-1)) {
           for (const process of [owner, taker.#owner]) run.communicated(process);
+          ProgramNetwork.of(owner).notePeers(owner.node, node);
           const receive = (): unknown =>
             taker.#isClosed || taker.emit("message", Buffer.from(bytes), { ...from });
           taker.#owner.enter(receive, run.at, taker.#context);
         }
       });
     }
+  }
+
+  /** Among the lines of a Procfile, a port of the loopback address leads to the host that has opened it. */
+  #nodeOf(to: Address): number {
+    const { procfile, hosts } = this.#owner.run.simulation.scenario;
+    if (procfile === undefined || to.ip !== LOOPBACK) return to.node;
+    const nodes = [to.node, ...hosts.map(({ index }) => index)];
+    return nodes.find((node) => this.#socketsAt({ node, port: to.port }).length > 0) ?? to.node;
   }
 
   #takes(to: string, from: string): boolean {

@@ -1,5 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import { EventEmitter } from "node:events";
+import { resolve } from "node:path";
 import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../../core/host/index.js";
 import {
@@ -65,6 +66,8 @@ export class SimulatedProcess implements Process {
   readonly startedAt: Micros;
   /** Client addresses of the etcd members. */
   readonly endpoints: readonly string[];
+  /** Such a process is written for Node or Linux alone, so it gets none of our conventions. */
+  readonly isOfProcfile: boolean;
   /** The listeners of `process.on`. */
   readonly events = new EventEmitter();
   /** Tasks that came due while the host was paused, or the process frozen. */
@@ -118,14 +121,21 @@ export class SimulatedProcess implements Process {
     this.clock = clocks[node] as Clock;
     this.startedAt = run.at;
     const { scenario } = run.simulation;
+    const folder = scenario.procfile?.hosts.includes(this.host)
+      ? scenario.procfile.folders[0]
+      : undefined;
+    this.isOfProcfile = folder !== undefined;
+    if (folder !== undefined) this.directory = resolve(folder);
     this.endpoints = scenario.withoutEtcd
       ? [MISSING_ETCD]
       : scenario.hosts.filter(({ member }) => member).map(({ address }) => `${address}:2379`);
     this.env = {
       HOSTNAME: this.host,
-      NAME: this.host,
-      ORRERY_NAME: this.host,
-      ETCD_ENDPOINTS: this.endpoints.join(),
+      ...(!this.isOfProcfile && {
+        NAME: this.host,
+        ORRERY_NAME: this.host,
+        ETCD_ENDPOINTS: this.endpoints.join(),
+      }),
       ...daemon.environment,
     };
   }

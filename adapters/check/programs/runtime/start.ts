@@ -35,7 +35,7 @@ export async function start(process: SimulatedProcess): Promise<void> {
   process.enter(() => {
     evaluate(module)
       .then(() => {
-        const main = mainOf(process, module.namespace);
+        const main = process.isOfProcfile ? undefined : mainOf(process, module.namespace);
         if (main === undefined) return;
         return main({
           name: process.host,

@@ -1,35 +1,23 @@
-import { type Micros, SECOND } from "../../../../core/kernel/index.js";
+import type { Micros } from "../../../../core/kernel/index.js";
 import { formatDuration, printable, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
-import { type Disturbance, disturbances } from "../disturbances.js";
-import type { Problem, Story, StoryStep } from "../problems/problem.js";
-import { stepOf } from "../step.js";
+import { disturbances } from "../disturbances.js";
+import type { Problem, Story } from "../problems/problem.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
 import { faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
-import { type Change, changeClauses, changeText, rolloutIn, versionsText } from "./versions.js";
+import { AFTERMATH, focusOf, suspectsOf } from "./focus.js";
+import { stepsOf } from "./steps.js";
+import { changeClauses, rolloutIn, versionsText } from "./versions.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
 
 const KINDS = [
   ..."started said printed signalled ended wrote read call-failed".split(" "),
-  ..."watching disconnected request interrupted struck".split(" "),
-  ..."file-emptied file-failed file-lost".split(" "),
+  ..."watching disconnected request interrupted struck stalled confirmed audited".split(" "),
+  ..."file-emptied file-failed file-inherited file-lost".split(" "),
 ]
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");
-
-/** A plan with more faults was not shrunk, so not all of them matter. */
-const FAULTS_MAX = 3;
-const STEPS_MAX = 16;
-
-/** Enough for the upgrade and the rollback of three hosts. */
-const CHANGES_MAX = 6;
-
-/** A story with fewer moments is filled with those of uninvolved copies. */
-const STEPS_MIN = 8;
-
-/** Longest time between the end of a fault and a violation that is told with it, in a plan that was not shrunk. */
-const AFTERMATH: Micros = 15 * SECOND;
 
 /** The user's property that the run of a log violated. */
 export function propertyProblems(timeline: Timeline): Problem[] {
@@ -38,7 +26,7 @@ export function propertyProblems(timeline: Timeline): Problem[] {
   const { at } = verdict;
   const claims = blamed(verdict, factsUpTo(timeline, at));
   const index = claims.at(-1)?.index ?? Math.max(0, timeline.seekTime(at));
-  const names = [...new Set(claims.map(whoOf))];
+  const names = [...new Set(claims.flatMap(suspectsOf))];
   const spans = [{ from: at, to: null }];
   return [{ kind: "property", names, from: at, to: null, index, spans, text: headline(verdict) }];
 }
@@ -48,11 +36,21 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const verdict = verdictIn(timeline.header);
   const known = factsUpTo(timeline, problem.from);
   const claims = verdict === null ? [] : blamed(verdict, known);
-  // After the first failed start of a loop, the rest of the run only repeats it.
-  const until = claims.find(({ kind }) => kind === "program.ended")?.at ?? problem.from;
-  const facts = known.filter(({ at }) => at <= until);
-  const all = disturbances(timeline).filter((one) => one.from <= until && hasActed(one, facts));
-  const faults = all.length <= FAULTS_MAX ? all : likeliest(all, { ...problem, from: until });
+  const all = disturbances(timeline).filter(
+    (one) => one.from <= problem.from && hasActed(one, known),
+  );
+  const { faults, until, lastWork } = focusOf(
+    problem,
+    verdict?.kind === "eventually",
+    claims,
+    known,
+    all,
+  );
+  // The built-in client has no unit. Its hundreds of requests would leave room for nothing else.
+  const facts = known.filter(
+    ({ at, kind, data }) => at <= until && (data.unit !== "" || kind === "program.said"),
+  );
+  const losses = facts.filter(({ kind }) => kind === "program.file-lost");
   const rollout = rolloutIn(facts);
   const from = Math.min(
     faults[0]?.from ?? Math.max(0, until - AFTERMATH),
@@ -77,6 +75,9 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...faults.map(({ fact }) => fact),
     ...clauses.flatMap((one) => one.facts),
     ...claims,
+    ...losses.filter(({ at }) => at === losses.at(-1)?.at && at >= from),
+    ...facts.filter(({ kind }) => kind === "program.file-inherited").slice(0, 1),
+    ...(lastWork === undefined ? [] : [lastWork]),
   ];
   const evidence = faults.map(({ fact }) => ({ seq: fact.seq }));
   const versions = versionsText(rollout);
@@ -85,11 +86,19 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     problem,
     sentence: `${problem.text}${because && `: ${because}`}`,
     because,
-    steps: stepsOf(timeline, problem, facts, shown, rollout.changes, from),
+    steps: stepsOf(
+      timeline,
+      problem,
+      facts,
+      shown,
+      rollout.changes,
+      lastWork?.at ?? from,
+      lastWork !== undefined,
+    ),
     rootCause: { kind: "unknown", hosts: [...new Set(faults.flatMap(victimsOf))], evidence },
     next: "",
     notKnown:
-      faults === all
+      faults.length === all.length
         ? []
         : [`which of its ${all.length} faults it needs: \`orrery check\` finds the fewest`],
   };
@@ -119,13 +128,6 @@ function blamed(
   if (claims.length > 0) return facts.filter(({ seq }) => claims.includes(seq));
   const last = facts.findLast((fact) => fact.kind === "program.said");
   return last?.at === at && kind !== "eventually" ? [last] : [];
-}
-
-/** Of many faults, the last ones that affected the blamed copies, or else any host. */
-function likeliest(all: readonly Disturbance[], { names, from }: Problem): Disturbance[] {
-  const near = all.filter(({ to }) => to === null || from - to < AFTERMATH);
-  const own = near.filter((one) => victimsOf(one).some((host) => names.includes(host)));
-  return ([own, near].find(({ length }) => length > 0) ?? all).slice(-FAULTS_MAX);
 }
 
 function firstEffect(scenes: readonly Scene[]): readonly Clause[] {
@@ -174,52 +176,4 @@ function repetitionOf(twin: LoggedFact, claim: LoggedFact): string {
   const isOwn = whoOf(twin) === whoOf(claim);
   if (twin.at === claim.at) return isOwn ? " twice" : `, as did ${whoOf(twin)} at the same time`;
   return `, as ${isOwn ? "it" : whoOf(twin)} had ${formatDuration(claim.at - twin.at)} before`;
-}
-
-function momentOf(timeline: Timeline, fact: LoggedFact): StoryStep {
-  const step = stepOf(timeline, fact);
-  if (fact.kind !== "etcd.lease-expired") return step;
-  const keys = shortened(fact.fields.keys.join(", ")) || "no key";
-  const lease = `${fact.fields.lease} (${textOf(fact.data, "ttl")} s)`;
-  return { ...step, text: printable(`the lease ${lease} ran out on ${fact.host}, with ${keys}`) };
-}
-
-/** The facts of the sentence, and as many of the others as fit: first those of the same copies, the latest first. */
-function stepsOf(
-  timeline: Timeline,
-  { index, text, from: at }: Problem,
-  facts: readonly LoggedFact[],
-  shown: readonly LoggedFact[],
-  changes: readonly Change[],
-  from: Micros,
-): StoryStep[] {
-  const tell = (fact: LoggedFact): StoryStep => {
-    const change = changes.find((each) => each.fact.index === fact.index);
-    const step = momentOf(timeline, fact);
-    return change === undefined ? step : { ...step, text: `${fact.host} ${changeText(change)}` };
-  };
-  const needed = [...shown, ...changes.slice(-CHANGES_MAX).map(({ fact }) => fact)];
-  const kept = new Map(needed.map((fact) => [fact.index, tell(fact)]));
-  const hosts = new Set(shown.map(({ host }) => host));
-  const rest = facts.filter((fact) => fact.at >= from).reverse();
-  const isNear = (fact: LoggedFact) => hosts.has(fact.host) || !fact.kind.startsWith("program.");
-  const counts = new Map<string, number>();
-  for (const fact of [...rest.filter(isNear), ...rest.filter((each) => !isNear(each))]) {
-    if (kept.size >= (isNear(fact) ? STEPS_MAX : STEPS_MIN)) break;
-    // A program that says the same every second would leave room for nothing else.
-    const sort = `${fact.host} ${fact.kind} ${textOf(fact.data, "what")}${textOf(fact.data, "op")}`;
-    counts.set(sort, (counts.get(sort) ?? 0) + 1);
-    const most = fact.kind === "program.printed" ? 3 : 2;
-    if ((counts.get(sort) ?? 0) <= most) kept.set(fact.index, tell(fact));
-  }
-  const loss: StoryStep = {
-    index,
-    seq: timeline.store.seq(index),
-    at,
-    host: "",
-    text,
-    role: "loss",
-    basis: "seen",
-  };
-  return [...[...kept.values()].sort((a, b) => a.index - b.index), loss];
 }

@@ -1,0 +1,41 @@
+import { dirname, relative } from "node:path";
+import type { Parsed } from "../../../core/kernel/index.js";
+import { type ProcfileOptions, readCheckouts } from "../procfile/index.js";
+import { type Program, pathOf } from "./programs.js";
+
+/** The requests of the built-in client. */
+export interface WorkloadOptions {
+  readonly ports: readonly number[];
+  /** Such as `PUT /{key} {value}`, or `SET {key} {value}` for the protocol of Redis. */
+  readonly write: string;
+  /** Such as `GET /{key}`. */
+  readonly read: string;
+  /** Such as `Authorization: Bearer secret`. */
+  readonly headers?: readonly string[];
+  /** Whether it also writes and reads shared keys, with the claims that `linearizable()` judges. */
+  readonly registers?: boolean;
+}
+
+/** The programs of a Procfile, and its key in a scenario. */
+export interface Servers {
+  readonly programs: readonly Program[];
+  readonly procfile: { readonly hosts: readonly string[]; readonly folders: readonly string[] };
+}
+
+/** All lines have one unit, so that a fault finds it on whichever host it has drawn. */
+const UNIT = "server.service";
+
+export function serversOf(path: string, options: ProcfileOptions): Parsed<Servers> {
+  const { upgradeTo, rollback = true } = options;
+  const lines = readCheckouts(path, options);
+  if (!lines.ok) return lines;
+  const programs = lines.value.map(({ file, next, ...line }): Program => {
+    const upgrade = next && { nextPath: pathOf(next.file), nextLine: next, rollback };
+    return { ...line, unit: UNIT, path: pathOf(file), ...upgrade };
+  });
+  const folders = [dirname(path), upgradeTo ?? []]
+    .flat()
+    .map((folder) => relative(".", folder) || ".");
+  const procfile = { hosts: lines.value.map(({ host }) => host), folders };
+  return { ok: true, value: { programs, procfile }, warnings: [] };
+}

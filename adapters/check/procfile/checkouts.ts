@@ -1,0 +1,62 @@
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import type { Parsed } from "../../../core/kernel/index.js";
+import { type ProcfileLine, readProcfile } from "./lines.js";
+
+/** How the lines of a Procfile run. */
+export interface ProcfileOptions {
+  /** The Go package of a binary that is not named after it. */
+  readonly program?: string | undefined;
+  /** Variables of all lines. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
+  /** The folder of a second checkout, to which each line moves in turn. */
+  readonly upgradeTo?: string | undefined;
+  /** Whether odd seeds roll that upgrade back, true. */
+  readonly rollback?: boolean | undefined;
+}
+
+/** Reads the lines of a Procfile, each with its `next` version if there is a second checkout. */
+export function readCheckouts(
+  path: string,
+  options: ProcfileOptions,
+): Parsed<(ProcfileLine & { readonly next?: ProcfileLine | undefined })[]> {
+  const lines = readProcfile(path, options);
+  if (!lines.ok || options.upgradeTo === undefined) return lines;
+  const later = nextLines(path, options.upgradeTo, lines.value, options);
+  if (!later.ok) return later;
+  return {
+    ...lines,
+    value: lines.value.map((line) => ({
+      ...line,
+      next: later.value.find(({ host }) => host === line.host),
+    })),
+  };
+}
+
+/** The second checkout may have other arguments in a Procfile of its own. */
+function nextLines(
+  path: string,
+  folder: string,
+  lines: readonly ProcfileLine[],
+  options: ProcfileOptions,
+): Parsed<ProcfileLine[]> {
+  const refusal = (file: string, found: string, advice: string): Parsed<never> => {
+    const position = { file, line: 1, column: 1 };
+    const expected = "a second checkout with the same servers";
+    return {
+      ok: false,
+      diagnostics: [{ code: "E_PROGRAM", severity: "error", position, found, expected, advice }],
+    };
+  };
+  const advice = "Make one with: git worktree add ../next BRANCH";
+  if (!existsSync(folder) || !statSync(folder).isDirectory())
+    return refusal(folder, "no folder", advice);
+  if (resolve(folder) === resolve(dirname(path)))
+    return refusal(folder, "the Procfile's own folder", advice);
+  const own = join(folder, basename(path));
+  const program = options.program && join(folder, relative(dirname(path), options.program));
+  const next = readProcfile(existsSync(own) ? own : path, { ...options, folder, program });
+  const lacking =
+    next.ok && lines.find(({ host }) => next.value.every((each) => each.host !== host));
+  return lacking ? refusal(own, `no line ${lacking.host}`, "Add it.") : next;
+}

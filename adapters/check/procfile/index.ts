@@ -1,0 +1,2 @@
+/** Reads a Procfile as foreman does, and finds the Go package or the JavaScript file behind each of its commands. */
+export { type ProcfileOptions, readCheckouts } from "./checkouts.js";

@@ -1,0 +1,95 @@
+import { request } from "node:http";
+import type { Socket } from "node:net";
+
+/** What came of one request. */
+export interface Reply {
+  /** `missing`: the server has no such key. `busy`: it asks for patience. `closed`: nobody listens. */
+  readonly outcome: "ok" | "missing" | "error" | "busy" | "closed" | "silent";
+  /** The status and the body, or why there are none. */
+  readonly text: string;
+  /** Where the server sends the client, as a URL that may be relative. */
+  readonly location?: string | undefined;
+}
+
+const HTTP_REQUEST = /^([A-Za-z]+) +(\/\S*) *(.*)$/s;
+
+/** The request with the path of a redirect. */
+export const withPath = (line: string, path: string): string =>
+  line.replace(HTTP_REQUEST, (_, method, __, body) => `${method} ${path} ${body}`);
+
+/** Sends a line such as `PUT /a b` over HTTP, and one without a path as a command of Redis. */
+export function send(
+  socket: Socket,
+  line: string,
+  headers: Readonly<Record<string, string>>,
+  done: (reply: Reply) => void,
+): void {
+  const [, method, path = "", body = ""] = HTTP_REQUEST.exec(line) ?? [];
+  if (method === undefined) {
+    sendCommand(socket, line, done);
+    return;
+  }
+  const content =
+    body === "" ? {} : { "content-type": typeOf(body), "content-length": Buffer.byteLength(body) };
+  const fail = ({ message }: Error): void => done({ outcome: "silent", text: message });
+  const options = {
+    method,
+    path: path.replace(/[^!-~]+/g, encodeURI),
+    headers: { ...content, ...headers },
+  };
+  const sent = request({ ...options, createConnection: () => socket }, (response) => {
+    const { statusCode: status = 0 } = response;
+    // After other redirects a client would turn a write into a GET, whose success confirms nothing.
+    const follows =
+      status === 307 || status === 308 || (sent.method === "GET" && status >= 301 && status <= 303);
+    const location = follows ? response.headers.location : undefined;
+    let text = `${status} `;
+    response.on("error", fail).on("data", (bytes) => {
+      text += bytes;
+    });
+    response.on("end", () => done({ outcome: outcomeOf(status), text, location }));
+  });
+  sent.on("error", fail).end(body);
+}
+
+function typeOf(body: string): string {
+  if (/^[{[]/.test(body)) return "application/json";
+  return /^\w+=\S*$/.test(body) ? "application/x-www-form-urlencoded" : "text/plain";
+}
+
+function outcomeOf(status: number): Reply["outcome"] {
+  if (status < 300) return "ok";
+  if (status === 404 || status === 410) return "missing";
+  return status < 400 || [408, 429, 502, 503, 504].includes(status) ? "busy" : "error";
+}
+
+function sendCommand(socket: Socket, line: string, done: (reply: Reply) => void): void {
+  const words = line.trim().split(/\s+/);
+  let text = "";
+  socket.on("end", () => done({ outcome: "silent", text: "the connection was closed" }));
+  socket.on("data", (bytes) => {
+    text += bytes.toString("latin1");
+    if (endOfValue(text, 0) > text.length) return;
+    const moved = /^-(?:MOVED \d+|TRY) (\S*):(\d+)/.exec(text);
+    if (moved !== null)
+      done({ outcome: "busy", text, location: `//${moved[1] || "localhost"}:${moved[2]}` });
+    else if (/^-(?:LOADING|BUSY|TRYAGAIN|CLUSTERDOWN)/.test(text)) done({ outcome: "busy", text });
+    else if (/^(?:[$*]-1|_)/.test(text)) done({ outcome: "missing", text });
+    else done({ outcome: /^[+:$*]/.test(text) ? "ok" : "error", text });
+  });
+  socket.write(
+    `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`,
+  );
+}
+
+/** Where the value of RESP2 ends that begins at `from`; beyond the text if it is incomplete. */
+function endOfValue(text: string, from: number): number {
+  const lineEnd = text.indexOf("\r\n", from);
+  if (lineEnd < 0) return Infinity;
+  const size = Number(text.slice(from + 1, lineEnd));
+  let end = lineEnd + 2;
+  if (text[from] === "$" && size >= 0) return end + size + 2;
+  for (let i = 0; text[from] === "*" && i < size && end <= text.length; i++)
+    end = endOfValue(text, end);
+  return end;
+}

@@ -1,0 +1,57 @@
+// A durable store for HTTP at PORT and for Redis at the next port. Each argument is a trait that a test needs.
+import dgram from "node:dgram";
+import fs from "node:fs";
+import http from "node:http";
+import net from "node:net";
+import { text } from "node:stream/consumers";
+
+const has = (trait) => process.argv.includes(trait);
+const port = Number(process.env.PORT);
+const path = new URL("data", import.meta.url);
+const isRestart = fs.existsSync(path);
+const log = fs.openSync(path, has("forgets") ? "w" : "a");
+fs.fsyncSync(log);
+const values = new Map(
+  [...fs.readFileSync(path, "utf8").matchAll(/(\w+)=(\w+);/g)].map((match) => match.slice(1)),
+);
+function put(key, value) {
+  fs.appendFileSync(log, ` ${key}=${value};`);
+  fs.fsyncSync(log);
+  values.set(key, value);
+}
+
+const gossip = dgram.createSocket("udp4").bind(port, "127.0.0.1");
+setInterval(() => has("lags") && gossip.send("hello", 5000), 1000);
+setInterval(() => has("strays") && fetch("http://localhost:5555").catch(() => {}), 1000);
+
+const server = http.createServer(async (request, reply) => {
+  const { method, url } = request;
+  const body = await text(request).catch(() => "");
+  if (has("hangs") && isRestart) return;
+  if (has("lags")) return reply.writeHead(method === "GET" ? 404 : 500).end();
+  if (has("redirects"))
+    return reply.writeHead(307, { location: `http://localhost:5000${url}` }).end();
+  if (has("forwards")) {
+    const response = await fetch(`http://localhost:5000${url}`, {
+      method,
+      body: body || null,
+    }).catch(() => null);
+    return reply.writeHead(response?.status ?? 503).end(await response?.text());
+  }
+  if (url === "/page") return reply.end([...values.values()].slice(0, 50).join());
+  if (method === "PUT") put(url.slice(1), body);
+  reply.writeHead(values.has(url.slice(1)) ? 200 : 404).end(values.get(url.slice(1)));
+});
+if (!(has("deaf") && isRestart)) server.listen(port, "127.0.0.1");
+
+net
+  .createServer((socket) => {
+    socket
+      .on("error", () => {})
+      .on("data", (bytes) => {
+        const [command, key, value] = String(bytes).match(/^\w+/gm);
+        if (command === "SET") put(key, value);
+        socket.write(values.has(key) ? `*1\r\n$8\r\n${values.get(key)}\r\n` : "$-1\r\n");
+      });
+  })
+  .listen(port + 1);

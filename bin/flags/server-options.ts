@@ -1,0 +1,102 @@
+/** The options for unchanged servers: their Procfile, and the requests of the built-in client. */
+import { type Command, InvalidArgumentError } from "commander";
+import { append } from "./repeated.js";
+import { wholeNumber } from "./scenario.js";
+
+export interface ServerFlags {
+  readonly procfile?: string;
+  readonly ports?: readonly number[];
+  readonly write?: string;
+  readonly read?: string;
+  readonly header?: readonly string[];
+  /** Modules or names of properties. */
+  readonly properties?: readonly string[];
+}
+
+function portList(text: string, before: readonly number[] = []): number[] {
+  return [...before, ...text.split(",").map((port) => wholeNumber(1, 65_535)(port.trim()))];
+}
+
+function template(text: string): string {
+  if (/^[A-Za-z][\w.]*(?: +(?!\w+:\/\/)\S|$)/.test(text.trim()) && !text.startsWith("curl "))
+    return text.trim();
+  throw new InvalidArgumentError(
+    "Expected a method and a path without a host, such as 'GET /{key}', or a Redis command.",
+  );
+}
+
+function headerList(text: string, before?: readonly string[]): readonly string[] {
+  if (/^[\w-]+:[ -~]*$/.test(text)) return append(text, before);
+  throw new InvalidArgumentError(
+    "Expected a name and a value, such as 'Authorization: Bearer secret'.",
+  );
+}
+
+export function addServerOptions(command: Command): Command {
+  return command
+    .option(
+      "--procfile <file>",
+      "in place of a scenario: run each line of this Procfile, in Go or Node, on a host of its own",
+    )
+    .option(
+      "--ports <list>",
+      "the ports to which the built-in client writes, such as 8001,8002,8003",
+      portList,
+    )
+    .option(
+      "--write <request>",
+      "how it stores a value: 'PUT /{key} {value}', or a Redis command such as 'SET {key} {value}'",
+      template,
+    )
+    .option(
+      "--read <request>",
+      "how it reads the value back: 'GET /{key}', or a request for a whole list",
+      template,
+    )
+    .option(
+      "--header <name:value>",
+      "an HTTP header of both requests; can be repeated",
+      headerList,
+    );
+}
+
+export const wantsRegisters = ({ properties = [] }: ServerFlags): boolean =>
+  properties.some((name) => /^linearizable(?::call,return)?$/.test(name));
+
+/** The words that give another command the same client. */
+export function wordsOfClient({
+  ports,
+  write = "",
+  read = "",
+  header = [],
+}: ServerFlags): string[] {
+  if (ports === undefined) return [];
+  return [
+    "--ports",
+    ports.join(),
+    "--write",
+    write,
+    "--read",
+    read,
+    ...header.flatMap((each) => ["--header", each]),
+  ];
+}
+
+/** Says why the client's options cannot be used; null if they can. */
+export function whyNotForClient(flags: ServerFlags, hasServers: boolean): string | null {
+  const { ports, write, read, header } = flags;
+  if ((ports ?? write ?? read ?? header) === undefined) return null;
+  if (!hasServers)
+    return "the options --ports, --write, --read and --header need '--procfile <file>' or '--program <file>'";
+  if (ports === undefined || write === undefined || read === undefined)
+    return "the client needs three options, such as --ports 8001 --write 'PUT /{key} {value}' --read 'GET /{key}'";
+  if (!write.includes("{value}"))
+    return "option '--write <request>' needs {value} where the value goes, as in 'PUT /{key} {value}'";
+  if (read.includes("{key}") && !write.includes("{key}"))
+    return "option '--read <request>' has {key}, so '--write <request>' needs it too";
+  if (wantsRegisters(flags) && !read.includes("{key}"))
+    return "the property linearizable needs {key} in both requests";
+  if (header !== undefined && ![write, read].some((line) => /^\w+ +\//.test(line)))
+    return "option '--header <name:value>' needs HTTP, but a request without a path is a Redis command";
+  return null;
+}

@@ -1,0 +1,64 @@
+import type { LogRecord, Micros } from "../../core/kernel/index.js";
+import { fieldsOf } from "../../core/view/index.js";
+import type { Broken } from "./broken.js";
+import type { RunJudge } from "./run-judge.js";
+import type { Tested } from "./tested.js";
+
+/** What the built-in client has found: the data of the fact `program.audited`. */
+export interface AuditResult {
+  /** `ready` and `unfit` are those of the first run, which has no faults. */
+  readonly outcome: "kept" | "unknown" | "lost" | "unavailable" | "ready" | "unfit";
+  readonly detail: string;
+  /** The reply that shows a loss. */
+  readonly evidence?: string;
+  /** The hosts to blame; without a failure, those that did not reply. */
+  readonly servers: readonly string[];
+  /** The write that is lost. */
+  readonly request?: string;
+}
+
+export const WORKS_WITHOUT_FAULTS = "the service works without faults";
+
+const VIOLATED: Partial<Record<AuditResult["outcome"], string>> = {
+  lost: "no confirmed write is lost",
+  unavailable: "the service takes writes again",
+  unfit: WORKS_WITHOUT_FAULTS,
+};
+
+/** Judges a run by the facts of the built-in client. */
+export class Audits implements RunJudge {
+  /** The records of the confirmed writes, by their requests. */
+  readonly #confirmed = new Map<unknown, number>();
+  #audit: (AuditResult & { readonly seq: number }) | null = null;
+
+  record({ kind, seq, data }: LogRecord): void {
+    if (kind === "program.confirmed") this.#confirmed.set(fieldsOf(data).request, seq);
+    // Only the client records this kind.
+    if (kind === "program.audited") this.#audit = { ...(data as AuditResult), seq };
+  }
+
+  get isDone(): boolean {
+    return this.#audit?.outcome === "ready";
+  }
+
+  get tested(): Partial<Tested> {
+    const audited = Number(this.#audit?.outcome === "kept");
+    const hasFailed = this.#audit !== null && this.#audit.outcome in VIOLATED;
+    const silent = hasFailed ? [] : (this.#audit?.servers ?? []);
+    return { workload: { confirmed: this.#confirmed.size, audited, silent } };
+  }
+
+  brokenAt(at: Micros, ends: boolean): Broken | null {
+    if (this.#audit === null) return null;
+    const { outcome, detail, request, seq } = this.#audit;
+    const name = VIOLATED[outcome];
+    if (name === undefined || !(ends || outcome === "unfit")) return null;
+    return {
+      kind: "eventually",
+      name,
+      detail,
+      at,
+      claims: [this.#confirmed.get(request) ?? [], seq].flat(),
+    };
+  }
+}

@@ -1,0 +1,44 @@
+import { NO_FAULTS, type Scenario } from "../scenario/index.js";
+import { WORKS_WITHOUT_FAULTS } from "./audits.js";
+import { type RunVerdict, verdictOf } from "./judge.js";
+import type { Runner, RunTask } from "./runner.js";
+
+/**
+ * Lets a short run without faults precede the seeds of a workload. Otherwise a wrong port or path would be shrunk for minutes,
+ * and then be blamed on a fault.
+ *
+ * @param local - executes that run
+ */
+export function withFirstRun(seeds: Runner, local: Runner): Runner["run"] {
+  const firstRuns = new Map<Scenario, Promise<RunVerdict>>();
+  return async (task, signal) => {
+    if (task.scenario.workload === undefined) return seeds.run(task, signal);
+    const isFirstSeed = !firstRuns.has(task.scenario);
+    const pending = firstRuns.get(task.scenario) ?? local.run(firstRunOf(task), signal);
+    firstRuns.set(task.scenario, pending);
+    const { first, tested, events } = await pending;
+    if (first?.name === WORKS_WITHOUT_FAULTS) {
+      const doubts = { difference: null, untested: first.detail.split("\n") };
+      return { ...verdictOf(task.seed, null), events, ...(tested && { tested }), doubts };
+    }
+    // A seed shows any other failure better, because a command can repeat it.
+    const verdict = await seeds.run(task, signal);
+    if (first === undefined || verdict.failed || !isFirstSeed) return verdict;
+    return {
+      ...verdict,
+      doubts: { difference: null, untested: [`Even without faults, ${first.detail}`] },
+    };
+  };
+}
+
+function firstRunOf({ scenario, seed, invariants }: RunTask): RunTask {
+  const workload = scenario.workload && { ...scenario.workload, isFirstRun: true };
+  const timeline = scenario.timeline.filter(({ action }) => action.kind !== "upgrade-program");
+  return {
+    scenario: { ...scenario, workload, timeline, expect: [] },
+    seed,
+    invariants,
+    plan: NO_FAULTS,
+    ends: "failure",
+  };
+}

@@ -1,0 +1,34 @@
+/** The keys for unchanged servers. Files and logs have them in the same form. */
+import * as z from "zod";
+
+export const procfileSchema = z.strictObject({
+  hosts: z.array(z.string()).describe("The hosts that stand for its lines"),
+  folders: z
+    .array(z.string())
+    .min(1)
+    .max(2)
+    .describe(
+      "The folder in which they start, from the working directory, and that of their next version",
+    ),
+});
+
+export const workloadSchema = z.strictObject({
+  host: z.string().describe("The host of the client"),
+  ports: z.array(z.int().min(1).max(65_535)).min(1).describe("The TCP ports of the servers"),
+  write: z
+    .string()
+    .regex(/\{value\}/, "a request with {value}")
+    .describe("A request that stores {value}, such as PUT /{key} {value}"),
+  read: z
+    .string()
+    .regex(/\S/, "a request")
+    .describe("A request whose reply has that value, such as GET /{key}"),
+  headers: z
+    .array(z.string().regex(/^[\w-]+:[ -~]*$/, "NAME: VALUE"))
+    .default([])
+    .describe("HTTP headers of both requests"),
+  registers: z
+    .boolean()
+    .default(false)
+    .describe("Whether it also uses shared keys, for the property linearizable"),
+});

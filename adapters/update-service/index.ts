@@ -34,4 +34,5 @@ export {
   StoredService,
 } from "./store/index.js";
 export { followUpstream, ProxiedClient } from "./upstream/index.js";
+export { keepWatchingReboots } from "./watch-reboots.js";
 export { notifyWebhook } from "./webhook.js";

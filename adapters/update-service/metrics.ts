@@ -1,6 +1,6 @@
 import { type RequestHandler, Router } from "express";
 import { Counter, Gauge, Registry } from "prom-client";
-import { SECOND } from "../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type {
   AppRecord,
   Census,
@@ -77,9 +77,18 @@ const perComparison = per<Comparison>(["application", "version"], ({ state }) =>
     return [...byVersion].map(([version, comparison]) => [comparison, spec.name, version] as const);
   }),
 );
-const perRebootGroup = per<RebootGroup>(["reboot_group"], ({ state }) =>
-  [...state.rebootGroups].map(([name, group]) => [group, name]),
-);
+
+/** Makes a metric with one value for each reboot group. */
+const ofReboots = (
+  help: string,
+  value: (port: ServicePort, group: RebootGroup) => number,
+): Metric =>
+  perService(help, ["reboot_group"], (port) =>
+    [...port.state.rebootGroups].map(([name, group]) => [value(port, group), name]),
+  );
+
+const oldestSeconds = (now: Micros, starts: readonly Micros[]): number =>
+  (now - starts.reduce((a, b) => Math.min(a, b), now)) / SECOND;
 
 const WRITABLE = perService("1 if the log can be written. A standby has 0.", [], ({ problem }) => [
   [Number(problem === null)],
@@ -126,10 +135,23 @@ const GAUGES: Readonly<Record<string, Metric>> = {
       [others.lost, "others"],
     ],
   ),
-  reboot_slots: perRebootGroup("Slots for reboots.", [], ({ spec }) => [[spec.slots]]),
-  reboot_slots_held: perRebootGroup("Slots that hosts hold.", [], ({ holders }) => [
-    [holders.size],
-  ]),
+  reboot_slots: ofReboots("Slots for reboots.", (_, { spec }) => spec.slots),
+  reboot_slots_held: ofReboots("Slots that hosts hold.", (_, { holders }) => holders.size),
+  reboot_held_seconds: ofReboots("Age of the oldest slot in use.", (port, { holders }) =>
+    oldestSeconds(port.now(), [...holders.values()]),
+  ),
+  reboot_wait_seconds: ofReboots("Age of the oldest wait for a reboot.", (port, { spec }) => {
+    const waits = [...(port.state.rebootWatch?.waits.values() ?? [])];
+    return oldestSeconds(
+      port.now(),
+      waits.flatMap(({ group, since }) => (group === spec.name ? since : [])),
+    );
+  }),
+  reboots_stalled: ofReboots("1 if reboots have stalled.", ({ state }, { spec }) =>
+    Number(
+      [...(state.rebootWatch?.alarms.values() ?? [])].some(({ group }) => group === spec.name),
+    ),
+  ),
 };
 
 const COUNTERS: readonly (readonly [ServerFact["kind"], name: string, help: string])[] = [

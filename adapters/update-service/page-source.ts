@@ -37,6 +37,7 @@ export function troublesOf({ port, tasks }: Service): string[] {
       ({ node }) =>
         `The node ${node} may still be cordoned. Start the service with --context or --service-account, or uncordon it and free its slot.`,
     ),
+    ...[...(port.state.rebootWatch?.alarms.values() ?? [])].map(({ text }) => `The ${text}.`),
     ...Object.values(tasks).flatMap(({ problem }) => problem ?? []),
   ];
 }

@@ -18,7 +18,7 @@ const RETRY_MS_MAX = 300_000;
 
 const ALERTS: ReadonlySet<Activity["kind"]> = new Set(["rollout-halted", "rollout-stalled"]);
 
-/** Posts each halt and stall of a rollout, and each halt that ends by itself, in order and at least once. The log records how far it has got. */
+/** Posts each halt and stall, and each halt that ends by itself, in order and at least once. The log records how far it has got. */
 export function notifyWebhook(
   port: ServicePort,
   { url, pageUrl, retryMs = 1_000 }: WebhookOptions,
@@ -48,7 +48,9 @@ export function notifyWebhook(
       sent = alert;
     }
   };
-  const news = port.facts.pipe(filter(({ kind }) => kind === "server.rollout"));
+  const news = port.facts.pipe(
+    filter(({ kind }) => kind === "server.rollout" || kind === "server.reboots-stalled"),
+  );
   return repeated({ retryMs, intervalMs: RETRY_MS_MAX }, postAlerts, news);
 }
 
@@ -79,7 +81,8 @@ function isEcho({ rollouts, apps }: ServerState, { kind, rollout, at }: Activity
 
 function messageOf(state: ServerState, alert: Activity, pageUrl: string | URL): string {
   const rollout = state.rollouts.get(alert.rollout ?? -1);
-  const url = new URL(`#/rollout?id=${alert.rollout}`, pageUrl).href;
+  const page = alert.rollout === undefined ? "#/reboots" : `#/rollout?id=${alert.rollout}`;
+  const url = new URL(page, pageUrl).href;
   return JSON.stringify({
     id: alert.id,
     event: alert.kind,

@@ -58,6 +58,13 @@ export interface AppView extends AppSpec {
 export interface StrayView extends Omit<Stray, "others"> {
   /** The last hosts that were refused for this reason, the latest first. */
   readonly hosts: readonly string[];
+  /** For `no-slot`: the hosts that have waited longest, each with its own reason. */
+  readonly waits?: readonly {
+    readonly host: string;
+    readonly node: string | null;
+    readonly reason: string;
+    readonly since: Instant;
+  }[];
   /** Why they are refused, without a full stop. */
   readonly sentence: string;
   /** What to do about it, in sentences. */

@@ -1,4 +1,9 @@
-import { isFull, type ServerState, type Stray } from "../operate/update-server/index.js";
+import {
+  isFull,
+  nodeNameOf,
+  type ServerState,
+  type Stray,
+} from "../operate/update-server/index.js";
 import type { Moment } from "./moment.js";
 import type { StrayView } from "./overview.js";
 
@@ -45,8 +50,25 @@ function withoutGroup({ appId, track, arch }: Stray, { apps }: ServerState): Tol
   ];
 }
 
+const WAITS_SHOWN = 100;
+
+/** The hosts of a reboot group that wait, and get their updates elsewhere. */
+function waitsIn({ state, epoch }: Moment, name: string): NonNullable<StrayView["waits"]> {
+  const apps = [...state.apps.values()];
+  return [...(state.rebootWatch?.waits ?? [])]
+    .filter(([host, { group }]) => group === name && !apps.some(({ hosts }) => hosts.has(host)))
+    .slice(0, WAITS_SHOWN)
+    .map(([host, { reason, since }]) => ({
+      host,
+      node: nodeNameOf(state, host),
+      reason,
+      since: epoch + since,
+    }));
+}
+
 /** Returns the requests that were refused, the latest first, without the hosts that have been accepted since. */
-export function strayViews({ state, epoch }: Moment): StrayView[] {
+export function strayViews(moment: Moment): StrayView[] {
+  const { state, epoch } = moment;
   return [...state.strays.values()].reverse().flatMap(({ others = [], ...stray }) => {
     const { reason, appId } = stray;
     const known = state.apps.get(appId)?.hosts;
@@ -54,10 +76,20 @@ export function strayViews({ state, epoch }: Moment): StrayView[] {
       .filter(({ host, at }) => (known?.get(host)?.heardAt ?? at) <= at)
       .map(({ host }) => host);
     if (hosts.length === 0 || (reason === "full" && !isFull(state))) return [];
+    const waits = reason === "no-slot" ? waitsIn(moment, stray.track) : [];
+    if (waits.some((wait) => wait.reason !== stray.detail))
+      stray.detail = "of the reasons listed for each";
     const [sentence, advice] = (reason === undefined ? withoutGroup : REASONS[reason])(
       stray,
       state,
     );
-    return { ...stray, at: epoch + stray.at, hosts, sentence, advice };
+    return {
+      ...stray,
+      at: epoch + stray.at,
+      hosts,
+      sentence,
+      advice,
+      ...(waits.length > 0 && { waits }),
+    };
   });
 }

@@ -22,7 +22,10 @@ const NUMBERS: Readonly<Partial<Record<Activity["kind"], Numbers>>> = {
 
 /** A change of a channel has a version only if it published one. */
 const numbersOf = ({ kind, version }: Activity): Numbers =>
-  (version === undefined ? undefined : NUMBERS[kind]) ?? { class: 0, severity: INFO };
+  (version === undefined && kind !== "rollout-stalled" ? undefined : NUMBERS[kind]) ?? {
+    class: 0,
+    severity: INFO,
+  };
 
 const time = fields.parameter(
   z.iso.datetime({ offset: true, error: "a time such as 2026-01-31T12:00:00Z" }).optional(),

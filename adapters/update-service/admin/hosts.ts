@@ -110,7 +110,18 @@ function refused({ state, now }: Call): Json {
   const strays = strayViews({ state, now, epoch: state.service.config.epoch });
   return {
     refused: strays.map(
-      ({ reason = "no-group", appId, track, arch, requests, at, hosts, sentence, advice }) => ({
+      ({
+        reason = "no-group",
+        appId,
+        track,
+        arch,
+        requests,
+        at,
+        hosts,
+        sentence,
+        advice,
+        waits,
+      }) => ({
         reason,
         application_id: appId,
         track,
@@ -119,6 +130,9 @@ function refused({ state, now }: Call): Json {
         last_ts: timeText(at),
         hosts,
         text: `${sentence}. ${advice}`,
+        ...(waits && {
+          waits: waits.map(({ since, ...wait }) => ({ ...wait, since_ts: timeText(since) })),
+        }),
       }),
     ),
   };

@@ -1,5 +1,5 @@
 /** Connects the drains of the service's machine to a cluster. */
 export type { ServedCluster } from "./cluster.js";
 export { keepDraining } from "./keep-draining.js";
-export { forgetNodes } from "./keep-listing.js";
+export { forgetNodes, listingIntervalMs } from "./keep-listing.js";
 export { NodeLooks } from "./looks.js";

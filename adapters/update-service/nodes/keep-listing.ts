@@ -1,3 +1,4 @@
+import type { Micros } from "../../../core/kernel/index.js";
 import { listingChanges } from "../../../core/operate/update-server/index.js";
 import { reasonOf } from "../../live/index.js";
 import { type BackgroundTask, repeated } from "../background.js";
@@ -9,11 +10,15 @@ const INTERVAL_MS = { min: 1_000, max: 60_000 };
 /** A short timeout needs more listings, so that a loss rests on several. */
 const LISTINGS_PER_TIMEOUT = 4;
 
+export function listingIntervalMs(timeout: Micros): number {
+  const wantedMs = timeout / 1_000 / LISTINGS_PER_TIMEOUT;
+  return Math.min(INTERVAL_MS.max, Math.max(INTERVAL_MS.min, wantedMs));
+}
+
 /** Tells the machine which nodes are ready. A wrong context or role also shows in this way, before a host asks. */
 export function keepListing(port: ServicePort, cluster: ServedCluster): BackgroundTask {
   const timeout = cluster.readyTimeout;
-  const wantedMs = timeout / 1_000 / LISTINGS_PER_TIMEOUT;
-  const intervalMs = Math.min(INTERVAL_MS.max, Math.max(INTERVAL_MS.min, wantedMs));
+  const intervalMs = listingIntervalMs(timeout);
   return repeated({ intervalMs, retryMs: 5_000 }, async (closed) => {
     const nodes = await cluster.list().then(withIds, reasonOf);
     if (closed.aborted) return;

@@ -8,7 +8,7 @@ import {
   listNodes,
 } from "../../../adapters/twin/steps/index.js";
 import type { ServedCluster } from "../../../adapters/update-service/index.js";
-import { MINUTE } from "../../../core/kernel/index.js";
+import { MINUTE, type Micros } from "../../../core/kernel/index.js";
 import { parseServiceDrain, readText } from "../../../sim/scenario/index.js";
 import { checkContext } from "../../flags/hosts.js";
 import { acceptOrThrow, readDurationFlag, refuse } from "../../flags/live.js";
@@ -27,16 +27,19 @@ const MOUNTED = "/var/run/secrets/kubernetes.io/serviceaccount";
 /** Nobody watches a service, so unlike the driver it doesn't wait for ever by default. */
 const DRAIN_TIMEOUT = 30 * MINUTE;
 
+/** It also limits reboots without a cluster. @throws FlagError */
+export const readReadyTimeout = ({ readyTimeout = "10m" }: ClusterFlags): Micros =>
+  readDurationFlag("--ready-timeout", readyTimeout);
+
 /** Returns the cluster whose nodes are drained, if any. It sends no request. @throws FlagError */
 export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
-  const { drainPolicy: path, skipDrain: skipped = [], keepPod, readyTimeout } = flags;
+  const { drainPolicy: path, skipDrain: skipped = [], keepPod } = flags;
   const kubectl = readLogin(flags);
   if (kubectl === undefined) {
     const given = {
       "--drain-policy": path,
       "--skip-drain": skipped[0],
       "--keep-pod": keepPod,
-      "--ready-timeout": readyTimeout,
     };
     const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
     if (flag === undefined) return undefined;
@@ -50,7 +53,7 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
     list: () => listNodes(kubectl),
     perform: (effect) => nodes.perform(effect),
     timeout: policy.timeout ?? DRAIN_TIMEOUT,
-    readyTimeout: readDurationFlag("--ready-timeout", readyTimeout ?? "10m"),
+    readyTimeout: readReadyTimeout(flags),
     skipped,
   };
 }

@@ -85,7 +85,7 @@ export function updateServiceCommand(): Command {
     .option("--drain-policy <file>", "take reboot.drain and reboot.budgets from this policy file")
     .option(
       "--ready-timeout <duration>",
-      "an updated node must be ready after this time (default: 10m)",
+      "an updated node must be ready after this time, and a reboot over after twice that (default: 10m)",
     )
     .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", collect, [])
     .option("--keep-pod <uid>", "the service's own pod, which no drain evicts")

@@ -4,7 +4,7 @@ import { DAY, HOUR, MILLISECOND, type Micros, SECOND } from "../../../core/kerne
 import { readSize } from "../../../sim/scenario/index.js";
 import { readPlace } from "../../flags/listen.js";
 import { readCountFlag, readDurationFlag, readTls, readUrl, refuse } from "../../flags/live.js";
-import { type ClusterFlags, readCluster } from "./cluster.js";
+import { type ClusterFlags, readCluster, readReadyTimeout } from "./cluster.js";
 import { readStorage } from "./storage.js";
 
 export interface ServiceFlags extends ClusterFlags {
@@ -71,6 +71,7 @@ export function readOptions(flags: ServiceFlags) {
     webhook: readUrl("--webhook", flags.webhook),
     etcdTls: readTls({ cacert, cert, key }, ETCD_FLAGS),
     cluster: readCluster(flags),
+    readyTimeout: readReadyTimeout(flags),
     rate: readCountFlag("--max-rate", flags.maxRate, 0, 1_000_000) * speed || undefined,
     settings: {
       // A host would expire between two of its checks, and lose its place.

@@ -13,6 +13,7 @@ import {
   importRoutes,
   keepBands,
   keepDraining,
+  keepWatchingReboots,
   monitoring,
   notifyWebhook,
   ownChange,
@@ -199,6 +200,8 @@ function startTasks(service: Service, options: ServiceOptions, url: string): () 
   if (cluster !== undefined) tasks.kubernetes = keepDraining(port, cluster);
   const subscription = keepBands(service);
   subscription.add(reportDrains(port));
+  // It can fail only with the log, which has its own problem.
+  subscription.add(keepWatchingReboots(port, options.readyTimeout).close);
   subscription.add(
     port.facts.subscribe((fact) => {
       if (fact.kind === "server.changed") say(`${fact.author} ${fact.text}`);

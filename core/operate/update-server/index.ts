@@ -53,6 +53,7 @@ export type {
 export { MIRRORED_CHANGES, ServiceMirror } from "./mirror.js";
 export { earlierStages, evidenceOf, holdOf, trierLimit } from "./promotion.js";
 export { listingChanges, lostNodes, lostNodesText, plainId } from "./readiness/index.js";
+export { nodeNameOf } from "./reboot-alarms.js";
 export { lookForSlot, slotRequestOf } from "./reboots.js";
 export { type LoggedStep, recall, upgradeState } from "./recall.js";
 export { actionsOf } from "./rollouts.js";

@@ -10,7 +10,7 @@ import type {
 import type { NodeLook, NodeReply, NodeRequest } from "../rollout/index.js";
 import type { Arch } from "./catalog.js";
 import type { Change, ChangeResult } from "./change.js";
-import type { Drain, HaltReason, ListedNode, RolloutEvent } from "./state.js";
+import type { Drain, HaltReason, ListedNode, RebootAlarm, RolloutEvent } from "./state.js";
 
 /** What a request says of its host, besides what decides about updates. The caller limits the length of all texts. */
 export interface Contact {
@@ -45,6 +45,16 @@ export interface DrainFact
   extends Omit<Drain, "phase" | "since" | "clearedAt" | "askedAt" | "pods"> {
   readonly kind: "server.drain";
   readonly phase: Drain["phase"] | "over";
+}
+
+export interface AlarmFact extends RebootAlarm {
+  readonly kind: "server.reboots-stalled";
+}
+
+/** A host that cannot be drained has given up its place in a rollout, or has won one again. */
+export interface PlaceFact {
+  readonly kind: "server.place-yielded" | "server.place-regained";
+  readonly host: string;
 }
 
 /** How a listing of the nodes differs from the state. */
@@ -88,6 +98,11 @@ export interface Exchanges {
     readonly question: { readonly listing: ListingChanges | null; readonly timeout: Micros };
     readonly answer: { readonly ok: true };
   };
+  readonly reboots: {
+    /** Looks for reboots that don't advance. `timeout` is that of `nodes`. */
+    readonly question: { readonly timeout: Micros };
+    readonly answer: { readonly ok: true };
+  };
   readonly change: {
     /** `zone` has the offsets of the time zone that a group's policy names. */
     readonly question: {
@@ -121,6 +136,8 @@ export type ServerFact =
   | ServiceFact
   | fleetlock.FleetLockFact
   | DrainFact
+  | AlarmFact
+  | PlaceFact
   /** A node is not ready in time after its update, or no longer counts as such. */
   | {
       readonly kind: "server.node-lost" | "server.node-cleared";

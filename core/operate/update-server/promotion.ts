@@ -20,6 +20,7 @@ import { CHECK_ROUND, isGone } from "./silence.js";
 import { awaitsSurvivors } from "./slow-start.js";
 import type { GroupRecord, HostRecord, ServerState } from "./state.js";
 import {
+  type AppScope,
   archOf,
   type GroupScope,
   groupsFor,
@@ -50,7 +51,14 @@ export function outcomesOf(
   return sum;
 }
 
-function hasWorkedIn(groups: Iterable<Group>, version: string): boolean {
+/** Whether a host has staged a release but is not trying it, because its node could not be drained. A new grant ends that. */
+export function hasYielded({ app, records }: AppScope, host: string): boolean {
+  if (!records.yielded?.has(host)) return false;
+  const instance = app.instances.get(host);
+  return instance?.awaitsReboot === true && instance.updateInProgress;
+}
+
+export function hasWorkedIn(groups: Iterable<Group>, version: string): boolean {
   const { failed, ended } = outcomesOf(groups, version);
   return ended > failed;
 }
@@ -148,7 +156,9 @@ function awaitsSoak(
     const open = rollout.openTurn ?? Math.min(...waves.map(({ at }) => at));
     return (turnOf(group.policy, host, rollout.version) ?? 0) > open;
   }
-  if (rollout.openTurn !== undefined || app.instances.get(host)?.updateInProgress) return false;
+  const isAside = (id: string): boolean => hasYielded({ app, records }, id);
+  const isTrying = app.instances.get(host)?.updateInProgress && !isAside(host);
+  if (rollout.openTurn !== undefined || isTrying) return false;
   if (updateStats(state.service, app, group, now).inProgress > 0) return true;
   // If the first host fails, vanishes or leaves the group, another one takes its turn, until they are enough for a halt.
   const trial = group.trials.get(rollout.version);
@@ -160,7 +170,9 @@ function awaitsSoak(
     return record.heardAt >= (record.updatedAt ?? Infinity) + soak;
   };
   const ended = [...(trial?.ended ?? [])].filter((id) => isHere(id) && !hasSurvived(id));
-  const others = [...ended, ...(trial?.open.keys() ?? [])].filter((id) => id !== host);
+  const others = [...ended, ...(trial?.open.keys() ?? [])].filter(
+    (id) => id !== host && !isAside(id),
+  );
   if (others.length >= lossLimit(group.policy)) return true;
   return ended.some((id) => {
     const record = records.hosts.get(id);
@@ -199,7 +211,7 @@ function hasEnoughTriers(
   const limit = failed > 0 ? 1 : wasOffered ? Infinity : trierLimit(policy);
   const open = triers.flatMap(({ trials }) => trials.get(version)?.open ?? []);
   // To offer it again reaches no further host.
-  if (open.some((hosts) => hosts.has(host))) return false;
+  if (open.some((hosts) => hosts.has(host)) && !hasYielded(scope, host)) return false;
   let [lost, trying] = [0, 0];
   for (const hosts of open) {
     // Hosts that are lost are the first ones, so the others need no walk.
@@ -209,6 +221,8 @@ function hasEnoughTriers(
       lost++;
       rest--;
     }
+    for (const id of records.yielded ?? [])
+      if (hosts.has(id) && hasYielded(scope, id) && !app.instances.get(id)?.isLost) rest--;
     trying += rest;
   }
   return lost > 0 ? trying > 0 || failed + lost >= lossLimit(policy) : trying >= limit;
@@ -271,6 +285,7 @@ export function evidenceOf(
     else if (isAway) found.absent++;
     else {
       found.pending++;
+      if (hasYielded({ app, records }, instance.host)) continue;
       found.firstTurn = Math.min(
         found.firstTurn,
         turnOf(policy, instance.host, rollout.version) ?? LAST_TURN,

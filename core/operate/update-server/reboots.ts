@@ -1,11 +1,20 @@
-import { fleetlock, type Instance } from "../../models/update/index.js";
+import { fleetlock } from "../../models/update/index.js";
 import { type Refusal, waitCause } from "../../rules/waits/index.js";
 import { addStray } from "./checks.js";
-import { beginReturn, drainProblem, followDrain, lookForDrain } from "./drains/index.js";
+import {
+  beginReturn,
+  drainProblem,
+  followDrain,
+  isBeforeGrant,
+  lookForDrain,
+} from "./drains/index.js";
 import { hostRecord } from "./hosts.js";
 import type { Answer, Health, LookRequest, Question, ServerFact } from "./messages.js";
+import { hasFreePlace, type KnownHost, movePlace, yieldPlace } from "./places.js";
+import { hasYielded } from "./promotion.js";
+import { noteProgress, noteWait } from "./reboot-alarms.js";
 import type { Drain, HostRecord, RebootGroup, ServerState } from "./state.js";
-import { appScopes, type GroupScope, groupScope, type Step } from "./step.js";
+import { appScopes, groupScope, type Step } from "./step.js";
 import { reportStaged } from "./zincati.js";
 
 const DONE: fleetlock.FleetLockAnswer = { status: 200, body: "" };
@@ -27,14 +36,18 @@ export function lookForSlot(
 ): LookRequest | null {
   const group = state.rebootGroups.get(name);
   if (group === undefined || purpose === "unlock") return null;
-  const refusal = releaseProblem(state, host) ?? slotProblem(group, host, health);
+  const refusal = releaseProblem(state, host) ?? slotProblem(state, group, host, health);
   return refusal === null ? lookForDrain(state, host) : null;
 }
 
 /** Says how the drain of a host's node goes on. */
 export function answerNode(step: Step, question: Question<"node">): Answer<"node"> {
   const stop = releaseProblem(step.state, question.host);
-  return { next: followDrain(step, question, stop && waitCause(stop)) };
+  const next = followDrain(step, question, stop && waitCause(stop));
+  const isCancelled = step.state.drains?.get(question.host)?.phase === "cancelled";
+  if (isCancelled && stop === null && step.decided === undefined)
+    yieldPlace(step, findHost(step.state, question.host));
+  return { next };
 }
 
 /** Answers a FleetLock request. Its host need not get its updates from this service. */
@@ -60,6 +73,7 @@ export function answerFleetLock(
   const group = state.rebootGroups.get(name) as RebootGroup;
   const drain = drainWithSlot(state, host);
   if (purpose === "unlock") {
+    noteWait(step, name, host, null);
     // The slot of a drain is free only when its node is back.
     if (drain !== undefined) beginReturn(step, drain, "its host no longer wants to reboot");
     if (drain?.group !== name && group.holders.delete(host))
@@ -87,8 +101,12 @@ export function answerFleetLock(
       reason: "no-slot",
       detail: reason,
     });
+  // A holder that was held back has its full time for the reboot.
+  if (reason === null && state.rebootWatch?.waits.has(host)) group.holders.set(host, step.now);
+  noteWait(step, name, host, reason);
   if (reason !== null) return fleetlock.failure(409, "failed_lock", reason);
   if (hadGrant) return DONE;
+  noteProgress(state, name);
   group.holders.set(host, step.now);
   if (record !== undefined) record.boots += 1;
   // The hosts that still wait are listed again with their next request.
@@ -115,13 +133,22 @@ function judge(
 ): string | null {
   const { name } = group.spec;
   const drain = drainWithSlot(step.state, host);
-  const refusal = releaseProblem(step.state, host) ?? slotProblem(group, host, health);
+  const refusal = releaseProblem(step.state, host) ?? slotProblem(step.state, group, host, health);
   if (refusal !== null) {
     if (drain?.group === name) beginReturn(step, drain, waitCause(refusal));
     return waitCause(refusal);
   }
-  if (node === undefined && drain === undefined) return null;
-  const problem = drainProblem(step, { host, group: name }, node ?? null);
+  const known = findHost(step.state, host);
+  const needsPlace = known !== undefined && hasYielded(known.scope, host);
+  const hold: Refusal | null =
+    needsPlace && !hasFreePlace(step, known) ? { rule: "no-place" } : null;
+  const problem =
+    node === undefined && drain === undefined
+      ? hold
+      : drainProblem(step, { host, group: name }, node ?? null, hold);
+  if (problem?.rule === "cordon-waits" || problem?.rule === "no-node") yieldPlace(step, known);
+  else if (needsPlace && (problem === null || problem.rule === "draining"))
+    movePlace(step, known, "server.place-regained");
   return problem && waitCause(problem);
 }
 
@@ -135,12 +162,7 @@ function recalledRefusal(
   return refused?.reason ?? record?.refusal ?? "";
 }
 
-interface KnownHost {
-  readonly scope: GroupScope;
-  readonly instance: Instance;
-}
-
-function findHost(state: ServerState, host: string): KnownHost | undefined {
+export function findHost(state: ServerState, host: string): KnownHost | undefined {
   return appScopes(state).flatMap((inApp) => {
     const instance = inApp.app.instances.get(host);
     const scope = instance && groupScope(inApp, instance.groupId);
@@ -171,15 +193,20 @@ function releaseProblem(state: ServerState, host: string): Refusal | null {
 }
 
 function slotProblem(
+  { drains }: ServerState,
   { spec, holders }: RebootGroup,
   host: string,
   health: Health | null,
 ): Refusal | null {
   const others = holders.size - (holders.has(host) ? 1 : 0);
   if (others >= spec.slots && !holders.has(host)) return { rule: "no-free-slot", group: spec.name };
-  if (spec.gates.length + spec.etcd.length === 0) return null;
+  // A drain may turn a gate red by itself, so gates decide only before the cordon.
+  const drain = drains?.get(host);
+  const isOut = drain?.group === spec.name && (isBeforeGrant(drain) || drain.phase === "granted");
+  if ((isOut || spec.gates.length === 0) && spec.etcd.length === 0) return null;
   if (health === null) return { rule: "health-unknown" };
-  if (health.failing.length > 0) return { rule: "gate-fails", gates: health.failing.join("; ") };
+  if (!isOut && health.failing.length > 0)
+    return { rule: "gate-fails", gates: health.failing.join("; ") };
   if (spec.etcd.length === 0) return null;
   if (health.etcd === null) return { rule: "quorum-unknown" };
   // FleetLock doesn't say which member a host is. So each holder counts as one that is healthy and about to go.

@@ -4,6 +4,8 @@ import type { Micros } from "../../kernel/index.js";
 import { withHalt } from "./defaults.js";
 import { applyDrainFact } from "./drains/index.js";
 import type { Answer, ServerFact, ServerStimulus } from "./messages.js";
+import { movePlace } from "./places.js";
+import { findHost } from "./reboots.js";
 import { actionsOf, halted, holdHalted, report, steer, withdrawHalt } from "./rollouts.js";
 import { carryOut } from "./server.js";
 import type { ServerState } from "./state.js";
@@ -32,6 +34,11 @@ export function recall(
   const own = carryOut(step, stimulus);
   for (const fact of facts) if (fact.kind === "server.rollout") recallEvent(step, fact);
   for (const fact of facts) if (fact.kind === "server.drain") applyDrainFact(step, fact);
+  for (const fact of facts) {
+    if (fact.kind !== "server.place-yielded" && fact.kind !== "server.place-regained") continue;
+    const known = findHost(state, fact.host);
+    if (known !== undefined) movePlace(step, known, fact.kind);
+  }
   stopFloor(step, facts);
   return own !== undefined && "problem" in own ? own.message : null;
 }

@@ -6,6 +6,7 @@ import { DEFAULT_SETTINGS } from "./defaults.js";
 import { judgeNodes } from "./losses.js";
 import type { Answer, ServerEffect, ServerFact, ServerStimulus } from "./messages.js";
 import { followListing } from "./readiness/index.js";
+import { watchReboots } from "./reboot-alarms.js";
 import { answerFleetLock, answerNode } from "./reboots.js";
 import type { ServerConfig, ServerState } from "./state.js";
 import { newStep, type Step } from "./step.js";
@@ -75,6 +76,9 @@ export function carryOut(step: Step, question: ServerStimulus): Answer | undefin
     case "nodes":
       followListing(step, question);
       if (question.listing !== null && step.decided === undefined) judgeNodes(step);
+      return { ok: true };
+    case "reboots":
+      watchReboots(step, question);
       return { ok: true };
     case "change":
       return makeChange(step, question);

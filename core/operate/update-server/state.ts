@@ -37,6 +37,8 @@ export interface ServerState {
   readonly rebootGroups: Map<string, RebootGroup>;
   /** By host. Absent while there is none. */
   drains?: Map<string, Drain>;
+  /** Absent until the first question `reboots`, which older logs lack. */
+  rebootWatch?: RebootWatch;
   /** Absent while no node is known. */
   cluster?: KnownCluster;
   /** The oldest first. */
@@ -60,6 +62,8 @@ interface Created {
 }
 
 export interface AppRecord extends Created {
+  /** Hosts that gave up their places, because they could not be drained. See `hasYielded`. Absent while there is none. */
+  yielded?: Set<string>;
   spec: AppSpec;
   readonly releases: Map<string, ReleaseRecord>;
   readonly channels: Map<string, ChannelRecord>;
@@ -272,6 +276,32 @@ export interface RebootGroup {
   spec: RebootGroupSpec;
   /** The hosts that have a slot, and since when. */
   readonly holders: Map<string, Micros>;
+}
+
+/** A host whose last request for a reboot was refused. */
+export interface RebootWait {
+  readonly group: string;
+  /** A clause. */
+  readonly reason: string;
+  readonly since: Micros;
+  readonly askedAt: Micros;
+  /** For how long an obstacle has refused it while its group made no progress. */
+  blockedFor: Micros;
+}
+
+/** The reboots of a group don't advance. */
+export interface RebootAlarm {
+  readonly group: string;
+  /** The holder that is not back. Absent if hosts are refused. */
+  readonly host?: string;
+  /** That of the activity. */
+  readonly text: string;
+}
+
+export interface RebootWatch {
+  /** By host, the oldest first. */
+  readonly waits: Map<string, RebootWait>;
+  alarms: Map<string, RebootAlarm>;
 }
 
 /** The way of a node of Kubernetes out of service and back. Its host holds a slot, unless an operator has `freed` that. */

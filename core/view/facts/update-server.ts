@@ -115,9 +115,21 @@ export const UPDATE_SERVER: Rows<"server"> = {
     (fact) =>
       `the node ${plainly(fact, "node")} was not ready after its update to ${plainly(fact, "version")}`,
   ),
+  "server.place-regained": told(
+    "A host that had let others go first has a place in its rollout again",
+    ({ text }) => `${text("host")} had a place in its rollout again`,
+  ),
+  "server.place-yielded": told(
+    "A host that cannot be drained has given up its place in a rollout",
+    ({ text }) => `${text("host")} let other hosts go first, because it could not be drained`,
+  ),
   "server.reboot-refused": told(
     "The service has a new reason to refuse a host's reboot",
     (fact) => `${fact.text("host")} was refused its reboot${because(plainly(fact, "reason"))}`,
+  ),
+  "server.reboots-stalled": told(
+    "The holder of a slot is not back in time, or a host has been refused its reboot for hours",
+    (fact) => plainly(fact, "text"),
   ),
   "server.rollout": told(
     "A rollout started, stalled or ended, or was halted, paused or resumed",

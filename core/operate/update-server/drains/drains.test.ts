@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { MINUTE } from "../../../kernel/index.js";
 import type { NodeRequest } from "../../rollout/index.js";
 import { Nodes } from "../testing/fleet/nodes.js";
-import { fleetLock } from "../testing/questions.js";
+import { FCOS, fleetLock, graph } from "../testing/questions.js";
 import { Service } from "../testing/service.js";
 import { dueLook } from "./index.js";
 
@@ -189,4 +189,43 @@ test("every fleet reboots, and loses neither its quorum nor a last replica that 
     expect([...backAt.keys()].sort()).toEqual(names);
   });
   fc.assert(promises, { numRuns: 100 });
+});
+
+test("a canary that cannot be drained lets one other host go first, and then needs a place again", () => {
+  const [old, next] = ["41.1.3.0", "41.2.3.0"];
+  const service = new Draining(
+    FCOS.policy({ safeMode: true, periodInterval: MINUTE }),
+    FCOS.release(next),
+    FCOS.publish(next),
+  );
+  const isOffered = (host: string, version = old): boolean => {
+    service.wait(2 * MINUTE);
+    const reply = service.ask<"graph">(graph(host, version));
+    return reply.ok && reply.graph.edges.length > 0;
+  };
+  expect([isOffered("a"), isOffered("b")]).toEqual([true, false]);
+  service.nodes.report("a", false, "first");
+  expect(service.lock("a")).toContain("cannot be drained");
+  expect([isOffered("b"), isOffered("c")]).toEqual([true, false]);
+  service.nodes = new Nodes(["a", "b"]);
+  expect(service.lock("a")).toContain("waits for a place");
+  isOffered("b", next);
+  expect(service.lock("a")).toContain("is being drained");
+});
+
+test("a gate decides only before the cordon", () => {
+  const group = { name: "default", slots: 1, gates: ["http://127.0.0.1/"], etcd: [] };
+  const service = new Draining({ kind: "put-reboot-group", group });
+  const lock = (...failing: string[]): string =>
+    service.reply(
+      service.nodes.withLook(
+        service.state,
+        "a",
+        fleetLock("pre-reboot", "a", { failing, etcd: null }),
+      ),
+    );
+  expect(lock("store")).toContain("gate fails");
+  lock();
+  service.work(2);
+  expect(lock("store")).toBe("");
 });

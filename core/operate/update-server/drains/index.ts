@@ -9,5 +9,5 @@
  * requests.ts has what the requests of a host cause, and follow.ts what the replies of Kubernetes do.
  */
 export { dueLook, followDrain, STALE_READINESS } from "./follow.js";
-export { applyDrainFact, beginReturn, enter } from "./phases.js";
+export { applyDrainFact, beginReturn, enter, isBeforeGrant } from "./phases.js";
 export { drainProblem, lookForDrain } from "./requests.js";

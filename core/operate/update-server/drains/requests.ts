@@ -25,8 +25,17 @@ export function lookForDrain(state: ServerState, host: string): LookRequest | nu
     : null;
 }
 
-/** Decides about a host that all other rules let reboot, and begins its drain. Returns null if it may reboot now. */
-export function drainProblem(step: Step, asker: Asker, seen: NodeEvidence | null): Refusal | null {
+/**
+ * Decides about a host that all other rules let reboot, and begins its drain. Returns null if it may reboot now.
+ *
+ * @param hold - keeps a drain from beginning. An obstacle on the node comes first, because somebody has to remove that
+ */
+export function drainProblem(
+  step: Step,
+  asker: Asker,
+  seen: NodeEvidence | null,
+  hold: Refusal | null,
+): Refusal | null {
   const drain = step.state.drains?.get(asker.host);
   if (drain !== undefined) {
     const { node, group, detail } = drain;
@@ -40,7 +49,7 @@ export function drainProblem(step: Step, asker: Asker, seen: NodeEvidence | null
   if (seen === null) return NOT_LOOKED;
   const { node, error } = seen.sight;
   if (error !== "") return { rule: "node-unknown", error };
-  if (drain === undefined) return begin(step, asker, seen);
+  if (drain === undefined) return begin(step, asker, seen, hold);
   if (node?.isCordoned) return grant(step, { ...drain, bootId: node.bootId }, seen);
   beginReturn(step, drain, node === null ? "it has left the cluster" : UNCORDONED);
   return { rule: "node-returning", node: drain.node };
@@ -61,7 +70,12 @@ function grant(step: Step, drain: Drain, { sight, away }: NodeEvidence): Refusal
   return { rule: "node-needed", node: drain.node, obstacle };
 }
 
-function begin(step: Step, asker: Asker, { sight, away }: NodeEvidence): Refusal {
+function begin(
+  step: Step,
+  asker: Asker,
+  { sight, away }: NodeEvidence,
+  hold: Refusal | null,
+): Refusal {
   // Its kubelet may report another machine ID, and then a grant would reboot a node with all its pods.
   if (sight.node === null) return { rule: "no-node" };
   const { name: node, machineId, bootId, isReady, isCordoned } = sight.node;
@@ -72,6 +86,7 @@ function begin(step: Step, asker: Asker, { sight, away }: NodeEvidence): Refusal
   const obstacles = isReady ? obstaclesIn(sight) : ["it is not ready"];
   if (obstacles.length > 0)
     return { rule: "cordon-waits", node, obstacle: obstaclesText(obstacles) };
+  if (hold !== null) return hold;
   const doubt = outlook.verdict === "drains" ? "" : outlookText(outlook);
   enter(step, { ...asker, node, machineId, bootId, ownsCordon: !isCordoned }, "cordoning", doubt);
   return { rule: "draining", node };

@@ -8,7 +8,7 @@
  *
  * listing.ts keeps what the API has said, watches.ts moves each watch, and verdicts.ts says what that means for a release.
  */
-export { listingChanges, plainId } from "./listing.js";
+export { listingChanges, nodeOfHost, plainId } from "./listing.js";
 export {
   areNodesBack,
   haltingNodes,

@@ -21,6 +21,12 @@ export function Strays({ strays }: { strays: readonly StrayView[] }): ReactNode 
           <Fix stray={stray} />
         </div>
       </div>
+      {stray.waits?.map(({ host, node, reason, since }) => (
+        <p key={host}>
+          <code>{node ?? host}</code> first asked <Time at={since} form="distance" />, and waits
+          because {reason}.
+        </p>
+      ))}
       <p>{stray.advice}</p>
       <p className="faint">
         {formatCount(stray.requests)} {plural(stray.requests, "request")}, the last one{" "}

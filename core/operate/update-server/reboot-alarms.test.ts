@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { MINUTE } from "../../kernel/index.js";
+import { fleetLock } from "./testing/questions.js";
+import { Service } from "./testing/service.js";
+
+const group = { name: "default", slots: 1, gates: ["http://127.0.0.1/"], etcd: [] };
+
+class Watched extends Service {
+  constructor() {
+    super({ kind: "put-reboot-group", group });
+  }
+
+  lock(host: string, ...failing: string[]): void {
+    this.ask<"fleet-lock">(fleetLock("pre-reboot", host, { failing, etcd: null }));
+  }
+
+  /** Returns all alarms so far. The `waiting` hosts meet a red gate. */
+  watch(minutes: number, ...waiting: string[]): string[] {
+    for (let minute = 0; minute < minutes; minute++) {
+      this.wait(MINUTE);
+      this.ask<"reboots">({ kind: "reboots", timeout: 10 * MINUTE });
+      for (const host of waiting) this.lock(host, "store");
+    }
+    return this.state.activity.flatMap(({ kind, text }) =>
+      kind === "rollout-stalled" ? text : [],
+    );
+  }
+}
+
+test("a holder that doesn't return raises one alarm after 20 minutes, which its return ends", () => {
+  const service = new Watched();
+  service.lock("a");
+  expect(service.watch(19, "b")).toEqual([]);
+  expect(service.watch(1, "b")).toEqual([expect.stringContaining("host a has not reported back")]);
+  expect(service.watch(300, "b")).toHaveLength(1);
+  service.ask<"fleet-lock">(fleetLock("steady-state", "a"));
+  service.watch(5, "b");
+  expect(service.state.rebootWatch?.alarms.size).toBe(0);
+});
+
+test("refused hosts share one alarm, and only once no other host reboots", () => {
+  const service = new Watched();
+  for (const host of "cdef") {
+    service.lock(host);
+    service.ask<"fleet-lock">(fleetLock("steady-state", host));
+    expect(service.watch(60, "a", "b")).toEqual([]);
+  }
+  expect(service.watch(70, "a", "b")).toEqual([
+    expect.stringMatching(/a, like 1 other host,.*store/),
+  ]);
+});

@@ -86,7 +86,8 @@ rollback) : >$S/staged; toggle;;
       "dev/disk/by-partlabel/USR-B": "",
     },
     programs: {
-      boot: `${PARTITIONS}best=0
+      // Its boot loader writes only the first partition table.
+      boot: `${PARTITIONS}best=0; : >$S/stale-table
 for s in A B; do use $s; [ $priority -gt $best ] && [ $tries$successful != 00 ] && best=$priority slot=$s; done
 use $slot; tries=0; save $slot; echo $slot >$S/slot; echo $version >$S/running; : >$S/staged`,
       rootdev: "echo /dev/vda$(tr AB 34 <$S/slot)",
@@ -94,7 +95,8 @@ use $slot; tries=0; save $slot; echo $slot >$S/slot; echo $version >$S/running; 
 case $1 in
 show) for s in A B; do use $s
   printf '2 2 %s  Label: "USR-%s"\\n  Attr: priority=%s tries=%s successful=%s\\n' $(echo $s | tr AB 34) $s $priority $tries $successful; done;;
-add) use $s; for flag; do case $flag in -P*) priority=\${flag#-P};; -T*) tries=\${flag#-T};; -S*) successful=\${flag#-S};; esac; done; save $s;;
+repair) rm -f $S/stale-table;;
+add) [ ! -e $S/stale-table ] || exit 1; use $s; for flag; do case $flag in -P*) priority=\${flag#-P};; -T*) tries=\${flag#-T};; -S*) successful=\${flag#-S};; esac; done; save $s;;
 prioritize) prioritize $s;;
 *) exit 64;; esac`,
       update_engine_client: `case $1 in

@@ -138,7 +138,7 @@ test("the guard waits for a driver's change, and sees its result", async () => {
 
 test("the guard reboots three times if it cannot go back, and then stops", async () => {
   const host = await rebooted(flatcar);
-  host.sh("cgpt add -S1 USR-B; sed -i '2i [ $1 = show ] || exit 1' bin/cgpt");
+  host.sh("cgpt repair USR-B; cgpt add -S1 USR-B; sed -i '2i [ $1 = show ] || exit 1' bin/cgpt");
   expect([1, 2, 3, 4].map(host.guard)).toEqual([0, 0, 0, 1]);
   expect(await host.state()).toMatchObject({ version: "2", reboots: 4 });
   expect((await host.look()).note?.phase).toBe("returning");

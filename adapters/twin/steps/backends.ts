@@ -9,6 +9,7 @@ import {
 import { shellWord } from "../../clients/ssh/index.js";
 import { transportOf } from "./digests.js";
 import { type Image, pinOf } from "./image.js";
+import { EXTENSIONS } from "./uploads.js";
 
 /**
  * The commands of an update system, for `sh -e` as root. Each names its target, and can be repeated. `status` is of the
@@ -53,11 +54,12 @@ const rauc: Backend = {
 const partition = (label: string) =>
   `"$(readlink -f "$R"/dev/disk/by-partlabel/${shellWord(label)})"`;
 
+/**
+ * GRUB can't always write the second partition table (coreos/update_engine#134), and `cgpt add` then refuses.
+ * A failed repair must not block the way back, so `add` decides whether the table is usable.
+ */
 const prioritize = (slot: string) =>
-  `cgpt add -S1 -T0 ${partition(slot)}; cgpt prioritize ${partition(slot)}`;
-
-/** Where the payloads of extensions wait for the installation. */
-export const EXTENSIONS = '"$R"/var/tmp/orrery-extensions';
+  `cgpt repair ${partition(slot)} || true; cgpt add -S1 -T0 ${partition(slot)}; cgpt prioritize ${partition(slot)}`;
 
 /**
  * Makes update_engine idle. `-reset_status` fails if the engine is stopped or busy, and doesn't touch the partition table

@@ -2,10 +2,12 @@
 import type { HostStatus } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import type { DrivenHost } from "./host.js";
+import { MEASURE_OLD_UPLOADS } from "./uploads.js";
 
 export interface Premises {
   /** Free bytes in the two folders that an image may be copied to; null if `df` doesn't say. */
   readonly freeInRun: number | null;
+  /** Includes the uploads of earlier boots, which are removed before the next one. */
   readonly freeInVarTmp: number | null;
   /** Of the slot that would be written; null unless that is a block device. */
   readonly slotBytes: number | null;
@@ -20,6 +22,7 @@ export interface Premises {
 }
 
 const COMMON = `for f in run var/tmp; do echo "$f=$(df -Pk "$R/$f" | awk 'END { print $4 }')"; done
+printf old-uploads=; ${MEASURE_OLD_UPLOADS}
 for f in "$R"/var/lib/kubelet/pods/* "$R"/var/lib/k0s/kubelet/pods/* "$R"/var/snap/microk8s/common/var/lib/kubelet/pods/*; do
   [ ! -d "$f" ] || { echo pods=yes; break; }
 done
@@ -59,9 +62,10 @@ export async function readPremises(
     const [text = ""] = all(key);
     return /^\d+$/.test(text) ? Number(text) * unit : null;
   };
+  const free = bytes("var/tmp", 1024);
   return {
     freeInRun: bytes("run", 1024),
-    freeInVarTmp: bytes("var/tmp", 1024),
+    freeInVarTmp: free === null ? null : free + (bytes("old-uploads", 1024) ?? 0),
     slotBytes: bytes("slot", 1),
     compatible: all("compatible")[0] ?? "",
     extensions: [...new Set(all("extension"))],

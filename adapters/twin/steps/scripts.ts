@@ -3,13 +3,14 @@ import type { Change, Claim, HostEffect, Note } from "../../../core/operate/roll
 import { bootedSlot, type HostStatus } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { IS_INHIBITED } from "../status/index.js";
-import { type Backend, EXTENSIONS } from "./backends.js";
+import type { Backend } from "./backends.js";
 import { guardScript } from "./guard.js";
 import { hookVariables } from "./hooks.js";
 import type { Image, ImageFile } from "./image.js";
 import { limitedScript } from "./limited.js";
 import { RESERVE, STORE } from "./store.js";
 import { syncScript } from "./sync.js";
+import { EXTENSIONS, REMOVE_OLD_UPLOADS, UPLOAD } from "./uploads.js";
 
 /** Begins the line with the result of a script, or with a file of the state folder. */
 export const MARK = "@rollout";
@@ -33,6 +34,7 @@ const WRITING = `trap '' HUP PIPE; umask 077
 end() { printf '%s\\n${MARK} result %s\\n' "$2" "$1"; exit 0; }
 [ -n "$d" ] || end failed "it has no folder that all slots share"
 command -v flock >/dev/null || end failed "it has no program flock"
+${REMOVE_OLD_UPLOADS}
 out=$(mkdir -p "$d" "$R/run/orrery" 2>&1) || end failed "$out"
 exec 8>"$R/run/orrery/change.lock" 9>"$R/run/orrery/claim.lock"
 has() { [ "$(cat "$d/$1" 2>/dev/null)" = "$2" ]; }
@@ -55,7 +57,10 @@ put claim ${claimText(claim)}; end ok`;
 
 /** Renews a claim, or removes it if `claim` is null. */
 export function renewScript(driver: string, claim: Claim | null): string {
+  // Extensions are left over if their installation never began.
+  const tidy = `if [ -O ${EXTENSIONS} ] && flock -n 8; then rm -rf ${EXTENSIONS}; fi`;
   return `${WRITING}flock 9; ${holds(driver)} || end fenced
+${claim === null ? tidy : ""}
 put claim ${claim === null ? "''" : claimText(claim)}; end ok`;
 }
 
@@ -67,7 +72,7 @@ function upload({ bytes, sha256 }: ImageFile, name: string): string {
   const kilobytes = Math.ceil(bytes / 1024);
   return `t=$R/run/orrery
 [ "$(df -Pk "$t" | awk 'END { print $4 }')" -gt ${2 * kilobytes} ] || t=$R/var/tmp
-t=$(mktemp -d "$t/orrery.XXXXXX" 2>&1) || end failed "$t"
+t=$(mktemp -d "$t"/${UPLOAD}XXXXXX 2>&1) || end failed "$t"
 trap 'rm -rf "$t"' EXIT; image=$t/${shellWord(name)}
 out=$(cat 2>&1 >"$image") || end failed "cannot store the image: $out"
 [ $(wc -c <"$image") = ${bytes} ] || end stale

@@ -90,6 +90,7 @@ export {
   lookUp,
   NO_LOG,
   nodeNames,
+  siteOf,
   type TypedFact,
   typedFact,
   UNNAMED_HOST,

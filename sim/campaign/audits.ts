@@ -17,11 +17,12 @@ export interface AuditResult {
   readonly request?: string;
 }
 
+export const SERVES_AGAIN = "the service takes writes again";
 export const WORKS_WITHOUT_FAULTS = "the service works without faults";
 
 const VIOLATED: Partial<Record<AuditResult["outcome"], string>> = {
   lost: "no confirmed write is lost",
-  unavailable: "the service takes writes again",
+  unavailable: SERVES_AGAIN,
   unfit: WORKS_WITHOUT_FAULTS,
 };
 

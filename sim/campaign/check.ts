@@ -2,7 +2,14 @@ import { withFirstRun } from "./first-run.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner, RunTask, Subject } from "./runner.js";
 import { runSeeds, type SeedOptions } from "./seeds.js";
-import { type ShrinkLimits, type ShrunkFailure, shrinkFailure, unshrunkFailure } from "./shrink.js";
+import {
+  type ShrinkLimits,
+  type ShrunkFailure,
+  shrinkFailure,
+  singleFaultFailure,
+  unshrunkFailure,
+} from "./shrink.js";
+import { needsSweep, runSweep, type Sweep } from "./sweep.js";
 import type { Tally } from "./tally.js";
 import type { ProgramDoubts } from "./tested.js";
 
@@ -18,6 +25,9 @@ export interface Runners {
 export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   /** Whether to see that programs run and repeat: in the first seed, and in one that fails. */
   readonly triesPrograms?: boolean;
+  /** Whether the file calls of programs are swept after the seeds, with as many runs or half of the time. */
+  readonly sweeps?: boolean;
+  readonly onSweep?: ((sweep: Sweep) => void) | undefined;
 }
 
 /** What a check found out about one subject. */
@@ -27,6 +37,10 @@ export interface CheckRow {
   readonly failure: ShrunkFailure | null;
   /** Why the runs say nothing about the scenario's programs; null if they do. */
   readonly doubts: ProgramDoubts | null;
+  /** Absent if nothing was to be swept. If only the sweep has failed, `failure` is its first. */
+  readonly sweep?: Sweep;
+  /** With `keepGoing`: the sweep's first failure of each kind of fault, unless that is `failure`. */
+  readonly further?: readonly ShrunkFailure[];
 }
 
 /** The result of `runCheck`. */
@@ -52,7 +66,7 @@ export async function runCheck(
   subjects: Iterable<Subject>,
   limits: CheckLimits,
 ): Promise<CheckResult> {
-  const { from = 1, triesPrograms = false } = limits;
+  const { from = 1, triesPrograms = false, sweeps = false } = limits;
   const beganMs = Date.now();
   const isTried = ({ scenario, seed }: RunTask) =>
     triesPrograms && scenario.programs !== undefined && seed === from;
@@ -63,11 +77,45 @@ export async function runCheck(
     run: (task, signal) =>
       run({ ...task, triesPrograms: isTried(task), hashesFailure: triesPrograms }, signal),
   };
-  const { tallies, failed, failedAfterMs } = await runSeeds(trying, subjects, limits);
+  const { tallies, failed, failedAfterMs } = await runSeeds(trying, subjects, {
+    ...limits,
+    sharesTime: sweeps ? needsSweep : undefined,
+  });
   const tookMs = Date.now() - beganMs;
   const rows: CheckRow[] = [];
-  for (const tally of tallies) rows.push(await rowOf(again, tally, limits));
-  return { rows, failed, failedAfterMs, tookMs };
+  const deadlineMs = beganMs + (limits.timeMs ?? Infinity);
+  for (const tally of tallies) {
+    const row = await rowOf(again, tally, limits);
+    const isOpen =
+      limits.keepGoing === true || (failed < 0 && rows.every(({ failure }) => failure === null));
+    const isSwept =
+      sweeps && isOpen && again !== null && tally.doubts === null && needsSweep(tally);
+    rows.push(isSwept ? await withSweep(again, row, limits, deadlineMs) : row);
+  }
+  const first = rows.findIndex(({ failure }) => failure !== null);
+  if (failed >= 0 || first < 0) return { rows, failed, failedAfterMs, tookMs };
+  return { rows, failed: first, failedAfterMs: Date.now() - beganMs, tookMs };
+}
+
+async function withSweep(
+  runner: Runner,
+  row: CheckRow,
+  limits: CheckLimits,
+  deadlineMs: number,
+): Promise<CheckRow> {
+  const { from: seed = 1, seeds: runsMax = Infinity } = limits;
+  const { sweep, failures } = await runSweep(runner, row.tally, {
+    ...limits,
+    seed,
+    runsMax,
+    deadlineMs,
+  });
+  const kinds = failures.map(({ plan }) => plan.faults[0]?.kind);
+  const told = failures
+    .filter((_, i) => kinds.indexOf(kinds[i]) === i)
+    .map(({ plan, verdict }) => singleFaultFailure(row.tally.subject, verdict, plan));
+  const [failure = null, ...further] = [row.failure ?? [], told].flat();
+  return { ...row, sweep, failure, further };
 }
 
 async function rowOf(again: Runner | null, tally: Tally, limits: CheckLimits): Promise<CheckRow> {

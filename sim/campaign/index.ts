@@ -14,7 +14,7 @@
  */
 
 export { allocateYoung, keepHeapSmall } from "../threads/index.js";
-export type { AuditResult } from "./audits.js";
+export { type AuditResult, SERVES_AGAIN } from "./audits.js";
 export { type Broken, brokenIn, isProperty, labelOf } from "./broken.js";
 export {
   type CampaignOptions,
@@ -30,6 +30,7 @@ export {
   runCheck,
 } from "./check.js";
 export { ProgramCounter } from "./count-programs.js";
+export type { Evidence, KeptDisk } from "./evidence.js";
 export { type Investigation, investigate } from "./investigate.js";
 export {
   JudgedRun,
@@ -85,6 +86,7 @@ export {
   type SuiteRow,
   suiteResultOf,
 } from "./suite.js";
+export { SWEPT_KINDS, type Sweep, type SweptKind } from "./sweep.js";
 export { type MeasureSummary, Tally } from "./tally.js";
 export {
   addTested,
@@ -102,6 +104,7 @@ export {
 export { hashOfFacts } from "./try-programs.js";
 export { runWatched, WatchedRun } from "./watched-run.js";
 export {
+  evidenceFromThread,
   factsFromThread,
   verdictFromThread,
   type WholeRun,

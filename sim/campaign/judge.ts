@@ -8,9 +8,11 @@ import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "./bro
 import { FaultCounter } from "./count-faults.js";
 import { countHistory } from "./count-histories.js";
 import { ProgramCounter } from "./count-programs.js";
+import type { Evidence } from "./evidence.js";
 import { type Property, PropertyMistake } from "./property.js";
 import type { Coverage } from "./property-monitor.js";
 import { createSimulation, type RunOrigin } from "./run.js";
+import type { NumberedPoint } from "./sweep.js";
 import type { ProgramDoubts, Tested } from "./tested.js";
 import { WatchedRun } from "./watched-run.js";
 
@@ -47,6 +49,10 @@ export interface RunVerdict {
   readonly factsHash?: string;
   /** The log, if `RunTask.wantsRecords` asks for it. Nothing else is judged then. */
   readonly records?: readonly LogRecord[];
+  /** @internal Comes with `records`. */
+  readonly evidence?: Evidence;
+  /** @internal The file points that a fault with `point` has counted. */
+  readonly points?: readonly NumberedPoint[];
   /** Simulated time at the end of the run, in µs. */
   readonly at: Micros;
   /** Stack trace if the simulator itself crashed. */
@@ -181,6 +187,7 @@ export class JudgedRun {
       ...findings,
       ...(lastWord === null ? {} : { lastWord }),
       ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
+      ...(found.points.length === 0 ? {} : { points: found.points }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
       ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),
@@ -239,6 +246,7 @@ export function verdictOf(seed: number, first: Broken | null): RunVerdict {
 class Findings implements RunObserver {
   readonly skipsHosts: boolean;
   readonly programs: ProgramCounter;
+  readonly points: NumberedPoint[] = [];
   /** Null until the history of the clients is checked. */
   isHistoryDecided: boolean | null = null;
   /** Called for a violation or a failed expectation that ends the run. */
@@ -263,6 +271,7 @@ class Findings implements RunObserver {
 
   record(record: LogRecord): void {
     this.programs.record(record);
+    if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
     if (record.kind === "history.checked" || record.kind.startsWith("expectation.")) {
       // Only the simulator records these kinds, with this data.
       const data = record.data as { measured?: Measurement; linearizable?: string };

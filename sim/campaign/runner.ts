@@ -7,7 +7,7 @@ import { judging, type RunEnd, type RunVerdict, verdictOf } from "./judge.js";
 import type { PropertySet } from "./property-module.js";
 import type { ProgramDoubts } from "./tested.js";
 import { tryPrograms } from "./try-programs.js";
-import { recordsFromThread, verdictFromThread } from "./whole-run.js";
+import { evidenceFromThread, verdictFromThread } from "./whole-run.js";
 
 /** What is checked with many seeds. */
 export interface Subject {
@@ -31,7 +31,7 @@ export interface RunTask extends Subject {
   readonly triesPrograms?: boolean;
   /** Asks for `RunVerdict.factsHash`, with which one more run shows that a failure repeats. */
   readonly hashesFailure?: boolean;
-  /** Asks for the log of a run of programs up to `until`. A runner that has no warm thread for them ignores it. */
+  /** Asks for the log and the evidence of a run of programs up to `until`. A runner that has no warm thread for them ignores it. */
   readonly wantsRecords?: boolean;
 }
 
@@ -84,8 +84,8 @@ export async function execute(
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
   if (mayDelegate && task.wantsRecords === true) {
-    const records = recordsFromThread(origin, onProgress, until ?? scenario.duration);
-    if (records !== null) return { ...verdictOf(seed, null), records };
+    const evidence = evidenceFromThread(origin, onProgress, until ?? scenario.duration);
+    if (evidence !== null) return { ...verdictOf(seed, null), records: evidence.records, evidence };
   }
   const keepsFacts = task.triesPrograms === true;
   const modules = properties?.modules;

@@ -12,6 +12,8 @@ export interface SeedOptions {
   readonly seeds?: number | undefined;
   /** No run but the first begins after so many ms of real time. Default: no limit. */
   readonly timeMs?: number | undefined;
+  /** Whether other work on a subject needs the second half of that time. */
+  readonly sharesTime?: ((tally: Tally) => boolean) | undefined;
   /** Whether to continue after a failure, to count failures. */
   readonly keepGoing?: boolean | undefined;
   /** Called for each run that counts, with the position of its subject, and what is known of that with this run. */
@@ -136,7 +138,15 @@ class SeedLoop {
   get #isOver(): boolean {
     // However short the time is, a check without a run would say nothing.
     const isLate = Date.now() >= this.#deadlineMs && this.#tracks.some(({ hasBegun }) => hasBegun);
-    return this.#isEnded || isLate;
+    const { sharesTime } = this.#options;
+    const isPastHalf =
+      2 * Date.now() >= this.#beganMs + this.#deadlineMs &&
+      this.#tracks.every(({ hasBegun }) => hasBegun);
+    return (
+      this.#isEnded ||
+      isLate ||
+      (isPastHalf && this.#tracks.some(({ tally }) => sharesTime?.(tally)))
+    );
   }
 
   #isYoung({ tally }: Track): boolean {

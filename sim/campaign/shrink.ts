@@ -66,6 +66,21 @@ export function unshrunkFailure({ scenario }: Subject, verdict: RunVerdict): Shr
   return failureOf(scenario, verdict, drawn, shrunk, verdict.first);
 }
 
+/** A failure with one fault in place of those of its seed, which needs no shrinking. */
+export function singleFaultFailure(
+  { scenario }: Subject,
+  verdict: RunVerdict,
+  plan: FaultPlan,
+): ShrunkFailure {
+  return failureOf(
+    scenario,
+    verdict,
+    drawFaultPlan(scenario, verdict.seed),
+    shrunkPlan(plan, plan, 0, false),
+    verdict.first,
+  );
+}
+
 /** Shrinks the fault plan of a failed run. The result does not depend on the size of the runner, unless the time runs out. */
 export async function shrinkFailure(
   runner: Runner,

@@ -6,6 +6,7 @@ import type { LogRecord, Micros } from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import type { PluginSpec, Scenario } from "../scenario/index.js";
 import { pathsOf, programThread } from "../simulation/index.js";
+import type { Evidence } from "./evidence.js";
 import type { JudgeOptions, RunVerdict } from "./judge.js";
 import { PropertyMistake } from "./property.js";
 import type { RunOrigin } from "./run.js";
@@ -27,14 +28,15 @@ export interface WholeRun {
   readonly options: VerdictOptions | null;
   /** Without `options`: the facts are wanted only until this time. */
   readonly until?: Micros;
-  /** Without `options`: the other records are wanted too. */
-  readonly isWholeLog?: true;
+  /** Without `options`: the evidence is wanted in place of the facts. */
+  readonly isInspected?: true;
 }
 
 /** What the thread answers. */
 export interface WholeRunResult {
   readonly verdict?: RunVerdict;
   readonly facts?: LogRecord[];
+  readonly evidence?: Evidence;
   readonly endedAt?: Micros;
   /** The message of a `PropertyMistake`. */
   readonly mistake?: string;
@@ -74,13 +76,13 @@ export function factsFromThread(
   return ask({ origin, options: null, until }, onProgress).facts ?? null;
 }
 
-/** The same with all records. */
-export function recordsFromThread(
+/** The same with all that the report of a violation at `until` needs. */
+export function evidenceFromThread(
   origin: RunOrigin,
   onProgress: () => void,
   until: Micros,
-): LogRecord[] | null {
-  return ask({ origin, options: null, until, isWholeLog: true }, onProgress).facts ?? null;
+): Evidence | null {
+  return ask({ origin, options: null, until, isInspected: true }, onProgress).evidence ?? null;
 }
 
 /**

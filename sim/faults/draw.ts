@@ -133,5 +133,9 @@ function drawKind(
     const range = field === undefined ? allowance.ranges?.[name] : Reflect.get(allowance, field);
     return [name, draw(generator, range)];
   });
-  return { kind, ...where, ...Object.fromEntries(values) };
+  return {
+    kind,
+    ...where,
+    ...Object.fromEntries(values.filter(([, value]) => value !== undefined)),
+  };
 }

@@ -37,7 +37,7 @@ export {
   type Target,
   type TimelineEntry,
 } from "./actions/index.js";
-export { type FaultKind, faultRow, parametersOf } from "./fault-kinds/index.js";
+export { type FaultKind, faultRow, isFileCall, parametersOf } from "./fault-kinds/index.js";
 export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";
 export {
   isGoProgram,

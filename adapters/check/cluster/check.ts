@@ -7,6 +7,7 @@ import {
   type Property,
   type Runner,
   runCheck,
+  type Sweep,
   type Tally,
   type Tested,
   THIS_THREAD,
@@ -75,6 +76,8 @@ export interface PropertyReport {
   readonly untested: readonly string[];
   /** What was not tested either, but may be chance or intent, in sentences. */
   readonly warnings: readonly string[];
+  /** The file points that were struck after the seeds. Absent if there was no sweep. */
+  readonly sweep?: Sweep;
   /** Where two runs of one seed differ, if a program is not deterministic. No other seed is run then. */
   readonly difference?: string;
 }
@@ -110,6 +113,7 @@ export async function checkProperties(
     // A test must fail with the same message on any machine.
     shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
     triesPrograms: true,
+    sweeps: seed === undefined && faults === undefined,
     signal,
     onVerdict: (_subject, _verdict, { runs }) => onRun(runs),
   });
@@ -145,6 +149,7 @@ export async function reportOn(row: CheckRow, extent: Extent): Promise<PropertyR
     failure: null,
     reached: sometimesOf(tally),
     tested: tally.tested,
+    ...(row.sweep && { sweep: row.sweep }),
     untested: gaps.untested,
     warnings: [...gaps.warnings, ...partlyUndecided(tally)],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),

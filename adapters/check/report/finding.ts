@@ -11,7 +11,16 @@ import {
   numberOf,
   textOf,
 } from "../../../core/view/index.js";
-import { type Broken, type RunOrigin, runHeader, runToEnd } from "../../../sim/campaign/index.js";
+import {
+  type Broken,
+  type Evidence,
+  evidenceFromThread,
+  isProperty,
+  type RunOrigin,
+  runHeader,
+  runToEnd,
+  SERVES_AGAIN,
+} from "../../../sim/campaign/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
 import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { pluginsOf, REFUSED } from "../../../sim/simulation/index.js";
@@ -37,8 +46,8 @@ export interface FailedRun extends RunOrigin {
   readonly replaced?: true | undefined;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
-  /** The records up to a violated property, if another thread has executed the run again. */
-  readonly records?: Recording["records"] | undefined;
+  /** Given if another thread has executed the run again. */
+  readonly evidence?: Evidence | undefined;
   /** Given if the run cannot be executed again. */
   readonly recording?: Recording | undefined;
 }
@@ -61,15 +70,24 @@ export interface Finding
   readonly faults: readonly string[];
   /** The faults that had begun when it broke, in words. Null after a crash, whose run is not repeated. */
   readonly begun: readonly { readonly at: Micros; readonly text: string }[] | null;
+  /** Present if its fault is one of the sweep. */
+  readonly swept?: true;
+  /** Present if Go programs may hang. */
+  readonly waits?: Evidence["waits"];
   /** The calls that had got an error because they are not simulated, with their places. Absent if there is none. */
   readonly refused?: readonly string[];
   /** The state of the cluster at that time, in lines. */
   readonly state: readonly string[];
 }
 
+/** Repeats a run whose programs have violated a property. Null for any other failure. */
+export function evidenceOf(origin: RunOrigin, first: Broken): Evidence | null {
+  return isProperty(first) ? evidenceFromThread(origin, () => {}, first.at) : null;
+}
+
 /** Runs a failure again, up to the violation, and tells what happened. */
 export function findingOf(run: FailedRun): Finding {
-  const { first, broken, faultsDrawn, minimal, replaced, units, records, recording, ...origin } =
+  const { first, broken, faultsDrawn, minimal, replaced, units, evidence, recording, ...origin } =
     run;
   const { scenario, seed, plan } = origin;
   const about = {
@@ -84,11 +102,14 @@ export function findingOf(run: FailedRun): Finding {
     // A run in real time has more faults than those of its plan.
     minimal: minimal && recording === undefined,
     ...(replaced ? { replaced } : {}),
+    ...(plan.faults.length === 1 &&
+      plan.faults.every((fault) => "point" in fault) && { swept: true as const }),
   };
   if (first.kind === "crash") {
     const sentence = crashSentence(first.detail);
     return { kind: "crash", sentence, moments: [], ...about, begun: null, state: [] };
   }
+  const { records, waits = [] } = evidence ?? evidenceOf(origin, first) ?? {};
   const log = recording ?? (records && { header: headerOf(origin, first), records });
   const replay = log ? Replay.ofRecording(log, first) : Replay.of(origin, first);
   const { timeline, claims } = replay;
@@ -99,6 +120,7 @@ export function findingOf(run: FailedRun): Finding {
     ...about,
     begun: begunFaults(timeline),
     ...refusedIn(timeline),
+    ...(mayHang(first) && waits.some(({ lines }) => lines.length > 0) && { waits }),
     state: [
       ...versionLines(timeline),
       ...(scenario.workload === undefined ? latestClaims(claims) : []),
@@ -106,6 +128,10 @@ export function findingOf(run: FailedRun): Finding {
     ],
   };
 }
+
+/** A lost write or a crash loop is explained without the goroutines. */
+const mayHang = ({ kind, name, claims }: Broken): boolean =>
+  kind === "eventually" && (claims === undefined || name === SERVES_AGAIN);
 
 function refusedIn(timeline: Timeline): Pick<Finding, "refused"> {
   const lines = [...facts(timeline, ["program.printed"])].map(({ data }) => textOf(data, "text"));

@@ -5,7 +5,9 @@
  *     FailedRun ──▶ findingOf ──▶ storyLines
  *     CheckResult, findings, gapsIn     ──▶ reportLines, reportJson
  */
-export { type FailedRun, findingOf } from "./finding.js";
+
+export { saveDisks } from "./disks.js";
+export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { sentenceOf } from "./moments.js";
 export { CONTENDERS } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";

@@ -13,6 +13,7 @@ import { writeDuration } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import type { Finding } from "./finding.js";
 import { storyLines, violationLines } from "./story.js";
+import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
 import { type Gaps, gapsOf, sometimesOf } from "./untested.js";
 
@@ -118,6 +119,7 @@ export function reportJson(report: CheckReport): object {
     reached: isSuite(report) ? suite.reached : Object.fromEntries(reachedIn(report)),
     unreached: unreachedIn(report),
     tested: testedIn(report),
+    sweep: main?.sweep,
     untested: main?.untested ?? [],
     difference: main?.doubts?.difference ?? undefined,
     measures: isSuite(report) ? [] : (tally?.measures ?? []),
@@ -192,12 +194,23 @@ function failureLines({ findings, searched }: SubjectReport, { realTime }: Check
     ...(main.kind === "early-warning" && searched > 0
       ? [`early warning: users notice nothing yet, and no damage followed in ${searched} runs`]
       : []),
-    ...others.flatMap((other) => [
-      "",
-      `early warning in seed ${other.seed}: ${printable(other.sentence)}`,
-      ...violationLines(other).map((line) => `  ${printable(line)}`),
-      `  ${other.reproduce}`,
-    ]),
+    ...others.flatMap((other) =>
+      other.swept
+        ? [
+            "",
+            "The sweep also found:",
+            ...storyLines(other),
+            "",
+            "reproduce:",
+            `  ${other.reproduce}`,
+          ]
+        : [
+            "",
+            `early warning in seed ${other.seed}: ${printable(other.sentence)}`,
+            ...violationLines(other).map((line) => `  ${printable(line)}`),
+            `  ${other.reproduce}`,
+          ],
+    ),
   ];
 }
 
@@ -216,7 +229,7 @@ function failedText(report: CheckReport, failures: number): string {
   return outcome === "failed" || outcome === "passed" ? `${failures} failed` : "no verdict";
 }
 
-function totals({ name, tally }: SubjectReport, report: CheckReport): string[] {
+function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckReport): string[] {
   if (tally.doubts?.difference === null && tally.tested.workload !== undefined) return [];
   const { tookMs, realTime } = report;
   const { sometimes = [], skipInvariants } = tally.subject.scenario;
@@ -226,7 +239,10 @@ function totals({ name, tally }: SubjectReport, report: CheckReport): string[] {
       ? `${tally.events} events, ${((1000 * tally.runs) / Math.max(tookMs, 1)).toFixed(1)} seeds/s`
       : `${counted(realTime.faults, "fault")} and ${counted(realTime.claims, "claim")} in ${seconds(tookMs * 1000)}`;
   const details = [
-    ...(tally.firstFailed === null ? testedLines(tally.tested) : uncaughtLines(tally.tested)),
+    ...((tally.firstFailed ?? failure) === null
+      ? testedLines(withSwept(tally.tested, sweep))
+      : uncaughtLines(tally.tested)),
+    ...(sweep === undefined ? [] : sweepLines(sweep)),
     ...tally.measures.map(({ line, kind, least, median, most }) => {
       const [low, middle, high] = [least, median, most].map((value) => showValue(kind, value));
       const values =
@@ -238,7 +254,10 @@ function totals({ name, tally }: SubjectReport, report: CheckReport): string[] {
     ...(skipInvariants === undefined ? [] : [`not checked: ${skipInvariants.join(", ")}`]),
     ...(tally.firstFailed === null ? (realTime?.notes ?? []) : []),
   ];
-  const failed = failedText(report, tally.failedSeeds.length);
+  const failed =
+    failure !== null && tally.firstFailed === null
+      ? "then the sweep failed"
+      : failedText(report, tally.failedSeeds.length);
   return [
     `${name}: ${counted(tally.runs, "seed")} checked, ${failed}, ${work}`,
     ...details.map((line) => `  ${line}`),

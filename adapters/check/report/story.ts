@@ -9,10 +9,20 @@ import { limited } from "./tested.js";
 
 /** A run in real time may have many faults, of which the last ones matter most. */
 const FAULTS_MAX = 12;
+const WAITING_HOSTS_MAX = 3;
 
 /** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
 export function storyLines(finding: Finding): string[] {
-  const { sentence, first, moments, settings, state, isOrrerysFault, refused } = finding;
+  const {
+    sentence,
+    first,
+    moments,
+    settings,
+    state,
+    isOrrerysFault,
+    refused,
+    waits = [],
+  } = finding;
   const paragraphs = [
     refused === undefined
       ? []
@@ -23,6 +33,11 @@ export function storyLines(finding: Finding): string[] {
     violationLines(finding),
     faultLines(finding),
     moments.length === 0 ? [] : ["What happened before:", ...moments.map(timed)],
+    ...waits
+      .slice(0, WAITING_HOSTS_MAX)
+      .map(({ host, lines }) =>
+        lines.length === 0 ? [] : [`Where ${host} waits:`, ...lines.map(indented)],
+      ),
     ["The cluster at that time:", ...[settingsText(settings), ...state].map(indented)],
     isOrrerysFault ? [SELF_CHECK_ADVICE] : [],
   ];
@@ -43,9 +58,10 @@ export function violationLines({ first, seed, violated }: Finding): string[] {
   return [`${sentenceOf(first)} (seed ${seed})`, ...[...detail, ...meanings].map(indented)];
 }
 
-function faultLines({ begun, faults, faultsDrawn, minimal, replaced }: Finding): string[] {
+function faultLines({ begun, faults, faultsDrawn, minimal, replaced, swept }: Finding): string[] {
   if (begun === null) return faults.length === 0 ? [] : ["Faults:", ...faults.map(indented)];
   if (begun.length === 0) return [faultsDrawn === 0 ? "No fault had begun." : "It needs no fault."];
+  if (swept) return ["Faults (one, from the sweep of file calls):", ...begun.map(timed)];
   const needed = replaced
     ? `the failing run had ${faultsDrawn}, but this simpler one is enough`
     : `${begun.length} of the seed's ${faultsDrawn} ${plural(begun.length, "is", "are")} needed`;

@@ -43,6 +43,8 @@ export function faultZeros({ subject: { scenario }, tested }: Tally): Zero[] {
     if (struck > 0 || idle.length > 0) return idle;
     const obstacle = planned === 0 ? obstacleTo(scenario, name) : null;
     if (obstacle === null) return isOptional ? [] : missed(fault, tested);
+    // Nobody expects a partition of a single host.
+    if (isOptional && obstacle === "hosts" && scenario.hosts.length === 1) return [];
     const text = `no ${name} fault can strike, because ${OBSTACLES[obstacle]}`;
     return { name, text, fails: !isOptional };
   });

@@ -55,7 +55,7 @@ export function checkCommand(): Command {
     .option("--no-shrink", "do not shrink the failure")
     .option(
       "-o, --out <folder>",
-      "also shrink the scenario, and write it, its log and a test for the failure to this folder; with --properties, --program or --exec only the log",
+      "also shrink the scenario, and write it, its log and a test for the failure to this folder; with --properties or --exec only the log, and for programs also the hosts' files",
     );
   declareOutputs(
     command,

@@ -3,6 +3,7 @@ import {
   findingOf,
   gapsIn,
   type SubjectReport,
+  saveDisks,
   unrepeatedIn,
 } from "../../../adapters/check/report/index.js";
 import {
@@ -105,9 +106,9 @@ export async function reportOn(
       recording,
     };
   };
-  const records = signal.aborted ? undefined : await recordsOf(runners, runOf(failure));
+  const evidence = signal.aborted ? undefined : await evidenceFrom(runners, runOf(failure));
   const told = (each: ShrunkFailure) => ({
-    ...findingOf({ ...runOf(each), records: each === failure ? records : undefined }),
+    ...findingOf({ ...runOf(each), evidence: each === failure ? evidence : undefined }),
     reproduce: reproduction(subject, each, flags),
   });
   const reproduce = reproduction(subject, failure, flags);
@@ -117,7 +118,12 @@ export async function reportOn(
   if (out === undefined || source === undefined) {
     const files =
       out === undefined || recording !== undefined ? recorded : writeLogOnly(out, runOf(worst));
-    return { ...about, findings: [told(worst), ...warnings], ...files };
+    const disks =
+      out === undefined || files.log === null
+        ? []
+        : saveDisks(out, scenario, evidence?.disks ?? []);
+    const findings = [told(worst), ...warnings, ...(row.further ?? []).map(told)];
+    return { ...about, findings, ...files, files: [...files.files, ...disks] };
   }
   // The story is that of the run that is written.
   const run = smaller === null ? runOf(worst) : smallerRun(runOf(worst), smaller);
@@ -132,13 +138,13 @@ export async function reportOn(
 }
 
 /** The thread that found a failure of programs repeats it in a fraction of the time that this one would need. */
-async function recordsOf(
+async function evidenceFrom(
   { again }: Reporting["runners"],
   { scenario, seed, invariants, plan, first }: FailedRun,
-): Promise<FailedRun["records"]> {
+): Promise<FailedRun["evidence"]> {
   if (scenario.programs === undefined || !isProperty(first)) return undefined;
   const task = { scenario, seed, invariants, plan, ends: "complete", until: first.at } as const;
-  return (await again?.run({ ...task, wantsRecords: true }))?.records;
+  return (await again?.run({ ...task, wantsRecords: true }))?.evidence;
 }
 
 function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): FailedRun {

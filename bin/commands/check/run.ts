@@ -13,6 +13,7 @@ import {
   runCheck,
   SUITE_SHRINK_MS,
   type Subject,
+  SWEPT_KINDS,
 } from "../../../sim/campaign/index.js";
 import { FlagError } from "../../flags/live.js";
 import { refuse } from "../../flags/scenario.js";
@@ -63,6 +64,7 @@ export async function check(paths: readonly string[], flags: CheckFlags): Promis
       keepGoing: flags.keepGoing,
       shrinkMs: flags.shrink ? suiteMs : 0,
       triesPrograms: kind !== "packaged",
+      sweeps: kind !== "packaged",
       signal,
       ...progress(screen, subjects, mode === "suite", limits),
     });
@@ -121,7 +123,7 @@ function progress(
   subjects: readonly NamedSubject[],
   isSuite: boolean,
   { seeds, timeMs }: Limits,
-): Pick<CheckLimits, "onVerdict" | "onSmaller"> {
+): Pick<CheckLimits, "onVerdict" | "onSmaller" | "onSweep"> {
   const startedMs = Date.now();
   const failures: string[][] = [];
   let runs = 0;
@@ -139,6 +141,14 @@ function progress(
         done: timeMs === undefined ? runs : Math.min(pastMs, timeMs),
         total: timeMs ?? (seeds ?? 0) * subjects.length,
         rows: failures,
+      });
+    },
+    onSweep({ runs: done, points }) {
+      const total = Math.min(SWEPT_KINDS.length * points.length, seeds ?? Infinity);
+      screen.show({
+        title: `sweeping ${counted(points.length, "file point")}: ${counted(done, "run")}`,
+        done,
+        total,
       });
     },
     onSmaller({ faults }, tried) {

@@ -33,6 +33,7 @@ const FAULTS: Readonly<Record<string, Words>> = {
   "discovery-down": () => "the discovery service was down",
   "disk-error": ({ host }) => `the disk of ${host} began to fail`,
   "disk-full": ({ host }) => `the disk of ${host} filled up`,
+  "fail-at-call": waited("let a file call fail"),
   "finalize-fails": ({ host }) => `${host} became unable to finalize updates`,
   "isolate-member": ({ host, names }) =>
     `${host} was cut off from ${names.isWithoutMember(host) ? "etcd" : "the other members"}`,

@@ -30,7 +30,7 @@ export {
   UNREACHABLE,
   withoutErrorName,
 } from "./host.js";
-export { fileLoss } from "./program-network.js";
+export { fileLoss, siteOf } from "./program-network.js";
 export { lookUp, nodeNames } from "./row.js";
 export { activeUnitIn, activeUnitText, clientName, NO_LOG, UNNAMED_HOST } from "./simulator.js";
 export {

@@ -1,4 +1,5 @@
 import { formatDuration } from "../../text/words/index.js";
+import { type Fields, listOf, textOf } from "../fields.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 
 function write({ text, data }: Reader): string {
@@ -74,9 +75,10 @@ export const PROGRAM_NETWORK = {
   },
   "program.file-lost": {
     about: "A power loss undid changes of a program's file that were not synced",
-    sentence: ({ host, text, number }) => {
+    sentence: ({ host, text, number, data }) => {
       const last =
-        text("call") && ` (last change: ${text("call")}, ${formatDuration(number("age"))} before)`;
+        text("call") &&
+        ` (last change: ${text("call")}${siteOf(data)}, ${formatDuration(number("age"))} before)`;
       return `${host} ${fileLoss(text("file"), text("how"))}${last}`;
     },
   },
@@ -95,11 +97,19 @@ export const PROGRAM_NETWORK = {
     about: "A fault held a program's sync back",
     sentence: ({ host, text }) => `${host} began to wait for a sync of ${text("file")}`,
   },
+  "program.reached": {
+    about: "A program reached a new file point while a fault waited for one by its number",
+    sentence: ({ host, text, data }) =>
+      `${host} reached point ${text("number")}, "${text("point")}"${siteOf(data)}`,
+    isMinor: () => true,
+  },
   "program.struck": {
-    about: "A fault killed a program, or cut its power, just before a call",
-    sentence: ({ host, text }) => {
-      const what = text("by") === "crash-at-call" ? "lost power" : "was killed";
-      return `${host} ${what} just before "${text("call")}"${text("place") && ` at ${text("place")}`}`;
+    about: "A fault killed a program or cut its power just before a call, or let the call fail",
+    sentence: ({ host, text, data }) => {
+      const failed =
+        data.isShort === true ? "ran out of space halfway through" : "got an error from";
+      const words = { "crash-at-call": "lost power just before", "fail-at-call": failed };
+      return `${host} ${lookUp(words, text("by")) ?? "was killed just before"} "${text("call")}"${siteOf(data)}`;
     },
   },
 } satisfies Readonly<Record<string, Row>>;
@@ -113,4 +123,10 @@ export function fileLoss(file: string, how: string): string {
     torn: "was cut off within a write",
   };
   return `had not synced ${file}, which ${lookUp(outcomes, how) ?? "went back to earlier contents"}`;
+}
+
+/** ` at log.go:12 < main.go:7`, from the `frames` of a fact or else its `place`; "" without either. */
+export function siteOf(data: Fields): string {
+  const site = listOf(data, "frames").join(" < ") || textOf(data, "place");
+  return site && ` at ${site}`;
 }

@@ -1,5 +1,5 @@
 /**
- * Faults that end a program between two of its calls. Code takes no simulated time, so a fault at a time cannot fall
+ * Faults that strike a program between two of its calls. Code takes no simulated time, so a fault at a time cannot fall
  * there. The runtime of programs chooses the call and records `program.struck`; these rows then act on the host.
  */
 import * as z from "zod";
@@ -11,7 +11,7 @@ import type { Stage } from "../stage.js";
 import { ALL_PPM } from "./crash.js";
 import { defineFault } from "./define.js";
 import { find, unit } from "./kill-process.js";
-import { amount, oneOf, option } from "./parameters.js";
+import { amount, oneOf, option, type Parameter } from "./parameters.js";
 import { HOST } from "./targets.js";
 
 const CALL = "Glob for the call, such as rename *. Without it, the fault draws a point";
@@ -21,6 +21,24 @@ const DRAW = "Number from which it draws its points";
 
 const positive = z.int().min(1);
 const lower = (value: number): number[] => (value > 1 ? [...new Set([1, value - 1])] : []);
+
+const optional = positive
+  .optional()
+  .describe("Number of the file point that it strikes, in the order in which they are reached");
+
+/** It is absent unless it is given, and draws nothing, so that stored plans and seeds stay as they are. */
+const point: Parameter<number | undefined, number | undefined> = {
+  key: "point",
+  plan: optional,
+  budget: optional,
+  json: optional,
+  rangeJson: optional,
+  draw: (_, number) => number,
+  write: (number) => (number === undefined ? null : String(number)),
+};
+
+/** Whether a call or a point is about files, in contrast to sockets and goroutines. */
+export const isFileCall = (name: string): boolean => !/^(?:send|reply|switch)\b/.test(name);
 
 const parameters = {
   unit,
@@ -49,8 +67,9 @@ const parameters = {
     "draw",
     z.int().min(0).default(0).describe(DRAW),
     countSpan.prefault("0..9999").describe(DRAW),
-    String,
+    (draw) => (draw === 0 ? null : String(draw)),
   ),
+  point,
 };
 
 interface Waiting {
@@ -108,4 +127,29 @@ export const crashAtCall = defineFault({
       world.beginOutage(fault.host, ALL_PPM, false);
       world.schedule(until, () => world.endOutage(fault.host));
     }),
+});
+
+/**
+ * One file call fails. The process is killed right after its next success, so that a start reads what the error has left. A kill
+ * after a fixed time would let a compaction heal the file, and would hide a program that is stuck.
+ */
+export const failAtCall = defineFault({
+  ...common,
+  kind: "fail-at-call",
+  about: "A change or sync of a file fails with ENOSPC or EIO; SIGKILL after the next claim",
+  begin(fault, world) {
+    let struck: string | null = null;
+    if (fault.restart) kill(world, fault.host, fault.unit);
+    return world.listen((host, kind, data) => {
+      const fields = fieldsOf(data);
+      if (kind === "program.struck" && fields.fault === fault.id) struck = String(fields.unit);
+      const unit = struck;
+      if (unit === null) return;
+      // A client may make the claims for its server, but another copy does not.
+      const isOurs = fields.unit === unit ? host === world.name(fault.host) : fields.unit !== "";
+      if (kind !== "program.confirmed" && !(kind === "program.said" && isOurs)) return;
+      struck = null;
+      world.schedule(world.at, () => kill(world, fault.host, unit));
+    });
+  },
 });

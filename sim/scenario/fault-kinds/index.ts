@@ -15,5 +15,6 @@
  * ```
  */
 
+export { isFileCall } from "./at-call.js";
 export type { FaultRow } from "./define.js";
 export { FAULT_ROWS, type FaultKind, faultRow, parametersOf } from "./table.js";

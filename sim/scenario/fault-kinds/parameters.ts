@@ -72,7 +72,7 @@ export function amount(
   key: string,
   plan: z.ZodType<number>,
   budget: z.ZodType<Span>,
-  write: (value: number) => string,
+  write: (value: number) => string | null,
 ): Parameter<number, Span> {
   const simpler = (value: number) => (Math.abs(value) > 1 ? [Math.trunc(value / 2)] : []);
   return { key, plan, budget, json: z.int(), rangeJson: json.span, draw: drawFrom, write, simpler };

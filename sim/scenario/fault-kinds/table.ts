@@ -1,4 +1,4 @@
-import { crashAtCall, killAtCall } from "./at-call.js";
+import { crashAtCall, failAtCall, killAtCall } from "./at-call.js";
 import { badCertificate } from "./bad-certificate.js";
 import { clockDrift } from "./clock-drift.js";
 import { clockStep } from "./clock-step.js";
@@ -59,9 +59,14 @@ const TABLE = [
   killAtCall,
   crashAtCall,
   stallSyncs,
+  failAtCall,
 ] as const;
 
-type FaultOf<Row> = Row extends FaultRow<infer F> ? F : never;
+type FaultOf<Row> = Row extends FaultRow<infer F> ? WithOptionalPoint<F> : never;
+
+type WithOptionalPoint<F> = F extends { readonly point: number | undefined }
+  ? Omit<F, "point"> & { readonly point?: number | undefined }
+  : F;
 
 /**
  * The kind of a fault, with its parameters. When a fault ends, its effect is reverted: links heal, hosts

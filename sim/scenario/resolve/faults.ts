@@ -82,7 +82,7 @@ function resolveFault(
   return {
     kind: row.kind,
     ...row.on.resolve(source, path, fault, names),
-    ...Object.fromEntries(values),
+    ...Object.fromEntries(values.filter(([, value]) => value !== undefined)),
   };
 }
 
@@ -135,8 +135,8 @@ function resolveAllowances(
     const fields: Record<string, unknown> = {};
     const ranges: Record<string, unknown> = {};
     for (const [name, { key, budgetKey = key, field }] of parametersOf(row)) {
-      if (field === undefined) ranges[name] = entry[budgetKey];
-      else fields[field] = entry[budgetKey];
+      if (field !== undefined) fields[field] = entry[budgetKey];
+      else if (entry[budgetKey] !== undefined) ranges[name] = entry[budgetKey];
     }
     return {
       kind,

@@ -95,14 +95,20 @@ const stat = (name: "stat" | "lstat"): Call =>
     return throwIfNoEntry === false ? unless(look, "ENOENT", "ENOTDIR") : look();
   });
 
-function write(disk: Disk, owner: Process, fd: number, data: unknown, ...rest: unknown[]): number {
-  const [bytes, position] =
-    typeof data === "string"
-      ? [Buffer.from(data, rest[1] as BufferEncoding), positionOf(rest[0])]
-      : rangeOf(data, rest);
+/** The bytes and the position in the arguments of `write` or `writev` after the descriptor. */
+export function writtenBy([data, ...rest]: readonly unknown[]): readonly [Buffer, number | null] {
+  if (Array.isArray(data))
+    return rangeOf(Buffer.concat(data.map((buffer) => bytesOf(buffer))), [{ position: rest[0] }]);
+  return typeof data === "string"
+    ? [Buffer.from(data, rest[1] as BufferEncoding), positionOf(rest[0])]
+    : rangeOf(data, rest);
+}
+
+function write(disk: Disk, owner: Process, fd: number, ...given: unknown[]): number {
+  const [bytes, position] = writtenBy(given);
   // Loggers write to the standard streams in this way.
   if (fd === 1 || fd === 2) (fd === 1 ? process.stdout : process.stderr).write(bytes);
-  else disk.write(ownFile(disk, owner, fd, "write"), bytes, position);
+  else return disk.write(ownFile(disk, owner, fd, "write"), bytes, position);
   return bytes.length;
 }
 
@@ -271,8 +277,7 @@ export const CALLS: Readonly<Record<string, Call>> = {
     return disk.add(file);
   }),
   write,
-  writev: (disk, owner, fd: number, buffers: unknown[], position: unknown) =>
-    write(disk, owner, fd, Buffer.concat(buffers.map((buffer) => bytesOf(buffer))), { position }),
+  writev: write,
   ftruncate(disk, owner, fd: number, size: unknown) {
     const sizeBytes = Math.max(0, integerOf("len", size ?? 0, Number.MIN_SAFE_INTEGER));
     disk.truncate(ownFile(disk, owner, fd, "ftruncate"), sizeBytes);

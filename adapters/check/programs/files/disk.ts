@@ -8,7 +8,7 @@ import {
   nextBelow,
 } from "../../../../core/kernel/index.js";
 import type { Span } from "../../../../sim/scenario/index.js";
-import type { Process, ProgramRun } from "../runtime/index.js";
+import { NO_SITE, type Process, type ProgramRun, type Site } from "../runtime/index.js";
 import { integerOf, writes } from "./arguments.js";
 import { Errno, fileError, unless } from "./errors.js";
 import type { FileNode } from "./file-node.js";
@@ -41,6 +41,7 @@ export interface Loss {
 interface LastChange {
   readonly call: string;
   readonly at: Micros;
+  readonly site: Site;
 }
 
 /** A power loss or a fault of the disk gets a fact for so many files. */
@@ -62,6 +63,8 @@ export class Disk {
   readonly #failed = new Map<number, Set<string>>();
   #descriptors = FIRST_DESCRIPTOR;
   #hasLostPower = false;
+  /** Of the call that is under way. */
+  #site: Site = NO_SITE;
 
   constructor(run: ProgramRun, node: NodeIndex) {
     this.#run = run;
@@ -123,16 +126,23 @@ export class Disk {
     return this.#descriptors++;
   }
 
-  write(file: OpenFile, bytes: Buffer, position: number | null): void {
+  /** Returns how many bytes it has written. */
+  write(file: OpenFile, given: Buffer, position: number | null): number {
     const { owner, path, inode } = file;
     if (!file.canWrite) throw fileError("EBADF", "write");
     // A device, such as /dev/null.
-    if (inode === null) return;
+    if (inode === null) return given.length;
+    // A disk that fills up still takes what fits into the last page, and only the next write fails.
+    const room = owner.failsCall ? file.roomFor(given, position) : null;
+    owner.failsCall = file.isFull || (owner.failsCall && room === null);
+    file.isFull = room !== null;
+    const bytes = room === null ? given : given.subarray(0, room);
     this.#begin(owner, "write", path, true);
     file.write(bytes, position);
     this.#journal.wrote(this.#run.at, inode);
-    this.#lastChanges.set(inode, { call: "write", at: this.#run.at });
+    this.#lastChanges.set(inode, this.#change("write"));
     if (file.flags & O_DSYNC) this.#journal.sync(inode);
+    return bytes.length;
   }
 
   truncate({ owner, path, node, canWrite }: OpenFile, size: number): void {
@@ -188,12 +198,12 @@ export class Disk {
    *
    * @param losesPpm - the probability that changes which were not synced are at risk; 0 for an orderly shutdown
    */
-  shutDown(losesPpm: number): Loss[] {
+  shutDown(losesPpm: number, losesMost = false): Loss[] {
     if (this.#hasLostPower) return [];
     const isOrderly = losesPpm < CERTAIN_PPM && !chance(this.#random, losesPpm);
     const journal = this.#journal;
     journal.advance(isOrderly ? Number.POSITIVE_INFINITY : this.#run.at);
-    const begun = journal.losePower(this.#random);
+    const begun = losesMost ? journal.loseMost() : journal.losePower(this.#random);
     // The processes end later, and must not close their files in order.
     for (const file of this.#open.values()) file.close();
     this.#open.clear();
@@ -239,7 +249,7 @@ export class Disk {
       top.times.ctime = Date.now();
       for (const [below, each] of overlay.tree(path, top)) {
         each.nlink += links;
-        this.#lastChanges.set(below, { call, at: this.#run.at });
+        this.#lastChanges.set(below, this.#change(call));
         if (top === node && each.data !== null) this.#lastChanges.delete(each.data);
       }
     }
@@ -255,7 +265,11 @@ export class Disk {
     inode.truncate(size);
     node.touch();
     this.#journal.add(this.#run.at, { kind: "truncate", inode, size });
-    this.#lastChanges.set(inode, { call: "truncation", at: this.#run.at });
+    this.#lastChanges.set(inode, this.#change("truncation"));
+  }
+
+  #change(call: string): LastChange {
+    return { call, at: this.#run.at, site: this.#site };
   }
 
   #allocate(inode: Inode | null): void {
@@ -264,7 +278,13 @@ export class Disk {
   }
 
   /** @throws the error of a disk that is broken, or full if the call needs space */
-  #begin({ host, unit }: Process, syscall: string, path: string, needsSpace: boolean): void {
+  #begin(
+    { host, unit, failsCall, lastSite }: Process,
+    syscall: string,
+    path: string,
+    needsSpace: boolean,
+  ): void {
+    if (failsCall) throw fileError(needsSpace ? "ENOSPC" : "EIO", syscall);
     for (const { id, kind } of this.#run.simulation.hosts[this.#node]?.troubles ?? []) {
       if (kind !== "disk-error" && !(kind === "disk-full" && needsSpace)) continue;
       const code = kind === "disk-error" ? "EIO" : "ENOSPC";
@@ -278,6 +298,7 @@ export class Disk {
       throw fileError(code, syscall);
     }
     this.writer = unit;
+    this.#site = lastSite;
     this.#journal.advance(this.#run.at);
   }
 }

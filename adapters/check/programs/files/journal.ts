@@ -10,6 +10,9 @@ const COMMIT_INTERVAL: Micros = 5 * SECOND;
 const DIRTY_EXPIRES: Micros = 30 * SECOND;
 export const PAGE_BYTES = 4_096;
 
+/** Where the page ends that has this offset. */
+export const endOfPage = (at: number): number => (Math.floor(at / PAGE_BYTES) + 1) * PAGE_BYTES;
+
 /** The data of a file, under all its names. */
 export interface Inode {
   /** What a read would return now. */
@@ -100,6 +103,24 @@ export class Journal {
     }
     this.#dirty.clear();
     return changed;
+  }
+
+  /** The worst that `losePower` may do: all names stay, an append is cut at the end of a page, and other data is lost. */
+  loseMost(): Set<Inode> {
+    this.#commit(this.#pending.length);
+    const torn = new Set<Inode>();
+    for (const inode of this.#dirty.keys()) {
+      const [old, latest] = [inode.durable, inode.read()];
+      const end = endOfPage(old.length);
+      if (latest.length <= end) continue;
+      inode.durable = Buffer.concat([
+        old.subarray(0, end - PAGE_BYTES),
+        latest.subarray(end - PAGE_BYTES, end),
+      ]);
+      torn.add(inode);
+    }
+    this.#dirty.clear();
+    return torn;
   }
 
   #commit(count: number): void {

@@ -3,6 +3,7 @@ import { outside, type Process } from "../runtime/index.js";
 import { fileError } from "./errors.js";
 import type { FileData } from "./file-data.js";
 import type { FileNode } from "./file-node.js";
+import { endOfPage } from "./journal.js";
 
 const { O_APPEND, O_NONBLOCK, O_RDWR, O_WRONLY } = fs.constants;
 
@@ -10,6 +11,8 @@ const { O_APPEND, O_NONBLOCK, O_RDWR, O_WRONLY } = fs.constants;
 export class OpenFile {
   /** Whether its opening has emptied a file that existed. */
   replaces = false;
+  /** After a short write, the next one fails. */
+  isFull = false;
   #position = 0;
   /** Reads the real file until the host has a copy. */
   readonly #realFd: number = -1;
@@ -56,6 +59,12 @@ export class OpenFile {
       if (count === 0) return Buffer.concat(pieces);
       pieces.push(piece.subarray(0, count));
     }
+  }
+
+  /** How many bytes of an append fit into the last page of the file; null if all do, or if it is no append. */
+  roomFor({ length }: Buffer, position: number | null): number | null {
+    const at = this.flags & O_APPEND ? this.node.size : (position ?? this.#position);
+    return at >= this.node.size && at + length > endOfPage(at) ? endOfPage(at) - at : null;
   }
 
   /** Only `Disk` may call it. With `O_APPEND`, Linux ignores the position: see pwrite(2). */

@@ -1,12 +1,12 @@
-import type { Process } from "../runtime/index.js";
+import { NO_SITE, type Process, type Site } from "../runtime/index.js";
 import { optionsOf } from "./arguments.js";
 import { CALLS, changes, STEPS } from "./calls.js";
 import { Disks } from "./disks.js";
-import { abortError } from "./errors.js";
+import { abortError, fileError } from "./errors.js";
 import { TooMuchCopied } from "./overlay.js";
 import { type Procedure, procedureOf } from "./procedures.js";
 import { syncBeginsAt } from "./stalls.js";
-import { subjectOf } from "./subjects.js";
+import { crossesPages, subjectOf } from "./subjects.js";
 
 type Step = ReturnType<Procedure["next"]>;
 
@@ -26,10 +26,12 @@ function unwind(owner: Process): void {
 function survives(
   owner: Process,
   [name, ...given]: readonly [string, ...unknown[]],
-  place?: string,
+  site?: Site,
 ): boolean {
   const subject = subjectOf(owner, name, given);
-  return subject === null ? owner.struckBy === null : owner.survives(name, subject, place);
+  return subject === null
+    ? owner.struckBy === null
+    : owner.survives(name, subject, site, () => crossesPages(owner, name, given));
 }
 
 /** Makes the call of a step, and returns the next step. */
@@ -42,6 +44,8 @@ function take(
   try {
     // The code after `process.exit` runs on until the end of its turn.
     if (!owner.isAlive) throw new Error("the process has exited");
+    // These do not pass through the disk's journal, which lets all others fail.
+    if (owner.failsCall && /chmod|chown|utimes/.test(name)) throw fileError("EIO", name);
     result = (CALLS[name] ?? STEPS[name])?.(Disks.of(owner), owner, ...(given as never[]));
   } catch (error) {
     return procedure.throw(
@@ -49,6 +53,8 @@ function take(
         ? owner.refuse(error.message, "which is not simulated")
         : error,
     );
+  } finally {
+    owner.failsCall = false;
   }
   return procedure.next(result);
 }
@@ -72,7 +78,7 @@ export function performLater(
   done: (error: unknown, result?: unknown) => void,
 ): void {
   const procedure = procedureOf(name, given);
-  const place = changes(name, given) && owner.mayBeStruck ? owner.placeOfCall() : "";
+  const site = changes(name, given) && owner.needsSite ? owner.siteOfCall() : NO_SITE;
   const options = optionsOf(/^(?:read|write|append)File$/.test(name) ? given.at(-1) : null);
   const signal = options.signal as AbortSignal | undefined;
   const schedule = (call: readonly [string, ...unknown[]]): void => {
@@ -84,7 +90,8 @@ export function performLater(
       : owner.run.at;
     owner.enter(() => {
       release();
-      if (!survives(owner, call, place)) return;
+      if (!survives(owner, call, site)) return;
+      if (signal?.aborted) owner.failsCall = false;
       let step: Step;
       try {
         step =

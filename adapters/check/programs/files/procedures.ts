@@ -27,7 +27,9 @@ function writeFile(file: unknown, data: unknown, given: unknown, usualFlag: stri
       ? Buffer.from(data, encoding as BufferEncoding)
       : bytesOf(data, "data");
   return withOpen(file, flag ?? usualFlag, mode, function* (fd) {
-    yield ["write", fd, bytes];
+    let done = 0;
+    do done += Number(yield ["write", fd, bytes.subarray(done)]);
+    while (done < bytes.length);
     if (flush === true) yield ["fsync", fd];
   });
 }

@@ -1,8 +1,9 @@
 import { basename, resolve } from "node:path";
 import type { Process } from "../runtime/index.js";
 import { pathOf } from "./arguments.js";
-import { changes } from "./calls.js";
+import { changes, writtenBy } from "./calls.js";
 import { Disks } from "./disks.js";
+import { endOfPage } from "./journal.js";
 
 /**
  * Names the files that a system call changes or syncs, without their folders, which depend on the machine. Returns null for
@@ -25,5 +26,22 @@ export function subjectOf(owner: Process, call: string, given: readonly unknown[
   } catch {
     // The call itself rejects these arguments, with the right error.
     return null;
+  }
+}
+
+/** Whether an append, or the appends that a sync covers, can be cut at the end of a page. */
+export function crossesPages(
+  owner: Process,
+  call: string,
+  [fd, ...rest]: readonly unknown[],
+): boolean {
+  const file = typeof fd === "number" ? Disks.of(owner).file(owner, fd, call) : undefined;
+  if (!file?.inode) return false;
+  if (call.endsWith("sync")) return file.inode.size > endOfPage(file.inode.durable.length);
+  try {
+    return call.startsWith("write") && file.roomFor(...writtenBy(rest)) !== null;
+  } catch {
+    // The call itself rejects these arguments.
+    return false;
   }
 }

@@ -92,6 +92,15 @@ describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go pro
     ]);
   });
 
+  test("that hangs has the line at which it waits in its report", async () => {
+    const hangs = calm()
+      .program("app.service", PROBE, { ...ONCE, args: ["hang"] })
+      .eventually("it ends", (now) => now.programs.length === 0);
+    await expect(hangs.check({ seed: 1 })).rejects.toThrow(
+      `sync.Mutex.Lock at ${placeOf("It waits here")}`,
+    );
+  });
+
   test("calls a server of grpc-js", async () => {
     const client = `${PROBE}/../lock/health`;
     const both = calm()

@@ -1,13 +1,13 @@
 import { StringDecoder } from "node:string_decoder";
 import { programCommandOf } from "../../../../core/host/index.js";
-import { print, type SimulatedProcess } from "../runtime/index.js";
+import { NO_SITE, print, type SimulatedProcess, type Site } from "../runtime/index.js";
 import { clocksOf } from "./clocks.js";
 import { Files } from "./files.js";
 import { BEYOND_LIMIT, MAPPED_BYTES_MAX, Mappings } from "./mappings.js";
 import type { Imports, LoadedProgram, Memory } from "./program.js";
 import { signalsOf } from "./signals.js";
 import { Sockets } from "./sockets.js";
-import { crashIn, placeIn } from "./stack.js";
+import { crashIn, siteIn, waitsIn } from "./stack.js";
 import { switchesOf } from "./switches.js";
 
 /** Of the runtime's output, so many characters are searched for a panic. */
@@ -50,11 +50,21 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
     go._resume();
   });
 
-  const places = new Map<number, string>();
-  let latest = "";
-  process.placeOfCall = () => latest;
+  const sites = new Map<number, Site>();
+  let latest = NO_SITE;
+  process.siteOfCall = () => latest;
   process.isLoadingPackage = () => false;
   process.outlivesRefusals = true;
+  let dump: string | null = null;
+  process.waits = () => {
+    dump = "";
+    try {
+      go._resume();
+    } catch {
+      // This is how Go is left, once the process has ended.
+    }
+    return waitsIn(dump, program);
+  };
   const instance = program.instantiate({
     gojs: whileAlive(process, {
       ...go.importObject.gojs,
@@ -65,9 +75,14 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
       ...sockets.imports,
       ...switchesOf(process),
       print: write,
+      wantsStacks: () => Number(dump !== null),
+      stacks(at, size) {
+        dump = String(memory(at, size));
+        process.isAlive = false;
+      },
       caller(at, size) {
-        latest = places.get(at) ?? placeIn(String(memory(at, size)), program);
-        places.set(at, latest);
+        latest = sites.get(at) ?? siteIn(String(memory(at, size)), program);
+        sites.set(at, latest);
       },
     }),
   });

@@ -8,6 +8,8 @@
  *
  * A `Part` adds more, such as the network.
  */
+
+export { NO_SITE, type Site, tellingFrames } from "./frames.js";
 export { installRuntime } from "./install.js";
 export type { Extension, Part, Process, ProgramRun } from "./interfaces.js";
 export { print } from "./output.js";

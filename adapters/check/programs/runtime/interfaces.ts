@@ -1,7 +1,9 @@
 import type { AsyncResource } from "node:async_hooks";
 import type { Packet } from "../../../../core/host/index.js";
 import type { Generator, LogRecord, Micros, NodeIndex } from "../../../../core/kernel/index.js";
+import type { KeptDisk } from "../../../../sim/campaign/index.js";
 import type { Simulation } from "../../../../sim/simulation/index.js";
+import type { Site } from "./frames.js";
 
 /** A run, as the code in the programs' thread sees it. */
 export interface ProgramRun {
@@ -13,6 +15,8 @@ export interface ProgramRun {
   readonly seed: number;
   /** Simulated time. */
   readonly at: Micros;
+  /** Whether the run is repeated for a report, and has not passed its violation. Facts about files then have stacks. */
+  readonly isInspected: boolean;
   /** The processes that live, oldest first. */
   readonly processes: ReadonlySet<Process>;
   /** Returns a process on a host for code of Orrery that needs promises or timers. It has no facts and no hooks, and never ends. */
@@ -50,8 +54,12 @@ export interface Process {
   readonly isAlive: boolean;
   /** The fault that has ended it at a call, if any. Its code may run on until the end of the turn, and must have no effect. */
   readonly struckBy: "kill-at-call" | "crash-at-call" | null;
-  /** Whether a fault may strike a call that it begins now. Otherwise the costly `placeOfCall` is not needed. */
-  readonly mayBeStruck: boolean;
+  /** Whether a fault or a report may need the costly `siteOfCall` of a call that it begins now. */
+  readonly needsSite: boolean;
+  /** Whether a fault lets its present file call fail. */
+  failsCall: boolean;
+  /** Of its present file call, if a report needs that. */
+  readonly lastSite: Site;
   /** Since when it is in a checkpoint; null if it is not. */
   readonly frozenAt: Micros | null;
   /**
@@ -66,15 +74,16 @@ export interface Process {
    * nothing that keeps it alive exits, as in Node.
    */
   keepAlive(): () => void;
-  /** The line of the program that makes the present call, such as `app.mjs:12`; "" if that is not known. */
-  placeOfCall(): string;
+  /** The lines that make the present call. */
+  siteOfCall(): Site;
   /**
    * Lets a fault end the process just before a call, such as a `write` whose subject is the file `log`. Returns whether the
    * call may happen.
    *
-   * @param place - the result of `placeOfCall`, if the program made the call in an earlier turn
+   * @param site - the result of `siteOfCall`, if the program made the call in an earlier turn
+   * @param crossesPages - whether only a part of its data can reach the disk
    */
-  survives(call: string, subject: string, place?: string): boolean;
+  survives(call: string, subject: string, site?: Site, crossesPages?: () => boolean): boolean;
   /** Whether a package makes the present call as part of its loading. */
   isLoadingPackage(): boolean;
   /** Calls `task` in a later turn that still counts as that loading. */
@@ -98,6 +107,8 @@ export interface Extension {
   ended?(process: Process, isSilent: boolean): void;
   /** Its dump has begun. It may go on after the next boot. */
   frozen?(process: Process): void;
+  /** At the end of an inspected run. */
+  disks?(): KeptDisk[];
   /** Each fact of the run. */
   fact?(record: LogRecord): void;
   /** A host's reply to a packet of `send`. */

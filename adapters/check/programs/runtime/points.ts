@@ -1,5 +1,5 @@
 /**
- * Chooses the calls at which `kill-at-call` and `crash-at-call` strike. A point stands for all calls that differ only in
+ * Chooses the calls at which the faults `…-at-call` strike. A point stands for all calls that differ only in
  * numbers. Faults draw among points, because a logger would get nearly all strikes of a draw among calls.
  *
  * A fault gives each point a random rank, and takes the lowest of those that the program is likely to reach. Unlike a
@@ -12,10 +12,11 @@ import {
   nextBelow,
   SECOND,
 } from "../../../../core/kernel/index.js";
-import type { Fault } from "../../../../sim/scenario/index.js";
+import { type Fault, isFileCall } from "../../../../sim/scenario/index.js";
+import { type Site, tellingFrames } from "./frames.js";
 import type { Process } from "./interfaces.js";
 
-type CallFault = Extract<Fault, { readonly kind: "kill-at-call" | "crash-at-call" }>;
+type CallFault = Extract<Fault, { readonly kind: `${string}-at-call` }>;
 
 /** The calls of a process this young belong to its start. */
 const START: Micros = 2 * SECOND;
@@ -43,14 +44,22 @@ interface Progress {
   readonly ranks: Map<string, number>;
 }
 
-const isAtCall = (fault: Fault): fault is CallFault =>
-  fault.kind === "kill-at-call" || fault.kind === "crash-at-call";
+const isAtCall = (fault: Fault): fault is CallFault => fault.kind.endsWith("-at-call");
 
 /** The points of one run. */
 export class Points {
   /** By host and unit, and then by name. */
   readonly #known = new Map<string, Map<string, Point>>();
   readonly #progress = new Map<number, Progress>();
+  /** By fault, the points that it has counted. */
+  readonly #numbered = new Map<number, Set<string>>();
+
+  /** Whether a fault waits whose facts have stacks. Those of the older kinds have none, because stored logs must repeat. */
+  needsFrames(process: Process): boolean {
+    return this.#waitingFor(process).some(
+      ({ kind, point }) => kind === "fail-at-call" || point !== undefined,
+    );
+  }
 
   /** Whether a fault may strike a call that the process begins now. */
   mayStrike(process: Process): boolean {
@@ -64,6 +73,8 @@ export class Points {
     process: Process & { readonly uptime: Micros },
     call: string,
     subject: string,
+    site: Site,
+    isAcrossPages: boolean,
   ): { readonly point: string; readonly fault: CallFault | undefined } {
     const { node, unit, run } = process;
     const known = this.#known.get(`${node} ${unit}`) ?? new Map<string, Point>();
@@ -75,9 +86,15 @@ export class Points {
     // A start that does something new is probably a recovery. It may not happen again, so it need not beat the usual points.
     const isRecovery = isStarting && !isExpected(point);
     const fault = this.#waitingFor(process).find((each) => {
+      const isForFiles = each.kind === "fail-at-call" || each.point !== undefined;
+      if (isForFiles && !isFileCall(call)) return false;
+      if (each.point !== undefined)
+        return this.#count(each, process, point.name, site, isAcrossPages) === each.point;
       const isDue = (): boolean => ++this.#progressOf(each).visits >= each.visit;
       if (each.call !== "") return nameMatches(each.call, `${call} ${subject}`) && isDue();
-      const beats = (name: string) => this.#rank(each, point.name) <= this.#rank(each, name);
+      const beats = (name: string) =>
+        (isForFiles && known.has(name) && !isFileCall(name)) ||
+        this.#rank(each, point.name) <= this.#rank(each, name);
       if (!isExpected(point) && !UNSEEN.every(beats)) return false;
       if (isRecovery) return true;
       return [...known.values()].filter(isExpected).every(({ name }) => beats(name)) && isDue();
@@ -87,6 +104,28 @@ export class Points {
     if (isStarting) point.isOfStart = true;
     else point.reachedAt = run.at;
     return { point: point.name, fault };
+  }
+
+  /** Returns the number of a new point, or else null. Callers count too, so that a rare rewrite does not hide behind an append. */
+  #count(
+    { id }: CallFault,
+    { run, host, unit }: Process,
+    point: string,
+    site: Site,
+    isAcrossPages: boolean,
+  ): number | null {
+    const seen = this.#numbered.get(id) ?? new Set();
+    const key = `${point} ${isAcrossPages} ${[...new Set(site.frames)]}`;
+    if (seen.has(key)) return null;
+    this.#numbered.set(id, seen.add(key));
+    run.record(host, "program.reached", {
+      unit,
+      number: seen.size,
+      point,
+      isAcrossPages,
+      frames: tellingFrames(site),
+    });
+    return seen.size;
   }
 
   #waitingFor({ run, node, unit }: Process): CallFault[] {

@@ -9,11 +9,14 @@ import {
   type NodeIndex,
   SECOND,
 } from "../../../../core/kernel/index.js";
+import { isFileCall } from "../../../../sim/scenario/index.js";
 import { IO_AT_LOAD, REFUSED } from "../../../../sim/simulation/index.js";
 import type { Clock } from "../../../../sim/world/index.js";
+import { NO_SITE, type Site, tellingFrames } from "./frames.js";
 import type { Process, ProgramRun } from "./interfaces.js";
 import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
 import type { Points } from "./points.js";
+import { RecentCalls } from "./recent-calls.js";
 import { outside, swap, turn } from "./turn.js";
 
 /** How a process ended, as in the fact `program.ended`. */
@@ -81,6 +84,10 @@ export class SimulatedProcess implements Process {
   umask = 0o022;
   isAlive = true;
   struckBy: Process["struckBy"] = null;
+  failsCall = false;
+  lastSite: Site = NO_SITE;
+  /** Ends it, and says where it waits. Only Go can tell. */
+  waits: (() => string[]) | undefined;
   /** How many times longer than usual its turns may take. */
   patience = 1;
   /** Whether its code can change the globals, which each of its turns must then exchange. */
@@ -97,6 +104,7 @@ export class SimulatedProcess implements Process {
   continuesLoad = false;
   /** The errors that packages got for I/O while they loaded. */
   readonly #refusedAtLoad = new WeakSet<object>();
+  readonly #recentCalls = new RecentCalls();
   readonly #refused = new Set<string>();
   readonly #reachedPoints = new Set<string>();
   #reportedPointAt: Micros = 0;
@@ -167,33 +175,57 @@ export class SimulatedProcess implements Process {
     };
   }
 
-  get mayBeStruck(): boolean {
-    return this.run.points.mayStrike(this);
+  get needsSite(): boolean {
+    return this.run.isInspected || this.run.points.mayStrike(this);
   }
 
-  placeOfCall(): string {
+  siteOfCall(): Site {
     // Formatting a stack may read source maps.
-    return outside(() => placeOf(deepError(""), this.path));
+    return outside(() => {
+      const lines = framesOf(deepError(""));
+      return {
+        place: firstPlace(lines, this.path),
+        frames: lines.flatMap((line) => firstPlace([line], this.path) || []),
+      };
+    });
   }
 
-  survives(call: string, subject: string, place?: string): boolean {
+  survives(call: string, subject: string, given?: Site, crossesPages?: () => boolean): boolean {
     if (!this.isAlive) return this.struckBy === null;
-    const { point, fault } = this.run.points.visit(this, call, subject);
+    const hasFrames = this.run.isInspected || this.run.points.needsFrames(this);
+    const isTraced = hasFrames && isFileCall(call);
+    this.lastSite = isTraced ? (given ?? this.siteOfCall()) : NO_SITE;
+    const isAcrossPages = isTraced && crossesPages?.() === true;
+    const { point, fault } = this.run.points.visit(
+      this,
+      call,
+      subject,
+      this.lastSite,
+      isAcrossPages,
+    );
     // The check also asks whether the work continues, but a report of each call would be slow.
     if (!this.#reachedPoints.has(point) || this.run.at - this.#reportedPointAt >= SECOND) {
       this.run.reachedPoint(this, point);
       this.#reportedPointAt = this.run.at;
     }
     this.#reachedPoints.add(point);
-    if (fault === undefined) return true;
-    this.#flush();
+    if (fault === undefined) {
+      if (isTraced) this.#recentCalls.add(`${call} ${subject}`, this.lastSite, this.run.at);
+      return true;
+    }
+    this.failsCall = fault.kind === "fail-at-call";
+    if (!this.failsCall) this.#flush();
+    const site = given ?? this.siteOfCall();
     this.note("program.struck", {
       fault: fault.id,
       by: fault.kind,
       call: `${call} ${subject}`,
       point,
-      place: place ?? this.placeOfCall(),
+      place: site.place,
+      ...(hasFrames && { frames: tellingFrames(site), calls: this.#recentCalls.all }),
+      ...(this.failsCall && isAcrossPages && call.startsWith("write") && { isShort: true }),
     });
+    if (fault.kind === "fail-at-call") return true;
     // `end` follows when the fault has acted on the host, so that a power loss comes before the closing of files.
     this.isAlive = false;
     this.struckBy = fault.kind;
@@ -217,7 +249,7 @@ export class SimulatedProcess implements Process {
   refuse(what: string, why?: string): Error {
     const error = deepError(`${what} is not simulated`);
     if (this.outlivesRefusals && why === undefined) {
-      const place = this.placeOfCall();
+      const place = this.siteOfCall().place;
       const text = `${REFUSED}${what}${place && ` at ${place}`}`;
       if (!this.#refused.has(text)) this.note("program.printed", { stream: "err", text });
       this.#refused.add(text);
@@ -228,13 +260,13 @@ export class SimulatedProcess implements Process {
         firstPlace(
           framesOf(error).filter(([file]) => !isUsers(file)),
           this.path,
-        ) || this.placeOfCall();
+        ) || this.siteOfCall().place;
       const text = `${IO_AT_LOAD}${what}${place && ` at ${place}`}`;
       this.note("program.printed", { stream: "err", text });
       this.#refusedAtLoad.add(error);
       return error;
     }
-    const place = this.placeOfCall();
+    const place = this.siteOfCall().place;
     const detail = `${this.host} used ${what}${place && ` at ${place}`}, ${why ?? "which is not simulated"}`;
     if (this.isAlive) this.run.violate("program-io", detail, this.node);
     return error;

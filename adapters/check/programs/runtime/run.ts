@@ -7,6 +7,7 @@ import {
   type NodeIndex,
 } from "../../../../core/kernel/index.js";
 import { EventQueue } from "../../../../sim/agenda/index.js";
+import type { Evidence } from "../../../../sim/campaign/index.js";
 import {
   type ProgramAct,
   type ProgramSetup,
@@ -76,6 +77,9 @@ export class Run implements ProcessRun {
   /** Called once for each time that the run reaches, after its last event and task. */
   onSettled: (at: Micros) => void = () => {};
 
+  /** The time of the violation, if the run is repeated for a report. */
+  inspectedUntil: Micros = -Infinity;
+
   readonly #setup: ProgramSetup;
   readonly #shared: Int32Array;
   readonly #parts: readonly Part[];
@@ -135,6 +139,17 @@ export class Run implements ProcessRun {
 
   get at(): Micros {
     return this.simulation.at;
+  }
+
+  get isInspected(): boolean {
+    return this.at <= this.inspectedUntil;
+  }
+
+  /** Call it last, because it ends the processes. */
+  inspect(): Omit<Evidence, "records"> {
+    const disks = this.#extensions.flatMap((extension) => extension.disks?.() ?? []);
+    const living = this.at >= this.simulation.scenario.duration ? [...this.processes] : [];
+    return { disks, waits: living.map(({ host, waits }) => ({ host, lines: waits?.() ?? [] })) };
   }
 
   daemon(node: NodeIndex): SimulatedProcess {

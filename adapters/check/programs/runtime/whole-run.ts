@@ -36,7 +36,7 @@ async function drive(
 
 /** Returns null if a program is stuck. @throws if the properties cannot be loaded */
 export async function runWhole(
-  { origin, options, until = Infinity, isWholeLog }: WholeRun,
+  { origin, options, until = Infinity, isInspected }: WholeRun,
   shared: Int32Array,
   begin: Begin,
 ): Promise<WholeRunResult | null> {
@@ -44,12 +44,16 @@ export async function runWhole(
   await whileLoading(() => loadTrials(scenario, invariants));
   const facts: LogRecord[] = [];
   const record = (each: LogRecord) =>
-    void ((isWholeLog || each.type === "fact") && facts.push(each));
+    void ((isInspected || each.type === "fact") && facts.push(each));
   if (options === null) {
     const run = begin({ invariants, observer: { record } });
-    return (await drive(run, shared, () => (run.at < until ? run.at + SECOND : null)))
-      ? { facts }
-      : null;
+    if (isInspected) run.inspectedUntil = until;
+    const nextStop = (): Micros | null =>
+      run.at < until ? Math.min(run.at + SECOND, run.isInspected ? until : Infinity) : null;
+    if (!(await drive(run, shared, nextStop))) return null;
+    return isInspected
+      ? { evidence: { records: facts, ...outside(() => run.inspect()) } }
+      : { facts };
   }
   const properties = options.modules && (await loadProperties(options.modules));
   const needsFacts = options.keepsFacts || options.hashesFailure;

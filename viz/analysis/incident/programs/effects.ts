@@ -4,7 +4,9 @@ import {
   fileLoss,
   formatDuration,
   type LoggedKind,
+  listOf,
   numberOf,
+  siteOf,
   textOf,
 } from "../../../../core/view/index.js";
 import { isFact, type LoggedFact } from "../../timeline/index.js";
@@ -262,7 +264,10 @@ function lostFile(scene: Scene): Clause[] {
   // A temporary file that comes back says less than the one that it had replaced.
   const loss = losses.find(({ fields }) => fields.how !== "returned") ?? losses[0];
   if (loss === undefined) return [];
-  const text = fileLoss(quoted(loss.fields.file), loss.fields.how);
+  const site = siteOf({ frames: listOf(loss.data, "frames").slice(0, 1) });
+  const change =
+    site && ` after its ${shortened(textOf(loss.data, "call"))}${shortened(site, 100)}`;
+  const text = fileLoss(quoted(loss.fields.file) + change, loss.fields.how);
   return withCrash(scene, loss, text);
 }
 

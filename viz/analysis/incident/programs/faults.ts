@@ -3,6 +3,7 @@ import {
   faultSentence,
   formatDuration,
   listNames,
+  listOf,
   numberOf,
   plural,
   textOf,
@@ -35,6 +36,7 @@ const WORDS: Readonly<Record<string, (one: Disturbance, length: string) => Deed>
   "kill-after-write": restarted,
   "kill-at-call": restarted,
   "crash-at-call": restarted,
+  "fail-at-call": restarted,
 };
 
 function restarted({ fields }: Disturbance): Deed {
@@ -71,7 +73,13 @@ export function strikeClauses(
   return strikesOf(faults, facts)
     .slice(-STRIKES_MAX)
     .map((fact) => {
-      const text = factSentence(fact, names).replace(`${fact.host} `, "");
+      // The steps have the frames between the innermost and the user's.
+      const all = listOf(fact.data, "frames");
+      const frames = all.filter((frame, i) => i === 0 || frame === fact.data.place);
+      const text = factSentence({ ...fact, data: { ...fact.data, frames } }, names).replace(
+        `${fact.host} `,
+        "",
+      );
       return { who: fact.host, text, facts: [fact] };
     });
 }

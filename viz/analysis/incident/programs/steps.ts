@@ -1,5 +1,12 @@
 import type { Micros } from "../../../../core/kernel/index.js";
-import { printable, textOf } from "../../../../core/view/index.js";
+import {
+  fieldsOf,
+  listOf,
+  numberOf,
+  printable,
+  siteOf,
+  textOf,
+} from "../../../../core/view/index.js";
 import type { LoggedFact, Timeline } from "../../timeline/index.js";
 import type { Problem, StoryStep } from "../problems/problem.js";
 import { stepOf } from "../step.js";
@@ -20,6 +27,17 @@ function momentOf(timeline: Timeline, fact: LoggedFact): StoryStep {
   const keys = shortened(fact.fields.keys.join(", ")) || "no key";
   const lease = `${fact.fields.lease} (${textOf(fact.data, "ttl")} s)`;
   return { ...step, text: printable(`the lease ${lease} ran out on ${fact.host}, with ${keys}`) };
+}
+
+/** The last file calls before a strike, which its fact has in a report and in a sweep. */
+function callsBefore(timeline: Timeline, struck: LoggedFact): StoryStep[] {
+  return listOf(struck.data, "calls")
+    .map(fieldsOf)
+    .map((call) => {
+      const count = numberOf(call, "count");
+      const text = `${struck.host} called "${textOf(call, "call")}"${siteOf(call)}${count > 1 ? ` (${count} times)` : ""}`;
+      return { ...stepOf(timeline, struck), at: numberOf(call, "at"), text: printable(text) };
+    });
 }
 
 /** The first of each group of facts that differ only in numbers, with the size of its group. */
@@ -80,5 +98,7 @@ export function stepsOf(
     role: "loss",
     basis: "seen",
   };
-  return [...[...kept.values()].sort((a, b) => a.index - b.index), loss];
+  const struck = shown.findLast(({ kind }) => kind === "program.struck");
+  const steps = [...(struck === undefined ? [] : callsBefore(timeline, struck)), ...kept.values()];
+  return [...steps.sort((a, b) => a.at - b.at || a.index - b.index), loss];
 }

@@ -37,6 +37,12 @@ func init() {
 		show("waits")
 		<-make(chan int)
 	}
+	cases["hang"] = func() {
+		var held sync.Mutex
+		held.Lock()
+		go time.Sleep(time.Hour)
+		held.Lock() // It waits here.
+	}
 	cases["chance"] = func() {
 		for key := range map[int]int{1: 1, 2: 2, 3: 3, 4: 4} {
 			go show("goroutine", key, must(rand.Prime(rand.Reader, 32)), time.Now().UnixNano())

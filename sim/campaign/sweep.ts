@@ -1,0 +1,158 @@
+/**
+ * Strikes each file point of the programs in a run of its own, as ALICE and the tests of SQLite do. Random faults seldom reach a
+ * rare step, such as one of a compaction. All runs have one seed, so they are equal up to their strikes, and number the points alike.
+ */
+import { type FaultPlan, faultPlan, isFileCall, type Scenario } from "../scenario/index.js";
+import type { Broken } from "./broken.js";
+import type { RunVerdict } from "./judge.js";
+import type { Runner } from "./runner.js";
+import type { Tally } from "./tally.js";
+
+/** The most harmful first, because the runs may not suffice for all. */
+export const SWEPT_KINDS = ["crash-at-call", "fail-at-call", "kill-at-call"] as const;
+
+export type SweptKind = (typeof SWEPT_KINDS)[number];
+
+/** The data of the fact `program.reached`. */
+export interface NumberedPoint {
+  readonly number: number;
+  readonly point: string;
+  readonly isAcrossPages: boolean;
+  readonly frames: readonly string[];
+}
+
+/** A point of one host, and the faults that it has survived or failed with. */
+export interface SweptPoint extends NumberedPoint {
+  readonly host: string;
+  readonly passed: SweptKind[];
+  readonly failed: { readonly kind: SweptKind; readonly violated: Broken }[];
+}
+
+export interface Sweep {
+  readonly seed: number;
+  /** Without the one run for each host that lists its points. */
+  runs: number;
+  readonly points: SweptPoint[];
+  /** The hosts whose points are not known, because the sweep ended first. */
+  readonly unvisited: string[];
+}
+
+/** A run of the sweep that has failed. */
+export interface SweepFailure {
+  readonly plan: FaultPlan;
+  readonly verdict: RunVerdict;
+}
+
+interface SweepLimits {
+  readonly seed: number;
+  readonly runsMax: number;
+  readonly deadlineMs: number;
+  readonly keepGoing?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly onSweep?: ((sweep: Sweep) => void) | undefined;
+}
+
+/** A fault with this number strikes nothing, so its run lists all points. */
+const BEYOND_ALL = 99_999;
+
+interface Target {
+  readonly host: string;
+  planOf(kind: SweptKind, point: number): FaultPlan;
+}
+
+/** The first copy of each program, and each line of a Procfile. A user's own budget has none, because it names all faults that must be survived. */
+function targetsOf({ faults, hosts }: Scenario): Target[] {
+  if (faults.kind === "plan") return [];
+  const { optional, swarm, allowances, from, until } = faults.budget;
+  const allowance = allowances.find(({ kind }) => kind === "crash-at-call");
+  if (optional !== true || swarm !== true || allowance === undefined) return [];
+  const own = hosts.filter(({ index }) => allowance.hosts.includes(index));
+  const firsts = own.filter((host) => own.find(({ group }) => group === host.group) === host);
+  return firsts.flatMap(({ name, index, group }) => {
+    const unit = [`${group}.service*`, "server.service*"].find((glob) =>
+      allowance.units.includes(glob),
+    );
+    if (unit === undefined) return [];
+    // The restart lets the calls of a recovery count.
+    const fault = {
+      id: 0,
+      at: from,
+      duration: until - from,
+      host: index,
+      unit,
+      restart: true,
+      call: "",
+      visit: 1,
+      times: 1,
+      draw: 0,
+    };
+    return {
+      host: name,
+      planOf: (kind: SweptKind, point: number) => faultPlan([{ ...fault, kind, point }]),
+    };
+  });
+}
+
+export function needsSweep({ subject, tested }: Tally): boolean {
+  const usesFiles = tested.programs.some(({ points }) =>
+    points?.some(({ name }) => isFileCall(name)),
+  );
+  return usesFiles && targetsOf(subject.scenario).length > 0;
+}
+
+/** The result does not depend on the size of the runner, unless the time runs out. */
+export async function runSweep(
+  runner: Runner,
+  { subject }: Tally,
+  limits: SweepLimits,
+): Promise<{ sweep: Sweep; failures: SweepFailure[] }> {
+  const { seed, runsMax, deadlineMs, keepGoing, signal, onSweep } = limits;
+  const targets = targetsOf(subject.scenario);
+  const sweep: Sweep = { seed, runs: 0, points: [], unvisited: targets.map(({ host }) => host) };
+  const failures: SweepFailure[] = [];
+  const isDecided = (): boolean => failures.length > 0 && keepGoing !== true;
+  const isOver = (): boolean =>
+    isDecided() || sweep.runs >= runsMax || Date.now() >= deadlineMs || signal?.aborted === true;
+  const run = (plan: FaultPlan): Promise<RunVerdict> =>
+    runner.run({ ...subject, seed, plan, ends: "failure" });
+  for (const { host, planOf } of targets) {
+    if (isOver()) break;
+    onSweep?.(sweep);
+    const listing = planOf("kill-at-call", BEYOND_ALL);
+    const listed = await run(listing);
+    if (listed.failed) {
+      failures.push({ plan: listing, verdict: listed });
+      continue;
+    }
+    sweep.unvisited.splice(sweep.unvisited.indexOf(host), 1);
+    const known = new Set(sweep.points.map(keyOf));
+    const points = (listed.points ?? [])
+      .filter((point) => !known.has(keyOf(point)))
+      .map((point): SweptPoint => ({ ...point, host, passed: [], failed: [] }));
+    sweep.points.push(...points);
+    const strikes = SWEPT_KINDS.flatMap((kind) =>
+      points.map((point) => ({ kind, point, plan: planOf(kind, point.number) })),
+    );
+    while (strikes.length > 0 && !isOver()) {
+      const batch = strikes.splice(0, Math.min(runner.size, runsMax - sweep.runs));
+      const results = await Promise.all(
+        batch.map(async (strike) => ({ ...strike, verdict: await run(strike.plan) })),
+      );
+      for (const { kind, point, plan, verdict } of results) {
+        if (isDecided()) break;
+        sweep.runs++;
+        if (verdict.failed) failures.push({ plan, verdict });
+        if (verdict.first !== undefined) point.failed.push({ kind, violated: verdict.first });
+        else if (hasTested(verdict)) point.passed.push(kind);
+      }
+      onSweep?.(sweep);
+    }
+  }
+  return { sweep, failures };
+}
+
+const keyOf = ({ point, isAcrossPages, frames }: NumberedPoint): string =>
+  `${point} ${isAcrossPages} ${frames}`;
+
+const hasTested = ({ tested }: RunVerdict): boolean =>
+  tested?.faults[0]?.struck === 1 && tested.workload?.audited !== 0;

@@ -18,6 +18,7 @@ import { cacheFolder, prune, sha256 } from "./cache.js";
 import { blamedIn, failureOf, importsOf } from "./failure.js";
 import { Overlay, UNIX } from "./overlay.js";
 import { Progress } from "./progress.js";
+import { hasStub } from "./stubs.js";
 import { BuildError, type Package, Toolchain } from "./toolchain.js";
 
 /**
@@ -63,17 +64,6 @@ export async function buildGo(path: string): Promise<string> {
   }
 }
 
-/** Whether a dependency has a file for js or wasm. That is written for a browser, which has no files, locks or sockets. */
-function hasStub({ Module, Dir = "", IgnoredGoFiles = [] }: Package): boolean {
-  const isStub = (name: string): boolean =>
-    /_(?:js|wasm)\.go$/.test(name) ||
-    /^\/\/(?:go:| \+)build .*(?<!!)\b(?:js|wasm)\b/m.test(readFileSync(join(Dir, name), "utf8"));
-  return (
-    Module !== undefined &&
-    IgnoredGoFiles.some((name) => !name.endsWith("_test.go") && isStub(name))
-  );
-}
-
 function mainOf(packages: readonly Package[]): Package {
   const main = packages.at(-1);
   // Without a name, the compiler says best what is wrong.
@@ -96,8 +86,15 @@ async function compile(
   const onLinux = new Set<Package>();
   const isCompiled = (line: string): boolean =>
     /^[\w./~+-]+$/.test(line) && ++progress.packages > 0;
+  const varying = packages.filter(
+    ({ Module, IgnoredGoFiles }) => Module && !Module.Main && IgnoredGoFiles,
+  );
+  const listed =
+    varying.length === 0 ? [] : await go.list(["-find", ...varying.map((each) => each.ImportPath)]);
+  const portable = new Map(listed.map((each) => [each.ImportPath, each]));
   let next = packages.filter(
-    (each) => each.Module?.Main || each.ImportPath === UNIX || hasStub(each),
+    (each) =>
+      each.Module?.Main || each.ImportPath === UNIX || hasStub(each, portable.get(each.ImportPath)),
   );
   for (;;) {
     for (const each of next) {

@@ -58,7 +58,7 @@ export class Toolchain {
     readonly settings: Readonly<Partial<Record<(typeof SETTINGS)[number], string>>> = {},
   ) {}
 
-  /** @throws BuildError if Go is missing, or has a version that is not supported */
+  /** @throws BuildError if Go is missing, or too old */
   static async open(folder: string): Promise<Toolchain> {
     const advice = `Install Go 1.${NEWEST} from https://go.dev/dl, or run your binary in real time with --exec.`;
     const json = await new Toolchain(folder).read(["env", "-json", ...SETTINGS]).catch((error) => {
@@ -67,11 +67,15 @@ export class Toolchain {
     });
     const settings: Required<Toolchain["settings"]> = JSON.parse(json);
     const { GOVERSION, GOROOT, GOMODCACHE, GOFLAGS } = settings;
-    const minor = Number(/^go1\.(\d+)/.exec(GOVERSION)?.[1]);
-    if (!(minor >= OLDEST && minor <= NEWEST)) {
+    const minor = Number(/\bgo1\.(\d+)/.exec(GOVERSION)?.[1]);
+    if (!(minor >= OLDEST)) {
       const switching = `With GOTOOLCHAIN=go1.${NEWEST}.0, Go downloads that version by itself.`;
       throw new BuildError(GOVERSION || "an old Go", SUPPORTED, `${advice} ${switching}`);
     }
+    if (minor > NEWEST)
+      console.error(
+        `warning: ${GOVERSION} is untested, because Orrery knows ${SUPPORTED}. If the build fails, set GOTOOLCHAIN=go1.${NEWEST}.0`,
+      );
     return new Toolchain(folder, {
       ...settings,
       // Go downloads other versions of itself into its module cache, where it refuses overlays.

@@ -15,6 +15,7 @@ import type { FileNode } from "./file-node.js";
 import { type Inode, Journal, type NameChange } from "./journal.js";
 import { OpenFile } from "./open-file.js";
 import { Overlay, type Place, realContent } from "./overlay.js";
+import { SharedMappings } from "./shared-mapping.js";
 import { areEqual } from "./sparse.js";
 
 /** Above the descriptors that a shared package may have opened for real while it loaded. */
@@ -56,6 +57,11 @@ export class Disk {
   readonly #random: Generator;
   readonly #journal = new Journal();
   readonly #overlay = new Overlay(this.#journal);
+  readonly mapped = new SharedMappings(this.#journal, (inode) => {
+    this.#journal.advance(this.#run.at);
+    this.#journal.wrote(this.#run.at, inode);
+    this.#lastChanges.set(inode, { call: "store to its mapping", at: this.#run.at, site: NO_SITE });
+  });
   readonly #open = new Map<number, OpenFile>();
   /** Of names by their paths, and of data by its inode. A change of the name replaces that of the data. */
   readonly #lastChanges = new Map<string | Inode, LastChange>();
@@ -151,9 +157,11 @@ export class Disk {
     this.#resize(node, size);
   }
 
-  sync({ owner, path, node }: OpenFile): void {
+  sync(file: OpenFile): void {
+    const { owner, path, node } = file;
     if (!node.isFile && !node.isDirectory) throw fileError("EINVAL", "fsync");
     this.#begin(owner, "fsync", path, false);
+    this.mapped.beforeSync(file);
     this.#journal.sync(node.data);
   }
 
@@ -173,6 +181,7 @@ export class Disk {
 
   /** Closes the files of a process that has ended, or all. */
   closeAll(owner?: Process): void {
+    if (owner !== undefined) this.mapped.remove(({ file }) => file.owner === owner);
     for (const [fd, file] of this.#open) if (file.owner === (owner ?? file.owner)) this.close(fd);
   }
 
@@ -200,6 +209,7 @@ export class Disk {
    */
   shutDown(losesPpm: number, losesMost = false): Loss[] {
     if (this.#hasLostPower) return [];
+    this.mapped.remove(() => true);
     const isOrderly = losesPpm < CERTAIN_PPM && !chance(this.#random, losesPpm);
     const journal = this.#journal;
     journal.advance(isOrderly ? Number.POSITIVE_INFINITY : this.#run.at);
@@ -262,6 +272,7 @@ export class Disk {
 
   #resize(node: FileNode, size: number): void {
     const inode = this.overlay.ownData(node);
+    this.mapped.collect(inode);
     inode.truncate(size);
     node.touch();
     this.#journal.add(this.#run.at, { kind: "truncate", inode, size });

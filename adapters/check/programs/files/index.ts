@@ -7,9 +7,9 @@
  */
 
 export { Disks } from "./disks.js";
-export { FileData } from "./file-data.js";
 export { FILE_CALLS } from "./node-fs.js";
-export type { OpenFile } from "./open-file.js";
+export { OpenFile } from "./open-file.js";
 export { files } from "./part.js";
 export { performNow, promised } from "./perform.js";
+export type { SharedMapping } from "./shared-mapping.js";
 export { filled } from "./sparse.js";

@@ -13,6 +13,8 @@ export class OpenFile {
   replaces = false;
   /** After a short write, the next one fails. */
   isFull = false;
+  /** Of an `msync`: the only part of the mappings that a sync takes. */
+  syncedRange: readonly [from: number, to: number] | undefined;
   #position = 0;
   /** Reads the real file until the host has a copy. */
   readonly #realFd: number = -1;

@@ -29,11 +29,11 @@ const withLibrary = (code: string, required = "") => ({
   "lib/sync_linux.go": `package lib\n\n${code}\n`,
 });
 
-test("without Go, or with an unknown one, the message says what to install", async () => {
-  const folder = project("no-go", { "bin/go": `#!/bin/sh\necho '{"GOVERSION":"go1.99.0"}'` });
+test("without Go, or with an old one, the message says what to install", async () => {
+  const folder = project("no-go", { "bin/go": `#!/bin/sh\necho '{"GOVERSION":"go1.20.0"}'` });
   for (const [path, found] of [
     [folder, /no `go` on the PATH/],
-    [join(folder, "bin"), /go1.99.0/],
+    [join(folder, "bin"), /go1.20.0/],
   ] as const) {
     vi.stubEnv("PATH", path);
     await expect(buildGo(folder)).rejects.toMatchObject({
@@ -41,6 +41,17 @@ test("without Go, or with an unknown one, the message says what to install", asy
       advice: expect.stringMatching(/^Install Go 1\.\d+/),
     });
   }
+});
+
+test("a newer Go is tried, with a warning", async () => {
+  const folder = project("new-go", {
+    "bin/go": `#!/bin/sh\necho '{"GOVERSION":"go1.99.0","GOROOT":"/none","GOFLAGS":""}'; test $1 = env`,
+  });
+  vi.stubEnv("PATH", join(folder, "bin"));
+  const warn = vi.spyOn(console, "error").mockImplementation(() => {});
+  await expect(buildGo(folder)).rejects.toMatchObject({ found: "that `go list` fails" });
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("go1.99.0 is untested"));
+  warn.mockRestore();
 });
 
 describe.skipIf(whyNot("go") !== null)("a build", () => {
@@ -67,14 +78,15 @@ describe.skipIf(whyNot("go") !== null)("a build", () => {
     },
   );
 
-  test.each(["js", "!linux"])(
+  test.each(["js", "!unix", "!linux"])(
     "takes the files for Linux in place of a stub for %s",
     async (system) => {
-      // The first stub compiles, and the second lacks a field.
-      const field = system === "js" ? "Fd int" : "";
+      // Two stubs compile, and the last lacks a field.
+      const field = system === "!linux" ? "" : "Fd int";
+      const call = system === "!unix" ? "Sync" : "Name";
       const root = project(`stub-${system}`, {
         ...withLibrary(
-          'type Options struct{ Fd int }\n\nfunc Sync(Options) { println("really synced") }',
+          `import "os"\n\ntype Options struct{ Fd int }\n\nfunc Sync(Options) { os.Stdout.${call}(); println("really synced") }`,
         ),
         "lib/stub.go": `//go:build ${system}\n\npackage lib\n\ntype Options struct{ ${field} }\n\nfunc Sync(Options) {}\n`,
         "app/main.go":

@@ -10,7 +10,7 @@ type Call = (...given: never[]) => unknown;
 
 /** The calls of `node:fs` that Go makes, by their first argument. */
 const OF_PATH = "chmod chown lchown lstat mkdir readlink rmdir stat truncate unlink utimes";
-const OF_DESCRIPTOR = "fchmod fchown fstat fsync ftruncate read write";
+const OF_DESCRIPTOR = "fchmod fchown fstat fsync ftruncate write";
 
 /** These describe the real machine, so runs that read them would not repeat. */
 const HIDDEN = /^\/(?:proc|sys)\//;
@@ -64,6 +64,18 @@ export class Files {
         releaseLocks(owner, fd);
         return promised(owner, "close", fd);
       },
+      read: (fd: number, ...rest: unknown[]) => {
+        if (fd <= 2) return 0;
+        const disk = Disks.of(owner);
+        const [, , length, position] = rest as [unknown, number, number, number | null];
+        disk.mapped.collect(
+          disk.file(owner, fd, "read")?.inode ?? null,
+          position === null ? undefined : [position, position + length],
+        );
+        return promised(owner, "read", fd, ...rest);
+      },
+      mremap: this.mappings.copy.bind(this.mappings),
+      msync: this.mappings.sync.bind(this.mappings),
       lock: this.#lock.bind(this),
       mmap: this.mappings.add.bind(this.mappings),
     };
@@ -103,7 +115,6 @@ export class Files {
 
 /** A call on a standard stream, which must not reach the real one. Go prints in another way. */
 function ofStream(name: string): unknown {
-  if (name === "read") return 0;
   if (name === "fstat") return SOCKET;
   throw failure("EINVAL");
 }

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, test } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
-import { loadPlugins, NO_FAULTS, Simulation } from "../../../../sim/index.js";
+import { drawFaultPlan, loadPlugins, Simulation } from "../../../../sim/index.js";
 import { cluster } from "../../cluster/index.js";
 
 const PROBE = fileURLToPath(new URL("testing/probe", import.meta.url));
@@ -22,7 +22,7 @@ async function run({ scenario }: ReturnType<typeof cluster>, seed = 1) {
   const simulation = new Simulation({
     scenario,
     seed,
-    plan: NO_FAULTS,
+    plan: drawFaultPlan(scenario, seed),
     observer: {
       record({ kind, data }) {
         const fields = Object(data);
@@ -83,7 +83,7 @@ describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go pro
   });
 
   test.each([
-    ["writable", "a writable mmap of a file", "PROT_WRITE"],
+    ["writable", "more than 4 GB of memory, with an mmap of 5120 MB", "PROT_WRITE"],
     ["outgrown", "an mmap of a file of over 64 MB", "65 << 20"],
   ])("is refused by name and line: %s", async (name, what, code) => {
     const { violations } = await simulate(name);
@@ -99,6 +99,22 @@ describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go pro
     await expect(hangs.check({ seed: 1 })).rejects.toThrow(
       `sync.Mutex.Lock at ${placeOf("It waits here")}`,
     );
+  });
+
+  test.each([
+    [{ kind: "kill-process", unit: "app.service" }, ["1 1 1"]],
+    [{ kind: "crash" }, ["1 0 0", "1 0 1", "1 1 0", "1 1 1"]],
+  ])("finds after %j these pages of its mapping: %j", async (fault, possible) => {
+    const faults = { plan: [{ at: "4s", for: "1s", host: "app-1", ...fault }] };
+    const subject = cluster({ etcd: false, faults, duration: "10s" }).program(
+      "app.service",
+      PROBE,
+      { copies: 1, args: ["mapped-pages"] },
+    );
+    const found = new Set();
+    for (let seed = 1; seed <= 8 * possible.length; seed++)
+      found.add((await run(subject, seed)).out.slice(-6, -1));
+    expect([...found].sort()).toEqual(possible);
   });
 
   test("calls a server of grpc-js", async () => {

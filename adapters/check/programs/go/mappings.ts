@@ -1,17 +1,34 @@
-import { Disks, FileData, filled, performNow } from "../files/index.js";
+import fs from "node:fs";
+import {
+  Disks,
+  filled,
+  OpenFile,
+  performNow,
+  promised,
+  type SharedMapping,
+} from "../files/index.js";
 import type { Process } from "../runtime/index.js";
 import { failure } from "./linux.js";
 import type { Memory } from "./program.js";
 
-/** So much of a mapping has memory behind it. */
+/** So much of a mapping that is only read has memory behind it. */
 export const MAPPED_BYTES_MAX = 64 << 20;
 
 export const BEYOND_LIMIT = "which is beyond the limits of the simulation";
 
-/** The files that a process has mapped for reading. Each is a copy in its memory, which follows the writes of all processes. */
+/** `shared` and `private` can be written. */
+type Access = "read" | "shared" | "private";
+
+interface Mapping extends SharedMapping {
+  readonly access: Access;
+  /** Stops following the file. */
+  release(): void;
+}
+
+/** The files that a process has mapped. Each is a copy in its memory, which follows the writes of all processes. */
 export class Mappings {
-  /** Each removes the mapping at an address. */
-  readonly #removers = new Map<number, () => void>();
+  /** By address. */
+  readonly #all = new Map<number, Mapping>();
 
   constructor(
     private readonly owner: Process,
@@ -19,16 +36,51 @@ export class Mappings {
   ) {}
 
   /** @param at - the address of zeroed memory */
-  add(fd: number, at: number, offset: number, length: number): void {
-    const { owner, memory } = this;
-    const file = Disks.of(owner).file(owner, fd, "mmap");
+  add(fd: number, at: number, offset: number, length: number, access: Access): void {
+    const file = Disks.of(this.owner).file(this.owner, fd, "mmap");
     if (file === undefined) throw failure("EBADF");
-    const data = file.inode instanceof FileData ? file.inode : null;
+    if (access === "shared" && !(file.flags & fs.constants.O_RDWR)) throw failure("EACCES");
+    this.#map(file, at, offset, length, access);
+  }
+
+  /** Maps the same file at another address, with another length. Go then removes the old mapping. */
+  copy(from: number, at: number, length: number): void {
+    const old = this.#all.get(from);
+    if (old === undefined) throw failure("EFAULT");
+    this.#map(old.file, at, old.offset, length, old.access);
+    if (old.access === "private") old.bytes().copy(this.memory(at, length));
+  }
+
+  remove(at: number): void {
+    this.#all.get(at)?.release();
+    this.#all.delete(at);
+  }
+
+  /** `msync` with `MS_SYNC`. Faults and stories see it as an `fdatasync`. */
+  async sync(from: number, length: number): Promise<void> {
+    const { owner } = this;
+    const [at = 0, mapping] =
+      [...this.#all].find(([start, each]) => from >= start && from < start + each.bytes().length) ??
+      [];
+    if (mapping?.access !== "shared") return;
+    const disk = Disks.of(owner);
+    const { path, node, flags } = mapping.file;
+    // The program may have closed its own descriptor.
+    const file = new OpenFile(owner, path, node, flags);
+    file.syncedRange = [mapping.offset + from - at, mapping.offset + from - at + length];
+    const fd = disk.add(file);
+    await promised(owner, "fdatasync", fd).finally(() => disk.close(fd));
+  }
+
+  #map(file: OpenFile, at: number, offset: number, length: number, access: Access): void {
+    const { owner, memory } = this;
+    const disk = Disks.of(owner);
+    const data = file.inode;
     const source = data ?? { view: performNow(owner, "readFile", [file.path]) as Buffer };
-    const size = Math.min(length, MAPPED_BYTES_MAX);
-    let usedBytes = 0;
-    const copy = (from: number, to: number): void => {
-      if (!owner.isAlive) return void data?.watchers.delete(copy);
+    const size = access === "read" ? Math.min(length, MAPPED_BYTES_MAX) : length;
+    let usedBytes = access === "private" ? size : 0;
+    const follow = (from: number, to: number): void => {
+      if (!owner.isAlive) return void data?.watchers.delete(follow);
       const { view } = source;
       if (length > size && view.length - offset > size) {
         // The failed call keeps the program from reading beyond its memory.
@@ -40,16 +92,21 @@ export class Mappings {
       target.fill(0, view.subarray(offset + start).copy(target));
       usedBytes = Math.max(usedBytes, end);
     };
-    copy(0, filled(source.view).length);
-    data?.watchers.add(copy);
-    this.#removers.set(at, () => {
-      data?.watchers.delete(copy);
-      memory(at, usedBytes).fill(0);
-    });
-  }
-
-  remove(at: number): void {
-    this.#removers.get(at)?.();
-    this.#removers.delete(at);
+    disk.mapped.collect(data);
+    follow(0, filled(source.view).length);
+    if (access !== "private") data?.watchers.add(follow);
+    const mapping: Mapping = {
+      file,
+      offset,
+      access,
+      bytes: () => memory(at, size),
+      release() {
+        disk.mapped.remove((each) => each === mapping);
+        data?.watchers.delete(follow);
+        memory(at, usedBytes).fill(0);
+      },
+    };
+    if (access === "shared") disk.mapped.add(mapping);
+    this.#all.set(at, mapping);
   }
 }

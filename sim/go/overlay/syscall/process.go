@@ -55,7 +55,8 @@ func Getrusage(_ int, into *Rusage) error {
 // Only calls without pointers can be served by their numbers, because a stack may move while its address is an integer.
 //
 //orrery:replace
-func Syscall6(trap, a1, a2, a3, a4, _, _ uintptr) (uintptr, uintptr, Errno) {
+func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (uintptr, uintptr, Errno) {
+	var result uintptr
 	var err error
 	switch fd := int(a1); trap {
 	case SYS_GETPID, SYS_GETTID:
@@ -67,8 +68,10 @@ func Syscall6(trap, a1, a2, a3, a4, _, _ uintptr) (uintptr, uintptr, Errno) {
 	case SYS_GETUID, SYS_GETEUID, SYS_GETGID, SYS_GETEGID:
 		// Every program runs as root.
 	case SYS_MADVISE, SYS_FADVISE64, SYS_READAHEAD, SYS_SYNC_FILE_RANGE, SYS_SETSOCKOPT,
-		SYS_MLOCK, SYS_MUNLOCK, SYS_MLOCKALL, SYS_MUNLOCKALL, SYS_MSYNC:
-		// These tune speed, and make no data durable: no mapping can be written.
+		SYS_MLOCK, SYS_MUNLOCK, SYS_MLOCKALL, SYS_MUNLOCKALL:
+		// These tune speed, and make no data durable.
+	case SYS_MMAP, SYS_MREMAP, SYS_MSYNC, SYS_MUNMAP:
+		result, err = mappingCall(trap, a1, a2, a3, a4, a5, a6)
 	case SYS_IOCTL:
 		err = ENOTTY
 	case SYS_KILL:
@@ -93,7 +96,7 @@ func Syscall6(trap, a1, a2, a3, a4, _, _ uintptr) (uintptr, uintptr, Errno) {
 	if errno, hasFailed := err.(Errno); hasFailed {
 		return ^uintptr(0), 0, errno
 	}
-	return 0, 0, 0
+	return result, 0, 0
 }
 
 //orrery:replace

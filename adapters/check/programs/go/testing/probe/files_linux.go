@@ -5,9 +5,20 @@ import (
 	"os"
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 func init() {
+	// Only in the simulation, which restarts it. The first page is synced, and the others are not.
+	cases["mapped-pages"] = func() {
+		file := must(os.OpenFile("pages", os.O_CREATE|os.O_RDWR, 0o600))
+		file.Truncate(3 * 4096)
+		bytes := must(writable(file, 3*4096, syscall.MAP_SHARED))
+		show("found", bytes[0], bytes[4096], bytes[8192])
+		bytes[0], bytes[4096], bytes[8192] = 1, 1, 1
+		msync(bytes[:4096])
+		time.Sleep(time.Hour)
+	}
 	cases["files"] = func() {
 		folder := must(os.MkdirTemp("", "probe"))
 		show("chdir", os.Chdir(folder))
@@ -16,6 +27,7 @@ func init() {
 		contents()
 		locks()
 		mappings()
+		writableMappings()
 		show("remove all", os.RemoveAll(folder), os.IsNotExist(failure(os.Stat(folder))))
 	}
 }
@@ -75,4 +87,30 @@ func mappings() {
 	show("unmapped", syscall.Munmap(whole))
 	empty := must(os.Create("empty"))
 	show("mapped again", empty.Truncate(8), mapped(empty, 0)[:8])
+}
+
+func writable(file *os.File, size, flags int) ([]byte, error) {
+	return syscall.Mmap(int(file.Fd()), 0, size, syscall.PROT_READ|syscall.PROT_WRITE, flags)
+}
+
+func msync(bytes []byte) syscall.Errno {
+	_, _, errno := syscall.Syscall(syscall.SYS_MSYNC, uintptr(unsafe.Pointer(&bytes[0])), uintptr(len(bytes)), syscall.MS_SYNC)
+	return errno
+}
+
+func writableMappings() {
+	file := must(os.Create("table"))
+	file.WriteString("abcdef")
+	content := func() string { return string(must(os.ReadFile("table"))) }
+	show("read only", failure(writable(must(os.Open("table")), 6, syscall.MAP_SHARED)))
+	shared, private := must(writable(file, 100<<20, syscall.MAP_SHARED)), must(writable(file, 6, syscall.MAP_PRIVATE))
+	private[1], shared[0] = 'P', 'S'
+	file.WriteAt([]byte("W"), 2)
+	show("stored", content(), string(shared[:6]), string(private))
+	shared[3], shared[5] = 'T', 'X'
+	show("cut", file.Truncate(4), file.Truncate(100<<20), shared[:6], file.Close())
+	show("msync", msync(shared), msync(shared[1:]))
+	shared[90<<20] = 'F'
+	far := make([]byte, 1)
+	show("far", syscall.Munmap(shared), both(must(os.Open("table")).ReadAt(far, 90<<20)), far)
 }

@@ -75,7 +75,7 @@ func init() {
 	cases["function"] = func() { syscall.Setsid() }
 	cases["number"] = func() { syscall.Syscall(syscall.SYS_EPOLL_CREATE1, 0, 0, 0) }
 	cases["writable"] = func() {
-		syscall.Mmap(int(must(os.Create("db")).Fd()), 0, 1, syscall.PROT_WRITE, syscall.MAP_SHARED)
+		syscall.Mmap(int(must(os.Create("db")).Fd()), 0, 5<<30, syscall.PROT_WRITE, syscall.MAP_SHARED)
 	}
 	cases["outgrown"] = func() {
 		file := must(os.Create("db"))

@@ -158,6 +158,25 @@ export function agentsOnWayBack({ config, examined }: Evidence): Finding[] {
     });
 }
 
+function keptSlot({ host, status }: Examined): Finding {
+  const kept = "the running slot is kept";
+  if (status.hasGuard)
+    return { host, result: "ok", text: `${kept}, and the guard unit is installed` };
+  const text = `${kept}, but without the guard unit, a release that breaks SSH is not taken back`;
+  return { host, result: "remark", text };
+}
+
+/** Only a remark, because the new release may differ from the running one, and a watchdog may reset the host. */
+function hangsOnPanic({ host, premises }: Examined): Finding[] {
+  // The check `hosts` reports a host that could not be examined.
+  if (premises === null || typeof premises === "string") return [];
+  const { panicSeconds } = premises;
+  if (panicSeconds !== undefined && panicSeconds !== 0) return [];
+  const found = panicSeconds === 0 ? "is 0" : "could not be read";
+  const text = `kernel.panic ${found}, so a release that panics may hang; boot it with panic=10, or use a hardware watchdog`;
+  return [{ host, result: "remark", text }];
+}
+
 export function wayBack({ config, examined }: Evidence): Finding[] {
   return examined.flatMap((each): Finding[] => {
     const { host, standing, status, images } = each;
@@ -171,11 +190,7 @@ export function wayBack({ config, examined }: Evidence): Finding[] {
     if (config.version === "" && armedSlot(status) === undefined)
       return [{ host, result: "remark", text: "a plain reboot is not taken back" }];
     if (images === null) return [];
-    const kept = "the running slot is kept";
-    if (status.hasGuard)
-      return [{ host, result: "ok", text: `${kept}, and the guard unit is installed` }];
-    const text = `${kept}, but without the guard unit, a release that breaks SSH is not taken back`;
-    return [{ host, result: "remark", text }];
+    return [keptSlot(each), ...hangsOnPanic(each)];
   });
 }
 

@@ -19,6 +19,8 @@ export interface Premises {
   readonly missing: readonly string[];
   /** Present if a kubelet keeps pods on it. */
   readonly hasPods?: true;
+  /** `kernel.panic`, the wait before a panic reboots: 0 is forever, and below 0 is none. Absent if it can't be read. */
+  readonly panicSeconds?: number;
 }
 
 const COMMON = `for f in run var/tmp; do echo "$f=$(df -Pk "$R/$f" | awk 'END { print $4 }')"; done
@@ -26,6 +28,7 @@ printf old-uploads=; ${MEASURE_OLD_UPLOADS}
 for f in "$R"/var/lib/kubelet/pods/* "$R"/var/lib/k0s/kubelet/pods/* "$R"/var/snap/microk8s/common/var/lib/kubelet/pods/*; do
   [ ! -d "$f" ] || { echo pods=yes; break; }
 done
+echo "panic=$(cat "$R/proc/sys/kernel/panic")"
 command -v flock >/dev/null || echo missing=flock`;
 
 const rauc = (
@@ -46,7 +49,7 @@ done`;
 
 /** Changes nothing. Returns the reason if the host doesn't answer. @param slot - the one that would be written */
 export async function readPremises(
-  host: DrivenHost,
+  host: Pick<DrivenHost, "ask">,
   { system }: HostStatus,
   slot: string,
 ): Promise<Premises | string> {
@@ -63,6 +66,7 @@ export async function readPremises(
     return /^\d+$/.test(text) ? Number(text) * unit : null;
   };
   const free = bytes("var/tmp", 1024);
+  const [panic = ""] = all("panic");
   return {
     freeInRun: bytes("run", 1024),
     freeInVarTmp: free === null ? null : free + (bytes("old-uploads", 1024) ?? 0),
@@ -71,5 +75,6 @@ export async function readPremises(
     extensions: [...new Set(all("extension"))],
     missing: all("missing"),
     ...(all("pods").length > 0 && { hasPods: true }),
+    ...(/^-?\d+$/.test(panic) && { panicSeconds: Number(panic) }),
   };
 }

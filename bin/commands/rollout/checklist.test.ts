@@ -1,4 +1,8 @@
-import { expect, test } from "vitest";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import {
   checklistOf,
   correctSteps,
@@ -6,6 +10,7 @@ import {
   type Examined,
   isInTheWay,
 } from "../../../adapters/twin/checklist/index.js";
+import { readPremises } from "../../../adapters/twin/steps/index.js";
 import { DEFAULT_DRIVER_POLICY, type Note } from "../../../core/operate/rollout/index.js";
 import { enforce } from "./checklist.js";
 
@@ -38,6 +43,7 @@ const hostOf = (host: string, problem: string): Examined => ({
     compatible: "lab",
     extensions: [],
     missing: [],
+    panicSeconds: 10,
   },
   gates: [{ gate: { kind: "unit", unit: "web.service" }, problem }],
   node: null,
@@ -176,6 +182,42 @@ test("nodes that nothing drains get a remark, which needs no --accept", () => {
   const before = [{ command: "kubectl drain $HOST", where: "local" }] as const;
   const config = { ...nodes.config, policy: { ...nodes.config.policy, before } };
   expect(drainLines({ ...nodes, config })).toEqual([]);
+});
+
+/** Runs the real script on a folder that stands for the host. Null leaves the setting out. */
+async function hostWithPanic(setting: string | null): Promise<Examined> {
+  const cwd = mkdtempSync(join(tmpdir(), "orrery panic-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  for (const folder of ["proc/sys/kernel", "var/tmp"])
+    mkdirSync(join(cwd, folder), { recursive: true });
+  if (setting !== null) writeFileSync(join(cwd, "proc/sys/kernel/panic"), `${setting}\n`);
+  const ask = async (script: string) =>
+    spawnSync("sh", ["-c", `R=$PWD; ${script}`], { cwd, encoding: "utf8" }).stdout;
+  const host = hostOf("h1", "");
+  const status = { ...host.status, hasGuard: true } as const;
+  return { ...host, status, premises: await readPremises({ ask }, status, "rootfs.1") };
+}
+
+function wayBackRemarks(host: Examined): string {
+  return checklistOf({ ...evidenceOf(), examined: [host] }, [])
+    .lines.filter(({ check, result }) => check === "way back" && result !== "ok")
+    .map(({ result, text }) => `${result} ${text}`)
+    .join("\n");
+}
+
+test.each([
+  ["0", /^remark kernel.panic is 0.*panic=10/],
+  ["10", /^$/],
+  ["-1", /^$/],
+  [null, /^remark kernel.panic could not be read/],
+])("kernel.panic of %j gets a remark unless a panic is known to reboot", async (setting, line) => {
+  expect(wayBackRemarks(await hostWithPanic(setting))).toMatch(line);
+});
+
+test("kernel.panic doesn't matter on a host that is done, or has no slots", async () => {
+  const host = await hostWithPanic("0");
+  expect(wayBackRemarks({ ...host, standing: "done" })).toBe("");
+  expect(wayBackRemarks({ ...host, images: null })).toBe("");
 });
 
 const TROUBLED = { ...evidenceOf({ problem: "down" }), silent: [{ host: "x", error: "timeout" }] };

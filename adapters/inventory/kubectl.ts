@@ -3,6 +3,7 @@ import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { Doubt } from "../../core/operate/capacity/index.js";
 import { AUTOSCALER_STATUS, LIVE_LISTING } from "./kubernetes/index.js";
 import type { InventoryFile } from "./read.js";
@@ -96,34 +97,82 @@ export function* listCluster(
   for (const listing of LISTINGS) yield* list(listing);
 }
 
-/** Each listing is a process. */
-const LISTINGS_AT_ONCE = 4;
+/** Each listing is a process, which counts against the memory of a pod. */
+const LISTINGS_AT_ONCE = 3;
 
 /**
  * Lists what drains depend on, in memory. Unlike `listCluster` it doesn't block, so a caller can renew its claims meanwhile.
  *
  * @param kubectl - returns the output, or rejects with kubectl's complaint
+ * @param only - the resources to list, if not all
  * @throws KubectlError
  */
 export async function listForDrains(
   kubectl: (words: readonly string[]) => Promise<string>,
+  only?: readonly string[],
 ): Promise<(InventoryFile | Doubt)[]> {
   const list = (listing: Listing): Promise<(InventoryFile | Doubt)[]> =>
-    kubectl(wordsOf(listing)).then(
-      (output) => [fileOf(listing, [Buffer.from(output)])],
+    pagesOf(kubectl, listing).then(
+      (pages) => [fileOf(listing, pages)],
       ({ message }: Error) => {
         // One lost request must not hide the budget that holds a cordon.
         const isNeeded = listing.about === "pods" || listing.resource === BUDGETS;
-        if (isNeeded && !/forbidden|MAXBUFFER/i.test(message)) throw new KubectlError(message);
+        if (isNeeded && !/forbidden/i.test(message)) throw new KubectlError(message);
         return doubtsOf(listing, message);
       },
     );
-  const left = LISTINGS.filter(({ about, isCustom }) => about !== "policy" || !isCustom);
+  const left = LISTINGS.filter(
+    ({ about, isCustom, resource }) =>
+      only?.includes(resource) ?? (about !== "policy" || !isCustom),
+  );
   const found: (InventoryFile | Doubt)[] = [];
   while (left.length > 0) {
     found.push(...(await Promise.all(left.splice(0, LISTINGS_AT_ONCE).map(list))).flat());
   }
   return found;
+}
+
+/** Larger pages cost memory, and smaller ones more processes. */
+const PAGE_OBJECTS = 250;
+
+/** `--raw` costs a fiftieth of `--output=json`, which decodes every object. If a page fails, as with 410, the whole listing does. */
+async function pagesOf(
+  kubectl: (words: readonly string[]) => Promise<string>,
+  listing: Listing,
+): Promise<Iterable<Uint8Array>> {
+  // Only kubectl's discovery knows the version of a custom resource. All others have v1.
+  if (listing.isCustom) return [Buffer.from(await kubectl(wordsOf(listing)))];
+  const [plural, ...group] = listing.resource.split(".");
+  const path = `${group.length === 0 ? "/api" : `/apis/${group.join(".")}`}/v1/${plural}`;
+  const query = new URLSearchParams({ limit: String(PAGE_OBJECTS) });
+  if (listing.name !== undefined) query.set("fieldSelector", `metadata.name=${listing.name}`);
+  const pages: Uint8Array[] = [];
+  do {
+    const page = await kubectl(["get", `--raw=${path}?${query}`]);
+    const token = continueToken(page);
+    if (token === null || token === query.get("continue"))
+      throw new KubectlError(`kubectl get ${plural} printed no list of them`);
+    // All pages are kept until the last listing ends, and they are very repetitive.
+    pages.push(deflateRawSync(page, { level: 1 }));
+    query.set("continue", token);
+  } while (query.get("continue") !== "");
+  return inflated(pages);
+}
+
+function* inflated(pages: readonly Uint8Array[]): Generator<Uint8Array> {
+  for (const page of pages) yield inflateRawSync(page);
+}
+
+/** "" on the last page. Null if the text is no list, such as a proxy's login page. */
+function continueToken(page: string): string | null {
+  // The API server writes the metadata first, so the items need not be parsed twice.
+  const [head] = /^\{[^{]*"metadata":\{[^{}]*\},"items":/.exec(page) ?? [];
+  try {
+    const { items, metadata } = JSON.parse(head === undefined ? page : `${head}[]}`);
+    return items === undefined ? null : String(metadata?.continue ?? "");
+  } catch {
+    return null;
+  }
 }
 
 function wordsOf({ resource, name }: Listing, flags: readonly string[] = []): string[] {

@@ -105,7 +105,7 @@ test.skipIf(whyNot("kubernetes") !== null)(
     };
     let cordonsSent = 0;
     const nodes = new DrivenNodes(async (words, input) => {
-      if (words[0] === "cordon") {
+      if (words.join().includes('"unschedulable":true')) {
         cordonsSent += 1;
         // No forecast can see this change.
         await demand(1);

@@ -23,11 +23,11 @@ import { KubernetesLab } from "../oracles/kubernetes/lab.js";
 import { whyNot } from "./needs.js";
 import { PostgresServer } from "./postgres-server.js";
 
-/** Around a call of kubectl with this word, or in a phase. `ORRERY_RUNS=10` tries all. */
+/** Around a call of kubectl for this purpose, or in a phase. `ORRERY_RUNS=10` tries all. */
 const MOMENTS = [
   "after cordon",
   "before uncordon",
-  "before poddisruptionbudgets.policy",
+  "before budgets",
   "before cordon",
   "during cordon",
   "before create",
@@ -41,7 +41,10 @@ const MOMENTS = [
 const TRAP = `#!/bin/sh
 PATH=\${PATH#*:} file=\${0%/*}/trap
 read -r when word pid < "$file"
-case " $* " in *" $word "*) : > "$file" ;; *) exec kubectl "$@" ;; esac
+case "$word: $* " in
+  cordon:*'"unschedulable":true'* | uncordon:*'"unschedulable":false'* | budgets:*poddisruptionbudgets* | create:*" create "*) : > "$file" ;;
+  *) exec kubectl "$@" ;;
+esac
 [ "$when" = after ] && kubectl "$@"
 kill -9 "$pid"
 [ "$when" = during ] && kubectl "$@"

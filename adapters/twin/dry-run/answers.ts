@@ -1,6 +1,6 @@
 import type { Quantities } from "../../../core/models/kubernetes/index.js";
 import { readQuantity } from "../../inventory/index.js";
-import { withoutSecrets } from "../status/index.js";
+import { complaintIn, DENIED, evictionCause } from "../steps/index.js";
 
 /**
  * - `admitted`: admission has no objection. A budget or a full quota may still make the request wait
@@ -19,31 +19,11 @@ export interface Answer {
 
 export const ADMITTED: Answer = { outcome: "admitted", message: "" };
 
-const MESSAGE_MAX = 1_000;
-
-/** kubectl prints the server's reason, if there is one, but not its status code. */
-function complaintIn(stderr: string): { readonly reason: string; readonly message: string } {
-  const lines = stderr.split("\n").filter((line) => !/^(Warning: |[IWE]\d{4} )/.test(line));
-  // A plugin that logs in may have printed something before.
-  const start = lines.findIndex((line) => /^(Error from server|The .* is invalid)/.test(line));
-  const words = lines.slice(Math.max(start, 0)).join(" ").trim().split(/\s+/);
-  const text = words.map(withoutSecrets).join(" ");
-  const [prefix = "", named] = /^Error from server(?: \((\w+)\))?: /.exec(text) ?? [];
-  const [subject = "", what] =
-    /^(?:The )?\w+(?: "[^"]*")? is (forbidden|invalid)[: ]*/.exec(text.slice(prefix.length)) ?? [];
-  return {
-    reason: named ?? (what === "invalid" ? "Invalid" : ""),
-    // Without the pod's name, equal complaints can share a line.
-    message: text.slice(prefix.length + subject.length).slice(0, MESSAGE_MAX),
-  };
-}
-
 export const failure = (stderr: string): Answer => ({
   outcome: "failed",
   message: complaintIn(stderr).message,
 });
 
-const DENIED = /^(admission webhook "[^"]*"|ValidatingAdmissionPolicy .*?) denied (the )?request/;
 /** The server doesn't call a webhook with side effects, and a webhook may also reject dry runs itself. */
 const NO_DRY_RUN = /^admission webhook "[^"]*" .*\bdry[ -]?run/i;
 /** The user's permissions, and a quota that isn't counted yet, also give `Forbidden`. */
@@ -53,15 +33,14 @@ const NO_REFUSAL = /^(User ".*" cannot |cannot set |status unknown for quota|not
 export function evictionAnswer(stderr: string): Answer {
   const { message, reason } = complaintIn(stderr);
   if (NO_DRY_RUN.test(message)) return { outcome: "failed", message };
-  if (DENIED.test(message)) {
+  const cause = evictionCause(message);
+  if (cause === "denied") {
     // kubectl drain repeats an eviction after 429, which a denial without a reason may be.
     const mayPass = reason === "" || reason === "TooManyRequests";
     return { outcome: mayPass ? "refused-now" : "refused", message };
   }
   // Budgets are asked after admission, and the simulation knows them.
-  const isBudget = /disruption budget|more than one PodDisruptionBudget/.test(message);
-  const isGoing = /^pods "[^"]*" not found|because it is being terminated/.test(message);
-  return isBudget || isGoing ? ADMITTED : { outcome: "failed", message };
+  return cause === null ? { outcome: "failed", message } : ADMITTED;
 }
 
 /** Reads what kubectl has printed about a failed creation. @param freed - the requests of the pod that is replaced */

@@ -49,7 +49,7 @@ const labelledSchema = z.object({
   metadata: z.object({ name: z.string(), labels: z.record(z.string(), z.string()).default({}) }),
 });
 
-/** Whether etcd can spare a drained node now. Only a member is worth a listing of the whole cluster. @throws KubectlFailure */
+/** Whether etcd can spare a drained node now. Only a member is worth a listing of all pods. @throws KubectlFailure */
 export async function forecastReboot(
   kubectl: Kubectl,
   node: string,
@@ -58,7 +58,7 @@ export async function forecastReboot(
   const nodes = (await listed(kubectl, labelledSchema, "nodes")).map(({ metadata }) => metadata);
   if (!membersAmong(nodes).some((id) => nodes[id]?.name === node))
     return { verdict: "drains", reasons: [] };
-  const { snapshot, gaps } = await liveSnapshot(kubectl, {});
+  const { snapshot, gaps } = await liveSnapshot(kubectl, {}, ["nodes", "pods"]);
   if (snapshot === null) throw new KubectlFailure(`etcd's quorum is unknown: ${gaps.join("; ")}`);
   return outlookBeforeReboot(snapshot, node, away);
 }
@@ -66,8 +66,9 @@ export async function forecastReboot(
 async function liveSnapshot(
   kubectl: Kubectl,
   policy: Pick<DrainPolicy, "released">,
+  only?: readonly string[],
 ): Promise<ReturnType<typeof snapshotOf>> {
-  const listings = await listForDrains(kubectl).catch((error: unknown) => {
+  const listings = await listForDrains(kubectl, only).catch((error: unknown) => {
     throw error instanceof KubectlError ? new KubectlFailure(error.message) : error;
   });
   return snapshotOf(listings, "the cluster", policy);

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import type { z } from "zod";
-import { withoutSecrets } from "../status/index.js";
+import { complaintIn } from "./complaints.js";
 
 /** kubectl has failed. `reason` is that of the API server, such as `NotFound`; "" if it gave none. */
 export class KubectlFailure extends Error {
@@ -8,9 +8,10 @@ export class KubectlFailure extends Error {
   /** All that it has printed, which may hold secrets. */
   readonly stderr: string;
 
-  constructor(said: string, stderr = said) {
-    const [, reason = "", message = said] = /^Error from server \((\w+)\): (.*)/.exec(said) ?? [];
-    super(withoutSecrets(message).slice(0, 300));
+  /** @param otherwise - the message if it has printed only warnings, or nothing */
+  constructor(stderr: string, otherwise = "kubectl failed") {
+    const { reason, subject, message } = complaintIn(stderr);
+    super((subject + message).slice(0, 300) || otherwise);
     this.reason = reason;
     this.stderr = stderr;
   }
@@ -33,9 +34,8 @@ export function kubectlFor(context: string, env = process.env): Kubectl {
       const child = execFile("kubectl", all, options, (error, stdout, stderr) => {
         if (error === null) return resolve(stdout);
         const own = error.killed ? "kubectl got no answer" : `kubectl failed (${error.code})`;
-        const said = stderr.trim().split("\n").at(-1) || own;
         if (error.code === "ENOENT") reject(new KubectlFailure("kubectl is not on the PATH"));
-        else reject(new KubectlFailure(said, stderr.trim() || own));
+        else reject(new KubectlFailure(stderr.trim() || own, own));
       });
       // A kubectl that ends before it reads says why.
       child.stdin?.on("error", () => undefined).end(input);

@@ -9,8 +9,9 @@ import type {
   NodeReply,
   NodeRequest,
 } from "../../../core/operate/rollout/index.js";
-import { POD_STAYS } from "../../../core/operate/rollout/index.js";
+import { obstaclesIn, POD_STAYS } from "../../../core/operate/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/operate/status/index.js";
+import { complaintIn, evictionCause } from "./complaints.js";
 import { forecastDrain, forecastReboot } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 
@@ -92,12 +93,17 @@ export class DrivenNodes {
   readonly #kubectl: Kubectl;
   readonly #policy: DrainPolicy;
   readonly #keptPod: string | undefined;
+  readonly #command: string;
   /** By host: its node, so that a look need not list all; and the pods that the last look found there. */
   readonly #names = new Map<string, string>();
   readonly #pods = new Map<string, readonly Pod[]>();
 
-  /** @param keptPod - the uid of a pod that is not evicted */
-  constructor(kubectl: Kubectl, policy: DrainPolicy, keptPod?: string) {
+  /**
+   * @param keptPod - the uid of a pod that is not evicted
+   * @param command - is named on the nodes that it cordons
+   */
+  constructor(kubectl: Kubectl, policy: DrainPolicy, keptPod?: string, command = "rollout") {
+    this.#command = command;
     this.#kubectl = kubectl;
     this.#policy = policy;
     this.#keptPod = keptPod;
@@ -122,7 +128,7 @@ export class DrivenNodes {
       refusals: [],
     };
     if (request.kind === "evict") return { ...reply, ...(await this.#evict(host, request.pods)) };
-    return this.#kubectl([kind, "--", node]).then(
+    return setCordon(this.#kubectl, node, kind === "cordon" ? this.#command : null).then(
       () => reply,
       (error: unknown) => ({ ...reply, error: failureOf(error).message }),
     );
@@ -149,6 +155,12 @@ export class DrivenNodes {
     { forecast }: Extract<NodeRequest, { kind: "look" }>,
   ): Promise<NodeLook> {
     if (forecast === undefined || sight.node === null) return sight;
+    const reasons = obstaclesIn(sight);
+    if (reasons.length > 0 && !forecast.isDrained) {
+      // The node's own pods forbid the drain, so the cluster need not be listed.
+      const beside = forecast.away.length > 0 && { beside: forecast.away };
+      return { ...sight, outlook: { verdict: "needs-flags", reasons, ...beside } };
+    }
     const outlook = forecast.isDrained
       ? await forecastReboot(this.#kubectl, sight.node.name, forecast.away)
       : await forecastDrain(this.#kubectl, sight.node.name, forecast.away, this.#policy);
@@ -164,9 +176,8 @@ export class DrivenNodes {
       for (let pod = queue.shift(); pod !== undefined && error === ""; pod = queue.shift()) {
         const failure = await evict(this.#kubectl, pod).then(() => null, failureOf);
         if (failure === null) evicted.push(nameOf(pod));
-        else if (GONE.includes(failure.reason)) continue;
         else if (isRefusal(failure)) refusals.push(await this.#refusal(pod, failure));
-        else error = failure.message;
+        else if (!GONE.includes(failure.reason)) error = failure.message;
       }
     };
     await Promise.all(Array.from({ length: EVICTIONS_AT_ONCE }, work));
@@ -174,7 +185,10 @@ export class DrivenNodes {
   }
 
   /** The API names the budget, but kubectl doesn't print that part of its reply. */
-  async #refusal(pod: Pod, { message }: KubectlFailure): Promise<string> {
+  async #refusal(pod: Pod, { stderr }: KubectlFailure): Promise<string> {
+    const { message } = complaintIn(stderr);
+    const verbatim = `${nameOf(pod)}: ${message}`;
+    if (evictionCause(message) !== "budget") return verbatim;
     const { namespace, labels } = pod.metadata;
     const where = ["poddisruptionbudgets.policy", `--namespace=${namespace}`];
     const all = await listed(this.#kubectl, budgetSchema, ...where).catch(() => []);
@@ -184,9 +198,7 @@ export class DrivenNodes {
         selects([...selectorOf(selector.matchLabels), ...selector.matchExpressions], labels),
     );
     const [budget] = own;
-    if (budget === undefined || !/disruption ?budget/i.test(message)) {
-      return `${nameOf(pod)}: ${message}`;
-    }
+    if (budget === undefined) return verbatim;
     if (own.length > 1) return POD_STAYS.budgets(nameOf(pod), own.map(nameOf));
     const { desiredHealthy, currentHealthy } = budget.status;
     return POD_STAYS.budget(nameOf(pod), nameOf(budget), desiredHealthy, currentHealthy);
@@ -196,10 +208,11 @@ export class DrivenNodes {
 /** The pod is gone, or another one has its name. */
 const GONE: readonly string[] = ["NotFound", "Conflict"];
 
-/** A budget or a webhook keeps this pod. Other failures are those of the API, or of the user's rights. */
-const isRefusal = ({ reason, message }: KubectlFailure): boolean =>
-  reason === "TooManyRequests" ||
-  /disruption ?budget|denied the request|being terminated/i.test(message);
+/** Whether only this pod has to stay, so that the other evictions can go on. */
+function isRefusal({ reason, stderr }: KubectlFailure): boolean {
+  const cause = evictionCause(complaintIn(stderr).message);
+  return cause === null ? reason === "TooManyRequests" : cause !== "gone";
+}
 
 const isAmong = (uid: string, pods: readonly NodePod[]): boolean =>
   pods.some((pod) => pod.uid === uid);
@@ -210,6 +223,15 @@ const nameOf = ({ metadata }: { metadata: { namespace: string; name: string } })
 function failureOf(error: unknown): KubectlFailure {
   if (error instanceof KubectlFailure) return error;
   throw error;
+}
+
+/** Null uncordons. It patches, because `kubectl cordon` and `uncordon` exit with 0 when the API refuses. */
+function setCordon(kubectl: Kubectl, node: string, command: string | null): Promise<string> {
+  const patch = JSON.stringify({
+    metadata: { annotations: { "orrery/cordoned-by": command } },
+    spec: { unschedulable: command !== null },
+  });
+  return kubectl(["patch", "node", "--type=merge", `--patch=${patch}`, "--", node]);
 }
 
 /** The uid spares a replacement with the same name, as a StatefulSet makes it. */

@@ -30,7 +30,7 @@ const unready = (minutes: number, container = {}): object => ({
 function cluster(...pods: object[]): Kubectl {
   const lists: Record<string, object[]> = { nodes: NODES, pods };
   return async ([, resource = ""]) =>
-    JSON.stringify({ kind: "List", items: lists[resource] ?? [] });
+    JSON.stringify({ kind: "List", items: lists[resource.replace(/^.*\/|\?.*/g, "")] ?? [] });
 }
 
 test.each([

@@ -48,7 +48,7 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
   }
   const text = path === undefined ? "" : acceptOrThrow(readText(path, "a policy file"));
   const policy = acceptOrThrow(parseServiceDrain(text, path ?? ""));
-  const nodes = new DrivenNodes(kubectl, policy, keepPod);
+  const nodes = new DrivenNodes(kubectl, policy, keepPod, "update-service");
   return {
     list: () => listNodes(kubectl),
     perform: (effect) => nodes.perform(effect),

@@ -12,16 +12,21 @@ const REGISTER_LIFE: Micros = 5 * SECOND;
 export async function writeUntil(client: Client, until: Micros): Promise<Exchange[]> {
   const confirmed: Exchange[] = [];
   const registers = new Map<string, string[]>();
+  const accepts = new Map<Server, boolean>();
+  // A leader whose followers refuse writes gets their share too.
+  const sharers = (server: Server): number =>
+    (accepts.get(server) ? [...accepts.values()].filter(Boolean) : client.servers).length;
   const write = async (server: Server): Promise<void> => {
     const reply = await client.write(server);
+    accepts.set(server, reply.outcome === "ok");
     if (reply.outcome !== "ok") return;
     confirmed.push(reply);
     client.record("program.confirmed", { server: reply.server.host, request: reply.request });
   };
-  const repeat = async (step: () => Promise<unknown>): Promise<void> => {
+  const repeat = async (server: Server, step: () => Promise<unknown>): Promise<void> => {
     while (client.now < until) {
       await step();
-      await client.sleep(Math.min(client.below(PAUSE * client.servers.length), until - client.now));
+      await client.sleep(Math.min(client.below(PAUSE * sharers(server)), until - client.now));
     }
   };
   const loops = new Map<Server, Promise<unknown>>();
@@ -32,8 +37,9 @@ export async function writeUntil(client: Client, until: Micros): Promise<Exchang
         return Promise.all(Array.from({ length }, () => write(server)));
       };
       const ofRegisters =
-        client.workload.registers && repeat(() => exerciseRegister(client, server, registers));
-      loops.set(server, Promise.all([repeat(burst), ofRegisters]));
+        client.workload.registers &&
+        repeat(server, () => exerciseRegister(client, server, registers));
+      loops.set(server, Promise.all([repeat(server, burst), ofRegisters]));
     }
   }
   await Promise.all(loops.values());

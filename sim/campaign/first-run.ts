@@ -17,7 +17,8 @@ export function withFirstRun(seeds: Runner, local: Runner): Runner["run"] {
     const pending = firstRuns.get(task.scenario) ?? local.run(firstRunOf(task), signal);
     firstRuns.set(task.scenario, pending);
     const { first, tested, events } = await pending;
-    if (first?.name === WORKS_WITHOUT_FAULTS) {
+    // Each further run with an endless loop would take many seconds.
+    if (first?.name === WORKS_WITHOUT_FAULTS || first?.name === "program-loop") {
       const doubts = { difference: null, untested: first.detail.split("\n") };
       return { ...verdictOf(task.seed, null), events, ...(tested && { tested }), doubts };
     }

@@ -1,8 +1,10 @@
 import { createRequire } from "node:module";
 import {
+  getEnvironmentData,
   MessageChannel,
   type MessagePort,
   receiveMessageOnPort,
+  setEnvironmentData,
   Worker,
 } from "node:worker_threads";
 import {
@@ -18,6 +20,16 @@ const LOOK_MS = 250;
 const TURN_LOOKS = 8;
 /** After so many looks without any turn, the thread has died. */
 const SILENT_LOOKS = 480;
+
+/** A process with patience gets its whole time at once, so that finding its line needs only a short profile. */
+const PATIENT_LOOKS = 12;
+
+/** The number of the last such turn that did not end. All threads share it, because a report repeats its run several times. */
+const ENDLESS_KEY = "orrery: endless turn";
+const endless =
+  (getEnvironmentData(ENDLESS_KEY) as Int32Array | undefined) ??
+  new Int32Array(new SharedArrayBuffer(4));
+setEnvironmentData(ENDLESS_KEY, endless);
 
 /** A look counts at least so much, because a turn can also block without using the CPU. */
 const LOOK_WEIGHT_MIN = 0.1;
@@ -153,10 +165,13 @@ export class ProgramThread {
       const turn = Atomics.load(shared, SHARED.turn);
       // On a busy machine a turn gets only a part of the time, which makes it no endless loop.
       const share = Math.min(1, Math.max(LOOK_WEIGHT_MIN, (cpuMs() - cpuMsBefore) / LOOK_MS));
-      const weight = turn > 0 ? share / Atomics.load(shared, SHARED.patience) : 1;
+      const patience = turn === endless[0] ? 1 : Atomics.load(shared, SHARED.patience);
+      const weight = turn > 0 ? share / patience : 1;
+      const turnLooks = patience > 1 ? PATIENT_LOOKS : TURN_LOOKS;
       looks = now === progress && !hasAdvanced ? looks + weight : 0;
       progress = now;
-      if (looks < (turn > 0 ? TURN_LOOKS : SILENT_LOOKS) || isDebugged()) continue;
+      if (looks < (turn > 0 ? turnLooks : SILENT_LOOKS) || isDebugged()) continue;
+      if (patience > 1) endless[0] = turn;
       this.close();
       return turn > 0 ? turn : { acts: [], error: "the thread of the programs does not reply" };
     }

@@ -1,6 +1,7 @@
 import { nextBelow } from "../../../../core/kernel/index.js";
 import type { SimulatedProcess } from "../runtime/index.js";
-import type { GoRuntime, Imports } from "./program.js";
+import type { Imports } from "./instances.js";
+import type { GoRuntime } from "./program.js";
 
 /** Go takes a monotonic time of zero for none. */
 const START_NS = 1e9;

@@ -3,8 +3,9 @@ import { programCommandOf } from "../../../../core/host/index.js";
 import { NO_SITE, print, type SimulatedProcess, type Site } from "../runtime/index.js";
 import { clocksOf } from "./clocks.js";
 import { Files } from "./files.js";
+import type { Imports } from "./instances.js";
 import { BEYOND_LIMIT, MAPPED_BYTES_MAX, Mappings } from "./mappings.js";
-import type { Imports, LoadedProgram, Memory } from "./program.js";
+import type { LoadedProgram, Memory } from "./program.js";
 import { signalsOf } from "./signals.js";
 import { Sockets } from "./sockets.js";
 import { crashIn, siteIn, waitsIn } from "./stack.js";
@@ -13,8 +14,8 @@ import { switchesOf } from "./switches.js";
 /** Of the runtime's output, so many characters are searched for a panic. */
 const CRASH_CHARS_MAX = 100_000;
 
-/** Starts a Go program in the present turn of its process. */
-export function startGo(process: SimulatedProcess, program: LoadedProgram): void {
+/** Starts a Go program in the present turn of its process. Returns the function that frees its memory after its end. */
+export function startGo(process: SimulatedProcess, program: LoadedProgram): () => void {
   // WebAssembly passes addresses with a sign.
   const memory: Memory = (at, size) => Buffer.from(instance.exports.mem.buffer, at >>> 0, size);
   const mappings = new Mappings(process, memory);
@@ -65,7 +66,7 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
     }
     return waitsIn(dump, program);
   };
-  const instance = program.instantiate({
+  const { instance, release } = program.instances.take({
     gojs: whileAlive(process, {
       ...go.importObject.gojs,
       ...clocksOf(process, go),
@@ -88,6 +89,11 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): void
   });
   process.note("program.built", { go: program.go, sha256: program.sha256 });
   go.run(instance).catch((error) => process.fail(error, "uncaughtException"));
+  return () => {
+    // A late callback must not enter the next process.
+    go._resume = () => {};
+    release();
+  };
 }
 
 /** All that Go can see of its host. Without `fetch`, net/http uses its own client. */

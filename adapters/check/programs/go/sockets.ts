@@ -1,8 +1,9 @@
 import { acceptedStream, connectStream, LOOPBACK, ProgramNetwork } from "../net/index.js";
 import type { Process } from "../runtime/index.js";
 import { DatagramSocket, type Endpoint } from "./datagram-socket.js";
+import type { Imports } from "./instances.js";
 import { ERRNO } from "./linux.js";
-import type { Imports, Memory } from "./program.js";
+import type { Memory } from "./program.js";
 import { type SocketOption, StreamSocket } from "./stream-socket.js";
 
 const ANY = "0.0.0.0";

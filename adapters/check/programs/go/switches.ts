@@ -1,6 +1,6 @@
 import { MILLISECOND, type Micros, nextBelow } from "../../../../core/kernel/index.js";
 import type { SimulatedProcess } from "../runtime/index.js";
-import type { Imports } from "./program.js";
+import type { Imports } from "./instances.js";
 
 /** A seed switches at one lock or channel in so many. Some bugs need long stretches without a switch, so 0 stands for never. */
 const ODDS = [0, 2, 8, 64];

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { runInThisContext } from "node:vm";
 import { firstPlace, type Line } from "./place.js";
+import type { SimulatedProcess } from "./process.js";
 
 /** Real time that a turn may take, in ms. */
 export const TURN_MS_MAX = 3000;
@@ -35,19 +36,20 @@ function hottestLine({ callFrame, positionTicks = [] }: Frame): Line {
   return [callFrame.url, hottest?.line ?? callFrame.lineNumber + 1];
 }
 
-/** A profile of WebAssembly has names, but no lines. Go's linker writes `_` for each `/` of an import path. */
-function goFunctionIn(frames: readonly Frame[]): string {
-  const names = frames.flatMap(({ callFrame: { url, functionName } }) =>
+/** A profile of WebAssembly has names, but no lines. */
+const wasmNames = (frames: readonly Frame[]): string[] =>
+  frames.flatMap(({ callFrame: { url, functionName } }) =>
     url.startsWith("wasm:") ? functionName.replace(/^\$/, "") : [],
   );
-  return names.find((name) => /^main\.|^\w+\.[a-z]{2,3}_.*\./.test(name)) ?? "";
-}
 
 /**
  * Runs a turn with its microtasks, under a profiler and a time limit. It must not be called from a microtask. Returns null if
  * the turn ended. Otherwise it returns where the time went, and the thread is unusable.
  */
-export function placeOfLoop(task: () => void, program: string, limitMs: number): string | null {
+export function placeOfLoop(
+  task: () => void,
+  { path, placeOfFunctions }: SimulatedProcess,
+): string | null {
   const { Session } = createRequire(import.meta.url)(
     "node:inspector",
   ) as typeof import("node:inspector");
@@ -62,12 +64,12 @@ export function placeOfLoop(task: () => void, program: string, limitMs: number):
   };
   Reflect.set(globalThis, Symbol.for("orrery.turn"), drained);
   try {
-    runInThisContext('globalThis[Symbol.for("orrery.turn")]()', { timeout: limitMs });
+    runInThisContext('globalThis[Symbol.for("orrery.turn")]()', { timeout: TURN_MS_MAX });
   } catch (error) {
     if (Object(error).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     session.post("Profiler.stop", (failure, result) => {
       const frames = failure === null ? busiest(result.profile.nodes) : [];
-      place = firstPlace(frames.map(hottestLine), program) || goFunctionIn(frames);
+      place = placeOfFunctions?.(wasmNames(frames)) ?? firstPlace(frames.map(hottestLine), path);
     });
   } finally {
     session.disconnect();

@@ -88,6 +88,8 @@ export class SimulatedProcess implements Process {
   lastSite: Site = NO_SITE;
   /** Ends it, and says where it waits. Only Go can tell. */
   waits: (() => string[]) | undefined;
+  /** Of Go: names the first of these functions of WebAssembly that is not Go's own, with its line. */
+  placeOfFunctions: ((names: readonly string[]) => string) | undefined;
   /** How many times longer than usual its turns may take. */
   patience = 1;
   /** Whether its code can change the globals, which each of its turns must then exchange. */

@@ -377,7 +377,7 @@ export class Run implements ProcessRun {
   #watch(process: SimulatedProcess, task: () => void): void {
     const before = [this.#acts.length, this.#pending.length] as const;
     const limitMs = TURN_MS_MAX * process.patience;
-    const place = placeOfLoop(task, process.path, limitMs);
+    const place = placeOfLoop(task, process);
     if (place === null) return;
     turn.process = null;
     // How far the loop came depends on the machine.

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { HOUR, SECOND } from "../../../core/kernel/index.js";
 import type { HostStatus } from "../../../core/operate/status/index.js";
 import { parseStatus, readStatus } from "./read.js";
@@ -323,4 +323,14 @@ test("output that is cut off, or from something else, is no status", async () =>
   expect(await read("Please login as core")).toMatchObject({
     error: expect.stringContaining("as core"),
   });
+});
+
+test.each([
+  [undefined, 4],
+  [15_000, 4],
+  [60_000, 15],
+])("a look with the limit %s ms gives each command %i s", async (timeoutMs, seconds) => {
+  const run = vi.fn(async (_script: string) => ({ code: 1, stdout: "", stderr: "" }));
+  await readStatus({ run }, "h", { timeoutMs, sudo: false });
+  expect(run.mock.lastCall?.[0]).toContain(`limit='timeout ${seconds}'`);
 });

@@ -10,8 +10,6 @@ import { SYSTEMS } from "./systems/index.js";
 import { GUARD_UNIT, isInUse, unitStatus, unitsOf } from "./units.js";
 
 export interface ReadOptions extends Omit<ScriptOptions, "knownBoot"> {
-  /** Default: 10 s. */
-  readonly timeoutMs?: number | undefined;
   /** The last status of the host. It fills in what doesn't change and cannot always be read. */
   readonly last?: HostStatus | null | undefined;
 }

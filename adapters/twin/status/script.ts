@@ -9,6 +9,8 @@ import { SYSTEMS } from "./systems/index.js";
 import { GUARD_UNIT, UNIT_PROPERTIES } from "./units.js";
 
 export interface ScriptOptions {
+  /** The limit for the whole look. Default: 10 s. */
+  readonly timeoutMs?: number | undefined;
   /** Names or patterns of units to read, besides those of etcd and the agents. */
   readonly units?: readonly string[] | undefined;
   /** Whether to try `sudo -n`. Default: true. */
@@ -21,12 +23,14 @@ export interface ScriptOptions {
   readonly root?: string | undefined;
 }
 
+/** The limit for one command. It is a fraction of the look's, so that a service that hangs doesn't make its host silent. */
+const partSeconds = (timeoutMs = 0): number => Math.max(4, Math.floor(timeoutMs / 4_000));
+
 /** `part` leaves the output of its command in `$out`. */
 const FUNCTIONS = `export LC_ALL=C SYSTEMD_PAGER= SYSTEMD_COLORS=0 PATH="$PATH:$R/usr/sbin:$R/sbin:$R/usr/lib/systemd"
 have() { command -v "$1" >/dev/null 2>&1; }
 any() { for f; do [ -e "$f" ] && return; done; false; }
 pids() { grep -lsx "$1" "$R"/proc/[0-9]*/comm | sed 's,/comm$,,; s,.*/,,'; }
-limit=; have timeout && limit='timeout 4'
 part() { echo "${MARK} $1"; shift; out=$($limit "$@" 2>&1); printf '%s\\n${MARK} %s\\n' "$out" $?; }`;
 
 const HOST = `part uid id -u
@@ -56,6 +60,7 @@ export function statusScript(options: ScriptOptions = {}): string {
   const look = [
     `R=${shellWord(root)} known=${shellWord(knownBoot)}`,
     FUNCTIONS,
+    `limit=; have timeout && limit='timeout ${partSeconds(options.timeoutMs)}'`,
     HOST,
     `${systems.join("")}se :; fi`,
     `part units ${show} ${names}`,

@@ -47,6 +47,8 @@ interface Options {
   readonly stateDir: string | null;
   /** The limit for an installation or a hook. */
   readonly stepTimeoutMs: number;
+  /** The limit for a look. Default: 15 s. */
+  readonly lookTimeoutMs?: number;
   /** Agents that the host itself doesn't show, such as an operator of Kubernetes. */
   readonly agents?: readonly AgentStatus[];
   /** The folder that stands for `/`. */
@@ -113,7 +115,7 @@ export class DrivenHost {
       return result;
     };
     const options = {
-      timeoutMs: LOOK_MS,
+      timeoutMs: this.#options.lookTimeoutMs ?? LOOK_MS,
       sudo: false,
       last: this.#last,
       root: this.#options.root,

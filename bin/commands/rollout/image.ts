@@ -81,13 +81,14 @@ export async function pinImage(
   image: Image | null,
   version: string,
   list: Hosts,
+  lookTimeoutMs: number,
 ): Promise<Image | null> {
   if (image?.kind !== "reference" || /^https?:/.test(image.reference)) return image;
   const { reference } = image;
   const answers: { readonly host: string; readonly pin: Pin }[] = [];
   for (const host of list.hosts) {
     const shell = list.shellOf(host, false);
-    const { status } = await readStatus(shell, host.name);
+    const { status } = await readStatus(shell, host.name, { timeoutMs: lookTimeoutMs });
     if (status === null) continue;
     const isContainer =
       status.system === "bootc" || (status.system === "rpm-ostree" && isInRegistry(reference));

@@ -74,11 +74,15 @@ interface RolloutFlags extends HostsFlags, SimulatedFlags, WebFlags {
   readonly rehearseRuns?: string;
   readonly rehearseFor?: string;
   readonly stateDir?: string;
+  readonly timeout: string;
   readonly json?: boolean;
 }
 
 /** Up to this number, each host keeps an ssh process for the whole rollout. */
 const SHARED_HOSTS_MAX = 50;
+
+/** A longer timer of Node fires at once. */
+const asTimerMs = (micros: number): number => Math.min(micros / 1_000, 2 ** 31 - 1);
 
 /** `orrery rollout`: rehearses an OS update of real hosts, and carries it out. */
 export function rolloutCommand(): Command {
@@ -125,6 +129,7 @@ export function rolloutCommand(): Command {
     .option("--save <file>", "save what was rehearsed")
     .option("--overwrite", "let --save replace a file that Orrery did not write")
     .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
+    .option("--timeout <duration>", "time limit for reading the status of a host", "15s")
     .option("--state-dir <path>", "folder on the hosts that all slots share (default: found there)")
     .addOption(
       new Option("--webhook <url>", "post to this URL when --apply ends or stalls").env(
@@ -189,7 +194,8 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
   checkContext(context);
   const accepted = readAccepted(flags.accept);
   const simulates = isSimulated(flags);
-  const list = readHosts(flags, undefined, simulates);
+  const lookTimeoutMs = asTimerMs(readDurationFlag("--timeout", flags.timeout));
+  const list = readHosts(flags, (lookTimeoutMs * 2) / 3, simulates);
   const { policy, drain, commands, times, text } = readPolicy(
     flags.policy,
     list,
@@ -205,7 +211,7 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     durations: readDurations(flags.durations, times, flags.out),
   };
   const source = simulates ? null : await readImage(flags.image, to, flags.extension);
-  const image = commands === null ? await pinImage(source, to, list) : source;
+  const image = commands === null ? await pinImage(source, to, list, lookTimeoutMs) : source;
   const version = pinOf(image)?.version ?? to;
   const names = list.all.map(({ name }) => name);
   const own = new Set(list.hosts.map(({ name }) => name));
@@ -244,7 +250,8 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     image,
     commands,
     stateDir,
-    stepTimeoutMs: Math.min(policy.silentAfter / 1_000, 2 ** 31 - 1),
+    stepTimeoutMs: asTimerMs(policy.silentAfter),
+    lookTimeoutMs,
   };
   const hosts = list.all.map((host) => {
     const shell = list.shellOf(host, names.length <= SHARED_HOSTS_MAX);

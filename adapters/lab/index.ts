@@ -21,4 +21,5 @@ export {
   labSettings,
   testLabSettings,
 } from "./settings.js";
-export { hasProgram, whyNoLab } from "./shell.js";
+export { hasProgram, whyNoLab, whyNoVm } from "./shell.js";
+export { vmImage } from "./vm.js";

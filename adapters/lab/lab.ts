@@ -18,7 +18,7 @@ import { FIRMWARE_SCRIPT } from "./firmware.js";
 import { labImage } from "./images.js";
 import { ensureRoot } from "./root.js";
 import { LAB_HOSTS_MAX, type LabHost, type LabSettings, labHost, labPaths } from "./settings.js";
-import { hasProgram, LabError, place, run, whyNoLab } from "./shell.js";
+import { hasLink, LabError, place, run, whyNoLab, whyNoVm } from "./shell.js";
 import { vmCommand, vmDisk, writeVmDisk } from "./vm.js";
 
 /** A host of the lab and its state. */
@@ -52,7 +52,7 @@ export async function labUp(
   say: (line: string) => void,
   { etcd = false, k3s = false, vm = false }: LabOptions = {},
 ): Promise<LabHost[]> {
-  const reason = whyNoLab();
+  const reason = vm ? whyNoVm() : whyNoLab();
   if (reason !== null) throw new LabError(reason);
   if (!Number.isInteger(count) || count < 1 || count > LAB_HOSTS_MAX) {
     throw new LabError(`a lab has 1 to ${LAB_HOSTS_MAX} hosts, not ${count}`);
@@ -76,7 +76,8 @@ export async function labUp(
   for (const host of hosts) labOn(settings, host);
   await Promise.all(hosts.map((host) => awaitSsh(settings, host)));
   // As in a container, the first boot counts as good.
-  if (newVm !== undefined) run("ssh", "-F", paths.sshConfig, newVm.name, "rauc status mark-good");
+  if (newVm !== undefined)
+    run("ssh", "-F", paths.sshConfig, newVm.name, "rauc status mark-good && sync");
   return hosts;
 }
 
@@ -88,7 +89,7 @@ export async function labDown(settings: LabSettings): Promise<void> {
   for (const name of hostNames(settings)) await labKill(settings, name);
   const paths = labPaths(settings);
   rmSync(paths.hosts, { recursive: true, force: true });
-  if (hasProgram("ip") && bridgeExists(settings)) run("ip", "link", "del", settings.bridge);
+  if (hasLink(settings.bridge)) run("ip", "link", "del", settings.bridge);
 }
 
 /** Cuts the power of a host. Returns false if it was not running. */
@@ -130,12 +131,8 @@ function hostNames(settings: LabSettings): string[] {
     .sort((left, right) => Number(left.slice(1)) - Number(right.slice(1)));
 }
 
-function bridgeExists(settings: LabSettings): boolean {
-  return existsSync(`/sys/class/net/${settings.bridge}`);
-}
-
 function ensureBridge(settings: LabSettings): void {
-  if (bridgeExists(settings)) return;
+  if (hasLink(settings.bridge)) return;
   // Without an address of its own, a bridge changes it whenever the host with the lowest one reboots.
   const octets = settings.network.split(".").map((octet) => Number(octet).toString(16));
   run(
@@ -199,8 +196,11 @@ function containerCommand(settings: LabSettings, host: LabHost): string[] {
 }
 
 async function awaitSsh(settings: LabSettings, host: LabHost): Promise<void> {
-  for (let waited = 0; waited < BOOT_DEADLINE_MS; waited += 200) {
-    if (await answers(host)) return;
+  const deadline = performance.now() + BOOT_DEADLINE_MS;
+  // An emulated sshd may need seconds for its banner.
+  const timeoutMs = existsSync(vmDisk(settings, host.name)) ? 10_000 : 1_000;
+  while (performance.now() < deadline) {
+    if (await answers(host, timeoutMs)) return;
     if (!isOn(settings, host.name)) break;
     await sleep(200);
   }
@@ -210,14 +210,14 @@ async function awaitSsh(settings: LabSettings, host: LabHost): Promise<void> {
 }
 
 /** True if the host's sshd sends its banner. */
-function answers(host: LabHost): Promise<boolean> {
+function answers(host: LabHost, timeoutMs = 1_000): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createConnection({ host: host.address, port: 22 });
     const done = (answer: boolean): void => {
       socket.destroy();
       resolve(answer);
     };
-    socket.setTimeout(1_000, () => done(false));
+    socket.setTimeout(timeoutMs, () => done(false));
     socket.once("error", () => done(false));
     socket.once("data", (banner) => done(banner.toString("latin1").startsWith("SSH-")));
   });

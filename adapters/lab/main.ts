@@ -4,8 +4,9 @@ import { ETCD_LINES, type EtcdLine } from "./etcd-programs.js";
 import { LAB_DEFECTS, type LabDefect, labImage } from "./images.js";
 import { labDown, labKill, labOn, labStatus, labUp } from "./lab.js";
 import { labOstree, labOstreeRelease } from "./ostree.js";
+import { ensureRoot } from "./root.js";
 import { type LabHost, labPaths, labSettings } from "./settings.js";
-import { LabError } from "./shell.js";
+import { LabError, whyNoLab, whyNoVm } from "./shell.js";
 import { vmImage } from "./vm.js";
 
 const settings = labSettings(process.env);
@@ -75,6 +76,9 @@ program
   .addHelpText("after", `\nDefects:\n${defects.join("\n")}`)
   .option("--vm", "build it for the virtual machine")
   .action((version: string, defect: LabDefect, flags: { vm?: true }) => {
+    const reason = flags.vm === true ? whyNoVm() : whyNoLab();
+    if (reason !== null) throw new LabError(reason);
+    ensureRoot(settings, say);
     console.log((flags.vm === true ? vmImage : labImage)(settings, version, defect).bundle);
   });
 

@@ -72,6 +72,7 @@ export function labPaths({ directory, instance }: LabSettings) {
   const hosts = join(directory, `${instance}hosts`);
   return {
     root: join(directory, "root-2"),
+    vmKit: join(directory, "vm-kit-2"),
     certificate: join(directory, "bundle-cert.pem"),
     signingKey: join(directory, "bundle-key.pem"),
     etcdCertificates: join(directory, `${instance}etcd-tls`),

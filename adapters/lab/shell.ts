@@ -18,6 +18,16 @@ export function run(program: string, ...args: readonly string[]): string {
   return done.stdout;
 }
 
+/** Runs a script of `sh`, whose arguments need no quoting. */
+export function shell(script: string, ...words: readonly string[]): string {
+  return run("sh", "-ec", script, "sh", ...words);
+}
+
+/** True if this network namespace has the link. After `unshare -n`, `/sys/class/net` still shows the outer one. */
+export function hasLink(name: string): boolean {
+  return spawnSync("ip", ["link", "show", "dev", name]).status === 0;
+}
+
 /** Writes a file below a root folder, and creates its folders. */
 export function place(root: string, path: string, text: string, mode = 0o644): void {
   const target = join(root, path);
@@ -60,13 +70,30 @@ const TOOLS: Readonly<Record<string, string>> = {
   mksquashfs: "squashfs-tools",
 };
 
+const VM_TOOLS: typeof TOOLS = {
+  ...TOOLS,
+  "qemu-system-x86_64": "qemu-system-x86",
+  sfdisk: "fdisk",
+  "mkfs.ext4": "e2fsprogs",
+};
+
 /** The reason why no lab can run on this machine; null if one can. */
 export function whyNoLab(): string | null {
+  return whyNotWith(TOOLS);
+}
+
+/** The reason why the lab cannot have a virtual machine here; null if it can. */
+export function whyNoVm(): string | null {
+  if (process.arch !== "x64") return "the lab's virtual machine needs an x86-64 machine";
+  return whyNotWith(VM_TOOLS);
+}
+
+function whyNotWith(tools: typeof TOOLS): string | null {
   if (process.platform !== "linux") return "the lab needs Linux";
   if (process.getuid?.() !== 0)
     return "the lab needs root, because it creates a bridge and boots containers";
-  const missing = Object.keys(TOOLS).filter((tool) => !hasProgram(tool));
+  const missing = Object.keys(tools).filter((tool) => !hasProgram(tool));
   if (missing.length === 0) return null;
-  const packages = [...new Set(missing.map((tool) => TOOLS[tool]))].join(" ");
+  const packages = [...new Set(missing.map((tool) => tools[tool]))].join(" ");
   return `the lab needs ${missing.join(", ")}: apt-get install ${packages}`;
 }

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
+import { hasProgram, whyNoLab, whyNoVm } from "../../adapters/lab/index.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 
 /** A search that is too long for CI, or worth repeating with other seeds. */
@@ -17,6 +17,7 @@ const oracle = (words: string) =>
   `ORRERY_WITNESS_REQUIRED=1 npm run --silent oracle -- ${words} --seed $SEED`;
 
 const live = (paths: string) => `npm run --silent test:live -- ${paths}`;
+const isolated = (command: string) => `unshare -n sh -c 'ip link set lo up && ${command}'`;
 
 /** No registry has these programs, so a maintainer builds them. docs/internals/conformance.md has their versions. */
 const NEBRASKA_PROGRAMS = {
@@ -37,7 +38,7 @@ function needs(...programs: readonly string[]): () => string | null {
   };
 }
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `zoo` and `lab`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `zoo`, `lab` and `vm`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -75,13 +76,17 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     command: `ORRERY_ROLLOUT_ALL=1 ${live("live/rollout live/status-etcd")}`,
     whyNot: whyNoLab,
   },
+  vm: {
+    command: `ORRERY_VM=1 ${isolated(live("live/vm.live --reporter verbose"))}`,
+    whyNot: whyNoVm,
+  },
   "go-omaha": {
     command: `ORRERY_GO_OMAHA=${GO_OMAHA} ${live("serve-omaha")}`,
     whyNot: () => (existsSync(GO_OMAHA) ? needs("go")() : `${GO_OMAHA} is no checkout of go-omaha`),
   },
   // Nebraska listens on all addresses.
   "moving-in": {
-    command: `${nebraskaPaths} unshare -n sh -c 'ip link set lo up && ${live("moving-in")}'`,
+    command: `${nebraskaPaths} ${isolated(live("moving-in"))}`,
     whyNot: needs(...Object.values(NEBRASKA_PROGRAMS), "terraform", "unshare"),
   },
 };

@@ -17,7 +17,8 @@ const oracle = (words: string) =>
   `ORRERY_WITNESS_REQUIRED=1 npm run --silent oracle -- ${words} --seed $SEED`;
 
 const live = (paths: string) => `npm run --silent test:live -- ${paths}`;
-const isolated = (command: string) => `unshare -n sh -c 'ip link set lo up && ${command}'`;
+const isolated = (command: string, flags = "-n") =>
+  `unshare ${flags} sh -c 'ip link set lo up && ${command}'`;
 
 /** No registry has these programs, so a maintainer builds them. docs/internals/conformance.md has their versions. */
 const NEBRASKA_PROGRAMS = {
@@ -76,8 +77,9 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     command: `ORRERY_ROLLOUT_ALL=1 ${live("live/rollout live/status-etcd")}`,
     whyNot: whyNoLab,
   },
+  // The namespace of processes ends QEMU if the tests are interrupted.
   vm: {
-    command: `ORRERY_VM=1 ${isolated(live("live/vm.live --reporter verbose"))}`,
+    command: `ORRERY_VM=1 ${isolated(live("live/vm.live --reporter verbose"), "-n --pid --mount-proc --kill-child")}`,
     whyNot: whyNoVm,
   },
   "go-omaha": {

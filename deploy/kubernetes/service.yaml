@@ -1,4 +1,21 @@
-# The update service, with the account of rbac.yaml. Set the two values that are marked with EDIT.
+# The update service, with the account of rbac.yaml. Check the places that are marked with EDIT.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: orrery
+  namespace: orrery
+data:
+  # The service reads this only when it starts.
+  policy.yaml: |
+    reboot:
+      drain:
+        delete_emptydir_data: true # EDIT: with false, a pod with an emptyDir keeps its data, and its node gets no reboot.
+        force: false # With true, pods without a controller are evicted too, and nothing replaces them.
+      # days: [Sat, Sun]
+      # window_start: "02:00"
+      # window_length: 4h
+      # timezone: Europe/Berlin
+---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -43,6 +60,7 @@ spec:
             - --data=/var/lib/orrery
             - --listen=0.0.0.0:8000
             - --service-account
+            - --drain-policy=/etc/orrery/policy.yaml
             - --keep-pod=$(POD_UID)
           env:
             - name: POD_UID
@@ -62,10 +80,13 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/orrery }
+            - { name: policy, mountPath: /etc/orrery, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - name: data
           persistentVolumeClaim: { claimName: orrery }
+        - name: policy
+          configMap: { name: orrery }
         - name: tmp
           emptyDir: {}
 ---

@@ -312,7 +312,9 @@ describe.skipIf(whyNot("kubernetes") !== null)("the service on a real control pl
       [...lab.pods.values()].find((pod) => pod.metadata.namespace === "orrery" && isReady(pod));
     const { uid = "" } = (await lab.until("its pod", own, 100)).metadata;
     const args = kubectl("get", "deployment/orrery", "-n=orrery", "-o=jsonpath={..args[-1]}");
-    await restart(args.replace("$(POD_UID)", uid));
+    const policy = join(folder, "shipped.yaml");
+    writeFileSync(policy, kubectl("get", "configmap/orrery", "-n=orrery", "-o=jsonpath={.data.*}"));
+    await restart(args.replace("$(POD_UID)", uid), "--drain-policy", policy);
     await reboot("kept", [uid]);
     kubectl("scale", "deployment/orrery", "-n=orrery", "--replicas=0");
     await lab.until("the end of its pod", () => own() === undefined, 100);

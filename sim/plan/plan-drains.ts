@@ -1,12 +1,12 @@
-import { DAY, globMatches, HOUR, MINUTE, SECOND } from "../../core/kernel/index.js";
+import { DAY, globMatches, HOUR, MINUTE } from "../../core/kernel/index.js";
 import {
   CONTROLLERS,
   type ControllerSettings,
   EVERY_DAY,
   ONE_POOL,
   type Pool,
+  policyWindow,
   type WeeklyWindow,
-  windowOfLength,
   windowOnDays,
 } from "../../core/models/drain-controller/index.js";
 import type { Node } from "../../core/models/kubernetes/index.js";
@@ -70,18 +70,14 @@ function windowOf(reboot: PolicyFile["reboot"], zone: ZoneTable): WeeklyWindow |
   const { controller, days } = reboot.controller ?? {};
   const parsed = parseWindow(reboot.windowStart, reboot.windowLength);
   const window = parsed.ok ? parsed.window : null;
-  if (window === null) return days === undefined ? null : windowOnDays(days, 0, DAY - SECOND, zone);
+  if (window === null) return policyWindow(null, days, zone);
   const length = window.lengthNs / 1_000;
   const testsWeekday = controller === "kured" || controller === "system-upgrade-controller";
   if (testsWeekday && window.dayOfWeek < 0 && length < DAY) {
     const start = window.hour * HOUR + window.minute * MINUTE;
     return windowOnDays(days ?? EVERY_DAY, start, (start + length) % DAY, zone);
   }
-  const { spans } = windowOfLength(window, zone);
-  return {
-    zone,
-    spans: spans.filter(({ start }) => days?.includes(Math.floor(start / DAY)) ?? true),
-  };
+  return policyWindow(window, days, zone);
 }
 
 /** Returns the hosts as a controller sees them. */

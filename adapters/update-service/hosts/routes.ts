@@ -1,6 +1,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { unescape as percentDecoded } from "node:querystring";
+import { opensAt } from "../../../core/models/drain-controller/index.js";
 import { fcosGraph, type fleetlock } from "../../../core/models/update/index.js";
 import {
   type Health,
@@ -26,6 +27,7 @@ import {
 } from "../../protocols/web/index.js";
 import { NodeLooks, type ServedCluster } from "../nodes/index.js";
 import type { ServicePort } from "../port.js";
+import { utcOf } from "../utc.js";
 import { bodyOf } from "./body.js";
 import { lookAt } from "./health.js";
 import { codebaseOf } from "./payload-folder.js";
@@ -239,15 +241,31 @@ async function fleetLock(context: Context, asked: Asked): ReturnType<Route["answ
   const { port, nodes } = context;
   const slot = received.request;
   const health = await healthFor(context, slot);
-  if (!nodes?.covers(slot.group)) return port.ask({ kind: "fleet-lock", request, health });
+  if (!nodes?.covers(slot.group))
+    return port.ask({ kind: "fleet-lock", request, health, ...closedWindow(context) });
   return nodes.answer(slot.id, {
-    needed: () => lookForSlot(port.state, slot, health),
+    needed: () => lookForSlot(port.state, slot, { health, ...closedWindow(context) }),
     async decide(node) {
       // A look at a node can take a minute.
       const fresh = node?.sight.node ? await healthFor(context, slot) : health;
-      return port.ask({ kind: "fleet-lock", request, health: fresh, node });
+      return port.ask({
+        kind: "fleet-lock",
+        request,
+        health: fresh,
+        node,
+        ...closedWindow(context),
+      });
     },
   });
+}
+
+/** The window is a setting of this process, so each question in the log must say whether it was closed. */
+function closedWindow({ port, cluster }: Context): { closedUntil?: string } {
+  if (!cluster?.window) return {};
+  const { epoch } = port.state.service.config;
+  const now = port.now();
+  const opens = opensAt(cluster.window, epoch + now) - epoch;
+  return opens > now ? { closedUntil: utcOf(port.state, opens).replace(".000", "") } : {};
 }
 
 /** Returns a fresh look at the host's reboot group; null if the answer doesn't depend on one. */

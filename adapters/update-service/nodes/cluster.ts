@@ -1,5 +1,6 @@
 import { createHmac } from "node:crypto";
 import type { Micros } from "../../../core/kernel/index.js";
+import type { WeeklyWindow } from "../../../core/models/drain-controller/index.js";
 import type { NodeEffect, NodeReply, NodeRequest } from "../../../core/operate/rollout/index.js";
 import type { NodeReading, NodeStatus } from "../../../core/operate/status/index.js";
 import { type ListedNode, plainId } from "../../../core/operate/update-server/index.js";
@@ -14,6 +15,8 @@ export interface ServedCluster {
   readonly timeout: Micros;
   /** An updated node is lost if it is not ready after so long. */
   readonly readyTimeout: Micros;
+  /** Drains, and the reboots of hosts that are no nodes, begin only within it. */
+  readonly window?: WeeklyWindow | null;
   /** Reboot groups whose hosts are no nodes. */
   readonly skipped: readonly string[];
 }

@@ -8,8 +8,8 @@ import {
   listNodes,
 } from "../../../adapters/twin/steps/index.js";
 import type { ServedCluster } from "../../../adapters/update-service/index.js";
-import { MINUTE, type Micros } from "../../../core/kernel/index.js";
-import { parseServiceDrain, readText } from "../../../sim/scenario/index.js";
+import { DAY, MILLISECOND, MINUTE, type Micros } from "../../../core/kernel/index.js";
+import { parseServiceDrain, readText, zoneTable } from "../../../sim/scenario/index.js";
 import { checkContext } from "../../flags/hosts.js";
 import { acceptOrThrow, readDurationFlag, refuse } from "../../flags/live.js";
 
@@ -21,6 +21,9 @@ export interface ClusterFlags {
   readonly readyTimeout?: string;
   readonly skipDrain?: readonly string[];
 }
+
+/** A time zone is known for so long after its policy was read or saved. */
+export const ZONE_SPAN = 3_653 * DAY;
 
 const MOUNTED = "/var/run/secrets/kubernetes.io/serviceaccount";
 
@@ -47,13 +50,15 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
     return refuse("E_FLAG", flag, "no cluster", "a service that drains nodes", advice);
   }
   const text = path === undefined ? "" : acceptOrThrow(readText(path, "a policy file"));
-  const policy = acceptOrThrow(parseServiceDrain(text, path ?? ""));
+  const zoneOf = (name: string) => zoneTable(name, Date.now() * MILLISECOND, ZONE_SPAN);
+  const { window, ...policy } = acceptOrThrow(parseServiceDrain(text, path ?? "", zoneOf));
   const nodes = new DrivenNodes(kubectl, policy, keepPod, "update-service");
   return {
     list: () => listNodes(kubectl),
     perform: (effect) => nodes.perform(effect),
     timeout: policy.timeout ?? DRAIN_TIMEOUT,
     readyTimeout: readReadyTimeout(flags),
+    window,
     skipped,
   };
 }

@@ -82,7 +82,10 @@ export function updateServiceCommand(): Command {
       "drain each host's node in this context of kubectl before its reboot",
     )
     .option("--service-account [folder]", "in a pod: drain with its service account")
-    .option("--drain-policy <file>", "take reboot.drain and reboot.budgets from this policy file")
+    .option(
+      "--drain-policy <file>",
+      "take the rules for drains and the reboot window from this policy file",
+    )
     .option(
       "--ready-timeout <duration>",
       "an updated node must be ready after this time, and a reboot over after twice that (default: 10m)",

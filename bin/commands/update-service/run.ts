@@ -26,7 +26,6 @@ import {
   troublesOf,
   watchPayloads,
 } from "../../../adapters/update-service/index.js";
-import { DAY } from "../../../core/kernel/index.js";
 import { FLATCAR_APP_ID, firstChanges } from "../../../core/operate/update-server/index.js";
 import { drainText, loggedRefusal } from "../../../core/rules/waits/index.js";
 import { printable } from "../../../core/view/index.js";
@@ -35,11 +34,9 @@ import { zoneTable } from "../../../sim/scenario/index.js";
 import { listenAt, renewCertificate } from "../../flags/listen.js";
 import { EXIT } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
+import { ZONE_SPAN } from "./cluster.js";
 import type { ServiceOptions } from "./options.js";
 import { withData } from "./storage.js";
-
-/** A group's time zone is known for so long after its policy was saved. */
-const ZONE_SPAN = 3_653 * DAY;
 
 const UPKEEP_MS = 1_000;
 

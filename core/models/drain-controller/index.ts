@@ -26,4 +26,11 @@ export {
   type Pool,
 } from "./settings.js";
 export type { ControllerFact, NodePhase } from "./state.js";
-export { EVERY_DAY, opensAt, type WeeklyWindow, windowOfLength, windowOnDays } from "./window.js";
+export {
+  EVERY_DAY,
+  opensAt,
+  policyWindow,
+  type WeeklyWindow,
+  windowOfLength,
+  windowOnDays,
+} from "./window.js";

@@ -40,6 +40,20 @@ export function windowOfLength(window: RebootWindow, zone: ZoneTable): WeeklyWin
   return { spans, zone };
 }
 
+/** The window of a policy file, which opens only on `days`. Days alone are open throughout. Null if nothing limits it. */
+export function policyWindow(
+  window: RebootWindow | null,
+  days: readonly number[] | undefined,
+  zone: ZoneTable,
+): WeeklyWindow | null {
+  if (window === null) return days === undefined ? null : windowOnDays(days, 0, DAY - SECOND, zone);
+  const { spans } = windowOfLength(window, zone);
+  return {
+    zone,
+    spans: spans.filter(({ start }) => days?.includes(Math.floor(start / DAY)) ?? true),
+  };
+}
+
 /** Returns `time` within the window, else when it opens; Infinity if it never does. Times are UTC, in µs since 1970. */
 export function opensAt(window: WeeklyWindow, time: Micros): Micros {
   const seconds = Math.floor(time / SECOND);

@@ -81,6 +81,8 @@ export interface Exchanges {
       readonly health: Health | null;
       /** Absent if the hosts of the group are not drained. Null if nobody has looked, which allows no reboot. */
       readonly node?: NodeEvidence | null;
+      /** When the reboot window opens, as people read it. Absent if it is open, or if there is no window. */
+      readonly closedUntil?: string;
     };
     readonly answer: fleetlock.FleetLockAnswer;
   };

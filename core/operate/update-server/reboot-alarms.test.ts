@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../../kernel/index.js";
-import { fleetLock } from "./testing/questions.js";
+import { FCOS, FLATCAR, fleetLock, graph, omaha } from "./testing/questions.js";
 import { Service } from "./testing/service.js";
 
 const group = { name: "default", slots: 1, gates: ["http://127.0.0.1/"], etcd: [] };
@@ -49,3 +49,27 @@ test("refused hosts share one alarm, and only once no other host reboots", () =>
     expect.stringMatching(/a, like 1 other host,.*store/),
   ]);
 });
+
+test.each(["update_engine", "zincati"])(
+  "a canary with %s waits days for its window without an alarm",
+  (client) => {
+    const service = new Watched();
+    const app = client === "zincati" ? FCOS : FLATCAR;
+    const check = (host: string) =>
+      app === FCOS ? service.ask<"graph">(graph(host, "1.0.0")) : service.check(host);
+    service.change(app.release("2.0.0"), app.publish("2.0.0"));
+    check("a");
+    if (app === FLATCAR) service.send("a", "1.0.0", { type: 3, result: 1 });
+    for (let round = 0; round < 100; round++) {
+      service.ask<"fleet-lock">({ ...fleetLock("pre-reboot", "a"), closedUntil: "Sunday" });
+      if (app === FLATCAR) {
+        const asked = omaha("a", "1.0.0");
+        service.ask<"omaha">({ ...asked, request: { ...asked.request, updateCheck: false } });
+      }
+      check("b");
+      expect(service.watch(30)).toEqual([]);
+    }
+    expect(service.rollout).toMatchObject({ status: "running", isStalled: false });
+    expect(service.rollout?.progress.at(-1)).toMatchObject({ updating: 1, waiting: 1 });
+  },
+);

@@ -8,7 +8,7 @@ import type { AlarmFact, Question } from "./messages.js";
 import { nodeOfHost } from "./readiness/index.js";
 import { CHECK_ROUND, silenceOf } from "./silence.js";
 import type { RebootWait, RebootWatch, ServerState } from "./state.js";
-import { addActivity, type Step } from "./step.js";
+import { addActivity, type GroupScope, type Step } from "./step.js";
 
 /** FleetLock has no authentication, so anybody can invent hosts. */
 const WAITS_MAX = 5_000;
@@ -25,6 +25,7 @@ const EXPECTED: ReadonlySet<string> = new Set<Refusal["rule"]>([
   "release-stopped",
   "no-free-slot",
   "no-place",
+  "window-closed",
 ]);
 
 /** Keeps the answer to a request for a slot. A `reason` of null ends the host's wait. */
@@ -47,6 +48,15 @@ const isOverdue = ({ blockedFor }: RebootWait): boolean => blockedFor >= BLOCKED
 export function noteProgress({ rebootWatch }: ServerState, group: string): void {
   for (const wait of rebootWatch?.waits.values() ?? [])
     if (wait.group === group && !isOverdue(wait)) wait.blockedFor = 0;
+}
+
+/** Whether a host of the group has its release, and waits for the reboot window. */
+export function awaitsWindow({ rebootWatch }: ServerState, { app, group }: GroupScope): boolean {
+  return [...(rebootWatch?.waits ?? [])].some(([host, { reason }]) => {
+    const instance = app.instances.get(host);
+    const isUpdating = instance?.groupId === group.id && instance.updateInProgress;
+    return isUpdating && loggedRefusal(reason).rule === "window-closed";
+  });
 }
 
 /** The name of a host's node; null if it has none. */

@@ -9,13 +9,15 @@ import {
   lookForDrain,
 } from "./drains/index.js";
 import { hostRecord } from "./hosts.js";
-import type { Answer, Health, LookRequest, Question, ServerFact } from "./messages.js";
+import type { Answer, LookRequest, Question, ServerFact } from "./messages.js";
 import { hasFreePlace, type KnownHost, movePlace, yieldPlace } from "./places.js";
 import { hasYielded } from "./promotion.js";
 import { noteProgress, noteWait } from "./reboot-alarms.js";
 import type { Drain, HostRecord, RebootGroup, ServerState } from "./state.js";
 import { appScopes, groupScope, type Step } from "./step.js";
 import { reportStaged } from "./zincati.js";
+
+type Conditions = Pick<Question<"fleet-lock">, "health" | "closedUntil">;
 
 const DONE: fleetlock.FleetLockAnswer = { status: 200, body: "" };
 
@@ -32,11 +34,11 @@ export function slotRequestOf(
 export function lookForSlot(
   state: ServerState,
   { purpose, group: name, id: host }: fleetlock.SlotRequest,
-  health: Health | null,
+  conditions: Conditions,
 ): LookRequest | null {
   const group = state.rebootGroups.get(name);
   if (group === undefined || purpose === "unlock") return null;
-  const refusal = releaseProblem(state, host) ?? slotProblem(state, group, host, health);
+  const refusal = releaseProblem(state, host) ?? slotProblem(state, group, host, conditions);
   return refusal === null ? lookForDrain(state, host) : null;
 }
 
@@ -129,11 +131,12 @@ function judge(
   step: Step,
   group: RebootGroup,
   host: string,
-  { health, node }: Question<"fleet-lock">,
+  { node, ...conditions }: Question<"fleet-lock">,
 ): string | null {
   const { name } = group.spec;
   const drain = drainWithSlot(step.state, host);
-  const refusal = releaseProblem(step.state, host) ?? slotProblem(step.state, group, host, health);
+  const refusal =
+    releaseProblem(step.state, host) ?? slotProblem(step.state, group, host, conditions);
   if (refusal !== null) {
     if (drain?.group === name) beginReturn(step, drain, waitCause(refusal));
     return waitCause(refusal);
@@ -196,13 +199,15 @@ function slotProblem(
   { drains }: ServerState,
   { spec, holders }: RebootGroup,
   host: string,
-  health: Health | null,
+  { health, closedUntil }: Conditions,
 ): Refusal | null {
   const others = holders.size - (holders.has(host) ? 1 : 0);
   if (others >= spec.slots && !holders.has(host)) return { rule: "no-free-slot", group: spec.name };
   // A drain may turn a gate red by itself, so gates decide only before the cordon.
   const drain = drains?.get(host);
   const isOut = drain?.group === spec.name && (isBeforeGrant(drain) || drain.phase === "granted");
+  // So does the window, or a drain that takes longer than it would evict pods in vain each time.
+  if (!isOut && closedUntil !== undefined) return { rule: "window-closed", opening: closedUntil };
   if ((isOut || spec.gates.length === 0) && spec.etcd.length === 0) return null;
   if (health === null) return { rule: "health-unknown" };
   if (!isOut && health.failing.length > 0)

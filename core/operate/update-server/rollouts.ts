@@ -9,6 +9,7 @@ import {
 import type { RolloutAction } from "./change.js";
 import { soakOf } from "./defaults.js";
 import { earlierStages, evidenceOf, isComplete, promote } from "./promotion.js";
+import { awaitsWindow } from "./reboot-alarms.js";
 import { CHECK_ROUND } from "./silence.js";
 import { countRoom, SURVIVED_AFTER } from "./slow-start.js";
 import type { HaltReason, Rollout, RolloutEvent, RolloutStatus } from "./state.js";
@@ -286,7 +287,12 @@ function watch(step: Step, scope: RolloutScope): void {
   const awaitsAbsent =
     evidence.pending + evidence.failed === 0 && evidence.absent + evidence.lost < evidence.good;
   if (isComplete(evidence) && hasHeardAll) report(step, scope, rollout, "done", null);
-  else if (hasNoWork || awaitsAbsent || earlierStages(state, scope).length > 0)
+  else if (
+    hasNoWork ||
+    awaitsAbsent ||
+    awaitsWindow(state, scope) ||
+    earlierStages(state, scope).length > 0
+  )
     rollout.progressAt = now;
   else if (!rollout.isStalled && now > stallsAt(step, scope, rollout))
     report(step, scope, rollout, "stalled", null);

@@ -200,6 +200,7 @@ export const REFUSALS = {
   "node-needed": stored("its node {node} cannot be spared now: {obstacle}"),
   "drain-waits": stored("the drain of its node {node} waits: {obstacle}"),
   draining: stored("its node {node} is being drained"),
+  "window-closed": stored("the reboot window is closed until {opening}"),
   "no-place": stored("it let other hosts go first, and waits for a place in the rollout"),
   "node-returning": stored("its node {node} has to return to service first"),
 } as const;

@@ -86,6 +86,7 @@ const STORED: readonly (readonly [Refusal, string])[] = [
   [{ rule: "node-needed", node: "a", obstacle: "b" }, "its node a cannot be spared now: b"],
   [{ rule: "drain-waits", node: "a", obstacle: "b: c" }, "the drain of its node a waits: b: c"],
   [{ rule: "draining", node: "a" }, "its node a is being drained"],
+  [{ rule: "window-closed", opening: "then" }, "the reboot window is closed until then"],
   [{ rule: "no-place" }, "it let other hosts go first, and waits for a place in the rollout"],
   [{ rule: "node-returning", node: "a" }, "its node a has to return to service first"],
 ];

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { formatDiagnostic, HOUR, MINUTE } from "../../../core/kernel/index.js";
 import { DEFAULT_DRIVER_POLICY } from "../../../core/operate/rollout/index.js";
 import { parseScenario } from "../parse.js";
-import { parseDriverPolicy, parseServiceDrain } from "./driver-file.js";
+import { parseDriverPolicy } from "./driver-file.js";
 import { parsePolicyFile } from "./file.js";
 
 const hosts = [
@@ -136,15 +136,4 @@ test.each([
   ["confirm: x", /confirm without install/],
 ])("a rule that would not be obeyed is refused: %s", (text, message) => {
   expect(parse(text)).toMatch(message);
-});
-
-test("the service warns of each key that isn't about drains", () => {
-  const text = "safe_mode: true\nreboot:\n  max_reboots: 2\n  drain: { timeout: 5m }\n";
-  expect(parseServiceDrain(text, "p.yaml")).toMatchObject({
-    value: { timeout: 5 * MINUTE },
-    warnings: [
-      { found: "safe_mode", position: { line: 1 } },
-      { found: "reboot.max_reboots", position: { line: 3 } },
-    ],
-  });
 });

@@ -8,15 +8,7 @@ import type { DrainPolicy, DriverPolicy } from "../../../core/operate/rollout/in
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 import { nearest } from "../yaml/issues.js";
 import { resolveDrain, resolveDriverPolicy } from "./driver-policy.js";
-import {
-  enforce,
-  keysAt,
-  objectionsOf,
-  type PolicyDocument,
-  paceOf,
-  pathOf,
-  readPolicy,
-} from "./read.js";
+import { enforce, objectionsOf, type PolicyDocument, paceOf, pathOf, readPolicy } from "./read.js";
 import type { PolicyTimes, WrittenPolicy } from "./schema.js";
 
 /** The rollout to which a policy applies. */
@@ -45,7 +37,7 @@ interface DriverPolicyFile {
   readonly times: PolicyTimes;
 }
 
-function ignoredKey(source: SourceDocument, path: Path, reason: string): Diagnostic {
+export function ignoredKey(source: SourceDocument, path: Path, reason: string): Diagnostic {
   return {
     code: "E_SCENARIO_VALUE",
     severity: "warning",
@@ -80,29 +72,7 @@ export function parseDriverPolicy(
   });
 }
 
-/** Parses what a policy file says about drains, for the update service. Its other rules come from its groups. */
-export function parseServiceDrain(written: string, file: string): Parsed<DrainPolicy> {
-  return readPolicy(written, file, (document, warnings) => {
-    for (const path of [...keysAt(document, []), ...keysAt(document, ["reboot"])]) {
-      if (["reboot", "reboot.drain", "reboot.budgets"].includes(path.join("."))) continue;
-      const reason = "the service takes all rules but those of drains from its groups";
-      warnings.push(ignoredKey(document.source, path, reason));
-    }
-    const drain = drainOf(document);
-    if (drain.afterTimeout === "reboot" || drain.afterTimeout === "stop") {
-      document.source.report(
-        ["reboot", "drain", "then"],
-        "E_SCENARIO_VALUE",
-        `"${drain.afterTimeout}"`,
-        "retry or skip",
-        "After the timeout, the service uncordons the node and tries again later. Remove the key.",
-      );
-    }
-    return drain;
-  });
-}
-
-function drainOf({ source, written }: PolicyDocument): DrainPolicy {
+export function drainOf({ source, written }: PolicyDocument): DrainPolicy {
   const released = written.reboot.budgets?.map(({ name, released_after }) => ({
     name,
     after: released_after,

@@ -21,7 +21,7 @@ import { methodSettingsOf } from "./reboot-method.js";
 import { resolveServicePolicy } from "./resolve.js";
 import type { GroupPolicySpec } from "./rollout-policy.js";
 import type { PolicyTimes, WrittenPolicy } from "./schema.js";
-import { resolveWindow } from "./window.js";
+import { checkDays, resolveWindow } from "./window.js";
 
 /** A rollout policy in a file of its own, in the words of scenarios. */
 export interface PolicyFile {
@@ -207,7 +207,7 @@ function controllerOf(
   source: SourceDocument,
   reboot: WrittenPolicy["reboot"],
 ): ControllerPolicy | null {
-  const { controller = "rolling", days, drain, strategy = "rolling", window_start } = reboot;
+  const { controller = "rolling", drain, strategy = "rolling" } = reboot;
   const used = CONTROLLER_KEYS.filter((key) => reboot[key] !== undefined);
   const report = (key: string, found: string, expected: string, advice: string): void =>
     source.report(["reboot", key], "E_SCENARIO_VALUE", found, expected, advice);
@@ -215,9 +215,7 @@ function controllerOf(
   if (strategy !== "rolling") {
     report("strategy", `"${strategy}"`, `rolling, which ${used[0]} needs`, "Remove the strategy.");
   }
-  if (days !== undefined && /^[a-z]/i.test(window_start ?? "")) {
-    report("window_start", `"${window_start}"`, "a time of day beside days", "Remove its weekday.");
-  }
+  checkDays(source, reboot);
   const timeout = drain?.timeout ?? CONTROLLERS[controller].drainTimeout;
   if (timeout === null && (drain?.then ?? "retry") !== "retry") {
     report("drain", `"${drain?.then}" without a timeout`, "a timeout such as 10m", "Add it.");

@@ -1,6 +1,6 @@
 import { parseWindow, type RebootWindow } from "../../../core/rules/policy/index.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
-import type { DriverRules } from "./schema.js";
+import type { DriverRules, WrittenPolicy } from "./schema.js";
 
 /** Null without a window, or after an error. `parent` is the path of the map with its keys. */
 export function resolveWindow(
@@ -29,4 +29,19 @@ export function resolveWindow(
     "Correct the window.",
   );
   return null;
+}
+
+/** Reports a window that names its weekdays twice. */
+export function checkDays(
+  source: SourceDocument,
+  { days, window_start: start = "" }: WrittenPolicy["reboot"],
+): void {
+  if (days === undefined || !/^[a-z]/i.test(start)) return;
+  source.report(
+    ["reboot", "window_start"],
+    "E_SCENARIO_VALUE",
+    `"${start}"`,
+    "a time of day beside days",
+    "Remove its weekday.",
+  );
 }

@@ -11,9 +11,13 @@ import { dueLook } from "./index.js";
 class Draining extends Service {
   nodes = new Nodes(["a", "b"]);
 
+  window: { closedUntil?: string } = {};
+
   /** Returns "" for a grant. */
   lock(host: string, node = host): string {
-    return this.reply(this.nodes.withLook(this.state, node, fleetLock("pre-reboot", host)));
+    return this.reply(
+      this.nodes.withLook(this.state, node, { ...fleetLock("pre-reboot", host), ...this.window }),
+    );
   }
 
   reply(question: ReturnType<typeof fleetLock>): string {
@@ -63,6 +67,13 @@ test.each([
     expect([service.work(1), service.work(5)]).toEqual([soon, later]);
   },
 );
+
+test("a closed window lets no drain begin, but lets one finish", () => {
+  const [idle, begun] = [new Draining(), drained()];
+  for (const service of [idle, begun]) service.window = { closedUntil: "Sunday" };
+  expect(idle.lock("a")).toContain("closed until Sunday");
+  expect([idle.work(1), begun.lock("a")]).toEqual([BACK, ""]);
+});
 
 test("a drained node gets no reboot from a silent API, or from a process without a cluster", () => {
   const service = drained();

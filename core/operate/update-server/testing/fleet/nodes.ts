@@ -132,7 +132,7 @@ export class Nodes {
   /** Adds the look that a request needs, as the service's route does. */
   withLook(state: ServerState, name: string, question: Question<"fleet-lock">): typeof question {
     const received = slotRequestOf(state, question.request);
-    const look = received.valid ? lookForSlot(state, received.request, question.health) : null;
+    const look = received.valid ? lookForSlot(state, received.request, question) : null;
     const reply = look && this.perform(name, look);
     const away = look?.forecast?.away ?? [];
     return {

@@ -21,6 +21,7 @@ interface Typed {
 
 /** The options that `run` and `check` take in place of a scenario. */
 export interface ProgramFlags extends ServerFlags {
+  readonly goTest?: string;
   readonly program?: readonly string[];
   /** The options of each program, by its position. Those before the first program are its own too. */
   readonly perProgram?: readonly (readonly Typed[])[];
@@ -41,13 +42,18 @@ function variable(text: string): string {
   throw new InvalidArgumentError("Expected a name and a value, such as PORT=8080.");
 }
 
+const NOT_FOR_TESTS =
+  "program procfile ports properties exec queue copies restart serves upgradeTo rollback".split(
+    " ",
+  );
+
 const REPEATABLE = ["arg", "env", "serves"];
 
 const optionsOfProgram = (): Option[] => [
-  new Option("--arg <word>", "after --program: an argument for it; can be repeated"),
+  new Option("--arg <word>", "after --program or --go-test: an argument for it; can be repeated"),
   new Option(
     "--env <name=value>",
-    "after --program or --procfile: an environment variable; can be repeated",
+    "after --program, --procfile or --go-test: an environment variable; can be repeated",
   ).argParser(variable),
   new Option("--copies <n>", "after --program: number of its copies (default: 3)").argParser(
     wholeNumber(1, 50),
@@ -73,6 +79,12 @@ export function addProgramOptions(command: Command, conflicts: string[] = []): C
     "in place of a scenario: run this JavaScript file or Go package on the hosts app-1 to app-3, beside three etcd members. If repeated, each program has hosts named after its file";
   addServerOptions(command).addOption(
     new Option("--program <file>", about).argParser(append).conflicts(conflicts),
+  );
+  command.addOption(
+    new Option(
+      "--go-test <package>",
+      "in place of a scenario: run the tests of this Go package, or of ./..., with seeded goroutines and simulated time",
+    ).conflicts([...conflicts, ...NOT_FOR_TESTS]),
   );
   for (const option of optionsOfProgram()) {
     command.addOption(option).on(`option:${option.name()}`, (value?: string) =>
@@ -102,8 +114,8 @@ function note(command: Command, typed: Typed): void {
 }
 
 /** Whether the command line names programs in place of a scenario. */
-export const hasPrograms = ({ program, procfile }: ProgramFlags): boolean =>
-  (program ?? procfile) !== undefined;
+export const hasPrograms = ({ program, procfile, goTest }: ProgramFlags): boolean =>
+  (program ?? procfile ?? goTest) !== undefined;
 
 const OF_PROCFILE = ["env", "upgrade-to", "no-rollback"];
 
@@ -122,6 +134,10 @@ const ofProgram = (flags: ProgramFlags, position: number): Typed[] =>
 export function programsOf(flags: ProgramFlags): GivenProgram[] {
   return (flags.program ?? []).map((file, i) => givenOf(file, ofProgram(flags, i)));
 }
+
+/** The same for `--go-test`. */
+export const testsOf = (flags: ProgramFlags): GivenProgram =>
+  givenOf(flags.goTest ?? "", ofProgram(flags, 0));
 
 /** The same for `--procfile`. */
 export function procfileOf(flags: ProgramFlags): GivenProgram | undefined {
@@ -160,6 +176,9 @@ export function wordsOfPrograms(flags: ProgramFlags): string[] {
       ? []
       : ["--procfile", procfile, ...ofProcfile(flags).flatMap(wordsOf)]),
     ...program.flatMap((file, i) => ["--program", file, ...ofProgram(flags, i).flatMap(wordsOf)]),
+    ...(flags.goTest === undefined
+      ? []
+      : ["--go-test", flags.goTest, ...ofProgram(flags, 0).flatMap(wordsOf)]),
     ...wordsOfClient(flags),
     ...(etcd === false ? ["--no-etcd"] : []),
   ];

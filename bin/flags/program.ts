@@ -4,6 +4,7 @@ import { readCheckouts } from "../../adapters/check/procfile/index.js";
 import { programNames } from "../../core/host/index.js";
 import { RESERVED_NAMES, readProgram, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "../output/index.js";
+import { scenarioOfTests } from "./go-tests.js";
 import {
   type GivenProgram,
   hasPrograms,
@@ -97,6 +98,8 @@ export function openSubject(
     const advice = "A scenario names its programs under `programs:`.";
     refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
   }
+  if (flags.goTest !== undefined)
+    return loadCode(scenarioOfTests(flags.goTest, flags), flags.invariants);
   const empty = cluster({ faults, ...(flags.etcd === false ? ({ etcd: false } as const) : {}) });
   let { hosts, programs, lines } = withProcfile(empty, flags);
   const groups = groupNames(

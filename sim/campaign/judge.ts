@@ -3,6 +3,7 @@ import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js"
 import { standInWords } from "../../core/view/index.js";
 import type { ClaimSite } from "../faults/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";
+import { strideOf } from "../simulation/index.js";
 import type { Measurement } from "../verdict/index.js";
 import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "./broken.js";
 import { FaultCounter } from "./count-faults.js";
@@ -154,7 +155,9 @@ export class JudgedRun {
     const { at } = this.simulation;
     if (this.watched?.judges.some(({ isDone }) => isDone)) return null;
     const end = this.#options.until ?? Number.POSITIVE_INFINITY;
-    return at < end && this.#violated === null ? Math.min(at + SECOND, end) : null;
+    return at < end && this.#violated === null
+      ? Math.min(at + strideOf(this.simulation.scenario, at, SECOND), end)
+      : null;
   }
 
   get #violated(): Broken | null {

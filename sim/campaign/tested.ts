@@ -15,6 +15,17 @@ export interface Tested {
   readonly histories: TestedHistories | null;
   /** Absent without the built-in client. */
   readonly workload?: TestedWorkload;
+  /** Absent unless the program is a Go package's tests. */
+  readonly tests?: readonly TestedTest[];
+}
+
+/** A test of Go, and the runs in which it passed and failed. */
+export interface TestedTest {
+  readonly name: string;
+  readonly passed: number;
+  readonly failed: number;
+  /** Why some run has no result for it. */
+  readonly unsimulated?: string;
 }
 
 /** The writes of the built-in client. */
@@ -166,6 +177,14 @@ export function addTested(earlier: Tested, later: Tested): Tested {
       one === null || other === null
         ? (one ?? other)
         : sum(one, other, ["decided", "undecided", "requests", "succeeded", "reads"]),
+    ...(later.tests && {
+      tests: merge(
+        earlier.tests ?? [],
+        later.tests,
+        ({ name }) => name,
+        (a, b) => ({ ...b, ...sum(a, b, ["passed", "failed"]) }),
+      ),
+    }),
     ...(later.workload && { workload: addWorkloads(earlier.workload, later.workload) }),
   };
 }

@@ -8,7 +8,8 @@ import {
   SECOND,
 } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
-import { NO_FAULTS } from "../scenario/index.js";
+import { NO_FAULTS, runsGoTests } from "../scenario/index.js";
+import { strideOf } from "../simulation/index.js";
 import { createSimulation, type RunOrigin } from "./run.js";
 import type { ProgramDoubts } from "./tested.js";
 import { factsFromThread, type KeptFacts } from "./whole-run.js";
@@ -19,7 +20,8 @@ function factsOf(origin: RunOrigin, onProgress: () => void, until?: Micros): Log
   const facts: LogRecord[] = [];
   const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
   const simulation = createSimulation(origin, { record });
-  while (simulation.advance(simulation.at + SECOND)) onProgress();
+  while (simulation.advance(simulation.at + strideOf(origin.scenario, simulation.at, SECOND)))
+    onProgress();
   return facts;
 }
 
@@ -86,8 +88,9 @@ export function tryPrograms(
     ({ at }, i) => i < facts.length || at < (first?.endedAt ?? Infinity),
   );
   const difference = differenceOf(origin.seed, facts, again);
-  // The first run of a workload has tried its servers, which make no claims.
-  const untried = origin.scenario.workload === undefined ? programs : [];
+  // Servers and tests make no claims, and have judges of their own.
+  const untried =
+    origin.scenario.workload === undefined && !runsGoTests(origin.scenario) ? programs : [];
   const untested = programNames(untried.map(({ module }) => module)).flatMap((module) => {
     const starts = ({ kind, data }: LogRecord) =>
       kind === "program.started" && fieldsOf(data).module === module;

@@ -1,7 +1,10 @@
 import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js";
+import { runsGoTests } from "../scenario/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";
+import { strideOf } from "../simulation/index.js";
 import { Audits } from "./audits.js";
 import { brokenByCrash } from "./broken.js";
+import { GoTests } from "./go-tests.js";
 import { type Property, PropertyMistake } from "./property.js";
 import { nextSecond, PropertyMonitor } from "./property-monitor.js";
 import { createSimulation, type RunOrigin, runHeader } from "./run.js";
@@ -12,6 +15,7 @@ import { StaysDown } from "./stays-down.js";
 /** If several fail at once, the first is reported. */
 function judgesOf({ scenario }: RunOrigin): RunJudge[] {
   if (scenario.programs === undefined) return [];
+  if (runsGoTests(scenario)) return [new GoTests()];
   return [
     new RuntimeErrors(scenario.allowUntested ?? []),
     new StaysDown(scenario),
@@ -59,7 +63,11 @@ export class WatchedRun {
     const { simulation } = this;
     const end = Math.min(until, simulation.scenario.duration);
     for (;;) {
-      const next = Math.min(end, simulation.nextAt, nextSecond(simulation.at));
+      const next = Math.min(
+        end,
+        simulation.nextAt,
+        runsGoTests(simulation.scenario) ? end : nextSecond(simulation.at),
+      );
       const more = simulation.advance(next);
       this.settle(next);
       if (!more || next >= end) return more;
@@ -83,7 +91,10 @@ export function runWatched(
   const run = new WatchedRun(origin, properties);
   const { simulation, monitor } = run;
   try {
-    while (run.advance(simulation.at + SECOND) && monitor.broken === null) {
+    while (
+      run.advance(simulation.at + strideOf(origin.scenario, simulation.at, SECOND)) &&
+      monitor.broken === null
+    ) {
       if (simulation.at > until) return monitor;
     }
     if (monitor.broken === null) simulation.finish(false);

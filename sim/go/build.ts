@@ -22,12 +22,12 @@ import { hasStub } from "./stubs.js";
 import { BuildError, type Package, Toolchain } from "./toolchain.js";
 
 /**
- * Builds a `main` package or a single file for the simulation, and returns the path of its `BUILT.manifest`. The result does not
+ * Builds a `main` package, a single file or the tests of a package for the simulation, and returns the path of its `BUILT.manifest`. The result does not
  * depend on where the sources are.
  *
  * @throws BuildError
  */
-export async function buildGo(path: string): Promise<string> {
+export async function buildGo(path: string, what: "main" | "tests" = "main"): Promise<string> {
   const real = realpathSync(path);
   const [folder, target] = statSync(real).isFile()
     ? [dirname(real), `./${basename(real)}`]
@@ -37,22 +37,31 @@ export async function buildGo(path: string): Promise<string> {
   try {
     const go = await Toolchain.open(folder);
     const overlay = new Overlay(go, work);
-    const packages = await go.list(["-deps", target], "linux/amd64");
+    const isTest = what === "tests";
+    const packages = await go.list(["-deps", ...(isTest ? ["-test"] : []), target], "linux/amd64");
     const main = mainOf(packages);
+    // Go generates the main package of tests.
+    if (isTest) packages.pop();
     await overlay.addStandard();
     const out = join(work, "out");
     const wasm = join(out, BUILT.wasm);
     mkdirSync(out);
     // Go skips the linker if it finds an output that is up to date.
-    const latest = join(cacheFolder("latest"), sha256(real));
+    const latest = join(cacheFolder("latest"), sha256(`${what} ${real}`));
     const previous = existsSync(latest) ? readFileSync(latest, "utf8") : "";
     if (existsSync(previous)) copyFileSync(previous, wasm, constants.COPYFILE_FICLONE);
-    await compile(go, overlay, packages, ["-o", wasm, target], progress);
+    await compile(
+      go,
+      overlay,
+      packages,
+      [...(isTest ? ["test", "-c", "-vet=off"] : ["build", "-v"]), "-o", wasm, target],
+      progress,
+    );
     copyFileSync(go.support, join(out, BUILT.support));
     const kept = keep(out, {
       go: go.settings.GOVERSION ?? "",
       sha256: sha256(readFileSync(wasm)),
-      main: main.ImportPath,
+      main: isTest ? main.ImportPath.replace(/\.test$/, "") : main.ImportPath,
       modules: [...new Set(packages.flatMap(({ Module }) => (Module?.Main ? Module.Path : [])))],
     });
     writeFileSync(latest, join(kept, BUILT.wasm));
@@ -62,6 +71,23 @@ export async function buildGo(path: string): Promise<string> {
     progress.end();
     rmSync(work, { recursive: true, force: true });
   }
+}
+
+/** The folders of the packages with tests that a folder or a pattern such as `./...` names. @throws BuildError if there is none */
+export async function packagesWithTests(pattern: string): Promise<string[]> {
+  const root = pattern.replace(/\/?\.\.\.$/, "") || ".";
+  const advice = "Name a folder with files *_test.go, such as ./store, or all below one with ./...";
+  if (!statSync(root, { throwIfNoEntry: false })?.isDirectory())
+    throw new BuildError("no such folder", "a Go package", advice);
+  const go = await Toolchain.open(realpathSync(root));
+  const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}{{end}}";
+  const folders = (
+    await go.read(["list", "-e", "-f", format, root === pattern ? "." : "./..."], "linux/amd64")
+  )
+    .split("\n")
+    .filter(Boolean);
+  if (folders.length === 0) throw new BuildError("no test", "a Go package with tests", advice);
+  return folders;
 }
 
 function mainOf(packages: readonly Package[]): Package {
@@ -80,7 +106,7 @@ async function compile(
   go: Toolchain,
   overlay: Overlay,
   packages: readonly Package[],
-  words: readonly string[],
+  [command = "build", ...words]: readonly string[],
   progress: Progress,
 ): Promise<void> {
   const onLinux = new Set<Package>();
@@ -90,7 +116,9 @@ async function compile(
     ({ Module, IgnoredGoFiles }) => Module && !Module.Main && IgnoredGoFiles,
   );
   const listed =
-    varying.length === 0 ? [] : await go.list(["-find", ...varying.map((each) => each.ImportPath)]);
+    varying.length === 0
+      ? []
+      : await go.list(["-find", ...varying.map((each) => each.ImportPath.replace(/ .*/, ""))]);
   const portable = new Map(listed.map((each) => [each.ImportPath, each]));
   let next = packages.filter(
     (each) =>
@@ -102,11 +130,13 @@ async function compile(
       if (each.GoFiles === undefined) continue;
       // RISC-V has the word size and byte order of WebAssembly, and few packages have assembly for it.
       const hasAssembly = each.SFiles !== undefined && each.ImportPath !== UNIX;
-      const [plain = each] = hasAssembly ? await go.list([each.ImportPath], "linux/riscv64") : [];
+      const [plain = each] = hasAssembly
+        ? await go.list([each.ImportPath.replace(/ .*/, "")], "linux/riscv64")
+        : [];
       overlay.takeLinuxFiles(plain);
     }
-    const flags = ["-v", "-trimpath", "-buildvcs=false", "-overlay", await overlay.write()];
-    const { ok, errors } = await go.run(["build", ...flags, ...words], "js/wasm", isCompiled);
+    const flags = ["-trimpath", "-buildvcs=false", "-overlay", await overlay.write()];
+    const { ok, errors } = await go.run([command, ...flags, ...words], "js/wasm", isCompiled);
     if (ok) return;
     const isUntried = (each: Package): boolean => each.Module !== undefined && !onLinux.has(each);
     const blamed = blamedIn(errors, packages);

@@ -3,6 +3,6 @@
  * packages of the same paths. A function marked `//orrery:replace` takes the place of Go's, which stays as `real_NAME`.
  * `adapters/check/programs/go` runs the result.
  */
-export { buildGo } from "./build.js";
+export { buildGo, packagesWithTests } from "./build.js";
 export { BUILT, type GoProgram } from "./built.js";
 export { BuildError } from "./toolchain.js";

@@ -80,7 +80,10 @@ export class Overlay {
       const refusal = (call: string): string => `refuse("unix.${call}")`;
       const whole = linux.ImportPath === UNIX ? withBodies(text, refusal) : text;
       // The end of a name is a constraint too. Places in messages leave the added character out.
-      files.set(name.replace(/_(?:linux|amd64|riscv64)(?=\.)/g, "$&_"), unconstrained(whole));
+      files.set(
+        name.replace(/_(?:linux|amd64|riscv64)(?=\.|_test\.)/g, "$&_"),
+        unconstrained(whole),
+      );
     }
     for (const name of linux.IgnoredGoFiles ?? []) real.set(name, "");
     this.#change(this.#folderOf(linux), real, files);

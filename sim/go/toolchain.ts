@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { linkTo } from "./cache.js";
 
 /** The minor versions of Go 1 whose private functions the overlay is known to fit. */
-const [OLDEST, NEWEST] = [23, 26];
+const [OLDEST, NEWEST] = [23, 27];
 const SUPPORTED = `Go 1.${OLDEST} to 1.${NEWEST}`;
 
 export interface Mistake {

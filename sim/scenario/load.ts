@@ -10,11 +10,11 @@ import {
   readSync,
   realpathSync,
 } from "node:fs";
-import { dirname, join, normalize, sep } from "node:path";
+import { basename, dirname, join, normalize, sep } from "node:path";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import type { TreeEntry } from "../../core/models/butane/index.js";
 import { parseScenario } from "./parse.js";
-import type { Scenario } from "./scenario.js";
+import { GO_TESTS, type Scenario } from "./scenario.js";
 import { isShipped } from "./shipped.js";
 import type { ReadFile } from "./yaml/include.js";
 import { decodeText, FILE_BYTES_MAX } from "./yaml/text.js";
@@ -59,9 +59,11 @@ export function readText(path: string, expected = "a readable file"): Parsed<str
 
 /** The sources of the Go package in a folder; null if the path is no folder. */
 function goFilesIn(path: string): string[] | null {
+  const hasTests = basename(path) === GO_TESTS;
   try {
-    return readdirSync(path)
-      .filter((name) => /^[^._].*(?<!_test)\.go$/.test(name))
+    return readdirSync(hasTests ? dirname(path) : path)
+      .filter((name) => /^[^._].*\.go$/.test(name) && (hasTests || !name.endsWith("_test.go")))
+      .map((name) => (hasTests ? `../${name}` : name))
       .sort();
   } catch {
     return null;

@@ -421,3 +421,9 @@ export function nodeName(scenario: Scenario, node: NodeIndex): string {
   if (client !== undefined) return client.name;
   throw new RangeError(`no node ${node} in scenario ${scenario.name}`);
 }
+
+/** In the folder of a Go package, this name stands for the binary of its tests. */
+export const GO_TESTS = "go.test";
+
+export const runsGoTests = ({ programs }: Scenario): boolean =>
+  `/${programs?.[0]?.module}`.endsWith(`/${GO_TESTS}`);

@@ -41,4 +41,5 @@ export {
   type SimulationOptions,
 } from "./run.js";
 export { CHECKPOINT_INTERVAL, Simulation } from "./simulation.js";
+export { strideOf } from "./stride.js";
 export { importUserModule, prepareTypeScript, registerTsx } from "./user-module.js";

@@ -1,6 +1,7 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { ProgramSetup, TimedAct } from "./program-protocol.js";
 import { programThread } from "./program-thread.js";
+import { strideOf } from "./stride.js";
 
 /** Simulated time that one request to the programs' thread covers. */
 const SLICE: Micros = 5 * SECOND;
@@ -88,6 +89,9 @@ export class ProgramActs {
   }
 
   #sliceAfter(known: Micros): Micros {
-    return Math.min(Math.max(known, 0) + SLICE, this.#setup.scenario.duration);
+    return Math.min(
+      Math.max(known, 0) + strideOf(this.#setup.scenario, known, SLICE),
+      this.#setup.scenario.duration,
+    );
   }
 }

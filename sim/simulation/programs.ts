@@ -1,8 +1,9 @@
-import { resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { PluginError } from "../../core/checks/cluster/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import {
+  GO_TESTS,
   isGoProgram,
   type PluginSpec,
   pluginSpecOf,
@@ -45,7 +46,10 @@ export async function loadProgram(
     try {
       // Threads that start later inherit the build.
       const key = `orrery: ${spec.hash} ${resolve(path)}`;
-      const built = String(getEnvironmentData(key) ?? (await buildGo(path)));
+      const built = String(
+        getEnvironmentData(key) ??
+          (await (basename(path) === GO_TESTS ? buildGo(dirname(path), "tests") : buildGo(path))),
+      );
       setEnvironmentData(key, built);
       notePath(spec, built);
       return null;

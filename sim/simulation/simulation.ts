@@ -44,6 +44,7 @@ import { reseed } from "./reseed.js";
 import type { Intervention, RunSummary, SimulationOptions } from "./run.js";
 import { createDraws, type Draws, hashOfRun } from "./run-state.js";
 import { HostSteps } from "./steps.js";
+import { strideOf } from "./stride.js";
 import { PowerSwitches } from "./switches.js";
 import { describeLacks, WarmUp } from "./warm-up.js";
 
@@ -513,7 +514,7 @@ export class Simulation implements World, ConcludedRun {
   #scheduleCheckpoint(at: Micros): void {
     this.schedule(at, () => {
       if (this.#quiet?.isStopped !== true) this.#journal.checkpoint(this.at, this.hosts);
-      this.#scheduleCheckpoint(at + CHECKPOINT_INTERVAL);
+      this.#scheduleCheckpoint(at + strideOf(this.scenario, at, CHECKPOINT_INTERVAL));
     });
   }
 }

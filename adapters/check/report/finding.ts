@@ -22,7 +22,7 @@ import {
   SERVES_AGAIN,
 } from "../../../sim/campaign/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
-import type { FaultPlan, Scenario } from "../../../sim/scenario/index.js";
+import { type FaultPlan, runsGoTests, type Scenario } from "../../../sim/scenario/index.js";
 import { pluginsOf, REFUSED } from "../../../sim/simulation/index.js";
 import { versionLines } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -70,6 +70,8 @@ export interface Finding
   readonly faults: readonly string[];
   /** The faults that had begun when it broke, in words. Null after a crash, whose run is not repeated. */
   readonly begun: readonly { readonly at: Micros; readonly text: string }[] | null;
+  /** Of a failed test of Go: what it printed. */
+  readonly output?: readonly string[];
   /** Present if its fault is one of the sweep. */
   readonly swept?: true;
   /** Present if Go programs may hang. */
@@ -120,6 +122,7 @@ export function findingOf(run: FailedRun): Finding {
     ...about,
     begun: begunFaults(timeline),
     ...refusedIn(timeline),
+    ...(runsGoTests(scenario) && isProperty(first) && { output: first.detail.split("\n") }),
     ...(mayHang(first) && waits.some(({ lines }) => lines.length > 0) && { waits }),
     state: [
       ...versionLines(timeline),

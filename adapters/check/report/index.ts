@@ -8,6 +8,7 @@
 
 export { saveDisks } from "./disks.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
+export { testGaps, testLines } from "./go-tests.js";
 export { sentenceOf } from "./moments.js";
 export { CONTENDERS } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";

@@ -12,6 +12,7 @@ import {
 import { writeDuration } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import type { Finding } from "./finding.js";
+import { testLines } from "./go-tests.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -231,6 +232,11 @@ function failedText(report: CheckReport, failures: number): string {
 
 function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckReport): string[] {
   if (tally.doubts?.difference === null && tally.tested.workload !== undefined) return [];
+  if (tally.tested.tests !== undefined)
+    return [
+      `${printable(name)}: ${counted(tally.runs, "seed")} checked`,
+      ...testLines(tally.tested).map((line) => `  ${line}`),
+    ];
   const { tookMs, realTime } = report;
   const { sometimes = [], skipInvariants } = tally.subject.scenario;
   const situations: ReadonlyMap<string, number> = tally.situations;

@@ -23,6 +23,11 @@ export function storyLines(finding: Finding): string[] {
     refused,
     waits = [],
   } = finding;
+  if (finding.output !== undefined)
+    return [
+      `"${first.name}" was false in seed ${finding.seed}:`,
+      ...finding.output.map(indented),
+    ].map(printable);
   const paragraphs = [
     refused === undefined
       ? []

@@ -112,6 +112,8 @@ export function whyRefused(
   }
   const refusal = whyNotForProgram(flags);
   if (refusal !== null) return refusal;
+  if (flags.goTest !== undefined && paths.length > 0)
+    return "option '--go-test <package>' takes one package or pattern, and no scenario";
   if (mode === "properties" && paths.length !== 1) {
     return "option '--properties <file>' needs one scenario, or --program or --exec";
   }

@@ -41,6 +41,28 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
     expect(await orrery(folder, "verify one.orlog")).toMatchObject({ code: 0 });
   });
 
+  test("--go-test gives each test its result, and a command that repeats a failure", async () => {
+    const check = (words: string) =>
+      orrery(PAIRS, `check --workers 1 --go-test ./suite/... ${words}`);
+    const all = await check("--seeds 10 --keep-going");
+    expect(all.out).toContain("7 tests: 3 passed, 2 failed, 1 skipped, 1 not simulated");
+    expect(all.out).toMatch(
+      /has not ended.*suite_linux_test.go:37.*TestBadUpdate failed in \d of 10/s,
+    );
+    const { out } = await check("--arg=-test.run=Update");
+    expect(await orrery(PAIRS, /run --go-test .*/.exec(out)?.[0] ?? "")).toMatchObject({
+      code: 1,
+      out: expect.stringContaining("counted only"),
+    });
+    const good = "--seeds 1 --arg=-test.skip=Bad";
+    expect(JSON.parse((await check(`${good} --json`)).out)).toMatchObject({
+      violated: null,
+      untested: [expect.stringMatching(/^TestNeedsAChild/)],
+    });
+    expect(await check(`${good} --allow-untested TestNeedsAChild`)).toMatchObject({ code: 0 });
+    expect(await check("--seeds 1 --arg=-test.run=None")).toMatchObject({ code: 1 });
+  });
+
   test("a scenario can name a package", async () => {
     copySample("tickets");
     const units = [

@@ -4,6 +4,7 @@ import {
   gapsIn,
   type SubjectReport,
   saveDisks,
+  testGaps,
   unrepeatedIn,
 } from "../../../adapters/check/report/index.js";
 import {
@@ -35,6 +36,8 @@ export interface Reporting {
   readonly timeMs: number | undefined;
   readonly screen: LiveScreen;
   readonly signal: AbortSignal;
+  /** With `--go-test`: whether any package has a test that passed. */
+  readonly hasPassedTest: boolean;
 }
 
 const NOTHING_MORE: Investigation = { damage: null, searched: 0, smaller: null };
@@ -55,6 +58,10 @@ export async function reportOn(
   const recording = runners.realTime?.recording ?? undefined;
   const recorded =
     out === undefined || recording === undefined ? NO_FILES : writeLogOnly(out, recording);
+  if (failure === null && flags.goTest !== undefined && row.doubts === null && !signal.aborted) {
+    const gaps = testGaps(tally.tested, flags.allowUntested ?? [], reporting.hasPassedTest);
+    return { ...row, name, ...NO_FAILURE, ...NO_FILES, ...gaps };
+  }
   if (failure === null) {
     const hadNoFault = runners.realTime?.totals.faults === 0 && !signal.aborted;
     const gaps = await gapsIn(row, {
@@ -119,7 +126,7 @@ export async function reportOn(
     const files =
       out === undefined || recording !== undefined ? recorded : writeLogOnly(out, runOf(worst));
     const disks =
-      out === undefined || files.log === null
+      out === undefined || files.log === null || flags.goTest !== undefined
         ? []
         : saveDisks(out, scenario, evidence?.disks ?? []);
     const findings = [told(worst), ...warnings, ...(row.further ?? []).map(told)];

@@ -21,6 +21,7 @@ import { EXIT } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { type LiveScreen, liveScreen, minuteScreen } from "../../terminal/live-screen.js";
 import { type CheckFlags, type Mode, modeOf } from "./flags.js";
+import { checkGoTests } from "./go-tests.js";
 import { writeLogOnly } from "./out.js";
 import { reportOn } from "./report.js";
 import { type OpenRunners, openRunners } from "./runners.js";
@@ -47,18 +48,18 @@ export async function check(paths: readonly string[], flags: CheckFlags): Promis
   const mode = modeOf(paths, flags);
   const kind = mode === "suite" && paths.length === 0 ? "packaged" : MODES[mode].kind;
   const limits = limitsOf(flags) ?? MODES[mode].limits;
-  const opened = await openSubjects(paths, flags);
+  const opened = flags.goTest !== undefined ? [] : await openSubjects(paths, flags);
   if (flags.queue !== undefined) refusePlugins(opened);
   const interruption = new Interruption();
   const { signal } = interruption;
-  const isUnwatched = flags.procfile !== undefined && !process.stderr.isTTY;
+  const isUnwatched = (flags.procfile ?? flags.goTest) !== undefined && !process.stderr.isTTY;
   const screen = isUnwatched ? minuteScreen() : liveScreen({ enabled: flags.json !== true });
   const subjects: NamedSubject[] = [];
   const suiteMs = mode === "suite" ? SUITE_SHRINK_MS : undefined;
   let runners: OpenRunners | null = null;
   try {
     runners = await openRunners(flags, limits, screen, signal);
-    const result = await runCheck(runners, noted(opened, subjects), {
+    const options: CheckLimits = {
       ...limits,
       from: flags.from,
       keepGoing: flags.keepGoing,
@@ -67,13 +68,19 @@ export async function check(paths: readonly string[], flags: CheckFlags): Promis
       sweeps: kind !== "packaged",
       signal,
       ...progress(screen, subjects, mode === "suite", limits),
-    });
+    };
+    const result = await (flags.goTest === undefined
+      ? runCheck(runners, noted(opened, subjects), options)
+      : checkGoTests(runners, flags, options, subjects));
+    const hasPassedTest = result.rows.some(({ tally }) =>
+      tally.tested.tests?.some(({ passed }) => passed > 0),
+    );
     const rows: SubjectReport[] = [];
     for (const [index, subject] of subjects.entries()) {
       const row = result.rows[index];
       // The folder has room for one failure.
       const out = index === Math.max(result.failed, 0) ? flags.out : undefined;
-      const reporting = { flags, out, runners, timeMs: suiteMs, screen, signal };
+      const reporting = { flags, out, runners, timeMs: suiteMs, screen, signal, hasPassedTest };
       if (row !== undefined) rows.push(await reportOn(subject, row, reporting));
     }
     screen.close();

@@ -53,6 +53,8 @@ Examples:
     .action(async (path: string | undefined, flags: RunFlags) => {
       const refusal = whyNotForProgram(flags);
       if (refusal !== null) command.error(`error: ${refusal}`);
+      if (flags.goTest?.endsWith("..."))
+        command.error("error: run takes the tests of one package; orrery check takes ./...");
       // Loaded late, so that the script which prints the help can leave the simulator out.
       const { run } = await import("./run.js");
       await run(path, flags, command).catch(refuseMistake);

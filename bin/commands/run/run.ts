@@ -6,18 +6,21 @@ import {
   runWatched,
   WatchedRun,
 } from "../../../adapters/check/cluster/index.js";
+import { testGaps, testLines } from "../../../adapters/check/report/index.js";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder, type LogRecord } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
   createSimulation,
   keepHeapSmall,
+  NOTHING_TESTED,
   type RunOrigin,
   runHeader,
 } from "../../../sim/campaign/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import { type Scenario, WORTH_SLEEPING } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
+import { strideOf } from "../../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -72,7 +75,7 @@ export async function run(
   const isJudgedFirst = properties !== null && scenario.programs !== undefined;
   const header = headerOf(origin, isJudgedFirst ? runWatched(origin, properties).broken : null);
   const log = openOutput(flags, header);
-  suggestSleep(scenario);
+  if (flags.goTest === undefined) suggestSleep(scenario);
   const timeline = new Timeline(header);
   const progress = new Progress(flags.quiet !== true && flags.json !== true);
   const started = process.hrtime.bigint();
@@ -90,7 +93,8 @@ export async function run(
   interruption.signal.addEventListener("abort", () => simulation.stop());
   for (let more = true; more; ) {
     const slice = Date.now() + SLICE_MS;
-    while (more && Date.now() < slice) more = running.advance(simulation.at + STEP);
+    while (more && Date.now() < slice)
+      more = running.advance(simulation.at + strideOf(scenario, simulation.at, STEP));
     if (log.failed() && isFarFromEnd(simulation.at / scenario.duration, started)) simulation.stop();
     progress.show(simulation.at, scenario.duration, simulation.events);
     await new Promise((resolve) => setImmediate(resolve));
@@ -102,7 +106,8 @@ export async function run(
   const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
-  report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum(), command);
+  if (watched !== null && flags.goTest !== undefined && flags.json !== true) reportTests(watched);
+  else report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum(), command);
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path ?? "", flags);
   }
@@ -150,6 +155,20 @@ async function compareWithOriginal(
   const text = formatComparison(compareLogs(original, timeline), ["without", "with"]);
   const title = `counterfactual${about === "" ? "" : `  ${printable(about)}`}`;
   process.stdout.write(`\n${title}\n${text}`);
+}
+
+/** The hosts of Go's tests are of no interest, so this takes the place of the report. */
+function reportTests({ monitor, judges }: WatchedRun): void {
+  const tested = { ...NOTHING_TESTED, runs: 1, ...judges[0]?.tested };
+  const { untested } = testGaps(tested, ["unsimulated"], monitor.broken !== null);
+  console.log(
+    [
+      ...(monitor.broken?.detail.split("\n") ?? []).map(printable),
+      ...testLines(tested),
+      ...untested,
+    ].join("\n"),
+  );
+  if (untested.length > 0) process.exitCode = EXIT.violated;
 }
 
 /** Reports the properties after the run, and lets a violated one decide the exit code. */

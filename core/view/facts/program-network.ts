@@ -54,6 +54,10 @@ export const PROGRAM_NETWORK = {
     about: "The built-in client has looked for its confirmed writes",
     sentence: ({ text }) => text("evidence") || text("detail"),
   },
+  "program.tested": {
+    about: "A test of a Go package began or ended",
+    sentence: ({ text }) => `${text("test") || "the tests"}: ${text("outcome")}`,
+  },
   "program.disconnected": {
     about: "A connection of a program was refused or reset, or timed out",
     sentence: ({ host, text }) =>

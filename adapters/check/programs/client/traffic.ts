@@ -17,11 +17,12 @@ export async function writeUntil(client: Client, until: Micros): Promise<Exchang
   const sharers = (server: Server): number =>
     (accepts.get(server) ? [...accepts.values()].filter(Boolean) : client.servers).length;
   const write = async (server: Server): Promise<void> => {
+    const sent = client.now;
     const reply = await client.write(server);
     accepts.set(server, reply.outcome === "ok");
     if (reply.outcome !== "ok") return;
     confirmed.push(reply);
-    client.record("program.confirmed", { server: reply.server.host, request: reply.request });
+    client.record("program.confirmed", { server: reply.server.host, request: reply.request, sent });
   };
   const repeat = async (server: Server, step: () => Promise<unknown>): Promise<void> => {
     while (client.now < until) {

@@ -1,7 +1,8 @@
 import fs from "node:fs";
 import { resolve } from "node:path";
+import { runsGoTests } from "../../../../sim/scenario/index.js";
 import { Disks, performNow, promised } from "../files/index.js";
-import type { Process } from "../runtime/index.js";
+import { type Process, turn } from "../runtime/index.js";
 import { failure, LOCK, OPEN_FLAGS } from "./linux.js";
 import { type LockKind, releaseLocks, tryLock } from "./locks.js";
 import type { Mappings } from "./mappings.js";
@@ -16,8 +17,11 @@ const OF_DESCRIPTOR = "fchmod fchown fstat fsync ftruncate write";
 const HIDDEN = /^\/(?:proc|sys)\//;
 
 function visible(path: string): string {
-  if (HIDDEN.test(resolve(path))) throw failure("ENOENT");
-  return path;
+  if (!HIDDEN.test(resolve(path))) return path;
+  // A server does without them, but a test that reads them would fail through our fault.
+  if (turn.process !== null && runsGoTests(turn.process.run.simulation.scenario))
+    turn.process.refuse(path);
+  throw failure("ENOENT");
 }
 
 const LOCK_RETRY_MS = 10;

@@ -1,13 +1,17 @@
 import { basename } from "node:path";
 import { BUILT } from "../../../../sim/go/index.js";
+import { runsGoTests } from "../../../../sim/scenario/index.js";
 import type { Part, Process, SimulatedProcess } from "../runtime/index.js";
 import { functionLines } from "./functions.js";
 import { startGo } from "./process.js";
 import { loadProgram } from "./program.js";
 import { siteIn } from "./stack.js";
+import { TestSuite } from "./tests.js";
 
 /** For each process of the thread's run, the function that frees its memory. */
 const running = new Map<Process, () => void>();
+
+let suite: TestSuite | null = null;
 
 function release(process: Process): void {
   running.get(process)?.();
@@ -15,10 +19,11 @@ function release(process: Process): void {
 }
 
 export const go: Part = {
-  begin() {
+  begin(run) {
+    suite = runsGoTests(run.simulation.scenario) ? new TestSuite(run) : null;
     for (const process of running.keys()) release(process);
     // This part follows that of files, which still reads the mappings of an ended process.
-    return { ended: release };
+    return { ended: release, fact: (record) => suite?.fact(record) };
   },
   start(process: SimulatedProcess) {
     if (basename(process.path) !== BUILT.manifest) return false;
@@ -32,7 +37,8 @@ export const go: Part = {
       return name === undefined ? "" : `${place}, in ${name}`;
     };
     process.hasGlobals = false;
-    process.enter(() => running.set(process, startGo(process, program)));
+    if (suite?.isOver) process.end({ reason: "exit", code: 0 });
+    process.enter(() => running.set(process, startGo(process, program, suite)));
     return true;
   },
 };

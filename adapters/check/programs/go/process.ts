@@ -10,19 +10,24 @@ import { signalsOf } from "./signals.js";
 import { Sockets } from "./sockets.js";
 import { crashIn, siteIn, waitsIn } from "./stack.js";
 import { switchesOf } from "./switches.js";
+import type { TestSuite } from "./tests.js";
 
 /** Of the runtime's output, so many characters are searched for a panic. */
 const CRASH_CHARS_MAX = 100_000;
 
 /** Starts a Go program in the present turn of its process. Returns the function that frees its memory after its end. */
-export function startGo(process: SimulatedProcess, program: LoadedProgram): () => void {
+export function startGo(
+  process: SimulatedProcess,
+  program: LoadedProgram,
+  suite: TestSuite | null,
+): () => void {
   // WebAssembly passes addresses with a sign.
   const memory: Memory = (at, size) => Buffer.from(instance.exports.mem.buffer, at >>> 0, size);
   const mappings = new Mappings(process, memory);
   const sockets = new Sockets(process, memory);
   const go = program.createRuntime(globalsOf(process, sockets, mappings));
   const { module = "", args = [] } = programCommandOf(process.daemon) ?? {};
-  go.argv = [`/opt/${module}`, ...args];
+  go.argv = [`/opt/${module}`, ...(suite?.start(process, args) ?? args)];
   go.env = process.env;
 
   const decoders = { out: new StringDecoder(), err: new StringDecoder() };
@@ -64,6 +69,7 @@ export function startGo(process: SimulatedProcess, program: LoadedProgram): () =
     } catch {
       // This is how Go is left, once the process has ended.
     }
+    process.isAlive = true;
     return waitsIn(dump, program);
   };
   const { instance, release } = program.instances.take({

@@ -12,7 +12,7 @@ type Paths = Pick<GoProgram, "main" | "modules">;
 export function siteIn(stack: string, { main, modules }: Paths): Site {
   const isDependency = (line: string): boolean => line.includes("@");
   const lines = (stack.match(/(?<=^\t).+\.go:\d+/gm) ?? [])
-    .map((line) => line.replace("_.go:", ".go:"))
+    .map((line) => line.replace(/_(?=(?:_test)?\.go:)/, ""))
     .filter(
       (line) =>
         isDependency(line) || [".", main, ...modules].some((root) => line.startsWith(`${root}/`)),

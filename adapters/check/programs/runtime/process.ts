@@ -9,7 +9,7 @@ import {
   type NodeIndex,
   SECOND,
 } from "../../../../core/kernel/index.js";
-import { isFileCall } from "../../../../sim/scenario/index.js";
+import { isFileCall, runsGoTests } from "../../../../sim/scenario/index.js";
 import { IO_AT_LOAD, REFUSED } from "../../../../sim/simulation/index.js";
 import type { Clock } from "../../../../sim/world/index.js";
 import { NO_SITE, type Site, tellingFrames } from "./frames.js";
@@ -71,6 +71,8 @@ export class SimulatedProcess implements Process {
   readonly endpoints: readonly string[];
   /** Such a process is written for Node or Linux alone, so it gets none of our conventions. */
   readonly isOfProcfile: boolean;
+  /** Whether it runs the tests of a Go package. */
+  readonly isTest: boolean;
   /** The listeners of `process.on`. */
   readonly events = new EventEmitter();
   /** Tasks that came due while the host was paused, or the process frozen. */
@@ -84,9 +86,10 @@ export class SimulatedProcess implements Process {
   umask = 0o022;
   isAlive = true;
   struckBy: Process["struckBy"] = null;
+  turns = 0;
   failsCall = false;
   lastSite: Site = NO_SITE;
-  /** Ends it, and says where it waits. Only Go can tell. */
+  /** Of Go: says where it waits. It cannot run after that. */
   waits: (() => string[]) | undefined;
   /** Of Go: names the first of these functions of WebAssembly that is not Go's own, with its line. */
   placeOfFunctions: ((names: readonly string[]) => string) | undefined;
@@ -136,16 +139,19 @@ export class SimulatedProcess implements Process {
       : undefined;
     this.isOfProcfile = folder !== undefined;
     if (folder !== undefined) this.directory = resolve(folder);
+    this.isTest = runsGoTests(scenario);
+    if (this.isTest) this.directory = resolve(scenario.programs?.[0]?.module ?? "", "..");
     this.endpoints = scenario.withoutEtcd
       ? [MISSING_ETCD]
       : scenario.hosts.filter(({ member }) => member).map(({ address }) => `${address}:2379`);
     this.env = {
       HOSTNAME: this.host,
-      ...(!this.isOfProcfile && {
-        NAME: this.host,
-        ORRERY_NAME: this.host,
-        ETCD_ENDPOINTS: this.endpoints.join(),
-      }),
+      ...(!this.isOfProcfile &&
+        !this.isTest && {
+          NAME: this.host,
+          ORRERY_NAME: this.host,
+          ETCD_ENDPOINTS: this.endpoints.join(),
+        }),
       ...daemon.environment,
     };
   }
@@ -250,10 +256,11 @@ export class SimulatedProcess implements Process {
 
   refuse(what: string, why?: string): Error {
     const error = deepError(`${what} is not simulated`);
-    if (this.outlivesRefusals && why === undefined) {
+    if (this.isTest || (this.outlivesRefusals && why === undefined)) {
       const place = this.siteOfCall().place;
       const text = `${REFUSED}${what}${place && ` at ${place}`}`;
-      if (!this.#refused.has(text)) this.note("program.printed", { stream: "err", text });
+      if (this.isTest || !this.#refused.has(text))
+        this.note("program.printed", { stream: "err", text });
       this.#refused.add(text);
       return Object.assign(error, { code: "ENOSYS" });
     }

@@ -333,6 +333,7 @@ export class Run implements ProcessRun {
    */
   #enter(own: SimulatedProcess, task: () => void, context: Task["context"]): void {
     const number = ++this.#turns;
+    own.turns++;
     if (this.#turnsBefore.at !== this.at) this.#turnsBefore = { at: this.at, turns: number };
     if (number - this.#turnsBefore.turns > TURNS_AT_ONCE_MAX) {
       this.#stick(own, `had ${TURNS_AT_ONCE_MAX} callbacks while no time passed`);

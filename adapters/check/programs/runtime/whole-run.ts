@@ -1,4 +1,5 @@
 /** Executes a run that the caller does not follow, and judges it in the programs' thread. */
+
 import { type LogRecord, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import {
   hashOfFacts,
@@ -7,7 +8,7 @@ import {
   type WholeRun,
   type WholeRunResult,
 } from "../../../../sim/campaign/index.js";
-import { loadTrials, SHARED } from "../../../../sim/simulation/index.js";
+import { loadTrials, SHARED, strideOf } from "../../../../sim/simulation/index.js";
 import { loadProperties, takePrinted } from "./properties.js";
 import type { Checks, Run } from "./run.js";
 import { whileLoading } from "./strays.js";
@@ -49,7 +50,9 @@ export async function runWhole(
     const run = begin({ invariants, observer: { record } });
     if (isInspected) run.inspectedUntil = until;
     const nextStop = (): Micros | null =>
-      run.at < until ? Math.min(run.at + SECOND, run.isInspected ? until : Infinity) : null;
+      run.at < until
+        ? Math.min(run.at + strideOf(scenario, run.at, SECOND), run.isInspected ? until : Infinity)
+        : null;
     if (!(await drive(run, shared, nextStop))) return null;
     return isInspected
       ? { evidence: { records: facts, ...outside(() => run.inspect()) } }

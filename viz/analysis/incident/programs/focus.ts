@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
-import { listOf } from "../../../../core/view/index.js";
+import { listOf, numberOf } from "../../../../core/view/index.js";
 import type { LoggedFact } from "../../timeline/index.js";
 import type { Disturbance } from "../disturbances.js";
 import type { Problem } from "../problems/problem.js";
@@ -73,7 +73,10 @@ function focusOnLoss(
   all: readonly Disturbance[],
   end: Micros,
 ): Focus {
-  const later = facts.filter(({ index, host }) => index > write.index && servers.includes(host));
+  // A server can die while its reply is on the way.
+  const later = facts.filter(
+    ({ at, host }) => at >= numberOf(write.data, "sent") && servers.includes(host),
+  );
   const harm =
     later.find(({ kind }) => kind === "program.file-lost" || kind === "program.file-emptied") ??
     later.find(({ kind }) => kind === "program.ended") ??

@@ -1,0 +1,119 @@
+import { formatDiagnostic } from "../../../core/kernel/index.js";
+import {
+  addTested,
+  type CheckLimits,
+  type CheckResult,
+  type CheckRow,
+  NOTHING_TESTED,
+  type Runners,
+  runCheck,
+  Tally,
+} from "../../../sim/campaign/index.js";
+import { loadPlugins } from "../../../sim/simulation/index.js";
+import { scenarioOfTests, testedPackages } from "../../flags/go-tests.js";
+import { wordsOfPrograms } from "../../flags/program-options.js";
+import { accept } from "../../flags/scenario.js";
+import type { CheckFlags } from "./flags.js";
+import type { NamedSubject } from "./subjects.js";
+
+/** @param skipped - tests that are left out */
+function subjectOf(
+  folder: string,
+  flags: CheckFlags,
+  skipped: readonly string[] = [],
+): NamedSubject {
+  const skips = skipped.map((name) => `-test.skip=^${name}$`);
+  const words = [
+    ...wordsOfPrograms({ ...flags, goTest: folder }),
+    ...skips.map((word) => `--arg=${word}`),
+  ];
+  return {
+    scenario: scenarioOfTests(folder, flags, skips),
+    invariants: flags.invariants,
+    name: folder,
+    words,
+    variant: {},
+  };
+}
+
+/** Checks the packages of `--go-test`, one after the other. @param subjects - gets one for each row of the result */
+export async function checkGoTests(
+  runners: Runners,
+  flags: CheckFlags,
+  limits: CheckLimits,
+  subjects: NamedSubject[],
+): Promise<CheckResult> {
+  const folders = await testedPackages(flags.goTest ?? "");
+  // All are built before the first thread starts, which inherits the builds.
+  const builds = [];
+  for (const folder of folders)
+    builds.push({ folder, built: await loadPlugins(scenarioOfTests(folder, flags)) });
+  const own = { ...limits, shrinkMs: 0, timeMs: limits.timeMs && limits.timeMs / folders.length };
+  const beganMs = Date.now();
+  const rows: CheckRow[] = [];
+  let failedAfterMs: number | null = null;
+  for (const { folder, built } of builds) {
+    if (limits.signal?.aborted || (failedAfterMs !== null && !limits.keepGoing)) break;
+    if (folders.length === 1) accept(built);
+    const subject = subjectOf(folder, flags);
+    subjects.push(subject);
+    const row = built.ok
+      ? await checkPackage(runners, folder, flags, own, subjects)
+      : {
+          tally: new Tally(subject),
+          failure: null,
+          doubts: { difference: null, untested: built.diagnostics.map(formatDiagnostic) },
+        };
+    rows.push(row);
+    if (row.failure !== null) failedAfterMs ??= Date.now() - beganMs;
+  }
+  return {
+    rows,
+    failed: rows.findIndex(({ failure }) => failure !== null),
+    failedAfterMs,
+    tookMs: Date.now() - beganMs,
+  };
+}
+
+/** A test that never waits ends the whole run, so the package is checked again without it. */
+async function checkPackage(
+  runners: Runners,
+  folder: string,
+  flags: CheckFlags,
+  limits: CheckLimits,
+  subjects: NamedSubject[],
+): Promise<CheckRow> {
+  const endless = new Map<string, string>();
+  for (;;) {
+    const subject = subjectOf(folder, flags, [...endless.keys()]);
+    subjects.splice(-1, 1, subject);
+    const abort = new AbortController();
+    const { scenario, invariants } = subject;
+    const {
+      rows: [row],
+    } = await runCheck(runners, [{ scenario, invariants }], {
+      ...limits,
+      signal: AbortSignal.any([abort.signal, limits.signal ?? []].flat()),
+      onVerdict(_, verdict, tally) {
+        const name = verdict.tested?.tests?.at(-1)?.name;
+        if (verdict.first?.name !== "program-loop" || name === undefined || endless.has(name))
+          return limits.onVerdict?.(subjects.length - 1, verdict, tally);
+        endless.set(
+          name,
+          `it spins, or computes too long for one thread (${verdict.first.detail})`,
+        );
+        abort.abort();
+      },
+    });
+    if (row === undefined) throw new RangeError("a check of one subject has one row");
+    if (abort.signal.aborted) continue;
+    const tests = [...endless].map(([name, unsimulated]) => ({
+      name,
+      passed: 0,
+      failed: 0,
+      unsimulated,
+    }));
+    row.tally.tested = addTested(row.tally.tested, { ...NOTHING_TESTED, tests });
+    return row;
+  }
+}

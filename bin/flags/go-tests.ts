@@ -1,0 +1,59 @@
+import { basename, join, relative, resolve } from "node:path";
+import { cluster } from "../../adapters/check/cluster/index.js";
+import { GO_TESTS, readProgram, type Scenario } from "../../sim/scenario/index.js";
+import { type ProgramFlags, testsOf } from "./program-options.js";
+import { accept, refuse, type ScenarioFlags, withFlags } from "./scenario.js";
+
+/** Longer than any test sleeps. The time after the last test costs nothing. */
+const DURATION = "365d";
+
+/** The folders of the packages with tests that a pattern such as `./...` matches. Ends the program if there is none. */
+export async function testedPackages(pattern: string): Promise<string[]> {
+  const { BuildError, packagesWithTests } = await import("../../sim/go/index.js");
+  try {
+    return (await packagesWithTests(pattern)).map((folder) =>
+      (relative(".", folder) || ".").replace(/^(?!\.)/, "./"),
+    );
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error;
+    const { found, expected, advice } = error;
+    refuse([
+      {
+        code: "E_PROGRAM",
+        severity: "error",
+        position: { file: pattern, line: 1, column: 1 },
+        found,
+        expected,
+        advice,
+      },
+    ]);
+  }
+}
+
+/** One host without faults, which runs the tests of a package. @param more - further arguments */
+export function scenarioOfTests(
+  folder: string,
+  flags: ScenarioFlags & ProgramFlags,
+  more: readonly string[] = [],
+): Scenario {
+  const { args = [], environment } = testsOf(flags);
+  const path = join(folder, GO_TESTS);
+  accept(readProgram(path));
+  const { scenario } = cluster({ etcd: false, faults: "none", duration: DURATION }).program(
+    "test.service",
+    path,
+    {
+      copies: 1,
+      restart: "on-failure",
+      // `go test` takes these without their prefix too.
+      args: [
+        ...args.map((word) =>
+          word.replace(/^-(?=(?:run|skip|short|count|parallel|shuffle|v)(?:=|$))/, "-test."),
+        ),
+        ...more,
+      ],
+      environment: { HOME: "/tmp", ...environment },
+    },
+  );
+  return withFlags({ ...scenario, name: basename(resolve(folder)) }, flags);
+}

@@ -1,0 +1,52 @@
+import type { LogRecord, Micros } from "../../core/kernel/index.js";
+import type { Broken } from "./broken.js";
+import type { RunJudge } from "./run-judge.js";
+import type { Tested, TestedTest } from "./tested.js";
+
+/** The data of the fact `program.tested`. `finished` follows the last test. */
+export interface TestEvent {
+  readonly test: string;
+  readonly outcome: "began" | "passed" | "skipped" | "failed" | "unsimulated" | "finished";
+  /** Go's output for a failure, or why the test is not simulated. */
+  readonly detail: string;
+}
+
+/** Judges a run of a Go package's own tests. */
+export class GoTests implements RunJudge {
+  isDone = false;
+  /** The latest event of each test; with `-test.count`, its first failure. */
+  readonly #results = new Map<string, TestEvent>();
+
+  record({ kind, data }: LogRecord): void {
+    if (kind !== "program.tested") return;
+    const event = data as TestEvent;
+    if (event.outcome === "finished") this.isDone = true;
+    else if (this.#results.get(event.test)?.outcome !== "failed") {
+      this.#results.delete(event.test);
+      this.#results.set(event.test, event);
+    }
+  }
+
+  get tested(): Partial<Tested> {
+    const tests = [...this.#results.values()].map(
+      ({ test, outcome, detail }): TestedTest => ({
+        name: test,
+        passed: Number(outcome === "passed"),
+        failed: Number(outcome === "failed"),
+        ...(outcome === "unsimulated" && { unsimulated: detail }),
+        ...(outcome === "began" && { unsimulated: "it did not end" }),
+      }),
+    );
+    return { tests };
+  }
+
+  brokenAt(at: Micros, ends: boolean): Broken | null {
+    const failed =
+      this.isDone || ends
+        ? [...this.#results.values()].find(({ outcome }) => outcome === "failed")
+        : undefined;
+    return failed === undefined
+      ? null
+      : { kind: "always", name: `${failed.test} passes`, detail: failed.detail, at };
+  }
+}

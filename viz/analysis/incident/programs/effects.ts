@@ -290,9 +290,9 @@ function emptiedFile(scene: Scene): Clause[] {
 function withCrash(scene: Scene, fact: LoggedFact, text: Deed): Clause[] {
   const who = whoOf(fact);
   const end = recent(scene, "program.ended").findLast(
-    (each) => each.fields.reason === "error" && each.index > fact.index && whoOf(each) === who,
+    (each) => hasFailed(each) && each.index > fact.index && whoOf(each) === who,
   );
-  return [{ who, text, facts: [fact] }, ...(end === undefined ? [] : [crashClause(end)])];
+  return [{ who, text, facts: [fact] }, ...(end === undefined ? [] : [crashClause(scene, end)])];
 }
 
 /** The version that a copy has had since its last upgrade or rollback ended with an error. */
@@ -311,10 +311,21 @@ function failedVersion(scene: Scene): Clause[] {
 }
 
 function crashed(scene: Scene): Clause[] {
-  const end = recent(scene, "program.ended").find(({ fields }) => fields.reason === "error");
-  return end === undefined ? [] : [crashClause(end)];
+  const end = recent(scene, "program.ended").find(hasFailed);
+  return end === undefined ? [] : [crashClause(scene, end)];
 }
 
-function crashClause(end: LoggedFact<"program.ended">): Clause {
-  return { who: whoOf(end), text: `ended with ${shortened(end.fields.error, 100)}`, facts: [end] };
+const hasFailed = ({ data }: LoggedFact): boolean =>
+  data.reason === "error" || numberOf(data, "code") > 0;
+
+function crashClause({ facts }: Scene, end: LoggedFact<"program.ended">): Clause {
+  const who = whoOf(end);
+  if (end.fields.reason === "error")
+    return { who, text: `ended with ${shortened(end.fields.error, 100)}`, facts: [end] };
+  const last = facts.findLast(
+    (fact) => fact.index < end.index && whoOf(fact) === who && /printed|started/.test(fact.kind),
+  );
+  const line =
+    last?.kind === "program.printed" ? ` after "${shortened(textOf(last.data, "text"), 140)}"` : "";
+  return { who, text: `exited with ${numberOf(end.data, "code")}${line}`, facts: [end] };
 }

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Option } from "commander";
 import { ownBudget } from "../../adapters/check/cluster/index.js";
 import { sentenceOf } from "../../adapters/check/report/index.js";
+import type { Micros } from "../../core/kernel/index.js";
 import { isFields, printable } from "../../core/view/index.js";
 import {
   importProperties,
@@ -18,7 +19,13 @@ import {
   type PropertyMonitor,
   type PropertySet,
 } from "../../sim/campaign/index.js";
-import { nearest, pluginSpecOf, readText, type Scenario } from "../../sim/scenario/index.js";
+import {
+  nearest,
+  pluginSpecOf,
+  readDuration,
+  readText,
+  type Scenario,
+} from "../../sim/scenario/index.js";
 import { EXIT } from "../terminal/exit.js";
 import { openSubject } from "./program.js";
 import { hasPrograms, type ProgramFlags } from "./program-options.js";
@@ -35,6 +42,8 @@ export function propertiesOption(): Option {
 
 interface LoadedModule extends PropertyModule {
   readonly faults: unknown;
+  /** The least time that a run of programs lasts after its faults. */
+  readonly calmEnd: Micros;
 }
 
 /**
@@ -55,11 +64,18 @@ export async function loadProperties(path: string, hasOthers = false): Promise<L
         : EXAMPLE,
     ),
   );
-  if (list.length === 0 && !(hasOthers && exported.faults !== undefined)) {
+  if (list.length === 0 && !(hasOthers && (exported.faults ?? exported.calmEnd) !== undefined)) {
     badModule(path, `a module that exports ${Object.keys(exported).join(", ") || "nothing"}`);
   }
   refuseMisspelt(path, exported);
-  return { list, module, faults: exported.faults };
+  const calmEnd = readDuration(String(exported.calmEnd ?? "0s"));
+  if (calmEnd === null)
+    console.error(
+      printable(
+        `${path}: warning: the export calmEnd is ignored, because it is no duration such as "50s"`,
+      ),
+    );
+  return { list, module, faults: exported.faults, calmEnd: calmEnd ?? 0 };
 }
 
 /** Properties under a name such as `allways` would never be checked, so a pass would be false. Other values only get a warning. */
@@ -99,19 +115,21 @@ export async function openWithProperties(
   // What the module prints must not end up in the JSON.
   if (flags.json === true) globalThis.console = new Console(process.stderr);
   const modules: LoadedModule[] = [];
+  // The built-in client judges by itself, so a module may bring only faults.
+  const hasClient = flags.ports !== undefined;
   const files = new Map(flags.properties.map((file) => [resolve(file), file]));
-  for (const file of files.values()) modules.push(await loadProperties(file, files.size > 1));
+  for (const file of files.values())
+    modules.push(await loadProperties(file, files.size > 1 || hasClient));
   const properties = joinProperties(modules);
-  if (properties.list.length === 0) badModule([...files.values()].join(", "), "only faults");
+  if (properties.list.length === 0 && !hasClient)
+    badModule([...files.values()].join(", "), "only faults");
   const withFaults = modules.filter(({ faults }) => faults !== undefined);
-  if (!hasPrograms(flags) || withFaults.length === 0) {
-    return { scenario: await openSubject(path, flags), properties };
-  }
+  if (!hasPrograms(flags)) return { scenario: await openSubject(path, flags), properties };
+  if (withFaults.length === 0)
+    return { scenario: withCalmEnd(await openSubject(path, flags), modules), properties };
   try {
-    return {
-      scenario: await openSubject(path, flags, ownBudget(joinFaults(withFaults))),
-      properties,
-    };
+    const scenario = await openSubject(path, flags, ownBudget(joinFaults(withFaults)));
+    return { scenario: withCalmEnd(scenario, modules), properties };
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     const file = withFaults.map(({ module }) => module.module).join(", ");
@@ -122,6 +140,14 @@ export async function openWithProperties(
       { code: "E_FLAG", severity: "error", position, found: "other faults", expected, advice },
     ]);
   }
+}
+
+/** Lengthens a run without moving its faults, so that each seed keeps them. */
+function withCalmEnd(scenario: Scenario, modules: readonly LoadedModule[]): Scenario {
+  const { faults, duration } = scenario;
+  const calmEnd = Math.max(...modules.map((each) => each.calmEnd));
+  if (faults.kind === "plan" || calmEnd === 0) return scenario;
+  return { ...scenario, duration: Math.max(duration, faults.budget.until + calmEnd) };
 }
 
 /** Adds up the budgets that modules export. @throws TypeError if one is no object, or if two disagree */

@@ -34,9 +34,12 @@ export function etcdHistory(request = "request", response = "response"): Predica
 function judge(claims: EtcdClaims, ends: boolean): void {
   // Later responses settle most requests whose outcome is unknown now.
   const limit = ends ? {} : { stepsMax: 20 * claims.calls.length };
-  const { findings, linearizability, hasGaps } = checkHistory(claims, { clocks: CLOCKS, ...limit });
-  for (const { check, detail } of findings) {
-    if (hasGaps && check !== "etcd-linearizability") continue;
+  const {
+    findings,
+    linearizability,
+    certain = [],
+  } = checkHistory(claims, { clocks: CLOCKS, ...limit });
+  for (const { detail } of certain) {
     const misfit = misfitIn(detail);
     const isAt = (at: number | null, seconds?: number): boolean =>
       ((at ?? 0) / SECOND).toFixed(3) === seconds?.toFixed(3);

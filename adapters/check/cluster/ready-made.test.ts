@@ -1,6 +1,7 @@
+import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
-import { runHeader } from "../../../sim/campaign/index.js";
+import { importProperties, runHeader } from "../../../sim/campaign/index.js";
 import { type Predicate, property } from "../../../sim/campaign/property.js";
 import { PropertyMonitor } from "../../../sim/campaign/property-monitor.js";
 import { NO_FAULTS } from "../../../sim/scenario/index.js";
@@ -120,6 +121,37 @@ describe("linearizable", () => {
   });
 });
 
+test.each([
+  [
+    ["m1", "m2", "m3"],
+    [true, true],
+  ],
+  [
+    ["m1", "m2"],
+    [true, false],
+  ],
+  [["m1"], [false, false]],
+])(
+  "if only %j answer, the real etcd's properties of most and all members are %j",
+  async (members, expected) => {
+    const module = fileURLToPath(
+      new URL("../../../scenarios/programs/go/etcd/properties.mjs", import.meta.url),
+    );
+    const { properties } = await importProperties({ module, hash: "" });
+    const claims = [60, 80].flatMap((seconds) =>
+      members.map((member) => ({
+        who: A,
+        seconds,
+        value: { id: member, call: "Put", member, message: {} },
+      })),
+    );
+    const now = { seconds: 90, hosts: [1, 2, 3], said: () => claims } as never;
+    expect(
+      properties.filter(({ kind }) => kind === "eventually").map(({ holds }) => holds(now)),
+    ).toEqual(expected);
+  },
+);
+
 describe("etcdHistory", () => {
   const ask = (id: number, call: string, message: object) =>
     says(A, "request", { id, call, message, member: "m1" });
@@ -178,6 +210,25 @@ describe("etcdHistory", () => {
       ).toBeNull();
     },
   );
+
+  test("a lost reply does not hide a watch that goes back in time", () => {
+    const event = (value: string, revision: number) => ({
+      kv: { ...kv, value, create_revision: 3, mod_revision: revision, version: revision - 2 },
+    });
+    const history = [
+      ask(0, "Put", { key: "other", value: "unanswered" }),
+      put,
+      answer(1, 3),
+      ask(2, "Put", { key: "k", value: "two" }),
+      answer(2, 4),
+      ask(3, "Watch", { create_request: { key: "k", start_revision: 3 } }),
+      answer(3, 4, { events: [event("one", 3), event("two", 4)] }),
+    ];
+    expect(judged(etcdHistory(), ...history)).toBeNull();
+    expect(
+      judged(etcdHistory(), ...history, answer(3, 4, { events: [event("one", 3)] })),
+    ).toContain("watch 3");
+  });
 
   test("a key lasts as long as its lease", () => {
     const goneWith = (TTL: number) =>

@@ -11,6 +11,7 @@ import {
   verdictOfCrash,
 } from "../../../sim/campaign/index.js";
 import { type PluginSpec, scenarioFromJson } from "../../../sim/scenario/index.js";
+import { buildsOf } from "./builds.js";
 import type { QueueTask } from "./runner.js";
 import type { CampaignTask, SeedRange } from "./worker.js";
 
@@ -26,6 +27,7 @@ export interface CrewOptions {
 interface CampaignPool {
   readonly pool: Pool;
   readonly subject: Subject;
+  builds?: Promise<string[]>;
   usedAt: number;
 }
 
@@ -50,6 +52,14 @@ export class Crew {
   ): Promise<void> {
     const entry = this.#pools.get(campaign.id) ?? this.#start(campaign);
     const { pool, subject } = entry;
+    entry.builds ??= buildsOf(subject.scenario);
+    const own = await entry.builds;
+    for (const [i, build] of (campaign.task.builds ?? []).entries()) {
+      if (own[i] !== build)
+        throw new Error(
+          `${campaign.name} runs ${build}, but this worker has ${own[i]}; use the same Go and the same checkout`,
+        );
+    }
     const saving: Runner = {
       size: pool.size,
       // Runs that have begun are finished, whatever the signal says.

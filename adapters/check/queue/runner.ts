@@ -2,6 +2,7 @@ import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { RunEnd, Runner, RunTask, RunVerdict } from "../../../sim/campaign/index.js";
 import type { PluginSpec } from "../../../sim/scenario/index.js";
 import { describeProgram } from "../../files/orlog/index.js";
+import { buildsOf } from "./builds.js";
 import { type CampaignSpec, QueueCampaign } from "./campaign.js";
 import type { QueueDatabase } from "./database.js";
 
@@ -13,6 +14,8 @@ export interface QueueTask {
   readonly ends: RunEnd;
   /** Names the modules of properties. Like programs, they do not travel through the queue. */
   readonly properties?: readonly PluginSpec[] | undefined;
+  /** The builds of its Go programs, which a worker must have too. */
+  readonly builds?: readonly string[];
 }
 
 /** Options of a `QueueRunner`. */
@@ -84,6 +87,7 @@ export class QueueRunner implements Runner {
       invariants,
       ends,
       properties: properties?.modules ?? undefined,
+      builds: await buildsOf(scenario),
     };
     const spec = { name: scenario.name, task, from, seeds };
     const campaign = await QueueCampaign.start<RunVerdict>(this.#database, spec);

@@ -24,7 +24,10 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
       );
     const wrong = await check("--program wrong --seeds 40 --json");
     expect(JSON.parse(wrong.out).violated.name).toBe(name);
-    expect(await check("--program right --seeds 5")).toMatchObject({ code: 0 });
+    const { seed } = JSON.parse(wrong.out).violated;
+    expect(await check(`--program right --seeds 5 --first-seed ${seed}`)).toMatchObject({
+      code: 0,
+    });
   });
 
   test("an upgrade has the same log in another process and on the newest Node, and verifies", async () => {

@@ -54,6 +54,8 @@ export interface HistoryVerdict {
   readonly open: number;
   /** Nobody observed some revision. Watches and past reads were then compared with only one of the possible orders. */
   readonly hasGaps?: boolean;
+  /** The findings that hold in every possible order. */
+  readonly certain?: readonly HistoryFinding[];
 }
 
 export interface HistoryCheckOptions {
@@ -99,10 +101,19 @@ export function checkHistory(
     const detail = misfitOf(operations, linearizability.partitions[0]?.partials[0] ?? []);
     findings.push({ check: "etcd-linearizability", detail, member: "" });
   }
+  const inAnyOrder = isComplete ? null : [...findings, ...watches(history, null)];
   if (found !== null) findings.push(...staleReads(history.calls, found));
   findings.push(...watches(history, found));
   const open = operations.filter((operation) => operation.output === null).length;
-  return { findings, linearizability, operations, model, open, hasGaps: !isComplete };
+  return {
+    findings,
+    linearizability,
+    operations,
+    model,
+    open,
+    hasGaps: !isComplete,
+    certain: inAnyOrder ?? findings,
+  };
 }
 
 /** Serializable reads, and reads at an earlier revision. */

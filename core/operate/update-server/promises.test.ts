@@ -6,10 +6,16 @@ import { judge } from "./testing/fleet/promises.js";
 import { ALL, type Story, stories } from "./testing/fleet/story.js";
 
 test("the service keeps its promises (a failed canary that let all hosts in, a script that ended a halt)", () => {
+  const zincati = { stories: 0, excused: 0 };
   const property = fc.property(stories, (story) => {
-    expect(judge(story).violations).toEqual([]);
+    const { violations, isExcused } = judge(story);
+    expect(violations).toEqual([]);
+    zincati.stories += Number(story.client === "zincati");
+    zincati.excused += Number(isExcused);
   });
   fc.assert(property, { numRuns: runs(100) });
+  // Two more allow for chance in a small sample.
+  expect(zincati.excused).toBeLessThanOrEqual(0.05 * zincati.stories + 2);
 });
 
 /** Three groups whose policy a script has written without a halt rule. */
@@ -63,7 +69,8 @@ test.each([
       [9 * HOUR, "upgrade"],
       [12 * HOUR, "upgrade"],
     ] as const;
-    const { world, violations } = judge(fleet(12, { client, incidents }));
+    const { world, violations, isExcused } = judge(fleet(12, { client, incidents }));
+    expect(isExcused).toBe(client === "zincati");
     expect(violations).toEqual([]);
     expect(world.state.activity.map(({ kind }) => kind)).toContain("rollout-halted");
     expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);

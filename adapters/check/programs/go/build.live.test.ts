@@ -5,6 +5,9 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
 import { buildGo } from "../../../../sim/go/index.js";
+import { cluster } from "../../cluster/index.js";
+import { buildsOf } from "../../queue/builds.js";
+import { Crew } from "../../queue/index.js";
 
 const { at } = scratch();
 afterEach(() => vi.unstubAllEnvs());
@@ -96,6 +99,26 @@ describe.skipIf(whyNot("go") !== null)("a build", () => {
       expect(readFileSync(join(built, "../program.wasm")).includes("really synced")).toBe(true);
     },
   );
+
+  test("that differs from the check's is refused by a worker, with both hashes", async () => {
+    const app = join(project("queued", withLibrary("func Sync() {}")), "app");
+    const { scenario } = cluster({ etcd: false }).program("app.service", app);
+    const crew = new Crew({
+      threads: 1,
+      programs: scenario.programs ?? [],
+      properties: [],
+      onGivenBack() {},
+    });
+    const judge = (builds: string[]) =>
+      crew.judge(
+        { id: "1", name: "it", task: { scenario, ends: "failure", builds } } as never,
+        { from: 1, seeds: 0 } as never,
+      );
+    await judge(await buildsOf(scenario));
+    await expect(judge(["app built by go1.23.0 with SHA-256 0"])).rejects.toThrow(
+      /go1.23.0 .* but this worker has app built by go1/,
+    );
+  });
 
   test("names a package that needs cgo, and who imports it", async () => {
     const root = project("cgo", withLibrary('import "C"\n\nfunc Sync() {}'));

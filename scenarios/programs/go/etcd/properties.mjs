@@ -2,9 +2,10 @@ import { etcdHistory } from "orrery";
 
 export const always = { "etcd keeps the promises of its API": etcdHistory() };
 
-/** The members that have answered a read or a write which began in the last 20 s. */
-function serving(now) {
-  const recent = (word) => now.said(word).filter(({ seconds }) => seconds > now.seconds - 20);
+/** The members that have answered a read or a write which began in the 20 s before `end`. */
+function serving(now, end) {
+  const recent = (word) =>
+    now.said(word).filter(({ seconds }) => seconds > end - 20 && seconds <= end);
   const idOf = ({ who, value }) => `${who} ${value.id}`;
   const answered = new Set(
     recent("response")
@@ -17,7 +18,10 @@ function serving(now) {
   return new Set(served.map(({ value }) => value.member));
 }
 
-// Not all: if a follower loses power while it receives a snapshot, its leader learns that only from TCP's keepalive, after 30 s.
+// If a follower loses power while it receives a snapshot, its leader learns that only from TCP's keepalive, after 30 s.
+export const calmEnd = "50s";
+
 export const eventually = {
-  "most members serve": (now) => 2 * serving(now).size > now.hosts.length,
+  "most members serve": (now) => 2 * serving(now, now.seconds - 20).size > now.hosts.length,
+  "every member serves": (now) => serving(now, now.seconds).size === now.hosts.length,
 };

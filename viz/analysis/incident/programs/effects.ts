@@ -311,7 +311,11 @@ function failedVersion(scene: Scene): Clause[] {
 }
 
 function crashed(scene: Scene): Clause[] {
-  const end = recent(scene, "program.ended").find(hasFailed);
+  const ends = recent(scene, "program.ended").filter(hasFailed);
+  // The first of those that equal the last.
+  const end = ends.findLast(
+    ({ host, fields }) => host === ends[0]?.host && fields.error === ends[0].fields.error,
+  );
   return end === undefined ? [] : [crashClause(scene, end)];
 }
 

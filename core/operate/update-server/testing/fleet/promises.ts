@@ -8,6 +8,8 @@ import { ALL, NEW, PUBLISHED_AT, type Story } from "./story.js";
 import { MEMBERS, World } from "./world.js";
 
 export interface Judged {
+  /** A halt passes only because Zincati sends no boot IDs. That excuse is broad, so a test bounds its share. */
+  readonly isExcused: boolean;
   readonly world: World;
   /** The hosts that were offered the release. */
   readonly reached: ReadonlySet<Host>;
@@ -78,15 +80,17 @@ export function judge(story: Story, span?: Micros): Judged {
     missed ??= notice(world, lost, isStopped);
   });
   const reached = new Set(offers.keys());
+  const end = !(isSuspected && story.defect === null) && ending(world, reached, held.size > 0);
+  const isExcused = end === WITHOUT_BOOT_IDS;
   for (const text of [
     reach(story, reached),
     harm(world),
     missed,
     ...(world.cluster?.violations ?? []),
-    !(isSuspected && story.defect === null) && ending(world, reached, held.size > 0),
+    !isExcused && end,
   ])
     if (text) violations.push(text);
-  return { world, reached, violations };
+  return { world, reached, violations, isExcused };
 }
 
 const isOwnResume = ({ event, author }: Extract<ServerFact, { kind: "server.rollout" }>): boolean =>
@@ -220,6 +224,8 @@ function done(
   return null;
 }
 
+const WITHOUT_BOOT_IDS = "excused";
+
 /** A release that works ends unattended, and one that fails everywhere is never done. */
 function ending(
   { story, rollouts, state, now }: World,
@@ -260,10 +266,11 @@ function ending(
   // An outage needs an operator only if boot IDs cannot show that it was one, or the rollout was paused.
   const cutOff = [...reached].filter(({ cutOffUntil }) => cutOffUntil > 0);
   const isUnproven =
-    story.client === "zincati" ||
     vanished > 0 ||
     has(story, "recreate") ||
     cutOff.filter(({ hasBootedUnseen }) => hasBootedUnseen).length > 1;
   if (cutOff.length > 0 && (isHeld || isUnproven) && statuses.includes("halted")) return null;
+  if (cutOff.length > 0 && story.client === "zincati" && statuses.includes("halted"))
+    return WITHOUT_BOOT_IDS;
   return statuses.every((status) => status === "done") ? null : `end: ${statuses.join(", ")}`;
 }

@@ -95,3 +95,24 @@ test("a report has the library's line and the last calls, and the real program s
   const env = { PATH: process.env.PATH };
   expect(String(execSync(/\(cd .*/.exec(message)?.[0] ?? "", { env }))).toBe("records: 0\n");
 });
+
+test("a power loss after a stalled sync names the lost file, its write, and the rename that did not wait for it", async () => {
+  file(
+    "hasty.mjs",
+    `import fs from "node:fs/promises";
+if ((await fs.readFile("body", "utf8").catch(() => null)) === "") console.log("say empty");
+await new Promise((resume) => setTimeout(resume, 5000));
+await fs.writeFile("body", "text");
+await fs.writeFile("new", "body"); await fs.rename("new", "index");
+await (await fs.open("body")).sync();`,
+  );
+  const faults = {
+    plan: [{ at: "5s", for: "10s", kind: "stall-syncs", host: "app-1", crash: true }],
+  };
+  const hasty = cluster({ etcd: false, faults })
+    .program("app.service", at("hasty.mjs"), { copies: 1 })
+    .never("empty", (now) => now.said("empty").length > 0);
+  await expect(hasty.check({ seeds: 20 })).rejects.toThrow(
+    /syncs stalled.*not synced body.*write at hasty.mjs:4.*"rename \w+" at hasty.mjs:5/s,
+  );
+});

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../text/words/index.js";
-import { type Fields, listOf, textOf } from "../fields.js";
+import { type Fields, fieldsOf, listOf, textOf } from "../fields.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 
 function write({ text, data }: Reader): string {
@@ -83,7 +83,10 @@ export const PROGRAM_NETWORK = {
       const last =
         text("call") &&
         ` (last change: ${text("call")}${siteOf(data)}, ${formatDuration(number("age"))} before)`;
-      return `${host} ${fileLoss(text("file"), text("how"))}${last}`;
+      const next = fieldsOf(data.next);
+      const since =
+        textOf(next, "call") && `, and had gone on to "${textOf(next, "call")}"${siteOf(next)}`;
+      return `${host} ${fileLoss(text("file"), text("how"))}${last}${since}`;
     },
   },
   "program.interrupted": {

@@ -43,6 +43,8 @@ interface LastChange {
   readonly call: string;
   readonly at: Micros;
   readonly site: Site;
+  /** The first rename or removal after a write. The missing sync mostly belongs just before it. */
+  next?: LastChange;
 }
 
 /** A power loss or a fault of the disk gets a fact for so many files. */
@@ -188,6 +190,11 @@ export class Disk {
   /** Calls `change`. The names that it sets reach the disk together. @param path - names the call in a fact */
   changeNames(owner: Process, syscall: string, path: string, change: (set: SetName) => void): void {
     this.#begin(owner, syscall, resolve(path), !/^(?:unlink|rm|rmdir|rename)$/.test(syscall));
+    if (this.#site !== NO_SITE && /^(?:rename|unlink)$/.test(syscall)) {
+      const next = this.#change(`${syscall} ${basename(path)}`);
+      for (const change of this.#lastChanges.values())
+        if (change.call === "write") change.next ??= next;
+    }
     const names: NameChange[] = [];
     let isDone = false;
     try {

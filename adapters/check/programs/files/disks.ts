@@ -110,6 +110,7 @@ export class Disks implements Extension {
         call: last.call,
         age: at - last.at,
         ...(frames.length > 0 && { frames }),
+        ...(last.next && { next: { call: last.next.call, frames: tellingFrames(last.next.site) } }),
       };
       // The folder of a file would make the log depend on the machine.
       const file = basename(path);

@@ -105,3 +105,14 @@ test.each([
     expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);
   },
 );
+
+test("a canary that cannot be drained lets a bad release boot on no further host", () => {
+  const cluster = { troubles: [[0, "budget"]], killed: 0, hasCordon: false } as const;
+  const defect = { kind: "rollback", share: ALL } as const;
+  const { reached, violations } = judge(
+    fleet(12, { client: "zincati", defect, cluster }),
+    15 * HOUR,
+  );
+  expect(reached.size).toBeGreaterThan(2);
+  expect([[...reached].filter(({ boots }) => boots > 0).length, violations]).toEqual([2, []]);
+});

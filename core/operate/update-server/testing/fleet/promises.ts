@@ -25,6 +25,12 @@ function policyOf({ groups }: Story, group: number): NebraskaPolicy {
 const has = ({ incidents }: Story, kind: string): boolean =>
   incidents.some(([, incident]) => incident === kind);
 
+const ADMISSIONS: readonly ServerFact["kind"][] = [
+  "service.granted",
+  "server.place-regained",
+  "fleetlock.granted",
+];
+
 /** Runs a story, and checks the promises. */
 export function judge(story: Story, span?: Micros): Judged {
   const violations: string[] = [];
@@ -35,6 +41,8 @@ export function judge(story: Story, span?: Micros): Judged {
   const held = new Set<number>();
   /** The hosts whose nodes the service has ever called lost. */
   const lost = new Set<Host>();
+  /** The hosts that have given up their places, and have had no place or slot since. */
+  const aside = new Set<Host>();
   let isForNodes = false;
   const world = new World(story, (fact, at) => {
     const host = "host" in fact ? at.hosts.get(fact.host) : undefined;
@@ -68,6 +76,8 @@ export function judge(story: Story, span?: Micros): Judged {
       isSuspected ||= (offers.get(host) ?? 0) >= 3;
     if (host && fact.kind === "service.granted") offers.set(host, (offers.get(host) ?? 0) + 1);
     if (host && fact.kind === "server.node-lost") lost.add(host);
+    if (host && fact.kind === "server.place-yielded") aside.add(host);
+    if (host && ADMISSIONS.includes(fact.kind)) aside.delete(host);
     if (fact.kind !== "server.rollout") return;
     if (!isStopped && fact.event === "halted") isForNodes = fact.reason === "nodes";
     isStopped ||= fact.event === "halted" || fact.event === "aborted";
@@ -82,8 +92,10 @@ export function judge(story: Story, span?: Micros): Judged {
   const reached = new Set(offers.keys());
   const end = !(isSuspected && story.defect === null) && ending(world, reached, held.size > 0);
   const isExcused = end === WITHOUT_BOOT_IDS;
+  // A host that could not be drained has only staged the release. If it has booted, it counts whatever the service says.
+  const triers = [...reached].filter((host) => !aside.has(host) || host.boots > 0);
   for (const text of [
-    reach(story, reached),
+    reach(story, triers.length),
     harm(world),
     missed,
     ...(world.cluster?.violations ?? []),
@@ -168,7 +180,7 @@ function soak({ story, hosts }: World, host: Host): string | null {
 }
 
 /** A release that works on no host reaches as many as the loosest policy lets begin, and as many as it takes to halt. */
-function reach(story: Story, reached: ReadonlySet<Host>): string | null {
+function reach(story: Story, triers: number): string | null {
   const { defect, groups } = story;
   if (defect?.share !== ALL || has(story, "recreate")) return null;
   const policies = groups.map((_, index) => policyOf(story, index));
@@ -182,7 +194,7 @@ function reach(story: Story, reached: ReadonlySet<Host>): string | null {
     2,
   ]);
   const limit = Math.max(...limits) * (isLate ? groups.length : 1);
-  return reached.size > limit ? `reach: ${reached.size} hosts, and not ${limit}` : null;
+  return triers > limit ? `reach: ${triers} hosts, and not ${limit}` : null;
 }
 
 /** So many dead hosts are no chance in a fleet that loses no others, even if the service is new. */

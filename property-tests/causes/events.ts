@@ -70,7 +70,11 @@ const reboot: Draw = ({ at, hosts, pick }) => {
   const some = hosts.slice(0, pick([1, 2]));
   return {
     actions: [act(at, "reboot", { hosts: some })],
-    ...mark("reboot-by-operator", /rebooted by an operator|operator rebooted/, some),
+    ...mark(
+      "reboot-by-operator",
+      /rebooted by an operator|operator (rebooted|asked for that reboot)/,
+      some,
+    ),
   };
 };
 

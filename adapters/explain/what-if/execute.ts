@@ -1,6 +1,11 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { createSimulation, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
-import { type Problem, problemsIn } from "../../../viz/analysis/incident/index.js";
+import {
+  bootsOf,
+  type Problem,
+  problemsIn,
+  WENT_BACK,
+} from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";
 
@@ -64,4 +69,19 @@ export function isSameProblem({ kind, what, names }: Problem, problem: Problem):
 /** The problems of a log that are the same as one of another log. */
 export function sameProblems(timeline: Timeline, problem: Problem): readonly Problem[] {
   return problemsIn(timeline).filter((other) => isSameProblem(other, problem));
+}
+
+/** What is left of a problem in a run with a change. A host that misses its update in another way is no better off. */
+export function remainsOf(timeline: Timeline, problem: Problem): readonly Problem[] {
+  if (problem.kind !== "update") return sameProblems(timeline, problem);
+  // A host that is never offered the update does not wait for it, but has not got it either.
+  const staysBehind = (host: string) => {
+    const boots = bootsOf(timeline).get(host) ?? [];
+    return boots[0]?.release.version === boots.at(-1)?.release.version;
+  };
+  const isFallback = problem.what === WENT_BACK;
+  if (isFallback && problem.names.some(staysBehind)) return [problem];
+  return problemsIn(timeline).filter(
+    ({ kind, names }) => kind === "update" && names.some((name) => problem.names.includes(name)),
+  );
 }

@@ -9,6 +9,6 @@
  */
 export { testCauses } from "./causes.js";
 export type { Certainty } from "./certainty.js";
-export { sameProblems } from "./execute.js";
+export { remainsOf } from "./execute.js";
 export { runOthers, type WhatIfOptions } from "./other-runs.js";
 export { type Outcome, tryOthers, type WhatIf } from "./outcomes.js";

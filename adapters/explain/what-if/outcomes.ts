@@ -3,7 +3,7 @@ import { lengthOf, type Problem } from "../../../viz/analysis/incident/index.js"
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Alternative } from "./alternatives.js";
 import { type Certainty, certaintyOf } from "./certainty.js";
-import { sameProblems } from "./execute.js";
+import { remainsOf } from "./execute.js";
 import { runOthers, type WhatIfOptions } from "./other-runs.js";
 
 /** What became of a problem in a run with one thing changed. */
@@ -47,7 +47,7 @@ function outcomeOf(
   problem: Problem,
   duration: Micros,
 ): Outcome {
-  const same = sameProblems(timeline, problem);
+  const same = remainsOf(timeline, problem);
   const before = lengthOf(problem, duration);
   const lasted = same.reduce((sum, one) => sum + lengthOf(one, timeline.duration), 0);
   const verdict = same.length === 0 ? "prevents it" : verdictOf(problem, lasted, before);

@@ -1,4 +1,4 @@
-import { runOthers, sameProblems } from "../../../adapters/explain/what-if/index.js";
+import { remainsOf, runOthers } from "../../../adapters/explain/what-if/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { problemsIn } from "../../../viz/analysis/incident/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -21,7 +21,7 @@ export function whatIfRuns(
   const runs: WhatIfRun[] = [];
   const { skipped } = withProgress(time, (limits) =>
     runOthers(timeline, path, problem, limits, ({ about, options }, other) => {
-      const spans = sameProblems(other, problem).flatMap((one) => one.spans);
+      const spans = remainsOf(other, problem).flatMap((one) => one.spans);
       runs.push({ about, options, spans, end: other.duration });
     }),
   );

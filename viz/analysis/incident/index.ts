@@ -14,6 +14,7 @@ export { memberChanges } from "./member-changes.js";
 export { membersAt } from "./members.js";
 export { NOTABLE } from "./notable.js";
 export { harmOf, isMoment, partsOf } from "./problems/harm.js";
+export { WENT_BACK } from "./problems/hosts.js";
 export {
   leaderOutages,
   quorumOutages,

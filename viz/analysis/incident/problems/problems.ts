@@ -24,6 +24,7 @@ import { signProblems } from "../rules/signs.js";
 import { lossyRecovery } from "../rules/why-operated.js";
 import { serviceProblems } from "../service.js";
 import { clientProblems } from "./clients.js";
+import { containerProblems } from "./containers.js";
 import { electionProblems, leaderProblems, quorumProblems } from "./etcd.js";
 import { harmOf } from "./harm.js";
 import {
@@ -124,7 +125,8 @@ const ranked = cached((timeline) => {
 
 function unitsOfHosts(timeline: Timeline): Problem[] {
   const problems = hostUnitProblems(timeline);
-  return isImported(timeline) ? problems : withServiceOutages(timeline, problems);
+  if (isImported(timeline)) return problems;
+  return [...withServiceOutages(timeline, problems), ...containerProblems(timeline, problems)];
 }
 
 function violations(timeline: Timeline): Problem[] {

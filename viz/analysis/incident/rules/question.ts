@@ -24,6 +24,8 @@ export type Why =
   | "unit"
   /** Why has nothing started this unit again on this host? */
   | "stays"
+  /** Why has this container not run since its host went down? */
+  | "container"
   /** Why had this workload of Kubernetes no ready pod? */
   | "workload"
   /** Why did this unit run on several hosts? */

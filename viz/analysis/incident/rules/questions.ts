@@ -1,3 +1,4 @@
+import { notStartedAtBoot } from "../problems/containers.js";
 import { leaseExpired } from "../problems/leases.js";
 import { byEndOfRollout } from "../problems/rollouts.js";
 import { overQuota } from "../problems/writes.js";
@@ -93,6 +94,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
     missing: (_, name) => `why ${name} lost its pods: see \`kubectl get events\``,
   },
   stays: { rules: ofRuns([notRestarted]) },
+  container: { rules: [notStartedAtBoot] },
   together: { rules: ofRuns([rebootedTogether]) },
   stalled: { rules: [stalled] },
   copies: {

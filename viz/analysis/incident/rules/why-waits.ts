@@ -136,7 +136,16 @@ const agentStopped: Further = (timeline, question, fact) => {
 /** A host also falls back from a good release if it goes down before that counts as good. */
 const rebootedTooSoon: Further = (_, question, { host, index }) => {
   const why = question.ask("down", { hosts: [host], index: index - 1 });
-  return why?.cause === undefined || why.cause.kind === "bad-release" ? null : why;
+  if (why?.cause === undefined || why.cause.kind === "bad-release") return null;
+  if (why.cause.kind !== "reboot-by-operator") return why;
+  // The sentence has already told the reboot.
+  const next = "install the update again, and let it count as good before the next reboot";
+  return {
+    ...why,
+    who: [],
+    text: "an operator asked for that reboot",
+    cause: { ...why.cause, next },
+  };
 };
 
 const ZINCATI: Readonly<Record<string, readonly WaitCause[]>> = {

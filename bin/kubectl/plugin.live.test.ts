@@ -51,9 +51,9 @@ const PODS = {
 };
 type PodName = keyof typeof PODS;
 
-/** The pods of a node, the flags, and the exit code. */
-const DRAINS: readonly (readonly [readonly PodName[], string, number])[] = [
-  [["daemon"], "", 1],
+/** The pods of a node, the flags, the exit code, and the warning with which the plugin passes where kubectl fails. */
+const DRAINS: readonly (readonly [readonly PodName[], string, number, string?])[] = [
+  [["daemon"], "", 1, "assumes --ignore-daemonsets"],
   [["daemon"], "--ignore-daemonsets --force --ignore-daemonsets=false", 1],
   [
     ["daemon", "bare", "scratch", "orphan", "foreign"],
@@ -74,7 +74,7 @@ const DRAINS: readonly (readonly [readonly PodName[], string, number])[] = [
   [["dead"], "--grace-period=1 --skip-wait-for-delete-timeout=1", 0],
   [["dead"], "--skip-wait-for-delete-timeout=1 --timeout=2s", 1],
   [["slow"], "--timeout=-1s", 1],
-  [[], "-l=a!=b", 1],
+  [[], "-l=a!=b", 1, "both a node and --selector"],
 ];
 
 /** Asks the real kubectl once for each listing, because starting it twenty times takes most of a prediction's time. */
@@ -214,20 +214,20 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
       await predict("drain");
     });
 
-    test.concurrent.each(DRAINS.map((row, i) => [...row, i] as const))(
-      "the pods %j and the flags %j give exit %i",
-      async (_, flags, code, i) => {
-        const words = `drain ${nodes[i]} ${flags}`;
-        const predicted = await predict(words);
-        const real = await shell(`kubectl ${words}`);
-        expect([predicted.code, real.code], predicted.out + predicted.err + real.err).toEqual([
-          code,
-          code,
-        ]);
-        // A crash also exits with 1.
-        expect(predicted.out).toMatch(/simulated +kubectl drain/);
-      },
-    );
+    test.concurrent.each(
+      DRAINS.map(([pods, flags, code, warning], i) => [pods, flags, code, warning, i] as const),
+    )("the pods %j and the flags %j give exit %i", async (_, flags, code, warning, i) => {
+      const words = `drain ${nodes[i]} ${flags}`;
+      const predicted = await predict(words);
+      const real = await shell(`kubectl ${words}`);
+      expect([predicted.code, real.code], predicted.out + predicted.err + real.err).toEqual([
+        warning === undefined ? code : 0,
+        code,
+      ]);
+      if (warning !== undefined) expect(predicted.err).toContain(warning);
+      // A crash also exits with 1.
+      expect(predicted.out).toMatch(/simulated +kubectl drain/);
+    });
 
     test.concurrent("each node has its own --timeout", async () => {
       const drain = (seconds: number): string => `drain ${slow.join(" ")} --timeout=${seconds}s`;

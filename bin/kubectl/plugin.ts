@@ -87,22 +87,20 @@ async function predictDrain(
     ...flags,
     ...(nodes.length > 0 && { node: nodes.map((name) => name.replace(/^no(?:des?)?\//, "")) }),
     ...(isCommand && { together: true, isSequential: true }),
-    ...(!(ignoreDaemonsets ?? !isCommand) && { refusesDaemonSets: true }),
+    ...(ignoreDaemonsets === false && { refusesDaemonSets: true }),
     ...(dryRun === "server" && { verify: true }),
   });
-  const mistake = isCommand ? mistakeIn(nodes, flags) : null;
-  if (mistake === null) return;
-  console.error(`warning: kubectl drain fails with ${mistake}`);
+  if (!isCommand) return;
+  // Scripts rely on the exit code of these two forms, which 0.2.0 accepted.
+  if (ignoreDaemonsets === undefined)
+    console.error(
+      "warning: the answer assumes --ignore-daemonsets, which kubectl drain needs if a node has a pod of a DaemonSet",
+    );
+  if (nodes.length > 0 && (flags.selector ?? []).length > 0)
+    console.error("warning: kubectl drain fails with both a node and --selector. Pass only one.");
+  if ((flags.timeout ?? 0) >= 0) return;
+  console.error("warning: kubectl drain fails with a negative --timeout. Pass 0 for no limit.");
   process.exitCode = EXIT.violated;
-}
-
-/** Arguments that a plan can answer, but kubectl cannot. */
-function mistakeIn(
-  nodes: readonly string[],
-  { selector = [], timeout = 0 }: DrainFlags,
-): string | null {
-  if (nodes.length > 0 && selector.length > 0) return "both a node and --selector. Pass only one.";
-  return timeout < 0 ? "a negative --timeout. Pass 0 for no limit." : null;
 }
 
 /** Turns kubectl's flags into those of `orrery plan`. The context is named once, so that all listings are of one cluster. */

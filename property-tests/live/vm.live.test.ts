@@ -1,6 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { parse } from "yaml";
 import { type LabDefect, labDown, labKill, labUp, vmImage } from "../../adapters/lab/index.js";
 import { paths, RolloutLab, settings } from "./rollout-lab.js";
 
@@ -15,19 +16,12 @@ setsid sh -c 'echo $$ >pid; read word </proc/sys/kernel/random/uuid; n=0
 
 const ASK_COUNTER = "cd /var/lib/counter; echo >in; head -n 1 out";
 
-/** Both are safe to repeat: the folder `saved` exists only between a whole dump and its restore. */
-const CRIU_HOOKS = {
-  before: `cd /var/lib/counter
-[ ! -d saved ] || exit 0
-mkdir -p saving
-criu dump --tree "$(cat pid)" --images-dir saving
-mv saving saved
-sync`,
-  after: `cd /var/lib/counter
-[ -d saved ] || exit 0
-criu restore --restore-detached --images-dir saved
-rm -r saved`,
-};
+/** The recipe as the manual prints it. */
+const CRIU_HOOKS = parse(
+  /with criu\..*?```yaml\n(.*?)```/s.exec(
+    readFileSync(new URL("../../docs/reference/rollout.md", import.meta.url), "utf8"),
+  )?.[1] ?? "",
+).reboot;
 
 let lab: RolloutLab;
 let newestVersion = 1;

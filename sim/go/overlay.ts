@@ -120,7 +120,9 @@ export class Overlay {
       this.#moved.add(flag);
       for (const name of below(Module.Dir)) {
         const real = join(Module.Dir, name);
-        if (statSync(real).isFile()) this.#paths[join(root, name)] = real;
+        if (!statSync(real).isFile()) continue;
+        // The assembler needs a real folder. Old packages have an empty file for it, to allow functions without a body.
+        if (!name.endsWith(".s") || /^TEXT/m.test(read(real))) this.#paths[join(root, name)] = real;
       }
       // An old module has none of its own.
       this.#paths[join(root, "go.mod")] = Module.GoMod ?? "";

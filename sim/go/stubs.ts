@@ -3,7 +3,11 @@ import { join } from "node:path";
 import type { Package } from "./toolchain.js";
 
 /** The calls on which data depends, in groups that can stand in for each other. */
-const VITAL = [/\.(?:Sync|Fsync|Fdatasync|Msync)\(/, /\.(?:Flock|FcntlFlock)\(/, /\.Mmap\(/];
+const VITAL = [
+  /\.(?:Sync|Fsync|Fdatasync|Msync)\(|\b(?:O_D?SYNC|SYS_(?:F|FDATA|M)SYNC)\b/,
+  /\.(?:Flock|FcntlFlock)\(/,
+  /\.Mmap\(/,
+];
 
 /**
  * Whether a dependency would be built from files that exist only to compile: those for a browser, or those for other systems that

@@ -1,4 +1,4 @@
-import { formatDuration } from "../../text/words/index.js";
+import { formatDuration, printable } from "../../text/words/index.js";
 import { type Fields, fieldsOf, listOf, textOf } from "../fields.js";
 import { lookUp, type Reader, type Row } from "./row.js";
 
@@ -85,7 +85,8 @@ export const PROGRAM_NETWORK = {
         ` (last change: ${text("call")}${siteOf(data)}, ${formatDuration(number("age"))} before)`;
       const next = fieldsOf(data.next);
       const since =
-        textOf(next, "call") && `, and had gone on to "${textOf(next, "call")}"${siteOf(next)}`;
+        textOf(next, "call") &&
+        `, and had gone on to "${printable(textOf(next, "call"))}"${siteOf(next)}`;
       return `${host} ${fileLoss(text("file"), text("how"))}${last}${since}`;
     },
   },
@@ -135,5 +136,5 @@ export function fileLoss(file: string, how: string): string {
 /** ` at log.go:12 < main.go:7`, from the `frames` of a fact or else its `place`; "" without either. */
 export function siteOf(data: Fields): string {
   const site = listOf(data, "frames").join(" < ") || textOf(data, "place");
-  return site && ` at ${site}`;
+  return site && ` at ${printable(site)}`;
 }

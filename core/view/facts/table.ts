@@ -29,11 +29,7 @@ export type FactKind =
 
 /** The kinds of facts in any log. `(other)` stands for those of plugins and of later releases, which no reader names. */
 export type LoggedKind =
-  | FactKind
-  | keyof typeof REAL_HOSTS
-  | keyof typeof UPDATE_SERVER
-  | "outside.packet"
-  | "(other)";
+  FactKind | keyof typeof REAL_HOSTS | keyof typeof UPDATE_SERVER | "outside.packet" | "(other)";
 
 /** The type makes the compiler report a kind without a row. */
 const FACTS: Readonly<Record<FactKind, Row>> = {

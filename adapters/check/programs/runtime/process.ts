@@ -193,7 +193,10 @@ export class SimulatedProcess implements Process {
       const lines = framesOf(deepError(""));
       return {
         place: firstPlace(lines, this.path),
-        frames: lines.flatMap((line) => firstPlace([line], this.path) || []),
+        frames: lines.flatMap(
+          (line) =>
+            firstPlace([line], this.path.replace(/(?<=[/\\]node_modules)[/\\].*/, "")) || [],
+        ),
       };
     });
   }

@@ -1,4 +1,4 @@
-import { initSync, parse } from "es-module-lexer";
+import { parse } from "es-module-lexer/minimal";
 
 /**
  * Moves the code of one of esbuild's shared chunks into a function. V8 assumes that every top-level variable of a
@@ -8,7 +8,6 @@ import { initSync, parse } from "es-module-lexer";
  * The chunk must have no top-level `await`, and must not assign its exports after it has run.
  */
 export function enclose(chunk: string): string {
-  initSync();
   const [imports, exports] = parse(chunk);
   const end = chunk.lastIndexOf("\nexport {");
   if (exports.length === 0 || end < 0) return chunk;

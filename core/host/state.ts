@@ -320,12 +320,7 @@ export interface EtcdContainer extends ContainedEtcd {
 
 /** The client that made a request. The request id of a program is its pid; `daemon:` is followed by a pid. */
 export type EtcdOwner =
-  | "fleet"
-  | "locksmith"
-  | "flannel"
-  | "confd"
-  | "program"
-  | `daemon:${number}`;
+  "fleet" | "locksmith" | "flannel" | "confd" | "program" | `daemon:${number}`;
 
 /** A pending request of a local etcd client. */
 export interface EtcdClientCall {

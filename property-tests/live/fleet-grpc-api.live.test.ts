@@ -13,9 +13,7 @@ import "../testing/seed.js";
 
 /** Besides requests to the API and etcd: calls by the engine and agents, and changes of the leader. */
 type Action =
-  | ApiAction
-  | { readonly rpc: RpcRequest }
-  | { readonly leads: "this one" | "one without gRPC" };
+  ApiAction | { readonly rpc: RpcRequest } | { readonly leads: "this one" | "one without gRPC" };
 
 const SELF = "m1";
 const HASH = "1".repeat(40);

@@ -3,14 +3,7 @@ import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 import { postgresFolder } from "./postgres-server.js";
 
 type Needs =
-  | "etcd"
-  | "lab"
-  | "namespaces"
-  | "postgres"
-  | "pgbouncer"
-  | "kubernetes"
-  | "tmux"
-  | "go";
+  "etcd" | "lab" | "namespaces" | "postgres" | "pgbouncer" | "kubernetes" | "tmux" | "go";
 
 /**
  * The reason why a live test cannot run here, in one line; null if it can. With ORRERY_WITNESS_REQUIRED=1,

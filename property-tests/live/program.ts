@@ -43,8 +43,10 @@ export class Orrery {
 
   /** Waits until standard error holds the text. */
   async waitForMessage(text: string, seconds = 60): Promise<void> {
-    await until(seconds, `"${text}" in the error output:\n${this.#errorOutput}`, () =>
-      this.#errorOutput.includes(text),
+    await until(seconds, `"${text}"`, () => this.#errorOutput.includes(text)).catch(
+      ({ message }) => {
+        throw new Error(`${message} in the error output:\n${this.#errorOutput}`);
+      },
     );
   }
 

@@ -29,8 +29,7 @@ const POLICY = `reboot:
 `;
 
 type Line =
-  | (RolloutFact & { readonly time: string })
-  | (Rehearsal & { readonly kind: "rehearsal" });
+  (RolloutFact & { readonly time: string }) | (Rehearsal & { readonly kind: "rehearsal" });
 
 /** `orrery rollout --json`. */
 export class Driver extends Orrery {

@@ -39,7 +39,7 @@ function needs(...programs: readonly string[]): () => string | null {
   };
 }
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `zoo`, `lab` and `vm`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `zoo`, `lab` and `vm`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -64,6 +64,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     ),
     whyNot: needs("go"),
   },
+  "found-bugs": { command: "npm run --silent found-bugs", whyNot: needs("go") },
   raft: { command: oracle("raft --scripts 300"), whyNot: needs("go") },
   "raft-trace": { command: oracle("raft-trace --scripts 300"), whyNot: needs("go") },
   gpt: { command: oracle("gpt --edits 1000"), whyNot: needs("cgpt", "sgdisk") },

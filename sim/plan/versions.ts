@@ -13,6 +13,7 @@ export function osOfRelease({ inventory, version: release }: RolloutRequest): st
     if (os === undefined) continue;
     const { distance = Number.MAX_VALUE, hosts = 0 } = systems.get(os) ?? {};
     const own = Math.abs(major(version) - major(release));
+    // biome-ignore lint/complexity/useMathMinMax: a version without a number gives NaN, which must not win
     systems.set(os, { distance: own < distance ? own : distance, hosts: hosts + 1 });
   }
   return [...systems].sort(([, a], [, b]) => a.distance - b.distance || b.hosts - a.hosts)[0]?.[0];

@@ -2,8 +2,7 @@ import { readQuantity } from "../quantity.js";
 
 /** The value of a cell, or what should be there instead. */
 export type Cell<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly expected: string };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly expected: string };
 
 /** How numbers are written: in files with commas between cells, a point is always the decimal mark. */
 export type Decimals = "point" | "point or comma";

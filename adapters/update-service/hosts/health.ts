@@ -9,8 +9,7 @@ const TIMEOUT_MS = 5_000;
 const REPLY_BYTES_MAX = 1 << 20;
 
 type Reply =
-  | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly why: string };
+  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string };
 
 /** Redirects are not followed, and count as failures. */
 function call(url: URL, options: RequestOptions, body?: string): Promise<Reply> {

@@ -2,8 +2,7 @@
  * A model's answer for one operation: whether it is legal in this state with this result, and the next state.
  */
 export type Step<State> =
-  | { readonly ok: true; readonly state: State }
-  | { readonly ok: false; readonly state?: undefined };
+  { readonly ok: true; readonly state: State } | { readonly ok: false; readonly state?: undefined };
 
 /** The answer for an impossible result. One shared object, because `step` runs millions of times. */
 export const ILLEGAL: { readonly ok: false } = Object.freeze({ ok: false });

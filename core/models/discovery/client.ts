@@ -21,15 +21,7 @@ import { checkPeerUrl, parseTokenUrl } from "./url.js";
 
 /** Progress of a member. Each phase but the last two has one request in progress, or waits to retry. */
 export type DiscoveryPhase =
-  | "idle"
-  | "size"
-  | "list"
-  | "register"
-  | "confirm"
-  | "wait"
-  | "backoff"
-  | "joined"
-  | "failed";
+  "idle" | "size" | "list" | "register" | "confirm" | "wait" | "backoff" | "joined" | "failed";
 
 /** A registration, as read from the service. */
 export interface Registration {

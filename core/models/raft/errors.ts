@@ -9,10 +9,7 @@ export const STEP_ERROR_TEXT: Readonly<Record<StepError, string>> = {
 
 /** Why the storage could not return or change something. */
 export type StorageError =
-  | "compacted"
-  | "unavailable"
-  | "snapshot-out-of-date"
-  | "snapshot-temporarily-unavailable";
+  "compacted" | "unavailable" | "snapshot-out-of-date" | "snapshot-temporarily-unavailable";
 
 export const STORAGE_ERROR_TEXT: Readonly<Record<StorageError, string>> = {
   compacted: "requested index is unavailable due to compaction",

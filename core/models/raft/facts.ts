@@ -268,9 +268,4 @@ interface TraceFact {
  * there is also `raft.trace` for every message.
  */
 export type RaftFact =
-  | ElectionFact
-  | TransferFact
-  | ProposalFact
-  | ReplicationFact
-  | SnapshotFact
-  | TraceFact;
+  ElectionFact | TransferFact | ProposalFact | ReplicationFact | SnapshotFact | TraceFact;

@@ -35,8 +35,7 @@ export const USR = "/usr/lib/systemd/system";
 
 /** A link that `enable` would create, or the reason why it cannot. */
 type Wanted =
-  | { readonly path: string }
-  | { readonly refusal: Extract<InstallResult, { readonly ok: false }> };
+  { readonly path: string } | { readonly refusal: Extract<InstallResult, { readonly ok: false }> };
 
 const refuse = (error: string, message: string) => ({ ok: false, error, message }) as const;
 

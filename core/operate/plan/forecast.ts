@@ -155,14 +155,7 @@ export interface WithoutRule {
 
 /** A part of a policy that can delay a rollout. */
 export type Rule =
-  | "window"
-  | "waves"
-  | "soak"
-  | "throttle"
-  | "cap"
-  | "office-hours"
-  | "safe-mode"
-  | "lock";
+  "window" | "waves" | "soak" | "throttle" | "cap" | "office-hours" | "safe-mode" | "lock";
 
 /** Hosts that are away for a reboot, or were down before. */
 export interface Away {

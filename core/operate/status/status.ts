@@ -3,14 +3,7 @@ import { wording } from "../../text/words/index.js";
 
 /** How a host installs and boots releases. `packages`: it has no slots, as Debian. `commands`: a rollout's policy says how. */
 export type UpdateSystem =
-  | "rauc"
-  | "flatcar"
-  | "rpm-ostree"
-  | "bootc"
-  | "sysupdate"
-  | "packages"
-  | "commands"
-  | "unknown";
+  "rauc" | "flatcar" | "rpm-ostree" | "bootc" | "sysupdate" | "packages" | "commands" | "unknown";
 
 /** A root slot, or a deployment. */
 export interface SlotStatus {

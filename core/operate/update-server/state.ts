@@ -202,12 +202,7 @@ export type RolloutStatus = "running" | "paused" | "halted" | "done" | "aborted"
  * without rules: at the `first-failure`, or in safe mode after updates that `timed-out`.
  */
 export type HaltReason =
-  | HaltCause
-  | "downloads"
-  | "nodes"
-  | "other-group"
-  | "first-failure"
-  | "timed-out";
+  HaltCause | "downloads" | "nodes" | "other-group" | "first-failure" | "timed-out";
 
 /** The way of one release to the hosts of one group. */
 export interface Rollout {

@@ -15,8 +15,7 @@ const UNITS: ReadonlyMap<string, bigint> = new Map([
 const LIMIT = 1n << 63n;
 
 export type GoDuration =
-  | { readonly ok: true; readonly ns: bigint }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly ns: bigint } | { readonly ok: false; readonly error: string };
 
 /**
  * Parses a duration as Go's time.ParseDuration does: a sign, then numbers with units (`1h30m`,

@@ -14,8 +14,7 @@ export type GoJson =
   | { readonly type: "object"; readonly entries: readonly (readonly [string, GoJson])[] };
 
 export type GoJsonRead =
-  | { readonly ok: true; readonly value: GoJson }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly value: GoJson } | { readonly ok: false; readonly error: string };
 
 /** Go's limit for nested lists and objects. */
 const DEPTH_MAX = 10_000;
@@ -67,8 +66,7 @@ class Malformed extends Error {}
 
 /** An unfinished list or object. `key` is that of the value being read. */
 type Open =
-  | { readonly items: GoJson[] }
-  | { readonly entries: (readonly [string, GoJson])[]; key: string };
+  { readonly items: GoJson[] } | { readonly entries: (readonly [string, GoJson])[]; key: string };
 
 function closed(open: Open): GoJson {
   return "key" in open

@@ -4,12 +4,7 @@ import type { Answer } from "./real.js";
 
 /** JSON-like data in which answers are compared. */
 export type Plain =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly Plain[]
-  | { readonly [field: string]: Plain };
+  string | number | boolean | null | readonly Plain[] | { readonly [field: string]: Plain };
 
 /** Names for ids that each side chooses itself, by the id in decimal. */
 export type Aliases = ReadonlyMap<string, string>;

@@ -75,13 +75,7 @@ export interface RolloutRules {
 
 /** What a check can observe: the facts of hosts, services and clients, what operators do, and faults. */
 export type CheckedFact =
-  | HostFact
-  | ServiceFact
-  | RegistryFact
-  | WorkloadFact
-  | OperatorFact
-  | RolloutOrder
-  | WorldFact;
+  HostFact | ServiceFact | RegistryFact | WorkloadFact | OperatorFact | RolloutOrder | WorldFact;
 
 /** What checks need to know of a fault. */
 export interface CheckedFault {

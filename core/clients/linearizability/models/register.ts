@@ -2,8 +2,7 @@ import { ILLEGAL, type Model } from "../model.js";
 
 /** Values are integers; null means that nothing was written. */
 export type RegisterInput =
-  | { readonly op: "read" }
-  | { readonly op: "write"; readonly value: number };
+  { readonly op: "read" } | { readonly op: "write"; readonly value: number };
 
 /** The value of a read. A write has no result. */
 export type RegisterOutput = { readonly value: number | null };
@@ -31,8 +30,7 @@ export const register: Model<number | null, RegisterInput, RegisterOutput> = {
 };
 
 export type CasRegisterInput =
-  | RegisterInput
-  | { readonly op: "cas"; readonly from: number; readonly to: number };
+  RegisterInput | { readonly op: "cas"; readonly from: number; readonly to: number };
 
 /** `swapped` is false if the comparison failed. */
 export type CasRegisterOutput = RegisterOutput | { readonly swapped: boolean };

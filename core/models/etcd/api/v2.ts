@@ -75,14 +75,7 @@ export interface V2Node {
 }
 
 export type V2Action =
-  | "get"
-  | "set"
-  | "create"
-  | "update"
-  | "delete"
-  | "compareAndSwap"
-  | "compareAndDelete"
-  | "expire";
+  "get" | "set" | "create" | "update" | "delete" | "compareAndSwap" | "compareAndDelete" | "expire";
 
 /** A member's response. Error codes and texts are those of etcd (100 key not found, 105 exists, …). */
 export type V2Response =
@@ -109,8 +102,7 @@ export type V2Response =
 
 /** What a client receives: a response, or the reason why there is none. */
 export type EtcdReply =
-  | V2Response
-  | { readonly ok: false; readonly unreachable: "timeout" | "refused" | "closed" };
+  V2Response | { readonly ok: false; readonly unreachable: "timeout" | "refused" | "closed" };
 
 /** Asks the world to send one v2 request. The world answers with one `EtcdReplied` of the same id. */
 export interface EtcdCall {

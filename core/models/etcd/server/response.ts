@@ -33,5 +33,4 @@ export type V3Result =
   | ClusterResult;
 
 export type V3Response =
-  | { readonly ok: true; readonly header: ResponseHeader; readonly result: V3Result }
-  | V3Failure;
+  { readonly ok: true; readonly header: ResponseHeader; readonly result: V3Result } | V3Failure;

@@ -6,13 +6,7 @@ export interface V2Count {
 
 /** The kinds of requests that are counted. */
 export type V2Counted =
-  | "get"
-  | "set"
-  | "create"
-  | "update"
-  | "delete"
-  | "compareAndSwap"
-  | "compareAndDelete";
+  "get" | "set" | "create" | "update" | "delete" | "compareAndSwap" | "compareAndDelete";
 
 /**
  * Statistics of `/v2/stats/store`, except for the watchers. Each member counts the requests it has answered

@@ -25,8 +25,7 @@ export interface MetadataOperation {
 
 /** A decoded body, or an error in Go's words. */
 export type BodyRead<Body> =
-  | { readonly ok: true; readonly body: Body }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly body: Body } | { readonly ok: false; readonly error: string };
 
 /** Decodes a unit as Go does. Errors use Go's wording. */
 export function readUnitBody(bytes: ByteText): BodyRead<UnitBody> {

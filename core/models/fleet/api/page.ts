@@ -6,8 +6,7 @@ export interface PageToken {
 
 /** A parsed page token, or an error. */
 export type PageTokenRead =
-  | { readonly ok: true; readonly token: PageToken }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly token: PageToken } | { readonly ok: false; readonly error: string };
 
 /** The items of one page. Null if Go's slice bounds check would panic. */
 export interface Page<Item> {

@@ -1,7 +1,3 @@
 /** Types of tasks that an agent carries out. */
 export type AgentTaskType =
-  | "UnloadUnit"
-  | "LoadUnit"
-  | "ReloadUnitFiles"
-  | "StopUnit"
-  | "StartUnit";
+  "UnloadUnit" | "LoadUnit" | "ReloadUnitFiles" | "StopUnit" | "StartUnit";

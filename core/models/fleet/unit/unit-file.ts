@@ -16,8 +16,7 @@ export interface UnitFile {
 
 /** A unit file, or the parser's error. */
 export type ParsedUnitFile =
-  | { readonly ok: true; readonly unit: UnitFile }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly unit: UnitFile } | { readonly ok: false; readonly error: string };
 
 /** Parses a unit file given as text; see `parseUnitBytes`. */
 export function parseUnit(text: string): ParsedUnitFile {

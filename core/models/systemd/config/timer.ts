@@ -10,11 +10,7 @@ import {
 
 /** The event that a monotonic timer counts from. */
 export type TimerBase =
-  | "OnActiveSec"
-  | "OnBootSec"
-  | "OnStartupSec"
-  | "OnUnitActiveSec"
-  | "OnUnitInactiveSec";
+  "OnActiveSec" | "OnBootSec" | "OnStartupSec" | "OnUnitActiveSec" | "OnUnitInactiveSec";
 
 /** One trigger of a timer: a delay after an event, or a calendar event. */
 export type TimerSpec =

@@ -2,12 +2,7 @@ import type { JobMode, KillSignal } from "../config/index.js";
 
 /** ActiveState of a unit, as systemd reports it over D-Bus. */
 export type ActiveState =
-  | "active"
-  | "reloading"
-  | "inactive"
-  | "failed"
-  | "activating"
-  | "deactivating";
+  "active" | "reloading" | "inactive" | "failed" | "activating" | "deactivating";
 
 /** LoadState of a unit, as systemd reports it over D-Bus. */
 export type LoadState = "loaded" | "not-found" | "bad-setting" | "error" | "masked";

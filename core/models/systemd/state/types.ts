@@ -168,10 +168,7 @@ export interface JobRequest {
 
 /** Result= of a unit, as systemd names it. */
 export type UnitResult =
-  | ServiceResult
-  | "unit-start-limit-hit"
-  | "service-start-limit-hit"
-  | "trigger-limit-hit";
+  ServiceResult | "unit-start-limit-hit" | "service-start-limit-hit" | "trigger-limit-hit";
 
 /** Result= of a service. */
 export type ServiceResult =

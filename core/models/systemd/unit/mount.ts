@@ -130,10 +130,7 @@ function enterDeadOrMounted(mount: Mount, result: UnitResult): void {
 }
 
 type SignalState =
-  | "remounting-sigterm"
-  | "remounting-sigkill"
-  | "unmounting-sigterm"
-  | "unmounting-sigkill";
+  "remounting-sigterm" | "remounting-sigkill" | "unmounting-sigterm" | "unmounting-sigkill";
 
 const PURPOSES: Readonly<Record<SignalState, KillPurpose>> = {
   "remounting-sigterm": "restart",

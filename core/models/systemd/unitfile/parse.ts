@@ -12,12 +12,7 @@ export interface UnitOption {
 
 /** Errors in the form of a line. */
 export type UnitFileFault =
-  | "section-header"
-  | "outside-section"
-  | "no-equals"
-  | "no-key"
-  | "nul"
-  | "long-line";
+  "section-header" | "outside-section" | "no-equals" | "no-key" | "nul" | "long-line";
 
 /** An error in the form of a unit file. */
 export interface UnitFileDiagnostic extends Diagnostic {

@@ -13,8 +13,7 @@ export interface Slots {
 }
 
 export type SlotsRead =
-  | { readonly ok: true; readonly slots: Slots }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly slots: Slots } | { readonly ok: false; readonly error: string };
 
 export function encodeSlots({ total, holders }: Slots): string {
   return `{"total_slots":${total},"holders":${goJson(holders)}}`;

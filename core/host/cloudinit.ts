@@ -14,6 +14,7 @@ import {
   type SystemdRequest,
 } from "../models/systemd/index.js";
 import { armTimer, type HostStep } from "./context.js";
+import { writeFile } from "./file-commands.js";
 import { versionOf } from "./image.js";
 import { planted } from "./planted-bugs.js";
 import type { CloudInitRun, Daemon, HostState } from "./state.js";
@@ -182,10 +183,10 @@ function systemdRequest(step: HostStep, item: Step): SystemdRequest | null {
       return null;
     }
     case "write-file":
-      writeFile(step, item.file.path, plainText(item.file));
+      writeConfigFile(step, item.file.path, plainText(item.file));
       return null;
     case "merge-env-file":
-      writeFile(
+      writeConfigFile(
         step,
         item.path,
         mergeVariables(step.host.files.get(item.path) ?? "", item.variables),
@@ -194,13 +195,13 @@ function systemdRequest(step: HostStep, item: Step): SystemdRequest | null {
     case "write-unit": {
       const { unit, text, directory } = item;
       if (isUnit(unit)) return { call: "write-unit", unit, text, directory };
-      writeFile(step, `${directory}/${unit}`, text);
+      writeConfigFile(step, `${directory}/${unit}`, text);
       return null;
     }
     case "write-drop-in": {
       const { unit, name, text, directory } = item;
       if (isUnit(unit)) return { call: "write-drop-in", unit, name, text, directory };
-      writeFile(step, `${directory}/${unit}.d/${name}`, text);
+      writeConfigFile(step, `${directory}/${unit}.d/${name}`, text);
       return null;
     }
     case "mask":
@@ -241,10 +242,9 @@ function plainText(file: FileToWrite): string {
   return fromUtf8(decodeContent(file.content, file.encoding) ?? []);
 }
 
-function writeFile(step: HostStep, written: string, text: string): void {
+function writeConfigFile(step: HostStep, written: string, text: string): void {
   const path = isLinked(step.host) ? written.replace(/^\/etc\/coreos\//, "/etc/flatcar/") : written;
-  step.host.files.set(path, text);
-  step.inbox.push({ to: "systemd", stimulus: { kind: "file-changed", path, text } });
+  writeFile(step, path, text);
 }
 
 /** Merges variables into lines of `KEY=value`: existing keys are replaced, other lines stay. */

@@ -48,6 +48,7 @@ export type {
   TimerOwner,
 } from "./events.js";
 export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./family.js";
+export { isFileCommand } from "./file-commands.js";
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
 export { MemberOutput } from "./member-output.js";
@@ -63,6 +64,7 @@ export {
   type Packet,
   packetBytes,
 } from "./packet.js";
+export { sourceOf } from "./programs.js";
 export { messagesIfQuiet, receiveIfQuiet, tickIfQuiet, tickOf } from "./quiet.js";
 export { rebootCauseOf } from "./reboot-reason.js";
 export { serviceOfContainer } from "./services.js";
@@ -91,6 +93,7 @@ export type {
 } from "./state.js";
 export { slotLabel, statusOf, storedKey, UNKNOWN_VERSION } from "./status.js";
 export { stockUnit } from "./stock-units.js";
+export { isSystemctl } from "./systemctl-command.js";
 export { CERTIFICATE_FLAWS, type CertificateFlaw, type Trouble } from "./trouble-state.js";
 export { type UnseenUnits, unseenUnits } from "./unseen-units.js";
 export { updateGroupOf } from "./update-effects.js";

@@ -4,6 +4,7 @@ import { containersDown } from "./containers.js";
 import type { HostStep } from "./context.js";
 import { CONTAINED_PID, etcdContainerDown } from "./etcd-container.js";
 import { stepMember } from "./etcd-member.js";
+import { dropVolatileFiles } from "./file-commands.js";
 import type { HostState } from "./state.js";
 
 /** Kernel panic: unsynced writes are lost. */
@@ -35,6 +36,7 @@ export function goDown(
   for (const kind of step.table.kinds) kind.clear?.(host);
   etcdContainerDown(step);
   containersDown(host.containers);
+  dropVolatileFiles(host);
   host.calls.clear();
   host.clients.clear();
   host.probe = null;

@@ -20,6 +20,7 @@ import {
 } from "./etcd-container.js";
 import { etcdctlRequest, isEtcdctlModelled } from "./etcdctl.js";
 import { callEtcd, cancelEtcd } from "./etcdlink.js";
+import { applyFileCommand, applyFileScript, isFailingTest } from "./file-commands.js";
 import { isHung } from "./hang.js";
 import type { HostState } from "./state.js";
 import {
@@ -150,7 +151,15 @@ function notModelled({ host, out }: HostStep, { unit }: Process, program: string
 
 function start(step: HostStep, process: Process, argv: readonly string[]): boolean {
   const isStarted = startForAnyHost(step, process, argv);
+  if (isStarted === false)
+    applyFileScript(step, sourceOf(step.host, argv)?.text ?? "", process.environment);
   if (isStarted !== null) return isStarted;
+  applyFileCommand(step, argv);
+  if (process.parent !== null && isFailingTest(step.host, argv)) {
+    add(step, process, { kind: "other" });
+    endProgram(step, process.pid, 1, null);
+    return true;
+  }
   const [path = "", ...args] = argv;
   const isSleepOfScript = process.parent !== null && programName(path) === "sleep";
   if (step.host.containers === undefined && !isSleepOfScript) return false;
@@ -196,7 +205,7 @@ function programName(path: string): string {
 
 /** Returns the script of `sh -c SCRIPT`, `sh FILE`, or a file that begins with `#!/bin/sh`; null for other commands. */
 export function sourceOf(
-  { files }: HostState,
+  { files }: Pick<HostState, "files">,
   [path = "", ...args]: readonly string[],
 ): { readonly text: string; readonly isInline: boolean } | null {
   const isShell = /^(?:ba)?sh$/.test(programName(path));

@@ -414,6 +414,8 @@ export interface HostState {
   sessions?: number;
   /** Units whose program was reported as not modelled. Absent if there is none. */
   notModelled?: Set<string>;
+  /** The files that commands have left in /run and /tmp during this boot. Absent if there are none. */
+  volatileFiles?: Set<string>;
   /** Services that matter and do nothing. Absent if there is none. */
   standIns?: readonly StandIn[];
   /** Container engines, programs of units and the balancer. Absent if `config.containers` is. */

@@ -38,6 +38,7 @@ import {
 import { leaseProblems } from "./leases.js";
 import { requestOutages } from "./outages.js";
 import type { Problem } from "./problem.js";
+import { followsDoubtedLoop, rebootLoopProblems } from "./reboot-loops.js";
 import { rolloutProblems } from "./rollouts.js";
 import { withServiceOutages, workloadProblems } from "./services.js";
 import { lengthOf, spanned } from "./spanned.js";
@@ -80,6 +81,7 @@ const MEASURES: readonly Measure[] = [
   ofRuns(updateProblems),
   ofRuns(electionProblems),
   ofRuns(hostProblems),
+  rebootLoopProblems,
   ofRuns(writeProblems),
   cloudConfigProblems,
   gateProblems,
@@ -110,7 +112,9 @@ const withoutEarlier = cached((timeline) =>
 const ranked = cached((timeline) => {
   const history = ServiceHistory.of(timeline);
   if (history !== null) return serviceProblems(timeline, history);
-  const measured = MEASURES.flatMap((measure) => measure(timeline));
+  const measured = MEASURES.flatMap((measure) => measure(timeline)).filter(
+    (problem) => !followsDoubtedLoop(timeline, problem),
+  );
   const byHarm = [
     ...measured,
     ...changeProblems(timeline, measured),

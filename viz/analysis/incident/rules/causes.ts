@@ -58,6 +58,9 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
     isRoutine: true,
   },
 
+  "reboot-loop": {
+    next: "stop the unit on HOST from rebooting in each boot, for example with a condition on a file that it leaves under /var",
+  },
   "operator-action": { next: "undo the action, and rehearse it before the next time" },
 
   // Members of etcd.

@@ -1,5 +1,6 @@
 import { notStartedAtBoot } from "../problems/containers.js";
 import { leaseExpired } from "../problems/leases.js";
+import { byRebootLoop } from "../problems/reboot-loops.js";
 import { byEndOfRollout } from "../problems/rollouts.js";
 import { overQuota } from "../problems/writes.js";
 import {
@@ -50,7 +51,7 @@ function ofRuns(rules: readonly Rule[]): Rule[] {
 
 export const QUESTIONS: Readonly<Record<Why, Answers>> = {
   down: {
-    rules: [byEndOfBoot, ...ofRuns([shutdownHeld, ...DOWN])],
+    rules: [byRebootLoop, byEndOfBoot, ...ofRuns([shutdownHeld, ...DOWN])],
     missing: (hosts) =>
       `why ${hosts} went down: see the end of \`journalctl -b -1\`, or the console`,
   },

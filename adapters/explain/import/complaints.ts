@@ -109,7 +109,8 @@ const SHAPES_MAX = 2_000;
 /** The templates of recent texts, by the text without its numbers. A noisy program repeats a few of these shapes. */
 const shapes = new Map<string, { readonly head: string; readonly template: string }>();
 
-function rememberedTemplate(head: string, text: string): string {
+/** A text without its names and numbers, after `head`. */
+export function rememberedTemplate(head: string, text: string): string {
   if (text.length > SHAPE_LENGTH_MAX) return head + templateOf(text);
   // Numbers and lengths vary, and so the end of a long message would be cut in many places.
   const shape = text.replace(/\d+/g, "0");

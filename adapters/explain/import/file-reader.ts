@@ -21,6 +21,7 @@ import type { Match, Matchers } from "./matcher.js";
 import { type Finding, type Program, REPEATED, type Said } from "./program.js";
 import { ANY_PROGRAM } from "./programs/any.js";
 import type { Name } from "./sources/index.js";
+import type { UnusualLines } from "./unusual.js";
 
 /** The beginning of a file shows its direction, year, zone and host before the first message gets its time. */
 const HEAD_MESSAGES = 2_000;
@@ -38,10 +39,19 @@ const OTHER_HOSTS = "other-hosts";
 /** Receives a fact, with what was guessed for its time. */
 export type Found = (finding: Finding, guess: Guess) => void;
 
+/** What the second reading of a file needs to stop at a time. */
+export interface FileCut {
+  /** The guesses of the first reading, as all files have settled them. */
+  readonly guesses: readonly Guess[];
+  readonly unusual: UnusualLines;
+}
+
 /** Turns the lines of one file into facts. */
 export class FileReader {
   readonly clock: FileClock;
   readonly hosts = new Map<string, HostLog>();
+  /** The guesses of its clock, in the order of their use. */
+  readonly guesses: Guess[] = [];
   /** Its nodes and pods. */
   readonly listed: Listed[] = [];
   /** What the path says. */
@@ -71,6 +81,7 @@ export class FileReader {
     options: TimeOptions,
     matchers: Matchers,
     found: Found,
+    readonly cut?: FileCut,
   ) {
     this.clock = new FileClock(name.modified, options);
     this.#matchers = matchers;
@@ -145,7 +156,9 @@ export class FileReader {
     for (const message of head) this.#read(message);
     this.#early = null;
     const understood = [...this.hosts.values()].reduce((sum, log) => sum + log.understood, 0);
-    this.isLog = looksLikeLog(this.name.own, { messages: head, lines: this.#lines, understood });
+    this.isLog =
+      this.cut !== undefined ||
+      looksLikeLog(this.name.own, { messages: head, lines: this.#lines, understood });
     this.isDone = !this.isLog;
     if (this.isDone) return;
     for (const [finding, guess] of early) this.#found(finding, guess);
@@ -187,8 +200,14 @@ export class FileReader {
     const inner = logged?.stamp ?? null;
     this.clock.learn(message.stamp, inner);
     const at = this.clock.at(message.stamp, inner);
-    const timed: Timed = { message, logged, at, guess: this.clock.guess, order: this.#order++ };
+    if (this.guesses.at(-1) !== this.clock.guess) this.guesses.push(this.clock.guess);
+    const guess = this.cut?.guesses[this.guesses.length - 1] ?? this.clock.guess;
+    const timed: Timed = { message, logged, at, guess, order: this.#order++ };
     const log = this.#logOf(timed);
+    if (this.cut !== undefined) {
+      this.cut.unusual.add(timed, log);
+      if (guess.corrected(at) > this.cut.unusual.end) return;
+    }
     if (log.previous?.message.boot !== message.boot) {
       const entry = log.entryOf(timed);
       for (const program of this.#matchers.booting) {

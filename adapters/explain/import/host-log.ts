@@ -27,6 +27,10 @@ const MEMORY_MAX = 5_000;
 const STACK =
   /^(?:goroutine \d+ |created by |\s|[\w./*()[\]-]{1,200}\.[\w*().[\]]{1,200}\(.{0,400}\)$|\/\S{1,400}\.(?:go|s):\d|$)/;
 
+/** Whether a message is a line of a stack trace. */
+export const isStack = ({ logged, message }: Timed): boolean =>
+  logged === null && STACK.test(message.text);
+
 /** What one file has of one host. */
 export class HostLog {
   lines = 0;
@@ -62,10 +66,12 @@ export class HostLog {
   add(timed: Timed, standing: LineRole): void {
     const { message } = timed;
     this.lines += message.lines;
+    // The message that opened this log may be later than the time that was asked for.
+    if (this.previous === null) [this.first, this.last] = [timed, timed];
     this.previous = timed;
     if (timed.guess === this.first.guess && timed.at < this.first.at) this.first = timed;
     if (timed.guess !== this.last.guess || timed.at >= this.last.at) this.last = timed;
-    if (timed.logged === null && STACK.test(message.text)) {
+    if (isStack(timed)) {
       this.#complaints.addFrame(message.text, timed.order);
       return;
     }

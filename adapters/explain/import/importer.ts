@@ -2,14 +2,14 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { type Fields, NO_LOG } from "../../../core/view/index.js";
 import { addStates, Listing, placeLogs, placePeers } from "./cluster/index.js";
 import { ComplaintStore } from "./complaints.js";
-import type { Listed, TimeOptions } from "./containers/index.js";
+import type { Guess, Listed, TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
 import type { HostLog, Timed } from "./host-log.js";
 import { type Matchers, matchersOf } from "./matcher.js";
 import { PASSES } from "./passes.js";
-import type { Findings, Program } from "./program.js";
+import type { Finding, Findings, Program } from "./program.js";
 import { PROGRAMS } from "./programs/table.js";
-import { type Imported, importedOf, type Skipped } from "./records.js";
+import { type Imported, importedOf, type Skipped, startOf, type UnusualLine } from "./records.js";
 import { copiedEntry, FactStore, type Kept, keptOf } from "./series.js";
 import {
   aliasesOf,
@@ -19,6 +19,7 @@ import {
   withoutDuplicates,
 } from "./settle.js";
 import { type FileSink, type Name, uniqueName } from "./sources/index.js";
+import { UnusualLines } from "./unusual.js";
 
 export interface ImportOptions extends TimeOptions {
   /** Tables that are tried before the built-in ones. */
@@ -39,6 +40,11 @@ export class Importer implements FileSink<FileReader> {
   readonly #skipped: Skipped[] = [];
   /** The hosts whose file is empty. */
   readonly #silent: string[] = [];
+  readonly #guesses = new Map<string, readonly Guess[]>();
+  /** What was assumed about the times. */
+  #settled: readonly string[] = [];
+  /** Set in a second reading, which stops at a time. */
+  #cut: { readonly whole: Importer; readonly unusual: UnusualLines } | null = null;
 
   constructor(options: ImportOptions = {}) {
     const { programs = [] } = options;
@@ -47,10 +53,23 @@ export class Importer implements FileSink<FileReader> {
     this.#store = new FactStore(options.factsMax);
   }
 
+  /** After `finish`, an importer for the same files that leaves out the lines after `end`, which is since 1970. */
+  until(end: Micros): Importer {
+    const importer = new Importer(this.#options);
+    importer.#cut = { whole: this, unusual: new UnusualLines(end) };
+    return importer;
+  }
+
   open(name: Name): FileReader {
     const file = uniqueName(this.#names, name.file);
-    return new FileReader({ ...name, file }, this.#options, this.#matchers, (finding, guess) =>
-      this.#store.add(finding, guess),
+    const cut = this.#cut;
+    const guesses = cut === null ? undefined : cut.whole.#guesses.get(file);
+    return new FileReader(
+      { ...name, file },
+      this.#options,
+      this.#matchers,
+      (finding, guess) => this.#store.add(finding, guess),
+      cut && guesses ? { guesses, unusual: cut.unusual } : undefined,
     );
   }
 
@@ -67,7 +86,12 @@ export class Importer implements FileSink<FileReader> {
         this.#silent.push(pathHost);
       return;
     }
-    const logs = [...reader.hosts.values()];
+    this.#guesses.set(file, reader.guesses);
+    const logs = [...reader.hosts.values()].filter(({ previous }) => previous !== null);
+    if (this.#cut !== null && logs.length === 0) {
+      this.skip(file, NO_LOG.later);
+      return;
+    }
     const began = logs.map((log) =>
       mark("log.began", log, log.first, { programs: [...log.programs].sort() }),
     );
@@ -85,7 +109,15 @@ export class Importer implements FileSink<FileReader> {
 
   finish(): Imported {
     const files = this.#files;
-    const assumed = settleTimes(files);
+    const cut = this.#cut;
+    // Years and zones follow from the ends of the files, which only the first reading has seen.
+    const whole = cut?.whole ?? this;
+    if (cut === null) this.#settled = settleTimes(files);
+    const assumed = [...whole.#settled];
+    if (cut?.unusual.isPartial)
+      assumed.push(
+        "there are too many kinds of lines to count all, so unusual ones may be missing",
+      );
     const aliases = aliasesOf(files);
     for (const [alias, host] of [...aliases].slice(0, 10)) {
       if (!alias.startsWith(`${host}.`)) assumed.push(`the lines of ${alias} are those of ${host}`);
@@ -99,18 +131,44 @@ export class Importer implements FileSink<FileReader> {
     const facts = withoutDuplicates(settledFacts(files, kept, aliases));
     const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);
     const read: Findings = { facts, hosts: [...new Set([...named, ...this.#silent])], assumed };
-    const [offset = 0, ...others] = new Set(files.map((file) => file.offset));
+    const [offset = 0, ...others] = new Set(whole.#files.map((file) => file.offset));
     const listing = new Listing(this.#listed);
     const passes =
       this.#listed.length === 0 ? PASSES : [placeLogs, ...PASSES, placePeers, addStates];
     let findings = read;
     for (const pass of passes) findings = pass(findings, listing);
-    return importedOf(
-      findings,
-      this.#skipped,
-      others.length === 0 ? offset : (this.#options.offset ?? 0),
-    );
+    const zone = others.length === 0 ? offset : (this.#options.offset ?? 0);
+    if (cut === null) return importedOf(findings, this.#skipped, zone);
+    const imported = importedOf(withoutLaterStates(findings, cut.unusual.end), this.#skipped, zone);
+    const unusual = cut.unusual.rows().map((row) => ({
+      ...row,
+      at: row.at - startOf(imported),
+      host: this.#hostOf(row, findings.facts),
+    }));
+    return { ...imported, unusual };
   }
+
+  /** Aliases and lists rename hosts. The first line of a log shows which name it has got. */
+  #hostOf({ file, host }: UnusualLine, facts: readonly Finding[]): string {
+    const began = this.#files.find((one) => one.file === file)?.began;
+    const line = began?.find(({ finding }) => finding.host === host)?.finding.entry.line;
+    const isFirst = ({ kind, entry }: Finding): boolean =>
+      kind === "log.began" && entry.file === file && entry.line === line;
+    return facts.find(isFirst)?.host ?? host;
+  }
+}
+
+/** Of a list that was saved after `end`, only the states count that had begun by then. */
+function withoutLaterStates(findings: Findings, end: Micros): Findings {
+  const listed = findings.facts.find(({ kind }) => kind === "cluster.listed")?.at ?? end;
+  const facts = findings.facts.filter(({ at }) => at <= end);
+  if (listed <= end) return { ...findings, facts };
+  const shorten = (fact: Finding): Finding =>
+    fact.kind === "pod.not-ready" || fact.data.isListed === true
+      ? { ...fact, data: { ...fact.data, lasted: Number(fact.data.lasted) - (listed - end) } }
+      : fact;
+  const note = "the lists of nodes and pods are later, so only states that had begun by then count";
+  return { ...findings, facts: facts.map(shorten), assumed: [...findings.assumed, note] };
 }
 
 function mark(kind: string, log: HostLog, timed: Timed, fields: Fields): Kept {

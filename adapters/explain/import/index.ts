@@ -6,7 +6,7 @@ export { importLogs } from "./import.js";
 export { type ImportOptions, importTexts } from "./importer.js";
 export { readTables } from "./message-tables.js";
 export type { Context, Finding, Findings, Message, Pass, Program, Said } from "./program.js";
-export type { Imported, ImportedFile, ImportOrigin, Skipped } from "./records.js";
+export type { Imported, ImportedFile, ImportOrigin, Skipped, UnusualLine } from "./records.js";
 export { redacted } from "./redact.js";
 export { environmentMask, withoutSecrets } from "./secrets.js";
 export { packingOf, scanLines, sourcesAt, TooLarge, Unpacker } from "./sources/index.js";

@@ -119,7 +119,7 @@ const SHAPES: Readonly<Record<string, (number: number) => string>> = {
  * Replaces the names of hosts, members, users, pods and files, addresses, IDs, keys of etcd and whatever looks like a secret. Equal names
  * get equal substitutes, so the explanation stays the same. A name in free text that nothing marks as one is not found.
  */
-export function redacted({ header, records }: Imported): Imported {
+export function redacted({ header, records, unusual }: Imported): Imported {
   const { origin } = header;
   const substitutes = new Substitutes();
   for (const host of new Set([...origin.hosts, ...records.map(({ host }) => host)])) {
@@ -147,6 +147,7 @@ export function redacted({ header, records }: Imported): Imported {
     return text;
   };
   for (const { data } of records) mapTexts(data, learn);
+  mapTexts(unusual, learn);
   const hide = hider(substitutes, files);
   const change = (text: string, key: string): string =>
     (key === "file" ? files.get(text) : undefined) ?? hide(text);
@@ -159,6 +160,7 @@ export function redacted({ header, records }: Imported): Imported {
       host: hide(record.host),
       data: mapTexts(record.data, change),
     })),
+    ...(unusual && { unusual: mapTexts(unusual, change) }),
   };
 }
 

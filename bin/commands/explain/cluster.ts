@@ -1,4 +1,5 @@
 import { tryOthers } from "../../../adapters/explain/what-if/index.js";
+import { HOUR } from "../../../core/kernel/index.js";
 import { formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/analysis/explain/index.js";
 import {
@@ -35,11 +36,15 @@ export function explainCluster(
   flags: WhatIfFlags,
   test: Tester,
 ): void {
-  const problems = problemsIn(timeline);
+  const { moment } = flags;
+  const known = problemsIn(timeline);
+  const end = moment === undefined ? 0 : (at ?? 0) - moment.afterEnd;
+  const past = known.filter(({ to }) => to !== null && end - to > HOUR);
+  const problems = known.filter((one) => !past.includes(one));
   const tests = test(problems);
   const isRebuilt =
     isImported(timeline) && (flags.whatIf === true || flags.saveScenario !== undefined);
-  const rebuilt = isRebuilt ? rebuildOutage(timeline, problems, flags) : null;
+  const rebuilt = isRebuilt ? rebuildOutage(timeline, [...problems, ...past], flags) : null;
   if (flags.json === true) {
     const [first] = problems;
     const isAsked = flags.whatIf === true && first !== undefined;
@@ -55,13 +60,16 @@ export function explainCluster(
           : {};
     const found = problems.flatMap((problem) => jsonOfProblem(timeline, problem, tests));
     const reading = readingOf(timeline);
-    const all = found.length === 0 && isUncertain(timeline) ? [jsonOfNothing(timeline)] : found;
-    const earlier = earlierIn(timeline)
+    const all =
+      found.length === 0 && isUncertain(timeline) ? [jsonOfNothing(timeline, past)] : found;
+    const earlier = [...past, ...earlierIn(timeline)]
       .flatMap((problem) => jsonOfProblem(timeline, problem, tests))
       .map((one) => ({ ...one, isEarlier: true }));
     printProblems(
       [...all, ...earlier].map((one, i) =>
-        i === 0 ? { ...one, ...whatIf, ...(reading && { reading }) } : one,
+        i === 0
+          ? { ...one, ...whatIf, ...(reading && { reading }), ...(moment && { moment }) }
+          : one,
       ),
       timeline.duration,
       flags,
@@ -69,12 +77,13 @@ export function explainCluster(
     return;
   }
   const [worst] = problems;
+  const earlier = past.slice(0, OTHERS_MAX).map((one) => storyOf(timeline, one).sentence);
   const stopped = stoppedUnits(timeline);
   const remark = `Operators have stopped ${listNames(stopped)}.`;
   if (worst === undefined && isUncertain(timeline)) {
-    printStory(timeline, storyOf(timeline));
+    printStory(timeline, storyOfNothing(timeline, past), moment);
     if (rebuilt !== null) printRebuilt(rebuilt, flags);
-    printEarlier(timeline);
+    printEarlier(timeline, earlier);
     printReading(timeline);
     return;
   }
@@ -87,7 +96,7 @@ export function explainCluster(
     return;
   }
   const story = storyOf(timeline, worst, tests);
-  printStory(timeline, story);
+  printStory(timeline, story, moment);
   if (rebuilt !== null) printRebuilt(rebuilt, flags);
   else if (flags.whatIf === true)
     printOutcomes(withProgress(flags.for, (options) => tryOthers(timeline, path, worst, options)));
@@ -104,7 +113,7 @@ export function explainCluster(
     ({ index }) => index >= 0 && plugins.kinds.includes(store.kind(index)),
   );
   if (!isTold) printDaemons(timeline);
-  printEarlier(timeline);
+  printEarlier(timeline, earlier);
   printReading(timeline);
 }
 
@@ -153,9 +162,17 @@ function isUncertain(timeline: Timeline): boolean {
   return isImported(timeline) || storyOf(timeline, null).rootCause.kind === "unknown";
 }
 
+/** The end of a `past` problem may be only its last line, so there is no all-clear after one. */
+function storyOfNothing(timeline: Timeline, past: readonly Problem[]): Story {
+  const story = storyOf(timeline, null);
+  if (past.length === 0) return story;
+  const sentence = "The known problems were last seen over an hour before that time";
+  return { ...story, sentence, lines: [], rootCause: { kind: "unknown", hosts: [], evidence: [] } };
+}
+
 /** The one element of such a log. */
-function jsonOfNothing(timeline: Timeline): object {
-  const { sentence, rootCause, lines, next, notKnown } = storyOf(timeline);
+function jsonOfNothing(timeline: Timeline, past: readonly Problem[]): object {
+  const { sentence, rootCause, lines, next, notKnown } = storyOfNothing(timeline, past);
   const explanation = {
     host: "",
     state: sentence,

@@ -1,6 +1,5 @@
 import { Command } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
-import { isServiceLog } from "../../../core/view/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/analysis/explain/index.js";
 import {
@@ -10,12 +9,7 @@ import {
   storyOfUnit,
   unitNames,
 } from "../../../viz/analysis/incident/index.js";
-import {
-  clockOf,
-  cutShort,
-  ServiceHistory,
-  Timeline,
-} from "../../../viz/analysis/timeline/index.js";
+import { cutShort, ServiceHistory, Timeline } from "../../../viz/analysis/timeline/index.js";
 import {
   accept,
   choosePlan,
@@ -44,7 +38,8 @@ import {
 } from "../import/real-logs.js";
 import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
-import { hostNamed, type Place, parsePlace, some, wrongArgument } from "./place.js";
+import { momentOf, printTime, timesIn } from "./moment.js";
+import { hostNamed, parsePlace, some, wrongArgument } from "./place.js";
 import { printHost, printSteps, printStory } from "./print.js";
 import { type Tester, testerOf, timeOption } from "./test-causes.js";
 
@@ -106,18 +101,32 @@ async function explain(
   const { path, seq } = place;
   const paths = [path, ...more.slice(0, target === undefined ? undefined : -1)];
   const service = await openServiceLog(paths, command, (place.time ?? seq) !== null);
-  const real = service === null ? await openRealLogs(paths, command) : null;
+  let whole: LogHeader | undefined;
+  const until = (header: LogHeader): number => {
+    whole = header;
+    return timesIn(header, place)[0];
+  };
+  const real =
+    service === null
+      ? await openRealLogs(paths, command, place.time === null ? undefined : until)
+      : null;
   const isLog = service !== null || (real === null && fileKind(path) === "log");
   if (isLog || real !== null) refuseScenarioOptions(command);
-  const at =
+  const header =
     place.time === null
       ? null
-      : timeIn((service ?? real)?.header ?? (isLog ? headerOf(path) : null), place);
+      : (whole ?? (service ?? real)?.header ?? (isLog ? headerOf(path) : null));
+  const at = place.time === null ? null : timesIn(header, place)[0];
+  const moment =
+    header?.origin.program === "import" ? momentOf(header, place, real?.unusual) : null;
   const { timeline, cut } =
     service !== null
       ? { timeline: service.timeline(at, seq), cut: null }
       : real !== null
-        ? { timeline: Timeline.of(real.header, upTo(real.records, at)), cut: null }
+        ? {
+            timeline: Timeline.of(real.header, upTo(real.records, real.unusual ? null : at)),
+            cut: null,
+          }
         : isLog
           ? readLog(path, at)
           : { timeline: await runScenario(path, at, options), cut: null };
@@ -131,7 +140,7 @@ async function explain(
       "Leave out the option.",
     );
   }
-  const flags = cut === null ? options : { ...options, cutShort: cut };
+  const flags = { ...options, ...(cut !== null && { cutShort: cut }), ...(moment && { moment }) };
   if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
   const test = await testerOf(timeline, path, isLog, command);
   const history = ServiceHistory.of(timeline);
@@ -149,6 +158,7 @@ async function explain(
     if (why !== null && flags.json === true) printAnswer(jsonOfHost(why), flags);
     else if (why !== null) printHost(timeline, why);
   }
+  if (moment !== null && !isWhole && flags.json !== true) printTime(moment);
 }
 
 /** Whether the last argument names a host or a unit. A shell may have made a long list of files of the others. */
@@ -158,20 +168,6 @@ function isTarget(first: string, more: readonly string[]): boolean {
   if (status === null)
     return /^(?:host|unit)\/|^(?!-$)[^/]*(?<!\.(?:log|json|txt|gz|xz))$/.test(last);
   return status.isDirectory() && more.length === 1 && fileKind(parsePlace(first).path) !== null;
-}
-
-/** In real logs and that of an update service, `@03:11:58` is a time of day. */
-function timeIn(header: LogHeader | null, { path, at, time }: Place): number {
-  const isWall = header !== null && (header.origin.program === "import" || isServiceLog(header));
-  const found = isWall ? (clockOf(header).parse(time ?? "") ?? at) : at;
-  if (found !== null && found >= 0) return found;
-  const example = isWall ? `${clockOf(header).date(0).slice(0, 10)}T23:59` : "1:30:00";
-  return wrongArgument(
-    path,
-    `the time ${time}`,
-    `a time in the log, such as 10m or ${example}`,
-    "",
-  );
 }
 
 function headerOf(path: string): LogHeader {

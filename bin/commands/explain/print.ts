@@ -12,10 +12,13 @@ import {
   type StoryStep,
 } from "../../../viz/analysis/incident/index.js";
 import { clockOf, type Timeline } from "../../../viz/analysis/timeline/index.js";
+import { type Moment, printMoment } from "./moment.js";
 
-export function printStory(timeline: Timeline, story: Story): void {
+/** A moment follows the first sentence, because a long story would push it off the screen. */
+export function printStory(timeline: Timeline, story: Story, moment?: Moment): void {
   const { problem, sentence, steps, lines = [] } = story;
   console.log(`${printable(sentence)}.`);
+  if (moment !== undefined) printMoment(timeline.header, moment);
   if (lines.length > 0) console.log("");
   const clock = clockOf(timeline.header);
   for (const line of lines) {
@@ -50,9 +53,9 @@ function endOf(timeline: Timeline, problem: Story["problem"]): StoryStep[] {
   return [{ index, seq: timeline.store.seq(index), at, host: "", text, role: "step", basis }];
 }
 
-/** Prints the complaints of real logs that have stopped. */
-export function printEarlier(timeline: Timeline): void {
-  const sentences = earlierSentences(timeline);
+/** Prints sentences on `past` problems, and the complaints of real logs that have stopped. */
+export function printEarlier(timeline: Timeline, past: readonly string[]): void {
+  const sentences = [...past, ...earlierSentences(timeline)];
   if (sentences.length > 0) console.log("\nearlier");
   for (const sentence of sentences) console.log(`  ${printable(sentence)}.`);
 }

@@ -25,7 +25,7 @@ test("an imported log is private, intact, and explains the same as its files", a
   expect(direct.out).toContain("shop.service");
   expect(await inProcess("explain", out)).toEqual(direct);
   expect((await inProcess("explain", crash, quiet, "host/web-1")).out).toContain("web-1");
-  expect((await inProcess("explain", `${crash}@06:06:05`)).out).not.toContain("shop.service");
+  expect((await inProcess("explain", `${crash}@06:06:05`)).out).not.toMatch(/failed|expired/i);
   const { out: shown } = await inProcess("report", out, "--redact", "--markdown");
   expect(shown).toContain("host-1");
   expect(shown).not.toContain("billing");

@@ -3,7 +3,7 @@ import { extname } from "node:path";
 import { type Command, InvalidArgumentError } from "commander";
 import type { Imported, ImportOrigin, Skipped } from "../../../adapters/explain/import/index.js";
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
-import type { Diagnostic } from "../../../core/kernel/index.js";
+import type { Diagnostic, LogHeader, Micros } from "../../../core/kernel/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import { accept, collect, refuse } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
@@ -53,6 +53,11 @@ function missingArgument(command: Command): never {
   );
 }
 
+function isPipe(path: string): boolean {
+  const status = statusOf(path);
+  return path === "-" || (status !== null && !status.isFile() && !status.isDirectory());
+}
+
 /** Whether a path may be real logs, and is not surely a scenario or a log of Orrery. */
 function mayBeReal(path: string): boolean {
   const status = statusOf(path);
@@ -67,15 +72,18 @@ function mayBeReal(path: string): boolean {
 /**
  * Reads the real logs that the arguments of a command name, and names the files that were skipped. Returns null if they name a scenario or
  * a log of Orrery, unless that is an imported one to be redacted. Ends the program if nothing can be read.
+ *
+ * @param until - chooses the time after which lines are left out; not called for input that can be read only once
  */
 export async function openRealLogs(
   paths: readonly string[],
   command: Command,
+  until?: (whole: LogHeader) => Micros,
 ): Promise<Imported | null> {
   const [path = "", ...others] = paths;
   const flags = command.opts<RealLogFlags>();
   if (others.length > 0 || mayBeReal(path)) {
-    const imported = await read(paths, flags, command);
+    const imported = await read(paths, flags, command, paths.some(isPipe) ? undefined : until);
     // The reader of scenarios says better what is wrong with one.
     const isMeant = others.length > 0 || !/\.ya?ml$/.test(path);
     if (isMeant || imported.header.origin.files.length > 0)
@@ -104,6 +112,7 @@ async function read(
   paths: readonly string[],
   flags: RealLogFlags,
   command: Command,
+  until?: (whole: LogHeader) => Micros,
 ): Promise<Imported> {
   const missing = paths.filter((path) => path !== "-" && statusOf(path) === null);
   if (missing.length > 0) {
@@ -130,6 +139,7 @@ async function read(
   try {
     return await importLogs(paths, {
       programs,
+      ...(until && { until }),
       onProgress: (file, files, bytes) =>
         screen.show(() => ({
           title: `read ${Math.round(bytes / 1e6)} MB of logs; file ${files}: ${file}`,
@@ -229,8 +239,7 @@ export function pathToShow(
   { redact }: RealLogFlags,
 ): { readonly path?: string } {
   const [path = "-", other] = paths;
-  const isPipe = path === "-" || statusOf(path)?.isFIFO() === true;
-  return isPipe || other !== undefined || redact === true
+  return isPipe(path) || other !== undefined || redact === true
     ? {}
     : { path: path.replace(/(.)\/+$/, "$1") };
 }

@@ -13,6 +13,7 @@ export const NO_LOG = {
   empty: "it is empty",
   otherText: "it is not a log",
   binary: "it is not text",
+  later: "it is not known to begin before that time",
   ofOrrery: "it is a log of Orrery, which can only be opened alone",
 } as const;
 

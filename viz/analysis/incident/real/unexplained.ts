@@ -109,7 +109,9 @@ function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   const count = all.reduce((sum, one) => sum + one.fact.fields.count, 0);
   const from = Math.min(...all.map((one) => one.from));
   const to = Math.max(...all.map((one) => one.to));
-  const lasted = to - from < SECOND ? "" : ` in ${formatDuration(to - from)}`;
+  // In a log that is cut at a time, a burst keeps its whole count, and so needs its whole length.
+  const last = Math.max(...all.map((one) => one.from + one.fact.fields.lasted));
+  const lasted = last - from < SECOND ? "" : ` in ${formatDuration(last - from)}`;
   const least = all.some((one) => one.fact.data.isPartial === true) ? "at least " : "";
   const times =
     countOf(all) < count

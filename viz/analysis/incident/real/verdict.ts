@@ -78,7 +78,7 @@ export function bestLines(
     const source = group[0] && sourceOf(group[0].fact);
     const count = countOf(group);
     const from = group.reduce((at, one) => Math.min(at, one.from), timeline.duration);
-    const to = group.reduce((at, one) => Math.max(at, one.to), 0);
+    const to = group.reduce((at, one) => Math.max(at, one.from + one.fact.fields.lasted), 0);
     const course = COURSES.find((each) => group.some((one) => one.course === each)) ?? "over";
     return source ? [{ ...source, host: group[0]?.host ?? "", count, from, to, course }] : [];
   });
@@ -105,11 +105,17 @@ const mayBeLog = (file: string, reason: string): boolean =>
 
 /** What is not known because logs were skipped, or not read to their end. */
 export function unreadLogs({ header }: Timeline): string[] {
-  const unread = listOf(header.origin, "skipped")
-    .map(fieldsOf)
-    .filter((file) => mayBeLog(textOf(file, "file"), textOf(file, "reason")))
-    .map((file) => printable(textOf(file, "file")));
-  return unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`];
+  const filesWith = (fits: (file: string, reason: string) => boolean): string[] =>
+    listOf(header.origin, "skipped")
+      .map(fieldsOf)
+      .filter((file) => fits(textOf(file, "file"), textOf(file, "reason")))
+      .map((file) => printable(textOf(file, "file")));
+  const unread = filesWith(mayBeLog);
+  const later = filesWith((_, reason) => reason === NO_LOG.later);
+  return [
+    ...(unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`]),
+    ...(later.length === 0 ? [] : [`what preceded ${listNames(later)}: no line is of that time`]),
+  ];
 }
 
 const UNDECIDED = [

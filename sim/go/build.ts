@@ -12,7 +12,7 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { BUILT, type GoProgram } from "./built.js";
 import { cacheFolder, prune, sha256 } from "./cache.js";
 import { blamedIn, failureOf, importsOf } from "./failure.js";
@@ -29,9 +29,17 @@ import { BuildError, type Package, Toolchain } from "./toolchain.js";
  */
 export async function buildGo(path: string, what: "main" | "tests" = "main"): Promise<string> {
   const real = realpathSync(path);
-  const [folder, target] = statSync(real).isFile()
-    ? [dirname(real), `./${basename(real)}`]
-    : [real, "."];
+  if (!statSync(real).isFile()) return buildIn(real, ".", what);
+  // `go run FILE` takes the module of the working directory, which need not be that of the file.
+  return buildIn(dirname(real), `./${basename(real)}`, what).catch((error) =>
+    dirname(real) === resolve()
+      ? Promise.reject(error)
+      : buildIn(resolve(), `./${relative(".", real)}`, what).catch(() => Promise.reject(error)),
+  );
+}
+
+async function buildIn(folder: string, target: string, what: "main" | "tests"): Promise<string> {
+  const real = join(folder, target);
   const work = mkdtempSync(join(cacheFolder("work"), "build-"));
   const progress = new Progress(basename(real));
   try {

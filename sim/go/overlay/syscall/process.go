@@ -96,7 +96,8 @@ func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (uintptr, uintptr, Errno) {
 	if errno, hasFailed := err.(Errno); hasFailed {
 		return ^uintptr(0), 0, errno
 	}
-	return result, 0, 0
+	// On amd64 the second result is the register of the third argument, and callers of mremap rely on that.
+	return result, a3, 0
 }
 
 //orrery:replace

@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"os"
+	"runtime"
 	"syscall"
 	"time"
 	"unsafe"
@@ -110,6 +111,9 @@ func writableMappings() {
 	shared[3], shared[5] = 'T', 'X'
 	show("cut", file.Truncate(4), file.Truncate(100<<20), shared[:6], file.Close())
 	show("msync", msync(shared), msync(shared[1:]))
+	page := must(writable(must(os.OpenFile("table", os.O_RDWR, 0)), 4096, syscall.MAP_SHARED))
+	moved, size, errno := syscall.Syscall6(syscall.SYS_MREMAP, uintptr(unsafe.Pointer(&page[0])), 4096, 8192, 1, 0, 0)
+	show("mremap", *(*byte)(unsafe.Pointer(moved)), size == 8192 || runtime.GOARCH == "arm64", errno)
 	shared[90<<20] = 'F'
 	far := make([]byte, 1)
 	show("far", syscall.Munmap(shared), both(must(os.Open("table")).ReadAt(far, 90<<20)), far)

@@ -15,7 +15,7 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const STARTED = {
   // The pool of threads expects it beside its own file.
   "chunks/worker": "sim/campaign/worker.ts",
-  "chunks/programs": "adapters/check/programs/thread.ts",
+  "chunks/programs": "adapters/programs/thread.ts",
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
   "chunks/service-worker": "sim/plan/service-worker.ts",
   "bench/alone": "bench/alone.ts",

@@ -6,7 +6,7 @@ import (
 	"unsafe"
 )
 
-// The other side is in adapters/check/programs/go.
+// The other side is in adapters/programs/go.
 var host = js.Global().Get("orrery")
 
 //go:wasmimport orrery caller

@@ -1,0 +1,68 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, expect, inject, test } from "vitest";
+
+/** The `bin` folder of another Node than the one that runs the tests. */
+const NEW_NODE = process.env.ORRERY_NEW_NODE ?? "";
+
+const folder = mkdtempSync(join(tmpdir(), "orrery-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function file(name: string, text: string): string {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+/** Runs a program, and returns the exit status and the log. */
+function run(node: string, options: readonly string[], program: string, ...more: string[]) {
+  const log = join(mkdtempSync(join(folder, "run-")), "run.orlog");
+  const words = [inject("program"), "run", "--program", program, "--seed", "1", "--out", log];
+  const { status, stdout } = spawnSync(node, [...options, ...words, ...more], {
+    cwd: folder,
+    encoding: "utf8",
+  });
+  return { status, stdout, log: readFileSync(log, "utf8") };
+}
+
+const CALM = ["--no-etcd", "--faults", "none", "--json"];
+
+test.skipIf(NEW_NODE === "").each([
+  ["etcd and gRPC", "lock"],
+  ["HTTP", "payment"],
+  ["files", "torn-record"],
+])("a program with %s has the same log on two versions of Node", (_, sample) => {
+  const program = fileURLToPath(
+    new URL(`../../../scenarios/programs/${sample}/right.mjs`, import.meta.url),
+  );
+  const { log } = run(process.execPath, [], program);
+  expect(log).toContain("program.said");
+  const other = run(join(NEW_NODE, "node"), [], program).log.split("\n");
+  for (const [i, line] of log.split("\n").entries()) expect(other[i]).toBe(line);
+});
+
+test.each(["fs.future", "globalThis.future"])("%s of a later Node is refused", (what) => {
+  const later = file(
+    "later.cjs",
+    `for (const owner of [require("fs"), globalThis])
+    Object.defineProperty(owner, "future", { value() {}, configurable: true });`,
+  );
+  const program = file("future.mjs", `import fs from "node:fs"; try { ${what}() } catch {}`);
+  const { status, stdout } = run(process.execPath, ["--require", later], program, ...CALM);
+  expect(stdout).toContain(`used ${what} at future.mjs:1`);
+  expect(status).toBe(1);
+});
+
+test("Temporal has the host's clock", ({ skip }) => {
+  const options = "Temporal" in globalThis ? [] : ["--harmony-temporal"];
+  skip(spawnSync(process.execPath, [...options, "-e", "Temporal"]).status !== 0);
+  const program = file(
+    "temporal.mjs",
+    `const { Now } = Temporal;
+    console.log("now", Now.instant().epochMilliseconds - Date.now(), Now.plainDateISO("UTC").year, Now.zonedDateTimeISO("UTC").year);
+    setInterval(() => {}, 9000);`,
+  );
+  expect(run(process.execPath, options, program, ...CALM).log).toContain("now 0 2017 2017");
+});

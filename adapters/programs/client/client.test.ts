@@ -1,0 +1,81 @@
+import { cpSync, writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
+import { type Cluster, cluster, linearizable } from "../../check/cluster/index.js";
+
+const { at } = scratch();
+const STORE = new URL("testing/store.mjs", import.meta.url);
+const HTTP = { ports: [5000], write: "PUT /{key} {value}", read: "GET /{key}" };
+const REDIS = { ports: [5001], write: "SET {key} {value}", read: "GET {key}" };
+const PAIR = { ...HTTP, ports: [5000, 5100] };
+
+/** The lines are called etcd and second. */
+function checkout(name: string, traits: string[]): string {
+  cpSync(STORE, at(`${name}/store.mjs`));
+  const lines = traits.map((trait, i) => `${["etcd", "second"][i]}: node store.mjs ${trait}`);
+  writeFileSync(at(`${name}/Procfile`), lines.join("\n"));
+  return at(`${name}/Procfile`);
+}
+
+const crashing = (host: string) =>
+  cluster({
+    etcd: false,
+    duration: "50s",
+    faults: { plan: [{ at: "10s", for: "1s", kind: "crash", host }] },
+  });
+
+const outcomeOf = (subject: Cluster): Promise<string> =>
+  subject.check({ seed: 1, faults: "0", tested: true }).then(
+    ({ workload }) => `audited ${workload?.audited}`,
+    ({ message }) => message,
+  );
+
+test.each([
+  [[""], HTTP, /^audited 1/],
+  [[""], REDIS, /^audited 1/],
+  [["", ""], PAIR, /^audited 1/],
+  [["", "lags"], PAIR, /^audited 1/],
+  [["", "redirects"], PAIR, /^audited 1/],
+  [["", "forwards"], PAIR, /^audited 1/],
+  [["forgets"], HTTP, /^the write "PUT .*", which etcd confirmed at .*, was lost: etcd lost power/],
+  [["forgets"], REDIS, /^the write "SET .* was lost/],
+  [["forgets", ""], PAIR, /^the write .* which etcd confirmed/],
+  [["hangs"], HTTP, /^no new write .*no reply within 5 s/],
+  [["hangs", ""], PAIR, /^etcd, which alone may have .* did not reply/],
+  [["deaf", ""], PAIR, /^a server did not listen again/],
+  [[""], { ...HTTP, ports: [5050] }, /no server listens on port 5050.*open ports: etcd:5000/s],
+  [[""], { ...HTTP, read: "GET /v1/{key}" }, /no write could be read back.*"GET .v1.* got "404"/s],
+  [[""], { ...HTTP, read: "GET /page" }, /has no pages/],
+  [["", "strays"], PAIR, /second has not joined.*dialled port 5555/s],
+])("the servers %j with %j give %s", async (traits, workload, outcome) => {
+  expect(
+    await outcomeOf(crashing("etcd").procfile(checkout("one", traits)).workload(workload)),
+  ).toMatch(outcome);
+});
+
+test("the client reaches each copy of a program, and finds that they are not one register", async () => {
+  const copies = crashing("app-1").program("app.service", STORE, {
+    copies: 2,
+    environment: { PORT: "5000" },
+  });
+  expect(await outcomeOf(copies.workload(HTTP))).toBe("audited 1");
+  const shared = copies
+    .workload({ ...HTTP, registers: true })
+    .always("one register", linearizable());
+  expect(await outcomeOf(shared)).toMatch(/no order of the operations explains/);
+});
+
+test.each([
+  ["", /^audited 1/],
+  ["forgets", /which second confirmed.*was lost.*upgraded/],
+])(
+  "an upgrade to a checkout that %j keeps the data beside the source: %s",
+  async (trait, outcome) => {
+    checkout("next", ["", trait]);
+    const subject = crashing("etcd").procfile(checkout("first", ["", ""]), {
+      upgradeTo: at("next"),
+      rollback: false,
+    });
+    expect(await outcomeOf(subject.workload(PAIR))).toMatch(outcome);
+  },
+);

@@ -1,0 +1,153 @@
+import { connect } from "node:net";
+import { type Generator, type Micros, nextBelow, SECOND } from "../../../core/kernel/index.js";
+import type { Workload } from "../../../sim/scenario/index.js";
+import { ProgramNetwork } from "../net/index.js";
+import type { Process } from "../runtime/index.js";
+import { type Reply, send, withPath } from "./protocols.js";
+
+/** A port of the workload, on a host that has opened it. */
+export interface Server {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface Entry {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** A request with its reply. */
+export interface Exchange extends Reply, Entry {
+  readonly request: string;
+  /** The one that replied, after all redirects. */
+  readonly server: Server;
+  readonly at: Micros;
+}
+
+const TIMEOUT: Micros = 5 * SECOND;
+const REDIRECTS_MAX = 5;
+const QUOTED_MAX = 160;
+
+/** Whether a reply has a value. It is a new word, so no format needs to be parsed. */
+export const shows = ({ outcome, text }: Reply, value: string): boolean =>
+  outcome === "ok" && (text.includes(value) || text.includes(btoa(value)));
+
+/** `"GET /a" at node1:8001 got "404 not found"` */
+export function describeExchange({ request, server, text }: Exchange): string {
+  const line = text.replace(/\s+/g, " ").trim();
+  return `"${request}" at ${server.host}:${server.port} got "${line.length > QUOTED_MAX ? `${line.slice(0, QUOTED_MAX)}…` : line}"`;
+}
+
+/** Sends the requests of a workload, each on a new connection and only once. */
+export class Client {
+  readonly network: ProgramNetwork;
+  readonly #random: Generator;
+  readonly #known = new Map<string, Server>();
+  #entries = 0;
+
+  constructor(
+    readonly process: Process,
+    readonly workload: Workload,
+  ) {
+    this.network = ProgramNetwork.of(process);
+    this.#random = process.run.generator("workload");
+  }
+
+  get now(): Micros {
+    return this.process.run.at;
+  }
+
+  /** All that have listened so far. Each is the same object at each call. */
+  get servers(): Server[] {
+    return this.network.openedPorts
+      .filter(({ port }) => this.workload.ports.includes(port))
+      .map(({ host, port }) => this.#server(host, port));
+  }
+
+  /** Whether one read returns all values. */
+  get readsList(): boolean {
+    return !/\{(?:key|value)\}/.test(this.workload.read);
+  }
+
+  below(limit: number): number {
+    return nextBelow(this.#random, limit);
+  }
+
+  sleep(time: Micros): Promise<void> {
+    return new Promise((resume) => this.process.enter(resume, this.now + Math.max(0, time)));
+  }
+
+  record(kind: string, data: Readonly<Record<string, unknown>>): void {
+    this.process.run.record(this.process.host, kind, { unit: "", ...data });
+  }
+
+  /** Eight letters and digits are valid in URLs, in JSON and as base64. */
+  newEntry(): Entry {
+    const number = String(++this.#entries).padStart(6, "0");
+    return { key: `kq${number}`, value: `vq${number}` };
+  }
+
+  write(server: Server, entry: Entry = this.newEntry()): Promise<Exchange> {
+    return this.#ask(server, this.workload.write, entry);
+  }
+
+  read(server: Server, entry: Entry): Promise<Exchange> {
+    return this.#ask(server, this.workload.read, entry);
+  }
+
+  #server(host: string, port: number): Server {
+    const server = this.#known.get(`${host}:${port}`) ?? { host, port };
+    this.#known.set(`${host}:${port}`, server);
+    return server;
+  }
+
+  async #ask(first: Server, template: string, { key, value }: Entry): Promise<Exchange> {
+    const request = template.replaceAll("{key}", key).replaceAll("{value}", value);
+    let [server, line] = [first, request];
+    for (let redirects = 0; ; redirects++) {
+      const reply = await this.#send(server, line);
+      const next = redirects < REDIRECTS_MAX ? this.#target(server, reply) : null;
+      if (next === null) return { ...reply, key, value, request, server, at: this.now };
+      [server, line] = [next.server, withPath(line, next.path)];
+    }
+  }
+
+  #target(
+    from: Server,
+    { location }: Reply,
+  ): { readonly server: Server; readonly path: string } | null {
+    const base = `http://localhost:${from.port}`;
+    // Go servers often know their peers only as `:8001`.
+    const url = location?.replace("//:", "//localhost:");
+    if (url === undefined || !URL.canParse(url, base)) return null;
+    const { hostname, port, pathname, search } = new URL(url, base);
+    const node = this.network.find(this.process, hostname)?.node;
+    if (node === undefined) return null;
+    const isNamed = ({ host }: Server): boolean =>
+      node === this.process.node || host === this.process.run.simulation.name(node);
+    const to = [from, ...this.network.openedPorts].find(
+      (each) => each.port === Number(port || 80) && isNamed(each),
+    );
+    return to === undefined
+      ? null
+      : { server: this.#server(to.host, to.port), path: pathname + search };
+  }
+
+  async #send({ host, port }: Server, line: string): Promise<Reply> {
+    const socket = connect(port, host);
+    const given = this.workload.headers.map((header) => header.split(/:\s*(.*)/s, 2));
+    const headers = { host: `localhost:${port}`, ...Object.fromEntries(given) };
+    let timer: NodeJS.Timeout | undefined;
+    const reply = await new Promise<Reply>((done) => {
+      const text = `no reply within ${TIMEOUT / SECOND} s`;
+      timer = setTimeout(() => done({ outcome: "silent", text }), TIMEOUT / 1000);
+      socket.on("error", ({ code, message }: NodeJS.ErrnoException) =>
+        done({ outcome: code === "ECONNREFUSED" ? "closed" : "silent", text: code ?? message }),
+      );
+      send(socket, line, headers, done);
+    });
+    clearTimeout(timer);
+    socket.destroy();
+    return reply;
+  }
+}

@@ -1,0 +1,188 @@
+import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { type Client, describeExchange, type Exchange, type Server, shows } from "./client.js";
+
+/** Servers have so long to form their cluster. */
+const PATIENCE: Micros = 30 * SECOND;
+/** A process has started once it is this old. */
+const SETTLED: Micros = 4 * SECOND;
+/** If every server has failed so often, none waits for another. A start of a large program takes a second of CPU. */
+const FAILURES_MAX = 3;
+/** More than a run writes, so that a list which is cut into pages shows now, and is not taken for a loss. */
+const LIST_LENGTH = 400;
+const LINE_MAX = 300;
+
+/** The latest process of a host. */
+interface Life {
+  readonly module: string;
+  readonly startedAt: Micros;
+  isRunning: boolean;
+  /** Of the processes that have failed in a row. */
+  failures: number;
+  ending: string;
+  lastLine: string;
+}
+
+/** Finds out whether the servers and the requests work at all, in a run without faults. */
+export class FirstRun {
+  readonly #lives = new Map<string, Life>();
+  readonly #writes = new Map<Server, Exchange>();
+  readonly #reads = new Map<Server, Exchange>();
+
+  constructor(private readonly client: Client) {}
+
+  fact({ kind, host, at, data }: LogRecord): void {
+    const fields = fieldsOf(data);
+    const life = this.#lives.get(host);
+    if (kind === "program.started") {
+      const module = textOf(fields, "module");
+      this.#lives.set(host, {
+        failures: 0,
+        ending: "",
+        lastLine: "",
+        ...life,
+        module,
+        startedAt: at,
+        isRunning: true,
+      });
+    }
+    if (life === undefined) return;
+    if (kind === "program.printed")
+      life.lastLine = textOf(fields, "text").trim().slice(0, LINE_MAX) || life.lastLine;
+    if (kind !== "program.ended") return;
+    life.isRunning = false;
+    life.failures = fields.code === 0 ? 0 : life.failures + 1;
+    life.ending =
+      textOf(fields, "error") ||
+      `status ${fields.code ?? fields.signal}${life.lastLine && ` after "${life.lastLine}"`}`;
+  }
+
+  /** Returns what is wrong and the evidence, in lines; none if all works. */
+  async run(): Promise<string[]> {
+    const { client } = this;
+    await client.sleep(SETTLED);
+    for (; ; await client.sleep(SECOND)) {
+      await Promise.all(client.servers.map((server) => this.#try(server)));
+      const problem = this.#problemOfServers();
+      const lives = [...this.#lives.values()];
+      const isHopeless =
+        lives.length > 0 &&
+        client.servers.length === 0 &&
+        lives.every(({ failures }) => failures >= FAILURES_MAX);
+      if (problem !== null && client.now < PATIENCE && !isHopeless) continue;
+      const found = problem ?? (await this.#problemOfRequests());
+      return found === null ? [] : [`Even without faults, ${found}.`, ...this.#evidence()];
+    }
+  }
+
+  async #try(server: Server): Promise<void> {
+    if (this.#writes.get(server)?.outcome !== "ok")
+      this.#writes.set(server, await this.client.write(server));
+    for (const write of this.#confirmed) {
+      if (!this.#serves(server)) this.#reads.set(server, await this.client.read(server, write));
+    }
+  }
+
+  get #confirmed(): Exchange[] {
+    return [...this.#writes.values()].filter(({ outcome }) => outcome === "ok");
+  }
+
+  #serves(server: Server): boolean {
+    const read = this.#reads.get(server);
+    return read !== undefined && shows(read, read.value);
+  }
+
+  #isSettled({ isRunning, startedAt }: Life): boolean {
+    return isRunning && this.client.now - startedAt >= SETTLED;
+  }
+
+  #problemOfServers(): string | null {
+    const { servers, network, workload, process } = this.client;
+    const { allowUntested = [] } = process.run.simulation.scenario;
+    for (const [host, life] of this.#lives) {
+      const isJob = life.ending !== "" && life.failures === 0;
+      if (isJob || allowUntested.includes(host) || allowUntested.includes(life.module)) continue;
+      if (!this.#isSettled(life))
+        return `${host} does not stay up; check its arguments and variables`;
+    }
+    const closed = workload.ports.filter((port) => servers.every((each) => each.port !== port));
+    if (closed.length > 0 && (servers.length === 0 || !allowUntested.includes("ports")))
+      return `no server listens on port ${closed.join(" or ")}; check the ports`;
+    if (this.#confirmed.length === 0)
+      return "no write was confirmed; check the request, and that the servers find each other";
+    if (!servers.some((server) => this.#serves(server)))
+      return "no write could be read back; check both requests";
+    for (const server of servers) {
+      const { host, port } = server;
+      if (allowUntested.includes(host) || servers.length === 1) continue;
+      const replies = [this.#writes.get(server), this.#reads.get(server)];
+      if (replies.every((reply) => reply?.outcome === "silent"))
+        return `${host} does not answer on port ${port}; check the ports`;
+      if (network.hasPeer(host) && (this.#serves(server) || network.vainPortsOf(host).length === 0))
+        continue;
+      if (!this.#serves(server) || network.vainPortsOf(host).length > 0)
+        return `${host} has not joined the other servers; check their addresses, or allow ${host} as untested`;
+    }
+    return null;
+  }
+
+  async #problemOfRequests(): Promise<string | null> {
+    const { client } = this;
+    const read = [...this.#reads].find(([server]) => this.#serves(server))?.[1];
+    const first = this.#confirmed.find(({ value }) => value === read?.value);
+    if (read === undefined || first === undefined) throw new Error("no server has shown a write");
+    const echo = await client.read(read.server, client.newEntry());
+    this.#reads.set(read.server, echo);
+    if (shows(echo, echo.value))
+      return "a read shows a value that was never written, so no loss could show; take {value} out of it";
+    let last = first;
+    for (
+      let count = client.readsList ? LIST_LENGTH : 1;
+      count > 0 && client.now < PATIENCE;
+      count--
+    ) {
+      const write = await client.write(first.server);
+      if (write.outcome === "ok") last = write;
+    }
+    // The newest comes first, because a server that lags still has the oldest.
+    for (const write of [last, first]) {
+      if (await this.#waitFor(read.server, write)) continue;
+      return `the read does not show the confirmed ${write.value} after several writes; give both requests a {key}, or read a whole list that has no pages`;
+    }
+    return null;
+  }
+
+  async #waitFor(server: Server, write: Exchange): Promise<boolean> {
+    const { client } = this;
+    for (const end = client.now + PATIENCE / 2; client.now < end; await client.sleep(SECOND)) {
+      this.#reads.set(server, await client.read(server, write));
+      if (this.#serves(server)) return true;
+    }
+    return false;
+  }
+
+  #evidence(): string[] {
+    const { network, workload } = this.client;
+    const exchanges = [...this.#writes.values(), ...this.#reads.values()].map(describeExchange);
+    const lives = [...this.#lives].sort(([a], [b]) => (a < b ? -1 : 1));
+    return [
+      ...(exchanges.length > 0
+        ? exchanges
+        : [`"${workload.write}" could not be sent to port ${workload.ports.join(", ")}`]),
+      `open ports: ${
+        network.openedPorts
+          .map(({ host, port }) => `${host}:${port}`)
+          .sort()
+          .join(", ") || "none"
+      }`,
+      ...lives.flatMap(([host, life]) => [
+        life.ending !== "" && !this.#isSettled(life)
+          ? `${host} ended with ${life.ending}`
+          : `${host} ${life.lastLine === "" ? "printed nothing" : `last printed "${life.lastLine}"`}`,
+        ...network
+          .vainPortsOf(host)
+          .map((port) => `${host} dialled port ${port}, which no server has opened`),
+      ]),
+    ];
+  }
+}

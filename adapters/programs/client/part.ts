@@ -1,0 +1,48 @@
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import type { AuditResult } from "../../../sim/campaign/index.js";
+import type { Part } from "../runtime/index.js";
+import { Audit } from "./audit.js";
+import { Client } from "./client.js";
+import { FirstRun } from "./first-run.js";
+import { writeUntil } from "./traffic.js";
+
+/** From the last fault to the audit, so that hosts have booted. */
+const RECOVERY: Micros = 5 * SECOND;
+/** With less time after the last fault, a service that has not recovered proves nothing. */
+const CALM_MIN: Micros = 15 * SECOND;
+
+export const client: Part = {
+  begin(run) {
+    const { workload } = run.simulation.scenario;
+    if (workload === undefined) return {};
+    const own = new Client(run.daemon(run.simulation.nodeNamed(workload.host)), workload);
+    const firstRun = workload.isFirstRun ? new FirstRun(own) : null;
+    own.process.enter(async () => {
+      const result = await (firstRun === null ? writeAndAudit(own) : firstRun.run().then(resultOf));
+      own.record("program.audited", { ...result });
+    });
+    return { fact: (record) => firstRun?.fact(record) };
+  },
+};
+
+function resultOf(problems: readonly string[]): AuditResult {
+  return {
+    outcome: problems.length === 0 ? "ready" : "unfit",
+    detail: problems.join("\n"),
+    servers: [],
+  };
+}
+
+async function writeAndAudit(own: Client): Promise<AuditResult> {
+  const { scenario, plan } = own.process.run.simulation;
+  const { duration, faults } = scenario;
+  const usual = faults.kind === "budget" ? faults.budget.until : Math.floor(duration / 2);
+  const calmFrom = Math.max(usual, ...plan.faults.map((fault) => fault.at + fault.duration));
+  const firstFault = Math.min(usual, ...plan.faults.map(({ at }) => at));
+  const listening = own.sleep(firstFault).then(() => own.servers.length);
+  const writes = await writeUntil(own, Math.min(calmFrom, duration - CALM_MIN));
+  if (duration - calmFrom < CALM_MIN)
+    return { outcome: "unknown", detail: "the faults ended too late for an audit", servers: [] };
+  await own.sleep(calmFrom + RECOVERY - own.now);
+  return new Audit(own, writes, await listening).run(duration - SECOND);
+}

@@ -1,0 +1,76 @@
+import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { type Client, type Exchange, type Server, shows } from "./client.js";
+
+/** Longest pause of a writer, for each server. With bursts that makes about six writes a second, so that a log outgrows a page. */
+const PAUSE: Micros = 500 * MILLISECOND;
+/** Writes that are sent together find races and mistakes of group commits. */
+const BURST = { oneIn: 4, size: 3 } as const;
+/** A new key bounds the writes of unknown outcome that the search for an order must place. */
+const REGISTER_LIFE: Micros = 5 * SECOND;
+
+/** Writes to all servers until a time, and returns the confirmed writes. */
+export async function writeUntil(client: Client, until: Micros): Promise<Exchange[]> {
+  const confirmed: Exchange[] = [];
+  const registers = new Map<string, string[]>();
+  const accepts = new Map<Server, boolean>();
+  // A leader whose followers refuse writes gets their share too.
+  const sharers = (server: Server): number =>
+    (accepts.get(server) ? [...accepts.values()].filter(Boolean) : client.servers).length;
+  const write = async (server: Server): Promise<void> => {
+    const sent = client.now;
+    const reply = await client.write(server);
+    accepts.set(server, reply.outcome === "ok");
+    if (reply.outcome !== "ok") return;
+    confirmed.push(reply);
+    client.record("program.confirmed", { server: reply.server.host, request: reply.request, sent });
+  };
+  const repeat = async (server: Server, step: () => Promise<unknown>): Promise<void> => {
+    while (client.now < until) {
+      await step();
+      await client.sleep(Math.min(client.below(PAUSE * sharers(server)), until - client.now));
+    }
+  };
+  const loops = new Map<Server, Promise<unknown>>();
+  for (; client.now < until; await client.sleep(PAUSE)) {
+    for (const server of client.servers.filter((each) => !loops.has(each))) {
+      const burst = (): Promise<unknown> => {
+        const length = client.below(BURST.oneIn) === 0 ? BURST.size : 1;
+        return Promise.all(Array.from({ length }, () => write(server)));
+      };
+      const ofRegisters =
+        client.workload.registers &&
+        repeat(server, () => exerciseRegister(client, server, registers));
+      loops.set(server, Promise.all([repeat(server, burst), ofRegisters]));
+    }
+  }
+  await Promise.all(loops.values());
+  return confirmed;
+}
+
+/** Writes or reads a shared key, with the claims that `linearizable` reads. @param registers - the values that each key was sent */
+async function exerciseRegister(
+  client: Client,
+  server: Server,
+  registers: Map<string, string[]>,
+): Promise<void> {
+  const key = `rq${String(Math.floor(client.now / REGISTER_LIFE)).padStart(6, "0")}`;
+  const sent = registers.get(key) ?? [];
+  registers.set(key, sent);
+  const say = (what: string, value: object): void =>
+    client.record("program.said", { what, value: JSON.stringify(value) });
+  let reader = server;
+  if (client.below(2) === 0) {
+    const { value } = client.newEntry();
+    sent.push(value);
+    say("call", { op: "write", key, value, id: value, at: server.host });
+    if ((await client.write(server, { key, value })).outcome !== "ok") return;
+    say("return", { id: value });
+    // A read is most likely stale right after a write.
+    reader = client.servers[client.below(client.servers.length)] ?? server;
+  }
+  const { value: id } = client.newEntry();
+  say("call", { op: "read", key, id, at: reader.host });
+  const reply = await client.read(reader, { key, value: id });
+  if (reply.outcome === "ok" || reply.outcome === "missing")
+    say("return", { id, value: sent.findLast((value) => shows(reply, value)) ?? null });
+}

@@ -1,0 +1,338 @@
+import fs from "node:fs";
+import { basename, resolve } from "node:path";
+import {
+  chance,
+  type Generator,
+  type Micros,
+  type NodeIndex,
+  nextBelow,
+} from "../../../core/kernel/index.js";
+import type { Span } from "../../../sim/scenario/index.js";
+import { NO_SITE, type Process, type ProgramRun, type Site } from "../runtime/index.js";
+import { integerOf, writes } from "./arguments.js";
+import { Errno, fileError, unless } from "./errors.js";
+import type { FileNode } from "./file-node.js";
+import { type Inode, Journal, type NameChange } from "./journal.js";
+import { OpenFile } from "./open-file.js";
+import { Overlay, type Place, realContent } from "./overlay.js";
+import { SharedMappings } from "./shared-mapping.js";
+import { areEqual } from "./sparse.js";
+
+/** Above the descriptors that a shared package may have opened for real while it loaded. */
+const FIRST_DESCRIPTOR = 10_000;
+
+/** The time of a call in Node's pool of threads, µs. */
+const CALL: Span = { low: 30, high: 300 };
+
+export const CERTAIN_PPM = 1_000_000;
+
+const { O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_TRUNC, S_IFREG } = fs.constants;
+
+/** Gives a name to a node, or with null removes the name and all below it. */
+export type SetName = (place: Place, node: FileNode | null) => void;
+
+/** What a power loss has done to a file. */
+export interface Loss {
+  readonly path: string;
+  readonly how: "missing" | "returned" | "empty" | "older" | "torn";
+  /** The last change of its name or data. */
+  readonly last: LastChange | undefined;
+}
+
+interface LastChange {
+  readonly call: string;
+  readonly at: Micros;
+  readonly site: Site;
+  /** The first rename or removal after a write. The missing sync mostly belongs just before it. */
+  next?: LastChange;
+}
+
+/** A power loss or a fault of the disk gets a fact for so many files. */
+export const REPORTED_MAX = 5;
+
+/** The disk of one host. Every change goes through here, so that the journal knows of it. */
+export class Disk {
+  /** The unit that changed it last. */
+  writer = "";
+  readonly #run: ProgramRun;
+  readonly #node: NodeIndex;
+  readonly #random: Generator;
+  readonly #journal = new Journal();
+  readonly #overlay = new Overlay(this.#journal);
+  readonly mapped = new SharedMappings(this.#journal, (inode) => {
+    this.#journal.advance(this.#run.at);
+    this.#journal.wrote(this.#run.at, inode);
+    this.#lastChanges.set(inode, { call: "store to its mapping", at: this.#run.at, site: NO_SITE });
+  });
+  readonly #open = new Map<number, OpenFile>();
+  /** Of names by their paths, and of data by its inode. A change of the name replaces that of the data. */
+  readonly #lastChanges = new Map<string | Inode, LastChange>();
+  /** The files whose failure the log has, by the ID of the fault. */
+  readonly #failed = new Map<number, Set<string>>();
+  #descriptors = FIRST_DESCRIPTOR;
+  #hasLostPower = false;
+  /** Of the call that is under way. */
+  #site: Site = NO_SITE;
+
+  constructor(run: ProgramRun, node: NodeIndex) {
+    this.#run = run;
+    this.#node = node;
+    this.#random = run.generator(`files ${node}`);
+  }
+
+  get overlay(): Overlay {
+    if (this.#hasLostPower) this.#overlay.restore();
+    this.#hasLostPower = false;
+    return this.#overlay;
+  }
+
+  /** Draws how long an asynchronous call takes. */
+  latency(isSync: boolean): Micros {
+    const draw = ({ low, high }: Span): Micros => low + nextBelow(this.#random, high - low + 1);
+    if (!isSync) return draw(CALL);
+    const { scenario, activeFaults } = this.#run.simulation;
+    let time = draw(scenario.hosts[this.#node]?.disk.fsync ?? CALL);
+    for (const fault of activeFaults.values())
+      if (fault.kind === "slow-disk" && fault.host === this.#node) time += draw(fault.delay);
+    return Math.max(1, time);
+  }
+
+  /** Undefined for a descriptor that is not the simulation's. @throws EBADF */
+  file(owner: Process, fd: number, syscall: string): OpenFile | undefined {
+    const file = this.#open.get(integerOf("fd", fd));
+    if (fd < FIRST_DESCRIPTOR || file?.owner === owner) return file;
+    throw fileError("EBADF", syscall);
+  }
+
+  /** @throws Errno */
+  open(owner: Process, path: string, flags: number, mode: number): OpenFile {
+    const { overlay } = this;
+    if (writes(flags)) {
+      // Stored logs have the error of a fault even where the path is wrong too.
+      const old = unless(() => overlay.find(path).node);
+      if (old === undefined || old.isFile || old.isDirectory)
+        this.#begin(owner, "open", resolve(path), old === undefined);
+    }
+    const place = this.#placeToOpen(path, flags);
+    const node = place.node ?? overlay.create(S_IFREG | (mode & ~owner.umask));
+    if (writes(flags)) this.#noteInherited(owner, place);
+    if (node.isFile && writes(flags)) overlay.ownData(node);
+    if (place.node === null) this.changeNames(owner, "open", place.path, (set) => set(place, node));
+    else if (flags & O_CREAT && flags & O_EXCL) throw new Errno("EEXIST");
+    if (flags & O_DIRECTORY && !node.isDirectory) throw new Errno("ENOTDIR");
+    if (node.isLink) throw new Errno("ELOOP");
+    if (node.isDirectory && writes(flags)) throw new Errno("EISDIR");
+    const file = new OpenFile(owner, place.path, node, flags);
+    file.replaces = place.node !== null && node.isFile && (flags & O_TRUNC) !== 0;
+    if (file.replaces) this.#resize(node, 0);
+    return file;
+  }
+
+  /** Gives an open file a descriptor. */
+  add(file: OpenFile): number {
+    this.#open.set(this.#descriptors, file);
+    return this.#descriptors++;
+  }
+
+  /** Returns how many bytes it has written. */
+  write(file: OpenFile, given: Buffer, position: number | null): number {
+    const { owner, path, inode } = file;
+    if (!file.canWrite) throw fileError("EBADF", "write");
+    // A device, such as /dev/null.
+    if (inode === null) return given.length;
+    // A disk that fills up still takes what fits into the last page, and only the next write fails.
+    const room = owner.failsCall ? file.roomFor(given, position) : null;
+    owner.failsCall = file.isFull || (owner.failsCall && room === null);
+    file.isFull = room !== null;
+    const bytes = room === null ? given : given.subarray(0, room);
+    this.#begin(owner, "write", path, true);
+    file.write(bytes, position);
+    this.#journal.wrote(this.#run.at, inode);
+    this.#lastChanges.set(inode, this.#change("write"));
+    if (file.flags & O_DSYNC) this.#journal.sync(inode);
+    return bytes.length;
+  }
+
+  truncate({ owner, path, node, canWrite }: OpenFile, size: number): void {
+    if (!node.isFile || !canWrite) throw fileError("EINVAL", "ftruncate");
+    this.#begin(owner, "ftruncate", path, false);
+    this.#resize(node, size);
+  }
+
+  sync(file: OpenFile): void {
+    const { owner, path, node } = file;
+    if (!node.isFile && !node.isDirectory) throw fileError("EINVAL", "fsync");
+    this.#begin(owner, "fsync", path, false);
+    this.mapped.beforeSync(file);
+    this.#journal.sync(node.data);
+  }
+
+  close(fd: number): void {
+    const file = this.#open.get(fd);
+    this.#open.delete(fd);
+    file?.close();
+    if (file?.replaces) this.#allocate(file.inode);
+  }
+
+  /** The open files that a process has emptied, and not yet written. */
+  emptiedBy(owner: Process): string[] {
+    return [...this.#open.values()]
+      .filter((file) => file.owner === owner && file.replaces && file.node.size === 0)
+      .map(({ path }) => path);
+  }
+
+  /** Closes the files of a process that has ended, or all. */
+  closeAll(owner?: Process): void {
+    if (owner !== undefined) this.mapped.remove(({ file }) => file.owner === owner);
+    for (const [fd, file] of this.#open) if (file.owner === (owner ?? file.owner)) this.close(fd);
+  }
+
+  /** Calls `change`. The names that it sets reach the disk together. @param path - names the call in a fact */
+  changeNames(owner: Process, syscall: string, path: string, change: (set: SetName) => void): void {
+    this.#begin(owner, syscall, resolve(path), !/^(?:unlink|rm|rmdir|rename)$/.test(syscall));
+    if (this.#site !== NO_SITE && /^(?:rename|unlink)$/.test(syscall)) {
+      const next = this.#change(`${syscall} ${basename(path)}`);
+      for (const change of this.#lastChanges.values())
+        if (change.call === "write") change.next ??= next;
+    }
+    const names: NameChange[] = [];
+    let isDone = false;
+    try {
+      change((place, node) => {
+        this.#noteInherited(owner, place);
+        names.push(this.#setName(syscall, place, node));
+      });
+      isDone = true;
+    } finally {
+      // A recursive mkdir can fail halfway.
+      if (isDone || names.length > 0) this.#journal.add(this.#run.at, { kind: "names", names });
+    }
+  }
+
+  /**
+   * The host goes down. Returns the files that are not as their programs left them.
+   *
+   * @param losesPpm - the probability that changes which were not synced are at risk; 0 for an orderly shutdown
+   */
+  shutDown(losesPpm: number, losesMost = false): Loss[] {
+    if (this.#hasLostPower) return [];
+    this.mapped.remove(() => true);
+    const isOrderly = losesPpm < CERTAIN_PPM && !chance(this.#random, losesPpm);
+    const journal = this.#journal;
+    journal.advance(isOrderly ? Number.POSITIVE_INFINITY : this.#run.at);
+    const begun = losesMost ? journal.loseMost() : journal.losePower(this.#random);
+    // The processes end later, and must not close their files in order.
+    for (const file of this.#open.values()) file.close();
+    this.#open.clear();
+    this.#overlay.dropVolatile();
+    const [seen, kept] = [new Map(this.#overlay.tree()), this.#overlay.durableTree()];
+    this.#hasLostPower = !isOrderly;
+    return [...new Set([...seen.keys(), ...kept.keys()])].flatMap((path) => {
+      const entry = seen.get(path);
+      const how = lossOf(entry, kept.get(path), begun);
+      const ofData = entry?.data ? this.#lastChanges.get(entry.data) : undefined;
+      return how === null ? [] : { path, how, last: ofData ?? this.#lastChanges.get(path) };
+    });
+  }
+
+  /** A native run of a Procfile leaves its data in the checkout, where every host finds it. */
+  #noteInherited({ host, unit }: Process, { node, name: file }: Place): void {
+    if (this.#run.simulation.scenario.procfile !== undefined && node?.isFile && node.data === null)
+      this.#run.record(host, "program.file-inherited", { unit, file });
+  }
+
+  #placeToOpen(path: string, flags: number): Place {
+    const { overlay } = this;
+    if (!(flags & O_CREAT)) return overlay.find(path, !(flags & O_NOFOLLOW));
+    if (flags & O_DIRECTORY) throw new Errno("EINVAL");
+    const place = overlay.locate(path, !(flags & (O_EXCL | O_NOFOLLOW)) && !path.endsWith("/"));
+    if (place.hasSlash) throw new Errno("EISDIR");
+    return place;
+  }
+
+  #setName(
+    call: string,
+    { parent, name, path, node: old }: Place,
+    node: FileNode | null,
+  ): NameChange {
+    const { overlay } = this;
+    if (old?.isFile && node?.isFile) this.#allocate(overlay.ownData(node));
+    for (const [top, links] of [
+      [old, -1],
+      [node, 1],
+    ] as const) {
+      if (top === null) continue;
+      overlay.ownTree(top);
+      top.times.ctime = Date.now();
+      for (const [below, each] of overlay.tree(path, top)) {
+        each.nlink += links;
+        this.#lastChanges.set(below, this.#change(call));
+        if (top === node && each.data !== null) this.#lastChanges.delete(each.data);
+      }
+    }
+    const hides = parent.real !== null;
+    if (node === null && !hides) parent.entries.delete(name);
+    else parent.entries.set(name, node);
+    parent.touch();
+    return { directory: parent.durableEntries, name, node, hides };
+  }
+
+  #resize(node: FileNode, size: number): void {
+    const inode = this.overlay.ownData(node);
+    this.mapped.collect(inode);
+    inode.truncate(size);
+    node.touch();
+    this.#journal.add(this.#run.at, { kind: "truncate", inode, size });
+    this.#lastChanges.set(inode, this.#change("truncation"));
+  }
+
+  #change(call: string): LastChange {
+    return { call, at: this.#run.at, site: this.#site };
+  }
+
+  #allocate(inode: Inode | null): void {
+    if (inode !== null)
+      this.#journal.add(this.#run.at, { kind: "allocate", inode, data: inode.read() });
+  }
+
+  /** @throws the error of a disk that is broken, or full if the call needs space */
+  #begin(
+    { host, unit, failsCall, lastSite }: Process,
+    syscall: string,
+    path: string,
+    needsSpace: boolean,
+  ): void {
+    if (failsCall) throw fileError(needsSpace ? "ENOSPC" : "EIO", syscall);
+    for (const { id, kind } of this.#run.simulation.hosts[this.#node]?.troubles ?? []) {
+      if (kind !== "disk-error" && !(kind === "disk-full" && needsSpace)) continue;
+      const code = kind === "disk-error" ? "EIO" : "ENOSPC";
+      // A program may swallow the error, and then only this fact shows it.
+      const told = this.#failed.get(id) ?? new Set();
+      if (!told.has(path) && told.size < REPORTED_MAX) {
+        this.#failed.set(id, told.add(path));
+        const file = basename(path);
+        this.#run.record(host, "program.file-failed", { unit, file, call: syscall, code });
+      }
+      throw fileError(code, syscall);
+    }
+    this.writer = unit;
+    this.#site = lastSite;
+    this.#journal.advance(this.#run.at);
+  }
+}
+
+/** @param begun - the files that got some of their new data */
+function lossOf(
+  seen: FileNode | undefined,
+  kept: FileNode | undefined,
+  begun: ReadonlySet<Inode>,
+): Loss["how"] | null {
+  if (!kept?.isFile) return seen?.isFile ? "missing" : null;
+  if (!seen?.isFile) return "returned";
+  if (seen === kept && seen.data === null) return null;
+  const written = seen.data?.view ?? realContent(seen);
+  const durable = kept.data?.durable ?? realContent(kept);
+  if (areEqual(durable, written)) return null;
+  if (durable.length === 0) return "empty";
+  return seen === kept && kept.data !== null && begun.has(kept.data) ? "torn" : "older";
+}

@@ -1,0 +1,120 @@
+import { basename, resolve } from "node:path";
+import { programCommandOf } from "../../../core/host/index.js";
+import type { LogRecord, NodeIndex } from "../../../core/kernel/index.js";
+import { fieldsOf } from "../../../core/view/index.js";
+import type { KeptDisk } from "../../../sim/campaign/index.js";
+import type { Fault } from "../../../sim/scenario/index.js";
+import {
+  type Extension,
+  outside,
+  type Process,
+  type ProgramRun,
+  type SimulatedProcess,
+  tellingFrames,
+} from "../runtime/index.js";
+import { CERTAIN_PPM, Disk, REPORTED_MAX } from "./disk.js";
+import { snapshotOf } from "./snapshot.js";
+
+const HARMS: ReadonlySet<string> = new Set([
+  "program.struck",
+  "program.signalled",
+  "program.file-failed",
+  "host.down",
+]);
+
+/** Only one run is under way in a thread. */
+let present: Disks | null = null;
+
+/** The disks of one run. A host gets its own when a program first uses a file. */
+export class Disks implements Extension {
+  readonly #run: ProgramRun;
+  readonly #disks = new Map<NodeIndex, Disk>();
+  /** In an inspected run: each host's latest process, its kept files, and whether a fault has harmed it since. */
+  readonly #latest = new Map<string, SimulatedProcess>();
+  readonly #kept = new Map<string, KeptDisk>();
+  readonly #harmed = new Set<string>();
+
+  constructor(run: ProgramRun) {
+    this.#run = run;
+    // A run that was given up has not ended its processes.
+    for (const disk of present === null ? [] : present.#disks.values()) disk.closeAll();
+    present = this;
+  }
+
+  static of({ node, run }: Process): Disk {
+    const disks = (present as Disks).#disks;
+    const disk = disks.get(node) ?? new Disk(run, node);
+    disks.set(node, disk);
+    return disk;
+  }
+
+  started(process: SimulatedProcess): void {
+    if (!this.#run.isInspected) return;
+    this.#latest.set(process.host, process);
+    if (this.#harmed.delete(process.host)) this.#kept.set(process.host, this.#snapshot(process));
+  }
+
+  disks(): KeptDisk[] {
+    const all = [...this.#latest.values()].sort((a, b) => a.node - b.node);
+    return all.map(
+      (process) =>
+        (this.#harmed.has(process.host) ? undefined : this.#kept.get(process.host)) ??
+        this.#snapshot(process),
+    );
+  }
+
+  #snapshot(process: SimulatedProcess): KeptDisk {
+    const { host, daemon, isOfProcfile } = process;
+    const { module = "", args = [] } = programCommandOf(daemon) ?? {};
+    const [folder = "."] = (isOfProcfile && this.#run.simulation.scenario.procfile?.folders) || [];
+    const files = outside(() => snapshotOf(Disks.of(process).overlay, resolve(folder)));
+    return { host, at: this.#run.at, module, args, environment: daemon.environment, ...files };
+  }
+
+  ended(process: Process): void {
+    const { host, node, unit } = process;
+    const disk = this.#disks.get(node);
+    for (const path of outside(() => disk?.emptiedBy(process) ?? []).slice(0, REPORTED_MAX))
+      this.#run.record(host, "program.file-emptied", { unit, file: basename(path) });
+    disk?.closeAll(process);
+  }
+
+  fact({ kind, host, data }: LogRecord): void {
+    const isForced = kind === "program.ended" && fieldsOf(data).code === undefined;
+    if (isForced || HARMS.has(kind)) this.#harmed.add(host);
+    if (kind === "host.down") this.#shutDown(host, fieldsOf(data).reason);
+    if (kind !== "fault.begin") return;
+    // Only the simulator records this kind. The host may already be off, and then no fact of its own follows.
+    const { fault } = data as { readonly fault: Fault };
+    if (fault.kind !== "crash" || !fault.loseDisk) return;
+    this.#disks.get(fault.host)?.closeAll();
+    this.#disks.delete(fault.host);
+  }
+
+  #shutDown(host: string, reason: unknown): void {
+    const { simulation, at } = this.#run;
+    const node = simulation.nodeNamed(host);
+    const disk = this.#disks.get(node);
+    if (disk === undefined) return;
+    let losesPpm = reason === "reboot" || reason === "power-off" ? 0 : CERTAIN_PPM;
+    for (const fault of simulation.activeFaults.values())
+      if (fault.kind === "crash" && fault.host === node) losesPpm = fault.loseUnsyncedPpm;
+    // A sweep has one power loss for each point, so it leaves nothing to chance.
+    const losesMost = [...simulation.activeFaults.values()].some(
+      (fault) => fault.kind === "crash-at-call" && fault.host === node && fault.point !== undefined,
+    );
+    const losses = outside(() => disk.shutDown(losesPpm, losesMost));
+    for (const { path, how, last } of losses.slice(0, REPORTED_MAX)) {
+      const frames = last === undefined ? [] : tellingFrames(last.site);
+      const change = last && {
+        call: last.call,
+        age: at - last.at,
+        ...(frames.length > 0 && { frames }),
+        ...(last.next && { next: { call: last.next.call, frames: tellingFrames(last.next.site) } }),
+      };
+      // The folder of a file would make the log depend on the machine.
+      const file = basename(path);
+      this.#run.record(host, "program.file-lost", { unit: disk.writer, file, how, ...change });
+    }
+  }
+}

@@ -1,0 +1,206 @@
+import type { Packet } from "../../../core/host/index.js";
+import type { Generator, LogRecord, NodeIndex } from "../../../core/kernel/index.js";
+import { NO_ETCD } from "../../../sim/simulation/index.js";
+import type { Extension, Process, ProgramRun } from "../runtime/index.js";
+import type { Frame } from "./grpc-frames.js";
+import { CLIENT_PORT, Members } from "./members.js";
+import { type Address, End, type Kernels, type Listener, type Receiver } from "./tcp.js";
+
+/** Linux's ip_local_port_range. */
+const EPHEMERAL_FIRST = 32_768;
+const EPHEMERAL_COUNT = 28_232;
+
+export const LOOPBACK = "127.0.0.1";
+const LOCAL = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|\[?::1?\]?|)$/;
+
+/** A port that a program has opened. */
+export interface OpenPort extends Listener<Buffer> {
+  /** Only its own host can connect. */
+  readonly isLocal: boolean;
+  /** Takes the channels of grpc-js, if it is the port of a gRPC server. */
+  readonly grpc?: Listener<Frame>;
+}
+
+const networks = new WeakMap<ProgramRun, ProgramNetwork>();
+
+/** The names, ports and connections of one run. */
+export class ProgramNetwork implements Extension, Kernels {
+  readonly open: Kernels["open"] = new Set();
+  readonly outages: number[] = [];
+  readonly members: Members;
+  readonly reads: Generator;
+  /** By `node:port`. */
+  readonly #ports = new Map<string, OpenPort>();
+  /** Those that were ever open. */
+  readonly #opened = new Map<string, { readonly host: string; readonly port: number }>();
+  /** By port, the host that has opened it last. */
+  readonly #owners = new Map<number, NodeIndex>();
+  /** The hosts whose programs have reached a program on another host, or were reached by one. */
+  readonly #paired = new Set<NodeIndex>();
+  /** The ports that each host has dialled. */
+  readonly #dialled = new Map<string, Set<number>>();
+  #ephemeral = 0;
+
+  constructor(readonly run: ProgramRun) {
+    this.members = new Members(run, (server) => this.ended(server, false));
+    this.reads = run.generator("reads");
+    networks.set(run, this);
+    run.simulation.connections.resetPrograms = (node) => {
+      for (const end of [...this.open]) {
+        if (end.owner.node === node && end.remote.node !== node) end.interrupt("reset");
+      }
+    };
+  }
+
+  static of({ run }: Process): ProgramNetwork {
+    return networks.get(run) ?? new ProgramNetwork(run);
+  }
+
+  /** Finds a host by its name or address. One that serves a port for all also has the name of its group, as in Compose. */
+  find(process: Process, name: string): Omit<Address, "port"> | undefined {
+    const wanted = name.toLowerCase().replace(/\.$/, "");
+    if (LOCAL.test(wanted)) return { node: process.node, ip: LOOPBACK };
+    const { hosts, localhost = {} } = this.run.simulation.scenario;
+    const host =
+      hosts.find((one) => one.address === wanted || one.name.toLowerCase() === wanted) ??
+      hosts.find((one) => one.group === wanted && Object.values(localhost).includes(one.name));
+    return host && { node: host.index, ip: host.address };
+  }
+
+  /** The address of a port on a host. Fails the run and throws if the simulation has no such host. */
+  resolve(process: Process, name: string, port: number): Address {
+    const host = this.find(process, name);
+    if (host !== undefined) return { ...host, port };
+    throw process.refuse(`the address ${name}:${port}`);
+  }
+
+  /** `resolve` for a client, whose `localhost` may lead elsewhere. It also fails the run if that wants etcd, and the run has none. */
+  dial(process: Process, name: string, port: number): Address {
+    const { localhost, withoutEtcd, procfile, workload } = this.run.simulation.scenario;
+    const host = this.find(process, name);
+    const isOwn = this.#opened.has(`${process.node}:${port}`);
+    const server = localhost?.[port];
+    if (server !== undefined && host?.ip === LOOPBACK && !isOwn)
+      return this.resolve(process, server, port);
+    // The built-in client stands for one on the server's own machine.
+    if (host !== undefined && process.host === workload?.host)
+      return { node: host.node, ip: LOOPBACK, port };
+    const owner = procfile && host?.ip === LOOPBACK && !isOwn ? this.#owners.get(port) : undefined;
+    if (host !== undefined)
+      this.#dialled.set(process.host, (this.#dialled.get(process.host) ?? new Set()).add(port));
+    if (host !== undefined && this.#opened.has(`${owner ?? host.node}:${port}`))
+      this.notePeers(process.node, owner ?? host.node);
+    if (owner !== undefined) return { node: owner, ip: LOOPBACK, port };
+    // On another host, a real etcd may be down or yet to start.
+    const mayBeServed = host !== undefined && (isOwn || host.node !== process.node);
+    if (port === CLIENT_PORT && withoutEtcd && !mayBeServed && procfile === undefined)
+      throw process.refuse(`etcd (${name}:${port})`, `but ${NO_ETCD}`);
+    return this.resolve(process, name, port);
+  }
+
+  /** The TCP ports that were ever open, the oldest first. */
+  get openedPorts(): { readonly host: string; readonly port: number }[] {
+    return [...this.#opened.values()];
+  }
+
+  notePeers(one: NodeIndex, other: NodeIndex): void {
+    if (one !== other) this.#paired.add(one).add(other);
+  }
+
+  hasPeer(host: string): boolean {
+    return this.#paired.has(this.run.simulation.nodeNamed(host));
+  }
+
+  /** The ports that a host has dialled, and that nobody has ever served. */
+  vainPortsOf(host: string): number[] {
+    const isOfEtcd = (port: number): boolean =>
+      port === CLIENT_PORT && !this.run.simulation.scenario.withoutEtcd;
+    return [...(this.#dialled.get(host) ?? [])].filter(
+      (port) => !this.#owners.has(port) && !isOfEtcd(port),
+    );
+  }
+
+  /** Opens a connection to whatever `find` gives when its first segment arrives. */
+  connect<Message>(
+    process: Process,
+    remote: Address,
+    find: () => Listener<Message> | null,
+    receiver: Receiver<Message>,
+  ): End<Message> {
+    const ip = remote.ip === LOOPBACK ? LOOPBACK : process.address;
+    const local = { node: process.node, ip, port: this.freePort() };
+    return End.connect(this, process, [local, remote], find, {
+      ...receiver,
+      failed: (error) => {
+        const peer = this.run.simulation.name(remote.node);
+        const why = { ECONNREFUSED: "refused", ECONNRESET: "reset", ETIMEDOUT: "timeout" }[error];
+        this.run.record(process.host, "program.disconnected", { unit: process.unit, peer, why });
+        receiver.failed(error);
+      },
+    });
+  }
+
+  freePort(): number {
+    return EPHEMERAL_FIRST + (this.#ephemeral++ % EPHEMERAL_COUNT);
+  }
+
+  /** The program or member that takes a stream of bytes at an address. */
+  listenerAt(address: Address): Listener<Buffer> | null {
+    const port = this.#portAt(address);
+    return port === undefined ? (this.members.at(address)?.http ?? null) : port;
+  }
+
+  /** The program or member that serves gRPC at an address. */
+  grpcAt(address: Address): Listener<Frame> | null {
+    const port = this.#portAt(address);
+    return (port === undefined ? this.members.at(address) : port)?.grpc ?? null;
+  }
+
+  /** Undefined if no program has the port, and null if it takes no connection to this address now. */
+  #portAt({ node, ip, port: number }: Address): OpenPort | null | undefined {
+    const port = this.#ports.get(`${node}:${number}`);
+    if (port === undefined) return undefined;
+    const isShared = this.run.simulation.scenario.localhost?.[number] === port.owner.host;
+    return port.owner.frozenAt !== null || (port.isLocal && ip !== LOOPBACK && !isShared)
+      ? null
+      : port;
+  }
+
+  /** Opens a port. Returns the function that closes it, or null if it is in use. */
+  listen(port: number, listener: OpenPort): (() => void) | null {
+    const { node } = listener.owner;
+    if (this.listenerAt({ node, ip: LOOPBACK, port }) !== null) return null;
+    const key = `${node}:${port}`;
+    this.#ports.set(key, listener);
+    this.#opened.set(key, { host: listener.owner.host, port });
+    this.#owners.set(port, node);
+    return () => void this.#ports.delete(key);
+  }
+
+  ended(process: Process, isSilent: boolean): void {
+    for (const [key, { owner }] of this.#ports) if (owner === process) this.#ports.delete(key);
+    if (isSilent) this.#forget(process.node);
+    else for (const end of [...this.open]) if (end.owner === process) end.close();
+  }
+
+  /** A checkpoint keeps the ports of a process, but not its connections. It learns of that when it goes on. */
+  frozen(process: Process): void {
+    for (const end of [...this.open]) if (end.owner === process) end.interrupt("reset");
+  }
+
+  fact({ kind, host }: LogRecord): void {
+    if (kind !== "host.down" && kind !== "etcd.stopped") return;
+    const node = this.run.simulation.nodeNamed(host);
+    if (kind === "host.down") this.#forget(node);
+    this.members.stopped(node);
+  }
+
+  packet(_from: NodeIndex, packet: Packet): void {
+    if (packet.kind === "etcd-response") this.members.replied(packet.call, packet.reply);
+  }
+
+  #forget(node: NodeIndex): void {
+    this.outages[node] = (this.outages[node] ?? 0) + 1;
+    for (const end of this.open) if (end.owner.node === node) this.open.delete(end);
+  }
+}

@@ -1,0 +1,397 @@
+/**
+ * TCP connections over the simulated network, with the timers of Linux. Messages arrive in order or not at all. A lost
+ * segment holds up all that follow until it is sent again, and the time between attempts doubles. Streams of bytes are
+ * read in other pieces than they were written, and have a window. The messages of gRPC stay whole.
+ */
+import { AsyncResource } from "node:async_hooks";
+import {
+  type Generator,
+  MILLISECOND,
+  type Micros,
+  type NodeIndex,
+  SECOND,
+} from "../../../core/kernel/index.js";
+import type { Process, ProgramRun } from "../runtime/index.js";
+import { Inbox } from "./inbox.js";
+
+const RTO_MIN: Micros = 204 * MILLISECOND;
+const RTO_MAX: Micros = 120 * SECOND;
+const SYN_RTO: Micros = SECOND;
+/** tcp_syn_retries and tcp_retries2: about 2 and 15 minutes. */
+const SYN_RETRIES = 6;
+const RETRIES = 15;
+/** libuv asks for ten keepalive probes, a second apart. */
+const PROBES = 10;
+const LOOPBACK_DELAY: Micros = 30;
+const HEADER_BYTES = 66;
+/** What the buffers of both kernels hold together. Linux lets them grow to a few times this. */
+const BUFFERED_BYTES = 1 << 20;
+
+export type TcpError = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT";
+
+/** The events of one end of a connection. Each is called in a turn of its process. */
+export interface Receiver<Message> {
+  connected?(): void;
+  received(message: Message): void;
+  /** The peer sends nothing more. */
+  ended(): void;
+  failed(error: TcpError): void;
+}
+
+/** An open port. */
+export interface Listener<Message> {
+  readonly owner: Process;
+  /** The asynchronous context of `listen`, in which `accept` is called. */
+  readonly context?: AsyncResource;
+  /** Called in a turn of the owner. */
+  accept(end: End<Message>): Receiver<Message>;
+}
+
+/** What the ends of a run share. */
+export interface Kernels {
+  readonly run: ProgramRun;
+  /** Decides where reads end. */
+  readonly reads: Generator;
+  /** The ends that a process has open. */
+  readonly open: Set<Pick<End<unknown>, "owner" | "remote" | "close" | "interrupt">>;
+  /** How often each host went down. A host forgets its connections then. */
+  readonly outages: number[];
+}
+
+export interface Address {
+  readonly node: NodeIndex;
+  readonly ip: string;
+  readonly port: number;
+}
+
+type Segment<Message> =
+  | { readonly kind: "syn"; readonly find: () => Listener<Message> | null }
+  | { readonly kind: "syn-ack" | "fin" }
+  | { readonly kind: "data"; readonly message: Message };
+
+/** Segments that travel together. */
+interface Flight<Message> {
+  readonly segments: Segment<Message>[];
+  bytes: number;
+  readonly sent: Micros;
+}
+
+/** One end of a connection. */
+export class End<Message> {
+  /** Null until the server's host has taken the connection. */
+  peer: End<Message> | null = null;
+  readonly #kernels: Kernels;
+  readonly #outages: number;
+  /** As in Node, events have the stores of `AsyncLocalStorage` from where the connection was opened. */
+  readonly #context = new AsyncResource("TCPWRAP");
+  #receiver: Receiver<Message> | null = null;
+  /** `closed`: the process is done with it, but the kernel still sends what it wrote. */
+  #state: "open" | "closed" | "gone" = "open";
+  #isEstablished = false;
+  #hasSentFin = false;
+  #latest: Flight<Message> | null = null;
+  /** What waits for the next retransmission; null while the connection flows. */
+  #stalled: Flight<Message> | null = null;
+  #timeouts = 0;
+  #silentUntil: Micros = -Infinity;
+  #heard: Micros;
+  #keepAlives = 0;
+  readonly #inbox = new Inbox();
+  /** Whether the peer's close waits behind the inbox. */
+  #hasFin = false;
+  #isReading = true;
+  /** Bytes that were sent, and that the peer's process has not read. */
+  #unread = 0;
+  /** Waits for room in the buffers. */
+  #writer: (() => void) | null = null;
+
+  private constructor(
+    kernels: Kernels,
+    readonly owner: Process,
+    readonly local: Address,
+    readonly remote: Address,
+  ) {
+    this.#kernels = kernels;
+    this.#outages = kernels.outages[local.node] ?? 0;
+    this.#heard = kernels.run.at;
+    kernels.open.add(this);
+  }
+
+  /** Opens a connection. @param find - gives the listener when the first segment arrives */
+  static connect<Message>(
+    kernels: Kernels,
+    owner: Process,
+    [local, remote]: readonly [Address, Address],
+    find: () => Listener<Message> | null,
+    receiver: Receiver<Message>,
+  ): End<Message> {
+    const end = new End<Message>(kernels, owner, local, remote);
+    end.#receiver = receiver;
+    end.#push({ kind: "syn", find }, 0);
+    return end;
+  }
+
+  send(message: Message, bytes: number): void {
+    if (this.#hasSentFin) return;
+    if (message instanceof Uint8Array) this.#unread += bytes;
+    this.#push({ kind: "data", message }, bytes);
+  }
+
+  /** Calls `task` at once if the buffers have room, and otherwise in a turn after the peer has read enough. */
+  whenWritable(task: () => void): void {
+    if (this.#unread <= BUFFERED_BYTES) {
+      task();
+      return;
+    }
+    const { run } = this.#kernels;
+    this.#writer = task;
+    // The probes of a closed window find a peer that is gone.
+    const probe = (): void => {
+      if (this.#writer !== task || this.#state !== "open" || !this.#isThere()) return;
+      const { peer } = this;
+      const isGone = peer !== null && (peer.#state !== "open" || !peer.#isThere());
+      if (isGone && this.#isReachable()) this.#fail("ECONNRESET");
+      else run.schedule(run.at + SECOND, probe);
+    };
+    run.schedule(run.at + RTO_MIN, probe);
+  }
+
+  /** Stops or resumes the reads of a stream of bytes. */
+  setReading(isReading: boolean): void {
+    const resumes = isReading && !this.#isReading;
+    this.#isReading = isReading;
+    if (resumes) this.#deliver(() => this.#read());
+  }
+
+  /** Tells the peer that nothing more follows. This end still receives. */
+  shutdown(): void {
+    if (!this.#hasSentFin) this.#push({ kind: "fin" }, 0);
+    this.#hasSentFin = true;
+  }
+
+  /** Closes this end. What it has sent still arrives; more data from the peer is answered with a reset. */
+  close(): void {
+    if (this.#state !== "open") return;
+    if (this.#isEstablished) this.shutdown();
+    this.#state = this.#isEstablished ? "closed" : "gone";
+    this.#kernels.open.delete(this);
+  }
+
+  /** Closes this end with a reset, and drops what is unsent. */
+  abort(): void {
+    if (this.owner.struckBy !== null) return;
+    const { peer } = this;
+    if (peer !== null && this.#isThere()) peer.#bounce("ECONNRESET");
+    this.#state = "gone";
+    this.#kernels.open.delete(this);
+  }
+
+  /** A fault: resets both ends at once, or loses all segments for a time. */
+  interrupt(how: "reset" | Micros): void {
+    for (const end of [this, this.peer]) {
+      if (end === null) continue;
+      if (how === "reset") end.#fail("ECONNRESET");
+      else end.#silentUntil = Math.max(end.#silentUntil, this.#kernels.run.at + how);
+    }
+  }
+
+  /** Probes the peer after it was silent for `idle`, as SO_KEEPALIVE does. Null turns that off. */
+  keepAlive(idle: Micros | null, interval: Micros = SECOND, probes: number = PROBES): void {
+    const { run } = this.#kernels;
+    const setting = ++this.#keepAlives;
+    if (idle === null) return;
+    const probe = (unanswered: number): void => {
+      if (setting !== this.#keepAlives || this.#state !== "open" || !this.#isThere()) return;
+      const { peer } = this;
+      if (peer === null || this.#stalled !== null) this.#heard = run.at;
+      else if (run.at >= this.#heard + idle) {
+        if (unanswered === probes) {
+          this.#fail("ETIMEDOUT");
+          return;
+        }
+        if (!this.#isReachable()) {
+          run.schedule(run.at + interval, () => probe(unanswered + 1));
+          return;
+        }
+        if (!peer.#isThere()) {
+          this.#fail("ECONNRESET");
+          return;
+        }
+        this.#heard = run.at;
+      }
+      run.schedule(this.#heard + idle, () => probe(0));
+    };
+    run.schedule(run.at + idle, () => probe(0));
+  }
+
+  #isThere(): boolean {
+    return (
+      this.#state !== "gone" && this.#outages === (this.#kernels.outages[this.local.node] ?? 0)
+    );
+  }
+
+  #isReachable(): boolean {
+    const { simulation, at } = this.#kernels.run;
+    const [here, there] = [this.local.node, this.remote.node];
+    if (simulation.hosts[there]?.power !== "up" || at < this.#silentUntil) return false;
+    return !simulation.network.isCut(here, there) && !simulation.network.isCut(there, here);
+  }
+
+  /** The travel time of a packet; negative if it is lost. */
+  #delay(from: NodeIndex, to: NodeIndex, bytes: number): Micros {
+    const { run } = this.#kernels;
+    if (run.at < this.#silentUntil) return -1;
+    return from === to ? LOOPBACK_DELAY : run.delay(from, to, bytes + HEADER_BYTES);
+  }
+
+  #push(segment: Segment<Message>, bytes: number): void {
+    if (!this.#isThere()) return;
+    // The kernel still closes the connections of a killed process, unless the power is gone.
+    const { struckBy } = this.owner;
+    if (struckBy === "crash-at-call" || (struckBy !== null && segment.kind !== "fin")) return;
+    const { at } = this.#kernels.run;
+    const isFresh = this.#latest?.sent === at && at >= this.#silentUntil;
+    const joined = this.#stalled ?? (isFresh ? this.#latest : null);
+    if (joined === null) {
+      this.#transmit({ segments: [segment], bytes, sent: at });
+      return;
+    }
+    joined.segments.push(segment);
+    joined.bytes += bytes;
+  }
+
+  #transmit(flight: Flight<Message>): void {
+    const { run } = this.#kernels;
+    const delay = this.#delay(this.local.node, this.remote.node, flight.bytes);
+    if (delay < 0) {
+      this.#stall(flight.segments, flight.bytes);
+      return;
+    }
+    this.#latest = flight;
+    run.schedule(run.at + delay, () => this.#arrive(flight));
+    // The data passes, but its acknowledgement does not, so later data waits.
+    if (run.simulation.network.isCut(this.remote.node, this.local.node)) this.#stall([], 0);
+  }
+
+  #stall(segments: Segment<Message>[], bytes: number): void {
+    const { run } = this.#kernels;
+    if (this.#stalled !== null) return void this.#stalled.segments.unshift(...segments);
+    const stalled = { segments, bytes, sent: run.at };
+    this.#stalled = stalled;
+    const [first, retries] = this.#isEstablished ? [RTO_MIN, RETRIES] : [SYN_RTO, SYN_RETRIES];
+    run.schedule(run.at + Math.min(first * 2 ** this.#timeouts, RTO_MAX), () => {
+      this.#stalled = null;
+      if (!this.#isThere()) return;
+      if (run.simulation.isPaused(this.local.node)) this.#stall(stalled.segments, stalled.bytes);
+      else if (++this.#timeouts > retries) this.#fail("ETIMEDOUT");
+      else this.#transmit({ ...stalled, sent: run.at });
+    });
+  }
+
+  #arrive({ segments, bytes }: Flight<Message>): void {
+    const { simulation } = this.#kernels.run;
+    if (this.#latest?.segments === segments) this.#latest = null;
+    if (simulation.hosts[this.remote.node]?.power !== "up") {
+      this.#stall(segments, bytes);
+      return;
+    }
+    const [first] = segments;
+    if (first?.kind === "syn" && this.peer === null) this.#meet(first.find());
+    const { peer } = this;
+    if (peer === null || peer.#state !== "open" || !peer.#isThere()) {
+      // A closed end still takes the peer's own close.
+      const isKnown = peer === null ? false : peer.#isThere();
+      if (isKnown && segments.every(({ kind }) => kind === "fin")) return;
+      const error = this.#isEstablished ? "ECONNRESET" : "ECONNREFUSED";
+      if (!this.#bounce(error)) this.#stall(segments, bytes);
+      return;
+    }
+    if (this.#stalled === null) this.#timeouts = 0;
+    // Frames of gRPC are left to its server, because an idle channel has some too.
+    if (segments.some((each) => each.kind === "data" && each.message instanceof Uint8Array)) {
+      for (const { owner } of [this, peer]) owner.run.communicated(owner);
+    }
+    peer.#take(segments);
+  }
+
+  #meet(listener: Listener<Message> | null): void {
+    if (listener === null) return;
+    const peer = new End<Message>(this.#kernels, listener.owner, this.remote, this.local);
+    this.peer = peer;
+    peer.peer = this;
+    peer.#isEstablished = true;
+    peer.#push({ kind: "syn-ack" }, 0);
+    const accept = (): void => {
+      peer.#receiver = listener.accept(peer);
+    };
+    listener.owner.enter(accept, this.#kernels.run.at, listener.context);
+  }
+
+  #deliver(event: () => void): void {
+    this.owner.enter(event, this.#kernels.run.at, this.#context);
+  }
+
+  #take(segments: readonly Segment<Message>[]): void {
+    this.#heard = this.#kernels.run.at;
+    if (segments[0]?.kind === "syn-ack") this.#isEstablished = true;
+    if (segments.every(({ kind }) => kind === "syn")) return;
+    const whole: Segment<Message>[] = [];
+    for (const segment of segments) {
+      if (segment.kind === "fin") this.#hasFin = true;
+      else if (segment.kind === "data" && segment.message instanceof Uint8Array)
+        this.#inbox.add(segment.message);
+      else whole.push(segment);
+    }
+    if (whole.length > 0) {
+      this.#deliver(() => {
+        for (const segment of whole) {
+          if (this.#state === "closed") return;
+          if (segment.kind === "data") this.#receiver?.received(segment.message);
+          else if (segment.kind === "syn-ack") this.#receiver?.connected?.();
+        }
+      });
+    }
+    if (this.#hasFin || !this.#inbox.isEmpty) this.#deliver(() => this.#read());
+  }
+
+  /** One read, which has all that has arrived by now. The end of a stream is a read of its own. */
+  #read(): void {
+    if (this.#state === "closed") return;
+    if (this.#inbox.isEmpty) {
+      const hasFin = this.#hasFin;
+      this.#hasFin = false;
+      if (hasFin) this.#receiver?.ended();
+      return;
+    }
+    if (!this.#isReading) return;
+    const bytes = this.#inbox.read(
+      this.local.node === this.remote.node ? null : this.#kernels.reads,
+    );
+    if (this.peer !== null) this.peer.#wasRead(bytes.length);
+    if (this.#hasFin || !this.#inbox.isEmpty) this.#deliver(() => this.#read());
+    this.#receiver?.received(bytes as Message);
+  }
+
+  #wasRead(bytes: number): void {
+    this.#unread -= bytes;
+    const writer = this.#writer;
+    if (writer === null || this.#unread > BUFFERED_BYTES) return;
+    this.#writer = null;
+    this.#deliver(writer);
+  }
+
+  /** The other host answers with a reset, which is sent only once. False if it is lost. */
+  #bounce(error: TcpError): boolean {
+    const { run } = this.#kernels;
+    const delay = this.#delay(this.remote.node, this.local.node, 0);
+    if (delay >= 0) run.schedule(run.at + delay, () => this.#fail(error));
+    return delay >= 0;
+  }
+
+  #fail(error: TcpError): void {
+    const isWanted = this.#state === "open" && this.#isThere();
+    this.#state = "gone";
+    this.#kernels.open.delete(this);
+    if (isWanted) this.#deliver(() => this.#receiver?.failed(error));
+  }
+}

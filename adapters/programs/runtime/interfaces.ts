@@ -1,0 +1,128 @@
+import type { AsyncResource } from "node:async_hooks";
+import type { Packet } from "../../../core/host/index.js";
+import type { Generator, LogRecord, Micros, NodeIndex } from "../../../core/kernel/index.js";
+import type { KeptDisk } from "../../../sim/campaign/index.js";
+import type { Simulation } from "../../../sim/simulation/index.js";
+import type { Site } from "./frames.js";
+
+/** A run, as the code in the programs' thread sees it. */
+export interface ProgramRun {
+  /**
+   * This thread's copy of the simulation, to read only. The caller's copy gets nothing but the calls of `send`, `record`,
+   * `violate` and `delay`, so any other change would make the two differ.
+   */
+  readonly simulation: Simulation;
+  readonly seed: number;
+  /** Simulated time. */
+  readonly at: Micros;
+  /** Whether the run is repeated for a report, and has not passed its violation. Facts about files then have stacks. */
+  readonly isInspected: boolean;
+  /** The processes that live, oldest first. */
+  readonly processes: ReadonlySet<Process>;
+  /** Returns a process on a host for code of Orrery that needs promises or timers. It has no facts and no hooks, and never ends. */
+  daemon(node: NodeIndex): Process;
+  /** Returns a new random stream of the run's seed. */
+  generator(name: string): Generator;
+  /** Calls `task` at a simulated time, outside of any process. Tasks of the same time keep their order. */
+  schedule(at: Micros, task: () => void): void;
+  /** `Network.delay` for a packet that is sent now, on a stream: its travel time, or `LOST`. */
+  delay(from: NodeIndex, to: NodeIndex, bytes: number): Micros;
+  /** Hands a packet to a host, without delay or loss, after the present task. Replies go to `Extension.packet`. */
+  send(to: NodeIndex, packet: Packet): void;
+  /** Records a fact, after the present task. */
+  record(host: string, kind: string, data: Readonly<Record<string, unknown>>): void;
+  /** Notes that a process has exchanged data with a peer, so that a check does not call it idle. */
+  communicated(process: Process): void;
+  /** Fails the run with a violated invariant. */
+  violate(invariant: "program-io" | "program-loop", detail: string, node: NodeIndex): void;
+}
+
+/** One process of a program, from its start to its end. A restart is another one. */
+export interface Process {
+  readonly run: ProgramRun;
+  readonly node: NodeIndex;
+  /** Name of its host. */
+  readonly host: string;
+  /** IPv4 address of its host. */
+  readonly address: string;
+  readonly unit: string;
+  readonly pid: number;
+  /** Its working directory; null while that is Orrery's own. */
+  directory: string | null;
+  /** The bits that the modes of its new files lose. */
+  umask: number;
+  readonly isAlive: boolean;
+  /** The fault that has ended it at a call, if any. Its code may run on until the end of the turn, and must have no effect. */
+  readonly struckBy: "kill-at-call" | "crash-at-call" | null;
+  /** Whether a fault or a report may need the costly `siteOfCall` of a call that it begins now. */
+  readonly needsSite: boolean;
+  /** Whether a fault lets its present file call fail. */
+  failsCall: boolean;
+  /** Of its present file call, if a report needs that. */
+  readonly lastSite: Site;
+  /** Since when it is in a checkpoint; null if it is not. */
+  readonly frozenAt: Micros | null;
+  /**
+   * Calls `task` as a turn of this process at a simulated time (default: now, after the present task), with all its
+   * microtasks. The task waits while the host is paused, and is dropped if the process has ended.
+   *
+   * @param context - gives the stores of `AsyncLocalStorage`. Within a turn of this process, the default is the present one
+   */
+  enter(task: () => void, at?: Micros, context?: AsyncResource): void;
+  /**
+   * Keeps the process alive until the returned function is called, as an open socket does. A process with no timer and
+   * nothing that keeps it alive exits, as in Node.
+   */
+  keepAlive(): () => void;
+  /** The lines that make the present call. */
+  siteOfCall(): Site;
+  /**
+   * Lets a fault end the process just before a call, such as a `write` whose subject is the file `log`. Returns whether the
+   * call may happen.
+   *
+   * @param site - the result of `siteOfCall`, if the program made the call in an earlier turn
+   * @param crossesPages - whether only a part of its data can reach the disk
+   */
+  survives(call: string, subject: string, site?: Site, crossesPages?: () => boolean): boolean;
+  /** Whether a package makes the present call as part of its loading. */
+  isLoadingPackage(): boolean;
+  /** Calls `task` in a later turn that still counts as that loading. */
+  continueLoad(task: () => void): void;
+  /**
+   * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading or the program is in Go.
+   * Returns an error to throw.
+   *
+   * @param why - ends the message, in place of "which is not simulated". With it, a Go program fails the run too
+   */
+  refuse(what: string, why?: string): Error;
+  /** The same for a call between two turns, which any process may have made. */
+  refuseStray(what: string): Error;
+}
+
+/** What a part of the runtime, such as the network, does in one run. Its hooks are tasks of their own, outside of any process. */
+export interface Extension {
+  /** Before the first turn of a process. */
+  started?(process: Process): void;
+  /** `isSilent`: its host is down, so nothing closes its connections. */
+  ended?(process: Process, isSilent: boolean): void;
+  /** Its dump has begun. It may go on after the next boot. */
+  frozen?(process: Process): void;
+  /** At the end of an inspected run. */
+  disks?(): KeptDisk[];
+  /** Each fact of the run. */
+  fact?(record: LogRecord): void;
+  /** A host's reply to a packet of `send`. */
+  packet?(from: NodeIndex, packet: Packet): void;
+}
+
+/** A part of the runtime. `parts.ts` lists them. */
+export interface Part {
+  /** Called once in each thread, after time and chance are replaced and before any program is loaded. */
+  install?(): void;
+  /** Called with the path and exports of each CommonJS file of a package, when it was loaded and before anything uses it. */
+  loaded?(file: string, exports: unknown): void;
+  /** Schedules the first turn of a process, if its program is in the language of this part. Returns whether it is. */
+  start?(process: Process): boolean;
+  /** Called at the start of each run. */
+  begin?(run: ProgramRun): Extension;
+}

@@ -1,0 +1,362 @@
+import { AsyncResource } from "node:async_hooks";
+import { EventEmitter } from "node:events";
+import { resolve } from "node:path";
+import { inspect } from "node:util";
+import type { Daemon, ProgramCommand } from "../../../core/host/index.js";
+import { type Generator, type Micros, type NodeIndex, SECOND } from "../../../core/kernel/index.js";
+import { isFileCall, runsGoTests } from "../../../sim/scenario/index.js";
+import { IO_AT_LOAD, REFUSED } from "../../../sim/simulation/index.js";
+import type { Clock } from "../../../sim/world/index.js";
+import { NO_SITE, type Site, tellingFrames } from "./frames.js";
+import type { Process, ProgramRun } from "./interfaces.js";
+import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
+import type { Points } from "./points.js";
+import { RecentCalls } from "./recent-calls.js";
+import { outside, swap, turn } from "./turn.js";
+
+/** How a process ended, as in the fact `program.ended`. */
+export type Ending =
+  | { readonly reason: "exit"; readonly code: number }
+  | { readonly reason: "error"; readonly code: number; readonly error: string }
+  | { readonly reason: "signal"; readonly signal: string }
+  | { readonly reason: "killed" | "host-down" };
+
+/** Something to do at a simulated time. */
+export interface Task {
+  /** Null for a task of the runtime. */
+  readonly process: SimulatedProcess | null;
+  /** Null once it is cancelled. */
+  run: (() => void) | null;
+  /** When it is due, without the time that its process has spent in checkpoints. */
+  due?: Micros;
+  /** Carries the stores of `AsyncLocalStorage` into its turn. */
+  readonly context?: AsyncResource | undefined;
+}
+
+/** The run, as its processes use it. */
+export interface ProcessRun extends ProgramRun {
+  readonly points: Points;
+  /** Tells the check of a point that a process has reached. */
+  reachedPoint(process: Process, point: string): void;
+  add(at: Micros, task: Task): void;
+  /** Lets no simulated time pass until real work is done, such as loading a module. */
+  hold(work: Promise<unknown>): void;
+  ended(process: SimulatedProcess, ending: Ending): void;
+}
+
+/** The endpoint of a run without etcd. A client fails on an empty list in some way of its own, and this gets a clear message. */
+const MISSING_ETCD = "no-etcd:2379";
+
+/** Signals that don't end a process without a handler. */
+const IGNORED: ReadonlySet<string> = new Set(
+  "SIGCONT SIGCHLD SIGPIPE SIGURG SIGUSR1 SIGWINCH".split(" "),
+);
+
+/** A process of a program: what Node would keep for it. */
+export class SimulatedProcess implements Process {
+  readonly host: string;
+  readonly address: string;
+  readonly unit: string;
+  pid: number;
+  readonly argv: string[];
+  readonly random: Generator;
+  readonly clock: Clock;
+  readonly startedAt: Micros;
+  /** Client addresses of the etcd members. */
+  readonly endpoints: readonly string[];
+  /** Such a process is written for Node or Linux alone, so it gets none of our conventions. */
+  readonly isOfProcfile: boolean;
+  /** Whether it runs the tests of a Go package. */
+  readonly isTest: boolean;
+  /** The listeners of `process.on`. */
+  readonly events = new EventEmitter();
+  /** Tasks that came due while the host was paused, or the process frozen. */
+  readonly held: Task[] = [];
+  /** Output after the last line break. */
+  readonly unfinished = { out: "", err: "" };
+  env: Record<string, string | undefined>;
+  exitCode: number | undefined;
+  directory: string | null = null;
+  /** systemd's default. */
+  umask = 0o022;
+  isAlive = true;
+  struckBy: Process["struckBy"] = null;
+  turns = 0;
+  failsCall = false;
+  lastSite: Site = NO_SITE;
+  /** Of Go: says where it waits. It cannot run after that. */
+  waits: (() => string[]) | undefined;
+  /** Of Go: names the first of these functions of WebAssembly that is not Go's own, with its line. */
+  placeOfFunctions: ((names: readonly string[]) => string) | undefined;
+  /** How many times longer than usual its turns may take. */
+  patience = 1;
+  /** Whether its code can change the globals, which each of its turns must then exchange. */
+  hasGlobals = true;
+  /** Whether a call that is not simulated only returns an error. Go programs handle errors, and often probe the kernel. */
+  outlivesRefusals = false;
+  /** Number of timers and sockets that keep it alive. */
+  references = 0;
+  /** Since when it is in a checkpoint; null if it is not. */
+  frozenAt: Micros | null = null;
+  /** Time that it has spent in checkpoints. Its monotonic clocks leave that out, as in a time namespace. */
+  frozenFor: Micros = 0;
+  /** Whether its present turn answers a call that a package made while it loaded. */
+  continuesLoad = false;
+  /** The errors that packages got for I/O while they loaded. */
+  readonly #refusedAtLoad = new WeakSet<object>();
+  readonly #recentCalls = new RecentCalls();
+  readonly #refused = new Set<string>();
+  readonly #reachedPoints = new Set<string>();
+  #reportedPointAt: Micros = 0;
+  #isExiting = false;
+
+  /** @param path - of the program's file */
+  constructor(
+    readonly run: ProcessRun,
+    readonly node: NodeIndex,
+    public daemon: Daemon,
+    readonly path: string,
+    { args }: ProgramCommand,
+  ) {
+    const { hosts, clocks } = run.simulation;
+    const { config, boots } = hosts[node] as (typeof hosts)[number];
+    this.host = config.name;
+    this.address = config.address;
+    this.unit = daemon.unit;
+    this.pid = daemon.pid;
+    this.argv = ["/usr/bin/node", path, ...args];
+    this.random = run.generator(`program ${node} ${boots} ${daemon.pid}`);
+    this.clock = clocks[node] as Clock;
+    this.startedAt = run.at;
+    const { scenario } = run.simulation;
+    const folder = scenario.procfile?.hosts.includes(this.host)
+      ? scenario.procfile.folders[0]
+      : undefined;
+    this.isOfProcfile = folder !== undefined;
+    if (folder !== undefined) this.directory = resolve(folder);
+    this.isTest = runsGoTests(scenario);
+    if (this.isTest) this.directory = resolve(scenario.programs?.[0]?.module ?? "", "..");
+    this.endpoints = scenario.withoutEtcd
+      ? [MISSING_ETCD]
+      : scenario.hosts.filter(({ member }) => member).map(({ address }) => `${address}:2379`);
+    this.env = {
+      HOSTNAME: this.host,
+      ...(!this.isOfProcfile &&
+        !this.isTest && {
+          NAME: this.host,
+          ORRERY_NAME: this.host,
+          ETCD_ENDPOINTS: this.endpoints.join(),
+        }),
+      ...daemon.environment,
+    };
+  }
+
+  /** The time on the host's wall clock, in whole ms since 1970. */
+  get wallMs(): number {
+    return Math.floor(this.clock.read(this.run.at) / 1000);
+  }
+
+  /** Time since its start, which no step of the clock changes. */
+  get uptime(): Micros {
+    return this.run.at - this.startedAt - this.frozenFor;
+  }
+
+  enter(task: () => void, at: Micros = this.run.at, context?: AsyncResource): void {
+    if (!this.isAlive) return;
+    context ??= turn.process === this ? new AsyncResource("Task") : undefined;
+    this.run.add(at, { process: this, run: task, context });
+  }
+
+  keepAlive(): () => void {
+    let isHeld = true;
+    this.references++;
+    return () => {
+      if (!isHeld) return;
+      isHeld = false;
+      // The end of a turn is where a process notices that nothing is left to do.
+      if (--this.references === 0) this.enter(() => {});
+    };
+  }
+
+  get needsSite(): boolean {
+    return this.run.isInspected || this.run.points.mayStrike(this);
+  }
+
+  siteOfCall(): Site {
+    // Formatting a stack may read source maps.
+    return outside(() => {
+      const lines = framesOf(deepError(""));
+      return {
+        place: firstPlace(lines, this.path),
+        frames: lines.flatMap(
+          (line) =>
+            firstPlace([line], this.path.replace(/(?<=[/\\]node_modules)[/\\].*/, "")) || [],
+        ),
+      };
+    });
+  }
+
+  survives(call: string, subject: string, given?: Site, crossesPages?: () => boolean): boolean {
+    if (!this.isAlive) return this.struckBy === null;
+    const hasFrames = this.run.isInspected || this.run.points.needsFrames(this);
+    const isTraced = hasFrames && isFileCall(call);
+    this.lastSite = isTraced ? (given ?? this.siteOfCall()) : NO_SITE;
+    const isAcrossPages = isTraced && crossesPages?.() === true;
+    const { point, fault } = this.run.points.visit(
+      this,
+      call,
+      subject,
+      this.lastSite,
+      isAcrossPages,
+    );
+    // The check also asks whether the work continues, but a report of each call would be slow.
+    if (!this.#reachedPoints.has(point) || this.run.at - this.#reportedPointAt >= SECOND) {
+      this.run.reachedPoint(this, point);
+      this.#reportedPointAt = this.run.at;
+    }
+    this.#reachedPoints.add(point);
+    if (fault === undefined) {
+      if (isTraced) this.#recentCalls.add(`${call} ${subject}`, this.lastSite, this.run.at);
+      return true;
+    }
+    this.failsCall = fault.kind === "fail-at-call";
+    if (!this.failsCall) this.#flush();
+    const site = given ?? this.siteOfCall();
+    this.note("program.struck", {
+      fault: fault.id,
+      by: fault.kind,
+      call: `${call} ${subject}`,
+      point,
+      place: site.place,
+      ...(hasFrames && { frames: tellingFrames(site), calls: this.#recentCalls.all }),
+      ...(this.failsCall && isAcrossPages && call.startsWith("write") && { isShort: true }),
+    });
+    if (fault.kind === "fail-at-call") return true;
+    // `end` follows when the fault has acted on the host, so that a power loss comes before the closing of files.
+    this.isAlive = false;
+    this.struckBy = fault.kind;
+    return false;
+  }
+
+  isLoadingPackage(): boolean {
+    const origin = originOfCall(this.path);
+    return origin === null ? this.continuesLoad : origin === "load";
+  }
+
+  continueLoad(task: () => void): void {
+    const release = this.keepAlive();
+    this.enter(() => {
+      release();
+      this.continuesLoad = true;
+      task();
+    });
+  }
+
+  refuse(what: string, why?: string): Error {
+    const error = deepError(`${what} is not simulated`);
+    if (this.isTest || (this.outlivesRefusals && why === undefined)) {
+      const place = this.siteOfCall().place;
+      const text = `${REFUSED}${what}${place && ` at ${place}`}`;
+      if (this.isTest || !this.#refused.has(text))
+        this.note("program.printed", { stream: "err", text });
+      this.#refused.add(text);
+      return Object.assign(error, { code: "ENOSYS" });
+    }
+    if (this.isLoadingPackage()) {
+      const place =
+        firstPlace(
+          framesOf(error).filter(([file]) => !isUsers(file)),
+          this.path,
+        ) || this.siteOfCall().place;
+      const text = `${IO_AT_LOAD}${what}${place && ` at ${place}`}`;
+      this.note("program.printed", { stream: "err", text });
+      this.#refusedAtLoad.add(error);
+      return error;
+    }
+    const place = this.siteOfCall().place;
+    const detail = `${this.host} used ${what}${place && ` at ${place}`}, ${why ?? "which is not simulated"}`;
+    if (this.isAlive) this.run.violate("program-io", detail, this.node);
+    return error;
+  }
+
+  refuseStray(what: string): Error {
+    const error = deepError(`${what} was called outside of the simulation`);
+    const place = placeOf(error, this.path);
+    const detail = `a program used ${what}${place && ` at ${place}`} after it had waited for something that is not simulated, such as a MessageChannel`;
+    // A process that waits for nothing else has already ended.
+    this.run.violate("program-io", detail, this.node);
+    return error;
+  }
+
+  /** Records a fact of this process, unless it has ended. */
+  note(kind: string, data: Readonly<Record<string, unknown>>): void {
+    if (this.isAlive) this.run.record(this.host, kind, { unit: this.unit, pid: this.pid, ...data });
+  }
+
+  /** Delivers a signal, within a turn. */
+  signal(signal: string): void {
+    if (this.events.emit(signal, signal) || IGNORED.has(signal)) return;
+    this.end({ reason: "signal", signal });
+  }
+
+  /** Takes an error that nothing caught, within a turn. */
+  fail(error: unknown, origin: "uncaughtException" | "unhandledRejection"): void {
+    if (!this.isAlive) return;
+    if (origin === "unhandledRejection" && this.#refusedAtLoad.has(Object(error))) return;
+    let fatal = error;
+    try {
+      if (origin === "unhandledRejection" && this.events.emit(origin, error)) return;
+      if (this.events.emit("uncaughtException", error, origin)) return;
+    } catch (second) {
+      fatal = second;
+    }
+    const text = fatal instanceof Error ? `${fatal.name}: ${fatal.message}` : inspect(fatal);
+    const place = placeOf(fatal, this.path);
+    this.exit({ reason: "error", code: 1, error: place === "" ? text : `${text} (${place})` });
+  }
+
+  /** Calls the listeners of `exit` and ends, within a turn. */
+  exit(ending: Ending & { readonly code: number }): void {
+    if (!this.isAlive) return;
+    try {
+      if (!this.#isExiting) {
+        this.#isExiting = true;
+        this.events.emit("exit", ending.code);
+      }
+    } catch {
+      // The process ends anyway.
+    }
+    this.end(ending);
+  }
+
+  /** Ends if nothing keeps it alive, within a turn. */
+  exitIfIdle(): void {
+    if (this.references > 0) return;
+    this.events.emit("beforeExit", this.exitCode ?? 0);
+    if (this.references === 0) this.exit({ reason: "exit", code: this.exitCode ?? 0 });
+  }
+
+  end(ending: Ending): void {
+    const isByHost = ending.reason === "killed" || ending.reason === "host-down";
+    if (!this.isAlive && !(this.struckBy !== null && isByHost)) return;
+    this.#flush();
+    this.run.record(this.host, "program.ended", { unit: this.unit, pid: this.pid, ...ending });
+    this.isAlive = false;
+    this.run.ended(this, ending);
+  }
+
+  #flush(): void {
+    for (const stream of ["out", "err"] as const) {
+      const text = this.unfinished[stream];
+      if (text !== "") this.note("program.printed", { stream, text });
+    }
+  }
+}
+
+/** `swap`, for the runtime's own functions, which know more of a process than its parts do. */
+export const replace = swap as <Arguments extends unknown[]>(
+  owner: object,
+  name: string,
+  fake: (process: SimulatedProcess, ...given: Arguments) => unknown,
+  isIo?: (...given: unknown[]) => boolean,
+) => void;

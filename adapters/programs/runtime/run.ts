@@ -1,0 +1,475 @@
+import { type Packet, programCommandOf, programNames } from "../../../core/host/index.js";
+import {
+  createGenerator,
+  type Generator,
+  type LogRecord,
+  type Micros,
+  type NodeIndex,
+} from "../../../core/kernel/index.js";
+import { EventQueue } from "../../../sim/agenda/index.js";
+import type { Evidence } from "../../../sim/campaign/index.js";
+import {
+  type ProgramAct,
+  type ProgramSetup,
+  SHARED,
+  Simulation,
+  type SimulationOptions,
+  type TimedAct,
+} from "../../../sim/simulation/index.js";
+import { placeOfLoop, TURN_MS_MAX } from "./endless.js";
+import { switchGlobals } from "./globals.js";
+import type { Extension, Part, Process } from "./interfaces.js";
+import { Points } from "./points.js";
+import { type Ending, type ProcessRun, SimulatedProcess, type Task } from "./process.js";
+import { start } from "./start.js";
+import { strays } from "./strays.js";
+import { turn } from "./turn.js";
+
+const realImmediate = setImmediate;
+
+/** More turns than this at one simulated time are an endless loop. */
+const TURNS_AT_ONCE_MAX = 200_000;
+
+/** Facts after which a host may have other processes. */
+const CHANGING: ReadonlySet<string> = new Set([
+  "program.started",
+  "systemd.unit",
+  "host.down",
+  "criu.frozen",
+  "criu.restored",
+  "criu.failed",
+]);
+
+/** Called with the acts up to the requested time. `isStuck`: a turn did not end, so the run and the thread are over. */
+type Done = (acts: readonly TimedAct[], isStuck: boolean) => void;
+
+/** What watches a run that the caller does not follow. */
+export interface Checks {
+  readonly invariants: SimulationOptions["invariants"];
+  readonly observer?: SimulationOptions["observer"];
+}
+
+/** A process in which the runtime's own code runs. */
+class OwnProcess extends SimulatedProcess {
+  override note(): void {}
+
+  override survives(): boolean {
+    return true;
+  }
+
+  override fail(error: unknown): void {
+    this.run.schedule(this.run.at, () => {
+      throw error;
+    });
+  }
+}
+
+/**
+ * Drives a simulation and the processes of its programs. The events of the simulation come before the tasks of the same time,
+ * and it has none left of that time when it gets an act. The caller's simulation follows the same rule.
+ */
+export class Run implements ProcessRun {
+  readonly simulation: Simulation;
+  readonly seed: number;
+  readonly processes = new Set<SimulatedProcess>();
+  readonly points = new Points();
+
+  /** Called once for each time that the run reaches, after its last event and task. */
+  onSettled: (at: Micros) => void = () => {};
+
+  /** The time of the violation, if the run is repeated for a report. */
+  inspectedUntil: Micros = -Infinity;
+
+  readonly #setup: ProgramSetup;
+  readonly #shared: Int32Array;
+  readonly #parts: readonly Part[];
+  readonly #extensions: readonly Extension[];
+  readonly #queue = new EventQueue(256);
+  /** By slot of the queue. */
+  readonly #tasks: (Task | null)[] = [];
+  /** Acts of the present task. */
+  readonly #pending: ProgramAct[] = [];
+  #acts: TimedAct[] = [];
+  #work: Promise<unknown> | null = null;
+  /** The processes that have tasks which wait for the end of a pause. */
+  readonly #paused = new Set<SimulatedProcess>();
+  readonly #daemons = new Map<NodeIndex, SimulatedProcess>();
+  readonly #communicated = new WeakSet<Process>();
+  #settledAt: Micros = -1;
+  #reseeds = 0;
+  #turns = 0;
+  #turnsBefore = { at: 0, turns: 0 };
+  #until: Micros = 0;
+  #done: Done = () => {};
+
+  constructor(
+    setup: ProgramSetup,
+    parts: readonly Part[],
+    shared: Int32Array,
+    { observer, invariants }: Checks = { invariants: "cluster" },
+  ) {
+    const { scenario, seed, plan } = setup;
+    this.#setup = setup;
+    this.#shared = shared;
+    this.#parts = parts;
+    this.seed = seed;
+    this.simulation = new Simulation({
+      scenario,
+      seed,
+      plan,
+      invariants,
+      hasPrograms: "here",
+      observer: {
+        record: (record) => {
+          this.#noteFact(record);
+          observer?.record(record);
+        },
+        communicated: (host, unit) => observer?.communicated?.(host, unit),
+        reachedPoint: (host, unit, point) => observer?.reachedPoint?.(host, unit, point),
+      },
+      outside: (from, packet) =>
+        this.schedule(this.at, () => {
+          for (const extension of this.#extensions) extension.packet?.(from, packet);
+        }),
+    });
+    this.#extensions = parts.flatMap((part) => part.begin?.(this) ?? []);
+    // A warm-up may have started units.
+    for (const { index } of scenario.hosts) this.schedule(0, () => this.#compare(index));
+  }
+
+  get at(): Micros {
+    return this.simulation.at;
+  }
+
+  get isInspected(): boolean {
+    return this.at <= this.inspectedUntil;
+  }
+
+  /** Call it last, because it ends the processes. */
+  inspect(): Omit<Evidence, "records"> {
+    const disks = this.#extensions.flatMap((extension) => extension.disks?.() ?? []);
+    const living = this.at >= this.simulation.scenario.duration ? [...this.processes] : [];
+    return { disks, waits: living.map(({ host, waits }) => ({ host, lines: waits?.() ?? [] })) };
+  }
+
+  daemon(node: NodeIndex): SimulatedProcess {
+    const known = this.#daemons.get(node);
+    if (known !== undefined) return known;
+    const daemon = { name: "", pid: 0, unit: "", environment: {} };
+    const made = new OwnProcess(this, node, daemon, "", { module: "", args: [] });
+    made.keepAlive();
+    this.#daemons.set(node, made);
+    return made;
+  }
+
+  generator(name: string): Generator {
+    return createGenerator(this.seed, name);
+  }
+
+  schedule(at: Micros, task: () => void): void {
+    this.add(Math.max(at, this.at), { process: null, run: task });
+  }
+
+  add(at: Micros, task: Task): void {
+    task.due = at - (task.process?.frozenFor ?? 0);
+    this.#tasks[this.#queue.push(at)] = task;
+  }
+
+  hold(work: Promise<unknown>): void {
+    this.#work = work;
+  }
+
+  delay(from: NodeIndex, to: NodeIndex, bytes: number): Micros {
+    this.#acts.push([this.at, this.simulation.events, { kind: "delay", node: from, to, bytes }]);
+    return this.simulation.network.delay(from, to, bytes, this.at, true);
+  }
+
+  send(to: NodeIndex, packet: Packet): void {
+    this.#pending.push({ kind: "send", node: to, packet });
+  }
+
+  record(host: string, kind: string, data: Readonly<Record<string, unknown>>): void {
+    this.#pending.push({ kind: "fact", host, fact: kind, data });
+  }
+
+  communicated(process: Process): void {
+    if (this.#communicated.has(process)) return;
+    this.#communicated.add(process);
+    const { host, unit } = process;
+    this.#tellObserver({ kind: "communicated", host, unit });
+  }
+
+  reachedPoint({ host, unit }: Process, point: string): void {
+    this.#tellObserver({ kind: "point", host, unit, point });
+  }
+
+  /** Such an act changes nothing in the simulation, so it need not wait for the end of the task. */
+  #tellObserver(act: ProgramAct): void {
+    this.#acts.push([this.at, this.simulation.events, act]);
+    this.simulation.act(act);
+  }
+
+  violate(invariant: "program-io" | "program-loop", detail: string, node: NodeIndex): void {
+    this.#pending.push({ kind: "violation", node, invariant, detail });
+  }
+
+  ended(process: SimulatedProcess, ending: Ending): void {
+    const { node, pid } = process;
+    this.processes.delete(process);
+    this.#paused.delete(process);
+    if ("code" in ending) this.#pending.push({ kind: "exit", node, pid, code: ending.code });
+    else if ("signal" in ending) {
+      this.#pending.push({ kind: "exit", node, pid, code: 0, signal: ending.signal });
+    }
+    this.schedule(this.at, () => {
+      for (const each of this.#extensions) each.ended?.(process, ending.reason === "host-down");
+    });
+  }
+
+  /** Runs all tasks up to `until`, and calls `done`. */
+  advance(until: Micros, done: Done): void {
+    const next = this.#setup.reseeds[this.#reseeds];
+    if (next !== undefined) {
+      this.#until = next.at;
+      this.#done = () => {
+        this.#reseeds++;
+        this.simulation.reseed(next.seed);
+        this.advance(until, done);
+      };
+    } else [this.#until, this.#done] = [until, done];
+    this.#continue();
+  }
+
+  /** Ends all processes without a trace, because another run begins. */
+  abandon(): void {
+    for (const process of this.processes) process.isAlive = false;
+    strays.last = null;
+    strays.wasRefused = false;
+  }
+
+  /** Runs tasks until one has to wait for Node's event loop. */
+  #continue(): void {
+    while (this.#step());
+  }
+
+  /** Does the next thing. Returns false if a callback continues the run, or if it has reached the requested time. */
+  #step(): boolean {
+    const { simulation } = this;
+    this.#applyActs();
+    if (this.#work !== null) {
+      void this.#work.then(() => this.#continue());
+      this.#work = null;
+      return false;
+    }
+    const { at, nextAt } = simulation;
+    const due = this.#queue.peekTime();
+    if (Math.min(due, nextAt) > at) this.#settle();
+    if (simulation.isStopped || Math.min(due, nextAt) > this.#until) {
+      simulation.advance(this.#until);
+      this.#settle();
+      this.#reply(false);
+      return false;
+    }
+    if (due > at || nextAt <= at) {
+      simulation.advance(Math.min(nextAt, due));
+      if (this.#paused.size > 0) this.#resume();
+      return true;
+    }
+    const slot = this.#queue.pop();
+    const task = this.#tasks[slot] as Task;
+    this.#tasks[slot] = null;
+    return this.#perform(task);
+  }
+
+  #settle(): void {
+    if (this.#settledAt === this.at) return;
+    this.#settledAt = this.at;
+    this.onSettled(this.at);
+  }
+
+  #perform(task: Task): boolean {
+    const { process, run } = task;
+    if (process === null) run?.();
+    if (process === null || run === null || !process.isAlive) return true;
+    if (process.frozenAt !== null || this.#isInCheckpoint(process)) {
+      process.held.push(task);
+      return true;
+    }
+    if (!this.#isOnHost(process)) return true;
+    const due = (task.due ?? 0) + process.frozenFor;
+    if (due > this.at) {
+      this.add(due, task);
+      return true;
+    }
+    if (this.simulation.isPaused(process.node)) {
+      process.held.push(task);
+      this.#paused.add(process);
+      return true;
+    }
+    this.#enter(process, run, task.context);
+    return false;
+  }
+
+  #reply(isStuck: boolean): void {
+    const acts = this.#acts;
+    this.#acts = [];
+    this.#done(acts, isStuck);
+  }
+
+  #applyActs(): void {
+    if (this.#pending.length === 0) return;
+    const { simulation } = this;
+    for (const act of this.#pending.splice(0)) {
+      if (simulation.isStopped) return;
+      this.#acts.push([simulation.at, simulation.events, act]);
+      simulation.act(act);
+      simulation.advance(simulation.at);
+    }
+  }
+
+  /**
+   * Gives a process a turn. Node empties its queues of ticks and microtasks between two immediates, and runs nothing else
+   * between two that were set together.
+   */
+  #enter(own: SimulatedProcess, task: () => void, context: Task["context"]): void {
+    const number = ++this.#turns;
+    own.turns++;
+    if (this.#turnsBefore.at !== this.at) this.#turnsBefore = { at: this.at, turns: number };
+    if (number - this.#turnsBefore.turns > TURNS_AT_ONCE_MAX) {
+      this.#stick(own, `had ${TURNS_AT_ONCE_MAX} callbacks while no time passed`);
+      return;
+    }
+    const guarded = (): void => {
+      try {
+        task();
+      } catch (error) {
+        own.fail(error, "uncaughtException");
+      }
+    };
+    const begin = (): void => {
+      if (!(own instanceof OwnProcess)) switchGlobals(own.hasGlobals ? own : null);
+      turn.process = own;
+      strays.last = own;
+      this.#shared[SHARED.progress] = (this.#shared[SHARED.progress] as number) + 1;
+      if (this.#setup.suspects.includes(number)) {
+        this.#watch(own, guarded);
+        return;
+      }
+      this.#shared[SHARED.patience] = own.patience;
+      this.#shared[SHARED.turn] = number;
+      guarded();
+    };
+    // The immediate inherits the context. A scope around the task itself would stay open when an endless loop is stopped.
+    if (context === undefined) realImmediate(begin);
+    else context.runInAsyncScope(() => realImmediate(begin));
+    realImmediate(() => {
+      turn.process = null;
+      own.continuesLoad = false;
+      this.#shared[SHARED.turn] = 0;
+      if (process.exitCode !== undefined) {
+        own.exitCode = Number(process.exitCode);
+        process.exitCode = undefined;
+      }
+      if (own.references === 0) own.enter(() => own.exitIfIdle());
+      this.#continue();
+    });
+  }
+
+  #watch(process: SimulatedProcess, task: () => void): void {
+    const before = [this.#acts.length, this.#pending.length] as const;
+    const limitMs = TURN_MS_MAX * process.patience;
+    const place = placeOfLoop(task, process);
+    if (place === null) return;
+    turn.process = null;
+    // How far the loop came depends on the machine.
+    [this.#acts.length, this.#pending.length] = before;
+    const time = `${limitMs / 1000} s of real time`;
+    this.#stick(
+      process,
+      `is in an endless loop${place && ` at ${place}`}: it did not wait for ${time}`,
+    );
+  }
+
+  #stick({ host, node }: SimulatedProcess, what: string): void {
+    this.violate("program-loop", `${host} ${what}`, node);
+    this.#applyActs();
+    this.#reply(true);
+    this.#done = () => {};
+  }
+
+  #resume(): void {
+    for (const process of this.#paused) {
+      if (this.simulation.isPaused(process.node)) continue;
+      this.#paused.delete(process);
+      for (const task of process.held.splice(0)) this.add(this.at, task);
+    }
+  }
+
+  /** Called within a step of the simulation, or while it is constructed. */
+  #noteFact(record: LogRecord): void {
+    if (record.type !== "fact") return;
+    const run = (): void => {
+      const { kind, host, data } = record;
+      if (CHANGING.has(kind)) this.#compare(this.simulation.nodeNamed(host), kind === "host.down");
+      if (kind === "program.signalled") {
+        const { pid, signal } = data as { readonly pid: number; readonly signal: string };
+        const process = [...this.processes].find((each) => each.host === host && each.pid === pid);
+        process?.enter(() => process.signal(signal));
+      }
+      for (const extension of this.#extensions) extension.fact?.(record);
+    };
+    this.add(record.at, { process: null, run });
+  }
+
+  #isOnHost({ node, pid, daemon }: SimulatedProcess): boolean {
+    return pid === 0 || this.simulation.hosts[node]?.daemons.get(pid) === daemon;
+  }
+
+  #isInCheckpoint({ node, unit, daemon }: SimulatedProcess): boolean {
+    const kept = this.simulation.hosts[node]?.checkpoints?.get(unit)?.daemon;
+    return kept != null && kept.machine === daemon.machine;
+  }
+
+  /** Freezes a process whose dump has begun, and lets one go on that was restored. Returns whether it is frozen. */
+  #followCheckpoint(process: SimulatedProcess): boolean {
+    if (this.#isInCheckpoint(process)) {
+      if (process.frozenAt !== null) return true;
+      process.frozenAt = this.at;
+      for (const extension of this.#extensions) extension.frozen?.(process);
+      return true;
+    }
+    if (process.frozenAt === null) return false;
+    const daemons = [...(this.simulation.hosts[process.node]?.daemons.values() ?? [])];
+    const daemon = daemons.find(({ machine }) => machine === process.daemon.machine);
+    if (daemon === undefined) return false;
+    process.frozenFor += this.at - process.frozenAt;
+    Object.assign(process, { daemon, pid: daemon.pid, frozenAt: null });
+    for (const task of process.held.splice(0)) {
+      this.add(Math.max(this.at, (task.due ?? 0) + process.frozenFor), task);
+    }
+    return false;
+  }
+
+  /** Ends the processes that a host no longer has, and starts those that are new. */
+  #compare(node: NodeIndex, isDown = false): void {
+    const host = this.simulation.hosts[node];
+    const known = [...this.processes].filter((process) => process.node === node);
+    for (const process of known) {
+      if (this.#followCheckpoint(process)) continue;
+      if (!this.#isOnHost(process)) process.end({ reason: isDown ? "host-down" : "killed" });
+    }
+    for (const daemon of host?.daemons.values() ?? []) {
+      const command = programCommandOf(daemon);
+      if (command === null || known.some((process) => process.daemon === daemon)) continue;
+      const { scenario, paths } = this.#setup;
+      const modules = scenario.programs?.map(({ module }) => module) ?? [];
+      const path = paths[modules[programNames(modules).indexOf(command.module)] ?? ""] ?? "";
+      const process = new SimulatedProcess(this, node, daemon, path, command);
+      this.processes.add(process);
+      for (const extension of this.#extensions) extension.started?.(process);
+      this.schedule(this.at, () => {
+        if (!this.#parts.some((part) => part.start?.(process))) this.hold(start(process));
+      });
+    }
+  }
+}

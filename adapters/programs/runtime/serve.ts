@@ -1,0 +1,93 @@
+import { syncBuiltinESMExports } from "node:module";
+import { getHeapStatistics } from "node:v8";
+import { formatDiagnostic } from "../../../core/kernel/index.js";
+import type { WholeRun } from "../../../sim/campaign/index.js";
+import {
+  loadPlugins,
+  loadTrials,
+  type ProgramReply,
+  type ProgramRequest,
+  type ProgramSetup,
+  type ProgramThreadData,
+  SHARED,
+} from "../../../sim/simulation/index.js";
+import { installRequire } from "./commonjs.js";
+import { installGlobals, switchGlobals } from "./globals.js";
+import type { Part } from "./interfaces.js";
+import { forgetSources, importFrom, Modules } from "./modules.js";
+import type { SimulatedProcess } from "./process.js";
+import { Run } from "./run.js";
+import { disableStorages } from "./storages.js";
+import { strays, whileLoading } from "./strays.js";
+import { turn } from "./turn.js";
+import { installWatchdog } from "./watchdog.js";
+import { runWhole } from "./whole-run.js";
+
+/** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
+const HEAP_BYTES_MAX = 400_000_000;
+
+const isWorn = (): boolean => getHeapStatistics().used_heap_size > HEAP_BYTES_MAX;
+
+async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
+  await loadTrials(scenario, "cluster");
+  const loaded = await loadPlugins({ ...scenario, programs: undefined }, ({ module }) => ({
+    ok: true,
+    value: paths[module] ?? module,
+    warnings: [],
+  }));
+  if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
+}
+
+/** Answers the requests of the thread that has the simulations. */
+export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[]): void {
+  for (const part of parts) part.install?.();
+  syncBuiltinESMExports();
+  installRequire({
+    importFrom,
+    loaded(file, exports) {
+      for (const part of parts) part.loaded?.(file, exports);
+    },
+  });
+  installWatchdog(shared);
+  installGlobals();
+  const reply = (message: ProgramReply): void => {
+    // As text, thousands of small objects take less time than as a structured clone. But a verdict may hold Infinity.
+    port.postMessage(message.result === undefined ? JSON.stringify(message) : message);
+    Atomics.store(shared, SHARED.replied, 1);
+    Atomics.notify(shared, SHARED.replied);
+  };
+  for (const origin of ["uncaughtException", "unhandledRejection"] as const) {
+    process.on(origin, (error: unknown) => {
+      const own = turn.process as SimulatedProcess | null;
+      if (own !== null) own.fail(error, origin);
+      else if (!strays.wasRefused)
+        reply({ acts: [], error: String(Object(error).stack ?? error), isStuck: true });
+    });
+  }
+  let run: Run | null = null;
+  port.on("message", async (request: ProgramRequest) => {
+    if (request.kind === "load") {
+      forgetSources();
+      const failure = await new Modules(request.path, null).link().then(() => null, String);
+      return reply(failure === null ? { acts: [] } : { acts: [], error: failure });
+    }
+    if (request.setup !== null) {
+      run?.abandon();
+      switchGlobals(null);
+      disableStorages();
+      const { setup } = request;
+      await whileLoading(() => loadCode(setup));
+    }
+    if (request.kind === "whole-run") {
+      const result = await runWhole(request.task as WholeRun, shared, (checks) => {
+        run = new Run(request.setup, parts, shared, checks);
+        return run;
+      });
+      return reply(
+        result === null ? { acts: [], isStuck: true } : { acts: [], result, isWorn: isWorn() },
+      );
+    }
+    if (request.setup !== null) run = new Run(request.setup, parts, shared);
+    run?.advance(request.until, (acts, isStuck) => reply({ acts, isStuck, isWorn: isWorn() }));
+  });
+}

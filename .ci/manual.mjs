@@ -56,6 +56,7 @@ const WALKS = [
     `tutorials/${name}`,
     env.PATH,
   ]),
+  ["../README", env.PATH],
   ["guides/servers", env.PATH],
   ["guides/go", env.ORRERY_OLD_GO + delimiter + env.PATH],
   ["guides/go", env.PATH],

@@ -27,23 +27,42 @@ A run that cannot write its log stops early if it would need more than another m
 \`serve --socket\` removes only the socket of a killed \`serve\`, which it knows by its owner and the mode 600.
 `;
 
-/** The reference of all commands, in Markdown: what `--help` prints for each. */
+/** The reference of all commands, in Markdown: what `--help` prints for each, with every option described once. */
 export async function cliReference(): Promise<string> {
-  return [HEAD, ...sections(await wholeProgram(), "", [])].join("\n");
+  return [HEAD, ...sections(await wholeProgram(), "", [], new Map())].join("\n");
 }
 
-function sections(command: Command, parent: string, inherited: readonly Option[]): string[] {
+/** @param described - by the whole help of an option, the first command that has it */
+function sections(
+  command: Command,
+  parent: string,
+  inherited: readonly Option[],
+  described: Map<string, string>,
+): string[] {
   const name = `${parent}${command.name()}`;
   const depth = name.split(" ").length;
   const flags = new Set(inherited.map((option) => option.flags));
-  const text = helpOf(command, flags).trimEnd();
+  const help = command.createHelp();
+  const repeated = new Map<string, Option[]>();
+  for (const option of help.visibleOptions(command).filter((each) => !flags.has(each.flags))) {
+    const key = `${option.flags} ${help.optionDescription(option)}`;
+    const first = described.get(key);
+    if (first === undefined) described.set(key, name);
+    else repeated.set(first, [...(repeated.get(first) ?? []), option]);
+  }
+  const omitted = [...repeated.values()].flat().map((option) => option.flags);
+  const text = helpOf(command, new Set([...flags, ...omitted])).trimEnd();
+  const others = [...repeated].map(([first, options]) => {
+    const names = options.filter(({ long }) => long !== "--help").map(({ long }) => `\`${long}\``);
+    return names.length === 0 ? "" : `\nIt takes ${names.join(", ")} as \`${first}\` does.\n`;
+  });
   const more = flags.size > 0 ? `\nThe options of \`${parent.trim()}\` apply too.\n` : "";
   const nested = command.commands.flatMap((child) => {
     const shared = depth === 1 ? [] : command.options.filter((option) => isIn(child, option));
-    return sections(child, `${name} `, shared);
+    return sections(child, `${name} `, shared, described);
   });
   return [
-    `${"#".repeat(Math.max(depth, 2))} ${name}\n\n\`\`\`text\n${text}\n\`\`\`\n${more}`,
+    `${"#".repeat(Math.max(depth, 2))} ${name}\n\n\`\`\`text\n${text}\n\`\`\`\n${more}${others.join("")}`,
     ...nested,
   ];
 }

@@ -64,6 +64,7 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
     module: "github.com/hashicorp/raft@v1.7.0",
   },
   dque: go("others", "./dque --copies 1 --properties queue.mjs", /every job that was put/),
+  badger: store("badger", /fsync MANIFEST.*file does not exist/),
   "raft-wal": store("raft-wal", /segment is sealed/),
   "tidwall-wal": store("tidwall-wal", /log corrupt/),
   goleveldb: store("goleveldb", /manifest corrupted/),

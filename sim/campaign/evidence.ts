@@ -27,3 +27,11 @@ export interface KeptDisk {
   /** Files that did not fit. */
   readonly omitted: number;
 }
+
+/** The data of the fact `program.reached`. */
+export interface NumberedPoint {
+  readonly number: number;
+  readonly point: string;
+  readonly isAcrossPages: boolean;
+  readonly frames: readonly string[];
+}

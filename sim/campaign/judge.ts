@@ -9,11 +9,10 @@ import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "./bro
 import { FaultCounter } from "./count-faults.js";
 import { countHistory } from "./count-histories.js";
 import { ProgramCounter } from "./count-programs.js";
-import type { Evidence } from "./evidence.js";
+import type { Evidence, NumberedPoint } from "./evidence.js";
 import { type Property, PropertyMistake } from "./property.js";
 import type { Coverage } from "./property-monitor.js";
 import { createSimulation, type RunOrigin } from "./run.js";
-import type { NumberedPoint } from "./sweep.js";
 import type { ProgramDoubts, Tested } from "./tested.js";
 import { WatchedRun } from "./watched-run.js";
 

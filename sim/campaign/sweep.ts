@@ -4,6 +4,7 @@
  */
 import { type FaultPlan, faultPlan, isFileCall, type Scenario } from "../scenario/index.js";
 import type { Broken } from "./broken.js";
+import type { NumberedPoint } from "./evidence.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner } from "./runner.js";
 import type { Tally } from "./tally.js";
@@ -12,14 +13,6 @@ import type { Tally } from "./tally.js";
 export const SWEPT_KINDS = ["crash-at-call", "fail-at-call", "kill-at-call"] as const;
 
 export type SweptKind = (typeof SWEPT_KINDS)[number];
-
-/** The data of the fact `program.reached`. */
-export interface NumberedPoint {
-  readonly number: number;
-  readonly point: string;
-  readonly isAcrossPages: boolean;
-  readonly frames: readonly string[];
-}
 
 /** A point of one host, and the faults that it has survived or failed with. */
 export interface SweptPoint extends NumberedPoint {

@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { PluginError } from "../../core/checks/cluster/index.js";
@@ -59,7 +60,14 @@ export async function loadProgram(
         ...refusal(`"${text}"`, "Go that compiles", ""),
         position,
       }));
-      return [refusal(error.found, error.expected, error.advice), ...mistakes];
+      const isPart =
+        path.endsWith(".go") &&
+        error.mistakes.some((each) => /undefined/.test(each.text)) &&
+        readdirSync(dirname(path)).filter((name) => /(?<!_test)\.go$/.test(name)).length > 1;
+      const advice = isPart
+        ? `Its package has more files, so name the folder: --program ${dirname(path)}`
+        : error.advice;
+      return [refusal(error.found, error.expected, advice), ...mistakes];
     }
   }
   const thread = programThread(null);

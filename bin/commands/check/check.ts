@@ -21,6 +21,27 @@ import { check } from "./run.js";
 
 const timeFlag = (text: string) => readDurationFlag("--for", text);
 
+/** The headings of the help, with what a user of programs needs first. Options that are not listed come last. */
+const GROUPS: readonly (readonly [heading: string, options: string])[] = [
+  ["What to check:", "procfile program go-test exec"],
+  ["What must hold:", "ports write read header properties allow-untested"],
+  ["How a program runs:", "arg env copies restart serves upgrade-to no-rollback no-etcd"],
+  ["The search:", "seeds for first-seed workers keep-going no-shrink queue"],
+  ["The result:", "out overwrite json"],
+];
+
+function grouped(command: Command): Command {
+  const order = GROUPS.flatMap(([, names]) => names.split(" "));
+  const rank = (option: Option): number => [...order, option.name()].indexOf(option.name());
+  const headingOf = (option: Option): string =>
+    GROUPS.find(([, names]) => names.split(" ").includes(option.name()))?.[0] ??
+    "Scenarios, self-checks and safeguards:";
+  for (const option of command.options) option.helpGroup(headingOf(option));
+  // Commander prints groups and options in the order of this list.
+  (command.options as Option[]).sort((a, b) => rank(a) - rank(b));
+  return command;
+}
+
 /** `orrery check [SCENARIO…]`: runs many seeds and shrinks the first failure. */
 export function checkCommand(): Command {
   const workers = new Option("-w, --workers <n>", "number of threads")
@@ -28,7 +49,7 @@ export function checkCommand(): Command {
     .default(availableParallelism(), "one per CPU");
   const command = new Command("check")
     .description(
-      "run scenarios with many seeds, and say what broke first: in words, with the few faults that cause it, and the command that reproduces it. A pass says what was tested",
+      "run your servers, programs, Go tests or scenarios with many seeds and faults, and say what broke first: in words, with the few faults that cause it, and the command that reproduces it. A pass says what was tested",
     )
     .argument(
       "[scenarios...]",
@@ -78,12 +99,13 @@ export function checkCommand(): Command {
         "run copies of this shell command against a served cluster in real time, for 2 minutes or --for, and judge their lines 'say WHAT VALUE'",
       ),
     );
-  return scenarioOptions(command)
+  return grouped(scenarioOptions(command))
     .addHelpText(
       "after",
       `
 Examples:
   orrery check --procfile Procfile --ports 8001,8002 --write 'PUT /{key} {value}' --read 'GET /{key}'
+  orrery check --go-test ./...
   orrery check --program worker.js --properties mine.mjs --seeds 100
   orrery check --program v1.js --upgrade-to v2.js --properties mine.mjs
   orrery check --program server.js --copies 1 --program client.js --properties unique:issued

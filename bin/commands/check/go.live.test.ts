@@ -66,6 +66,13 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
     expect(await check("--seeds 1 --arg=-test.run=None")).toMatchObject({ code: 1 });
   });
 
+  test("one file of a package gets the advice to name its folder", async () => {
+    copySample("part");
+    expect((await orrery(folder, "check --program part/main.go")).err).toContain(
+      "name the folder: --program part",
+    );
+  });
+
   test("a scenario can name a package", async () => {
     copySample("tickets");
     const units = [

@@ -55,9 +55,12 @@ function typographyTraps(key: string, value: string): string[] {
   ];
 }
 
+/** The rules of Traefik quote with backticks, which must reach it unchanged: Host(`a`,`b`). */
+const withoutRules = (text: string): string => text.replace(/\w\(`[^`]*`(?:, ?`[^`]*`)*\)/g, "");
+
 /** systemd expands neither variables nor commands here. */
 function environmentTraps(value: string): string[] {
-  const found = /(?<!\$)\$(?:\{?[A-Za-z_]\w*\}?|\([^)]*\)?)|`[^`]*`/.exec(value)?.[0];
+  const found = /(?<!\$)\$(?:\{?[A-Za-z_]\w*\}?|\([^)]*\)?)|`[^`]*`/.exec(withoutRules(value))?.[0];
   if (found === undefined) return [];
   return [
     `found ${found}, which Environment= does not expand. Write the value, or set the variable in a script.`,
@@ -93,7 +96,7 @@ function commandTraps(key: string, value: string, argv: readonly string[]): stri
   const bare = words.filter((word) => written.has(word));
   const redirect = bare.find((word) => /^(?:\d?>>?(?:&\d)?|&>>?|<<?)\S*$/.test(word));
   const operator = bare.find((word) => /^(?:\|\|?|&&?)$/.test(word) || /^[^'"$]+;$/.test(word));
-  const expansion = bare.find((word) => /\$\(|`|\$\{\w+[^\w}]/.test(word));
+  const expansion = bare.find((word) => /\$\(|`|\$\{\w+[^\w}]/.test(withoutRules(word)));
   const glob = TAKES_FILES.test(program)
     ? bare.find((word) => /^[/.]\S*(?:[*?]|\{[^{}]*,[^{}]*\})/.test(word))
     : null;

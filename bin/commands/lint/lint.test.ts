@@ -118,6 +118,7 @@ test.each([
   ["a redirection", "ExecStartPre=/bin/a b 2>/dev/null", "ORRERY_UNIT"],
   ["a pipe", "ExecStartPre=/bin/a | /bin/b", "ORRERY_UNIT"],
   ["a command in a command", "ExecStartPre=/bin/a $(hostname)", "ORRERY_UNIT"],
+  ["a command in backticks", "ExecStartPre=/bin/a --name=`hostname`", "ORRERY_UNIT"],
   ["a builtin of the shell", "ExecStartPre=cd /var", "ORRERY_UNIT"],
   ["a script without quotes", "ExecStartPre=/bin/sh -c echo a", "ORRERY_UNIT"],
   ["a date that systemd replaces", "ExecStartPre=/bin/sh -c 'date +%H'", "ORRERY_UNIT"],
@@ -141,6 +142,7 @@ test.each([
   "ExecStart=/usr/bin/docker inspect --format {{.State.Running}} a",
   "ExecStart=/bin/sh -c 'date +%%H'",
   "ExecStart=/usr/bin/etcdctl set /a '<b>'",
+  "ExecStart=/bin/a --label rule=Host(`a.example`,`b.example`)",
 ])("%s is as it should be", (line) => {
   expect(unit("a.service", `[Service]\n${line}\n`)).toEqual([]);
 });

@@ -21,6 +21,7 @@ export function bootDoubts(config: IgnitionConfig, whole: IgnitionConfig, image:
   const all = [
     ...unknownOwners(config, whole, image),
     ...refusedUsers(config, whole, image),
+    ...closedGroups(config, image),
     ...existingFiles(config, image),
     ...disks.flatMap((disk, i) => bootDiskDoubts(disk, ["storage", "disks", i], image)),
     ...filesystemDoubts(config, whole, image),
@@ -59,6 +60,21 @@ function* unknownOwners(
     for (const [i, node] of (storage[list] ?? []).entries()) {
       for (const kind of ["user", "group"] as const)
         yield* check(kind, ["storage", list, i, kind, "name"], node[kind]?.name);
+    }
+  }
+}
+
+/** Groups of the image that can own files, but that useradd cannot change. */
+function* closedGroups({ passwd }: IgnitionConfig, image: Image): Generator<Doubt> {
+  const { groups, joinable = groups } = image;
+  for (const [i, user] of (passwd?.users ?? []).entries()) {
+    for (const [j, names] of (user.groups ?? []).entries()) {
+      for (const name of names.split(",")) {
+        if (!groups.includes(name) || joinable.includes(name)) continue;
+        const found = `the group ${name}, which is only in /usr/lib/group, where no user can join it`;
+        const advice = "Let a unit copy its line to /etc/group and then run usermod.";
+        yield { at: ["passwd", "users", i, "groups", j], found, advice };
+      }
     }
   }
 }

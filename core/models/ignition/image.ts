@@ -16,6 +16,8 @@ export interface Image {
   readonly coreUid: number;
   readonly users: readonly string[];
   readonly groups: readonly string[];
+  /** The groups in /etc/group, if useradd cannot add a user to the others. */
+  readonly joinable?: readonly string[];
   /** Those of the boot disk on x86-64. `format` is that of a file system with the same label. */
   readonly partitions: readonly {
     readonly number: number;
@@ -113,6 +115,8 @@ export function fedoraImage(): Image {
     ]),
     likelyFiles: ["/etc/resolv.conf"],
     coreUid: 1000,
+    // Mostly `etc-group-members` of the image's manifest. The others are in /usr/lib/group.
+    joinable: words("root core wheel sudo adm systemd-journal docker"),
     ...accounts(
       "mail games ftp dbus avahi-autoipd rpc sssd dockerroot rpcuser nfsnobody kube chrony ceph cockpit-ws clevis zincati",
       "utempter ssh_keys dip cgred",

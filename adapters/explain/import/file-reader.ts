@@ -60,6 +60,7 @@ export class FileReader {
   isLog = false;
   /** True if the head showed that it is no log. */
   isDone = false;
+  #isGivenUp = false;
   #lines = 0;
   readonly #shared = { templates: 0 };
   /** The facts of the head, which count only if it is a log. */
@@ -104,6 +105,7 @@ export class FileReader {
 
   /** Takes the next line, without its end. */
   push(line: string): void {
+    this.#isGivenUp = this.isDone;
     if (this.isDone) return;
     this.#decoder.push(line);
     if (++this.#lines === SILENT_LINES && this.#order === 0 && this.#waiting.length === 0)
@@ -112,6 +114,11 @@ export class FileReader {
 
   get isEmpty(): boolean {
     return this.#decoder.isEmpty;
+  }
+
+  /** A file that was given up early has no end to judge. */
+  get lacksItems(): boolean {
+    return this.#decoder.lacksItems && !this.#isGivenUp;
   }
 
   /** What was guessed about its lines, with `FILES` for its name. */

@@ -79,8 +79,10 @@ export class Importer implements FileSink<FileReader> {
     const { file } = reader.name;
     const pathHost = reader.place.hostFrom === "path" ? reader.place.host : "";
     for (const one of reader.listed) this.#listed.push(one);
+    if (reader.lacksItems)
+      this.skip(file, "part of its list is cut off or damaged; save it again with kubectl");
     if (!reader.isLog) {
-      if (reader.listed.length > 0) return;
+      if (reader.listed.length > 0 || reader.lacksItems) return;
       this.skip(file, reader.isEmpty ? NO_LOG.empty : NO_LOG.otherText);
       if (reader.isEmpty && pathHost !== "" && /\.(?:log|json)$/.test(file))
         this.#silent.push(pathHost);

@@ -34,8 +34,8 @@ import { storyOfProperty } from "./programs/index.js";
 import { changeOf } from "./real/changes.js";
 import { isImported, sourceOf } from "./real/imported.js";
 import { withLastLines } from "./real/last-lines.js";
-import { endingOf } from "./real/order.js";
-import { allReady } from "./real/present.js";
+import { complaintBehind, endingOf } from "./real/order.js";
+import { allReady, isVague } from "./real/present.js";
 import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
 import { adviceOn } from "./rules/advice.js";
 import { advisesRestart } from "./rules/causes.js";
@@ -73,7 +73,11 @@ export function storyOf(
   const steps = stepsOf(timeline, problem, [...shown, ...(change?.facts ?? [])], cause);
   const ending = isImported(timeline) ? endingOf(timeline, problem) : "";
   const ready = ending !== "" && leadsThePast(timeline, problem) ? allReady(timeline) : null;
-  const present = ready ? `${ready.sentence}. Earlier, ` : "";
+  const isComplaint = cause.kind === "unknown" && !change && leadsComplaints(timeline, problem);
+  const opening = isComplaint
+    ? "No outage or failed unit was found; the main complaint is that "
+    : "";
+  const present = ready ? `${ready.sentence}. Earlier, ` : opening;
   return {
     problem,
     sentence: `${present}${problem.text}${because}${change ? `; ${change.text}` : ""}${ending}`,
@@ -91,6 +95,7 @@ export function storyOf(
       ...unreadLogs(timeline),
       ...(ready?.notKnown ?? []),
       ...(change?.notKnown ?? []),
+      ...(isComplaint ? ["whether it did harm: if you know when it hurt, ask with LOGS@TIME"] : []),
       ...standInsOf(timeline).map(({ text }) => text),
       ...joinMissing(timeline, missing).slice(0, MISSING_MAX),
     ],
@@ -101,6 +106,14 @@ export function storyOf(
 function leadsThePast(timeline: Timeline, problem: Problem): boolean {
   const problems = problemsIn(timeline);
   return problem === problems[0] && problems.every((one) => endingOf(timeline, one) !== "");
+}
+
+/** Whether a problem is the first of real logs that have only complaints, none of which shows harm by itself. */
+function leadsComplaints(timeline: Timeline, problem: Problem): boolean {
+  if (!isImported(timeline)) return false;
+  const problems = problemsIn(timeline);
+  const complaints = problems.map((one) => complaintBehind(timeline, one));
+  return problem === problems[0] && complaints.every((one) => one !== undefined && isVague(one));
 }
 
 /** What follows an answer under "earlier", without full stops. */

@@ -11,6 +11,8 @@ export interface Blocks {
   /** Takes the line with this number. */
   push(text: string, line: number): void;
   end(): void;
+  /** After the end: whether nodes or pods may be missing, because their list is cut or damaged. */
+  readonly lacksItems?: boolean;
 }
 
 type Emit = (message: Collected) => void;
@@ -24,15 +26,26 @@ const BLOCK_MAX = 2_000_000;
 
 const VERBOSE = /^\S{2,8} (\d{4}-\d\d-\d\d [\d:.]{8,18}) (\S{1,6}) \[s=\w{32};/;
 
+const JSON_START = /^(?:[[{]\s*$|\[?\{ ?"(?:apiVersion|kind|items|metadata)" ?:)/;
+const YAML_START = /^(?:---\s*$|(?:apiVersion|kind): \S+\s*(?:#|$)|items:|- apiVersion: )/;
+
+const OF_NODE_OR_POD = /\bkind"? ?: ?"?(?:Node|Pod)(?:List)?\b|"(?:lastHeartbeatTime|nodeName)"/;
+
+/** What kubectl writes to its standard error before a list. */
+const OF_KUBECTL = /^(?:Warning: |[IWE]\d{4} [\d:. ]+(?:memcache|warnings|request)\.go:)/;
+
+/** How many of a file's first lines are warnings of kubectl before a list. */
+export function warningsBeforeList(lines: readonly string[]): number {
+  const count = lines.findIndex((line) => !OF_KUBECTL.test(line));
+  return [JSON_START, YAML_START].some((start) => start.test(lines[count] ?? "")) ? count : 0;
+}
+
 /** Returns the reader of a file that begins with this line; null if its lines can be read one by one. */
 export function blocksFor(first: string, emit: Emit, emitObject: EmitObject): Blocks | null {
   if (/^__(?:CURSOR|REALTIME_TIMESTAMP)=/.test(first) || VERBOSE.test(first))
     return new JournalFields(emit);
-  if (/^(?:[[{]\s*$|\[?\{ ?"(?:apiVersion|kind|items|metadata)" ?:)/.test(first))
-    return new JsonItems(emit, emitObject);
-  return /^(?:---\s*$|(?:apiVersion|kind): \S+\s*(?:#|$)|items:|- apiVersion: )/.test(first)
-    ? new YamlItems(emit, emitObject)
-    : null;
+  if (JSON_START.test(first)) return new JsonItems(emit, emitObject);
+  return YAML_START.test(first) ? new YamlItems(emit, emitObject) : null;
 }
 
 /** The lines of one message. */
@@ -110,13 +123,21 @@ function messageOf(item: Fields): Collected | null {
 class JsonItems implements Blocks {
   #block: Block | null = null;
   #closing = "";
+  #isInList = false;
+  #isDamaged = false;
+  #hasStates = false;
 
   constructor(
     readonly emit: Emit,
     readonly emitObject: EmitObject,
   ) {}
 
+  get lacksItems(): boolean {
+    return this.#hasStates && (this.#isInList || this.#isDamaged);
+  }
+
   push(text: string, line: number): void {
+    this.#hasStates ||= OF_NODE_OR_POD.test(text);
     const block = this.#block;
     if (block === null) {
       const trimmed = text.trim();
@@ -125,8 +146,9 @@ class JsonItems implements Blocks {
         this.#block.add("{");
         this.#closing = `${text.slice(0, text.indexOf("{"))}}`;
       } else if (/^\[?\{/.test(trimmed)) this.#compact(trimmed, line);
+      else if (/^[[\]]/.test(trimmed)) this.#isInList = trimmed === "[";
     } else if (this.#closing === "}" && /^\s{1,8}"[iI]tems" ?: ?\[\s*$/.test(text))
-      this.#block = null;
+      [this.#block, this.#isInList] = [null, true];
     else {
       const isLast = text.startsWith(this.#closing);
       block.add(isLast ? "}" : text);
@@ -138,14 +160,21 @@ class JsonItems implements Blocks {
     const block = this.#block;
     this.#block = null;
     if (block === null) return;
-    const item = parseObject(block.text) ?? parseCutObject(block.text);
+    const whole = parseObject(block.text);
+    this.#isDamaged ||= whole === null;
+    const item = whole ?? parseCutObject(block.text);
     const message = messageOf(item);
-    if (message === null) this.emitObject(item, block.line);
+    if (message === null) this.#emitItems(item, block.line);
     else block.emit(message, this.emit);
   }
 
   #compact(text: string, line: number): void {
-    const whole = parseObject(text.startsWith("[") ? `{"items":${text}}` : text) ?? {};
+    const whole = parseObject(text.startsWith("[") ? `{"items":${text}}` : text);
+    if (whole === null) this.#isDamaged = true;
+    else this.#emitItems(whole, line);
+  }
+
+  #emitItems(whole: Fields, line: number): void {
     for (const item of Array.isArray(whole.items) ? listOf(whole, "items") : [whole]) {
       const message = messageOf(fieldsOf(item));
       if (message !== null) this.emit(Object.assign(message, { line }));
@@ -159,13 +188,24 @@ class YamlItems implements Blocks {
   #block: Block | null = null;
   /** What begins an item; "" right after `items:`, and null outside a list. */
   #dash: string | null = "";
+  #hasItems = false;
+  #hasKind = false;
+  #hasStates = false;
 
   constructor(
     readonly emit: Emit,
     readonly emitObject: EmitObject,
   ) {}
 
+  /** kubectl sorts the keys, so the kind of a list follows its items. */
+  get lacksItems(): boolean {
+    return this.#hasStates && this.#hasItems && !this.#hasKind && this.#dash !== null;
+  }
+
   push(text: string, line: number): void {
+    this.#hasStates ||= OF_NODE_OR_POD.test(text);
+    this.#hasItems ||= text.startsWith("items:");
+    this.#hasKind ||= text.startsWith("kind:");
     if (this.#dash === "") this.#dash = /^ {0,8}- /.exec(text)?.[0] ?? null;
     const dash = this.#dash;
     const isItem = dash !== null && text.startsWith(dash);

@@ -1,6 +1,6 @@
 import { DAY } from "../../../../core/kernel/index.js";
 import type { Fields } from "../../../../core/view/index.js";
-import { type Blocks, blocksFor } from "./blocks.js";
+import { type Blocks, blocksFor, warningsBeforeList } from "./blocks.js";
 import { type Collected, collected } from "./collected.js";
 import { EventTable } from "./events.js";
 import { originAfter } from "./heading.js";
@@ -74,6 +74,11 @@ export class Decoder {
     return [this.#labels.assumed, this.#isHeaded ? headed : ""].filter((text) => text !== "");
   }
 
+  /** Whether a list of nodes or pods is cut or damaged. */
+  get lacksItems(): boolean {
+    return this.#objects?.lacksItems === true;
+  }
+
   /** Takes the next line, without its end. */
   push(raw: string): void {
     if (this.#window.push(raw) >= WINDOW) this.#readWindow();
@@ -95,8 +100,9 @@ export class Decoder {
     const split = (line: string): readonly [Label | null, string] =>
       this.#labels.split(line) ?? [null, line];
     if (this.#line === 0) this.#width = widthOf(lines.map((line) => split(line)[1]));
+    const warnings = this.#line === 0 ? warningsBeforeList(lines) : 0;
     for (const [i, line] of lines.entries()) {
-      this.#line++;
+      if (++this.#line <= warnings) continue;
       if (this.isEmpty)
         this.#blocks = blocksFor(line, (message) => this.#add(message), this.#out.object);
       this.isEmpty &&= this.#blocks === null;

@@ -60,6 +60,44 @@ test.each<[string, (items: object[]) => string]>([
   ]);
 });
 
+describe.each<[string, (items: object[]) => string]>([
+  ["indented JSON", (items) => list(...items)],
+  ["one line of JSON", (items) => JSON.stringify({ items })],
+  ["JSON with joined brackets", (items) => list(...items).replace(/\[\s+\{/g, "[ {")],
+  ["YAML", (items) => stringify({ items, kind: "List" }, { indentSeq: false })],
+])("a list in %s", (_, write) => {
+  const text = write([node(1), node(2), node(3, "False")].map((one) => ({ kind: "Node", ...one })));
+  const journal = "2025-05-12T05:00:00+0000 n1 systemd[1]: Started tidy.service - Tidy.\n";
+
+  test("is read after warnings of kubectl", () => {
+    const story = storyOf(read({ state: `Warning: v1 Endpoints is deprecated\n${text}` }));
+    expect(story.sentence).toMatch(/^node n3 /);
+    expect(story.notKnown.join()).not.toContain("not read");
+  });
+
+  test("gives no all-clear, wherever it is cut", () => {
+    for (let end = text.indexOf("n1"); end < text.indexOf("n3"); end += 11) {
+      const story = storyOf(read({ "n1.log": journal, state: text.slice(0, end) }));
+      expect(story.rootCause.kind).not.toBe("none");
+      expect(story.notKnown.join()).toContain("what is in state");
+    }
+  });
+});
+
+test("a mere complaint is called one, and its quote keeps the reason instead of an ID", () => {
+  const words = `failed to start ${"a long name ".repeat(4)}with RunContainerError: ${"more ".repeat(19)}${"ab12".repeat(8)}`;
+  const lines = Array.from(
+    { length: 40 },
+    (_, i) =>
+      `${at(`04:${10 + i}`)} n1 kubelet[8]: E0512 04:${10 + i}:00.000000 8 a.go:1] ${words}`,
+  );
+  const { sentence, rootCause } = storyOf(read({ "n1.log": lines.join("\n") }));
+  expect(sentence).toMatch(
+    /^No outage .* complaint is that kubelet .*RunContainerError.* ab12ab12…"/,
+  );
+  expect(rootCause.kind).toBe("unknown");
+});
+
 test("a list is read to its end, however long", () => {
   const nodes = Array.from({ length: 300 }, (_, i) => node(i, i === 299 ? "False" : "True"));
   expect(storyOf(read({ "nodes.json": list(...nodes) })).sentence).toMatch(/^node n299 /);

@@ -15,7 +15,10 @@ const RANKS = { current: 0, recurring: 1, minorOrOver: 2, background: 3, old: 4 
 const OLD_MIN = 24 * HOUR;
 
 /** The complaint that a problem quotes. A measured one may begin at such a record by chance, but asks other questions. */
-const complaintBehind = (timeline: Timeline, { index, asks }: Problem): Complaint | undefined =>
+export const complaintBehind = (
+  timeline: Timeline,
+  { index, asks }: Problem,
+): Complaint | undefined =>
   asks?.[0]?.why === "error"
     ? complaintsOf(timeline).find(({ fact }) => fact.index === index)
     : undefined;

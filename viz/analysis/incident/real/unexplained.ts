@@ -103,6 +103,21 @@ export const isAlike = (a: Complaint, b: Complaint): boolean =>
 /** The whole line follows the sentence. */
 const QUOTE_MAX = 160;
 
+const LONG_ID = /(?<![\da-f])([\da-f]{8})(?:(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24,})/g;
+
+/** Kubernetes names a reason in one word, as in `with CrashLoopBackOff: `. */
+const REASON = /\b(?:[A-Z][a-z]+){2,}(?=: )/;
+
+/** UUIDs and hashes are shortened before any word is, and a reason is kept. */
+function quoteOf(message: string): string {
+  if (message.length <= QUOTE_MAX) return message;
+  const words = message.replace(LONG_ID, "$1…");
+  const quote = shortened(words, QUOTE_MAX);
+  const reason = REASON.exec(words);
+  if (reason === null || quote.includes(reason[0])) return quote;
+  return shortened(`…${words.slice(reason.index)}`, QUOTE_MAX);
+}
+
 function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
   const { fact, program, isFatal } = first;
   const hosts = [...new Set(all.flatMap(({ host }) => host || []))].sort(compareNames);
@@ -119,7 +134,7 @@ function problemOf(first: Complaint, all: readonly Complaint[]): Problem {
       : `${least}${formatCount(count)} times`;
   const often = count === 1 ? "" : ` (${times}${lasted})`;
   const named = hosts.filter((host) => host !== program && host !== UNNAMED_HOST);
-  const words = shortened(printable(fact.fields.message), QUOTE_MAX);
+  const words = quoteOf(printable(fact.fields.message));
   const where = named.length > 0 ? ` on ${listNames(named)}` : "";
   const writer =
     program === ""

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runsEtcd } from "./scenario.js";
 
-const ignition = (...units) => JSON.stringify({ systemd: { units } });
+const ignition = (...units: object[]) => JSON.stringify({ systemd: { units } });
 
 test.each([
   ["#cloud-config\n# These hosts need no etcd.\n", false],

@@ -15,7 +15,13 @@ export { type FoundController, settingsIn } from "./controllers/index.js";
 export { type Archives, filesOf, nameOf, wholeFile } from "./files.js";
 export { INVENTORY_FORMATS, type InventoryFormat, inventoryBytesMax } from "./formats.js";
 export { readHostList } from "./host-list.js";
-export { COLLECT_COMMAND, KubectlError, listCluster, listForDrains } from "./kubectl.js";
+export {
+  COLLECT_COMMAND,
+  isOfServer,
+  KubectlError,
+  listCluster,
+  listForDrains,
+} from "./kubectl.js";
 export { submissionOf } from "./kubernetes/index.js";
 export { readQuantity } from "./quantity.js";
 export type { InventoryFile } from "./read.js";

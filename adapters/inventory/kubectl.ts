@@ -132,6 +132,12 @@ export async function listForDrains(
   return found;
 }
 
+/** Whether the API server has refused a request or has not answered, so that other words for it would fail too. */
+export const isOfServer = ({ message, stderr = message }: Error & { stderr?: string }): boolean =>
+  /^(?:Error from server|The .* is invalid|Unable to connect|The connection to|kubectl got no answer)/m.test(
+    stderr,
+  );
+
 /** Larger pages cost memory, and smaller ones more processes. */
 const PAGE_OBJECTS = 250;
 
@@ -141,15 +147,21 @@ async function pagesOf(
   listing: Listing,
 ): Promise<Iterable<Uint8Array>> {
   // Only kubectl's discovery knows the version of a custom resource. All others have v1.
-  if (listing.isCustom) return [Buffer.from(await kubectl(wordsOf(listing)))];
+  const whole = async (): Promise<Uint8Array[]> => [Buffer.from(await kubectl(wordsOf(listing)))];
+  if (listing.isCustom) return whole();
   const [plural, ...group] = listing.resource.split(".");
   const path = `${group.length === 0 ? "/api" : `/apis/${group.join(".")}`}/v1/${plural}`;
   const query = new URLSearchParams({ limit: String(PAGE_OBJECTS) });
   if (listing.name !== undefined) query.set("fieldSelector", `metadata.name=${listing.name}`);
   const pages: Uint8Array[] = [];
   do {
-    const page = await kubectl(["get", `--raw=${path}?${query}`]);
+    const page = await kubectl(["get", `--raw=${path}?${query}`]).catch((error: Error) => {
+      if (pages.length > 0 || isOfServer(error)) throw error;
+      return "";
+    });
     const token = continueToken(page);
+    // A wrapper around kubectl may not pass on --raw.
+    if (token === null && pages.length === 0) return whole();
     if (token === null || token === query.get("continue"))
       throw new KubectlError(`kubectl get ${plural} printed no list of them`);
     // All pages are kept until the last listing ends, and they are very repetitive.
@@ -163,13 +175,13 @@ function* inflated(pages: readonly Uint8Array[]): Generator<Uint8Array> {
   for (const page of pages) yield inflateRawSync(page);
 }
 
-/** "" on the last page. Null if the text is no list, such as a proxy's login page. */
+/** "" on the last page. Null if the text is no list of the API, such as a proxy's login page. */
 function continueToken(page: string): string | null {
   // The API server writes the metadata first, so the items need not be parsed twice.
   const [head] = /^\{[^{]*"metadata":\{[^{}]*\},"items":/.exec(page) ?? [];
   try {
     const { items, metadata } = JSON.parse(head === undefined ? page : `${head}[]}`);
-    return items === undefined ? null : String(metadata?.continue ?? "");
+    return items === undefined || !metadata ? null : String(metadata.continue ?? "");
   } catch {
     return null;
   }

@@ -77,3 +77,24 @@ test.each([
 ])("there is no forecast if a page of pods %s", async (_, second) => {
   await expect(forecastDrain(paged(second), "a", [], {})).rejects.toThrow(KubectlFailure);
 });
+
+test.each([
+  ["refuses", () => Promise.reject(new KubectlFailure("not allowed"))],
+  ["misreads", async () => '{"items":[]}'],
+])("a forecast works through a wrapper that %s --raw", async (_, raw) => {
+  const lists = paged(async () => "");
+  const kubectl: Kubectl = async ([, resource = ""]) => {
+    if (resource.startsWith("--raw")) return raw();
+    return resource === "pods" ? page(PODS) : lists(["get", `/${resource.split(".")[0]}?`]);
+  };
+  expect((await forecastDrain(kubectl, "a", [], {})).verdict).toBe("blocked");
+});
+
+test("if a wrapper allows no patch, the node shows whether a cordon or its end took effect", async () => {
+  const perform = driven(async ([verb]) => {
+    if (verb === "patch") throw new KubectlFailure("not allowed");
+    return "";
+  }, true);
+  expect(await perform({ kind: "uncordon", node: "a" })).toMatchObject({ error: "" });
+  expect(await perform({ kind: "cordon", node: "a" })).toMatchObject({ error: "not allowed" });
+});

@@ -11,6 +11,7 @@ import type {
 } from "../../../core/operate/rollout/index.js";
 import { obstaclesIn, POD_STAYS } from "../../../core/operate/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/operate/status/index.js";
+import { isOfServer } from "../../inventory/index.js";
 import { complaintIn, evictionCause } from "./complaints.js";
 import { forecastDrain, forecastReboot } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
@@ -226,12 +227,20 @@ function failureOf(error: unknown): KubectlFailure {
 }
 
 /** Null uncordons. It patches, because `kubectl cordon` and `uncordon` exit with 0 when the API refuses. */
-function setCordon(kubectl: Kubectl, node: string, command: string | null): Promise<string> {
+async function setCordon(kubectl: Kubectl, node: string, command: string | null): Promise<void> {
   const patch = JSON.stringify({
     metadata: { annotations: { "orrery/cordoned-by": command } },
     spec: { unschedulable: command !== null },
   });
-  return kubectl(["patch", "node", "--type=merge", `--patch=${patch}`, "--", node]);
+  try {
+    await kubectl(["patch", "node", "--type=merge", `--patch=${patch}`, "--", node]);
+  } catch (error) {
+    if (isOfServer(failureOf(error))) throw error;
+    // A wrapper around kubectl may allow no patch. Then only the node shows whether the API has agreed.
+    await kubectl([command === null ? "uncordon" : "cordon", "--", node]);
+    const [after] = await listNodes(kubectl, node);
+    if (after?.isCordoned !== (command !== null)) throw error;
+  }
 }
 
 /** The uid spares a replacement with the same name, as a StatefulSet makes it. */

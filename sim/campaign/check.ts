@@ -66,7 +66,9 @@ export async function runCheck(
   subjects: Iterable<Subject>,
   limits: CheckLimits,
 ): Promise<CheckResult> {
-  const { from = 1, triesPrograms = false, sweeps = false } = limits;
+  const { from = 1, triesPrograms = false } = limits;
+  // Saved commands with one seed mean that run and no other, and one more run could not finish a single point.
+  const sweeps = limits.sweeps === true && limits.seeds !== 1;
   const beganMs = Date.now();
   const isTried = ({ scenario, seed }: RunTask) =>
     triesPrograms && scenario.programs !== undefined && seed === from;

@@ -77,6 +77,7 @@ test.each([
 test("a sweep takes no more runs than seeds with any number of threads, and none with the user's own budget", async () => {
   const sweep = await sweepOf(store(""), 4);
   expect(sweep?.runs).toBe(4);
+  expect(await sweepOf(store(""), 1)).toBeUndefined();
   expect(await sweepOf(store(""), 4, 3)).toEqual(sweep);
   expect(
     await sweepOf(store("", { faults: { budget: { pause: { count: 1, for: "1s" } } } })),

@@ -2,6 +2,7 @@ import { isNewer } from "../../rules/policy/index.js";
 import {
   armedSlot,
   bootedSlot,
+  fallbackSlot,
   type HostStatus,
   isUnconfirmed,
   type SlotStatus,
@@ -218,6 +219,12 @@ function reviewFailure(subject: Subject, note: Note): Note | "awaited" {
   return { ...note, phase: "confirmed", version: status.version, failure: null };
 }
 
+/** Whether the running slot still cannot boot again, although it was marked good. */
+function hasLostMark({ state, status }: Subject): boolean {
+  const isChecked = follows(state.config, "reads-marks-back") && spareSlot(status) !== undefined;
+  return isChecked && fallbackSlot(status) !== undefined;
+}
+
 /** The steps up to the reboot. */
 function stage(subject: Subject, note: Note): void {
   const { state, host, status } = subject;
@@ -235,7 +242,12 @@ function stage(subject: Subject, note: Note): void {
   else if (note.phase === "installing" && hasNewError) {
     fail(subject, note, { cause: "install-failed", detail: status.installError });
   } else if (!isWanted) withdraw(subject, note);
-  else if (note.phase !== "installed") {
+  else if (note.phase === "prepared" && hasLostMark(subject)) {
+    const detail = `the mark of ${note.from} as good had no effect, so an installation would overwrite the only slot that boots`;
+    // The usual way back would mark that slot bad.
+    tellFailure(subject, host, version, { cause: "install-failed", detail });
+    leave(subject, note, { cause: "install-failed", detail });
+  } else if (note.phase !== "installed") {
     const guard = follows(state.config, "guards-armed-slots") && guardOf(state.config.policy, note);
     const step: Step = { kind: "install", version, slot: spareSlot(status)?.name ?? "", ...guard };
     change(subject, step, { ...note, phase: "installing" }, { ...note, phase: "installed" });

@@ -84,6 +84,14 @@ const NEEDS_PROGRAM = {
   exec: "needs '--program <file>'",
 };
 
+const OF_CLIENT = {
+  scenario: "need '--procfile <file>'",
+  suite: "need '--procfile <file>'",
+  properties: "need '--procfile <file>'",
+  program: "needs three options",
+  exec: "need '--procfile <file>'",
+};
+
 const FLAGS: Readonly<Record<string, Flag>> = {
   "--seeds": { words: ["2"], works: ({ json }) => expect(json.failedSeeds).toHaveLength(2) },
   "--first-seed": { words: ["7"], works: ({ json }) => expect(json.violated.seed).toBe(7) },
@@ -162,6 +170,15 @@ const FLAGS: Readonly<Record<string, Flag>> = {
       exec: "only a simulated program",
     },
   },
+  "--procfile": {
+    words: [file("Procfile", "web: node idle.mjs\n")],
+    refused: { exec: "in place of simulated servers" },
+  },
+  "--go-test": { words: ["."], refused: { scenario: "and no scenario", suite: "and no scenario" } },
+  "--ports": { words: ["80"], refused: OF_CLIENT },
+  "--write": { words: ["PUT /{key} {value}"], refused: OF_CLIENT },
+  "--read": { words: ["GET /{key}"], refused: OF_CLIENT },
+  "--header": { words: ["a:b"], refused: OF_CLIENT },
   "--no-etcd": { words: [], refused: NEEDS_PROGRAM },
   "--arg": { words: ["one"], refused: NEEDS_PROGRAM },
   "--env": { words: ["A=b"], refused: NEEDS_PROGRAM },

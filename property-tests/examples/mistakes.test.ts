@@ -33,7 +33,7 @@ test("the story of a torn record names the file, its last write and the error", 
     .eventually("all store", eventually["every copy stores readings"])
     .check({ seeds: 30 });
   await expect(check).rejects.toThrow(
-    /had not synced "readings", which was cut off .* ended with SyntaxError.*last change: write/s,
+    /had not synced "readings" after its write at wrong\.mjs:13, which was cut off .* ended with SyntaxError.*last change: write/s,
   );
 });
 

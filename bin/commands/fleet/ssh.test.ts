@@ -54,8 +54,9 @@ class FakeHost {
   readonly commands: string[] = [];
   status = 0;
   forwardsSockets = true;
-  readonly #server = new ssh2.Server({ hostKeys: [keys.host.private] }, (client) =>
-    this.#serve(client),
+  readonly #server = new ssh2.Server(
+    { ident: "OpenSSH_9.2", hostKeys: [keys.host.private] },
+    (client) => this.#serve(client),
   );
   #port = 0;
 

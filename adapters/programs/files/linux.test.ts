@@ -115,7 +115,11 @@ const real: Perform = (name, ...given) =>
 
 /** A process on a new host without faults. */
 function newProcess(): Process {
-  const run = { at: 0, generator: () => createGenerator(1, "test"), simulation: { hosts: [] } };
+  const run = {
+    at: 0,
+    generator: () => createGenerator(1, "test"),
+    simulation: { hosts: [], scenario: {} },
+  };
   const owner = {
     run,
     node: 0,

@@ -38,7 +38,14 @@ test.each(["cjs", "mjs"])("a package that loads slowly is in no endless loop (%s
 test("under node --test a program's crash is not the test's, and its globals stay as they are", () => {
   const orrery = pathToFileURL(join(inject("built"), "dist/adapters/check/cluster/index.js"));
   const files = {
-    "crash.mjs": `export default ({ say }) => { say("up"); setTimeout(() => Promise.reject(new Error("x")), 9000); }`,
+    // It crashes only once, because a crash after each start fails the check.
+    "crash.mjs": `import { existsSync, writeFileSync } from "node:fs";
+      export default ({ say }) => {
+        say("up");
+        setInterval(() => {}, 9000);
+        if (!existsSync("crashed")) setTimeout(() => Promise.reject(new Error("x")), 9000);
+        writeFileSync("crashed", "");
+      }`,
     "crash.test.mjs": `import assert from "node:assert";
       import test from "node:test";
       import { cluster } from "${orrery}";

@@ -21,6 +21,8 @@ export {
   KubectlError,
   listCluster,
   listForDrains,
+  REFUSED_BY_SERVER,
+  UNANSWERED,
 } from "./kubectl.js";
 export { submissionOf } from "./kubernetes/index.js";
 export { readQuantity } from "./quantity.js";

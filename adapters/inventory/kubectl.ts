@@ -132,11 +132,13 @@ export async function listForDrains(
   return found;
 }
 
+/** How kubectl begins a line with the API server's refusal, and one that says that there was no answer. */
+export const REFUSED_BY_SERVER = /^(?:Error from server|The .* is invalid)/m;
+export const UNANSWERED = /^(?:Unable to connect|The connection to|kubectl got no answer)/m;
+
 /** Whether the API server has refused a request or has not answered, so that other words for it would fail too. */
 export const isOfServer = ({ message, stderr = message }: Error & { stderr?: string }): boolean =>
-  /^(?:Error from server|The .* is invalid|Unable to connect|The connection to|kubectl got no answer)/m.test(
-    stderr,
-  );
+  REFUSED_BY_SERVER.test(stderr) || UNANSWERED.test(stderr);
 
 /** Larger pages cost memory, and smaller ones more processes. */
 const PAGE_OBJECTS = 250;

@@ -1,4 +1,5 @@
 /** Reads what kubectl prints about a failed request, for real requests and dry runs alike. */
+import { REFUSED_BY_SERVER, UNANSWERED } from "../../inventory/index.js";
 import { withoutSecrets } from "../status/index.js";
 
 interface Complaint {
@@ -19,9 +20,9 @@ export function complaintIn(stderr: string): Complaint {
     .split("\n")
     .filter((line) => !/^(Warning: |[IWE]\d{4} )/.test(line));
   // A plugin that logs in may have printed something before.
-  const start = lines.findIndex((line) => /^(Error from server|The .* is invalid)/.test(line));
-  const ownStart = lines.findLastIndex((line) =>
-    /^(error: |Unable to connect|The connection to)/.test(line),
+  const start = lines.findIndex((line) => REFUSED_BY_SERVER.test(line));
+  const ownStart = lines.findLastIndex(
+    (line) => line.startsWith("error: ") || UNANSWERED.test(line),
   );
   const words = lines
     .slice(start >= 0 ? start : Math.max(ownStart, 0))

@@ -84,4 +84,5 @@ export {
   sameResult,
   storeModel,
 } from "./model.js";
+export { valuesOf } from "./request.js";
 export { type WatcherConfig, type WatcherState, watchClient } from "./watcher.js";

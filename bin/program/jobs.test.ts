@@ -13,7 +13,7 @@ test("check finds the mistake of a program", async () => {
     "check --program sample:program --properties sample:properties --no-shrink --workers 1",
   );
   expect(out).toMatch(
-    /"no order is booked twice" was false.*reproduce:.* --program sample:program /s,
+    /"no order is booked twice" was false.*gave up POST.*sent \S+ s earlier.*reproduce:.* --program sample:program /s,
   );
   expect(code).toBe(1);
 });

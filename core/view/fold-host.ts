@@ -105,7 +105,9 @@ export function etcdFact(
   switch (kind) {
     case "etcd.started": {
       const host = draft.edit(index);
-      host.etcd = { ...(host.etcd ?? NO_ETCD), running: true, role: "follower", since: at };
+      // A member starts as a follower, but one that ran before its real log began may have any role.
+      const role = fields.running ? "" : "follower";
+      host.etcd = { ...(host.etcd ?? NO_ETCD), running: true, role, since: at };
       return true;
     }
     case "etcd.stopped": {

@@ -104,6 +104,8 @@ export interface Scenario {
     | { readonly hosts: readonly string[]; readonly folders: readonly string[] }
     | undefined;
   readonly workload?: Workload | undefined;
+  /** @internal Repeats a log from before `program.abandoned` and the `waited` of requests. No file or log has this key. */
+  readonly omitsWaits?: true;
   /** Whether etcd and fleet sleep while nothing happens, or an audit checks that they could. Default: `simulate`. */
   readonly quietTime?: QuietTimeMode | undefined;
   /** Absent if no host is a node of Kubernetes. */

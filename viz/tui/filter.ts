@@ -1,4 +1,5 @@
 import { Indexes, isBookkeeping, type RecordStore, runWithin } from "../analysis/timeline/index.js";
+import { isEcho } from "./sources.js";
 
 interface Term {
   readonly on: "host" | "kind" | "all";
@@ -119,7 +120,7 @@ export class Matches {
 
   /** True if a record matches. */
   test(index: number): boolean {
-    if (this.all) return !isBookkeeping(this.#store, index);
+    if (this.all) return !isBookkeeping(this.#store, index) && !isEcho(this.#store, index);
     if (index < this.#read) return this.#found.has(index);
     let matches = false;
     if (!this.#tooSlow)

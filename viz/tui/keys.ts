@@ -27,6 +27,7 @@ const PLAIN: Readonly<Record<string, Action>> = {
   "]": { kind: "step-host", direction: 1 },
   ",": { kind: "step-kind", direction: -1 },
   ".": { kind: "step-kind", direction: 1 },
+  m: { kind: "merge-files" },
   w: { kind: "toggle-why" },
   p: { kind: "problem", direction: 1 },
   P: { kind: "problem", direction: -1 },
@@ -67,6 +68,7 @@ const inPager = (action: PagerAction): Action => ({ kind: "pager", action });
 const PLAIN_IN_FILE: Readonly<Record<string, Action>> = {
   "/": { kind: "prompt", of: "search" },
   g: { kind: "prompt", of: "line" },
+  m: { kind: "merge-files" },
   n: inPager({ kind: "hit", direction: 1 }),
   N: inPager({ kind: "hit", direction: -1 }),
   f: inPager({ kind: "hit-file", direction: 1 }),
@@ -95,7 +97,8 @@ const FILE_HELP: typeof KEY_HELP = [
   ["↑ ↓, PgUp PgDn", "select a line"],
   ["← →", "scroll sideways"],
   ["g, home, end", "go to a line by its number; the first; the last"],
-  ["enter", "back, to the event nearest to this line"],
+  ["m", "the lines of all files around this one, 1,000 on each side"],
+  ["enter", "back, to the event nearest to this line; after m, to its file"],
   ["esc q", "back"],
 ];
 
@@ -103,7 +106,11 @@ const FILE_HELP: typeof KEY_HELP = [
 export function keyHelp({ pager, filesProblem }: UiState): typeof KEY_HELP {
   if (pager !== null) return FILE_HELP;
   if (filesProblem !== null) return KEY_HELP;
-  return [["enter", "open the file at this event's line; / there searches all files"], ...KEY_HELP];
+  return [
+    ["enter", "open the file at this event's line; / there searches all files"],
+    ["m", "the lines of all files at this moment"],
+    ...KEY_HELP,
+  ];
 }
 
 /** Descriptions of the keys for the help screen. */

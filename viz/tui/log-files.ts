@@ -1,3 +1,5 @@
+import type { Micros } from "../../core/kernel/index.js";
+
 /** A line of a file, counted from 1. */
 export interface FilePlace {
   readonly file: string;
@@ -9,6 +11,8 @@ interface FileLine {
   readonly text: string;
   /** For a list: the text, or the time, host, program and message of a journal's JSON. */
   readonly row: string;
+  /** Where it is, if the excerpt has the lines of all files. */
+  readonly place?: FilePlace;
 }
 
 /** Consecutive lines of a file; at least one. */
@@ -30,9 +34,25 @@ export interface Hits {
   readonly skipped: number;
 }
 
-/** The files of real logs. Both functions reject with a message for the user. */
+/** The lines of all files around a moment, by their times. */
+export interface Merged {
+  readonly lines: readonly (FilePlace & {
+    readonly at: Micros;
+    readonly host: string;
+    readonly program: string;
+    readonly text: string;
+  })[];
+  /** Of the first line that is not before that moment. */
+  readonly index: number;
+  /** How many lines of the whole logs have no time. */
+  readonly untimed: number;
+}
+
+/** The files of real logs. All functions reject with a message for the user. */
 export interface LogFiles {
   /** Reads the lines around a place, or the last ones if it is beyond the end. */
   read(place: FilePlace, signal: AbortSignal): Promise<Excerpt>;
   search(pattern: RegExp, signal: AbortSignal): Promise<Hits>;
+  /** @param around - a time of the log, or a line */
+  merge(around: Micros | FilePlace, signal: AbortSignal): Promise<Merged>;
 }

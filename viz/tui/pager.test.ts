@@ -19,6 +19,19 @@ const FILES: LogFiles = {
     const lines = (TEXTS.get(file) ?? []).map((text) => ({ text, row: text }));
     return { file, first: 1, lines, reachesEnd: true, warning: "" };
   },
+  async merge() {
+    const lines = [...TEXTS].flatMap(([file, texts]) =>
+      texts.map((text, i) => ({
+        file,
+        line: i + 1,
+        at: 0,
+        host: file.charAt(0),
+        program: "app",
+        text,
+      })),
+    );
+    return { lines, index: 0, untimed: 3 };
+  },
   async search(pattern) {
     const hitsIn = (lines: string[]) =>
       lines.flatMap((text, i) => (pattern.test(text) ? [i + 1] : []));
@@ -96,4 +109,35 @@ test("the screen says why a file cannot be opened", async () => {
   expect(await replay(FILES, "a pipe").type("\r")).toContain("a pipe");
   const read = () => Promise.reject(new Error("it is gone"));
   expect(await replay({ ...FILES, read }).type("\r")).toContain("it is gone");
+});
+
+test("m shows all files at the event's line, and enter opens the file of another", async () => {
+  const { type } = replay();
+  expect(await type("m")).toMatch(
+    /all files {2}a\.log:2.*a app: before.*b app: other.*3 lines without a time/s,
+  );
+  expect(await type("g6\r")).toContain("all files  b.log:2");
+  expect(await type("\r")).toMatch(/b\.log:2.*1 other/s);
+  expect(await replay(FILES, "a pipe").type("m")).toContain("a pipe");
+});
+
+test("a line is listed once, and a member has no role that its log does not show", () => {
+  const source = { file: "a.log", line: 1, text: "disk failed" };
+  const records = ["etcd.started", "log.complaint"].map((kind, seq) => ({
+    seq,
+    at: 0,
+    host: "a",
+    type: "fact" as const,
+    kind,
+    data: { running: true, source },
+    cause: null,
+  }));
+  const log = Timeline.of(timeline.header, records);
+  const screen = screenLines(
+    new Player(log, { ...initialUi(), cursor: 0 }),
+    { columns: 80, rows: 40 },
+    false,
+  ).join("\n");
+  expect(screen.match(/│ disk failed/g)).toHaveLength(1);
+  expect(log.latest.hosts[0]?.etcd).toMatchObject({ running: true, role: "" });
 });

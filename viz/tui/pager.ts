@@ -1,9 +1,10 @@
-import { counted, fieldsOf } from "../../core/view/index.js";
-import { sourceOf } from "../analysis/incident/index.js";
+import { counted } from "../../core/view/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { type Filter, Matches, parseFilter, quoted } from "./filter.js";
-import type { Excerpt, FilePlace, Hits } from "./log-files.js";
+import type { Excerpt, FilePlace, Hits, Merged } from "./log-files.js";
+import { inOwnFile, withMerged } from "./merged.js";
 import { jump } from "./moves.js";
+import { placeOf } from "./sources.js";
 import type { Pager, UiState } from "./ui-state.js";
 
 /** A key in an open file, or a reply of the files. */
@@ -12,16 +13,14 @@ export type PagerAction =
   | { readonly kind: "hit" | "hit-file"; readonly direction: 1 | -1 }
   | { readonly kind: "to-record" }
   | { readonly kind: "read"; readonly excerpt: Excerpt }
+  | { readonly kind: "merged"; readonly merged: Merged }
   | { readonly kind: "found"; readonly hits: Hits }
   | { readonly kind: "read-failed" | "search-failed"; readonly problem: string };
-
-const placeOf = ({ store }: Timeline, index: number): FilePlace | null =>
-  index < 0 || index >= store.length ? null : sourceOf({ data: fieldsOf(store.data(index)) });
 
 /** Opens the file of the selected record at its line. */
 export function openFile(ui: UiState, timeline: Timeline): UiState {
   // The beginning and the end of the log have no line of their own.
-  const place = placeOf(timeline, Math.max(0, Math.min(ui.cursor, timeline.length - 2)));
+  const place = placeOf(timeline.store, Math.max(0, Math.min(ui.cursor, timeline.length - 2)));
   if (place === null) return { ...ui, message: "this event was not read from a real log" };
   if (ui.filesProblem !== null) return { ...ui, message: ui.filesProblem };
   const line = Math.max(1, place.line);
@@ -31,9 +30,9 @@ export function openFile(ui: UiState, timeline: Timeline): UiState {
 
 /** Begins a search in all files. An empty text ends the search. */
 export function searchFor(ui: UiState, text: string): UiState {
-  if (ui.pager === null) return ui;
+  if (ui.pager === null || inOwnFile(ui.pager).around !== undefined) return ui;
   const search = text === "" ? null : { text, pattern: patternOf(text), hits: null };
-  return { ...ui, pager: { ...ui.pager, search }, message: "" };
+  return { ...ui, pager: { ...inOwnFile(ui.pager), search }, message: "" };
 }
 
 /** Also matches the text as it is, because people paste things like `sshd[812]`. */
@@ -85,7 +84,11 @@ export function reducePager(ui: UiState, action: PagerAction, timeline: Timeline
     case "hit-file":
       return toHit(ui, pager, action.direction * Infinity, action.direction);
     case "to-record":
-      return toRecord(ui, pager, timeline);
+      return pager.around === undefined
+        ? toRecord(ui, pager, timeline)
+        : { ...ui, pager: inOwnFile(pager), message: "" };
+    case "merged":
+      return withMerged(ui, pager, action.merged, timeline);
     case "read": {
       const { excerpt } = action;
       const message = excerpt.warning || ui.message;
@@ -144,7 +147,7 @@ function matchText({ byFile }: Hits, place: FilePlace): string {
 /** Closes the file, and selects the record whose line is nearest. */
 function toRecord(ui: UiState, pager: Pager, timeline: Timeline): UiState {
   const distanceOf = (index: number): number => {
-    const place = placeOf(timeline, index);
+    const place = placeOf(timeline.store, index);
     return place?.file === pager.file ? Math.abs(place.line - pager.line) : Infinity;
   };
   let nearest = { index: ui.cursor, distance: distanceOf(ui.cursor) };

@@ -1,4 +1,4 @@
-import type { FilePlace, LogFiles } from "./log-files.js";
+import type { LogFiles } from "./log-files.js";
 import type { PagerAction } from "./pager.js";
 import type { Player } from "./player.js";
 import type { Pager } from "./ui-state.js";
@@ -31,12 +31,13 @@ export function serveFiles(player: Player, files: LogFiles): () => void {
   };
 }
 
-type Need = RegExp | FilePlace;
+type Need = RegExp | Pager;
 
 function needOf(pager: Pager | null): Need | null {
   if (pager === null) return null;
   const { search, excerpt, line } = pager;
   if (search?.hits === null) return search.pattern;
+  if (pager.around !== undefined) return excerpt === null ? pager : null;
   if (excerpt === null || excerpt.first > Math.max(1, line - MARGIN)) return pager;
   const last = excerpt.first + excerpt.lines.length - 1;
   return line + (excerpt.reachesEnd ? 0 : MARGIN) > last ? pager : null;
@@ -44,13 +45,15 @@ function needOf(pager: Pager | null): Need | null {
 
 function covers(running: Need, need: Need): boolean {
   if (running instanceof RegExp || need instanceof RegExp) return running === need;
+  if ((running.around ?? need.around) !== undefined) return running.around === need.around;
   return running.file === need.file && Math.abs(running.line - need.line) < 2 * MARGIN;
 }
 
 async function replyTo(need: Need, files: LogFiles, signal: AbortSignal): Promise<PagerAction> {
   try {
-    return need instanceof RegExp
-      ? { kind: "found", hits: await files.search(need, signal) }
+    if (need instanceof RegExp) return { kind: "found", hits: await files.search(need, signal) };
+    return need.around !== undefined
+      ? { kind: "merged", merged: await files.merge(need.around, signal) }
       : { kind: "read", excerpt: await files.read(need, signal) };
   } catch (error) {
     const problem = error instanceof Error ? error.message : String(error);

@@ -90,7 +90,8 @@ const PROMPTS = {
 /** The selected line of the open file; "" until it is read. */
 function fileText({ pager }: UiState): string {
   const line = pager?.excerpt?.lines[pager.line - pager.excerpt.first];
-  return pager && line ? printable(`${pager.file}:${pager.line} ${line.row}`) : "";
+  const place = line?.place ?? pager;
+  return place && line ? printable(`${place.file}:${place.line} ${line.row}`) : "";
 }
 
 function problemText({ ui, findings }: Scene): string[] {

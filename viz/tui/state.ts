@@ -4,6 +4,7 @@ import type { Timeline } from "../analysis/timeline/index.js";
 import { ServiceHistory, subjectsOf } from "../analysis/timeline/index.js";
 import { type Matches, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
+import { openMerged } from "./merged.js";
 import {
   goTo,
   jump,
@@ -59,6 +60,7 @@ export type Action =
   | { readonly kind: "type"; readonly text: string }
   | { readonly kind: "erase" | "submit" }
   | { readonly kind: "open-file" }
+  | { readonly kind: "merge-files" }
   | { readonly kind: "pager"; readonly action: PagerAction }
   | { readonly kind: "go"; readonly to: string }
   /** The notes are those of the file now, or could not be saved. */
@@ -143,6 +145,8 @@ export function reduceUi(
       return submit(ui, timeline);
     case "open-file":
       return openFile(ui, timeline);
+    case "merge-files":
+      return openMerged(ui, timeline);
     case "pager":
       return reducePager(ui, action.action, timeline);
     case "go":

@@ -19,6 +19,8 @@ export interface Note {
 
 /** An open file of real logs, and its selected line. */
 export interface Pager extends FilePlace {
+  /** Present if it shows all files at this time or line. Then `file` is "", and `line` counts rows. */
+  readonly around?: Micros | FilePlace;
   /** How many characters are hidden on the left. */
   readonly column: number;
   /** What was last read of this file. */

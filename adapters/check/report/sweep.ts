@@ -44,7 +44,7 @@ export function sweepLines({ points, unvisited, runs }: Sweep): string[] {
   });
   const partial = hasFailed
     ? `the sweep of ${counted(points.length, "point")} ended after ${runs} of ${needed} runs`
-    : `${share}; all need --seeds ${needed}`;
+    : `${share}; all need --seeds ${needed}${unvisited.length > 0 ? " or more" : ""}`;
   return [runs < needed ? partial : share, ...kinds, ...unknown].map(printable);
 }
 

@@ -21,7 +21,6 @@ import type { Match, Matchers } from "./matcher.js";
 import { type Finding, type Program, REPEATED, type Said } from "./program.js";
 import { ANY_PROGRAM } from "./programs/any.js";
 import type { Name } from "./sources/index.js";
-import type { UnusualLines } from "./unusual.js";
 
 /** The beginning of a file shows its direction, year, zone and host before the first message gets its time. */
 const HEAD_MESSAGES = 2_000;
@@ -39,11 +38,18 @@ const OTHER_HOSTS = "other-hosts";
 /** Receives a fact, with what was guessed for its time. */
 export type Found = (finding: Finding, guess: Guess) => void;
 
+/** Takes each message of a further reading. */
+export interface TimedLines {
+  /** Later messages give no facts. Since 1970. */
+  readonly end: Micros;
+  add(timed: Timed, log: HostLog): void;
+}
+
 /** What the second reading of a file needs to stop at a time. */
 export interface FileCut {
   /** The guesses of the first reading, as all files have settled them. */
   readonly guesses: readonly Guess[];
-  readonly unusual: UnusualLines;
+  readonly lines: TimedLines;
 }
 
 /** Turns the lines of one file into facts. */
@@ -212,8 +218,8 @@ export class FileReader {
     const timed: Timed = { message, logged, at, guess, order: this.#order++ };
     const log = this.#logOf(timed);
     if (this.cut !== undefined) {
-      this.cut.unusual.add(timed, log);
-      if (guess.corrected(at) > this.cut.unusual.end) return;
+      this.cut.lines.add(timed, log);
+      if (guess.corrected(at) > this.cut.lines.end) return;
     }
     if (log.previous?.message.boot !== message.boot) {
       const entry = log.entryOf(timed);

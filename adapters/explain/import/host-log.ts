@@ -27,6 +27,10 @@ const MEMORY_MAX = 5_000;
 const STACK =
   /^(?:goroutine \d+ |created by |\s|[\w./*()[\]-]{1,200}\.[\w*().[\]]{1,200}\(.{0,400}\)$|\/\S{1,400}\.(?:go|s):\d|$)/;
 
+/** Whether a message has a time of its own, and not that of the one before. */
+export const hasTime = ({ logged, message }: Timed): boolean =>
+  Boolean(message.stamp ?? logged?.stamp);
+
 /** Whether a message is a line of a stack trace. */
 export const isStack = ({ logged, message }: Timed): boolean =>
   logged === null && STACK.test(message.text);

@@ -1,13 +1,16 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { Importer, type ImportOptions } from "./importer.js";
+import type { SettledLogs } from "./merge.js";
 import { type Imported, startOf } from "./records.js";
 import { type Limits, type Progress, sourcesAt, Unpacker } from "./sources/index.js";
 
-interface ReadOptions extends ImportOptions {
+export interface ReadOptions extends ImportOptions {
   readonly limits?: Limits;
   readonly onProgress?: Progress;
   /** Chooses a time of the whole logs. They are then read again up to that time, so no path may be a pipe. */
   readonly until?: (whole: Imported["header"]) => Micros;
+  /** Gets what `mergeLines` needs. */
+  readonly onSettled?: (settled: SettledLogs) => void;
 }
 
 /**
@@ -22,6 +25,7 @@ export async function importLogs(
 ): Promise<Imported> {
   const importer = new Importer(options);
   const whole = await read(importer, paths, options);
+  options.onSettled?.(importer.settled);
   if (options.until === undefined || whole.header.origin.files.length === 0) return whole;
   const end = startOf(whole) + options.until(whole.header);
   // The start is rounded down to a millisecond, so it may precede the first line.

@@ -6,10 +6,12 @@ import type { Guess, Listed, TimeOptions } from "./containers/index.js";
 import { FileReader } from "./file-reader.js";
 import type { HostLog, Timed } from "./host-log.js";
 import { type Matchers, matchersOf } from "./matcher.js";
+import type { SettledLogs } from "./merge.js";
+import type { SettledHost } from "./near-lines.js";
 import { PASSES } from "./passes.js";
 import type { Finding, Findings, Program } from "./program.js";
 import { PROGRAMS } from "./programs/table.js";
-import { type Imported, importedOf, type Skipped, startOf, type UnusualLine } from "./records.js";
+import { type Imported, importedOf, type Skipped, startOf } from "./records.js";
 import { copiedEntry, FactStore, type Kept, keptOf } from "./series.js";
 import {
   aliasesOf,
@@ -40,7 +42,10 @@ export class Importer implements FileSink<FileReader> {
   readonly #skipped: Skipped[] = [];
   /** The hosts whose file is empty. */
   readonly #silent: string[] = [];
-  readonly #guesses = new Map<string, readonly Guess[]>();
+  readonly #logs = new Map<
+    string,
+    { guesses: readonly Guess[]; hosts: Map<string, SettledHost> }
+  >();
   /** What was assumed about the times. */
   #settled: readonly string[] = [];
   /** Set in a second reading, which stops at a time. */
@@ -63,13 +68,13 @@ export class Importer implements FileSink<FileReader> {
   open(name: Name): FileReader {
     const file = uniqueName(this.#names, name.file);
     const cut = this.#cut;
-    const guesses = cut === null ? undefined : cut.whole.#guesses.get(file);
+    const guesses = cut === null ? undefined : cut.whole.#logs.get(file)?.guesses;
     return new FileReader(
       { ...name, file },
       this.#options,
       this.#matchers,
       (finding, guess) => this.#store.add(finding, guess),
-      cut && guesses ? { guesses, unusual: cut.unusual } : undefined,
+      cut && guesses ? { guesses, lines: cut.unusual } : undefined,
     );
   }
 
@@ -88,7 +93,7 @@ export class Importer implements FileSink<FileReader> {
         this.#silent.push(pathHost);
       return;
     }
-    this.#guesses.set(file, reader.guesses);
+    this.#logs.set(file, { guesses: reader.guesses, hosts: new Map() });
     const logs = [...reader.hosts.values()].filter(({ previous }) => previous !== null);
     if (this.#cut !== null && logs.length === 0) {
       this.skip(file, NO_LOG.later);
@@ -140,23 +145,36 @@ export class Importer implements FileSink<FileReader> {
     let findings = read;
     for (const pass of passes) findings = pass(findings, listing);
     const zone = others.length === 0 ? offset : (this.#options.offset ?? 0);
-    if (cut === null) return importedOf(findings, this.#skipped, zone);
-    const imported = importedOf(withoutLaterStates(findings, cut.unusual.end), this.#skipped, zone);
-    const unusual = cut.unusual.rows().map((row) => ({
-      ...row,
-      at: row.at - startOf(imported),
-      host: this.#hostOf(row, findings.facts),
-    }));
+    const known = cut === null ? findings : withoutLaterStates(findings, cut.unusual.end);
+    const imported = importedOf(known, this.#skipped, zone);
+    this.#settleHosts(findings.facts, startOf(imported));
+    if (cut === null) return imported;
+    const unusual = cut.unusual.rows().map((row) => {
+      const { host = row.host, shift = -startOf(imported) } =
+        this.#logs.get(row.file)?.hosts.get(row.host) ?? {};
+      return { ...row, at: row.at + shift, host };
+    });
     return { ...imported, unusual };
   }
 
-  /** Aliases and lists rename hosts. The first line of a log shows which name it has got. */
-  #hostOf({ file, host }: UnusualLine, facts: readonly Finding[]): string {
-    const began = this.#files.find((one) => one.file === file)?.began;
-    const line = began?.find(({ finding }) => finding.host === host)?.finding.entry.line;
-    const isFirst = ({ kind, entry }: Finding): boolean =>
-      kind === "log.began" && entry.file === file && entry.line === line;
-    return facts.find(isFirst)?.host ?? host;
+  /** After `finish`. It does not keep the facts alive. */
+  get settled(): SettledLogs {
+    return { options: this.#options, matchers: this.#matchers, files: this.#logs };
+  }
+
+  /** Aliases and lists rename hosts, and etcd's lines correct their clocks. The first line of a log shows both. */
+  #settleHosts(facts: readonly Finding[], start: Micros): void {
+    const keyOf = ({ entry }: Finding): string => `${entry.line} ${entry.file}`;
+    const firsts = new Map(
+      facts.filter(({ kind }) => kind === "log.began").map((fact) => [keyOf(fact), fact]),
+    );
+    for (const { file, began } of this.#files) {
+      for (const { finding, guess } of began) {
+        const own = guess.corrected(finding.at);
+        const { host, at } = firsts.get(keyOf(finding)) ?? { host: finding.host, at: own };
+        this.#logs.get(file)?.hosts.set(finding.host, { host, shift: at - own - start });
+      }
+    }
   }
 }
 

@@ -2,8 +2,10 @@
 
 export { journalEntry, offsetOfZone } from "./containers/index.js";
 export type { Entry } from "./entry.js";
+export type { ReadOptions } from "./import.js";
 export { importLogs } from "./import.js";
 export { type ImportOptions, importTexts } from "./importer.js";
+export { mergeLines, type SettledLogs } from "./merge.js";
 export { readTables } from "./message-tables.js";
 export type { Context, Finding, Findings, Message, Pass, Program, Said } from "./program.js";
 export type { Imported, ImportedFile, ImportOrigin, Skipped, UnusualLine } from "./records.js";

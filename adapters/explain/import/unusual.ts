@@ -1,7 +1,7 @@
 import { HOUR, MINUTE, type Micros } from "../../../core/kernel/index.js";
 import { groupBy } from "../../../core/view/index.js";
 import { rememberedTemplate } from "./complaints.js";
-import { type HostLog, isStack, reportsTrouble, type Timed } from "./host-log.js";
+import { type HostLog, hasTime, isStack, reportsTrouble, type Timed } from "./host-log.js";
 import { quoted, withError } from "./programs/said.js";
 import type { UnusualLine } from "./records.js";
 import { withoutSecrets } from "./secrets.js";
@@ -47,7 +47,7 @@ export class UnusualLines {
 
   /** Counts a message whose guess is settled. */
   add(timed: Timed, log: HostLog): void {
-    if (!(timed.message.stamp ?? timed.logged?.stamp) || isStack(timed)) return;
+    if (!hasTime(timed) || isStack(timed)) return;
     const at = timed.guess.corrected(timed.at);
     const entry = log.entryOf(timed);
     const message = withError(entry);

@@ -2,10 +2,13 @@ import { stripVTControlCharacters } from "node:util";
 import { fieldsOf, shortened } from "../../../core/view/index.js";
 import { runWithin } from "../../../viz/analysis/timeline/index.js";
 import type { Excerpt, FilePlace, Hits, LogFiles } from "../../../viz/tui/index.js";
+import type { SettledLogs } from "../import/index.js";
 
 /** Lines on each side of the wanted one. */
 const AROUND = 1_000;
 const SHOWN_CHARACTERS = 10_000;
+/** The reserve lets a secret at the cut be recognised. */
+const KEPT_CHARACTERS = SHOWN_CHARACTERS + 1_000;
 const HITS_MAX = 1_000_000;
 /** Lines are tested in batches, because setting a time limit costs more than testing a line. */
 const BATCH_CHARACTERS = 250_000;
@@ -20,12 +23,28 @@ const importer = () => import("../import/index.js");
  * @param paths - files, folders and archives, as they were given to the importer
  * @param importedMs - when the importer read them
  */
-export function logFiles(paths: readonly string[], importedMs: number): LogFiles {
+export function logFiles(
+  paths: readonly string[],
+  importedMs: number,
+  settled: SettledLogs,
+): LogFiles {
   return {
     read: (place, signal) => read(paths, place, importedMs, signal),
     search: (pattern, signal) => search(paths, pattern, signal),
+    async merge(around, signal) {
+      const { mergeLines, withoutSecrets, environmentMask } = await importer();
+      const merged = await mergeLines(paths, settled, around, signal);
+      const lines = merged.lines.map((line) => {
+        const masked = line.text.slice(0, KEPT_CHARACTERS).split("\n").map(environmentMask());
+        return { ...line, text: onOneLine(withoutSecrets(plain(masked.join("\n")))) };
+      });
+      return { ...merged, lines };
+    },
   };
 }
+
+const onOneLine = (text: string): string =>
+  shortened(text.replace(/[\t\n]/g, "  "), SHOWN_CHARACTERS);
 
 async function read(
   paths: readonly string[],
@@ -48,9 +67,10 @@ async function read(
       return (original, number) => {
         const text = masked(original);
         last = number;
-        // A copy does not keep the whole line alive. The reserve lets a secret at the cut be recognised.
-        const max = SHOWN_CHARACTERS + 1_000;
-        kept.push(text.length > max ? structuredClone(text.slice(0, max)) : text);
+        // A copy does not keep the whole line alive.
+        kept.push(
+          text.length > KEPT_CHARACTERS ? structuredClone(text.slice(0, KEPT_CHARACTERS)) : text,
+        );
         if (kept.length === 3 * AROUND) kept.splice(0, AROUND);
       };
     },
@@ -60,8 +80,7 @@ async function read(
     isDone: () => signal.aborted || last >= line + AROUND,
   });
   if (last === 0) throw new Error(`cannot open ${file}: ${problem}`);
-  const shown = (text: string): string =>
-    shortened(withoutSecrets(plain(text)).replace(/[\t\n]/g, "  "), SHOWN_CHARACTERS);
+  const shown = (text: string): string => onOneLine(withoutSecrets(plain(text)));
   const lines = kept.map((original) => {
     const text = shown(original);
     const entry = journalEntry(journalFields(original));

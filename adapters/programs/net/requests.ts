@@ -1,4 +1,4 @@
-import type { Micros } from "../../../core/kernel/index.js";
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { interrupt, senderSurvives } from "./intercept.js";
 import type { End } from "./tcp.js";
 
@@ -7,6 +7,8 @@ const STATUS_LINE = /^HTTP\/1\.[01] ([2-5]\d\d|101)/;
 const LINE_MAX = 4_096;
 /** Longest path in a fact, in characters. */
 const PATH_MAX = 100;
+/** The fact of a later answer says how long it took. */
+const LATE: Micros = SECOND / 2;
 
 /** What the client of a connection has asked, and the server has not begun to answer. */
 interface Conversation {
@@ -31,7 +33,26 @@ export function clientWrites(client: End<Buffer>, bytes: Buffer): void {
   if (!senderSurvives(client, "request", nameOf(asked))) return;
   if (method === undefined && (conversation.isHttp || conversation.asked.length > 0)) return;
   conversation.asked.push(asked);
+  if (conversation.isHttp && !client.owner.run.simulation.scenario.omitsWaits)
+    client.onGiveUp = () => record(client, "program.abandoned", asked);
   offer(client, "request", asked);
+}
+
+function record(
+  { owner: { run, host, unit }, remote }: End<Buffer>,
+  kind: string,
+  request: Asked & { readonly status?: number },
+): void {
+  const { simulation, at } = run;
+  const waited = at - request.sent;
+  const isTold =
+    (request.status === undefined || waited >= LATE) && !simulation.scenario.omitsWaits;
+  run.record(host, kind, {
+    unit,
+    server: simulation.name(remote.node),
+    ...request,
+    ...(isTold && { waited }),
+  });
 }
 
 /** Finds the start of a reply in what a server is about to send. In other protocols than HTTP, any answer to data is one. */
@@ -46,9 +67,7 @@ export function serverWrites(client: End<Buffer>, bytes: Buffer): void {
   if (conversation.isHttp) {
     const status = STATUS_LINE.exec(bytes.toString("latin1", 0, 12))?.[1];
     if (status === undefined) return;
-    const { run, host, unit } = client.owner;
-    const server = run.simulation.name(client.remote.node);
-    run.record(host, "program.request", { unit, server, ...asked, status: Number(status) });
+    record(client, "program.request", { ...asked, status: Number(status) });
     // After an upgrade, as to WebSocket, the connection has no more request lines.
     if (status === "101") conversation.isHttp = false;
   }

@@ -80,6 +80,8 @@ interface Flight<Message> {
 export class End<Message> {
   /** Null until the server's host has taken the connection. */
   peer: End<Message> | null = null;
+  /** Called if its process closes it before any more arrives. */
+  onGiveUp: (() => void) | null = null;
   readonly #kernels: Kernels;
   readonly #outages: number;
   /** As in Node, events have the stores of `AsyncLocalStorage` from where the connection was opened. */
@@ -172,6 +174,7 @@ export class End<Message> {
   /** Closes this end. What it has sent still arrives; more data from the peer is answered with a reset. */
   close(): void {
     if (this.#state !== "open") return;
+    if (this.owner.isAlive) this.onGiveUp?.();
     if (this.#isEstablished) this.shutdown();
     this.#state = this.#isEstablished ? "closed" : "gone";
     this.#kernels.open.delete(this);
@@ -335,6 +338,7 @@ export class End<Message> {
     this.#heard = this.#kernels.run.at;
     if (segments[0]?.kind === "syn-ack") this.#isEstablished = true;
     if (segments.every(({ kind }) => kind === "syn")) return;
+    this.onGiveUp = null;
     const whole: Segment<Message>[] = [];
     for (const segment of segments) {
       if (segment.kind === "fin") this.#hasFin = true;

@@ -108,7 +108,7 @@ async function explain(
   };
   const real =
     service === null
-      ? await openRealLogs(paths, command, place.time === null ? undefined : until)
+      ? await openRealLogs(paths, command, place.time === null ? {} : { until })
       : null;
   const isLog = service !== null || (real === null && fileKind(path) === "log");
   if (isLog || real !== null) refuseScenarioOptions(command);

@@ -1,9 +1,14 @@
 import { fstatSync } from "node:fs";
 import { extname } from "node:path";
 import { type Command, InvalidArgumentError } from "commander";
-import type { Imported, ImportOrigin, Skipped } from "../../../adapters/explain/import/index.js";
+import type {
+  Imported,
+  ImportOrigin,
+  ReadOptions,
+  Skipped,
+} from "../../../adapters/explain/import/index.js";
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
-import type { Diagnostic, LogHeader, Micros } from "../../../core/kernel/index.js";
+import type { Diagnostic } from "../../../core/kernel/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import { accept, collect, refuse } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
@@ -53,6 +58,8 @@ function missingArgument(command: Command): never {
   );
 }
 
+type Rereading = Pick<ReadOptions, "until" | "onSettled">;
+
 function isPipe(path: string): boolean {
   const status = statusOf(path);
   return path === "-" || (status !== null && !status.isFile() && !status.isDirectory());
@@ -73,17 +80,17 @@ function mayBeReal(path: string): boolean {
  * Reads the real logs that the arguments of a command name, and names the files that were skipped. Returns null if they name a scenario or
  * a log of Orrery, unless that is an imported one to be redacted. Ends the program if nothing can be read.
  *
- * @param until - chooses the time after which lines are left out; not called for input that can be read only once
+ * @param again - prepares a further reading; ignored for input that can be read only once
  */
 export async function openRealLogs(
   paths: readonly string[],
   command: Command,
-  until?: (whole: LogHeader) => Micros,
+  again: Rereading = {},
 ): Promise<Imported | null> {
   const [path = "", ...others] = paths;
   const flags = command.opts<RealLogFlags>();
   if (others.length > 0 || mayBeReal(path)) {
-    const imported = await read(paths, flags, command, paths.some(isPipe) ? undefined : until);
+    const imported = await read(paths, flags, command, paths.some(isPipe) ? {} : again);
     // The reader of scenarios says better what is wrong with one.
     const isMeant = others.length > 0 || !/\.ya?ml$/.test(path);
     if (isMeant || imported.header.origin.files.length > 0)
@@ -112,7 +119,7 @@ async function read(
   paths: readonly string[],
   flags: RealLogFlags,
   command: Command,
-  until?: (whole: LogHeader) => Micros,
+  again: Rereading = {},
 ): Promise<Imported> {
   const missing = paths.filter((path) => path !== "-" && statusOf(path) === null);
   if (missing.length > 0) {
@@ -139,7 +146,7 @@ async function read(
   try {
     return await importLogs(paths, {
       programs,
-      ...(until && { until }),
+      ...again,
       onProgress: (file, files, bytes) =>
         screen.show(() => ({
           title: `read ${Math.round(bytes / 1e6)} MB of logs; file ${files}: ${file}`,

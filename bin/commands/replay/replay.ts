@@ -1,6 +1,7 @@
 import { openSync } from "node:fs";
 import { ReadStream } from "node:tty";
 import { Command } from "commander";
+import type { SettledLogs } from "../../../adapters/explain/import/index.js";
 import { logFiles, logTail } from "../../../adapters/explain/replay/index.js";
 import {
   type LogFiles,
@@ -12,7 +13,6 @@ import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { openTimeline } from "../../input/open-timeline.js";
-import { statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import {
   openRealLogs,
@@ -95,7 +95,12 @@ async function replay(
     await openReplay({ timeline }, { ...shown, ...tail, path, notes: openNotes(paths) });
     return;
   }
-  const real = await openRealLogs(paths, command);
+  let settled: SettledLogs | undefined;
+  const real = await openRealLogs(paths, command, {
+    onSettled(logs) {
+      settled = logs;
+    },
+  });
   if (real !== null) {
     if (flags.follow === true)
       command.error("error: option '-f, --follow' applies only to logs that Orrery writes");
@@ -104,7 +109,7 @@ async function replay(
       ...shown,
       ...pathToShow(paths, flags),
       notes: openNotes(paths, real),
-      files: filesAt(paths, flags),
+      files: filesAt(paths, flags, settled),
       ...(stdin === null ? {} : { stdin }),
     });
     stdin?.destroy();
@@ -132,11 +137,14 @@ async function replay(
 }
 
 /** The files of real logs, or why they cannot be opened. */
-function filesAt(paths: readonly string[], { redact }: RealLogFlags): LogFiles | string {
+function filesAt(
+  paths: readonly string[],
+  { redact }: RealLogFlags,
+  settled?: SettledLogs,
+): LogFiles | string {
   if (redact === true) return "the files are not redacted; open the logs without --redact";
-  if (paths.some((path) => path === "-" || statusOf(path)?.isFIFO() === true))
-    return "a pipe cannot be read again; save the logs to a file first";
-  return logFiles(paths, Date.now());
+  if (settled === undefined) return "a pipe cannot be read again; save the logs to a file first";
+  return logFiles(paths, Date.now(), settled);
 }
 
 /** The terminal, for keys when the logs came through standard input; null if there is none. */

@@ -41,9 +41,16 @@ export const PROGRAM_NETWORK = {
   },
   "program.request": {
     about: "A server answered an HTTP request of a program",
-    sentence: ({ host, text }) =>
-      `${text("server")} answered ${host}'s ${text("method")} ${text("path")} with ${text("status")}`,
+    sentence: ({ host, text, number }) => {
+      const late = text("waited") && ` (sent ${formatDuration(number("waited"))} earlier)`;
+      return `${text("server")} answered ${host}'s ${text("method")} ${text("path")} with ${text("status")}${late}`;
+    },
     isMinor: () => true,
+  },
+  "program.abandoned": {
+    about: "A program closed its connection before the answer to its HTTP request",
+    sentence: ({ host, text, number }) =>
+      `${host} gave up its ${text("method")} ${text("path")} to ${text("server")} after ${formatDuration(number("waited"))}`,
   },
   "program.confirmed": {
     about: "A server confirmed a write of the built-in client",

@@ -199,6 +199,7 @@ export const SHAPES = {
   "program.file-lost": { file: text, how: text },
   "program.interrupted": { method: text, phase: text },
   "program.read": { member: text, revision: number },
+  "program.abandoned": { method: text, path: text, server: text },
   "program.request": { method: text, path: text },
   "program.said": { value: text, what: text },
   "program.watching": { from: number, member: text },

@@ -23,6 +23,8 @@ export interface Span {
 
 export interface RoleSpan extends Span {
   readonly role: RoleLabel;
+  /** Present if no fact has shown the role of a running member. */
+  readonly isAssumed?: true;
   readonly term: number;
 }
 
@@ -213,13 +215,21 @@ export class Chronicle {
     if (history === undefined || (history.powers.length === 0 && host.power !== "up")) return;
     const role = roleLabel(host);
     const term = host.etcd?.term ?? 0;
+    const isAssumed = role === "follower" && host.etcd?.role === "";
     const lastRole = history.roles.at(-1);
     if (
       lastRole === undefined ||
       lastRole.role !== role ||
+      isAssumed !== (lastRole.isAssumed ?? false) ||
       (role === "leader" && lastRole.term !== term)
     ) {
-      this.#turn(history.roles, { role, term, from: at, to: null });
+      this.#turn(history.roles, {
+        role,
+        term,
+        from: at,
+        to: null,
+        ...(isAssumed && { isAssumed }),
+      });
     }
     const lastPower = history.powers.at(-1);
     if (lastPower === undefined || lastPower.power !== host.power) {

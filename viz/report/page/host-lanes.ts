@@ -67,9 +67,10 @@ function barsOf({ powers, roles }: HostHistory, duration: Micros, gone: Micros):
     }
     return roles
       .filter((role) => role.role !== "down" && role.from < end && (role.to ?? duration) > from)
-      .map(({ role, term, ...span }) => {
+      .map(({ role, term, isAssumed, ...span }) => {
         const [tone, text] = ROLES[role];
-        const words = role === "leader" ? `leader in term ${term}` : text;
+        const known = role === "leader" ? `leader in term ${term}` : text;
+        const words = isAssumed ? "member" : known;
         return [Math.max(from, span.from), Math.min(end, span.to ?? duration), tone, words];
       });
   });

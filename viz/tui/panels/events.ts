@@ -1,7 +1,7 @@
 import { fieldsOf, printable, textOf } from "../../../core/view/index.js";
-import { sourceOf } from "../../analysis/incident/index.js";
 import { eventSentence, type Timeline } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span } from "../cells.js";
+import { placeOf, repeatsLine } from "../sources.js";
 import { rule, type Scene } from "./scene.js";
 
 /** The records around the cursor. Later ones are dimmed. */
@@ -46,19 +46,15 @@ function around({ matches, ui: { cursor, playing, live } }: Scene, height: numbe
 /** What a list says of a record: the line of a real log that it was read from, or else its sentence. */
 function eventText(timeline: Timeline, index: number): string {
   const { store } = timeline;
-  const sourceAt = (at: number) => (at < 0 ? null : sourceOf({ data: fieldsOf(store.data(at)) }));
-  const [source, host] = [sourceAt(index), store.host(index)];
-  const before = source && sourceAt(index - 1);
-  if (!source?.text) return eventSentence(timeline, index);
+  const [source, host] = [placeOf(store, index), store.host(index)];
+  // One line may lead to several facts.
+  if (!source?.text || repeatsLine(store, index)) return eventSentence(timeline, index);
   // The sentence of a complaint says less than its line.
   if (store.kind(index) === "log.complaint") {
     const program = textOf(fieldsOf(store.data(index)), "program");
     return printable(`${host} │ ${program && `${program}: `}${source.text}`.trimStart());
   }
-  // One line may lead to several facts.
-  if (host === "" || (before?.line === source.line && before.file === source.file))
-    return eventSentence(timeline, index);
-  return printable(`${host} │ ${source.text}`);
+  return host === "" ? eventSentence(timeline, index) : printable(`${host} │ ${source.text}`);
 }
 
 function eventLine(scene: Scene, index: number, chain: ReadonlySet<number>, width: number): Line {

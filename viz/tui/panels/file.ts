@@ -7,11 +7,16 @@ export function fileLines(pager: Pager, width: number, height: number): Line[] {
   const { file, line, column, excerpt, search } = pager;
   const selected = excerpt?.lines[line - excerpt.first];
   const searched = search ? `  /${search.text}/${search.hits ? "" : " searching…"}` : "";
-  const place = selected === undefined ? `${file}  reading…` : `${file}:${line}`;
+  const own = selected?.place ?? pager;
+  const place = selected === undefined ? `${file}  reading…` : `${own.file}:${own.line}`;
+  const scope = pager.around === undefined ? "" : "all files  ";
   // The end of a long path says most.
-  const room = Math.max(30, width - searched.length - 2);
+  const room = Math.max(30, width - scope.length - searched.length - 2);
   const name = place.length > room ? `…${place.slice(1 - room)}` : place;
-  const title = lineOf([span(` ${printable(name)}`, "title"), span(printable(searched))], width);
+  const title = lineOf(
+    [span(` ${scope}${printable(name)}`, "title"), span(printable(searched))],
+    width,
+  );
   if (excerpt === null || selected === undefined) return [title];
   const wrappedRows = Math.floor(height / 4);
   const rows = height - wrappedRows - 2;
@@ -21,9 +26,9 @@ export function fileLines(pager: Pager, width: number, height: number): Line[] {
   const hits = search?.hits?.byFile.get(file)?.filter((hit) => hit >= top && hit < top + rows);
   const list = excerpt.lines.slice(from, from + rows).map(({ row }, i) => {
     const isHit = hits?.includes(top + i) === true;
-    const number = String(top + i).padStart(String(top + rows).length);
+    const number = scope === "" ? `${String(top + i).padStart(String(top + rows).length)} ` : "";
     const text = span(printable(row.slice(column)), isHit ? "warn" : "plain");
-    const drawn = lineOf([span(`${isHit ? "*" : " "}${number} `, "dim"), text], width);
+    const drawn = lineOf([span(`${isHit ? "*" : " "}${number}`, "dim"), text], width);
     return top + i === line ? restyle(drawn, "select") : drawn;
   });
   const wrapped = wrapText(printable(selected.text.slice(column)), width - 2);

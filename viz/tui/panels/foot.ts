@@ -37,9 +37,20 @@ export function footLine(scene: Scene, width: number): Line {
 }
 
 function keysOf({ pager, filesProblem }: UiState): typeof KEYS {
-  if (pager !== null) return FILE_KEYS;
-  return filesProblem === null ? [...KEYS.slice(0, 4), ["enter", "file"], ...KEYS.slice(4)] : KEYS;
+  if (pager !== null) return pager.around === undefined ? FILE_KEYS : MERGED_KEYS;
+  return filesProblem === null
+    ? [...KEYS.slice(0, 4), ["enter", "file"], ["m", "all files"], ...KEYS.slice(4)]
+    : KEYS;
 }
+
+const MERGED_KEYS: typeof KEYS = [
+  ["?", "help"],
+  ["esc", "back"],
+  ["enter", "its file"],
+  ["m", "more around this line"],
+  ["/", "search"],
+  ["←→", "scroll"],
+];
 
 const FILE_KEYS: typeof KEYS = [
   ["?", "help"],
@@ -47,6 +58,7 @@ const FILE_KEYS: typeof KEYS = [
   ["/", "search all files"],
   ["n", "next match"],
   ["enter", "nearest event"],
+  ["m", "all files at this line"],
   ["g", "goto"],
   ["←→", "scroll"],
 ];

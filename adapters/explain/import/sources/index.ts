@@ -5,6 +5,7 @@ export {
   type FileSink,
   LIMITS,
   type Limits,
+  type LineSink,
   type Progress,
   packingOf,
   TooLarge,

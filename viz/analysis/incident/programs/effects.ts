@@ -30,6 +30,7 @@ export const EFFECTS: readonly Effect[] = [
   emptiedFile,
   failedVersion,
   crashed,
+  repeatedRequest,
 ];
 
 /** A write that takes longer has been held up. */
@@ -144,6 +145,27 @@ function unknownOutcome(scene: Scene): Clause[] {
       { who: "", text: `${shortened(method)} was handled but its reply was lost`, facts: [lost] },
       { who: whoOf(again), text: `sent ${shortened(method)} again`, facts: [again] },
     ];
+  }
+  return [];
+}
+
+/** A client gave up an HTTP request and sent it again, but the server handled the first one too. */
+function repeatedRequest({ facts, from, suspects }: Scene): Clause[] {
+  const answers = facts.filter((fact) => isFact(fact, ["program.request"]));
+  for (const left of facts.filter((fact) => isFact(fact, ["program.abandoned"])).reverse()) {
+    const { method, path, server } = left.fields;
+    const who = whoOf(left);
+    if (left.at < from || method === "GET" || !(suspects.has(who) || suspects.has(server)))
+      continue;
+    const same = answers.filter(
+      (each) => whoOf(each) === who && each.fields.method === method && each.fields.path === path,
+    );
+    const first = same.find((each) => sentOf(each) === sentOf(left));
+    const again = same.find((each) => sentOf(each) >= left.at);
+    if (first === undefined || again === undefined) continue;
+    const waited = formatDuration(left.at - sentOf(left));
+    const text = `gave up ${shortened(`${method} ${path}`)} after ${waited} and sent another (${server} handled both)`;
+    return [{ who, text, facts: [first, again, left] }];
   }
   return [];
 }

@@ -13,7 +13,9 @@ import { type PropertyVerdict, verdictIn } from "./violation.js";
 
 const KINDS = [
   ..."started said printed signalled ended wrote read call-failed".split(" "),
-  ..."watching disconnected request interrupted struck stalled confirmed audited".split(" "),
+  ..."watching disconnected request abandoned interrupted struck stalled confirmed audited".split(
+    " ",
+  ),
   ..."file-emptied file-failed file-inherited file-lost".split(" "),
 ]
   .map((kind) => `program.${kind}`)

@@ -1,0 +1,80 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import type { TimedLines } from "./file-reader.js";
+import { type HostLog, hasTime, type Timed } from "./host-log.js";
+
+/** Lines on each side of the wanted one. */
+const AROUND = 1_000;
+
+/** Sorts the lines of all files. Equal times keep the order of their file. */
+export interface Position {
+  /** On the clock of the import. */
+  readonly at: Micros;
+  readonly file: string;
+  readonly order: number;
+}
+
+/** A message with its secrets. */
+export interface NearLine extends Position {
+  readonly line: number;
+  readonly host: string;
+  readonly program: string;
+  readonly text: string;
+}
+
+/** What the whole import has made of one host in one file. */
+export interface SettledHost {
+  readonly host: string;
+  /** Turns the time of a line into one of the import, which may have corrected the host's clock. */
+  readonly shift: Micros;
+}
+
+const compare = (a: Position, b: Position): number =>
+  a.at - b.at || (a.file === b.file ? a.order - b.order : a.file < b.file ? -1 : 1);
+
+/** Passes on each line of a further reading, with the host and time that the first reading has settled. */
+export class SettledLines implements TimedLines {
+  /** No line has to become a fact again. */
+  readonly end = -Infinity;
+  /** The lines that were left out, because they have no time. */
+  untimed = 0;
+
+  constructor(
+    private readonly settled: (log: HostLog) => SettledHost | undefined,
+    private readonly take: (line: NearLine) => void,
+  ) {}
+
+  add(timed: Timed, log: HostLog): void {
+    const { line, lines, program, text } = timed.message;
+    const settled = this.settled(log);
+    if (settled === undefined || !hasTime(timed)) {
+      this.untimed += lines;
+      return;
+    }
+    const at = timed.guess.corrected(timed.at) + settled.shift;
+    this.take({ at, file: log.file, order: timed.order, line, host: settled.host, program, text });
+  }
+}
+
+/** Keeps the lines that are nearest to a position, of any number of them. */
+export class NearLines {
+  #before: NearLine[] = [];
+  #after: NearLine[] = [];
+
+  constructor(private readonly centre: Position) {}
+
+  add(line: NearLine): void {
+    const side = compare(line, this.centre) < 0 ? this.#before : this.#after;
+    if (side.push(line) >= 3 * AROUND) this.#trim();
+  }
+
+  /** `index` is that of the first line that does not precede the position. */
+  finish(): { readonly lines: NearLine[]; readonly index: number } {
+    this.#trim();
+    return { lines: [...this.#before, ...this.#after], index: this.#before.length };
+  }
+
+  #trim(): void {
+    this.#before = this.#before.sort(compare).slice(-AROUND);
+    this.#after = this.#after.sort(compare).slice(0, AROUND);
+  }
+}

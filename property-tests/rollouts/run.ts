@@ -80,10 +80,13 @@ export function runRollout(
     ({ invariant }) => invariant.startsWith("driver-"),
   );
   const isHarmless = rollout.defects.length + rollout.troubles.length === 0 && !isDisturbed;
+  // The operator's reboot has used up the only attempt, and nothing marks that boot good.
+  const wouldFallBack = rollout.attempts === 1 && rollout.repair === "reboot";
   // The guard unit rightly goes back if drivers keep dying until its time is over.
-  const isFalse = ({ outcome, cause, detail }: RolloutEnded): boolean =>
+  const isFalse = ({ outcome, cause, detail }: RolloutEnded, index: number): boolean =>
     outcome !== "done" &&
     cause !== "interrupted" &&
+    !(wouldFallBack && index > 0 && detail.startsWith("its next boot would")) &&
     !(rollout.killedAfter !== null && detail.includes("guard unit"));
   const early = isHarmless ? endings.find(isFalse) : undefined;
   if (!hasEnded) violations.push({ invariant: "ends", detail: "the rollout does not end" });

@@ -22,6 +22,7 @@ export interface ScenarioHost {
   /** What configures it. If that is known, a member must start etcd there. */
   readonly cloudConfig?: string | undefined;
   readonly oemConfig?: string | undefined;
+  readonly ignition?: Parameters<typeof runsEtcd>[0]["ignition"];
   /** False if the timeline adds it later. */
   readonly present: boolean;
   readonly metadata: Readonly<Record<string, string>>;
@@ -43,14 +44,14 @@ export function scenarioRows({ zones, hosts, kubernetes }: ScenarioCluster): Row
 }
 
 export function scenarioHost(host: ScenarioHost, zones: readonly string[]): HostRow {
-  const { name, updateGroup, osVersion, member, metadata, labels, cloudConfig, oemConfig } = host;
+  const { name, updateGroup, osVersion, member, metadata, labels, cloudConfig } = host;
   return {
     name,
     group: updateGroup,
     version: osVersion || null,
     zone: zones[host.zone] ?? null,
     rack: labels?.rack ?? metadata.rack ?? null,
-    isMember: member && (cloudConfig === undefined || runsEtcd({ cloudConfig, oemConfig })),
+    isMember: member && (cloudConfig === undefined || runsEtcd({ ...host, cloudConfig })),
     isOpen: true,
     labels: {},
     taints: [],

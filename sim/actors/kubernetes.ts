@@ -91,7 +91,11 @@ export class Kubernetes {
     const { date = START, hosts } = world.scenario;
     this.#world = world;
     this.#reportViolations = reportViolations;
-    this.#apiServers = hosts.some(runsEtcd) ? apiServers : null;
+    // Stored runs must repeat, and in them an etcd that Ignition has set up holds no API server back.
+    const hasEtcd = hosts.some(({ cloudConfig, oemConfig }) =>
+      runsEtcd({ cloudConfig, oemConfig }),
+    );
+    this.#apiServers = hasEtcd ? apiServers : null;
     this.#kubelets = spec.hosts.map((host) => ({
       host,
       boots: null,

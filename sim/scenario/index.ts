@@ -75,6 +75,7 @@ export {
 } from "./resolve/template.js";
 export { missingUnits } from "./resolve/unseen-units.js";
 export { updateGroupOf } from "./resolve/update.js";
+export { runsEtcd } from "./runs-etcd.js";
 export {
   type ClientSpec,
   type Counterfactual,
@@ -94,7 +95,6 @@ export {
   type ProbeSpec,
   type ProcessSpec,
   type Release,
-  runsEtcd,
   runsGoTests,
   SCENARIO_VERSION,
   type Scenario,

@@ -1,19 +1,39 @@
 import { expect, test } from "vitest";
-import { runsEtcd } from "./scenario.js";
+import { parseScenario } from "./parse.js";
+import { runsEtcd } from "./runs-etcd.js";
 
-const ignition = (...units: object[]) => JSON.stringify({ systemd: { units } });
+const config = (value: object) => `#cloud-config\n${JSON.stringify(value)}`;
+const unit = (name: string, more: object) =>
+  config({ coreos: { units: [{ name, command: "start", ...more }] } });
+const app = (content: string) => unit("app.service", { content });
 
 test.each([
-  ["#cloud-config\n# These hosts need no etcd.\n", false],
-  ["hostname: etcd-client\nusers: [] # not etcd\n", false],
+  ["#cloud-config\n# These hosts need no etcd.\nhostname: etcd-client\n", false],
+  [config({ write_files: [{ path: "/etc/motd", content: "etcd runs elsewhere" }] }), false],
+  [config({ coreos: { fleet: { etcd_servers: "http://etcd:2379" } } }), false],
+  [app("Description=No etcd\nAfter=etcd.service\nUser=etcd"), false],
+  [app("ExecStart=/usr/bin/etcdctl snapshot save /var/lib/etcd"), false],
   [
-    ignition({ name: "a.service", contents: "[Unit]\nDescription=No etcd\nAfter=etcd.service" }),
+    app("ExecStart=/usr/bin/docker run -v /var/lib/etcd:/data -e URL=http://etcd:2379 backup"),
     false,
   ],
-  [ignition({ contents: "[Unit]\n# last" }, { name: "etcd-member.service" }), true],
-  ["coreos:\n  etcd2: # the store\n    name: a\n", true],
-  ["ExecStart=/usr/bin/docker run quay.io/coreos/etcd:v3.5.0", true],
+  [unit("etcd2.service", { mask: true }), false],
+  [unit("etcd-member.service", {}), true],
+  [config({ coreos: { etcd2: { name: "a" } } }), true],
+  [app("Requires=docker.service etcd2.service"), true],
+  [app("ExecStart=/opt/bin/etcd --name a"), true],
+  [app("ExecStart=/usr/bin/docker run \\\n  quay.io/coreos/etcd:v3.5.0"), true],
   ["#!/bin/sh\n[ $# = 0 ] && systemctl start etcd2", true],
-])("whether %j may start etcd", (cloudConfig, expected) => {
+])("whether %j starts etcd", (cloudConfig, expected) => {
   expect(runsEtcd({ cloudConfig })).toBe(expected);
+});
+
+test.each([true, false])("a Butane config starts etcd if its unit is enabled: %s", (enabled) => {
+  const systemd = { units: [{ name: "etcd-member.service", enabled }] };
+  const butane = JSON.stringify({ variant: "flatcar", version: "1.0.0", systemd });
+  const hosts = [{ name: "a", os: { version: "4081.2.0" }, butane }];
+  const parsed = parseScenario(JSON.stringify({ orrery: 1, name: "s", duration: "1m", hosts }), {
+    file: "s.yaml",
+  });
+  expect(parsed.ok && parsed.value.hosts.map(runsEtcd)).toEqual([enabled]);
 });

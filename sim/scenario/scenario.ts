@@ -212,23 +212,6 @@ function changed(scenario: Scenario, { changes, expect }: Counterfactual): Scena
   return { ...scenario, ...changes, expect, counterfactual: null, variants: {} };
 }
 
-/** What starts nothing in YAML, units and scripts: comments, descriptions, orderings, host names and the labels of keys. */
-const INERT =
-  /^\s*[#;].*|\s#\s.*|^\s*(?:(?:Description|Documentation|After|Before)=|hostname:|- ["']?ssh-\w+ ).*/;
-
-/** Whether a host's user data may start etcd. A container or a script can do so too, so any mention counts that is not inert. */
-export function runsEtcd({
-  cloudConfig,
-  oemConfig = "",
-}: {
-  readonly cloudConfig: string;
-  readonly oemConfig?: string | undefined;
-}): boolean {
-  // In JSON, the lines of a unit end with an escape, and the last one with the quote before the next key or bracket.
-  const lines = `${cloudConfig}\n${oemConfig}`.split(/\n|\\n|"(?=,\s*"|[}\]])/);
-  return lines.some((line) => line.includes("etcd") && /\betcd/.test(line.replace(INERT, "")));
-}
-
 /** A report of an incident. */
 export interface Source {
   readonly url: string;

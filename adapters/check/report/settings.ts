@@ -19,7 +19,7 @@ export function settingsOf(scenario: Scenario, seed: number): RunSettings {
   const { hosts: all, etcd } = settle(scenario, seed);
   const hosts = all.filter(({ present }) => present);
   const { version, heartbeat, election } = etcd;
-  // The host of a program mentions etcd too, if the program is named after it.
+  // A user's program may be the real etcd, to which these settings do not apply.
   const hasMembers = hosts.some((host) => host.member && runsEtcd(host));
   return {
     hosts: hosts.map(({ name }) => name),

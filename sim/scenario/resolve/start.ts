@@ -1,5 +1,6 @@
 import { type NodeIndex, SECOND } from "../../../core/kernel/index.js";
-import { runsEtcd, type Scenario } from "../scenario.js";
+import { runsEtcd } from "../runs-etcd.js";
+import type { Scenario } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
 import type { HostSpec } from "../spec/host.js";
 import type { HostStart, RawStart, SlotStart, StartSpec } from "../spec/start.js";
@@ -37,7 +38,11 @@ export function resolveStart(
     const host = running(["leader", i], name);
     const spec = names.hosts[host];
     const isStopped = hosts.some((each) => each.host === host && each.isEtcdStopped);
-    if (spec?.name === name && (isStopped || !runsEtcd(spec))) {
+    // A script may start etcd in a way that only the run shows, so any mention is enough here.
+    const mayRun =
+      spec !== undefined &&
+      (runsEtcd(spec) || `${spec.cloudConfig}${spec.oemConfig}`.includes("etcd"));
+    if (spec?.name === name && (isStopped || !mayRun)) {
       const found = `${name}, on which etcd doesn't run`;
       refuse(["leader", i], found, "a host with an etcd member", "Name another host.");
     }

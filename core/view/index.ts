@@ -63,6 +63,7 @@ export {
   activeUnitIn,
   activeUnitText,
   CERTIFICATE_PROBLEMS,
+  CUT_LIST,
   clientName,
   describe,
   describeFault,

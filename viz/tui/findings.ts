@@ -122,10 +122,12 @@ export class Findings {
   /** The members of etcd; null before the first one started. */
   members(view: ClusterView): Membership | null {
     const clusters = new Map<string, MemberView[]>();
+    // A member without a log of its own, or whose log lacks its start, names no cluster.
+    const usual = view.members.find(({ cluster }) => cluster !== "")?.cluster ?? "";
     for (const member of view.members) {
       if (!member.votes || member.removed) continue;
-      const voters = clusters.get(member.cluster);
-      if (voters === undefined) clusters.set(member.cluster, [member]);
+      const voters = clusters.get(member.cluster || usual);
+      if (voters === undefined) clusters.set(member.cluster || usual, [member]);
       else voters.push(member);
     }
     let worst: Omit<Membership, "clusters"> | null = null;

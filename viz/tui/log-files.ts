@@ -40,6 +40,8 @@ export interface Merged {
     readonly at: Micros;
     readonly host: string;
     readonly program: string;
+    /** The text without the time and the fields of its logger. */
+    readonly message: string;
     readonly text: string;
   })[];
   /** Of the first line that is not before that moment. */

@@ -28,9 +28,9 @@ export function withMerged(ui: UiState, pager: Pager, merged: Merged, timeline: 
   if (merged.lines.length === 0) return { ...ui, pager: null, message: "no line has a time" };
   const clock = clockOf(timeline.header);
   const width = Math.min(HOST_WIDTH_MAX, Math.max(...merged.lines.map(({ host }) => host.length)));
-  const lines = merged.lines.map(({ at, host, program, text, file, line }) => ({
+  const lines = merged.lines.map(({ at, host, program, message, text, file, line }) => ({
     text,
-    row: `${clock.format(at)} ${host.padEnd(width)} ${program && `${program}: `}${text}`,
+    row: `${clock.format(at)} ${host.padEnd(width)} ${program && `${program}: `}${message || text}`,
     place: { file, line },
   }));
   const source = placeOf(timeline.store, ui.cursor);

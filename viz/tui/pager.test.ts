@@ -27,6 +27,7 @@ const FILES: LogFiles = {
         at: 0,
         host: file.charAt(0),
         program: "app",
+        message: text,
         text,
       })),
     );

@@ -118,6 +118,10 @@ export class FileReader {
       this.isDone = this.listed.length === 0;
   }
 
+  pushPart(text: string): boolean {
+    return this.#decoder.pushPart(text);
+  }
+
   get isEmpty(): boolean {
     return this.#decoder.isEmpty;
   }

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { type Fields, NO_LOG } from "../../../core/view/index.js";
+import { CUT_LIST, type Fields, NO_LOG } from "../../../core/view/index.js";
 import { addStates, Listing, placeLogs, placePeers } from "./cluster/index.js";
 import { ComplaintStore } from "./complaints.js";
 import type { Guess, Listed, TimeOptions } from "./containers/index.js";
@@ -84,8 +84,7 @@ export class Importer implements FileSink<FileReader> {
     const { file } = reader.name;
     const pathHost = reader.place.hostFrom === "path" ? reader.place.host : "";
     for (const one of reader.listed) this.#listed.push(one);
-    if (reader.lacksItems)
-      this.skip(file, "part of its list is cut off or damaged; save it again with kubectl");
+    if (reader.lacksItems) this.skip(file, CUT_LIST);
     if (!reader.isLog) {
       if (reader.listed.length > 0 || reader.lacksItems) return;
       this.skip(file, reader.isEmpty ? NO_LOG.empty : NO_LOG.otherText);

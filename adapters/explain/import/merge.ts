@@ -80,6 +80,7 @@ async function scan(
         new FileReader({ ...name, file }, options, matchers, () => {}, { guesses, lines });
       return {
         push: (line) => reader?.push(line),
+        pushPart: (text) => reader?.pushPart(text) ?? false,
         end: () => reader?.end(),
         get isDone() {
           return reader === undefined || !isWanted(file);

@@ -1,6 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { TimedLines } from "./file-reader.js";
 import { type HostLog, hasTime, type Timed } from "./host-log.js";
+import { withError } from "./programs/said.js";
 
 /** Lines on each side of the wanted one. */
 const AROUND = 1_000;
@@ -19,6 +20,8 @@ export interface NearLine extends Position {
   readonly host: string;
   readonly program: string;
   readonly text: string;
+  /** The text without the time and the fields of its logger. Few lines need it, so it is read on demand. */
+  message(): string;
 }
 
 /** What the whole import has made of one host in one file. */
@@ -51,7 +54,16 @@ export class SettledLines implements TimedLines {
       return;
     }
     const at = timed.guess.corrected(timed.at) + settled.shift;
-    this.take({ at, file: log.file, order: timed.order, line, host: settled.host, program, text });
+    this.take({
+      at,
+      file: log.file,
+      order: timed.order,
+      line,
+      host: settled.host,
+      program,
+      text,
+      message: () => withError(log.entryOf(timed)),
+    });
   }
 }
 

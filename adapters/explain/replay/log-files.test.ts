@@ -131,3 +131,15 @@ test("a second with more lines than fit can be read to its end", async () => {
   const { lines, index } = await files.merge({ file, line: 8_500 }, signal);
   expect([0, index, -1].map((at) => lines.at(at)?.line)).toEqual([7_500, 8_500, 9_000]);
 });
+
+test("a list on one long line is read to its end, also after a warning", async () => {
+  const items = Array.from({ length: 300 }, (_, i) => ({
+    kind: "Event",
+    involvedObject: { kind: "Pod", name: "web" },
+    reason: "Pulled",
+    lastTimestamp: "2025-03-04T10:00:01Z",
+    message: `${i}${" ü".repeat(2_500)}`,
+  }));
+  const files = await imported(saved("events.json", `Warning: old\n${JSON.stringify({ items })}`));
+  expect((await files.merge(0, signal)).lines.map(({ line }) => line)).toEqual(Array(300).fill(2));
+});

@@ -34,10 +34,15 @@ export function logFiles(
     async merge(around, signal) {
       const { mergeLines, withoutSecrets, environmentMask } = await importer();
       const merged = await mergeLines(paths, settled, around, signal);
-      const lines = merged.lines.map((line) => {
-        const masked = line.text.slice(0, KEPT_CHARACTERS).split("\n").map(environmentMask());
-        return { ...line, text: onOneLine(withoutSecrets(plain(masked.join("\n")))) };
-      });
+      const shown = (text: string): string => {
+        const masked = text.slice(0, KEPT_CHARACTERS).split("\n").map(environmentMask());
+        return onOneLine(withoutSecrets(plain(masked.join("\n"))));
+      };
+      const lines = merged.lines.map((line) => ({
+        ...line,
+        text: shown(line.text),
+        message: shown(line.message()),
+      }));
       return { ...merged, lines };
     },
   };

@@ -32,7 +32,14 @@ export {
 } from "./host.js";
 export { fileLoss, siteOf } from "./program-network.js";
 export { lookUp, nodeNames } from "./row.js";
-export { activeUnitIn, activeUnitText, clientName, NO_LOG, UNNAMED_HOST } from "./simulator.js";
+export {
+  activeUnitIn,
+  activeUnitText,
+  CUT_LIST,
+  clientName,
+  NO_LOG,
+  UNNAMED_HOST,
+} from "./simulator.js";
 export {
   describe,
   FACT_DESCRIPTIONS,

@@ -17,6 +17,9 @@ export const NO_LOG = {
   ofOrrery: "it is a log of Orrery, which can only be opened alone",
 } as const;
 
+/** Why an import may lack some nodes or pods of a file. */
+export const CUT_LIST = "part of its list is cut off or damaged; save it again with kubectl";
+
 /** Facts that the simulator records. No machine gives them a type, so their rows define the kinds. */
 export const SIMULATOR = {
   "cluster.leader": {

@@ -90,7 +90,11 @@ export function quorumState(scene: Scene): Item[] {
   const members = findings.members(view);
   // Real logs begin at any time, so only a recorded loss of the quorum shows that members or a leader are missing.
   const mayBeWell = isImported(timeline) && view.withoutQuorum.length === 0;
-  const isUnseen = (name: string): boolean => !view.hosts.find((host) => host.name === name)?.etcd;
+  const isUnseen = (name: string): boolean => {
+    const host = view.hosts.find((each) => each.name === name);
+    // Only the lines of others show a member that runs on a host which was never seen up.
+    return !host?.etcd || (host.etcd.running && host.power !== "up");
+  };
   const unseen = view.members.filter(
     ({ votes, removed, host }) => votes && !removed && isUnseen(host),
   );

@@ -1,5 +1,6 @@
 import { parse } from "yaml";
-import { type Fields, fieldsOf, listOf } from "../../../../core/view/index.js";
+import { type Fields, fieldsOf } from "../../../../core/view/index.js";
+import { type JsonPiece, type JsonSink, JsonSplitter } from "../../../files/input/index.js";
 import { type Collected, collected, parseCutObject, parseObject } from "./collected.js";
 import { eventOf } from "./events.js";
 import { journalEntry } from "./journal.js";
@@ -10,6 +11,8 @@ import { inZone, isoStamp } from "./stamp.js";
 export interface Blocks {
   /** Takes the line with this number. */
   push(text: string, line: number): void;
+  /** Takes the beginning of a line that is too long to be held. */
+  pushPart?(text: string, line: number): void;
   end(): void;
   /** After the end: whether nodes or pods may be missing, because their list is cut or damaged. */
   readonly lacksItems?: boolean;
@@ -26,7 +29,8 @@ const BLOCK_MAX = 2_000_000;
 
 const VERBOSE = /^\S{2,8} (\d{4}-\d\d-\d\d [\d:.]{8,18}) (\S{1,6}) \[s=\w{32};/;
 
-const JSON_START = /^(?:[[{]\s*$|\[?\{ ?"(?:apiVersion|kind|items|metadata)" ?:)/;
+const JSON_START =
+  /^(?:(?:\[|\{|\[ ?\{)\s*$|(?:\[ ?)?\{\s*"(?:apiVersion|kind|items|metadata)" ?:)/;
 const YAML_START = /^(?:---\s*$|(?:apiVersion|kind): \S+\s*(?:#|$)|items:|- apiVersion: )/;
 
 const OF_NODE_OR_POD = /\bkind"? ?: ?"?(?:Node|Pod)(?:List)?\b|"(?:lastHeartbeatTime|nodeName)"/;
@@ -39,6 +43,13 @@ export function warningsBeforeList(lines: readonly string[]): number {
   const count = lines.findIndex((line) => !OF_KUBECTL.test(line));
   return [JSON_START, YAML_START].some((start) => start.test(lines[count] ?? "")) ? count : 0;
 }
+
+/** Whether a file that begins with these lines has objects of JSON. */
+export const beginsAsJson = (lines: readonly string[]): boolean =>
+  JSON_START.test(
+    lines.map((line) => line.trimStart()).find((line) => line !== "" && !OF_KUBECTL.test(line)) ??
+      "",
+  );
 
 /** Returns the reader of a file that begins with this line; null if its lines can be read one by one. */
 export function blocksFor(first: string, emit: Emit, emitObject: EmitObject): Blocks | null {
@@ -119,11 +130,14 @@ function messageOf(item: Fields): Collected | null {
   return collected(JSON.stringify(Object.fromEntries(flat)));
 }
 
-/** Indented JSON: objects one after the other, or the items of a list. Each is parsed alone, so that it has a line and a list can be cut. */
-class JsonItems implements Blocks {
-  #block: Block | null = null;
-  #closing = "";
-  #isInList = false;
+/** Lines go to the splitter together, but soon enough for a file not to count as silent. */
+const BATCH = { lines: 2_000, characters: 100_000 } as const;
+
+/** JSON in any layout: objects one after the other, or the items of a list. Unlike a plan, it takes what is whole of an excerpt. */
+class JsonItems implements Blocks, JsonSink {
+  readonly isDone = false;
+  #splitter: JsonSplitter | null = null;
+  #batch = "";
   #isDamaged = false;
   #hasStates = false;
 
@@ -133,53 +147,61 @@ class JsonItems implements Blocks {
   ) {}
 
   get lacksItems(): boolean {
-    return this.#hasStates && (this.#isInList || this.#isDamaged);
+    return this.#hasStates && this.#isDamaged;
   }
 
   push(text: string, line: number): void {
-    this.#hasStates ||= OF_NODE_OR_POD.test(text);
-    const block = this.#block;
-    if (block === null) {
-      const trimmed = text.trim();
-      if (trimmed === "{") {
-        this.#block = new Block(line);
-        this.#block.add("{");
-        this.#closing = `${text.slice(0, text.indexOf("{"))}}`;
-      } else if (/^\[?\{/.test(trimmed)) this.#compact(trimmed, line);
-      else if (/^[[\]]/.test(trimmed)) this.#isInList = trimmed === "[";
-    } else if (this.#closing === "}" && /^\s{1,8}"[iI]tems" ?: ?\[\s*$/.test(text))
-      [this.#block, this.#isInList] = [null, true];
-    else {
-      const isLast = text.startsWith(this.#closing);
-      block.add(isLast ? "}" : text);
-      if (isLast) this.end();
-    }
+    // The decoder has taken the logs out of a dump, so this is only a heading.
+    this.pushPart(text.startsWith("==") && !text.includes('"') ? "\n" : `${text}\n`, line);
+  }
+
+  pushPart(text: string, line: number): void {
+    this.#splitter ??= new JsonSplitter(this, line);
+    this.#batch += text;
+    if (line % BATCH.lines === 0 || this.#batch.length >= BATCH.characters) this.#flush();
   }
 
   end(): void {
-    const block = this.#block;
-    this.#block = null;
-    if (block === null) return;
-    const whole = parseObject(block.text);
-    this.#isDamaged ||= whole === null;
-    const item = whole ?? parseCutObject(block.text);
-    const message = messageOf(item);
-    if (message === null) this.#emitItems(item, block.line);
-    else block.emit(message, this.emit);
+    this.#flush();
+    this.#splitter?.end();
+    this.#splitter = null;
   }
 
-  #compact(text: string, line: number): void {
-    const whole = parseObject(text.startsWith("[") ? `{"items":${text}}` : text);
-    if (whole === null) this.#isDamaged = true;
-    else this.#emitItems(whole, line);
+  item({ text, value, line }: JsonPiece): void {
+    if (value === undefined) this.#salvage(text, line);
+    else this.#take(fieldsOf(value), text, line);
   }
 
-  #emitItems(whole: Fields, line: number): void {
-    for (const item of Array.isArray(whole.items) ? listOf(whole, "items") : [whole]) {
-      const message = messageOf(fieldsOf(item));
-      if (message !== null) this.emit(Object.assign(message, { line }));
-      else this.emitObject(fieldsOf(item), line);
+  document(piece: JsonPiece): void {
+    this.item(piece);
+  }
+
+  mistake(_place: unknown, _found: string, _expected: string, lost: JsonPiece | null): void {
+    if (lost !== null) this.#salvage(lost.text, lost.line);
+  }
+
+  #flush(): void {
+    this.#hasStates ||= OF_NODE_OR_POD.test(this.#batch);
+    this.#splitter?.read(Buffer.from(this.#batch));
+    this.#batch = "";
+  }
+
+  /** An object that lacks a bracket swallows the later ones. These begin further left than its first key. */
+  #salvage(text: string, first: number): void {
+    this.#isDamaged = true;
+    const indent = /^\{\n([ \t]+)/.exec(text)?.[1]?.length ?? 1;
+    let line = first;
+    for (const part of text.split(new RegExp(`\\n(?=[ \\t]{0,${indent - 1}}\\{)`))) {
+      const own = new RegExp(`^.*?\\n[ \\t]{0,${indent - 1}}\\}`, "s").exec(part)?.[0] ?? part;
+      this.#take(parseObject(own.trim()) ?? parseCutObject(own), own, line);
+      line += part.split("\n").length;
     }
+  }
+
+  #take(item: Fields, text: string, line: number): void {
+    const message = messageOf(item);
+    if (message === null) this.emitObject(item, line);
+    else this.emit(Object.assign(message, { line, lines: text.trimEnd().split("\n").length }));
   }
 }
 

@@ -1,6 +1,6 @@
 import { DAY } from "../../../../core/kernel/index.js";
 import type { Fields } from "../../../../core/view/index.js";
-import { type Blocks, blocksFor, warningsBeforeList } from "./blocks.js";
+import { type Blocks, beginsAsJson, blocksFor, warningsBeforeList } from "./blocks.js";
 import { type Collected, collected } from "./collected.js";
 import { EventTable } from "./events.js";
 import { originAfter } from "./heading.js";
@@ -84,13 +84,25 @@ export class Decoder {
     if (this.#window.push(raw) >= WINDOW) this.#readWindow();
   }
 
+  /** Takes a part of a very long line, if that is JSON. `push` then gets only the rest. */
+  pushPart(text: string): boolean {
+    if (this.#blocks !== null) this.#readWindow();
+    const isJson = this.isEmpty
+      ? beginsAsJson([...this.#window, text])
+      : this.#blocks?.pushPart !== undefined;
+    if (!isJson) return false;
+    this.#window.push(text);
+    this.#readWindow(true);
+    return true;
+  }
+
   end(): void {
     this.#readWindow();
     this.#blocks?.end();
     this.#flush();
   }
 
-  #readWindow(): void {
+  #readWindow(endsInLine: boolean = false): void {
     const raws = this.#window;
     this.#window = [];
     const lines = raws.map((raw) =>
@@ -108,6 +120,8 @@ export class Decoder {
       this.isEmpty &&= this.#blocks === null;
       if (this.#turnsInDump(line)) continue;
       if (this.#blocks === null) this.#read(...split(line));
+      else if (endsInLine && i === lines.length - 1)
+        this.#blocks.pushPart?.(raws[i] ?? "", this.#line--);
       // In an export, the length of a field can begin with 0.
       else this.#blocks.push(raws[i]?.startsWith("\0") ? raws[i] : line, this.#line);
     }

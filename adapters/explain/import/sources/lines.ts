@@ -3,6 +3,8 @@ import { StringDecoder } from "node:string_decoder";
 /** Longer lines are cut. The first may be a whole list of events in JSON. */
 const LINE_MAX = 1_000_000;
 const FIRST_LINE_MAX = 30_000_000;
+/** So much of an unfinished line is offered as a part. */
+const PART = 60_000;
 
 type Encoding = "utf8" | "latin1" | "utf16le" | "utf16be";
 
@@ -36,8 +38,14 @@ export class LineSplitter {
   #end: "\n" | "\r" | null = null;
   #rest = "";
   #max = FIRST_LINE_MAX;
+  /** Whether the present line is not wanted in parts. */
+  #isHeld = false;
 
-  constructor(encoding: Encoding, line: (text: string) => void) {
+  constructor(
+    encoding: Encoding,
+    line: (text: string) => void,
+    private readonly takesPart?: (text: string) => boolean,
+  ) {
     this.#isSwapped = encoding === "utf16be";
     this.#decoder = new StringDecoder(encoding === "utf16be" ? "utf16le" : encoding);
     this.#line = line;
@@ -55,6 +63,10 @@ export class LineSplitter {
     if (from > 0) this.#rest = text.slice(from);
     else if (this.#rest.length < this.#max)
       this.#rest += this.#rest === "" ? text.replace(/^\0+/, "") : text;
+    if (from > 0) this.#isHeld = false;
+    if (this.#rest.length < PART || this.#isHeld) return;
+    if (this.takesPart?.(this.#rest)) this.#rest = "";
+    else this.#isHeld = true;
   }
 
   end(): void {

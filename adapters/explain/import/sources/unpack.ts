@@ -35,6 +35,8 @@ export class TooLarge extends Error {
 /** Takes the lines of one file. */
 export interface LineSink {
   push(line: string): void;
+  /** Is offered the next part of a long line. Unless it takes them, such a line is cut. */
+  pushPart?(text: string): boolean;
   /** True if the rest of the file is of no use. */
   readonly isDone: boolean;
 }
@@ -120,7 +122,11 @@ export class Unpacker<Lines extends LineSink> {
     else if (encoding === null) this.#sink.skip(file, NO_LOG.binary);
     else if (head.length > 0 || input.failure === null) {
       const lines = this.#sink.open(source);
-      const splitter = new LineSplitter(encoding, (line) => lines.push(line));
+      const splitter = new LineSplitter(
+        encoding,
+        (line) => lines.push(line),
+        lines.pushPart?.bind(lines),
+      );
       for await (const chunk of input.chunks()) {
         splitter.push(chunk);
         this.#textBytes += chunk.length;

@@ -64,6 +64,11 @@ describe.each<[string, (items: object[]) => string]>([
   ["indented JSON", (items) => list(...items)],
   ["one line of JSON", (items) => JSON.stringify({ items })],
   ["JSON with joined brackets", (items) => list(...items).replace(/\[\s+\{/g, "[ {")],
+  ["JSON without indentation", (items) => list(...items).replace(/^ +/gm, "")],
+  [
+    "JSON with an item on each line",
+    (items) => `{"items":[\n${items.map((one) => JSON.stringify(one)).join(",\n")}]}`,
+  ],
   ["YAML", (items) => stringify({ items, kind: "List" }, { indentSeq: false })],
 ])("a list in %s", (_, write) => {
   const text = write([node(1), node(2), node(3, "False")].map((one) => ({ kind: "Node", ...one })));
@@ -82,6 +87,17 @@ describe.each<[string, (items: object[]) => string]>([
       expect(story.notKnown.join()).toContain("what is in state");
     }
   });
+});
+
+test.each([
+  ["the end", (text: string) => JSON.stringify(JSON.parse(text)).slice(0, -40)],
+  ["a bracket before", (text: string) => text.replace("}", "")],
+  ["a quote before", (text: string) => text.replace('"n1"', '"n1')],
+])("a whole item counts although its list lacks %s", (_, damage) => {
+  const state = damage(
+    list(...[node(1), node(2, "False"), node(3)].map((one) => ({ kind: "Node", ...one }))),
+  );
+  expect(storyOf(read({ state })).sentence).toMatch(/^node n2 /);
 });
 
 test("a mere complaint is called one, and its quote keeps the reason instead of an ID", () => {

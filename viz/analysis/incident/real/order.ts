@@ -15,12 +15,9 @@ const RANKS = { current: 0, recurring: 1, minorOrOver: 2, background: 3, old: 4 
 const OLD_MIN = 24 * HOUR;
 
 /** The complaint that a problem quotes. A measured one may begin at such a record by chance, but asks other questions. */
-export const complaintBehind = (
-  timeline: Timeline,
-  { index, asks }: Problem,
-): Complaint | undefined =>
-  asks?.[0]?.why === "error"
-    ? complaintsOf(timeline).find(({ fact }) => fact.index === index)
+export const complaintBehind = (timeline: Timeline, problem: Problem): Complaint | undefined =>
+  problem.asks?.[0]?.why === "error"
+    ? complaintsOf(timeline).find(({ fact }) => fact.index === problem.index)
     : undefined;
 
 /** Whether a problem is only a complaint that says nothing about the present. */

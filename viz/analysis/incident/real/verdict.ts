@@ -1,5 +1,6 @@
 import { SECOND } from "../../../../core/kernel/index.js";
 import {
+  CUT_LIST,
   capitalised,
   fieldsOf,
   listNames,
@@ -110,10 +111,14 @@ export function unreadLogs({ header }: Timeline): string[] {
       .map(fieldsOf)
       .filter((file) => fits(textOf(file, "file"), textOf(file, "reason")))
       .map((file) => printable(textOf(file, "file")));
-  const unread = filesWith(mayBeLog);
+  const cut = filesWith((_, reason) => reason === CUT_LIST);
+  const unread = filesWith(mayBeLog).filter((file) => !cut.includes(file));
   const later = filesWith((_, reason) => reason === NO_LOG.later);
   return [
     ...(unread.length === 0 ? [] : [`what is in ${listNames(unread)}: it was not read`]),
+    ...(cut.length === 0
+      ? []
+      : [`what is in ${listNames(cut)}: a part was not read, because it is cut off or damaged`]),
     ...(later.length === 0 ? [] : [`what preceded ${listNames(later)}: no line is of that time`]),
   ];
 }

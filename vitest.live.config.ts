@@ -1,6 +1,9 @@
 import { defineConfig } from "vitest/config";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
 
+// As in vitest.config.ts.
+delete process.env.NODE_EXTRA_CA_CERTS;
+
 /** Tests against real servers and real hosts: one file at a time, as they share the machine. */
 export default defineConfig({
   plugins: [importBuilt(import.meta.dirname)],

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, rmSync, symlinkSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
@@ -19,6 +19,9 @@ declare module "vitest" {
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
+/** Marks a folder of `buildAhead`. */
+const KEPT = ".kept";
+
 /** The sources of the web interface, which `dashboardAssets` bundles when a test needs them. */
 const BROWSER = "viz/dashboard/browser";
 
@@ -34,26 +37,41 @@ const THREADS = ["sim/campaign/worker.js", "sim/plan/plan-worker.js", "sim/plan/
  */
 export default async function setup(project: TestProject): Promise<() => void> {
   const folder = builtFolder();
+  const isKept = existsSync(join(folder, KEPT));
   // Projects share the folder.
   if (!existsSync(join(folder, "package.json"))) {
-    copyFileSync(join(ROOT, "package.json"), join(folder, "package.json"));
-    symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
-    symlinkSync(join(ROOT, "scenarios"), join(folder, "scenarios"), "junction");
-    await compile(folder);
-    for (const path of [BROWSER, "samples", "sim/go/overlay", ...LAB_FILES]) {
-      symlinkSync(join(ROOT, path), join(folder, path), "junction");
-    }
+    await buildModules(folder);
     project.onTestsRerun(() => compile(folder));
   }
   if (project.name === "program" || project.name === "live") {
-    const dist = join(folder, "dist");
-    bundle(dist, "bundle");
-    project.onTestsRerun(() => bundle(dist, "bundle"));
-    buildSync({ entryPoints: [join(ROOT, "bin/testing/reused-main.ts")], outdir: folder });
+    if (!isKept) buildProgram(folder);
+    project.onTestsRerun(() => buildProgram(folder));
     project.provide("built", folder);
-    project.provide("program", join(dist, "bin", "orrery.js"));
+    project.provide("program", join(folder, "dist", "bin", "orrery.js"));
   }
-  return () => rmSync(folder, { recursive: true, force: true });
+  return () => void (isKept || rmSync(folder, { recursive: true, force: true }));
+}
+
+/** Builds all of it for several runs of Vitest, which find the folder in `ORRERY_BUILT` and leave it there. */
+export async function buildAhead(folder: string): Promise<void> {
+  mkdirSync(folder);
+  await buildModules(folder);
+  buildProgram(folder);
+  writeFileSync(join(folder, KEPT), "");
+}
+
+async function buildModules(folder: string): Promise<void> {
+  const link = (path: string): void =>
+    symlinkSync(join(ROOT, path), join(folder, path), "junction");
+  copyFileSync(join(ROOT, "package.json"), join(folder, "package.json"));
+  for (const path of ["node_modules", "scenarios"]) link(path);
+  await compile(folder);
+  for (const path of [BROWSER, "samples", "sim/go/overlay", ...LAB_FILES]) link(path);
+}
+
+function buildProgram(folder: string): void {
+  bundle(join(folder, "dist"), "bundle");
+  buildSync({ entryPoints: [join(ROOT, "bin/testing/reused-main.ts")], outdir: folder });
 }
 
 async function compile(folder: string): Promise<void> {

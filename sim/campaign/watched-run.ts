@@ -2,6 +2,7 @@ import { type LogRecord, type Micros, SECOND } from "../../core/kernel/index.js"
 import { runsGoTests } from "../scenario/index.js";
 import type { RunObserver, Simulation } from "../simulation/index.js";
 import { strideOf } from "../simulation/index.js";
+import { Assertions } from "./assertions.js";
 import { Audits } from "./audits.js";
 import { brokenByCrash } from "./broken.js";
 import { GoTests } from "./go-tests.js";
@@ -17,6 +18,7 @@ function judgesOf({ scenario }: RunOrigin): RunJudge[] {
   if (scenario.programs === undefined) return [];
   if (runsGoTests(scenario)) return [new GoTests()];
   return [
+    new Assertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
     new StaysDown(scenario),
     ...(scenario.workload ? [new Audits()] : []),

@@ -28,7 +28,7 @@ export function startGo(
   const go = program.createRuntime(globalsOf(process, sockets, mappings));
   const { module = "", args = [] } = programCommandOf(process.daemon) ?? {};
   go.argv = [`/opt/${module}`, ...(suite?.start(process, args) ?? args)];
-  go.env = process.env;
+  go.env = { ...(suite === null && program.defaults), ...process.env };
 
   const decoders = { out: new StringDecoder(), err: new StringDecoder() };
   const write = (fd: number, at: number, size: number): string => {

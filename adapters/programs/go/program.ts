@@ -21,10 +21,15 @@ export interface GoRuntime {
 }
 
 export interface LoadedProgram extends GoProgram {
-  /** @param globals - all that the program can reach through `syscall/js` */
+  /** @param globals - all that the program can reach through `syscall/js`. Run it before the next one is created */
   createRuntime(globals: object): GoRuntime;
   readonly instances: Instances;
+  /** The variables that it gets unless the user sets them. */
+  readonly defaults: Readonly<Record<string, string>>;
 }
+
+/** Makes the SDK of Antithesis print its assertions. Other programs go without it, because a variable changes their runs. */
+const ASSERTIONS = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 
 /** Go's functions are large, and optimizing one pays only after many more calls than V8 assumes. */
 const TIERING = "--wasm-tiering-budget=200000000";
@@ -37,11 +42,22 @@ export function loadProgram(manifest: string): LoadedProgram {
   if (known !== undefined) return known;
   const read = (name: string): Buffer => outside(() => readFileSync(join(dirname(manifest), name)));
   setFlagsFromString(TIERING);
-  const create = new Function("globalThis", `${read(BUILT.support)}\nreturn new globalThis.Go();`);
+  const code = read(BUILT.wasm);
+  // All processes share one class, or V8 would optimize its code anew for each. Only `run` reads the globals.
+  const create = new Function(`let globalThis, Go;
+    return (globals) => {
+      globalThis = globals;
+      if (Go === undefined) {
+        ${read(BUILT.support)}
+        Go = globalThis.Go;
+      }
+      return new Go();
+    };`)();
   const program: LoadedProgram = {
     ...JSON.parse(String(read(BUILT.manifest))),
     createRuntime: (globals) => create(globals),
-    instances: new Instances(read(BUILT.wasm)),
+    instances: new Instances(code),
+    defaults: code.includes(ASSERTIONS) ? { [ASSERTIONS]: "/dev/stdout" } : {},
   };
   loaded.set(manifest, program);
   return program;

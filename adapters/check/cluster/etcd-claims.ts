@@ -3,7 +3,6 @@ import {
   type ClientHistory,
   type ClientWatch,
   definite,
-  valuesOf,
 } from "../../../core/clients/workload/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, type Said, textOf } from "../../../core/view/index.js";
@@ -50,6 +49,11 @@ function messageOf(claim: Said): Wire {
   );
 }
 
+function valuesPut(request: ClientCall["request"]): string[] {
+  if (request.op === "kv-put") return [request.value];
+  return request.op === "kv-txn" ? [...request.success, ...request.failure].flatMap(valuesPut) : [];
+}
+
 /** The history that the claims of a run tell. */
 export class EtcdClaims implements ClientHistory {
   readonly calls: Claimed<ClientCall>[] = [];
@@ -87,7 +91,7 @@ export class EtcdClaims implements ClientHistory {
       return watch;
     }
     const request = readRequest(op, messageOf(claim)) as ClientCall["request"];
-    for (const value of new Set(valuesOf(request))) {
+    for (const value of new Set(valuesPut(request))) {
       if (this.#values.has(value)) throw mistake(claim, "a value that no other request puts");
       this.#values.add(value);
     }

@@ -84,5 +84,4 @@ export {
   sameResult,
   storeModel,
 } from "./model.js";
-export { valuesOf } from "./request.js";
 export { type WatcherConfig, type WatcherState, watchClient } from "./watcher.js";

@@ -92,6 +92,10 @@ describe.skipIf(whyNot("go") !== null || process.platform !== "linux")("a Go pro
     ]);
   });
 
+  test("has no race in the maps of the overlay", async () => {
+    expect((await simulate("crowd")).ending).toMatchObject({ code: 0 });
+  });
+
   test("that hangs has the line at which it waits in its report", async () => {
     const hangs = calm()
       .program("app.service", PROBE, { ...ONCE, args: ["hang"] })

@@ -43,16 +43,14 @@ export function loadProgram(manifest: string): LoadedProgram {
   const read = (name: string): Buffer => outside(() => readFileSync(join(dirname(manifest), name)));
   setFlagsFromString(TIERING);
   const code = read(BUILT.wasm);
-  // All processes share one class, or V8 would optimize its code anew for each. Only `run` reads the globals.
-  const create = new Function(`let globalThis, Go;
-    return (globals) => {
-      globalThis = globals;
-      if (Go === undefined) {
-        ${read(BUILT.support)}
-        Go = globalThis.Go;
-      }
-      return new Go();
-    };`)();
+  // All processes share one class, or V8 would optimize its code anew for each. Only `run` reads the globals, and each
+  // process must get those that the script adds, or the first run of a thread would differ from the later ones.
+  const create = new Function(
+    "globalThis",
+    `${read(BUILT.support)}
+    const added = globalThis;
+    return (globals) => new (globalThis = { ...added, ...globals }).Go();`,
+  )({ crypto, performance, TextDecoder, TextEncoder });
   const program: LoadedProgram = {
     ...JSON.parse(String(read(BUILT.manifest))),
     createRuntime: (globals) => create(globals),

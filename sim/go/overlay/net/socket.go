@@ -8,6 +8,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"runtime"
 	"sync"
 	"syscall"
 	"syscall/js"
@@ -51,7 +52,7 @@ type fakeNetFD struct {
 func adopt(id, sotype int, net string) *netFD {
 	fd := &netFD{family: syscall.AF_INET, sotype: sotype, net: net}
 	fd.fakeNetFD = &fakeNetFD{id: int32(id), owner: fd}
-	openSockets[fd.id] = fd.fakeNetFD
+	runtime.OrreryAtomically(func() { openSockets[fd.id] = fd.fakeNetFD })
 	return fd
 }
 
@@ -186,7 +187,7 @@ func (s *fakeNetFD) Close() error {
 		return ErrClosed
 	}
 	s.isClosed = true
-	delete(openSockets, s.id)
+	runtime.OrreryAtomically(func() { delete(openSockets, s.id) })
 	orrery.Call("close", s.id)
 	s.wake()
 	return nil

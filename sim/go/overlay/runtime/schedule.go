@@ -78,3 +78,13 @@ func selectgo(cases *scase, order *uint16, pcs *uintptr, sends, receives int, bl
 	OrrerySwitch()
 	return real_selectgo(cases, order, pcs, sends, receives, block)
 }
+
+// OrreryAtomically guards a change of one of the overlay's maps. There is only one thread, but a map that grows may
+// wait for the collector, and another goroutine would then find it half changed. A mutex would add switches.
+//
+//go:noinline
+func OrreryAtomically(change func()) {
+	mp := acquirem()
+	change()
+	releasem(mp)
+}

@@ -1,6 +1,7 @@
 package syscall
 
 import (
+	"runtime"
 	"syscall/js"
 	"unsafe"
 )
@@ -42,7 +43,7 @@ func Open(path string, flags int, perm uint32) (int, error) {
 			file.entries[i] = entries.Index(i).String()
 		}
 	}
-	files[fd] = file
+	runtime.OrreryAtomically(func() { files[fd] = file })
 	return fd, nil
 }
 

@@ -38,7 +38,7 @@ func OrreryCaller() {
 			frame, hasMore = frames.Next()
 			text += "\t" + frame.File + ":" + decimal(frame.Line) + "\n"
 		}
-		stacks[pcs] = text
+		runtime.OrreryAtomically(func() { stacks[pcs] = text })
 	}
 	hostCaller(unsafe.Pointer(unsafe.StringData(text)), int32(len(text)))
 }

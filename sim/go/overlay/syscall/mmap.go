@@ -44,7 +44,7 @@ func place(length int, access string, fill func(at uintptr) error) ([]byte, erro
 	}
 	var start *byte
 	if free := unmapped[size]; len(free) > 0 {
-		start, unmapped[size] = free[0], free[1:]
+		runtime.OrreryAtomically(func() { start, unmapped[size] = free[0], free[1:] })
 	} else if size < 1<<32 {
 		start = (*byte)(runtime.OrreryReserve(uintptr(size)))
 	}
@@ -52,10 +52,10 @@ func place(length int, access string, fill func(at uintptr) error) ([]byte, erro
 		return nil, beyondLimit("more than 4 GB of memory, with an mmap of " + decimal(length>>20) + " MB")
 	}
 	if err := fill(uintptr(unsafe.Pointer(start))); err != nil {
-		unmapped[size] = append(unmapped[size], start)
+		runtime.OrreryAtomically(func() { unmapped[size] = append(unmapped[size], start) })
 		return nil, err
 	}
-	mapped[start] = mapping{size, access}
+	runtime.OrreryAtomically(func() { mapped[start] = mapping{size, access} })
 	return unsafe.Slice(start, size), nil
 }
 
@@ -69,9 +69,9 @@ func Munmap(bytes []byte) error {
 
 func unmap(start *byte) {
 	if old, isFile := mapped[start]; isFile {
-		delete(mapped, start)
+		runtime.OrreryAtomically(func() { delete(mapped, start) })
 		host.Call("munmap", uintptr(unsafe.Pointer(start)))
-		unmapped[old.size] = append(unmapped[old.size], start)
+		runtime.OrreryAtomically(func() { unmapped[old.size] = append(unmapped[old.size], start) })
 	}
 }
 

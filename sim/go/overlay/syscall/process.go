@@ -1,5 +1,7 @@
 package syscall
 
+import "runtime"
+
 //orrery:replace
 func Sysctl(key string) (string, error) {
 	if key != "kern.hostname" {
@@ -42,7 +44,7 @@ func Getrlimit(resource int, into *Rlimit) error {
 }
 
 func Setrlimit(resource int, limit *Rlimit) error {
-	limits[resource] = *limit
+	runtime.OrreryAtomically(func() { limits[resource] = *limit })
 	return nil
 }
 

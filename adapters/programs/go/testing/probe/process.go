@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime"
 	"sync"
 	"syscall"
 	"time"
@@ -36,6 +37,17 @@ func init() {
 	cases["deadlock"] = func() {
 		show("waits")
 		<-make(chan int)
+	}
+	// Only a map of the overlay allocates, so the first collection begins while that grows.
+	cases["crowd"] = func() {
+		go func() {
+			for ; ; runtime.Gosched() {
+				syscall.Getrlimit(syscall.RLIMIT_NOFILE, new(syscall.Rlimit))
+			}
+		}()
+		for resource := range 300_000 {
+			syscall.Setrlimit(resource, new(syscall.Rlimit))
+		}
 	}
 	cases["hang"] = func() {
 		var held sync.Mutex

@@ -68,6 +68,8 @@ export class JsonSplitter {
   #head = "";
   #kind = "";
   #matched = 0;
+  /** Whether the last thing read is a `[` outside of documents. */
+  #followsBracket = false;
   /** The offset of the last part in which `#readIndented` has failed. */
   #failedAt = -1;
 
@@ -110,15 +112,19 @@ export class JsonSplitter {
       if (byte === NEWLINE) this.#state = this.#head === "" ? "top" : "list";
     } else if ((byte > SPACE && byte !== COMMA) || byte === 0) {
       this.#start = { line: this.#line, column: this.#offset + at - this.#lineStart + 1 };
+      const followsBracket = this.#followsBracket;
+      this.#followsBracket = byte === OPEN_LIST && state === "top";
       if (byte === EQUALS && state === "top") this.#state = "log";
-      else if (byte === OPEN_LIST && state === "top") this.#beginList("[");
+      else if (this.#followsBracket) this.#beginList("[");
       else if (byte === OPEN_MAP || (byte === CLOSE_LIST && state === "list")) {
         this.#state = byte === OPEN_MAP && state === "list" ? "item" : "document";
         this.#depth = byte === OPEN_MAP ? 0 : this.#head === "[" ? 1 : 2;
         return at;
       } else {
+        // A prompt such as `[root@host ~]#` begins no list.
+        if (followsBracket) this.#head = "";
         // In a list, it may stand for items that were left out.
-        const lost = state === "list" ? { ...this.#start, text: "", value: undefined } : null;
+        const lost = this.#head !== "" ? { ...this.#start, text: "", value: undefined } : null;
         this.sink.mistake(this.#start, "other text", "an object of JSON", lost);
         this.#state = "line";
       }

@@ -100,6 +100,13 @@ test.each([
   expect(storyOf(read({ state })).sentence).toMatch(/^node n2 /);
 });
 
+test("the prompts of a shell between lists damage none", () => {
+  const lists = [node(1), node(2, "False")].map((one) => list({ kind: "Node", ...one }));
+  const story = storyOf(read({ state: lists.map((text) => `${text}\n[root@cp ~]# \n`).join("") }));
+  expect(story.sentence).toMatch(/^node n2 /);
+  expect(story.notKnown.join()).not.toContain("not read");
+});
+
 test("a mere complaint is called one, and its quote keeps the reason instead of an ID", () => {
   const words = `failed to start ${"a long name ".repeat(4)}with RunContainerError: ${"more ".repeat(19)}${"ab12".repeat(8)}`;
   const lines = Array.from(

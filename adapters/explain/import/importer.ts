@@ -163,7 +163,8 @@ export class Importer implements FileSink<FileReader> {
 
   /** Aliases and lists rename hosts, and etcd's lines correct their clocks. The first line of a log shows both. */
   #settleHosts(facts: readonly Finding[], start: Micros): void {
-    const keyOf = ({ entry }: Finding): string => `${entry.line} ${entry.host} ${entry.file}`;
+    // The items of a list may share their line. The host is no key, because it is renamed in the entry too.
+    const keyOf = ({ entry }: Finding): string => `${entry.line} ${entry.file} ${entry.message}`;
     const firsts = new Map(
       facts.filter(({ kind }) => kind === "log.began").map((fact) => [keyOf(fact), fact]),
     );

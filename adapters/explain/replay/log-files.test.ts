@@ -143,3 +143,18 @@ test("a list on one long line is read to its end, also after a warning", async (
   const files = await imported(saved("events.json", `Warning: old\n${JSON.stringify({ items })}`));
   expect((await files.merge(0, signal)).lines.map(({ line }) => line)).toEqual(Array(300).fill(2));
 });
+
+test("a merged line has the host's name from the list of nodes", async () => {
+  const status = {
+    addresses: [{ type: "InternalIP", address: "10.0.0.7" }],
+    conditions: [{ type: "Ready", status: "True", lastHeartbeatTime: "2025-03-04T10:05:00Z" }],
+  };
+  const files = await imported(
+    saved(
+      "nodes.json",
+      JSON.stringify({ items: [{ kind: "Node", metadata: { name: "cp" }, status }] }),
+    ),
+    saved("10.0.0.7.log", "2025-03-04T10:00:01+0000 10.0.0.7 systemd[1]: Started a.service.\n"),
+  );
+  expect((await files.merge(0, signal)).lines).toMatchObject([{ host: "cp" }]);
+});

@@ -6,6 +6,7 @@ const config = (value: object) => `#cloud-config\n${JSON.stringify(value)}`;
 const unit = (name: string, more: object) =>
   config({ coreos: { units: [{ name, command: "start", ...more }] } });
 const app = (content: string) => unit("app.service", { content });
+const file = (path: string, content: string) => config({ write_files: [{ path, content }] });
 
 test.each([
   ["#cloud-config\n# These hosts need no etcd.\nhostname: etcd-client\n", false],
@@ -24,6 +25,26 @@ test.each([
   [app("ExecStart=/opt/bin/etcd --name a"), true],
   [app("ExecStart=/usr/bin/docker run \\\n  quay.io/coreos/etcd:v3.5.0"), true],
   ["#!/bin/sh\n[ $# = 0 ] && systemctl start etcd2", true],
+  [app('ExecStart=/usr/bin/docker run "quay.io/coreos/etcd:v3.5.0"'), true],
+  [app("ExecStart=/usr/bin/docker run $REGISTRY/etcd:3"), true],
+  [app("ExecStart=/usr/bin/docker run --health-cmd 'etcdctl endpoint health' bitnami/etcd"), true],
+  [app("ExecStart=/usr/bin/docker start -a etcd"), true],
+  [app("ExecStart=/usr/bin/rkt run docker://quay.io/coreos/etcd:v3.3"), true],
+  [app("ExecStart = /usr/bin/env ionice -c2 etcd"), true],
+  [app("ExecStart=/var/lib/etcd/bin/etcd"), true],
+  [app("ExecStart=/opt/etcd-v3.5.0"), true],
+  [app("ExecStart=/bin/sh -c 'mkdir -p /data/etcd && $BIN/etcd'"), true],
+  ["#!/bin/sh\nIMAGE=bitnami/etcd\ndocker run $IMAGE", true],
+  ["#!/bin/sh\r\nservice etcd start\r\n", true],
+  [file("/etc/kubernetes/manifests/a.yaml", "  - image: registry.k8s.io/etcd:3.5.15-0"), true],
+  [file("/etc/app.env", "IMAGE=quay.io/coreos/etcd:v3.5.0"), true],
+  [file("/etc/app.yaml", "store: etcd"), false],
+  ["#!/bin/sh\necho 'no etcd here'; sudo chown etcd:etcd /data/etcd", false],
+  ["#!/bin/sh\nsystemctl disable --now etcd2.service", false],
+  [app("ExecStartPre=-/usr/bin/mkdir -p /data/etcd"), false],
+  [app("ExecStart=/opt/api --etcd-servers=etcd:2379 --ca /etc/ssl/etcd/ca.pem"), false],
+  [app("ExecStart=/opt/confd -backend etcd --store=etcd"), false],
+  [app("ExecStart=/usr/bin/docker run quay.io/coreos/etcd:v3.5.0 etcdctl defrag"), false],
 ])("whether %j starts etcd", (cloudConfig, expected) => {
   expect(runsEtcd({ cloudConfig })).toBe(expected);
 });

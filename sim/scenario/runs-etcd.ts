@@ -8,36 +8,56 @@ interface Configured {
   readonly ignition?: FirstBoot | undefined;
 }
 
-const NAME = "etcd(?:2|-member)?";
-const UNIT = new RegExp(`^${NAME}\\.service$`);
+const UNIT = /^etcd(?:2|-member)?\.service$/;
 
-/** The lines of units and scripts that start it. Its clients, addresses, users and folders do not. */
-const STARTS = [
-  `^(?:Wants|Requires|BindsTo)=(?:.* )?${NAME}\\.service`,
-  `\\bsystemctl\\b.*\\b(?:start|restart|enable)\\b[^;&|]* ${NAME}(?![\\w-])`,
-  `(?:^(?:Exec\\w+=[-@+!]*)?|[;&|] *|-c ['"]|\\b(?:exec|nohup|then|do) )(?:/\\S*/)?etcd(?:2|-wrapper)?(?![^\\s'"])`,
-  // Its image, or its program in another one.
-  `(?:^Image=|\\b(?:docker|podman|rkt) .*\\b(?:run|create) )(?!.*etcdctl)(?:.* )?(?:[\\w.:-]+/|/\\S*bin/)*etcd(?:[:@]\\S+)?(?![^\\s'"])`,
-  "^Environment=.*=[\\w.:-]+/(?:[\\w-]+/)*etcd[:@]",
-].map((source) => new RegExp(source));
+/**
+ * Its program, unit or image. A script can start it in countless ways, and a quorum that is assumed does less harm than
+ * one that is overlooked. So each of these counts, unless it is known to be harmless.
+ */
+const MENTION =
+  /(?<![\w.-])etcd(?:2|-member|-wrapper|-amd64|-arm64|-v?\d+\.[\d.]+)?(?:\.service)?(?![\w./-])/;
+
+const COMMENT = /^[#;].*|\s#\s.*/;
+/** A key of a unit that neither runs nor pulls in anything. Variables of scripts are seldom written like this. */
+const PASSIVE_KEY =
+  /^(?!Exec|Environment\b|(?:Wants|Requires|BindsTo|Upholds|Image)\b)[A-Z][a-z]\w* *=/;
+const BEFORE_PROGRAM =
+  /^\s*(?:Exec\w+ *= *[-@+!:]*)?(?:(?:sudo|if|then|do|until|while|!) +)*(?:\/\S*\/)?/;
+
+const HARMLESS_COMMANDS = [
+  /^(?:echo|printf|logger|grep|test|\[+|cd|mkdir|rm|chown|chmod|useradd|groupadd|curl|wget|journalctl) /,
+  /^systemctl (?:-\S+ )*(?:stop|disable|mask|status|is-\w+) /,
+  // Its clients, also from its image. One in quotes may be the health check of a member.
+  /^[^'"]*\betcd[cu]tl\b/,
+];
+
+/** Its addresses and folders, and the options that make a program its client. */
+const HARMLESS_WORDS =
+  /https?:\/\/\S+|\betcd:\d{4}|\/(?:var\/lib|var\/log|run|ssl|pki|etc)\/etcd2?|-(?:backend|store)[= ]etcd/g;
+
+const commandStarts = (command: string): boolean =>
+  MENTION.test(command.replace(HARMLESS_WORDS, "")) &&
+  !HARMLESS_COMMANDS.some((pattern) => pattern.test(command.replace(BEFORE_PROGRAM, "")));
 
 function textStarts(text: string): boolean {
   return text
-    .replace(/\\\n/g, " ")
+    .replace(/\\\r?\n/g, " ")
     .split("\n")
     .filter((line) => line.includes("etcd"))
-    .map((line) => line.trim().replace(/^(?:[#;]|Description=).*|\s#\s.*/, ""))
-    .some((line) => STARTS.some((pattern) => pattern.test(line)));
+    .map((line) => line.trim().replace(COMMENT, ""))
+    .some((line) => !PASSIVE_KEY.test(line) && line.split(/[;&|]/).some(commandStarts));
 }
 
-const fileStarts = (path: string, text: string): boolean =>
-  (text.startsWith("#!") || /\/systemd\/|\.sh$/.test(path)) && textStarts(text);
+/** Files that are neither units nor scripts can name an image: a static pod, a Compose file, or variables. */
+function fileStarts(path: string, text: string): boolean {
+  if (text.startsWith("#!") || /\/systemd\/|\.sh$/.test(path)) return textStarts(text);
+  return text.split("\n").some((line) => /image\w*"?[:=]/i.test(line) && textStarts(line));
+}
 
 function userDataStarts(text: string): boolean {
   if (!text.includes("etcd")) return false;
   if (classifyUserData(text) === "script") return textStarts(text);
   const config = parseCloudConfig(text, "");
-  // A quorum that is assumed does less harm than one that is overlooked.
   if (!config.ok) return true;
   const { coreos, writeFiles } = config.value;
   const own = coreos.units.filter(({ name }) => UNIT.test(name));

@@ -185,5 +185,9 @@ export function stagedSlot(host: HostView): SlotView | null {
   }
   if (best === null || best.name === host.slot || best.version === host.version) return null;
   const running = host.slots.find(({ name }) => name === host.slot);
-  return running !== undefined && running.priority > best.priority ? null : best;
+  if (running === undefined) return best;
+  // The recording of a real host has no priorities of its own, and gives the highest to the next slot.
+  const isFallback =
+    best.successful && !running.successful && running.tries > 0 && host.updateStatus === "IDLE";
+  return isFallback || running.priority > best.priority ? null : best;
 }

@@ -1,10 +1,11 @@
-import type { Micros } from "../../core/kernel/index.js";
+import { HOUR, type Micros } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
 import {
   clockOf,
   type Indexes,
   ServiceHistory,
   type Timeline,
+  timesMeant,
 } from "../analysis/timeline/index.js";
 import type { Matches } from "./filter.js";
 import type { UiState } from "./ui-state.js";
@@ -110,7 +111,7 @@ export function toEffect(ui: UiState, timeline: Timeline): UiState {
 
 /**
  * Goes to `#seq`, `@time`, a time without `@`, or `50%`. If the log doesn't store the `seq`, it selects the
- * record before. A time of day without `@` is one of the clock that the screen shows.
+ * record before. A time of day without `@` is one of the clock that the screen shows, on the nearest day.
  */
 export function goTo(ui: UiState, timeline: Timeline, text: string): UiState {
   const seq = /^#(\d+)$/.exec(text)?.[1];
@@ -123,7 +124,7 @@ export function goTo(ui: UiState, timeline: Timeline, text: string): UiState {
       message: exact ? "" : `#${seq} is not in the log; moved to the record before it`,
     };
   }
-  const at = timeOf(text, timeline);
+  const at = timeOf(text, timeline, ui.clock);
   if (at === null) {
     return { ...ui, message: `invalid position: ${text} (try @12.5s, @1:02:03, #1234 or 50%)` };
   }
@@ -135,10 +136,12 @@ export function goTo(ui: UiState, timeline: Timeline, text: string): UiState {
   return { ...moved, clock, playing: false, message };
 }
 
-function timeOf(text: string, timeline: Timeline): Micros | null {
+function timeOf(text: string, timeline: Timeline, now: Micros): Micros | null {
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(text)?.[1];
-  if (percent === undefined) return clockOf(timeline.header).parse(text);
-  return Math.floor((timeline.duration * Number(percent)) / 100);
+  if (percent !== undefined) return Math.floor((timeline.duration * Number(percent)) / 100);
+  // A time just after the last record means the end, and not the day before.
+  const times = timesMeant(timeline.header, text, timeline.duration + HOUR);
+  return times.sort((a, b) => Math.abs(a - now) - Math.abs(b - now))[0] ?? null;
 }
 
 /** The name of the selected host; "" without one. */

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { HOUR } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { Timeline } from "../analysis/timeline/index.js";
 import { SGR } from "../testing/ansi.js";
@@ -265,4 +266,26 @@ test("a screen too small says so instead of breaking", () => {
   const one = player();
   const text = frame(timeline, one.ui, one.matches, COLUMNS_MIN - 1, ROWS_MIN).map(textOfLine);
   expect(text[0]).toContain("The screen needs");
+});
+
+test("a time of day means the nearest one in a recording of several days", () => {
+  const origin = { started: "2026-03-01T00:00:00Z", zoneMinutes: 0 };
+  const days = Timeline.of(
+    { orrery: 2, kind: "recording", origin },
+    [0, 60].map((hours, seq) => ({
+      seq,
+      at: hours * HOUR,
+      host: "a",
+      type: "fact",
+      kind: "host.up",
+      data: {},
+      cause: null,
+    })),
+  );
+  const one = new Player(days, initialUi());
+  const hours = ["9:00", "@36h", "9:00", "100%", "12:30", "2026-03-01T09:00"].map((to) => {
+    one.dispatch({ kind: "go", to });
+    return one.ui.clock / HOUR;
+  });
+  expect(hours).toEqual([9, 36, 33, 60, 60, 9]);
 });

@@ -1,5 +1,5 @@
 import type { Imported, UnusualLine } from "../../../adapters/explain/import/index.js";
-import { DAY, type LogHeader, MINUTE, type Micros } from "../../../core/kernel/index.js";
+import { type LogHeader, MINUTE, type Micros } from "../../../core/kernel/index.js";
 import {
   fieldsOf,
   formatCount,
@@ -11,7 +11,7 @@ import {
   printable,
   shortened,
 } from "../../../core/view/index.js";
-import { clockOf } from "../../../viz/analysis/timeline/index.js";
+import { clockOf, timesMeant } from "../../../viz/analysis/timeline/index.js";
 import { type Place, wrongArgument } from "./place.js";
 
 /** The time in real logs that an answer is about. */
@@ -48,15 +48,13 @@ export function timesIn(header: LogHeader | null, place: Place): [Micros, ...Mic
     const expected = `a time in the log, such as 10m or ${example}`;
     return wrongArgument(path, `the time ${time}`, expected, "");
   }
-  const times: [Micros, ...Micros[]] = [first];
-  if (!isWall || parsed === null || !/^\d\d?:\d\d/.test(time ?? "")) return times;
-  const clock = clockOf(header);
-  // On the first day, the time may have been rounded up to the first line.
-  const dated = `${clock.date(first).slice(0, 10)}T${time?.replace(/^\d:/, "0$&")}`;
-  const end = endOf(header) + LATE_MAX;
-  for (let next = (clock.parse(dated) ?? first) + DAY; next <= end; next += DAY)
-    times.unshift(next);
-  return times;
+  if (!isWall) return [first];
+  const [last = first, ...earlier] = timesMeant(
+    header,
+    time ?? "",
+    endOf(header) + LATE_MAX,
+  ).reverse();
+  return [last, ...earlier];
 }
 
 /** @param whole - the header of all lines, also the later ones */
@@ -74,7 +72,10 @@ export function momentOf(whole: LogHeader, place: Place, unusual: Imported["unus
 
 /** Prints which time was taken. */
 export function printTime({ time, otherDays, afterEnd }: Moment): void {
-  const late = afterEnd === 0 ? "" : `, ${formatDuration(afterEnd)} after the last line`;
+  const late =
+    afterEnd === 0
+      ? ", which counts as the end of the logs"
+      : `, ${formatDuration(afterEnd)} after the last line`;
   console.log(`\nas of ${time}${late}`);
   if (otherDays.length === 0) return;
   const example = `@${otherDays[0]}T${time.split(" ")[1]}`;

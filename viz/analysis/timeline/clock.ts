@@ -23,6 +23,8 @@ export interface Clock {
   parse(text: string): Micros | null;
 }
 
+const TIME_OF_DAY = /^\d{1,2}:\d\d(:\d\d(\.\d+)?)?$/;
+
 const clocks = new WeakMap<LogHeader, Clock>();
 
 /** The clock of a log: recordings show the local time of day, real logs that of their own zone, and runs the time since they began. */
@@ -30,6 +32,19 @@ export function clockOf(header: LogHeader): Clock {
   const known = clocks.get(header) ?? createClock(header);
   clocks.set(header, known);
   return known;
+}
+
+/** The times that a text may mean, earliest first: a time of day has one on each day up to `end`. None if it is no time. */
+export function timesMeant(header: LogHeader, text: string, end: Micros): Micros[] {
+  const clock = clockOf(header);
+  const first = clock.parse(text);
+  if (first === null) return [];
+  const times = [first];
+  if (!clock.isWall || !TIME_OF_DAY.test(text)) return times;
+  // On the first day, the time may have been rounded up to the first line.
+  const dated = `${clock.date(first).slice(0, 10)}T${text.replace(/^\d:/, "0$&")}`;
+  for (let next = (clock.parse(dated) ?? first) + DAY; next <= end; next += DAY) times.push(next);
+  return times;
 }
 
 function createClock(header: LogHeader): Clock {
@@ -62,8 +77,7 @@ function createClock(header: LogHeader): Clock {
         const inUtc = (Date.parse(`${dated}Z`) - started) * 1_000;
         return Number.isNaN(inUtc) ? null : inUtc - zoneAt(inUtc) * 60 * SECOND;
       }
-      const isOfDay = /^\d{1,2}:\d\d(:\d\d(\.\d+)?)?$/.test(text);
-      if (!isOfDay) return parseTime(text.replace(/^@/, ""));
+      if (!TIME_OF_DAY.test(text)) return parseTime(text.replace(/^@/, ""));
       const [hours = 0, minutes = 0, seconds = 0] = text.split(":").map(Number);
       if (hours > 23 || minutes > 59 || seconds >= 60) return null;
       const wanted = ((hours * 60 + minutes) * 60 + seconds) * SECOND;

@@ -25,7 +25,7 @@ export {
   type UnitSpan,
   type VersionSpan,
 } from "./chronicle.js";
-export { type Clock, clockOf } from "./clock.js";
+export { type Clock, clockOf, timesMeant } from "./clock.js";
 export { cutShort } from "./cut-short.js";
 export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";

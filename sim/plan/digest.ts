@@ -3,7 +3,7 @@ import { previousPeriod, zoneOf } from "../../core/models/update/index.js";
 import type { Trouble } from "../../core/operate/plan/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import { epochOf, windowOf } from "./reboots.js";
-import { PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
+import { hasMemberDown, PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
 
 /** What is asked of each future. */
 export interface Questions {
@@ -188,8 +188,9 @@ function quorumOf(
     first = Math.min(first, from);
     last = Math.max(last, to === Number.POSITIVE_INFINITY ? from : to);
   });
+  const isDown = plan.hosts.map(hasMemberDown);
   members.forEach((host, member) => {
-    if (plan.hosts[host]?.isDown) changes.push({ member, at: Math.min(first, last), by: -1 });
+    if (isDown[host]) changes.push({ member, at: Math.min(first, last), by: -1 });
   });
   const spare = Math.ceil(members.length / 2) - 1;
   if (failures !== null) {

@@ -10,7 +10,7 @@ import {
 } from "../../core/rules/policy/index.js";
 import type { FutureDraft, HostWait } from "./course.js";
 import { epochOf } from "./reboots.js";
-import { type PlannedHost, PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
+import { hasMemberDown, type PlannedHost, PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -255,7 +255,7 @@ function linesOf(
   isTodo: (host: number) => boolean,
 ): Line[] {
   const members = hosts.filter(({ isMember }) => isMember);
-  const running = members.filter(({ isDown }) => !isDown);
+  const running = members.filter((host) => !hasMemberDown(host));
   const leader = running[seed % running.length];
   const etcd: Group = {
     name: "etcd",
@@ -263,11 +263,15 @@ function linesOf(
     min: quorumOf(members.length),
   };
   const down = new Set(hosts.flatMap(({ isDown, name }) => (isDown ? name : [])));
-  const minimums = [...(keepsQuorum ? [etcd] : []), ...groups].map(({ name, machines, min }) => ({
-    names: new Set(machines),
-    why: `${name} needs ${min} of its ${machines.length} hosts, so none can be spared`,
-    spare: machines.filter((each) => !down.has(each)).length - min,
-  }));
+  const minimums = [...(keepsQuorum ? [etcd] : []), ...groups].map((group) => {
+    const { name, machines, min } = group;
+    const up = group === etcd ? running : machines.filter((each) => !down.has(each));
+    return {
+      names: new Set(machines),
+      why: `${name} needs ${min} of its ${machines.length} hosts, so none can be spared`,
+      spare: up.length - min,
+    };
+  });
   const sets = [
     ...minimums.map(({ names }) => names),
     ...waves.flatMap(({ machines }) => (machines ? [new Set(machines)] : [])),

@@ -18,7 +18,7 @@ import { quorumOf } from "../../core/rules/policy/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import { type Digest, digestOf, type Questions, zonesOf } from "./digest.js";
 import { PlanRunner } from "./plan-runner.js";
-import type { RolloutPlan } from "./rollout-plan.js";
+import { hasMemberDown, type RolloutPlan } from "./rollout-plan.js";
 import { needsOf } from "./versions.js";
 
 /** What a forecast is made of, besides the plan. */
@@ -117,9 +117,7 @@ export function forecastOf(
         : {
             members,
             needed: quorumOf(members),
-            down: plan.hosts.flatMap(({ isDown, isMember, name }) =>
-              isMember && isDown ? name : [],
-            ),
+            down: plan.hosts.filter(hasMemberDown).map(({ name }) => name),
             margin: range(({ margin }) => margin),
             marginZero: range(({ marginZero }) => marginZero),
             lostPpm: sharePpm(({ margin }) => margin < 0),

@@ -1,5 +1,5 @@
 import { DAY, MILLISECOND, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
-import { withReleasedBudgets } from "../../core/models/kubernetes/index.js";
+import { membersDown, withReleasedBudgets } from "../../core/models/kubernetes/index.js";
 import { UTC_TABLE, type ZoneTable } from "../../core/models/update/index.js";
 import type { Inventory } from "../../core/operate/capacity/index.js";
 import { type PolicyTimes, servicePolicy, zoneTable } from "../scenario/index.js";
@@ -43,6 +43,7 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
   // The driver tries each host of its inventory.
   const os = policy.driver === undefined ? osOfRelease(request) : undefined;
   const measured = measuredOf(request);
+  const down = inventory.kubernetes === undefined ? [] : membersDown(inventory.kubernetes);
   const plan: RolloutPlan = {
     hosts: inventory.hosts.map((host, number) => ({
       name: host.name,
@@ -52,6 +53,7 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
       ...(os !== undefined && (host.os ?? os) !== os && { hasOtherOs: true }),
       zone: host.zone,
       isMember: host.isMember,
+      ...(down.includes(number) && { isMemberDown: true }),
       isDown: host.isDown === true || inventory.kubernetes?.nodes[number]?.isReady === false,
       // Only update operators read that annotation.
       isPaused: host.isPaused === true && policy.driver === undefined,

@@ -59,6 +59,10 @@ export interface PlannedDrains {
   readonly worry?: "failures-last" | "doubts-come-true" | "hooks-last";
 }
 
+/** Whether a host has a member of etcd that does not count for the quorum. */
+export const hasMemberDown = ({ isDown, isMember, isMemberDown }: PlannedHost): boolean =>
+  isMember && (isDown === true || isMemberDown === true);
+
 export interface PlannedHost {
   readonly name: string;
   /** Number of the update group. */
@@ -68,6 +72,8 @@ export interface PlannedHost {
   readonly zone: string | null;
   /** Whether it runs a member of the cluster's etcd. */
   readonly isMember: boolean;
+  /** Its member is down before the rollout, and stays so, even if the host is up. */
+  readonly isMemberDown?: boolean;
   /** It is down before the rollout, and stays so. */
   readonly isDown?: boolean;
   /** The release is not for its OS, so it takes no part. */

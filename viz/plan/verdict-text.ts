@@ -43,8 +43,12 @@ function verdictSentence(forecast: RolloutForecast): string {
     }
     case "done": {
       const forced = troubles.find(({ kind }) => kind === "forced");
-      if (forced === undefined) return "";
-      return `The rollout ends, but ${forced.host} reboots before it is drained: ${podsText(forced.pods, 1)}.`;
+      const down = quorum !== null && quorum.lostPpm > 0 ? quorum.down : [];
+      const costs = [
+        forced && `${forced.host} reboots before it is drained: ${podsText(forced.pods, 1)}`,
+        down.length > 0 && `etcd may lose its quorum, because it is down on ${namesText(down)}`,
+      ].filter(Boolean);
+      return costs.length === 0 ? "" : `The rollout ends, but ${costs.join(", and ")}.`;
     }
     default:
       return verdict satisfies never;

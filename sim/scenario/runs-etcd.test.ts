@@ -41,6 +41,8 @@ test.each([
   [file("/etc/app.yaml", "store: etcd"), false],
   ["#!/bin/sh\necho 'no etcd here'; sudo chown etcd:etcd /data/etcd", false],
   ["#!/bin/sh\nsystemctl disable --now etcd2.service", false],
+  [app("Environment=BACKEND=etcd\nExecStart=/bin/bash -ec 'echo no etcd here'"), false],
+  [app("ExecStart=/bin/sh -c 'docker run --net host etcd'"), true],
   [app("ExecStartPre=-/usr/bin/mkdir -p /data/etcd"), false],
   [app("ExecStart=/opt/api --etcd-servers=etcd:2379 --ca /etc/ssl/etcd/ca.pem"), false],
   [app("ExecStart=/opt/confd -backend etcd --store=etcd"), false],

@@ -22,7 +22,7 @@ const COMMENT = /^[#;].*|\s#\s.*/;
 const PASSIVE_KEY =
   /^(?!Exec|Environment\b|(?:Wants|Requires|BindsTo|Upholds|Image)\b)[A-Z][a-z]\w* *=/;
 const BEFORE_PROGRAM =
-  /^\s*(?:Exec\w+ *= *[-@+!:]*)?(?:(?:sudo|if|then|do|until|while|!) +)*(?:\/\S*\/)?/;
+  /^\s*(?:Exec\w+ *= *[-@+!:]*)?(?:(?:sudo|if|then|do|until|while|!) +|\S*sh -\w*c ['"])*(?:\/\S*\/)?/;
 
 const HARMLESS_COMMANDS = [
   /^(?:echo|printf|logger|grep|test|\[+|cd|mkdir|rm|chown|chmod|useradd|groupadd|curl|wget|journalctl) /,
@@ -33,7 +33,7 @@ const HARMLESS_COMMANDS = [
 
 /** Its addresses and folders, and the options that make a program its client. */
 const HARMLESS_WORDS =
-  /https?:\/\/\S+|\betcd:\d{4}|\/(?:var\/lib|var\/log|run|ssl|pki|etc)\/etcd2?|-(?:backend|store)[= ]etcd/g;
+  /https?:\/\/\S+|\betcd:\d{4}|\/(?:var\/lib|var\/log|run|ssl|pki|etc)\/etcd2?|(?:(?:backend|store|host)=|-(?:backend|store) )etcd(?![\w:-])/gi;
 
 const commandStarts = (command: string): boolean =>
   MENTION.test(command.replace(HARMLESS_WORDS, "")) &&

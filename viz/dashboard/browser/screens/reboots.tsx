@@ -21,6 +21,7 @@ export function RebootsScreen(): ReactNode {
       >
         <p className="faint">
           A host takes a slot of its reboot group before it reboots, and gives it back afterwards.
+          Those that wait for one are among the <a href={addressOf("refused")}>refused hosts</a>.
         </p>
       </Heading>
       {rebootGroups.length === 0 && (

@@ -15,6 +15,12 @@ export interface AuditResult {
   readonly servers: readonly string[];
   /** The write that is lost. */
   readonly request?: string;
+  /** How many absent writes had a successful status, but not the reply of a success. */
+  readonly unconfirmed?: number;
+  /** One of those whose reply reports no failure either. */
+  readonly unclear?: string;
+  /** The limit that kept the client from reading all writes, with advice. */
+  readonly limit?: string;
 }
 
 export const SERVES_AGAIN = "the service takes writes again";
@@ -46,7 +52,10 @@ export class Audits implements RunJudge {
     const audited = Number(this.#audit?.outcome === "kept");
     const hasFailed = this.#audit !== null && this.#audit.outcome in VIOLATED;
     const silent = hasFailed ? [] : (this.#audit?.servers ?? []);
-    return { workload: { confirmed: this.#confirmed.size, audited, silent } };
+    const { unconfirmed = 0, unclear, limit } = this.#audit ?? {};
+    const confirmed = this.#confirmed.size - unconfirmed;
+    const doubts = { ...(unclear && { unclear }), ...(limit && { limit }) };
+    return { workload: { confirmed, audited, silent, ...doubts } };
   }
 
   brokenAt(at: Micros, ends: boolean): Broken | null {

@@ -35,6 +35,10 @@ interface TestedWorkload {
   readonly audited: number;
   /** The hosts that gave no reply at the end of some run, while others served. */
   readonly silent: readonly string[];
+  /** The first absent write whose reply was neither that of a success nor a failure. */
+  readonly unclear?: string;
+  /** The first limit, of rate or size, that kept a run from being audited. */
+  readonly limit?: string;
 }
 
 /** The faults of one kind. Each count is a part of the one before it. */
@@ -192,6 +196,7 @@ export function addTested(earlier: Tested, later: Tested): Tested {
 function addWorkloads(one: TestedWorkload | undefined, other: TestedWorkload): TestedWorkload {
   if (one === undefined) return other;
   return {
+    ...other,
     ...sum(one, other, ["confirmed", "audited"]),
     silent: addCalls(one.silent, other.silent),
   };

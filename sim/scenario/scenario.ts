@@ -106,6 +106,8 @@ export interface Scenario {
   readonly workload?: Workload | undefined;
   /** @internal Repeats a log from before `program.abandoned` and the `waited` of requests. No file or log has this key. */
   readonly omitsWaits?: true;
+  /** The revision of the rules for users' programs. Logs up to 0.4.0 have none, and repeat under the rules of their time. */
+  readonly programRules?: 2 | undefined;
   /** Whether etcd and fleet sleep while nothing happens, or an audit checks that they could. Default: `simulate`. */
   readonly quietTime?: QuietTimeMode | undefined;
   /** Absent if no host is a node of Kubernetes. */

@@ -142,7 +142,7 @@ function withoutPlugins(
     if (programs.length === 0) return { scenario: parsed.value, text, path: null };
     const paths = JSON.stringify(programs.map(({ module }) => relative(dirname(file), module)));
     const whole = text.replace(/^"programs": .*\n/m, "").replace("\n", `\n"programs": ${paths},\n`);
-    return { scenario: { ...parsed.value, programs }, text: whole, path: null };
+    return { scenario: { ...parsed.value, programs, programRules: 2 }, text: whole, path: null };
   }
   throw refusal(parsed.diagnostics, ({ position }) => lines[position.line - 2]?.call ?? file);
 }

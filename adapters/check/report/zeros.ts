@@ -204,10 +204,14 @@ export function verdictZeros({ subject: { scenario }, tested }: Tally): Zero[] {
 /** Runs in which the built-in client could not tell whether all writes were kept. */
 export function workloadZeros({ runs, workload }: Tested): Zero[] {
   if (workload === undefined) return [];
-  const { audited, silent } = workload;
-  const text = `in ${runs - audited} of ${counted(runs, "run")} a loss could not be ruled out, because no write was confirmed, reads got no clear reply, or the faults ended too late`;
+  const { audited, silent, unclear, limit } = workload;
+  const why =
+    limit ?? "no write was confirmed, reads got no clear reply, or the faults ended too late";
+  const doubt = `${unclear}, and that write is gone. It does not count as lost, because no write with such a reply was read back`;
+  const text = `in ${runs - audited} of ${counted(runs, "run")} a loss could not be ruled out, because ${why}`;
   return [
     ...(audited === runs ? [] : [{ name: "writes", text, fails: audited === 0 }]),
+    ...(unclear === undefined ? [] : [{ name: "replies", text: doubt, fails: false }]),
     ...silent.map((name) => ({
       name,
       text: `${name} gave no reply at the end of a run, while other servers did`,

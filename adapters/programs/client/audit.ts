@@ -5,7 +5,16 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import type { AuditResult } from "../../../sim/campaign/index.js";
-import { type Client, describeExchange, type Exchange, type Server, shows } from "./client.js";
+import {
+  type Client,
+  describeExchange,
+  type Exchange,
+  quoted,
+  type Server,
+  shows,
+} from "./client.js";
+import { Forms, reportsFailure } from "./forms.js";
+import { isEvasive, isRateLimit, REPLY_BYTES_MAX } from "./protocols.js";
 
 /** A write must stay away for so long, because a server may fetch old writes after new ones. */
 const ABSENT_MIN: Micros = 5 * SECOND;
@@ -22,7 +31,10 @@ interface Witness {
 }
 
 export class Audit {
-  readonly #markers = new Map<Server, Exchange>();
+  readonly #markers: Exchange[] = [];
+  readonly #forms: Forms;
+  /** The latest reply that hit the server's rate limit, or our limit of size. */
+  #limited: Exchange | null = null;
   readonly #witnesses = new Map<Server, Witness>();
 
   /** @param listening - how many servers listened before the faults */
@@ -30,7 +42,9 @@ export class Audit {
     private readonly client: Client,
     private readonly writes: readonly Exchange[],
     private readonly listening: number,
-  ) {}
+  ) {
+    this.#forms = new Forms(writes);
+  }
 
   async run(deadline: Micros): Promise<AuditResult> {
     const { client } = this;
@@ -51,18 +65,36 @@ export class Audit {
       last: null,
     };
     this.#witnesses.set(server, witness);
+    let own: Exchange | null = null;
     for (; ; await client.sleep(SECOND)) {
-      if (!this.#markers.has(server)) {
-        witness.last = await client.write(server);
-        if (witness.last.outcome === "ok") this.#markers.set(server, witness.last);
+      if (own === null || !this.#isConfirmed(own)) {
+        own = await client.write(server);
+        witness.last = own;
+        this.#noteLimit(own);
+        if (own.outcome === "ok") this.#markers.push(own);
       }
-      for (const marker of this.#markers.values()) {
+      for (const marker of this.#markers) {
         if (witness.markers.has(marker)) continue;
         witness.last = await client.read(server, marker);
-        if (shows(witness.last, marker.value)) witness.markers.add(marker);
+        if (shows(witness.last, marker.value)) {
+          witness.markers.add(marker);
+          this.#forms.learn(marker, "calm");
+        } else this.#noteLimit(witness.last);
       }
       await this.#search(witness);
     }
+  }
+
+  #isConfirmed(write: Exchange): boolean {
+    return this.client.judgesBodies ? this.#forms.confirms(write) : write.outcome === "ok";
+  }
+
+  #isLimited(reply: Exchange | null): boolean {
+    return this.client.judgesBodies && reply !== null && (reply.isCut || isRateLimit(reply));
+  }
+
+  #noteLimit(reply: Exchange): void {
+    if (this.#isLimited(reply)) this.#limited = reply;
   }
 
   /** The servers that must each have a write; none if the one that confirmed it is not up to date. */
@@ -82,6 +114,8 @@ export class Audit {
     const [marker] = markers;
     const wanted = this.writes.filter((write) => {
       if (found.has(write)) return false;
+      // The search stops at a write that stays away, so a refused one would hide all later ones.
+      if (absent.has(write) && !this.#isConfirmed(write)) return false;
       if (marker === undefined) return write.server === server;
       const holders = this.#holdersOf(write);
       return holders.length === 0 ? !this.#isKept(write) : holders.includes(witness);
@@ -92,7 +126,12 @@ export class Audit {
       const replies = await Promise.all(
         batch.map(async (write) => [write, list ?? (await client.read(server, write))] as const),
       );
-      for (const [write, reply] of replies) if (shows(reply, write.value)) found.add(write);
+      for (const [write, reply] of replies) {
+        if (shows(reply, write.value)) {
+          found.add(write);
+          this.#forms.learn(write, "faults");
+        } else this.#noteLimit(reply);
+      }
       const misses = replies.filter(([write]) => !found.has(write));
       if (misses.length === 0) continue;
       // The server may have restarted since it showed the marker.
@@ -101,6 +140,7 @@ export class Audit {
       const wasKnown = misses.some(([write]) => absent.has(write));
       for (const [write, reply] of misses) {
         if (!["ok", "missing", "error"].includes(reply.outcome)) continue;
+        if (client.judgesBodies && isEvasive(reply)) continue;
         absent.set(write, { since: absent.get(write)?.since ?? reply.at, reply });
       }
       if (wasKnown) return;
@@ -132,13 +172,19 @@ export class Audit {
       detail: `${what} after the faults (${blamed.flatMap(({ last }) => (last ? describeExchange(last) : [])).join("; ") || "no port is open"})`,
       servers: blamed.map(({ server }) => server.host),
     });
+    const limit = this.#limited === null ? {} : { limit: describeLimit(this.#limited) };
+    if (this.#current.length === 0 && all.some(({ last }) => this.#isLimited(last)))
+      return { outcome: "unknown", detail: "no new write was read back", servers: [], ...limit };
     if (this.#current.length === 0)
       return unavailable("no new write could be made and read back", all);
     // By number, because a standby may listen only while it leads.
     const closed = behind.filter(({ last }) => last?.outcome === "closed");
     if (closed.length > 0 && all.length - closed.length < this.listening)
       return unavailable("a server did not listen again", closed);
-    const missing = this.writes.filter((write) => !this.#isKept(write));
+    const unseen = this.writes.filter((write) => !this.#isKept(write));
+    const missing = unseen.filter((write) => this.#isConfirmed(write));
+    const unconfirmed = unseen.filter((write) => !this.#isConfirmed(write));
+    const confirmed = this.writes.length - unconfirmed.length;
     for (const write of missing) {
       const proof = this.#proofOfLoss(write);
       if (proof === undefined) continue;
@@ -150,23 +196,33 @@ export class Audit {
           owners,
         );
       const others =
-        missing.length === 1
-          ? ""
-          : `; ${missing.length - 1} more of ${this.writes.length} were not found`;
+        missing.length === 1 ? "" : `; ${missing.length - 1} more of ${confirmed} were not found`;
+      const before = this.client.judgesBodies ? `, although the write got ${quoted(write)}` : "";
       return {
         outcome: "lost",
         detail: `the write "${request}", which ${server.host} confirmed at ${formatTime(at).trim()}, was lost`,
-        evidence: `${describeExchange(proof)}${others}`,
+        evidence: `${describeExchange(proof)}${before}${others}`,
         servers: [...new Set([server.host, proof.server.host])],
         request,
       };
     }
     const servers = silent.map(({ server }) => server.host);
-    const detail = `${this.writes.length - missing.length} of ${this.writes.length} confirmed writes were read back`;
+    const detail = `${confirmed - missing.length} of ${confirmed} confirmed writes were read back`;
+    const unclear = unconfirmed.find((write) => !reportsFailure(write));
+    const isKept = missing.length === 0 && confirmed > 0;
     return {
-      outcome: missing.length === 0 && this.writes.length > 0 ? "kept" : "unknown",
+      outcome: isKept ? "kept" : "unknown",
       detail,
       servers,
+      ...(!isKept && limit),
+      ...(unconfirmed.length > 0 && { unconfirmed: unconfirmed.length }),
+      ...(unclear && { unclear: describeExchange(unclear) }),
     };
   }
+}
+
+function describeLimit(reply: Exchange): string {
+  return reply.isCut
+    ? `the reply to "${reply.request}" has more than ${REPLY_BYTES_MAX / 2 ** 20} MB; read one {key} at a time`
+    : `the client hit a rate limit (${describeExchange(reply)}); raise the limit for the check`;
 }

@@ -26,7 +26,8 @@ const crashing = (host: string) =>
 
 const outcomeOf = (subject: Cluster): Promise<string> =>
   subject.check({ seed: 1, faults: "0", tested: true }).then(
-    ({ workload }) => `audited ${workload?.audited}`,
+    ({ workload }) =>
+      `audited ${workload?.audited} ${workload?.unclear ?? workload?.limit ?? ""}`.trim(),
     ({ message }) => message,
   );
 
@@ -40,6 +41,11 @@ test.each([
   [["forgets"], HTTP, /^the write "PUT .*", which etcd confirmed at .*, was lost: etcd lost power/],
   [["forgets"], REDIS, /^the write "SET .* was lost/],
   [["forgets", ""], PAIR, /^the write .* which etcd confirmed/],
+  [["refuses"], HTTP, /^audited 1$/],
+  [["refuses forgets"], HTTP, /was lost.*although the write got "200 vq/s],
+  [["defers"], HTTP, /^audited 1 "PUT .* got "202"/],
+  [["limits"], HTTP, /^audited 0 the client hit a rate limit.*429/],
+  [["limits"], { ...HTTP, read: "GET /page" }, /without faults, the client hits a rate limit/],
   [["hangs"], HTTP, /^no new write .*no reply within 5 s/],
   [["hangs", ""], PAIR, /^etcd, which alone may have .* did not reply/],
   [["deaf", ""], PAIR, /^a server did not listen again/],
@@ -63,6 +69,13 @@ test("the client reaches each copy of a program, and finds that they are not one
     .workload({ ...HTTP, registers: true })
     .always("one register", linearizable());
   expect(await outcomeOf(shared)).toMatch(/no order of the operations explains/);
+});
+
+test("a write that is refused in a 200 is no operation of a register", async () => {
+  const subject = crashing("etcd")
+    .procfile(checkout("one", ["refuses"]))
+    .workload({ ...HTTP, registers: true });
+  expect(await outcomeOf(subject.always("one register", linearizable()))).toBe("audited 1");
 });
 
 test.each([

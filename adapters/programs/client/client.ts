@@ -33,9 +33,18 @@ export const shows = ({ outcome, text }: Reply, value: string): boolean =>
   outcome === "ok" && (text.includes(value) || text.includes(btoa(value)));
 
 /** `"GET /a" at node1:8001 got "404 not found"` */
-export function describeExchange({ request, server, text }: Exchange): string {
-  const line = text.replace(/\s+/g, " ").trim();
-  return `"${request}" at ${server.host}:${server.port} got "${line.length > QUOTED_MAX ? `${line.slice(0, QUOTED_MAX)}…` : line}"`;
+export function describeExchange(exchange: Exchange): string {
+  const { request, server } = exchange;
+  return `"${request}" at ${server.host}:${server.port} got ${quoted(exchange)}`;
+}
+
+/** The beginning of a reply, on one line and in quotes. */
+export function quoted({ text }: Reply): string {
+  const line = text
+    .slice(0, 100 * QUOTED_MAX)
+    .replace(/\s+/g, " ")
+    .trim();
+  return `"${line.length > QUOTED_MAX ? `${line.slice(0, QUOTED_MAX)}…` : line}"`;
 }
 
 /** Sends the requests of a workload, each on a new connection and only once. */
@@ -67,6 +76,11 @@ export class Client {
   /** Whether one read returns all values. */
   get readsList(): boolean {
     return !/\{(?:key|value)\}/.test(this.workload.read);
+  }
+
+  /** False for the run of a log in which the status alone confirmed a write. */
+  get judgesBodies(): boolean {
+    return this.process.run.simulation.scenario.programRules !== undefined;
   }
 
   below(limit: number): number {

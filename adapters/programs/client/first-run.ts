@@ -1,6 +1,8 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import { type Client, describeExchange, type Exchange, type Server, shows } from "./client.js";
+import { Forms, reportsFailure } from "./forms.js";
+import { isRateLimit } from "./protocols.js";
 
 /** Servers have so long to form their cluster. */
 const PATIENCE: Micros = 30 * SECOND;
@@ -10,6 +12,8 @@ const SETTLED: Micros = 4 * SECOND;
 const FAILURES_MAX = 3;
 /** More than a run writes, so that a list which is cut into pages shows now, and is not taken for a loss. */
 const LIST_LENGTH = 400;
+/** A write that no server shows for so long may have been refused in words that we do not know. */
+const SHOWN_WITHIN: Micros = 10 * SECOND;
 const LINE_MAX = 300;
 
 /** The latest process of a host. */
@@ -71,16 +75,25 @@ export class FirstRun {
         lives.every(({ failures }) => failures >= FAILURES_MAX);
       if (problem !== null && client.now < PATIENCE && !isHopeless) continue;
       const found = problem ?? (await this.#problemOfRequests());
-      return found === null ? [] : [`Even without faults, ${found}.`, ...this.#evidence()];
+      if (found === null) return [];
+      const isLimited = [...this.#writes.values(), ...this.#reads.values()].some(isRateLimit);
+      const cause = isLimited ? "the client hits a rate limit; raise it for the check" : found;
+      return [`Even without faults, ${cause}.`, ...this.#evidence()];
     }
   }
 
   async #try(server: Server): Promise<void> {
-    if (this.#writes.get(server)?.outcome !== "ok")
-      this.#writes.set(server, await this.client.write(server));
+    if (this.#needsWrite(server)) this.#writes.set(server, await this.client.write(server));
     for (const write of this.#confirmed) {
       if (!this.#serves(server)) this.#reads.set(server, await this.client.read(server, write));
     }
+  }
+
+  #needsWrite(server: Server): boolean {
+    const write = this.#writes.get(server);
+    if (write?.outcome !== "ok") return true;
+    if ([...this.#reads.values()].some((read) => shows(read, write.value))) return false;
+    return reportsFailure(write) || this.client.now - write.at >= SHOWN_WITHIN;
   }
 
   get #confirmed(): Exchange[] {
@@ -135,6 +148,8 @@ export class FirstRun {
     this.#reads.set(read.server, echo);
     if (shows(echo, echo.value))
       return "a read shows a value that was never written, so no loss could show; take {value} out of it";
+    const forms = new Forms();
+    forms.learn(first, "calm");
     let last = first;
     for (
       let count = client.readsList ? LIST_LENGTH : 1;
@@ -142,7 +157,7 @@ export class FirstRun {
       count--
     ) {
       const write = await client.write(first.server);
-      if (write.outcome === "ok") last = write;
+      if (forms.confirms(write)) last = write;
     }
     // The newest comes first, because a server that lags still has the oldest.
     for (const write of [last, first]) {

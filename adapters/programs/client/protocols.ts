@@ -9,7 +9,19 @@ export interface Reply {
   readonly text: string;
   /** Where the server sends the client, as a URL that may be relative. */
   readonly location?: string | undefined;
+  /** The reply went on beyond `REPLY_BYTES_MAX`. */
+  readonly isCut?: boolean;
 }
+
+export const REPLY_BYTES_MAX = 64 * 2 ** 20;
+
+/** Whether the server finds the client too fast. Some say so with another status than 429, in a short text. */
+export const isRateLimit = ({ text }: Reply): boolean =>
+  /^429 |^.{0,200}(?:rate.?limit(?:ed| exceeded| reached)|too.many.requests)/is.test(text);
+
+/** Whether a reply to a read may lack a value that the service has, whatever its outcome. */
+export const isEvasive = (reply: Reply): boolean =>
+  reply.isCut === true || isRateLimit(reply) || /^-(?:ASK|MASTERDOWN) /.test(reply.text);
 
 const HTTP_REQUEST = /^([A-Za-z]+) +(\/\S*) *(.*)$/s;
 
@@ -44,10 +56,13 @@ export function send(
       status === 307 || status === 308 || (sent.method === "GET" && status >= 301 && status <= 303);
     const location = follows ? response.headers.location : undefined;
     let text = `${status} `;
+    let isCut = false;
     response.on("error", fail).on("data", (bytes) => {
-      text += bytes;
+      // The rest is still read, so that the server sees an ordinary client.
+      isCut = text.length >= REPLY_BYTES_MAX;
+      if (!isCut) text += bytes;
     });
-    response.on("end", () => done({ outcome: outcomeOf(status), text, location }));
+    response.on("end", () => done({ outcome: outcomeOf(status), text, location, isCut }));
   });
   sent.on("error", fail).end(body);
 }
@@ -68,6 +83,7 @@ function sendCommand(socket: Socket, line: string, done: (reply: Reply) => void)
   let text = "";
   socket.on("end", () => done({ outcome: "silent", text: "the connection was closed" }));
   socket.on("data", (bytes) => {
+    if (text.length >= REPLY_BYTES_MAX) return done({ outcome: "ok", text, isCut: true });
     text += bytes.toString("latin1");
     if (endOfValue(text, 0) > text.length) return;
     const moved = /^-(?:MOVED \d+|TRY) (\S*):(\d+)/.exec(text);

@@ -1,5 +1,7 @@
 import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { type Client, type Exchange, type Server, shows } from "./client.js";
+import { Forms, reportsAbsence } from "./forms.js";
+import { isEvasive } from "./protocols.js";
 
 /** Longest pause of a writer, for each server. With bursts that makes about six writes a second, so that a log outgrows a page. */
 const PAUSE: Micros = 500 * MILLISECOND;
@@ -8,10 +10,19 @@ const BURST = { oneIn: 4, size: 3 } as const;
 /** A new key bounds the writes of unknown outcome that the search for an order must place. */
 const REGISTER_LIFE: Micros = 5 * SECOND;
 
-/** Writes to all servers until a time, and returns the confirmed writes. */
+/** What the client knows of the shared keys. */
+interface Registers {
+  /** The values that each key was sent. */
+  readonly values: Map<string, string[]>;
+  /** The successful replies to those writes, by value. */
+  readonly replies: Map<string, Exchange>;
+  readonly forms: Forms;
+}
+
+/** Writes to all servers until a time, and returns the writes with a successful status. The audit judges their bodies. */
 export async function writeUntil(client: Client, until: Micros): Promise<Exchange[]> {
   const confirmed: Exchange[] = [];
-  const registers = new Map<string, string[]>();
+  const registers: Registers = { values: new Map(), replies: new Map(), forms: new Forms() };
   const accepts = new Map<Server, boolean>();
   // A leader whose followers refuse writes gets their share too.
   const sharers = (server: Server): number =>
@@ -47,15 +58,15 @@ export async function writeUntil(client: Client, until: Micros): Promise<Exchang
   return confirmed;
 }
 
-/** Writes or reads a shared key, with the claims that `linearizable` reads. @param registers - the values that each key was sent */
+/** Writes or reads a shared key, with the claims that `linearizable` reads. */
 async function exerciseRegister(
   client: Client,
   server: Server,
-  registers: Map<string, string[]>,
+  { values, replies, forms }: Registers,
 ): Promise<void> {
   const key = `rq${String(Math.floor(client.now / REGISTER_LIFE)).padStart(6, "0")}`;
-  const sent = registers.get(key) ?? [];
-  registers.set(key, sent);
+  const sent = values.get(key) ?? [];
+  values.set(key, sent);
   const say = (what: string, value: object): void =>
     client.record("program.said", { what, value: JSON.stringify(value) });
   let reader = server;
@@ -63,14 +74,21 @@ async function exerciseRegister(
     const { value } = client.newEntry();
     sent.push(value);
     say("call", { op: "write", key, value, id: value, at: server.host });
-    if ((await client.write(server, { key, value })).outcome !== "ok") return;
-    say("return", { id: value });
+    const reply = await client.write(server, { key, value });
+    if (reply.outcome !== "ok") return;
+    replies.set(value, reply);
+    // A write that never returns may or may not have taken effect.
+    if (!client.judgesBodies || forms.confirms(reply)) say("return", { id: value });
     // A read is most likely stale right after a write.
     reader = client.servers[client.below(client.servers.length)] ?? server;
   }
   const { value: id } = client.newEntry();
   say("call", { op: "read", key, id, at: reader.host });
   const reply = await client.read(reader, { key, value: id });
-  if (reply.outcome === "ok" || reply.outcome === "missing")
-    say("return", { id, value: sent.findLast((value) => shows(reply, value)) ?? null });
+  if (reply.outcome !== "ok" && reply.outcome !== "missing") return;
+  const value = sent.findLast((each) => shows(reply, each)) ?? null;
+  if (value === null && client.judgesBodies && (isEvasive(reply) || !reportsAbsence(reply))) return;
+  const written = value === null ? undefined : replies.get(value);
+  if (written !== undefined) forms.learn(written, "faults");
+  say("return", { id, value });
 }

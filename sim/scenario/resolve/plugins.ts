@@ -16,7 +16,7 @@ export function resolvePlugins(
   raw: RawScenario,
   includes: Includes,
   file: string,
-): Pick<Scenario, "plugins" | "programs"> {
+): Pick<Scenario, "plugins" | "programs" | "programRules"> {
   const read = (key: "plugins" | "programs") => {
     const specs = raw[key].flatMap((name, i) => {
       const text = includes.file([key, i], name);
@@ -24,7 +24,8 @@ export function resolvePlugins(
     });
     return specs.length === 0 ? {} : { [key]: specs };
   };
-  return { ...read("plugins"), ...read("programs") };
+  const modules = { ...read("plugins"), ...read("programs") };
+  return "programs" in modules ? { ...modules, programRules: 2 } : modules;
 }
 
 /** @param known - names of all invariants; without them, any name is accepted */

@@ -470,6 +470,7 @@ const changeable = {
   localhost: z.record(z.string(), text).optional(),
   procfile: procfileSchema.optional(),
   workload: workloadSchema.optional(),
+  programRules: z.literal(2).optional(),
   withoutEtcd: z.literal(true).optional(),
   kubernetes: kubernetesJson.optional(),
 };

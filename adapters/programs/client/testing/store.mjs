@@ -24,10 +24,16 @@ const gossip = dgram.createSocket("udp4").bind(port, "127.0.0.1");
 setInterval(() => has("lags") && gossip.send("hello", 5000), 1000);
 setInterval(() => has("strays") && fetch("http://localhost:5555").catch(() => {}), 1000);
 
+let requests = 0;
 const server = http.createServer(async (request, reply) => {
   const { method, url } = request;
   const body = await text(request).catch(() => "");
   if (has("hangs") && isRestart) return;
+  requests++;
+  if (has("limits") && requests > 20) return reply.writeHead(429).end();
+  if (has("refuses") && method === "PUT" && Math.random() < 0.4)
+    return reply.end('{"errors":["no leader"]}');
+  if (has("defers") && method === "PUT" && requests % 9 === 0) return reply.writeHead(202).end();
   if (has("lags")) return reply.writeHead(method === "GET" ? 404 : 500).end();
   if (has("redirects"))
     return reply.writeHead(307, { location: `http://localhost:5000${url}` }).end();

@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { Forms, reportsAbsence } from "./forms.js";
+
+const ok = (text: string) => ({ outcome: "ok" as const, text });
+
+test.each([
+  [['200 {"result":true}'], '200 {"error":{"code":-32000}}', false],
+  [['200 {"data":{}}'], '200 {"data":null,"errors":[{}]}', false],
+  [['200 {"results":[{"rows":1}]}'], '200 {"results":[{"error":"full"}]}', false],
+  [['200 {"saved":true}'], '200 {"saved":false}', false],
+  [['200 {"code":0}', '200 {"code":0}'], '200 {"code":5001}', false],
+  [['200 {"status":"ok"}', '200 {"status":"ok"}'], '200 {"status":"later"}', false],
+  [["200 stored", "200 stored"], "200 full", false],
+  [["200 "], "200 come back later", false],
+  [["201 "], "202 ", false],
+  [['200 {"id":"abc","error":null}'], '200 {"error":null,"id":"xyz"}', true],
+  [['200 {"code":"abc"}', '200 {"code":"def"}'], '200 {"code":"xyz"}', true],
+  [['200 {"term":2,"node":"a"}', '200 {"term":2,"node":"a"}'], '200 {"term":1,"node":"b"}', true],
+  [['200 [{"a":1}]'], '200 [{"a":1},{"a":2}]', true],
+  [["200 saved as abc"], "200 saved as xyz", true],
+  [["200 saved as a1c"], "200 saved as xyz", true],
+  [["200 saved as abc"], "200 saved as x1z", true],
+  [[":1\r\n"], ":17\r\n", true],
+])("after %j were read back, %j confirms: %s", (shown, text, confirms) => {
+  const forms = new Forms();
+  for (const each of shown) forms.learn(ok(each), "faults");
+  expect(forms.confirms(ok(text))).toBe(confirms);
+});
+
+test("a failed write that took effect is no model, unless the server always replies so", () => {
+  const forms = new Forms();
+  forms.learn(ok("200 0 errors"), "faults");
+  expect(forms.confirms(ok("200 0 errors"))).toBe(false);
+  forms.learn(ok("200 0 errors"), "calm");
+  expect(forms.confirms(ok("200 0 errors"))).toBe(true);
+});
+
+test("an error in a read says that the key is absent only in those words", () => {
+  const texts = ['200 {"result":null}', '200 {"error":"not found"}', '200 {"error":"no leader"}'];
+  expect(texts.map(ok).map(reportsAbsence)).toEqual([true, true, false]);
+});

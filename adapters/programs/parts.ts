@@ -1,9 +1,13 @@
-import { builtIns } from "./built-ins/index.js";
 import { client } from "./client/index.js";
 import { files } from "./files/index.js";
 import { go } from "./go/index.js";
 import { network } from "./net/index.js";
+import { builtIns } from "./node/built-ins/index.js";
+import { node } from "./node/process/index.js";
 import type { Part } from "./runtime/index.js";
 
-/** What programs can use beside time and chance. `builtIns` is last, because the modules that it loads keep the functions that they find. */
-export const PARTS: readonly Part[] = [network, files, go, client, builtIns];
+/**
+ * The engines, and what programs can use. The first engine that runs a program gets it. `builtIns` is last, because the modules
+ * that it loads keep the functions that they find.
+ */
+export const PARTS: readonly Part[] = [network, files, go, node, client, builtIns];

@@ -2,8 +2,8 @@ import fs from "node:fs";
 import { resolve } from "node:path";
 import { runsGoTests } from "../../../sim/scenario/index.js";
 import { Disks, performNow, promised } from "../files/index.js";
+import { failure, LOCK, OPEN_FLAGS } from "../linux/index.js";
 import { type Process, turn } from "../runtime/index.js";
-import { failure, LOCK, OPEN_FLAGS } from "./linux.js";
 import { type LockKind, releaseLocks, tryLock } from "./locks.js";
 import type { Mappings } from "./mappings.js";
 

@@ -1,6 +1,6 @@
 import { Disks, type OpenFile } from "../files/index.js";
+import { failure, LOCK } from "../linux/index.js";
 import type { Process } from "../runtime/index.js";
-import { failure, LOCK } from "./linux.js";
 
 /** `flock` and the two kinds of `fcntl`. A POSIX lock belongs to its process, and the others to their open file. */
 export type LockKind = "flock" | "posix" | "ofd";

@@ -7,8 +7,8 @@ import {
   promised,
   type SharedMapping,
 } from "../files/index.js";
+import { failure } from "../linux/index.js";
 import type { Process } from "../runtime/index.js";
-import { failure } from "./linux.js";
 import type { Memory } from "./program.js";
 
 /** So much of a mapping that is only read has memory behind it. */

@@ -2,10 +2,8 @@ import { basename } from "node:path";
 import { BUILT } from "../../../sim/go/index.js";
 import { runsGoTests } from "../../../sim/scenario/index.js";
 import type { Part, Process, SimulatedProcess } from "../runtime/index.js";
-import { functionLines } from "./functions.js";
 import { startGo } from "./process.js";
 import { loadProgram } from "./program.js";
-import { siteIn } from "./stack.js";
 import { TestSuite } from "./tests.js";
 
 /** For each process of the thread's run, the function that frees its memory. */
@@ -25,20 +23,15 @@ export const go: Part = {
     // This part follows that of files, which still reads the mappings of an ended process.
     return { ended: release, fact: (record) => suite?.fact(record) };
   },
-  start(process: SimulatedProcess) {
-    if (basename(process.path) !== BUILT.manifest) return false;
-    const program = loadProgram(process.path);
+  engine: {
+    runs: (path) => basename(path) === BUILT.manifest,
+    start(process: SimulatedProcess) {
+      const program = loadProgram(process.path);
+      if (suite?.isOver) process.end({ reason: "exit", code: 0 });
+      process.enter(() => running.set(process, startGo(process, program, suite)));
+    },
+    isJavaScript: false,
     // WebAssembly is slower than native code, and is compiled within the turns.
-    process.patience = 5;
-    process.placeOfFunctions = (names) => {
-      const lines = functionLines(program.instances.image);
-      const places = names.map((name) => [name, siteIn(`\t${lines.get(name)}`, program).place]);
-      const [name, place] = places.find(([, each]) => each !== "") ?? [];
-      return name === undefined ? "" : `${place}, in ${name}`;
-    };
-    process.hasGlobals = false;
-    if (suite?.isOver) process.end({ reason: "exit", code: 0 });
-    process.enter(() => running.set(process, startGo(process, program, suite)));
-    return true;
+    patience: 5,
   },
 };

@@ -3,6 +3,7 @@ import { programCommandOf } from "../../../core/host/index.js";
 import { NO_SITE, print, type SimulatedProcess, type Site } from "../runtime/index.js";
 import { clocksOf } from "./clocks.js";
 import { Files } from "./files.js";
+import { functionLines } from "./functions.js";
 import type { Imports } from "./instances.js";
 import { BEYOND_LIMIT, MAPPED_BYTES_MAX, Mappings } from "./mappings.js";
 import type { LoadedProgram, Memory } from "./program.js";
@@ -58,11 +59,8 @@ export function startGo(
 
   const sites = new Map<number, Site>();
   let latest = NO_SITE;
-  process.siteOfCall = () => latest;
-  process.isLoadingPackage = () => false;
-  process.outlivesRefusals = true;
   let dump: string | null = null;
-  process.waits = () => {
+  const waits = (): string[] => {
     dump = "";
     try {
       go._resume();
@@ -71,6 +69,11 @@ export function startGo(
     }
     process.isAlive = true;
     return waitsIn(dump, program);
+  };
+  process.stacks = {
+    siteOfCall: () => latest,
+    waits,
+    placeOfFunctions: (names) => placeOfFunctions(names, program),
   };
   const { instance, release } = program.instances.take({
     gojs: whileAlive(process, {
@@ -100,6 +103,13 @@ export function startGo(
     go._resume = () => {};
     release();
   };
+}
+
+function placeOfFunctions(names: readonly string[], program: LoadedProgram): string {
+  const lines = functionLines(program.instances.image);
+  const places = names.map((name) => [name, siteIn(`\t${lines.get(name)}`, program).place]);
+  const [name, place] = places.find(([, each]) => each !== "") ?? [];
+  return name === undefined ? "" : `${place}, in ${name}`;
 }
 
 /** All that Go can see of its host. Without `fetch`, net/http uses its own client. */

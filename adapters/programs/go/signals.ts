@@ -1,5 +1,5 @@
+import { ERRNO, SIGNALS } from "../linux/index.js";
 import type { SimulatedProcess } from "../runtime/index.js";
-import { ERRNO, SIGNALS } from "./linux.js";
 
 /** What Go's runtime does with a signal that the program has not asked for, by the manual of os/signal. It ignores all others. */
 const ENDS = /^SIG(HUP|INT|TERM|KILL)$/;

@@ -1,10 +1,14 @@
+import {
+  DatagramSocket,
+  type Endpoint,
+  ERRNO,
+  type SocketOption,
+  StreamSocket,
+} from "../linux/index.js";
 import { acceptedStream, connectStream, LOOPBACK, ProgramNetwork } from "../net/index.js";
 import type { Process } from "../runtime/index.js";
-import { DatagramSocket, type Endpoint } from "./datagram-socket.js";
 import type { Imports } from "./instances.js";
-import { ERRNO } from "./linux.js";
 import type { Memory } from "./program.js";
-import { type SocketOption, StreamSocket } from "./stream-socket.js";
 
 const ANY = "0.0.0.0";
 

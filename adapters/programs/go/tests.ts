@@ -155,7 +155,7 @@ export class TestSuite {
     this.#current = this.#suspects[0]?.[0] ?? MAIN;
     for (const line of [
       `It has not ended after ${formatDuration(waited)} of simulated time.`,
-      ...(process.waits?.() ?? []),
+      ...(process.stacks?.waits?.() ?? []),
     ])
       this.#print(line);
     process.end({ reason: "exit", code: 2 });

@@ -46,10 +46,7 @@ const wasmNames = (frames: readonly Frame[]): string[] =>
  * Runs a turn with its microtasks, under a profiler and a time limit. It must not be called from a microtask. Returns null if
  * the turn ended. Otherwise it returns where the time went, and the thread is unusable.
  */
-export function placeOfLoop(
-  task: () => void,
-  { path, placeOfFunctions }: SimulatedProcess,
-): string | null {
+export function placeOfLoop(task: () => void, { path, stacks }: SimulatedProcess): string | null {
   const { Session } = createRequire(import.meta.url)(
     "node:inspector",
   ) as typeof import("node:inspector");
@@ -69,7 +66,8 @@ export function placeOfLoop(
     if (Object(error).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     session.post("Profiler.stop", (failure, result) => {
       const frames = failure === null ? busiest(result.profile.nodes) : [];
-      place = placeOfFunctions?.(wasmNames(frames)) ?? firstPlace(frames.map(hottestLine), path);
+      place =
+        stacks?.placeOfFunctions?.(wasmNames(frames)) ?? firstPlace(frames.map(hottestLine), path);
     });
   } finally {
     session.disconnect();

@@ -1,5 +1,5 @@
 /**
- * Runs users' JavaScript programs as processes of simulated hosts. It replaces globals, so it is only loaded in the
+ * Runs users' programs as processes of simulated hosts, whatever their `Engine`. It is only loaded in the
  * programs' thread. During a turn of a process, time, chance, output and `process` are those of that process:
  *
  * ```ts
@@ -10,9 +10,15 @@
  */
 
 export { NO_SITE, type Site, tellingFrames } from "./frames.js";
-export { installRuntime } from "./install.js";
+export { installGlobals, switchGlobals, watchBuiltIns, withSharedGlobals } from "./globals.js";
 export type { Extension, Part, Process, ProgramRun } from "./interfaces.js";
-export { print } from "./output.js";
+export { kept } from "./kept.js";
+export { installOutput, print, say } from "./output.js";
+export { isUsers, noteSourceMap } from "./place.js";
 export type { SimulatedProcess } from "./process.js";
-export { serve } from "./serve.js";
-export { guard, outside, swap, turn } from "./turn.js";
+export { replace, type Task } from "./process.js";
+export { Run } from "./run.js";
+export { programFiles, strays, whileLoading } from "./strays.js";
+export { guard, outside, replaceValue, swap, turn } from "./turn.js";
+export { installWatchdog, setWatched, unwatched } from "./watchdog.js";
+export { runWhole } from "./whole-run.js";

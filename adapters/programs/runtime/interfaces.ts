@@ -2,6 +2,7 @@ import type { AsyncResource } from "node:async_hooks";
 import type { Packet } from "../../../core/host/index.js";
 import type { Generator, LogRecord, Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { KeptDisk } from "../../../sim/campaign/index.js";
+import type { PluginSpec } from "../../../sim/scenario/index.js";
 import type { Simulation } from "../../../sim/simulation/index.js";
 import type { Site } from "./frames.js";
 
@@ -89,10 +90,10 @@ export interface Process {
   /** Calls `task` in a later turn that still counts as that loading. */
   continueLoad(task: () => void): void;
   /**
-   * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading or the program is in Go.
+   * Fails the run (`program-io`) with the line that tried `what`, such as `fs.readFile`, or warns if a package is loading or the program is no JavaScript.
    * Returns an error to throw.
    *
-   * @param why - ends the message, in place of "which is not simulated". With it, a Go program fails the run too
+   * @param why - ends the message, in place of "which is not simulated". With it, any program fails the run too
    */
   refuse(what: string, why?: string): Error;
   /** The same for a call between two turns, which any process may have made. */
@@ -115,14 +116,37 @@ export interface Extension {
   packet?(from: NodeIndex, packet: Packet): void;
 }
 
+/** A way to run code. All engines share the disk, the network, the client and the report. */
+export interface Engine {
+  /** @param path - of the program's file, or of what was built from it */
+  runs(path: string, program: PluginSpec | undefined): boolean;
+  /** Schedules the first turn of a process. */
+  start(process: Process): void;
+  /**
+   * JavaScript shares the globals of this thread, loads packages, and fails the run at a call that is not simulated. Other
+   * programs only get an error there, because they handle errors and often probe the kernel.
+   */
+  readonly isJavaScript: boolean;
+  /** How many times longer than usual a turn may take. */
+  readonly patience: number;
+}
+
+/** How an engine reads the stacks of a process, if they are not those of JavaScript. */
+export interface Stacks {
+  siteOfCall(): Site;
+  /** Says where the process waits. It cannot run after that. */
+  waits?(): string[];
+  /** Names the first of these functions of a CPU profile that is the program's own, with its line. */
+  placeOfFunctions?(names: readonly string[]): string;
+}
+
 /** A part of the runtime. `parts.ts` lists them. */
 export interface Part {
   /** Called once in each thread, after time and chance are replaced and before any program is loaded. */
   install?(): void;
   /** Called with the path and exports of each CommonJS file of a package, when it was loaded and before anything uses it. */
   loaded?(file: string, exports: unknown): void;
-  /** Schedules the first turn of a process, if its program is in the language of this part. Returns whether it is. */
-  start?(process: Process): boolean;
+  readonly engine?: Engine;
   /** Called at the start of each run. */
   begin?(run: ProgramRun): Extension;
 }

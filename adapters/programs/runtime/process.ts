@@ -8,7 +8,7 @@ import { isFileCall, runsGoTests } from "../../../sim/scenario/index.js";
 import { IO_AT_LOAD, REFUSED } from "../../../sim/simulation/index.js";
 import type { Clock } from "../../../sim/world/index.js";
 import { NO_SITE, type Site, tellingFrames } from "./frames.js";
-import type { Process, ProgramRun } from "./interfaces.js";
+import type { Engine, Process, ProgramRun, Stacks } from "./interfaces.js";
 import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
 import type { Points } from "./points.js";
 import { RecentCalls } from "./recent-calls.js";
@@ -84,16 +84,7 @@ export class SimulatedProcess implements Process {
   turns = 0;
   failsCall = false;
   lastSite: Site = NO_SITE;
-  /** Of Go: says where it waits. It cannot run after that. */
-  waits: (() => string[]) | undefined;
-  /** Of Go: names the first of these functions of WebAssembly that is not Go's own, with its line. */
-  placeOfFunctions: ((names: readonly string[]) => string) | undefined;
-  /** How many times longer than usual its turns may take. */
-  patience = 1;
-  /** Whether its code can change the globals, which each of its turns must then exchange. */
-  hasGlobals = true;
-  /** Whether a call that is not simulated only returns an error. Go programs handle errors, and often probe the kernel. */
-  outlivesRefusals = false;
+  stacks: Stacks | null = null;
   /** Number of timers and sockets that keep it alive. */
   references = 0;
   /** Since when it is in a checkpoint; null if it is not. */
@@ -117,6 +108,7 @@ export class SimulatedProcess implements Process {
     public daemon: Daemon,
     readonly path: string,
     { args }: ProgramCommand,
+    readonly engine: Pick<Engine, "isJavaScript" | "patience">,
   ) {
     const { hosts, clocks } = run.simulation;
     const { config, boots } = hosts[node] as (typeof hosts)[number];
@@ -183,6 +175,7 @@ export class SimulatedProcess implements Process {
   }
 
   siteOfCall(): Site {
+    if (this.stacks !== null) return this.stacks.siteOfCall();
     // Formatting a stack may read source maps.
     return outside(() => {
       const lines = framesOf(deepError(""));
@@ -239,6 +232,7 @@ export class SimulatedProcess implements Process {
   }
 
   isLoadingPackage(): boolean {
+    if (!this.engine.isJavaScript) return false;
     const origin = originOfCall(this.path);
     return origin === null ? this.continuesLoad : origin === "load";
   }
@@ -254,7 +248,7 @@ export class SimulatedProcess implements Process {
 
   refuse(what: string, why?: string): Error {
     const error = deepError(`${what} is not simulated`);
-    if (this.isTest || (this.outlivesRefusals && why === undefined)) {
+    if (this.isTest || (!this.engine.isJavaScript && why === undefined)) {
       const place = this.siteOfCall().place;
       const text = `${REFUSED}${what}${place && ` at ${place}`}`;
       if (this.isTest || !this.#refused.has(text))

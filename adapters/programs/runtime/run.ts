@@ -21,7 +21,6 @@ import { switchGlobals } from "./globals.js";
 import type { Extension, Part, Process } from "./interfaces.js";
 import { Points } from "./points.js";
 import { type Ending, type ProcessRun, SimulatedProcess, type Task } from "./process.js";
-import { start } from "./start.js";
 import { strays } from "./strays.js";
 import { turn } from "./turn.js";
 
@@ -48,6 +47,8 @@ export interface Checks {
   readonly invariants: SimulationOptions["invariants"];
   readonly observer?: SimulationOptions["observer"];
 }
+
+const OWN_CODE = { isJavaScript: true, patience: 1 } as const;
 
 /** A process in which the runtime's own code runs. */
 class OwnProcess extends SimulatedProcess {
@@ -149,14 +150,17 @@ export class Run implements ProcessRun {
   inspect(): Omit<Evidence, "records"> {
     const disks = this.#extensions.flatMap((extension) => extension.disks?.() ?? []);
     const living = this.at >= this.simulation.scenario.duration ? [...this.processes] : [];
-    return { disks, waits: living.map(({ host, waits }) => ({ host, lines: waits?.() ?? [] })) };
+    return {
+      disks,
+      waits: living.map(({ host, stacks }) => ({ host, lines: stacks?.waits?.() ?? [] })),
+    };
   }
 
   daemon(node: NodeIndex): SimulatedProcess {
     const known = this.#daemons.get(node);
     if (known !== undefined) return known;
     const daemon = { name: "", pid: 0, unit: "", environment: {} };
-    const made = new OwnProcess(this, node, daemon, "", { module: "", args: [] });
+    const made = new OwnProcess(this, node, daemon, "", { module: "", args: [] }, OWN_CODE);
     made.keepAlive();
     this.#daemons.set(node, made);
     return made;
@@ -347,7 +351,7 @@ export class Run implements ProcessRun {
       }
     };
     const begin = (): void => {
-      if (!(own instanceof OwnProcess)) switchGlobals(own.hasGlobals ? own : null);
+      if (!(own instanceof OwnProcess)) switchGlobals(own.engine.isJavaScript ? own : null);
       turn.process = own;
       strays.last = own;
       this.#shared[SHARED.progress] = (this.#shared[SHARED.progress] as number) + 1;
@@ -355,7 +359,7 @@ export class Run implements ProcessRun {
         this.#watch(own, guarded);
         return;
       }
-      this.#shared[SHARED.patience] = own.patience;
+      this.#shared[SHARED.patience] = own.engine.patience;
       this.#shared[SHARED.turn] = number;
       guarded();
     };
@@ -377,7 +381,7 @@ export class Run implements ProcessRun {
 
   #watch(process: SimulatedProcess, task: () => void): void {
     const before = [this.#acts.length, this.#pending.length] as const;
-    const limitMs = TURN_MS_MAX * process.patience;
+    const limitMs = TURN_MS_MAX * process.engine.patience;
     const place = placeOfLoop(task, process);
     if (place === null) return;
     turn.process = null;
@@ -463,13 +467,14 @@ export class Run implements ProcessRun {
       if (command === null || known.some((process) => process.daemon === daemon)) continue;
       const { scenario, paths } = this.#setup;
       const modules = scenario.programs?.map(({ module }) => module) ?? [];
-      const path = paths[modules[programNames(modules).indexOf(command.module)] ?? ""] ?? "";
-      const process = new SimulatedProcess(this, node, daemon, path, command);
+      const program = scenario.programs?.[programNames(modules).indexOf(command.module)];
+      const path = paths[program?.module ?? ""] ?? "";
+      const engine = this.#parts.find((part) => part.engine?.runs(path, program))?.engine;
+      if (engine === undefined) throw new Error(`no engine runs ${path}`);
+      const process = new SimulatedProcess(this, node, daemon, path, command, engine);
       this.processes.add(process);
       for (const extension of this.#extensions) extension.started?.(process);
-      this.schedule(this.at, () => {
-        if (!this.#parts.some((part) => part.start?.(process))) this.hold(start(process));
-      });
+      this.schedule(this.at, () => engine.start(process));
     }
   }
 }

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test, vi } from "vitest";
-import type { LogRecord } from "../../../core/kernel/index.js";
-import { createSimulation, runCampaign } from "../../../sim/campaign/index.js";
-import { loadScenario, type Scenario } from "../../../sim/scenario/index.js";
-import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
-import { type Cluster, cluster, type Settings } from "../../check/cluster/index.js";
+import type { LogRecord } from "../../../../core/kernel/index.js";
+import { createSimulation, runCampaign } from "../../../../sim/campaign/index.js";
+import { loadScenario, type Scenario } from "../../../../sim/scenario/index.js";
+import { IO_AT_LOAD, loadPlugins, UNCALLED_EXPORT } from "../../../../sim/simulation/index.js";
+import { type Cluster, cluster, type Settings } from "../../../check/cluster/index.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
 afterAll(() => rmSync(folder, { recursive: true }));

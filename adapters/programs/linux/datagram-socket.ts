@@ -1,5 +1,5 @@
 import dgram from "node:dgram";
-import { ERRNO } from "./linux.js";
+import { ERRNO } from "./numbers.js";
 
 export interface Endpoint {
   readonly ip: string;

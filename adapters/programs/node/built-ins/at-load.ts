@@ -1,5 +1,5 @@
 /** What a package gets in place of I/O that is refused while it loads. An exception would keep most packages from loading. */
-import type { Process } from "../runtime/index.js";
+import type { Process } from "../../runtime/index.js";
 
 function resultOf(what: string, error: Error): unknown {
   if (what === "child_process.spawnSync") {

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { swap } from "./turn.js";
+import { swap } from "../../runtime/index.js";
 
 const used = new Set<AsyncLocalStorage<unknown>>();
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { outside } from "./turn.js";
+import { outside } from "../../runtime/index.js";
 
 /**
  * Returns exactly the names that this version of Node finds. Its lexer has no API, but it follows a re-export, also one that

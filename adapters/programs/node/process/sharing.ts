@@ -1,5 +1,5 @@
 import { sep } from "node:path";
-import { isUsers } from "./place.js";
+import { isUsers } from "../../runtime/index.js";
 
 /**
  * The clients of etcd take longer to load than most runs last, and the network patches grpc-js as it loads. Programs

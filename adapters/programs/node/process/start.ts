@@ -1,8 +1,7 @@
-import { UNCALLED_EXPORT } from "../../../sim/simulation/index.js";
+import { UNCALLED_EXPORT } from "../../../../sim/simulation/index.js";
+import type { Part, SimulatedProcess } from "../../runtime/index.js";
+import { say, turn } from "../../runtime/index.js";
 import { evaluate, Modules } from "./modules.js";
-import { say } from "./output.js";
-import type { SimulatedProcess } from "./process.js";
-import { turn } from "./turn.js";
 
 type Entry = (context: object) => unknown;
 
@@ -30,7 +29,7 @@ function mainOf(process: SimulatedProcess, exports: object): Entry | undefined {
 }
 
 /** Loads the program of a process, and schedules its first turn: its modules run, and then `main` if it has one. */
-export async function start(process: SimulatedProcess): Promise<void> {
+async function start(process: SimulatedProcess): Promise<void> {
   const module = await new Modules(process.path, process).link();
   process.enter(() => {
     evaluate(module)
@@ -49,3 +48,12 @@ export async function start(process: SimulatedProcess): Promise<void> {
       .catch((error) => process.fail(error, "uncaughtException"));
   });
 }
+
+export const node: Part = {
+  engine: {
+    runs: () => true,
+    start: (process: SimulatedProcess) => process.run.hold(start(process)),
+    isJavaScript: true,
+    patience: 1,
+  },
+};

@@ -35,7 +35,7 @@ test.skipIf(NEW_NODE === "").each([
   ["files", "torn-record"],
 ])("a program with %s has the same log on two versions of Node", (_, sample) => {
   const program = fileURLToPath(
-    new URL(`../../../scenarios/programs/${sample}/right.mjs`, import.meta.url),
+    new URL(`../../../../scenarios/programs/${sample}/right.mjs`, import.meta.url),
   );
   const { log } = run(process.execPath, [], program);
   expect(log).toContain("program.said");

@@ -1,6 +1,6 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import type { Address, ByteStream, Receiver } from "../net/index.js";
-import { ERRNO } from "./linux.js";
+import { ERRNO } from "./numbers.js";
 
 /** A write takes at most so much, and the connection delivers no more while so much is unread. */
 const BUFFER_BYTES = 64 << 10;

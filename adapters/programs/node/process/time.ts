@@ -1,9 +1,14 @@
 import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import promises from "node:timers/promises";
-import type { Micros } from "../../../core/kernel/index.js";
-import { replace, type SimulatedProcess, type Task } from "./process.js";
-import { replaceValue, turn } from "./turn.js";
+import type { Micros } from "../../../../core/kernel/index.js";
+import {
+  replace,
+  replaceValue,
+  type SimulatedProcess,
+  type Task,
+  turn,
+} from "../../runtime/index.js";
 
 type Callback = (...given: unknown[]) => void;
 

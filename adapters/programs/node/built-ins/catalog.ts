@@ -2,7 +2,7 @@
  * Node's modules, globals and functions, from version 20 on. A function that is missing here is refused, and fails
  * `built-ins.test.ts` until somebody has decided what it is.
  */
-import { FILE_CALLS } from "../files/index.js";
+import { FILE_CALLS } from "../../files/index.js";
 
 /** The members of a module or object. Each field has names with white space between them. */
 export interface Members {

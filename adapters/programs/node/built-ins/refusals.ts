@@ -1,5 +1,5 @@
 /** I/O that the simulation does not have. It would reach the real machine, or end at a time that does not repeat. */
-import { guard, swap, turn } from "../runtime/index.js";
+import { guard, swap, turn } from "../../runtime/index.js";
 import { answerAtLoad } from "./at-load.js";
 
 /** A later Node may define a function that cannot be replaced. That must not keep all programs from running. */

@@ -1,7 +1,7 @@
 import { syncBuiltinESMExports } from "node:module";
+import { installOutput } from "../../runtime/index.js";
 import { installCalendars } from "./calendars.js";
 import { installChance } from "./chance.js";
-import { installOutput } from "./output.js";
 import { installProcess } from "./process-object.js";
 import { installStorages } from "./storages.js";
 import { installThreadPool } from "./thread-pool.js";

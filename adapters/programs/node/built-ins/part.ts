@@ -4,7 +4,7 @@ import dns from "node:dns";
 import { PassThrough } from "node:stream";
 import tls from "node:tls";
 import threads from "node:worker_threads";
-import { type Part, turn } from "../runtime/index.js";
+import { type Part, turn } from "../../runtime/index.js";
 import { refuseClass, refuseIf } from "./refusals.js";
 import { guardSqlite } from "./sqlite.js";
 import { forbiddenFunctions, isFunction } from "./survey.js";

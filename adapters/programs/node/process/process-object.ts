@@ -1,8 +1,7 @@
 import fs from "node:fs";
 import os from "node:os";
 import util from "node:util";
-import { replace, type SimulatedProcess } from "./process.js";
-import { replaceValue, turn } from "./turn.js";
+import { replace, replaceValue, type SimulatedProcess, turn } from "../../runtime/index.js";
 
 const LISTENING = [
   "on",

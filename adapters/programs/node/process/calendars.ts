@@ -1,6 +1,5 @@
 /** `Intl` and `Temporal` read the clock without `Date`. */
-import { replace } from "./process.js";
-import { turn } from "./turn.js";
+import { replace, turn } from "../../runtime/index.js";
 
 /** The part of Temporal that is used. Node's types don't declare it. */
 interface TemporalApi {

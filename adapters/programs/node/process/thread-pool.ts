@@ -1,9 +1,8 @@
 /** The work that Node gives to its pool of threads would end at a real time. Here it ends in a later turn of the same moment. */
 import crypto from "node:crypto";
 import zlib from "node:zlib";
-import type { Process } from "./interfaces.js";
-import { replace, type SimulatedProcess } from "./process.js";
-import { outside, swap } from "./turn.js";
+import type { Process } from "../../runtime/index.js";
+import { outside, replace, type SimulatedProcess, swap } from "../../runtime/index.js";
 
 type Callback = (...results: unknown[]) => void;
 

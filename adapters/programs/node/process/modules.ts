@@ -2,19 +2,23 @@ import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import vm from "node:vm";
+import type { Process, SimulatedProcess } from "../../runtime/index.js";
+import {
+  isUsers,
+  kept,
+  outside,
+  programFiles,
+  setWatched,
+  switchGlobals,
+  turn,
+  watchBuiltIns,
+  whileLoading,
+} from "../../runtime/index.js";
 import { importedFiles, requireFile } from "./commonjs.js";
 import { exportOf, namesByNode, namesIn } from "./export-names.js";
-import { switchGlobals, watchBuiltIns } from "./globals.js";
-import type { Process } from "./interfaces.js";
-import { kept } from "./kept.js";
-import { isUsers } from "./place.js";
-import type { SimulatedProcess } from "./process.js";
 import { OWN_VALUES } from "./process-object.js";
 import { isShared } from "./sharing.js";
 import { readSource, type Source, withPlace } from "./sources.js";
-import { programFiles, whileLoading } from "./strays.js";
-import { outside, turn } from "./turn.js";
-import { setWatched } from "./watchdog.js";
 
 type Exports = Readonly<Record<string, unknown>>;
 

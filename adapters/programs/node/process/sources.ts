@@ -4,8 +4,8 @@ import Module from "node:module";
 import { basename, dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
-import { registerTsx } from "../../../sim/simulation/index.js";
-import { noteSourceMap } from "./place.js";
+import { registerTsx } from "../../../../sim/simulation/index.js";
+import { noteSourceMap } from "../../runtime/index.js";
 
 /** A file of a program, as JavaScript or JSON. */
 export interface Source {

@@ -1,7 +1,7 @@
 import { syncBuiltinESMExports } from "node:module";
 import { getHeapStatistics } from "node:v8";
-import { formatDiagnostic } from "../../../core/kernel/index.js";
-import type { WholeRun } from "../../../sim/campaign/index.js";
+import { formatDiagnostic } from "../../core/kernel/index.js";
+import type { WholeRun } from "../../sim/campaign/index.js";
 import {
   loadPlugins,
   loadTrials,
@@ -10,18 +10,25 @@ import {
   type ProgramSetup,
   type ProgramThreadData,
   SHARED,
-} from "../../../sim/simulation/index.js";
-import { installRequire } from "./commonjs.js";
-import { installGlobals, switchGlobals } from "./globals.js";
-import type { Part } from "./interfaces.js";
-import { forgetSources, importFrom, Modules } from "./modules.js";
-import type { SimulatedProcess } from "./process.js";
-import { Run } from "./run.js";
-import { disableStorages } from "./storages.js";
-import { strays, whileLoading } from "./strays.js";
-import { turn } from "./turn.js";
-import { installWatchdog } from "./watchdog.js";
-import { runWhole } from "./whole-run.js";
+} from "../../sim/simulation/index.js";
+import {
+  disableStorages,
+  forgetSources,
+  importFrom,
+  installRequire,
+  Modules,
+} from "./node/process/index.js";
+import type { Part, SimulatedProcess } from "./runtime/index.js";
+import {
+  installGlobals,
+  installWatchdog,
+  Run,
+  runWhole,
+  strays,
+  switchGlobals,
+  turn,
+  whileLoading,
+} from "./runtime/index.js";
 
 /** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
 const HEAP_BYTES_MAX = 400_000_000;

@@ -1,5 +1,5 @@
 /** SQLite does its own I/O, which no simulated disk sees. So only databases in memory are allowed. */
-import { swap } from "../runtime/index.js";
+import { swap } from "../../runtime/index.js";
 import { refuseClass, refuseIf } from "./refusals.js";
 import { builtIn } from "./survey.js";
 

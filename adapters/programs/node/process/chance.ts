@@ -1,6 +1,6 @@
 import crypto from "node:crypto";
-import { nextUint32 } from "../../../core/kernel/index.js";
-import { replace, type SimulatedProcess } from "./process.js";
+import { nextUint32 } from "../../../../core/kernel/index.js";
+import { replace, type SimulatedProcess } from "../../runtime/index.js";
 
 type Bytes = ArrayBufferView | ArrayBuffer;
 

@@ -5,14 +5,19 @@
 import Module, { createRequire, isBuiltin } from "node:module";
 import { dirname } from "node:path";
 import { compileFunction } from "node:vm";
-import { watchBuiltIns, withSharedGlobals } from "./globals.js";
-import type { Process } from "./interfaces.js";
-import { kept } from "./kept.js";
-import { isUsers, noteSourceMap } from "./place.js";
+import type { Process } from "../../runtime/index.js";
+import {
+  isUsers,
+  kept,
+  noteSourceMap,
+  outside,
+  programFiles,
+  turn,
+  unwatched,
+  watchBuiltIns,
+  withSharedGlobals,
+} from "../../runtime/index.js";
 import { isShared } from "./sharing.js";
-import { programFiles } from "./strays.js";
-import { outside, turn } from "./turn.js";
-import { unwatched } from "./watchdog.js";
 
 type Cache = Record<string, Module | undefined>;
 type Parent = Module | null | undefined;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { afterAll, expect, test } from "vitest";
-import { runCase } from "../net/testing/run.js";
+import { runCase } from "../../net/testing/run.js";
 import { GLOBALS, HARMLESS_MODULES, MODULES, REFUSED_MODULES, words } from "./catalog.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));

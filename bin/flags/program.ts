@@ -1,6 +1,6 @@
 import { basename, resolve, sep } from "node:path";
 import { type Cluster, cluster, type Settings } from "../../adapters/check/cluster/index.js";
-import { readCheckouts } from "../../adapters/check/procfile/index.js";
+import { type ProcfileOptions, readCheckouts } from "../../adapters/check/procfile/index.js";
 import { programNames } from "../../core/host/index.js";
 import { RESERVED_NAMES, readProgram, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "../output/index.js";
@@ -60,7 +60,12 @@ function withProcfile(
     program: first?.file,
     environment: { ...given.environment, ...first?.environment },
   };
-  const lines = accept(readCheckouts(given.file, all));
+  // The cluster reads the file again, and prints its warnings.
+  const linesOf = (options: ProcfileOptions) => {
+    const read = readCheckouts(given.file, options);
+    return read.ok ? read.value : refuse(read.diagnostics);
+  };
+  const lines = linesOf(all);
   keepInput(given.file);
   for (const file of new Set(lines.flatMap(({ file, next }) => [file, next?.file ?? file]))) {
     accept(readProgram(file));
@@ -72,7 +77,7 @@ function withProcfile(
     (first.copies ?? first.restart) === undefined;
   const isOfLines = isPlain && lines.some(({ file }) => file === resolve(first.file));
   const options = isOfLines ? all : { ...given, program: first?.file };
-  if (!isOfLines && first !== undefined) accept(readCheckouts(given.file, options));
+  if (!isOfLines && first !== undefined) linesOf(options);
   return {
     hosts: hosts.procfile(given.file, options),
     programs: programs.slice(Number(isOfLines)),

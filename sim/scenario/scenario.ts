@@ -101,7 +101,14 @@ export interface Scenario {
   readonly localhost?: Readonly<Record<string, string>> | undefined;
   /** The hosts that stand for the lines of a Procfile, and the folders of its first and its next checkout. */
   readonly procfile?:
-    | { readonly hosts: readonly string[]; readonly folders: readonly string[] }
+    | {
+        readonly hosts: readonly string[];
+        readonly folders: readonly string[];
+        /** The working directories of lines that leave the first folder. */
+        readonly directories?:
+          | readonly { readonly host: string; readonly path: string }[]
+          | undefined;
+      }
     | undefined;
   readonly workload?: Workload | undefined;
   /** @internal Repeats a log from before `program.abandoned` and the `waited` of requests. No file or log has this key. */

@@ -1,3 +1,4 @@
+import { formatDiagnostic } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
   type Predicate,
@@ -62,7 +63,7 @@ const CHECK_OPTIONS = [
 /** The properties that any check has had. */
 const checked = new WeakSet<Property>();
 
-/** The warnings of checks of one seed. fast-check makes a hundred such calls, and once is enough. */
+/** The warnings of Procfiles and of checks of one seed. fast-check makes a hundred such calls, and once is enough. */
 const warned = new Set<string>();
 
 /** A violated property. The message tells what happened and how to repeat it. */
@@ -126,7 +127,12 @@ export class Cluster {
   procfile(file: string | URL, options: ProcfileOptions = {}): Cluster {
     if (this.#additions.procfile !== undefined)
       throw new TypeError("procfile: a cluster can have only one");
-    const servers = accepted(serversOf(pathOf(file), options));
+    const read = serversOf(pathOf(file), options);
+    const servers = accepted(read);
+    for (const warning of read.ok ? read.warnings.map(formatDiagnostic) : []) {
+      if (!warned.has(warning)) console.warn(warning);
+      warned.add(warning);
+    }
     const programs = [...this.#additions.programs, ...servers.programs];
     return new Cluster(
       { ...this.#options, etcd: false },

@@ -1,5 +1,6 @@
-import { dirname, relative } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
+import type { Scenario } from "../../../sim/scenario/index.js";
 import { type ProcfileOptions, readCheckouts } from "../procfile/index.js";
 import { type Program, pathOf } from "./programs.js";
 
@@ -19,7 +20,7 @@ export interface WorkloadOptions {
 /** The programs of a Procfile, and its key in a scenario. */
 export interface Servers {
   readonly programs: readonly Program[];
-  readonly procfile: { readonly hosts: readonly string[]; readonly folders: readonly string[] };
+  readonly procfile: NonNullable<Scenario["procfile"]>;
 }
 
 /** All lines have one unit, so that a fault finds it on whichever host it has drawn. */
@@ -29,13 +30,20 @@ export function serversOf(path: string, options: ProcfileOptions): Parsed<Server
   const { upgradeTo, rollback = true } = options;
   const lines = readCheckouts(path, options);
   if (!lines.ok) return lines;
-  const programs = lines.value.map(({ file, next, ...line }): Program => {
+  const programs = lines.value.map(({ file, next, directory: _, ...line }): Program => {
     const upgrade = next && { nextPath: pathOf(next.file), nextLine: next, rollback };
     return { ...line, unit: UNIT, path: pathOf(file), ...upgrade };
   });
   const folders = [dirname(path), upgradeTo ?? []]
     .flat()
     .map((folder) => relative(".", folder) || ".");
-  const procfile = { hosts: lines.value.map(({ host }) => host), folders };
-  return { ok: true, value: { programs, procfile }, warnings: [] };
+  const moved = lines.value
+    .filter(({ directory }) => directory !== resolve(dirname(path)))
+    .map(({ host, directory }) => ({ host, path: relative(".", directory) || "." }));
+  const procfile = {
+    hosts: lines.value.map(({ host }) => host),
+    folders,
+    ...(moved.length > 0 && { directories: moved }),
+  };
+  return { ok: true, value: { programs, procfile }, warnings: lines.warnings };
 }

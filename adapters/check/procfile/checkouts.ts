@@ -25,7 +25,8 @@ export function readCheckouts(
   const later = nextLines(path, options.upgradeTo, lines.value, options);
   if (!later.ok) return later;
   return {
-    ...lines,
+    ok: true,
+    warnings: [...lines.warnings, ...later.warnings],
     value: lines.value.map((line) => ({
       ...line,
       next: later.value.find(({ host }) => host === line.host),

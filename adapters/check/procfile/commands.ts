@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { accessSync, constants, existsSync, readdirSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { readText } from "../../../sim/scenario/index.js";
-import { LineError, type Variables, wordsOf } from "./words.js";
+import { folderAt, foldersAbove, foldersBelow, textAt } from "./folders.js";
+import { scriptOf } from "./scripts.js";
+import { LineError, type Variables, type Warn, wordsOf } from "./words.js";
 
 /** What a line starts. */
 export interface Command {
@@ -11,6 +12,8 @@ export interface Command {
   readonly file: string;
   readonly args: readonly string[];
   readonly environment: Variables;
+  /** The absolute path of its working directory. */
+  readonly directory: string;
 }
 
 /** Where a command is looked up. */
@@ -30,37 +33,48 @@ const HARMLESS =
 /** A script of package.json may call another one. */
 const SCRIPTS_MAX = 5;
 
-/** @throws LineError if the words start nothing that can be simulated */
-export function commandOf(
-  words: readonly string[],
-  environment: Variables,
-  checkout: Checkout,
-  depth = 0,
-): Command {
-  const { folder } = checkout;
+/** The state in which a command starts. */
+interface Shell extends Pick<Command, "directory" | "environment"> {
+  readonly checkout: Checkout;
+  /** How many scripts have led here. */
+  readonly depth: number;
+  readonly warn: Warn;
+}
+
+const CD = /^\s*cd\s((?:"[^"]*"|'[^']*'|\\.|[^"'\\;&|#])*)(?:&&|;)(.*)$/s;
+
+/** Reads a line's command, or a script with further arguments. @throws LineError if it starts nothing that can be simulated */
+export function commandOf(text: string, shell: Shell, args: readonly string[] = []): Command {
+  const variables = { PWD: ".", ...shell.environment };
+  const [, target, rest = ""] = CD.exec(text) ?? [];
+  if (target === undefined) return commandOfWords([...wordsOf(text, variables), ...args], shell);
+  const [path, extra] = wordsOf(target, variables);
+  if (path === undefined || extra !== undefined)
+    throw new LineError(`cd ${target}`.trim(), "cd with one folder", "Quote a name with spaces.");
+  return commandOf(rest, { ...shell, directory: folderAt(shell.directory, path) }, args);
+}
+
+function commandOfWords(words: readonly string[], shell: Shell): Command {
+  const { directory, environment, depth } = shell;
   const [first, ...rest] = words;
   if (first === undefined) throw new LineError("no command", EXPECTED, "Add it.");
   const [, variable, value = ""] = /^([A-Za-z_]\w*)=(.*)/s.exec(first) ?? [];
   if (variable !== undefined)
-    return commandOf(rest, { ...environment, [variable]: value }, checkout, depth);
+    return commandOfWords(rest, { ...shell, environment: { ...environment, [variable]: value } });
   const name = basename(first);
-  if (/^(?:exec|env|cross-env|npx)$/.test(name))
-    return commandOf(rest, environment, checkout, depth);
+  if (/^(?:exec|env|cross-env|npx)$/.test(name)) return commandOfWords(rest, shell);
   if (/^(?:npm|yarn|pnpm)$/.test(name) && depth < SCRIPTS_MAX) {
-    const [script = "", ...args] = rest.slice(rest[0] === "run" ? 1 : 0);
-    const inner = [
-      ...wordsOf(scriptOf(folder, script), environment),
-      ...args.slice(args[0] === "--" ? 1 : 0),
-    ];
-    return commandOf(inner, environment, checkout, depth + 1);
+    const script = scriptOf(name, rest, directory, shell.warn);
+    const inner = { ...shell, directory: script.directory, depth: depth + 1 };
+    return commandOf(script.command, inner, script.args);
   }
   if (/^(?:\/usr\/.*\/)?(?:node|nodejs|nodemon|tsx|ts-node)$/.test(first)) {
     const [file = "", ...args] = withoutOptions(name, rest);
-    return { file: moduleAt(folder, file), args, environment };
+    return { file: moduleAt(directory, file), args, environment, directory };
   }
   if (name === "go" && rest[0] === "run")
-    return { ...goRun(folder, withoutOptions("go run", rest.slice(1))), environment };
-  return { file: binaryAt(checkout, first), args: rest, environment };
+    return { ...goRun(directory, withoutOptions("go run", rest.slice(1))), environment, directory };
+  return { file: binaryAt(shell, first), args: rest, environment, directory };
 }
 
 function withoutOptions(command: string, words: readonly string[]): string[] {
@@ -75,41 +89,19 @@ function withoutOptions(command: string, words: readonly string[]): string[] {
   throw new LineError(`the option ${word} of ${command}`, "the program", advice);
 }
 
-function textAt(path: string): string {
-  const text = readText(path);
-  return text.ok ? text.value : "";
-}
-
-function scriptOf(folder: string, name: string): string {
-  const missing = new LineError(
-    `no script "${name}" in package.json`,
-    EXPECTED,
-    "Write node FILE.",
-  );
-  let script: unknown;
-  try {
-    script = JSON.parse(textAt(join(folder, "package.json"))).scripts?.[name];
-  } catch {
-    throw missing;
-  }
-  if (typeof script === "string") return script;
-  if (name === "start") return "node server.js";
-  throw missing;
-}
-
 function moduleAt(folder: string, file: string): string {
   try {
     return createRequire(import.meta.url).resolve(resolve(folder, file));
   } catch {
     throw new LineError(
       `no file ${file}`,
-      "a path from the Procfile's folder",
+      `a path from ${folder}`,
       "Correct it, or build the project first.",
     );
   }
 }
 
-function goRun(folder: string, words: readonly string[]): Omit<Command, "environment"> {
+function goRun(folder: string, words: readonly string[]): Pick<Command, "file" | "args"> {
   const [target = ""] = words;
   const files = [...words, ""].findIndex((word) => !word.endsWith(".go"));
   const args = words.slice(Math.max(files, 1));
@@ -129,11 +121,17 @@ function folderOfImport(cwd: string, path: string): string {
   return spawnSync("go", words, { cwd, encoding: "utf8" }).stdout?.trim() ?? "";
 }
 
-function binaryAt({ folder, program }: Checkout, word: string): string {
-  const script = resolve(folder, word.includes("/") ? "." : "node_modules/.bin", word);
-  if (/^#!.*\bnode\b/.test(textAt(script))) return realpathSync(script);
-  const mains = [...mainPackagesIn(folder)];
-  const [named, other] = mains.filter((path) => namesOf(path).includes(basename(word)));
+function binaryAt({ checkout: { folder, program }, directory }: Shell, word: string): string {
+  // Workspaces share the node_modules of their root.
+  const paths = word.includes("/")
+    ? [resolve(directory, word)]
+    : foldersAbove(directory).map((each) => join(each, "node_modules/.bin", word));
+  const script = paths.find((path) => /^#!.*\bnode\b/.test(textAt(path)));
+  if (script !== undefined) return realpathSync(script);
+  const isNamed = (path: string): boolean => namesOf(path).includes(basename(word));
+  const near = mainPackagesIn(directory);
+  const mains = directory === folder || near.some(isNamed) ? near : mainPackagesIn(folder);
+  const [named, other] = mains.filter(isNamed);
   if (named !== undefined && other === undefined) return named;
   if (program !== undefined) return resolve(program);
   const choices = mains.slice(0, 8).map((path) => relative(".", path) || ".");
@@ -150,29 +148,12 @@ function namesOf(folder: string): string[] {
   return [basename(folder), basename(module.replace(/\/v\d+$/, ""))];
 }
 
-function* mainPackagesIn(folder: string): Generator<string> {
-  if (!isReadable(folder)) return;
-  const entries = readdirSync(folder, { withFileTypes: true }).sort((a, b) =>
-    a.name < b.name ? -1 : 1,
-  );
+function mainPackagesIn(root: string): string[] {
   const isMain = (text: string): boolean =>
     /^package main\b/m.test(text) && !/^\/\/go:build ignore/m.test(text);
-  if (
-    entries.some(({ name }) => /(?<!_test)\.go$/.test(name) && isMain(textAt(join(folder, name))))
-  )
-    yield folder;
-  for (const entry of entries) {
-    if (entry.isDirectory() && !/^(?:[._].*|vendor|testdata|node_modules)$/.test(entry.name))
-      yield* mainPackagesIn(join(folder, entry.name));
-  }
-}
-
-/** A checkout may hold the data of a server that ran as another user. */
-function isReadable(folder: string): boolean {
-  try {
-    accessSync(folder, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return [...foldersBelow(root)].filter((folder) =>
+    readdirSync(folder).some(
+      (name) => /(?<!_test)\.go$/.test(name) && isMain(textAt(join(folder, name))),
+    ),
+  );
 }

@@ -1,9 +1,9 @@
-import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
 import { RESERVED_NAMES, readText } from "../../../sim/scenario/index.js";
 import { type Checkout, type Command, commandOf } from "./commands.js";
-import { LineError, type Variables, wordsOf } from "./words.js";
+import { readDotenv } from "./dotenv.js";
+import { LineError, type Variables, type Warn } from "./words.js";
 
 /** One server of a Procfile. */
 export interface ProcfileLine extends Command {
@@ -34,22 +34,16 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
   const common: Variables = { HOME, ...dotenv.value, ...options.environment };
   const checkout = { folder: resolve(options.folder ?? dirname(path)), program: options.program };
   const lines: ProcfileLine[] = [];
-  const refusal = (line: number, { found, expected, advice }: LineError): Parsed<never> => {
-    const position = { file: path, line, column: 1 };
-    const problem: Diagnostic = {
-      code: "E_PROGRAM",
-      severity: "error",
-      position,
-      found,
-      expected,
-      advice,
-    };
-    return { ok: false, diagnostics: [problem] };
-  };
+  const warnings: Diagnostic[] = [...dotenv.warnings];
+  const refusal = (line: number, error: LineError): Parsed<never> => ({
+    ok: false,
+    diagnostics: [error.at(path, line, "error")],
+  });
   for (const [index, line] of text.value.split(LINE_END).entries()) {
     if (/^\s*(?:#|$)/.test(line)) continue;
+    const warn: Warn = (problem) => warnings.push(problem.at(path, index + 1, "warning"));
     try {
-      lines.push(lineOf(line, lines, common, checkout));
+      lines.push(lineOf(line, lines, common, checkout, warn));
     } catch (error) {
       if (!(error instanceof LineError)) throw error;
       return refusal(index + 1, error);
@@ -57,7 +51,7 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
   }
   if (lines.length === 0)
     return refusal(1, new LineError("no server", "a line NAME: COMMAND", EXAMPLE));
-  return { ok: true, value: lines, warnings: [] };
+  return { ok: true, value: lines, warnings };
 }
 
 function lineOf(
@@ -65,6 +59,7 @@ function lineOf(
   earlier: readonly ProcfileLine[],
   common: Variables,
   checkout: Checkout,
+  warn: Warn,
 ): ProcfileLine {
   const [, name, command = ""] = /^\s*([\w.-]{1,50})\s*:(.*)$/.exec(text) ?? [];
   if (name === undefined) throw new LineError("a line without a name", "NAME: COMMAND", EXAMPLE);
@@ -80,19 +75,6 @@ function lineOf(
     throw new LineError("too many servers", `at most ${LINES_MAX}`, "Check fewer.");
   const port = (Number(common.PORT) || PORTS.first) + PORTS.step * earlier.length;
   const environment = { ...common, PORT: String(port), PS: `${name}.1` };
-  return {
-    host,
-    ...commandOf(wordsOf(command, { PWD: ".", ...environment }), environment, checkout),
-  };
-}
-
-function readDotenv(path: string): Parsed<Variables> {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile())
-    return { ok: true, value: {}, warnings: [] };
-  const text = readText(path);
-  if (!text.ok) return text;
-  const entries = [...text.value.matchAll(/^[ \t]*(?:export )?([A-Za-z_]\w*)=(.*)$/gm)].map(
-    ([, name, value = ""]) => [name, value.trim().replace(/^(["'])(.*)\1$/, "$2")],
-  );
-  return { ok: true, value: Object.fromEntries(entries), warnings: [] };
+  const shell = { checkout, directory: checkout.folder, environment, depth: 0, warn };
+  return { host, ...commandOf(command, shell) };
 }

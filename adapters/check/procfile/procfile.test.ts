@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
+import { cluster } from "../cluster/index.js";
 import { readCheckouts } from "./index.js";
 
 const { at, file } = scratch();
@@ -10,7 +11,15 @@ function read(text: string) {
   mkdirSync(at("cmd/store"), { recursive: true });
   file("cmd/store/main.go", "package main\n");
   file("app.js", "");
-  file("package.json", '{"scripts":{"start":"A=1 node app -p $PORT"}}');
+  file(
+    "package.json",
+    '{"workspaces":["apps/*"],"scripts":{"start":"A=1 node app -p $PORT","api":"cd apps/api && npm start","predev":"tsc","dev":"node app"}}',
+  );
+  for (const name of ["api", "web"]) {
+    mkdirSync(at(`apps/${name}`), { recursive: true });
+    file(`apps/${name}/app.js`, "");
+    file(`apps/${name}/package.json`, `{"name":"@my/${name}","scripts":{"start":"node app"}}`);
+  }
   file(".env", 'FLAGS="-a -b"\r\n');
   file("Procfile", text);
   const lines = readCheckouts(at("Procfile"), {});
@@ -31,6 +40,10 @@ test.each([
   [`X=$FLAGS exec node app $FLAGS "$FLAGS" $\{NONE:-7}`, "app.js", ["-a", "-b", "-a -b", "7"]],
   ["npm start -- x", "app.js", ["-p", "5000", "x"]],
   ["go run ./cmd/store -id 1", "cmd/store", ["-id", "1"]],
+  ["npm -s run start --loglevel warn -- -s", "app.js", ["-p", "5000", "-s"]],
+  ["npm start --port 1", "app.js", ["-p", "5000", "--port", "1"]],
+  ["yarn start --cwd x", "app.js", ["-p", "5000", "--cwd", "x"]],
+  ["cd apps && ../store", "cmd/store", []],
   ["bin/store ~/data", "cmd/store", ["/tmp/data"]],
 ])("%s runs %s", (command, path, args) => {
   expect(read(`web: ${command}`)).toMatchObject([
@@ -46,9 +59,55 @@ test.each([
   ["b: node app $HOST", "$HOST, which is not set"],
   ["b: python3 app.py", "the command python3"],
   ["b: node none.js", "no file none.js"],
+  ["b: cd none && node app", "no folder none"],
+  ["b: cd app.js && node app", "no folder app.js"],
+  ["b: npm start --prefix", "nothing after --prefix"],
+  ["b: npm start -w none", "no workspace none"],
+  ["b: pnpm -r start", "the option -r of pnpm"],
   ["b:", "no command"],
   ["node app.js", "a line without a name"],
   ["a: node app", "a second a"],
 ])("%s is refused with its line", (line, found) => {
   expect(read(`a: node app\n${line}`)).toContain(`Procfile:2:1: error E_PROGRAM: found ${found}`);
+});
+
+test.each([
+  "npm start --prefix apps/api",
+  "npm --prefix=apps/api run start",
+  "npm start -w @my/api",
+  "npm start --workspace=apps/api",
+  "npm run api",
+  "yarn --cwd apps/api start",
+  "yarn workspace @my/api start",
+  "pnpm --filter api start",
+  "cd 'apps'; cd api&&node app",
+])("%s runs in the other package", (command) => {
+  expect(read(`web: ${command}`)).toMatchObject([
+    { file: expect.stringMatching("api/app.js$"), directory: at("apps/api"), args: [] },
+  ]);
+});
+
+test.each([
+  ["npm start --silent -- --port 1", []],
+  ["npm start --token=secret", ["the option --token, which npm would not pass on"]],
+  ["npm run dev", ["the script predev, which is not run"]],
+  ["npm run dev --ignore-scripts", []],
+  ["npm start --workspaces", ["several workspaces"]],
+])("%s warns of %j", (command, warnings) => {
+  read(`web: ${command}`);
+  expect(readCheckouts(at("Procfile"), {})).toMatchObject({
+    warnings: warnings.map((found) => ({ found })),
+  });
+});
+
+test("a server starts in its line's folder, and gets a value of several lines", async () => {
+  read("web: cd apps/api && node app");
+  file(".env", 'KEY="a\nb"');
+  file(
+    "apps/api/app.js",
+    'throw new Error(process.cwd().slice(-8) + " " + escape(process.env.KEY));',
+  );
+  await expect(
+    cluster({ duration: "30s" }).procfile(at("Procfile")).check({ seed: 1 }),
+  ).rejects.toThrow("apps/api a%0Ab");
 });

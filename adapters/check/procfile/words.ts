@@ -1,3 +1,5 @@
+import type { Diagnostic } from "../../../core/kernel/index.js";
+
 /** What is wrong with a line, in the parts of a diagnostic. */
 export class LineError extends Error {
   constructor(
@@ -7,7 +9,16 @@ export class LineError extends Error {
   ) {
     super(found);
   }
+
+  at(file: string, line: number, severity: Diagnostic["severity"]): Diagnostic {
+    const { found, expected, advice } = this;
+    const position = { file, line, column: 1 };
+    return { code: "E_PROGRAM", severity, position, found, expected, advice };
+  }
 }
+
+/** Reports a problem that does not keep a line from running. */
+export type Warn = (problem: LineError) => void;
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -19,7 +30,7 @@ const SYNTAX: readonly (readonly [token: RegExp, name: string, advice: string])[
   [
     /^(?:&&|\|\||;)$/,
     "a list of commands",
-    "Keep only the server's command. A server that fails is started again, so it needs no sleep.",
+    "Keep only the server's command, and any cd FOLDER && before it. A server that fails is started again, so it needs no sleep.",
   ],
   [/^\|$/, "a pipe", "Remove it; the log has all output."],
   [/^[<>]$/, "a redirection", "Remove it; the log has all output."],

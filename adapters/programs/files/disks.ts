@@ -64,9 +64,8 @@ export class Disks implements Extension {
   }
 
   #snapshot(process: SimulatedProcess): KeptDisk {
-    const { host, daemon, isOfProcfile } = process;
+    const { host, daemon, lineFolder: folder = "." } = process;
     const { module = "", args = [] } = programCommandOf(daemon) ?? {};
-    const [folder = "."] = (isOfProcfile && this.#run.simulation.scenario.procfile?.folders) || [];
     const files = outside(() => snapshotOf(Disks.of(process).overlay, resolve(folder)));
     return { host, at: this.#run.at, module, args, environment: daemon.environment, ...files };
   }

@@ -66,6 +66,8 @@ export class SimulatedProcess implements Process {
   readonly endpoints: readonly string[];
   /** Such a process is written for Node or Linux alone, so it gets none of our conventions. */
   readonly isOfProcfile: boolean;
+  /** Where its line starts, whatever `chdir` does later. */
+  readonly lineFolder: string | undefined;
   /** Whether it runs the tests of a Go package. */
   readonly isTest: boolean;
   /** The listeners of `process.on`. */
@@ -122,8 +124,10 @@ export class SimulatedProcess implements Process {
     this.startedAt = run.at;
     const { scenario } = run.simulation;
     const folder = scenario.procfile?.hosts.includes(this.host)
-      ? scenario.procfile.folders[0]
+      ? (scenario.procfile.directories?.find(({ host }) => host === this.host)?.path ??
+        scenario.procfile.folders[0])
       : undefined;
+    this.lineFolder = folder;
     this.isOfProcfile = folder !== undefined;
     if (folder !== undefined) this.directory = resolve(folder);
     this.isTest = runsGoTests(scenario);

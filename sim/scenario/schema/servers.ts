@@ -10,6 +10,15 @@ export const procfileSchema = z.strictObject({
     .describe(
       "The folder in which they start, from the working directory, and that of their next version",
     ),
+  directories: z
+    .array(
+      z.strictObject({
+        host: z.string().describe("The host of a line"),
+        path: z.string().describe("Its folder, from the working directory"),
+      }),
+    )
+    .optional()
+    .describe("The lines that start in another folder"),
 });
 
 export const workloadSchema = z.strictObject({

@@ -155,3 +155,4 @@ export {
   type UnitView,
 } from "./view.js";
 export { describeFields, fieldsInWords } from "./words.js";
+export { offsetOfZone } from "./zones.js";

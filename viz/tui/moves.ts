@@ -140,7 +140,9 @@ function timeOf(text: string, timeline: Timeline, now: Micros): Micros | null {
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(text)?.[1];
   if (percent !== undefined) return Math.floor((timeline.duration * Number(percent)) / 100);
   // A time just after the last record means the end, and not the day before.
-  const times = timesMeant(timeline.header, text, timeline.duration + HOUR);
+  const meant = timesMeant(timeline.header, text, timeline.duration + HOUR);
+  if ("reason" in meant) return null;
+  const times = meant.times.map((at) => Math.max(0, at));
   return times.sort((a, b) => Math.abs(a - now) - Math.abs(b - now))[0] ?? null;
 }
 

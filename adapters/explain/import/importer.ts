@@ -18,6 +18,7 @@ import {
   type ReadFile,
   settledFacts,
   settleTimes,
+  unplacedFiles,
   withoutDuplicates,
 } from "./settle.js";
 import { type FileSink, type Name, uniqueName } from "./sources/index.js";
@@ -145,7 +146,7 @@ export class Importer implements FileSink<FileReader> {
     for (const pass of passes) findings = pass(findings, listing);
     const zone = others.length === 0 ? offset : (this.#options.offset ?? 0);
     const known = cut === null ? findings : withoutLaterStates(findings, cut.unusual.end);
-    const imported = importedOf(known, this.#skipped, zone);
+    const imported = importedOf(known, this.#skipped, zone, unplacedFiles(whole.#files));
     this.#settleHosts(findings.facts, startOf(imported));
     if (cut === null) return imported;
     const unusual = cut.unusual.rows().map((row) => {

@@ -1,6 +1,6 @@
 /** Reads the logs of real hosts, such as journals and the logs of etcd, into facts of the simulator's kinds. */
 
-export { journalEntry, offsetOfZone } from "./containers/index.js";
+export { journalEntry } from "./containers/index.js";
 export type { Entry } from "./entry.js";
 export type { ReadOptions } from "./import.js";
 export { importLogs } from "./import.js";

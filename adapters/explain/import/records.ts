@@ -18,6 +18,8 @@ export interface ImportedFile {
   readonly lines: number;
   /** The lines that a table knows, whether they are facts or routine. */
   readonly understood: number;
+  /** Its lines have no times of day, so they were placed by the other logs or the date of the file. */
+  readonly hasAssumedTimes?: true;
 }
 
 /** A file that was not read, or not to its end. */
@@ -72,6 +74,7 @@ export function importedOf(
   { facts, assumed }: Findings,
   skipped: readonly Skipped[],
   offset: Micros,
+  unplaced: ReadonlySet<string>,
 ): Imported {
   const sorted = facts.filter(({ at }) => Number.isFinite(at)).sort((a, b) => a.at - b.at);
   const first = sorted.find(({ at }) => at >= 0)?.at ?? 0;
@@ -90,7 +93,9 @@ export function importedOf(
   });
   const end = { seq: records.length, at: records.at(-1)?.at ?? 0, host: "", cause: null };
   records.push({ ...end, type: "end", kind: "end", data: {} });
-  const files = filesOf(sorted, since);
+  const files = filesOf(sorted, since).map(
+    (one): ImportedFile => (unplaced.has(one.file) ? { ...one, hasAssumedTimes: true } : one),
+  );
   const origin: ImportOrigin = {
     program: "import",
     started: new Date(start / 1_000).toISOString(),

@@ -89,6 +89,10 @@ const UNPLACED: Readonly<Record<string, string>> = {
   time: "no times",
 };
 
+/** The files whose lines have no times of day. */
+export const unplacedFiles = (files: readonly ReadFile[]): Set<string> =>
+  new Set(files.filter((one) => (guessOf(one)?.lacks ?? "") in UNPLACED).map(({ file }) => file));
+
 /** Labels of files that always belong to one whole host. */
 const OF_ONE_HOST = /^(?:dmesg.*|console|serial|kern(?:el)?|journal.*|syslog|messages|status)$/i;
 

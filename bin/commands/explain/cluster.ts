@@ -1,11 +1,13 @@
 import { tryOthers } from "../../../adapters/explain/what-if/index.js";
 import { HOUR } from "../../../core/kernel/index.js";
-import { formatTime, listNames, printable } from "../../../core/view/index.js";
+import { formatDuration, formatTime, listNames, printable } from "../../../core/view/index.js";
 import { type Explanation, explainHost, sentenceOf } from "../../../viz/analysis/explain/index.js";
 import {
+  beganThen,
   type CauseTests,
   earlierIn,
   isImported,
+  lastOnset,
   type Problem,
   problemsIn,
   readingOf,
@@ -39,7 +41,9 @@ export function explainCluster(
   const { moment } = flags;
   const known = problemsIn(timeline);
   const end = moment === undefined ? 0 : (at ?? 0) - moment.afterEnd;
-  const past = known.filter(({ to }) => to !== null && end - to > HOUR);
+  const past = known.filter(
+    (one) => one.to !== null && end - one.to > HOUR && end - lastOnset(timeline, one) > HOUR,
+  );
   const problems = known.filter((one) => !past.includes(one));
   const tests = test(problems);
   const isRebuilt =
@@ -96,7 +100,8 @@ export function explainCluster(
     return;
   }
   const story = storyOf(timeline, worst, tests);
-  printStory(timeline, story, moment);
+  const opening = moment === undefined ? "" : openingOf(timeline, problems, end);
+  printStory(timeline, { ...story, sentence: `${opening}${story.sentence}` }, moment);
   if (rebuilt !== null) printRebuilt(rebuilt, flags);
   else if (flags.whatIf === true)
     printOutcomes(withProgress(flags.for, (options) => tryOthers(timeline, path, worst, options)));
@@ -115,6 +120,15 @@ export function explainCluster(
   if (!isTold) printDaemons(timeline);
   printEarlier(timeline, earlier);
   printReading(timeline);
+}
+
+/** Says that the first problem is older than the time asked about. Unknown lines may show a newer one, so this is no all-clear. */
+function openingOf(timeline: Timeline, problems: readonly Problem[], end: number): string {
+  const [first] = problems;
+  if (first === undefined || beganThen(timeline, first)) return "";
+  const age = `From ${formatDuration(end - lastOnset(timeline, first))} earlier: `;
+  const hasNew = [...problems, ...earlierIn(timeline)].some((one) => beganThen(timeline, one));
+  return hasNew ? age : `No known problem began in the last five minutes. ${age}`;
 }
 
 /** Problems that say no more than their cause does. */

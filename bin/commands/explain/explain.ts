@@ -3,6 +3,7 @@ import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { explainHost } from "../../../viz/analysis/explain/index.js";
 import {
+  askingAbout,
   chainOf,
   isImported,
   problemOfUnit,
@@ -38,7 +39,7 @@ import {
 } from "../import/real-logs.js";
 import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
-import { momentOf, printTime, timesIn } from "./moment.js";
+import { cutOf, momentOf, printTime } from "./moment.js";
 import { hostNamed, parsePlace, some, wrongArgument } from "./place.js";
 import { printHost, printSteps, printStory } from "./print.js";
 import { type Tester, testerOf, timeOption } from "./test-causes.js";
@@ -79,6 +80,7 @@ export function explainCommand(): Command {
 Examples:
   orrery explain run.orlog
   orrery explain logs/
+  orrery explain "logs/@2026-03-02 14:03 CET"
   orrery explain logs/ --what-if --save-scenario outage.yaml
   journalctl -o json -a --since -2h | orrery explain
   orrery explain run.orlog@10m
@@ -104,7 +106,7 @@ async function explain(
   let whole: LogHeader | undefined;
   const until = (header: LogHeader): number => {
     whole = header;
-    return timesIn(header, place)[0];
+    return cutOf(header, place);
   };
   const real =
     service === null
@@ -116,19 +118,21 @@ async function explain(
     place.time === null
       ? null
       : (whole ?? (service ?? real)?.header ?? (isLog ? headerOf(path) : null));
-  const at = place.time === null ? null : timesIn(header, place)[0];
+  const at = place.time === null ? null : cutOf(header, place);
   const moment =
     header?.origin.program === "import" ? momentOf(header, place, real?.unusual) : null;
+  const asked = (read: LogHeader): LogHeader =>
+    moment === null || at === null ? read : askingAbout(read, at - moment.afterEnd);
   const { timeline, cut } =
     service !== null
       ? { timeline: service.timeline(at, seq), cut: null }
       : real !== null
         ? {
-            timeline: Timeline.of(real.header, upTo(real.records, real.unusual ? null : at)),
+            timeline: Timeline.of(asked(real.header), upTo(real.records, real.unusual ? null : at)),
             cut: null,
           }
         : isLog
-          ? readLog(path, at)
+          ? readLog(path, at, asked)
           : { timeline: await runScenario(path, at, options), cut: null };
   const isWhole = seq === null && target === undefined;
   if (options.saveScenario !== undefined && !(isImported(timeline) && isWhole)) {
@@ -227,13 +231,14 @@ function refuseScenarioOptions(command: Command): void {
 function readLog(
   path: string,
   until: number | null,
+  asked: (header: LogHeader) => LogHeader,
 ): { readonly timeline: Timeline; readonly cut: string | null } {
   if (until === null) {
     const { timeline } = readTimeline(path);
     return { timeline, cut: cutShort(timeline) };
   }
   const reader = openLogFile(path);
-  const timeline = new Timeline(reader.header);
+  const timeline = new Timeline(asked(reader.header));
   let hasLater = false;
   for (const record of reader.records()) {
     hasLater ||= record.at > until;

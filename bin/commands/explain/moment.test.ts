@@ -57,3 +57,91 @@ test("a saved import gives a burst its whole length", async () => {
   expect(out).toContain("(20 times in 19 m");
   expect(out).toContain("counts may include later lines");
 });
+
+const kill = (name: string): string =>
+  `kernel: Out of memory: Killed process 7 (${name}) total-vm:1kB`;
+const failure = "systemd[1]: shop.service: Failed with result 'exit-code'.";
+const kills = file(
+  "app@1.log",
+  [
+    line("03T08:00:00", kill("java")),
+    line("03T20:00:00", failure),
+    line("04T14:03:27.481220", kill("postgres")),
+    line("04T14:04:00", kill("redis")),
+  ].join(""),
+);
+
+test.each([
+  ["14:03", "14:03:00"],
+  ["14:03:27", "14:03:27"],
+  ["2:03pm", "14:03:00"],
+  ["2:03:27 PM", "14:03:27"],
+  ["13:03 UTC", "14:03:00"],
+  ["23:03+10:00", "14:03:00"],
+  ["2025-03-04T14:03", "14:03:00"],
+  ["2025-03-04 14:03", "14:03:00"],
+  ["2025-03-04T13:03:27Z", "14:03:27"],
+  ["2025-03-04T14:03:27.481220+01:00", "14:03:27"],
+  ["2025-03-04 14:03:27,481", "14:03:27"],
+  ["2025-03-04 13:03:27.481220123 +0000 UTC", "14:03:27"],
+  ["2025-03-04 14:03:27 UTC+1", "14:03:27"],
+  ["2025/03/04 14:03:27", "14:03:27"],
+  ["Mar  4 14:03:27", "14:03:27"],
+  ["Tue 2025-03-04 14:03:27 CET", "14:03:27"],
+  ["Tue Mar  4 08:03:27 EST 2025", "14:03:27"],
+  ["Tue, 04 Mar 2025 13:03:27 GMT", "14:03:27"],
+  ["[04/Mar/2025:14:03:27 +0100]", "14:03:27"],
+  ["Mar 4, 2025 @ 14:03:27.481", "14:03:27"],
+  ["March 4th at 2:03 p.m.", "14:03:00"],
+  ["E0304 14:03:27.481220", "14:03:27"],
+  ["03-04 14:03:27", "14:03:27"],
+  ["04.03.2025 14:03", "14:03:00"],
+  ["20250304T130327Z", "14:03:27"],
+  ["1741093407", "14:03:27"],
+  ["1741093407481", "14:03:27"],
+])("@%s is %s, and the answer begins with what happened then", async (typed, time) => {
+  const out = await explain(`${kills}@${typed}`);
+  expect(out).toContain(`as of 2025-03-04 ${time} UTC+1`);
+  expect(out.split("\n")[0]).toMatch(/^billing-7 .* killed postgres/);
+  expect(out).not.toContain("redis");
+});
+
+test.each([
+  ["2025-02-30T14:03", "no such date"],
+  ["14:63", "no such time of day"],
+  ["14:03am", "no such time of day"],
+  ["03/04/2025 14:03", 'date "03/04/2025" is unknown or ambiguous'],
+  ["yesterday 14:03", 'date "yesterday"'],
+  ["14:03 IST", 'zone "IST"'],
+  ["2025-03-04", "Give a time of day"],
+  ["Mar 1 14:03", "begins later, at 2025-03-03 08:00:00"],
+])("@%s is refused with its cause", async (typed, cause) => {
+  expect((await inProcess("explain", `${kills}@${typed}`)).err).toContain(cause);
+});
+
+test("a bare number counts from the first line, and the answer says so", async () => {
+  expect(await explain(`${kills}@1404`)).toContain(
+    "08:23:24 UTC+1 (23 m 24 s after the first line)",
+  );
+});
+
+test("at a calm time, the headline says how old a lasting problem is", async () => {
+  expect(await explain(`${kills}@10:00`)).toMatch(/^No known problem began .* From 14 h .*shop/);
+});
+
+test("a crash after hours of silence belongs to the time of the next boot", async () => {
+  const boots = ["03T02", "03T06", "04T09"].flatMap((hour) => [
+    line(`${hour}:00:00`, "kernel: Linux version 6.6.21 (a@example.org) #1 SMP"),
+    line(`${hour}:00:09`, "systemd[1]: Reached target Multi-User System."),
+    line(`${hour}:17:00`, "cron[3]: tick"),
+  ]);
+  const out = await explain(`${file("boots.log", boots.join(""))}@09:02`);
+  expect(out).toMatch(/^billing-7 went down/);
+  expect(out).toContain("03-03 06:17:00 !");
+});
+
+test("a line without a time is not given the date of its file", async () => {
+  const out = await explain(file("pasted.log", `${kill("java")}\n`));
+  expect(out).toContain("--:--:-- !");
+  expect(out).not.toMatch(/\d\d:\d\d:\d\d/);
+});

@@ -11,13 +11,17 @@ import {
   printable,
   shortened,
 } from "../../../core/view/index.js";
-import { clockOf, timesMeant } from "../../../viz/analysis/timeline/index.js";
+import { clockOf, type TimesMeant, timesMeant } from "../../../viz/analysis/timeline/index.js";
 import { type Place, wrongArgument } from "./place.js";
 
 /** The time in real logs that an answer is about. */
 export interface Moment {
   /** With its date and zone. */
   readonly time: string;
+  /** Set if a minute was asked for, all of whose lines count. */
+  readonly isWholeMinute?: true;
+  /** Set if it was given as a time after the first line. */
+  readonly afterStart?: Micros;
   /** The other dates on which the logs have that time of day, latest first. */
   readonly otherDays: readonly string[];
   /** How long before it the logs end; 0 if they reach it. */
@@ -37,48 +41,63 @@ const endOf = ({ origin }: LogHeader): Micros =>
     0,
   );
 
-/** The times that a place may mean, latest first. In real logs and that of an update service, `@03:11:58` is a time of day. */
-export function timesIn(header: LogHeader | null, place: Place): [Micros, ...Micros[]] {
-  const { path, at, time } = place;
-  const isWall = header !== null && (header.origin.program === "import" || isServiceLog(header));
-  const parsed = isWall ? clockOf(header).parse(time ?? "") : null;
-  const first = parsed ?? at;
-  if (first === null || first < 0) {
-    const example = isWall ? `${clockOf(header).date(0).slice(0, 10)}T23:59` : "1:30:00";
-    const expected = `a time in the log, such as 10m or ${example}`;
-    return wrongArgument(path, `the time ${time}`, expected, "");
+/** The times that a place may mean. In real logs and that of an update service, `@03:11:58` is a time of day. */
+function timesIn(header: LogHeader | null, { path, at, time }: Place): TimesMeant {
+  const found = time ? `the time ${printable(time)}` : "no time after the @";
+  const elapsed: TimesMeant | null = at === null ? null : { times: [at], unit: null };
+  if (header === null || !(header.origin.program === "import" || isServiceLog(header)))
+    return elapsed ?? wrongArgument(path, found, "a time such as 12.5s, 10m or 1:30:00", "");
+  const expected = `a time in the log, such as 10m or ${clockOf(header).date(0).slice(0, 10)}T23:59`;
+  const meant = timesMeant(header, time ?? "", endOf(header) + LATE_MAX);
+  if ("reason" in meant) {
+    // 45:00 is no time of day, but is 45 minutes.
+    if (elapsed !== null && /^\d\d:/.test(time ?? "")) return elapsed;
+    return wrongArgument(path, found, expected, printable(meant.reason));
   }
-  if (!isWall) return [first];
-  const [last = first, ...earlier] = timesMeant(
-    header,
-    time ?? "",
-    endOf(header) + LATE_MAX,
-  ).reverse();
-  return [last, ...earlier];
+  if (lastInstantOf(meant) >= 0) return meant;
+  return wrongArgument(path, found, expected, `The log begins later, at ${fullTime(header, 0)}.`);
+}
+
+const lastInstantOf = ({ times, unit }: TimesMeant): Micros => times[0] + (unit ?? 1) - 1;
+
+/** Up to when a log is read. People name the minute in which something happened, so in real logs a time includes its last unit. */
+export function cutOf(header: LogHeader | null, place: Place): Micros {
+  const meant = timesIn(header, place);
+  return header?.origin.program === "import" ? lastInstantOf(meant) : Math.max(0, meant.times[0]);
+}
+
+function fullTime(header: LogHeader, at: Micros): string {
+  const clock = clockOf(header);
+  const timeOfDay = clock.format(at).replace(/^\S+ |\.000$/, "");
+  return clock.date(at).replace(" ", ` ${timeOfDay} `);
 }
 
 /** @param whole - the header of all lines, also the later ones */
 export function momentOf(whole: LogHeader, place: Place, unusual: Imported["unusual"]): Moment {
-  const [at, ...others] = timesIn(whole, place);
-  const clock = clockOf(whole);
-  const timeOfDay = clock.format(at).replace(/^\S+ |\.000$/, "");
+  const { times, unit } = timesIn(whole, place);
+  const [at, ...others] = times;
   return {
-    time: clock.date(at).replace(" ", ` ${timeOfDay} `),
-    otherDays: others.map((other) => clock.date(other).slice(0, 10)),
+    time: fullTime(whole, at),
+    ...(unit === MINUTE && { isWholeMinute: true }),
+    ...(unit === null && { afterStart: at }),
+    otherDays: others.map((other) => clockOf(whole).date(other).slice(0, 10)),
     afterEnd: Math.max(0, at - endOf(whole)),
     unusual: unusual ?? null,
   };
 }
 
 /** Prints which time was taken. */
-export function printTime({ time, otherDays, afterEnd }: Moment): void {
+export function printTime({ time, otherDays, afterEnd, afterStart, isWholeMinute }: Moment): void {
+  const elapsed =
+    afterStart === undefined ? "" : ` (${formatDuration(afterStart)} after the first line)`;
+  const minute = isWholeMinute ? ", to the end of that minute" : "";
   const late =
     afterEnd === 0
-      ? ", which counts as the end of the logs"
+      ? `${minute}, which counts as the end of the logs`
       : `, ${formatDuration(afterEnd)} after the last line`;
-  console.log(`\nas of ${time}${late}`);
+  console.log(`\nas of ${time}${elapsed}${late}`);
   if (otherDays.length === 0) return;
-  const example = `@${otherDays[0]}T${time.split(" ")[1]}`;
+  const example = `@${otherDays[0]}T${time.split(" ")[1]?.slice(0, isWholeMinute ? 5 : undefined)}`;
   console.log(`  the logs also have that time on ${listNames(otherDays)}: ask with ${example}`);
 }
 

@@ -16,12 +16,24 @@ export function parsePlace(address: string): Place {
   const [, file = "", seq = ""] = /^(.+)#(\d+)$/.exec(address) ?? [];
   if (file !== "" && !existsSync(address))
     return { path: file, at: null, time: null, seq: Number(seq) };
-  const [, path = "", time = ""] = /^(.+?)#?@((?:\d{4}-\d\d-)?[\w.:µ]+)$/.exec(address) ?? [];
-  if (path === "" || existsSync(address)) return { path: address, at: null, time: null, seq: null };
-  const at = parseTime(time);
-  // Only the log knows the time of a date.
-  if (at !== null || time.includes("-")) return { path, at, time, seq: null };
-  return wrongArgument(address, `the time ${time}`, "a time such as 12.5s, 10m or 1:30:00", "");
+  const split = existsSync(address) ? undefined : splitAtTime(address);
+  if (split === undefined) return { path: address, at: null, time: null, seq: null };
+  return { ...split, at: parseTime(split.time), seq: null };
+}
+
+/** Names of files and pasted times may both have an `@`. */
+function splitAtTime(
+  address: string,
+): { readonly path: string; readonly time: string } | undefined {
+  const splits = [...address.matchAll(/(?<=.)#?@/g)].map(({ 0: mark, index }) => ({
+    path: address.slice(0, index),
+    time: address.slice(index + mark.length).trim(),
+  }));
+  return (
+    splits.findLast(({ path }) => path === "-" || existsSync(path)) ??
+    // A shipped scenario is no file.
+    splits.findLast(({ time }) => /^\w+$|^\d[^/]*:\d\d/.test(time) || parseTime(time) !== null)
+  );
 }
 
 export function hostNamed(target: string, names: readonly string[]): string {

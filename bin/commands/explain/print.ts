@@ -1,17 +1,20 @@
+import type { Micros } from "../../../core/kernel/index.js";
 import { printable, shortened } from "../../../core/view/index.js";
 import { type Explanation, sentenceOf } from "../../../viz/analysis/explain/index.js";
 import {
   claimText,
   daemonSteps,
   earlierSentences,
+  hasAssumedTimes,
   isImported,
   lineText,
   readingOf,
   remarksOf,
   type Story,
   type StoryStep,
+  sourceOf,
 } from "../../../viz/analysis/incident/index.js";
-import { clockOf, type Timeline } from "../../../viz/analysis/timeline/index.js";
+import { clockOf, factAt, type Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type Moment, printMoment } from "./moment.js";
 
 /** A moment follows the first sentence, because a long story would push it off the screen. */
@@ -20,10 +23,9 @@ export function printStory(timeline: Timeline, story: Story, moment?: Moment): v
   console.log(`${printable(sentence)}.`);
   if (moment !== undefined) printMoment(timeline.header, moment);
   if (lines.length > 0) console.log("");
-  const clock = clockOf(timeline.header);
   for (const line of lines) {
-    const text = lineText(line, (at) => clock.format(at));
-    console.log(printable(`${clock.format(line.from).padStart(14)} " ${text}`));
+    const text = lineText(line, (at) => timeIn(timeline, line.file, at));
+    console.log(printable(`${timeIn(timeline, line.file, line.from).padStart(14)} " ${text}`));
   }
   // The lines above are the whole story of a complaint.
   const isTold = steps.every(
@@ -38,6 +40,10 @@ export function printStory(timeline: Timeline, story: Story, moment?: Moment): v
   }
   for (const remark of remarksOf(story)) console.log(`  ${printable(remark)}`);
 }
+
+/** An assumed time would pass for the line's own. */
+const timeIn = (timeline: Timeline, file: string, at: Micros): string =>
+  hasAssumedTimes(timeline, file) ? "--:--:--" : clockOf(timeline.header).format(at);
 
 /** The end of an outage as a last step; nothing if it lasts, or if the problem is no outage. */
 function endOf(timeline: Timeline, problem: Story["problem"]): StoryStep[] {
@@ -72,14 +78,16 @@ export function printReading(timeline: Timeline): void {
 const QUOTE_MAX = 160;
 
 export function printSteps(timeline: Timeline, steps: readonly StoryStep[]): void {
-  const clock = clockOf(timeline.header);
   const width = Math.max(...steps.map(({ seq }) => String(seq).length + 1));
   for (const step of steps) {
     const { seq, at, role, source } = step;
     const mark = { origin: ">", step: " ", loss: "!" }[role];
     const number = isImported(timeline) ? "" : ` ${`#${seq}`.padStart(width)}`;
     const claim = printable(claimText(step));
-    console.log(`${clock.format(at).padStart(14)}${number} ${mark} ${claim}`);
+    const line =
+      source ??
+      (isImported(timeline) && step.index >= 0 ? sourceOf(factAt(timeline, step.index)) : null);
+    console.log(`${timeIn(timeline, line?.file ?? "", at).padStart(14)}${number} ${mark} ${claim}`);
     if (source === undefined) continue;
     const quote = shortened(source.text, QUOTE_MAX);
     console.log(printable(`${" ".repeat(19)}${source.file}:${source.line}  ${quote}`));

@@ -9,7 +9,7 @@ import type {
 } from "../../../adapters/explain/import/index.js";
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
-import { counted, printable } from "../../../core/view/index.js";
+import { counted, offsetOfZone, printable } from "../../../core/view/index.js";
 import { accept, collect, refuse } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
@@ -129,7 +129,7 @@ async function read(
       ),
     );
   }
-  const { importLogs, offsetOfZone, readTables, TooLarge } = await import(
+  const { importLogs, readTables, TooLarge } = await import(
     "../../../adapters/explain/import/index.js"
   );
   const { year, zone, messages = [] } = flags;

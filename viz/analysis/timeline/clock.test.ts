@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { SECOND } from "../../../core/kernel/index.js";
 import { clockOf } from "./clock.js";
+import { timesMeant } from "./times-meant.js";
 
 const zone = process.env.TZ;
 beforeAll(() => {
@@ -22,9 +23,11 @@ test("a recording shows the local time of day, a run the time since it began", (
 });
 
 test("a time of day goes to the moment that the screen shows with it, @ to the time since the beginning", () => {
-  expect(recording.parse("01:47:00.25")).toBe(90 * SECOND);
-  expect(recording.parse("@1:30")).toBe(90 * SECOND);
+  const read = (text: string) =>
+    timesMeant({ orrery: 1, kind: "recording", origin: { started } }, text, 0);
+  expect(read("01:47:00.25")).toMatchObject({ times: [90 * SECOND] });
+  expect(read("@1:30")).toMatchObject({ times: [90 * SECOND] });
   // The log began within this minute.
-  expect(recording.parse("01:45")).toBe(0);
-  expect(recording.parse("noon")).toBeNull();
+  expect(read("01:45")).toEqual({ times: [-30.25 * SECOND], unit: 60 * SECOND });
+  expect(read("noon")).toHaveProperty("reason");
 });

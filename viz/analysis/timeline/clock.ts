@@ -1,14 +1,7 @@
-import { DAY, type LogHeader, type Micros, SECOND } from "../../../core/kernel/index.js";
-import {
-  fieldsOf,
-  formatTime,
-  isServiceLog,
-  listOf,
-  numberOf,
-  parseTime,
-} from "../../../core/view/index.js";
+import { DAY, type LogHeader, MINUTE, type Micros } from "../../../core/kernel/index.js";
+import { fieldsOf, formatTime, isServiceLog, listOf, numberOf } from "../../../core/view/index.js";
 
-/** How the times of a log are written and read. */
+/** How the times of a log are written. */
 export interface Clock {
   /** True if the log says when it began, so that times are those of the reader's wall clock. */
   readonly isWall: boolean;
@@ -16,14 +9,9 @@ export interface Clock {
   format(at: Micros): string;
   /** The date and zone, such as `2026-12-24 UTC+1`; "" unless `isWall`. */
   date(at: Micros): string;
-  /**
-   * Reads a time, such as `12.5s`, `@1m30s` or `1:02:03`, as time of the log. If `isWall`, `14:03:12` without `@`
-   * is the first such time of day in the log, and `2026-12-24T14:03` names the day too. Returns null for anything else.
-   */
-  parse(text: string): Micros | null;
+  /** How far its zone is ahead of UTC; 0 unless `isWall`. */
+  offsetAt(at: Micros): Micros;
 }
-
-const TIME_OF_DAY = /^\d{1,2}:\d\d(:\d\d(\.\d+)?)?$/;
 
 const clocks = new WeakMap<LogHeader, Clock>();
 
@@ -34,19 +22,6 @@ export function clockOf(header: LogHeader): Clock {
   return known;
 }
 
-/** The times that a text may mean, earliest first: a time of day has one on each day up to `end`. None if it is no time. */
-export function timesMeant(header: LogHeader, text: string, end: Micros): Micros[] {
-  const clock = clockOf(header);
-  const first = clock.parse(text);
-  if (first === null) return [];
-  const times = [first];
-  if (!clock.isWall || !TIME_OF_DAY.test(text)) return times;
-  // On the first day, the time may have been rounded up to the first line.
-  const dated = `${clock.date(first).slice(0, 10)}T${text.replace(/^\d:/, "0$&")}`;
-  for (let next = (clock.parse(dated) ?? first) + DAY; next <= end; next += DAY) times.push(next);
-  return times;
-}
-
 function createClock(header: LogHeader): Clock {
   const { kind, origin } = header;
   const started = typeof origin.started === "string" ? Date.parse(origin.started) : Number.NaN;
@@ -55,7 +30,7 @@ function createClock(header: LogHeader): Clock {
       isWall: false,
       format: formatTime,
       date: () => "",
-      parse: (text) => parseTime(text.replace(/^@/, "")),
+      offsetAt: () => 0,
     };
   }
   const zoneAt = (at: Micros): number =>
@@ -71,27 +46,8 @@ function createClock(header: LogHeader): Clock {
     isWall: true,
     format: (at) => (isDated ? dayAndTime(dateAt(at)) : timeOfDay(dateAt(at))),
     date: (at) => dateText(dateAt(at), zoneAt(at)),
-    parse(text) {
-      const dated = /^@?(\d{4}-\d\d-\d\dT[\d:.]+)$/.exec(text)?.[1];
-      if (dated !== undefined) {
-        const inUtc = (Date.parse(`${dated}Z`) - started) * 1_000;
-        return Number.isNaN(inUtc) ? null : inUtc - zoneAt(inUtc) * 60 * SECOND;
-      }
-      if (!TIME_OF_DAY.test(text)) return parseTime(text.replace(/^@/, ""));
-      const [hours = 0, minutes = 0, seconds = 0] = text.split(":").map(Number);
-      if (hours > 23 || minutes > 59 || seconds >= 60) return null;
-      const wanted = ((hours * 60 + minutes) * 60 + seconds) * SECOND;
-      const after = (((wanted - sinceMidnight(dateAt(0))) % DAY) + DAY) % DAY;
-      // A log that began at 14:03:12.5 also began at 14:03.
-      const precision = text.includes(".") ? 0 : (seconds === 0 ? 60 : 1) * SECOND;
-      return DAY - after < precision ? 0 : after;
-    },
+    offsetAt: (at) => zoneAt(at) * MINUTE,
   };
-}
-
-function sinceMidnight(date: Date): Micros {
-  const seconds = (date.getUTCHours() * 60 + date.getUTCMinutes()) * 60 + date.getUTCSeconds();
-  return seconds * SECOND + date.getUTCMilliseconds() * 1_000;
 }
 
 function timeOfDay(date: Date): string {

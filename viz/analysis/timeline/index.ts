@@ -25,7 +25,7 @@ export {
   type UnitSpan,
   type VersionSpan,
 } from "./chronicle.js";
-export { type Clock, clockOf, timesMeant } from "./clock.js";
+export { type Clock, clockOf } from "./clock.js";
 export { cutShort } from "./cut-short.js";
 export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
@@ -60,4 +60,5 @@ export { StoredRecords, type TimelineIndex } from "./stored-records.js";
 export { type Subject, subjectsOf } from "./subjects.js";
 export { runWithin } from "./time-limit.js";
 export { Timeline } from "./timeline.js";
+export { type TimesMeant, timesMeant } from "./times-meant.js";
 export { isPowerUnknown } from "./unrecorded.js";

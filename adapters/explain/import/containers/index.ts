@@ -9,7 +9,6 @@ export { type Listed, type ListedNode, type ListedPod, listedOf } from "./object
 export { isGeneralName, isNameOfContent, type Place, placeOf } from "./place.js";
 export {
   nearestYear,
-  offsetOfZone,
   unixStamp,
   yearOf,
   zoneText,

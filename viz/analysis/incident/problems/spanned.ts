@@ -9,6 +9,7 @@ import {
   type Predicate,
 } from "../../../../core/view/index.js";
 import type { Span, Timeline } from "../../timeline/index.js";
+import { askedTime } from "../real/asked-time.js";
 import type { Question } from "../rules/question.js";
 import { merged } from "./outages.js";
 import type { Problem, ProblemKind } from "./problem.js";
@@ -46,7 +47,7 @@ export function forHowLong({ duration }: Timeline, spans: readonly Span[]): stri
 export const extentOf = (timeline: Timeline, spans: readonly Span[]): string =>
   `${forHowLong(timeline, spans)}${spans.length === 1 ? "" : `, ${spans.length} times`}`;
 
-/** One problem for all times in which something was lost. Its questions are about the longest, and by default about `names`. */
+/** One problem for all times in which something was lost. Its questions are about the longest, or the last before an asked time, and by default about `names`. */
 export function spanned(
   timeline: Timeline,
   kind: ProblemKind,
@@ -61,7 +62,8 @@ export function spanned(
   const length = ({ from, to }: Span) => (to ?? timeline.duration) - from;
   const longest = spans.reduce((best, span) => (length(span) > length(best) ? span : best));
   // Of many short ones that are alike, the first says most.
-  const main = length(longest) > LONGER * length(first) ? longest : first;
+  const typical = length(longest) > LONGER * length(first) ? longest : first;
+  const main = askedTime(timeline) === null ? typical : last;
   const index = beginningAt(timeline, main.from);
   return [
     {

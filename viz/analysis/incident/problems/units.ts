@@ -9,6 +9,7 @@ import {
   type Span,
   type Timeline,
 } from "../../timeline/index.js";
+import { askedTime } from "../real/asked-time.js";
 import { changeAt } from "../real/changes.js";
 import { isRecent } from "../real/host-facts.js";
 import { isVital } from "../real/host-units.js";
@@ -322,7 +323,9 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
     const down = `${unit} was down on ${listNames(hosts)}`;
     const [problem] = spanned(timeline, kind, [unit], down, spans);
     const length = (loop: Loop) => lengthOf({ spans: loop.lapses }, timeline.duration);
-    const [main, ...others] = loops.sort((a, b) => length(b) - length(a));
+    const [main, ...others] = loops.sort((a, b) =>
+      askedTime(timeline) === null ? length(b) - length(a) : b.from - a.from,
+    );
     if (problem === undefined || main === undefined) return [];
     const alike = others.filter((loop) => loop.host !== main.host && overlap(loop, main));
     const asks = [main, ...alike].slice(0, ASKS_MAX).map(

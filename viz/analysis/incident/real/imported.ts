@@ -1,4 +1,4 @@
-import { fieldsOf, numberOf, textOf, textsOf } from "../../../../core/view/index.js";
+import { fieldsOf, listOf, numberOf, textOf, textsOf } from "../../../../core/view/index.js";
 import type { LoggedFact, Timeline } from "../../timeline/index.js";
 
 /** The line of a real log that a fact was read from. */
@@ -35,3 +35,9 @@ export function readingOf(timeline: Timeline): Reading | null {
   const [lines, understood] = [numberOf(origin, "lines"), numberOf(origin, "understood")];
   return { lines, understood, assumed: textsOf(origin, "assumed") };
 }
+
+/** Whether the lines of a file have no times of day, so that the import gave them some. */
+export const hasAssumedTimes = ({ header }: Timeline, file: string): boolean =>
+  listOf(header.origin, "files")
+    .map(fieldsOf)
+    .some((one) => one.file === file && one.hasAssumedTimes === true);

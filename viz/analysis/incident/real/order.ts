@@ -2,6 +2,7 @@ import { HOUR, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { formatDuration } from "../../../../core/view/index.js";
 import type { Timeline } from "../../timeline/index.js";
 import type { Problem } from "../problems/problem.js";
+import { askedTime, beganThen, lastOnset } from "./asked-time.js";
 import { changeOf } from "./changes.js";
 import { type Complaint, complaintsOf, VITAL } from "./complaints.js";
 import { logOf, RECENT_MAX } from "./host-facts.js";
@@ -27,9 +28,12 @@ export function isEarlierProblem(timeline: Timeline, problem: Problem): boolean 
 }
 
 /** How long the logs of its hosts go on after a problem. */
-function timeSince(timeline: Timeline, { to, asks = [] }: Problem): Micros {
+function timeSince(timeline: Timeline, problem: Problem): Micros {
+  const { to, asks = [] } = problem;
+  if (to === null) return 0;
+  const last = askedTime(timeline) === null ? to : Math.max(to, lastOnset(timeline, problem));
   const ends = asks.flatMap(({ hosts }) => hosts.map((host) => logOf(timeline, host).to));
-  return to === null ? 0 : (ends.length > 0 ? Math.max(...ends) : timeline.duration) - to;
+  return (ends.length > 0 ? Math.max(...ends) : timeline.duration) - last;
 }
 
 /** When the latest fault began that surely lasts; 0 if there is none. */
@@ -76,7 +80,15 @@ export function inOrderOfCourses(timeline: Timeline, byHarm: readonly Problem[])
     .sort((a, b) => Number(a.to !== null) - Number(b.to !== null));
   const sorted = [...new Set([...outages, ...news, ...byHarm])];
   const ranks = sorted.map(rankOf);
-  return Object.values(RANKS).flatMap((rank) => sorted.filter((_, i) => ranks[i] === rank));
+  const ranked = Object.values(RANKS).flatMap((rank) => sorted.filter((_, i) => ranks[i] === rank));
+  return [...new Set([...ranked.filter((one) => leadsAskedTime(timeline, one)), ...ranked])];
+}
+
+/** Busy logs have a new vague complaint at any time, which must not displace an outage. */
+function leadsAskedTime(timeline: Timeline, problem: Problem): boolean {
+  if (!beganThen(timeline, problem)) return false;
+  const complaint = complaintBehind(timeline, problem);
+  return complaint === undefined || !isVague(complaint);
 }
 
 /** Kinds whose end is a recovery. That of the others is only their last line. */

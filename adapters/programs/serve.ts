@@ -73,6 +73,12 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
   }
   let run: Run | null = null;
   port.on("message", async (request: ProgramRequest) => {
+    if (request.kind === "load" && request.program?.engine !== undefined) {
+      const { engine } =
+        parts.find((part) => part.engine?.runs(request.path, request.program)) ?? {};
+      const error = engine?.whyNotHere?.() ?? null;
+      return reply(error === null ? { acts: [] } : { acts: [], error });
+    }
     if (request.kind === "load") {
       forgetSources();
       const failure = await new Modules(request.path, null).link().then(() => null, String);

@@ -1,6 +1,6 @@
 /**
  * The runtime of users' programs, and the entry of its thread. It runs unchanged programs as processes of simulated hosts.
- * `node` and `go` are the engines. They share `runtime`, `files`, `net`, `linux` and `client`.
+ * `node`, `go` and `native` are the engines. They share `runtime`, `files`, `net`, `linux` and `client`.
  * No other folder imports it, because it replaces globals.
  */
 import { workerData } from "node:worker_threads";

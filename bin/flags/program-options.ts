@@ -76,7 +76,7 @@ const optionsOfProgram = (): Option[] => [
 /** @param conflicts - options that cannot be used with `--program` */
 export function addProgramOptions(command: Command, conflicts: string[] = []): Command {
   const about =
-    "in place of a scenario: run this JavaScript file or Go package on the hosts app-1 to app-3, beside three etcd members. If repeated, each program has hosts named after its file";
+    "in place of a scenario: run this JavaScript file, Go package or executable on the hosts app-1 to app-3, beside three etcd members. If repeated, each program has hosts named after its file";
   addServerOptions(command).addOption(
     new Option("--program <file>", about).argParser(append).conflicts(conflicts),
   );

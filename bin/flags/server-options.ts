@@ -36,7 +36,7 @@ export function addServerOptions(command: Command): Command {
   return command
     .option(
       "--procfile <file>",
-      "in place of a scenario: run each line of this Procfile, in Go or Node, on a host of its own",
+      "in place of a scenario: run each line of this Procfile on a host of its own",
     )
     .option(
       "--ports <list>",

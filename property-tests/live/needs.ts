@@ -3,7 +3,16 @@ import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 import { postgresFolder } from "./postgres-server.js";
 
 type Needs =
-  "etcd" | "lab" | "namespaces" | "postgres" | "pgbouncer" | "kubernetes" | "tmux" | "go";
+  | "etcd"
+  | "lab"
+  | "namespaces"
+  | "postgres"
+  | "pgbouncer"
+  | "kubernetes"
+  | "tmux"
+  | "go"
+  | "cc"
+  | "databases";
 
 /**
  * The reason why a live test cannot run here, in one line; null if it can. With ORRERY_WITNESS_REQUIRED=1,
@@ -22,11 +31,20 @@ function missing(needs: Needs): string | null {
   if (needs === "kubernetes") return whyNoKubernetes();
   if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
   if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
+  if (needs === "cc") return whyNoNative("cc");
+  if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (needs === "tmux") return hasProgram(needs) ? null : "tmux is not installed";
   if (needs === "postgres") return whyNoQueue();
   if (!hasProgram("etcd")) return "etcd is not installed";
   if (needs === "namespaces") return process.getuid?.() === 0 ? null : "namespaces need root";
   return needs === "lab" ? whyNoLab() : null;
+}
+
+function whyNoNative(...programs: string[]): string | null {
+  if (process.platform !== "linux" || process.arch !== "x64")
+    return "native programs need Linux on amd64";
+  const lacking = programs.find((program) => !hasProgram(program));
+  return lacking === undefined ? null : `${lacking} is not installed`;
 }
 
 function whyNoQueue(): string | null {

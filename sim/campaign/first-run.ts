@@ -12,24 +12,36 @@ import type { Runner, RunTask } from "./runner.js";
 export function withFirstRun(seeds: Runner, local: Runner): Runner["run"] {
   const firstRuns = new Map<Scenario, Promise<RunVerdict>>();
   return async (task, signal) => {
-    if (task.scenario.workload === undefined) return seeds.run(task, signal);
+    if (task.scenario.workload === undefined) return unlessLimited(await seeds.run(task, signal));
     const isFirstSeed = !firstRuns.has(task.scenario);
     const pending = firstRuns.get(task.scenario) ?? local.run(firstRunOf(task), signal);
     firstRuns.set(task.scenario, pending);
     const { first, tested, events } = await pending;
     // Each further run with an endless loop would take many seconds.
-    if (first?.name === WORKS_WITHOUT_FAULTS || first?.name === "program-loop") {
+    if (
+      first?.name === WORKS_WITHOUT_FAULTS ||
+      first?.name === "program-loop" ||
+      first?.name === "program-limit"
+    ) {
       const doubts = { difference: null, untested: first.detail.split("\n") };
       return { ...verdictOf(task.seed, null), events, ...(tested && { tested }), doubts };
     }
     // A seed shows any other failure better, because a command can repeat it.
-    const verdict = await seeds.run(task, signal);
+    const verdict = unlessLimited(await seeds.run(task, signal));
     if (first === undefined || verdict.failed || !isFirstSeed) return verdict;
     return {
       ...verdict,
       doubts: { difference: null, untested: [`Even without faults, ${first.detail}`] },
     };
   };
+}
+
+/** A run in which a program has reached a limit of the simulation proves nothing, and blames nobody. */
+export function unlessLimited(verdict: RunVerdict): RunVerdict {
+  const { seed, first, events, tested } = verdict;
+  if (first?.name !== "program-limit") return verdict;
+  const doubts = { difference: null, untested: [first.detail], limitedSeed: seed };
+  return { ...verdictOf(seed, null), events, ...(tested && { tested }), doubts };
 }
 
 function firstRunOf({ scenario, seed, invariants }: RunTask): RunTask {

@@ -5,6 +5,7 @@
 import { type FaultPlan, faultPlan, isFileCall, type Scenario } from "../scenario/index.js";
 import type { Broken } from "./broken.js";
 import type { NumberedPoint } from "./evidence.js";
+import { unlessLimited } from "./first-run.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner } from "./runner.js";
 import type { Tally } from "./tally.js";
@@ -107,7 +108,7 @@ export async function runSweep(
   const isOver = (): boolean =>
     isDecided() || sweep.runs >= runsMax || Date.now() >= deadlineMs || signal?.aborted === true;
   const run = (plan: FaultPlan): Promise<RunVerdict> =>
-    runner.run({ ...subject, seed, plan, ends: "failure" });
+    runner.run({ ...subject, seed, plan, ends: "failure" }).then(unlessLimited);
   for (const { host, planOf } of targets) {
     if (isOver()) break;
     onSweep?.(sweep);
@@ -117,6 +118,7 @@ export async function runSweep(
       failures.push({ plan: listing, verdict: listed });
       continue;
     }
+    if (listed.doubts !== undefined) continue;
     sweep.unvisited.splice(sweep.unvisited.indexOf(host), 1);
     const known = new Set(sweep.points.map(keyOf));
     const points = (listed.points ?? [])
@@ -147,5 +149,5 @@ export async function runSweep(
 const keyOf = ({ point, isAcrossPages, frames }: NumberedPoint): string =>
   `${point} ${isAcrossPages} ${frames}`;
 
-const hasTested = ({ tested }: RunVerdict): boolean =>
-  tested?.faults[0]?.struck === 1 && tested.workload?.audited !== 0;
+const hasTested = ({ tested, doubts }: RunVerdict): boolean =>
+  doubts === undefined && tested?.faults[0]?.struck === 1 && tested.workload?.audited !== 0;

@@ -328,6 +328,8 @@ function sum<Field extends string, Row extends Readonly<Record<Field, number>>>(
 export interface ProgramDoubts {
   /** The first difference between two runs of the same seed; null if there is none. */
   readonly difference: string | null;
+  /** The seed in which a program has reached a limit of the simulation. */
+  readonly limitedSeed?: number;
   /** Programs that never run, or only crash. */
   readonly untested: readonly string[];
 }

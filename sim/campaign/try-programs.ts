@@ -1,12 +1,5 @@
 import { programNames } from "../../core/host/index.js";
-import {
-  createHash,
-  hashHex,
-  hashText,
-  type LogRecord,
-  type Micros,
-  SECOND,
-} from "../../core/kernel/index.js";
+import { createHash, hashHex, hashText, type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
 import { NO_FAULTS, runsGoTests } from "../scenario/index.js";
 import { strideOf } from "../simulation/index.js";
@@ -14,9 +7,9 @@ import { createSimulation, type RunOrigin } from "./run.js";
 import type { ProgramDoubts } from "./tested.js";
 import { factsFromThread, type KeptFacts } from "./whole-run.js";
 
-function factsOf(origin: RunOrigin, onProgress: () => void, until?: Micros): LogRecord[] {
-  const known = factsFromThread(origin, onProgress, until);
-  if (known !== null) return known;
+function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
+  const known = factsFromThread(origin, onProgress).facts;
+  if (known !== undefined) return known;
   const facts: LogRecord[] = [];
   const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
   const simulation = createSimulation(origin, { record });
@@ -54,6 +47,15 @@ function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): st
   ].join("\n");
 }
 
+function differenceInCalls(seed: number, call: string): string {
+  return [
+    `The program is not deterministic: two runs of seed ${seed} differ, first in this system call.`,
+    `  ${printable(call)}`,
+    "Look for the instructions rdrand and rdseed, which nothing can trap, or for a real file that has changed.",
+    "With ORRERY_NATIVE_TRACE=FILE and --workers 1, that file gets all calls of both runs.",
+  ].join("\n");
+}
+
 /** Returns the error that ended a process of the module last, if none of its processes said anything or exited well. */
 function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
   const units = new Set<string>();
@@ -84,10 +86,14 @@ export function tryPrograms(
   if (programs === undefined) return null;
   const facts = first?.facts ?? factsOf(origin, onProgress);
   // The repeat is not judged, because a property may remember the first run. So it goes on after a failure.
-  const again = factsOf(origin, onProgress, first?.endedAt).filter(
+  const repeat = factsFromThread(origin, onProgress, first);
+  const again = (repeat.facts ?? factsOf(origin, onProgress)).filter(
     ({ at }, i) => i < facts.length || at < (first?.endedAt ?? Infinity),
   );
-  const difference = differenceOf(origin.seed, facts, again);
+  const difference =
+    repeat.differentCall === undefined
+      ? differenceOf(origin.seed, facts, again)
+      : differenceInCalls(origin.seed, repeat.differentCall);
   // Servers and tests make no claims, and have judges of their own.
   const untried =
     origin.scenario.workload === undefined && !runsGoTests(origin.scenario) ? programs : [];

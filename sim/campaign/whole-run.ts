@@ -30,6 +30,8 @@ export interface WholeRun {
   readonly until?: Micros;
   /** Without `options`: the evidence is wanted in place of the facts. */
   readonly isInspected?: true;
+  /** Without `options`: those of an earlier run, with which its system calls are compared. */
+  readonly callHashes?: readonly number[] | undefined;
 }
 
 /** What the thread answers. */
@@ -38,6 +40,9 @@ export interface WholeRunResult {
   readonly facts?: LogRecord[];
   readonly evidence?: Evidence;
   readonly endedAt?: Micros;
+  readonly callHashes?: readonly number[] | undefined;
+  /** The first system call that differs from the earlier run. */
+  readonly differentCall?: string | undefined;
   /** The message of a `PropertyMistake`. */
   readonly mistake?: string;
   /** What properties wrote to the console. */
@@ -48,6 +53,8 @@ export interface WholeRunResult {
 export interface KeptFacts {
   readonly facts: LogRecord[];
   readonly endedAt: Micros;
+  /** One for each system call of a native program. */
+  readonly callHashes?: readonly number[] | undefined;
 }
 
 /** Scenarios with a run that gave no result. Each further attempt could cost seconds and a thread. */
@@ -67,13 +74,14 @@ function ask(task: WholeRun, onProgress: () => void): WholeRunResult {
   return {};
 }
 
-/** Returns the facts of a run, or null if the caller has to simulate it. */
+/** Returns the facts of a run, or none if the caller has to simulate it. @param first - the run that it repeats */
 export function factsFromThread(
   origin: RunOrigin,
   onProgress: () => void,
-  until: Micros = Infinity,
-): LogRecord[] | null {
-  return ask({ origin, options: null, until }, onProgress).facts ?? null;
+  first?: KeptFacts,
+): Pick<WholeRunResult, "facts" | "differentCall"> {
+  const { endedAt: until = Infinity, callHashes } = first ?? {};
+  return ask({ origin, options: null, until, callHashes }, onProgress);
 }
 
 /** The same with all that the report of a violation at `until` needs. */
@@ -101,11 +109,12 @@ export function verdictFromThread(
     verdict = null,
     facts,
     endedAt = 0,
+    callHashes,
     mistake,
     printed = "",
   } = ask({ origin, options }, onProgress);
   if (printed !== "") process.stderr.write(printed);
   if (mistake !== undefined) throw new PropertyMistake(mistake);
-  if (facts !== undefined) onFacts({ facts, endedAt });
+  if (facts !== undefined) onFacts({ facts, endedAt, callHashes });
   return verdict;
 }

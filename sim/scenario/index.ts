@@ -37,6 +37,7 @@ export {
   type Target,
   type TimelineEntry,
 } from "./actions/index.js";
+export { isExecutable } from "./executables.js";
 export { type FaultKind, faultRow, isFileCall, parametersOf } from "./fault-kinds/index.js";
 export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";
 export {

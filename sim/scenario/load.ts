@@ -13,6 +13,7 @@ import {
 import { basename, dirname, join, normalize, sep } from "node:path";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import type { TreeEntry } from "../../core/models/butane/index.js";
+import { digestOf, isBinary } from "./executables.js";
 import { parseScenario } from "./parse.js";
 import { GO_TESTS, type Scenario } from "./scenario.js";
 import { isShipped } from "./shipped.js";
@@ -74,8 +75,9 @@ function goFilesIn(path: string): string[] | null {
 export const isGoProgram = (path: string): boolean =>
   path.endsWith(".go") || goFilesIn(path) !== null;
 
-/** Reads the text by which a program is recognized: its file, or all files of its Go package. */
+/** Reads the text by which a program is recognized: its file, the hash of a binary, or all files of its Go package. */
 export function readProgram(path: string): Parsed<string> {
+  if (isBinary(path)) return { ok: true, value: digestOf(path), warnings: [] };
   const names = goFilesIn(path);
   if (names === null) return readText(path, "a program");
   if (names.length === 0) {
@@ -132,7 +134,7 @@ export function readIn(root: string): ReadFile {
   return Object.assign(inside(readBounded), {
     list: (relative: string) => listIn(root, relative),
     program: inside((path) => {
-      const text = goFilesIn(path) === null ? null : readProgram(path);
+      const text = goFilesIn(path) === null && !isBinary(path) ? null : readProgram(path);
       return text?.ok ? { ok: true, bytes: Buffer.from(text.value) } : readBounded(path);
     }),
   });

@@ -141,6 +141,8 @@ export interface PluginSpec {
   readonly module: string;
   /** SHA-256 of the module's text, in hex. It does not cover what the module imports. */
   readonly hash: string;
+  /** Of a program that runs as a real process of Linux. Go and Node are known by their files. */
+  readonly engine?: "native" | undefined;
   /** The sentences of its facts. Only logs have them. */
   readonly facts?: Readonly<Record<string, string>> | undefined;
 }

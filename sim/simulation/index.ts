@@ -17,6 +17,7 @@ export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
 export {
   IO_AT_LOAD,
   type ProgramAct,
+  type ProgramInvariant,
   type ProgramReply,
   type ProgramRequest,
   type ProgramSetup,

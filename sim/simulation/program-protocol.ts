@@ -1,7 +1,10 @@
 import type { MessagePort } from "node:worker_threads";
 import type { Packet } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { FaultPlan, Scenario } from "../scenario/index.js";
+import type { FaultPlan, PluginSpec, Scenario } from "../scenario/index.js";
+
+/** The invariants that only the runtime of programs can see violated. */
+export type ProgramInvariant = "program-io" | "program-loop" | "program-limit";
 
 /** What users' programs do to a simulation. */
 export type ProgramAct =
@@ -28,7 +31,7 @@ export type ProgramAct =
   | {
       readonly kind: "violation";
       readonly node: NodeIndex;
-      readonly invariant: "program-io" | "program-loop";
+      readonly invariant: ProgramInvariant;
       readonly detail: string;
     };
 
@@ -50,7 +53,7 @@ export interface ProgramSetup {
 
 export type ProgramRequest =
   /** Loads a program and what it imports, without running it. */
-  | { readonly kind: "load"; readonly path: string }
+  | { readonly kind: "load"; readonly path: string; readonly program?: PluginSpec }
   /** Executes a run that the caller does not follow. `campaign/whole-run.ts` defines the task and its result. */
   | { readonly kind: "whole-run"; readonly setup: ProgramSetup; readonly task: object }
   /** Continues the thread's run, or begins another one. */
@@ -75,7 +78,7 @@ export const UNCALLED_EXPORT =
 /** Begins the line that the runtime prints for such I/O, before the call and its place. A check repeats it. */
 export const IO_AT_LOAD = "while it loaded, a package tried I/O that is not simulated: ";
 
-/** The same for a call that a Go program got an error from. */
+/** The same for a call that a Go or native program got an error from. */
 export const REFUSED = "Orrery returned an error from a call that it does not simulate: ";
 
 /** Indexes of the numbers that both threads share. */

@@ -71,11 +71,18 @@ export async function loadProgram(
     }
   }
   const thread = programThread(null);
-  thread.post({ kind: "load", path: resolve(path) });
+  thread.post({ kind: "load", path: resolve(path), program: spec });
   const reply = thread.wait();
   if (typeof reply === "number" || reply.error === undefined) {
     notePath(spec, path);
     return null;
+  }
+  if (spec.engine === "native") {
+    return refusal(
+      `a native program, but ${reply.error}`,
+      "Linux 5.9 or later on amd64, with ptrace and executable memory files",
+      "Use such a machine or CI runner. Go and Node run everywhere, and `check --exec` runs any program in real time.",
+    );
   }
   const advice = /\.[cm]?tsx?$/.test(path)
     ? "For TypeScript, use Node 22.18 or later, or a loader: NODE_OPTIONS='--import tsx'."

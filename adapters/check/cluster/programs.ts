@@ -3,7 +3,7 @@ import { basename, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { programNames } from "../../../core/host/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import { isGoProgram, writeDuration } from "../../../sim/scenario/index.js";
+import { isExecutable, isGoProgram, writeDuration } from "../../../sim/scenario/index.js";
 import { troubledTime } from "./program-faults.js";
 
 /** How a program runs. */
@@ -24,8 +24,13 @@ export interface ProgramOptions {
   readonly rollback?: boolean;
 }
 
+/** How one version of a program is started. */
+interface Start extends Pick<ProgramOptions, "args" | "environment"> {
+  readonly isNative?: boolean;
+}
+
 /** A program of a cluster. */
-export interface Program extends ProgramOptions {
+export interface Program extends ProgramOptions, Start {
   readonly unit: string;
   /** From the working directory. */
   readonly path: string;
@@ -33,7 +38,7 @@ export interface Program extends ProgramOptions {
   readonly nextPath?: string;
   /** Of a line of a Procfile: its only host, and how the next checkout starts it. */
   readonly host?: string;
-  readonly nextLine?: Pick<ProgramOptions, "args" | "environment">;
+  readonly nextLine?: Start;
 }
 
 const COPIES_MAX = 50;
@@ -67,7 +72,7 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
       `there is no option ${key}; expected copies, args, environment, restart, serves, upgradeTo or rollback`,
     );
   }
-  const program = { ...options, unit, path: pathOf(file) };
+  const program = { ...options, unit, path: pathOf(file), isNative: isExecutable(pathOf(file)) };
   if (upgradeTo === undefined) {
     return rollback === undefined ? program : refuse("the option rollback needs upgradeTo");
   }
@@ -98,15 +103,23 @@ export function filesOf(programs: readonly Program[]): string[] {
   return [...new Set(programs.flatMap(({ path, nextPath = path }) => [path, nextPath]))];
 }
 
+/** Whether one of these files runs as a real process. */
+export const runsNatively = (programs: readonly Program[], file: string): boolean =>
+  programs.some(
+    ({ path, isNative, nextPath, nextLine }) =>
+      (path === file && isNative) ||
+      (nextPath === file && (nextLine ? nextLine.isNative : isExecutable(file))),
+  );
+
 /** Quotes a word for a unit file. */
 const quoted = (word: string): string => JSON.stringify(word).replaceAll("%", "%%");
 
 /** @param files - of all programs of the cluster, among which each has a name of its own */
-function commandOf(path: string, { args = [] }: ProgramOptions, files: readonly string[]): string {
+function commandOf(path: string, { args = [], isNative }: Start, files: readonly string[]): string {
   const words = [`/opt/${programNames(files)[files.indexOf(path)]}`, ...args].map((word) =>
     quoted(String(word)).replaceAll("$", "$$$$"),
   );
-  return [...(isGoProgram(path) ? [] : ["/usr/bin/node"]), ...words].join(" ");
+  return [...(isNative || isGoProgram(path) ? [] : ["/usr/bin/node"]), ...words].join(" ");
 }
 
 const environmentOf = ({ environment = {} }: ProgramOptions): string[] =>

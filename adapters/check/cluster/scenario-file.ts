@@ -25,6 +25,7 @@ import {
   plainHost,
   programGroups,
   programUpgrades,
+  runsNatively,
   servedPorts,
 } from "./programs.js";
 import type { Servers, WorkloadOptions } from "./servers.js";
@@ -161,7 +162,10 @@ function checkWithoutEtcd(options: ClusterOptions, { programs, units }: Addition
 
 /** The files of programs. They may be anywhere, unlike those that a scenario file names. */
 function specsOf(programs: readonly Program[]): PluginSpec[] {
-  return filesOf(programs).map((path) => pluginSpecOf(path, accepted(readProgram(path))));
+  return filesOf(programs).map((path) => ({
+    ...pluginSpecOf(path, accepted(readProgram(path))),
+    ...(runsNatively(programs, path) && { engine: "native" as const }),
+  }));
 }
 
 function readGiven(given: string | URL): ScenarioFile {

@@ -2,14 +2,18 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { isExecutable } from "../../../sim/scenario/index.js";
+import { executableAt } from "./executables.js";
 import { folderAt, foldersAbove, foldersBelow, textAt } from "./folders.js";
 import { scriptOf } from "./scripts.js";
 import { LineError, type Variables, type Warn, wordsOf } from "./words.js";
 
 /** What a line starts. */
 export interface Command {
-  /** The absolute path of a JavaScript file or a Go package. */
+  /** The absolute path of a JavaScript file, a Go package or an executable. */
   readonly file: string;
+  /** Whether it runs as a real process of Linux. */
+  readonly isNative?: boolean;
   readonly args: readonly string[];
   readonly environment: Variables;
   /** The absolute path of its working directory. */
@@ -23,8 +27,7 @@ export interface Checkout {
   readonly program?: string | undefined;
 }
 
-const EXPECTED =
-  "go run PACKAGE, node FILE, npm start, or a binary that is named after its Go package";
+const EXPECTED = "an executable, go run PACKAGE, node FILE, npm start, or the name of a Go package";
 
 /** These change nothing that a simulated process could notice. */
 const HARMLESS =
@@ -74,7 +77,7 @@ function commandOfWords(words: readonly string[], shell: Shell): Command {
   }
   if (name === "go" && rest[0] === "run")
     return { ...goRun(directory, withoutOptions("go run", rest.slice(1))), environment, directory };
-  return { file: binaryAt(shell, first), args: rest, environment, directory };
+  return { ...binaryAt(shell, first), args: rest, environment, directory };
 }
 
 function withoutOptions(command: string, words: readonly string[]): string[] {
@@ -121,23 +124,32 @@ function folderOfImport(cwd: string, path: string): string {
   return spawnSync("go", words, { cwd, encoding: "utf8" }).stdout?.trim() ?? "";
 }
 
-function binaryAt({ checkout: { folder, program }, directory }: Shell, word: string): string {
+function binaryAt(
+  { checkout: { folder, program }, directory, environment }: Shell,
+  word: string,
+): Pick<Command, "file" | "isNative"> {
   // Workspaces share the node_modules of their root.
   const paths = word.includes("/")
     ? [resolve(directory, word)]
     : foldersAbove(directory).map((each) => join(each, "node_modules/.bin", word));
   const script = paths.find((path) => /^#!.*\bnode\b/.test(textAt(path)));
-  if (script !== undefined) return realpathSync(script);
+  if (script !== undefined) return { file: realpathSync(script) };
   const isNamed = (path: string): boolean => namesOf(path).includes(basename(word));
   const near = mainPackagesIn(directory);
   const mains = directory === folder || near.some(isNamed) ? near : mainPackagesIn(folder);
   const [named, other] = mains.filter(isNamed);
-  if (named !== undefined && other === undefined) return named;
-  if (program !== undefined) return resolve(program);
+  if (named !== undefined && other === undefined) return { file: named };
+  if (program !== undefined)
+    return { file: resolve(program), ...(isExecutable(program) && { isNative: true }) };
+  // This comes last, so that saved commands keep their engine.
+  const executable = executableAt(word, directory, environment);
+  if (executable !== undefined) return { file: executable, isNative: true };
   const choices = mains.slice(0, 8).map((path) => relative(".", path) || ".");
   const advice =
     mains.length === 0
-      ? "Only Go and Node run in the simulation; --exec runs other programs in real time."
+      ? word.includes("/")
+        ? "Build it, or correct the path."
+        : "Install it, or write its whole path."
       : `Name its package with --program, such as ${choices.join(" or ")}`;
   throw new LineError(`the command ${word}`, EXPECTED, advice);
 }

@@ -40,7 +40,11 @@ const SYNTAX: readonly (readonly [token: RegExp, name: string, advice: string])[
 ];
 
 const needsShell = (found: string, advice: string): LineError =>
-  new LineError(found, "variables, one command and its arguments, because no shell runs", advice);
+  new LineError(
+    found,
+    "variables, one command and its arguments, because no shell runs",
+    `${advice} For a real shell, write sh -c '…'.`,
+  );
 
 /** Splits a command into words and expands its variables, as sh does. @throws LineError at any other syntax */
 export function wordsOf(command: string, variables: Variables): string[] {

@@ -218,6 +218,11 @@ function failureLines({ findings, searched }: SubjectReport, { realTime }: Check
 function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
   if (untested.length === 0) return [];
   const difference = doubts?.difference ?? undefined;
+  if (doubts?.limitedSeed !== undefined)
+    return [
+      `No verdict, because seed ${doubts.limitedSeed} went beyond the simulation:`,
+      ...untested.map((line) => `  ${line}`),
+    ];
   if (doubts?.difference === null && tally.tested.workload !== undefined)
     return ["No verdict, because the first run failed:", ...untested.map((line) => `  ${line}`)];
   const hasProperties = tally.subject.properties !== undefined;

@@ -15,6 +15,7 @@ import type { FileNode } from "./file-node.js";
 import { type Inode, Journal, type NameChange } from "./journal.js";
 import { OpenFile } from "./open-file.js";
 import { Overlay, type Place, realContent } from "./overlay.js";
+import { isWorthTelling } from "./scratch.js";
 import { SharedMappings } from "./shared-mapping.js";
 import { areEqual } from "./sparse.js";
 
@@ -228,6 +229,7 @@ export class Disk {
     const [seen, kept] = [new Map(this.#overlay.tree()), this.#overlay.durableTree()];
     this.#hasLostPower = !isOrderly;
     return [...new Set([...seen.keys(), ...kept.keys()])].flatMap((path) => {
+      if (this.#run.simulation.scenario.programRules && !isWorthTelling(path)) return [];
       const entry = seen.get(path);
       const how = lossOf(entry, kept.get(path), begun);
       const ofData = entry?.data ? this.#lastChanges.get(entry.data) : undefined;

@@ -32,7 +32,7 @@ export class FileNode {
 
   /** @param mode - with the bits of its type */
   constructor(
-    readonly ino: number,
+    public ino: number,
     public mode: number,
   ) {
     const now = Date.now();

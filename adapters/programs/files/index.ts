@@ -6,10 +6,20 @@
  *                                 └───▶ Journal (what survives)
  */
 
+export { inFirstCheckout } from "./checkouts.js";
+export type { Disk } from "./disk.js";
 export { Disks } from "./disks.js";
+export { Errno, unless } from "./errors.js";
+export type { FileData } from "./file-data.js";
+export { FileNode } from "./file-node.js";
+export { endOfPage } from "./journal.js";
+export { rename, rmdir, unlink } from "./names.js";
 export { FILE_CALLS } from "./node-fs.js";
 export { OpenFile } from "./open-file.js";
+export { TooMuchCopied } from "./overlay.js";
 export { files } from "./part.js";
 export { performNow, promised } from "./perform.js";
+export { isScratch } from "./scratch.js";
 export type { SharedMapping } from "./shared-mapping.js";
 export { filled } from "./sparse.js";
+export { syncBeginsAt } from "./stalls.js";

@@ -5,6 +5,7 @@ import { Errno, unless } from "./errors.js";
 import { FileData } from "./file-data.js";
 import { FileNode } from "./file-node.js";
 import type { Journal } from "./journal.js";
+import { withFoundHole } from "./sparse.js";
 
 /** Every host copies what it changes, in every run. */
 const COPIED_MAX = { bytes: 64 << 20, files: 10_000 };
@@ -38,14 +39,16 @@ const partsOf = (path: string): string[] => path.split("/").filter((part) => par
 /** The files that the programs of one host see. It begins as the real tree, which it reads as needed and never changes. */
 export class Overlay {
   readonly #journal: Journal;
-  readonly #root: FileNode;
+  readonly root: FileNode;
+  /** The prepared folder of a database needs more than the default. */
+  copiedBytesMax: number = COPIED_MAX.bytes;
   readonly #copied = { bytes: 0, files: 0 };
   /** Real files are counted apart, so that the numbers of new ones don't depend on the machine. */
   readonly #lastIno = { made: 1, real: 1_000_000_000 };
 
   constructor(journal: Journal) {
     this.#journal = journal;
-    this.#root = this.#load("/") as FileNode;
+    this.root = this.#load("/") as FileNode;
   }
 
   /** Makes a node that has no name yet. */
@@ -66,7 +69,7 @@ export class Overlay {
     if (Buffer.byteLength(path) > PATH_BYTES_MAX) throw new Errno("ENAMETOOLONG");
     const parts = partsOf(path);
     const trail: { node: FileNode | null; path: string }[] = [];
-    const here = () => trail.at(-1) ?? { node: this.#root, path: "" };
+    const here = () => trail.at(-1) ?? { node: this.root, path: "" };
     let hasSlash = path.endsWith("/");
     for (let links = 0; ; ) {
       const { node: parent, path: above } = here();
@@ -75,7 +78,7 @@ export class Overlay {
       if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw new Errno("ENAMETOOLONG");
       if (name === "..") trail.pop();
       else if (name !== ".")
-        trail.push({ node: this.#child(parent, name), path: `${above}/${name}` });
+        trail.push({ node: this.child(parent, name), path: `${above}/${name}` });
       const { node } = here();
       if (node?.isLink && (follows || parts.length > 0)) {
         if (++links > LINKS_MAX) throw new Errno("ELOOP");
@@ -101,19 +104,19 @@ export class Overlay {
     if (!directory.isDirectory) throw new Errno("ENOTDIR");
     const { real } = directory;
     if (real !== null)
-      for (const name of outside(() => fs.readdirSync(real.path))) this.#child(directory, name);
+      for (const name of outside(() => fs.readdirSync(real.path))) this.child(directory, name);
     return knownEntries(directory);
   }
 
   /** The nodes at and below a path. It skips real files that no program has seen. */
-  *tree(path = "/", node: FileNode = this.#root): Generator<[path: string, node: FileNode]> {
+  *tree(path = "/", node: FileNode = this.root): Generator<[path: string, node: FileNode]> {
     yield [path, node];
     for (const [name, child] of knownEntries(node)) yield* this.tree(join(path, name), child);
   }
 
   /** The durable names, the oldest first. */
   durableTree(): Map<string, FileNode> {
-    const found = [{ path: "", node: this.#root, order: 0 }];
+    const found = [{ path: "", node: this.root, order: 0 }];
     for (const above of found)
       for (const [name, { node, order }] of above.node.durableEntries)
         if (node !== null)
@@ -135,7 +138,7 @@ export class Overlay {
   ownData(node: FileNode): FileData {
     if (node.data === null) {
       this.#count(node.size);
-      node.data = new FileData(realContent(node));
+      node.data = new FileData(withFoundHole(realContent(node)));
     }
     return node.data;
   }
@@ -162,7 +165,7 @@ export class Overlay {
     for (const node of named) node.nlink++;
   }
 
-  #child({ entries, durableEntries, real }: FileNode, name: string): FileNode | null {
+  child({ entries, durableEntries, real }: FileNode, name: string): FileNode | null {
     if (real !== null && !entries.has(name)) {
       const node = this.#load(join(real.path, name));
       entries.set(name, node);
@@ -193,8 +196,10 @@ export class Overlay {
 
   #count(bytes: number): void {
     this.#copied.bytes += bytes;
-    if (++this.#copied.files > COPIED_MAX.files || this.#copied.bytes > COPIED_MAX.bytes)
-      throw new TooMuchCopied("a change of over 64 MB or 10,000 of your real files");
+    if (++this.#copied.files > COPIED_MAX.files || this.#copied.bytes > this.copiedBytesMax)
+      throw new TooMuchCopied(
+        `a change of over ${this.copiedBytesMax >> 20} MB or 10,000 of your real files`,
+      );
   }
 }
 

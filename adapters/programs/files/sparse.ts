@@ -12,6 +12,16 @@ export function withHole(buffer: Buffer, filledBytes: number): Buffer {
   return buffer;
 }
 
+const ZEROS = Buffer.alloc(1 << 20);
+
+/** Looks for the zeros at the end of a buffer, in steps of a megabyte. */
+export function withFoundHole(buffer: Buffer): Buffer {
+  let end = buffer.length;
+  while (end >= ZEROS.length && buffer.subarray(end - ZEROS.length, end).equals(ZEROS))
+    end -= ZEROS.length;
+  return withHole(buffer, end);
+}
+
 /** The part before the known zeros. */
 export const filled = (buffer: Buffer): Buffer => buffer.subarray(0, holes.get(buffer));
 

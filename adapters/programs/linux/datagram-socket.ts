@@ -6,14 +6,19 @@ export interface Endpoint {
   readonly port: number;
 }
 
+interface Datagram {
+  readonly bytes: Buffer;
+  readonly from: Endpoint;
+}
+
 const PAYLOAD_BYTES_MAX = 65_507;
 /** About as many small datagrams fit into Linux's default buffer. */
-const QUEUED_MAX = 256;
+export const QUEUED_MAX = 256;
 
 /** A UDP socket that never blocks, on the simulated `node:dgram`. A negative result is an errno. */
 export class DatagramSocket {
   readonly #socket = dgram.createSocket("udp4");
-  readonly #queue: { readonly bytes: Buffer; readonly from: Endpoint }[] = [];
+  readonly #queue: Datagram[] = [];
   readonly #isConnected: boolean;
   #status: number = -ERRNO.EAGAIN;
 
@@ -41,6 +46,10 @@ export class DatagramSocket {
 
   ready(): number {
     return this.#status;
+  }
+
+  takeAll(): Datagram[] {
+    return this.#queue.splice(0);
   }
 
   read(into: Buffer): number {

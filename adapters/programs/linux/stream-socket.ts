@@ -71,10 +71,25 @@ export class StreamSocket {
     return this.#isConnected ? 0 : -(this.#error || ERRNO.EAGAIN);
   }
 
+  get unread(): Buffer {
+    return this.#unread;
+  }
+
+  /** What `poll` needs. */
+  get state(): Record<"isBroken" | "hasError" | "hasRoom" | "endsReads" | "endsWrites", boolean> {
+    return {
+      isBroken: this.#isBroken,
+      hasError: this.#error !== 0,
+      hasRoom: this.#isConnected && !this.#isFull,
+      endsReads: this.#hasEnded || this.#options.closeRead !== 0,
+      endsWrites: this.#options.closeWrite !== 0,
+    };
+  }
+
   read(into: Buffer): number {
     if (this.#unread.length === 0) {
       const isOver = this.#hasEnded || this.#isBroken || this.#options.closeRead;
-      return isOver ? -this.#takeError() : -ERRNO.EAGAIN;
+      return isOver ? -this.takeError() : -ERRNO.EAGAIN;
     }
     const count = this.#unread.copy(into);
     this.#unread = this.#unread.subarray(count);
@@ -83,7 +98,7 @@ export class StreamSocket {
   }
 
   write(bytes: Buffer): number {
-    if (this.#isBroken || this.#options.closeWrite) return -(this.#takeError() || ERRNO.EPIPE);
+    if (this.#isBroken || this.#options.closeWrite) return -(this.takeError() || ERRNO.EPIPE);
     if (bytes.length === 0) return 0;
     if (this.#isFull) return -ERRNO.EAGAIN;
     const copy = Buffer.from(bytes.subarray(0, BUFFER_BYTES));
@@ -124,7 +139,7 @@ export class StreamSocket {
     else end.close();
   }
 
-  #takeError(): number {
+  takeError(): number {
     const error = this.#error;
     this.#error = 0;
     return error;

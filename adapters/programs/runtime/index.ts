@@ -9,6 +9,7 @@
  * A `Part` adds more, such as the network.
  */
 
+export type { CallHashes } from "./call-hashes.js";
 export { NO_SITE, type Site, tellingFrames } from "./frames.js";
 export { installGlobals, switchGlobals, watchBuiltIns, withSharedGlobals } from "./globals.js";
 export type { Extension, Part, Process, ProgramRun } from "./interfaces.js";

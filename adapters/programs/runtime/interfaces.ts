@@ -3,7 +3,8 @@ import type { Packet } from "../../../core/host/index.js";
 import type { Generator, LogRecord, Micros, NodeIndex } from "../../../core/kernel/index.js";
 import type { KeptDisk } from "../../../sim/campaign/index.js";
 import type { PluginSpec } from "../../../sim/scenario/index.js";
-import type { Simulation } from "../../../sim/simulation/index.js";
+import type { ProgramInvariant, Simulation } from "../../../sim/simulation/index.js";
+import type { CallHashes } from "./call-hashes.js";
 import type { Site } from "./frames.js";
 
 /** A run, as the code in the programs' thread sees it. */
@@ -18,6 +19,8 @@ export interface ProgramRun {
   readonly at: Micros;
   /** Whether the run is repeated for a report, and has not passed its violation. Facts about files then have stacks. */
   readonly isInspected: boolean;
+  /** Null unless a check compares this run with another one. */
+  readonly callHashes: CallHashes | null;
   /** The processes that live, oldest first. */
   readonly processes: ReadonlySet<Process>;
   /** Returns a process on a host for code of Orrery that needs promises or timers. It has no facts and no hooks, and never ends. */
@@ -35,7 +38,7 @@ export interface ProgramRun {
   /** Notes that a process has exchanged data with a peer, so that a check does not call it idle. */
   communicated(process: Process): void;
   /** Fails the run with a violated invariant. */
-  violate(invariant: "program-io" | "program-loop", detail: string, node: NodeIndex): void;
+  violate(invariant: ProgramInvariant, detail: string, node: NodeIndex): void;
 }
 
 /** One process of a program, from its start to its end. A restart is another one. */
@@ -122,6 +125,8 @@ export interface Engine {
   runs(path: string, program: PluginSpec | undefined): boolean;
   /** Schedules the first turn of a process. */
   start(process: Process): void;
+  /** Says what this machine lacks for it; null if nothing. */
+  whyNotHere?(): string | null;
   /**
    * JavaScript shares the globals of this thread, loads packages, and fails the run at a call that is not simulated. Other
    * programs only get an error there, because they handle errors and often probe the kernel.

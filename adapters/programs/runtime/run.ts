@@ -10,12 +10,14 @@ import { EventQueue } from "../../../sim/agenda/index.js";
 import type { Evidence } from "../../../sim/campaign/index.js";
 import {
   type ProgramAct,
+  type ProgramInvariant,
   type ProgramSetup,
   SHARED,
   Simulation,
   type SimulationOptions,
   type TimedAct,
 } from "../../../sim/simulation/index.js";
+import type { CallHashes } from "./call-hashes.js";
 import { placeOfLoop, TURN_MS_MAX } from "./endless.js";
 import { switchGlobals } from "./globals.js";
 import type { Extension, Part, Process } from "./interfaces.js";
@@ -74,6 +76,7 @@ export class Run implements ProcessRun {
   readonly seed: number;
   readonly processes = new Set<SimulatedProcess>();
   readonly points = new Points();
+  callHashes: CallHashes | null = null;
 
   /** Called once for each time that the run reaches, after its last event and task. */
   onSettled: (at: Micros) => void = () => {};
@@ -213,7 +216,7 @@ export class Run implements ProcessRun {
     this.simulation.act(act);
   }
 
-  violate(invariant: "program-io" | "program-loop", detail: string, node: NodeIndex): void {
+  violate(invariant: ProgramInvariant, detail: string, node: NodeIndex): void {
     this.#pending.push({ kind: "violation", node, invariant, detail });
   }
 

@@ -9,6 +9,7 @@ import {
   type WholeRunResult,
 } from "../../../sim/campaign/index.js";
 import { loadTrials, SHARED, strideOf } from "../../../sim/simulation/index.js";
+import { CallHashes } from "./call-hashes.js";
 import { loadProperties, takePrinted } from "./properties.js";
 import type { Checks, Run } from "./run.js";
 import { whileLoading } from "./strays.js";
@@ -37,7 +38,7 @@ async function drive(
 
 /** Returns null if a program is stuck. @throws if the properties cannot be loaded */
 export async function runWhole(
-  { origin, options, until = Infinity, isInspected }: WholeRun,
+  { origin, options, until = Infinity, isInspected, callHashes }: WholeRun,
   shared: Int32Array,
   begin: Begin,
 ): Promise<WholeRunResult | null> {
@@ -48,6 +49,7 @@ export async function runWhole(
     void ((isInspected || each.type === "fact") && facts.push(each));
   if (options === null) {
     const run = begin({ invariants, observer: { record } });
+    if (callHashes !== undefined) run.callHashes = new CallHashes(callHashes);
     if (isInspected) run.inspectedUntil = until;
     const nextStop = (): Micros | null =>
       run.at < until
@@ -56,7 +58,7 @@ export async function runWhole(
     if (!(await drive(run, shared, nextStop))) return null;
     return isInspected
       ? { evidence: { records: facts, ...outside(() => run.inspect()) } }
-      : { facts };
+      : { facts, differentCall: run.callHashes?.difference };
   }
   const properties = options.modules && (await loadProperties(options.modules));
   const needsFacts = options.keepsFacts || options.hashesFailure;
@@ -71,6 +73,7 @@ export async function runWhole(
       reachedPoint: (...given) => observer?.reachedPoint?.(...given),
     };
     run = begin({ invariants, observer: needsFacts ? keeping : observer });
+    if (options.keepsFacts) run.callHashes = new CallHashes();
     return run.simulation;
   });
   let mistake: string | undefined;
@@ -87,7 +90,11 @@ export async function runWhole(
   const printed = takePrinted();
   if (mistake !== undefined) return { mistake, printed };
   // The verdict adds facts of its own.
-  const kept = options.keepsFacts && { facts: [...facts], endedAt: run.at };
+  const kept = options.keepsFacts && {
+    facts: [...facts],
+    endedAt: run.at,
+    callHashes: run.callHashes?.values,
+  };
   const verdict = outside(() => judged.verdict(false));
   const hashed = options.hashesFailure && verdict.failed && { factsHash: hashOfFacts(facts) };
   return { verdict: { ...verdict, ...hashed }, printed, ...kept };

@@ -31,6 +31,7 @@ export const CLUSTER_INVARIANTS = {
   "sleep-misses-nothing":
     "with `quiet_time: audit`, etcd and fleet have no news at times when they would sleep",
   "program-io": "a program uses no I/O that is not simulated",
+  "program-limit": "no native program is beyond the limits of the simulation",
   "program-loop": "no program is in an endless loop",
   ...HISTORY_CHECKS,
 } as const;

@@ -19,7 +19,12 @@ const said = ({ text }: Reader): string => `${text("what")} ${text("value")}`.tr
 
 /** Facts of users' programs. */
 export const PROGRAMS: Rows<"program"> &
-  Readonly<Record<"program.built" | "program.said" | "program.printed" | "program.ended", Row>> = {
+  Readonly<
+    Record<
+      "program.built" | "program.lacked" | "program.said" | "program.printed" | "program.ended",
+      Row
+    >
+  > = {
   "program.started": {
     about: "A process of a program of your own started",
     sentence: ({ host, text }) => `${text("module")} started on ${host}`,
@@ -28,6 +33,11 @@ export const PROGRAMS: Rows<"program"> &
     about:
       "A process of a Go program began, with this version of Go and SHA-256 of its WebAssembly",
     sentence: ({ host, text }) => `${text("unit")} on ${host} was built with ${text("go")}`,
+  },
+  "program.lacked": {
+    about: "A native program asked for a call, file or option that programs usually do without",
+    sentence: ({ host, text }) => `${host} asked for ${text("what")}, which is not simulated`,
+    isMinor: () => true,
   },
   "program.signalled": {
     about: "A program got a signal that it can handle",

@@ -466,7 +466,9 @@ const changeable = {
   draws: z.array(z.strictObject({ setting, from: positiveSpan })).optional(),
   start: startJson.optional(),
   quietTime: z.enum(QUIET_TIMES).optional(),
-  programs: z.array(z.strictObject({ module: text, hash: text })).optional(),
+  programs: z
+    .array(z.strictObject({ module: text, hash: text, engine: z.literal("native").optional() }))
+    .optional(),
   localhost: z.record(z.string(), text).optional(),
   procfile: procfileSchema.optional(),
   workload: workloadSchema.optional(),

@@ -1,0 +1,73 @@
+import { fail, ints, wordAt, words } from "../abi/index.js";
+import { type Calls, full, partial, restSoon, type Thread, type Wait } from "../kernel/index.js";
+import {
+  CLOCK,
+  deadlineAt,
+  isOfCpu,
+  momentAt,
+  offsetOf,
+  TIMER_ABSTIME,
+  TIMEVAL_NS,
+  timeLeft,
+  timespec,
+} from "./timespec.js";
+
+/** Linux's default timer slack. It also keeps short sleeps from being costly. */
+const SLACK_NS = 50_000;
+/** Computing takes no time, but a clock of CPU time that stands still would hang those who wait for it. */
+const CPU_NS_PER_MICRO = 10;
+
+function readClock({ kernel }: Thread, clock: number, unitNs = 1): Buffer {
+  if (clock > CLOCK.TAI) fail("EINVAL");
+  kernel.pages.now++;
+  const ns = isOfCpu(clock)
+    ? BigInt(kernel.owner.uptime * CPU_NS_PER_MICRO)
+    : BigInt(kernel.now) + offsetOf(kernel, clock);
+  return words(Number(ns / 1_000_000_000n), Math.floor(Number(ns % 1_000_000_000n) / unitNs));
+}
+
+function gettimeofday(thread: Thread, at: number, zoneAt: number): void {
+  thread.memory.offer(at, readClock(thread, CLOCK.REALTIME, TIMEVAL_NS));
+  thread.memory.offer(zoneAt, ints(0, 0));
+}
+
+function time(thread: Thread, at: number): number {
+  const seconds = wordAt(readClock(thread, CLOCK.REALTIME), 0);
+  thread.memory.offer(at, words(seconds));
+  return seconds;
+}
+
+function clockNanosleep(
+  thread: Thread,
+  clock: number,
+  flags: number,
+  at: number,
+  leftAt: number,
+): Wait {
+  if (flags & TIMER_ABSTIME) return { deadline: momentAt(thread, at, clock) + SLACK_NS };
+  const deadline = deadlineAt(thread, at);
+  const done = (result: number): void => {
+    if (result < 0) thread.memory.offer(leftAt, timeLeft(thread, deadline));
+  };
+  return { deadline: deadline + SLACK_NS, done };
+}
+
+export const CLOCK_CALLS: Calls = {
+  clock_gettime: partial(
+    "il",
+    (thread, clock, at) => thread.memory.write(at, readClock(thread, clock)),
+    "CPU time is a hundredth of the line's age",
+  ),
+  clock_getres: full("il", ({ memory }, _, at) => memory.offer(at, timespec(1))),
+  gettimeofday: full("ll", gettimeofday),
+  time: full("l", time),
+  nanosleep: full("ll", (thread, at, leftAt) =>
+    clockNanosleep(thread, CLOCK.MONOTONIC, 0, at, leftAt),
+  ),
+  clock_nanosleep: partial(
+    "iill",
+    clockNanosleep,
+    "No wait or timer follows a later step of the wall clock, which is milder",
+  ),
+  sched_yield: partial("", restSoon, "The thread rests, as one that polls does"),
+};

@@ -1,0 +1,115 @@
+import { basename } from "node:path";
+import { OpenFile } from "../../files/index.js";
+import { AT, CLONE, fail, MAY, O } from "../abi/index.js";
+import {
+  closeDescriptor,
+  guarded,
+  type Image,
+  type Kernel,
+  killThreads,
+  type Named,
+  NO_RETURN,
+  type Result,
+  SIG_IGN,
+  Thread,
+  UID,
+} from "../kernel/index.js";
+import { cloneReal, execReal, MemoryFile, Tracee } from "../trace/index.js";
+import { checkAccess, lookUp } from "../vfs/index.js";
+
+/** Linux's BINPRM_BUF_SIZE, its limit of nested interpreters, and TASK_COMM_LEN without the zero. */
+const HEAD_BYTES = 256;
+const INTERPRETERS_MAX = 4;
+export const THREAD_NAME_MAX = 15;
+
+/** A text as an `Image` has it. */
+export const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
+
+function headOf({ owner }: Kernel, { node, path }: Named): string {
+  const [file, head] = [new OpenFile(owner, path, node, O.RDONLY), Buffer.alloc(HEAD_BYTES)];
+  const size = file.read(head, 0);
+  file.close();
+  return head.toString("utf8", 0, size);
+}
+
+/** See execve(2). Scripts are read here, because Linux would take their interpreter from the real files. */
+export function exec(
+  thread: Thread,
+  path: string,
+  argv: readonly string[],
+  environment: readonly string[],
+  depth = 0,
+): Result {
+  const program = lookUp(thread, AT.FDCWD, path);
+  if (!program.node.isFile) fail("EACCES");
+  checkAccess(program.node, MAY.EXEC);
+  const head = headOf(thread.kernel, program);
+  if (head.startsWith("\x7fELF"))
+    return load(thread, program, basename(path), { argv, environment });
+  const [, interpreter, option] =
+    /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(head) ?? [];
+  if (interpreter === undefined) fail("ENOEXEC");
+  if (depth === INTERPRETERS_MAX) fail("ELOOP");
+  const front = [interpreter, ...(option ? [option] : []), path].map(asBytes);
+  return exec(thread, interpreter, [...front, ...argv.slice(1)], environment, depth + 1);
+}
+
+/** The program is loaded in a new real process. So a failure leaves all threads alone, and a success can end them all. */
+function load(
+  thread: Thread,
+  { node, path }: Named,
+  name: string,
+  lists: Pick<Image, "argv" | "environment">,
+): Result {
+  const { kernel, task } = thread;
+  const real = cloneReal(thread.real, CLONE.VM, 0, 0);
+  if (typeof real === "number") return real;
+  kernel.disk.mapped.collect(node.data);
+  const file =
+    node.data === null && node.real !== null ? node.real.path : new MemoryFile(node.data?.view);
+  const auxiliaryVector = guarded(() =>
+    execReal(real, { ...lists, file, random: kernel.random(16), uid: UID }),
+  );
+  if (typeof file !== "string") file.close();
+  if (typeof auxiliaryVector === "number") {
+    Tracee.kill([real]);
+    return auxiliaryVector;
+  }
+  killThreads(task);
+  task.threads = [];
+  task.image = { ...lists, path, auxiliaryVector };
+  task.realActions.clear();
+  for (const [signal, { handler }] of task.actions)
+    if (handler !== SIG_IGN) task.actions.delete(signal);
+  const leader = new Thread(kernel, task, task.pid, real);
+  leader.name = name.slice(0, THREAD_NAME_MAX);
+  leader.mask = thread.mask;
+  leader.pending = thread.pending;
+  for (const [fd, { closesOnExec }] of task.descriptors)
+    if (closesOnExec) closeDescriptor(task, fd);
+  task.parent?.changed();
+  leader.wake();
+  return NO_RETURN;
+}
+
+function textsAt({ memory }: Thread, at: number): string[] {
+  const texts: string[] = [];
+  for (let next = at && memory.word(at); next !== 0; next = memory.word(at + 8 * texts.length))
+    texts.push(memory.text(next, "latin1"));
+  return texts;
+}
+
+export function execveat(
+  thread: Thread,
+  folder: number,
+  pathAt: number,
+  argvAt: number,
+  environmentAt: number,
+): Result {
+  const given = thread.memory.text(pathAt);
+  const path =
+    folder === AT.FDCWD || given.startsWith("/")
+      ? given
+      : `/dev/fd/${folder}${given && `/${given}`}`;
+  return exec(thread, path, textsAt(thread, argvAt), textsAt(thread, environmentAt));
+}

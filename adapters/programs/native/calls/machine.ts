@@ -1,0 +1,169 @@
+/** The calls about the machine, the user and the settings of a process. */
+
+import { cString, E, fail, ints, RLIMIT, struct, words } from "../abi/index.js";
+import {
+  type Calls,
+  full,
+  ignored,
+  limitOf,
+  partial,
+  SIGNAL_MAX,
+  type Thread,
+  UID,
+} from "../kernel/index.js";
+import { KERNEL_RELEASE, MEMORY_KB } from "../vfs/index.js";
+import { scatter, sizeOf } from "./buffers.js";
+import { THREAD_NAME_MAX } from "./exec.js";
+import { RUSAGE_BYTES, taskOf } from "./processes.js";
+
+const PR = {
+  SET_PDEATHSIG: 1,
+  GET_DUMPABLE: 3,
+  SET_NAME: 15,
+  GET_NAME: 16,
+  SET_CHILD_SUBREAPER: 36,
+} as const;
+/** They change nothing that a program could notice here. */
+const PR_IGNORED = {
+  SET_DUMPABLE: 4,
+  SET_KEEPCAPS: 8,
+  SET_TIMERSLACK: 29,
+  SET_NO_NEW_PRIVS: 38,
+  SET_THP_DISABLE: 41,
+  GET_THP_DISABLE: 42,
+  SET_PTRACER: 0x59616d61,
+};
+/** Runtimes try these, and do without them as on an older Linux. */
+const PR_PROBED = {
+  GET_SECCOMP: 21,
+  CAPBSET_READ: 23,
+  GET_SECUREBITS: 27,
+  GET_NO_NEW_PRIVS: 39,
+  CAP_AMBIENT: 47,
+  GET_AUXV: 0x41555856,
+  SET_VMA: 0x53564d41,
+};
+const CAPABILITY = { version: 0x20080522, bytes: 24 } as const;
+const UTS_FIELD_BYTES = 65;
+const TICK_NS = 1e7;
+/** The system call returns 20 minus the nice value. */
+const NICE_ZERO = 20;
+
+function prctl(thread: Thread, option: number, argument: number): number {
+  const { kernel, task, memory } = thread;
+  if (option === PR.SET_NAME) thread.name = memory.text(argument).slice(0, THREAD_NAME_MAX);
+  else if (option === PR.GET_NAME)
+    memory.write(argument, struct(THREAD_NAME_MAX + 1, cString(thread.name)));
+  else if (option === PR.SET_PDEATHSIG)
+    task.parentDeathSignal = argument >>> 0 > SIGNAL_MAX ? fail("EINVAL") : argument | 0;
+  else if (option === PR.SET_CHILD_SUBREAPER) task.isSubreaper = argument !== 0;
+  else if (option === PR.GET_DUMPABLE) return 1;
+  else if (Object.values(PR_PROBED).includes(option)) return -E.EINVAL;
+  else if (!Object.values(PR_IGNORED).includes(option)) kernel.refuse(`prctl ${option}`, "EINVAL");
+  return 0;
+}
+
+function prlimit(thread: Thread, pid: number, resource: number, at: number, oldAt: number): void {
+  const { memory } = thread;
+  const task = taskOf(thread, pid);
+  if (resource < 0 || resource >= RLIMIT.COUNT) fail("EINVAL");
+  const old = limitOf(task, resource);
+  if (at !== 0) {
+    const limitAt = (address: number): number =>
+      memory.word(address) < 0 ? Infinity : memory.word(address);
+    const [soft, hard] = [limitAt(at), limitAt(at + 8)];
+    if (soft > hard) fail("EINVAL");
+    if (hard > old[1]) fail("EPERM");
+    task.limits.set(resource, [soft, hard]);
+  }
+  memory.offer(oldAt, words(...old.map((limit) => (limit === Infinity ? -1 : limit))));
+}
+
+function uname({ kernel, memory }: Thread, at: number): void {
+  const fields = ["Linux", kernel.owner.host, KERNEL_RELEASE, "#1 SMP", "x86_64", "(none)"];
+  memory.write(at, Buffer.concat(fields.map((field) => struct(UTS_FIELD_BYTES, cString(field)))));
+}
+
+function sysinfo({ kernel, memory }: Thread, at: number): void {
+  const uptimeAndLoads = words(Math.floor(kernel.now / 1e9), 0, 0, 0);
+  const sizes = words(MEMORY_KB.total * 1024, MEMORY_KB.free * 1024, 0, 0, 0, 0);
+  memory.write(at, Buffer.concat([uptimeAndLoads, sizes, words(kernel.tasks.size, 0, 0, 1)]));
+}
+
+function times({ kernel, memory }: Thread, at: number): number {
+  memory.offer(at, words(0, 0, 0, 0));
+  return Math.floor(kernel.now / TICK_NS);
+}
+
+function capget({ memory }: Thread, headerAt: number, at: number): void {
+  const isLatest = memory.int(headerAt) === CAPABILITY.version;
+  memory.write(headerAt, ints(CAPABILITY.version));
+  memory.offer(at, Buffer.alloc(isLatest ? CAPABILITY.bytes : CAPABILITY.bytes / 2));
+}
+
+/** Writes one number to each of the addresses. */
+const putEach =
+  (value: number) =>
+  ({ memory }: Thread, ...addresses: number[]): void => {
+    for (const at of addresses) memory.offer(at, ints(value));
+  };
+
+function setIds({ kernel }: Thread, ...ids: number[]): void {
+  if (ids.some((id) => id !== -1 && id !== UID))
+    kernel.refuse("a change to another user or group", "EPERM");
+}
+
+const getrandom = (thread: Thread, at: number, size: number): number =>
+  scatter(thread, [[at, size]], thread.kernel.random(sizeOf([[at, size]])));
+
+const ONLY_DESCRIPTORS = "Only the limit of descriptors is enforced, which is milder";
+const NO_USAGE = "No use of resources is counted";
+
+export const MACHINE_CALLS: Calls = {
+  getuid: full("", () => UID),
+  geteuid: full("", () => UID),
+  getgid: full("", () => UID),
+  getegid: full("", () => UID),
+  getresuid: full("lll", putEach(UID)),
+  getresgid: full("lll", putEach(UID)),
+  getgroups: full("", () => 0),
+  setgroups: full("", () => -E.EPERM),
+  setuid: full("i", setIds),
+  setgid: full("i", setIds),
+  setreuid: full("ii", setIds),
+  setregid: full("ii", setIds),
+  setresuid: full("iii", setIds),
+  setresgid: full("iii", setIds),
+  setfsuid: full("", () => UID),
+  setfsgid: full("", () => UID),
+  capget: full("ll", capget),
+  uname: full("l", uname),
+  sysinfo: full("l", sysinfo),
+  getrandom: full("ll", getrandom),
+  getcpu: full("ll", putEach(0)),
+  sched_getaffinity: full("iil", (thread, _, size, at) => scatter(thread, [[at, size]], words(1))),
+  sched_getparam: full("il", ({ memory }, _, at) => memory.write(at, ints(0))),
+  getpriority: full("", () => NICE_ZERO),
+  getrlimit: full("il", (thread, resource, at) => prlimit(thread, 0, resource, 0, at)),
+  setrlimit: partial(
+    "il",
+    (thread, resource, at) => prlimit(thread, 0, resource, at, 0),
+    ONLY_DESCRIPTORS,
+  ),
+  prlimit64: partial("iill", prlimit, ONLY_DESCRIPTORS),
+  getrusage: partial(
+    "il",
+    ({ memory }, _, at) => memory.write(at, Buffer.alloc(RUSAGE_BYTES)),
+    NO_USAGE,
+  ),
+  times: partial("l", times, NO_USAGE),
+  prctl: partial("il", prctl, "Names, the signal at a parent's death, and subreapers"),
+  ...ignored(
+    "setpriority sched_setaffinity sched_setparam sched_setscheduler ioprio_set",
+    "No effect",
+  ),
+  ...ignored(
+    "sched_getscheduler sched_get_priority_min sched_get_priority_max ioprio_get",
+    "Always 0",
+  ),
+};

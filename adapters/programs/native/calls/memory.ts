@@ -1,0 +1,167 @@
+import { OpenFile } from "../../files/index.js";
+import { fail, ints, MAP, O, PAGE_BYTES, PROT, struct, words } from "../abi/index.js";
+import {
+  absent,
+  attached,
+  type Calls,
+  described,
+  describedAs,
+  full,
+  ignored,
+  type Kernel,
+  LIMITS,
+  memoriesOf,
+  partial,
+  type Result,
+  type Thread,
+  UID,
+} from "../kernel/index.js";
+import { type Area, MemoryFile } from "../trace/index.js";
+import { Device, DiskFile, pageCacheOf, syncFiles, withinCopyLimit } from "../vfs/index.js";
+
+const MS_SYNC = 4;
+const IPC = { PRIVATE: 0, CREAT: 0o1000, EXCL: 0o2000, RMID: 0, SET: 1, STAT: 2 } as const;
+const SHM_RDONLY = 0o10000;
+const SHM_BYTES = { permissions: 48, whole: 112 } as const;
+/** Programs map large files there as shared, and never change them. Copies would cost each start time and memory. */
+const INSTALLED = /^\/(?:usr|opt|nix)\/|(?<!^\/var)\/lib\//;
+
+/** Only a mapping of a file stops. */
+function mmap(
+  thread: Thread,
+  at: number,
+  size: number,
+  protection: number,
+  flags: number,
+  fd: number,
+  offset: number,
+): number {
+  const { kernel, real } = thread;
+  if (described(thread, fd) instanceof Device)
+    return real.inject("mmap", at, size, protection, flags | MAP.ANONYMOUS, -1, 0);
+  const { file, node, path, isReadable, isWritable } = describedAs(thread, fd, DiskFile, "ENODEV");
+  const [isShared, cache] = [(flags & MAP.SHARED) !== 0, pageCacheOf(kernel)];
+  if (!node.isFile) fail("ENODEV");
+  if (!isReadable) fail("EACCES");
+  // It would promise that stores are durable without a sync.
+  if (flags & MAP.SYNC) fail("EOPNOTSUPP");
+  // Nothing may fill real memory ahead of its use.
+  const map = (realFd: number): number =>
+    real.inject("mmap", at, size, protection, flags & ~(MAP.POPULATE | MAP.LOCKED), realFd, offset);
+  if (node.data === null && node.real !== null && (!isShared || INSTALLED.test(path))) {
+    if (isShared) cache.sharedReal.add(node);
+    return real.withFile(node.real.path, O.RDONLY, map);
+  }
+  // Whatever its protection is now, `mprotect` can make such a mapping writable.
+  const writer = isShared && isWritable ? file : null;
+  const copy = cache.copyOf(
+    withinCopyLimit(kernel, () => kernel.disk.overlay.ownData(node)),
+    writer,
+  );
+  return real.withFile(copy.path, writer === null ? O.RDONLY : O.RDWR, map);
+}
+
+/** The areas that cover a range. */
+function areasIn({ memory }: Thread, at: number, size: number): Area[] {
+  if (at % PAGE_BYTES !== 0) fail("EINVAL");
+  const areas = memory.areas().filter(({ from, to }) => from < at + size && at < to);
+  const covered = areas.reduce(
+    (sum, { from, to }) => sum + Math.min(to, at + size) - Math.max(from, at),
+    0,
+  );
+  return covered < size ? fail("ENOMEM") : areas;
+}
+
+/** Faults and stories see it as an `fdatasync`. MS_ASYNC does nothing, as on Linux. */
+function msync(thread: Thread, at: number, size: number, flags: number): Result {
+  const { kernel } = thread;
+  const [first, ...others] = areasIn(thread, at, size).flatMap((area) => {
+    const mapped = pageCacheOf(kernel).fileOf(area);
+    if (mapped === undefined || !(flags & MS_SYNC)) return [];
+    const file = new OpenFile(kernel.owner, mapped.path, mapped.node, mapped.flags);
+    const shift = area.offset - area.from;
+    file.syncedRange = [Math.max(at, area.from) + shift, Math.min(at + size, area.to) + shift];
+    return file;
+  });
+  return first === undefined ? 0 : syncFiles(thread, "fdatasync", [first, ...others]);
+}
+
+function mincore(thread: Thread, at: number, size: number, resultAt: number): void {
+  areasIn(thread, at, size);
+  thread.memory.write(resultAt, Buffer.alloc(Math.ceil(size / PAGE_BYTES), 1));
+}
+
+/** Shared memory of System V. See shmget(2). */
+interface Segment {
+  key: number;
+  readonly size: number;
+  readonly file: MemoryFile;
+}
+
+const segmentsOf = attached((_: Kernel) => new Map<number, Segment>());
+const segmentOf = ({ kernel }: Thread, id: number): Segment =>
+  segmentsOf(kernel).get(id) ?? fail("EINVAL");
+
+function shmget({ kernel }: Thread, key: number, size: number, flags: number): number {
+  const segments = segmentsOf(kernel);
+  const [known] = [...segments].find(([, each]) => key !== IPC.PRIVATE && each.key === key) ?? [];
+  if (known !== undefined) return flags & IPC.CREAT && flags & IPC.EXCL ? fail("EEXIST") : known;
+  if (key !== IPC.PRIVATE && !(flags & IPC.CREAT)) fail("ENOENT");
+  if (size <= 0 || size > LIMITS.memoryBytes) fail("EINVAL");
+  const [id, file] = [kernel.newId(), new MemoryFile()];
+  kernel.cleanups.push(() => file.close());
+  file.resize(size);
+  segments.set(id, { key, size, file });
+  return id;
+}
+
+function shmat(thread: Thread, id: number, at: number, flags: number): number {
+  const { real } = thread;
+  const { file, size } = segmentOf(thread, id);
+  const protection = flags & SHM_RDONLY ? PROT.READ : PROT.READ | PROT.WRITE;
+  return real.withFile(file.path, O.RDWR, (fd) =>
+    real.inject("mmap", at, size, protection, MAP.SHARED | (at && MAP.FIXED_NOREPLACE), fd, 0),
+  );
+}
+
+function shmdt({ memory, real }: Thread, at: number): number {
+  const { to } = memory.areas().find(({ from }) => from === at) ?? fail("EINVAL");
+  return real.inject("munmap", at, to - at);
+}
+
+function shmctl(thread: Thread, id: number, command: number, at: number): void {
+  const { kernel, memory } = thread;
+  const segment = segmentOf(thread, id);
+  if (command === IPC.RMID) segment.key = IPC.PRIVATE;
+  else if (command === IPC.STAT) {
+    const attachments = memoriesOf(kernel)
+      .flatMap((each) => each.areas())
+      .filter(({ name }) => name === segment.file.name);
+    const permissions = struct(SHM_BYTES.permissions, ints(segment.key, UID, UID, UID, UID, 0o600));
+    memory.write(
+      at,
+      struct(SHM_BYTES.whole, permissions, words(segment.size, 0, 0, 0, 0, attachments.length)),
+    );
+  } else if (command !== IPC.SET) kernel.refuse(`shmctl ${command}`, "EINVAL");
+}
+
+export const MEMORY_CALLS: Calls = {
+  mmap: full("lliiil", mmap),
+  msync: partial(
+    "lli",
+    msync,
+    "It also syncs the file's other changes that were already noticed, which is milder",
+  ),
+  mincore: partial("lll", mincore, "Every page is resident"),
+  shmget: partial("ili", shmget, "A segment ends with its line, which is milder"),
+  shmat: full("ili", shmat),
+  shmdt: full("l", shmdt),
+  shmctl: full("iil", shmctl),
+  ...ignored("mlock mlock2 munlock mlockall munlockall", "No effect"),
+  ...absent(
+    "get_mempolicy set_mempolicy mbind pkey_alloc membarrier",
+    "ENOSYS",
+    "Programs do without it",
+    "routine",
+  ),
+};

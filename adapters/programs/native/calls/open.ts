@@ -1,0 +1,238 @@
+/** The calls that open files, and that change their size or make them durable. */
+
+import { type FileNode, OpenFile } from "../../files/index.js";
+import { AT, fail, MAY, O, S } from "../abi/index.js";
+import {
+  absent,
+  attached,
+  type Calls,
+  closeDescriptor,
+  type Description,
+  describedAs,
+  full,
+  ignored,
+  install,
+  type Kernel,
+  type Named,
+  partial,
+  type Result,
+  type Thread,
+  type Wait,
+} from "../kernel/index.js";
+import {
+  changeDisk,
+  checkAccess,
+  checkChangeable,
+  DiskFile,
+  IN,
+  Inotify,
+  type Location,
+  locate,
+  lookUp,
+  MachineNode,
+  MadeUpFile,
+  notify,
+  Pipe,
+  PipeEnd,
+  pageCacheOf,
+  subjectOfFile,
+  syncFiles,
+} from "../vfs/index.js";
+
+const MFD_CLOEXEC = 1;
+const FALLOC_FL_KEEP_SIZE = 1;
+/** The disk would sync a write with O_DSYNC in no time, and O_APPEND can change later. */
+const OF_DISK = O.ACCMODE | O.CREAT | O.TRUNC;
+
+const pipesOf = attached((_: Kernel) => attached((_: FileNode) => new Pipe()));
+
+function accessFor(flags: number): number {
+  const mode = flags & O.ACCMODE;
+  return (
+    (mode === O.WRONLY ? 0 : MAY.READ) | (mode !== O.RDONLY || flags & O.TRUNC ? MAY.WRITE : 0)
+  );
+}
+
+function openat(
+  thread: Thread,
+  folder: number,
+  pathAt: number,
+  flags: number,
+  mode: number,
+): Result {
+  const path = thread.memory.text(pathAt);
+  if (flags & O.TMPFILE) {
+    thread.kernel.lacks("O_TMPFILE");
+    fail("EOPNOTSUPP");
+  }
+  const isExclusive = flags & O.CREAT && flags & O.EXCL;
+  const location = locate(
+    thread,
+    folder,
+    path,
+    path.endsWith("/") || !(isExclusive || flags & O.NOFOLLOW),
+  );
+  const { node } = location;
+  if (flags & O.CREAT && path.endsWith("/")) fail("EISDIR");
+  if (node === null) {
+    if (!(flags & O.CREAT)) fail("ENOENT");
+    checkChangeable(location);
+    return install(thread, openOnDisk(thread, location, flags, mode), flags);
+  }
+  if (isExclusive) fail("EEXIST");
+  if ((flags & O.DIRECTORY || path.endsWith("/")) && !node.isDirectory) fail("ENOTDIR");
+  if ((node.mode & S.IFMT) === S.IFIFO && !(flags & O.PATH)) return openFifo(thread, node, flags);
+  return install(thread, openExisting(thread, { node, path: location.path }, flags), flags);
+}
+
+function openExisting(thread: Thread, named: Named, flags: number): Description {
+  const { node, path } = named;
+  const { kernel } = thread;
+  if (flags & O.PATH) return new MadeUpFile(named, O.PATH);
+  if (node instanceof MachineNode && node.opened !== undefined) return node.opened;
+  if (node.isLink) fail("ELOOP");
+  if (node.isDirectory && (accessFor(flags) & MAY.WRITE || flags & O.CREAT)) fail("EISDIR");
+  checkAccess(node, accessFor(flags));
+  if (node instanceof MachineNode)
+    return node.open?.() ?? new MadeUpFile(named, flags, node.content);
+  if ((node.mode & S.IFMT) === S.IFSOCK) fail("ENXIO");
+  if (!node.isFile && !node.isDirectory) kernel.refuse(`the device ${path}`, "ENXIO");
+  if (!(accessFor(flags) & MAY.WRITE) || node.nlink === 0)
+    return new DiskFile(kernel, new OpenFile(kernel.owner, path, node, flags & O.ACCMODE), flags);
+  if (pageCacheOf(kernel).sharedReal.has(node))
+    kernel.giveUp(
+      `reached a limit: it changes ${subjectOfFile(named)}, which it has mapped as a real file`,
+    );
+  return openOnDisk(thread, named, flags, 0);
+}
+
+function openOnDisk(
+  thread: Thread,
+  { node, path }: Pick<Location, "node" | "path">,
+  flags: number,
+  mode: number,
+): DiskFile {
+  const { kernel } = thread;
+  const file = changeDisk(thread, { call: "open", path }, () =>
+    kernel.disk.open(kernel.owner, path, flags & OF_DISK, mode & S.IALLUGO),
+  );
+  if (node === null || flags & O.TRUNC) notify(kernel, file, node === null ? IN.CREATE : IN.MODIFY);
+  return new DiskFile(kernel, file, flags);
+}
+
+/** An end waits until the other side is opened: see fifo(7). */
+function openFifo(thread: Thread, node: FileNode, flags: number): Result {
+  const pipe = pipesOf(thread.kernel)(node);
+  const access = flags & O.ACCMODE;
+  if (access === O.WRONLY && flags & O.NONBLOCK && !pipe.has("isReadable")) fail("ENXIO");
+  const end = new PipeEnd(pipe, access);
+  const fd = install(thread, end, flags);
+  if (flags & O.NONBLOCK) return fd;
+  const other = access === O.RDONLY ? "isWritable" : "isReadable";
+  let hasMet = pipe.has(other);
+  // The other side may be closed again before this thread runs.
+  const meet = (): void => {
+    hasMet ||= pipe.has(other);
+  };
+  end.watchers.add(meet);
+  const done = (result: number): void => {
+    end.watchers.delete(meet);
+    if (result < 0) closeDescriptor(thread.task, fd);
+  };
+  return { attempt: () => (hasMet ? fd : null), queues: [end], signals: "restart", done };
+}
+
+function memfdCreate(thread: Thread, nameAt: number, flags: number): number {
+  const { kernel, memory } = thread;
+  const node = kernel.disk.overlay.create(S.IFREG | 0o777);
+  const file = new OpenFile(kernel.owner, `/dev/shm/memfd:${memory.text(nameAt)}`, node, O.RDWR);
+  return install(thread, new DiskFile(kernel, file, O.RDWR), flags & MFD_CLOEXEC ? O.CLOEXEC : 0);
+}
+
+function truncate(thread: Thread, pathAt: number, size: number): void {
+  const file = openExisting(thread, lookUp(thread, AT.FDCWD, thread.memory.text(pathAt)), O.WRONLY);
+  if (!(file instanceof DiskFile)) fail("EINVAL");
+  try {
+    file.resize(thread, size);
+  } finally {
+    file.release();
+  }
+}
+
+function fallocate(thread: Thread, fd: number, mode: number, offset: number, size: number): void {
+  const file = describedAs(thread, fd, DiskFile, "ENODEV");
+  if (offset < 0 || size <= 0) fail("EINVAL");
+  if (!file.isWritable) fail("EBADF");
+  if (mode & ~FALLOC_FL_KEEP_SIZE) {
+    thread.kernel.lacks("holes in files");
+    fail("EOPNOTSUPP");
+  }
+  if (mode === 0 && offset + size > file.node.size) file.resize(thread, offset + size);
+}
+
+function sync(thread: Thread): Wait {
+  const { owner, disk } = thread.kernel;
+  const files = [...disk.overlay.tree()].flatMap(([path, node]) =>
+    node.data === null ? [] : new OpenFile(owner, path, node, O.RDONLY),
+  );
+  return syncFiles(thread, "fsync", [
+    new OpenFile(owner, "/", disk.overlay.root, O.RDONLY),
+    ...files,
+  ]);
+}
+
+const inotifyInit = (thread: Thread, flags = 0): number =>
+  install(thread, new Inotify(thread.kernel), flags);
+
+function inotifyAddWatch(thread: Thread, fd: number, pathAt: number, mask: number): number {
+  const { node } = lookUp(thread, AT.FDCWD, thread.memory.text(pathAt), !(mask & IN.DONT_FOLLOW));
+  return describedAs(thread, fd, Inotify).watch(node, mask);
+}
+
+const OPEN_NOTE =
+  "`O_TMPFILE` gives EOPNOTSUPP. A write with `O_DIRECT` still needs a sync, as on a disk with a volatile cache";
+
+export const OPEN_CALLS: Calls = {
+  open: partial(
+    "lii",
+    (thread, at, flags, mode) => openat(thread, AT.FDCWD, at, flags, mode),
+    OPEN_NOTE,
+  ),
+  openat: partial("ilii", openat, OPEN_NOTE),
+  creat: full("li", (thread, at, mode) =>
+    openat(thread, AT.FDCWD, at, O.WRONLY | O.CREAT | O.TRUNC, mode),
+  ),
+  memfd_create: full("li", memfdCreate),
+  truncate: full("ll", truncate),
+  ftruncate: full("il", (thread, fd, size) =>
+    describedAs(thread, fd, DiskFile).resize(thread, size),
+  ),
+  fallocate: partial(
+    "iill",
+    fallocate,
+    "It punches no holes. It reserves nothing, so a later write can meet a full disk, which is harsher",
+  ),
+  fsync: full("i", (thread, fd) =>
+    syncFiles(thread, "fsync", [describedAs(thread, fd, DiskFile).file]),
+  ),
+  fdatasync: partial(
+    "i",
+    (thread, fd) => syncFiles(thread, "fdatasync", [describedAs(thread, fd, DiskFile).file]),
+    "It does as much as `fsync`, which is milder",
+  ),
+  sync: full("", sync),
+  syncfs: full("", sync),
+  inotify_init: full("", inotifyInit),
+  inotify_init1: full("i", inotifyInit),
+  inotify_add_watch: partial(
+    "ili",
+    inotifyAddWatch,
+    "Only changes are reported, and no opening or reading",
+  ),
+  inotify_rm_watch: full("ii", (thread, fd, id) => describedAs(thread, fd, Inotify).unwatch(id)),
+  ...ignored(
+    "sync_file_range fadvise64 readahead",
+    "No effect. On Linux they make nothing durable either",
+  ),
+  ...absent("openat2", "ENOSYS", "Programs then use an older call", "routine"),
+};

@@ -1,0 +1,183 @@
+/** Threads and processes are real, but a program only sees the ids of the simulation. */
+
+import { unless } from "../../files/index.js";
+import { AT, CLONE, E, fail, ints } from "../abi/index.js";
+import {
+  absent,
+  type Calls,
+  checkFlags,
+  checkMemory,
+  childInfo,
+  endThread,
+  full,
+  type Kernel,
+  LIMITS,
+  memoriesOf,
+  NO_RETURN,
+  partial,
+  type Result,
+  Task,
+  Thread,
+  threadsOf,
+  type Wait,
+  wakeFutex,
+} from "../kernel/index.js";
+import { cloneReal, SIGINFO_BYTES } from "../trace/index.js";
+import { execveat } from "./exec.js";
+import { isNamedBy } from "./signals.js";
+
+const W = { NOHANG: 1, NOWAIT: 0x100_0000 } as const;
+const ID_TYPE = { ALL: 0, PID: 1, PGID: 2 } as const;
+export const RUSAGE_BYTES = 144;
+
+const OF_ALL =
+  CLONE.SIGNAL |
+  CLONE.VM |
+  CLONE.VFORK |
+  CLONE.SETTLS |
+  CLONE.PARENT_SETTID |
+  CLONE.CHILD_SETTID |
+  CLONE.CHILD_CLEARTID |
+  CLONE.DETACHED |
+  CLONE.UNTRACED;
+const OF_THREADS = CLONE.THREAD | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.SYSVSEM;
+
+function checkRoom(kernel: Kernel, isThread: boolean): void {
+  if (!isThread && memoriesOf(kernel).length >= LIMITS.processes)
+    kernel.giveUp(`reached the limit of ${LIMITS.processes} processes`);
+  if (threadsOf(kernel).length >= LIMITS.threads)
+    kernel.giveUp(`reached the limit of ${LIMITS.threads} threads`);
+  if (!isThread && kernel.tasks.size > 2) checkMemory(kernel);
+  if (!kernel.owner.isAlive) fail("EAGAIN");
+}
+
+function clone(
+  thread: Thread,
+  flags: number,
+  stack = 0,
+  parentIdAt = 0,
+  childIdAt = 0,
+  tls = 0,
+): Result {
+  const { kernel, task } = thread;
+  const isThread = (flags & CLONE.THREAD) !== 0;
+  checkFlags(thread, "clone", flags, isThread ? OF_ALL | OF_THREADS : OF_ALL);
+  checkRoom(kernel, isThread);
+  const real = cloneReal(thread.real, flags, stack, tls);
+  if (typeof real === "number")
+    return kernel.giveUp("reached a limit of the real machine, which gave it no further thread");
+  const id = kernel.newId();
+  const child = new Thread(kernel, isThread ? task : new Task(id, task, task.directory), id, real);
+  kernel.tasks.set(child.task.pid, child.task);
+  child.mask = thread.mask;
+  child.name = thread.name;
+  child.wake();
+  if (flags & CLONE.PARENT_SETTID) thread.memory.offer(parentIdAt, ints(id));
+  if (flags & CLONE.CHILD_SETTID) child.memory.offer(childIdAt, ints(id));
+  if (flags & CLONE.CHILD_CLEARTID) child.clearedAtExit = childIdAt;
+  if (!(flags & CLONE.VFORK)) return id;
+  // An exec ends the thread too.
+  return { attempt: () => (child.isOver ? id : null), queues: [task], signals: "defer" };
+}
+
+function exitGroup({ kernel, task }: Thread, code: number): Result {
+  kernel.endTask(task, (code & 0xff) << 8);
+  return NO_RETURN;
+}
+
+function exit(thread: Thread, code: number): Result {
+  const { task, real, memory, clearedAtExit } = thread;
+  if (task.threads.every((each) => each === thread || each.isOver)) return exitGroup(thread, code);
+  endThread(thread);
+  // A detached thread may have unmapped that word with its stack.
+  unless(() => memory.offer(clearedAtExit, ints(0)));
+  wakeFutex(thread, clearedAtExit, 1, false);
+  real.exit();
+  task.threads = task.threads.filter((each) => !each.real.isGone);
+  return NO_RETURN;
+}
+
+function waitFor(
+  { kernel, task }: Thread,
+  pid: number,
+  options: number,
+  report: (pid: number, status: number) => number,
+): Wait {
+  const attempt = (): number | null => {
+    const children = [...kernel.tasks.values()].filter(
+      (each) => each.parent === task && isNamedBy(pid, task, each),
+    );
+    if (children.length === 0) return -E.ECHILD;
+    for (const child of children) {
+      if (child.status === null) continue;
+      if (!(options & W.NOWAIT)) kernel.tasks.delete(child.pid);
+      return report(child.pid, child.status);
+    }
+    return options & W.NOHANG ? 0 : null;
+  };
+  return { attempt, queues: [task], signals: "restart" };
+}
+
+function wait4(thread: Thread, pid: number, at: number, options: number, usageAt: number): Wait {
+  return waitFor(thread, pid, options, (child, status) => {
+    thread.memory.offer(at, ints(status));
+    thread.memory.offer(usageAt, Buffer.alloc(RUSAGE_BYTES));
+    return child;
+  });
+}
+
+function waitid(thread: Thread, type: number, id: number, at: number, options: number): Wait {
+  const pid = { [ID_TYPE.ALL]: -1, [ID_TYPE.PID]: id, [ID_TYPE.PGID]: -id }[type] ?? fail("EINVAL");
+  thread.memory.offer(at, Buffer.alloc(SIGINFO_BYTES));
+  return waitFor(thread, pid, options, (child, status) => {
+    thread.memory.offer(at, childInfo(child, status));
+    return 0;
+  });
+}
+
+export const taskOf = ({ kernel, task }: Thread, pid: number): Task =>
+  pid === 0 ? task : (kernel.tasks.get(pid) ?? fail("ESRCH"));
+
+function setpgid(thread: Thread, pid: number, group: number): void {
+  const task = taskOf(thread, pid);
+  task.group = group || task.pid;
+}
+
+function setsid({ task }: Thread): number {
+  if (task.group === task.pid) fail("EPERM");
+  task.group = task.pid;
+  task.session = task.pid;
+  return task.pid;
+}
+
+export const PROCESS_CALLS: Calls = {
+  clone: partial(
+    "illll",
+    clone,
+    "Namespaces are refused, and so are processes that share their descriptors",
+  ),
+  fork: full("", (thread) => clone(thread, 0)),
+  vfork: full("", (thread) => clone(thread, CLONE.VM | CLONE.VFORK)),
+  execve: full("lll", (thread, path, argv, environment) =>
+    execveat(thread, AT.FDCWD, path, argv, environment),
+  ),
+  execveat: full("illl", execveat),
+  exit: full("i", exit),
+  exit_group: full("i", exitGroup),
+  wait4: full("ilil", wait4),
+  waitid: full("iili", waitid),
+  gettid: full("", ({ id }) => id),
+  getpid: partial(
+    "",
+    ({ task }) => task.pid,
+    "No id is used twice, which is milder for a stale pid file",
+  ),
+  getppid: full("", ({ task }) => task.parent?.pid ?? 1),
+  getpgrp: full("", ({ task }) => task.group),
+  getpgid: full("i", (thread, pid) => taskOf(thread, pid).group),
+  getsid: full("i", (thread, pid) => taskOf(thread, pid).session),
+  setpgid: full("ii", setpgid),
+  setsid: full("", setsid),
+  ...absent("clone3 pidfd_open", "ENOSYS", "Programs then use an older call", "routine"),
+  ...absent("rseq", "ENOSYS", "Programs do without it", "routine"),
+};

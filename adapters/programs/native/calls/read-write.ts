@@ -1,0 +1,211 @@
+import { E, fail, O, SEEK, SI, SIG, words } from "../abi/index.js";
+import {
+  absent,
+  blocking,
+  type Calls,
+  type Description,
+  described,
+  describedAs,
+  full,
+  guarded,
+  partial,
+  type Result,
+  sendSignal,
+  signalInfo,
+  type Thread,
+  type Wait,
+} from "../kernel/index.js";
+import { Device, DiskFile, Seekable } from "../vfs/index.js";
+import { type Buffers, buffersAt, gather, scatter, sizeOf } from "./buffers.js";
+
+const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, APPEND: 0x10 } as const;
+const SENDFILE_BYTES = 1 << 20;
+
+function opened(thread: Thread, fd: number, side: "isReadable" | "isWritable"): Description {
+  const description = described(thread, fd);
+  return description[side] ? description : fail("EBADF");
+}
+
+function read(thread: Thread, fd: number, buffers: Buffers): Result {
+  const description = opened(thread, fd, "isReadable");
+  const size = sizeOf(buffers);
+  if (size === 0) return 0;
+  return blocking(thread, description, "read", () => {
+    const bytes = description.read(size, thread);
+    return bytes && scatter(thread, buffers, bytes);
+  });
+}
+
+interface Sending {
+  readonly mayWait?: boolean;
+  readonly raisesSigpipe?: boolean;
+}
+
+/** A blocking write returns only when all is written. @param step - writes some of the bytes after `done` */
+export function writeAll(
+  thread: Thread,
+  description: Description,
+  size: number,
+  step: (done: number) => number | null,
+  { mayWait, raisesSigpipe = true }: Sending = {},
+): Wait {
+  let done = 0;
+  const attempt = (): number | null => {
+    do {
+      const count = guarded(() => step(done));
+      if (count === -E.EPIPE && raisesSigpipe)
+        sendSignal(thread, signalInfo(SIG.SIGPIPE, SI.USER, thread.task.pid));
+      if (count === null || count <= 0) return count;
+      done += count;
+    } while (done < size);
+    return done;
+  };
+  return { ...blocking(thread, description, "write", attempt, mayWait), progress: () => done };
+}
+
+function write(thread: Thread, fd: number, buffers: Buffers): Result {
+  const description = opened(thread, fd, "isWritable");
+  const bytes = gather(thread, buffers);
+  if (description instanceof DiskFile)
+    return description.afterWrite(thread, description.writeAt(thread, bytes, null));
+  return writeAll(thread, description, bytes.length, (done) =>
+    description.write(bytes.subarray(done)),
+  );
+}
+
+function pread(thread: Thread, fd: number, buffers: Buffers, position: number): Result {
+  const file = opened(thread, fd, "isReadable");
+  if (position < 0) fail("EINVAL");
+  if (file instanceof Device) return read(thread, fd, buffers);
+  return file instanceof Seekable
+    ? scatter(thread, buffers, file.readAt(sizeOf(buffers), position))
+    : fail("ESPIPE");
+}
+
+/** @param flags - of `open`, for this call alone */
+function pwrite(
+  thread: Thread,
+  fd: number,
+  buffers: Buffers,
+  position: number | null,
+  flags = 0,
+): Result {
+  const file = opened(thread, fd, "isWritable");
+  if (position !== null && position < 0) fail("EINVAL");
+  if (!(file instanceof DiskFile))
+    return position === null || file instanceof Device
+      ? write(thread, fd, buffers)
+      : fail("ESPIPE");
+  const count = file.writeAt(thread, gather(thread, buffers), position, file.flags | flags);
+  return file.afterWrite(thread, count, file.flags | flags);
+}
+
+function preadv2(
+  thread: Thread,
+  fd: number,
+  at: number,
+  count: number,
+  position: number,
+  _: number,
+  flags: number,
+): Result {
+  if (flags & ~RWF.HIPRI) fail("EOPNOTSUPP");
+  const buffers = buffersAt(thread, at, count);
+  return position === -1 ? read(thread, fd, buffers) : pread(thread, fd, buffers, position);
+}
+
+function pwritev2(
+  thread: Thread,
+  fd: number,
+  at: number,
+  count: number,
+  position: number,
+  _: number,
+  flags: number,
+): Result {
+  if (flags & ~(RWF.HIPRI | RWF.DSYNC | RWF.SYNC | RWF.APPEND)) fail("EOPNOTSUPP");
+  const asOpen =
+    (flags & (RWF.DSYNC | RWF.SYNC) ? O.DSYNC : 0) | (flags & RWF.APPEND ? O.APPEND : 0);
+  return pwrite(
+    thread,
+    fd,
+    buffersAt(thread, at, count),
+    position === -1 ? null : position,
+    asOpen,
+  );
+}
+
+function sendfile(
+  thread: Thread,
+  toFd: number,
+  fromFd: number,
+  offsetAt: number,
+  size: number,
+): Result {
+  const { memory } = thread;
+  const [to, from] = [opened(thread, toFd, "isWritable"), opened(thread, fromFd, "isReadable")];
+  if (!(from instanceof Seekable) || to.flags & O.APPEND) fail("EINVAL");
+  const start = offsetAt === 0 ? from.position : memory.word(offsetAt);
+  if (start < 0 || size < 0) fail("EINVAL");
+  const step = (done: number): number | null => {
+    const bytes = from.readAt(
+      to instanceof DiskFile ? size : Math.min(size - done, SENDFILE_BYTES),
+      start + done,
+    );
+    const count = to instanceof DiskFile ? to.writeAt(thread, bytes, null) : to.write(bytes);
+    const end = start + done + (count ?? 0);
+    if (offsetAt === 0) from.position = end;
+    else memory.write(offsetAt, words(end));
+    return count;
+  };
+  return to instanceof DiskFile
+    ? to.afterWrite(thread, step(0) ?? 0)
+    : writeAll(thread, to, size, step);
+}
+
+function lseek(thread: Thread, fd: number, offset: number, whence: number): number {
+  if (described(thread, fd) instanceof Device) return 0;
+  const file = describedAs(thread, fd, Seekable, "ESPIPE");
+  const { size } = file.node;
+  const position = {
+    [SEEK.SET]: offset,
+    [SEEK.CUR]: file.position + offset,
+    [SEEK.END]: size + offset,
+    [SEEK.DATA]: offset,
+    [SEEK.HOLE]: size,
+  }[whence];
+  if (position === undefined || position < 0) fail("EINVAL");
+  if (whence >= SEEK.DATA && offset >= size) fail("ENXIO");
+  file.position = position;
+  return position;
+}
+
+export const READ_WRITE_CALLS: Calls = {
+  read: full("ill", (thread, fd, at, size) => read(thread, fd, [[at, size]])),
+  readv: full("ili", (thread, fd, at, count) => read(thread, fd, buffersAt(thread, at, count))),
+  pread64: full("illl", (thread, fd, at, size, position) =>
+    pread(thread, fd, [[at, size]], position),
+  ),
+  preadv: full("ilil", (thread, fd, at, count, position) =>
+    pread(thread, fd, buffersAt(thread, at, count), position),
+  ),
+  preadv2: full("ililii", preadv2),
+  write: full("ill", (thread, fd, at, size) => write(thread, fd, [[at, size]])),
+  writev: full("ili", (thread, fd, at, count) => write(thread, fd, buffersAt(thread, at, count))),
+  pwrite64: full("illl", (thread, fd, at, size, position) =>
+    pwrite(thread, fd, [[at, size]], position),
+  ),
+  pwritev: full("ilil", (thread, fd, at, count, position) =>
+    pwrite(thread, fd, buffersAt(thread, at, count), position),
+  ),
+  pwritev2: full("ililii", pwritev2),
+  sendfile: full("iill", sendfile),
+  lseek: partial("ili", lseek, "No file shows holes"),
+  ...absent("copy_file_range", "ENOSYS", "Programs then read and write", "routine"),
+  ...absent("splice", "EINVAL", "Programs then read and write"),
+  ...absent(
+    "io_setup io_uring_setup",
+    "ENOSYS",
+    "Programs then use ordinary calls, so their asynchronous code is not tested",
+  ),
+};

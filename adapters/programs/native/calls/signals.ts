@@ -1,0 +1,181 @@
+import { bigWord, E, fail, ints, POLL, SI, struct, wordAt, words } from "../abi/index.js";
+import {
+  actionOf,
+  bitOf,
+  type Calls,
+  Description,
+  describedAs,
+  full,
+  install,
+  isIgnored,
+  leaveHandler,
+  maskAt,
+  type PendingSignal,
+  partial,
+  pendingFor,
+  SIGNAL_MAX,
+  sendSignal,
+  setMask,
+  signalInfo,
+  type Task,
+  type Thread,
+  takeSignal,
+  threadsOf,
+  UNBLOCKABLE,
+  type Wait,
+} from "../kernel/index.js";
+import { SIGINFO_BYTES } from "../trace/index.js";
+import { deadlineAt } from "./timespec.js";
+
+const HOW = { BLOCK: 0, UNBLOCK: 1, SETMASK: 2 } as const;
+
+function rtSigaction({ memory, task }: Thread, signal: number, at: number, oldAt: number): void {
+  if (signal < 1 || signal > SIGNAL_MAX || (at !== 0 && bitOf(signal) & UNBLOCKABLE))
+    fail("EINVAL");
+  const old = actionOf(task, signal);
+  if (at !== 0) {
+    const bytes = memory.read(at, 32);
+    task.actions.set(signal, {
+      handler: wordAt(bytes, 0),
+      flags: bytes.readUInt32LE(8),
+      restorer: wordAt(bytes, 16),
+      mask: bytes.readBigUInt64LE(24),
+    });
+    for (const holder of isIgnored(task, signal) ? [task, ...task.threads] : [])
+      holder.pending = holder.pending.filter((each) => each.signal !== signal);
+  }
+  memory.offer(
+    oldAt,
+    Buffer.concat([words(old.handler, old.flags, old.restorer), bigWord(old.mask)]),
+  );
+}
+
+function rtSigprocmask(thread: Thread, how: number, at: number, oldAt: number): void {
+  const old = thread.mask;
+  if (at !== 0) {
+    const set = maskAt(thread, at);
+    setMask(
+      thread,
+      { [HOW.BLOCK]: old | set, [HOW.UNBLOCK]: old & ~set, [HOW.SETMASK]: set }[how] ??
+        fail("EINVAL"),
+    );
+  }
+  thread.memory.offer(oldAt, bigWord(old));
+}
+
+const setOf = (pending: readonly PendingSignal[]): bigint =>
+  pending.reduce((set, { signal }) => set | bitOf(signal), 0n);
+
+function rtSigtimedwait(thread: Thread, setAt: number, infoAt: number, timeAt: number): Wait {
+  const wanted = maskAt(thread, setAt);
+  const attempt = (): number | null => {
+    const taken = takeSignal(thread, wanted);
+    if (taken !== undefined) thread.memory.offer(infoAt, taken.info);
+    return taken?.signal ?? null;
+  };
+  return {
+    attempt,
+    queues: [thread.task],
+    deadline: deadlineAt(thread, timeAt),
+    timeout: -E.EAGAIN,
+  };
+}
+
+/** See signalfd(2). */
+class SignalFile extends Description {
+  wanted = 0n;
+  readonly #watcher = (): void => this.changed();
+
+  constructor(private readonly task: Task) {
+    super();
+    task.watchers.add(this.#watcher);
+  }
+
+  override poll(): number {
+    return setOf(this.task.threads.flatMap(pendingFor)) & this.wanted ? POLL.IN : 0;
+  }
+
+  override read(size: number, thread: Thread): Buffer | null {
+    if (size < SIGINFO_BYTES) fail("EINVAL");
+    const info = takeSignal(thread, this.wanted)?.info;
+    if (info === undefined) return null;
+    const [kind, sender, status, value] = [
+      info.subarray(0, 12),
+      info.subarray(16, 24),
+      info.subarray(24, 28),
+      info.subarray(24, 32),
+    ];
+    return struct(SIGINFO_BYTES, struct(40, kind, sender), status, status, value);
+  }
+
+  protected override close(): void {
+    this.task.watchers.delete(this.#watcher);
+  }
+}
+
+function signalfd(thread: Thread, fd: number, at: number, _: number, flags: number): number {
+  const file = fd === -1 ? new SignalFile(thread.task) : describedAs(thread, fd, SignalFile);
+  file.wanted = maskAt(thread, at);
+  file.changed();
+  return fd === -1 ? install(thread, file, flags) : fd;
+}
+
+/** Whether the `pid` of kill(2) or wait(2) names a process. */
+export function isNamedBy(pid: number, caller: Task, task: Task): boolean {
+  if (pid > 0) return task.pid === pid;
+  return pid === -1 ? task !== caller : task.group === (-pid || caller.group);
+}
+
+function signalAll(targets: readonly (Task | Thread)[], info: Buffer): void {
+  if (info.readUInt32LE() > SIGNAL_MAX) fail("EINVAL");
+  if (targets.length === 0) fail("ESRCH");
+  for (const target of targets) sendSignal(target, info);
+}
+
+function kill({ kernel, task }: Thread, pid: number, info: Buffer): void {
+  // Init exists, and belongs to root.
+  if (pid === 1) fail("EPERM");
+  signalAll(
+    [...kernel.tasks.values()].filter((each) => isNamedBy(pid, task, each)),
+    info,
+  );
+}
+
+const tkill = ({ kernel }: Thread, id: number, info: Buffer): void =>
+  signalAll(
+    threadsOf(kernel).filter((each) => each.id === id),
+    info,
+  );
+
+const sentBy = ({ task }: Thread, signal: number, code: number): Buffer =>
+  signalInfo(signal, code, task.pid);
+const queued = ({ memory }: Thread, signal: number, at: number): Buffer =>
+  struct(SIGINFO_BYTES, ints(signal), memory.read(at + 4, 28));
+
+export const SIGNAL_CALLS: Calls = {
+  rt_sigaction: full("ill", rtSigaction),
+  rt_sigprocmask: full("ill", rtSigprocmask),
+  rt_sigreturn: full("", leaveHandler),
+  rt_sigpending: full("l", (thread, at) =>
+    thread.memory.write(at, bigWord(setOf(pendingFor(thread)) & thread.mask)),
+  ),
+  rt_sigsuspend: full("l", (thread, at) => ({ mask: maskAt(thread, at) })),
+  rt_sigtimedwait: full("lll", rtSigtimedwait),
+  pause: full("", () => ({})),
+  signalfd4: partial("illi", signalfd, "It only gets ready for the process that has made it"),
+  kill: partial(
+    "ii",
+    (thread, pid, signal) => kill(thread, pid, sentBy(thread, signal, SI.USER)),
+    "A signal arrives at a system call. One that stops a process is refused",
+  ),
+  tkill: full("ii", (thread, id, signal) => tkill(thread, id, sentBy(thread, signal, SI.TKILL))),
+  tgkill: full("iii", (thread, _, id, signal) =>
+    tkill(thread, id, sentBy(thread, signal, SI.TKILL)),
+  ),
+  rt_sigqueueinfo: full("iil", (thread, pid, signal, at) =>
+    kill(thread, pid, queued(thread, signal, at)),
+  ),
+  rt_tgsigqueueinfo: full("iiil", (thread, _, id, signal, at) =>
+    tkill(thread, id, queued(thread, signal, at)),
+  ),
+};

@@ -1,0 +1,121 @@
+import { AF, fail, ints, NO_BYTES, struct, words } from "../abi/index.js";
+import { describedAs, type Thread, UID } from "../kernel/index.js";
+import { SOCKET_BUFFER_BYTES, Socket, TcpSocket, UdpSocket } from "../sockets/index.js";
+import { scatter } from "./buffers.js";
+import { spanAt, TIMEVAL_NS } from "./timespec.js";
+
+export const LEVEL = { IP: 0, SOCKET: 1, TCP: 6, UDP: 17, IPV6: 41 } as const;
+const TCP_STATE = { ESTABLISHED: 1, LISTEN: 10 } as const;
+const TCP_INFO_BYTES = 104;
+const VALUE_BYTES_MAX = 256;
+
+/** By level, the options that are obeyed, or that cannot matter on the simulated network. Any other is accepted, and listed. */
+export const SOCKET_OPTIONS: Readonly<Record<number, Readonly<Record<string, number>>>> = {
+  [LEVEL.SOCKET]: {
+    SO_REUSEADDR: 2,
+    SO_TYPE: 3,
+    SO_ERROR: 4,
+    SO_BROADCAST: 6,
+    SO_SNDBUF: 7,
+    SO_RCVBUF: 8,
+    SO_KEEPALIVE: 9,
+    SO_PRIORITY: 12,
+    SO_LINGER: 13,
+    SO_REUSEPORT: 15,
+    SO_PEERCRED: 17,
+    SO_RCVTIMEO: 20,
+    SO_SNDTIMEO: 21,
+    SO_ACCEPTCONN: 30,
+    SO_PROTOCOL: 38,
+    SO_DOMAIN: 39,
+  },
+  [LEVEL.TCP]: {
+    TCP_NODELAY: 1,
+    TCP_MAXSEG: 2,
+    TCP_CORK: 3,
+    TCP_KEEPIDLE: 4,
+    TCP_KEEPINTVL: 5,
+    TCP_KEEPCNT: 6,
+    TCP_DEFER_ACCEPT: 9,
+    TCP_INFO: 11,
+    TCP_QUICKACK: 12,
+    TCP_USER_TIMEOUT: 18,
+    TCP_FASTOPEN: 23,
+  },
+  [LEVEL.IP]: { IP_TOS: 1, IP_TTL: 2, IP_OPTIONS: 4, IP_RECVERR: 11, IP_ADD_MEMBERSHIP: 35 },
+  [LEVEL.IPV6]: { IPV6_V6ONLY: 26, IPV6_TCLASS: 67 },
+};
+
+/** These have a name only for that list. */
+const UNHEEDED = /^option |TCP_USER_TIMEOUT|IP_ADD_MEMBERSHIP/;
+
+/** The values of the options that were not set, unless they are 0. */
+const VALUES: Readonly<Record<string, (socket: Socket) => Buffer>> = {
+  SO_TYPE: ({ type }) => ints(type),
+  SO_DOMAIN: ({ family }) => ints(family),
+  SO_PROTOCOL: (socket) =>
+    ints(socket instanceof TcpSocket ? LEVEL.TCP : socket instanceof UdpSocket ? LEVEL.UDP : 0),
+  SO_ERROR: (socket) => ints(socket.takeError()),
+  SO_ACCEPTCONN: ({ backlog }) => ints(Number(backlog !== null)),
+  SO_PEERCRED: ({ peerPid }) => ints(peerPid, UID, UID),
+  SO_SNDBUF: () => ints(SOCKET_BUFFER_BYTES),
+  SO_RCVBUF: () => ints(SOCKET_BUFFER_BYTES),
+  SO_LINGER: () => ints(0, 0),
+  SO_RCVTIMEO: () => words(0, 0),
+  SO_SNDTIMEO: () => words(0, 0),
+  TCP_MAXSEG: () => ints(1448),
+  TCP_KEEPIDLE: () => ints(7200),
+  TCP_KEEPINTVL: () => ints(75),
+  TCP_KEEPCNT: () => ints(9),
+  TCP_INFO: ({ backlog }) =>
+    struct(TCP_INFO_BYTES, Buffer.of(backlog === null ? TCP_STATE.ESTABLISHED : TCP_STATE.LISTEN)),
+  IP_TTL: () => ints(64),
+  IP_OPTIONS: () => NO_BYTES,
+};
+
+export const socketOf = (thread: Thread, fd: number): Socket =>
+  describedAs(thread, fd, Socket, "ENOTSOCK");
+
+function nameOf({ kernel }: Thread, { family }: Socket, level: number, option: number): string {
+  if (family === AF.UNIX && level !== LEVEL.SOCKET) fail("EOPNOTSUPP");
+  const [name = `option ${option} of level ${level}`] =
+    Object.entries(SOCKET_OPTIONS[level] ?? {}).find(([, number]) => number === option) ?? [];
+  if (UNHEEDED.test(name)) kernel.lacks(`${name} of a socket`);
+  return name;
+}
+
+export function setsockopt(
+  thread: Thread,
+  fd: number,
+  level: number,
+  option: number,
+  at: number,
+  size: number,
+): void {
+  const socket = socketOf(thread, fd);
+  const name = nameOf(thread, socket, level, option);
+  const value = thread.memory.read(at, Math.min(size, VALUE_BYTES_MAX));
+  if (name === "SO_LINGER" && size < 8) fail("EINVAL");
+  if (name.endsWith("TIMEO"))
+    socket.timeouts[name === "SO_RCVTIMEO" ? "read" : "write"] =
+      spanAt(thread, at, TIMEVAL_NS) || Infinity;
+  socket.options.set(name, struct(Math.max(value.length, 4), value));
+  socket.applyOptions();
+}
+
+export function getsockopt(
+  thread: Thread,
+  fd: number,
+  level: number,
+  option: number,
+  at: number,
+  sizeAt: number,
+): void {
+  const socket = socketOf(thread, fd);
+  const name = nameOf(thread, socket, level, option);
+  const value = socket.options.get(name) ?? VALUES[name]?.(socket) ?? ints(0);
+  thread.memory.write(
+    sizeAt,
+    ints(scatter(thread, [[at, thread.memory.int(sizeAt) >>> 0]], value)),
+  );
+}

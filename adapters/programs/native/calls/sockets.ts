@@ -1,0 +1,115 @@
+import { AF, fail, ints, NO_BYTES, SOCK } from "../abi/index.js";
+import {
+  blocking,
+  type Calls,
+  full,
+  install,
+  type Kernel,
+  partial,
+  type Thread,
+  type Wait,
+} from "../kernel/index.js";
+import { NetlinkSocket, type Socket, TcpSocket, UdpSocket, UnixSocket } from "../sockets/index.js";
+import { getsockopt, LEVEL, setsockopt, socketOf } from "./socket-options.js";
+
+const SHUT = { RD: 0, WR: 1, RDWR: 2 } as const;
+const NETLINK_ROUTE = 0;
+const IPPROTO_MPTCP = 262;
+const SOCKADDR_BYTES_MAX = 128;
+
+export const addressAt = ({ memory }: Thread, at: number, size: number): Buffer =>
+  size > SOCKADDR_BYTES_MAX ? fail("EINVAL") : memory.read(at, size);
+
+/** The size that the program gets is that of the whole address, even if it was cut. */
+export function putAddress(
+  { memory }: Thread,
+  at: number,
+  sizeAt: number,
+  address: Buffer = NO_BYTES,
+): void {
+  if (at === 0) return;
+  memory.write(at, address.subarray(0, memory.int(sizeAt)));
+  memory.write(sizeAt, ints(address.length));
+}
+
+function createSocket(kernel: Kernel, family: number, type: number, protocol: number): Socket {
+  const isInet = family === AF.INET || family === AF.INET6;
+  if (family === AF.UNIX) return new UnixSocket(kernel, family, type);
+  if (family === AF.NETLINK && protocol === NETLINK_ROUTE)
+    return new NetlinkSocket(kernel, family, type);
+  if (isInet && type === SOCK.STREAM && [0, LEVEL.TCP].includes(protocol))
+    return new TcpSocket(kernel, family, type);
+  if (isInet && type === SOCK.DGRAM && [0, LEVEL.UDP].includes(protocol))
+    return new UdpSocket(kernel, family, type);
+  // Go tries it for each listener.
+  if (protocol === IPPROTO_MPTCP) fail("EPROTONOSUPPORT");
+  return kernel.refuse(
+    `a socket of family ${family}, type ${type} and protocol ${protocol}`,
+    "EPROTONOSUPPORT",
+  );
+}
+
+function socketpair(thread: Thread, family: number, type: number, _: number, at: number): void {
+  const { kernel, task, memory } = thread;
+  if (family !== AF.UNIX) fail("EOPNOTSUPP");
+  const one = new UnixSocket(kernel, family, type & SOCK.TYPE_MASK);
+  const other = new UnixSocket(kernel, family, one.type);
+  one.pair(other, task.pid, task.pid);
+  memory.write(at, ints(install(thread, one, type), install(thread, other, type)));
+}
+
+function accept(thread: Thread, fd: number, at: number, sizeAt: number, flags = 0): Wait {
+  const socket = socketOf(thread, fd);
+  return blocking(thread, socket, "read", () => {
+    const next = (socket.backlog ?? fail("EINVAL")).shift();
+    if (next === undefined) return null;
+    putAddress(thread, at, sizeAt, next.peerName);
+    return install(thread, next, flags);
+  });
+}
+
+function shutdown(thread: Thread, fd: number, how: number): void {
+  if (how < SHUT.RD || how > SHUT.RDWR) fail("EINVAL");
+  socketOf(thread, fd).shutdown(how !== SHUT.WR, how !== SHUT.RD);
+}
+
+const OPTIONS_NOTE =
+  "Keepalive, linger, time-outs, reuse and `IPV6_V6ONLY` are obeyed. The others are only stored, and listed if they could matter";
+
+export const SOCKET_CALLS: Calls = {
+  socket: partial(
+    "iii",
+    (thread, family, type, protocol) =>
+      install(thread, createSocket(thread.kernel, family, type & SOCK.TYPE_MASK, protocol), type),
+    "TCP, UDP, Unix, and netlink's lists of interfaces. `::1` and `127.0.0.1` reach each other, which is milder",
+  ),
+  socketpair: full("iiil", socketpair),
+  bind: partial(
+    "ili",
+    (thread, fd, at, size) => socketOf(thread, fd).bind(addressAt(thread, at, size), thread),
+    "No port is privileged or in TIME_WAIT, which is milder",
+  ),
+  listen: partial(
+    "i",
+    (thread, fd) => socketOf(thread, fd).listen(thread),
+    "The backlog has no limit, which is milder",
+  ),
+  accept: full("ill", accept),
+  accept4: full("illi", accept),
+  connect: partial(
+    "ili",
+    (thread, fd, at, size) => socketOf(thread, fd).connect(addressAt(thread, at, size), thread),
+    "TCP chooses its own local port. UDP never gets ECONNREFUSED",
+  ),
+  shutdown: full("ii", shutdown),
+  getsockname: full("ill", (thread, fd, at, sizeAt) =>
+    putAddress(thread, at, sizeAt, socketOf(thread, fd).name),
+  ),
+  getpeername: partial(
+    "ill",
+    (thread, fd, at, sizeAt) => putAddress(thread, at, sizeAt, socketOf(thread, fd).peerName),
+    "It still works after a reset, which is milder",
+  ),
+  setsockopt: partial("iiili", setsockopt, OPTIONS_NOTE),
+  getsockopt: partial("iiill", getsockopt, OPTIONS_NOTE),
+};

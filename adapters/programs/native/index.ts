@@ -1,0 +1,8 @@
+/**
+ * The engine for any program of Linux. It runs as real processes under ptrace, and this folder is their kernel:
+ *
+ *     calls ──▶ sockets ──▶ vfs ──▶ kernel ──▶ trace ──▶ abi
+ *
+ * `calls` has a table for each subject. Only `trace` acts on the real machine, and it knows no simulation.
+ */
+export { native } from "./part.js";

@@ -1,0 +1,42 @@
+/** Processes, threads, descriptors, signals and waits, and the order in which threads run. */
+
+export { absent, type Calls, checkFlags, full, ignored, partial } from "./call.js";
+export { closeDescriptor, described, describedAs, descriptorOf, install } from "./descriptors.js";
+export { childInfo, endThread, killThreads } from "./exit.js";
+export { ANY_BITS, type Sleeper, sleepersAt, sleepersOf, wakeFutex } from "./futexes.js";
+export { checkMemory, gigabytes, LIMITS, limitOf, UID } from "./limits.js";
+export { HostRecord, Line } from "./line.js";
+export { restSoon } from "./scheduler.js";
+export {
+  actionOf,
+  bitOf,
+  isIgnored,
+  leaveHandler,
+  maskAt,
+  pendingFor,
+  SIG_IGN,
+  SIGNAL_MAX,
+  sendSignal,
+  setMask,
+  signalInfo,
+  takeSignal,
+  UNBLOCKABLE,
+} from "./signals.js";
+export {
+  attached,
+  Description,
+  type Image,
+  type Kernel,
+  memoriesOf,
+  type Named,
+  NO_RETURN,
+  type PendingSignal,
+  type Result,
+  Task,
+  Thread,
+  threadsOf,
+  type Wait,
+  WaitQueue,
+} from "./state.js";
+export { Timer } from "./timer.js";
+export { blocking, guarded } from "./waits.js";

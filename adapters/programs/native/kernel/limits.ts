@@ -1,0 +1,42 @@
+import { RLIMIT } from "../abi/index.js";
+import { STACK_BYTES } from "../trace/index.js";
+import { type Kernel, memoriesOf, type Task } from "./state.js";
+
+/** The only user and group. It is not root, because PostgreSQL and others refuse that. */
+export const UID = 1000;
+
+/** What one line may use of the real machine. Beyond that, a run has no verdict. */
+export const LIMITS = {
+  memoryBytes: 4 * 2 ** 30,
+  processes: 256,
+  threads: 2048,
+  fileBytes: 2 * 2 ** 30,
+  writtenBytes: 2 * 2 ** 30,
+  copiedBytes: 2 ** 30,
+  /** Of CPU time between two system calls. */
+  computingMs: 10_000,
+} as const;
+
+export const gigabytes = (bytes: number): string => `${bytes / 2 ** 30} GB`;
+
+const DEFAULT_LIMITS: Readonly<Record<number, number>> = {
+  [RLIMIT.STACK]: STACK_BYTES,
+  [RLIMIT.CORE]: 0,
+  [RLIMIT.NPROC]: 65_536,
+  [RLIMIT.NOFILE]: 65_536,
+};
+
+/** The soft and the hard limit of getrlimit(2). */
+export function limitOf({ limits }: Task, resource: number): readonly [number, number] {
+  const limit = DEFAULT_LIMITS[resource] ?? Infinity;
+  return limits.get(resource) ?? [limit, resource === RLIMIT.NOFILE ? 2 ** 20 : Infinity];
+}
+
+/** Ends a line that has too much real memory. */
+export function checkMemory(kernel: Kernel): void {
+  const exceeds = (counting: "whole" | "share"): boolean =>
+    memoriesOf(kernel).reduce((sum, memory) => sum + memory.residentBytes(counting), 0) >
+    LIMITS.memoryBytes;
+  if (exceeds("whole") && exceeds("share"))
+    kernel.giveUp(`reached the limit of ${gigabytes(LIMITS.memoryBytes)} of memory`);
+}

@@ -1,0 +1,194 @@
+import { nextBelow } from "../../../../core/kernel/index.js";
+import { type Disk, Disks, Errno } from "../../files/index.js";
+import { SIGNALS } from "../../linux/index.js";
+import { type SimulatedProcess, turn } from "../../runtime/index.js";
+import { type ErrorName, fail, SI, SIG } from "../abi/index.js";
+import { bootReal, SharedPages, Tracee } from "../trace/index.js";
+import type { Calls } from "./call.js";
+import { CallTrace } from "./call-trace.js";
+import { exitCodeIn, exitTask, signalIn } from "./exit.js";
+import { Scheduler } from "./scheduler.js";
+import { sendSignal, signalInfo } from "./signals.js";
+import { type Kernel, Task, Thread, threadsOf } from "./state.js";
+
+/** A host has been up so long at time zero, because some programs take a small time for none. */
+const START_NS = 1_000e9;
+/** After the end of the first process, the others have so long to follow their SIGTERM. */
+const STOP_TIMEOUT_NS = 10e9;
+/** A line that looks for more than this is scanning the machine. */
+const LACKS_MAX = 100;
+
+/** What outlives the lines of a host within a run. */
+export class HostRecord {
+  /** No id is used twice. That is milder than Linux, where a stale pid file can name a new process after a boot. */
+  lastId = 999;
+  readonly lacked = new Set<string>();
+  hasGivenUp = false;
+}
+
+/** The kernel of one line: it joins its processes to the turns, the clock and the unit of the simulation. */
+export class Line implements Kernel {
+  readonly disk: Disk;
+  readonly pages = new SharedPages();
+  readonly tasks = new Map<number, Task>();
+  readonly cleanups: (() => void)[] = [];
+  readonly scheduler: Scheduler;
+  /** It has no program yet. */
+  readonly firstThread: Thread;
+  hasDialled = false;
+  readonly #trace: CallTrace;
+  #isTurnDue = false;
+  #isStopping = false;
+
+  constructor(
+    readonly owner: SimulatedProcess,
+    private readonly host: HostRecord,
+    calls: Calls,
+  ) {
+    this.disk = Disks.of(owner);
+    const { real, hasFixedAddresses } = bootReal(this.pages);
+    if (!hasFixedAddresses)
+      owner.refuse(
+        "fixed addresses (this machine keeps ASLR on, so a program that orders by address will not repeat)",
+      );
+    this.#trace = new CallTrace(hasFixedAddresses ? owner.run.callHashes : null);
+    this.scheduler = new Scheduler(this, calls, this.#trace);
+    const task = new Task(this.newId(), null, this.disk.overlay.find("/"));
+    this.tasks.set(task.pid, task);
+    this.firstThread = new Thread(this, task, task.pid, real);
+    this.#setClock();
+  }
+
+  get now(): number {
+    return this.pages.now;
+  }
+
+  newId(): number {
+    return ++this.host.lastId;
+  }
+
+  random(size: number): Buffer {
+    const bytes = Buffer.allocUnsafe(size + 1);
+    for (let at = 0; at < size; at += 2)
+      bytes.writeUInt16LE(nextBelow(this.owner.random, 0x10000), at);
+    return bytes.subarray(0, size);
+  }
+
+  at(ns: number, isWanted: () => boolean, task: () => void): void {
+    const { owner } = this;
+    const time = Math.ceil((ns - START_NS) / 1_000);
+    if (time > owner.run.simulation.scenario.duration) return;
+    owner.run.schedule(time, () => {
+      if (owner.isAlive && isWanted()) owner.enter(() => isWanted() && this.enter(task));
+    });
+  }
+
+  queue(thread: Thread): void {
+    if (thread.isOver) return;
+    this.scheduler.add(thread);
+    if (this.#isTurnDue) return;
+    this.#isTurnDue = true;
+    // Whoever has woken the thread may be in the middle of a change.
+    if (turn.process === this.owner) void Promise.resolve().then(() => this.enter());
+    else this.owner.enter(() => this.enter());
+  }
+
+  /** Within a turn, calls `task` and runs the threads. An exception here is our mistake, for which no program may be blamed. */
+  enter(task?: () => void): void {
+    const { run, isAlive } = this.owner;
+    if (!isAlive) return;
+    try {
+      this.#isTurnDue = true;
+      this.#setClock();
+      task?.();
+      this.scheduler.runAll();
+      this.#isTurnDue = false;
+    } catch (error) {
+      run.schedule(run.at, () => {
+        throw error instanceof Errno ? new Error(`${error.code} outside of a system call`) : error;
+      });
+    }
+  }
+
+  #setClock(): void {
+    const { run, clock } = this.owner;
+    const now = START_NS + run.at * 1_000;
+    this.pages.now = Math.max(this.now, now);
+    this.pages.wallOffset = BigInt(Math.round(clock.read(run.at))) * 1000n - BigInt(now);
+  }
+
+  witness(argument: string | Buffer): void {
+    this.#trace.add(argument);
+  }
+
+  refuse(what: string, code: ErrorName = "ENOSYS"): never {
+    this.owner.refuse(what);
+    return fail(code);
+  }
+
+  lacks(what: string): void {
+    const { lacked } = this.host;
+    if (lacked.has(what) || lacked.size >= LACKS_MAX) return;
+    lacked.add(what);
+    this.owner.note("program.lacked", { what });
+  }
+
+  giveUp(why: string): void {
+    const { owner } = this;
+    if (!owner.isAlive) return;
+    this.host.hasGivenUp = true;
+    owner.run.violate("program-limit", `${owner.host} ${why}`, owner.node);
+    owner.end({ reason: "signal", signal: "SIGKILL" });
+    // The run may stop here, and then nothing else would free the memory.
+    this.#killAll();
+  }
+
+  /** A signal of systemd. With its default KillMode, that of a stop goes to all processes of the unit. */
+  signal(signal: number): void {
+    this.#isStopping ||= signal === SIG.SIGTERM;
+    const tasks = signal === SIG.SIGTERM ? [...this.tasks.values()] : [this.firstThread.task];
+    for (const task of tasks) sendSignal(task, signalInfo(signal, SI.USER, 1));
+  }
+
+  endTask(task: Task, status: number): void {
+    if (task.status !== null) return;
+    exitTask(this, task, status);
+    const first = this.firstThread.task;
+    if (first.status === null) return;
+    if (threadsOf(this).length === 0) this.#end(first.status);
+    else if (task === first && !this.#isStopping) {
+      if (status === 0)
+        this.owner.refuse("a server that goes into the background (start it in the foreground)");
+      this.signal(SIG.SIGTERM);
+      this.at(
+        this.now + STOP_TIMEOUT_NS,
+        () => true,
+        () => this.#end(status),
+      );
+    }
+  }
+
+  #end(status: number): void {
+    const signal = signalIn(status);
+    this.owner.end(
+      signal === 0
+        ? { reason: "exit", code: exitCodeIn(status) }
+        : { reason: "signal", signal: SIGNALS[signal] ?? `SIG${signal}` },
+    );
+  }
+
+  #killAll(): void {
+    for (const task of this.tasks.values()) {
+      task.status ??= SIG.SIGKILL;
+      for (const thread of task.threads) thread.isOver = true;
+      Tracee.kill(task.threads.map(({ real }) => real));
+    }
+  }
+
+  /** Frees all that is real. The network and the disk close their own parts. */
+  close(): void {
+    this.#killAll();
+    for (const cleanup of this.cleanups) cleanup();
+    this.pages.close();
+  }
+}

@@ -1,0 +1,153 @@
+import { nextBelow } from "../../../../core/kernel/index.js";
+import { CALL_NAMES } from "../abi/index.js";
+import { ARGUMENTS, emulateInstruction, R, TICK_MS } from "../trace/index.js";
+import type { Calls } from "./call.js";
+import type { CallTrace } from "./call-trace.js";
+import { checkMemory, LIMITS } from "./limits.js";
+import { deliverFault, deliverSignals } from "./signals.js";
+import { type Kernel, NO_RETURN, type Thread, threadsOf } from "./state.js";
+import { beginWait, guarded, settle } from "./waits.js";
+
+/** Computing takes no time. So a thread that does so much without a wait is taken to poll, and rests while time passes. */
+const POLLING = { calls: 500, readings: 2_000, callsOfLine: 20_000 } as const;
+/** Rests double up to `usualNs`. After `many` in a row the thread is in a busy loop, which must not cost minutes. */
+const REST = { firstNs: 50_000, usualNs: 5e6, many: 100, busyNs: 200e6 } as const;
+/** Before and after a call, another thread gets to run once in so many times. */
+const SWITCH_ODDS = 16;
+/** Processes that are too brief for a tick can still fill the memory together. */
+const CALLS_PER_MEMORY_CHECK = 4096;
+
+/** Lets a thread rest after its present call. */
+export function restSoon(thread: Thread): void {
+  thread.calls = POLLING.calls;
+}
+
+/** Runs the threads of a line. Only one runs at a time, from call to call, and the seed says which. */
+export class Scheduler {
+  /** The thread that runs, or whose call is served. */
+  current: Thread | null = null;
+  readonly #runnable: Thread[] = [];
+  #calls = 0;
+  #callsBeforeTurn = 0;
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly calls: Calls,
+    private readonly trace: CallTrace,
+  ) {}
+
+  add(thread: Thread): void {
+    if (thread.isQueued) return;
+    thread.isQueued = true;
+    this.#runnable.push(thread);
+  }
+
+  /** Runs until all threads wait or rest. */
+  runAll(): void {
+    const { owner } = this.kernel;
+    this.#callsBeforeTurn = this.#calls;
+    while (this.#runnable.length > 0 && owner.isAlive) {
+      const index = this.#runnable.length > 1 ? nextBelow(owner.random, this.#runnable.length) : 0;
+      for (const thread of this.#runnable.splice(index, 1)) {
+        thread.isQueued = false;
+        this.current = thread;
+        if (this.#run(thread) === "preempted") this.add(thread);
+      }
+    }
+    this.current = null;
+  }
+
+  #run(thread: Thread): "preempted" | "stopped" {
+    while (this.#lives(thread)) {
+      if (thread.hasCall) this.#beginCall(thread);
+      if (thread.wait !== null && this.#lives(thread))
+        this.#return(thread, settle(thread, thread.wait));
+      if (thread.wait !== null || !this.#lives(thread) || this.#rests(thread)) break;
+      if (this.#switches()) return "preempted";
+      deliverSignals(thread);
+      this.#runToCall(thread);
+      if (this.#switches()) return "preempted";
+    }
+    return "stopped";
+  }
+
+  #lives({ isOver }: Thread): boolean {
+    return !isOver && this.kernel.owner.isAlive;
+  }
+
+  #switches(): boolean {
+    return this.#runnable.length > 0 && nextBelow(this.kernel.owner.random, SWITCH_ODDS) === 0;
+  }
+
+  #rests(thread: Thread): boolean {
+    // Threads that wake each other never poll alone.
+    const isLineBusy = this.#calls - this.#callsBeforeTurn >= POLLING.callsOfLine;
+    if (thread.calls < POLLING.calls && !isLineBusy) return false;
+    const isBusy = isLineBusy || thread.rests >= REST.many;
+    const restNs = isBusy ? REST.busyNs : Math.min(REST.firstNs * 2 ** thread.rests, REST.usualNs);
+    thread.calls = 0;
+    thread.rests++;
+    this.kernel.at(this.kernel.now + restNs, () => !thread.isOver, thread.wake);
+    return true;
+  }
+
+  #runToCall(thread: Thread): void {
+    const { kernel, real } = thread;
+    kernel.pages.readingsLeft = POLLING.readings;
+    for (let ticks = 0; this.#lives(thread) && thread.calls < POLLING.calls; ) {
+      const stop = real.run();
+      if (stop === "call") {
+        thread.hasCall = true;
+        if (kernel.pages.readingsLeft < 0) restSoon(thread);
+        return;
+      }
+      if (stop === "fault") this.#fault(thread);
+      else if (stop !== "tick")
+        kernel.giveUp("was killed on the real machine, which may lack memory");
+      else if (++ticks * TICK_MS < LIMITS.computingMs) checkMemory(kernel);
+      else kernel.giveUp(describeSpin(kernel));
+    }
+  }
+
+  #fault(thread: Thread): void {
+    const info = thread.real.signalInfo;
+    const emulated = emulateInstruction(thread.real, info);
+    if (emulated === null) deliverFault(thread, info);
+    // Only some machines trap `cpuid`, so it must not count.
+    if (emulated !== "cpuid") thread.calls++;
+  }
+
+  #beginCall(thread: Thread): void {
+    const { kernel, real } = thread;
+    thread.hasCall = false;
+    thread.calls++;
+    const name = CALL_NAMES.get(real.get(R.call)) ?? `number ${real.get(R.call)}`;
+    const call = this.calls[name];
+    const given = ARGUMENTS.slice(0, call?.parameters.length ?? 0).map((register, i) =>
+      call?.parameters[i] === "i" ? real.registers.readInt32LE(register) : real.get(register),
+    );
+    const result = guarded(() =>
+      call === undefined ? kernel.refuse(`the system call ${name}`) : call.serve(thread, ...given),
+    );
+    this.trace.began(thread, name, given);
+    if (typeof result === "object") beginWait(thread, result);
+    else if (result !== NO_RETURN) this.#return(thread, result ?? 0);
+    if (++this.#calls % CALLS_PER_MEMORY_CHECK === 0) checkMemory(kernel);
+  }
+
+  #return(thread: Thread, result: number | "restart" | null): void {
+    if (result === null) return;
+    this.trace.returned(thread, result);
+    if (result === "restart") thread.real.rewind();
+    else thread.real.answer(result);
+  }
+}
+
+function describeSpin(kernel: Kernel): string {
+  const { place } = kernel.owner.siteOfCall();
+  const cause =
+    threadsOf(kernel).length > 1
+      ? "It may wait for another thread, but only one runs at a time, and they switch only at calls"
+      : "It is in a loop, or waits for a timer, but no simulated time passes between two calls";
+  return `reached the limit of ${LIMITS.computingMs / 1000} s of CPU time without a system call${place && `, at ${place}`}. ${cause}`;
+}

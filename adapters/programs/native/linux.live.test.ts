@@ -1,0 +1,40 @@
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
+import { whyNot } from "../../../property-tests/live/needs.js";
+import { compile, runLine } from "./testing/run.js";
+
+const { folder, at } = scratch();
+/** Root would pass every check of permissions. */
+const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+
+function newFolder() {
+  const path = mkdtempSync(at("work-"));
+  chmodSync(folder, 0o755);
+  chmodSync(path, 0o777);
+  writeFileSync(`${path}/Procfile`, "");
+  return path;
+}
+
+describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () => {
+  test.each(["files", "memory", "waits", "signals", "processes", "processes -static", "sockets"])(
+    "%s",
+    async (words) => {
+      const [name = "", ...options] = words.split(" ");
+      const program = compile(name, folder, ...options);
+      const real = execFileSync("sh", ["-c", 'ulimit -c 0; exec "$0"', program], {
+        ...USER,
+        cwd: newFolder(),
+        encoding: "utf8",
+        timeout: 60_000,
+      });
+      expect(real.split("\n").length).toBeGreaterThan(15);
+      for (const seed of [1, 2, 3]) {
+        const [life] = (await runLine(newFolder(), program, { seed })).lives;
+        expect(life?.printed).toBe(real);
+        expect(life?.ending).toMatchObject({ code: 0 });
+      }
+    },
+  );
+});

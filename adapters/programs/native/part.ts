@@ -1,0 +1,53 @@
+import { NO_SITE, type Part, type Process, type SimulatedProcess } from "../runtime/index.js";
+import { ALL_CALLS } from "./calls/index.js";
+import { HostRecord, Line } from "./kernel/index.js";
+import { startLine } from "./start.js";
+import { whyNotTraceable } from "./trace/index.js";
+
+/** Of the thread's present run. */
+const lines = new Map<Process, Line>();
+const hosts = new Map<string, HostRecord>();
+
+function release(process: Process): void {
+  lines.get(process)?.close();
+  lines.delete(process);
+}
+
+function start(owner: SimulatedProcess): void {
+  const obstacle = whyNotTraceable();
+  if (obstacle !== null) throw new Error(obstacle);
+  const host = hosts.get(owner.host) ?? new HostRecord();
+  hosts.set(owner.host, host);
+  owner.keepAlive();
+  // The run has no verdict any more, and each start would cost as much again.
+  if (host.hasGivenUp) return;
+  owner.enter(() => {
+    const line = new Line(owner, host, ALL_CALLS);
+    lines.set(owner, line);
+    owner.stacks = { siteOfCall: () => NO_SITE };
+    line.enter(() => startLine(line));
+  });
+}
+
+export const native: Part = {
+  begin() {
+    for (const process of lines.keys()) release(process);
+    hosts.clear();
+    return {
+      // This part follows that of files, which still reads the mappings of an ended process.
+      ended: release,
+      frozen: (process) =>
+        lines
+          .get(process)
+          ?.giveUp("reached a limit: a native process cannot be put into a checkpoint"),
+    };
+  },
+  engine: {
+    runs: (_, program) => program?.engine === "native",
+    start,
+    whyNotHere: whyNotTraceable,
+    isJavaScript: false,
+    // The scheduler has its own watchdog, which counts the CPU time of the real process.
+    patience: 1_000,
+  },
+};

@@ -1,0 +1,45 @@
+/** The name server in /etc/resolv.conf. Without it, a name outside the simulation would be a silent time-out. See RFC 1035. */
+
+import { ProgramNetwork } from "../../net/index.js";
+import { shorts } from "../abi/index.js";
+import type { Kernel } from "../kernel/index.js";
+import { bytesOfIp } from "./addresses.js";
+
+export const DNS_PORT = 53;
+const HEADER_BYTES = 12;
+const [TYPE_A, CLASS_IN] = [1, 1];
+/** A response, with recursion desired and available. */
+const RESPONSE = 0x8180;
+const NXDOMAIN = 3;
+const POINTER_TO_QUESTION = 0xc000 | HEADER_BYTES;
+
+/** Null if the bytes are no query. */
+export function answerQuery({ owner }: Kernel, query: Buffer): Buffer | null {
+  const labels: string[] = [];
+  let at = HEADER_BYTES;
+  for (let size = query[at]; size; size = query[at]) {
+    labels.push(query.toString("latin1", at + 1, at + 1 + size));
+    at += size + 1;
+  }
+  const end = at + 5;
+  if (query.length < end) return null;
+  const name = labels.join(".");
+  const host = ProgramNetwork.of(owner).find(owner, name);
+  if (host === undefined && !name.endsWith(".arpa")) owner.refuse(`the host name ${name}`);
+  const answers = host !== undefined && query.readUInt16BE(at + 1) === TYPE_A ? [host.ip] : [];
+  return Buffer.concat([
+    shorts(
+      query.readUInt16BE(),
+      RESPONSE | (host ? 0 : NXDOMAIN),
+      1,
+      answers.length,
+      0,
+      0,
+    ).swap16(),
+    query.subarray(HEADER_BYTES, end),
+    ...answers.flatMap((ip) => [
+      shorts(POINTER_TO_QUESTION, TYPE_A, CLASS_IN, 0, 0, 4).swap16(),
+      bytesOfIp(ip),
+    ]),
+  ]);
+}

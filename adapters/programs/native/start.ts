@@ -1,0 +1,45 @@
+import { getSystemErrorMap } from "node:util";
+import { SIGNALS } from "../linux/index.js";
+import { outside, print, type SimulatedProcess } from "../runtime/index.js";
+import { AT, E, SIG } from "./abi/index.js";
+import { asBytes, enterFolder, exec } from "./calls/index.js";
+import { actionOf, guarded, install, LIMITS, type Line, SIG_IGN } from "./kernel/index.js";
+import { Device, lookUp, Output } from "./vfs/index.js";
+
+/** Where `cpuid` cannot be trapped, OpenSSL is still told that there is no `rdrand` or `rdseed`. Python's caches would be points of the sweep. */
+const DEFAULTS = { OPENSSL_ia32cap: "~0x4000000000000000:~0x40000", PYTHONDONTWRITEBYTECODE: "1" };
+
+/** systemd's. The user's own takes its place, so that scripts find their tools, and no log has it. */
+const UNIT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+/** systemd's EXIT_EXEC. */
+const CANNOT_EXECUTE = 203;
+
+function environmentOf({ env }: SimulatedProcess): string[] {
+  const PATH = env.PATH === UNIT_PATH ? outside(() => process.env.PATH ?? UNIT_PATH) : env.PATH;
+  return Object.entries({ ...DEFAULTS, ...env, PATH }).map((entry) => asBytes(entry.join("=")));
+}
+
+/** Gives the first process of a line its streams, its folder and its program. */
+export function startLine(line: Line): void {
+  const { owner, firstThread: thread } = line;
+  line.disk.overlay.copiedBytesMax = LIMITS.copiedBytes;
+  for (const stream of [new Device(), new Output(owner, "out"), new Output(owner, "err")])
+    install(thread, stream);
+  for (const [number, name] of SIGNALS.entries())
+    owner.events.on(name, () => line.enter(() => line.signal(number)));
+  // systemd's IgnoreSIGPIPE.
+  thread.task.actions.set(SIG.SIGPIPE, { ...actionOf(thread.task, SIG.SIGPIPE), handler: SIG_IGN });
+  const result = guarded(() => {
+    enterFolder(thread, lookUp(thread, AT.FDCWD, process.cwd()));
+    return exec(thread, owner.path, owner.argv.slice(1).map(asBytes), environmentOf(owner));
+  });
+  if (typeof result !== "number") return;
+  const advice =
+    result === -E.ENOENT ? "; its interpreter is missing, or its first line ends in CRLF" : "";
+  print(
+    owner,
+    "err",
+    `the program cannot be executed: ${getSystemErrorMap().get(result)?.[1]}${advice}\n`,
+  );
+  owner.end({ reason: "exit", code: CANNOT_EXECUTE });
+}

@@ -1,0 +1,9 @@
+/** Real processes under ptrace. Apart from `abi`, this is all that depends on the CPU. */
+
+export { emulateInstruction } from "./instructions.js";
+export { bootReal, cloneReal, execReal, STACK_BYTES, TICK_MS } from "./lifecycle.js";
+export { type Area, Memory } from "./memory.js";
+export { MemoryFile } from "./memory-file.js";
+export { SharedPages } from "./shared-pages.js";
+export { whyNotTraceable } from "./support.js";
+export { ARGUMENTS, R, SIGINFO_BYTES, Tracee } from "./tracee.js";

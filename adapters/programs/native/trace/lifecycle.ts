@@ -1,0 +1,184 @@
+/** How real processes and threads begin. */
+
+import { AT, CLONE, cString, MAP, O, PAGE_BYTES, PROT, RLIMIT, SIG, words } from "../abi/index.js";
+import { seccompFilter } from "./filter.js";
+import { spawn, succeeded } from "./libc.js";
+import { BOOT_STUB, bootImage, MAP_AND_STOP, SHARED, STUB } from "./machine-code.js";
+import { MemoryFile } from "./memory-file.js";
+import type { SharedPages } from "./shared-pages.js";
+import { R, Tracee } from "./tracee.js";
+
+/** A process gets a tick after so much of its CPU time. */
+export const TICK_MS = 100;
+export const STACK_BYTES = 8 << 20;
+/** Of private, writable mappings. It stops what could fill the real machine between two ticks. */
+const DATA_BYTES_MAX = 16 * 2 ** 30;
+
+/** The only real descriptor of a process, so that a mistake of ours finds no real file or socket. */
+const SHARED_FD = 0;
+const MAP_SHARED_PAGES = [
+  SHARED.at,
+  SHARED.bytes,
+  PROT.READ | PROT.WRITE | PROT.EXEC,
+  MAP.SHARED | MAP.FIXED_NOREPLACE,
+  SHARED_FD,
+  0,
+];
+
+const ADDR_NO_RANDOMIZE = 0x40000;
+const PR = { SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38 } as const;
+const SECCOMP_SET_MODE_FILTER = 1;
+const ARCH_SET_CPUID = 0x1012;
+const ITIMER_PROF = 2;
+const AUXV = { UID: 11, EGID: 14, RANDOM: 25, SYSINFO_EHDR: 33 } as const;
+
+/** A process that has the filter and waits for `execReal`. Docker's default profile keeps its addresses random. */
+export function bootReal(pages: SharedPages): { real: Tracee; hasFixedAddresses: boolean } {
+  const program = new MemoryFile(bootImage());
+  const pid = spawn(program.path);
+  const real = new Tracee(pid, pid, pages);
+  program.close();
+  real.stub = BOOT_STUB;
+  const step = (name: string, ...given: number[]): number =>
+    succeeded(name, real.inject(name, ...given));
+  step("close_range", 0, 0x7fffffff);
+  const pathAt = real.get(R.rsp) - PAGE_BYTES;
+  real.memory.write(pathAt, cString(pages.file.path));
+  step("open", pathAt, O.RDWR);
+  step("mmap", ...MAP_SHARED_PAGES);
+  const hasFixedAddresses = real.inject("personality", ADDR_NO_RANDOMIZE) >= 0;
+  // The limit of the stack decides where mappings begin. A lower limit of the user's stays.
+  const limits = [
+    [RLIMIT.STACK, STACK_BYTES],
+    [RLIMIT.CORE, 0],
+    [RLIMIT.DATA, DATA_BYTES_MAX],
+  ] as const;
+  for (const [resource, limit] of limits)
+    real.inject("setrlimit", resource, pages.put(words(limit, limit)));
+  step("prctl", PR.SET_NO_NEW_PRIVS, 1);
+  step("prctl", PR.SET_TSC, PR.TSC_SIGSEGV);
+  const filter = seccompFilter();
+  step(
+    "seccomp",
+    SECCOMP_SET_MODE_FILTER,
+    0,
+    pages.put(words(filter.length / 8, pages.put(filter, 16))),
+  );
+  real.stub = STUB;
+  startTicks(real);
+  return { real, hasFixedAddresses };
+}
+
+/** Nothing else could end the tracer's wait for a thread that only computes. The timer survives an exec, but no fork. */
+function startTicks(real: Tracee): void {
+  real.inject(
+    "setitimer",
+    ITIMER_PROF,
+    real.pages.put(words(0, TICK_MS * 1000, 0, TICK_MS * 1000)),
+  );
+}
+
+/** The child has the registers of its parent, and is stopped. A number is a negative errno. */
+export function cloneReal(
+  parent: Tracee,
+  flags: number,
+  stack: number,
+  tls: number,
+): Tracee | number {
+  const isThread = (flags & CLONE.THREAD) !== 0;
+  // All real processes are children of the tracer, so no program gets a real SIGCHLD or has a real zombie.
+  const kinship = isThread
+    ? CLONE.THREAD | CLONE.SIGHAND | CLONE.FILES | CLONE.FS
+    : CLONE.PARENT | SIG.SIGCHLD;
+  const stop = parent.beginCall("clone", [
+    kinship | (flags & (CLONE.VM | CLONE.SETTLS)),
+    stack,
+    0,
+    0,
+    tls,
+  ]);
+  if (stop !== "clone") return parent.resultAt(stop);
+  const tid = parent.resultAt(parent.proceed());
+  const child = new Tracee(tid, isThread ? parent.pid : tid, parent.pages);
+  parent.registers.copy(child.registers);
+  if (flags & CLONE.SETTLS) child.set(R.fs, tls);
+  if (stack !== 0) child.set(R.rsp, stack);
+  child.answer(0);
+  if (!isThread) startTicks(child);
+  return child;
+}
+
+export interface Launch {
+  /** A real file, or one that the simulation has written. */
+  readonly file: string | MemoryFile;
+  /** These two have a character for each byte. */
+  readonly argv: readonly string[];
+  readonly environment: readonly string[];
+  /** The 16 bytes from which libc and runtimes make their canaries and seeds. */
+  readonly random: Buffer;
+  readonly uid: number;
+}
+
+/** Replaces the program of a process with one thread. Returns its auxiliary vector, or a negative errno. */
+export function execReal(real: Tracee, launch: Launch): Buffer | number {
+  const { file } = launch;
+  // Linux puts the path on the stack, and that of a memory file differs from run to run.
+  const result =
+    typeof file === "string"
+      ? replaceProgram(real, AT.FDCWD, file, launch)
+      : real.withFile(file.path, O.RDONLY, (fd) => replaceProgram(real, fd, "", launch));
+  if (result < 0) return result;
+  // Not all CPUs can trap `cpuid`.
+  real.inject("arch_prctl", ARCH_SET_CPUID, 0);
+  return rewriteAuxiliaryVector(real, launch);
+}
+
+function replaceProgram(
+  real: Tracee,
+  fd: number,
+  path: string,
+  { argv, environment }: Launch,
+): number {
+  let offset = 8 * (argv.length + environment.length + 2);
+  const put = (bytes: Buffer): number => {
+    offset += bytes.length;
+    return real.pages.put(bytes, offset - bytes.length);
+  };
+  const listOf = (texts: readonly string[]): Buffer[] => [
+    ...texts.map((text) => words(put(Buffer.from(`${text}\0`, "latin1")))),
+    words(0),
+  ];
+  const lists = real.pages.put(Buffer.concat([...listOf(argv), ...listOf(environment)]));
+  const stop = real.beginCall("execveat", [
+    fd,
+    put(cString(path)),
+    lists,
+    lists + 8 * (argv.length + 1),
+    AT.EMPTY_PATH,
+  ]);
+  if (stop !== "exec") return real.resultAt(stop);
+  real.loadRegisters();
+  // The stub is gone with the shared pages, so the call that maps them borrows the entry point.
+  const entry = real.get(R.rip);
+  const original = real.memory.read(entry, MAP_AND_STOP.length);
+  real.poke(entry, MAP_AND_STOP);
+  real.beginCall("mmap", MAP_SHARED_PAGES, entry);
+  real.proceed();
+  real.poke(entry, original);
+  real.answer(0);
+  return 0;
+}
+
+/** See getauxval(3). */
+function rewriteAuxiliaryVector(real: Tracee, { environment, random, uid }: Launch): Buffer {
+  const { memory } = real;
+  const stack = real.get(R.rsp);
+  const start = stack + 8 * (memory.word(stack) + environment.length + 3);
+  for (let at = start; ; at += 16) {
+    const type = memory.word(at);
+    if (type === 0) return memory.read(start, at + 16 - start);
+    if (type === AUXV.SYSINFO_EHDR) memory.write(at + 8, words(SHARED.at));
+    if (type === AUXV.RANDOM) memory.write(memory.word(at + 8), random);
+    if (type >= AUXV.UID && type <= AUXV.EGID) memory.write(at + 8, words(uid));
+  }
+}

@@ -1,0 +1,54 @@
+import { fail, NO_BYTES, setWord, wordAt } from "../abi/index.js";
+import { SHARED, vdsoImage } from "./machine-code.js";
+import { MemoryFile } from "./memory-file.js";
+
+/** The tracer's side of the pages that all processes of a line have. */
+export class SharedPages {
+  readonly file = new MemoryFile(vdsoImage());
+  #bytes: Buffer;
+
+  constructor() {
+    this.file.resize(SHARED.bytes);
+    this.#bytes = this.file.view();
+  }
+
+  /** Monotonic time in ns. Each reading of a program adds one. */
+  get now(): number {
+    return wordAt(this.#bytes, SHARED.now);
+  }
+
+  set now(ns: number) {
+    setWord(this.#bytes, SHARED.now, ns);
+  }
+
+  /** Wall time minus monotonic time, in ns. */
+  get wallOffset(): bigint {
+    return this.#bytes.readBigInt64LE(SHARED.wall);
+  }
+
+  set wallOffset(ns: bigint) {
+    this.#bytes.writeBigInt64LE(ns, SHARED.wall);
+  }
+
+  /** Once this is negative, a reading of the clock is a system call. */
+  get readingsLeft(): number {
+    return this.#bytes.readInt32LE(SHARED.readings);
+  }
+
+  set readingsLeft(count: number) {
+    this.#bytes.writeInt32LE(count, SHARED.readings);
+  }
+
+  /** Puts bytes where an injected call finds them, and returns their address there. */
+  put(bytes: Buffer, offset = 0): number {
+    if (SHARED.room + offset + bytes.length > SHARED.bytes) fail("E2BIG");
+    bytes.copy(this.#bytes, SHARED.room + offset);
+    return SHARED.at + SHARED.room + offset;
+  }
+
+  close(): void {
+    // A late use must be an exception, and no access to unmapped memory.
+    this.#bytes = NO_BYTES;
+    this.file.close();
+  }
+}

@@ -1,0 +1,33 @@
+import { outside } from "../../runtime/index.js";
+import { KOFFI, loadLibc } from "./libc.js";
+import { bootReal } from "./lifecycle.js";
+import { SharedPages } from "./shared-pages.js";
+import { Tracee } from "./tracee.js";
+
+let known: string | null | undefined;
+
+/** Says what this machine lacks for native programs; null if it can run them. It tries once. */
+export function whyNotTraceable(): string | null {
+  if (known === undefined) known = outside(tryTracing);
+  return known;
+}
+
+function tryTracing(): string | null {
+  if (process.platform !== "linux" || process.arch !== "x64")
+    return `this machine is ${process.platform} on ${process.arch}`;
+  try {
+    loadLibc();
+  } catch {
+    return `the optional package ${KOFFI} cannot be loaded`;
+  }
+  try {
+    const pages = new SharedPages();
+    Tracee.kill([bootReal(pages).real]);
+    pages.close();
+    return null;
+  } catch (error) {
+    return error instanceof Error
+      ? error.message
+      : "the memory of a traced process cannot be written";
+  }
+}

@@ -1,0 +1,81 @@
+/** Each change of the disk passes through here, so that faults and the sweep see it as they see those of Node and Go. */
+import { basename } from "node:path";
+import {
+  endOfPage,
+  isScratch,
+  type OpenFile,
+  syncBeginsAt,
+  TooMuchCopied,
+} from "../../files/index.js";
+import { fail } from "../abi/index.js";
+import type { Kernel, Named, Thread, Wait } from "../kernel/index.js";
+
+/** How a fault or a story names a file. Its folder would depend on the machine. */
+export const subjectOfFile = ({ node, path }: Named): string =>
+  node.isDirectory ? "folder" : basename(path);
+
+interface Change {
+  readonly call: string;
+  readonly path: string;
+  /** By default, the last part of the path. */
+  readonly subject?: string;
+  readonly crossesPages?: () => boolean;
+}
+
+/** Makes a change, unless a fault ends the line just before it or lets it fail. */
+export function changeDisk<Value>(
+  { kernel, task }: Thread,
+  { call, path, subject = basename(path), crossesPages }: Change,
+  make: () => Value,
+): Value {
+  const { owner } = kernel;
+  // Nobody gets this error, because the line has ended.
+  if (!isScratch(path) && !owner.survives(call, subject, undefined, crossesPages)) fail("EINTR");
+  owner.umask = task.umask;
+  try {
+    return withinCopyLimit(kernel, make);
+  } finally {
+    owner.failsCall = false;
+  }
+}
+
+/** Calls a function that may copy real files to the disk. */
+export function withinCopyLimit<Value>(kernel: Kernel, copy: () => Value): Value {
+  try {
+    return copy();
+  } catch (error) {
+    if (!(error instanceof TooMuchCopied)) throw error;
+    kernel.giveUp(`reached a limit with ${error.message}`);
+    return fail("ENOSPC");
+  }
+}
+
+/**
+ * A sync takes the time of the host's disk, while other threads run. It covers what they write meanwhile, which is milder than Linux.
+ *
+ * @param files - the first one names the call
+ * @param result - of the call, if it succeeds
+ */
+export function syncFiles(
+  thread: Thread,
+  call: "fsync" | "fdatasync",
+  files: readonly [OpenFile, ...OpenFile[]],
+  result = 0,
+): Wait {
+  const { kernel } = thread;
+  const { owner, disk } = kernel;
+  const [{ path, inode }] = files;
+  const subject = subjectOfFile(files[0]);
+  const micros = syncBeginsAt(owner, () => subject) - owner.run.at + disk.latency(true);
+  const deadline = kernel.now + micros * 1_000;
+  const crossesPages = (): boolean =>
+    inode !== null && inode.size > endOfPage(inode.durable.length);
+  const attempt = (): number | null => {
+    if (kernel.now < deadline) return null;
+    changeDisk(thread, { call, path, subject, crossesPages }, () => {
+      for (const file of files) disk.sync(file);
+    });
+    return result;
+  };
+  return { attempt, deadline, signals: "defer" };
+}

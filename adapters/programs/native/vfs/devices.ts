@@ -1,0 +1,44 @@
+import { StringDecoder } from "node:string_decoder";
+import { print, type SimulatedProcess } from "../../runtime/index.js";
+import { NO_BYTES, O, POLL, S } from "../abi/index.js";
+import { Description } from "../kernel/index.js";
+
+/** A device such as /dev/null, which drops what it gets. */
+export class Device extends Description {
+  override mode = S.IFCHR | 0o666;
+
+  constructor(private readonly source: (size: number) => Buffer = () => NO_BYTES) {
+    super();
+  }
+
+  override read(size: number): Buffer {
+    return this.source(size);
+  }
+
+  override write(bytes: Buffer): number {
+    return bytes.length;
+  }
+}
+
+/** A standard stream, which looks like a pipe that is never full. */
+export class Output extends Description {
+  override mode = S.IFIFO | 0o600;
+  override flags: number = O.WRONLY;
+  readonly #decoder = new StringDecoder();
+
+  constructor(
+    private readonly owner: SimulatedProcess,
+    private readonly stream: "out" | "err",
+  ) {
+    super();
+  }
+
+  override poll(): number {
+    return POLL.OUT;
+  }
+
+  override write(bytes: Buffer): number {
+    print(this.owner, this.stream, this.#decoder.write(bytes));
+    return bytes.length;
+  }
+}

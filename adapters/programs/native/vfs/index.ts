@@ -1,0 +1,22 @@
+/** Paths, open files, pipes and the made-up files of the machine, over the disk that all engines share. */
+
+export { changeDisk, subjectOfFile, syncFiles, withinCopyLimit } from "./changes.js";
+export { Device, Output } from "./devices.js";
+export { IN, Inotify, notify } from "./inotify.js";
+export type { Lock } from "./locks.js";
+export { isOfMachine, KERNEL_RELEASE, MEMORY_KB, mountOf, NAME_SERVER } from "./machine.js";
+export { DiskFile, MadeUpFile, presentPath, Seekable } from "./open-files.js";
+export { pageCacheOf } from "./page-cache.js";
+export {
+  addName,
+  baseOf,
+  checkAccess,
+  checkChangeable,
+  entriesOf,
+  freeLocation,
+  type Location,
+  locate,
+  lookUp,
+} from "./paths.js";
+export { PIPE_BYTES, Pipe, PipeEnd } from "./pipe.js";
+export { MachineNode } from "./proc.js";

@@ -1,0 +1,139 @@
+/** What a program may learn of its machine: one CPU, one user, UTC. Nothing of it comes from the real one. */
+
+import { fail, ints } from "../abi/index.js";
+import { type Description, LIMITS, type Thread, UID } from "../kernel/index.js";
+import { Device } from "./devices.js";
+
+export const KERNEL_RELEASE = "6.1.0";
+export const NAME_SERVER = "127.0.0.53";
+
+/** The content of a made-up file. `opened` is a link that leads to a description, as those in /proc/PID/fd do. */
+export type Entry =
+  | string
+  | Buffer
+  | { readonly link: string; readonly opened?: Description }
+  | { readonly names: readonly string[] }
+  | { readonly setting: string }
+  | { readonly device: number; open(): Description };
+
+const OF_MACHINE =
+  /^\/(?:(?:proc|sys|dev(?!\/shm\b))(?:\/|$)|etc\/(?:hosts|hostname|nsswitch\.conf|resolv\.conf|passwd|group|localtime|timezone|machine-id)$)/;
+
+/** Whether a path without links is made up, and not on the disk. */
+export const isOfMachine = (path: string): boolean => OF_MACHINE.test(path);
+
+export const MEMORY_KB = {
+  total: LIMITS.memoryBytes / 1024,
+  free: (0.75 * LIMITS.memoryBytes) / 1024,
+} as const;
+
+const MEMINFO = {
+  MemTotal: MEMORY_KB.total,
+  MemFree: MEMORY_KB.free,
+  MemAvailable: MEMORY_KB.free,
+  Buffers: 0,
+  Cached: 0,
+  Active: 0,
+  Inactive: 0,
+  SwapTotal: 0,
+  SwapFree: 0,
+  Shmem: 0,
+  Hugepagesize: 2048,
+};
+
+/** The devices with the major number 1. */
+const memoryDevice = (minor: number, source?: (size: number) => Buffer): Entry => ({
+  device: 0x100 | minor,
+  open: () => new Device(source),
+});
+
+const uuidOf = (bytes: Buffer): string =>
+  `${bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")}\n`;
+
+function hostsFile({ kernel }: Thread): string {
+  const lines = kernel.owner.run.simulation.scenario.hosts.map(
+    ({ address, name }) => `${address} ${name}\n`,
+  );
+  return `127.0.0.1 localhost\n::1 ip6-localhost\n${lines.join("")}`;
+}
+
+function cpuTimes({ kernel }: Thread): string {
+  const times = `0 0 0 ${Math.floor(kernel.now / 1e7)} 0 0 0 0 0 0`;
+  return `cpu  ${times}\ncpu0 ${times}\nctxt 0\nbtime ${kernel.pages.wallOffset / 1_000_000_000n}\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n`;
+}
+
+/** By path. Their folders exist too. */
+export const MACHINE_FILES: Readonly<Record<string, Entry | ((thread: Thread) => Entry)>> = {
+  "/dev/fd": { link: "/proc/self/fd" },
+  "/dev/null": memoryDevice(3),
+  "/dev/random": ({ kernel }) => memoryDevice(8, (size) => kernel.random(size)),
+  "/dev/stderr": { link: "/proc/self/fd/2" },
+  "/dev/stdin": { link: "/proc/self/fd/0" },
+  "/dev/stdout": { link: "/proc/self/fd/1" },
+  "/dev/tty": { device: 0x500, open: () => fail("ENXIO") },
+  "/dev/urandom": ({ kernel }) => memoryDevice(9, (size) => kernel.random(size)),
+  "/dev/zero": memoryDevice(5, (size) => Buffer.alloc(size)),
+  "/etc/group": `root:x:0:\napp:x:${UID}:\nnogroup:x:65534:\n`,
+  "/etc/hostname": ({ kernel }) => `${kernel.owner.host}\n`,
+  "/etc/hosts": hostsFile,
+  "/etc/localtime": { link: "/usr/share/zoneinfo/Etc/UTC" },
+  "/etc/machine-id": ({ kernel }) => `${ints(1, 0, 0, kernel.owner.node).toString("hex")}\n`,
+  "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",
+  "/etc/passwd": `root:x:0:0::/root:/bin/sh\napp:x:${UID}:${UID}::/tmp:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n`,
+  "/etc/resolv.conf": `nameserver ${NAME_SERVER}\n`,
+  "/etc/timezone": "Etc/UTC\n",
+  "/proc/cpuinfo":
+    "processor\t: 0\nmodel name\t: simulated\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\ncore id\t\t: 0\ncpu cores\t: 1\n\n",
+  "/proc/filesystems": "\text4\nnodev\tproc\nnodev\ttmpfs\n",
+  "/proc/loadavg": "0.00 0.00 0.00 1/1 1\n",
+  "/proc/meminfo": Object.entries(MEMINFO)
+    .map(([name, kb]) => `${name}: ${kb} kB\n`)
+    .join(""),
+  "/proc/mounts": { link: "self/mounts" },
+  "/proc/net/if_inet6": `${"1".padStart(32, "0")} 01 80 10 80 lo\n`,
+  "/proc/self": ({ task }) => ({ link: `${task.pid}` }),
+  "/proc/stat": cpuTimes,
+  "/proc/sys/fs/file-max": "1048576\n",
+  "/proc/sys/kernel/hostname": ({ kernel }) => `${kernel.owner.host}\n`,
+  "/proc/sys/kernel/ngroups_max": "65536\n",
+  "/proc/sys/kernel/osrelease": `${KERNEL_RELEASE}\n`,
+  "/proc/sys/kernel/pid_max": "4194304\n",
+  "/proc/sys/kernel/random/boot_id": ({ kernel: { owner } }) =>
+    uuidOf(ints(1, 0, owner.node, owner.run.simulation.hosts[owner.node]?.boots ?? 0)),
+  "/proc/sys/kernel/random/uuid": ({ kernel }) => uuidOf(kernel.random(16)),
+  "/proc/sys/net/core/somaxconn": "4096\n",
+  "/proc/sys/net/ipv4/ip_local_port_range": "32768\t60999\n",
+  "/proc/sys/vm/max_map_count": "1048576\n",
+  "/proc/sys/vm/overcommit_memory": "1\n",
+  "/proc/thread-self": ({ task, id }) => ({ link: `${task.pid}/task/${id}` }),
+  "/proc/uptime": ({ kernel }) => `${(kernel.now / 1e9).toFixed(2)} 0.00\n`,
+  "/proc/version": `Linux version ${KERNEL_RELEASE} (simulated) #1 SMP\n`,
+  "/sys/devices/system/cpu/cpu0/online": "1\n",
+  "/sys/devices/system/cpu/online": "0\n",
+  "/sys/devices/system/cpu/possible": "0\n",
+  "/sys/devices/system/cpu/present": "0\n",
+  "/sys/kernel/mm/transparent_hugepage/enabled": "always madvise [never]\n",
+};
+
+export interface Mount {
+  readonly path: string;
+  readonly type: string;
+  /** `st_dev`, and `f_type` of statfs(2). */
+  readonly device: number;
+  readonly magic: number;
+}
+
+const ROOT: Mount = { path: "/", type: "ext4", device: 0x801, magic: 0xef53 };
+
+/** Each has a device of its own. MariaDB would take a log on that of /dev/shm for persistent memory, and never sync it. */
+export const MOUNTS: readonly Mount[] = [
+  ROOT,
+  { path: "/proc", type: "proc", device: 2, magic: 0x9fa0 },
+  { path: "/sys", type: "sysfs", device: 3, magic: 0x62656572 },
+  { path: "/dev", type: "devtmpfs", device: 4, magic: 0x01021994 },
+  { path: "/dev/shm", type: "tmpfs", device: 5, magic: 0x01021994 },
+  { path: "/run", type: "tmpfs", device: 6, magic: 0x01021994 },
+];
+
+export const mountOf = (path: string): Mount =>
+  MOUNTS.findLast((mount) => `${path}/`.startsWith(`${mount.path}/`)) ?? ROOT;

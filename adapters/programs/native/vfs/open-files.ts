@@ -1,0 +1,164 @@
+import { type FileNode, type OpenFile, unless } from "../../files/index.js";
+import { fail, NO_BYTES, O } from "../abi/index.js";
+import {
+  attached,
+  Description,
+  gigabytes,
+  type Kernel,
+  LIMITS,
+  type Named,
+  type Task,
+  type Thread,
+  type Wait,
+} from "../kernel/index.js";
+import { changeDisk, subjectOfFile, syncFiles } from "./changes.js";
+import { IN, notify } from "./inotify.js";
+import { type FileLocks, locksOf } from "./locks.js";
+import { isOfMachine } from "./machine.js";
+
+/** A description with a position: a regular file or a folder. */
+export abstract class Seekable extends Description implements Named {
+  position = 0;
+  /** Of a folder: its entries when it was last read from the start. */
+  listing: readonly (readonly [name: string, node: FileNode])[] = [];
+
+  constructor(
+    readonly node: FileNode,
+    public path: string,
+    flags: number,
+  ) {
+    super();
+    this.flags = (flags & ~(O.CREAT | O.EXCL | O.NOCTTY | O.TRUNC | O.CLOEXEC)) | O.LARGEFILE;
+  }
+
+  abstract readAt(size: number, position: number): Buffer;
+
+  override get unreadBytes(): number {
+    return Math.max(0, this.node.size - this.position);
+  }
+
+  override read(size: number): Buffer {
+    const bytes = this.readAt(size, this.position);
+    this.position += bytes.length;
+    return bytes;
+  }
+}
+
+/** A file whose text is made up when it is opened, as those of /proc are. With O_PATH it stands for any file. */
+export class MadeUpFile extends Seekable {
+  constructor(
+    { node, path }: Named,
+    flags: number,
+    private readonly bytes: Buffer = NO_BYTES,
+  ) {
+    super(node, path, flags);
+  }
+
+  readAt(size: number, position: number): Buffer {
+    return this.node.isDirectory ? fail("EISDIR") : this.bytes.subarray(position, position + size);
+  }
+
+  /** The writable ones are settings without an effect here. */
+  override write(bytes: Buffer): number {
+    return bytes.length;
+  }
+}
+
+const usageOf = attached((_: Kernel) => ({ writtenBytes: 0 }));
+
+/** A file or folder on the disk of the host. */
+export class DiskFile extends Seekable {
+  readonly #diskFd: number;
+
+  constructor(
+    private readonly kernel: Kernel,
+    readonly file: OpenFile,
+    flags: number,
+  ) {
+    super(file.node, file.path, flags);
+    this.#diskFd = kernel.disk.add(file);
+  }
+
+  get locks(): FileLocks {
+    return locksOf(this.kernel)(this.node);
+  }
+
+  readAt(size: number, position: number): Buffer {
+    this.kernel.disk.mapped.collect(this.node.data, [position, position + size]);
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(size, this.node.size - position)));
+    return bytes.subarray(0, this.file.read(bytes, position));
+  }
+
+  /**
+   * @param at - null for the description's own position. With O_APPEND, Linux ignores both: see pwrite(2)
+   * @returns how many bytes it has written, of which none is synced
+   */
+  writeAt(thread: Thread, bytes: Buffer, at: number | null, flags: number = this.flags): number {
+    const { kernel, file, path } = this;
+    if (bytes.length === 0) return 0;
+    const position = flags & O.APPEND ? this.node.size : (at ?? this.position);
+    this.#checkLimits(position + bytes.length, bytes.length);
+    const crossesPages = (): boolean => file.roomFor(bytes, position) !== null;
+    const count = changeDisk(thread, { call: "write", path, crossesPages }, () =>
+      kernel.disk.write(file, bytes, position),
+    );
+    if (at === null) this.position = position + count;
+    notify(kernel, this, IN.MODIFY);
+    return count;
+  }
+
+  /** Ends a write. With O_DSYNC, which O_SYNC includes, a sync follows. */
+  afterWrite(thread: Thread, count: number, flags: number = this.flags): number | Wait {
+    return flags & O.DSYNC ? syncFiles(thread, "fdatasync", [this.file], count) : count;
+  }
+
+  resize(thread: Thread, size: number): void {
+    if (size < 0) fail("EINVAL");
+    this.#checkLimits(size, 0);
+    changeDisk(thread, { call: "ftruncate", path: this.path }, () =>
+      this.kernel.disk.truncate(this.file, size),
+    );
+    notify(this.kernel, this, IN.MODIFY);
+  }
+
+  /** The disk is in the memory of the real machine. */
+  #checkLimits(size: number, count: number): void {
+    const { kernel } = this;
+    const usage = usageOf(kernel);
+    usage.writtenBytes += count;
+    if (size > LIMITS.fileBytes)
+      kernel.giveUp(
+        `reached the limit of ${gigabytes(LIMITS.fileBytes)} for one file, with ${subjectOfFile(this)}`,
+      );
+    if (usage.writtenBytes > LIMITS.writtenBytes)
+      kernel.giveUp(`reached the limit of ${gigabytes(LIMITS.writtenBytes)} of writes to files`);
+    if (!kernel.owner.isAlive) fail("EFBIG");
+  }
+
+  /** The close of any descriptor ends the POSIX locks of its process. */
+  override release(task?: Task): void {
+    if (task !== undefined) this.locks.dropAllOf(task);
+    super.release();
+  }
+
+  protected override close(): void {
+    const { disk } = this.kernel;
+    this.locks.dropAllOf(this);
+    if (this.file.replaces) disk.mapped.collect(this.node.data);
+    disk.close(this.#diskFd);
+    if (this.isWritable) notify(this.kernel, this, IN.CLOSE_WRITE);
+  }
+}
+
+/** Where a file is now, because it or a folder above it may have been renamed. One without a name keeps its last path. */
+export function presentPath({ disk: { overlay } }: Kernel, named: Named): string {
+  const { node } = named;
+  if (
+    node.nlink === 0 ||
+    isOfMachine(named.path) ||
+    unless(() => overlay.locate(named.path).node) === node
+  )
+    return named.path;
+  for (const [path, each] of overlay.tree()) if (each === node) named.path = path;
+  return named.path;
+}

@@ -1,0 +1,162 @@
+/** Resolves paths over the disk and the made-up files, as in path_resolution(7). No link can lead into the real /proc or /dev. */
+
+import { type FileNode, inFirstCheckout } from "../../files/index.js";
+import { AT, fail, MAY, S } from "../abi/index.js";
+import { describedAs, type Named, type Thread } from "../kernel/index.js";
+import { changeDisk } from "./changes.js";
+import { IN, notify } from "./inotify.js";
+import { isOfMachine } from "./machine.js";
+import { presentPath, Seekable } from "./open-files.js";
+import { inodeOfPath, MachineNode, machineNode } from "./proc.js";
+
+const MAXSYMLINKS = 40;
+const NAME_MAX = 255;
+const PATH_MAX = 4096;
+
+/** What the servers of the real machine have left there would look like a second copy of the simulated one. */
+const OF_REAL_SERVERS = /^\/run\/.*\.(?:pid|lock)$/;
+
+/** Where a path leads. */
+export interface Location {
+  readonly parent: FileNode;
+  /** Null if the name is free. */
+  readonly node: FileNode | null;
+  /** Absolute, and without links. */
+  readonly path: string;
+  /** The same with a last `.`, `..` or slash, which decide the errors of the calls that change names. */
+  readonly spelled: string;
+}
+
+/** The one user owns all files, so only the owner's bits count. That is milder than Linux, where /usr and /var belong to root. */
+export function checkAccess({ mode }: FileNode, wanted: number): void {
+  if (wanted & ~(mode >> 6)) fail("EACCES");
+}
+
+const seen = new WeakSet<FileNode>();
+
+/** Takes from a real file what changes from run to run. */
+function tamed(node: FileNode, path: string): FileNode | null {
+  if (node.real === null || seen.has(node)) return node;
+  if ((node.mode & S.IFMT) === S.IFSOCK || OF_REAL_SERVERS.test(path)) return null;
+  seen.add(node);
+  node.ino = inodeOfPath(node.real.path);
+  const time = node.isDirectory ? 0 : node.times.mtime;
+  node.times = { atime: time, mtime: time, ctime: time, birthtime: time };
+  // A checkout may be read-only, and the other engines write there too.
+  node.mode |= MAY.WRITE << 6;
+  return node;
+}
+
+function childOf(thread: Thread, parent: FileNode, name: string, path: string): FileNode | null {
+  if (isOfMachine(path)) return machineNode(thread, path);
+  const { overlay } = thread.kernel.disk;
+  const found =
+    parent instanceof MachineNode ? overlay.locate(path).node : overlay.child(parent, name);
+  const node = found && tamed(found, path);
+  if (node !== found) parent.entries.set(name, null);
+  return node;
+}
+
+/** The entries of a folder, sorted by name. */
+export function entriesOf(thread: Thread, folder: Named): [string, FileNode][] {
+  const { node } = folder;
+  const above = presentPath(thread.kernel, folder).replace(/\/$/, "");
+  const names =
+    node instanceof MachineNode
+      ? node.names
+      : thread.kernel.disk.overlay.list(node).map(([name]) => name);
+  return names.flatMap((name) => {
+    const child = childOf(thread, node, name, `${above}/${name}`);
+    return child === null ? [] : [[name, child]];
+  });
+}
+
+/** The folder or file that a descriptor names in the calls that end in `at`. */
+export const baseOf = (thread: Thread, fd: number): Named =>
+  fd === AT.FDCWD ? thread.task.directory : describedAs(thread, fd, Seekable, "ENOTDIR");
+
+function absolutePath(thread: Thread, fd: number, path: string): string {
+  if (path === "") fail("ENOENT");
+  if (path.length >= PATH_MAX) fail("ENAMETOOLONG");
+  if (path.startsWith("/")) return path;
+  const base = baseOf(thread, fd);
+  return base.node.nlink === 0 ? fail("ENOENT") : `${presentPath(thread.kernel, base)}/${path}`;
+}
+
+const partsOf = (path: string): string[] => path.split("/").filter((part) => part !== "");
+
+/** @param follows - whether a link in the last part is followed */
+export function locate(thread: Thread, fd: number, given: string, follows: boolean): Location {
+  const { kernel } = thread;
+  kernel.witness(given);
+  const parts = partsOf(inFirstCheckout(kernel.owner, absolutePath(thread, fd, given)));
+  const root = { node: tamed(kernel.disk.overlay.root, "/"), path: "" };
+  const trail: { node: FileNode | null; path: string }[] = [];
+  for (let links = 0; ; ) {
+    const { node: parent, path: above } = trail.at(-1) ?? root;
+    if (!parent?.isDirectory) fail(parent === null ? "ENOENT" : "ENOTDIR");
+    checkAccess(parent, MAY.EXEC);
+    const name = parts.shift() ?? ".";
+    if (Buffer.byteLength(name) > NAME_MAX) fail("ENAMETOOLONG");
+    if (name === "..") trail.pop();
+    else if (name !== ".")
+      trail.push({
+        node: childOf(thread, parent, name, `${above}/${name}`),
+        path: `${above}/${name}`,
+      });
+    const { node, path } = trail.at(-1) ?? root;
+    if (node === null && isOfMachine(path)) kernel.lacks(path.replace(/\/\d+/g, "/N"));
+    const opened = node instanceof MachineNode && parts.length === 0 ? node.opened : undefined;
+    if (follows && opened instanceof Seekable)
+      return { parent, node: opened.node, path: opened.path, spelled: opened.path };
+    if (node?.isLink && opened === undefined && (follows || parts.length > 0)) {
+      if (++links > MAXSYMLINKS) fail("ELOOP");
+      trail.splice(node.target.startsWith("/") ? 0 : -1);
+      parts.unshift(...partsOf(node.target));
+    } else if (parts.length === 0)
+      return {
+        parent,
+        node,
+        path: path || "/",
+        spelled: `${above}/${name}${given.endsWith("/") ? "/" : ""}`,
+      };
+  }
+}
+
+/** The same for a path that must exist. */
+export function lookUp(thread: Thread, fd: number, given: string, follows = true): Named {
+  const { node, path } = locate(thread, fd, given, follows || given.endsWith("/"));
+  if (node === null) fail("ENOENT");
+  if (given.endsWith("/") && !node.isDirectory) fail("ENOTDIR");
+  return { node, path };
+}
+
+/** Checks that a name may be added or removed. */
+export function checkChangeable({ parent, path }: Location): void {
+  if (isOfMachine(path)) fail("EACCES");
+  checkAccess(parent, MAY.WRITE);
+}
+
+/** Where a new name goes. */
+export function freeLocation(thread: Thread, fd: number, given: string): Location {
+  const location = locate(thread, fd, given, false);
+  if (location.node !== null) fail("EEXIST");
+  checkChangeable(location);
+  return location;
+}
+
+/** Gives a free name to a node. */
+export function addName(
+  thread: Thread,
+  call: string,
+  { path, spelled }: Location,
+  node: FileNode,
+): void {
+  const { kernel } = thread;
+  const { disk, owner } = kernel;
+  if (spelled.endsWith("/") && !node.isDirectory) fail("ENOENT");
+  changeDisk(thread, { call, path }, () =>
+    disk.changeNames(owner, call, path, (set) => set(disk.overlay.locate(path), node)),
+  );
+  notify(kernel, { node, path }, IN.CREATE);
+}

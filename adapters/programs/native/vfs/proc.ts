@@ -1,0 +1,176 @@
+/** The folders of processes in /proc, and the lookup of all made-up files. See proc_pid(5). */
+
+import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
+import { FileNode } from "../../files/index.js";
+import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
+import { type Description, limitOf, type Thread, UID } from "../kernel/index.js";
+import { type Entry, MACHINE_FILES, MOUNTS } from "./machine.js";
+import { presentPath, Seekable } from "./open-files.js";
+
+/** The real use of memory differs from run to run. */
+const RESIDENT_PAGES = 4096;
+const RESIDENT_KB = (RESIDENT_PAGES * PAGE_BYTES) / 1024;
+const STAT_FIELDS = 52;
+
+const listOf = (texts: readonly string[]): Buffer =>
+  Buffer.from(texts.map((text) => `${text}\0`).join(""), "latin1");
+const hex = (value: number): string => value.toString(16).padStart(8, "0");
+
+function maps({ memory }: Thread): string {
+  return memory
+    .areas()
+    .map(
+      ({ from, to, permissions, offset, name }) =>
+        `${hex(from)}-${hex(to)} ${permissions} ${hex(offset)} 00:00 0 ${name.startsWith("/memfd:") ? "" : name}\n`,
+    )
+    .join("");
+}
+
+function stat({ id, name, task }: Thread): string {
+  const known: Readonly<Record<number, number | string>> = {
+    1: id,
+    2: `(${name})`,
+    3: "S",
+    4: task.parent?.pid ?? 1,
+    5: task.group,
+    6: task.session,
+    20: task.threads.length,
+    23: RESIDENT_PAGES * PAGE_BYTES,
+    24: RESIDENT_PAGES,
+  };
+  return `${Array.from({ length: STAT_FIELDS }, (_, i) => known[i + 1] ?? 0).join(" ")}\n`;
+}
+
+function status({ id, name, task }: Thread): string {
+  const ids = [UID, UID, UID, UID].join("\t");
+  const size = `${RESIDENT_KB} kB`;
+  const fields = {
+    Name: name,
+    State: "S (sleeping)",
+    Tgid: task.pid,
+    Pid: id,
+    PPid: task.parent?.pid ?? 1,
+    TracerPid: 0,
+    Uid: ids,
+    Gid: ids,
+    VmSize: size,
+    VmHWM: size,
+    VmRSS: size,
+    Threads: task.threads.length,
+  };
+  return Object.entries(fields)
+    .map(([key, value]) => `${key}:\t${value}\n`)
+    .join("");
+}
+
+/** Each gets the thread that the folder is about. */
+export const PROCESS_FILES: Readonly<Record<string, (thread: Thread) => Entry>> = {
+  auxv: ({ task }) => task.image.auxiliaryVector,
+  cgroup: () => "0::/\n",
+  cmdline: ({ task }) => listOf(task.image.argv),
+  comm: ({ name }) => ({ setting: `${name}\n` }),
+  cwd: ({ kernel, task }) => ({ link: presentPath(kernel, task.directory) }),
+  environ: ({ task }) => listOf(task.image.environment),
+  exe: ({ task }) => ({ link: task.image.path }),
+  fd: ({ task }) => ({ names: [...task.descriptors.keys()].sort((a, b) => a - b).map(String) }),
+  limits: ({ task }) =>
+    `Limit  Soft Limit  Hard Limit  Units\nMax open files  ${limitOf(task, RLIMIT.NOFILE).join("  ")}  files\n`,
+  maps,
+  mountinfo: () =>
+    MOUNTS.map(
+      ({ path, type, device }, i) =>
+        `${i + 1} 1 ${device >> 8}:${device & 0xff} / ${path} rw - ${type} ${type} rw\n`,
+    ).join(""),
+  mounts: () => MOUNTS.map(({ path, type }) => `${type} ${path} ${type} rw 0 0\n`).join(""),
+  oom_score_adj: () => ({ setting: "0\n" }),
+  root: () => ({ link: "/" }),
+  stat,
+  statm: () => `${RESIDENT_PAGES} ${RESIDENT_PAGES} 0 0 0 0 0\n`,
+  status,
+  task: ({ task }) => ({ names: task.threads.map(({ id }) => String(id)) }),
+};
+
+function entryOfProcess(thread: Thread, name: string): Entry | undefined {
+  if (name === "") return { names: Object.keys(PROCESS_FILES) };
+  if (Object.hasOwn(PROCESS_FILES, name)) return PROCESS_FILES[name]?.(thread);
+  const opened = thread.task.descriptors.get(Number(/^fd\/(\d+)$/.exec(name)?.[1]))?.description;
+  return (
+    opened && {
+      link:
+        opened instanceof Seekable ? presentPath(thread.kernel, opened) : "anon_inode:[simulated]",
+      opened,
+    }
+  );
+}
+
+function entryAt(thread: Thread, path: string): Entry | undefined {
+  const [, pid, tid = pid, name = ""] =
+    /^\/proc\/(\d+)(?:\/task\/(\d+))?(?:\/(.*))?$/.exec(path) ?? [];
+  if (pid !== undefined) {
+    const task = thread.kernel.tasks.get(Number(pid));
+    const subject =
+      task?.status === null ? task.threads.find(({ id }) => id === Number(tid)) : undefined;
+    return subject && entryOfProcess(subject, name);
+  }
+  const entry = MACHINE_FILES[path];
+  if (entry !== undefined) return typeof entry === "function" ? entry(thread) : entry;
+  const paths = [
+    ...Object.keys(MACHINE_FILES),
+    ...[...thread.kernel.tasks.keys()].map((each) => `/proc/${each}`),
+  ];
+  const names = paths.flatMap((each) =>
+    each.startsWith(`${path}/`) ? each.slice(path.length + 1).split("/", 1) : [],
+  );
+  return names.length === 0 ? undefined : { names: [...new Set(names)] };
+}
+
+/** The number of a file that the simulation has not made. It depends on nothing but the path. */
+export function inodeOfPath(path: string): number {
+  const hash = createHash();
+  hashText(hash, path);
+  return 2 ** 48 + Number.parseInt(hashHex(hash).slice(-12), 16);
+}
+
+/** A made-up file, as it is at one lookup. */
+export class MachineNode extends FileNode {
+  readonly content: Buffer = NO_BYTES;
+  readonly names: readonly string[] = [];
+  /** Of a device: `st_rdev`. */
+  readonly device: number = 0;
+  readonly open: (() => Description) | undefined;
+  readonly opened: Description | undefined;
+
+  constructor(
+    private readonly path: string,
+    entry: Entry,
+  ) {
+    super(inodeOfPath(path), S.IFREG | 0o444);
+    this.nlink = 1;
+    this.times = { atime: 0, mtime: 0, ctime: 0, birthtime: 0 };
+    if (typeof entry === "string" || Buffer.isBuffer(entry)) this.content = Buffer.from(entry);
+    else if ("setting" in entry) {
+      this.mode = S.IFREG | 0o644;
+      this.content = Buffer.from(entry.setting);
+    } else if ("names" in entry) {
+      this.mode = S.IFDIR | 0o555;
+      this.names = entry.names;
+    } else if ("link" in entry) {
+      this.mode = S.IFLNK | 0o777;
+      this.target = entry.link;
+      this.opened = entry.opened;
+    } else {
+      this.mode = S.IFCHR | 0o666;
+      this.device = entry.device;
+      this.open = entry.open;
+    }
+  }
+
+  override get size(): number {
+    return this.path.startsWith("/proc/") ? 0 : this.content.length + this.target.length;
+  }
+}
+
+export function machineNode(thread: Thread, path: string): MachineNode | null {
+  const entry = entryAt(thread, path);
+  return entry === undefined ? null : new MachineNode(path, entry);
+}

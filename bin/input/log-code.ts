@@ -1,3 +1,4 @@
+import { dirname, join, relative } from "node:path";
 import {
   locateModule,
   originOf,
@@ -7,6 +8,7 @@ import {
 } from "../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../adapters/files/orlog/index.js";
 import type { LogHeader } from "../../core/kernel/index.js";
+import { loadDotenvs } from "../../sim/scenario/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { accept, orRefuse } from "../flags/scenario.js";
 import { keepInput } from "../output/index.js";
@@ -25,10 +27,19 @@ export async function loadCodeOf(
   const origin = header.kind === "run" ? originOf({ header }, path) : null;
   if (origin?.ok !== true) return;
   const { scenario, invariants } = origin.value;
+  const moves: { readonly from: string; readonly to: string }[] = [];
   for (const spec of [...(scenario.plugins ?? []), ...(scenario.programs ?? [])]) {
     const located = locateModule(spec, path, given);
-    if (located.ok) keepInput(located.value);
+    if (!located.ok) continue;
+    keepInput(located.value);
+    moves.push({ from: spec.module, to: located.value });
   }
+  const dotenvs = loadDotenvs(scenario, ({ module }) => [
+    join(dirname(path), ".env"),
+    // A checkout that has moved has taken its .env along.
+    ...moves.map(({ from, to }) => join(to, relative(from, module))),
+  ]);
+  for (const file of accept(dotenvs)) keepInput(file);
   await loadTrials(scenario, invariants);
   accept(await loadPlugins(scenario, (spec) => locateModule(spec, path, given)));
 }

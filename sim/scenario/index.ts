@@ -37,6 +37,15 @@ export {
   type Target,
   type TimelineEntry,
 } from "./actions/index.js";
+export {
+  type DotenvSpec,
+  keepDotenv,
+  loadDotenvs,
+  loadedDotenv,
+  secretsOf,
+} from "./dotenv/files.js";
+export { DOTENV_SCRIPT, readDotenv } from "./dotenv/read.js";
+export { referenceTo, Secrets } from "./dotenv/secrets.js";
 export { isExecutable } from "./executables.js";
 export { type FaultKind, faultRow, isFileCall, parametersOf } from "./fault-kinds/index.js";
 export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";

@@ -104,6 +104,10 @@ export interface Scenario {
     | {
         readonly hosts: readonly string[];
         readonly folders: readonly string[];
+        /** The `.env` files whose values units refer to, as `${PREFIX_NAME}`. The hash is that of the values. */
+        readonly dotenv?:
+          | readonly (PluginSpec & { readonly prefix: string; readonly names: readonly string[] })[]
+          | undefined;
         /** The working directories of lines that leave the first folder. */
         readonly directories?:
           | readonly { readonly host: string; readonly path: string }[]

@@ -10,6 +10,7 @@ import {
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import { FACT_DESCRIPTIONS, FACT_KINDS } from "../../core/view/index.js";
 import {
+  loadDotenvs,
   nearest,
   type PluginSpec,
   pluginSpecOf,
@@ -85,6 +86,11 @@ export async function loadPlugins(
     const problem = await (isProgram ? loadProgram : load)(spec, path.value);
     if (problem !== null) return { ok: false, diagnostics: [problem].flat() };
   }
+  const dotenvs = loadDotenvs(scenario, (spec) => {
+    const path = locate(spec);
+    return path.ok ? [path.value] : [];
+  });
+  if (!dotenvs.ok) return dotenvs;
   const problem = plugins.length === 0 ? null : problemOfAll(scenario);
   if (problem !== null) return { ok: false, diagnostics: [problem] };
   return {

@@ -6,6 +6,7 @@ import type { Diagnostic } from "../../core/kernel/index.js";
 import {
   GO_TESTS,
   isGoProgram,
+  loadedDotenv,
   type PluginSpec,
   pluginSpecOf,
   readProgram,
@@ -90,8 +91,12 @@ export async function loadProgram(
   return refusal(reply.error, "a program that Node can load", advice);
 }
 
-/** Returns where the programs and plugins of a scenario are. Throws a PluginError if one is not loaded. */
-export function pathsOf({ programs = [], plugins = [] }: Scenario): Record<string, string> {
+/** Returns where the programs, plugins and `.env` files of a scenario are. Throws a PluginError if one is not loaded. */
+export function pathsOf({
+  programs = [],
+  plugins = [],
+  procfile,
+}: Scenario): Record<string, string> {
   const entries = [...programs, ...plugins].map((spec) => {
     const path = paths.get(keyOf(spec));
     if (path !== undefined) return [spec.module, path];
@@ -101,5 +106,6 @@ export function pathsOf({ programs = [], plugins = [] }: Scenario): Record<strin
         : `${spec.module} is not loaded; call \`await loadPlugins(scenario)\` first`,
     );
   });
-  return Object.fromEntries(entries);
+  const dotenvs = procfile?.dotenv?.map((spec) => [spec.module, loadedDotenv(spec).path]) ?? [];
+  return Object.fromEntries([...entries, ...dotenvs]);
 }

@@ -30,20 +30,27 @@ export function serversOf(path: string, options: ProcfileOptions): Parsed<Server
   const { upgradeTo, rollback = true } = options;
   const lines = readCheckouts(path, options);
   if (!lines.ok) return lines;
-  const programs = lines.value.map(({ file, next, directory: _, ...line }): Program => {
-    const upgrade = next && { nextPath: pathOf(next.file), nextLine: next, rollback };
-    return { ...line, unit: UNIT, path: pathOf(file), ...upgrade };
-  });
+  const programs = lines.value.map(
+    ({ file, next, directory: _, dotenv: _dotenv, ...line }): Program => {
+      const upgrade = next && { nextPath: pathOf(next.file), nextLine: next, rollback };
+      return { ...line, unit: UNIT, path: pathOf(file), ...upgrade };
+    },
+  );
   const folders = [dirname(path), upgradeTo ?? []]
     .flat()
     .map((folder) => relative(".", folder) || ".");
   const moved = lines.value
     .filter(({ directory }) => directory !== resolve(dirname(path)))
     .map(({ host, directory }) => ({ host, path: relative(".", directory) || "." }));
+  const specs = lines.value.flatMap(({ dotenv, next }) =>
+    [dotenv ?? [], next?.dotenv ?? []].flat(),
+  );
+  const dotenv = [...new Map(specs.map((spec) => [spec.prefix, spec])).values()];
   const procfile = {
     hosts: lines.value.map(({ host }) => host),
     folders,
     ...(moved.length > 0 && { directories: moved }),
+    ...(dotenv.length > 0 && { dotenv }),
   };
   return { ok: true, value: { programs, procfile }, warnings: lines.warnings };
 }

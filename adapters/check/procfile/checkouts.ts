@@ -56,7 +56,9 @@ function nextLines(
     return refusal(folder, "the Procfile's own folder", advice);
   const own = join(folder, basename(path));
   const program = options.program && join(folder, relative(dirname(path), options.program));
-  const next = readProcfile(existsSync(own) ? own : path, { ...options, folder, program });
+  const next = existsSync(own)
+    ? readProcfile(own, { ...options, folder, program, prefix: "NEXT_DOTENV" })
+    : readProcfile(path, { ...options, folder, program });
   const lacking =
     next.ok && lines.find(({ host }) => next.value.every((each) => each.host !== host));
   return lacking ? refusal(own, `no line ${lacking.host}`, "Add it.") : next;

@@ -42,6 +42,8 @@ interface Shell extends Pick<Command, "directory" | "environment"> {
   /** How many scripts have led here. */
   readonly depth: number;
   readonly warn: Warn;
+  /** Collects the names of the variables that have become part of a word. */
+  readonly expanded: Set<string>;
 }
 
 const CD = /^\s*cd\s((?:"[^"]*"|'[^']*'|\\.|[^"'\\;&|#])*)(?:&&|;)(.*)$/s;
@@ -50,7 +52,8 @@ const CD = /^\s*cd\s((?:"[^"]*"|'[^']*'|\\.|[^"'\\;&|#])*)(?:&&|;)(.*)$/s;
 export function commandOf(text: string, shell: Shell, args: readonly string[] = []): Command {
   const variables = { PWD: ".", ...shell.environment };
   const [, target, rest = ""] = CD.exec(text) ?? [];
-  if (target === undefined) return commandOfWords([...wordsOf(text, variables), ...args], shell);
+  if (target === undefined)
+    return commandOfWords([...wordsOf(text, variables, shell.expanded), ...args], shell);
   const [path, extra] = wordsOf(target, variables);
   if (path === undefined || extra !== undefined)
     throw new LineError(`cd ${target}`.trim(), "cd with one folder", "Quote a name with spaces.");

@@ -1,23 +1,38 @@
 import { dirname, join, resolve } from "node:path";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
-import { RESERVED_NAMES, readText } from "../../../sim/scenario/index.js";
+import {
+  type DotenvSpec,
+  isGoProgram,
+  keepDotenv,
+  loadedDotenv,
+  RESERVED_NAMES,
+  readDotenv,
+  readText,
+  referenceTo,
+  Secrets,
+} from "../../../sim/scenario/index.js";
 import { type Checkout, type Command, commandOf } from "./commands.js";
-import { readDotenv } from "./dotenv.js";
 import { LineError, type Variables, type Warn } from "./words.js";
 
 /** One server of a Procfile. */
 export interface ProcfileLine extends Command {
   /** The line's name, as far as a host can have it. */
   readonly host: string;
+  /** The file to which its arguments and variables refer. */
+  readonly dotenv?: DotenvSpec;
 }
 
 interface ReadOptions extends Partial<Checkout> {
   /** For all lines, in addition to those of `.env`. */
   readonly environment?: Variables | undefined;
+  /** Of the references to its `.env`. */
+  readonly prefix?: string;
 }
 
 /** foreman's numbers for `$PORT`. */
 const PORTS = { first: 5000, step: 100 } as const;
+/** Each line gets its own value of these. */
+const NUMBERED: readonly string[] = ["PORT", "PS"];
 const LINES_MAX = 50;
 const LINE_END = /\r\n?|\n/;
 const EXAMPLE = "For example: web: node server.js";
@@ -29,9 +44,16 @@ const HOME = "/tmp";
 export function readProcfile(path: string, options: ReadOptions = {}): Parsed<ProcfileLine[]> {
   const text = readText(path, "a Procfile");
   if (!text.ok) return text;
-  const dotenv = readDotenv(join(dirname(path), ".env"));
+  const dotenvPath = join(dirname(path), ".env");
+  const dotenv = readDotenv(dotenvPath);
   if (!dotenv.ok) return dotenv;
   const common: Variables = { HOME, ...dotenv.value, ...options.environment };
+  const replaced = [...NUMBERED, ...Object.keys(options.environment ?? {})];
+  const taken = Object.entries(dotenv.value).filter(([name]) => !replaced.includes(name));
+  const spec =
+    taken.length === 0
+      ? null
+      : keepDotenv(dotenvPath, options.prefix ?? "DOTENV", Object.fromEntries(taken));
   const checkout = { folder: resolve(options.folder ?? dirname(path)), program: options.program };
   const lines: ProcfileLine[] = [];
   const warnings: Diagnostic[] = [...dotenv.warnings];
@@ -43,7 +65,8 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
     if (/^\s*(?:#|$)/.test(line)) continue;
     const warn: Warn = (problem) => warnings.push(problem.at(path, index + 1, "warning"));
     try {
-      lines.push(lineOf(line, lines, common, checkout, warn));
+      const { expanded, ...read } = lineOf(line, lines, common, checkout, warn);
+      lines.push(spec === null ? read : concealed(read, spec, expanded));
     } catch (error) {
       if (!(error instanceof LineError)) throw error;
       return refusal(index + 1, error);
@@ -60,7 +83,7 @@ function lineOf(
   common: Variables,
   checkout: Checkout,
   warn: Warn,
-): ProcfileLine {
+): ProcfileLine & { readonly expanded: ReadonlySet<string> } {
   const [, name, command = ""] = /^\s*([\w.-]{1,50})\s*:(.*)$/.exec(text) ?? [];
   if (name === undefined) throw new LineError("a line without a name", "NAME: COMMAND", EXAMPLE);
   const stem =
@@ -75,6 +98,27 @@ function lineOf(
     throw new LineError("too many servers", `at most ${LINES_MAX}`, "Check fewer.");
   const port = (Number(common.PORT) || PORTS.first) + PORTS.step * earlier.length;
   const environment = { ...common, PORT: String(port), PS: `${name}.1` };
-  const shell = { checkout, directory: checkout.folder, environment, depth: 0, warn };
-  return { host, ...commandOf(command, shell) };
+  const expanded = new Set<string>();
+  const shell = { checkout, directory: checkout.folder, environment, depth: 0, warn, expanded };
+  return { host, expanded, ...commandOf(command, shell) };
+}
+
+/** Replaces the values of `.env` by references, because the line becomes part of every log. */
+function concealed(
+  line: ProcfileLine,
+  dotenv: DotenvSpec,
+  expanded: ReadonlySet<string>,
+): ProcfileLine {
+  const { prefix } = dotenv;
+  const { values } = loadedDotenv(dotenv);
+  const secrets = new Secrets([{ prefix, values }]);
+  const conceal = (text: string): string => secrets.conceal(text, expanded);
+  const environment = Object.entries(line.environment).map(([name, value]) => {
+    if (values[name] === value) return [name, referenceTo(prefix, name)];
+    // A short value, such as 0, would be found in the port by chance.
+    return [name, NUMBERED.includes(name) ? value : conceal(value)];
+  });
+  // Go's engine takes its arguments from the unit, and not from the `argv` of its process.
+  const args = isGoProgram(line.file) ? line.args : line.args.map(conceal);
+  return { ...line, dotenv, args, environment: Object.fromEntries(environment) };
 }

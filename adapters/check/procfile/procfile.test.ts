@@ -37,7 +37,11 @@ test("comments, blank lines, CRLF and a BOM change nothing, and each line has fo
 
 test.each([
   [`node app 'a $b\\' "c $PORT"d '' e\\ f`, "app.js", ["a $b\\", "c 5000d", "", "e f"]],
-  [`X=$FLAGS exec node app $FLAGS "$FLAGS" $\{NONE:-7}`, "app.js", ["-a", "-b", "-a -b", "7"]],
+  [
+    `X=$FLAGS exec node app $FLAGS "$FLAGS" $\{NONE:-7}`,
+    "app.js",
+    [`$\{DOTENV1_FLAGS}`, `$\{DOTENV2_FLAGS}`, `$\{DOTENV_FLAGS}`, "7"],
+  ],
   ["npm start -- x", "app.js", ["-p", "5000", "x"]],
   ["go run ./cmd/store -id 1", "cmd/store", ["-id", "1"]],
   ["npm -s run start --loglevel warn -- -s", "app.js", ["-p", "5000", "-s"]],

@@ -46,8 +46,13 @@ const needsShell = (found: string, advice: string): LineError =>
     `${advice} For a real shell, write sh -c '…'.`,
   );
 
-/** Splits a command into words and expands its variables, as sh does. @throws LineError at any other syntax */
-export function wordsOf(command: string, variables: Variables): string[] {
+/**
+ * Splits a command into words and expands its variables, as sh does.
+ *
+ * @param expanded - gets the names of those variables
+ * @throws LineError at any other syntax
+ */
+export function wordsOf(command: string, variables: Variables, expanded?: Set<string>): string[] {
   const words: string[] = [];
   let word: string | null = null;
   let quote = "";
@@ -63,6 +68,7 @@ export function wordsOf(command: string, variables: Variables): string[] {
     const [token, plain, name = plain, fallback] = match;
     if (name !== undefined) {
       const value = valueOfVariable(variables, name, fallback);
+      expanded?.add(name);
       const isAssignment = [...words, word ?? ""].every((each) => /^\w+=/.test(each));
       for (const [i, part] of (quote || isAssignment ? [value] : value.split(/\s+/)).entries()) {
         if (i > 0) endWord();

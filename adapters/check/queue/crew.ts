@@ -10,7 +10,7 @@ import {
   type Subject,
   verdictOfCrash,
 } from "../../../sim/campaign/index.js";
-import { type PluginSpec, scenarioFromJson } from "../../../sim/scenario/index.js";
+import { loadDotenvs, type PluginSpec, scenarioFromJson } from "../../../sim/scenario/index.js";
 import { buildsOf } from "./builds.js";
 import type { QueueTask } from "./runner.js";
 import type { CampaignTask, SeedRange } from "./worker.js";
@@ -103,6 +103,8 @@ export class Crew {
         `${name} runs ${names.join(" and ")}; give this worker the files by these paths`,
       );
     }
+    const dotenvs = loadDotenvs(read.value);
+    if (!dotenvs.ok) throw new Error(dotenvs.diagnostics.map(formatDiagnostic).join("\n"));
     const modules = task.properties?.map(
       (wanted) =>
         ownProperties.find(({ module }) => isSame(module, wanted)) ??

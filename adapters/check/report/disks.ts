@@ -1,10 +1,9 @@
 import { existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
-import { programNames } from "../../../core/host/index.js";
-import { quoteWord } from "../../../core/models/shell/index.js";
+import { dirname, join } from "node:path";
 import { counted, formatTime, printable } from "../../../core/view/index.js";
 import type { KeptDisk } from "../../../sim/campaign/index.js";
-import { isGoProgram, type Scenario } from "../../../sim/scenario/index.js";
+import { DOTENV_SCRIPT, type Scenario, secretsOf } from "../../../sim/scenario/index.js";
+import { DOTENV_READER, startCommand } from "./start-command.js";
 
 /** Marks a folder that the next failure may replace. */
 const MARKER = ".written-by-orrery";
@@ -18,6 +17,7 @@ export function saveDisks(out: string, scenario: Scenario, disks: readonly KeptD
     if (used.length === 0) return [];
     mkdirSync(root);
     writeFileSync(join(root, MARKER), "");
+    if (scenario.procfile?.dotenv) writeFileSync(join(root, DOTENV_READER), DOTENV_SCRIPT);
     for (const disk of used) writeDisk(join(root, disk.host), disk);
   } catch (error) {
     return [
@@ -37,36 +37,14 @@ function writeDisk(folder: string, { files }: KeptDisk): void {
   }
 }
 
-function linesOf(folder: string, { programs = [] }: Scenario, disk: KeptDisk): string[] {
-  const { host, at, module, args, environment, files, omitted } = disk;
-  const paths = programs.map((each) => each.module);
-  const path = resolve(paths[programNames(paths).indexOf(module)] ?? module);
-  const outer = files.flatMap((file) =>
-    file.path.startsWith("_root/") ? file.path.slice("_root".length) : [],
-  );
-  // An argument that names a folder of the host must lead to its copy.
-  const moved = (word: string): string =>
-    quoteWord(
-      word.replace(/(?<=^|=)\/.+/, (given) =>
-        outer.some((each) => `${each}/`.startsWith(join(given, "/"))) ? `./_root${given}` : given,
-      ),
-    );
-  const [source, target] = path.endsWith(".go") ? [dirname(path), basename(path)] : [path, "."];
-  const binary = resolve(`${folder}.bin`);
-  const build = isGoProgram(path)
-    ? [["go", "build", "-C", source, "-o", binary, target].map(quoteWord).join(" ")]
-    : [];
-  const start = [
-    // systemd's PATH may not lead to the user's Node.
-    ...Object.entries(environment)
-      .filter(([name]) => name !== "PATH")
-      .map(([name, value]) => `${name}=${moved(value)}`),
-    ...(isGoProgram(path) ? [binary] : ["node", path]).map(quoteWord),
-    ...args.map(moved),
-  ].join(" ");
+function linesOf(folder: string, scenario: Scenario, disk: KeptDisk): string[] {
+  const { host, at, args, files, omitted } = disk;
+  const outer = files.filter(({ path }) => path.startsWith("_root/"));
+  const isExposed = args.some((word) => secretsOf(scenario).mask(word) !== word);
   return [
     `  ${folder}: the changed files of ${host} at ${formatTime(at).trim()}. Start the real program on them:`,
-    `    ${[...build, `(cd ${quoteWord(folder)} && ${start})`].join(" && ")}`,
+    `    ${startCommand(folder, scenario, disk)}`,
+    ...(isExposed ? ["    the log has its arguments, which contain a value of .env"] : []),
     ...(outer.length === 0 ? [] : ["    _root has the files from outside its working directory"]),
     ...(omitted === 0 ? [] : [`    ${counted(omitted, "file")} did not fit`]),
   ];

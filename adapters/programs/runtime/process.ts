@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { inspect } from "node:util";
 import type { Daemon, ProgramCommand } from "../../../core/host/index.js";
 import { type Generator, type Micros, type NodeIndex, SECOND } from "../../../core/kernel/index.js";
-import { isFileCall, runsGoTests } from "../../../sim/scenario/index.js";
+import { isFileCall, runsGoTests, type Secrets, secretsOf } from "../../../sim/scenario/index.js";
 import { IO_AT_LOAD, REFUSED } from "../../../sim/simulation/index.js";
 import type { Clock } from "../../../sim/world/index.js";
 import { NO_SITE, type Site, tellingFrames } from "./frames.js";
@@ -97,6 +97,7 @@ export class SimulatedProcess implements Process {
   continuesLoad = false;
   /** The errors that packages got for I/O while they loaded. */
   readonly #refusedAtLoad = new WeakSet<object>();
+  readonly #secrets: Secrets;
   readonly #recentCalls = new RecentCalls();
   readonly #refused = new Set<string>();
   readonly #reachedPoints = new Set<string>();
@@ -118,7 +119,8 @@ export class SimulatedProcess implements Process {
     this.address = config.address;
     this.unit = daemon.unit;
     this.pid = daemon.pid;
-    this.argv = ["/usr/bin/node", path, ...args];
+    this.#secrets = secretsOf(run.simulation.scenario);
+    this.argv = ["/usr/bin/node", path, ...args.map((word) => this.#secrets.reveal(word))];
     this.random = run.generator(`program ${node} ${boots} ${daemon.pid}`);
     this.clock = clocks[node] as Clock;
     this.startedAt = run.at;
@@ -143,8 +145,9 @@ export class SimulatedProcess implements Process {
           ORRERY_NAME: this.host,
           ETCD_ENDPOINTS: this.endpoints.join(),
         }),
-      ...daemon.environment,
     };
+    for (const [name, value] of Object.entries(daemon.environment))
+      this.env[name] = this.#secrets.reveal(value);
   }
 
   /** The time on the host's wall clock, in whole ms since 1970. */
@@ -288,7 +291,15 @@ export class SimulatedProcess implements Process {
 
   /** Records a fact of this process, unless it has ended. */
   note(kind: string, data: Readonly<Record<string, unknown>>): void {
-    if (this.isAlive) this.run.record(this.host, kind, { unit: this.unit, pid: this.pid, ...data });
+    if (this.isAlive) this.#record(kind, data);
+  }
+
+  #record(kind: string, data: Readonly<Record<string, unknown>>): void {
+    const fact: Record<string, unknown> = { unit: this.unit, pid: this.pid, ...data };
+    // Many servers print their settings when they start or fail.
+    if (typeof fact.text === "string") fact.text = this.#secrets.mask(fact.text);
+    if (typeof fact.error === "string") fact.error = this.#secrets.mask(fact.error);
+    this.run.record(this.host, kind, fact);
   }
 
   /** Delivers a signal, within a turn. */
@@ -338,7 +349,7 @@ export class SimulatedProcess implements Process {
     const isByHost = ending.reason === "killed" || ending.reason === "host-down";
     if (!this.isAlive && !(this.struckBy !== null && isByHost)) return;
     this.#flush();
-    this.run.record(this.host, "program.ended", { unit: this.unit, pid: this.pid, ...ending });
+    this.#record("program.ended", ending);
     this.isAlive = false;
     this.run.ended(this, ending);
   }

@@ -34,6 +34,7 @@ Checks the checksum of each line, then reproduces the log and compares every rec
 scenario again with the same seed and faults. For a recording, it replays the recorded inputs.
 Of a log that was imported from real logs, it checks only the checksums.
 If the run had plugins or programs, it runs their modules, which must have the hashes that the log has.
+A run of a Procfile also needs the same values in its .env.
 
 Exit codes:
   0  intact, and all records are the same

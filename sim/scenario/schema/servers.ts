@@ -19,6 +19,20 @@ export const procfileSchema = z.strictObject({
     )
     .optional()
     .describe("The lines that start in another folder"),
+  dotenv: z
+    .array(
+      z.strictObject({
+        module: z.string().describe("The file, from the working directory"),
+        prefix: z
+          .string()
+          .regex(/^[A-Z_]+$/, "capital letters and _")
+          .describe("Units refer to a value as the variable PREFIX_NAME, in braces"),
+        names: z.array(z.string()).describe("The variables that are taken from it"),
+        hash: z.string().describe("The hash of their values"),
+      }),
+    )
+    .optional()
+    .describe("The .env files, whose values a scenario does not contain"),
 });
 
 export const workloadSchema = z.strictObject({

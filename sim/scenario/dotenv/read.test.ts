@@ -1,6 +1,7 @@
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { readDotenv } from "./dotenv.js";
+import { DOTENV_SCRIPT, readDotenv } from "./read.js";
 
 const { at, file } = scratch();
 
@@ -20,4 +21,9 @@ test.each([
   expect(read.ok && read.value).toEqual(value);
   expect(read).toMatchObject({ warnings: lines.map((line) => ({ position: { line } })) });
   expect(JSON.stringify(read.ok && read.warnings)).not.toContain("secret");
+  const prints = Object.keys(value).map((name) => `printf '%s|' "$P_${name}"`);
+  const script = ['eval "$("$@")"', ...prints].join(";");
+  const reader = [process.execPath, file("read.mjs", DOTENV_SCRIPT), at(".env"), "P"];
+  const printed = String(execFileSync("sh", ["-c", script, "sh", ...reader]));
+  expect(printed).toBe([...Object.values(value), ""].join("|"));
 });

@@ -1,7 +1,8 @@
 import { statSync } from "node:fs";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
-import { readText } from "../../../sim/scenario/index.js";
-import { LineError, type Variables } from "./words.js";
+import { readText } from "../load.js";
+
+export type Variables = Readonly<Record<string, string>>;
 
 const ASSIGNMENT = /^[^\S\n]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=/;
 /** Within one line, a value may contain its own kind of quote, as JSON does. */
@@ -24,7 +25,9 @@ export function readDotenv(path: string): Parsed<Variables> {
   for (let line = 1; rest !== ""; ) {
     const { source, variable, problem } = firstEntryOf(rest);
     if (variable !== undefined) variables.set(...variable);
-    if (problem !== undefined) warnings.push(problem.at(path, line, "warning"));
+    const position = { file: path, line, column: 1 };
+    if (problem !== undefined)
+      warnings.push({ code: "E_PROGRAM", severity: "warning", position, ...problem });
     line += source.split("\n").length;
     rest = rest.slice(source.length + 1);
   }
@@ -35,7 +38,7 @@ interface Entry {
   /** Its lines, without the last line break. */
   readonly source: string;
   readonly variable?: readonly [name: string, value: string];
-  readonly problem?: LineError;
+  readonly problem?: Pick<Diagnostic, "found" | "expected" | "advice">;
 }
 
 function firstEntryOf(text: string): Entry {
@@ -45,7 +48,7 @@ function firstEntryOf(text: string): Entry {
   if (name === undefined) {
     const expected = "NAME=VALUE, with a name of letters, digits and _";
     const advice = "It is skipped. Correct it, or begin it with #.";
-    return { source, problem: new LineError("a line that sets no variable", expected, advice) };
+    return { source, problem: { found: "a line that sets no variable", expected, advice } };
   }
   const tail = text.slice(head.length);
   const [quoted, quote, inner = ""] = QUOTED.exec(tail) ?? QUOTED_LINES.exec(tail) ?? [];
@@ -56,6 +59,32 @@ function firstEntryOf(text: string): Entry {
   const value = source.slice(head.length).replace(/\s#.*/, "").trim();
   if (!/^["'`]/.test(value)) return { source, variable: [name, value] };
   const advice = "The quote stays part of the value. Close it, or remove it.";
-  const problem = new LineError("a value that begins with a quote", "one at its end too", advice);
+  const problem = {
+    found: "a value that begins with a quote",
+    expected: "one at its end too",
+    advice,
+  };
   return { source, variable: [name, value], problem };
 }
+
+/** `readDotenv` for a printed command, which must run without Orrery. Both sh and `node --env-file` would read some lines otherwise. */
+export const DOTENV_SCRIPT: string = String.raw`// Takes a .env and a prefix. Prints each value for sh as PREFIX_NAME, and its words as PREFIX1_NAME and so on.
+import { readFileSync } from "node:fs";
+
+const [path, prefix] = process.argv.slice(2);
+const print = (name, value) => console.log(prefix + name + "='" + value.replaceAll("'", "'\\''") + "'");
+const bytes = readFileSync(path);
+const encoding = { 255: "utf-16le", 254: "utf-16be" }[bytes[0]];
+let rest = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
+while (rest !== "") {
+  const [head = "", name] = ${ASSIGNMENT}.exec(rest) ?? [];
+  const tail = rest.slice(head.length);
+  const quoted = name && (${QUOTED}.exec(tail) ?? ${QUOTED_LINES}.exec(tail));
+  const [source, quote, inner = source.replace(/\s#.*/, "").trim()] = quoted ?? tail.split("\n", 1);
+  rest = tail.slice(source.length + 1);
+  if (name === undefined) continue;
+  const value = quote === '"' ? inner.replaceAll("\\n", "\n") : inner;
+  print("_" + name, value);
+  value.split(/\s+/).forEach((word, i) => print(i + 1 + "_" + name, word));
+}
+`;

@@ -1,0 +1,69 @@
+import { basename, dirname, join, resolve } from "node:path";
+import { programNames } from "../../../core/host/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
+import type { KeptDisk } from "../../../sim/campaign/index.js";
+import {
+  isGoProgram,
+  loadedDotenv,
+  type Scenario,
+  type Secrets,
+  secretsOf,
+} from "../../../sim/scenario/index.js";
+
+/** The name of `DOTENV_SCRIPT` beside the hosts' folders. */
+export const DOTENV_READER = "dotenv.mjs";
+
+/** One line of sh that starts the real program on a host's kept files. It reads the values of `.env` when it runs. */
+export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk): string {
+  const paths = scenario.programs?.map((each) => each.module) ?? [];
+  const path = resolve(paths[programNames(paths).indexOf(disk.module)] ?? disk.module);
+  const [source, target] = path.endsWith(".go") ? [dirname(path), basename(path)] : [path, "."];
+  const binary = resolve(`${folder}.bin`);
+  const build = isGoProgram(path)
+    ? [command("go", "build", "-C", source, "-o", binary, target)]
+    : [];
+  const secrets = secretsOf(scenario);
+  const written = (word: string): string => movedWord(word, disk, secrets);
+  const start = [
+    // systemd's PATH may not lead to the user's Node.
+    ...Object.entries(disk.environment)
+      .filter(([name]) => name !== "PATH")
+      .map(([name, value]) => `${name}=${written(value)}`),
+    isGoProgram(path) ? command(binary) : command("node", path),
+    ...(isGoProgram(path) ? disk.args.map(secrets.mask) : disk.args).map(written),
+  ].join(" ");
+  const reads = (scenario.procfile?.dotenv ?? []).map((spec) => {
+    const read = command("node", `../${DOTENV_READER}`, loadedDotenv(spec).path, spec.prefix);
+    return `values=$(${read}) && eval "$values"`;
+  });
+  const steps = [command("cd", folder), ...reads, start];
+  return [...build, `(${steps.join(" && ")})`].join(" && ");
+}
+
+const command = (...words: string[]): string => words.map(quoteWord).join(" ");
+
+/** Quotes a word. If it ends in a path of the host, it then leads to the copy. */
+function movedWord(word: string, disk: KeptDisk, secrets: Secrets): string {
+  const real = secrets.reveal(word);
+  const [, head = "", given] = /^(.*=)?(\/.+)$/s.exec(real) ?? [];
+  const moved = given === undefined ? null : movedPath(given, disk);
+  if (moved === null) return quoted(word, secrets);
+  const names = new Set(secrets.split(word).flatMap(({ name }) => name ?? []));
+  const path = quoted(secrets.conceal(moved, names), secrets);
+  if (word.startsWith(head)) return (head && quoted(head, secrets)) + path;
+  // The text before the path is from .env, so the shell must cut it out.
+  return `"$(word=${quoted(word, secrets)}; printf %s "\${word%=*}")"=${path}`;
+}
+
+/** Null if the path can stay. */
+function movedPath(given: string, { files }: KeptDisk): string | null {
+  const isKept = files.some(({ path }) => `${path}/`.startsWith(join("_root", given, "/")));
+  return isKept ? `./_root${given}` : null;
+}
+
+function quoted(word: string, secrets: Secrets): string {
+  const parts = secrets
+    .split(word)
+    .map(({ text, name }) => (name === undefined ? quoteWord(text) : `"${text}"`));
+  return parts.join("") || "''";
+}

@@ -1,0 +1,92 @@
+import { scryptSync } from "node:crypto";
+import { existsSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import type { Parsed } from "../../../core/kernel/index.js";
+import type { Scenario } from "../scenario.js";
+import { readDotenv, type Variables } from "./read.js";
+import { Secrets } from "./secrets.js";
+
+/** What a scenario knows of a `.env`. */
+export type DotenvSpec = NonNullable<NonNullable<Scenario["procfile"]>["dotenv"]>[number];
+
+interface LoadedDotenv {
+  /** Absolute. */
+  readonly path: string;
+  readonly values: Variables;
+}
+
+/** The files that this thread has read. */
+const loaded = new Map<string, LoadedDotenv>();
+const hashes = new Map<string, string>();
+const secrets = new WeakMap<Scenario, Secrets>();
+
+const keyOf = ({ module, hash }: DotenvSpec): string => `${hash} ${module}`;
+
+/** One slow hash of all values, so that none can be guessed alone. The names are the salt, because a command must repeat its log. */
+function hashOf(values: Variables): string {
+  const names = Object.keys(values).sort();
+  const text = JSON.stringify(values, names);
+  const hash = hashes.get(text) ?? scryptSync(text, `orrery ${names}`, 16).toString("hex");
+  hashes.set(text, hash);
+  return hash;
+}
+
+/** Describes values that were read from a file, and keeps them for this thread. */
+export function keepDotenv(path: string, prefix: string, values: Variables): DotenvSpec {
+  const names = Object.keys(values);
+  const spec = { module: relative(".", path), prefix, names, hash: hashOf(values) };
+  loaded.set(keyOf(spec), { path: resolve(path), values });
+  return spec;
+}
+
+/** Reads the values of a scenario again, and returns the paths of their files. @param elsewhere - more paths to try */
+export function loadDotenvs(
+  { procfile }: Scenario,
+  elsewhere: (spec: DotenvSpec) => readonly string[] = () => [],
+): Parsed<string[]> {
+  const specs = procfile?.dotenv ?? [];
+  for (const spec of specs.filter((each) => !loaded.has(keyOf(each)))) {
+    const paths = [spec.module, ...elsewhere(spec)].filter((path) => existsSync(path));
+    const file = paths
+      .map((path) => readNames(path, spec.names))
+      .find(({ values }) => hashOf(values) === spec.hash);
+    if (file === undefined) return refusal(spec, paths[0]);
+    loaded.set(keyOf(spec), file);
+  }
+  return { ok: true, value: specs.map((spec) => loadedDotenv(spec).path), warnings: [] };
+}
+
+function readNames(path: string, names: readonly string[]): LoadedDotenv {
+  const read = readDotenv(path);
+  const entries = Object.entries(read.ok ? read.value : {}).filter(([name]) =>
+    names.includes(name),
+  );
+  return { path: resolve(path), values: Object.fromEntries(entries) };
+}
+
+function refusal({ module, names }: DotenvSpec, other: string | undefined): Parsed<never> {
+  const position = { file: other ?? module, line: 1, column: 1 };
+  const found = other === undefined ? "no such file" : "other values";
+  const expected = `the run's values of ${names.join(", ")}`;
+  const advice = "Logs and queues have only the names. Put the run's .env here, or beside the log.";
+  return {
+    ok: false,
+    diagnostics: [{ code: "E_PROGRAM", severity: "error", position, found, expected, advice }],
+  };
+}
+
+/** @throws Error if this thread has not read it */
+export function loadedDotenv(spec: DotenvSpec): LoadedDotenv {
+  const file = loaded.get(keyOf(spec));
+  if (file !== undefined) return file;
+  throw new Error(`${spec.module} is not loaded; call \`await loadPlugins(scenario)\` first`);
+}
+
+/** The values behind the references of a scenario. Logs up to 0.4.0 have no references. @throws as `loadedDotenv` */
+export function secretsOf(scenario: Scenario): Secrets {
+  const specs = scenario.procfile?.dotenv ?? [];
+  const all =
+    secrets.get(scenario) ?? new Secrets(specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })));
+  secrets.set(scenario, all);
+  return all;
+}

@@ -1,3 +1,4 @@
+import { isAbsolute, join, relative } from "node:path";
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
 
 /** What the repeated run of a failure gives its report. Logs lack most of it, because it is costly, and stored logs must repeat. */
@@ -17,15 +18,28 @@ export interface KeptDisk {
   readonly module: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
+  /** The absolute path of the project, and the way from there to the process's working directory. */
+  readonly root: string;
+  readonly directory: string;
   readonly files: readonly {
-    /** From the process's folder. A path outside of that begins with `_root`. */
+    /** As `keptPath` gives it. */
     readonly path: string;
     readonly size: number;
     /** Zeros follow up to `size`. Null for a folder. */
     readonly content: Uint8Array | null;
   }[];
-  /** Files that did not fit. */
+  /** Symbolic links from one kept path to another. */
+  readonly links: readonly { readonly path: string; readonly target: string }[];
+  /** Real files that may hold secrets, with their absolute paths in place of their content. */
+  readonly withheld: readonly { readonly path: string; readonly source: string }[];
+  /** Files that did not fit, or could not be read. */
   readonly omitted: number;
+}
+
+/** Where an absolute path of a host is in its kept folder. A path outside of the project begins with `_root`. */
+export function keptPath(root: string, path: string): string {
+  const inner = relative(root, path);
+  return /^\.\.(?:\/|$)/.test(inner) || isAbsolute(inner) ? join("_root", path) : inner;
 }
 
 /** The data of the fact `program.reached`. */

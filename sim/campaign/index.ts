@@ -31,6 +31,7 @@ export {
 } from "./check.js";
 export { ProgramCounter } from "./count-programs.js";
 export type { Evidence, KeptDisk } from "./evidence.js";
+export { keptPath } from "./evidence.js";
 export type { TestEvent } from "./go-tests.js";
 export { type Investigation, investigate } from "./investigate.js";
 export {

@@ -12,14 +12,18 @@ const { at } = scratch();
 const FAIL = 'if (!process.env.REAL) console.log("say started 1");';
 
 /** Checks a project whose server fails. Returns all that the check has printed or written, and a way to run its proof. */
-async function failure(name: string, files: Readonly<Record<string, string>>) {
+async function failure(
+  name: string,
+  files: Readonly<Record<string, string>>,
+  environment: Record<string, string> = {},
+) {
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(at(join(name, path))), { recursive: true });
     writeFileSync(at(join(name, path)), text);
   }
   const out = at(`${name} out`);
   const servers = cluster({ duration: "30s" })
-    .procfile(at(`${name}/Procfile`))
+    .procfile(at(`${name}/Procfile`), { environment })
     .always("once", unique("started"));
   const { message } = await servers.check({ seed: 1, faults: "[]", out }).catch((error) => error);
   const written = readdirSync(out, { recursive: true, encoding: "utf8" })
@@ -72,4 +76,47 @@ test("a run is repeated only with its own values, in any order and among others"
   expect(loadDotenvs(moved)).toMatchObject({ diagnostics: [{ found: "other values" }] });
   writeFileSync(at("again/other"), "B='2'\nC=3\nA=1");
   expect(loadDotenvs(moved).ok).toBe(true);
+});
+
+test("the real server finds the files that it has opened, but private, removed and unused ones are not copied", async () => {
+  const { left, prove } = await failure("config", {
+    Procfile: "web: cd api && node app.cjs",
+    ".env": "A=hush1",
+    "api/tls.key": "hush2",
+    "api/unused": "hush3",
+    "api/removed": "hush4",
+    "api/old": "renamed",
+    "api/logs/.gitkeep": "",
+    "conf/app.json": "config",
+    "api/app.cjs": `const fs = require("fs"), read = (path) => fs.readFileSync(path, "utf8");
+      if (fs.readdirSync(".").includes("removed")) {
+        read("removed"), fs.rmSync("removed"), fs.renameSync("old", "new");
+        fs.writeFileSync("../data", "data"), fs.symlinkSync("../data", "link");
+      }
+      fs.statSync("logs");
+      const seen = ["../.env", "tls.key", "../conf/app.json", "new", "link"].map(read);
+      if (process.env.REAL) console.log(...seen);
+      ${FAIL}`,
+  });
+  expect(left).not.toContain("hush");
+  expect(prove()).toBe("A=hush1 hush2 config renamed data\n");
+});
+
+test("paths in arguments and variables lead to the copies, and control characters survive", async () => {
+  const TEXT = "it's\ta\n\nb\n";
+  const { left, prove } = await failure(
+    "paths",
+    {
+      Procfile: `web: node app.cjs ../up --in=${at("paths/in")} $FLAG`,
+      ".env": `FLAG=--hush=${at("flag")}\nFILE=${at("variable")}`,
+      "app.cjs": `const fs = require("fs"), { FILE, REAL, TEXT } = process.env;
+      const paths = [...process.argv.slice(2), FILE].map((word) => word.replace(/^--(in|hush)=/, ""));
+      if (REAL) console.log(paths.map((path) => fs.readFileSync(path)) + TEXT);
+      else paths.forEach((path, i) => fs.writeFileSync(path, String(i)));
+      ${FAIL}`,
+    },
+    { TEXT },
+  );
+  expect(left).not.toContain("hush");
+  expect(prove()).toBe(`0,1,2,3${TEXT}\n`);
 });

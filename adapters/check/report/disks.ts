@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, mkdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import { counted, formatTime, printable } from "../../../core/view/index.js";
 import type { KeptDisk } from "../../../sim/campaign/index.js";
 import { DOTENV_SCRIPT, type Scenario, secretsOf } from "../../../sim/scenario/index.js";
@@ -27,13 +27,19 @@ export function saveDisks(out: string, scenario: Scenario, disks: readonly KeptD
   return used.flatMap((disk) => linesOf(join(root, disk.host), scenario, disk)).map(printable);
 }
 
-function writeDisk(folder: string, { files }: KeptDisk): void {
+function writeDisk(folder: string, { directory, files, links }: KeptDisk): void {
+  mkdirSync(join(folder, directory), { recursive: true });
   for (const { path, size, content } of files) {
     const target = join(folder, path);
     mkdirSync(content === null ? target : dirname(target), { recursive: true });
     if (content === null) continue;
     writeFileSync(target, content);
     truncateSync(target, size);
+  }
+  for (const { path, target } of links) {
+    const parent = dirname(join(folder, path));
+    mkdirSync(parent, { recursive: true });
+    symlinkSync(relative(parent, join(folder, target)) || ".", join(folder, path));
   }
 }
 
@@ -42,10 +48,10 @@ function linesOf(folder: string, scenario: Scenario, disk: KeptDisk): string[] {
   const outer = files.filter(({ path }) => path.startsWith("_root/"));
   const isExposed = args.some((word) => secretsOf(scenario).mask(word) !== word);
   return [
-    `  ${folder}: the changed files of ${host} at ${formatTime(at).trim()}. Start the real program on them:`,
+    `  ${folder}: the files of ${host} at ${formatTime(at).trim()}. Start the real program on them:`,
     `    ${startCommand(folder, scenario, disk)}`,
     ...(isExposed ? ["    the log has its arguments, which contain a value of .env"] : []),
-    ...(outer.length === 0 ? [] : ["    _root has the files from outside its working directory"]),
-    ...(omitted === 0 ? [] : [`    ${counted(omitted, "file")} did not fit`]),
+    ...(outer.length === 0 ? [] : ["    _root has the files from outside the project"]),
+    ...(omitted === 0 ? [] : [`    ${counted(omitted, "file")} did not fit, or could not be read`]),
   ];
 }

@@ -1,7 +1,9 @@
-import { basename, dirname, join, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { programNames } from "../../../core/host/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
-import type { KeptDisk } from "../../../sim/campaign/index.js";
+import { printable } from "../../../core/view/index.js";
+import { type KeptDisk, keptPath } from "../../../sim/campaign/index.js";
 import {
   isGoProgram,
   loadedDotenv,
@@ -12,6 +14,9 @@ import {
 
 /** The name of `DOTENV_SCRIPT` beside the hosts' folders. */
 export const DOTENV_READER = "dotenv.mjs";
+
+/** dash has no `$'\n'`, and a substitution drops a line break at its end. */
+const LINE_BREAK = { definition: "nl=$(printf '\\n.')", use: `"$\{nl%.}"` } as const;
 
 /** One line of sh that starts the real program on a host's kept files. It reads the values of `.env` when it runs. */
 export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk): string {
@@ -36,16 +41,24 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
     const read = command("node", `../${DOTENV_READER}`, loadedDotenv(spec).path, spec.prefix);
     return `values=$(${read}) && eval "$values"`;
   });
-  const steps = [command("cd", folder), ...reads, start];
+  const steps = [
+    command("cd", folder),
+    ...reads,
+    ...disk.withheld.map((file) => command("ln", "-sf", file.source, `./${file.path}`)),
+    ...(disk.directory === "" ? [] : [command("cd", `./${disk.directory}`)]),
+    start,
+  ];
+  if (steps.some((step) => step.includes(LINE_BREAK.use)))
+    steps.splice(1, 0, LINE_BREAK.definition);
   return [...build, `(${steps.join(" && ")})`].join(" && ");
 }
 
-const command = (...words: string[]): string => words.map(quoteWord).join(" ");
+const command = (...words: string[]): string => words.map(literal).join(" ");
 
 /** Quotes a word. If it ends in a path of the host, it then leads to the copy. */
 function movedWord(word: string, disk: KeptDisk, secrets: Secrets): string {
   const real = secrets.reveal(word);
-  const [, head = "", given] = /^(.*=)?(\/.+)$/s.exec(real) ?? [];
+  const [, head = "", given] = /^(.*=)?(\/.+|\.\.(?:\/.*)?)$/s.exec(real) ?? [];
   const moved = given === undefined ? null : movedPath(given, disk);
   if (moved === null) return quoted(word, secrets);
   const names = new Set(secrets.split(word).flatMap(({ name }) => name ?? []));
@@ -56,14 +69,33 @@ function movedWord(word: string, disk: KeptDisk, secrets: Secrets): string {
 }
 
 /** Null if the path can stay. */
-function movedPath(given: string, { files }: KeptDisk): string | null {
-  const isKept = files.some(({ path }) => `${path}/`.startsWith(join("_root", given, "/")));
-  return isKept ? `./_root${given}` : null;
+function movedPath(given: string, { root, directory, files }: KeptDisk): string | null {
+  const whole = resolve(root, directory, given);
+  const kept = keptPath(root, whole);
+  const isAbsolute = given.startsWith("/");
+  const isOuter = kept.startsWith("_root/");
+  if (!isAbsolute && !isOuter) return null;
+  // The host has changed nothing there, so the real path serves. It may also be no file, but the prefix of a URL.
+  if (isOuter && !files.some(({ path }) => `${path}/`.startsWith(join(kept, "/"))))
+    return !isAbsolute && existsSync(whole) ? whole : null;
+  return `./${relative(join("/", directory), join("/", kept))}${given.endsWith("/") ? "/" : ""}`;
+}
+
+/** Quotes a text so that it survives `printable`. */
+function literal(text: string): string {
+  return [...quoteWord(text)]
+    .map((character) => {
+      if (printable(character) === character) return character;
+      if (character === "\n") return `'${LINE_BREAK.use}'`;
+      const octal = [...Buffer.from(character)].map((byte) => `\\${byte.toString(8)}`).join("");
+      return `'"$(printf '${octal}')"'`;
+    })
+    .join("");
 }
 
 function quoted(word: string, secrets: Secrets): string {
   const parts = secrets
     .split(word)
-    .map(({ text, name }) => (name === undefined ? quoteWord(text) : `"${text}"`));
+    .map(({ text, name }) => (name === undefined ? literal(text) : `"${text}"`));
   return parts.join("") || "''";
 }

@@ -1,4 +1,4 @@
-import { basename, resolve } from "node:path";
+import { basename } from "node:path";
 import { programCommandOf } from "../../../core/host/index.js";
 import type { LogRecord, NodeIndex } from "../../../core/kernel/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
@@ -13,7 +13,7 @@ import {
   tellingFrames,
 } from "../runtime/index.js";
 import { CERTAIN_PPM, Disk, REPORTED_MAX } from "./disk.js";
-import { snapshotOf } from "./snapshot.js";
+import { Snapshot } from "./snapshot.js";
 
 const HARMS: ReadonlySet<string> = new Set([
   "program.struck",
@@ -21,6 +21,11 @@ const HARMS: ReadonlySet<string> = new Set([
   "program.file-failed",
   "host.down",
 ]);
+
+/** A host's files at one time, and how its process was started. */
+interface Moment extends Pick<KeptDisk, "host" | "at" | "module" | "args" | "environment"> {
+  readonly snapshot: Snapshot;
+}
 
 /** Only one run is under way in a thread. */
 let present: Disks | null = null;
@@ -31,7 +36,7 @@ export class Disks implements Extension {
   readonly #disks = new Map<NodeIndex, Disk>();
   /** In an inspected run: each host's latest process, its kept files, and whether a fault has harmed it since. */
   readonly #latest = new Map<string, SimulatedProcess>();
-  readonly #kept = new Map<string, KeptDisk>();
+  readonly #kept = new Map<string, Moment>();
   readonly #harmed = new Set<string>();
 
   constructor(run: ProgramRun) {
@@ -56,18 +61,23 @@ export class Disks implements Extension {
 
   disks(): KeptDisk[] {
     const all = [...this.#latest.values()].sort((a, b) => a.node - b.node);
-    return all.map(
-      (process) =>
-        (this.#harmed.has(process.host) ? undefined : this.#kept.get(process.host)) ??
-        this.#snapshot(process),
-    );
+    return all.map((process) => {
+      const earlier = this.#harmed.has(process.host) ? undefined : this.#kept.get(process.host);
+      const { snapshot, ...start } = earlier ?? this.#snapshot(process);
+      return outside(() => {
+        snapshot.addUsed(Disks.of(process).overlay);
+        return { ...start, ...snapshot.kept };
+      });
+    });
   }
 
-  #snapshot(process: SimulatedProcess): KeptDisk {
+  #snapshot(process: SimulatedProcess): Moment {
     const { host, daemon, lineFolder: folder = "." } = process;
+    // Unlike the process, its daemon has no values of .env.
     const { module = "", args = [] } = programCommandOf(daemon) ?? {};
-    const files = outside(() => snapshotOf(Disks.of(process).overlay, resolve(folder)));
-    return { host, at: this.#run.at, module, args, environment: daemon.environment, ...files };
+    const project = this.#run.simulation.scenario.procfile?.folders[0] ?? folder;
+    const snapshot = outside(() => new Snapshot(Disks.of(process).overlay, project, folder));
+    return { host, at: this.#run.at, module, args, environment: daemon.environment, snapshot };
   }
 
   ended(process: Process): void {

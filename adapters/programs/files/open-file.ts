@@ -7,6 +7,11 @@ import { endOfPage } from "./journal.js";
 
 const { O_APPEND, O_NONBLOCK, O_RDWR, O_WRONLY } = fs.constants;
 
+const opened = new WeakSet<FileNode>();
+
+/** Whether a process has ever opened it, and not only seen its name. */
+export const wasOpened = (node: FileNode): boolean => opened.has(node);
+
 /** What a descriptor stands for. */
 export class OpenFile {
   /** Whether its opening has emptied a file that existed. */
@@ -29,6 +34,7 @@ export class OpenFile {
     const { real, data, isDirectory } = node;
     if (real !== null && data === null && !isDirectory && !(flags & O_WRONLY))
       this.#realFd = outside(() => fs.openSync(real.path, flags & O_NONBLOCK));
+    if (real !== null) opened.add(node);
   }
 
   /** Null unless it is a regular file that the host has made or copied. */

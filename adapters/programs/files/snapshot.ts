@@ -1,25 +1,109 @@
-import { isAbsolute, join, relative } from "node:path";
-import type { KeptDisk } from "../../../sim/campaign/index.js";
-import type { Overlay } from "./overlay.js";
+import fs from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { type KeptDisk, keptPath } from "../../../sim/campaign/index.js";
+import type { FileNode } from "./file-node.js";
+import { wasOpened } from "./open-file.js";
+import { type Overlay, realContent } from "./overlay.js";
 import { filled } from "./sparse.js";
 
 const KEPT_MAX = { bytes: 256 << 20, files: 10_000 } as const;
 
-/** Copies the regular files and folders that a host has made or changed. @param folder - where its programs start */
-export function snapshotOf(overlay: Overlay, folder: string): Pick<KeptDisk, "files" | "omitted"> {
-  const files: KeptDisk["files"][number][] = [];
-  let [bytes, omitted] = [0, 0];
-  for (const [whole, { data, isDirectory, real }] of overlay.tree()) {
-    if (data === null && !(isDirectory && real === null)) continue;
-    const content = data && filled(data.view);
-    if (files.length === KEPT_MAX.files || bytes + (content?.length ?? 0) > KEPT_MAX.bytes) {
-      omitted++;
-      continue;
-    }
-    bytes += content?.length ?? 0;
-    const inner = relative(folder, whole);
-    const path = /^\.\.(?:\/|$)/.test(inner) || isAbsolute(inner) ? join("_root", whole) : inner;
-    files.push({ path, size: data?.size ?? 0, content: content && new Uint8Array(content) });
+/** Real files with such names are not copied, because people upload the kept folder. */
+const PRIVATE = /^\.env|\.(?:env|pem|key|p12|pfx)$|secret|credential/i;
+
+type KeptFile = KeptDisk["files"][number];
+
+/** What a host has made or changed, and the real files of its project that it has opened. Sockets, FIFOs and devices are skipped. */
+export class Snapshot {
+  readonly #root: string;
+  readonly #directory: string;
+  /** By their paths on the host. */
+  readonly #files = new Map<string, KeptFile>();
+  readonly #links = new Map<string, string>();
+  readonly #withheld: KeptDisk["withheld"][number][] = [];
+  /** The paths that are decided on, also those that did not fit. */
+  readonly #seen = new Set<string>();
+  #bytes = 0;
+  #omitted = 0;
+
+  /** @param directory - where the host's programs start; it stands for the project if it is outside of that */
+  constructor(overlay: Overlay, project: string, directory: string) {
+    this.#directory = realPath(directory);
+    const root = realPath(project);
+    this.#root = isWithin(root, this.#directory) ? root : this.#directory;
+    // The changes are the proof, so they get the room first.
+    for (const [path, node] of overlay.tree())
+      if (node.data !== null || node.real?.path !== path) this.#add(path, node, node.data);
+    this.addUsed(overlay);
   }
-  return { files, omitted };
+
+  /** Adds the real files that the host has used by now. A server may open some only when it recovers. */
+  addUsed(overlay: Overlay): void {
+    // A host without changes has nothing to prove.
+    if (this.#files.size === 0) return;
+    for (const [path, node] of overlay.tree()) {
+      if (node.real?.path !== path || !isWithin(this.#root, path)) continue;
+      if (!node.isFile || wasOpened(node)) this.#add(path, node, null);
+    }
+  }
+
+  get kept(): Pick<KeptDisk, "root" | "directory" | "files" | "links" | "withheld" | "omitted"> {
+    const root = this.#root;
+    const paths = [...this.#seen];
+    const links = [...this.#links]
+      .filter(([, target]) => paths.some((path) => isWithin(target, path)))
+      .map(([path, target]) => ({ path: keptPath(root, path), target: keptPath(root, target) }));
+    const directory = relative(root, this.#directory);
+    const files = [...this.#files.values()];
+    return { root, directory, files, links, withheld: this.#withheld, omitted: this.#omitted };
+  }
+
+  /** @param data - null for the content of the real file */
+  #add(whole: string, node: FileNode, data: FileNode["data"]): void {
+    if (this.#seen.has(whole) || !(node.isFile || node.isDirectory || node.isLink)) return;
+    this.#seen.add(whole);
+    const path = keptPath(this.#root, whole);
+    if (node.isLink) this.#links.set(whole, resolve(dirname(whole), node.target));
+    else if (node.isDirectory) this.#copy(whole, 0, () => ({ path, size: 0, content: null }));
+    else if (data !== null) {
+      const content = filled(data.view);
+      this.#copy(whole, content.length, () => ({
+        path,
+        size: data.size,
+        content: new Uint8Array(content),
+      }));
+    } else if (node.real !== null) {
+      const { path: source, size } = node.real;
+      if (PRIVATE.test(basename(source)) || this.#isDotenv(source))
+        this.#withheld.push({ path, source });
+      else
+        this.#copy(whole, size, () => ({ path, size, content: new Uint8Array(realContent(node)) }));
+    }
+  }
+
+  /** `.env` may be a link to a file of any name. */
+  #isDotenv(source: string): boolean {
+    return source === realPath(join(this.#root, ".env"));
+  }
+
+  #copy(whole: string, bytes: number, read: () => KeptFile): void {
+    if (this.#files.size === KEPT_MAX.files || this.#bytes + bytes > KEPT_MAX.bytes) {
+      this.#omitted++;
+      return;
+    }
+    try {
+      this.#files.set(whole, read());
+      this.#bytes += bytes;
+    } catch {
+      // A real file that has vanished must not hide the failure.
+      this.#omitted++;
+    }
+  }
 }
+
+const isWithin = (folder: string, path: string): boolean =>
+  `${path}/`.startsWith(join(folder, "/"));
+
+/** The paths of an overlay have no symbolic links. */
+const realPath = (path: string): string =>
+  fs.existsSync(path) ? fs.realpathSync(path) : resolve(path);

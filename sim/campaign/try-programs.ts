@@ -84,9 +84,10 @@ export function tryPrograms(
 ): ProgramDoubts | null {
   const { programs } = origin.scenario;
   if (programs === undefined) return null;
-  const facts = first?.facts ?? factsOf(origin, onProgress);
+  const known = first ?? factsFromThread(origin, onProgress);
+  const facts = known.facts ?? factsOf(origin, onProgress);
   // The repeat is not judged, because a property may remember the first run. So it goes on after a failure.
-  const repeat = factsFromThread(origin, onProgress, first);
+  const repeat = factsFromThread(origin, onProgress, known);
   const again = (repeat.facts ?? factsOf(origin, onProgress)).filter(
     ({ at }, i) => i < facts.length || at < (first?.endedAt ?? Infinity),
   );

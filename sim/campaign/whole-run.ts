@@ -78,9 +78,9 @@ function ask(task: WholeRun, onProgress: () => void): WholeRunResult {
 export function factsFromThread(
   origin: RunOrigin,
   onProgress: () => void,
-  first?: KeptFacts,
-): Pick<WholeRunResult, "facts" | "differentCall"> {
-  const { endedAt: until = Infinity, callHashes } = first ?? {};
+  first?: Partial<KeptFacts>,
+): Pick<WholeRunResult, "facts" | "callHashes" | "differentCall"> {
+  const { endedAt: until = Infinity, callHashes = [] } = first ?? {};
   return ask({ origin, options: null, until, callHashes }, onProgress);
 }
 

@@ -58,7 +58,7 @@ export async function runWhole(
     if (!(await drive(run, shared, nextStop))) return null;
     return isInspected
       ? { evidence: { records: facts, ...outside(() => run.inspect()) } }
-      : { facts, differentCall: run.callHashes?.difference };
+      : { facts, callHashes: run.callHashes?.values, differentCall: run.callHashes?.difference };
   }
   const properties = options.modules && (await loadProperties(options.modules));
   const needsFacts = options.keepsFacts || options.hashesFailure;

@@ -1,7 +1,8 @@
-import { E, fail } from "../abi/index.js";
+import { E, fail, ints } from "../abi/index.js";
 import {
   ANY_BITS,
   type Calls,
+  FUTEX_WORD,
   full,
   partial,
   type Result,
@@ -9,6 +10,7 @@ import {
   sleepersAt,
   sleepersOf,
   type Thread,
+  type Wait,
   wakeFutex,
 } from "../kernel/index.js";
 import { CLOCK, deadlineAt, momentAt } from "./timespec.js";
@@ -18,8 +20,12 @@ const FUTEX = {
   WAKE: 1,
   REQUEUE: 3,
   CMP_REQUEUE: 4,
+  LOCK_PI: 6,
+  UNLOCK_PI: 7,
+  TRYLOCK_PI: 8,
   WAIT_BITSET: 9,
   WAKE_BITSET: 10,
+  LOCK_PI2: 13,
   PRIVATE_FLAG: 0x80,
   CLOCK_REALTIME: 0x100,
 } as const;
@@ -37,6 +43,35 @@ function sleep(sleeper: Sleeper, expected: number, deadline: number): Result {
   };
 }
 
+/** A futex with priority inheritance holds the id of its owner. Priorities mean nothing here, so the waiters compete for it. */
+function lock(sleeper: Sleeper, deadline: number, timeout: number): Wait {
+  const { thread, at } = sleeper;
+  const sleepers = sleepersOf(thread.kernel);
+  const attempt = (): number | null => {
+    const word = thread.memory.int(at);
+    const owner = word & FUTEX_WORD.TID_MASK;
+    if (owner === thread.id) return -E.EDEADLK;
+    // With this bit, the next unlock is a system call.
+    thread.memory.write(at, ints(word | FUTEX_WORD.WAITERS | (owner || thread.id)));
+    if (owner === 0) return 0;
+    sleepers.add(sleeper);
+    return null;
+  };
+  return {
+    attempt,
+    deadline,
+    timeout,
+    signals: "always-restart",
+    done: () => sleepers.delete(sleeper),
+  };
+}
+
+function unlock(thread: Thread, at: number, isShared: boolean): void {
+  if ((thread.memory.int(at) & FUTEX_WORD.TID_MASK) !== thread.id) fail("EPERM");
+  thread.memory.write(at, ints(0));
+  wakeFutex(thread, at, Infinity, isShared);
+}
+
 /** @param fourth - the address of a time, or how many sleepers are moved to `otherAt` */
 function futex(
   thread: Thread,
@@ -50,15 +85,24 @@ function futex(
   const isShared = !(operation & FUTEX.PRIVATE_FLAG);
   const clock = operation & FUTEX.CLOCK_REALTIME ? CLOCK.REALTIME : CLOCK.MONOTONIC;
   const command = operation & ~(FUTEX.PRIVATE_FLAG | FUTEX.CLOCK_REALTIME);
+  const sleeper = { thread, at, isShared, bits: ANY_BITS };
   switch (command) {
     case FUTEX.WAIT:
-      return sleep({ thread, at, isShared, bits: ANY_BITS }, value, deadlineAt(thread, fourth));
+      return sleep(sleeper, value, deadlineAt(thread, fourth));
     case FUTEX.WAIT_BITSET:
-      return sleep({ thread, at, isShared, bits: last }, value, momentAt(thread, fourth, clock));
+      return sleep({ ...sleeper, bits: last }, value, momentAt(thread, fourth, clock));
     case FUTEX.WAKE:
       return wakeFutex(thread, at, Math.max(value, 1), isShared);
     case FUTEX.WAKE_BITSET:
       return wakeFutex(thread, at, Math.max(value, 1), isShared, last);
+    case FUTEX.LOCK_PI:
+      return lock(sleeper, momentAt(thread, fourth, CLOCK.REALTIME), -E.ETIMEDOUT);
+    case FUTEX.LOCK_PI2:
+      return lock(sleeper, momentAt(thread, fourth, clock), -E.ETIMEDOUT);
+    case FUTEX.TRYLOCK_PI:
+      return lock(sleeper, 0, -E.EAGAIN);
+    case FUTEX.UNLOCK_PI:
+      return unlock(thread, at, isShared);
     case FUTEX.REQUEUE:
     case FUTEX.CMP_REQUEUE: {
       if (command === FUTEX.CMP_REQUEUE && thread.memory.int(at) !== last) fail("EAGAIN");
@@ -75,7 +119,7 @@ function futex(
 }
 
 export const FUTEX_CALLS: Calls = {
-  futex: partial("liilli", futex, "Priority inheritance and `FUTEX_WAKE_OP` are refused"),
+  futex: partial("liilli", futex, "`FUTEX_WAKE_OP` and the requeues with priority are refused"),
   set_robust_list: full("l", (thread, at) => {
     thread.robustList = at;
   }),

@@ -3,7 +3,14 @@
 export { absent, type Calls, checkFlags, full, ignored, partial } from "./call.js";
 export { closeDescriptor, described, describedAs, descriptorOf, install } from "./descriptors.js";
 export { childInfo, endThread, killThreads } from "./exit.js";
-export { ANY_BITS, type Sleeper, sleepersAt, sleepersOf, wakeFutex } from "./futexes.js";
+export {
+  ANY_BITS,
+  FUTEX_WORD,
+  type Sleeper,
+  sleepersAt,
+  sleepersOf,
+  wakeFutex,
+} from "./futexes.js";
 export { checkMemory, gigabytes, LIMITS, limitOf, UID } from "./limits.js";
 export { HostRecord, Line } from "./line.js";
 export { restSoon } from "./scheduler.js";

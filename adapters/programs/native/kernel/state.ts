@@ -26,7 +26,7 @@ export interface Wait {
   /** How many bytes it has moved. If there are any, they are the result at a signal or the deadline. */
   progress?(): number;
   /** By default a handler ends it with EINTR. `restart` obeys SA_RESTART, and `defer` lets the signal wait. See signal(7). */
-  readonly signals?: "restart" | "defer";
+  readonly signals?: "restart" | "always-restart" | "defer";
   /** The blocked signals while it waits. */
   readonly mask?: bigint | undefined;
   /** Called when the call returns, unless the thread has ended. */

@@ -40,6 +40,7 @@ export function settle(thread: Thread, wait: Wait): number | "restart" | null {
   if (pending === null) restoreMask(thread);
   const value = wait.progress?.() || (result ?? -E.EINTR);
   const failure = guarded(() => void wait.done?.(value));
+  if (pending !== null && wait.signals === "always-restart") return "restart";
   const mayRestart =
     pending !== null &&
     value < 0 &&

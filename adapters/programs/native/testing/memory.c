@@ -43,5 +43,11 @@ int main(void) {
   pthread_mutex_init(mutex, &robust);
   status_of(CHILD(pthread_mutex_lock(mutex)));
   SHOW(pthread_mutex_lock(mutex));
+  pthread_mutexattr_setprotocol(&robust, PTHREAD_PRIO_INHERIT);
+  SHOW(pthread_mutex_init(mutex + 1, &robust) ?: pthread_mutex_lock(mutex + 1));
+  pid_t rival = CHILD(_exit(pthread_mutex_lock(mutex + 1)));
+  usleep(1000);
+  SHOW(pthread_mutex_unlock(mutex + 1) ?: status_of(rival));
+  SHOW(pthread_mutex_lock(mutex + 1));
   SHOW(shmdt(mutex));
 }

@@ -21,6 +21,15 @@ export interface AuditResult {
   readonly unclear?: string;
   /** The limit that kept the client from reading all writes, with advice. */
   readonly limit?: string;
+  /** Absent if all servers took part. */
+  readonly idle?: readonly IdleServer[];
+}
+
+/** A server that showed no new write, and exchanged no data with those that did. */
+export interface IdleServer {
+  readonly host: string;
+  /** Its latest reply, or why it was not asked. */
+  readonly evidence: string;
 }
 
 export const SERVES_AGAIN = "the service takes writes again";
@@ -54,7 +63,13 @@ export class Audits implements RunJudge {
     const silent = hasFailed ? [] : (this.#audit?.servers ?? []);
     const { unconfirmed = 0, unclear, limit } = this.#audit ?? {};
     const confirmed = this.#confirmed.size - unconfirmed;
-    const doubts = { ...(unclear && { unclear }), ...(limit && { limit }) };
+    const isFirstRun = this.#audit?.outcome === "ready";
+    const idle = this.#audit?.idle?.map((server) => ({
+      ...server,
+      runs: isFirstRun ? 0 : 1,
+      inFirstRun: isFirstRun,
+    }));
+    const doubts = { ...(idle && { idle }), ...(unclear && { unclear }), ...(limit && { limit }) };
     return { workload: { confirmed, audited, silent, ...doubts } };
   }
 

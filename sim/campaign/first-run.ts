@@ -2,6 +2,7 @@ import { NO_FAULTS, type Scenario } from "../scenario/index.js";
 import { WORKS_WITHOUT_FAULTS } from "./audits.js";
 import { type RunVerdict, verdictOf } from "./judge.js";
 import type { Runner, RunTask } from "./runner.js";
+import { addWorkloads, type Tested } from "./tested.js";
 
 /**
  * Lets a short run without faults precede the seeds of a workload. Otherwise a wrong port or path would be shrunk for minutes,
@@ -27,7 +28,7 @@ export function withFirstRun(seeds: Runner, local: Runner): Runner["run"] {
       return { ...verdictOf(task.seed, null), events, ...(tested && { tested }), doubts };
     }
     // A seed shows any other failure better, because a command can repeat it.
-    const verdict = unlessLimited(await seeds.run(task, signal));
+    const verdict = withIdleServers(unlessLimited(await seeds.run(task, signal)), tested);
     if (first === undefined || verdict.failed || !isFirstSeed) return verdict;
     return {
       ...verdict,
@@ -42,6 +43,14 @@ export function unlessLimited(verdict: RunVerdict): RunVerdict {
   if (first?.name !== "program-limit") return verdict;
   const doubts = { difference: null, untested: [first.detail], limitedSeed: seed };
   return { ...verdictOf(seed, null), events, ...(tested && { tested }), doubts };
+}
+
+/** A fault may restart a server that had failed to join, so the seeds alone would not show it. */
+function withIdleServers(verdict: RunVerdict, firstRun: Tested | undefined): RunVerdict {
+  const { tested } = verdict;
+  if (firstRun?.workload?.idle === undefined || tested?.workload === undefined) return verdict;
+  const workload = addWorkloads(firstRun.workload, tested.workload);
+  return { ...verdict, tested: { ...tested, workload } };
 }
 
 function firstRunOf({ scenario, seed, invariants }: RunTask): RunTask {

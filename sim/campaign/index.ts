@@ -14,7 +14,7 @@
  */
 
 export { allocateYoung, keepHeapSmall } from "../threads/index.js";
-export { type AuditResult, SERVES_AGAIN } from "./audits.js";
+export { type AuditResult, type IdleServer, SERVES_AGAIN } from "./audits.js";
 export { type Broken, brokenIn, isProperty, labelOf } from "./broken.js";
 export {
   type CampaignOptions,

@@ -39,6 +39,18 @@ interface TestedWorkload {
   readonly unclear?: string;
   /** The first limit, of rate or size, that kept a run from being audited. */
   readonly limit?: string;
+  /** The servers that took no part in some run. Absent if there is none. */
+  readonly idle?: readonly TestedIdleServer[];
+}
+
+interface TestedIdleServer {
+  readonly host: string;
+  /** From the earliest such run. */
+  readonly evidence: string;
+  /** Runs at whose end it took no part. */
+  readonly runs: number;
+  /** Whether it took no part in the run without faults that precedes them. */
+  readonly inFirstRun: boolean;
 }
 
 /** The faults of one kind. Each count is a part of the one before it. */
@@ -193,12 +205,24 @@ export function addTested(earlier: Tested, later: Tested): Tested {
   };
 }
 
-function addWorkloads(one: TestedWorkload | undefined, other: TestedWorkload): TestedWorkload {
+/** Joins two values of `workload`. */
+export function addWorkloads(
+  one: TestedWorkload | undefined,
+  other: TestedWorkload,
+): TestedWorkload {
   if (one === undefined) return other;
   return {
     ...other,
     ...sum(one, other, ["confirmed", "audited"]),
     silent: addCalls(one.silent, other.silent),
+    ...(other.idle && {
+      idle: merge(
+        one.idle ?? [],
+        other.idle,
+        ({ host }) => host,
+        (a, b) => ({ ...sum(a, b, ["runs"]), inFirstRun: a.inFirstRun || b.inFirstRun }),
+      ),
+    }),
   };
 }
 

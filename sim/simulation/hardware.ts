@@ -57,7 +57,11 @@ export class Hardware {
     this.#world = world;
     this.#parts = parts;
     this.#timers = world.hosts.map(() => new Timers());
-    this.#processes = new ProcessTable(world.scenario.processes, parts.draws.process);
+    const { processes, procfile, hosts } = world.scenario;
+    const lines = hosts
+      .filter(({ name }) => procfile?.hosts.includes(name))
+      .map(({ index }) => index);
+    this.#processes = new ProcessTable(processes, parts.draws.process, lines);
     this.#syncBusyUntil = new Float64Array(world.hosts.length).fill(-Infinity);
   }
 

@@ -1,9 +1,11 @@
 import type { HostStimulus, RunProgram } from "../../core/host/index.js";
 import type { Generator, Micros } from "../../core/kernel/index.js";
-import { nameMatches } from "../../core/kernel/index.js";
+import { nameMatches, SECOND } from "../../core/kernel/index.js";
 import type { ExecProcess, KillProcess } from "../../core/models/systemd/index.js";
 import type { ProcessSpec } from "../scenario/index.js";
 import { drawSpan } from "../scenario/index.js";
+
+type Running = Pick<ProcessSpec, "stopTakes">;
 
 type Answer = (delay: Micros, stimulus: HostStimulus) => void;
 
@@ -15,9 +17,12 @@ type Answer = (delay: Micros, stimulus: HostStimulus) => void;
 export class ProcessTable {
   readonly #specs: readonly ProcessSpec[];
   readonly #generator: Generator;
-  readonly #running = new Map<number, Map<number, ProcessSpec>>();
+  readonly #lines: readonly number[];
+  readonly #running = new Map<number, Map<number, Running>>();
 
-  constructor(specs: readonly ProcessSpec[], generator: Generator) {
+  /** @param lines - the hosts of a Procfile. Only there does a `sleep` before the main process take its time, so that stored runs stay as they are */
+  constructor(specs: readonly ProcessSpec[], generator: Generator, lines: readonly number[] = []) {
+    this.#lines = lines;
     this.#specs = specs;
     this.#generator = generator;
   }
@@ -25,8 +30,12 @@ export class ProcessTable {
   exec(node: number, process: RunProgram, answer: Answer): void {
     const { pid } = process;
     if (process.role !== "main") {
-      // Commands before and after the main process are short and succeed.
-      answer(MOMENT, { kind: "process-exited", pid, code: 0, signal: null });
+      const [path, seconds] = process.argv;
+      const sleeps = this.#lines.includes(node) && path === "/usr/bin/sleep" && Number(seconds) > 0;
+      if (sleeps) this.#add(node, pid, { stopTakes: { low: 0, high: 0 } });
+      // Other commands before and after the main process are short and succeed.
+      const delay = sleeps ? Math.round(Number(seconds) * SECOND) : MOMENT;
+      answer(delay, { kind: "process-exited", pid, code: 0, signal: null });
       return;
     }
     const spec = this.#specs.find(
@@ -38,9 +47,7 @@ export class ProcessTable {
       answer(MOMENT, { kind: "process-exited", pid, code: 0, signal: null });
       return;
     }
-    const table = this.#running.get(node) ?? new Map<number, ProcessSpec>();
-    table.set(pid, spec);
-    this.#running.set(node, table);
+    this.#add(node, pid, spec);
     answer(process.isRestored ? 0 : drawSpan(this.#generator, spec.readyAfter), {
       kind: "process-ready",
       pid,
@@ -48,6 +55,12 @@ export class ProcessTable {
     if (spec.exits === null) return;
     const { after, code } = spec.exits;
     answer(drawSpan(this.#generator, after), { kind: "process-exited", pid, code, signal: null });
+  }
+
+  #add(node: number, pid: number, process: Running): void {
+    const table = this.#running.get(node) ?? new Map<number, Running>();
+    table.set(pid, process);
+    this.#running.set(node, table);
   }
 
   /** Sends a signal to a process. A host ignores the exit of a process that has already ended. */

@@ -38,7 +38,9 @@ export interface Program extends ProgramOptions, Start {
   readonly nextPath?: string;
   /** Of a line of a Procfile: its only host, and how the next checkout starts it. */
   readonly host?: string;
-  readonly nextLine?: Start;
+  readonly nextLine?: Start & Pick<Program, "sleepSeconds">;
+  /** How long such a line waits before each start. */
+  readonly sleepSeconds?: number;
 }
 
 const COPIES_MAX = 50;
@@ -125,10 +127,14 @@ function commandOf(path: string, { args = [], isNative }: Start, files: readonly
 const environmentOf = ({ environment = {} }: ProgramOptions): string[] =>
   Object.entries(environment).map((entry) => `Environment=${quoted(entry.join("="))}`);
 
+const sleepOf = ({ sleepSeconds }: Pick<Program, "sleepSeconds">): string[] =>
+  sleepSeconds ? [`ExecStartPre=/usr/bin/sleep ${sleepSeconds}`] : [];
+
 function unitText(program: Program, files: readonly string[]): string {
   const { path, nextPath, restart = "always" } = program;
   return [
     "[Service]",
+    ...sleepOf(program),
     `ExecStart=${commandOf(path, program, files)}`,
     // systemd's 90 s for a process that ignores SIGTERM would outlast the run.
     ...(nextPath === undefined ? [] : ["TimeoutStopSec=5"]),
@@ -195,10 +201,11 @@ export function programUpgrades(
   duration: Micros,
 ): Readonly<Record<string, unknown>>[] {
   const { from, until } = troubledTime(duration);
-  const settings = programs.flatMap(({ host, nextPath, nextLine }) => {
+  const settings = programs.flatMap(({ host, nextPath, nextLine, sleepSeconds }) => {
     if (nextPath === undefined || nextLine === undefined) return [];
     const command = `ExecStart=${commandOf(nextPath, nextLine, files)}`;
-    return [[host, ["ExecStart=", command, ...environmentOf(nextLine), ""].join("\n")]];
+    const sleep = [...(sleepSeconds ? ["ExecStartPre="] : []), ...sleepOf(nextLine)];
+    return [[host, [...sleep, "ExecStart=", command, ...environmentOf(nextLine), ""].join("\n")]];
   });
   const lines = settings.map(([host]) => host);
   return programs.flatMap((program) => {

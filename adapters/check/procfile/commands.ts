@@ -18,6 +18,8 @@ export interface Command {
   readonly environment: Variables;
   /** The absolute path of its working directory. */
   readonly directory: string;
+  /** How long it waits before each start. Absent without a `sleep`. */
+  readonly sleepSeconds?: number;
 }
 
 /** Where a command is looked up. */
@@ -46,18 +48,33 @@ interface Shell extends Pick<Command, "directory" | "environment"> {
   readonly expanded: Set<string>;
 }
 
-const CD = /^\s*cd\s((?:"[^"]*"|'[^']*'|\\.|[^"'\\;&|#])*)(?:&&|;)(.*)$/s;
+/** A server that sleeps longer after the last fault might miss the audit, and be blamed for that. */
+const SLEEP_SECONDS_MAX = 10;
+
+const PREFIX = /^\s*(cd|sleep)\s((?:"[^"]*"|'[^']*'|\\.|[^"'\\;&|#])*)(?:&&|;)(.*)$/s;
 
 /** Reads a line's command, or a script with further arguments. @throws LineError if it starts nothing that can be simulated */
 export function commandOf(text: string, shell: Shell, args: readonly string[] = []): Command {
   const variables = { PWD: ".", ...shell.environment };
-  const [, target, rest = ""] = CD.exec(text) ?? [];
+  const [, verb, target, rest = ""] = PREFIX.exec(text) ?? [];
   if (target === undefined)
     return commandOfWords([...wordsOf(text, variables, shell.expanded), ...args], shell);
+  if (verb === "sleep")
+    return delayed(commandOf(rest, shell, args), wordsOf(target, variables).join(" "));
   const [path, extra] = wordsOf(target, variables);
   if (path === undefined || extra !== undefined)
     throw new LineError(`cd ${target}`.trim(), "cd with one folder", "Quote a name with spaces.");
   return commandOf(rest, { ...shell, directory: folderAt(shell.directory, path) }, args);
+}
+
+function delayed(command: Command, time: string): Command {
+  const seconds = /^(\d*\.?\d+)s?$/.exec(time)?.[1];
+  const sleepSeconds = Number(seconds) + (command.sleepSeconds ?? 0);
+  if (seconds === undefined || sleepSeconds > SLEEP_SECONDS_MAX) {
+    const expected = `a number of seconds, at most ${SLEEP_SECONDS_MAX} for a line`;
+    throw new LineError(`sleep ${time}`.trim(), expected, "Write a time such as sleep 4.");
+  }
+  return { ...command, sleepSeconds };
 }
 
 function commandOfWords(words: readonly string[], shell: Shell): Command {

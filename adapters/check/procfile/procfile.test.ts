@@ -56,7 +56,9 @@ test.each([
 });
 
 test.each([
-  ["b: sleep 1 && node app", "a list of commands"],
+  ["b: make && node app", "a list of commands"],
+  ["b: sleep soon && node app", "sleep soon"],
+  ["b: sleep 6; sleep 5; node app", "sleep 6"],
   ["b: node app > log", "a redirection"],
   ['b: node app "$(date)"', "a substitution"],
   ["b: node app 'x", "a quote"],
@@ -103,6 +105,14 @@ test.each([
   expect(readCheckouts(at("Procfile"), {})).toMatchObject({
     warnings: warnings.map((found) => ({ found })),
   });
+});
+
+test.each([
+  ["sleep 4 && node app", 4],
+  ["sleep .5s; npm start", 0.5],
+  [`cd apps && sleep $\{WAIT:-2}&&sleep 1 && node api/app`, 3],
+])("%s waits %d s", (command, sleepSeconds) => {
+  expect(read(`web: ${command}`)).toMatchObject([{ sleepSeconds }]);
 });
 
 test("a server starts in its line's folder, and gets a value of several lines", async () => {

@@ -30,7 +30,7 @@ const SYNTAX: readonly (readonly [token: RegExp, name: string, advice: string])[
   [
     /^(?:&&|\|\||;)$/,
     "a list of commands",
-    "Keep only the server's command, and any cd FOLDER && before it. A server that fails is started again, so it needs no sleep.",
+    "Keep only the server's command, and any cd FOLDER && or sleep SECONDS && before it.",
   ],
   [/^\|$/, "a pipe", "Remove it; the log has all output."],
   [/^[<>]$/, "a redirection", "Remove it; the log has all output."],

@@ -27,3 +27,4 @@ export { storyLines } from "./story.js";
 export { testText } from "./test-file.js";
 export { testedLines, uncaughtLines } from "./tested.js";
 export { type Extent, gapsIn, gapsOf, sometimesOf, unrepeatedIn } from "./untested.js";
+export { serverZeros } from "./zeros.js";

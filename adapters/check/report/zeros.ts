@@ -1,5 +1,5 @@
 import { nameMatches } from "../../../core/kernel/index.js";
-import { counted } from "../../../core/view/index.js";
+import { counted, printable } from "../../../core/view/index.js";
 import {
   howEnded,
   type Tally,
@@ -218,6 +218,21 @@ export function workloadZeros({ runs, workload }: Tested): Zero[] {
       fails: false,
     })),
   ];
+}
+
+/** Servers that ran beside the service, so that a pass says little about them. A spare may do so on purpose. */
+export function serverZeros({ runs, workload }: Tested): Zero[] {
+  return (workload?.idle ?? []).map(({ host: name, evidence, runs: idleRuns, inFirstRun }) => {
+    const share = runs === 1 ? "the run" : `${idleRuns} of ${counted(runs, "run")}`;
+    const when = [
+      ...(inFirstRun ? ["in the first run, without faults"] : []),
+      ...(idleRuns > 0 ? [`at the end of ${share}`] : []),
+    ].join(", nor ");
+    const advice =
+      'check its addresses, and that it retries its join or starts late enough ("sleep 4 &&" in a Procfile)';
+    const text = `${name} took no part ${when}: it showed no new write (${printable(evidence)}), and exchanged no data with the servers that did; ${advice}`;
+    return { name, text, fails: false };
+  });
 }
 
 function endingText(ending: TestedEnding, started: number): string {

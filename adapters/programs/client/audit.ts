@@ -4,7 +4,7 @@
  */
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { formatTime } from "../../../core/view/index.js";
-import type { AuditResult } from "../../../sim/campaign/index.js";
+import type { AuditResult, IdleServer } from "../../../sim/campaign/index.js";
 import {
   type Client,
   describeExchange,
@@ -13,6 +13,7 @@ import {
   type Server,
   shows,
 } from "./client.js";
+import { Contacts } from "./contacts.js";
 import { Forms, reportsFailure } from "./forms.js";
 import { isEvasive, isRateLimit, REPLY_BYTES_MAX } from "./protocols.js";
 
@@ -33,6 +34,7 @@ interface Witness {
 export class Audit {
   readonly #markers: Exchange[] = [];
   readonly #forms: Forms;
+  readonly #contacts: Contacts;
   /** The latest reply that hit the server's rate limit, or our limit of size. */
   #limited: Exchange | null = null;
   readonly #witnesses = new Map<Server, Witness>();
@@ -44,6 +46,7 @@ export class Audit {
     private readonly listening: number,
   ) {
     this.#forms = new Forms(writes);
+    this.#contacts = new Contacts(client);
   }
 
   async run(deadline: Micros): Promise<AuditResult> {
@@ -163,6 +166,23 @@ export class Audit {
     return holders.length === 0 && proofs.includes(undefined) ? undefined : proofs.find(Boolean);
   }
 
+  /** The servers that reply, but show no new write and have no contact with those that do. */
+  #idleServers(): IdleServer[] {
+    // Logs of releases have no such finding, and must still verify.
+    if (this.client.process.run.simulation.scenario.programRules === undefined) return [];
+    const replies = new Map<string, Exchange>();
+    for (const { server, last } of this.#witnesses.values()) {
+      if (last === null || last.outcome === "silent" || last.outcome === "closed") continue;
+      if (!this.#isLimited(last)) replies.set(server.host, last);
+    }
+    const serving = this.#current.map(({ server }) => server.host);
+    const idle = this.#contacts.idleAmong([...replies.keys()], serving);
+    return [...replies]
+      .filter(([host]) => idle.includes(host))
+      .map(([host, reply]) => ({ host, evidence: describeExchange(reply) }))
+      .sort((a, b) => (a.host < b.host ? -1 : 1));
+  }
+
   #result(): AuditResult {
     const all = [...this.#witnesses.values()];
     const behind = all.filter(({ markers }) => markers.size === 0);
@@ -209,11 +229,13 @@ export class Audit {
     const servers = silent.map(({ server }) => server.host);
     const detail = `${confirmed - missing.length} of ${confirmed} confirmed writes were read back`;
     const unclear = unconfirmed.find((write) => !reportsFailure(write));
+    const idle = this.#idleServers();
     const isKept = missing.length === 0 && confirmed > 0;
     return {
       outcome: isKept ? "kept" : "unknown",
       detail,
       servers,
+      ...(idle.length > 0 && { idle }),
       ...(!isKept && limit),
       ...(unconfirmed.length > 0 && { unconfirmed: unconfirmed.length }),
       ...(unclear && { unclear: describeExchange(unclear) }),

@@ -1,4 +1,4 @@
-import { cpSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { type Cluster, cluster, linearizable } from "../../check/cluster/index.js";
@@ -57,6 +57,24 @@ test.each([
   expect(
     await outcomeOf(crashing("etcd").procfile(checkout("one", traits)).workload(workload)),
   ).toMatch(outcome);
+});
+
+test.each([
+  ["", "node store.mjs joins", PAIR, { inFirstRun: true, runs: 0 }],
+  ["", "node store.mjs joins", HTTP, { inFirstRun: true, runs: 0 }],
+  ["full", "node store.mjs joins insists", PAIR, { inFirstRun: true, runs: 1 }],
+  ["", "sleep 4 && node store.mjs joins leaves", PAIR, { inFirstRun: false, runs: 1 }],
+  ["", "sleep 4 && node store.mjs joins", PAIR, null],
+  ["", "sleep 10 && node store.mjs joins", HTTP, null],
+  ["", "node store.mjs joins insists", PAIR, null],
+  ["", "node store.mjs redirects", PAIR, null],
+  ["", "node store.mjs", PAIR, null],
+])("beside a server %j, %j with %j is idle: %j", async (trait, command, requests, idle) => {
+  const procfile = checkout("one", [trait]);
+  appendFileSync(procfile, `\nsecond: ${command}`);
+  const subject = crashing("second").procfile(procfile).workload(requests);
+  const { workload } = await subject.check({ seed: 1, faults: "0", tested: true });
+  expect(workload?.idle ?? []).toMatchObject(idle ? [{ host: "second", ...idle }] : []);
 });
 
 test("the client reaches each copy of a program, and finds that they are not one register", async () => {

@@ -1,6 +1,8 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
+import type { AuditResult, IdleServer } from "../../../sim/campaign/index.js";
 import { type Client, describeExchange, type Exchange, type Server, shows } from "./client.js";
+import { Contacts } from "./contacts.js";
 import { Forms, reportsFailure } from "./forms.js";
 import { isRateLimit } from "./protocols.js";
 
@@ -14,6 +16,8 @@ const FAILURES_MAX = 3;
 const LIST_LENGTH = 400;
 /** A write that no server shows for so long may have been refused in words that we do not know. */
 const SHOWN_WITHIN: Micros = 10 * SECOND;
+/** Between the writes that look for idle servers. They must be enough to reach each shard behind a router. */
+const WRITE_PAUSE: Micros = SECOND / 4;
 const LINE_MAX = 300;
 
 /** The latest process of a host. */
@@ -61,8 +65,8 @@ export class FirstRun {
       `status ${fields.code ?? fields.signal}${life.lastLine && ` after "${life.lastLine}"`}`;
   }
 
-  /** Returns what is wrong and the evidence, in lines; none if all works. */
-  async run(): Promise<string[]> {
+  /** The detail of an unfit service has what is wrong and the evidence, in lines. */
+  async run(): Promise<AuditResult> {
     const { client } = this;
     await client.sleep(SETTLED);
     for (; ; await client.sleep(SECOND)) {
@@ -71,15 +75,54 @@ export class FirstRun {
       const lives = [...this.#lives.values()];
       const isHopeless =
         lives.length > 0 &&
+        this.#unstarted === undefined &&
         client.servers.length === 0 &&
         lives.every(({ failures }) => failures >= FAILURES_MAX);
       if (problem !== null && client.now < PATIENCE && !isHopeless) continue;
+      const contacts = new Contacts(client);
       const found = problem ?? (await this.#problemOfRequests());
-      if (found === null) return [];
+      if (found === null) {
+        const idle = await this.#idleServers(contacts);
+        return { outcome: "ready", detail: "", servers: [], ...(idle.length > 0 && { idle }) };
+      }
       const isLimited = [...this.#writes.values(), ...this.#reads.values()].some(isRateLimit);
       const cause = isLimited ? "the client hits a rate limit; raise it for the check" : found;
-      return [`Even without faults, ${cause}.`, ...this.#evidence()];
+      const detail = [`Even without faults, ${cause}.`, ...this.#evidence()].join("\n");
+      return { outcome: "unfit", detail, servers: [] };
     }
+  }
+
+  /** Keeps writing until each host that listens, on whichever port, has taken part. Returns those that have not. */
+  async #idleServers(contacts: Contacts): Promise<IdleServer[]> {
+    const { client } = this;
+    const { duration, allowUntested = [] } = client.process.run.simulation.scenario;
+    const end = Math.min(Math.max(PATIENCE, client.now + SHOWN_WITHIN), duration - SHOWN_WITHIN);
+    for (; ; await client.sleep(WRITE_PAUSE)) {
+      const listening = client.network.openedPorts
+        .map(({ host }) => host)
+        .filter((host) => this.#lives.get(host)?.isRunning && !allowUntested.includes(host));
+      // After a redirect, two servers have had a part in the read.
+      const serving = [...this.#reads]
+        .filter(([server]) => this.#serves(server))
+        .flatMap(([server, read]) => [server.host, read.server.host]);
+      const idle = contacts.idleAmong(listening, serving);
+      if (idle.length === 0 || client.now >= end) return idle.map((host) => this.#idleServer(host));
+      await Promise.all([
+        ...this.#confirmed.map(({ server }) => client.write(server)),
+        ...client.servers.map((server) => this.#try(server)),
+      ]);
+    }
+  }
+
+  #idleServer(host: string): IdleServer {
+    const read = [...this.#reads].find(([server]) => server.host === host)?.[1];
+    return { host, evidence: read ? describeExchange(read) : "it has none of the client's ports" };
+  }
+
+  /** A line of the Procfile that still sleeps. */
+  get #unstarted(): string | undefined {
+    const { procfile, allowUntested = [] } = this.client.process.run.simulation.scenario;
+    return procfile?.hosts.find((host) => !this.#lives.has(host) && !allowUntested.includes(host));
   }
 
   async #try(server: Server): Promise<void> {
@@ -112,6 +155,7 @@ export class FirstRun {
   #problemOfServers(): string | null {
     const { servers, network, workload, process } = this.client;
     const { allowUntested = [] } = process.run.simulation.scenario;
+    if (this.#unstarted !== undefined) return `${this.#unstarted} has not started`;
     for (const [host, life] of this.#lives) {
       const isJob = life.ending !== "" && life.failures === 0;
       if (isJob || allowUntested.includes(host) || allowUntested.includes(life.module)) continue;

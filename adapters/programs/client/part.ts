@@ -18,20 +18,12 @@ export const client: Part = {
     const own = new Client(run.daemon(run.simulation.nodeNamed(workload.host)), workload);
     const firstRun = workload.isFirstRun ? new FirstRun(own) : null;
     own.process.enter(async () => {
-      const result = await (firstRun === null ? writeAndAudit(own) : firstRun.run().then(resultOf));
+      const result = await (firstRun === null ? writeAndAudit(own) : firstRun.run());
       own.record("program.audited", { ...result });
     });
     return { fact: (record) => firstRun?.fact(record) };
   },
 };
-
-function resultOf(problems: readonly string[]): AuditResult {
-  return {
-    outcome: problems.length === 0 ? "ready" : "unfit",
-    detail: problems.join("\n"),
-    servers: [],
-  };
-}
 
 async function writeAndAudit(own: Client): Promise<AuditResult> {
   const { scenario, plan } = own.process.run.simulation;

@@ -29,6 +29,7 @@ export class ProgramNetwork implements Extension, Kernels {
   readonly outages: number[] = [];
   readonly members: Members;
   readonly reads: Generator;
+  onDelivery: Kernels["onDelivery"] = null;
   /** By `node:port`. */
   readonly #ports = new Map<string, OpenPort>();
   /** Those that were ever open. */

@@ -193,7 +193,8 @@ class DatagramSocket extends EventEmitter {
     if (!owner.survives("send", "datagram")) return;
     const { run } = owner;
     const ip = to.ip === LOOPBACK ? LOOPBACK : owner.address;
-    const from = { ...addressInfo({ ip, port: this.#local?.port ?? 0 }), size: bytes.length };
+    const port = this.#local?.port ?? 0;
+    const from = { ...addressInfo({ ip, port }), size: bytes.length };
     const nodes =
       to.node < 0 ? run.simulation.scenario.hosts.map(({ index }) => index) : [this.#nodeOf(to)];
     for (const node of nodes) {
@@ -210,7 +211,13 @@ class DatagramSocket extends EventEmitter {
         // Of several sockets on one port, Linux gives a unicast to the last.
         for (const taker of to.node < 0 ? takers : takers.slice(-1)) {
           for (const process of [owner, taker.#owner]) run.communicated(process);
-          ProgramNetwork.of(owner).notePeers(owner.node, node);
+          const network = ProgramNetwork.of(owner);
+          network.notePeers(owner.node, node);
+          network.onDelivery?.({
+            from: { node: owner.node, port },
+            to: { node, port: to.port },
+            message: bytes,
+          });
           const receive = (): unknown =>
             taker.#isClosed || taker.emit("message", Buffer.from(bytes), { ...from });
           taker.#owner.enter(receive, run.at, taker.#context);

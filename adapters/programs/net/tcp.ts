@@ -56,6 +56,15 @@ export interface Kernels {
   readonly open: Set<Pick<End<unknown>, "owner" | "remote" | "close" | "interrupt">>;
   /** How often each host went down. A host forgets its connections then. */
   readonly outages: number[];
+  /** Sees all data that arrives. It must not change the run. */
+  readonly onDelivery: ((delivery: Delivery) => void) | null;
+}
+
+/** Bytes, a frame of gRPC or a datagram that has reached an open socket. */
+export interface Delivery {
+  readonly from: Omit<Address, "ip">;
+  readonly to: Omit<Address, "ip">;
+  readonly message: unknown;
 }
 
 export interface Address {
@@ -313,6 +322,10 @@ export class End<Message> {
     // Frames of gRPC are left to its server, because an idle channel has some too.
     if (segments.some((each) => each.kind === "data" && each.message instanceof Uint8Array)) {
       for (const { owner } of [this, peer]) owner.run.communicated(owner);
+    }
+    for (const segment of segments) {
+      if (segment.kind !== "data") continue;
+      this.#kernels.onDelivery?.({ from: this.local, to: this.remote, message: segment.message });
     }
     peer.#take(segments);
   }

@@ -6,7 +6,7 @@ import {
   runWatched,
   WatchedRun,
 } from "../../../adapters/check/cluster/index.js";
-import { testGaps, testLines } from "../../../adapters/check/report/index.js";
+import { serverZeros, testGaps, testLines } from "../../../adapters/check/report/index.js";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder, type LogRecord } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
@@ -112,6 +112,7 @@ export async function run(
     await compareWithOriginal(timeline, path ?? "", flags);
   }
   if (watched !== null && properties !== null) reportProperties(properties, watched, flags);
+  if (watched !== null) warnOfIdleServers(watched, scenario);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
 }
 
@@ -169,6 +170,15 @@ function reportTests({ monitor, judges }: WatchedRun): void {
     ].join("\n"),
   );
   if (untested.length > 0) process.exitCode = EXIT.violated;
+}
+
+function warnOfIdleServers({ judges }: WatchedRun, { allowUntested = [] }: Scenario): void {
+  const zeros = judges.flatMap(({ tested }) =>
+    serverZeros({ ...NOTHING_TESTED, runs: 1, ...tested }),
+  );
+  for (const { name, text } of zeros) {
+    if (!allowUntested.includes(name)) console.error(`warning: ${text}`);
+  }
 }
 
 /** Reports the properties after the run, and lets a violated one decide the exit code. */

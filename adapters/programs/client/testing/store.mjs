@@ -24,17 +24,30 @@ const gossip = dgram.createSocket("udp4").bind(port, "127.0.0.1");
 setInterval(() => has("lags") && gossip.send("hello", 5000), 1000);
 setInterval(() => has("strays") && fetch("http://localhost:5555").catch(() => {}), 1000);
 
+// The first server takes joins once it has run for 2 s. A follower then sends heartbeats.
+let takesJoins = false;
+setTimeout(() => {
+  takesJoins = !has("full");
+}, 2000);
+async function join() {
+  const response = await fetch("http://localhost:5000/join").catch(() => null);
+  if (response?.ok) setInterval(() => gossip.send("hello", 5000), 1000);
+  else if (response === null || has("insists")) setTimeout(join, 300);
+}
+if (has("joins") && !(has("leaves") && isRestart)) join();
+
 let requests = 0;
 const server = http.createServer(async (request, reply) => {
   const { method, url } = request;
   const body = await text(request).catch(() => "");
   if (has("hangs") && isRestart) return;
+  if (url === "/join") return reply.writeHead(takesJoins ? 200 : 500).end();
   requests++;
   if (has("limits") && requests > 20) return reply.writeHead(429).end();
   if (has("refuses") && method === "PUT" && Math.random() < 0.4)
     return reply.end('{"errors":["no leader"]}');
   if (has("defers") && method === "PUT" && requests % 9 === 0) return reply.writeHead(202).end();
-  if (has("lags")) return reply.writeHead(method === "GET" ? 404 : 500).end();
+  if (has("lags") || has("joins")) return reply.writeHead(method === "GET" ? 404 : 500).end();
   if (has("redirects"))
     return reply.writeHead(307, { location: `http://localhost:5000${url}` }).end();
   if (has("forwards")) {

@@ -25,6 +25,8 @@ export interface ProgramFlags extends ServerFlags {
   readonly program?: readonly string[];
   /** The options of each program, by its position. Those before the first program are its own too. */
   readonly perProgram?: readonly (readonly Typed[])[];
+  /** Names of lines, or paths of programs. */
+  readonly native?: readonly string[];
   /** False with `--no-etcd`. */
   readonly etcd?: boolean;
 }
@@ -43,7 +45,7 @@ function variable(text: string): string {
 }
 
 const NOT_FOR_TESTS =
-  "program procfile ports properties exec queue copies restart serves upgradeTo rollback".split(
+  "program procfile native ports properties exec queue copies restart serves upgradeTo rollback".split(
     " ",
   );
 
@@ -95,6 +97,11 @@ export function addProgramOptions(command: Command, conflicts: string[] = []): C
       }),
     );
   }
+  command.option(
+    "--native <name>",
+    "run this line of the Procfile, or the Go or Node program at this path, as a real Linux process; can be repeated",
+    append,
+  );
   return command.option("--no-etcd", "with --program: leave out the etcd members and their faults");
 }
 
@@ -179,6 +186,7 @@ export function wordsOfPrograms(flags: ProgramFlags): string[] {
     ...(flags.goTest === undefined
       ? []
       : ["--go-test", flags.goTest, ...ofProgram(flags, 0).flatMap(wordsOf)]),
+    ...(flags.native ?? []).flatMap((name) => ["--native", name]),
     ...wordsOfClient(flags),
     ...(etcd === false ? ["--no-etcd"] : []),
   ];
@@ -192,6 +200,8 @@ export function whyNotForProgram(flags: ProgramFlags): string | null {
   if (foreign !== undefined)
     return `option '${foreign.option.flags}' does not apply to a Procfile; change its lines`;
   if (!hasPrograms(flags)) {
+    if (flags.native !== undefined)
+      return "option '--native <name>' needs '--procfile <file>' or '--program <file>'";
     if (flags.etcd === false) {
       return "option '--no-etcd' needs '--program <file>', because a scenario names its own hosts";
     }

@@ -2,6 +2,7 @@ import { basename, resolve, sep } from "node:path";
 import { type Cluster, cluster, type Settings } from "../../adapters/check/cluster/index.js";
 import { type ProcfileOptions, readCheckouts } from "../../adapters/check/procfile/index.js";
 import { programNames } from "../../core/host/index.js";
+import { loadWithFittingEngines, withNative } from "../../sim/campaign/index.js";
 import { RESERVED_NAMES, readProgram, type Scenario } from "../../sim/scenario/index.js";
 import { keepInput } from "../output/index.js";
 import { scenarioOfTests } from "./go-tests.js";
@@ -52,8 +53,9 @@ function withProcfile(
   hosts: Cluster,
   flags: ProgramFlags,
 ): { hosts: Cluster; programs: GivenProgram[]; lines: string[] } {
-  const [given, programs] = [procfileOf(flags), programsOf(flags)];
-  if (given === undefined) return { hosts, programs, lines: [] };
+  const [typed, programs] = [procfileOf(flags), programsOf(flags)];
+  if (typed === undefined) return { hosts, programs, lines: [] };
+  const given = { ...typed, native: flags.native?.filter((name) => !namesPath(name, flags)) };
   const [first] = programs;
   const all = {
     ...given,
@@ -86,7 +88,7 @@ function withProcfile(
 }
 
 /** Opens the scenario at `path`, or that of `--program`. Ends the program if it can't. */
-export function openSubject(
+export async function openSubject(
   path: string | undefined,
   flags: ScenarioFlags & ProgramFlags,
   faults: Settings | "default" = "default",
@@ -124,7 +126,24 @@ export function openSubject(
     .flat()
     .map((file) => basename(resolve(file)))
     .join("+");
-  return loadCode(withFlags({ ...hosts.scenario, name }, flags), flags.invariants);
+  const paths = flags.native?.filter((each) => namesPath(each, flags)) ?? [];
+  const scenario = paths.reduce(withNativePath, withFlags({ ...hosts.scenario, name }, flags));
+  return loadCode(accept(await loadWithFittingEngines(scenario)), flags.invariants);
+}
+
+/** Whether a value of `--native` is the path of a program, and not the name of a line. */
+const namesPath = (name: string, { procfile }: ProgramFlags): boolean =>
+  procfile === undefined || /\/|^\.|\.(?:[cm]?[jt]s|go)$/.test(name);
+
+function withNativePath(scenario: Scenario, path: string): Scenario {
+  const { programs = [] } = scenario;
+  const program = programs.find(({ module }) => resolve(module) === resolve(path));
+  if (program !== undefined) return withNative(scenario, program);
+  const position = { file: "--native", line: 1, column: 1 };
+  const expected = `the name of a line, or ${programs.map(({ module }) => module).join(" or ")}`;
+  return refuse([
+    { code: "E_FLAG", severity: "error", position, found: path, expected, advice: "Correct it." },
+  ]);
 }
 
 /** Ends the program if the scenario has programs, for commands that act on a run from outside. */

@@ -1,3 +1,4 @@
+import { withFitterEngine } from "./engines.js";
 import { withFirstRun } from "./first-run.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner, RunTask, Subject } from "./runner.js";
@@ -57,7 +58,7 @@ export interface CheckResult {
 
 /**
  * Runs the seeds of each subject, and shrinks its first failure. Every check is this one: of scenarios, properties and
- * programs, from the command line or from a test.
+ * programs, from the command line or from a test. It may move a program to another engine, and the subject in its tally then has that.
  *
  * @throws PropertyMistake if a property cannot be evaluated
  */
@@ -83,6 +84,10 @@ export async function runCheck(
     ...limits,
     sharesTime: sweeps ? needsSweep : undefined,
   });
+  const [only, second] = tallies;
+  const fitter = only !== undefined && second === undefined ? await withFitterEngine(only) : null;
+  if (only !== undefined && fitter !== null)
+    return runCheck({ seeds, again }, [{ ...only.subject, scenario: fitter }], limits);
   const tookMs = Date.now() - beganMs;
   const rows: CheckRow[] = [];
   const deadlineMs = beganMs + (limits.timeMs ?? Infinity);

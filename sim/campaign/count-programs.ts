@@ -106,6 +106,16 @@ export class ProgramCounter {
       case "program.file-inherited":
         program.realFiles = addCalls(program.realFiles, [textOf(fields, "file")]);
         return;
+      case "program.lacked":
+        program.lacked = addCalls(program.lacked, [textOf(fields, "what")]);
+        return;
+      case "program.addon": {
+        const file = [textOf(fields, "file")];
+        program.addons = addCalls(program.addons, file);
+        if (fields.hasFiles) program.fileAddons = addCalls(program.fileAddons, file);
+        if (fields.isStopped) program.stoppedAddons = addCalls(program.stoppedAddons, file);
+        return;
+      }
       case "program.file-failed":
         program.diskErrors = addCalls(program.diskErrors, [textOf(fields, "code")]);
         return;

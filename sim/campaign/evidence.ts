@@ -25,6 +25,8 @@ export interface KeptDisk {
     /** As `keptPath` gives it. */
     readonly path: string;
     readonly size: number;
+    /** Its permissions. */
+    readonly mode: number;
     /** Zeros follow up to `size`. Null for a folder. */
     readonly content: Uint8Array | null;
   }[];

@@ -30,6 +30,7 @@ export {
   runCheck,
 } from "./check.js";
 export { ProgramCounter } from "./count-programs.js";
+export { loadWithFittingEngines, withNative } from "./engines.js";
 export type { Evidence, KeptDisk } from "./evidence.js";
 export { keptPath } from "./evidence.js";
 export type { TestEvent } from "./go-tests.js";
@@ -43,6 +44,7 @@ export {
   verdictOf,
   verdictOfCrash,
 } from "./judge.js";
+export { LastWords } from "./last-words.js";
 export { namedProperty, PROPERTY_NAMES } from "./named-properties.js";
 export { Pool } from "./pool.js";
 export {

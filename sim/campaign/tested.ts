@@ -87,6 +87,12 @@ export interface TestedProgram {
   readonly ioAtLoad?: readonly string[];
   /** The same for the calls from which a Go program got an error. */
   readonly refused?: readonly string[];
+  /** What a native program has asked for in vain, although programs usually do without it. Absent if there is nothing. */
+  readonly lacked?: readonly string[];
+  /** The addons of Node that it has loaded, those of them that make file calls, and those that a first run has kept from loading. */
+  readonly addons?: readonly string[];
+  readonly fileAddons?: readonly string[];
+  readonly stoppedAddons?: readonly string[];
   /** The real files that a line of a Procfile has opened for writing. Absent if there is none. */
   readonly realFiles?: readonly string[];
   /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
@@ -283,6 +289,17 @@ export function addPoints(one: Points | undefined, other: Points): Points {
   ).slice(0, POINTS_MAX);
 }
 
+const NAME_LISTS = [
+  "ioAtLoad",
+  "diskErrors",
+  "refused",
+  "lacked",
+  "addons",
+  "fileAddons",
+  "stoppedAddons",
+  "realFiles",
+] as const;
+
 function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
   const endings = addEndings(one.endings, other.endings);
   return {
@@ -290,10 +307,9 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...sum(one, other, ["started", "said", "requests", "communicated"]),
     ...(other.upgrades && { upgrades: (one.upgrades ?? 0) + other.upgrades }),
     ...(other.rollbacks && { rollbacks: (one.rollbacks ?? 0) + other.rollbacks }),
-    ...(other.ioAtLoad && { ioAtLoad: addCalls(one.ioAtLoad, other.ioAtLoad) }),
-    ...(other.diskErrors && { diskErrors: addCalls(one.diskErrors, other.diskErrors) }),
-    ...(other.refused && { refused: addCalls(one.refused, other.refused) }),
-    ...(other.realFiles && { realFiles: addCalls(one.realFiles, other.realFiles) }),
+    ...Object.fromEntries(
+      NAME_LISTS.flatMap((list) => (other[list] ? [[list, addCalls(one[list], other[list])]] : [])),
+    ),
     ...(other.points && { points: addPoints(one.points, other.points) }),
     ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),
     endings,

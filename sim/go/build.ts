@@ -6,15 +6,13 @@ import {
   mkdtempSync,
   readFileSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
-  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { BUILT, type GoProgram } from "./built.js";
-import { cacheFolder, prune, sha256 } from "./cache.js";
+import { cacheFolder, keepBuild, prune, sha256 } from "./cache.js";
 import { blamedIn, failureOf, importsOf } from "./failure.js";
 import { Overlay, UNIX } from "./overlay.js";
 import { Progress } from "./progress.js";
@@ -156,16 +154,8 @@ async function compile(
   }
 }
 
-/** Moves a finished build into the cache, unless that has it already. */
 function keep(folder: string, program: GoProgram): string {
   const manifest = JSON.stringify(program);
   writeFileSync(join(folder, BUILT.manifest), manifest);
-  const kept = join(cacheFolder("builds"), sha256(manifest));
-  try {
-    renameSync(folder, kept);
-  } catch (error) {
-    if (!existsSync(kept)) throw error;
-    utimesSync(kept, new Date(), new Date());
-  }
-  return kept;
+  return keepBuild(folder, sha256(manifest));
 }

@@ -5,9 +5,11 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
 } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -46,6 +48,18 @@ export function linkTo(folder: string): string {
     if (!existsSync(link)) throw error;
   }
   return link;
+}
+
+/** Moves a finished build into the cache, unless that has it already. */
+export function keepBuild(folder: string, hash: string): string {
+  const kept = join(cacheFolder("builds"), hash);
+  try {
+    renameSync(folder, kept);
+  } catch (error) {
+    if (!existsSync(kept)) throw error;
+    utimesSync(kept, new Date(), new Date());
+  }
+  return kept;
 }
 
 /** Deletes old builds, and what killed ones have left. Recent ones stay, because a check may be using them. */

@@ -5,4 +5,5 @@
  */
 export { buildGo, packagesWithTests } from "./build.js";
 export { BUILT, type GoProgram } from "./built.js";
+export { buildGoNatively, packagesWithCgo } from "./native.js";
 export { BuildError } from "./toolchain.js";

@@ -10,6 +10,9 @@ import { linkTo } from "./cache.js";
 const [OLDEST, NEWEST] = [23, 27];
 const SUPPORTED = `Go 1.${OLDEST} to 1.${NEWEST}`;
 
+/** The target of the native engine. Only it has cgo. */
+export const NATIVE = "linux/amd64/cgo";
+
 export interface Mistake {
   readonly position: { readonly file: string; readonly line: number; readonly column: number };
   readonly text: string;
@@ -99,12 +102,19 @@ export class Toolchain {
     isProgress: (line: string) => boolean = () => false,
   ): Promise<{ readonly ok: boolean; readonly output: string; readonly errors: string }> {
     const { GOROOT, GOFLAGS } = this.settings;
-    const [GOOS, GOARCH] = target.split("/");
+    const [GOOS, GOARCH, cgo] = target.split("/");
     const chosen = GOROOT === undefined ? {} : { GOROOT, GOFLAGS, GOTOOLCHAIN: "local" };
     const own = GOROOT === undefined ? undefined : [join(GOROOT, "bin/go")].find(existsSync);
     const child = spawn(own ?? "go", words, {
       cwd: this.folder,
-      env: { ...process.env, ...chosen, GOOS, GOARCH, CGO_ENABLED: "0", PWD: this.folder },
+      env: {
+        ...process.env,
+        ...chosen,
+        GOOS,
+        GOARCH,
+        ...(!cgo && { CGO_ENABLED: "0" }),
+        PWD: this.folder,
+      },
       stdio: ["ignore", "pipe", "pipe"],
     });
     const errors: string[] = [];

@@ -52,6 +52,7 @@ export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";
 export {
   isGoProgram,
   loadScenario,
+  nativeEngineOf,
   readBeside,
   readIn,
   readProgram,

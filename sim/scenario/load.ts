@@ -75,6 +75,10 @@ function goFilesIn(path: string): string[] | null {
 export const isGoProgram = (path: string): boolean =>
   path.endsWith(".go") || goFilesIn(path) !== null;
 
+/** How a program in Go or JavaScript runs natively. */
+export const nativeEngineOf = (path: string): "native" | "native-node" =>
+  isGoProgram(path) ? "native" : "native-node";
+
 /** Reads the text by which a program is recognized: its file, the hash of a binary, or all files of its Go package. */
 export function readProgram(path: string): Parsed<string> {
   if (isBinary(path)) return { ok: true, value: digestOf(path), warnings: [] };

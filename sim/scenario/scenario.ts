@@ -145,8 +145,10 @@ export interface PluginSpec {
   readonly module: string;
   /** SHA-256 of the module's text, in hex. It does not cover what the module imports. */
   readonly hash: string;
-  /** Of a program that runs as a real process of Linux. Go and Node are known by their files. */
-  readonly engine?: "native" | undefined;
+  /** Of a program that runs as a real process of Linux: by itself, or in a real Node. Go and Node are known by their files. */
+  readonly engine?: "native" | "native-node" | undefined;
+  /** Why Orrery has moved it to that engine. */
+  readonly reason?: string | undefined;
   /** The sentences of its facts. Only logs have them. */
   readonly facts?: Readonly<Record<string, string>> | undefined;
 }

@@ -17,7 +17,7 @@ import { programThread } from "./program-thread.js";
 /** Where the modules are that this thread has agreed to run. A scenario alone, which may be from a log, runs no code. */
 const paths = new Map<string, string>();
 
-const keyOf = ({ module, hash }: PluginSpec): string => `${hash} ${module}`;
+const keyOf = ({ module, hash, engine }: PluginSpec): string => `${hash} ${engine} ${module}`;
 
 /** Notes where the module of a plugin is, for the programs' thread. */
 export function notePath(spec: PluginSpec, path: string): void {
@@ -28,67 +28,94 @@ export function hasPath(spec: PluginSpec): boolean {
   return paths.has(keyOf(spec));
 }
 
-/** Loads a program and its imports in the programs' thread, or builds it if it is in Go. Returns what is wrong with it, or null. */
+/** Returns the file that an engine runs, or what is wrong. */
+type Prepare = (spec: PluginSpec, path: string) => Promise<string | Diagnostic[]>;
+
+function refusal(file: string, found: string, expected: string, advice: string): Diagnostic {
+  const position = { file, line: 1, column: 1 };
+  return { code: "E_PROGRAM", severity: "error", position, found, expected, advice };
+}
+
+/** Why the programs' thread cannot load a program; undefined if it can. */
+function errorOfLoad(program: PluginSpec, path: string): string | undefined {
+  const thread = programThread(null);
+  thread.post({ kind: "load", path: resolve(path), program });
+  const reply = thread.wait();
+  return typeof reply === "number" ? undefined : reply.error;
+}
+
+const prepareNode: Prepare = async (spec, path) => {
+  const error = errorOfLoad(spec, path);
+  if (error === undefined) return path;
+  const advice = /\.[cm]?tsx?$/.test(path)
+    ? "For TypeScript, use Node 22.18 or later, or a loader: NODE_OPTIONS='--import tsx'."
+    : `Try it with: node ${path}`;
+  return [refusal(path, error, "a program that Node can load", advice)];
+};
+
+const prepareGo: Prepare = async ({ hash, engine }, path) => {
+  const { BuildError, buildGo, buildGoNatively } = await import("../go/index.js");
+  const build = (): Promise<string> => {
+    if (engine !== undefined) return buildGoNatively(path);
+    return basename(path) === GO_TESTS ? buildGo(dirname(path), "tests") : buildGo(path);
+  };
+  try {
+    // Threads that start later inherit the build.
+    const key = `orrery: ${hash} ${engine} ${resolve(path)}`;
+    const built = String(getEnvironmentData(key) ?? (await build()));
+    setEnvironmentData(key, built);
+    return built;
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error;
+    const mistakes = error.mistakes.map(({ position, text }) => ({
+      ...refusal(path, `"${text}"`, "Go that compiles", ""),
+      position,
+    }));
+    const isPart =
+      path.endsWith(".go") &&
+      error.mistakes.some((each) => /undefined/.test(each.text)) &&
+      readdirSync(dirname(path)).filter((name) => /(?<!_test)\.go$/.test(name)).length > 1;
+    const advice = isPart
+      ? `Its package has more files, so name the folder: --program ${dirname(path)}`
+      : error.advice;
+    return [refusal(path, error.found, error.expected, advice), ...mistakes];
+  }
+};
+
+const prepareNative: Prepare = async (spec, path) => {
+  const lack = errorOfLoad(spec, path);
+  if (lack === undefined) return isGoProgram(path) ? prepareGo(spec, path) : path;
+  const expected = "Linux 5.9 or later on amd64, with ptrace and executable memory files";
+  const advice =
+    "Use such a machine or CI runner. Go and Node run everywhere, and `check --exec` runs any program in real time.";
+  return [refusal(path, `a native program, but ${lack}`, expected, advice)];
+};
+
+const PREPARATIONS = {
+  node: prepareNode,
+  go: prepareGo,
+  native: prepareNative,
+  "native-node": prepareNative,
+} as const;
+
+/** Loads or builds a program for its engine. Returns what is wrong with it, or null. */
 export async function loadProgram(
   spec: PluginSpec,
   path: string,
 ): Promise<Diagnostic | Diagnostic[] | null> {
-  const refusal = (found: string, expected: string, advice: string): Diagnostic => {
-    const position = { file: path, line: 1, column: 1 };
-    return { code: "E_PROGRAM", severity: "error", position, found, expected, advice };
-  };
   const text = readProgram(path);
   if (!text.ok) return text.diagnostics[0] ?? null;
   if (pluginSpecOf(path, text.value).hash !== spec.hash) {
     const expected = `the one with SHA-256 ${spec.hash}`;
-    return refusal("a program that has changed", expected, "Run the scenario again.");
+    return refusal(path, "a program that has changed", expected, "Run the scenario again.");
   }
-  if (isGoProgram(path)) {
-    const { BuildError, buildGo } = await import("../go/index.js");
-    try {
-      // Threads that start later inherit the build.
-      const key = `orrery: ${spec.hash} ${resolve(path)}`;
-      const built = String(
-        getEnvironmentData(key) ??
-          (await (basename(path) === GO_TESTS ? buildGo(dirname(path), "tests") : buildGo(path))),
-      );
-      setEnvironmentData(key, built);
-      notePath(spec, built);
-      return null;
-    } catch (error) {
-      if (!(error instanceof BuildError)) throw error;
-      const mistakes = error.mistakes.map(({ position, text }) => ({
-        ...refusal(`"${text}"`, "Go that compiles", ""),
-        position,
-      }));
-      const isPart =
-        path.endsWith(".go") &&
-        error.mistakes.some((each) => /undefined/.test(each.text)) &&
-        readdirSync(dirname(path)).filter((name) => /(?<!_test)\.go$/.test(name)).length > 1;
-      const advice = isPart
-        ? `Its package has more files, so name the folder: --program ${dirname(path)}`
-        : error.advice;
-      return [refusal(error.found, error.expected, advice), ...mistakes];
-    }
-  }
-  const thread = programThread(null);
-  thread.post({ kind: "load", path: resolve(path), program: spec });
-  const reply = thread.wait();
-  if (typeof reply === "number" || reply.error === undefined) {
-    notePath(spec, path);
-    return null;
-  }
-  if (spec.engine === "native") {
-    return refusal(
-      `a native program, but ${reply.error}`,
-      "Linux 5.9 or later on amd64, with ptrace and executable memory files",
-      "Use such a machine or CI runner. Go and Node run everywhere, and `check --exec` runs any program in real time.",
-    );
-  }
-  const advice = /\.[cm]?tsx?$/.test(path)
-    ? "For TypeScript, use Node 22.18 or later, or a loader: NODE_OPTIONS='--import tsx'."
-    : `Try it with: node ${path}`;
-  return refusal(reply.error, "a program that Node can load", advice);
+  const prepared = await PREPARATIONS[spec.engine ?? (isGoProgram(path) ? "go" : "node")](
+    spec,
+    path,
+  );
+  if (typeof prepared !== "string") return prepared;
+  notePath(spec, prepared);
+  return null;
 }
 
 /** Returns where the programs, plugins and `.env` files of a scenario are. Throws a PluginError if one is not loaded. */

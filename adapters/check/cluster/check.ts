@@ -4,6 +4,7 @@ import {
   type Broken,
   type CheckRow,
   labelOf,
+  loadWithFittingEngines,
   type Property,
   type Runner,
   runCheck,
@@ -26,9 +27,9 @@ import {
   parseFaultPlan,
   type Scenario,
 } from "../../../sim/scenario/index.js";
-import { loadPlugins } from "../../../sim/simulation/index.js";
 import {
   type Extent,
+  engineLines,
   findingOf,
   gapsIn,
   sometimesOf,
@@ -58,6 +59,8 @@ export interface PropertyFailure {
   readonly plan: FaultPlan;
   /** How the plan was found; null if the caller gave it. */
   readonly shrunk: Shrunk | null;
+  /** The scenario that has failed, if the check has moved a program to the native engine. */
+  readonly scenario?: Scenario;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
   /** How much was checked, if not the default. */
@@ -94,7 +97,7 @@ export async function checkProperties(
 ): Promise<PropertyReport> {
   const { invariants, signal, seed } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
-  const loaded = await loadPlugins(scenario);
+  const loaded = await loadWithFittingEngines(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
   const planned: Runner = {
@@ -106,7 +109,11 @@ export async function checkProperties(
       ),
   };
   const runner = faults === undefined ? THIS_THREAD : planned;
-  const subject = { scenario, invariants, properties: { list: properties, modules: null } };
+  const subject = {
+    scenario: loaded.value,
+    invariants,
+    properties: { list: properties, modules: null },
+  };
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
     from: seed ?? options.from,
     seeds: seed === undefined ? (options.seeds ?? USUAL_SEEDS) : 1,
@@ -130,6 +137,7 @@ export async function checkProperties(
       : { plan: planFor(verdict.seed), shrunk: null };
   const about = {
     seed: verdict.seed,
+    ...(tally.subject.scenario !== scenario && { scenario: tally.subject.scenario }),
     broken: failure.first,
     units: [...tally.units.keys()],
     invariants,
@@ -214,7 +222,8 @@ export function againOf(scenario: Scenario, { seed, drawn, plan }: PropertyFailu
 }
 
 /** Tells what a failure is, the faults behind it, the events before it, and the state of the cluster at that time. */
-export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
+export function storyOf(checked: Scenario, failure: PropertyFailure): string {
+  const { scenario = checked } = failure;
   const { seed, broken: first, plan, drawn, shrunk, units, invariants } = failure;
   const faults = {
     plan,
@@ -224,5 +233,5 @@ export function storyOf(scenario: Scenario, failure: PropertyFailure): string {
   };
   const broken = first.kind === "crash" ? [] : [labelOf(first)];
   const finding = findingOf({ scenario, seed, invariants, ...faults, first, broken, units });
-  return storyLines(finding).join("\n");
+  return [...storyLines(finding), ...engineLines(scenario)].join("\n");
 }

@@ -10,7 +10,8 @@ import { evidenceOf, headerOf, saveDisks } from "../report/index.js";
 import type { PropertyFailure } from "./check.js";
 
 /** Writes the log of a failure into a folder, and returns lines for its message. It never throws, which would hide the failure. */
-export function saveLog(out: string | URL, scenario: Scenario, failure: PropertyFailure): string[] {
+export function saveLog(out: string | URL, checked: Scenario, failure: PropertyFailure): string[] {
+  const { scenario = checked } = failure;
   try {
     const folder = typeof out === "string" ? out : fileURLToPath(out);
     const path = join(folder, "failure.orlog");

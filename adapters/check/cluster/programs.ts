@@ -3,7 +3,12 @@ import { basename, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { programNames } from "../../../core/host/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import { isExecutable, isGoProgram, writeDuration } from "../../../sim/scenario/index.js";
+import {
+  isExecutable,
+  isGoProgram,
+  type PluginSpec,
+  writeDuration,
+} from "../../../sim/scenario/index.js";
 import { troubledTime } from "./program-faults.js";
 
 /** How a program runs. */
@@ -26,7 +31,7 @@ export interface ProgramOptions {
 
 /** How one version of a program is started. */
 interface Start extends Pick<ProgramOptions, "args" | "environment"> {
-  readonly isNative?: boolean;
+  readonly engine?: PluginSpec["engine"];
 }
 
 /** A program of a cluster. */
@@ -74,7 +79,7 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
       `there is no option ${key}; expected copies, args, environment, restart, serves, upgradeTo or rollback`,
     );
   }
-  const program = { ...options, unit, path: pathOf(file), isNative: isExecutable(pathOf(file)) };
+  const program = { ...options, unit, path: pathOf(file), engine: engineOfFile(pathOf(file)) };
   if (upgradeTo === undefined) {
     return rollback === undefined ? program : refuse("the option rollback needs upgradeTo");
   }
@@ -105,23 +110,28 @@ export function filesOf(programs: readonly Program[]): string[] {
   return [...new Set(programs.flatMap(({ path, nextPath = path }) => [path, nextPath]))];
 }
 
-/** Whether one of these files runs as a real process. */
-export const runsNatively = (programs: readonly Program[], file: string): boolean =>
-  programs.some(
-    ({ path, isNative, nextPath, nextLine }) =>
-      (path === file && isNative) ||
-      (nextPath === file && (nextLine ? nextLine.isNative : isExecutable(file))),
-  );
+const engineOfFile = (path: string): Start["engine"] => (isExecutable(path) ? "native" : undefined);
+
+/** The engine of one of these files. If one line runs it natively, all do. */
+export function engineOf(programs: readonly Program[], file: string): Start["engine"] {
+  for (const { path, engine, nextPath, nextLine } of programs) {
+    if (path === file && engine !== undefined) return engine;
+    if (nextPath === file) return nextLine === undefined ? engineOfFile(file) : nextLine.engine;
+  }
+  return undefined;
+}
 
 /** Quotes a word for a unit file. */
 const quoted = (word: string): string => JSON.stringify(word).replaceAll("%", "%%");
 
 /** @param files - of all programs of the cluster, among which each has a name of its own */
-function commandOf(path: string, { args = [], isNative }: Start, files: readonly string[]): string {
+function commandOf(path: string, { args = [], engine }: Start, files: readonly string[]): string {
   const words = [`/opt/${programNames(files)[files.indexOf(path)]}`, ...args].map((word) =>
     quoted(String(word)).replaceAll("$", "$$$$"),
   );
-  return [...(isNative || isGoProgram(path) ? [] : ["/usr/bin/node"]), ...words].join(" ");
+  return [...(engine === "native" || isGoProgram(path) ? [] : ["/usr/bin/node"]), ...words].join(
+    " ",
+  );
 }
 
 const environmentOf = ({ environment = {} }: ProgramOptions): string[] =>

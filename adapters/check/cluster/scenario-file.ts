@@ -19,13 +19,13 @@ import {
 import { withPlugins } from "../../../sim/simulation/index.js";
 import { programFaults } from "./program-faults.js";
 import {
+  engineOf,
   filesOf,
   groupOf,
   type Program,
   plainHost,
   programGroups,
   programUpgrades,
-  runsNatively,
   servedPorts,
 } from "./programs.js";
 import type { Servers, WorkloadOptions } from "./servers.js";
@@ -164,7 +164,7 @@ function checkWithoutEtcd(options: ClusterOptions, { programs, units }: Addition
 function specsOf(programs: readonly Program[]): PluginSpec[] {
   return filesOf(programs).map((path) => ({
     ...pluginSpecOf(path, accepted(readProgram(path))),
-    ...(runsNatively(programs, path) && { engine: "native" as const }),
+    ...(engineOf(programs, path) && { engine: engineOf(programs, path) }),
   }));
 }
 

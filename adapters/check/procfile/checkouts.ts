@@ -7,6 +7,8 @@ import { type ProcfileLine, readProcfile } from "./lines.js";
 export interface ProcfileOptions {
   /** The Go package of a binary that is not named after it. */
   readonly program?: string | undefined;
+  /** The names of lines that run as real processes, although they are in Go or Node. */
+  readonly native?: readonly string[] | undefined;
   /** Variables of all lines. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
   /** The folder of a second checkout, to which each line moves in turn. */

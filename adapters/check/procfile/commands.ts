@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { isExecutable } from "../../../sim/scenario/index.js";
+import { isExecutable, type PluginSpec } from "../../../sim/scenario/index.js";
 import { executableAt } from "./executables.js";
 import { folderAt, foldersAbove, foldersBelow, textAt } from "./folders.js";
 import { scriptOf } from "./scripts.js";
@@ -12,8 +12,8 @@ import { LineError, type Variables, type Warn, wordsOf } from "./words.js";
 export interface Command {
   /** The absolute path of a JavaScript file, a Go package or an executable. */
   readonly file: string;
-  /** Whether it runs as a real process of Linux. */
-  readonly isNative?: boolean;
+  /** Absent unless it runs as a real process of Linux. */
+  readonly engine?: PluginSpec["engine"];
   readonly args: readonly string[];
   readonly environment: Variables;
   /** The absolute path of its working directory. */
@@ -27,6 +27,8 @@ export interface Checkout {
   readonly folder: string;
   /** The program of a binary that cannot be found by its name. */
   readonly program?: string | undefined;
+  /** The lines that are to run natively. */
+  readonly native?: readonly string[] | undefined;
 }
 
 const EXPECTED = "an executable, go run PACKAGE, node FILE, npm start, or the name of a Go package";
@@ -44,6 +46,8 @@ interface Shell extends Pick<Command, "directory" | "environment"> {
   /** How many scripts have led here. */
   readonly depth: number;
   readonly warn: Warn;
+  /** Whether an executable is preferred to the Go package of its name. */
+  readonly isNative: boolean;
   /** Collects the names of the variables that have become part of a word. */
   readonly expanded: Set<string>;
 }
@@ -145,25 +149,40 @@ function folderOfImport(cwd: string, path: string): string {
 }
 
 function binaryAt(
-  { checkout: { folder, program }, directory, environment }: Shell,
+  { checkout: { folder, program }, directory, environment, isNative, warn }: Shell,
   word: string,
-): Pick<Command, "file" | "isNative"> {
+): Pick<Command, "file" | "engine"> {
   // Workspaces share the node_modules of their root.
   const paths = word.includes("/")
     ? [resolve(directory, word)]
     : foldersAbove(directory).map((each) => join(each, "node_modules/.bin", word));
   const script = paths.find((path) => /^#!.*\bnode\b/.test(textAt(path)));
   if (script !== undefined) return { file: realpathSync(script) };
+  const executable = executableAt(word, directory, environment);
+  if (isNative && executable !== undefined) return { file: executable, engine: "native" };
   const isNamed = (path: string): boolean => namesOf(path).includes(basename(word));
   const near = mainPackagesIn(directory);
   const mains = directory === folder || near.some(isNamed) ? near : mainPackagesIn(folder);
   const [named, other] = mains.filter(isNamed);
   if (named !== undefined && other === undefined) return { file: named };
+  if (program !== undefined && executable !== undefined && !word.includes("/"))
+    warn(
+      new LineError(
+        `${word}, which is installed too`,
+        `the program ${program}`,
+        "To run the installed one, pass --native with the name of the line.",
+      ),
+    );
   if (program !== undefined)
-    return { file: resolve(program), ...(isExecutable(program) && { isNative: true }) };
+    return { file: resolve(program), ...(isExecutable(program) && { engine: "native" }) };
   // This comes last, so that saved commands keep their engine.
-  const executable = executableAt(word, directory, environment);
-  if (executable !== undefined) return { file: executable, isNative: true };
+  if (executable !== undefined) return { file: executable, engine: "native" };
+  if (word.includes("/") && isExecutable(resolve(directory, word)))
+    throw new LineError(
+      `${word}, which is not executable`,
+      "a program",
+      "Give it that right with chmod +x, or put its interpreter before it.",
+    );
   const choices = mains.slice(0, 8).map((path) => relative(".", path) || ".");
   const advice =
     mains.length === 0

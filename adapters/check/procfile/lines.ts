@@ -2,9 +2,9 @@ import { dirname, join, resolve } from "node:path";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
 import {
   type DotenvSpec,
-  isGoProgram,
   keepDotenv,
   loadedDotenv,
+  nativeEngineOf,
   RESERVED_NAMES,
   readDotenv,
   readText,
@@ -54,7 +54,11 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
     taken.length === 0
       ? null
       : keepDotenv(dotenvPath, options.prefix ?? "DOTENV", Object.fromEntries(taken));
-  const checkout = { folder: resolve(options.folder ?? dirname(path)), program: options.program };
+  const checkout = {
+    folder: resolve(options.folder ?? dirname(path)),
+    program: options.program,
+    native: options.native?.map(hostOf),
+  };
   const lines: ProcfileLine[] = [];
   const warnings: Diagnostic[] = [...dotenv.warnings];
   const refusal = (line: number, error: LineError): Parsed<never> => ({
@@ -74,7 +78,23 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
   }
   if (lines.length === 0)
     return refusal(1, new LineError("no server", "a line NAME: COMMAND", EXAMPLE));
+  const hosts = lines.map(({ host }) => host);
+  const unknown = checkout.native?.find((name) => !hosts.includes(name));
+  if (unknown !== undefined)
+    return refusal(
+      1,
+      new LineError(`no line ${unknown} to run natively`, hosts.join(" or "), "Correct the name."),
+    );
   return { ok: true, value: lines, warnings };
+}
+
+function hostOf(name: string): string {
+  const stem =
+    name
+      .toLowerCase()
+      .match(/[a-z0-9]+/g)
+      ?.join("-") ?? "app";
+  return RESERVED_NAMES.has(stem) ? `${stem}-app` : stem;
 }
 
 function lineOf(
@@ -86,21 +106,26 @@ function lineOf(
 ): ProcfileLine & { readonly expanded: ReadonlySet<string> } {
   const [, name, command = ""] = /^\s*([\w.-]{1,50})\s*:(.*)$/.exec(text) ?? [];
   if (name === undefined) throw new LineError("a line without a name", "NAME: COMMAND", EXAMPLE);
-  const stem =
-    name
-      .toLowerCase()
-      .match(/[a-z0-9]+/g)
-      ?.join("-") ?? "app";
-  const host = RESERVED_NAMES.has(stem) ? `${stem}-app` : stem;
+  const host = hostOf(name);
   if (earlier.some((each) => each.host === host))
     throw new LineError(`a second ${name}`, "each name once", "Rename it.");
   if (earlier.length === LINES_MAX)
     throw new LineError("too many servers", `at most ${LINES_MAX}`, "Check fewer.");
   const port = (Number(common.PORT) || PORTS.first) + PORTS.step * earlier.length;
   const environment = { ...common, PORT: String(port), PS: `${name}.1` };
+  const isNative = checkout.native?.includes(host) === true;
   const expanded = new Set<string>();
-  const shell = { checkout, directory: checkout.folder, environment, depth: 0, warn, expanded };
-  return { host, expanded, ...commandOf(command, shell) };
+  const shell = {
+    checkout,
+    directory: checkout.folder,
+    environment,
+    depth: 0,
+    warn,
+    expanded,
+    isNative,
+  };
+  const started = commandOf(command, shell);
+  return { host, expanded, ...(isNative && { engine: nativeEngineOf(started.file) }), ...started };
 }
 
 /** Replaces the values of `.env` by references, because the line becomes part of every log. */
@@ -118,7 +143,6 @@ function concealed(
     // A short value, such as 0, would be found in the port by chance.
     return [name, NUMBERED.includes(name) ? value : conceal(value)];
   });
-  // Go's engine takes its arguments from the unit, and not from the `argv` of its process.
-  const args = isGoProgram(line.file) ? line.args : line.args.map(conceal);
+  const args = line.args.map(conceal);
   return { ...line, dotenv, args, environment: Object.fromEntries(environment) };
 }

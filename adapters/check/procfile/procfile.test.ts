@@ -64,7 +64,6 @@ test.each([
   ["b: node app 'x", "a quote"],
   ["b: node app $HOST", "$HOST, which is not set"],
   ["b: no-such-tool app.py", "the command no-such-tool"],
-  ["b: ./Procfile", "./Procfile, which is not executable"],
   ["b: node none.js", "no file none.js"],
   ["b: cd none && node app", "no folder none"],
   ["b: cd app.js && node app", "no folder app.js"],

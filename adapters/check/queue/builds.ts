@@ -7,7 +7,10 @@ import { loadPlugins, pathsOf } from "../../../sim/simulation/index.js";
 
 /** Builds the Go programs of a scenario, and names each build. The hash of a program's source covers neither Go nor its imports. */
 export async function buildsOf(scenario: Scenario): Promise<string[]> {
-  const programs = scenario.programs?.filter(({ module }) => isGoProgram(module)) ?? [];
+  const programs =
+    scenario.programs?.filter(
+      ({ module, engine }) => engine === undefined && isGoProgram(module),
+    ) ?? [];
   const loaded = await loadPlugins({ ...scenario, programs, procfile: undefined });
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   return Object.entries(pathsOf(loaded.value)).map(([module, manifest]) => {

@@ -1,8 +1,16 @@
-import { existsSync, mkdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { counted, formatTime, printable } from "../../../core/view/index.js";
 import type { KeptDisk } from "../../../sim/campaign/index.js";
-import { DOTENV_SCRIPT, type Scenario, secretsOf } from "../../../sim/scenario/index.js";
+import { DOTENV_SCRIPT, type Scenario } from "../../../sim/scenario/index.js";
 import { DOTENV_READER, startCommand } from "./start-command.js";
 
 /** Marks a folder that the next failure may replace. */
@@ -36,6 +44,7 @@ function writeDisk(folder: string, { directory, files, links }: KeptDisk): void 
     writeFileSync(target, content);
     truncateSync(target, size);
   }
+  for (const { path, mode } of files) chmodSync(join(folder, path), mode);
   for (const { path, target } of links) {
     const parent = dirname(join(folder, path));
     mkdirSync(parent, { recursive: true });
@@ -44,13 +53,11 @@ function writeDisk(folder: string, { directory, files, links }: KeptDisk): void 
 }
 
 function linesOf(folder: string, scenario: Scenario, disk: KeptDisk): string[] {
-  const { host, at, args, files, omitted } = disk;
+  const { host, at, files, omitted } = disk;
   const outer = files.filter(({ path }) => path.startsWith("_root/"));
-  const isExposed = args.some((word) => secretsOf(scenario).mask(word) !== word);
   return [
     `  ${folder}: the files of ${host} at ${formatTime(at).trim()}. Start the real program on them:`,
     `    ${startCommand(folder, scenario, disk)}`,
-    ...(isExposed ? ["    the log has its arguments, which contain a value of .env"] : []),
     ...(outer.length === 0 ? [] : ["    _root has the files from outside the project"]),
     ...(omitted === 0 ? [] : [`    ${counted(omitted, "file")} did not fit, or could not be read`]),
   ];

@@ -7,6 +7,7 @@
  */
 
 export { saveDisks } from "./disks.js";
+export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { testGaps, testLines } from "./go-tests.js";
 export { sentenceOf } from "./moments.js";
@@ -22,6 +23,7 @@ export {
   USUAL_SEEDS,
   type WrittenFailure,
 } from "./report.js";
+export { RunNotes } from "./run-notes.js";
 export { settingsOf } from "./settings.js";
 export { storyLines } from "./story.js";
 export { testText } from "./test-file.js";

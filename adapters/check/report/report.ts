@@ -11,6 +11,7 @@ import {
 } from "../../../sim/campaign/index.js";
 import { writeDuration } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
+import { engineLines } from "./engines.js";
 import type { Finding } from "./finding.js";
 import { testLines } from "./go-tests.js";
 import { storyLines, violationLines } from "./story.js";
@@ -236,7 +237,8 @@ function failedText(report: CheckReport, failures: number): string {
 }
 
 function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckReport): string[] {
-  if (tally.doubts?.difference === null && tally.tested.workload !== undefined) return [];
+  if (tally.doubts?.difference === null && tally.tested.workload !== undefined)
+    return engineLines(tally.subject.scenario);
   if (tally.tested.tests !== undefined)
     return [
       `${printable(name)}: ${counted(tally.runs, "seed")} checked`,
@@ -250,6 +252,7 @@ function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckRep
       ? `${tally.events} events, ${((1000 * tally.runs) / Math.max(tookMs, 1)).toFixed(1)} seeds/s`
       : `${counted(realTime.faults, "fault")} and ${counted(realTime.claims, "claim")} in ${seconds(tookMs * 1000)}`;
   const details = [
+    ...engineLines(tally.subject.scenario),
     ...((tally.firstFailed ?? failure) === null
       ? testedLines(withSwept(tally.tested, sweep))
       : uncaughtLines(tally.tested)),

@@ -21,7 +21,9 @@ const LINE_BREAK = { definition: "nl=$(printf '\\n.')", use: `"$\{nl%.}"` } as c
 /** One line of sh that starts the real program on a host's kept files. It reads the values of `.env` when it runs. */
 export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk): string {
   const paths = scenario.programs?.map((each) => each.module) ?? [];
-  const path = resolve(paths[programNames(paths).indexOf(disk.module)] ?? disk.module);
+  const program = scenario.programs?.[programNames(paths).indexOf(disk.module)];
+  const path = resolve(program?.module ?? disk.module);
+  const launcher = program?.engine === "native" ? [] : ["node"];
   const [source, target] = path.endsWith(".go") ? [dirname(path), basename(path)] : [path, "."];
   const binary = resolve(`${folder}.bin`);
   const build = isGoProgram(path)
@@ -34,8 +36,8 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
     ...Object.entries(disk.environment)
       .filter(([name]) => name !== "PATH")
       .map(([name, value]) => `${name}=${written(value)}`),
-    isGoProgram(path) ? command(binary) : command("node", path),
-    ...(isGoProgram(path) ? disk.args.map(secrets.mask) : disk.args).map(written),
+    isGoProgram(path) ? command(binary) : command(...launcher, path),
+    ...disk.args.map(written),
   ].join(" ");
   const reads = (scenario.procfile?.dotenv ?? []).map((spec) => {
     const read = command("node", `../${DOTENV_READER}`, loadedDotenv(spec).path, spec.prefix);

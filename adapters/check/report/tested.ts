@@ -96,7 +96,7 @@ function rolloutLines(programs: readonly TestedProgram[]): string[] {
 }
 
 function programLines(
-  { name, started, said, endings, points }: TestedProgram,
+  { name, started, said, endings, points, lacked }: TestedProgram,
   hasClient: boolean,
 ): string[] {
   const ways = new Map<string, number>();
@@ -109,6 +109,7 @@ function programLines(
     `${name}: ${counted(started, "process", "processes")}${hasClient && said === 0 ? "" : ` made ${counted(said, "claim")}`}; ${ended}`,
     ...limited(endings.flatMap(errorLines)).map((line) => `  ${line}`),
     ...(points === undefined ? [] : [`  ${pointLine(points)}`]),
+    ...(lacked === undefined ? [] : [`  it did without ${limited(lacked).join(", ")}`]),
   ];
 }
 

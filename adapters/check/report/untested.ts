@@ -16,6 +16,7 @@ import {
 } from "../../../sim/simulation/index.js";
 import { propertyZeros } from "./property-zeros.js";
 import {
+  addonZeros,
   diskZeros,
   faultZeros,
   historyZeros,
@@ -59,7 +60,10 @@ export async function gapsIn(
   if (doubts !== null) {
     const untested =
       doubts.difference === null
-        ? [...refusals, ...doubts.untested.map(printable)]
+        ? [
+            ...refusals,
+            ...[...doubts.untested, ...tally.tested.programs.flatMap(lacksOf)].map(printable),
+          ]
         : [NOT_DETERMINISTIC];
     return { untested, warnings: [] };
   }
@@ -76,6 +80,7 @@ export async function gapsIn(
     ...setupZeros(tally),
     ...workloadZeros(tally.tested),
     ...serverZeros(tally.tested),
+    ...addonZeros(tally),
     ...workZeros(tally.tested),
     ...verdictZeros(tally),
     ...diskZeros(tally),
@@ -103,14 +108,23 @@ export async function gapsIn(
   return { untested: untested.map(printable), warnings: warnings.map(printable) };
 }
 
+export const refusalsOf = ({ name, refused }: TestedProgram): string[] =>
+  refused === undefined ? [] : [`${name}: ${REFUSED}${refused.join("; ")}`];
+
+export const lacksOf = ({ name, lacked }: TestedProgram): string[] =>
+  lacked === undefined
+    ? []
+    : [`${name} asked for these, which the simulation lacks: ${lacked.join(", ")}`];
+
 /** Where a program's world has differed from a new, real host. */
-function caveatsOf({ name, refused, realFiles }: TestedProgram): string[] {
+function caveatsOf(program: TestedProgram): string[] {
+  const { name, realFiles } = program;
   return [
-    ...(refused === undefined ? [] : [`${name}: ${REFUSED}${refused.join("; ")}`]),
+    ...refusalsOf(program),
     ...(realFiles === undefined
       ? []
       : [
-          `${name} changed its copy of the real ${realFiles.join(", ")}. If a native run has left that data, remove it, because each host begins with it`,
+          `${name} changed its copy of the real ${realFiles.join(", ")}. Unless you have prepared that data, remove it, because each host begins with it`,
         ]),
   ];
 }

@@ -235,6 +235,18 @@ export function serverZeros({ runs, workload }: Tested): Zero[] {
   });
 }
 
+/** The addons of Node, whose calls go to the real machine. One with files makes the verdict of the built-in client worthless. */
+export function addonZeros({ tested, subject: { scenario } }: Tally): Zero[] {
+  const isJudged = scenario.workload !== undefined && scenario.procfile !== undefined;
+  return tested.programs.flatMap(({ name, addons = [], fileAddons = [] }) =>
+    addons.map((addon) => ({
+      name: "addons",
+      text: `${name} loaded the addon ${addon}, ${fileAddons.includes(addon) ? "which can use your real files, where no fault reaches it" : "whose own calls are not simulated"}; --native tests it too`,
+      fails: isJudged && fileAddons.includes(addon),
+    })),
+  );
+}
+
 function endingText(ending: TestedEnding, started: number): string {
   return `${ending.count} of ${counted(started, "process", "processes")} ${howEnded(ending)}`;
 }

@@ -32,7 +32,9 @@ export function locateModule(
           other === undefined
             ? "no such module beside the log or in the working directory"
             : `${other} with another content`,
-          "Put that version beside the log, or name it: orrery verify LOG --plugin FILE.",
+          spec.engine === "native" && other === undefined
+            ? `A log may not start installed programs by itself. If you trust it: orrery verify LOG --plugin ${resolve(spec.module)}`
+            : "Put that version beside the log, or name it: orrery verify LOG --plugin FILE.",
         ];
   const expected =
     spec.module === "" ? "a module" : `the run's module ${spec.module}, with SHA-256 ${spec.hash}`;

@@ -1,6 +1,6 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
-import type { AuditResult, IdleServer } from "../../../sim/campaign/index.js";
+import { type AuditResult, type IdleServer, LastWords } from "../../../sim/campaign/index.js";
 import { type Client, describeExchange, type Exchange, type Server, shows } from "./client.js";
 import { Contacts } from "./contacts.js";
 import { Forms, reportsFailure } from "./forms.js";
@@ -18,7 +18,6 @@ const LIST_LENGTH = 400;
 const SHOWN_WITHIN: Micros = 10 * SECOND;
 /** Between the writes that look for idle servers. They must be enough to reach each shard behind a router. */
 const WRITE_PAUSE: Micros = SECOND / 4;
-const LINE_MAX = 300;
 
 /** The latest process of a host. */
 interface Life {
@@ -28,7 +27,9 @@ interface Life {
   /** Of the processes that have failed in a row. */
   failures: number;
   ending: string;
-  lastLine: string;
+  readonly words: LastWords;
+  /** What the last process that has ended printed before its last line. */
+  beforeEnding: readonly string[];
 }
 
 /** Finds out whether the servers and the requests work at all, in a run without faults. */
@@ -47,22 +48,23 @@ export class FirstRun {
       this.#lives.set(host, {
         failures: 0,
         ending: "",
-        lastLine: "",
+        beforeEnding: [],
         ...life,
+        words: new LastWords(),
         module,
         startedAt: at,
         isRunning: true,
       });
     }
     if (life === undefined) return;
-    if (kind === "program.printed")
-      life.lastLine = textOf(fields, "text").trim().slice(0, LINE_MAX) || life.lastLine;
+    if (kind === "program.printed") life.words.add(textOf(fields, "text"));
     if (kind !== "program.ended") return;
     life.isRunning = false;
     life.failures = fields.code === 0 ? 0 : life.failures + 1;
+    life.beforeEnding = textOf(fields, "error") === "" ? life.words.before : [];
     life.ending =
       textOf(fields, "error") ||
-      `status ${fields.code ?? fields.signal}${life.lastLine && ` after "${life.lastLine}"`}`;
+      `status ${fields.code ?? fields.signal}${life.words.last && ` after "${life.words.last}"`}`;
   }
 
   /** The detail of an unfit service has what is wrong and the evidence, in lines. */
@@ -237,7 +239,8 @@ export class FirstRun {
       ...lives.flatMap(([host, life]) => [
         life.ending !== "" && !this.#isSettled(life)
           ? `${host} ended with ${life.ending}`
-          : `${host} ${life.lastLine === "" ? "printed nothing" : `last printed "${life.lastLine}"`}`,
+          : `${host} ${life.words.last === "" ? "printed nothing" : `last printed "${life.words.last}"`}`,
+        ...(this.#isSettled(life) ? [] : life.beforeEnding).map((line) => `  earlier: ${line}`),
         ...network
           .vainPortsOf(host)
           .map((port) => `${host} dialled port ${port}, which no server has opened`),

@@ -63,12 +63,15 @@ export class Snapshot {
     if (this.#seen.has(whole) || !(node.isFile || node.isDirectory || node.isLink)) return;
     this.#seen.add(whole);
     const path = keptPath(this.#root, whole);
+    // The owner must be able to fill and replace the kept folder.
+    const mode = (node.mode & 0o777) | (node.isDirectory ? 0o700 : 0o600);
     if (node.isLink) this.#links.set(whole, resolve(dirname(whole), node.target));
-    else if (node.isDirectory) this.#copy(whole, 0, () => ({ path, size: 0, content: null }));
+    else if (node.isDirectory) this.#copy(whole, 0, () => ({ path, mode, size: 0, content: null }));
     else if (data !== null) {
       const content = filled(data.view);
       this.#copy(whole, content.length, () => ({
         path,
+        mode,
         size: data.size,
         content: new Uint8Array(content),
       }));
@@ -77,7 +80,12 @@ export class Snapshot {
       if (PRIVATE.test(basename(source)) || this.#isDotenv(source))
         this.#withheld.push({ path, source });
       else
-        this.#copy(whole, size, () => ({ path, size, content: new Uint8Array(realContent(node)) }));
+        this.#copy(whole, size, () => ({
+          path,
+          mode,
+          size,
+          content: new Uint8Array(realContent(node)),
+        }));
     }
   }
 

@@ -27,7 +27,8 @@ export function startGo(
   const mappings = new Mappings(process, memory);
   const sockets = new Sockets(process, memory);
   const go = program.createRuntime(globalsOf(process, sockets, mappings));
-  const { module = "", args = [] } = programCommandOf(process.daemon) ?? {};
+  const { module = "" } = programCommandOf(process.daemon) ?? {};
+  const args = process.argv.slice(2);
   go.argv = [`/opt/${module}`, ...(suite?.start(process, args) ?? args)];
   go.env = { ...(suite === null && program.defaults), ...process.env };
 

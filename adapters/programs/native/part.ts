@@ -1,5 +1,7 @@
-import { NO_SITE, type Part, type Process, type SimulatedProcess } from "../runtime/index.js";
+import type { PluginSpec } from "../../../sim/scenario/index.js";
+import { kept, NO_SITE, type Part, type Process, type SimulatedProcess } from "../runtime/index.js";
 import { ALL_CALLS } from "./calls/index.js";
+import { FailedStarts } from "./failed-starts.js";
 import { HostRecord, Line } from "./kernel/index.js";
 import { startLine } from "./start.js";
 import { whyNotTraceable } from "./trace/index.js";
@@ -7,25 +9,27 @@ import { whyNotTraceable } from "./trace/index.js";
 /** Of the thread's present run. */
 const lines = new Map<Process, Line>();
 const hosts = new Map<string, HostRecord>();
+const failedStarts = new Map<string, FailedStarts>();
 
 function release(process: Process): void {
   lines.get(process)?.close();
   lines.delete(process);
 }
 
-function start(owner: SimulatedProcess): void {
+function start(owner: SimulatedProcess, program: PluginSpec | undefined): void {
   const obstacle = whyNotTraceable();
   if (obstacle !== null) throw new Error(obstacle);
-  const host = hosts.get(owner.host) ?? new HostRecord();
-  hosts.set(owner.host, host);
+  const host = kept(hosts, owner.host, () => new HostRecord());
+  const starts = kept(failedStarts, owner.host, () => new FailedStarts());
   owner.keepAlive();
   // The run has no verdict any more, and each start would cost as much again.
   if (host.hasGivenUp) return;
+  if (owner.isOfProcfile && starts.repeatFor(owner)) return;
   owner.enter(() => {
-    const line = new Line(owner, host, ALL_CALLS);
+    const line = new Line(owner, host, ALL_CALLS, () => starts.excuse());
     lines.set(owner, line);
     owner.stacks = { siteOfCall: () => NO_SITE };
-    line.enter(() => startLine(line));
+    line.enter(() => startLine(line, program?.engine === "native-node"));
   });
 }
 
@@ -33,9 +37,11 @@ export const native: Part = {
   begin() {
     for (const process of lines.keys()) release(process);
     hosts.clear();
+    failedStarts.clear();
     return {
       // This part follows that of files, which still reads the mappings of an ended process.
       ended: release,
+      fact: (record) => failedStarts.get(record.host)?.fact(record),
       frozen: (process) =>
         lines
           .get(process)
@@ -43,7 +49,7 @@ export const native: Part = {
     };
   },
   engine: {
-    runs: (_, program) => program?.engine === "native",
+    runs: (_, program) => program?.engine !== undefined,
     start,
     whyNotHere: whyNotTraceable,
     isJavaScript: false,

@@ -1,3 +1,6 @@
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import { SIGNALS } from "../linux/index.js";
 import { outside, print, type SimulatedProcess } from "../runtime/index.js";
@@ -14,13 +17,32 @@ const UNIT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 /** systemd's EXIT_EXEC. */
 const CANNOT_EXECUTE = 203;
 
+const LOADERS = {
+  tsx: ["--import", "tsx"],
+  "ts-node": ["--require", "ts-node/register/transpile-only"],
+};
+
 function environmentOf({ env }: SimulatedProcess): string[] {
   const PATH = env.PATH === UNIT_PATH ? outside(() => process.env.PATH ?? UNIT_PATH) : env.PATH;
   return Object.entries({ ...DEFAULTS, ...env, PATH }).map((entry) => asBytes(entry.join("=")));
 }
 
+/** Orrery's own Node, with the project's loader if the file is TypeScript. */
+function nodeFor(path: string): string[] {
+  return outside(() => {
+    const folders = /\.[cm]?tsx?$/.test(path)
+      ? (createRequire(path).resolve.paths("tsx") ?? [])
+      : [];
+    const [, options = []] =
+      Object.entries(LOADERS).find(([name]) =>
+        folders.some((folder) => existsSync(join(folder, name))),
+      ) ?? [];
+    return [process.execPath, ...options];
+  });
+}
+
 /** Gives the first process of a line its streams, its folder and its program. */
-export function startLine(line: Line): void {
+export function startLine(line: Line, isOfNode: boolean): void {
   const { owner, firstThread: thread } = line;
   line.disk.overlay.copiedBytesMax = LIMITS.copiedBytes;
   for (const stream of [new Device(), new Output(owner, "out"), new Output(owner, "err")])
@@ -31,7 +53,8 @@ export function startLine(line: Line): void {
   thread.task.actions.set(SIG.SIGPIPE, { ...actionOf(thread.task, SIG.SIGPIPE), handler: SIG_IGN });
   const result = guarded(() => {
     enterFolder(thread, lookUp(thread, AT.FDCWD, process.cwd()));
-    return exec(thread, owner.path, owner.argv.slice(1).map(asBytes), environmentOf(owner));
+    const argv = [...(isOfNode ? nodeFor(owner.path) : []), ...owner.argv.slice(1)];
+    return exec(thread, argv[0] ?? "", argv.map(asBytes), environmentOf(owner));
   });
   if (typeof result !== "number") return;
   const advice =

@@ -124,7 +124,7 @@ export interface Engine {
   /** @param path - of the program's file, or of what was built from it */
   runs(path: string, program: PluginSpec | undefined): boolean;
   /** Schedules the first turn of a process. */
-  start(process: Process): void;
+  start(process: Process, program: PluginSpec | undefined): void;
   /** Says what this machine lacks for it; null if nothing. */
   whyNotHere?(): string | null;
   /**

@@ -477,7 +477,7 @@ export class Run implements ProcessRun {
       const process = new SimulatedProcess(this, node, daemon, path, command, engine);
       this.processes.add(process);
       for (const extension of this.#extensions) extension.started?.(process);
-      this.schedule(this.at, () => engine.start(process));
+      this.schedule(this.at, () => engine.start(process, program));
     }
   }
 }

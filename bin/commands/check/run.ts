@@ -5,6 +5,7 @@ import {
   reportLines,
   type SubjectReport,
   USUAL_SEEDS,
+  wordsOfEngines,
 } from "../../../adapters/check/report/index.js";
 import { printableJson } from "../../../adapters/terminal/index.js";
 import { counted } from "../../../core/view/index.js";
@@ -81,7 +82,14 @@ export async function check(paths: readonly string[], flags: CheckFlags): Promis
       // The folder has room for one failure.
       const out = index === Math.max(result.failed, 0) ? flags.out : undefined;
       const reporting = { flags, out, runners, timeMs: suiteMs, screen, signal, hasPassedTest };
-      if (row !== undefined) rows.push(await reportOn(subject, row, reporting));
+      if (row === undefined) continue;
+      const { scenario } = row.tally.subject;
+      const engines = wordsOfEngines(scenario);
+      const checked =
+        engines.length === 0
+          ? subject
+          : { ...subject, scenario, words: [...subject.words, ...engines] };
+      rows.push(await reportOn(checked, row, reporting));
     }
     screen.close();
     const realTime = runners.realTime?.totals ?? null;

@@ -6,7 +6,12 @@ import {
   runWatched,
   WatchedRun,
 } from "../../../adapters/check/cluster/index.js";
-import { serverZeros, testGaps, testLines } from "../../../adapters/check/report/index.js";
+import {
+  RunNotes,
+  serverZeros,
+  testGaps,
+  testLines,
+} from "../../../adapters/check/report/index.js";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder, type LogRecord } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
@@ -79,11 +84,14 @@ export async function run(
   const timeline = new Timeline(header);
   const progress = new Progress(flags.quiet !== true && flags.json !== true);
   const started = process.hrtime.bigint();
+  const notes =
+    scenario.programs === undefined || flags.goTest !== undefined ? null : new RunNotes(scenario);
   const observer: RunObserver = {
     causes: flags.out !== undefined,
     record(record) {
       log.write(record);
       timeline.append(record);
+      notes?.record(record);
     },
   };
   const watched = properties === null ? null : new WatchedRun(origin, properties, observer);
@@ -106,13 +114,20 @@ export async function run(
   const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
-  if (watched !== null && flags.goTest !== undefined && flags.json !== true) reportTests(watched);
+  const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
+  // The report would blame the program for being down after Orrery has ended it.
+  if (limit !== undefined && flags.json !== true)
+    console.log(`No verdict, because ${printable(limit.detail)}`);
+  else if (watched !== null && flags.goTest !== undefined && flags.json !== true)
+    reportTests(watched);
   else report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum(), command);
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path ?? "", flags);
   }
-  if (watched !== null && properties !== null) reportProperties(properties, watched, flags);
+  if (watched !== null && properties !== null && limit === undefined)
+    reportProperties(properties, watched, flags);
   if (watched !== null) warnOfIdleServers(watched, scenario);
+  for (const line of notes?.lines(watched?.monitor.broken != null) ?? []) console.error(line);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
 }
 

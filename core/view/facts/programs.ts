@@ -21,7 +21,13 @@ const said = ({ text }: Reader): string => `${text("what")} ${text("value")}`.tr
 export const PROGRAMS: Rows<"program"> &
   Readonly<
     Record<
-      "program.built" | "program.lacked" | "program.said" | "program.printed" | "program.ended",
+      | "program.built"
+      | "program.repeated"
+      | "program.addon"
+      | "program.lacked"
+      | "program.said"
+      | "program.printed"
+      | "program.ended",
       Row
     >
   > = {
@@ -33,6 +39,18 @@ export const PROGRAMS: Rows<"program"> &
     about:
       "A process of a Go program began, with this version of Go and SHA-256 of its WebAssembly",
     sentence: ({ host, text }) => `${text("unit")} on ${host} was built with ${text("go")}`,
+  },
+  "program.addon": {
+    about: "A Node program loaded a native addon, whose calls the simulation does not see",
+    sentence: ({ host, text }) => `${host} loaded the addon ${text("file")}`,
+    isMinor: () => true,
+  },
+  "program.repeated": {
+    about:
+      "A native line that cannot start was not executed again; the last lines and the end of its previous process follow",
+    sentence: ({ host, number }) =>
+      `${host} was taken to fail as at its ${number("failures")} starts before`,
+    isMinor: () => true,
   },
   "program.lacked": {
     about: "A native program asked for a call, file or option that programs usually do without",

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { dirname, join, sep } from "node:path";
+import { isExecutable } from "../executables.js";
 import type { PluginSpec, Scenario } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
 import type { Includes } from "../yaml/include.js";
@@ -20,7 +21,9 @@ export function resolvePlugins(
   const read = (key: "plugins" | "programs") => {
     const specs = raw[key].flatMap((name, i) => {
       const text = includes.file([key, i], name);
-      return text === null ? [] : pluginSpecOf(join(dirname(file), name), text);
+      if (text === null) return [];
+      const spec = pluginSpecOf(join(dirname(file), name), text);
+      return key === "programs" && isExecutable(spec.module) ? { ...spec, engine: "native" } : spec;
     });
     return specs.length === 0 ? {} : { [key]: specs };
   };

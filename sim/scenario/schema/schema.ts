@@ -427,7 +427,7 @@ const rareFields = {
     .max(100)
     .default([])
     .describe(
-      "JavaScript files or Go packages in the scenario's folder. A unit runs one with ExecStart=/any/folder/NAME, or with /usr/bin/node before that",
+      "JavaScript files, Go packages or executables in the scenario's folder. A unit runs one with ExecStart=/any/folder/NAME, or with /usr/bin/node before that",
     ),
   localhost: z
     .record(z.string(), z.string())

@@ -467,7 +467,14 @@ const changeable = {
   start: startJson.optional(),
   quietTime: z.enum(QUIET_TIMES).optional(),
   programs: z
-    .array(z.strictObject({ module: text, hash: text, engine: z.literal("native").optional() }))
+    .array(
+      z.strictObject({
+        module: text,
+        hash: text,
+        engine: z.enum(["native", "native-node"]).optional(),
+        reason: text.optional(),
+      }),
+    )
     .optional(),
   localhost: z.record(z.string(), text).optional(),
   procfile: procfileSchema.optional(),

@@ -50,12 +50,13 @@ const F = {
   SET_RW_HINT: 1036,
 } as const;
 const FIO = { NREAD: 0x541b, NBIO: 0x5421, NCLEX: 0x5450, CLEX: 0x5451, ASYNC: 0x5452 } as const;
-/** They ask whether a descriptor is a terminal, or its file can be cloned or has attributes. */
+/** They ask whether a descriptor is a terminal, a file can be cloned or has attributes, or a network card has counters. */
 const NOT_HERE = {
   TCGETS: 0x5401,
   TIOCGPGRP: 0x540f,
   TIOCGWINSZ: 0x5413,
   TCGETS2: 0x802c542a,
+  SIOCETHTOOL: 0x8946,
   FICLONE: 0x40049409,
   FS_IOC_GETFLAGS: 0x80086601,
 };

@@ -35,7 +35,6 @@ export class Line implements Kernel {
   readonly scheduler: Scheduler;
   /** It has no program yet. */
   readonly firstThread: Thread;
-  hasDialled = false;
   readonly #trace: CallTrace;
   #isTurnDue = false;
   #isStopping = false;
@@ -44,6 +43,7 @@ export class Line implements Kernel {
     readonly owner: SimulatedProcess,
     private readonly host: HostRecord,
     calls: Calls,
+    readonly metPeer: () => void,
   ) {
     this.disk = Disks.of(owner);
     const { real, hasFixedAddresses } = bootReal(this.pages);

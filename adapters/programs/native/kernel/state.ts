@@ -213,8 +213,8 @@ export interface Kernel {
   readonly now: number;
   /** They free real resources after the end of the line. */
   readonly cleanups: (() => void)[];
-  /** Whether it has tried to reach a server, so that another start may go differently. */
-  hasDialled: boolean;
+  /** Notes that it has dialled or was dialled, so that another start may go differently. */
+  metPeer(): void;
   newId(): number;
   random(size: number): Buffer;
   /** Calls `task` in a turn at a monotonic time, if `isWanted` still holds. That saves a turn for each stale timer. */

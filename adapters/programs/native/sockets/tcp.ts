@@ -80,6 +80,7 @@ export class TcpSocket extends InetSocket {
 
   #admit(stream: ByteStream): Receiver<Buffer> {
     const accepted = new TcpSocket(this.kernel, this.family, this.type);
+    this.kernel.metPeer();
     accepted.options = new Map(this.options);
     Object.assign(accepted.timeouts, this.timeouts);
     accepted.#isIpv6 = !this.takesIpv4;
@@ -104,7 +105,7 @@ export class TcpSocket extends InetSocket {
     if (this.backlog !== null || !(isFirst || this.#isConnecting)) fail("EISCONN");
     if (network.find(kernel.owner, ip) === undefined)
       kernel.refuse(`the address ${ip}:${port}`, "ENETUNREACH");
-    kernel.hasDialled = true;
+    kernel.metPeer();
     this.#isIpv6 = isIpv6;
     this.#isConnecting = true;
     const stream =

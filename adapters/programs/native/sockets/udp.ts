@@ -98,7 +98,7 @@ export class UdpSocket extends InetSocket {
     }
     if (!isForMany(to.ip) && this.network.find(kernel.owner, to.ip) === undefined)
       kernel.refuse(`the address ${to.ip}:${to.port}`, "ENETUNREACH");
-    kernel.hasDialled = true;
+    kernel.metPeer();
     socket.remote = to;
     return countOf(socket.write(bytes));
   }

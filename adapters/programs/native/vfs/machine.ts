@@ -112,6 +112,7 @@ export const MACHINE_FILES: Readonly<Record<string, Entry | ((thread: Thread) =>
   "/sys/devices/system/cpu/online": "0\n",
   "/sys/devices/system/cpu/possible": "0\n",
   "/sys/devices/system/cpu/present": "0\n",
+  "/sys/kernel/mm/transparent_hugepage/hpage_pmd_size": "2097152\n",
   "/sys/kernel/mm/transparent_hugepage/enabled": "always madvise [never]\n",
 };
 

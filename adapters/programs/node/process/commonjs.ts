@@ -17,6 +17,7 @@ import {
   watchBuiltIns,
   withSharedGlobals,
 } from "../../runtime/index.js";
+import { admitAddon } from "./addons.js";
 import { isShared } from "./sharing.js";
 
 type Cache = Record<string, Module | undefined>;
@@ -143,6 +144,7 @@ function installCaches(): void {
     // This module of Node patches EventEmitter, but only when it is first loaded.
     if (/^(node:)?domain$/.test(request)) return withSharedGlobals(() => load(null, request));
     if (file === null) return load(process, request);
+    if (process !== null && file.endsWith(".node")) admitAddon(process, file);
     if (!isShared(file)) {
       if (isUsers(file)) return load(process, request);
       if (!isSharedInstance(parent)) return load(process, file);

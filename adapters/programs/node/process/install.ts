@@ -1,5 +1,6 @@
 import { syncBuiltinESMExports } from "node:module";
 import { installOutput } from "../../runtime/index.js";
+import { installAddons } from "./addons.js";
 import { installCalendars } from "./calendars.js";
 import { installChance } from "./chance.js";
 import { installProcess } from "./process-object.js";
@@ -16,6 +17,7 @@ export function installRuntime(): void {
   installOutput();
   installWebAssembly();
   installProcess();
+  installAddons();
   installStorages();
   installThreadPool();
   syncBuiltinESMExports();

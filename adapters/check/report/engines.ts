@@ -1,0 +1,19 @@
+import { resolve } from "node:path";
+import { printable } from "../../../core/view/index.js";
+import type { Scenario } from "../../../sim/scenario/index.js";
+
+/** Names the file of each native program, because a command in the PATH may not be the one that the user means. */
+export function engineLines({ programs = [] }: Scenario): string[] {
+  return programs.flatMap(({ module, engine, reason }) => {
+    const file = module.startsWith("../") ? resolve(module) : module;
+    return engine === undefined
+      ? []
+      : printable(`${file} ran natively${reason === undefined ? "" : `, because ${reason}`}`);
+  });
+}
+
+/** The options with which another command gets the engines that this one has chosen. */
+export const wordsOfEngines = ({ programs = [] }: Scenario): string[] =>
+  programs.flatMap(({ module, reason }) =>
+    reason === undefined ? [] : ["--native", module.startsWith("../") ? module : `./${module}`],
+  );

@@ -1,0 +1,26 @@
+// Does what its argument names. Never run it outside the simulation.
+#include "show.h"
+
+static volatile int ready;
+
+static void *later(void *_) {
+  sleep(1);
+  ready = 1;
+  return NULL;
+}
+
+int main(int count, char **words) {
+  pthread_t thread;
+#define WHEN(name) if (strcmp(words[1], name) == 0)
+  WHEN("allocates") for (;;) memset(malloc(1 << 26), 1, 1 << 26);
+  WHEN("forks") for (;;) fork();
+  WHEN("grows") ftruncate(creat("huge", 0600), 1L << 40);
+  WHEN("spins") for (pthread_create(&thread, NULL, later, NULL); !ready;) continue;
+  WHEN("mounts") SHOW(syscall(SYS_mount, 0, 0, 0, 0, 0));
+  WHEN("draws") {
+    long number;
+    __asm__ volatile("rdrand %0" : "=r"(number));
+    write(open("/dev/null", O_WRONLY), &number, 8);
+    pause();
+  }
+}

@@ -12,6 +12,8 @@ type Needs =
   | "tmux"
   | "go"
   | "cc"
+  | "c++"
+  | "rustc"
   | "databases";
 
 /**
@@ -31,7 +33,7 @@ function missing(needs: Needs): string | null {
   if (needs === "kubernetes") return whyNoKubernetes();
   if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
   if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
-  if (needs === "cc") return whyNoNative("cc");
+  if (needs === "cc" || needs === "c++" || needs === "rustc") return whyNoNative(needs);
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (needs === "tmux") return hasProgram(needs) ? null : "tmux is not installed";
   if (needs === "postgres") return whyNoQueue();

@@ -1,8 +1,9 @@
 import type { PluginSpec } from "../../../sim/scenario/index.js";
-import { kept, NO_SITE, type Part, type Process, type SimulatedProcess } from "../runtime/index.js";
+import { kept, type Part, type Process, type SimulatedProcess } from "../runtime/index.js";
 import { ALL_CALLS } from "./calls/index.js";
 import { FailedStarts } from "./failed-starts.js";
 import { HostRecord, Line } from "./kernel/index.js";
+import { siteOf } from "./stacks/index.js";
 import { startLine } from "./start.js";
 import { whyNotTraceable } from "./trace/index.js";
 
@@ -28,7 +29,7 @@ function start(owner: SimulatedProcess, program: PluginSpec | undefined): void {
   owner.enter(() => {
     const line = new Line(owner, host, ALL_CALLS, () => starts.excuse());
     lines.set(owner, line);
-    owner.stacks = { siteOfCall: () => NO_SITE };
+    owner.stacks = { siteOfCall: () => siteOf(line.scheduler.current) };
     line.enter(() => startLine(line, program?.engine === "native-node"));
   });
 }

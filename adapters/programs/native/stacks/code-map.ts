@@ -1,0 +1,75 @@
+import fs from "node:fs";
+import type { Image, Task, Thread } from "../kernel/index.js";
+import type { Area } from "../trace/index.js";
+import { Binary } from "./binary.js";
+import { covers, tried, triedOnce } from "./lookup.js";
+import { Reader } from "./reader.js";
+
+const SAMPLE_BYTES = 1024;
+
+/** Executable memory. */
+interface Mapping extends Area {
+  /** Null for code that was generated at run time. */
+  binary(): Binary | null;
+  /** Some of its code. `munmap` does not stop, so only this shows that another library has taken the place. */
+  readonly sample: string | null;
+}
+
+/** By path, for all runs. */
+const binaries = new Map<string, { readonly version: string; readonly binary: Binary }>();
+const known = new WeakMap<Task, { readonly image: Image; readonly mappings: readonly Mapping[] }>();
+
+function binaryOf({ real, task }: Thread, path: string): Binary | null {
+  if (!path.startsWith("/")) return null;
+  if (path.startsWith("/memfd:")) {
+    // The executable may have been written in the simulation.
+    const link = `/proc/${real.pid}/exe`;
+    return fs.readlinkSync(link) === path ? new Binary(task.image.path, Reader.ofFile(link)) : null;
+  }
+  const { ino, size, ctimeMs } = fs.statSync(path);
+  const [version, cached] = [`${ino} ${size} ${ctimeMs}`, binaries.get(path)];
+  if (cached?.version === version) return cached.binary;
+  const binary = new Binary(path, Reader.ofFile(path));
+  binaries.set(path, { version, binary });
+  return binary;
+}
+
+/** Which file has the code at an address, during one stop of a thread. Asking Linux costs more than a whole stack, so it is rarely done. */
+export class CodeMap {
+  #mappings: readonly Mapping[];
+  #checked = new Set<Mapping>();
+
+  constructor(private readonly thread: Thread) {
+    const last = known.get(thread.task);
+    this.#mappings = last?.image === thread.task.image ? last.mappings : [];
+  }
+
+  at(address: number): Mapping | undefined {
+    const mapping = this.#mappings.find((each) => covers(each, address));
+    if (mapping && (this.#checked.has(mapping) || mapping.sample === this.#sampleOf(mapping))) {
+      this.#checked.add(mapping);
+      return mapping;
+    }
+    this.#refresh();
+    return this.#mappings.find((each) => covers(each, address));
+  }
+
+  #sampleOf({ from, name }: Area): string | null {
+    if (!name.startsWith("/")) return null;
+    return tried(() => this.thread.memory.read(from, SAMPLE_BYTES).toString("latin1"));
+  }
+
+  #refresh(): void {
+    const { thread } = this;
+    this.#mappings = thread.memory
+      .areas()
+      .filter(({ permissions }) => permissions.includes("x"))
+      .map((area) => ({
+        ...area,
+        sample: this.#sampleOf(area),
+        binary: triedOnce(() => binaryOf(thread, area.name)),
+      }));
+    this.#checked = new Set(this.#mappings);
+    known.set(thread.task, { image: thread.task.image, mappings: this.#mappings });
+  }
+}

@@ -1,0 +1,101 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { scratch } from "../../../../bin/testing/program.js";
+import { whyNot } from "../../../../property-tests/live/needs.js";
+import { Binary } from "./binary.js";
+import { tried } from "./lookup.js";
+import { Reader } from "./reader.js";
+import { build, siteOfFirst } from "./testing/stack.js";
+
+const { folder, at } = scratch();
+const FILES = {
+  "src/log.c": `#include <stdio.h>
+    static void flush(FILE *file) { if (fflush(file)) perror("flush"); }
+    void append(void) {
+      FILE *file = fopen("data", "a");
+      fputs("x", file);
+      flush(file);
+    }`,
+  "main.c": `void append(void);
+    int main(void) { append(); }`,
+  "app.cc": `#include <fstream>
+    #include <thread>
+    namespace store { template <class T> struct Log {
+      void append(T value) { std::ofstream("data") << value << std::endl; }
+    }; }
+    int main() { std::thread([] { store::Log<std::string>().append("x"); }).join(); }`,
+  "app.rs": `use std::{fs::File, io::Write};
+    struct Log<W>(W);
+    impl<W: Write> Log<W> { fn append(&mut self) { self.0.write_all(b"x").unwrap(); } }
+    fn main() { Log(File::create("data").unwrap()).append(); }`,
+};
+const CC = "cc -o app main.c src/log.c";
+const LIBRARY = "mkdir -p lib; cc -shared -fPIC -s -o lib/liblog.so.1 src/log.c";
+
+function siteAfter(command: string, line = "./app") {
+  build(folder, FILES, command);
+  return siteOfFirst("write data", folder, line);
+}
+
+async function expectStack(command: string, stack: string) {
+  const frames = stack.split(" < ");
+  expect(await siteAfter(command)).toEqual({ place: frames[0], frames });
+}
+
+describe.skipIf(whyNot("cc"))("C", () => {
+  test.each([
+    [CC, "flush < append < main"],
+    [`${CC} -O2 -no-pie`, "append < main"],
+    [`${CC} -static`, "flush < append < main"],
+    [`${CC} -fno-asynchronous-unwind-tables`, "flush < append < main"],
+    [`${CC} -s -rdynamic`, "append < main"],
+  ])("%s gives %s", expectStack);
+
+  test("the place is the caller of an installed library", async () => {
+    expect(await siteAfter(`${LIBRARY}; cc -o app main.c "$PWD/lib/liblog.so.1"`)).toEqual({
+      place: "main",
+      frames: ["liblog/append", "main"],
+    });
+  });
+
+  test("code without any name has addresses", async () => {
+    expect((await siteAfter(`${CC} -s`)).place).toMatch(/^app\+0x[\da-f]{4,6}$/);
+  });
+
+  test("an executable that was written in the simulation has its names", async () => {
+    expect((await siteAfter(CC, "sh -c 'cp app copy; ./copy'")).place).toBe("flush");
+  });
+
+  test("a damaged file neither throws nor hangs", () => {
+    build(folder, FILES, `${CC} -g -O2`);
+    const whole = readFileSync(at("app"));
+    const { elf } = new Binary("app", Reader.of(whole));
+    const [start, { size }] = [elf.addressOfSection(".text"), elf.section(".text")];
+    const changes = fc.array(fc.tuple(fc.nat(whole.length - 1), fc.nat(255)), {
+      maxLength: 200,
+      size: "max",
+    });
+    const survives = fc.property(changes, (changed) => {
+      const bytes = Buffer.from(whole);
+      for (const [offset, value] of changed) bytes[offset] = value;
+      const binary = tried(() => new Binary("app", Reader.of(bytes)));
+      for (let address = start; binary && address < start + size; address += 16) {
+        expect(binary.ruleAt(address)).toHaveProperty("register");
+        for (const { text } of binary.framesAt(address)) expect(text).not.toContain(folder);
+      }
+    });
+    fc.assert(survives, { numRuns: 300 });
+  });
+});
+
+describe.skipIf(whyNot("c++"))("C++", () => {
+  test.each([["c++ -o app app.cc", "store::Log::append < main"]])("%s gives %s", expectStack);
+});
+
+describe.skipIf(whyNot("rustc"))("Rust", () => {
+  test.each([
+    ["rustc app.rs", "app::Log::append < app::main"],
+    ["rustc app.rs -C symbol-mangling-version=v0", "app::Log::append < app::main"],
+  ])("%s gives %s", expectStack);
+});

@@ -1,0 +1,6 @@
+/**
+ * Where a stopped thread is, in the terms of its source. All of this only reads, so asking never changes a run.
+ * What is missing or damaged makes a stack poorer, and is never an error.
+ */
+
+export { siteOf } from "./site.js";

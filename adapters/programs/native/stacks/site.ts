@@ -1,0 +1,44 @@
+import { NO_SITE, outside, type Site } from "../../runtime/index.js";
+import type { Thread } from "../kernel/index.js";
+import type { Frame } from "./frame.js";
+import { tried } from "./lookup.js";
+import { type Caller, callersOf } from "./unwind.js";
+
+/** Their functions say nothing about the program in Java. */
+const JVM = /^lib(?:jvm|java|jli|jimage|nio|net)$/;
+
+/** Stripped code goes by its nearest named caller in the same file, and by its address only if there is none. */
+function nativeFrames(callers: readonly Caller[]): Frame[] {
+  const frames = callers.flatMap(({ binary, address }) =>
+    binary.framesAt(address).map((frame) => ({ binary, frame })),
+  );
+  const lastNamed = new Map(
+    frames.flatMap(({ binary, frame }, i) => (frame.precision === "address" ? [] : [[binary, i]])),
+  );
+  return frames
+    .filter(
+      ({ binary, frame }, i) => frame.precision !== "address" || i > (lastNamed.get(binary) ?? -1),
+    )
+    .map(({ frame }) => frame);
+}
+
+function framesOf(thread: Thread): Frame[] {
+  const callers: Caller[] = [];
+  for (const caller of callersOf(thread)) {
+    if (JVM.test(caller.binary.name)) return [];
+    callers.push(caller);
+  }
+  return nativeFrames(callers);
+}
+
+/** Where a stopped thread is. If no line of the user's is known, the place is the next best frame. */
+export function siteOf(thread: Thread | null): Site {
+  if (thread === null || thread.isOver) return NO_SITE;
+  const frames = outside(() => tried(() => framesOf(thread))) ?? [];
+  const place =
+    frames.find(({ isOwn, precision }) => isOwn && precision === "line") ??
+    frames.find(({ isOwn }) => isOwn) ??
+    frames.find(({ precision }) => precision !== "address") ??
+    frames[0];
+  return { place: place?.text ?? "", frames: frames.map(({ text }) => text) };
+}

@@ -106,6 +106,9 @@ export class ProgramCounter {
       case "program.file-inherited":
         program.realFiles = addCalls(program.realFiles, [textOf(fields, "file")]);
         return;
+      case "program.muted":
+        program.outputLimit = textOf(fields, "limit");
+        return;
       case "program.lacked":
         program.lacked = addCalls(program.lacked, [textOf(fields, "what")]);
         return;

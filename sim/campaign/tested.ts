@@ -87,6 +87,8 @@ export interface TestedProgram {
   readonly ioAtLoad?: readonly string[];
   /** The same for the calls from which a Go program got an error. */
   readonly refused?: readonly string[];
+  /** The limit beyond which its output was not recorded. Absent if no run has reached it. */
+  readonly outputLimit?: string;
   /** What a native program has asked for in vain, although programs usually do without it. Absent if there is nothing. */
   readonly lacked?: readonly string[];
   /** The addons of Node that it has loaded, those of them that make file calls, and those that a first run has kept from loading. */
@@ -310,6 +312,7 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...Object.fromEntries(
       NAME_LISTS.flatMap((list) => (other[list] ? [[list, addCalls(one[list], other[list])]] : [])),
     ),
+    ...(other.outputLimit && { outputLimit: other.outputLimit }),
     ...(other.points && { points: addPoints(one.points, other.points) }),
     ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),
     endings,

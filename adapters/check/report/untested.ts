@@ -108,8 +108,15 @@ export async function gapsIn(
   return { untested: untested.map(printable), warnings: warnings.map(printable) };
 }
 
-export const refusalsOf = ({ name, refused }: TestedProgram): string[] =>
-  refused === undefined ? [] : [`${name}: ${REFUSED}${refused.join("; ")}`];
+/** The calls and the output of a program that the simulation did not take. */
+export const refusalsOf = ({ name, refused, outputLimit }: TestedProgram): string[] => [
+  ...(refused === undefined ? [] : [`${name}: ${REFUSED}${refused.join("; ")}`]),
+  ...(outputLimit === undefined
+    ? []
+    : [
+        `${name} printed beyond the limit of ${outputLimit} in a run, so only the last lines of its processes were kept`,
+      ]),
+];
 
 export const lacksOf = ({ name, lacked }: TestedProgram): string[] =>
   lacked === undefined

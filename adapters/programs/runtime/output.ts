@@ -26,10 +26,14 @@ function parsed(text: string | undefined): unknown {
 
 /** Takes what a process writes to a standard stream. */
 export function print(process: SimulatedProcess, stream: Stream, text: string): void {
-  const lines = (process.unfinished[stream] + text).split(/\r?\n/);
+  const whole = process.unfinished[stream] + text;
+  const lines = whole.split(whole.includes("\r") ? /\r?\n/ : "\n");
   process.unfinished[stream] = (lines.pop() ?? "").slice(0, 1_000_000);
   for (const line of lines) {
-    const said = stream === "out" ? /^say (\S+)(?: +(.+))?$/.exec(line.trimEnd()) : null;
+    const said =
+      stream === "out" && line.startsWith("say ")
+        ? /^say (\S+)(?: +(.+))?$/.exec(line.trimEnd())
+        : null;
     if (said !== null) say(process, said[1], parsed(said[2]));
     // The frames of a stack depend on the machine and on the version of Node, and logs must not.
     else if (
@@ -37,7 +41,7 @@ export function print(process: SimulatedProcess, stream: Stream, text: string): 
         line,
       )
     ) {
-      process.note("program.printed", { stream, text: line.slice(0, LINE_MAX) });
+      process.printLine({ stream, text: line.slice(0, LINE_MAX) });
     }
   }
 }

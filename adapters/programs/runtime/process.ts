@@ -9,6 +9,12 @@ import { IO_AT_LOAD, REFUSED } from "../../../sim/simulation/index.js";
 import type { Clock } from "../../../sim/world/index.js";
 import { NO_SITE, type Site, tellingFrames } from "./frames.js";
 import type { Engine, Process, ProgramRun, Stacks } from "./interfaces.js";
+import {
+  LimitedOutput,
+  OUTPUT_LIMIT,
+  type OutputBudget,
+  type PrintedLine,
+} from "./output-limit.js";
 import { deepError, firstPlace, framesOf, isUsers, originOfCall, placeOf } from "./place.js";
 import type { Points } from "./points.js";
 import { RecentCalls } from "./recent-calls.js";
@@ -36,6 +42,7 @@ export interface Task {
 /** The run, as its processes use it. */
 export interface ProcessRun extends ProgramRun {
   readonly points: Points;
+  readonly outputBudget: OutputBudget;
   /** Tells the check of a point that a process has reached. */
   reachedPoint(process: Process, point: string): void;
   add(at: Micros, task: Task): void;
@@ -98,6 +105,8 @@ export class SimulatedProcess implements Process {
   /** The errors that packages got for I/O while they loaded. */
   readonly #refusedAtLoad = new WeakSet<object>();
   readonly #secrets: Secrets;
+  /** Null without a limit: in the runs of older logs, and for Go's tests, whose results are read from their output. */
+  readonly #output: LimitedOutput | null;
   readonly #recentCalls = new RecentCalls();
   readonly #refused = new Set<string>();
   readonly #reachedPoints = new Set<string>();
@@ -133,6 +142,10 @@ export class SimulatedProcess implements Process {
     this.isOfProcfile = folder !== undefined;
     if (folder !== undefined) this.directory = resolve(folder);
     this.isTest = runsGoTests(scenario);
+    this.#output =
+      this.isTest || scenario.programRules === undefined
+        ? null
+        : new LimitedOutput(run.outputBudget);
     if (this.isTest) this.directory = resolve(scenario.programs?.[0]?.module ?? "", "..");
     this.endpoints = scenario.withoutEtcd
       ? [MISSING_ETCD]
@@ -289,6 +302,12 @@ export class SimulatedProcess implements Process {
     return error;
   }
 
+  /** Records a line of its output, within the limit of the run. */
+  printLine(line: PrintedLine): void {
+    if (this.#output?.admits(line) !== false) this.note("program.printed", { ...line });
+    else if (this.#output.withheld === 1) this.note("program.muted", { limit: OUTPUT_LIMIT });
+  }
+
   /** Records a fact of this process, unless it has ended. */
   note(kind: string, data: Readonly<Record<string, unknown>>): void {
     if (this.isAlive) this.#record(kind, data);
@@ -355,6 +374,9 @@ export class SimulatedProcess implements Process {
   }
 
   #flush(): void {
+    const { omitted = 0, lines = [] } = this.#output?.takeLast() ?? {};
+    if (omitted > 0) this.note("program.muted", { limit: OUTPUT_LIMIT, omitted });
+    for (const line of lines) this.note("program.printed", { ...line });
     for (const stream of ["out", "err"] as const) {
       const text = this.unfinished[stream];
       if (text !== "") this.note("program.printed", { stream, text });

@@ -21,6 +21,7 @@ import type { CallHashes } from "./call-hashes.js";
 import { placeOfLoop, TURN_MS_MAX } from "./endless.js";
 import { switchGlobals } from "./globals.js";
 import type { Extension, Part, Process } from "./interfaces.js";
+import { OutputBudget } from "./output-limit.js";
 import { Points } from "./points.js";
 import { type Ending, type ProcessRun, SimulatedProcess, type Task } from "./process.js";
 import { strays } from "./strays.js";
@@ -76,6 +77,7 @@ export class Run implements ProcessRun {
   readonly seed: number;
   readonly processes = new Set<SimulatedProcess>();
   readonly points = new Points();
+  readonly outputBudget = new OutputBudget();
   callHashes: CallHashes | null = null;
 
   /** Called once for each time that the run reaches, after its last event and task. */

@@ -22,6 +22,7 @@ export const PROGRAMS: Rows<"program"> &
   Readonly<
     Record<
       | "program.built"
+      | "program.muted"
       | "program.repeated"
       | "program.addon"
       | "program.lacked"
@@ -51,6 +52,12 @@ export const PROGRAMS: Rows<"program"> &
     sentence: ({ host, number }) =>
       `${host} was taken to fail as at its ${number("failures")} starts before`,
     isMinor: () => true,
+  },
+  "program.muted": {
+    about:
+      "The output of a process is beyond the limit of its run. At its end, `omitted` counts the lines before its last ones",
+    sentence: ({ host, text, number }) =>
+      `the log lacks ${number("omitted") || "further"} lines of ${host}, beyond the limit of ${text("limit")}`,
   },
   "program.lacked": {
     about: "A native program asked for a call, file or option that programs usually do without",

@@ -261,6 +261,10 @@ test.each([
     FLATCAR + file(UPDATE_CONF, "REBOOT_WINDOW_START=25:00\nREBOOT_WINDOW_LENGTH=1h"),
     ["10 ORRERY_UPDATE"],
   ],
+  [
+    FLATCAR + file(UPDATE_CONF, "REBOOT_WINDOW_START=10:00pm\nREBOOT_WINDOW_LENGTH=1h"),
+    ["10 ORRERY_UPDATE"],
+  ],
   [FLATCAR + file("/usr/bin/web", "#!/bin/sh"), ["7 IGNITION_BOOT"]],
   [FLATCAR + file("/run/web", "a"), ["7 ORRERY_TRAP"]],
   [

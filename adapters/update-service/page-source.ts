@@ -22,16 +22,19 @@ export interface Service {
   readonly payloads: PayloadFolder | undefined;
   /** The webhook, the upstream, the drains and the watch of the payloads, as far as they run. */
   readonly tasks: Record<string, BackgroundTask>;
+  /** Those of the cluster, if there is one. */
+  readonly policyProblems?: readonly string[] | undefined;
 }
 
 /** Returns what is wrong besides the log, in sentences. */
-export function troublesOf({ port, tasks }: Service): string[] {
+export function troublesOf({ port, tasks, policyProblems = [] }: Service): string[] {
   const { hostsMax } = port.state.settings;
   const full = `The limit of ${hostsMax} hosts is reached, so new ones get no update. Forget hosts that are gone, or raise --max-hosts.`;
   const left = [...(port.state.drains?.values() ?? [])].filter(
     ({ phase }) => tasks.kubernetes === undefined && phase !== "freed",
   );
   return [
+    ...policyProblems,
     ...(isFull(port.state) ? [full] : []),
     ...left.map(
       ({ node }) =>

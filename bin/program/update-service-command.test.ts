@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { send } from "../../adapters/protocols/web/testing/client.js";
 import { startUpdateService } from "../../adapters/update-service/testing/process.js";
@@ -59,4 +59,17 @@ test("the password of a database is in no message, whatever is wrong with the co
     expect([code, out, err.includes("s3cret")]).toEqual([2, "", false]);
     expect(err).toMatch(/postgres:\/\/USER|update-service copy/);
   }
+});
+
+test("a window that was not understood stays among the problems", async () => {
+  writeFileSync(at("kubectl"), `#!/bin/sh\necho '{"kind":"List","items":[]}'\n`, { mode: 0o755 });
+  writeFileSync(at("window.yaml"), "reboot:\n  days: [Sat]\n  timezone: Europe/Berln\n");
+  const program = ["env", `PATH=${at("")}:${process.env.PATH}`, "KUBECONFIG=/dev/null", ...PROGRAM];
+  const flags = ["--context", "mock", "--drain-policy", at("window.yaml")];
+  const { url, token, stop } = await startUpdateService(program, at("window"), ...flags);
+  onTestFinished(async () => void (await stop()));
+  const { json } = await send(url, "GET /api/status", { token });
+  expect(json.problems).toContainEqual(
+    expect.stringMatching(/window\.yaml:3 .*Berln.*reboot at any time/),
+  );
 });

@@ -1,6 +1,6 @@
 import { parseEnvironmentFile } from "../../core/models/systemd/index.js";
 import { parseWindow, zincati } from "../../core/models/update/index.js";
-import { nearest, zoneTable } from "../scenario/index.js";
+import { nearest, splitStart, zoneTable } from "../scenario/index.js";
 import { GUESS, type LintCode, type LintFinding, Places } from "./finding.js";
 
 /** A file of a host. */
@@ -82,6 +82,16 @@ export function updateConfProblems({ path, text }: HostFile): InFile[] {
       first,
       strategy === "off" ? "warning" : "error",
       `${found}; expected both, such as "Thu 04:00" and "1h". locksmithd exits.`,
+    );
+  }
+  const { read, ignored } = splitStart(start);
+  if (!["", ":00"].includes(ignored) && parseWindow(start, length).ok) {
+    const name = `${variables.get("LOCKSMITHD_REBOOT_WINDOW_START") ? "LOCKSMITHD_" : ""}REBOOT_WINDOW_START`;
+    const effect = `locksmithd ignores ${JSON.stringify(ignored)}, so the window opens at ${read}.`;
+    add(
+      name,
+      "warning",
+      `${name}=${JSON.stringify(start)}; expected a 24-hour time such as 22:00. ${effect}`,
     );
   }
   for (const name of variables.keys()) {

@@ -170,6 +170,7 @@ export {
 } from "./values/quantity.js";
 export { drawFrom, drawSpan, type Span } from "./values/span.js";
 export { zoneTable } from "./values/time-zone.js";
+export { splitStart } from "./values/window-text.js";
 export { type Path, SourceDocument } from "./yaml/document.js";
 export type { ReadFile } from "./yaml/include.js";
 export { nearest } from "./yaml/issues.js";

@@ -84,7 +84,7 @@ export function parseScenario(written: string, options: ParseOptions): Parsed<Sc
     reportIssues(source, values, raw.error.issues);
     return { ok: false, diagnostics: inOrder(source.problems) };
   }
-  const warnings: Diagnostic[] = [];
+  const { warnings } = source;
   const noFiles: ReadFile = () => ({ ok: false, reason: "files cannot be included here" });
   const includes = new Includes(source, options.readFile ?? noFiles);
   if (!checkLimits(source, raw.data)) return { ok: false, diagnostics: inOrder(source.problems) };

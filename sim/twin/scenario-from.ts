@@ -9,7 +9,7 @@ import {
 } from "../../core/operate/status/index.js";
 import { byVersion } from "../../core/rules/policy/index.js";
 import { printable } from "../../core/view/index.js";
-import { quietTimeLines, type Span, writeDuration } from "../scenario/index.js";
+import { quietTimeLines, type Span, splitStart, writeDuration } from "../scenario/index.js";
 import { type Duration, type KnownDurations, modelTimes, withAssumptions } from "./durations.js";
 import {
   familyFor,
@@ -207,7 +207,8 @@ function rebootSettings(status: HostStatus | null): string | null {
   return [
     `strategy: ${agent.strategy === "reboot" ? "reboot" : "etcd-lock"}`,
     ...when(group !== "", `group: ${word(group)}`),
-    ...when(start !== undefined, `window_start: ${word(start ?? "")}`),
+    // To the real locksmithd, 10:00pm is 10:00.
+    ...when(start !== undefined, `window_start: ${word(splitStart(start ?? "").read)}`),
     ...when(length !== undefined, `window_length: ${word(length ?? "")}`),
   ].join(", ");
 }

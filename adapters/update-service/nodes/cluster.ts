@@ -17,6 +17,8 @@ export interface ServedCluster {
   readonly readyTimeout: Micros;
   /** Drains, and the reboots of hosts that are no nodes, begin only within it. */
   readonly window?: WeeklyWindow | null;
+  /** Mistakes in the policy file, in sentences. The file is read only at the start. */
+  readonly policyProblems?: readonly string[];
   /** Reboot groups whose hosts are no nodes. */
   readonly skipped: readonly string[];
 }

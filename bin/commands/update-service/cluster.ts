@@ -51,7 +51,9 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
   }
   const text = path === undefined ? "" : acceptOrThrow(readText(path, "a policy file"));
   const zoneOf = (name: string) => zoneTable(name, Date.now() * MILLISECOND, ZONE_SPAN);
-  const { window, ...policy } = acceptOrThrow(parseServiceDrain(text, path ?? "", zoneOf));
+  const { window, windowProblems, ...policy } = acceptOrThrow(
+    parseServiceDrain(text, path ?? "", zoneOf),
+  );
   const nodes = new DrivenNodes(kubectl, policy, keepPod, "update-service");
   return {
     list: () => listNodes(kubectl),
@@ -59,6 +61,10 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
     timeout: policy.timeout ?? DRAIN_TIMEOUT,
     readyTimeout: readReadyTimeout(flags),
     window,
+    policyProblems: windowProblems.map(
+      ({ position, found, expected, advice }) =>
+        `The reboot window in ${position.file}:${position.line} was not understood: found ${found}; expected ${expected}. ${advice} Restart the service after the change.`,
+    ),
     skipped,
   };
 }

@@ -51,7 +51,13 @@ export async function runService(options: ServiceOptions): Promise<number> {
   process.on("SIGHUP", () => server && renewCertificate(server, options.place));
   const port = await openStore(options);
   const payloads = payloadsOf(options);
-  const service: Service = { port, payloads, forecaster: new ServiceForecaster(), tasks: {} };
+  const service: Service = {
+    port,
+    payloads,
+    forecaster: new ServiceForecaster(),
+    tasks: {},
+    policyProblems: options.cluster?.policyProblems,
+  };
   try {
     await withData("--payloads", () => payloads && mkdirSync(payloads.path, { recursive: true }));
     await prepare(port, options);

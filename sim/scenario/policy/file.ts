@@ -4,6 +4,7 @@ import type { MethodSettings } from "../../../core/models/update/index.js";
 import type { ImpliedDriver } from "../../../core/operate/plan/index.js";
 import type { DriverPolicy } from "../../../core/operate/rollout/index.js";
 import { checkZone } from "../values/time-zone.js";
+import { splitStart } from "../values/window-text.js";
 import type { SourceDocument } from "../yaml/document.js";
 import { CONTROLLER_KEYS, type ControllerPolicy } from "./controller.js";
 import { driverRulesOf, type Setting } from "./driver-file.js";
@@ -147,7 +148,7 @@ function remarksOf(ignored: readonly Objection[]): string[] {
 
 function windowOf({ reboot }: WrittenPolicy) {
   return {
-    windowStart: reboot.window_start ?? "",
+    windowStart: splitStart(reboot.window_start ?? "").read,
     windowLength: reboot.window_length ?? "",
     timezone: reboot.timezone ?? "UTC",
   };

@@ -54,7 +54,8 @@ export function readPolicy<Policy>(
     reportIssues(source, values, parsed.error.issues);
     return { ok: false, diagnostics: source.problems };
   }
-  const warnings = content == null && file !== "" ? [emptyWarning(file)] : [];
+  const { warnings } = source;
+  if (content == null && file !== "") warnings.push(emptyWarning(file));
   const value = resolve({ source, written: parsed.data, values }, warnings);
   if (source.problems.length > 0) return { ok: false, diagnostics: source.problems };
   return { ok: true, value, warnings };

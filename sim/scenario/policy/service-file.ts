@@ -1,4 +1,4 @@
-import type { Parsed } from "../../../core/kernel/index.js";
+import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
 import { policyWindow, type WeeklyWindow } from "../../../core/models/drain-controller/index.js";
 import { UTC_TABLE, type ZoneTable } from "../../../core/models/update/index.js";
 import type { DrainPolicy } from "../../../core/operate/rollout/index.js";
@@ -9,6 +9,12 @@ import { checkDays, resolveWindow } from "./window.js";
 
 type ZoneLookup = (name: string) => ZoneTable | null;
 
+interface ServiceDrain extends DrainPolicy {
+  readonly window: WeeklyWindow | null;
+  /** The warnings that say that the window, or a part of it, was not understood. */
+  readonly windowProblems: readonly Diagnostic[];
+}
+
 const TAKEN = /^reboot(\.(drain|budgets|days|window_start|window_length|timezone))?$/;
 
 /** Parses what a policy file says about drains and the reboot window, for the update service. Its other rules come from its groups. */
@@ -16,7 +22,7 @@ export function parseServiceDrain(
   written: string,
   file: string,
   zoneOf: ZoneLookup,
-): Parsed<DrainPolicy & { readonly window: WeeklyWindow | null }> {
+): Parsed<ServiceDrain> {
   return readPolicy(written, file, (document, warnings) => {
     for (const path of [...keysAt(document, []), ...keysAt(document, ["reboot"])]) {
       if (TAKEN.test(path.join("."))) continue;
@@ -36,16 +42,21 @@ export function parseServiceDrain(
     }
     // Releases have ignored the window, so a mistake in it must not keep an upgraded service from starting.
     const window = readPolicy(written, file, (again) => windowOf(again, zoneOf));
-    for (const error of window.ok ? [] : window.diagnostics) {
-      const advice = `${error.advice} Until then there is no window, and hosts reboot at any time.`;
-      warnings.push({ ...error, severity: "warning", advice });
-    }
+    // Without a window, the only warning is that of an empty file, which the first reading has given.
+    const doubts = window.ok && window.value !== null ? window.warnings : [];
+    const windowProblems = window.ok ? doubts : window.diagnostics.map(asWarning);
+    warnings.push(...windowProblems);
     if (window.ok && window.value === null && document.written.reboot.timezone !== undefined)
       warnings.push(
         ignoredKey(document.source, ["reboot", "timezone"], "the policy has no window"),
       );
-    return { ...drain, window: window.ok ? window.value : null };
+    return { ...drain, window: window.ok ? window.value : null, windowProblems };
   });
+}
+
+function asWarning(error: Diagnostic): Diagnostic {
+  const advice = `${error.advice} Until then there is no window, and hosts reboot at any time.`;
+  return { ...error, severity: "warning", advice };
 }
 
 function windowOf(

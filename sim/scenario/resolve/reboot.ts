@@ -1,9 +1,10 @@
-import { parseWindow } from "../../../core/models/update/index.js";
 import { methodSettingsOf } from "../policy/reboot-method.js";
 import type { RebootGate } from "../policy/reboot-spec.js";
+import { readWindow } from "../policy/window.js";
 import type { RawReboot } from "../schema/reboot.js";
 import type { RawHostGroup, RawScenario } from "../schema/schema.js";
 import type { HostSpec } from "../spec/host.js";
+import { splitStart } from "../values/window-text.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
 import { mergeCloudConfig } from "../yaml/merge-cloud-config.js";
 
@@ -44,7 +45,8 @@ function given(reboot: RawReboot | undefined): RawReboot {
 
 /** Returns the settings of locksmith as a cloud-config, or null if there are none. */
 function cloudConfigOf(reboot: RawReboot): string | null {
-  const { strategy, group, window_start: start, window_length: length } = reboot;
+  const { strategy, group, window_length: length } = reboot;
+  const start = reboot.window_start && splitStart(reboot.window_start).read;
   const locksmith = Object.entries({ group, window_start: start, window_length: length }).filter(
     ([, value]) => value !== undefined,
   );
@@ -72,11 +74,7 @@ function checkWindow(
     source.report(place(there), "E_SCENARIO_MISSING_KEY", `no "${missing}"`, expected, advice);
     return;
   }
-  const parsed = parseWindow(start, length);
-  if (parsed.ok) return;
-  const expected = "a start such as 04:00 or Sat 22:00, and a length such as 30m or 8h";
-  const key = parsed.error.startsWith("unable to parse start") ? "window_start" : "window_length";
-  source.report(place(key), "E_SCENARIO_VALUE", parsed.error, expected, "Correct the window.");
+  readWindow(source, place, start, length);
 }
 
 function resolveGate(

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { methodFields } from "../policy/reboot-method.js";
+import { normalLength, normalStart } from "../values/window-text.js";
 import { duration, keys, positiveCount, positiveDuration, text } from "./fields.js";
 
 export const healthySchema = keys({
@@ -23,8 +24,14 @@ const hostFields = {
     .optional()
     .describe("locksmith's strategy. Default: as in the cloud-config"),
   group: text.optional().describe("Group of the reboot lock"),
-  window_start: text.optional().describe("Start of the reboot window, such as Sat 22:00 or 04:00"),
-  window_length: text.optional().describe("Length of the reboot window, such as 8h"),
+  window_start: text
+    .overwrite(normalStart)
+    .optional()
+    .describe("Start of the reboot window, such as Sat 22:00 or 04:00"),
+  window_length: text
+    .overwrite(normalLength)
+    .optional()
+    .describe("Length of the reboot window, such as 8h"),
   timezone: text.optional().describe("Time zone of the window, such as Europe/Berlin"),
   healthy: healthySchema
     .optional()

@@ -30,6 +30,7 @@ export type Path = readonly PropertyKey[];
 /** A YAML text as plain values, with the position of each value in the text. */
 export class SourceDocument {
   readonly problems: Diagnostic[] = [];
+  readonly warnings: Diagnostic[] = [];
   readonly #document: Document.Parsed | null;
   readonly #lines = new LineCounter();
   /** The node of each alias. The library would search the whole document for each of them. */
@@ -82,6 +83,16 @@ export class SourceDocument {
       expected,
       advice,
     });
+  }
+
+  /** Warns of the value at `path`, once however many hosts share it. */
+  warn(path: Path, code: DiagnosticCode, found: string, expected: string, advice: string): void {
+    const position = this.position(path);
+    const isKnown = this.warnings.some(
+      (each) => each.found === found && each.position.line === position.line,
+    );
+    if (!isKnown)
+      this.warnings.push({ code, severity: "warning", position, found, expected, advice });
   }
 
   /** Whether the limit of reported problems is reached, so that the search can stop. */

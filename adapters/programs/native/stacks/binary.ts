@@ -1,10 +1,12 @@
 import { basename } from "node:path";
+import { debugFileOf } from "./debug-file.js";
+import { Dwarf } from "./dwarf.js";
 import { EhFrame, FRAME_POINTER, type Rule } from "./eh-frame.js";
 import { Elf } from "./elf.js";
 import type { Frame } from "./frame.js";
 import { GoTable } from "./go.js";
 import { tried, triedOnce } from "./lookup.js";
-import { functionName, isStandardFunction } from "./names.js";
+import { functionName, isFunctionOfPackage, isStandardFunction } from "./names.js";
 import type { Reader } from "./reader.js";
 
 const STANDARD_LIBRARY =
@@ -20,6 +22,8 @@ export class Binary {
   readonly #isInstalledLibrary: boolean;
   readonly #ehFrame = triedOnce(() => new EhFrame(this.elf));
   readonly #go = triedOnce(() => GoTable.of(this.elf));
+  readonly #debugFile = triedOnce(() => debugFileOf(this.elf, this.path));
+  readonly #dwarf = triedOnce(() => new Dwarf(this.#debugFile() ?? this.elf));
   readonly #rules = triedOnce((address: number) => this.#ehFrame()?.ruleAt(address));
   readonly #frames = triedOnce((address: number) => this.#describe(address));
 
@@ -45,7 +49,10 @@ export class Binary {
 
   #describe(address: number): Frame[] {
     if (STANDARD_LIBRARY.test(this.name)) return [];
-    const frames = tried(() => this.#go()?.framesAt(address)) ?? this.#functionAt(address);
+    const frames =
+      tried(() => this.#go()?.framesAt(address)) ??
+      tried(() => this.#dwarf()?.framesAt(address)) ??
+      this.#functionAt(address);
     if (frames === null)
       return [
         { text: `${this.name}+0x${address.toString(16)}`, precision: "address", isOwn: false },
@@ -55,7 +62,7 @@ export class Binary {
   }
 
   #functionAt(address: number): Frame[] | null {
-    const symbol = this.elf.functionAt(address);
+    const symbol = this.#debugFile()?.functionAt(address) ?? this.elf.functionAt(address);
     if (!symbol) return null;
     const text = functionName(symbol);
     // The plain `main` of a Rust program is the compiler's.
@@ -63,6 +70,6 @@ export class Binary {
       symbol === "main" && !this.elf.section(".comment").find(Buffer.from("rustc")).next().done;
     return isGenerated || isStandardFunction(text)
       ? []
-      : [{ text, precision: "function", isOwn: true }];
+      : [{ text, precision: "function", isOwn: !isFunctionOfPackage(text) }];
   }
 }

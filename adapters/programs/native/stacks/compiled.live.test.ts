@@ -31,6 +31,9 @@ const FILES = {
     fn main() { Log(File::create("data").unwrap()).append(); }`,
 };
 const CC = "cc -o app main.c src/log.c";
+const C_LINES = "src/log.c:2 < src/log.c:6 < main.c:2";
+const SPLIT =
+  "objcopy --only-keep-debug app app.debug; objcopy -S --add-gnu-debuglink=app.debug app";
 const LIBRARY = "mkdir -p lib; cc -shared -fPIC -s -o lib/liblog.so.1 src/log.c";
 
 function siteAfter(command: string, line = "./app") {
@@ -50,6 +53,14 @@ describe.skipIf(whyNot("cc"))("C", () => {
     [`${CC} -static`, "flush < append < main"],
     [`${CC} -fno-asynchronous-unwind-tables`, "flush < append < main"],
     [`${CC} -s -rdynamic`, "append < main"],
+    [`${CC} -g`, C_LINES],
+    [`${CC} -O2 -gdwarf-4`, C_LINES],
+    [`${CC} -O2 -gdwarf-5 -gz`, C_LINES],
+    [`${CC} -O2 -g -flto -static`, C_LINES],
+    ['cc -g -o app "$PWD/main.c" "$PWD/src/log.c"', C_LINES],
+    ["cd src; cc -g -o ../app log.c $OLDPWD/main.c", "log.c:2 < log.c:6 < main.c:2"],
+    [`${CC} -g; ${SPLIT}`, C_LINES],
+    [`${CC} -g -rdynamic; ${SPLIT}; ${CC} -g -O1 -o app.debug`, "append < main"],
   ])("%s gives %s", expectStack);
 
   test("the place is the caller of an installed library", async () => {
@@ -90,12 +101,18 @@ describe.skipIf(whyNot("cc"))("C", () => {
 });
 
 describe.skipIf(whyNot("c++"))("C++", () => {
-  test.each([["c++ -o app app.cc", "store::Log::append < main"]])("%s gives %s", expectStack);
+  test.each([
+    ["c++ -o app app.cc", "store::Log::append < main"],
+    ["c++ -g -O2 -o app app.cc", "app.cc:4 < app.cc:6"],
+  ])("%s gives %s", expectStack);
 });
 
 describe.skipIf(whyNot("rustc"))("Rust", () => {
   test.each([
     ["rustc app.rs", "app::Log::append < app::main"],
     ["rustc app.rs -C symbol-mangling-version=v0", "app::Log::append < app::main"],
+    ["rustc app.rs -g", "app.rs:3 < app.rs:4"],
+    ["rustc app.rs -g -O", "app.rs:3 < app.rs:4"],
+    ["rustc app.rs -g -O -C dwarf-version=5", "app.rs:3 < app.rs:4"],
   ])("%s gives %s", expectStack);
 });

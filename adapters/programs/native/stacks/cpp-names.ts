@@ -11,8 +11,7 @@ const OPERATORS: Readonly<Record<string, string>> = {
   pL: "+=",
 };
 /** Substitutions, parameters, sizes of arrays, simple literals and others, whose digits are no lengths and whose letters open nothing. */
-const ATOM =
-  /S[a-z]|S[\dA-Z]*_|(?:T|A|Ut|Dv|fp)\d*_|L(?:[a-z]|S[\dA-Z]*_)n?\d+E|C\d|D[^tT]|L(?=\d+[a-z_])/y;
+const ATOM = /S[a-z]|S[\dA-Z]*_|(?:T|A|Ut|Dv|fp)\d*_|L(?:[a-z]|S[\dA-Z]*_)n?\d+E|C\d|D[^tT]/y;
 
 const identifier = (symbol: Mangled): string => symbol.take(Number(symbol.accept(/\d+/y)));
 
@@ -21,7 +20,7 @@ function skipList(symbol: Mangled): void {
   while (!symbol.accept(/E/y)) {
     if (symbol.accept(ATOM) || identifier(symbol) || skipsLambda(symbol)) continue;
     if (symbol.accept(/L(?=N|\d)/y)) {
-      // A value of an enumeration.
+      // A value of an enumeration, or a static name.
       if (!identifier(symbol) && symbol.accept(/N/y)) skipList(symbol);
       symbol.accept(/n?\d+E/y);
     } else if (symbol.accept(/L_Z|D[tT]|[INXJFZL]/y)) skipList(symbol);

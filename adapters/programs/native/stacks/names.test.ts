@@ -6,6 +6,7 @@ test.each([
   ["_ZL4savePKc.cold", "save"],
   ["_ZN12_GLOBAL__N_13LogD2Ev", "Log::~Log"],
   ["_ZNK2db3LogISt6vectorIiSaIiEELi12EE4nameB5cxx11Ev", "db::Log::name"],
+  ["_ZN3LogIL4mode18EE4syncEv", "Log::sync"],
   ["_ZThn8_N2db3LoglsEi", "db::Log::operator<<"],
   ["_ZZN2db4syncEvENKUlvE_clEv", "db::sync"],
   ["_ZN3app4main28_$u7b$$u7b$closure$u7d$$u7d$17h0123456789abcdefE", "app::main"],

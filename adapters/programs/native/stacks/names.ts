@@ -26,5 +26,9 @@ function demangled(symbol: string): string {
 export const functionName = (symbol: string): string =>
   tried(() => demangled(symbol)) || symbol.replace(/(?<=.)[.@].*/, "");
 
+/** A symbol does not say whose it is, so only the packages are known that often stand between a program and its calls. */
+export const isFunctionOfPackage = (name: string): boolean =>
+  /^(?:tokio\w*|mio|futures\w*|serde\w*|rustix|nix|boost|asio|absl|fmt)::/.test(name);
+
 export const isStandardFunction = (name: string): boolean =>
   STANDARD.some((pattern) => pattern.test(name)) || SYSTEM_CALLS.has(stemOf(name));

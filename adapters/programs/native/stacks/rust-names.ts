@@ -22,7 +22,7 @@ export function legacyRustName(parts: readonly string[]): string {
       .replaceAll("..", "::")
       .split("$u20$as$u20$")
       .map((each) => each.replace(/^_?(?:\$\w+\$|(?:mut|dyn|const)(?=\$))+|\$.*/g, ""));
-    return ownerOf(type, trait);
+    return part.startsWith("_$LT$") ? ownerOf(type, trait) : type;
   });
   return plain.join("::");
 }

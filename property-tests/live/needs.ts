@@ -14,6 +14,7 @@ type Needs =
   | "cc"
   | "c++"
   | "rustc"
+  | "python3"
   | "databases";
 
 /**
@@ -33,7 +34,7 @@ function missing(needs: Needs): string | null {
   if (needs === "kubernetes") return whyNoKubernetes();
   if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
   if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
-  if (needs === "cc" || needs === "c++" || needs === "rustc") return whyNoNative(needs);
+  if (["cc", "c++", "rustc", "python3"].includes(needs)) return whyNoNative(needs);
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (needs === "tmux") return hasProgram(needs) ? null : "tmux is not installed";
   if (needs === "postgres") return whyNoQueue();

@@ -85,6 +85,12 @@ export class Elf {
     return symbol === undefined ? null : tried(() => this.#nameAt(symbol.nameAt));
   }
 
+  addressOfVariable(name: string): number | undefined {
+    for (const { from, nameAt } of this.#symbols(STT.OBJECT))
+      if (this.#nameAt(nameAt) === name) return from;
+    return undefined;
+  }
+
   #nameAt(offset: number): string {
     return this.section(this.has(".symtab") ? ".strtab" : ".dynstr")
       .at(offset)

@@ -2,6 +2,7 @@ import { NO_SITE, outside, type Site } from "../../runtime/index.js";
 import type { Thread } from "../kernel/index.js";
 import type { Frame } from "./frame.js";
 import { tried } from "./lookup.js";
+import { isOfPython, pythonFrames } from "./python.js";
 import { type Caller, callersOf } from "./unwind.js";
 
 /** Their functions say nothing about the program in Java. */
@@ -26,7 +27,10 @@ function framesOf(thread: Thread): Frame[] {
   const callers: Caller[] = [];
   for (const caller of callersOf(thread)) {
     if (JVM.test(caller.binary.name)) return [];
-    callers.push(caller);
+    if (isOfPython(caller.binary)) {
+      const frames = tried(() => pythonFrames(thread, caller));
+      if (frames !== null) return [...nativeFrames(callers), ...frames];
+    } else callers.push(caller);
   }
   return nativeFrames(callers);
 }

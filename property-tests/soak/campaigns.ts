@@ -74,6 +74,8 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   },
   systemd: { command: oracle("systemd --sets 39 --files 200 --calendars 5000"), whyNot: whyNoLab },
   zoo: { command: "npm run --silent zoo -- --repeat 1" },
+  fleet: { command: live("live/fleet-"), whyNot: needs("go", "etcd") },
+  drive: { command: live("live/drive live/partial-partition"), whyNot: whyNoLab },
   lab: {
     command: `ORRERY_ROLLOUT_ALL=1 ${live("live/rollout live/status-etcd")}`,
     whyNot: whyNoLab,

@@ -66,6 +66,7 @@ const noteSchema: z.ZodType<Note> = z.object({
   failure: failureSchema.nullable(),
   earlier: z.array(failureSchema.extend({ version: z.string() })).exactOptional(),
   cordoned: z.string().exactOptional(),
+  residents: z.array(z.string()).exactOptional(),
   isOut: z.literal(true).exactOptional(),
   spoiled: z.array(z.string()).exactOptional(),
   staysOn: z.string().exactOptional(),

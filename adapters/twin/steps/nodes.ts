@@ -1,5 +1,4 @@
-import * as z from "zod";
-import { ownerKind, selectorOf, selects } from "../../../core/models/kubernetes/index.js";
+import { selectorOf, selects } from "../../../core/models/kubernetes/index.js";
 import type {
   DrainPolicy,
   NodeChanged,
@@ -15,63 +14,19 @@ import { isOfServer } from "../../inventory/index.js";
 import { complaintIn, evictionCause } from "./complaints.js";
 import { forecastDrain, forecastReboot } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
+import {
+  budgetSchema,
+  daemonSetOf,
+  hasReadyCondition,
+  isStatic,
+  listPodsOn,
+  nameOf,
+  nodeSchema,
+  type Pod,
+} from "./node-objects.js";
+import { residentsAmong } from "./residents.js";
 
-const labels = z.record(z.string(), z.string()).default({});
-
-const nodeSchema = z.object({
-  metadata: z.object({ name: z.string() }),
-  spec: z.object({ unschedulable: z.boolean().default(false) }).prefault({}),
-  status: z
-    .object({
-      conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
-      nodeInfo: z
-        .object({ machineID: z.string().default(""), bootID: z.string().default("") })
-        .prefault({}),
-    })
-    .prefault({}),
-});
-
-const podSchema = z.object({
-  metadata: z.object({
-    name: z.string(),
-    namespace: z.string(),
-    uid: z.string(),
-    labels,
-    annotations: labels,
-    deletionTimestamp: z.string().optional(),
-    ownerReferences: z
-      .array(
-        z.object({
-          apiVersion: z.string().default(""),
-          kind: z.string(),
-          controller: z.boolean().optional(),
-        }),
-      )
-      .default([]),
-  }),
-  spec: z.object({ volumes: z.array(z.object({ emptyDir: z.object({}).optional() })).default([]) }),
-  status: z.object({ phase: z.string().optional() }).prefault({}),
-});
-
-const requirement = z.object({
-  key: z.string(),
-  operator: z.enum(["In", "NotIn", "Exists", "DoesNotExist"]),
-  values: z.array(z.string()).default([]),
-});
-
-const budgetSchema = z.object({
-  metadata: z.object({ name: z.string(), namespace: z.string() }),
-  spec: z.object({
-    selector: z
-      .object({ matchLabels: labels, matchExpressions: z.array(requirement).default([]) })
-      .optional(),
-  }),
-  status: z
-    .object({ currentHealthy: z.int().default(0), desiredHealthy: z.int().default(0) })
-    .prefault({}),
-});
-
-type Pod = z.output<typeof podSchema>;
+type LookRequest = Extract<NodeRequest, { kind: "look" }>;
 
 /** Each eviction is a process. */
 const EVICTIONS_AT_ONCE = 4;
@@ -82,7 +37,7 @@ export async function listNodes(kubectl: Kubectl, name?: string): Promise<NodeSt
   const nodes = await listed(kubectl, nodeSchema, "nodes", ...only);
   return nodes.map(({ metadata, spec, status: { conditions, nodeInfo } }) => ({
     name: metadata.name,
-    isReady: conditions.some(({ type, status }) => type === "Ready" && status === "True"),
+    isReady: hasReadyCondition({ conditions }),
     isCordoned: spec.unschedulable,
     machineId: nodeInfo.machineID,
     bootId: nodeInfo.bootID,
@@ -113,7 +68,7 @@ export class DrivenNodes {
   /** Carries out an effect, and returns its reply. An API that doesn't answer is no error. */
   async perform({ host, machineId, bootId, request }: NodeEffect): Promise<NodeReply> {
     if (request.kind === "look") {
-      const sight = await this.#look({ name: host, machineId, bootId }, request.withPods)
+      const sight = await this.#look({ name: host, machineId, bootId }, request)
         .then((seen) => this.#withOutlook(seen, request))
         .catch((error: unknown) => ({ node: null, pods: [], error: failureOf(error).message }));
       return { kind: "node-looked", host, sight };
@@ -135,26 +90,28 @@ export class DrivenNodes {
     );
   }
 
-  async #look(host: HostIdentity, withPods: boolean): Promise<NodeLook> {
+  async #look(host: HostIdentity, request: LookRequest): Promise<NodeLook> {
     const known = this.#names.get(host.name);
     const { node, error } = nodeOf(host, await listNodes(this.#kubectl, known));
     if (node === null) {
       // The host may have joined again under another name.
-      return this.#names.delete(host.name) ? this.#look(host, withPods) : { node, error, pods: [] };
+      return this.#names.delete(host.name) ? this.#look(host, request) : { node, error, pods: [] };
     }
     this.#names.set(host.name, node.name);
-    if (!withPods) return { node, error, pods: [] };
-    const onNode = ["--all-namespaces", `--field-selector=spec.nodeName=${node.name}`];
-    const all = await listed(this.#kubectl, podSchema, "pods", ...onNode);
+    if (!request.withPods) return { node, error, pods: [] };
+    const all = await listPodsOn(this.#kubectl, node.name);
     const pods = all.filter(({ metadata }) => metadata.uid !== this.#keptPod);
     this.#pods.set(host.name, pods);
-    return { node, error, pods: pods.flatMap((pod) => leaving(pod, this.#policy) ?? []) };
+    const residents = await residentsAmong(this.#kubectl, node.name, all, request.expected ?? []);
+    return {
+      node,
+      error,
+      pods: pods.flatMap((pod) => leaving(pod, this.#policy) ?? []),
+      ...(residents.length > 0 && { residents }),
+    };
   }
 
-  async #withOutlook(
-    sight: NodeLook,
-    { forecast }: Extract<NodeRequest, { kind: "look" }>,
-  ): Promise<NodeLook> {
+  async #withOutlook(sight: NodeLook, { forecast }: LookRequest): Promise<NodeLook> {
     if (forecast === undefined || sight.node === null) return sight;
     const reasons = obstaclesIn(sight);
     if (reasons.length > 0 && !forecast.isDrained) {
@@ -218,9 +175,6 @@ function isRefusal({ reason, stderr }: KubectlFailure): boolean {
 const isAmong = (uid: string, pods: readonly NodePod[]): boolean =>
   pods.some((pod) => pod.uid === uid);
 
-const nameOf = ({ metadata }: { metadata: { namespace: string; name: string } }): string =>
-  `${metadata.namespace}/${metadata.name}`;
-
 function failureOf(error: unknown): KubectlFailure {
   if (error instanceof KubectlFailure) return error;
   throw error;
@@ -257,11 +211,10 @@ function evict(kubectl: Kubectl, { metadata: { name, namespace, uid } }: Pod): P
 
 /** The filters of `kubectl drain --ignore-daemonsets`. Null for a pod that stays on its node. */
 function leaving(pod: Pod, { force, deleteEmptyDirData }: DrainPolicy): NodePod | null {
-  const { annotations, deletionTimestamp, ownerReferences, uid } = pod.metadata;
+  const { deletionTimestamp, ownerReferences, uid } = pod.metadata;
   const owner = ownerReferences.find(({ controller }) => controller === true);
   const isLive = pod.status.phase !== "Succeeded" && pod.status.phase !== "Failed";
-  if ("kubernetes.io/config.mirror" in annotations) return null;
-  if (isLive && owner && ownerKind(owner.kind, owner.apiVersion) === "DaemonSet") return null;
+  if (isStatic(pod) || (isLive && daemonSetOf(pod) !== null)) return null;
   const name = nameOf(pod);
   let obstacle = "";
   if (isLive && owner === undefined && !force) {

@@ -44,7 +44,7 @@ export function keepDraining(port: ServicePort, cluster: ServedCluster): Backgro
 
 async function round(
   port: ServicePort,
-  { perform, timeout }: ServedCluster,
+  { perform, timeout, readyTimeout }: ServedCluster,
   host: string,
   closed: AbortSignal,
 ): Promise<void> {
@@ -55,7 +55,7 @@ async function round(
     const reply = await perform(effectOn(drain.node, drain.machineId, request));
     if (closed.aborted) return;
     // The answer comes only once the drain is stored, and only to the process that serves.
-    request = (await port.ask({ kind: "node", host, reply, timeout })).next;
+    request = (await port.ask({ kind: "node", host, reply, timeout, readyTimeout })).next;
     const { error } = reply.kind === "node-looked" ? reply.sight : reply;
     if (error !== "")
       throw new Error(

@@ -3,6 +3,7 @@ import { HOUR, MINUTE, SECOND } from "../../kernel/index.js";
 import type { DrainPolicy, DriverPolicy } from "./config.js";
 import { type Defect, FakeHosts, rebooted } from "./testing/hosts.js";
 import { planeOf } from "./testing/nodes.js";
+import { agentsOn } from "./testing/residents.js";
 
 const DRAIN: DrainPolicy = {
   timeout: null,
@@ -173,4 +174,33 @@ test("a window that opens during the look for an uncordon does not make the node
   start(world, {}, { window });
   world.runUntil(() => world.now > 4 * MINUTE);
   expect([world.nodes.undrained, slowLooks]).toEqual([[], 1]);
+});
+
+test.each([
+  [["logs"], null, "h2 h3 h1"],
+  [["logs", "network"], "unhealthy", "h2 h2"],
+])(
+  "only a pod that was ready before the reboot fails a host, also for the next driver (%j)",
+  (broken, cause, reboots) => {
+    const world = new FakeHosts(3);
+    world.nodes.residents.set("h2", agentsOn("h2", ["logs"]));
+    const first = start(world);
+    world.runUntil(() => rebooted(world) === "h2");
+    Object.assign(first, { lifetime: first.stimuli });
+    world.nodes.residents.set("h2", agentsOn("h2", broken));
+    const end = start(world).finish();
+    expect([end.cause, rebooted(world), world.nodes.cordoned]).toEqual([cause, reboots, []]);
+    expect(end.detail.includes("the pod network-h2 was ready before")).toBe(cause !== null);
+  },
+);
+
+test("pods that are still ready from the last boot confirm no host", () => {
+  const world = new FakeHosts(3);
+  world.nodes.residents.set("h2", agentsOn("h2"));
+  const driver = start(world, {}, { poll: SECOND });
+  world.runUntil(() => world.nodes.boots.has("h2"));
+  const staleUntil = world.now + 2 * SECOND;
+  world.runUntil(() => world.now >= staleUntil);
+  world.nodes.residents.set("h2", agentsOn("h2", ["network"]));
+  expect(driver.finish().cause).toBe("unhealthy");
 });

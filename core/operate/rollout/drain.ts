@@ -3,22 +3,36 @@ import { change, type Subject } from "./change.js";
 import { nextInDrain } from "./drain-order.js";
 import type { NodeChanged, Note } from "./events.js";
 import { mayCordon } from "./forecast.js";
-import { ASK_AGAIN, answerOf, ask, held, isTimedOut, lookOf, tell } from "./node.js";
+import {
+  ASK_AGAIN,
+  answerOf,
+  ask,
+  expectedResidents,
+  held,
+  isTimedOut,
+  lookOf,
+  tell,
+} from "./node.js";
+import { lostResidents, lostResidentsText, readyResidents } from "./residents.js";
 import { type Context, wait, windDown } from "./state.js";
 import type { Symptom, Tracked } from "./tracked.js";
 
 /** What is wrong with the host's node; null if nothing. */
 export function nodeSymptom(subject: Subject): Symptom | null | "awaited" {
   const { host, status } = subject;
+  const expected = expectedResidents(host);
+  const withPods = expected !== undefined;
   // A checkup must end. An update waits for the API, because its silence is no fault of the release.
-  const sight = host.checkup.isRunning ? lookOf(subject, false) : answerOf(subject);
+  const sight = host.checkup.isRunning ? lookOf(subject, withPods) : answerOf(subject, withPods);
   if (sight === null) return "awaited";
   const { node, error } = sight;
   if (error !== "") return { detail: error, isOwn: false };
   const own = (detail: string): Symptom => ({ detail, isOwn: true });
-  if (node !== null)
-    return isNodeReady(node, status) ? null : own(`its node ${node.name} is not ready`);
-  return host.note?.cordoned === undefined ? null : own(`its node ${host.note.cordoned} is gone`);
+  if (node === null)
+    return host.note?.cordoned === undefined ? null : own(`its node ${host.note.cordoned} is gone`);
+  if (!isNodeReady(node, status)) return own(`its node ${node.name} is not ready`);
+  const lost = lostResidents(expected, sight.residents);
+  return lost.length === 0 ? null : own(lostResidentsText(lost, "the reboot"));
 }
 
 /** Takes the next step of the drain before a reboot. Returns true if the host may reboot. */
@@ -39,6 +53,7 @@ export function isDrained(subject: Subject, note: Note): boolean {
   }
   const { drain } = own;
   if (drain.isOver) return true;
+  if (sight.residents !== undefined) drain.residents = readyResidents(sight.residents);
   const next = nextInDrain(sight, drain.pods);
   if (next.kind === "drained") {
     tell(subject, host, node.name, "drained");

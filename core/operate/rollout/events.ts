@@ -2,6 +2,7 @@ import type { Micros, TimerEffect, TimerFired } from "../../kernel/index.js";
 import type { Outlook } from "../../models/kubernetes/index.js";
 import type { HostReading, NodeReading } from "../status/index.js";
 import type { Gate, Hook, HookTime } from "./config.js";
+import type { Resident } from "./residents.js";
 
 /**
  * Says which driver may change a host. A driver that is alive raises `beat`. Another one takes over if it has seen no
@@ -72,6 +73,8 @@ export interface Note {
   readonly earlier?: readonly (HostUpdateFailure & { readonly version: string })[];
   /** The node that the rollout has cordoned, or is about to. Absent if it was cordoned before. */
   readonly cordoned?: string;
+  /** The residents of its node that were ready before the reboot. Absent if there were none, and once it is confirmed. */
+  readonly residents?: readonly string[];
   /** Present if the policy's `before` commands may have run, and its `after` commands have not. */
   readonly isOut?: true;
   /** Hashes of the gates that failed between `before` and the reboot. It counts only with `isOut`. */
@@ -176,6 +179,8 @@ export interface NodePod {
 /** One look at the node of a host. */
 export interface NodeLook extends NodeReading {
   readonly pods: readonly NodePod[];
+  /** Present in a look with pods, if the node has any. Logs up to 0.4.0 lack them. */
+  readonly residents?: readonly Resident[];
   /** Present if a forecast was asked for, and the host has a node. */
   readonly outlook?: Outlook;
 }
@@ -185,6 +190,8 @@ export type NodeRequest =
   | {
       readonly kind: "look";
       readonly withPods: boolean;
+      /** Residents that the reply also lists if their pods are missing. */
+      readonly expected?: readonly string[];
       /** Also forecasts its drain, while these other nodes are away. With `isDrained`, only its reboot. */
       readonly forecast?: { readonly away: readonly string[]; readonly isDrained?: true };
     }

@@ -21,6 +21,10 @@ export function tell({ out }: Context, host: Tracked, node: string, step: string
   out.facts.push({ kind: "rollout.node", host: host.name, node, step, pod });
 }
 
+/** Only the trial of a boot waits for them. The way back must not depend on pods that the release has broken. */
+export const expectedResidents = ({ note }: Tracked): readonly string[] | undefined =>
+  note?.phase === "rebooting" ? note.residents : undefined;
+
 /** Returns a fresh look at the host's node, or null while that is awaited. */
 export function lookOf(subject: Subject, withPods: boolean): NodeLook | null {
   const { node } = subject.host;
@@ -28,7 +32,8 @@ export function lookOf(subject: Subject, withPods: boolean): NodeLook | null {
   if (node.sight !== null && (node.withPods || !withPods)) return node.sight;
   node.sight = null;
   node.withPods = withPods;
-  ask(subject, { kind: "look", withPods });
+  const expected = expectedResidents(subject.host);
+  ask(subject, { kind: "look", withPods, ...(expected && { expected }) });
   return null;
 }
 

@@ -47,7 +47,13 @@ export function reboot(subject: Subject, note: Note): void {
     return;
   }
   if (!isTakenOut(subject, note) || isInhibited(subject, note) || !mayGo(subject, note)) return;
-  const rebooting: Note = { ...note, phase, bootId: status.bootId };
+  const residents = note.residents ?? host.node?.drain?.residents;
+  const rebooting: Note = {
+    ...note,
+    phase,
+    bootId: status.bootId,
+    ...(residents && { residents }),
+  };
   const guard = phase === "rebooting" && guardOf(policy, note);
   if (host.node !== undefined) host.node.drain = null;
   host.update.isCleared = false;

@@ -15,6 +15,7 @@ import { earlierFailures } from "./earlier-failures.js";
 import type { HostUpdateFailure, Note, Step } from "./events.js";
 import { symptomOf } from "./health.js";
 import { runBooted, runHooks } from "./hooks.js";
+import { ASK_AGAIN } from "./node.js";
 import { guardOf, reboot } from "./reboot.js";
 import { follows } from "./revision.js";
 import { type Context, isJudged, isPaused, TRANSIENT, wait, windDown } from "./state.js";
@@ -94,7 +95,8 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
   if (runsRelease && old !== null) {
     // It was left on the release after a failure, so a retry only judges it again.
     const again: Note = { ...note, phase: "rebooting", from: old.from, bootId: "" };
-    change(subject, { kind: "note" }, old, { ...again, isMember: old.isMember });
+    const { isMember, residents } = old;
+    change(subject, { kind: "note" }, old, { ...again, isMember, ...(residents && { residents }) });
     return;
   }
   // To a boot loader, "good" only means bootable. Only the gates show that the running slot works, and only for now.
@@ -264,7 +266,10 @@ function stage(subject: Subject, note: Note): void {
 /** Confirms a host that has booted the release, or gives it up. */
 function judge(subject: Subject, note: Note): void {
   const { state, host, status } = subject;
-  const { healthyFor, healthyWithin } = state.config.policy;
+  const { policy } = state.config;
+  const { healthyWithin } = policy;
+  // A kubelet reports its new boot before its pods, so one look may show those of the last boot.
+  const healthyFor = Math.max(policy.healthyFor, note.residents === undefined ? 0 : ASK_AGAIN);
   if (note.version === "" ? status.needsReboot : status.version !== note.version) {
     const found =
       note.version === "" ? "still needs a reboot" : `runs ${status.version}, not ${note.version}`;
@@ -300,7 +305,8 @@ function judge(subject: Subject, note: Note): void {
       slot === "" ? keepBootable(state.config, status) : { kind: "mark-good", slot };
     const free = uncordoned(subject, note);
     if (free === null) return;
-    const confirmed: Note = { ...free, phase: "confirmed", bootId: status.bootId };
+    const { residents: _, ...rest } = free;
+    const confirmed: Note = { ...rest, phase: "confirmed", bootId: status.bootId };
     // A retry judges the boot in which the release has failed, so that boot's age proves nothing.
     const isRepaired = note.bootId === "" && follows(state.config, "stores-verdicts");
     const verdict = {

@@ -177,6 +177,8 @@ interface TrackedNode {
     pods: string[] | null;
     obstacle: string;
     isOver: boolean;
+    /** Those that were ready at its last look. Absent if the node has none. */
+    residents?: readonly string[];
   } | null;
   /** Why its drain has timed out, if the host is to be left out. */
   gaveUp: string | null;

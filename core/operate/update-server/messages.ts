@@ -42,7 +42,7 @@ export interface NodeEvidence {
 
 /** A drain has begun or is `over`, or has another phase or detail. */
 export interface DrainFact
-  extends Omit<Drain, "phase" | "since" | "clearedAt" | "askedAt" | "pods"> {
+  extends Omit<Drain, "phase" | "since" | "clearedAt" | "askedAt" | "pods" | "seemsBack"> {
   readonly kind: "server.drain";
   readonly phase: Drain["phase"] | "over";
 }
@@ -92,6 +92,8 @@ export interface Exchanges {
       readonly host: string;
       readonly reply: NodeReply;
       readonly timeout: Micros;
+      /** How long a node stays cordoned for its residents. Logs up to 0.4.0 lack it. */
+      readonly readyTimeout?: Micros;
     };
     readonly answer: { readonly next: NodeRequest | null };
   };

@@ -122,6 +122,8 @@ function holderTrouble({ drains, cluster }: ServerState, host: string): string {
   if (drain && cluster && !cluster.nodes.has(drain.node)) return "has left the cluster";
   if (drain === undefined || drain.phase === "granted")
     return "has not reported back from its reboot";
+  if (drain.phase === "returning" && drain.detail !== "")
+    return `is not back in service (${drain.detail})`;
   return cluster?.nodes.get(drain.node)?.isReady ? "is still cordoned" : "is not ready";
 }
 

@@ -308,8 +308,12 @@ export interface Drain {
   readonly machineId: string;
   /** The boot before the reboot. */
   readonly bootId: string;
-  /** False if the node was cordoned before. Then it stays so. */
+  /** False if the node was cordoned before, or was uncordoned while its residents are awaited. Then a cordon stays. */
   readonly ownsCordon: boolean;
+  /** The residents that were ready before the cordon. Absent if there were none. */
+  readonly residents?: readonly string[];
+  /** The last look after the reboot has shown all of them ready. */
+  seemsBack?: true;
   readonly phase:
     | "cordoning"
     | "draining"

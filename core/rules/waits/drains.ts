@@ -3,7 +3,13 @@ const PHASES = new Map<string, (node: string, detail: string) => string>([
   ["draining", (node, why) => `the drain of ${node} ${why ? `waited: ${why}` : "was under way"}`],
   ["drained", (node) => `the node ${node} was drained`],
   ["granted", (node) => `the node ${node} was allowed to reboot`],
-  ["returning", (node) => `the service began to wait until the node ${node} is ready`],
+  [
+    "returning",
+    (node, why) =>
+      why
+        ? `the service waited for the node ${node}, because ${why}`
+        : `the service began to wait until the node ${node} is ready`,
+  ],
   ["cancelled", (node, why) => `the drain of ${node} was cancelled, because ${why}`],
   ["freed", (node) => `the slot of the node ${node} was freed by hand`],
   ["over", (node, how) => `the node ${node} was ${how ? `released; ${how}` : "back in service"}`],

@@ -10,6 +10,8 @@ import {
 import type { DrainPolicy } from "../config.js";
 import type { NodeEffect, RolloutStimulus } from "../events.js";
 import { answerFromModel, unansweredNode } from "../node-model.js";
+import type { Resident } from "../residents.js";
+import { withResidents } from "./residents.js";
 
 /** A cluster whose nodes have the names of the hosts, each with a ready pod `web/HOST` that has no place elsewhere. */
 export function planeOf(
@@ -65,6 +67,7 @@ export class TestNodes {
   readonly others = new Set<string>();
   /** The boot that each kubelet has last reported. */
   readonly boots = new Map<string, string>();
+  readonly residents = new Map<string, readonly Resident[]>();
   /** Every change, as `h1 cordon`. */
   readonly writes: string[] = [];
   /** Hosts that rebooted while their node had a pod, or could get one. */
@@ -98,6 +101,7 @@ export class TestNodes {
     if (request.kind !== "look") this.writes.push(`${host} ${request.kind}`);
     this.plane.advance(now);
     const kubelet = { node: this.#hosts.indexOf(host), bootId: this.boots.get(host) ?? "boot-0" };
-    return answerFromModel(this.plane, kubelet, effect, policy);
+    const reply = answerFromModel(this.plane, kubelet, effect, policy);
+    return withResidents(request, reply, this.residents.get(host));
   }
 }

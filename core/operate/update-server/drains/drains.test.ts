@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MINUTE } from "../../../kernel/index.js";
 import type { NodeRequest } from "../../rollout/index.js";
+import { agentsOn } from "../../rollout/testing/residents.js";
 import { Nodes } from "../testing/fleet/nodes.js";
 import { FCOS, fleetLock, graph } from "../testing/questions.js";
 import { Service } from "../testing/service.js";
@@ -31,7 +32,13 @@ class Draining extends Service {
       for (const [host, drain] of this.state.drains ?? []) {
         for (let next: NodeRequest | null = dueLook(drain); next !== null; ) {
           const reply = this.nodes.perform(drain.node, next);
-          next = this.ask<"node">({ kind: "node", host, reply, timeout: 10 * MINUTE }).next;
+          next = this.ask<"node">({
+            kind: "node",
+            host,
+            reply,
+            timeout: 10 * MINUTE,
+            readyTimeout: 10 * MINUTE,
+          }).next;
         }
       }
       this.wait(MINUTE);
@@ -67,6 +74,44 @@ test.each([
     expect([service.work(1), service.work(5)]).toEqual([soon, later]);
   },
 );
+
+/** The node a after its reboot. Its pod of `logs` was broken before. */
+function rebootedWith(...broken: string[]): Draining {
+  const service = new Draining();
+  service.nodes.residents.set("a", agentsOn("a", ["logs"]));
+  service.lock("a");
+  service.work(2);
+  expect(service.lock("a")).toBe("");
+  service.nodes.report("a", true, "second");
+  service.nodes.residents.set("a", agentsOn("a", ["logs", ...broken]));
+  service.reply(fleetLock("steady-state", "a"));
+  return service;
+}
+
+test("a node is back when two looks in a row show the pods that were ready before", () => {
+  const service = rebootedWith();
+  const seen = [[], ["network"], [], []].map((broken) => {
+    service.nodes.residents.set("a", agentsOn("a", ["logs", ...broken]));
+    return service.work(1);
+  });
+  expect(seen).toEqual([AWAY, AWAY, AWAY, BACK]);
+});
+
+test("a node with a broken pod is uncordoned once, keeps its slot, and raises an alarm", () => {
+  const service = rebootedWith("network");
+  expect([service.work(10), service.work(1)]).toEqual([AWAY, [[], ["a"]]]);
+  service.nodes.plane.setCordoned(0, true);
+  expect(service.work(10)).toEqual(AWAY);
+  service.ask({ kind: "reboots", timeout: 10 * MINUTE });
+  expect(service.state.activity.at(-1)?.text).toContain("the pod network-a was ready before");
+});
+
+test("freeing the slot ends the wait for a pod", () => {
+  const service = rebootedWith("network");
+  service.work(2);
+  service.change({ kind: "free-slot", name: "default", host: "a" });
+  expect([service.work(1), service.state.drains]).toEqual([BACK, undefined]);
+});
 
 test("a closed window lets no drain begin, but lets one finish", () => {
   const [idle, begun] = [new Draining(), drained()];

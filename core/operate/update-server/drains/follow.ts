@@ -1,9 +1,12 @@
 import { MINUTE, type Micros } from "../../../kernel/index.js";
 import {
+  lostResidents,
+  lostResidentsText,
   type NodeLook,
   type NodeRequest,
   nextInDrain,
   obstaclesText,
+  type Resident,
 } from "../../rollout/index.js";
 import type { NodeStatus } from "../../status/index.js";
 import type { LookRequest, Question } from "../messages.js";
@@ -24,8 +27,10 @@ const ABANDONED_AFTER: Micros = 20 * MINUTE;
 export const STALE_READINESS: Micros = 5 * MINUTE;
 
 /** The look with which the next round of a drain begins; null while it only waits for its host. */
-export function dueLook({ phase }: Drain): LookRequest | null {
+export function dueLook({ phase, residents }: Drain): LookRequest | null {
   if (phase === "granted") return null;
+  if (phase === "returning" && residents !== undefined)
+    return { kind: "look", withPods: true, expected: residents };
   return { kind: "look", withPods: phase === "cordoning" || phase === "draining" };
 }
 
@@ -36,7 +41,7 @@ export function dueLook({ phase }: Drain): LookRequest | null {
  */
 export function followDrain(
   step: Step,
-  { host, reply, timeout }: Question<"node">,
+  { host, reply, timeout, readyTimeout = Infinity }: Question<"node">,
   stop: string | null,
 ): NodeRequest | null {
   const drain = step.state.drains?.get(host);
@@ -52,6 +57,14 @@ export function followDrain(
     enter(step, drain, "over", "it has left the cluster");
     return null;
   }
+  if (drain.phase === "returning")
+    return awaitReturn(
+      step,
+      drain,
+      sight.node,
+      lostResidents(drain.residents, sight.residents),
+      readyTimeout,
+    );
   if (!isBeforeGrant(drain)) return giveBack(step, drain, sight.node);
   const why = stop ?? reasonToCancel(step, drain, sight.node, timeout);
   if (why === null) return drain.phase === "drained" ? null : empty(step, drain, sight);
@@ -91,10 +104,36 @@ function empty(step: Step, drain: Drain, sight: NodeLook): NodeRequest | null {
   return null;
 }
 
+/** A node is back when it is ready in its new boot, and its residents are too. */
+function awaitReturn(
+  step: Step,
+  drain: Drain,
+  node: NodeStatus,
+  lost: readonly Resident[],
+  readyTimeout: Micros,
+): NodeRequest | null {
+  const waited = step.now - drain.since;
+  const isReady = node.isReady && (node.bootId !== drain.bootId || waited >= STALE_READINESS);
+  if (isReady && lost.length === 0) {
+    if (drain.residents === undefined || drain.seemsBack) return giveBack(step, drain, node);
+    // A kubelet reports its new boot before its pods, so one look may show those of the last boot.
+    drain.seemsBack = true;
+    return null;
+  }
+  delete drain.seemsBack;
+  if (!isReady) {
+    enter(step, drain, "returning");
+    return null;
+  }
+  // Once our cordon is lifted, the next one is that of an operator who repairs the node.
+  const ownsCordon = drain.ownsCordon && node.isCordoned;
+  enter(step, { ...drain, ownsCordon }, "returning", lostResidentsText(lost, "the reboot"));
+  // A resident may wait for an evicted pod that has no other place. The slot stays taken.
+  return ownsCordon && waited >= readyTimeout ? { kind: "uncordon", node: node.name } : null;
+}
+
 function giveBack(step: Step, drain: Drain, node: NodeStatus): NodeRequest | null {
-  const { phase, since, bootId, ownsCordon, clearedAt = -Infinity } = drain;
-  const isFresh = node.bootId !== bootId || step.now - since >= STALE_READINESS;
-  if (phase === "returning" && !(node.isReady && isFresh)) return null;
+  const { ownsCordon, clearedAt = -Infinity } = drain;
   if (ownsCordon && node.isCordoned) return { kind: "uncordon", node: node.name };
   if (step.now - clearedAt > CORDON_ARRIVES)
     enter(step, drain, "over", node.isCordoned ? "it stays cordoned, as it was before" : "");

@@ -32,14 +32,28 @@ export function enter(
     machineId,
     bootId,
     ownsCordon,
+    residents,
   }: Omit<DrainFact, "kind" | "phase" | "detail">,
   phase: DrainFact["phase"],
   detail = "",
 ): void {
   const before = step.state.drains?.get(host);
-  if (step.decided !== undefined || (before?.phase === phase && before.detail === detail)) return;
+  const isSame =
+    before?.phase === phase && before.detail === detail && before.ownsCordon === ownsCordon;
+  if (step.decided !== undefined || isSame) return;
   const kind = "server.drain";
-  const fact: DrainFact = { kind, host, group, node, machineId, bootId, ownsCordon, phase, detail };
+  const fact: DrainFact = {
+    kind,
+    host,
+    group,
+    node,
+    machineId,
+    bootId,
+    ownsCordon,
+    phase,
+    detail,
+    ...(residents && { residents }),
+  };
   applyDrainFact(step, fact);
   step.facts.push(fact);
   if (phase === "over" && before?.phase !== "freed")

@@ -1,6 +1,6 @@
 import { outlookText } from "../../../models/kubernetes/index.js";
 import type { Refusal } from "../../../rules/waits/index.js";
-import { obstaclesIn, obstaclesText } from "../../rollout/index.js";
+import { obstaclesIn, obstaclesText, readyResidents } from "../../rollout/index.js";
 import type { LookRequest, NodeEvidence } from "../messages.js";
 import type { Drain, ServerState } from "../state.js";
 import type { Step } from "../step.js";
@@ -88,6 +88,8 @@ function begin(
     return { rule: "cordon-waits", node, obstacle: obstaclesText(obstacles) };
   if (hold !== null) return hold;
   const doubt = outlook.verdict === "drains" ? "" : outlookText(outlook);
-  enter(step, { ...asker, node, machineId, bootId, ownsCordon: !isCordoned }, "cordoning", doubt);
+  const drain = { ...asker, node, machineId, bootId, ownsCordon: !isCordoned };
+  const residents = readyResidents(sight.residents);
+  enter(step, residents.length > 0 ? { ...drain, residents } : drain, "cordoning", doubt);
   return { rule: "draining", node };
 }

@@ -12,8 +12,10 @@ import {
   type DrainPolicy,
   type NodeReply,
   type NodeRequest,
+  type Resident,
   unansweredNode,
 } from "../../../rollout/index.js";
+import { withResidents } from "../../../rollout/testing/residents.js";
 import { lookForSlot, type Question, type ServerState, slotRequestOf } from "../../index.js";
 
 const POLICY: DrainPolicy = {
@@ -46,6 +48,7 @@ export class Nodes {
   readonly plane: ControlPlane;
   /** "" while the API answers. */
   error = "";
+  readonly residents = new Map<string, readonly Resident[]>();
   readonly #boots = new Map<string, string>();
   #extra: number | null = null;
 
@@ -126,7 +129,11 @@ export class Nodes {
     const kubelet = { node: this.names.indexOf(name), bootId: this.#boots.get(name) ?? "first" };
     return this.error !== "" || kubelet.node < 0
       ? unansweredNode(effect, this.error)
-      : answerFromModel(this.plane, kubelet, effect, POLICY);
+      : withResidents(
+          request,
+          answerFromModel(this.plane, kubelet, effect, POLICY),
+          this.residents.get(name),
+        );
   }
 
   /** Adds the look that a request needs, as the service's route does. */

@@ -1,0 +1,73 @@
+/** Reads which pods of DaemonSets, and which static pods, are ready on a node. */
+import { selectorOf, selects } from "../../../core/models/kubernetes/index.js";
+import type { Resident } from "../../../core/operate/rollout/index.js";
+import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
+import {
+  type DaemonSet,
+  daemonSetOf,
+  daemonSetSchema,
+  hasReadyCondition,
+  isStatic,
+  nameOf,
+  nodeSchema,
+  type Pod,
+} from "./node-objects.js";
+
+/**
+ * The residents among the pods of a node, ordered by name.
+ *
+ * @param expected - those that are also listed without a pod, unless they no longer belong on the node
+ * @throws KubectlFailure
+ */
+export async function residentsAmong(
+  kubectl: Kubectl,
+  node: string,
+  pods: readonly Pod[],
+  expected: readonly string[],
+): Promise<Resident[]> {
+  const found = new Map<string, Resident>();
+  for (const pod of pods) {
+    const name = isStatic(pod) ? nameOf(pod) : daemonSetOf(pod);
+    // A DaemonSet has two pods on a node during a surge, or if a shutdown has left one behind.
+    if (name === null || pod.metadata.deletionTimestamp !== undefined || found.get(name)?.isReady)
+      continue;
+    found.set(name, { name, pod: nameOf(pod), isReady: hasReadyCondition(pod.status) });
+  }
+  const missing = expected.filter((name) => !found.has(name));
+  for (const name of await stillWanted(kubectl, node, missing))
+    found.set(name, { name, pod: null, isReady: false });
+  return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+async function stillWanted(
+  kubectl: Kubectl,
+  node: string,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  if (names.length === 0) return names;
+  try {
+    const sets = await listed(kubectl, daemonSetSchema, "daemonsets.apps", "--all-namespaces");
+    const [own] = await listed(
+      kubectl,
+      nodeSchema,
+      "nodes",
+      `--field-selector=metadata.name=${node}`,
+    );
+    const wanted = sets.filter((set) => wantsNode(set, own?.metadata.labels ?? {})).map(nameOf);
+    // The kubelet appends the node's name to a static pod. Its manifest is on the host, so a release can lose it.
+    return names.filter((name) => wanted.includes(name) || name.endsWith(`-${node}`));
+  } catch (error) {
+    // A role without this right can still drain, but cannot show that a DaemonSet is gone.
+    if (error instanceof KubectlFailure && error.reason === "Forbidden") return names;
+    throw error;
+  }
+}
+
+/** Taints don't count, because a broken node gets them. */
+function wantsNode({ metadata, spec }: DaemonSet, labels: Record<string, string>): boolean {
+  const { nodeSelector, affinity } = spec.template.spec;
+  if (metadata.deletionTimestamp !== undefined || !selects(selectorOf(nodeSelector), labels))
+    return false;
+  const required = affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution;
+  return required?.nodeSelectorTerms.some((term) => selects(term.matchExpressions, labels)) ?? true;
+}

@@ -2,6 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { type ProcfileLine, readProcfile } from "./lines.js";
+import { LineError } from "./words.js";
 
 /** How the lines of a Procfile run. */
 export interface ProcfileOptions {
@@ -26,9 +27,24 @@ export function readCheckouts(
   if (!lines.ok || options.upgradeTo === undefined) return lines;
   const later = nextLines(path, options.upgradeTo, lines.value, options);
   if (!later.ok) return later;
+  const unmoved = later.value
+    .filter(
+      (next) =>
+        next.engine === "native" &&
+        lines.value.some(({ host, file }) => host === next.host && file === next.file),
+    )
+    .map(({ host, file }) => {
+      const advice =
+        "It restarts on the files of the first checkout. To upgrade a script, give it a #! line and write ./SCRIPT.";
+      return new LineError(
+        `that ${host} runs ${basename(file)} in both versions`,
+        "a file of the next checkout",
+        advice,
+      ).at(path, 1, "warning");
+    });
   return {
     ok: true,
-    warnings: [...lines.warnings, ...later.warnings],
+    warnings: [...lines.warnings, ...later.warnings, ...unmoved],
     value: lines.value.map((line) => ({
       ...line,
       next: later.value.find(({ host }) => host === line.host),

@@ -21,7 +21,8 @@ const ETCD = {
 /** The lazy settings keep their writes for long, so that one seed is enough. */
 const DATABASES = [
   ["Redis", "db: redis-server --appendonly yes --appendfsync $MODE", REDIS, "no", "always"],
-  ["SQLite", `db: ${STORE} sqlite $MODE`, HTTP, "OFF", "FULL"],
+  // With FULL and a rollback journal, a power loss can bring the journal back, as SQLite's manual says.
+  ["SQLite", `db: ${STORE} sqlite $MODE`, HTTP, "OFF", "EXTRA"],
   ["etcd", "db: etcd --unsafe-no-fsync=$MODE", ETCD, "true", "false"],
   [
     "PostgreSQL",

@@ -82,6 +82,10 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     expect(lives.at(-1)?.ending).toMatchObject({ code: 3 });
   });
 
+  test("is not slowed down like a busy loop while it reads much", async () => {
+    expect((await runLine(folder, "./unruly reads")).lives[0]?.printed).toMatch(/= 1\n$/);
+  });
+
   test("can flush at a stop, even behind a shell that ends at once", async () => {
     file("child.sh", "trap 'sleep 1; echo flushed; exit' TERM; sleep 99 & wait");
     const faults = [

@@ -4,6 +4,8 @@ export interface Site {
   readonly place: string;
   /** All lines outside the standard library, the innermost first. Those of a package begin with its name. */
   readonly frames: readonly string[];
+  /** The addresses in stripped code that no log has. They only tell the points of a sweep apart. */
+  readonly hidden?: readonly string[];
 }
 
 export const NO_SITE: Site = { place: "", frames: [] };

@@ -115,7 +115,7 @@ export class Points {
     isAcrossPages: boolean,
   ): number | null {
     const seen = this.#numbered.get(id) ?? new Set();
-    const key = `${point} ${isAcrossPages} ${[...new Set(site.frames)]}`;
+    const key = `${point} ${isAcrossPages} ${[...new Set(site.frames)]} ${[...new Set(site.hidden)]}`;
     if (seen.has(key)) return null;
     this.#numbered.set(id, seen.add(key));
     run.record(host, "program.reached", {

@@ -1,5 +1,5 @@
 import { fail, ints, wordAt, words } from "../abi/index.js";
-import { type Calls, full, partial, restSoon, type Thread, type Wait } from "../kernel/index.js";
+import { type Calls, full, noteYield, partial, type Thread, type Wait } from "../kernel/index.js";
 import {
   CLOCK,
   deadlineAt,
@@ -69,5 +69,5 @@ export const CLOCK_CALLS: Calls = {
     clockNanosleep,
     "No wait or timer follows a later step of the wall clock, which is milder",
   ),
-  sched_yield: partial("", restSoon, "The thread rests, as one that polls does"),
+  sched_yield: partial("", noteYield, "Other threads may only run after ten of them"),
 };

@@ -4,6 +4,7 @@ import { unless } from "../../files/index.js";
 import { AT, CLONE, E, fail, ints } from "../abi/index.js";
 import {
   absent,
+  attached,
   type Calls,
   checkFlags,
   checkMemory,
@@ -42,8 +43,16 @@ const OF_ALL =
   CLONE.UNTRACED;
 const OF_THREADS = CLONE.THREAD | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.SYSVSEM;
 
+const countsOf = attached((_: Kernel) => ({ forks: 0 }));
+
 function checkRoom(kernel: Kernel, isThread: boolean): void {
-  if (!isThread && memoriesOf(kernel).length >= LIMITS.processes)
+  if (!isThread && ++countsOf(kernel).forks > LIMITS.forks)
+    kernel.giveUp(`reached the limit of ${LIMITS.forks} started processes`);
+  if (
+    !isThread &&
+    kernel.tasks.size >= LIMITS.processes &&
+    memoriesOf(kernel).length >= LIMITS.processes
+  )
     kernel.giveUp(`reached the limit of ${LIMITS.processes} processes`);
   if (threadsOf(kernel).length >= LIMITS.threads)
     kernel.giveUp(`reached the limit of ${LIMITS.threads} threads`);

@@ -13,7 +13,7 @@ export {
 } from "./futexes.js";
 export { checkMemory, gigabytes, LIMITS, limitOf, UID } from "./limits.js";
 export { HostRecord, Line } from "./line.js";
-export { restSoon } from "./scheduler.js";
+export { noteYield } from "./scheduler.js";
 export {
   actionOf,
   bitOf,

@@ -10,6 +10,9 @@ export const LIMITS = {
   memoryBytes: 4 * 2 ** 30,
   processes: 256,
   threads: 2048,
+  /** These two count from the start of the line. */
+  forks: 10_000,
+  calls: 5_000_000,
   fileBytes: 2 * 2 ** 30,
   writtenBytes: 2 * 2 ** 30,
   copiedBytes: 2 ** 30,

@@ -1,5 +1,5 @@
 import { nextBelow } from "../../../../core/kernel/index.js";
-import { CALL_NAMES } from "../abi/index.js";
+import { CALL_NAMES, callNumber } from "../abi/index.js";
 import { ARGUMENTS, emulateInstruction, R, TICK_MS } from "../trace/index.js";
 import type { Calls } from "./call.js";
 import type { CallTrace } from "./call-trace.js";
@@ -9,7 +9,7 @@ import { type Kernel, NO_RETURN, type Thread, threadsOf } from "./state.js";
 import { beginWait, guarded, settle } from "./waits.js";
 
 /** Computing takes no time. So a thread that does so much without a wait is taken to poll, and rests while time passes. */
-const POLLING = { calls: 500, readings: 2_000, callsOfLine: 20_000 } as const;
+const POLLING = { calls: 500, readings: 2_000, yields: 10, callsOfLine: 20_000 } as const;
 /** Rests double up to `usualNs`. After `many` in a row the thread is in a busy loop, which must not cost minutes. */
 const REST = { firstNs: 50_000, usualNs: 5e6, many: 100, busyNs: 200e6 } as const;
 /** Before and after a call, another thread gets to run once in so many times. */
@@ -17,9 +17,14 @@ const SWITCH_ODDS = 16;
 /** Processes that are too brief for a tick can still fill the memory together. */
 const CALLS_PER_MEMORY_CHECK = 4096;
 
-/** Lets a thread rest after its present call. */
-export function restSoon(thread: Thread): void {
-  thread.calls = POLLING.calls;
+/** A thread that moves data is in no busy loop. Long rests would make a recovery seem to hang. */
+const WORKING: ReadonlySet<number> = new Set(
+  "read readv pread64 preadv write writev pwrite64 pwritev getdents64".split(" ").map(callNumber),
+);
+
+/** Whoever yields waits for another thread, or for time to pass. */
+export function noteYield(thread: Thread): void {
+  thread.calls += POLLING.calls / POLLING.yields;
 }
 
 /** Runs the threads of a line. Only one runs at a time, from call to call, and the seed says which. */
@@ -98,7 +103,7 @@ export class Scheduler {
       const stop = real.run();
       if (stop === "call") {
         thread.hasCall = true;
-        if (kernel.pages.readingsLeft < 0) restSoon(thread);
+        if (kernel.pages.readingsLeft < 0) thread.calls = POLLING.calls;
         return;
       }
       if (stop === "fault") this.#fault(thread);
@@ -133,11 +138,15 @@ export class Scheduler {
     if (typeof result === "object") beginWait(thread, result);
     else if (result !== NO_RETURN) this.#return(thread, result ?? 0);
     if (++this.#calls % CALLS_PER_MEMORY_CHECK === 0) checkMemory(kernel);
+    if (this.#calls === LIMITS.calls)
+      kernel.giveUp(`reached the limit of ${LIMITS.calls / 1e6} million system calls`);
   }
 
   #return(thread: Thread, result: number | "restart" | null): void {
     if (result === null) return;
     this.trace.returned(thread, result);
+    if (thread.rests > REST.many / 2 && Number(result) > 0 && WORKING.has(thread.real.get(R.call)))
+      thread.rests = REST.many / 2;
     if (result === "restart") thread.real.rewind();
     else thread.real.answer(result);
   }

@@ -7,6 +7,8 @@ export interface Frame {
   readonly precision: "line" | "function" | "address";
   /** False in a package or an installed library. */
   readonly isOwn: boolean;
+  /** A named caller stands for it. */
+  readonly isHidden?: boolean;
 }
 
 /** A file outside of the folder goes by its name alone, because the rest of its path may be of one machine. */

@@ -4,8 +4,9 @@ import { tried } from "./lookup.js";
 import { legacyRustName, rustName } from "./rust-names.js";
 
 const RUST_HASH = /^h[\da-f]{16}$/;
-/** The libraries of C++ and Rust, and what a static executable has of the C library. */
+/** The libraries of Node, C++ and Rust, and what a static executable has of the C library. */
 const STANDARD = [
+  /^(?:v8::|v8impl::|node::|Builtins_|uv_)/,
   /^(?:std|core|alloc|__gnu_cxx|__cxxabiv1)::/,
   /^(?:__libc_|__GI_|__rust|__stdio_|__syscall|_IO_|_cgo_)/,
   /^_*(?:start|start_thread|execute_native_thread_routine|libc_start_main_stage2|run_exit_handlers)$/,

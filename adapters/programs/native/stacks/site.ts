@@ -16,11 +16,11 @@ function nativeFrames(callers: readonly Caller[]): Frame[] {
   const lastNamed = new Map(
     frames.flatMap(({ binary, frame }, i) => (frame.precision === "address" ? [] : [[binary, i]])),
   );
-  return frames
-    .filter(
-      ({ binary, frame }, i) => frame.precision !== "address" || i > (lastNamed.get(binary) ?? -1),
-    )
-    .map(({ frame }) => frame);
+  return frames.map(({ binary, frame }, i) =>
+    frame.precision === "address" && i < (lastNamed.get(binary) ?? -1)
+      ? { ...frame, isHidden: true }
+      : frame,
+  );
 }
 
 function framesOf(thread: Thread): Frame[] {
@@ -38,11 +38,13 @@ function framesOf(thread: Thread): Frame[] {
 /** Where a stopped thread is. If no line of the user's is known, the place is the next best frame. */
 export function siteOf(thread: Thread | null): Site {
   if (thread === null || thread.isOver) return NO_SITE;
-  const frames = outside(() => tried(() => framesOf(thread))) ?? [];
+  const all = outside(() => tried(() => framesOf(thread))) ?? [];
+  const frames = all.filter(({ isHidden }) => !isHidden);
+  const hidden = all.flatMap(({ isHidden, text }) => (isHidden ? text : []));
   const place =
     frames.find(({ isOwn, precision }) => isOwn && precision === "line") ??
     frames.find(({ isOwn }) => isOwn) ??
     frames.find(({ precision }) => precision !== "address") ??
     frames[0];
-  return { place: place?.text ?? "", frames: frames.map(({ text }) => text) };
+  return { place: place?.text ?? "", frames: frames.map(({ text }) => text), hidden };
 }

@@ -16,6 +16,11 @@ int main(int count, char **words) {
   WHEN("forks") for (;;) fork();
   WHEN("grows") ftruncate(creat("huge", 0600), 1L << 40);
   WHEN("spins") for (pthread_create(&thread, NULL, later, NULL); !ready;) continue;
+  WHEN("reads") {
+    time_t start = time(NULL);
+    for (int i = 0, fd = open("/dev/zero", O_RDONLY); i < 70000; i++) read(fd, text, 1);
+    SHOW(time(NULL) - start < 3);
+  }
   WHEN("mounts") SHOW(syscall(SYS_mount, 0, 0, 0, 0, 0));
   WHEN("draws") {
     long number;

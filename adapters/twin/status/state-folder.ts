@@ -44,17 +44,19 @@ const failureSchema = z.object({
   detail: z.string(),
 });
 
+const phaseSchema = z.enum([
+  "prepared",
+  "installing",
+  "installed",
+  "rebooting",
+  "confirmed",
+  "returning",
+  "rebooting-back",
+  "failed",
+]);
+
 const noteSchema: z.ZodType<Note> = z.object({
-  phase: z.enum([
-    "prepared",
-    "installing",
-    "installed",
-    "rebooting",
-    "confirmed",
-    "returning",
-    "rebooting-back",
-    "failed",
-  ]),
+  phase: phaseSchema,
   version: z.string(),
   from: z.string(),
   bootId: z.string(),
@@ -70,6 +72,9 @@ const noteSchema: z.ZodType<Note> = z.object({
   isOut: z.literal(true).exactOptional(),
   spoiled: z.array(z.string()).exactOptional(),
   staysOn: z.string().exactOptional(),
+  lastUpdate: z
+    .object({ phase: phaseSchema, version: z.string(), from: z.string(), hostAt: z.int() })
+    .exactOptional(),
   isLeftOut: z.literal(true).exactOptional(),
   verdict: z
     .union([

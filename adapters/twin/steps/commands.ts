@@ -3,7 +3,7 @@
  * the note has kept, and the one that the next boot starts.
  */
 
-import type { Note } from "../../../core/operate/rollout/index.js";
+import { lastUpdateIn, type Note } from "../../../core/operate/rollout/index.js";
 import { type HostStatus, type SlotStatus, UNREAD } from "../../../core/operate/status/index.js";
 import { shellWord } from "../../clients/ssh/index.js";
 import { type Backend, givenUp } from "./backends.js";
@@ -84,9 +84,10 @@ export function withCommands(
     unknown.push(UNREAD.write({ what: "version", reason }));
   }
   const next = line("next") || version;
-  const names = version === "" ? [] : [...new Set([version, next, note?.from || version])];
+  const kept = lastUpdateIn(note)?.from;
+  const names = version === "" ? [] : [...new Set([version, next, kept || version])];
   const slots = names.map((name): SlotStatus => {
-    const state = name === version || name === note?.from ? "good" : "trying";
+    const state = name === version || name === kept ? "good" : "trying";
     return { name, version: name, isBooted: name === version, isNext: name === next, state };
   });
   const needsReboot = status.needsReboot || next !== version;

@@ -68,6 +68,8 @@ test("a host runs a release only if it has one of its digests, whatever the labe
 test("without an image, as for --back, a host still runs the release that its note names", () => {
   const host = hostWith(slot("8", true, `os@${INDEX_DIGEST}`), slot("7", false));
   expect(withDigests(host, noteOf(pin.version, digest("7"))).version).toBe(pin.version);
+  const rebooted = { ...noteOf("", ""), lastUpdate: noteOf(pin.version, digest("7")) };
+  expect(withDigests(host, rebooted).version).toBe(pin.version);
 });
 
 test("a note without digests, which names the kept slot by its commit, is understood", () => {

@@ -2,7 +2,7 @@
  * On a host that boots container images, a release is a digest. Its version is only a label, which every image inherits from
  * its base (`version_for_config` in bootc 534c76ea). The controller compares versions, so here they get their digest.
  */
-import type { Note } from "../../../core/operate/rollout/index.js";
+import { lastUpdateIn, type Note } from "../../../core/operate/rollout/index.js";
 import {
   bootedSlot,
   type HostStatus,
@@ -35,6 +35,7 @@ const digestsOf = ({ image }: SlotStatus): string[] =>
 
 /** Adds digests to the versions of a host: to all if there is a `pin`, and otherwise to the one that its note names. */
 export function withDigests(status: HostStatus, note: Note | null, pin?: Pin): HostStatus {
+  const release = lastUpdateIn(note)?.version ?? "";
   const versionOf = (slot: SlotStatus): string | null => {
     const digests = digestsOf(slot);
     const label = slot.version ?? (slot.isBooted ? status.version : "");
@@ -42,8 +43,8 @@ export function withDigests(status: HostStatus, note: Note | null, pin?: Pin): H
     if (own === undefined) return slot.version;
     if (digests.some((digest) => digest === pin?.digest || pin?.manifests.includes(digest)))
       return pin?.version ?? null;
-    const noted = digests.map((digest) => versionWith(labelOf(note?.version ?? ""), digest));
-    if (note !== null && noted.includes(note.version)) return note.version;
+    const noted = digests.map((digest) => versionWith(labelOf(release), digest));
+    if (noted.includes(release)) return release;
     return pin === undefined ? slot.version : versionWith(label, own);
   };
   const slots = status.slots.map((slot) => ({ ...slot, version: versionOf(slot) }));

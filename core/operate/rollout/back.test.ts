@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { HOUR, MINUTE, SECOND } from "../../kernel/index.js";
 import { lastRelease } from "./back.js";
-import type { DriverPolicy } from "./config.js";
+import type { DriverPolicy, RolloutConfig } from "./config.js";
 import { type FakeHost, FakeHosts, rebooted, versions } from "./testing/hosts.js";
 
 /** Hosts that all run release 2, with empty lists of writes and reboots. */
@@ -174,4 +174,66 @@ test("a member whose `after` fails on its old slot holds up no other", () => {
   world.hook = ({ name }) => (name === "h2" ? "no such backend" : "");
   const ended = goBack(world, { after: [{ command: "lb in", where: "host" }] }).finish();
   expect([ended.cause, ended.host, versions(world)]).toEqual(["hook", "h2", "1 1 1"]);
+});
+
+/** Like Flatcar, the hosts say only the version of the slot that runs. */
+function withUnnamedSlots(world: FakeHosts): FakeHosts {
+  const read = world.status.bind(world);
+  world.status = (host) => {
+    const status = read(host);
+    const slots = status.slots.map((slot) => (slot.isBooted ? slot : { ...slot, version: null }));
+    return { ...status, slots };
+  };
+  return world;
+}
+
+function plainReboot(world: FakeHosts, config: Partial<RolloutConfig> = {}) {
+  for (const host of world.hosts) host.overrides = { needsReboot: true };
+  return world.start({}, { version: "", ...config });
+}
+
+test("plain reboots keep the way back, and the release that it has taken back", () => {
+  const world = withUnnamedSlots(updated());
+  plainReboot(world).finish();
+  plainReboot(world).finish();
+  expect([world.reboots.length, lastOf(world)]).toEqual([6, "2"]);
+  expect([goBack(world).finish().outcome, versions(world)]).toEqual(["done", "1 1 1"]);
+  plainReboot(world).finish();
+  expect(lastOf(world)).toBe("2");
+});
+
+test("a plain reboot that fails doesn't roll back, but keeps the way back", () => {
+  const world = withUnnamedSlots(updated());
+  const driver = plainReboot(world);
+  world.runUntil(() => world.reboots.length > 0);
+  world.host("h2").role = "down";
+  expect([driver.finish().outcome, versions(world)]).toEqual(["halted", "2 2 2"]);
+  world.host("h2").role = "follower";
+  expect([goBack(world).finish().outcome, versions(world)]).toEqual(["done", "1 1 1"]);
+});
+
+test("a plain reboot that is withdrawn keeps the way back", () => {
+  const world = withUnnamedSlots(updated());
+  const driver = plainReboot(world);
+  world.runUntil(() => world.hosts.some(({ note }) => note?.phase === "installed"));
+  driver.lifetime = 0;
+  expect([goBack(world).finish().outcome, versions(world)]).toEqual(["done", "1 1 1"]);
+});
+
+test("a plain reboot into a release that an agent has installed can be taken back", () => {
+  const world = withUnnamedSlots(new FakeHosts(3));
+  for (const host of world.hosts) {
+    host.versions.B = "2";
+    host.bad.clear();
+    host.next = "B";
+  }
+  plainReboot(world).finish();
+  expect([versions(world), lastOf(world)]).toEqual(["2 2 2", "2"]);
+  expect([goBack(world).finish().outcome, versions(world)]).toEqual(["done", "1 1 1"]);
+});
+
+test("the driver of an older log writes the notes that the log has", () => {
+  const world = updated();
+  plainReboot(world, { revision: 3 }).finish();
+  expect(world.host("h1").note).not.toHaveProperty("lastUpdate");
 });

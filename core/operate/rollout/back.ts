@@ -4,12 +4,45 @@ import type { DriverPolicy, RolloutConfig } from "./config.js";
 import type { HostLook, Note } from "./events.js";
 import { follows } from "./revision.js";
 
+/** The last change of a host's release, which plain reboots may have followed. */
+export const lastUpdateIn = (note: Note | null): Note["lastUpdate"] =>
+  note?.lastUpdate ?? note ?? undefined;
+
+/** What the note of a reboot into the same slot takes over from the note before it. */
+export function carriedUpdate(
+  config: RolloutConfig,
+  status: HostStatus,
+  old: Note | null,
+): Pick<Note, "lastUpdate"> {
+  const last = lastUpdateIn(old);
+  if (!follows(config, "keeps-way-back") || !last?.version || last.from === "") return {};
+  const { phase, version, from, hostAt } = last;
+  // A release that was taken back is remembered too, or the next `--back` would go back a second one.
+  const isBack = phase === "failed" && from === bootedSlot(status)?.name;
+  return isBack || version === status.version
+    ? { lastUpdate: { phase, version, from, hostAt } }
+    : {};
+}
+
+/** A plain reboot into a slot that something else has armed is an update, whose release may be known only afterwards. */
+export function bootedUpdate(
+  config: RolloutConfig,
+  status: HostStatus,
+  { version, from, hostAt }: Note,
+): Pick<Note, "lastUpdate"> {
+  const old = status.slots.find(({ name }) => name === from);
+  if (!follows(config, "keeps-way-back") || version !== "" || old === undefined) return {};
+  if (old.version !== null && !isNewer(status.version, old.version)) return {};
+  return { lastUpdate: { phase: "confirmed", version: status.version, from, hostAt } };
+}
+
 /** The slot that a host ran before its present release, if that can still boot. */
 export function keptSlot(status: HostStatus, note: Note | null): SlotStatus | undefined {
   const others = status.slots.filter(({ isBooted, state }) => !isBooted && state !== "bad");
-  if (note?.version === status.version && note.from !== bootedSlot(status)?.name) {
+  const last = lastUpdateIn(note);
+  if (last?.version === status.version && last.from !== bootedSlot(status)?.name) {
     // Flatcar doesn't say the version of the other slot.
-    return others.find(({ name, version }) => name === note.from && version !== status.version);
+    return others.find(({ name, version }) => name === last.from && version !== status.version);
   }
   // Something else has updated the host. A slot that is armed or newer is no way back.
   const armed = armedSlot(status);
@@ -28,9 +61,10 @@ export function keptSlot(status: HostStatus, note: Note | null): SlotStatus | un
  */
 export function lastRelease(looks: readonly HostLook[]): string | null {
   const updates = looks.flatMap(({ note, reading: { status } }) => {
-    if (note === null || status === null || note.version === "") return [];
+    const update = lastUpdateIn(note);
+    if (update === undefined || status === null || update.version === "") return [];
     // Such a note is left when an update is withdrawn.
-    return note.phase === "confirmed" && note.from === bootedSlot(status)?.name ? [] : note;
+    return update.phase === "confirmed" && update.from === bootedSlot(status)?.name ? [] : update;
   });
   const [last] = updates.sort((left, right) => right.hostAt - left.hostAt);
   if (last !== undefined) return last.version;

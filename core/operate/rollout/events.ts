@@ -58,6 +58,8 @@ export interface Note {
   readonly from: string;
   /** The release that a plain reboot must boot again. Present if no slot was armed, and the host can fall back. */
   readonly staysOn?: string;
+  /** What `--back` needs after a plain reboot. It is apart from `from`, which would make a failed reboot roll back. */
+  readonly lastUpdate?: Pick<Note, "phase" | "version" | "from" | "hostAt">;
   /** The boot in which the phase began. */
   readonly bootId: string;
   readonly driver: string;

@@ -18,7 +18,7 @@
  * one. survey.ts asks the cluster before a host begins or reboots, and watch.ts judges those that are done.
  */
 export { hindrance, threatToWayBack } from "./agents.js";
-export { keptSlot, returnsAll, wayBackOf } from "./back.js";
+export { keptSlot, lastUpdateIn, returnsAll, wayBackOf } from "./back.js";
 export {
   DEFAULT_DRIVER_POLICY,
   type DrainPolicy,

@@ -7,7 +7,7 @@ import {
   isUnconfirmed,
   type SlotStatus,
 } from "../status/index.js";
-import { keptSlot } from "./back.js";
+import { bootedUpdate, carriedUpdate, keptSlot } from "./back.js";
 import { change, type Subject } from "./change.js";
 import type { RolloutConfig } from "./config.js";
 import { nodeSymptom, uncordoned } from "./drain.js";
@@ -83,6 +83,7 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     hostAt: epoch + now,
     ...earlierFailures(old, version),
     ...(!hasTwo && mayFallBack(state.config, status) && { staysOn: status.version }),
+    ...(!hasTwo && carriedUpdate(state.config, status, old)),
     // A host that has failed may have kept the cordon.
     ...(old?.cordoned !== undefined && { cordoned: old.cordoned }),
     ...(old?.isLeftOut && policy.after !== undefined && { isOut: true }),
@@ -168,7 +169,8 @@ function withdraw(subject: Subject, note: Note): void {
   const confirmed: Note = { ...free, phase: "confirmed", version: subject.status.version };
   // What a plain reboot would have started was armed by somebody else.
   const step: Step = note.version === "" ? { kind: "note" } : stayOn(note);
-  change(subject, step, note, note.earlier === undefined && !note.isOut ? null : confirmed);
+  const isNeeded = note.earlier !== undefined || note.lastUpdate !== undefined || note.isOut;
+  change(subject, step, note, isNeeded ? confirmed : null);
 }
 
 /** Runs the policy's `after`. A host that has failed must first be healthy on its old slot, or it stays out. */
@@ -306,7 +308,12 @@ function judge(subject: Subject, note: Note): void {
     const free = uncordoned(subject, note);
     if (free === null) return;
     const { residents: _, ...rest } = free;
-    const confirmed: Note = { ...rest, phase: "confirmed", bootId: status.bootId };
+    const confirmed: Note = {
+      ...rest,
+      phase: "confirmed",
+      bootId: status.bootId,
+      ...bootedUpdate(state.config, status, note),
+    };
     // A retry judges the boot in which the release has failed, so that boot's age proves nothing.
     const isRepaired = note.bootId === "" && follows(state.config, "stores-verdicts");
     const verdict = {

@@ -70,7 +70,7 @@ export function storeVerdicts(context: Context): void {
 function noteOfRelease(state: DriverState, status: HostStatus, note: Note | null): Note {
   const { version, driver } = state.config;
   if (note?.version === version) return note;
-  const { earlier: _, ...rest }: Partial<Note> = note ?? {};
+  const { earlier: _, lastUpdate: _last, ...rest }: Partial<Note> = note ?? {};
   return {
     ...rest,
     phase: "confirmed",

@@ -21,8 +21,8 @@ export interface ListedHost {
 /** The content of a file of hosts. */
 export interface HostList {
   readonly hosts: readonly ListedHost[];
-  /** What the file says about the same hosts. */
-  readonly described: readonly InventoryHost[];
+  /** What the file says about the same hosts. `isMemberDown`: its node or its etcd pod is not ready. */
+  readonly described: readonly (InventoryHost & { readonly isMemberDown?: true })[];
   /** kured's locks, if the file has its DaemonSet. */
   readonly locks: readonly LockStatus[];
   /** Present if the file has objects of Kubernetes. */

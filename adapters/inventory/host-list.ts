@@ -1,7 +1,9 @@
 import type { Parsed } from "../../core/kernel/index.js";
+import { hasEtcdLabel, membersDown } from "../../core/models/kubernetes/index.js";
 import type { Doubt } from "../../core/operate/capacity/index.js";
 import type { LockStatus } from "../../core/operate/status/index.js";
 import { accessOf, checked, type HostList } from "./access.js";
+import { type Field, isObject } from "./field.js";
 import { KubernetesReader, lockOf } from "./kubernetes/index.js";
 import { Problems, quoted, START } from "./problems.js";
 import { type InventoryFile, type InventoryOptions, readAllRows } from "./read.js";
@@ -10,6 +12,13 @@ import { HOST_COLUMNS } from "./table/index.js";
 
 /** Most hosts that one command connects to. */
 const HOSTS_MAX = 10_000;
+
+/** Of all pods, only those of etcd say something about a host. */
+function isAboutHosts(kind: string, { value }: Field): boolean {
+  if (kind !== "pod") return kind === "node" || kind === "daemonset";
+  const labels = isObject(value) && isObject(value.metadata) ? value.metadata.labels : null;
+  return isObject(labels) && hasEtcdLabel(labels);
+}
 
 /**
  * Reads which hosts an inventory has, and how SSH reaches them. Problems are returned with their places.
@@ -26,7 +35,7 @@ export function readHostList(
   const locks: LockStatus[] = [];
   const objects = new KubernetesReader(
     (kind, object) => kind === "daemonset" && locks.push(...lockOf(object, nowMs)) > 0,
-    ["node", "daemonset"],
+    isAboutHosts,
   );
   const options = {
     ...given,
@@ -72,7 +81,10 @@ export function readHostList(
   }
   if (problems.errors.length > 0) return refusal;
   const names = new Set(hosts.map(({ name }) => name));
-  const described = inventory.hosts.filter(({ name }) => names.has(name));
+  const down = inventory.kubernetes === undefined ? [] : membersDown(inventory.kubernetes);
+  const described = inventory.hosts
+    .map((host, i) => (down.includes(i) ? { ...host, isMemberDown: true as const } : host))
+    .filter(({ name }) => names.has(name));
   const value: HostList = {
     hosts,
     described,

@@ -11,7 +11,7 @@ import { isObject } from "./field.js";
 import { type Problems, START } from "./problems.js";
 import { type Described, describedHosts } from "./records.js";
 import type { HostRow, Rows } from "./rows.js";
-import { type ScenarioHost, scenarioHost } from "./scenario.js";
+import { type ScenarioHost, scenarioHosts } from "./scenario.js";
 import type { ColumnChoice } from "./table/index.js";
 import { watchedHosts } from "./watched-hosts.js";
 
@@ -124,7 +124,7 @@ class RunHosts implements LogHosts {
 
   rows(): HostRow[] {
     const present = [...this.#hosts.values()].filter((host) => host.present);
-    return present.map((host) => scenarioHost(host, this.#zones));
+    return scenarioHosts(present, this.#zones);
   }
 }
 

@@ -1,4 +1,4 @@
-import { type KubernetesSpec, runsEtcd } from "../../sim/scenario/index.js";
+import { embeddedMembers, type KubernetesSpec, runsEtcd } from "../../sim/scenario/index.js";
 import { withScenarioCluster } from "./kubernetes/index.js";
 import type { Problems } from "./problems.js";
 import { START } from "./problems.js";
@@ -35,7 +35,7 @@ export function scenarioRows({ zones, hosts, kubernetes }: ScenarioCluster): Row
   const later = hosts.length - present.length;
   const leftOut = later === 0 ? [] : [`hosts that the timeline adds later (${later})`];
   const rows = {
-    hosts: present.map((host) => scenarioHost(host, zones)),
+    hosts: scenarioHosts(present, zones),
     pods: [],
     budgets: [],
     leftOut,
@@ -43,7 +43,12 @@ export function scenarioRows({ zones, hosts, kubernetes }: ScenarioCluster): Row
   return kubernetes === undefined ? rows : withScenarioCluster(rows, kubernetes);
 }
 
-export function scenarioHost(host: ScenarioHost, zones: readonly string[]): HostRow {
+export function scenarioHosts(hosts: readonly ScenarioHost[], zones: readonly string[]): HostRow[] {
+  const embedded = embeddedMembers(hosts);
+  return hosts.map((host, i) => scenarioHost(host, zones, embedded[i] === true));
+}
+
+function scenarioHost(host: ScenarioHost, zones: readonly string[], embedsEtcd: boolean): HostRow {
   const { name, updateGroup, osVersion, member, metadata, labels, cloudConfig } = host;
   return {
     name,
@@ -51,7 +56,8 @@ export function scenarioHost(host: ScenarioHost, zones: readonly string[]): Host
     version: osVersion || null,
     zone: zones[host.zone] ?? null,
     rack: labels?.rack ?? metadata.rack ?? null,
-    isMember: member && (cloudConfig === undefined || runsEtcd({ ...host, cloudConfig })),
+    isMember:
+      member && (embedsEtcd || cloudConfig === undefined || runsEtcd({ ...host, cloudConfig })),
     isOpen: true,
     labels: {},
     taints: [],

@@ -46,6 +46,7 @@ export {
 } from "./dotenv/files.js";
 export { DOTENV_SCRIPT, readDotenv } from "./dotenv/read.js";
 export { referenceTo, Secrets } from "./dotenv/secrets.js";
+export { embeddedMembers } from "./embedded-etcd.js";
 export { isExecutable } from "./executables.js";
 export { type FaultKind, faultRow, isFileCall, parametersOf } from "./fault-kinds/index.js";
 export { faultPlanFromJson, scenarioFromJson } from "./from-json.js";

@@ -2,7 +2,7 @@
 import { classifyUserData, parseCloudConfig } from "../../core/models/cloudconfig/index.js";
 import type { FirstBoot } from "../../core/models/ignition/index.js";
 
-interface Configured {
+export interface Configured {
   readonly cloudConfig: string;
   readonly oemConfig?: string | undefined;
   readonly ignition?: FirstBoot | undefined;
@@ -35,22 +35,33 @@ const HARMLESS_COMMANDS = [
 const HARMLESS_WORDS =
   /https?:\/\/\S+|\betcd:\d{4}|\/(?:var\/lib|var\/log|run|ssl|pki|etc)\/etcd2?|(?:(?:backend|store|host)=|-(?:backend|store) )etcd(?![\w:-])/gi;
 
-const commandStarts = (command: string): boolean =>
-  MENTION.test(command.replace(HARMLESS_WORDS, "")) &&
-  !HARMLESS_COMMANDS.some((pattern) => pattern.test(command.replace(BEFORE_PROGRAM, "")));
-
-function textStarts(text: string): boolean {
-  return text
+/** The lines of a unit, a script or a YAML file, joined where they continue, without comments and passive keys. */
+export const activeLines = (text: string): string[] =>
+  text
     .replace(/\\\r?\n/g, " ")
     .split("\n")
-    .filter((line) => line.includes("etcd"))
     .map((line) => line.trim().replace(COMMENT, ""))
-    .some((line) => !PASSIVE_KEY.test(line) && line.split(/[;&|]/).some(commandStarts));
-}
+    .filter((line) => !PASSIVE_KEY.test(line));
+
+/** The commands of a unit or a script that may start a server. */
+export const commandsIn = (text: string): string[] =>
+  activeLines(text)
+    .flatMap((line) => line.split(/[;&|]/))
+    .filter(
+      (command) =>
+        !HARMLESS_COMMANDS.some((pattern) => pattern.test(command.replace(BEFORE_PROGRAM, ""))),
+    );
+
+const textStarts = (text: string): boolean =>
+  text.includes("etcd") &&
+  commandsIn(text).some((command) => MENTION.test(command.replace(HARMLESS_WORDS, "")));
+
+export const isUnitOrScript = (path: string, text: string): boolean =>
+  text.startsWith("#!") || /\/systemd\/|\.sh$/.test(path);
 
 /** Files that are neither units nor scripts can name an image: a static pod, a Compose file, or variables. */
 function fileStarts(path: string, text: string): boolean {
-  if (text.startsWith("#!") || /\/systemd\/|\.sh$/.test(path)) return textStarts(text);
+  if (isUnitOrScript(path, text)) return textStarts(text);
   return text.split("\n").some((line) => /image\w*"?[:=]/i.test(line) && textStarts(line));
 }
 
@@ -73,14 +84,15 @@ function userDataStarts(text: string): boolean {
   );
 }
 
-function firstBootStarts({ files, links, presets }: FirstBoot): boolean {
-  const enabled = [
-    ...Object.keys(presets).filter((name) => presets[name]),
-    ...Object.keys(links).flatMap((path) => path.split(".wants/")[1] ?? []),
-  ];
+export const enabledUnits = ({ links, presets }: FirstBoot): string[] => [
+  ...Object.keys(presets).filter((name) => presets[name]),
+  ...Object.keys(links).flatMap((path) => path.split(".wants/")[1] ?? []),
+];
+
+function firstBootStarts(boot: FirstBoot): boolean {
   return (
-    enabled.some((name) => UNIT.test(name)) ||
-    Object.entries(files).some(([path, text]) => fileStarts(path, text))
+    enabledUnits(boot).some((name) => UNIT.test(name)) ||
+    Object.entries(boot.files).some(([path, text]) => fileStarts(path, text))
   );
 }
 

@@ -2,19 +2,22 @@ import { HOUR } from "../../core/kernel/index.js";
 import type { InventoryHost } from "../../core/operate/capacity/index.js";
 import type { HostReading } from "../../core/operate/status/index.js";
 
-/** The state in which simulated hosts begin if only an inventory describes them: healthy, with RAUC and an empty second slot. */
-export function standIns(
-  hosts: readonly Pick<InventoryHost, "name" | "version" | "isMember" | "isDown">[],
-): HostReading[] {
+interface DescribedHost extends Pick<InventoryHost, "name" | "version" | "isMember" | "isDown"> {
+  readonly isMemberDown?: true;
+}
+
+/** The state in which simulated hosts begin if only an inventory describes them: healthy unless it says otherwise, with RAUC and an empty second slot. */
+export function standIns(hosts: readonly DescribedHost[]): HostReading[] {
   const members = hosts.filter(({ isMember }) => isMember);
-  const up = members.filter(({ isDown }) => !isDown);
+  const up = members.filter(({ isDown, isMemberDown }) => !isDown && !isMemberDown);
   const leader = up.length > members.length / 2 ? up[0] : undefined;
   return hosts.map((host, i): HostReading => {
     const { isDown, isMember, name } = host;
     if (isDown) return { name, status: null, error: "the inventory says that it is down" };
     const version = host.version ?? "1.0.0";
     const id = (i + 1).toString(16);
-    const role = host === leader ? "leader" : "follower";
+    const running = host === leader ? "leader" : "follower";
+    const role = host.isMemberDown ? "down" : running;
     return {
       name,
       status: {

@@ -69,13 +69,16 @@ export class KubernetesReader {
   #pods = 0;
   #isUsed = false;
   readonly #other: (kind: string, object: Field) => boolean;
-  readonly #only: readonly string[] | undefined;
+  readonly #only: ((kind: string, object: Field) => boolean) | undefined;
 
   /**
    * @param other - sees each object too, and returns whether it has a use for it
-   * @param only - the kinds to read, if not all
+   * @param only - chooses the objects to read, if not all
    */
-  constructor(other: (kind: string, object: Field) => boolean, only?: readonly string[]) {
+  constructor(
+    other: (kind: string, object: Field) => boolean,
+    only?: (kind: string, object: Field) => boolean,
+  ) {
     this.#other = other;
     this.#only = only;
   }
@@ -108,7 +111,7 @@ export class KubernetesReader {
     // Longhorn and OpenShift have a `Node` of their own.
     const [, group] = /^(.*)\//.exec(document.get("apiVersion").text()) ?? [];
     const kind = group !== undefined && (own === "node" || own === "pod") ? `${own}.${group}` : own;
-    if (this.#only?.includes(kind) === false) return;
+    if (this.#only?.(kind, document) === false) return;
     if (list !== "" && dumped === "") this.#coverage.addItem(kind, file);
     this.#addObject(kind, document, file, list === "" && dumped === "");
   }

@@ -1,8 +1,11 @@
 import { expect, test } from "vitest";
+import { standIns } from "../../../sim/twin/index.js";
+import { readHosts } from "../../flags/hosts.js";
 import { scratch } from "../../testing/program.js";
 import { list, nodes, plan, pods } from "./testing/cluster.js";
 
-const gate = scratch().file("gate.yaml", "reboot: { quorum_gate: true }\n");
+const folder = scratch();
+const gate = folder.file("gate.yaml", "reboot: { quorum_gate: true }\n");
 
 /** Ready nodes of the control plane. The etcd pods of the first `crashing` are not ready. */
 const controlPlane = (count: number, crashing: number) =>
@@ -38,3 +41,11 @@ test.each([
     expect((await plan("capacity --lose host --require quorum", files)).code).toBe(can ? 0 : 1);
   },
 );
+
+test("simulated hosts begin with the crashed members of their dump", () => {
+  const hosts = folder.file("dump.json", JSON.stringify(list(...controlPlane(5, 2))));
+  const readings = standIns(readHosts({ hosts }, 0, true).described);
+  expect(readings.map(({ status }) => status?.etcd?.role).join(" ")).toBe(
+    "down down leader follower follower",
+  );
+});

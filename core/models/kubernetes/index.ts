@@ -33,7 +33,7 @@ export { budgetStatus, type Refusal, refusalOf } from "./eviction.js";
 export { afterFailure, isDown, type WorkloadLoss, watchWorkloads } from "./failure.js";
 export { Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
 export { belongsToNode, hasPeers, interruptedBy, isOrphan } from "./harms.js";
-export { membersAmong, membersDown } from "./members.js";
+export { hasEtcdLabel, membersAmong, membersDown } from "./members.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,

@@ -15,6 +15,9 @@ const POD_LABELS = [
   ["k8s-app", "etcd-manager-main"],
 ] as const;
 
+export const hasEtcdLabel = (labels: Readonly<Record<string, unknown>>): boolean =>
+  POD_LABELS.some(([key, value]) => labels[key] === value);
+
 /** The numbers of the nodes that run a member. */
 export function membersAmong(nodes: readonly Pick<Node, "labels">[]): number[] {
   const having = (keys: readonly string[]): number[] =>
@@ -28,7 +31,7 @@ export function membersDown({ nodes, owners, pods }: Snapshot): number[] {
   const isEtcd = ({ node, owner, spec }: Pod): boolean =>
     members.includes(node ?? -1) &&
     owners[owner ?? -1]?.kind === "Node" &&
-    POD_LABELS.some(([key, value]) => spec.labels[key] === value);
+    hasEtcdLabel(spec.labels);
   const etcd = pods.filter(isEtcd);
   // A member that is stopped by moving its manifest has no pod. If none has one, etcd runs outside of pods.
   const serves = (id: number): boolean =>

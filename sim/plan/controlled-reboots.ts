@@ -212,12 +212,15 @@ export class ControlledReboots implements RebootStrategy {
 
   #planeOf(seed: number, random: Generator): ControlPlane | null {
     if (this.#cluster === null) return null;
-    const { podStart, podStop, worry } = this.#drains;
+    const { podStart, podStop, snapshot, worry } = this.#drains;
     this.#cluster.undo(this.#mark);
     return new ControlPlane(this.#cluster, {
       choice: seed % 2 === 1 ? "best" : "near-best",
       random,
-      startTime: () => drawFrom(podStart, random),
+      startTime: ({ owner }) => {
+        const earlier = worry === "starts-last" ? snapshot?.owners[owner ?? -1]?.startTime : 0;
+        return Math.max(drawFrom(podStart, random), earlier ?? 0);
+      },
       stopTime: ({ spec }) => {
         const time = stopTimeOf(spec, drawFrom(podStop, random));
         return worry === "hooks-last" && spec.preStop?.isOpenEnded ? spec.gracePeriod : time;

@@ -56,7 +56,7 @@ export interface PlannedDrains {
   readonly podStart: PlannedSpan;
   readonly podStop: PlannedSpan;
   /** Something that the snapshot doesn't say turns out badly. See `Behaviour`. */
-  readonly worry?: "failures-last" | "doubts-come-true" | "hooks-last";
+  readonly worry?: "failures-last" | "doubts-come-true" | "hooks-last" | "starts-last";
 }
 
 /** Whether a host has a member of etcd that does not count for the quorum. */

@@ -9,6 +9,7 @@ import {
   poolDoubt,
   replacementSpec,
   type Snapshot,
+  selects,
 } from "../../core/models/kubernetes/index.js";
 import {
   isWithin,
@@ -108,6 +109,7 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
         ? `a drain fails if the preStop hook of ${name} uses its grace period of ${formatDuration(spec.gracePeriod)}`
         : [],
     ),
+    "starts-last": Number.isFinite(patience) ? slowStarts(snapshot, pods, drains.podStart[0]) : [],
   };
   const gates = pods.flatMap(({ spec }) => replacementSpec(spec).gates ?? []);
   const ofGates = gates.flatMap(({ doubt, webhook }) =>
@@ -122,7 +124,7 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
   found.push(...some([...new Set(digests.flatMap(lockedOut))]));
   const known = new Set(digests.flatMap(hungPods));
   const mayMatter = snapshot.budgets.length > 0 || ofGates.length > 0;
-  for (const worry of ["failures-last", "doubts-come-true", "hooks-last"] as const) {
+  for (const worry of ["failures-last", "doubts-come-true", "hooks-last", "starts-last"] as const) {
     if (reasons[worry].length === 0 || !(mayMatter || worry === "hooks-last")) continue;
     const others = await run(
       { ...plan, drains: { ...drains, worry } },
@@ -137,6 +139,26 @@ async function worries(plan: RolloutPlan, digests: readonly Digest[], run: Run):
     if (isWorse || hangsElsewhere) found.push(...some(reasons[worry]));
   }
   return found;
+}
+
+/** A doubt for each workload under a budget whose pods took longer to start than is `assumed`, the slowest first. */
+function slowStarts(
+  { budgets, owners }: Snapshot,
+  pods: readonly Pod[],
+  assumed: Micros,
+): string[] {
+  const timeOf = ({ owner }: Pod): Micros => owners[owner ?? -1]?.startTime ?? 0;
+  const hasBudget = ({ spec }: Pod): boolean =>
+    budgets.some(
+      ({ namespace, selector }) => namespace === spec.namespace && selects(selector, spec.labels),
+    );
+  return [...new Map(pods.map((pod) => [pod.owner, pod])).values()]
+    .filter((pod) => timeOf(pod) > assumed && hasBudget(pod))
+    .sort((left, right) => timeOf(right) - timeOf(left))
+    .map(
+      (pod) =>
+        `a drain fails if pods such as ${pod.name} again take ${formatDuration(timeOf(pod))} to get ready`,
+    );
 }
 
 /** The shortest time after which the controller gives up a drain. One that only retries waits for ever. */

@@ -14,6 +14,7 @@ import {
   blockerText,
   capitalised,
   counted,
+  exactDuration,
   homelessText,
   labelled,
   namesText,
@@ -77,8 +78,43 @@ export function drainText(given: DrainForecast, input: InputRemarks): string {
       ...labelled(drainRows(drain, LINES_SHOWN)),
     ]),
     "",
-    ...labelled([...others, ...assumptionRows(forecast, input, LINES_SHOWN)]),
+    ...labelled([
+      ...others,
+      ...longestRows(drains),
+      ...assumptionRows(forecast, input, LINES_SHOWN),
+    ]),
   ].join("\n");
+}
+
+/** How long a drain takes, and where that time comes from. */
+export function timeRows({ takes }: NodeDrain): Row[] {
+  if (takes === undefined) return [];
+  const { least, start, stop } = takes;
+  const parts = [`at least ${exactDuration(least)}`];
+  if (start !== undefined) {
+    const time = exactDuration(start.time);
+    const source =
+      start.source === "status"
+        ? `fastest pod took ${time} to get ready`
+        : `probes delay each new pod by ${time}`;
+    parts.push(`a budget waits for ${start.workload}, whose ${source}`);
+  }
+  if (stop !== undefined)
+    parts.push(`the preStop hook of ${stop.workload} sleeps ${exactDuration(stop.time)}`);
+  return [["takes", printable(parts.join("; "))]];
+}
+
+/** Most healthy drains take some time, so a time gives a node no block of its own. */
+function longestRows(drains: readonly NodeDrain[]): Row[] {
+  const nodes = new Map<string, string[]>();
+  for (const drain of drains.toSorted((a, b) => (b.takes?.least ?? 0) - (a.takes?.least ?? 0))) {
+    for (const [, text] of timeRows(drain))
+      nodes.set(text, [...(nodes.get(text) ?? []), ...drain.nodes]);
+  }
+  const lines = [...nodes].map(([text, names]) => `${namesText(names, LINES_SHOWN)}: ${text}`);
+  if (lines.splice(LINES_SHOWN).length > 0)
+    lines.push("for shorter drains, use --node, --html or --json");
+  return lines.map((line) => ["takes", line]);
 }
 
 /** The forecast for the objects that the input has. Its gaps concern all nodes alike, so `gapRows` says them once. */

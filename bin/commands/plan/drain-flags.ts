@@ -69,7 +69,7 @@ export function drainOptions(command: Command): Command {
     .option("--disable-eviction", "delete pods without asking their budgets")
     .option("--skip-wait-for-delete", "don't wait for pods that never finish terminating")
     .option("--skip-wait-for-delete-timeout <seconds>", "the same, if it is above 0", seconds)
-    .option("--timeout <time>", "fail if probes and hooks take this long on a node", time)
+    .option("--timeout <time>", "fail if pods take this long to leave a node", time)
     .option(
       "--grace-period <seconds>",
       "end preStop hooks after this time; 0 waits for none",

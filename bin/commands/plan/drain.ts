@@ -16,6 +16,7 @@ import {
   isModelled,
   type Snapshot,
   selects,
+  withDrainTimes,
   withReleasedBudgets,
   withRemedies,
   withTimeLimit,
@@ -40,7 +41,7 @@ import {
 import { clusterWords, inventoryOptions, openInventory, originRows } from "./inventory.js";
 
 const UNTIMED =
-  "how long pods take beyond the delays of probes and hooks, which may also use up --timeout";
+  "how long pods take beyond what their probes, hooks and earlier starts show, which may also use up --timeout";
 
 /** `orrery plan drain INVENTORY`. */
 export function drainCommand(): Command {
@@ -125,10 +126,11 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
   );
   const untimed = inContext(withRemedies(withVerdicts(simulated, runs), snapshot), flags);
   const { timeout = 0 } = flags;
-  const forecast =
+  const limited =
     timeout > 0
       ? withTimeLimit(untimed, snapshot, timeout, graceOf(flags), skipAfterOf(flags))
       : untimed;
+  const forecast = withDrainTimes(limited, snapshot, timeout, graceOf(flags));
   const outages = forecast.workloads.filter(({ interruptedBy }) => interruptedBy.length > 0).length;
   const limits = flags.require?.map((limit) => ({
     limit,

@@ -91,7 +91,7 @@ export {
   selectsNode,
   UNREACHABLE,
 } from "./selectors.js";
-export { withTimeLimit } from "./time-limit.js";
+export { withDrainTimes, withTimeLimit } from "./time-limit.js";
 export {
   blockerHelp,
   blockerText,

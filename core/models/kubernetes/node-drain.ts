@@ -1,3 +1,4 @@
+import type { Micros } from "../../kernel/index.js";
 import type { Blocker, Homeless } from "./blockers.js";
 import type { HeldPod } from "./drain.js";
 
@@ -9,6 +10,19 @@ import type { HeldPod } from "./drain.js";
  */
 export type DrainVerdict = "blocked" | "depends" | "unknown" | "needs-flags" | "drains";
 
+/** How long a drain takes at least, and what its last pod waits for. */
+export interface DrainTime {
+  readonly least: Micros;
+  /** The replacements for which a budget waits. Their `time` is the delay of their probes, or from the status of the present pods. */
+  readonly start?: {
+    readonly workload: string;
+    readonly time: Micros;
+    readonly source: "probes" | "status";
+  };
+  /** The sleep of its `preStop` hook. */
+  readonly stop?: { readonly workload: string; readonly time: Micros };
+}
+
 /** What happens if some nodes are drained, and all others stay as they are. */
 export interface NodeDrain {
   readonly nodes: readonly string[];
@@ -19,6 +33,8 @@ export interface NodeDrain {
   readonly notReady?: readonly string[];
   /** Number of pods to evict. */
   readonly pods: number;
+  /** Absent if the drain may not end, or if the input shows no wait. See `withDrainTimes`. */
+  readonly takes?: DrainTime;
   /** With `depends` and `unknown`, those of a drain that doesn't end. */
   readonly blockers: readonly Blocker[];
   /** Pods for which kubectl wants a flag. */

@@ -256,6 +256,8 @@ export interface Owner {
   readonly scale: { readonly name: string; readonly replicas: number } | null;
   /** A StatefulSet with `OrderedReady` makes a pod only when all with lower ordinals are ready. */
   readonly isOrdered: boolean;
+  /** How long its fastest pod took to get ready. A new one may be faster. Absent if no status shows it. */
+  readonly startTime?: Micros;
   /** A further replica may not start, because its pods have claims or its namespace has a quota. */
   readonly isConfined?: true;
   /** A DaemonSet that the cluster doesn't have in the group `apps`. kubectl 1.34 looks there even for one of OpenKruise. */

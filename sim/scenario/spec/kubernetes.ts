@@ -167,6 +167,7 @@ const owner = z.strictObject({
   name: text,
   scale: z.strictObject({ name: text, replicas: count }).nullable(),
   isOrdered: flag,
+  startTime: micros.exactOptional(),
   isMissing: z.literal(true).exactOptional(),
   isConfined: z.literal(true).exactOptional(),
 });

@@ -7,6 +7,7 @@ import {
   gapRows,
   type InputRemarks,
   nodesOf,
+  timeRows,
   verdictText,
   withoutGaps,
   workloadRows,
@@ -29,7 +30,7 @@ export function drainPage(
       tag("td", {}, plain(nodesOf(drain))),
       tag("td", { class: drain.verdict === "drains" ? "" : "stuck" }, plain(verdictText(drain))),
       tag("td", { "data-label": "pods" }, String(drain.pods)),
-      tag("td", {}, rowsList(drainRows(drain))),
+      tag("td", {}, rowsList([...drainRows(drain), ...timeRows(drain)])),
     ),
   );
   const workloads = workloadRows(forecast).map(([name, text]) =>

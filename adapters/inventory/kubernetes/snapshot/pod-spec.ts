@@ -155,7 +155,7 @@ function readToleration(toleration: Field): Toleration {
 }
 
 /** The containers and the sidecars. */
-function lastingContainers(spec: Field): Field[] {
+export function lastingContainers(spec: Field): Field[] {
   const sidecars = spec
     .get("initContainers")
     .items()

@@ -1,3 +1,4 @@
+import type { Micros } from "../../../../core/kernel/index.js";
 import {
   type Pod,
   type Quantities,
@@ -6,6 +7,7 @@ import {
 import type { Field } from "../../field.js";
 import { fullName } from "../names.js";
 import { requestsOf } from "../requests.js";
+import { readStartTime } from "./start-time.js";
 import { type Controller, conditionOf, controllerOf } from "./values.js";
 
 /** A pod before its node, owner and spec have numbers. */
@@ -20,6 +22,8 @@ export interface PodDraft
   readonly pendingSince: string | null;
   /** When it began to start. Absent or "" if it is not starting, or has no time. */
   readonly startingSince?: string;
+  /** How long it took to get ready. Absent or null if its status doesn't show that. */
+  readonly startTime?: Micros | null;
   /** Whether it asks Karpenter to keep its node. */
   readonly isUndisruptable?: boolean;
   /** Its `deletionTimestamp`, or "". */
@@ -76,6 +80,7 @@ export function readPod(object: Field, requests: Quantities): PodDraft {
       conditionOf(object, "PodScheduled")?.get("reason").text() === "Unschedulable",
     pendingSince: status.get("phase").text() === "Pending" ? since : null,
     ...(!isReady && !isStuck && { startingSince: isFlapping ? created : since }),
+    startTime: isReady ? readStartTime(object, containers) : null,
     isTerminating: deadline !== "",
     isUndisruptable: isUndisruptable(object),
     deadline,

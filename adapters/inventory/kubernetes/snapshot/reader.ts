@@ -1,3 +1,4 @@
+import type { Micros } from "../../../../core/kernel/index.js";
 import {
   Cluster,
   type Gate,
@@ -173,14 +174,17 @@ export class SnapshotReader {
     this.#staleBudgets = budgets.filter(({ isStale }) => isStale);
     const specs = this.#specsOf(drafts, budgets);
     const owners = new Map<string, { readonly id: number; readonly owner: Owner }>();
+    const startTimes = leastStartTimes(drafts);
     const ownerId = (controller: Controller, { claims, labels, namespace }: SpecDraft): number => {
       const isConfined = claims.length > 0 || this.#admission.hasQuota(namespace);
-      const key = `${controller.kind} ${controller.name}`;
+      const key = ownerKey(controller);
+      const startTime = startTimes.get(key) ?? 0;
       const known = owners.get(key) ?? {
         id: owners.size,
         owner: {
           ...this.#workloads.ownerOf(controller, labels),
           ...(isConfined && { isConfined }),
+          ...(startTime > 0 && { startTime }),
           ...this.#absenceOf(controller, namespace),
         },
       };
@@ -465,6 +469,19 @@ export class SnapshotReader {
 /** Whether a controller replaces the pod on another node. */
 const isReplaced = ({ owner }: Pick<DraftedPod, "owner">): boolean =>
   owner !== null && owner.kind !== "DaemonSet" && owner.kind !== "Node";
+
+const ownerKey = ({ kind, name }: Controller): string => `${kind} ${name}`;
+
+/** By owner, the start of its fastest pod, since the others may have waited for an image or failed a probe later. */
+function leastStartTimes(pods: readonly DraftedPod[]): Map<string, Micros> {
+  const times = new Map<string, Micros>();
+  for (const { owner, startTime = null } of pods.filter(isReplaced)) {
+    if (owner === null || startTime === null) continue;
+    const key = ownerKey(owner);
+    times.set(key, Math.min(startTime, times.get(key) ?? startTime));
+  }
+  return times;
+}
 
 interface EqualPods {
   readonly first: DraftedPod;

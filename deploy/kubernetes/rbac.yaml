@@ -10,7 +10,7 @@ kind: ClusterRole
 metadata:
   name: orrery
 rules:
-  # To cordon, drain and uncordon.
+  # To cordon, drain and uncordon, and to see that a node's own pods return.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, patch]

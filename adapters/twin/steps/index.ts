@@ -17,5 +17,6 @@ export { type Kubectl, KubectlFailure, kubectlFor } from "./kubectl.js";
 export { DrivenNodes, listNodes } from "./nodes.js";
 export { type Premises, readPremises } from "./premises.js";
 export { isInRegistry, resolveImage } from "./registry.js";
+export { listResidents } from "./residents.js";
 export { kubectlAs } from "./service-account.js";
 export { surveyNodes } from "./survey.js";

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { type Kubectl, KubectlFailure } from "./kubectl.js";
-import { listPodsOn } from "./node-objects.js";
-import { residentsAmong } from "./residents.js";
+import { listResidents } from "./residents.js";
 
 function pod(name: string, ready: string, kind = "DaemonSet", more = {}): object {
   const ownerReferences = [{ apiVersion: "apps/v1", kind, name: "net", controller: true }];
@@ -31,7 +30,7 @@ async function read(pods: object[], sets: object[] | null, expected = "sys/net")
     if (!lists[kind]) throw new KubectlFailure("Error from server (Forbidden): no");
     return JSON.stringify({ items: lists[kind] });
   };
-  return residentsAmong(kubectl, "a", await listPodsOn(kubectl, "a"), [expected]);
+  return listResidents(kubectl, "a", [expected]);
 }
 
 test("a DaemonSet counts by its best pod, a static pod by itself, and no other pod counts", async () => {

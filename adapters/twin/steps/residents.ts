@@ -8,10 +8,20 @@ import {
   daemonSetSchema,
   hasReadyCondition,
   isStatic,
+  listPodsOn,
   nameOf,
   nodeSchema,
   type Pod,
 } from "./node-objects.js";
+
+/** As `residentsAmong`, with a listing of its own. @throws KubectlFailure */
+export async function listResidents(
+  kubectl: Kubectl,
+  node: string,
+  expected: readonly string[],
+): Promise<Resident[]> {
+  return residentsAmong(kubectl, node, await listPodsOn(kubectl, node), expected);
+}
 
 /**
  * The residents among the pods of a node, ordered by name.

@@ -1,14 +1,25 @@
 import { createHmac } from "node:crypto";
 import type { Micros } from "../../../core/kernel/index.js";
 import type { WeeklyWindow } from "../../../core/models/drain-controller/index.js";
-import type { NodeEffect, NodeReply, NodeRequest } from "../../../core/operate/rollout/index.js";
+import type {
+  NodeEffect,
+  NodeReply,
+  NodeRequest,
+  Resident,
+} from "../../../core/operate/rollout/index.js";
 import type { NodeReading, NodeStatus } from "../../../core/operate/status/index.js";
-import { type ListedNode, plainId } from "../../../core/operate/update-server/index.js";
+import {
+  type ListedNode,
+  plainId,
+  type ResidentsRequest,
+} from "../../../core/operate/update-server/index.js";
 
 /** The cluster whose nodes a service drains. */
 export interface ServedCluster {
   /** Rejects if the API doesn't answer. */
   list(): Promise<readonly NodeStatus[]>;
+  /** Rejects if the API doesn't answer. */
+  listResidents(request: ResidentsRequest): Promise<readonly Resident[]>;
   /** An API that doesn't answer is no error. */
   perform(effect: NodeEffect): Promise<NodeReply>;
   /** A drain is cancelled after so long. */

@@ -29,7 +29,14 @@ test("clones are not watched", () => {
 function clusterOf(list: ServedCluster["list"]) {
   const sight = { node, error: "", pods: [] };
   const perform = vi.fn(async () => ({ kind: "node-looked", host: "a", sight }) as const);
-  const looks = new NodeLooks({ list, perform, timeout: 0, readyTimeout: 0, skipped: [] });
+  const looks = new NodeLooks({
+    list,
+    listResidents: async () => [],
+    perform,
+    timeout: 0,
+    readyTimeout: 0,
+    skipped: [],
+  });
   const see = (id: string) =>
     looks.answer(id, {
       needed: () => ({ kind: "look", withPods: true, forecast: { away: [] } }),

@@ -6,6 +6,7 @@ import {
   kubectlAs,
   kubectlFor,
   listNodes,
+  listResidents,
 } from "../../../adapters/twin/steps/index.js";
 import type { ServedCluster } from "../../../adapters/update-service/index.js";
 import { DAY, MILLISECOND, MINUTE, type Micros } from "../../../core/kernel/index.js";
@@ -57,6 +58,7 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
   const nodes = new DrivenNodes(kubectl, policy, keepPod, "update-service");
   return {
     list: () => listNodes(kubectl),
+    listResidents: ({ node, expected }) => listResidents(kubectl, node, expected),
     perform: (effect) => nodes.perform(effect),
     timeout: policy.timeout ?? DRAIN_TIMEOUT,
     readyTimeout: readReadyTimeout(flags),

@@ -88,7 +88,7 @@ export function updateServiceCommand(): Command {
     )
     .option(
       "--ready-timeout <duration>",
-      "an updated node must be ready after this time, and a reboot over after twice that (default: 10m)",
+      "an updated node and its own pods must be ready after this time, and a reboot over after twice that (default: 10m)",
     )
     .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", collect, [])
     .option("--keep-pod <uid>", "the service's own pod, which no drain evicts")

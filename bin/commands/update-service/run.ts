@@ -179,7 +179,9 @@ function reportDrains({ facts }: ServicePort): Subscription {
   return facts.subscribe((fact) => {
     if (fact.kind === "server.drain") sayOnce(fact.node, drainText(fact));
     if (fact.kind === "server.node-lost")
-      say(`the node ${fact.node} is not ready after its update to ${fact.version}`);
+      say(
+        `the node ${fact.node} is not ready after its update to ${fact.version}${fact.detail ? `: ${fact.detail}` : ""}`,
+      );
     const wait = fact.kind === "server.reboot-refused" ? loggedRefusal(fact.reason) : null;
     if (wait?.rule === "cordon-waits")
       sayOnce(`${wait.node}`, `the node ${wait.node} was not cordoned, because ${wait.obstacle}`);

@@ -46,13 +46,21 @@ export type {
   LookRequest,
   NodeEvidence,
   Question,
+  ResidentsReply,
+  ResidentsRequest,
   ServerEffect,
   ServerFact,
   ServerStimulus,
 } from "./messages.js";
 export { MIRRORED_CHANGES, ServiceMirror } from "./mirror.js";
 export { earlierStages, evidenceOf, holdOf, trierLimit } from "./promotion.js";
-export { listingChanges, lostNodes, lostNodesText, plainId } from "./readiness/index.js";
+export {
+  dueResidents,
+  listingChanges,
+  lostNodes,
+  lostNodesText,
+  plainId,
+} from "./readiness/index.js";
 export { nodeNameOf } from "./reboot-alarms.js";
 export { lookForSlot, slotRequestOf } from "./reboots.js";
 export { type LoggedStep, recall, upgradeState } from "./recall.js";

@@ -7,7 +7,7 @@ import type {
   ServiceFact,
   ZoneTable,
 } from "../../models/update/index.js";
-import type { NodeLook, NodeReply, NodeRequest } from "../rollout/index.js";
+import type { NodeLook, NodeReply, NodeRequest, Resident } from "../rollout/index.js";
 import type { Arch } from "./catalog.js";
 import type { Change, ChangeResult } from "./change.js";
 import type { Drain, HaltReason, ListedNode, RebootAlarm, RolloutEvent } from "./state.js";
@@ -57,6 +57,18 @@ export interface PlaceFact {
   readonly host: string;
 }
 
+/** A node whose pods a listing should look at. */
+export interface ResidentsRequest {
+  readonly node: string;
+  /** Residents that the reply also lists if their pods are missing. */
+  readonly expected: readonly string[];
+}
+
+export interface ResidentsReply {
+  readonly node: string;
+  readonly residents: readonly Resident[];
+}
+
 /** How a listing of the nodes differs from the state. */
 export interface ListingChanges {
   readonly changed: readonly ListedNode[];
@@ -99,7 +111,12 @@ export interface Exchanges {
   };
   readonly nodes: {
     /** `listing` is null if the API has not answered. An updated node is lost if it is not ready within `timeout`. */
-    readonly question: { readonly listing: ListingChanges | null; readonly timeout: Micros };
+    readonly question: {
+      readonly listing: ListingChanges | null;
+      /** The replies to `dueResidents`, without those that failed. Absent if there is none. */
+      readonly looks?: readonly ResidentsReply[];
+      readonly timeout: Micros;
+    };
     readonly answer: { readonly ok: true };
   };
   readonly reboots: {
@@ -148,6 +165,8 @@ export type ServerFact =
       readonly host: string;
       readonly node: string;
       readonly version: string;
+      /** A clause that names the pods for which it is lost. Absent if there are none. */
+      readonly detail?: string;
     }
   /** `text` is that of the activity. */
   | {

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../kernel/index.js";
 import { runs, sampled } from "../../kernel/testing/sample.js";
+import { DEFAULT_POLICY } from "./defaults.js";
 import { judge } from "./testing/fleet/promises.js";
 import { ALL, type Story, stories } from "./testing/fleet/story.js";
 
@@ -103,6 +104,33 @@ test.each([
     const { world, reached, violations } = judge(fleet(6, { client, incidents, cluster }));
     expect([reached.size, violations]).toEqual([count, []]);
     expect(world.rollouts.map((rollout) => rollout.status)).toEqual([status, status, status]);
+  },
+);
+
+test.each([
+  ["update_engine", "broken", 1, "halted"],
+  ["zincati", "broken", 1, "halted"],
+  ["update_engine", "slow", 6, "done"],
+  ["zincati", "slow", 6, "done"],
+] as const)(
+  "with %s and the defaults, a release whose network agent is %s reaches %d of 6 nodes and is %s",
+  (client, kubelet, count, status) => {
+    const incidents = [20, 30, 40, 60].map((minutes) => [minutes * MINUTE, "upgrade"] as const);
+    const groups = [{ arch: "amd64", hosts: 6, policy: DEFAULT_POLICY }] as const;
+    const cluster = {
+      troubles: [],
+      killed: 0,
+      hasCordon: false,
+      kubelet,
+      hitsAgent: true,
+      hasBrokenPod: true,
+    };
+    const { world, reached, violations } = judge(fleet(6, { client, groups, incidents, cluster }));
+    expect([reached.size, world.rollouts[0]?.status, violations]).toEqual([count, status, []]);
+    const alarms = world.state.activity.filter(({ kind }) => kind === "rollout-halted");
+    expect(alarms.map(({ text }) => text)).toEqual(
+      status === "done" ? [] : [expect.stringContaining("the pod network-0.")],
+    );
   },
 );
 

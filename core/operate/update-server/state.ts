@@ -6,6 +6,7 @@ import type {
   ServiceProfile,
   ServiceState,
 } from "../../models/update/index.js";
+import type { Resident } from "../rollout/index.js";
 import type {
   AppSpec,
   Arch,
@@ -383,6 +384,26 @@ export interface NodeWatch {
   wasLost?: true;
   /** The boot that the node showed when it was lost. */
   lostInBoot?: string;
+  /** Absent until a listing has looked at its pods, which those up to 0.4.0 never did. */
+  residents?: ResidentWatch;
+}
+
+/** The residents of a watched node, as far as the looks have shown them while it was ready. */
+export interface ResidentWatch {
+  /** Those that were ready in one of the last two looks before the reboot. */
+  readonly expected: readonly string[];
+  /** No look came before the reboot, so the node cannot show that the release spares its pods. */
+  readonly isUncompared: boolean;
+  /** The last look: its time, its boot, and those that it showed ready. */
+  readonly lookedAt: Micros;
+  readonly bootId: string;
+  readonly ready: readonly string[];
+  /** How many looks in a row have missed none in that boot, after the reboot. */
+  readonly goodLooks: number;
+  /** Those that are not ready, but fail on other nodes too. */
+  readonly excused: readonly string[];
+  /** Those that count against the release. Null again once the node is back. */
+  readonly loss: { readonly pods: readonly Resident[]; readonly since: Micros } | null;
 }
 
 /** Requests that register no host. */

@@ -110,11 +110,10 @@ export const UPDATE_SERVER: Rows<"server"> = {
     (fact) =>
       `the node ${plainly(fact, "node")} no longer counted against ${plainly(fact, "version")}`,
   ),
-  "server.node-lost": told(
-    "A node was not ready in time after its update",
-    (fact) =>
-      `the node ${plainly(fact, "node")} was not ready after its update to ${plainly(fact, "version")}`,
-  ),
+  "server.node-lost": told("A node was not ready in time after its update", (fact) => {
+    const detail = plainly(fact, "detail");
+    return `the node ${plainly(fact, "node")} was not ready after its update to ${plainly(fact, "version")}${detail && `: ${detail}`}`;
+  }),
   "server.place-regained": told(
     "A host that had let others go first has a place in its rollout again",
     ({ text }) => `${text("host")} had a place in its rollout again`,

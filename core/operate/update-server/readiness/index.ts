@@ -7,8 +7,11 @@
  *                   away --> lost, and back when the node is ready
  *
  * listing.ts keeps what the API has said, watches.ts moves each watch, and verdicts.ts says what that means for a release.
+ * A node also counts as not ready while residents.ts misses one of its pods. looks.ts chooses the nodes whose pods are listed.
  */
+
 export { listingChanges, nodeOfHost, plainId } from "./listing.js";
+export { dueResidents } from "./looks.js";
 export {
   areNodesBack,
   haltingNodes,

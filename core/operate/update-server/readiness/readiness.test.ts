@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../../../kernel/index.js";
 import type { NebraskaPolicy } from "../../../models/update/index.js";
+import { agentsOn } from "../../rollout/testing/residents.js";
 import { FCOS, FLATCAR, fleetLock, graph } from "../testing/questions.js";
 import { Service } from "../testing/service.js";
-import { listingChanges } from "./index.js";
+import { dueResidents, listingChanges } from "./index.js";
 
 const NAMES = ["a", "b", "c", "d"];
 
@@ -12,6 +13,8 @@ class Watching extends Service {
   names = NAMES;
   unready: readonly string[] = [];
   answers = true;
+  /** The nodes whose network agents are not ready; null while pods cannot be listed. */
+  broken: readonly string[] | null = null;
   readonly booted = new Set<string>();
 
   constructor(rules: Partial<NebraskaPolicy> = {}, app = FLATCAR) {
@@ -30,10 +33,19 @@ class Watching extends Service {
     }));
     for (let minute = 0; minute < minutes; minute++) {
       const listing = this.answers ? listingChanges(this.state, nodes) : null;
-      this.ask({ kind: "nodes", listing, timeout: 10 * MINUTE });
+      const looks = (this.broken ? dueResidents(this.state) : []).map(({ node }) => ({
+        node,
+        residents: agentsOn(node, this.broken?.includes(node) ? ["network"] : []),
+      }));
+      this.ask({ kind: "nodes", listing, looks, timeout: 10 * MINUTE });
       this.wait(MINUTE);
     }
     return this.rollout?.haltReason;
+  }
+
+  watchAgents(minutes: number, broken: readonly string[] | null) {
+    this.broken = broken;
+    return this.watch(minutes);
   }
 
   install(host: string): this {
@@ -169,3 +181,70 @@ test.each([
     expect(service.boot("a", version).watch(1)).toBe(reason);
   },
 );
+
+/** The node a has just booted the release. Each list names the nodes with broken agents in one look before that. */
+function bootedAfter(...looks: string[][]): Watching {
+  const service = new Watching().install("a");
+  for (const broken of looks) service.watchAgents(1, broken);
+  return service.boot("a");
+}
+
+test("a pod that the release breaks halts it, until that pod is ready in two looks", () => {
+  const service = bootedAfter([]);
+  expect([service.watchAgents(10, ["a"]), service.check("b"), service.watch(1)]).toEqual([
+    null,
+    null,
+    "nodes",
+  ]);
+  expect(service.state.activity.at(-1)?.text).toContain(
+    "on the node a, the pod network-a was ready before this release and is not now",
+  );
+  expect([service.watchAgents(5, NAMES), service.watchAgents(1, []), service.watch(1)]).toEqual([
+    "nodes",
+    "nodes",
+    null,
+  ]);
+});
+
+test.each([
+  ["was broken at the grant", null, [["a"]], ["a"]],
+  ["broke before the reboot", null, [[], ["a"], ["a"]], ["a"]],
+  ["was stopped by the shutdown", "nodes", [[], ["a"]], ["a"]],
+  ["fails on most other nodes too", null, [[]], ["a", "b", "c"]],
+  ["fails on one other node too", "nodes", [["b"]], ["a", "b"]],
+])("for a pod that %s, the halt is %s", (_, reason, before, after) => {
+  expect(bootedAfter(...before).watchAgents(15, after)).toBe(reason);
+});
+
+test("a pod that is ready between its crashes is lost, also beside nodes that were down before", () => {
+  const service = new Watching().install("a");
+  service.broken = [];
+  service.watch(10, ["c", "d"]);
+  service.boot("a");
+  for (let minute = 0; minute < 14; minute++) service.watchAgents(1, minute % 2 ? ["a"] : []);
+  expect(service.rollout?.haltReason).toBe("nodes");
+});
+
+test("pods that can no longer be listed are neither lost nor back", () => {
+  const service = bootedAfter([]);
+  service.watchAgents(2, ["a"]);
+  expect([service.watchAgents(30, null), service.check("b")]).toEqual([null, null]);
+});
+
+test("pods are listed only on watched nodes, and on others only while one is missed", () => {
+  const service = bootedAfter([]);
+  const due = [[], ["a"], []].map((broken, index) => {
+    service.watchAgents(index < 2 ? 3 : 65, broken);
+    return dueResidents(service.state)
+      .map(({ node }) => node)
+      .sort();
+  });
+  expect(due).toEqual([["a"], NAMES, []]);
+});
+
+test("a node whose pods were not seen before its reboot is neither lost nor a proof", () => {
+  const service = bootedAfter();
+  expect(service.watchAgents(15, ["a"])).toBeNull();
+  service.install("b").watch(1);
+  expect(service.boot("b").watchAgents(11, ["a", "b"])).toBe("nodes");
+});

@@ -4,6 +4,7 @@ import { DEFAULT_HALT } from "../defaults.js";
 import type { NodeWatch } from "../state.js";
 import { type AppScope, archOf, type GroupScope, type RolloutScope, type Step } from "../step.js";
 import { isStale, nodeOfHost } from "./listing.js";
+import { lostPodsText } from "./residents.js";
 
 /** A large cluster always loses some nodes. As in the control group, fewer losses than one in so many halt nothing. */
 const NODES_PER_LOSS = 100;
@@ -13,7 +14,8 @@ const watchesOf = ({ records }: AppScope): NodeWatch[] => [...(records.watches?.
 const isReady = ({ phase }: NodeWatch): boolean => phase === "ready" || phase === "proven";
 
 /** Somebody may have repaired a node that was lost, so it proves nothing. */
-const isProof = (watch: NodeWatch): boolean => isReady(watch) && !watch.wasLost;
+const isProof = (watch: NodeWatch): boolean =>
+  isReady(watch) && !watch.wasLost && !watch.residents?.isUncompared;
 
 /** The nodes that got the same payload as a group does. */
 function triersOf(scope: GroupScope, version: string): NodeWatch[] {
@@ -65,9 +67,13 @@ export const lostNodes = (scope: AppScope, version: string): NodeWatch[] =>
 export function lostNodesText(lost: readonly NodeWatch[]): string | null {
   if (lost.length === 0) return null;
   const names = listNames(lost.map(({ node }) => node));
+  const pods = lostPodsText(lost);
+  if (lost.every(({ residents }) => residents?.loss))
+    return `on the ${lost.length === 1 ? "node" : "nodes"} ${names}, ${pods}`;
+  const also = pods === null ? "" : `, and ${pods}`;
   return lost.length === 1
     ? `the node ${names} is not ready after its update`
-    : `the nodes ${names} are not ready after their updates`;
+    : `the nodes ${names} are not ready after their updates${also}`;
 }
 
 /**

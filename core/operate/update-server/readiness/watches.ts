@@ -1,5 +1,6 @@
 import { HOUR, MINUTE, type Micros } from "../../../kernel/index.js";
 import type { Instance } from "../../../models/update/index.js";
+import type { Resident } from "../../rollout/index.js";
 import { STALE_READINESS } from "../drains/index.js";
 import type { Question } from "../messages.js";
 import type { HostRecord, KnownNode, NodeWatch } from "../state.js";
@@ -12,6 +13,14 @@ import {
   type Step,
 } from "../step.js";
 import { applyListing, isStale, nodeOfHost } from "./listing.js";
+import { witnessesOf } from "./looks.js";
+import {
+  areResidentsBack,
+  compareResidents,
+  expectResidents,
+  lostPodsText,
+  missesResident,
+} from "./residents.js";
 
 /** A node that fails after it was ready for so long more likely has another reason. */
 const PROVEN_AFTER: Micros = HOUR;
@@ -21,6 +30,9 @@ const TOGETHER: Micros = 5 * MINUTE;
 
 /** A server can spend many minutes in its firmware, so a host without a sign of its new boot gets so many timeouts. */
 const BOOT_TIMEOUTS = 2;
+
+/** A drain lifts its cordon after one timeout, and a resident may need that. */
+const DRAINED_TIMEOUTS = 2;
 
 interface Watched {
   readonly scope: GroupScope;
@@ -48,7 +60,10 @@ export function beginWatch({ state, now }: Step, scope: GroupScope, instance: In
 }
 
 /** Takes a listing of the nodes. Only that makes a loss, so time alone never does. */
-export function followListing(step: Step, { listing, timeout }: Question<"nodes">): void {
+export function followListing(
+  step: Step,
+  { listing, looks = [], timeout }: Question<"nodes">,
+): void {
   const { state, now } = step;
   if (listing === null) {
     if (state.cluster !== undefined) state.cluster.answers = false;
@@ -57,6 +72,8 @@ export function followListing(step: Step, { listing, timeout }: Question<"nodes"
   const wasBlind = state.cluster !== undefined && isStale(state.cluster, now);
   applyListing(step, listing);
   const all = appScopes(state).flatMap((inApp) => openWatches(step, inApp));
+  const seen = new Map(looks.map(({ node, residents }) => [node, residents]));
+  for (const each of all) takeLook(step, each, seen);
   for (const each of all) advance(step, each);
   const suspects = new Map(
     all
@@ -65,13 +82,44 @@ export function followListing(step: Step, { listing, timeout }: Question<"nodes"
   );
   for (const { watch, node } of all) {
     if (watch.phase !== "away") continue;
+    const fellAt = node.fellAt ?? watch.residents?.loss?.since ?? null;
     // Afterwards its kubelet needs time to report again.
-    if (wasBlind || isOutage(step, node, suspects)) watch.since = now;
-    else if (now - watch.since >= timeout * (watch.hasBooted ? 1 : BOOT_TIMEOUTS)) {
+    if (wasBlind || isOutage(step, { ...node, fellAt }, suspects)) watch.since = now;
+    else if (isOverdue(step, watch, node, timeout)) {
       enter(step, watch, "lost");
       watch.lostInBoot = node.bootId;
     }
   }
+}
+
+function isOverdue(
+  { state, now }: Step,
+  watch: NodeWatch,
+  node: KnownNode,
+  timeout: Micros,
+): boolean {
+  const waited = now - watch.since;
+  if (!node.isReady) return waited >= timeout * (watch.hasBooted ? 1 : BOOT_TIMEOUTS);
+  const isReturning = state.drains?.get(watch.host)?.phase === "returning";
+  return missesResident(watch, now) && waited >= timeout * (isReturning ? DRAINED_TIMEOUTS : 1);
+}
+
+/** @param looks - by node */
+function takeLook(
+  { state, now }: Step,
+  { scope, watch, node, instance }: Watched,
+  looks: ReadonlyMap<string, readonly Resident[]>,
+): void {
+  const seen = looks.get(node.name);
+  if (seen === undefined || !node.isReady) return;
+  const look = { at: now, bootId: node.bootId, seen };
+  const witnessed = (): Resident[] =>
+    witnessesOf(state, scope, watch.version)
+      .filter((name) => name !== node.name)
+      .flatMap((name) => looks.get(name) ?? []);
+  if (node.bootId === watch.bootId && instance.version !== watch.version)
+    expectResidents(watch, look);
+  else compareResidents(watch, look, witnessed);
 }
 
 /** Returns the watches that a listing may change, and drops those that say nothing about a release any more. */
@@ -118,7 +166,7 @@ function advance(step: Step, each: Watched): void {
     watch.hasBooted = true;
     if (watch.phase === "away") watch.since = step.now;
   }
-  if (!node.isReady) {
+  if (!node.isReady || ((hasReported || isNewBoot) && !areResidentsBack(watch, node))) {
     if (watch.phase === "pending" || watch.phase === "ready") enter(step, watch, "away");
     return;
   }
@@ -146,7 +194,8 @@ function enter({ now, facts }: Step, watch: NodeWatch, phase: NodeWatch["phase"]
   const { host, node, version } = watch;
   if (phase === "lost" || watch.phase === "lost") {
     const kind = phase === "lost" ? "server.node-lost" : "server.node-cleared";
-    facts.push({ kind, host, node, version });
+    const detail = phase === "lost" ? lostPodsText([watch]) : null;
+    facts.push({ kind, host, node, version, ...(detail !== null && { detail }) });
   }
   if (phase === "lost") watch.wasLost = true;
   if (phase === "ready") watch.wasReady = true;

@@ -8,9 +8,11 @@ import {
   type Micros,
 } from "../../../../kernel/index.js";
 import type { NodeRequest } from "../../../rollout/index.js";
+import { agentsOn } from "../../../rollout/testing/residents.js";
 import {
   type Answer,
   dueLook,
+  dueResidents,
   listingChanges,
   plainId,
   type Question,
@@ -40,6 +42,7 @@ export class StoryCluster {
   readonly #excusedAt = new Map<string, Micros>();
   /** Nodes whose hosts were told that they may reboot, and are not back yet. */
   readonly #rebooting = new Set<string>();
+  readonly #drained = new Set<Host>();
   /** When each host was first up with the release. */
   readonly #updatedAt = new Map<Host, Micros>();
   /** Hosts whose nodes were not ready for other reasons when they went down for the release, or could not be seen then. */
@@ -64,6 +67,7 @@ export class StoryCluster {
   advance(now: Micros, isServed: boolean): void {
     const { nodes } = this;
     this.#now = now;
+    this.#reportAgents("extra", false);
     nodes.plane.advance(now);
     nodes.error = this.#suffers("api-outage", now) ? "connection refused" : "";
     nodes.setBlocking(this.#suffers("budget", now));
@@ -80,7 +84,10 @@ export class StoryCluster {
         if ((this.story.hasUnready && isLast) || now - this.#blindAt < HOUR)
           this.#obscured.add(host);
       }
-      const isReady = isUp && !isOutage && !isIll && this.#brokenFor(host) === null;
+      const isBroken = this.#brokenFor(host) !== null;
+      const isReady = isUp && !isOutage && !isIll && (!isBroken || this.story.hitsAgent === true);
+      // In the first minute of a release, the API still shows the pods of the last boot.
+      this.#reportAgents(node, isBroken && this.#brokenFor(host) !== 0);
       nodes.report(node, isReady, `${id}-${boots}`);
       if (isUp) this.#rebooting.delete(node);
       const canReturn = isServed && isReady && nodes.error === "" && now >= cutOffUntil;
@@ -90,7 +97,14 @@ export class StoryCluster {
     }
   }
 
-  /** For how long the release has kept the node of a host from being ready; null if it doesn't. */
+  #reportAgents(node: string, lacksNetwork: boolean): void {
+    const broken = lacksNetwork ? ["network"] : [];
+    const wasBroken = this.story.hasBrokenPod && node === this.nodes.names[0];
+    if (wasBroken || this.#suffers("logs-outage", this.#now)) broken.push("logs");
+    this.nodes.residents.set(node, agentsOn(node, broken));
+  }
+
+  /** For how long the release has kept the node of a host, or its network agent, from being ready; null if it doesn't. */
   #brokenFor(host: Host): Micros | null {
     const lasted = this.#now - (this.#updatedAt.get(host) ?? this.#now);
     return host.version === NEW && lasted < READY_AFTER[this.story.kubelet ?? "quick"]
@@ -101,10 +115,12 @@ export class StoryCluster {
   /** The hosts whose nodes the release has broken, in plain sight, for longer than the service may take to notice. */
   get overdue(): Host[] {
     const limit = READY_TIMEOUT + 2 * MINUTE;
-    if (this.#now - this.#blindAt <= limit) return [];
-    return [...this.seats.values()].filter(
-      (host) => !this.#obscured.has(host) && (this.#brokenFor(host) ?? 0) > limit,
-    );
+    return [...this.seats.values()].filter((host) => {
+      // An agent is first missed a minute later, and after a drain it has a second try without the cordon.
+      const forAgent = MINUTE + (this.#drained.has(host) ? READY_TIMEOUT : 0);
+      const seenFor = Math.min(this.#brokenFor(host) ?? 0, this.#now - this.#blindAt);
+      return !this.#obscured.has(host) && seenFor > limit + (this.story.hitsAgent ? forAgent : 0);
+    });
   }
 
   /** Whether the release keeps the node of a host from being ready now. */
@@ -124,7 +140,12 @@ export class StoryCluster {
     const isReady = !this.#suffers("cluster-outage", this.#now);
     const all = [...hosts, { name: "extra", ids: [], isReady, bootId: "" }];
     const listing = error === "" ? listingChanges(state, all) : null;
-    return { kind: "nodes", listing, timeout: READY_TIMEOUT };
+    const due = error === "" ? dueResidents(state) : [];
+    const looks = due.map(({ node }) => ({
+      node,
+      residents: this.nodes.residents.get(node) ?? [],
+    }));
+    return { kind: "nodes", listing, looks, timeout: READY_TIMEOUT };
   }
 
   /** Sends a host's FleetLock request through `ask`. */
@@ -139,6 +160,7 @@ export class StoryCluster {
     const answer = ask(nodes.withLook(state, node, question));
     if (answer.status !== 200 || !question.request.path.endsWith("pre-reboot")) return answer;
     this.#rebooting.add(node);
+    this.#drained.add(host);
     if (nodes.error !== "") this.violations.add(`api: ${node} may reboot without an answer`);
     if (nodes.hasPods(node) || !nodes.cordoned.includes(node))
       this.violations.add(`drain: ${node} may reboot, but is not drained`);
@@ -154,7 +176,15 @@ export class StoryCluster {
         if (next.kind === "cordon") this.#judgeCordon(drain.node);
         if (next.kind === "uncordon") this.#judgeUncordon(drain.node);
         if (isKilled()) break;
-        next = ask({ kind: "node", host: drain.host, reply, timeout: TIMEOUT }).next;
+        next = ask({
+          kind: "node",
+          host: drain.host,
+          reply,
+          timeout: TIMEOUT,
+          readyTimeout: READY_TIMEOUT,
+        }).next;
+        if (drain.phase === "returning" && !state.drains?.has(drain.host))
+          this.#judgeReturn(drain.node);
       }
     }
   }
@@ -172,6 +202,12 @@ export class StoryCluster {
     const pods = cluster.podsOn(this.nodes.names.indexOf(node)).map((id) => cluster.pod(id));
     if (wasKnown && pods.some(({ isReady, isTerminating }) => isReady && !isTerminating))
       this.violations.add(`forecast: ${node} was cordoned for a drain that hangs`);
+  }
+
+  #judgeReturn(node: string): void {
+    const host = this.seats.get(node);
+    if (host !== undefined && this.#brokenFor(host) !== null)
+      this.violations.add(`return: ${node} gave up its slot, but the release has broken it`);
   }
 
   #judgeUncordon(node: string): void {

@@ -47,8 +47,11 @@ export type Incident =
 
 /** The hosts are nodes of Kubernetes, which the service watches. It drains those with Zincati, which asks for its reboots. */
 export interface ClusterStory {
-  /** For three hours, a budget allows no eviction, the API doesn't answer, or no node is ready. */
-  readonly troubles: readonly (readonly [at: Micros, "budget" | "api-outage" | "cluster-outage"])[];
+  /** For three hours, a budget allows no eviction, the API doesn't answer, no node is ready, or no agent for logs is. */
+  readonly troubles: readonly (readonly [
+    at: Micros,
+    "budget" | "api-outage" | "cluster-outage" | "logs-outage",
+  ])[];
   /** The share of the requests to Kubernetes, and of their replies, at which the service is killed. */
   readonly killed: number;
   /** An operator has cordoned the first node. */
@@ -57,6 +60,10 @@ export interface ClusterStory {
   readonly hasUnready?: boolean;
   /** With the release, a node is ready at once, within the service's timeout, after that, or never. Its host reports anyway. */
   readonly kubelet?: "quick" | "slow" | "late" | "broken";
+  /** The node itself is ready at once, and `kubelet` applies to its network agent. */
+  readonly hitsAgent?: boolean;
+  /** The first node's agent for logs has never worked. */
+  readonly hasBrokenPod?: boolean;
 }
 
 /** A fleet that gets the release `NEW`, and what happens meanwhile. */
@@ -131,7 +138,7 @@ const cluster = fc.record({
   troubles: fc.array(
     fc.tuple(
       fc.integer({ min: 0, max: 240 }).map((minutes) => minutes * MINUTE),
-      fc.constantFrom("budget", "api-outage", "cluster-outage"),
+      fc.constantFrom("budget", "api-outage", "cluster-outage", "logs-outage"),
     ),
     { maxLength: 3 },
   ),
@@ -139,6 +146,8 @@ const cluster = fc.record({
   hasCordon: fc.boolean(),
   hasUnready: fc.boolean(),
   kubelet: fc.constantFrom("quick", "slow", "late", "broken"),
+  hitsAgent: fc.boolean(),
+  hasBrokenPod: fc.boolean(),
 });
 
 export const stories: fc.Arbitrary<Story> = fc.record({

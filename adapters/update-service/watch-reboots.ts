@@ -7,7 +7,7 @@ import type { ServicePort } from "./port.js";
 /** Lets the machine look for reboots that don't advance. `timeout` is the time that a host has to become ready. */
 export function keepWatchingReboots(port: ServicePort, timeout: Micros): BackgroundTask {
   return repeated({ intervalMs: listingIntervalMs(timeout), retryMs: 5_000 }, async () => {
-    if (!isIdle(port.state)) await port.ask({ kind: "reboots", timeout });
+    if (!isIdle(port.state)) await port.ask({ kind: "reboots", timeout, watchesAll: true });
   });
 }
 
@@ -15,4 +15,5 @@ export function keepWatchingReboots(port: ServicePort, timeout: Micros): Backgro
 const isIdle = ({ rebootWatch, rebootGroups }: ServerState): boolean =>
   rebootWatch?.waits.size === 0 &&
   rebootWatch.alarms.size === 0 &&
+  rebootWatch.series?.size === 0 &&
   [...rebootGroups.values()].every(({ holders }) => holders.size === 0);

@@ -57,7 +57,13 @@ export const budgetSchema = z.object({
       .optional(),
   }),
   status: z
-    .object({ currentHealthy: z.int().default(0), desiredHealthy: z.int().default(0) })
+    .object({
+      currentHealthy: z.int().default(0),
+      desiredHealthy: z.int().default(0),
+      conditions: z
+        .array(z.object({ reason: z.string().default(""), message: z.string().default("") }))
+        .default([]),
+    })
     .prefault({}),
 });
 

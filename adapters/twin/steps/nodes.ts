@@ -158,7 +158,10 @@ export class DrivenNodes {
     const [budget] = own;
     if (budget === undefined) return verbatim;
     if (own.length > 1) return POD_STAYS.budgets(nameOf(pod), own.map(nameOf));
-    const { desiredHealthy, currentHealthy } = budget.status;
+    const { desiredHealthy, currentHealthy, conditions } = budget.status;
+    const failed = conditions.find(({ reason }) => reason === "SyncFailed");
+    if (failed !== undefined)
+      return POD_STAYS.uncounted(nameOf(pod), nameOf(budget), failed.message);
     return POD_STAYS.budget(nameOf(pod), nameOf(budget), desiredHealthy, currentHealthy);
   }
 }

@@ -27,10 +27,15 @@ const unready = (minutes: number, container = {}): object => ({
   containerStatuses: [{ name: "etcd", ...container }],
 });
 
-function cluster(...pods: object[]): Kubectl {
-  const lists: Record<string, object[]> = { nodes: NODES, pods };
+function cluster(...objects: object[]): Kubectl {
+  const ofKind = (kind: string) => objects.filter((each) => "kind" in each && each.kind === kind);
+  const lists: Record<string, object[]> = {
+    nodes: NODES,
+    pods: ofKind("Pod"),
+    poddisruptionbudgets: ofKind("PodDisruptionBudget"),
+  };
   return async ([, resource = ""]) =>
-    JSON.stringify({ kind: "List", items: lists[resource.replace(/^.*\/|\?.*/g, "")] ?? [] });
+    JSON.stringify({ kind: "List", items: lists[resource.replace(/^.*\/|[?.].*/g, "")] ?? [] });
 }
 
 test.each([
@@ -61,3 +66,24 @@ test.each([
   expect((await forecastReboot(kubectl, "a", [])).isNeeded).toBe(true);
   expect((await forecastReboot(kubectl, "c", [])).verdict).toBe("drains");
 });
+
+const OPERATOR = { apiVersion: "example.com/v1", kind: "Backup", name: "b", controller: true };
+
+test.each([
+  ["cannot count it", true, { maxUnavailable: 0 }, "Running", []],
+  ["needs it", true, { minAvailable: 1 }, "Running", []],
+  ["lets it go", false, { minAvailable: 0 }, "Running", []],
+  ["has outlived it", false, { maxUnavailable: 0 }, "Succeeded", []],
+  ["belongs to an operator", false, { minAvailable: 1 }, "Running", [OPERATOR]],
+])(
+  "a node waits for a Job whose budget %s: %s",
+  async (_, waits, limit, phase, ownerReferences) => {
+    const kubectl = cluster(pod("Job", "a", { phase }), {
+      kind: "PodDisruptionBudget",
+      metadata: { name: "backup", ownerReferences },
+      spec: { ...limit, selector: { matchLabels: { component: "etcd" } } },
+    });
+    expect((await forecastDrain(kubectl, "a", [], {})).isNeeded === true).toBe(waits);
+    expect((await forecastDrain(kubectl, "b", [], {})).isNeeded).toBeUndefined();
+  },
+);

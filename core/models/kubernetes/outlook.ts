@@ -84,11 +84,26 @@ export function outlookBeforeCordon(
   if (drain === undefined)
     return { verdict: "unknown", reasons: ["the node has just left the cluster"] };
   const quorum = quorumCost(snapshot, node, away);
-  const costs = quorum === null ? replicaCosts(snapshot, node, away, nowMs) : [quorum];
+  const costs =
+    quorum === null
+      ? [...replicaCosts(snapshot, node, away, nowMs), ...keptJobs(snapshot, drain)]
+      : [quorum];
   // A drain that hangs needs a person, so that reason comes first.
   const outlook =
     costs.length === 0 || drain.verdict === "blocked" ? outlookOf(drain) : neededFor(costs);
   return { ...outlook, ...(beside.length > 0 && { beside }) };
+}
+
+/** A Job ends no sooner for a cordon, unlike the budget of an operator, which may be lifted only then. */
+function keptJobs({ pods, owners }: Snapshot, { blockers }: NodeDrain): string[] {
+  return blockers.flatMap((blocker) => {
+    const isKept = blocker.cause === "budget-needs-all" || blocker.cause === "budget-uncounted";
+    if (!isKept || blocker.operator !== undefined) return [];
+    const owner = owners[pods.find(({ name }) => name === blocker.pod)?.owner ?? -1];
+    return owner?.kind === "Job"
+      ? `budget ${blocker.budget} keeps ${blocker.pod} until its Job has ended`
+      : [];
+  });
 }
 
 /** The outlook of a drained node. Its static pods still run, so its reboot can cost the quorum. */

@@ -24,6 +24,8 @@ export const POD_STAYS = {
     `${pod} has several budgets (${budgets.join(", ")})`,
   budget: (pod: string, budget: string, desired: number, healthy: number): string =>
     `${pod} is kept by budget ${budget}, which needs ${counted(desired, "healthy pod")} and has ${healthy}`,
+  uncounted: (pod: string, budget: string, why: string): string =>
+    `${pod} is kept by budget ${budget}, which cannot count its pods (${why})`,
 } as const;
 
 /** The reply to a request about a node that the API has not answered. With an empty `error`, the host is no node. */

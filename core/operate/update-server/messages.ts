@@ -121,7 +121,11 @@ export interface Exchanges {
   };
   readonly reboots: {
     /** Looks for reboots that don't advance. `timeout` is that of `nodes`. */
-    readonly question: { readonly timeout: Micros };
+    readonly question: {
+      readonly timeout: Micros;
+      /** Also for loops and a failing API. Logs up to 0.4.0 lack it, and must give no such alarm when they are verified. */
+      readonly watchesAll?: true;
+    };
     readonly answer: { readonly ok: true };
   };
   readonly change: {

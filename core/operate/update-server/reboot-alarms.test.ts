@@ -14,11 +14,16 @@ class Watched extends Service {
     this.ask<"fleet-lock">(fleetLock("pre-reboot", host, { failing, etcd: null }));
   }
 
+  reboot(host: string): void {
+    this.lock(host);
+    this.ask<"fleet-lock">(fleetLock("steady-state", host));
+  }
+
   /** Returns all alarms so far. The `waiting` hosts meet a red gate. */
   watch(minutes: number, ...waiting: string[]): string[] {
     for (let minute = 0; minute < minutes; minute++) {
       this.wait(MINUTE);
-      this.ask<"reboots">({ kind: "reboots", timeout: 10 * MINUTE });
+      this.ask<"reboots">({ kind: "reboots", timeout: 10 * MINUTE, watchesAll: true });
       for (const host of waiting) this.lock(host, "store");
     }
     return this.state.activity.flatMap(({ kind, text }) =>
@@ -48,6 +53,41 @@ test("refused hosts share one alarm, and only once no other host reboots", () =>
   expect(service.watch(70, "a", "b")).toEqual([
     expect.stringMatching(/a, like 1 other host,.*store/),
   ]);
+});
+
+test("hosts that reboot in a loop share one alarm, which ends when they stop", () => {
+  const service = new Watched();
+  service.watch(1);
+  const alarms = [1, 2, 3, 4, 5].map(() => {
+    for (const host of "ab") service.reboot(host);
+    return service.watch(45, "a", "b").length;
+  });
+  expect(alarms).toEqual([0, 0, 0, 1, 1]);
+  expect(service.watch(31)).toEqual([expect.stringMatching(/a, like 1 other host,.* 4 in a row/)]);
+  expect(service.state.rebootWatch?.alarms.size).toBe(0);
+});
+
+test.each([
+  ["pauses between them", 31, () => "1.0.0", 0],
+  ["a new version after each", 5, (round: number) => `1.0.${round}`, 0],
+  ["neither", 5, () => "1.0.0", 1],
+])("six reboots with %s", (_, minutes, version, alarms) => {
+  const service = new Watched();
+  for (let round = 0; round < 6; round++) {
+    service.watch(minutes);
+    service.ask<"graph">(graph("a", version(round)));
+    service.reboot("a");
+  }
+  expect(service.watch(1)).toHaveLength(alarms);
+});
+
+test("the questions of an older log raise no alarm for a loop", () => {
+  const service = new Watched();
+  for (let round = 0; round < 6; round++) {
+    service.reboot("a");
+    service.ask<"reboots">({ kind: "reboots", timeout: 10 * MINUTE });
+  }
+  expect(service.state.rebootWatch).toEqual({ waits: new Map(), alarms: new Map() });
 });
 
 test.each(["update_engine", "zincati"])(

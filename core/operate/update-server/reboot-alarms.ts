@@ -6,12 +6,10 @@ import { counted } from "../../text/words/index.js";
 import { isBeforeGrant, STALE_READINESS } from "./drains/index.js";
 import type { AlarmFact, Question } from "./messages.js";
 import { nodeOfHost } from "./readiness/index.js";
+import { endSeries, loopingHosts, WATCHED_HOSTS_MAX } from "./reboot-loops.js";
 import { CHECK_ROUND, silenceOf } from "./silence.js";
-import type { RebootWait, RebootWatch, ServerState } from "./state.js";
+import type { Drain, RebootAlarm, RebootWait, RebootWatch, ServerState } from "./state.js";
 import { addActivity, type GroupScope, type Step } from "./step.js";
-
-/** FleetLock has no authentication, so anybody can invent hosts. */
-const WAITS_MAX = 5_000;
 
 const BLOCKED_MAX: Micros = 2 * HOUR;
 
@@ -33,11 +31,21 @@ export function noteWait(step: Step, group: string, host: string, reason: string
   const { state, now } = step;
   const waits = state.rebootWatch?.waits;
   if (reason === null) waits?.delete(host);
-  if (waits === undefined || !reason || (waits.size >= WAITS_MAX && !waits.has(host))) return;
+  if (waits === undefined || !reason || (waits.size >= WATCHED_HOSTS_MAX && !waits.has(host)))
+    return;
   const wait = waits.get(host) ?? { group, reason, since: now, askedAt: now, blockedFor: 0 };
   if (isBlocking(wait.reason) && isBlocking(reason))
     wait.blockedFor += silenceOf(state, wait.askedAt, now);
   waits.set(host, { ...wait, group, reason, askedAt: now });
+}
+
+/** Without a look at its node, a drain can neither go on nor be cancelled. */
+export function noteReply({ state, now }: Step, { host, reply }: Question<"node">): void {
+  const failures = state.rebootWatch?.failures;
+  if (failures === undefined || reply.kind !== "node-looked") return;
+  const { error } = reply.sight;
+  if (error === "") failures.delete(host);
+  else failures.set(host, { since: failures.get(host)?.since ?? now, error });
 }
 
 const isBlocking = (reason: string): boolean => !EXPECTED.has(loggedRefusal(reason).rule);
@@ -69,15 +77,24 @@ function nameOf(state: ServerState, host: string): string {
 }
 
 /** Raises each alarm once, keeps its text current, and ends it with its cause. */
-export function watchReboots(step: Step, { timeout }: Question<"reboots">): void {
+export function watchReboots(step: Step, { timeout, watchesAll }: Question<"reboots">): void {
   const { state, now, decided } = step;
   state.rebootWatch ??= { waits: new Map(), alarms: new Map() };
   const watch = state.rebootWatch;
+  if (watchesAll) {
+    watch.series ??= new Map();
+    watch.failures ??= new Map();
+  }
+  endSeries(step);
   for (const [host, { group, askedAt }] of watch.waits) {
     if (silenceOf(state, askedAt, now) > CHECK_ROUND || !state.rebootGroups.has(group))
       watch.waits.delete(host);
   }
-  const due = [...lateHolders(step, watch, timeout), ...blockedGroups(state, watch)];
+  const due = [
+    ...lateHolders(step, watch, timeout),
+    ...blockedGroups(state, watch),
+    ...loopingGroups(state),
+  ];
   const raised =
     decided?.filter((fact) => fact.kind === "server.reboots-stalled") ??
     due.filter((alarm) => !watch.alarms.has(keyOf(alarm)));
@@ -89,8 +106,8 @@ export function watchReboots(step: Step, { timeout }: Question<"reboots">): void
   }
 }
 
-const keyOf = ({ group, host = "" }: Pick<AlarmFact, "group" | "host">): string =>
-  `${group} ${host}`;
+const keyOf = ({ group, host = "", isLoop }: Omit<RebootAlarm, "text">): string =>
+  isLoop ? group : `${group} ${host}`;
 
 const alarmOf = (group: string, why: string): AlarmFact => ({
   kind: "server.reboots-stalled",
@@ -100,22 +117,32 @@ const alarmOf = (group: string, why: string): AlarmFact => ({
 
 function* lateHolders(
   { state, now }: Step,
-  { waits, alarms }: RebootWatch,
+  { waits, alarms, failures }: RebootWatch,
   timeout: Micros,
 ): Generator<AlarmFact> {
   for (const [group, { holders }] of state.rebootGroups) {
     for (const [host, grantedAt] of holders) {
       const drain = state.drains?.get(host);
-      // It still asks for its reboot, so its wait is judged instead.
-      if (drain === undefined ? waits.has(host) : isBeforeGrant(drain)) continue;
-      const since = drain?.phase === "cancelled" ? drain.since + STALE_READINESS : grantedAt;
+      const failure =
+        drain === undefined || drain.phase === "granted" ? undefined : failures?.get(host);
+      // While it still asks for its reboot, its wait is judged instead, unless the API fails.
+      const isAsking = drain === undefined ? waits.has(host) : isBeforeGrant(drain);
+      const since = isAsking ? failure?.since : awaitedSince(drain, grantedAt);
+      if (since === undefined) continue;
       const isLate = silenceOf(state, since, now) >= HOLDER_TIMEOUTS * timeout;
       if (!isLate && !alarms.has(keyOf({ group, host }))) continue;
-      const why = `${nameOf(state, host)} ${holderTrouble(state, host)}, and keeps its slot. Repair it, or free the slot`;
+      const name = nameOf(state, host);
+      const why =
+        failure === undefined
+          ? `${name} ${holderTrouble(state, host)}, and keeps its slot. Repair it, or free the slot`
+          : `${name} keeps its slot and any cordon, because the service cannot look at it (${failure.error}). Check the API server and the service's credentials`;
       yield { ...alarmOf(group, why), host };
     }
   }
 }
+
+const awaitedSince = (drain: Drain | undefined, grantedAt: Micros): Micros =>
+  drain?.phase === "cancelled" ? drain.since + STALE_READINESS : grantedAt;
 
 function holderTrouble({ drains, cluster }: ServerState, host: string): string {
   const drain = drains?.get(host);
@@ -127,17 +154,31 @@ function holderTrouble({ drains, cluster }: ServerState, host: string): string {
   return cluster?.nodes.get(drain.node)?.isReady ? "is still cordoned" : "is not ready";
 }
 
-/** One gate refuses all hosts of a group, so they share an alarm. */
+/** One gate refuses all hosts of a group, and one wrong check is on all of them. So they share an alarm, which names the first. */
+function firstOfEachGroup<T extends { readonly group: string }>(
+  state: ServerState,
+  hosts: readonly (readonly [string, T])[],
+): (T & { readonly who: string })[] {
+  return [...state.rebootGroups.keys()].flatMap((group) => {
+    const [first, ...others] = hosts.filter(([, each]) => each.group === group);
+    if (first === undefined) return [];
+    const more = others.length > 0 ? `, like ${counted(others.length, "other host")},` : "";
+    return [{ ...first[1], who: nameOf(state, first[0]) + more }];
+  });
+}
+
 function blockedGroups(state: ServerState, { waits }: RebootWatch): AlarmFact[] {
   const overdue = [...waits].filter(([, wait]) => isOverdue(wait));
-  return [...state.rebootGroups.keys()].flatMap((group) => {
-    const [first, ...others] = overdue.filter(([, wait]) => wait.group === group);
-    if (first === undefined) return [];
-    const [host, { reason }] = first;
-    const more = others.length > 0 ? `, like ${counted(others.length, "other host")},` : "";
-    return alarmOf(
-      group,
-      `${nameOf(state, host)}${more} has been refused for hours, now because ${reason}`,
-    );
-  });
+  return firstOfEachGroup(state, overdue).map(({ group, who, reason }) =>
+    alarmOf(group, `${who} has been refused for hours, now because ${reason}`),
+  );
+}
+
+function loopingGroups(state: ServerState): AlarmFact[] {
+  return firstOfEachGroup(state, loopingHosts(state)).map(({ group, who, grants }) => ({
+    kind: "server.reboots-stalled",
+    group,
+    isLoop: true,
+    text: `reboots of the group ${group} don't end: ${who} has been granted ${grants} in a row without a known update. Check what makes it ask for a reboot`,
+  }));
 }

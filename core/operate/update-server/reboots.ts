@@ -12,7 +12,8 @@ import { hostRecord } from "./hosts.js";
 import type { Answer, LookRequest, Question, ServerFact } from "./messages.js";
 import { hasFreePlace, type KnownHost, movePlace, yieldPlace } from "./places.js";
 import { hasYielded } from "./promotion.js";
-import { noteProgress, noteWait } from "./reboot-alarms.js";
+import { noteProgress, noteReply, noteWait } from "./reboot-alarms.js";
+import { noteGrant, noteRequest } from "./reboot-loops.js";
 import type { Drain, HostRecord, RebootGroup, ServerState } from "./state.js";
 import { appScopes, groupScope, type Step } from "./step.js";
 import { reportStaged } from "./zincati.js";
@@ -45,6 +46,7 @@ export function lookForSlot(
 /** Says how the drain of a host's node goes on. */
 export function answerNode(step: Step, question: Question<"node">): Answer<"node"> {
   const stop = releaseProblem(step.state, question.host);
+  noteReply(step, question);
   const next = followDrain(step, question, stop && waitCause(stop));
   const isCancelled = step.state.drains?.get(question.host)?.phase === "cancelled";
   if (isCancelled && stop === null && step.decided === undefined)
@@ -106,9 +108,11 @@ export function answerFleetLock(
   // A holder that was held back has its full time for the reboot.
   if (reason === null && state.rebootWatch?.waits.has(host)) group.holders.set(host, step.now);
   noteWait(step, name, host, reason);
+  noteRequest(step, host);
   if (reason !== null) return fleetlock.failure(409, "failed_lock", reason);
   if (hadGrant) return DONE;
   noteProgress(state, name);
+  noteGrant(step, name, host, known === undefined ? "" : updateOf(known));
   group.holders.set(host, step.now);
   if (record !== undefined) record.boots += 1;
   // The hosts that still wait are listed again with their next request.
@@ -117,6 +121,9 @@ export function answerFleetLock(
   facts.push({ kind: "fleetlock.granted", group: name, host });
   return DONE;
 }
+
+const updateOf = ({ instance }: KnownHost): string =>
+  `${instance.version} ${instance.lastUpdateVersion ?? ""}`;
 
 function drainWithSlot({ drains }: ServerState, host: string): Drain | undefined {
   const drain = drains?.get(host);

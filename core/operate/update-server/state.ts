@@ -290,14 +290,29 @@ export interface RebootAlarm {
   readonly group: string;
   /** The holder that is not back. Absent if hosts are refused. */
   readonly host?: string;
+  /** Present if hosts reboot again and again. */
+  readonly isLoop?: true;
   /** That of the activity. */
   readonly text: string;
+}
+
+/** The reboots that a host has been granted in a row. */
+export interface RebootSeries {
+  readonly group: string;
+  /** The versions from which and to which it goes; "" if it doesn't get its releases from the service. */
+  readonly update: string;
+  readonly grants: number;
+  askedAt: Micros;
 }
 
 export interface RebootWatch {
   /** By host, the oldest first. */
   readonly waits: Map<string, RebootWait>;
   alarms: Map<string, RebootAlarm>;
+  /** By host. Absent until a question has `watchesAll`. */
+  series?: Map<string, RebootSeries>;
+  /** The same for drains whose latest looks have all failed. */
+  failures?: Map<string, { readonly since: Micros; readonly error: string }>;
 }
 
 /** The way of a node of Kubernetes out of service and back. Its host holds a slot, unless an operator has `freed` that. */

@@ -127,7 +127,7 @@ export const UPDATE_SERVER: Rows<"server"> = {
     (fact) => `${fact.text("host")} was refused its reboot${because(plainly(fact, "reason"))}`,
   ),
   "server.reboots-stalled": told(
-    "The holder of a slot is not back in time, or a host has been refused its reboot for hours",
+    "The holder of a slot is not back in time, a host has been refused its reboot for hours, or one reboots again and again",
     (fact) => plainly(fact, "text"),
   ),
   "server.rollout": told(

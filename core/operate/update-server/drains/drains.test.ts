@@ -106,6 +106,21 @@ test("a node with a broken pod is uncordoned once, keeps its slot, and raises an
   expect(service.state.activity.at(-1)?.text).toContain("the pod network-a was ready before");
 });
 
+test("an API that fails for 20 minutes of a drain raises an alarm with its error", () => {
+  const service = drained();
+  const alarmsAfter = (minutes: number, error: string) => {
+    service.nodes.error = error;
+    service.reply(fleetLock("pre-reboot", "a"));
+    service.work(minutes);
+    service.ask({ kind: "reboots", timeout: 10 * MINUTE, watchesAll: true });
+    return [...(service.state.rebootWatch?.alarms.values() ?? [])].map(({ text }) => text);
+  };
+  for (const error of ["", "connection refused", "", "Unauthorized"])
+    expect(alarmsAfter(error === "" ? 1 : 19, error)).toEqual([]);
+  expect(alarmsAfter(1, "Unauthorized")).toEqual([expect.stringMatching(/node a .*Unauthorized/)]);
+  expect(alarmsAfter(1, "")).toEqual([]);
+});
+
 test("freeing the slot ends the wait for a pod", () => {
   const service = rebootedWith("network");
   service.work(2);

@@ -1,11 +1,13 @@
 import * as z from "zod";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import {
+  type MovedWorkload,
   membersAmong,
   type Outlook,
   outlookBeforeCordon,
   outlookBeforeReboot,
   type Snapshot,
+  shortWorkloads,
   withReleasedBudgets,
 } from "../../../core/models/kubernetes/index.js";
 import type { Doubt } from "../../../core/operate/capacity/index.js";
@@ -39,10 +41,27 @@ export async function forecastDrain(
   node: string,
   away: readonly string[],
   policy: Pick<DrainPolicy, "released">,
+  moved: readonly MovedWorkload[] = [],
 ): Promise<Outlook> {
   const { snapshot, gaps } = await liveSnapshot(kubectl, policy);
   if (snapshot === null) return { verdict: "unknown", reasons: gaps };
-  return outlookBeforeCordon(snapshot, node, away, gaps, Date.now());
+  return outlookBeforeCordon(snapshot, node, away, gaps, Date.now(), moved);
+}
+
+const CENSUS = ["nodes", "pods", "replicasets.apps", "deployments.apps", "statefulsets.apps"];
+
+/** A clause for each of the workloads that is short now, or for the failure that hides them. */
+export async function listShort(
+  kubectl: Kubectl,
+  moved: readonly MovedWorkload[],
+): Promise<string[]> {
+  const { snapshot, gaps } = await liveSnapshot(kubectl, {}, CENSUS).catch((error: unknown) => {
+    if (error instanceof KubectlFailure) return { snapshot: null, gaps: [error.message] };
+    throw error;
+  });
+  return snapshot === null
+    ? [`its workloads cannot be counted: ${gaps.join("; ")}`]
+    : shortWorkloads(snapshot, moved);
 }
 
 const labelledSchema = z.object({

@@ -12,7 +12,7 @@ import { obstaclesIn, POD_STAYS } from "../../../core/operate/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/operate/status/index.js";
 import { isOfServer } from "../../inventory/index.js";
 import { complaintIn, evictionCause } from "./complaints.js";
-import { forecastDrain, forecastReboot } from "./forecast.js";
+import { forecastDrain, forecastReboot, listShort } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 import {
   budgetSchema,
@@ -111,7 +111,8 @@ export class DrivenNodes {
     };
   }
 
-  async #withOutlook(sight: NodeLook, { forecast }: LookRequest): Promise<NodeLook> {
+  async #withOutlook(sight: NodeLook, { forecast, moved }: LookRequest): Promise<NodeLook> {
+    if (moved !== undefined) return { ...sight, short: await listShort(this.#kubectl, moved) };
     if (forecast === undefined || sight.node === null) return sight;
     const reasons = obstaclesIn(sight);
     if (reasons.length > 0 && !forecast.isDrained) {
@@ -121,7 +122,13 @@ export class DrivenNodes {
     }
     const outlook = forecast.isDrained
       ? await forecastReboot(this.#kubectl, sight.node.name, forecast.away)
-      : await forecastDrain(this.#kubectl, sight.node.name, forecast.away, this.#policy);
+      : await forecastDrain(
+          this.#kubectl,
+          sight.node.name,
+          forecast.away,
+          this.#policy,
+          forecast.moved,
+        );
     return { ...sight, outlook };
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { forecastDrain, forecastReboot } from "./forecast.js";
+import { forecastDrain, forecastReboot, listShort } from "./forecast.js";
 import type { Kubectl } from "./kubectl.js";
 
 const NODES = ["a", "b", "c"].map((name) => ({
@@ -32,6 +32,7 @@ function cluster(...objects: object[]): Kubectl {
   const lists: Record<string, object[]> = {
     nodes: NODES,
     pods: ofKind("Pod"),
+    statefulsets: ofKind("StatefulSet"),
     poddisruptionbudgets: ofKind("PodDisruptionBudget"),
   };
   return async ([, resource = ""]) =>
@@ -85,5 +86,35 @@ test.each([
     });
     expect((await forecastDrain(kubectl, "a", [], {})).isNeeded === true).toBe(waits);
     expect((await forecastDrain(kubectl, "b", [], {})).isNeeded).toBeUndefined();
+  },
+);
+
+/** A StatefulSet, and the nodes of its pods. A capital stands for a pod that isn't ready. */
+const store = (replicas: number | null, nodes: string): Kubectl =>
+  cluster(
+    ...(replicas === null
+      ? []
+      : [{ kind: "StatefulSet", metadata: { name: "etcd" }, spec: { replicas } }]),
+    ...[...nodes].map((node) =>
+      pod("StatefulSet", node.toLowerCase(), node < "a" ? unready(1) : {}),
+    ),
+  );
+
+test.each([
+  ["is whole", 0, store(2, "ab"), store(2, "bc")],
+  ["has a pod that isn't ready", 1, store(2, "ab"), store(2, "bC")],
+  ["has one, and no object", 1, store(null, "ab"), store(null, "bC")],
+  ["lacks a pod", 1, store(2, "ab"), store(2, "b")],
+  ["was short before", 0, store(2, "aB"), store(2, "BC")],
+  ["was not on the node", 0, store(2, "bc"), store(2, "bC")],
+  ["was scaled down", 0, store(2, "ab"), store(1, "b")],
+  ["is being scaled up", 0, store(2, "ab"), store(3, "abC")],
+  ["was deleted", 0, store(2, "ab"), store(null, "")],
+  ["cannot be listed", 1, store(2, "ab"), () => Promise.reject(new Error("timeout"))],
+])(
+  "after a drain, a workload that %s gives %i reasons to wait",
+  async (_, count, before, after) => {
+    const { moves = [] } = await forecastDrain(before, "a", [], {});
+    expect(await listShort(after, moves)).toHaveLength(count);
   },
 );

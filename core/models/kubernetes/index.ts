@@ -34,6 +34,7 @@ export { afterFailure, isDown, type WorkloadLoss, watchWorkloads } from "./failu
 export { Fit, type Misfit, misfitsOf, nodesFor } from "./filters.js";
 export { belongsToNode, hasPeers, interruptedBy, isOrphan } from "./harms.js";
 export { hasEtcdLabel, membersAmong, membersDown } from "./members.js";
+export { type MovedWorkload, shortWorkloads } from "./moved-workloads.js";
 export type { DrainVerdict, NodeDrain } from "./node-drain.js";
 export {
   type AffinityTerm,

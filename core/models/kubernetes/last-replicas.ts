@@ -1,8 +1,11 @@
-import { isLive, type Pod, podTitle, type Snapshot, START_MS_MAX } from "./objects.js";
+import { isLive, type Owner, type Pod, podTitle, type Snapshot, START_MS_MAX } from "./objects.js";
 import { workloadsOf } from "./workloads.js";
 
 /** Owners whose pods don't stand in for each other. */
 const WITHOUT_REPLICAS = /^(?:DaemonSet\b|Node$|Job$)/;
+
+export const hasReplicas = (owner: Owner | undefined): boolean =>
+  !WITHOUT_REPLICAS.test(owner?.kind ?? "");
 
 /**
  * A clause for each workload whose last ready pods are on a node, and that will soon have one elsewhere. Other workloads gain
@@ -25,8 +28,7 @@ export function replicaCosts(
     const workload = workloads[pod.owner ?? -1]?.name;
     if (workload === undefined || !isLive(pod) || pod.spec.onDrain === "returns") continue;
     const at = nodes[pod.node ?? -1];
-    if (at?.isReady === false || WITHOUT_REPLICAS.test(owners[pod.owner ?? -1]?.kind ?? ""))
-      continue;
+    if (at?.isReady === false || !hasReplicas(owners[pod.owner ?? -1])) continue;
     const serves = pod.isReady && !pod.isTerminating;
     if (at?.name === node) {
       if (serves) last.add(workload);

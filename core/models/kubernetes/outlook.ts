@@ -3,6 +3,7 @@ import { KUBECTL_DRAIN } from "./drain.js";
 import { drainForecast, withAllFlags } from "./drain-forecast.js";
 import { replicaCosts } from "./last-replicas.js";
 import { quorumCost } from "./members.js";
+import { type MovedWorkload, shortWorkloads, workloadsMovedBy } from "./moved-workloads.js";
 import type { DrainVerdict, NodeDrain } from "./node-drain.js";
 import type { Snapshot } from "./objects.js";
 import { blockerText, namesText } from "./words.js";
@@ -18,6 +19,8 @@ export interface Outlook {
   readonly beside?: readonly string[];
   /** It is `blocked` because the cluster cannot spare the node now, although its drain may well end. */
   readonly isNeeded?: true;
+  /** The workloads that must be whole again before the next drain. Absent if there is none. */
+  readonly moves?: readonly MovedWorkload[];
 }
 
 /** A drain gets so many reasons. `orrery plan drain` has all. */
@@ -62,6 +65,7 @@ export function outlookText({ verdict, reasons, beside, isNeeded }: Outlook): st
  * @param away - nodes that are out of service or about to be, which the snapshot may not show yet
  * @param gaps - as for `drainForecast`
  * @param nowMs - as for `replicaCosts`
+ * @param moved - by the last drains. Drivers up to 0.4.0 don't say, and their simulated logs need an outlook without `moves` or a wait for Jobs
  */
 export function outlookBeforeCordon(
   snapshot: Snapshot,
@@ -69,6 +73,7 @@ export function outlookBeforeCordon(
   away: readonly string[],
   gaps: readonly string[] = [],
   nowMs = 0,
+  moved?: readonly MovedWorkload[],
 ): Outlook {
   const idsOf = (names: readonly string[]): number[] =>
     snapshot.nodes.flatMap(({ name }, id) => (names.includes(name) ? id : []));
@@ -84,14 +89,14 @@ export function outlookBeforeCordon(
   if (drain === undefined)
     return { verdict: "unknown", reasons: ["the node has just left the cluster"] };
   const quorum = quorumCost(snapshot, node, away);
+  const waits = moved ? [...shortWorkloads(snapshot, moved), ...keptJobs(snapshot, drain)] : [];
+  const moves = moved ? workloadsMovedBy(snapshot, node) : [];
   const costs =
-    quorum === null
-      ? [...replicaCosts(snapshot, node, away, nowMs), ...keptJobs(snapshot, drain)]
-      : [quorum];
+    quorum === null ? [...replicaCosts(snapshot, node, away, nowMs), ...waits] : [quorum];
   // A drain that hangs needs a person, so that reason comes first.
   const outlook =
     costs.length === 0 || drain.verdict === "blocked" ? outlookOf(drain) : neededFor(costs);
-  return { ...outlook, ...(beside.length > 0 && { beside }) };
+  return { ...outlook, ...(beside.length > 0 && { beside }), ...(moves.length > 0 && { moves }) };
 }
 
 /** A Job ends no sooner for a cordon, unlike the budget of an operator, which may be lifted only then. */

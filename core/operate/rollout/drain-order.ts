@@ -42,7 +42,7 @@ export function obstaclesIn({ pods, outlook }: NodeLook): string[] {
 }
 
 /** Names the first obstacles, and counts the others. */
-export function obstaclesText(obstacles: readonly string[]): string {
-  const more = obstacles.length > NAMED ? [`and ${obstacles.length - NAMED} more pods`] : [];
+export function obstaclesText(obstacles: readonly string[], things = "pods"): string {
+  const more = obstacles.length > NAMED ? [`and ${obstacles.length - NAMED} more ${things}`] : [];
   return [...obstacles.slice(0, NAMED), ...more].join("; ");
 }

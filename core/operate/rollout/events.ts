@@ -1,5 +1,5 @@
 import type { Micros, TimerEffect, TimerFired } from "../../kernel/index.js";
-import type { Outlook } from "../../models/kubernetes/index.js";
+import type { MovedWorkload, Outlook } from "../../models/kubernetes/index.js";
 import type { HostReading, NodeReading } from "../status/index.js";
 import type { Gate, Hook, HookTime } from "./config.js";
 import type { Resident } from "./residents.js";
@@ -185,6 +185,8 @@ export interface NodeLook extends NodeReading {
   readonly residents?: readonly Resident[];
   /** Present if a forecast was asked for, and the host has a node. */
   readonly outlook?: Outlook;
+  /** Present if the request has `moved`: a clause for each of those that is short. */
+  readonly short?: readonly string[];
 }
 
 /** The reply to `look` is `node-looked`, and `node-changed` to the others. Each can be repeated. */
@@ -195,7 +197,14 @@ export type NodeRequest =
       /** Residents that the reply also lists if their pods are missing. */
       readonly expected?: readonly string[];
       /** Also forecasts its drain, while these other nodes are away. With `isDrained`, only its reboot. */
-      readonly forecast?: { readonly away: readonly string[]; readonly isDrained?: true };
+      readonly forecast?: {
+        readonly away: readonly string[];
+        readonly isDrained?: true;
+        /** The cordon waits while one of these is short. */
+        readonly moved?: readonly MovedWorkload[];
+      };
+      /** Counts the ready pods of these, in place of a forecast. */
+      readonly moved?: readonly MovedWorkload[];
     }
   | { readonly kind: "cordon" | "uncordon"; readonly node: string }
   /** Asks the eviction API once for each pod. */

@@ -9,14 +9,17 @@ import type { Subject } from "./change.js";
 import { obstaclesIn } from "./drain-order.js";
 import type { NodeLook } from "./events.js";
 import { answerOf, ask, held, isTimedOut, tell } from "./node.js";
+import { follows } from "./revision.js";
 import { type Context, type DriverState, standingOf, TRANSIENT, windDown } from "./state.js";
 import type { Tracked } from "./tracked.js";
 
 /** A forecast lists the whole cluster, so it is repeated less often than an eviction. */
 const FORECAST_AGAIN: Micros = 15 * SECOND;
 
+type Purpose = "begins" | "cordons";
+
 /** Two hosts that both wait for their cordon must not wait for each other, so only one that has passed counts for a cordon. */
-function nodesAway(state: DriverState, host: Tracked, purpose: "begins" | "cordons"): string[] {
+function nodesAway(state: DriverState, host: Tracked, purpose: Purpose): string[] {
   return state.hosts.flatMap((other) => {
     const { node, note } = other;
     if (other.name === host.name || node === undefined || node.hold !== undefined) return [];
@@ -25,10 +28,22 @@ function nodesAway(state: DriverState, host: Tracked, purpose: "begins" | "cordo
   });
 }
 
+/** The nodes whose workloads are awaited. That of a failed host may stay cordoned, so its pods may have no place. */
+function lastDrained(state: DriverState, away: readonly string[]): NonNullable<Tracked["node"]>[] {
+  return state.hosts.flatMap((host) => {
+    const { node } = host;
+    const isBack =
+      node?.moved && standingOf(state, host) === "done" && !away.includes(node.name ?? "");
+    return isBack ? node : [];
+  });
+}
+
 /** Returns a look with a forecast, or null while that is awaited. It asks again if another node has left meanwhile. */
-function forecastOf(subject: Subject, away: readonly string[]): NodeLook | null {
-  const own = subject.host.node;
+function forecastOf(subject: Subject, purpose: Purpose): NodeLook | null {
+  const { state, host } = subject;
+  const own = host.node;
   if (own === undefined) return null;
+  const away = nodesAway(state, host, purpose);
   const { sight, askedWith = [] } = own;
   const isFresh = sight?.outlook !== undefined && away.every((name) => askedWith.includes(name));
   if (isFresh || sight?.node === null) {
@@ -38,7 +53,12 @@ function forecastOf(subject: Subject, away: readonly string[]): NodeLook | null 
   own.sight = null;
   own.withPods = true;
   own.askedWith = away;
-  ask(subject, { kind: "look", withPods: true, forecast: { away } });
+  // A short workload holds every node alike, so it must not change the order in which they begin.
+  const moved = (purpose === "cordons" ? lastDrained(state, away) : []).flatMap(
+    (node) => node.moved ?? [],
+  );
+  const forecast = follows(state.config, "awaits-workloads") ? { away, moved } : { away };
+  ask(subject, { kind: "look", withPods: true, forecast });
   return null;
 }
 
@@ -84,7 +104,7 @@ export function mayBegin(subject: Subject): boolean {
   const own = host.node;
   if (own === undefined || !drain?.forecasts || back) return true;
   delete own.mayCordon;
-  const sight = forecastOf(subject, nodesAway(state, host, "begins"));
+  const sight = forecastOf(subject, "begins");
   if (sight === null) return false;
   const { node } = sight;
   const obstacles = obstaclesIn(sight);
@@ -112,7 +132,7 @@ export function mayCordon(subject: Subject, node: string): boolean {
   const own = host.node;
   if (own === undefined || own.mayCordon || !state.config.drain?.forecasts) return true;
   if (host.note?.failure != null) return true;
-  const sight = forecastOf(subject, nodesAway(state, host, "cordons"));
+  const sight = forecastOf(subject, "cordons");
   if (sight === null) return false;
   const obstacles = obstaclesIn(sight);
   if (obstacles.length > 0 && !isWaived(state, host)) {
@@ -132,6 +152,8 @@ export function mayCordon(subject: Subject, node: string): boolean {
       detail,
     });
   }
+  for (const earlier of lastDrained(state, own.askedWith ?? [])) delete earlier.moved;
+  if (sight.outlook?.moves !== undefined) own.moved = sight.outlook.moves;
   delete own.hold;
   own.mayCordon = true;
   // The drain itself gets its whole timeout.

@@ -8,6 +8,7 @@ import {
   outlookBeforeReboot,
   podTitle,
   type Refusal,
+  shortWorkloads,
   withReleasedBudgets,
 } from "../../models/kubernetes/index.js";
 import { counted } from "../../text/words/index.js";
@@ -52,18 +53,24 @@ export function answerFromModel(
   if (request.kind === "look") {
     const node = { name, isReady, isCordoned, machineId, bootId: kubelet.bootId };
     const pods = request.withPods ? leavingPods(cluster, kubelet.node, policy) : [];
-    const forecast = request.forecast?.isDrained ? outlookBeforeReboot : outlookBeforeCordon;
+    const forecast: typeof outlookBeforeCordon = request.forecast?.isDrained
+      ? outlookBeforeReboot
+      : outlookBeforeCordon;
     const outlook =
       request.forecast &&
       forecast(
         withReleasedBudgets(cluster.snapshot(), policy.released ?? []),
         name,
         request.forecast.away,
+        [],
+        0,
+        request.forecast.moved,
       );
+    const short = request.moved && shortWorkloads(cluster.snapshot(), request.moved);
     return {
       kind: "node-looked",
       host,
-      sight: { node, error: "", pods, ...(outlook && { outlook }) },
+      sight: { node, error: "", pods, ...(outlook && { outlook }), ...(short && { short }) },
     };
   }
   const evicted: string[] = [];

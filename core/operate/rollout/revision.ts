@@ -18,6 +18,7 @@ const SINCE = {
   "tells-fallbacks": 3,
   "reads-marks-back": 3,
   "keeps-way-back": 4,
+  "awaits-workloads": 4,
   /** Rules of the simulator's checks of the promises, whose violations are in the log too. */
   "soaks-in-skipped-waits": 1,
   "hooks-take-out-once": 1,

@@ -1,5 +1,7 @@
 /** What the driver knows of a host, by the phases that index.ts draws. testing/invariants.ts asserts what holds in each. */
+
 import type { Micros } from "../../kernel/index.js";
+import type { MovedWorkload } from "../../models/kubernetes/index.js";
 import type { HostStatus } from "../status/index.js";
 import type { Gate, HookTime, RolloutConfig } from "./config.js";
 import type {
@@ -189,6 +191,8 @@ interface TrackedNode {
   hold?: { readonly since: Micros; readonly at: Micros; readonly beside: readonly string[] };
   /** A forecast allows the cordon. Any wait outdates that. */
   mayCordon?: true;
+  /** What its drain has moved, until a later cordon has found that whole. */
+  moved?: readonly MovedWorkload[];
 }
 
 export function track(name: string, { drain }: RolloutConfig): Tracked {

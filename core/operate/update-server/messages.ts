@@ -42,7 +42,10 @@ export interface NodeEvidence {
 
 /** A drain has begun or is `over`, or has another phase or detail. */
 export interface DrainFact
-  extends Omit<Drain, "phase" | "since" | "clearedAt" | "askedAt" | "pods" | "seemsBack"> {
+  extends Omit<
+    Drain,
+    "phase" | "since" | "clearedAt" | "askedAt" | "pods" | "seemsBack" | "countedAt"
+  > {
   readonly kind: "server.drain";
   readonly phase: Drain["phase"] | "over";
 }

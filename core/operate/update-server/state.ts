@@ -1,4 +1,5 @@
 import type { Micros } from "../../kernel/index.js";
+import type { MovedWorkload } from "../../models/kubernetes/index.js";
 import type {
   DenialReason,
   HaltCause,
@@ -324,12 +325,16 @@ export interface Drain {
   readonly machineId: string;
   /** The boot before the reboot. */
   readonly bootId: string;
-  /** False if the node was cordoned before, or was uncordoned while its residents are awaited. Then a cordon stays. */
+  /** False if the node was cordoned before, or was uncordoned while pods are awaited. Then a cordon stays. */
   readonly ownsCordon: boolean;
   /** The residents that were ready before the cordon. Absent if there were none. */
   readonly residents?: readonly string[];
   /** The last look after the reboot has shown all of them ready. */
   seemsBack?: true;
+  /** The workloads that must be whole again before the slot is free. Absent if there are none. */
+  readonly moved?: readonly MovedWorkload[];
+  /** When a look last counted their pods. */
+  countedAt?: Micros;
   readonly phase:
     | "cordoning"
     | "draining"

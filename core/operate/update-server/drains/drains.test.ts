@@ -121,6 +121,20 @@ test("an API that fails for 20 minutes of a drain raises an alarm with its error
   expect(alarmsAfter(1, "")).toEqual([]);
 });
 
+test("an uncordoned node keeps its slot until the workloads that it had are whole", () => {
+  const service = new Draining();
+  service.nodes = new Nodes(["a", "b"], { replicas: [0, 1, 2], startTime: 30 * MINUTE });
+  service.lock("a");
+  service.work(2);
+  expect(service.lock("a")).toBe("");
+  service.nodes.report("a", true, "second");
+  service.reply(fleetLock("steady-state", "a"));
+  expect(service.work(20)).toEqual([[], ["a"]]);
+  service.ask({ kind: "reboots", timeout: 10 * MINUTE });
+  expect(service.state.activity.at(-1)?.text).toContain("api has 2 ready pods, and had 3");
+  expect(service.work(10)).toEqual(BACK);
+});
+
 test("freeing the slot ends the wait for a pod", () => {
   const service = rebootedWith("network");
   service.work(2);

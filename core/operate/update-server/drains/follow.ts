@@ -1,4 +1,4 @@
-import { MINUTE, type Micros } from "../../../kernel/index.js";
+import { MINUTE, type Micros, SECOND } from "../../../kernel/index.js";
 import {
   lostResidents,
   lostResidentsText,
@@ -6,7 +6,6 @@ import {
   type NodeRequest,
   nextInDrain,
   obstaclesText,
-  type Resident,
 } from "../../rollout/index.js";
 import type { NodeStatus } from "../../status/index.js";
 import type { LookRequest, Question } from "../messages.js";
@@ -25,6 +24,9 @@ const ABANDONED_AFTER: Micros = 20 * MINUTE;
 
 /** After a reboot, the API shows the last boot as ready until Kubernetes misses its kubelet, which takes a minute by default. */
 export const STALE_READINESS: Micros = 5 * MINUTE;
+
+/** A count lists all pods of the cluster. */
+const COUNT_AGAIN: Micros = 15 * SECOND;
 
 /** The look with which the next round of a drain begins; null while it only waits for its host. */
 export function dueLook({ phase, residents }: Drain): LookRequest | null {
@@ -57,14 +59,7 @@ export function followDrain(
     enter(step, drain, "over", "it has left the cluster");
     return null;
   }
-  if (drain.phase === "returning")
-    return awaitReturn(
-      step,
-      drain,
-      sight.node,
-      lostResidents(drain.residents, sight.residents),
-      readyTimeout,
-    );
+  if (drain.phase === "returning") return awaitReturn(step, drain, sight.node, sight, readyTimeout);
   if (!isBeforeGrant(drain)) return giveBack(step, drain, sight.node);
   const why = stop ?? reasonToCancel(step, drain, sight.node, timeout);
   if (why === null) return drain.phase === "drained" ? null : empty(step, drain, sight);
@@ -109,13 +104,15 @@ function awaitReturn(
   step: Step,
   drain: Drain,
   node: NodeStatus,
-  lost: readonly Resident[],
+  { residents, short }: NodeLook,
   readyTimeout: Micros,
 ): NodeRequest | null {
+  const lost = lostResidents(drain.residents, residents);
   const waited = step.now - drain.since;
   const isReady = node.isReady && (node.bootId !== drain.bootId || waited >= STALE_READINESS);
   if (isReady && lost.length === 0) {
-    if (drain.residents === undefined || drain.seemsBack) return giveBack(step, drain, node);
+    if (drain.residents === undefined || drain.seemsBack)
+      return awaitWorkloads(step, drain, node, short);
     // A kubelet reports its new boot before its pods, so one look may show those of the last boot.
     drain.seemsBack = true;
     return null;
@@ -130,6 +127,25 @@ function awaitReturn(
   enter(step, { ...drain, ownsCordon }, "returning", lostResidentsText(lost, "the reboot"));
   // A resident may wait for an evicted pod that has no other place. The slot stays taken.
   return ownsCordon && waited >= readyTimeout ? { kind: "uncordon", node: node.name } : null;
+}
+
+/** The cordon ends first, because a moved pod may fit nowhere else. */
+function awaitWorkloads(
+  step: Step,
+  drain: Drain,
+  node: NodeStatus,
+  short: NodeLook["short"],
+): NodeRequest | null {
+  const { moved, countedAt = -Infinity } = drain;
+  if (moved === undefined || short?.length === 0 || (drain.ownsCordon && node.isCordoned))
+    return giveBack(step, drain, node);
+  if (short === undefined) {
+    const look = step.now - countedAt >= COUNT_AGAIN ? dueLook(drain) : null;
+    return look && { ...look, moved };
+  }
+  drain.countedAt = step.now;
+  enter(step, { ...drain, ownsCordon: false }, "returning", obstaclesText(short, "workloads"));
+  return null;
 }
 
 function giveBack(step: Step, drain: Drain, node: NodeStatus): NodeRequest | null {

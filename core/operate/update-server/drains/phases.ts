@@ -33,6 +33,7 @@ export function enter(
     bootId,
     ownsCordon,
     residents,
+    moved,
   }: Omit<DrainFact, "kind" | "phase" | "detail">,
   phase: DrainFact["phase"],
   detail = "",
@@ -53,6 +54,7 @@ export function enter(
     phase,
     detail,
     ...(residents && { residents }),
+    ...(moved && { moved }),
   };
   applyDrainFact(step, fact);
   step.facts.push(fact);

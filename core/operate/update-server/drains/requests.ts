@@ -19,7 +19,8 @@ const NOT_LOOKED: Refusal = { rule: "node-unknown", error: "there was no fresh l
 export function lookForDrain(state: ServerState, host: string): LookRequest | null {
   const drain = state.drains?.get(host);
   const away = nodesAway(state);
-  if (drain === undefined) return { kind: "look", withPods: true, forecast: { away } };
+  // The workloads of an earlier drain need no word here, because that keeps its slot until they are whole.
+  if (drain === undefined) return { kind: "look", withPods: true, forecast: { away, moved: [] } };
   return isEmptied(drain)
     ? { kind: "look", withPods: false, forecast: { away, isDrained: true } }
     : null;
@@ -88,7 +89,14 @@ function begin(
     return { rule: "cordon-waits", node, obstacle: obstaclesText(obstacles) };
   if (hold !== null) return hold;
   const doubt = outlook.verdict === "drains" ? "" : outlookText(outlook);
-  const drain = { ...asker, node, machineId, bootId, ownsCordon: !isCordoned };
+  const drain = {
+    ...asker,
+    node,
+    machineId,
+    bootId,
+    ownsCordon: !isCordoned,
+    ...(outlook.moves && { moved: outlook.moves }),
+  };
   const residents = readyResidents(sight.residents);
   enter(step, residents.length > 0 ? { ...drain, residents } : drain, "cordoning", doubt);
   return { rule: "draining", node };

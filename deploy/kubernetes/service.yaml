@@ -43,6 +43,8 @@ spec:
       labels: { app.kubernetes.io/name: orrery }
     spec:
       serviceAccountName: orrery
+      # Otherwise a pod that it evicts can preempt it, and nobody ends the drain.
+      priorityClassName: system-cluster-critical # EDIT: some clusters, such as GKE, need a ResourceQuota for this class.
       # Only the service lifts the cordon of its node, and its volume may be usable nowhere else.
       tolerations:
         - { key: node.kubernetes.io/unschedulable, operator: Exists, effect: NoSchedule }

@@ -7,17 +7,29 @@ const labels = z.record(z.string(), z.string()).default({});
 
 const conditions = z.array(z.object({ type: z.string(), status: z.string() })).default([]);
 
-export const nodeSchema = z.object({
-  metadata: z.object({ name: z.string(), labels }),
+const nodeSchema = z.object({
+  metadata: z.object({
+    name: z.string(),
+    labels,
+    annotations: z.record(z.string(), z.unknown()).default({}),
+  }),
   spec: z.object({ unschedulable: z.boolean().default(false) }).prefault({}),
   status: z
     .object({
       conditions,
+      volumesInUse: z.array(z.string()).default([]),
       nodeInfo: z
         .object({ machineID: z.string().default(""), bootID: z.string().default("") })
         .prefault({}),
     })
     .prefault({}),
+});
+
+const volume = z.object({
+  name: z.string().default(""),
+  emptyDir: z.object({}).optional(),
+  ephemeral: z.object({}).optional(),
+  persistentVolumeClaim: z.object({ claimName: z.string() }).optional(),
 });
 
 const podSchema = z.object({
@@ -39,7 +51,7 @@ const podSchema = z.object({
       )
       .default([]),
   }),
-  spec: z.object({ volumes: z.array(z.object({ emptyDir: z.object({}).optional() })).default([]) }),
+  spec: z.object({ volumes: z.array(volume).default([]) }),
   status: z.object({ phase: z.string().optional(), conditions }).prefault({}),
 });
 
@@ -92,6 +104,8 @@ export const daemonSetSchema = z.object({
 
 export type DaemonSet = z.output<typeof daemonSetSchema>;
 
+export type NodeObject = z.output<typeof nodeSchema>;
+
 export type Pod = z.output<typeof podSchema>;
 
 export const nameOf = ({ metadata }: { metadata: { namespace: string; name: string } }): string =>
@@ -109,6 +123,12 @@ export function daemonSetOf({ metadata: { namespace, ownerReferences } }: Pod): 
   return owner && ownerKind(owner.kind, owner.apiVersion) === "DaemonSet"
     ? `${namespace}/${owner.name}`
     : null;
+}
+
+/** All nodes, or the one with a name. @throws KubectlFailure */
+export function listNodeObjects(kubectl: Kubectl, name?: string): Promise<NodeObject[]> {
+  const only = name === undefined ? [] : [`--field-selector=metadata.name=${name}`];
+  return listed(kubectl, nodeSchema, "nodes", ...only);
 }
 
 /** @throws KubectlFailure */

@@ -18,8 +18,8 @@ const BUDGET = {
 const page = (items: object[], metadata = {}): string => JSON.stringify({ metadata, items });
 
 /** `others` gets all requests but those of a look. */
-function driven(others: Kubectl, force: boolean) {
-  const lists: Record<string, string> = { nodes: page([NODE]), pods: page(PODS) };
+function driven(others: Kubectl, force: boolean, node: object = NODE, pods: object[] = PODS) {
+  const lists: Record<string, string> = { nodes: page([node]), pods: page(pods) };
   const policy: DrainPolicy = {
     force,
     deleteEmptyDirData: false,
@@ -97,4 +97,47 @@ test("if a wrapper allows no patch, the node shows whether a cordon or its end t
   }, true);
   expect(await perform({ kind: "uncordon", node: "a" })).toMatchObject({ error: "" });
   expect(await perform({ kind: "cordon", node: "a" })).toMatchObject({ error: "not allowed" });
+});
+
+const NO_SCALE_DOWN = "cluster-autoscaler.kubernetes.io/scale-down-disabled";
+
+test.each([{}, { [NO_SCALE_DOWN]: "true" }])(
+  "a cordon keeps the autoscaler off, and another process restores %j",
+  async (before) => {
+    const annotations: Record<string, unknown> = { ...before };
+    const patched: Kubectl = async (words) => {
+      const { metadata } = JSON.parse(words[3]?.replace("--patch=", "") ?? "");
+      for (const [key, value] of Object.entries(metadata.annotations))
+        annotations[key] = value ?? undefined;
+      return "";
+    };
+    const after = async (kind: "cordon" | "uncordon") => {
+      const perform = driven(patched, true, { metadata: { name: "a", annotations } });
+      await perform({ kind: "look", withPods: false });
+      await perform({ kind, node: "a" });
+      return annotations;
+    };
+    expect(await after("cordon")).toMatchObject({ [NO_SCALE_DOWN]: "true" });
+    expect(await after("uncordon")).toEqual(before);
+  },
+);
+
+test("an emptied node shows its volumes, except those of pods that stay", async () => {
+  const volumesInUse = ["kubernetes.io/csi/disks^1", "kubernetes.io/csi/disks^2"];
+  const node = { ...NODE, spec: { unschedulable: true }, status: { volumesInUse } };
+  const ownerReferences = [
+    { apiVersion: "apps/v1", kind: "DaemonSet", name: "logs", controller: true },
+  ];
+  const agent = {
+    metadata: { ...PODS[0]?.metadata, ownerReferences },
+    spec: { volumes: [{ persistentVolumeClaim: { claimName: "logs" } }] },
+  };
+  const spec = {
+    claimRef: { namespace: "shop", name: "logs" },
+    csi: { driver: "disks", volumeHandle: "1" },
+  };
+  const perform = driven(async () => page([{ spec }]), true, node, [agent]);
+  expect(await perform({ kind: "look", withPods: true })).toMatchObject({
+    sight: { volumes: ["kubernetes.io/csi/disks^2"] },
+  });
 });

@@ -10,8 +10,8 @@ import type {
 } from "../../../core/operate/rollout/index.js";
 import { obstaclesIn, POD_STAYS } from "../../../core/operate/rollout/index.js";
 import { type HostIdentity, type NodeStatus, nodeOf } from "../../../core/operate/status/index.js";
-import { isOfServer } from "../../inventory/index.js";
 import { complaintIn, evictionCause } from "./complaints.js";
+import { setCordon } from "./cordon.js";
 import { forecastDrain, forecastReboot, listShort } from "./forecast.js";
 import { type Kubectl, KubectlFailure, listed } from "./kubectl.js";
 import {
@@ -19,12 +19,14 @@ import {
   daemonSetOf,
   hasReadyCondition,
   isStatic,
+  listNodeObjects,
   listPodsOn,
+  type NodeObject,
   nameOf,
-  nodeSchema,
   type Pod,
 } from "./node-objects.js";
 import { residentsAmong } from "./residents.js";
+import { volumesLeftBehind } from "./volumes.js";
 
 type LookRequest = Extract<NodeRequest, { kind: "look" }>;
 
@@ -33,15 +35,17 @@ const EVICTIONS_AT_ONCE = 4;
 
 /** Lists the nodes of a cluster, or the one with a name. @throws KubectlFailure */
 export async function listNodes(kubectl: Kubectl, name?: string): Promise<NodeStatus[]> {
-  const only = name === undefined ? [] : [`--field-selector=metadata.name=${name}`];
-  const nodes = await listed(kubectl, nodeSchema, "nodes", ...only);
-  return nodes.map(({ metadata, spec, status: { conditions, nodeInfo } }) => ({
+  return (await listNodeObjects(kubectl, name)).map(statusOf);
+}
+
+function statusOf({ metadata, spec, status: { conditions, nodeInfo } }: NodeObject): NodeStatus {
+  return {
     name: metadata.name,
     isReady: hasReadyCondition({ conditions }),
     isCordoned: spec.unschedulable,
     machineId: nodeInfo.machineID,
     bootId: nodeInfo.bootID,
-  }));
+  };
 }
 
 /** The real nodes of a rollout. */
@@ -51,7 +55,7 @@ export class DrivenNodes {
   readonly #keptPod: string | undefined;
   readonly #command: string;
   /** By host: its node, so that a look need not list all; and the pods that the last look found there. */
-  readonly #names = new Map<string, string>();
+  readonly #nodes = new Map<string, NodeObject>();
   readonly #pods = new Map<string, readonly Pod[]>();
 
   /**
@@ -84,29 +88,42 @@ export class DrivenNodes {
       refusals: [],
     };
     if (request.kind === "evict") return { ...reply, ...(await this.#evict(host, request.pods)) };
-    return setCordon(this.#kubectl, node, kind === "cordon" ? this.#command : null).then(
+    const annotations = this.#nodes.get(host)?.metadata.annotations ?? {};
+    return setCordon(
+      this.#kubectl,
+      node,
+      annotations,
+      kind === "cordon" ? this.#command : null,
+    ).then(
       () => reply,
       (error: unknown) => ({ ...reply, error: failureOf(error).message }),
     );
   }
 
   async #look(host: HostIdentity, request: LookRequest): Promise<NodeLook> {
-    const known = this.#names.get(host.name);
-    const { node, error } = nodeOf(host, await listNodes(this.#kubectl, known));
-    if (node === null) {
+    const objects = await listNodeObjects(this.#kubectl, this.#nodes.get(host.name)?.metadata.name);
+    const { node, error } = nodeOf(host, objects.map(statusOf));
+    const object = objects.find(({ metadata }) => metadata.name === node?.name);
+    if (node === null || object === undefined) {
       // The host may have joined again under another name.
-      return this.#names.delete(host.name) ? this.#look(host, request) : { node, error, pods: [] };
+      return this.#nodes.delete(host.name) ? this.#look(host, request) : { node, error, pods: [] };
     }
-    this.#names.set(host.name, node.name);
+    this.#nodes.set(host.name, object);
     if (!request.withPods) return { node, error, pods: [] };
     const all = await listPodsOn(this.#kubectl, node.name);
     const pods = all.filter(({ metadata }) => metadata.uid !== this.#keptPod);
     this.#pods.set(host.name, pods);
     const residents = await residentsAmong(this.#kubectl, node.name, all, request.expected ?? []);
+    const toEvict = pods.flatMap((pod) => leaving(pod, this.#policy) ?? []);
+    const isEmptied = node.isCordoned && toEvict.length === 0;
+    const volumes = isEmptied
+      ? await volumesLeftBehind(this.#kubectl, object.status.volumesInUse, all)
+      : [];
     return {
       node,
       error,
-      pods: pods.flatMap((pod) => leaving(pod, this.#policy) ?? []),
+      pods: toEvict,
+      ...(volumes.length > 0 && { volumes }),
       ...(residents.length > 0 && { residents }),
     };
   }
@@ -188,23 +205,6 @@ const isAmong = (uid: string, pods: readonly NodePod[]): boolean =>
 function failureOf(error: unknown): KubectlFailure {
   if (error instanceof KubectlFailure) return error;
   throw error;
-}
-
-/** Null uncordons. It patches, because `kubectl cordon` and `uncordon` exit with 0 when the API refuses. */
-async function setCordon(kubectl: Kubectl, node: string, command: string | null): Promise<void> {
-  const patch = JSON.stringify({
-    metadata: { annotations: { "orrery/cordoned-by": command } },
-    spec: { unschedulable: command !== null },
-  });
-  try {
-    await kubectl(["patch", "node", "--type=merge", `--patch=${patch}`, "--", node]);
-  } catch (error) {
-    if (isOfServer(failureOf(error))) throw error;
-    // A wrapper around kubectl may allow no patch. Then only the node shows whether the API has agreed.
-    await kubectl([command === null ? "uncordon" : "cordon", "--", node]);
-    const [after] = await listNodes(kubectl, node);
-    if (after?.isCordoned !== (command !== null)) throw error;
-  }
 }
 
 /** The uid spares a replacement with the same name, as a StatefulSet makes it. */

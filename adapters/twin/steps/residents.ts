@@ -8,9 +8,9 @@ import {
   daemonSetSchema,
   hasReadyCondition,
   isStatic,
+  listNodeObjects,
   listPodsOn,
   nameOf,
-  nodeSchema,
   type Pod,
 } from "./node-objects.js";
 
@@ -57,12 +57,7 @@ async function stillWanted(
   if (names.length === 0) return names;
   try {
     const sets = await listed(kubectl, daemonSetSchema, "daemonsets.apps", "--all-namespaces");
-    const [own] = await listed(
-      kubectl,
-      nodeSchema,
-      "nodes",
-      `--field-selector=metadata.name=${node}`,
-    );
+    const [own] = await listNodeObjects(kubectl, node);
     const wanted = sets.filter((set) => wantsNode(set, own?.metadata.labels ?? {})).map(nameOf);
     // The kubelet appends the node's name to a static pod. Its manifest is on the host, so a release can lose it.
     return names.filter((name) => wanted.includes(name) || name.endsWith(`-${node}`));

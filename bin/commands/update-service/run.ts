@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
+import { hostname } from "node:os";
 import { isDeepStrictEqual } from "node:util";
 import { Router } from "express";
 import { NEVER, Observable, type Subscription, switchMap } from "rxjs";
@@ -152,19 +153,30 @@ async function greet(
       : null,
   );
   const [group] = port.state.apps.get(FLATCAR_APP_ID)?.groups.values() ?? [];
+  // Outside a pod, its name does not resolve.
+  const isHidden =
+    publicUrl === undefined &&
+    "KUBERNETES_SERVICE_HOST" in process.env &&
+    new URL(url).hostname === hostname();
+  const page = isHidden ? `http://localhost:${new URL(url).port}` : url;
   const lines = [
     `listening on   ${server.url}`,
-    `web interface  ${url}/${token === null ? "" : `#token=${token}`}`,
+    `web interface  ${page}/${token === null ? "" : `#token=${token}`}`,
     token === null
       ? "admin token    was shown at the first start; 'orrery update-service token add' makes another"
       : `admin token    ${token} (shown only now)`,
     "",
     "For /etc/flatcar/update.conf:",
-    `SERVER=${url}/v1/update/${suffix === undefined ? "" : "YOUR-SECRET-SUFFIX"}`,
+    `SERVER=${isHidden ? "http://ADDRESS-OF-THE-SERVICE" : url}/v1/update/${suffix === undefined ? "" : "YOUR-SECRET-SUFFIX"}`,
     `GROUP=${group?.spec.track ?? "stable"}`,
   ];
   if (server.isLoopback && publicUrl === undefined)
     lines.push("", "Only this machine can connect. For hosts, add --listen 0.0.0.0:8000.");
+  if (isHidden)
+    lines.push(
+      "",
+      "This is a pod. Open the web interface through 'kubectl port-forward', or add --url.",
+    );
   console.log(lines.map(printable).join("\n"));
 }
 

@@ -1,4 +1,5 @@
 /** The order of a drain, for the driver and for the update service. Each of them keeps its own notes and deadlines. */
+import { MINUTE, type Micros } from "../../kernel/index.js";
 import { forbidsCordon, outlookText } from "../../models/kubernetes/index.js";
 import type { NodeLook, NodePod } from "./events.js";
 
@@ -32,6 +33,21 @@ export function nextInDrain(sight: NodeLook, awaited: readonly string[] | null):
   const staying = pods.filter(({ isTerminating }) => !isTerminating);
   if (staying.length > 0) return { kind: "evict", left, pods: staying };
   return { kind: "wait", left, obstacles: pods.map(({ name }) => `${name} is still terminating`) };
+}
+
+/** Kubernetes waits six minutes for the volume of a node that has gone down without unmounting it. A stuck one needs the reboot. */
+const VOLUMES_WAIT: Micros = 2 * MINUTE;
+
+/** Why a node whose pods have left must not reboot yet, as a clause; null if it may. It notes when the wait began. */
+export function awaitedVolumes(
+  drain: { emptiedAt?: Micros },
+  { volumes }: NodeLook,
+  now: Micros,
+): string | null {
+  if (volumes === undefined) return null;
+  drain.emptiedAt ??= now;
+  const clauses = volumes.map((name) => `the volume ${name} is still in use`);
+  return now - drain.emptiedAt < VOLUMES_WAIT ? obstaclesText(clauses, "volumes") : null;
 }
 
 /** Why a look with a forecast forbids the cordon, in clauses. */

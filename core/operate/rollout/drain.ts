@@ -1,6 +1,6 @@
 import { isNodeReady } from "../status/index.js";
 import { change, type Subject } from "./change.js";
-import { nextInDrain } from "./drain-order.js";
+import { awaitedVolumes, nextInDrain } from "./drain-order.js";
 import type { NodeChanged, Note } from "./events.js";
 import { mayCordon } from "./forecast.js";
 import {
@@ -56,9 +56,11 @@ export function isDrained(subject: Subject, note: Note): boolean {
   if (sight.residents !== undefined) drain.residents = readyResidents(sight.residents);
   const next = nextInDrain(sight, drain.pods);
   if (next.kind === "drained") {
-    tell(subject, host, node.name, "drained");
-    drain.isOver = true;
-    return true;
+    const volumes = awaitedVolumes(drain, sight, now);
+    if (volumes === null) tell(subject, host, node.name, "drained");
+    else held(subject, host, [volumes], ASK_AGAIN);
+    drain.isOver = volumes === null;
+    return drain.isOver;
   }
   if (drain.obstacle !== "" && isTimedOut(subject, drain.since))
     return giveUp(subject, note, node.name);

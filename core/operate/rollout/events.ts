@@ -183,6 +183,8 @@ export interface NodeLook extends NodeReading {
   readonly pods: readonly NodePod[];
   /** Present in a look with pods, if the node has any. Logs up to 0.4.0 lack them. */
   readonly residents?: readonly Resident[];
+  /** Present if an emptied node still uses volumes of pods that have left. */
+  readonly volumes?: readonly string[];
   /** Present if a forecast was asked for, and the host has a node. */
   readonly outlook?: Outlook;
   /** Present if the request has `moved`: a clause for each of those that is short. */

@@ -29,7 +29,7 @@ export {
   type PolicyGate,
   type RolloutConfig,
 } from "./config.js";
-export { nextInDrain, obstaclesIn, obstaclesText } from "./drain-order.js";
+export { awaitedVolumes, nextInDrain, obstaclesIn, obstaclesText } from "./drain-order.js";
 export { rolloutDriver } from "./driver.js";
 export { NOT_RETURNED } from "./ending.js";
 export type {

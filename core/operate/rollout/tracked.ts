@@ -179,6 +179,8 @@ interface TrackedNode {
     pods: string[] | null;
     obstacle: string;
     isOver: boolean;
+    /** See `awaitedVolumes`. */
+    emptiedAt?: Micros;
     /** Those that were ready at its last look. Absent if the node has none. */
     residents?: readonly string[];
   } | null;

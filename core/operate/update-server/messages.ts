@@ -44,7 +44,7 @@ export interface NodeEvidence {
 export interface DrainFact
   extends Omit<
     Drain,
-    "phase" | "since" | "clearedAt" | "askedAt" | "pods" | "seemsBack" | "countedAt"
+    "phase" | "since" | "clearedAt" | "askedAt" | "pods" | "seemsBack" | "countedAt" | "emptiedAt"
   > {
   readonly kind: "server.drain";
   readonly phase: Drain["phase"] | "over";

@@ -351,6 +351,8 @@ export interface Drain {
   clearedAt?: Micros;
   /** When the host last asked for its reboot. */
   askedAt: Micros;
+  /** See `awaitedVolumes`. */
+  emptiedAt?: Micros;
   /** See `nextInDrain`. */
   pods: readonly string[] | null;
 }

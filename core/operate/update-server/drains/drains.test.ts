@@ -135,6 +135,24 @@ test("an uncordoned node keeps its slot until the workloads that it had are whol
   expect(service.work(10)).toEqual(BACK);
 });
 
+test("a volume delays the grant by two minutes at most, and cancels no drain", () => {
+  const service = new Draining();
+  service.lock("a");
+  const node = { name: "a", isReady: true, isCordoned: true, machineId: "a", bootId: "first" };
+  const sight = { node, error: "", pods: [], volumes: ["disk"] };
+  const phases = [0, 1, 2].map(() => {
+    service.ask({
+      kind: "node",
+      host: "a",
+      reply: { kind: "node-looked", host: "a", sight },
+      timeout: MINUTE,
+    });
+    service.wait(MINUTE);
+    return service.state.drains?.get("a")?.phase;
+  });
+  expect(phases).toEqual(["draining", "draining", "drained"]);
+});
+
 test("freeing the slot ends the wait for a pod", () => {
   const service = rebootedWith("network");
   service.work(2);

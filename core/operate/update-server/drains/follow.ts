@@ -1,5 +1,6 @@
 import { MINUTE, type Micros, SECOND } from "../../../kernel/index.js";
 import {
+  awaitedVolumes,
   lostResidents,
   lostResidentsText,
   type NodeLook,
@@ -69,12 +70,12 @@ export function followDrain(
 
 function reasonToCancel(
   { now }: Step,
-  { phase, since, askedAt, detail, ownsCordon }: Drain,
+  { phase, since, askedAt, detail, ownsCordon, emptiedAt }: Drain,
   { isCordoned }: NodeStatus,
   timeout: Micros,
 ): string | null {
   if (now - askedAt > ABANDONED_AFTER) return "its host has stopped asking for a reboot";
-  if (phase === "draining" && detail !== "" && now - since >= timeout)
+  if (phase === "draining" && detail !== "" && emptiedAt === undefined && now - since >= timeout)
     return `it timed out: ${detail}`;
   if (isCordoned) return null;
   if (phase !== "cordoning" || !ownsCordon) return UNCORDONED;
@@ -92,9 +93,11 @@ function empty(step: Step, drain: Drain, sight: NodeLook): NodeRequest | null {
     return null;
   }
   drain.pods = next.kind === "drained" ? [] : next.left;
+  const volumes = next.kind === "drained" ? awaitedVolumes(drain, sight, step.now) : null;
   if (phase === "cordoning") enter(step, drain, "draining");
   if (next.kind === "evict") return { kind: "evict", node, pods: next.pods };
   if (next.kind === "wait") enter(step, drain, "draining", obstaclesText(next.obstacles));
+  else if (volumes !== null) enter(step, drain, "draining", volumes);
   else enter(step, drain, "drained");
   return null;
 }

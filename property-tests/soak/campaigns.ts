@@ -39,7 +39,7 @@ function needs(...programs: readonly string[]): () => string | null {
   };
 }
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `zoo`, `lab` and `vm`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `zoo`, `lab`, `vm` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -84,6 +84,13 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   vm: {
     command: `ORRERY_VM=1 ${isolated(live("live/vm.live --reporter verbose"), "-n --pid --mount-proc --kill-child")}`,
     whyNot: whyNoVm,
+  },
+  kubelets: {
+    command: "property-tests/kubelets/lab/run.sh node --import tsx property-tests/kubelets/main.ts",
+    whyNot: () =>
+      process.getuid?.() === 0
+        ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
+        : "namespaces need root",
   },
   "go-omaha": {
     command: `ORRERY_GO_OMAHA=${GO_OMAHA} ${live("serve-omaha")}`,

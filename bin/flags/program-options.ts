@@ -201,7 +201,7 @@ export function whyNotForProgram(flags: ProgramFlags): string | null {
     return `option '${foreign.option.flags}' does not apply to a Procfile; change its lines`;
   if (!hasPrograms(flags)) {
     if (flags.native !== undefined)
-      return "option '--native <name>' needs '--procfile <file>' or '--program <file>'";
+      return "option '--native <name>' needs '--program <file>' or '--procfile <file>'";
     if (flags.etcd === false) {
       return "option '--no-etcd' needs '--program <file>', because a scenario names its own hosts";
     }

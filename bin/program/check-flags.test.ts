@@ -180,6 +180,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--read": { words: ["GET /{key}"], refused: OF_CLIENT },
   "--header": { words: ["a:b"], refused: OF_CLIENT },
   "--no-etcd": { words: [], refused: NEEDS_PROGRAM },
+  "--native": { words: ["web"], refused: NEEDS_PROGRAM },
   "--arg": { words: ["one"], refused: NEEDS_PROGRAM },
   "--env": { words: ["A=b"], refused: NEEDS_PROGRAM },
   "--copies": { words: ["1"], refused: NEEDS_PROGRAM },

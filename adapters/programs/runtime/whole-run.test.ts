@@ -69,7 +69,9 @@ test("one simulation gives the same verdicts, counts and facts as two, with faul
   createSimulation(origin, { record: (each) => void records.push(each) }).advance(
     scenario.duration,
   );
-  expect(factsFromThread(origin, () => {})).toEqual(records.filter(({ type }) => type === "fact"));
+  expect(factsFromThread(origin, () => {}).facts).toEqual(
+    records.filter(({ type }) => type === "fact"),
+  );
 });
 
 test.each([

@@ -18,6 +18,8 @@ export const LIMITS = {
   copiedBytes: 2 ** 30,
   /** Of CPU time between two system calls. */
   computingMs: 10_000,
+  /** A tick does not count as computing if the line has grown by this much, since a virtual machine can take seconds for 1 GB of new pages. */
+  growthBytes: 4 * 2 ** 20,
 } as const;
 
 export const gigabytes = (bytes: number): string => `${bytes / 2 ** 30} GB`;
@@ -35,11 +37,12 @@ export function limitOf({ limits }: Task, resource: number): readonly [number, n
   return limits.get(resource) ?? [limit, resource === RLIMIT.NOFILE ? 2 ** 20 : Infinity];
 }
 
-/** Ends a line that has too much real memory. */
-export function checkMemory(kernel: Kernel): void {
-  const exceeds = (counting: "whole" | "share"): boolean =>
-    memoriesOf(kernel).reduce((sum, memory) => sum + memory.residentBytes(counting), 0) >
-    LIMITS.memoryBytes;
-  if (exceeds("whole") && exceeds("share"))
+/** Ends a line that has too much real memory. Returns the resident bytes of its processes. */
+export function checkMemory(kernel: Kernel): number {
+  const resident = (counting: "whole" | "share"): number =>
+    memoriesOf(kernel).reduce((sum, memory) => sum + memory.residentBytes(counting), 0);
+  const bytes = resident("whole");
+  if (bytes > LIMITS.memoryBytes && resident("share") > LIMITS.memoryBytes)
     kernel.giveUp(`reached the limit of ${gigabytes(LIMITS.memoryBytes)} of memory`);
+  return bytes;
 }

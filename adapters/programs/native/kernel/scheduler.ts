@@ -99,7 +99,7 @@ export class Scheduler {
   #runToCall(thread: Thread): void {
     const { kernel, real } = thread;
     kernel.pages.readingsLeft = POLLING.readings;
-    for (let ticks = 0; this.#lives(thread) && thread.calls < POLLING.calls; ) {
+    for (let ticks = 0, peak = 0; this.#lives(thread) && thread.calls < POLLING.calls; ) {
       const stop = real.run();
       if (stop === "call") {
         thread.hasCall = true;
@@ -109,8 +109,12 @@ export class Scheduler {
       if (stop === "fault") this.#fault(thread);
       else if (stop !== "tick")
         kernel.giveUp("was killed on the real machine, which may lack memory");
-      else if (++ticks * TICK_MS < LIMITS.computingMs) checkMemory(kernel);
-      else kernel.giveUp(describeSpin(kernel));
+      else if (ticks * TICK_MS >= LIMITS.computingMs) kernel.giveUp(describeSpin(kernel));
+      else {
+        const bytes = checkMemory(kernel);
+        if (bytes >= peak + LIMITS.growthBytes) peak = bytes;
+        else ticks++;
+      }
     }
   }
 

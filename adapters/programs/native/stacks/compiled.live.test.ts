@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -113,6 +114,10 @@ describe.skipIf(whyNot("rustc"))("Rust", () => {
     ["rustc app.rs -C symbol-mangling-version=v0", "app::Log::append < app::main"],
     ["rustc app.rs -g", "app.rs:3 < app.rs:4"],
     ["rustc app.rs -g -O", "app.rs:3 < app.rs:4"],
-    ["rustc app.rs -g -O -C dwarf-version=5", "app.rs:3 < app.rs:4"],
   ])("%s gives %s", expectStack);
+
+  test("the lines are read from DWARF 5 too", async ({ skip }) => {
+    skip(!execFileSync("rustc", ["-C", "help"]).includes("dwarf-version"), "rustc writes it from version 1.88 on");
+    await expectStack("rustc app.rs -g -O -C dwarf-version=5", "app.rs:3 < app.rs:4");
+  });
 });

@@ -117,7 +117,10 @@ describe.skipIf(whyNot("rustc"))("Rust", () => {
   ])("%s gives %s", expectStack);
 
   test("the lines are read from DWARF 5 too", async ({ skip }) => {
-    skip(!execFileSync("rustc", ["-C", "help"]).includes("dwarf-version"), "rustc writes it from version 1.88 on");
+    skip(
+      !execFileSync("rustc", ["-C", "help"]).includes("dwarf-version"),
+      "rustc writes it from version 1.88 on",
+    );
     await expectStack("rustc app.rs -g -O -C dwarf-version=5", "app.rs:3 < app.rs:4");
   });
 });

@@ -178,6 +178,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--ports": { words: ["80"], refused: OF_CLIENT },
   "--write": { words: ["PUT /{key} {value}"], refused: OF_CLIENT },
   "--read": { words: ["GET /{key}"], refused: OF_CLIENT },
+  "--setup": { words: ["POST /login"], refused: OF_CLIENT },
   "--header": { words: ["a:b"], refused: OF_CLIENT },
   "--no-etcd": { words: [], refused: NEEDS_PROGRAM },
   "--native": { words: ["web"], refused: NEEDS_PROGRAM },

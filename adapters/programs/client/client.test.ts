@@ -110,3 +110,36 @@ test.each([
     expect(await outcomeOf(subject.workload(PAIR))).toMatch(outcome);
   },
 );
+
+const BY_ID = { ports: [5000], write: "POST /notes text={value}", read: "GET /notes/{id}" };
+const TOKEN = {
+  ...BY_ID,
+  setup: ["POST /login", "POST /signup"],
+  headers: ["Authorization: {token}"],
+};
+const PAGES = {
+  ...BY_ID,
+  setup: ["GET /login", "POST /login csrf={csrf}"],
+  read: "GET {location}",
+};
+
+test.each([
+  ["", TOKEN, /^audited 1$/],
+  ["", { ...TOKEN, write: "POST /{list} text={value}", read: "GET /{list}" }, /^audited 1$/],
+  ["pages", PAGES, /^audited 1$/],
+  ["pages forgets", PAGES, /was lost.*the write got "303 .notes/s],
+  ["open forgets", BY_ID, /was lost/],
+  ["", BY_ID, /log in with --setup/],
+  [
+    "",
+    { ...TOKEN, headers: ["Authorization: {jwt}"] },
+    /setup has \{jwt\}.*"POST .signup" .* got "409/s,
+  ],
+  ["open", { ...BY_ID, read: "GET /notes/{slug}" }, /the write has no \{slug\}/],
+])("the notes %j with %j give %s", async (traits, workload, outcome) => {
+  cpSync(new URL("testing/notes.mjs", import.meta.url), at("notes/notes.mjs"));
+  writeFileSync(at("notes/Procfile"), `web: node notes.mjs ${traits}`);
+  expect(
+    await outcomeOf(crashing("web").procfile(at("notes/Procfile")).workload(workload)),
+  ).toMatch(outcome);
+});

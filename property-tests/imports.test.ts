@@ -125,6 +125,8 @@ const ORDER: Record<string, readonly string[]> = {
   ],
   "core/models/systemd": ["unitfile", "config", "state", "unit", "job"],
   sim: [
+    "cache",
+    "images",
     "agenda scenario go threads",
     "faults lint world plan",
     "actors quiet",

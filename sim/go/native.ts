@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { cacheFolder, keepBuild, prune, sha256 } from "./cache.js";
+import { cacheFolder, sha256 } from "../cache/index.js";
+import { keepBuild, prune } from "./cache.js";
 import { Progress } from "./progress.js";
 import { NATIVE, Toolchain } from "./toolchain.js";
 
@@ -17,7 +18,7 @@ async function open(path: string): Promise<{ go: Toolchain; target: string }> {
 export async function buildGoNatively(path: string): Promise<string> {
   const { go, target } = await open(path);
   const name = basename(path, ".go");
-  const work = mkdtempSync(join(cacheFolder("work"), "build-"));
+  const work = mkdtempSync(join(cacheFolder("go", "work"), "build-"));
   const progress = new Progress(name);
   try {
     await go.read(

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { sha256 } from "./cache.js";
+import { sha256 } from "../cache/index.js";
 import { linuxNames, withoutInvented } from "./linux-names.js";
 import {
   declaredIn,

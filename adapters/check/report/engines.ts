@@ -4,7 +4,11 @@ import type { Scenario } from "../../../sim/scenario/index.js";
 
 /** Names the file of each native program, because a command in the PATH may not be the one that the user means. */
 export function engineLines({ programs = [] }: Scenario): string[] {
-  return programs.flatMap(({ module, engine, reason }) => {
+  return programs.flatMap(({ module, hash, engine, reason, container }) => {
+    if (container !== undefined) {
+      const { name, image, file: source = "the local Docker or Podman" } = container;
+      return printable(`${name} ran the image ${image} (${hash.slice(0, 12)}) from ${source}`);
+    }
     const file = module.startsWith("../") ? resolve(module) : module;
     return engine === undefined
       ? []

@@ -3,8 +3,9 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { programNames } from "../../../core/host/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { printable } from "../../../core/view/index.js";
-import { type KeptDisk, keptPath } from "../../../sim/campaign/index.js";
+import { CONTAINER_FOLDERS, type KeptDisk, keptPath } from "../../../sim/campaign/index.js";
 import {
+  type ContainerSpec,
   isGoProgram,
   loadedDotenv,
   type Scenario,
@@ -47,12 +48,52 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
     command("cd", folder),
     ...reads,
     ...disk.withheld.map((file) => command("ln", "-sf", file.source, `./${file.path}`)),
-    ...(disk.directory === "" ? [] : [command("cd", `./${disk.directory}`)]),
-    start,
+    ...(program?.container
+      ? dockerSteps(program.container, disk, secrets)
+      : [...(disk.directory === "" ? [] : [command("cd", `./${disk.directory}`)]), start]),
   ];
   if (steps.some((step) => step.includes(LINE_BREAK.use)))
     steps.splice(1, 0, LINE_BREAK.definition);
   return [...build, `(${steps.join(" && ")})`].join(" && ");
+}
+
+/** Creates the container, and copies the kept files into it. So nothing changes the real source of a mount. */
+function dockerSteps(container: ContainerSpec, disk: KeptDisk, secrets: Secrets): string[] {
+  const { name, image, file, entrypoint, user, working_dir: directory, volumes = [] } = container;
+  const words = [
+    ...Object.entries(disk.environment).flatMap((entry) =>
+      entry[0] === "PATH" ? [] : ["-e", entry.join("=")],
+    ),
+    ...(user ? ["-u", user] : []),
+    ...(directory ? ["-w", directory] : []),
+    ...(entrypoint ? ["--entrypoint", entrypoint[0] ?? ""] : []),
+    image,
+    ...(entrypoint?.slice(1) ?? []),
+    ...disk.args,
+  ];
+  const copy = (source: string, target: string): string[] => {
+    const kept = keptPath(disk.root, source);
+    const found = disk.files.find(({ path }) =>
+      join("/", path, "/").startsWith(join("/", kept, "/")),
+    );
+    const from = found?.path === kept && found.content !== null ? kept : `${kept}/.`;
+    return found ? [`${command("docker", "cp", "-a", `./${from}`)} "$id":${literal(target)}`] : [];
+  };
+  const layers = keptPath(disk.root, `${CONTAINER_FOLDERS.layers}/${name}`);
+  return [
+    ...(file ? [command("docker", "load", "-i", resolve(file))] : []),
+    `id=$(docker create -P ${words.map((word) => quoted(word, secrets)).join(" ")})`,
+    // Folders would replace the owners and modes of the image, and Docker provides those three files itself.
+    `(cd ${literal(layers)}/* && find . ! -type d | grep -Ev '^./etc/(hosts|hostname|resolv.conf)$' | tar -cT -) | docker cp - "$id":/`,
+    ...volumes.flatMap((mount) => {
+      if (mount.type === "tmpfs") return [];
+      return copy(
+        resolve(mount.type === "bind" ? "." : CONTAINER_FOLDERS.volumes, mount.source),
+        mount.target,
+      );
+    }),
+    'docker start -a "$id"',
+  ];
 }
 
 const command = (...words: string[]): string => words.map(literal).join(" ");

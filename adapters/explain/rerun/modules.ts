@@ -1,5 +1,6 @@
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
+import { ImageError, type ImageSource, imageIdOf } from "../../../sim/images/index.js";
 import { type PluginSpec, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
 
 /**
@@ -11,6 +12,7 @@ export function locateModule(
   log: string,
   given: readonly string[],
 ): Parsed<string> {
+  if (spec.container) return locateImage(spec, spec.container, log, given);
   const folder = dirname(log);
   const named =
     spec.module === ""
@@ -38,6 +40,38 @@ export function locateModule(
         ];
   const expected =
     spec.module === "" ? "a module" : `the run's module ${spec.module}, with SHA-256 ${spec.hash}`;
+  const position = { file: log, line: 1, column: 1 };
+  return {
+    ok: false,
+    diagnostics: [{ code: "E_PLUGIN", severity: "error", position, found, expected, advice }],
+  };
+}
+
+/** An image of the local engine counts as installed, so the user must name it. */
+function locateImage(
+  { module, hash }: PluginSpec,
+  { image, file }: ImageSource,
+  log: string,
+  given: readonly string[],
+): Parsed<string> {
+  const folder = dirname(log);
+  if (file === undefined && given.includes(image)) return { ok: true, value: module, warnings: [] };
+  const named = file === undefined ? [] : [file, join(folder, file), join(folder, basename(file))];
+  let found = "no such image beside the log or in the working directory";
+  for (const path of [
+    ...given,
+    ...named.filter((each) => isBelow(".", each) || isBelow(folder, each)),
+  ]) {
+    try {
+      const id = imageIdOf({ image, file: path });
+      if (id === hash) return { ok: true, value: path, warnings: [] };
+      found = `${path} with the ID sha256:${id}`;
+    } catch (error) {
+      if (!(error instanceof ImageError)) throw error;
+    }
+  }
+  const expected = `the run's image ${image}, with the ID sha256:${hash}`;
+  const advice = `If you trust the log, name that image: orrery verify LOG --plugin ${file === undefined ? image : "FILE"}`;
   const position = { file: log, line: 1, column: 1 };
   return {
     ok: false,

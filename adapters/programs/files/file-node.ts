@@ -1,4 +1,5 @@
 import fs from "node:fs";
+import type { ImageEntry, UnpackedImage } from "../../../sim/images/index.js";
 import { outside } from "../runtime/index.js";
 import type { FileData } from "./file-data.js";
 import { type DurableName, PAGE_BYTES } from "./journal.js";
@@ -13,6 +14,14 @@ const DIRENT_TYPES = (["REG", "DIR", "LNK", "IFO", "SOCK", "CHR", "BLK"] as cons
   (type) => fs.constants[`S_IF${type}`],
 );
 
+/** Where a node of an image is from. Only a regular one has a real file. */
+export interface ImageOrigin {
+  readonly image: UnpackedImage;
+  readonly entry: ImageEntry;
+  /** Its first path on the disk. */
+  readonly path: string;
+}
+
 /** A file, directory, symbolic link or device, under all its names. */
 export class FileNode {
   uid: number = process.getuid?.() ?? 0;
@@ -21,7 +30,8 @@ export class FileNode {
   /** In ms since 1970. */
   times: Record<"atime" | "mtime" | "ctime" | "birthtime", number>;
   /** The real file that has its data or its other entries. */
-  real: { readonly path: string; readonly size: number } | null = null;
+  real: { readonly path: string; readonly size: number; readonly origin?: ImageOrigin } | null =
+    null;
   /** Of a regular file; null while the real one has it. */
   data: FileData | null = null;
   /** Of a symbolic link. */

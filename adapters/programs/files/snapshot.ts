@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { type KeptDisk, keptPath } from "../../../sim/campaign/index.js";
+import { CONTAINER_FOLDERS, type KeptDisk, keptPath } from "../../../sim/campaign/index.js";
 import type { FileNode } from "./file-node.js";
 import { wasOpened } from "./open-file.js";
 import { type Overlay, realContent } from "./overlay.js";
@@ -33,7 +33,11 @@ export class Snapshot {
     this.#root = isWithin(root, this.#directory) ? root : this.#directory;
     // The changes are the proof, so they get the room first.
     for (const [path, node] of overlay.tree())
-      if (node.data !== null || node.real?.path !== path) this.#add(path, node, node.data);
+      if (
+        !path.startsWith(CONTAINER_FOLDERS.memory) &&
+        (node.data !== null || (node.real?.origin ?? node.real)?.path !== path)
+      )
+        this.#add(path, node, node.data);
     this.addUsed(overlay);
   }
 

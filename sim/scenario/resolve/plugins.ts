@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
-import { dirname, join, sep } from "node:path";
+import { dirname, isAbsolute, join, sep } from "node:path";
 import { isExecutable } from "../executables.js";
 import type { PluginSpec, Scenario } from "../scenario.js";
+import type { ContainerSpec } from "../schema/programs.js";
 import type { RawScenario } from "../schema/schema.js";
 import type { Includes } from "../yaml/include.js";
 import type { Names } from "./names.js";
@@ -12,6 +13,28 @@ export function pluginSpecOf(path: string, text: string): PluginSpec {
   return { module: path.replaceAll(sep, "/"), hash };
 }
 
+/** Its module ends in its name, by which units start it, and is never taken for a real folder. */
+function containerProgramOf(container: ContainerSpec, imageId: string): PluginSpec {
+  return { module: `container:/${container.name}`, hash: imageId, engine: "native", container };
+}
+
+/** Changes the paths of the real files that a container names. */
+export function withRealPaths(
+  container: ContainerSpec,
+  moved: (path: string) => string,
+): ContainerSpec {
+  const { file, volumes } = container;
+  return {
+    ...container,
+    ...(file && { file: moved(file) }),
+    ...(volumes && {
+      volumes: volumes.map((each) =>
+        each.type === "bind" ? { ...each, source: moved(each.source) } : each,
+      ),
+    }),
+  };
+}
+
 /** Reads the modules of a scenario's plugins and programs, without running them. `file` is the scenario's path. */
 export function resolvePlugins(
   raw: RawScenario,
@@ -19,10 +42,26 @@ export function resolvePlugins(
   file: string,
 ): Pick<Scenario, "plugins" | "programs" | "programRules"> {
   const read = (key: "plugins" | "programs") => {
-    const specs = raw[key].flatMap((name, i) => {
-      const text = includes.file([key, i], name);
+    const specs = raw[key].flatMap((entry, i): PluginSpec | [] => {
+      if (typeof entry !== "string") {
+        if (
+          raw.programs
+            .slice(0, i)
+            .some((other) => typeof other !== "string" && other.name === entry.name)
+        )
+          includes.duplicate([key, i, "name"], entry.name);
+        const container = withRealPaths(entry, (path) =>
+          isAbsolute(path) ? path : join(dirname(file), path),
+        );
+        const id = includes.imageId(
+          [key, i, entry.file === undefined ? "image" : "file"],
+          container,
+        );
+        return id === null ? [] : containerProgramOf(container, id);
+      }
+      const text = includes.file([key, i], entry);
       if (text === null) return [];
-      const spec = pluginSpecOf(join(dirname(file), name), text);
+      const spec = pluginSpecOf(join(dirname(file), entry), text);
       return key === "programs" && isExecutable(spec.module) ? { ...spec, engine: "native" } : spec;
     });
     return specs.length === 0 ? {} : { [key]: specs };

@@ -34,6 +34,7 @@ import {
 import { butaneAdditions, ignitionFields } from "./ignition.js";
 import { kubernetesSchema } from "./kubernetes.js";
 import { packageKeys } from "./packages.js";
+import { containerSchema } from "./programs.js";
 import { hostRebootSchema, rebootSchema } from "./reboot.js";
 import { procfileSchema, workloadSchema } from "./servers.js";
 import { expectSchema, operatorSchema, timelineSchema } from "./timeline.js";
@@ -423,11 +424,11 @@ const rareFields = {
     .optional()
     .describe("The state in which the run begins. Default: new hosts boot for the first time"),
   programs: z
-    .array(text)
+    .array(z.union([text, containerSchema]))
     .max(100)
     .default([])
     .describe(
-      "JavaScript files, Go packages or executables in the scenario's folder. A unit runs one with ExecStart=/any/folder/NAME, or with /usr/bin/node before that",
+      "JavaScript files, Go packages or executables in the scenario's folder, or containers. A unit runs one with ExecStart=/any/folder/NAME, or with /usr/bin/node before that",
     ),
   localhost: z
     .record(z.string(), z.string())

@@ -1,4 +1,5 @@
 import type { FilesDir } from "../../../core/models/butane/index.js";
+import { ImageError, type ImageSource } from "../../images/index.js";
 import { excerpt, type Path, type SourceDocument } from "./document.js";
 import { decodeText, FILE_BYTES_MAX } from "./text.js";
 
@@ -12,6 +13,8 @@ export type ReadFile = ((
   readonly list?: FilesDir["list"];
   /** Reads a program there, which may be the folder of a Go package. */
   readonly program?: ReadFile;
+  /** Returns the ID of an image, whose file may be anywhere. @throws ImageError */
+  readonly imageId?: (source: ImageSource) => string;
 };
 
 /** Largest total size of all included files, in bytes. */
@@ -89,6 +92,33 @@ export class Includes {
     const text = this.#read(path, normal);
     this.#texts.set(normal, text);
     return text;
+  }
+
+  /** Returns the ID of an image, or null if it cannot be used. */
+  imageId(path: Path, source: ImageSource): string | null {
+    try {
+      if (this.#readFile.imageId) return this.#readFile.imageId(source);
+      throw new ImageError(
+        "an image in a scenario without a folder",
+        "a scenario file",
+        "Load it from a file.",
+      );
+    } catch (error) {
+      if (!(error instanceof ImageError)) throw error;
+      this.#source.report(path, "E_FILE_UNREADABLE", error.found, error.expected, error.advice);
+      return null;
+    }
+  }
+
+  /** Reports a name that an earlier entry has. */
+  duplicate(path: Path, name: string): void {
+    this.#source.report(
+      path,
+      "E_SCENARIO_DUPLICATE",
+      `a second ${name}`,
+      "each name once",
+      "Rename one.",
+    );
   }
 
   #read(path: Path, file: string): string | null {

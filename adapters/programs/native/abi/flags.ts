@@ -43,6 +43,9 @@ export const S = {
   IFDIR: 0o40000,
   IFCHR: 0o20000,
   IFIFO: 0o10000,
+  ISUID: 0o4000,
+  ISGID: 0o2000,
+  ISVTX: 0o1000,
   IALLUGO: 0o7777,
 } as const;
 
@@ -66,6 +69,7 @@ export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
 export const MAP = {
   SHARED: 1,
   PRIVATE: 2,
+  FIXED: 0x10,
   ANONYMOUS: 0x20,
   LOCKED: 0x2000,
   POPULATE: 0x8000,

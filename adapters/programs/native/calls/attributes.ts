@@ -1,28 +1,45 @@
 /** The calls that read and set the attributes of files. */
 
 import type { FileNode } from "../../files/index.js";
-import { AT, aligned, fail, ints, PAGE_BYTES, S, struct, wordAt, words } from "../abi/index.js";
+import {
+  AT,
+  aligned,
+  fail,
+  ints,
+  MAY,
+  PAGE_BYTES,
+  S,
+  struct,
+  wordAt,
+  words,
+} from "../abi/index.js";
 import {
   absent,
   attached,
+  CAP,
   type Calls,
   type Description,
   described,
   full,
+  isCapable,
+  isInGroup,
   type Kernel,
   type Named,
   partial,
   type Thread,
-  UID,
 } from "../kernel/index.js";
 import {
+  actsAsOwner,
   changeDisk,
   checkAccess,
+  checkMountWritable,
   IN,
+  initOwner,
   lookUp,
   MachineNode,
   mountOf,
   notify,
+  ownerOf,
   Seekable,
   subjectOfFile,
 } from "../vfs/index.js";
@@ -37,13 +54,18 @@ const SPACE = { blocks: 25e6, files: 6e6, nameBytes: 255, ST_VALID: 0x20 } as co
 const anonymousOf = attached((kernel: Kernel) =>
   attached((description: Description): Named => {
     const node = kernel.disk.overlay.create(description.mode);
-    node.nlink = 1;
     return { node, path: "/dev/fd" };
   }),
 );
 
-const fileOfOpen = ({ kernel }: Thread, description: Description): Named =>
-  description instanceof Seekable ? description : anonymousOf(kernel)(description);
+function fileOfOpen(thread: Thread, description: Description): Named {
+  if (description instanceof Seekable) return description;
+  const file = anonymousOf(thread.kernel)(description);
+  // A pipe or socket belongs to the first user who asks, which is milder than Linux.
+  if (file.node.nlink === 0) initOwner(thread, file.node);
+  file.node.nlink = 1;
+  return file;
+}
 
 const ofDescriptor = (thread: Thread, fd: number): Named =>
   fd === AT.FDCWD ? thread.task.directory : fileOfOpen(thread, described(thread, fd));
@@ -66,11 +88,12 @@ const stamp = (ms: number): Buffer =>
 const sectorsOf = ({ size }: FileNode): number => aligned(size, PAGE_BYTES) / 512;
 const deviceOf = (node: FileNode): number => (node instanceof MachineNode ? node.device : 0);
 
-function stat({ memory }: Thread, { node, path }: Named, at: number): void {
+function stat({ kernel, memory }: Thread, { node, path }: Named, at: number): void {
   const { ino, nlink, mode, size, times } = node;
+  const { uid, gid } = ownerOf(kernel, node);
   const fields = [
-    words(mountOf(path).device, ino, nlink),
-    ints(mode, UID, UID, 0),
+    words(mountOf(kernel, path).device, ino, nlink),
+    ints(mode, uid, gid, 0),
     words(deviceOf(node), size, PAGE_BYTES, sectorsOf(node)),
     ...[times.atime, times.mtime, times.ctime].map(stamp),
   ];
@@ -85,19 +108,23 @@ function statx(
   _: number,
   at: number,
 ): void {
+  const { kernel } = thread;
   const { node, path } = ofPath(thread, folder, pathAt, flags);
   const { ino, nlink, mode, size, times } = node;
+  const { uid, gid } = ownerOf(kernel, node);
   const fields = [
-    ints(STATX_BASIC_STATS, PAGE_BYTES, 0, 0, nlink, UID, UID, mode),
+    ints(STATX_BASIC_STATS, PAGE_BYTES, 0, 0, nlink, uid, gid, mode),
     words(ino, size, sectorsOf(node), 0),
     ...[times.atime, times.birthtime, times.ctime, times.mtime].map(stamp),
-    ...[deviceOf(node), mountOf(path).device].map((device) => ints(device >> 8, device & 0xff)),
+    ...[deviceOf(node), mountOf(kernel, path).device].map((device) =>
+      ints(device >> 8, device & 0xff),
+    ),
   ];
   thread.memory.write(at, struct(STRUCT_BYTES.statx, ...fields));
 }
 
-function statfs({ memory }: Thread, { path }: Named, at: number): void {
-  const { magic, device } = mountOf(path);
+function statfs({ kernel, memory }: Thread, { path }: Named, at: number): void {
+  const { magic, device } = mountOf(kernel, path);
   const { blocks, files, nameBytes, ST_VALID } = SPACE;
   const counts = words(blocks, blocks / 2, blocks / 2, files, files / 2);
   memory.write(
@@ -112,7 +139,9 @@ function statfs({ memory }: Thread, { path }: Named, at: number): void {
 }
 
 function faccessat(thread: Thread, folder: number, at: number, wanted: number, flags = 0): void {
-  checkAccess(ofPath(thread, folder, at, flags).node, wanted);
+  const { node, path } = ofPath(thread, folder, at, flags);
+  checkAccess(thread, node, wanted);
+  if (wanted & MAY.WRITE) checkMountWritable(thread, path);
 }
 
 function setAttribute(
@@ -122,6 +151,7 @@ function setAttribute(
   set: (node: FileNode) => void,
 ): void {
   const { kernel } = thread;
+  checkMountWritable(thread, file.path);
   changeDisk(thread, { call, path: file.path, subject: subjectOfFile(file) }, () => {
     if (kernel.owner.failsCall) fail("EIO");
     set(file.node);
@@ -130,16 +160,37 @@ function setAttribute(
   notify(kernel, file, IN.ATTRIB);
 }
 
-const chmod = (thread: Thread, file: Named, mode: number): void =>
+function chmod(thread: Thread, file: Named, mode: number): void {
+  if (!actsAsOwner(thread, file.node)) fail("EPERM");
   setAttribute(thread, "chmod", file, (node) => node.chmod(mode & S.IALLUGO));
+}
 
-/** Only root may give a file away. */
-function chown(_: Named, ...ids: number[]): void {
-  if (ids.some((id) => id !== -1 && id !== UID)) fail("EPERM");
+/** As Linux's `chown_ok` and `chgrp_ok`. It is no point for faults, because entry points call it for every file. */
+function chown(thread: Thread, { node, path }: Named, givenUid: number, givenGid: number): void {
+  const { credentials } = thread.task;
+  const old = ownerOf(thread.kernel, node);
+  checkMountWritable(thread, path);
+  if (givenUid === -1 && givenGid === -1) return;
+  const [uid, gid] = [
+    givenUid === -1 ? old.uid : givenUid >>> 0,
+    givenGid === -1 ? old.gid : givenGid >>> 0,
+  ];
+  const staysOwn =
+    old.uid === credentials.uid.effective &&
+    uid === old.uid &&
+    (gid === old.gid || isInGroup(credentials, gid));
+  if (!staysOwn && !isCapable(credentials, CAP.CHOWN)) fail("EPERM");
+  node.uid = uid;
+  node.gid = gid;
+  if (!node.isDirectory) node.mode &= ~(S.ISUID | S.ISGID);
 }
 
 function setTimes(thread: Thread, file: Named, at: number, unitNs: number): void {
   const given = at === 0 ? words(0, UTIME.NOW, 0, UTIME.NOW) : thread.memory.read(at, 32);
+  if (!actsAsOwner(thread, file.node)) {
+    if (wordAt(given, 8) !== UTIME.NOW || wordAt(given, 24) !== UTIME.NOW) fail("EPERM");
+    checkAccess(thread, file.node, MAY.WRITE);
+  }
   setAttribute(thread, "utimes", file, ({ times }) => {
     for (const [i, name] of (["atime", "mtime"] as const).entries()) {
       const fraction = wordAt(given, 16 * i + 8);
@@ -189,13 +240,26 @@ export const ATTRIBUTE_CALLS: Calls = {
     (thread, folder, at, mode) => chmod(thread, ofPath(thread, folder, at), mode),
     DURABLE,
   ),
-  chown: full("lii", (thread, at, uid, gid) => chown(ofName(thread, at), uid, gid)),
-  lchown: full("lii", (thread, at, uid, gid) =>
-    chown(ofName(thread, at, AT.SYMLINK_NOFOLLOW), uid, gid),
+  chown: partial(
+    "lii",
+    (thread, at, uid, gid) => chown(thread, ofName(thread, at), uid, gid),
+    DURABLE,
   ),
-  fchown: full("iii", (thread, fd, uid, gid) => chown(ofDescriptor(thread, fd), uid, gid)),
-  fchownat: full("iliii", (thread, folder, at, uid, gid, flags) =>
-    chown(ofPath(thread, folder, at, flags), uid, gid),
+  lchown: partial(
+    "lii",
+    (thread, at, uid, gid) => chown(thread, ofName(thread, at, AT.SYMLINK_NOFOLLOW), uid, gid),
+    DURABLE,
+  ),
+  fchown: partial(
+    "iii",
+    (thread, fd, uid, gid) => chown(thread, ofDescriptor(thread, fd), uid, gid),
+    DURABLE,
+  ),
+  fchownat: partial(
+    "iliii",
+    (thread, folder, at, uid, gid, flags) =>
+      chown(thread, ofPath(thread, folder, at, flags), uid, gid),
+    DURABLE,
   ),
   utimes: partial(
     "ll",

@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import { OpenFile } from "../../files/index.js";
 import { AT, CLONE, fail, MAY, O } from "../abi/index.js";
 import {
+  afterExec,
   closeDescriptor,
   guarded,
   type Image,
@@ -12,10 +13,16 @@ import {
   type Result,
   SIG_IGN,
   Thread,
-  UID,
 } from "../kernel/index.js";
-import { cloneReal, execReal, MemoryFile, Tracee } from "../trace/index.js";
-import { checkAccess, lookUp } from "../vfs/index.js";
+import {
+  cloneReal,
+  elfHeadersOf,
+  execReal,
+  type Launch,
+  MemoryFile,
+  Tracee,
+} from "../trace/index.js";
+import { checkAccess, lookUp, ownerOf } from "../vfs/index.js";
 
 /** Linux's BINPRM_BUF_SIZE, its limit of nested interpreters, and TASK_COMM_LEN without the zero. */
 const HEAD_BYTES = 256;
@@ -25,11 +32,48 @@ export const THREAD_NAME_MAX = 15;
 /** A text as an `Image` has it. */
 export const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
 
-function headOf({ owner }: Kernel, { node, path }: Named): string {
-  const [file, head] = [new OpenFile(owner, path, node, O.RDONLY), Buffer.alloc(HEAD_BYTES)];
-  const size = file.read(head, 0);
-  file.close();
-  return head.toString("utf8", 0, size);
+export const readerOf =
+  ({ owner, disk }: Kernel, { node, path }: Named) =>
+  (size: number, at: number): Buffer => {
+    disk.mapped.collect(node.data);
+    const [file, bytes] = [new OpenFile(owner, path, node, O.RDONLY), Buffer.alloc(size)];
+    const count = file.read(bytes, at);
+    file.close();
+    return bytes.subarray(0, count);
+  };
+
+function executableAt(thread: Thread, path: string): Named {
+  const program = lookUp(thread, AT.FDCWD, path);
+  if (!program.node.isFile) fail("EACCES");
+  checkAccess(thread, program.node, MAY.EXEC);
+  return program;
+}
+
+/** What Linux is to execute. @param copies - gets the files that the caller must close */
+function filesOf(
+  thread: Thread,
+  program: Named,
+  copies: MemoryFile[],
+): Pick<Launch, "file" | "interpreted"> {
+  const { kernel } = thread;
+  const realPathOf = ({ node, path }: Named): string => {
+    if (node.data === null && node.real !== null) {
+      kernel.container?.mappedNames.set(node.real.path, path);
+      return node.real.path;
+    }
+    const copy = new MemoryFile(node.data?.view);
+    copies.push(copy);
+    return copy.path;
+  };
+  const headers = kernel.container && elfHeadersOf(readerOf(kernel, program));
+  if (headers?.loader === undefined) return { file: realPathOf(program) };
+  const loader = executableAt(thread, headers.loader);
+  const ofLoader = elfHeadersOf(readerOf(kernel, loader));
+  if (ofLoader.loader !== undefined) fail("ENOEXEC");
+  return {
+    file: realPathOf(loader),
+    interpreted: { file: realPathOf(program), headers, loaderEntry: ofLoader.entry },
+  };
 }
 
 /** See execve(2). Scripts are read here, because Linux would take their interpreter from the real files. */
@@ -40,12 +84,9 @@ export function exec(
   environment: readonly string[],
   depth = 0,
 ): Result {
-  const program = lookUp(thread, AT.FDCWD, path);
-  if (!program.node.isFile) fail("EACCES");
-  checkAccess(program.node, MAY.EXEC);
-  const head = headOf(thread.kernel, program);
-  if (head.startsWith("\x7fELF"))
-    return load(thread, program, basename(path), { argv, environment });
+  const program = executableAt(thread, path);
+  const head = readerOf(thread.kernel, program)(HEAD_BYTES, 0).toString();
+  if (head.startsWith("\x7fELF")) return load(thread, program, path, { argv, environment });
   const [, interpreter, option] =
     /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(head) ?? [];
   if (interpreter === undefined) fail("ENOEXEC");
@@ -64,25 +105,32 @@ function load(
   const { kernel, task } = thread;
   const real = cloneReal(thread.real, CLONE.VM, 0, 0);
   if (typeof real === "number") return real;
-  kernel.disk.mapped.collect(node.data);
-  const file =
-    node.data === null && node.real !== null ? node.real.path : new MemoryFile(node.data?.view);
+  const credentials = afterExec(task.credentials, node.mode, ownerOf(kernel, node));
+  const { uid, gid } = credentials;
+  const copies: MemoryFile[] = [];
   const auxiliaryVector = guarded(() =>
-    execReal(real, { ...lists, file, random: kernel.random(16), uid: UID }),
+    execReal(real, {
+      ...lists,
+      ...filesOf(thread, { node, path }, copies),
+      alias: kernel.container !== null || node.data !== null ? name : null,
+      random: kernel.random(16),
+      ids: [uid.real, uid.effective, gid.real, gid.effective],
+    }),
   );
-  if (typeof file !== "string") file.close();
+  for (const copy of copies) copy.close();
   if (typeof auxiliaryVector === "number") {
     Tracee.kill([real]);
     return auxiliaryVector;
   }
   killThreads(task);
   task.threads = [];
+  task.credentials = credentials;
   task.image = { ...lists, path, auxiliaryVector };
   task.realActions.clear();
   for (const [signal, { handler }] of task.actions)
     if (handler !== SIG_IGN) task.actions.delete(signal);
   const leader = new Thread(kernel, task, task.pid, real);
-  leader.name = name.slice(0, THREAD_NAME_MAX);
+  leader.name = basename(name).slice(0, THREAD_NAME_MAX);
   leader.mask = thread.mask;
   leader.pending = thread.pending;
   for (const [fd, { closesOnExec }] of task.descriptors)

@@ -1,5 +1,5 @@
 /** The system calls: a function for each, and a table for each subject. */
 
-export { asBytes, exec } from "./exec.js";
+export { asBytes, exec, readerOf } from "./exec.js";
 export { enterFolder } from "./names.js";
 export { ALL_CALLS } from "./table.js";

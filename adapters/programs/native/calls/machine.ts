@@ -9,12 +9,12 @@ import {
   partial,
   SIGNAL_MAX,
   type Thread,
-  UID,
 } from "../kernel/index.js";
 import { KERNEL_RELEASE, MEMORY_KB } from "../vfs/index.js";
 import { scatter, sizeOf } from "./buffers.js";
 import { THREAD_NAME_MAX } from "./exec.js";
 import { RUSAGE_BYTES, taskOf } from "./processes.js";
+import { USER_CALLS, USER_OPTIONS } from "./users.js";
 
 const PR = {
   SET_PDEATHSIG: 1,
@@ -26,9 +26,7 @@ const PR = {
 /** They change nothing that a program could notice here. */
 const PR_IGNORED = {
   SET_DUMPABLE: 4,
-  SET_KEEPCAPS: 8,
   SET_TIMERSLACK: 29,
-  SET_NO_NEW_PRIVS: 38,
   SET_THP_DISABLE: 41,
   GET_THP_DISABLE: 42,
   SET_PTRACER: 0x59616d61,
@@ -36,14 +34,9 @@ const PR_IGNORED = {
 /** Runtimes try these, and do without them as on an older Linux. */
 const PR_PROBED = {
   GET_SECCOMP: 21,
-  CAPBSET_READ: 23,
-  GET_SECUREBITS: 27,
-  GET_NO_NEW_PRIVS: 39,
-  CAP_AMBIENT: 47,
   GET_AUXV: 0x41555856,
   SET_VMA: 0x53564d41,
 };
-const CAPABILITY = { version: 0x20080522, bytes: 24 } as const;
 const UTS_FIELD_BYTES = 65;
 const TICK_NS = 1e7;
 /** The system call returns 20 minus the nice value. */
@@ -51,6 +44,8 @@ const NICE_ZERO = 20;
 
 function prctl(thread: Thread, option: number, argument: number): number {
   const { kernel, task, memory } = thread;
+  const ofUser = USER_OPTIONS[option];
+  if (ofUser !== undefined) return ofUser(thread, argument);
   if (option === PR.SET_NAME) thread.name = memory.text(argument).slice(0, THREAD_NAME_MAX);
   else if (option === PR.GET_NAME)
     memory.write(argument, struct(THREAD_NAME_MAX + 1, cString(thread.name)));
@@ -95,23 +90,12 @@ function times({ kernel, memory }: Thread, at: number): number {
   return Math.floor(kernel.now / TICK_NS);
 }
 
-function capget({ memory }: Thread, headerAt: number, at: number): void {
-  const isLatest = memory.int(headerAt) === CAPABILITY.version;
-  memory.write(headerAt, ints(CAPABILITY.version));
-  memory.offer(at, Buffer.alloc(isLatest ? CAPABILITY.bytes : CAPABILITY.bytes / 2));
-}
-
 /** Writes one number to each of the addresses. */
 const putEach =
   (value: number) =>
   ({ memory }: Thread, ...addresses: number[]): void => {
     for (const at of addresses) memory.offer(at, ints(value));
   };
-
-function setIds({ kernel }: Thread, ...ids: number[]): void {
-  if (ids.some((id) => id !== -1 && id !== UID))
-    kernel.refuse("a change to another user or group", "EPERM");
-}
 
 const getrandom = (thread: Thread, at: number, size: number): number =>
   scatter(thread, [[at, size]], thread.kernel.random(sizeOf([[at, size]])));
@@ -120,23 +104,7 @@ const ONLY_DESCRIPTORS = "Only the limit of descriptors is enforced, which is mi
 const NO_USAGE = "No use of resources is counted";
 
 export const MACHINE_CALLS: Calls = {
-  getuid: full("", () => UID),
-  geteuid: full("", () => UID),
-  getgid: full("", () => UID),
-  getegid: full("", () => UID),
-  getresuid: full("lll", putEach(UID)),
-  getresgid: full("lll", putEach(UID)),
-  getgroups: full("", () => 0),
-  setgroups: full("", () => -E.EPERM),
-  setuid: full("i", setIds),
-  setgid: full("i", setIds),
-  setreuid: full("ii", setIds),
-  setregid: full("ii", setIds),
-  setresuid: full("iii", setIds),
-  setresgid: full("iii", setIds),
-  setfsuid: full("", () => UID),
-  setfsgid: full("", () => UID),
-  capget: full("ll", capget),
+  ...USER_CALLS,
   uname: full("l", uname),
   sysinfo: full("l", sysinfo),
   getrandom: full("ll", getrandom),
@@ -157,7 +125,11 @@ export const MACHINE_CALLS: Calls = {
     NO_USAGE,
   ),
   times: partial("l", times, NO_USAGE),
-  prctl: partial("il", prctl, "Names, the signal at a parent's death, and subreapers"),
+  prctl: partial(
+    "il",
+    prctl,
+    "Names, capabilities, the signal at a parent's death, and subreapers",
+  ),
   ...ignored(
     "setpriority sched_setaffinity sched_setparam sched_setscheduler ioprio_set",
     "No effect",

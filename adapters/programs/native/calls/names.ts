@@ -27,6 +27,7 @@ import {
   lookUp,
   mountOf,
   notify,
+  pathOnDisk,
   presentPath,
   Seekable,
 } from "../vfs/index.js";
@@ -82,7 +83,11 @@ function linkat(
     (flags & AT.SYMLINK_FOLLOW) !== 0,
   );
   const to = freeLocation(thread, toFolder, thread.memory.text(toAt));
-  if (isOfMachine(from.path) || mountOf(from.path) !== mountOf(to.path)) fail("EXDEV");
+  if (
+    isOfMachine(thread.kernel, from.path) ||
+    mountOf(thread.kernel, from.path) !== mountOf(thread.kernel, to.path)
+  )
+    fail("EXDEV");
   if (from.node.isDirectory) fail("EPERM");
   addName(thread, "link", to, from.node);
 }
@@ -92,9 +97,11 @@ function unlinkat(thread: Thread, folder: number, at: number, flags = 0): void {
   const location = locate(thread, folder, memory.text(at), false);
   const { node, path, spelled } = location;
   if (node === null) fail("ENOENT");
-  checkChangeable(location);
+  checkChangeable(thread, location);
   const [call, remove] = flags & AT.REMOVEDIR ? ["rmdir", rmdir] : ["unlink", unlink];
-  changeDisk(thread, { call, path }, () => remove(kernel.disk, kernel.owner, spelled));
+  changeDisk(thread, { call, path }, () =>
+    remove(kernel.disk, kernel.owner, pathOnDisk(kernel, spelled)),
+  );
   notify(kernel, { node, path }, IN.DELETE);
 }
 
@@ -112,11 +119,11 @@ function renameat(
   const from = locate(thread, fromFolder, memory.text(fromAt), false);
   const to = locate(thread, toFolder, memory.text(toAt), false);
   const { node } = from;
-  if (mountOf(from.path) !== mountOf(to.path)) fail("EXDEV");
+  if (mountOf(thread.kernel, from.path) !== mountOf(thread.kernel, to.path)) fail("EXDEV");
   if (node === null || (flags & RENAME.EXCHANGE && to.node === null)) fail("ENOENT");
   if (flags & RENAME.NOREPLACE && to.node !== null) fail("EEXIST");
-  checkChangeable(from);
-  checkChangeable(to);
+  checkChangeable(thread, from);
+  checkChangeable(thread, to);
   // ext4 writes a file that replaces another one, and that includes the stores to its mappings.
   disk.mapped.collect(node.data);
   const change = {
@@ -127,19 +134,20 @@ function renameat(
   changeDisk(thread, change, () =>
     flags & RENAME.EXCHANGE
       ? exchange(kernel, from, to)
-      : rename(disk, owner, from.spelled, to.spelled),
+      : rename(disk, owner, pathOnDisk(kernel, from.spelled), pathOnDisk(kernel, to.spelled)),
   );
   notify(kernel, { node, path: from.path }, IN.MOVED_FROM);
   notify(kernel, { node, path: to.path }, IN.MOVED_TO);
   if (to.node !== null) notify(kernel, { node: to.node, path: to.path }, IN.DELETE_SELF);
 }
 
-function exchange({ disk, owner }: Kernel, one: Location, other: Location): void {
+function exchange(kernel: Kernel, one: Location, other: Location): void {
+  const { disk, owner } = kernel;
   if (one.path.startsWith(`${other.path}/`) || other.path.startsWith(`${one.path}/`))
     fail("EINVAL");
   disk.changeNames(owner, "rename", other.path, (set) => {
-    set(disk.overlay.locate(one.path), other.node);
-    set(disk.overlay.locate(other.path), one.node);
+    set(disk.overlay.locate(pathOnDisk(kernel, one.path)), other.node);
+    set(disk.overlay.locate(pathOnDisk(kernel, other.path)), one.node);
   });
 }
 
@@ -190,10 +198,10 @@ function getdents64(thread: Thread, fd: number, at: number, size: number): numbe
     : scatter(thread, [[at, size]], Buffer.concat(records));
 }
 
-export function enterFolder({ task }: Thread, { node, path }: Named): void {
+export function enterFolder(thread: Thread, { node, path }: Named): void {
   if (!node.isDirectory) fail("ENOTDIR");
-  checkAccess(node, MAY.EXEC);
-  task.directory = { node, path };
+  checkAccess(thread, node, MAY.EXEC);
+  thread.task.directory = { node, path };
 }
 
 function getcwd(thread: Thread, at: number, size: number): number {

@@ -110,7 +110,7 @@ function waitFor(
   { kernel, task }: Thread,
   pid: number,
   options: number,
-  report: (pid: number, status: number) => number,
+  report: (child: Task, status: number) => number,
 ): Wait {
   const attempt = (): number | null => {
     const children = [...kernel.tasks.values()].filter(
@@ -120,7 +120,7 @@ function waitFor(
     for (const child of children) {
       if (child.status === null) continue;
       if (!(options & W.NOWAIT)) kernel.tasks.delete(child.pid);
-      return report(child.pid, child.status);
+      return report(child, child.status);
     }
     return options & W.NOHANG ? 0 : null;
   };
@@ -131,7 +131,7 @@ function wait4(thread: Thread, pid: number, at: number, options: number, usageAt
   return waitFor(thread, pid, options, (child, status) => {
     thread.memory.offer(at, ints(status));
     thread.memory.offer(usageAt, Buffer.alloc(RUSAGE_BYTES));
-    return child;
+    return child.pid;
   });
 }
 
@@ -179,9 +179,9 @@ export const PROCESS_CALLS: Calls = {
   getpid: partial(
     "",
     ({ task }) => task.pid,
-    "No id is used twice, which is milder for a stale pid file",
+    "Outside of containers no id is used twice, which is milder for a stale pid file",
   ),
-  getppid: full("", ({ task }) => task.parent?.pid ?? 1),
+  getppid: full("", ({ task }) => task.parentPid),
   getpgrp: full("", ({ task }) => task.group),
   getpgid: full("i", (thread, pid) => taskOf(thread, pid).group),
   getsid: full("i", (thread, pid) => taskOf(thread, pid).session),

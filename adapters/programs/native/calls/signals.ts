@@ -6,6 +6,7 @@ import {
   Description,
   describedAs,
   full,
+  INIT_PID,
   install,
   isIgnored,
   leaveHandler,
@@ -123,7 +124,9 @@ function signalfd(thread: Thread, fd: number, at: number, _: number, flags: numb
 /** Whether the `pid` of kill(2) or wait(2) names a process. */
 export function isNamedBy(pid: number, caller: Task, task: Task): boolean {
   if (pid > 0) return task.pid === pid;
-  return pid === -1 ? task !== caller : task.group === (-pid || caller.group);
+  return pid === -1
+    ? task !== caller && task.pid !== INIT_PID
+    : task.group === (-pid || caller.group);
 }
 
 function signalAll(targets: readonly (Task | Thread)[], info: Buffer): void {
@@ -134,7 +137,7 @@ function signalAll(targets: readonly (Task | Thread)[], info: Buffer): void {
 
 function kill({ kernel, task }: Thread, pid: number, info: Buffer): void {
   // Init exists, and belongs to root.
-  if (pid === 1) fail("EPERM");
+  if (pid === INIT_PID && !kernel.tasks.has(pid)) fail("EPERM");
   signalAll(
     [...kernel.tasks.values()].filter((each) => isNamedBy(pid, task, each)),
     info,
@@ -148,7 +151,7 @@ const tkill = ({ kernel }: Thread, id: number, info: Buffer): void =>
   );
 
 const sentBy = ({ task }: Thread, signal: number, code: number): Buffer =>
-  signalInfo(signal, code, task.pid);
+  signalInfo(signal, code, task);
 const queued = ({ memory }: Thread, signal: number, at: number): Buffer =>
   struct(SIGINFO_BYTES, ints(signal), memory.read(at + 4, 28));
 
@@ -166,7 +169,7 @@ export const SIGNAL_CALLS: Calls = {
   kill: partial(
     "ii",
     (thread, pid, signal) => kill(thread, pid, sentBy(thread, signal, SI.USER)),
-    "A signal arrives at a system call. One that stops a process is refused",
+    "A signal arrives at a system call. One that stops a process is refused. Any user may send one, which is milder",
   ),
   tkill: full("ii", (thread, id, signal) => tkill(thread, id, sentBy(thread, signal, SI.TKILL))),
   tgkill: full("iii", (thread, _, id, signal) =>

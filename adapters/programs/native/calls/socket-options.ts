@@ -1,5 +1,5 @@
 import { AF, fail, ints, NO_BYTES, struct, words } from "../abi/index.js";
-import { describedAs, type Thread, UID } from "../kernel/index.js";
+import { describedAs, type Thread } from "../kernel/index.js";
 import { SOCKET_BUFFER_BYTES, Socket, TcpSocket, UdpSocket } from "../sockets/index.js";
 import { scatter } from "./buffers.js";
 import { spanAt, TIMEVAL_NS } from "./timespec.js";
@@ -57,7 +57,7 @@ const VALUES: Readonly<Record<string, (socket: Socket) => Buffer>> = {
     ints(socket instanceof TcpSocket ? LEVEL.TCP : socket instanceof UdpSocket ? LEVEL.UDP : 0),
   SO_ERROR: (socket) => ints(socket.takeError()),
   SO_ACCEPTCONN: ({ backlog }) => ints(Number(backlog !== null)),
-  SO_PEERCRED: ({ peerPid }) => ints(peerPid, UID, UID),
+  SO_PEERCRED: ({ peerIds }) => peerIds,
   SO_SNDBUF: () => ints(SOCKET_BUFFER_BYTES),
   SO_RCVBUF: () => ints(SOCKET_BUFFER_BYTES),
   SO_LINGER: () => ints(0, 0),

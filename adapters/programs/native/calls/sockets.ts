@@ -54,7 +54,7 @@ function socketpair(thread: Thread, family: number, type: number, _: number, at:
   if (family !== AF.UNIX) fail("EOPNOTSUPP");
   const one = new UnixSocket(kernel, family, type & SOCK.TYPE_MASK);
   const other = new UnixSocket(kernel, family, one.type);
-  one.pair(other, task.pid, task.pid);
+  one.pair(other, task, task);
   memory.write(at, ints(install(thread, one, type), install(thread, other, type)));
 }
 

@@ -3,7 +3,7 @@ import { Tracee } from "../trace/index.js";
 import { closeDescriptor } from "./descriptors.js";
 import { releaseFutexes } from "./futexes.js";
 import { actionOf, passOnSignals, SIG_IGN, sendSignal, signalInfo } from "./signals.js";
-import type { Kernel, Task, Thread } from "./state.js";
+import { INIT_PID, type Kernel, type Task, type Thread } from "./state.js";
 import { leaveWait } from "./waits.js";
 
 const CLD = { EXITED: 1, KILLED: 2 } as const;
@@ -13,11 +13,11 @@ export const signalIn = (status: number): number => status & 0x7f;
 export const exitCodeIn = (status: number): number => status >> 8;
 
 /** The `siginfo_t` about a child that has ended. */
-export const childInfo = (pid: number, status: number): Buffer =>
+export const childInfo = (child: Task, status: number): Buffer =>
   signalInfo(
     SIG.SIGCHLD,
     signalIn(status) ? CLD.KILLED : CLD.EXITED,
-    pid,
+    child,
     ints(signalIn(status) || exitCodeIn(status)),
   );
 
@@ -42,21 +42,23 @@ export function exitTask({ tasks }: Kernel, task: Task, status: number): void {
   for (const fd of task.descriptors.keys()) closeDescriptor(task, fd);
   let reaper = task.parent;
   while (reaper !== null && !reaper.isSubreaper) reaper = reaper.parent;
+  if (task.pid !== INIT_PID) reaper ??= tasks.get(INIT_PID) ?? null;
   for (const child of tasks.values()) {
     if (child.parent !== task) continue;
     child.parent = reaper;
     if (child.status === null)
-      sendSignal(child, signalInfo(child.parentDeathSignal, SI.USER, task.pid));
+      sendSignal(child, signalInfo(child.parentDeathSignal, SI.USER, task));
     else notifyParent(tasks, child, child.status);
   }
   notifyParent(tasks, task, status);
 }
 
-function notifyParent(tasks: Map<number, Task>, { parent, pid }: Task, status: number): void {
+function notifyParent(tasks: Map<number, Task>, child: Task, status: number): void {
+  const { parent, pid } = child;
   const action = parent && actionOf(parent, SIG.SIGCHLD);
   if (action === null || action.handler === SIG_IGN || action.flags & SA.NOCLDWAIT)
     tasks.delete(pid);
   if (parent === null) return;
-  sendSignal(parent, childInfo(pid, status));
+  sendSignal(parent, childInfo(child, status));
   parent.changed();
 }

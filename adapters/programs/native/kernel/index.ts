@@ -1,6 +1,18 @@
 /** Processes, threads, descriptors, signals and waits, and the order in which threads run. */
 
 export { absent, type Calls, checkFlags, full, ignored, partial } from "./call.js";
+export {
+  afterExec,
+  CAP,
+  type Credentials,
+  credentialsOf,
+  type Ids,
+  isCapable,
+  isInGroup,
+  sameIds,
+  UID,
+  withUser,
+} from "./credentials.js";
 export { closeDescriptor, described, describedAs, descriptorOf, install } from "./descriptors.js";
 export { childInfo, endThread, killThreads } from "./exit.js";
 export {
@@ -11,7 +23,7 @@ export {
   sleepersOf,
   wakeFutex,
 } from "./futexes.js";
-export { checkMemory, gigabytes, LIMITS, limitOf, UID } from "./limits.js";
+export { checkMemory, gigabytes, LIMITS, limitOf } from "./limits.js";
 export { HostRecord, Line } from "./line.js";
 export { noteYield } from "./scheduler.js";
 export {
@@ -33,6 +45,7 @@ export {
   attached,
   Description,
   type Image,
+  INIT_PID,
   type Kernel,
   memoriesOf,
   type Named,

@@ -2,9 +2,6 @@ import { RLIMIT } from "../abi/index.js";
 import { STACK_BYTES } from "../trace/index.js";
 import { type Kernel, memoriesOf, type Task } from "./state.js";
 
-/** The only user and group. It is not root, because PostgreSQL and others refuse that. */
-export const UID = 1000;
-
 /** What one line may use of the real machine. Beyond that, a run has no verdict. */
 export const LIMITS = {
   memoryBytes: 4 * 2 ** 30,

@@ -1,9 +1,15 @@
 /** Masks and pending signals exist only here. Linux builds the frame of a handler, at a moment that we choose. See signal(7). */
 
-import { bigWord, ints, NO_BYTES, SA, SI, SIG, struct, words } from "../abi/index.js";
+import { bigWord, ints, NO_BYTES, SA, SIG, struct, words } from "../abi/index.js";
 import { R, SIGINFO_BYTES } from "../trace/index.js";
-import { UID } from "./limits.js";
-import { type Action, NO_RETURN, type PendingSignal, Task, type Thread } from "./state.js";
+import {
+  type Action,
+  INIT_PID,
+  NO_RETURN,
+  type PendingSignal,
+  Task,
+  type Thread,
+} from "./state.js";
 
 export const [SIG_DFL, SIG_IGN] = [0, 1];
 export const SIGNAL_MAX = 64;
@@ -30,14 +36,21 @@ export const maskAt = ({ memory }: Thread, at: number): bigint =>
 export const signalInfo = (
   signal: number,
   code: number,
-  pid = 0,
+  sender?: Task | number,
   value: Buffer = NO_BYTES,
-): Buffer =>
-  struct(SIGINFO_BYTES, ints(signal, 0, code, 0, pid, code === SI.TIMER ? 0 : UID), value);
+): Buffer => {
+  const ids =
+    sender instanceof Task ? ints(sender.pid, sender.credentials.uid.real) : ints(sender ?? 0, 0);
+  return struct(SIGINFO_BYTES, ints(signal, 0, code, 0), ids, value);
+};
 
 export function isIgnored(task: Task, signal: number): boolean {
   const { handler } = actionOf(task, signal);
-  return handler === SIG_IGN || (handler === SIG_DFL && HARMLESS.includes(signal));
+  // Process 1 gets only the signals that it handles: see pid_namespaces(7).
+  return (
+    handler === SIG_IGN ||
+    (handler === SIG_DFL && (HARMLESS.includes(signal) || task.pid === INIT_PID))
+  );
 }
 
 /** Sends a signal to a process or one of its threads. As in Linux's `complete_signal`, the main thread is preferred. */
@@ -47,7 +60,7 @@ export function sendSignal(target: Task | Thread, info: Buffer): void {
   const threads = target instanceof Task ? target.threads : [target];
   if (task.status !== null || signal === 0) return;
   if (signal === SIG.SIGKILL) {
-    threads[0]?.kernel.endTask(task, signal);
+    if (task.pid !== INIT_PID) threads[0]?.kernel.endTask(task, signal);
     return;
   }
   if (signal < SIGRTMIN && target.pending.some((each) => each.signal === signal)) return;

@@ -1,5 +1,5 @@
 import { getSystemErrorName } from "node:util";
-import { E, type ErrorName, fail, S } from "../abi/index.js";
+import { E, type ErrorName, fail, ints, S } from "../abi/index.js";
 import { Description, type Kernel, type Result, type Thread } from "../kernel/index.js";
 
 /** What one call sends or receives. Addresses are the bytes of a `sockaddr`. */
@@ -19,7 +19,8 @@ export abstract class Socket extends Description {
   /** The connections that wait for `accept`; null unless it listens. It has no limit, which is milder than Linux. */
   backlog: Socket[] | null = null;
   /** The process at the other end, if that is on this host. */
-  peerPid = 0;
+  /** A `struct ucred`. */
+  peerIds: Buffer = ints(0, -1, -1);
 
   constructor(
     protected readonly kernel: Kernel,

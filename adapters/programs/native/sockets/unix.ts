@@ -1,8 +1,8 @@
 import { basename } from "node:path";
 import { type FileNode, unless } from "../../files/index.js";
-import { AF, AT, cString, E, fail, NO_BYTES, POLL, SOCK, shorts } from "../abi/index.js";
-import { attached, type Kernel, type Thread } from "../kernel/index.js";
-import { addName, freeLocation, lookUp } from "../vfs/index.js";
+import { AF, AT, cString, E, fail, ints, MAY, NO_BYTES, POLL, SOCK, shorts } from "../abi/index.js";
+import { attached, type Kernel, type Task, type Thread } from "../kernel/index.js";
+import { addName, checkAccess, freeLocation, lookUp } from "../vfs/index.js";
 import { familyOf } from "./addresses.js";
 import { type Message, Socket } from "./socket.js";
 
@@ -14,6 +14,9 @@ const ROUTINE = /nscd|systemd|^\/dev\/log$/;
 
 /** By their files, or by their abstract names. */
 const namedOf = attached((_: Kernel) => new Map<FileNode | string, UnixSocket>());
+
+const idsOf = ({ pid, credentials: { uid, gid } }: Task): Buffer =>
+  ints(pid, uid.effective, gid.effective);
 
 /** An abstract name begins with a zero byte. */
 function pathIn(address: Buffer): string {
@@ -27,7 +30,7 @@ function pathIn(address: Buffer): string {
 export class UnixSocket extends Socket {
   #name = UNNAMED;
   #peer: UnixSocket | null = null;
-  #pid = 0;
+  #listener: Task | null = null;
   readonly #queue: Message[] = [];
   #queuedBytes = 0;
   #endsReads = false;
@@ -44,12 +47,12 @@ export class UnixSocket extends Socket {
     return (this.#peer ?? fail("ENOTCONN")).name;
   }
 
-  /** @param pid - of the process that has this socket */
-  pair(other: UnixSocket, pid: number, otherPid: number): void {
+  /** @param task - the process that has this socket */
+  pair(other: UnixSocket, task: Task, otherTask: Task): void {
     this.#peer = other;
-    this.peerPid = otherPid;
+    this.peerIds = idsOf(otherTask);
     other.#peer = this;
-    other.peerPid = pid;
+    other.peerIds = idsOf(task);
   }
 
   bind(address: Buffer, thread: Thread): void {
@@ -74,7 +77,7 @@ export class UnixSocket extends Socket {
     if (this.type === SOCK.DGRAM) fail("EOPNOTSUPP");
     if (this.#name === UNNAMED || this.#peer !== null) fail("EINVAL");
     this.backlog ??= [];
-    this.#pid = task.pid;
+    this.#listener = task;
   }
 
   #find(address: Buffer, thread: Thread): UnixSocket {
@@ -84,6 +87,7 @@ export class UnixSocket extends Socket {
       : unless(() => lookUp(thread, AT.FDCWD, path).node, "ENOENT");
     if (key === undefined && !ROUTINE.test(path))
       this.kernel.lacks(`the socket ${basename(path)} (other lines are reached by TCP)`);
+    if (typeof key === "object") checkAccess(thread, key, MAY.WRITE);
     const found = namedOf(this.kernel).get(key ?? fail("ENOENT")) ?? fail("ECONNREFUSED");
     return found.type === this.type ? found : fail("EPROTOTYPE");
   }
@@ -95,10 +99,10 @@ export class UnixSocket extends Socket {
       return;
     }
     if (this.#peer !== null) fail("EISCONN");
-    if (server.backlog === null) fail("ECONNREFUSED");
+    if (server.backlog === null || server.#listener === null) fail("ECONNREFUSED");
     const accepted = new UnixSocket(this.kernel, this.family, this.type);
     accepted.#name = server.#name;
-    this.pair(accepted, thread.task.pid, server.#pid);
+    this.pair(accepted, thread.task, server.#listener);
     server.backlog.push(accepted);
     server.changed();
     this.changed();

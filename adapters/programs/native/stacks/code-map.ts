@@ -19,7 +19,7 @@ interface Mapping extends Area {
 const binaries = new Map<string, { readonly version: string; readonly binary: Binary }>();
 const known = new WeakMap<Task, { readonly image: Image; readonly mappings: readonly Mapping[] }>();
 
-function binaryOf({ real, task }: Thread, path: string): Binary | null {
+function binaryOf({ kernel, real, task }: Thread, path: string): Binary | null {
   if (!path.startsWith("/")) return null;
   if (path.startsWith("/memfd:")) {
     // The executable may have been written in the simulation.
@@ -27,9 +27,10 @@ function binaryOf({ real, task }: Thread, path: string): Binary | null {
     return fs.readlinkSync(link) === path ? new Binary(task.image.path, Reader.ofFile(link)) : null;
   }
   const { ino, size, ctimeMs } = fs.statSync(path);
-  const [version, cached] = [`${ino} ${size} ${ctimeMs}`, binaries.get(path)];
+  const name = kernel.container?.mappedNames.get(path) ?? path;
+  const [version, cached] = [`${name} ${ino} ${size} ${ctimeMs}`, binaries.get(path)];
   if (cached?.version === version) return cached.binary;
-  const binary = new Binary(path, Reader.ofFile(path));
+  const binary = new Binary(name, Reader.ofFile(path));
   binaries.set(path, { version, binary });
   return binary;
 }

@@ -94,7 +94,7 @@ function describe(
   const line = lineOf(memory, layout, frame, code);
   if (inPackage !== null)
     return lineFrame(`${inPackage[1] ?? ""}${posix.basename(path)}`, line, false);
-  const folder = kernel.owner.directory ?? "/";
+  const folder = kernel.container?.directory ?? kernel.owner.directory ?? "/";
   // Such a script only starts a package, as `gunicorn` does.
   const isLauncher = /\/bin\/[^/.]+$/.test(path);
   return lineFrame(seenFrom(folder, posix.resolve(folder, path)), line, !isLauncher);

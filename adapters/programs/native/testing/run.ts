@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { drawFaultPlan, loadPlugins, Simulation } from "../../../../sim/index.js";
+import { drawFaultPlan, loadPlugins, type Scenario, Simulation } from "../../../../sim/index.js";
 import { cluster, type Settings } from "../../../check/cluster/index.js";
 
 /** Builds a C file of this folder into another one, and returns the executable. */
@@ -36,6 +36,15 @@ export async function runLine(
   const { scenario } = cluster({
     faults: faults.length === 0 ? "none" : { plan: faults },
   }).procfile(join(folder, "Procfile"));
+  return runLives(scenario, seed, wanted);
+}
+
+/** Runs a scenario with one program until so many of its processes have ended. */
+export async function runLives(
+  scenario: Scenario,
+  seed: number,
+  wanted: number,
+): Promise<{ lives: Life[]; violations: string[] }> {
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
   const lives: Life[] = [];

@@ -1,7 +1,8 @@
 /** Real processes under ptrace. Apart from `abi`, this is all that depends on the CPU. */
 
 export { emulateInstruction } from "./instructions.js";
-export { bootReal, cloneReal, execReal, STACK_BYTES, TICK_MS } from "./lifecycle.js";
+export { bootReal, cloneReal, execReal, type Launch, STACK_BYTES, TICK_MS } from "./lifecycle.js";
+export { elfHeadersOf } from "./loader.js";
 export { type Area, Memory } from "./memory.js";
 export { MemoryFile } from "./memory-file.js";
 export { SharedPages } from "./shared-pages.js";

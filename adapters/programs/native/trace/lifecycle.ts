@@ -3,6 +3,7 @@
 import { AT, CLONE, cString, MAP, O, PAGE_BYTES, PROT, RLIMIT, SIG, words } from "../abi/index.js";
 import { seccompFilter } from "./filter.js";
 import { spawn, succeeded } from "./libc.js";
+import { type ElfHeaders, mapPrivate, mapProgram } from "./loader.js";
 import { BOOT_STUB, bootImage, MAP_AND_STOP, SHARED, STUB } from "./machine-code.js";
 import { MemoryFile } from "./memory-file.js";
 import type { SharedPages } from "./shared-pages.js";
@@ -30,7 +31,16 @@ const PR = { SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38 } as const;
 const SECCOMP_SET_MODE_FILTER = 1;
 const ARCH_SET_CPUID = 0x1012;
 const ITIMER_PROF = 2;
-const AUXV = { UID: 11, EGID: 14, RANDOM: 25, SYSINFO_EHDR: 33 } as const;
+const AUXV = {
+  PHDR: 3,
+  PHNUM: 5,
+  BASE: 7,
+  ENTRY: 9,
+  UID: 11,
+  RANDOM: 25,
+  EXECFN: 31,
+  SYSINFO_EHDR: 33,
+} as const;
 
 /** A process that has the filter and waits for `execReal`. Docker's default profile keeps its addresses random. */
 export function bootReal(pages: SharedPages): { real: Tracee; hasFixedAddresses: boolean } {
@@ -109,24 +119,32 @@ export function cloneReal(
 }
 
 export interface Launch {
-  /** A real file, or one that the simulation has written. */
-  readonly file: string | MemoryFile;
+  readonly file: string;
+  /** What the program takes for its path, if the real one differs by run or machine. */
+  readonly alias: string | null;
+  /** If `file` is a loader: its program. */
+  readonly interpreted?: {
+    readonly file: string;
+    readonly headers: ElfHeaders;
+    readonly loaderEntry: number;
+  };
   /** These two have a character for each byte. */
   readonly argv: readonly string[];
   readonly environment: readonly string[];
   /** The 16 bytes from which libc and runtimes make their canaries and seeds. */
   readonly random: Buffer;
-  readonly uid: number;
+  /** The real and the effective user, and then the groups. */
+  readonly ids: readonly number[];
 }
 
 /** Replaces the program of a process with one thread. Returns its auxiliary vector, or a negative errno. */
 export function execReal(real: Tracee, launch: Launch): Buffer | number {
-  const { file } = launch;
-  // Linux puts the path on the stack, and that of a memory file differs from run to run.
+  const { file, alias } = launch;
+  // Linux puts the path on the stack, so its length moves every address there.
   const result =
-    typeof file === "string"
+    alias === null
       ? replaceProgram(real, AT.FDCWD, file, launch)
-      : real.withFile(file.path, O.RDONLY, (fd) => replaceProgram(real, fd, "", launch));
+      : real.withFile(file, O.RDONLY, (fd) => replaceProgram(real, fd, "", launch));
   if (result < 0) return result;
   // Not all CPUs can trap `cpuid`.
   real.inject("arch_prctl", ARCH_SET_CPUID, 0);
@@ -170,15 +188,36 @@ function replaceProgram(
 }
 
 /** See getauxval(3). */
-function rewriteAuxiliaryVector(real: Tracee, { environment, random, uid }: Launch): Buffer {
+function rewriteAuxiliaryVector(
+  real: Tracee,
+  { environment, random, ids, alias, interpreted }: Launch,
+): Buffer {
   const { memory } = real;
   const stack = real.get(R.rsp);
   const start = stack + 8 * (memory.word(stack) + environment.length + 3);
-  for (let at = start; ; at += 16) {
-    const type = memory.word(at);
-    if (type === 0) return memory.read(start, at + 16 - start);
-    if (type === AUXV.SYSINFO_EHDR) memory.write(at + 8, words(SHARED.at));
-    if (type === AUXV.RANDOM) memory.write(memory.word(at + 8), random);
-    if (type >= AUXV.UID && type <= AUXV.EGID) memory.write(at + 8, words(uid));
+  const places = new Map<number, number>();
+  let end = start;
+  for (let type = memory.word(end); type !== 0; type = memory.word(end)) {
+    places.set(type, end + 8);
+    end += 16;
   }
+  const get = (type: number): number => memory.word(places.get(type) ?? 0);
+  const set = (type: number, value: number): void =>
+    memory.offer(places.get(type) ?? 0, words(value));
+  set(AUXV.SYSINFO_EHDR, SHARED.at);
+  memory.write(get(AUXV.RANDOM), random);
+  for (const [i, id] of ids.entries()) set(AUXV.UID + i, id);
+  if (alias !== null) {
+    set(AUXV.EXECFN, mapPrivate(real, 0, cString(alias).length, PROT.READ | PROT.WRITE));
+    memory.write(get(AUXV.EXECFN), cString(alias));
+  }
+  if (interpreted !== undefined) {
+    const { file, headers, loaderEntry } = interpreted;
+    const bias = mapProgram(real, file, headers);
+    set(AUXV.BASE, get(AUXV.ENTRY) - loaderEntry);
+    set(AUXV.ENTRY, bias + headers.entry);
+    set(AUXV.PHDR, bias + headers.tableAt);
+    set(AUXV.PHNUM, headers.count);
+  }
+  return memory.read(start, end + 16 - start);
 }

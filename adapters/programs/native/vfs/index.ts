@@ -4,13 +4,19 @@ export { changeDisk, subjectOfFile, syncFiles, withinCopyLimit } from "./changes
 export { Device, Output } from "./devices.js";
 export { IN, Inotify, notify } from "./inotify.js";
 export type { Lock } from "./locks.js";
-export { isOfMachine, KERNEL_RELEASE, MEMORY_KB, mountOf, NAME_SERVER } from "./machine.js";
+export {
+  isOfMachine,
+  KERNEL_RELEASE,
+  MEMORY_KB,
+  mountOf,
+  NAME_SERVER,
+  pathOnDisk,
+} from "./machine.js";
 export { DiskFile, MadeUpFile, presentPath, Seekable } from "./open-files.js";
 export { pageCacheOf } from "./page-cache.js";
 export {
   addName,
   baseOf,
-  checkAccess,
   checkChangeable,
   entriesOf,
   freeLocation,
@@ -18,5 +24,6 @@ export {
   locate,
   lookUp,
 } from "./paths.js";
+export { actsAsOwner, checkAccess, checkMountWritable, initOwner, ownerOf } from "./permissions.js";
 export { PIPE_BYTES, Pipe, PipeEnd } from "./pipe.js";
 export { MachineNode } from "./proc.js";

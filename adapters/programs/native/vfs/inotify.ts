@@ -2,6 +2,7 @@ import { basename, dirname } from "node:path";
 import { type FileNode, unless } from "../../files/index.js";
 import { aligned, fail, ints, POLL, struct } from "../abi/index.js";
 import { attached, Description, type Kernel, type Named } from "../kernel/index.js";
+import { pathOnDisk } from "./machine.js";
 
 export const IN = {
   MODIFY: 0x2,
@@ -88,7 +89,7 @@ export class Inotify extends Description {
 /** Reports a change to those who watch the file or its folder. */
 export function notify(kernel: Kernel, { node, path }: Named, event: number): void {
   for (const instance of instancesOf(kernel)) {
-    const folder = unless(() => kernel.disk.overlay.find(dirname(path)).node);
+    const folder = unless(() => kernel.disk.overlay.find(pathOnDisk(kernel, dirname(path))).node);
     const cookie = event & (IN.MOVED_FROM | IN.MOVED_TO) ? node.ino : 0;
     if (folder !== undefined && event !== IN.DELETE_SELF)
       instance.report(folder, event | (node.isDirectory ? IN.ISDIR : 0), basename(path), cookie);

@@ -3,9 +3,10 @@
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
 import { FileNode } from "../../files/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
-import { type Description, limitOf, type Thread, UID } from "../kernel/index.js";
-import { type Entry, MACHINE_FILES, MOUNTS } from "./machine.js";
+import { type Description, type Ids, limitOf, type Thread } from "../kernel/index.js";
+import { type Entry, MACHINE_FILES, mountsOf } from "./machine.js";
 import { presentPath, Seekable } from "./open-files.js";
+import { initOwner } from "./permissions.js";
 
 /** The real use of memory differs from run to run. */
 const RESIDENT_PAGES = 4096;
@@ -16,12 +17,12 @@ const listOf = (texts: readonly string[]): Buffer =>
   Buffer.from(texts.map((text) => `${text}\0`).join(""), "latin1");
 const hex = (value: number): string => value.toString(16).padStart(8, "0");
 
-function maps({ memory }: Thread): string {
+function maps({ kernel, memory }: Thread): string {
   return memory
     .areas()
     .map(
       ({ from, to, permissions, offset, name }) =>
-        `${hex(from)}-${hex(to)} ${permissions} ${hex(offset)} 00:00 0 ${name.startsWith("/memfd:") ? "" : name}\n`,
+        `${hex(from)}-${hex(to)} ${permissions} ${hex(offset)} 00:00 0 ${name.startsWith("/memfd:") ? "" : (kernel.container?.mappedNames.get(name) ?? name)}\n`,
     )
     .join("");
 }
@@ -31,7 +32,7 @@ function stat({ id, name, task }: Thread): string {
     1: id,
     2: `(${name})`,
     3: "S",
-    4: task.parent?.pid ?? 1,
+    4: task.parentPid,
     5: task.group,
     6: task.session,
     20: task.threads.length,
@@ -42,21 +43,30 @@ function stat({ id, name, task }: Thread): string {
 }
 
 function status({ id, name, task }: Thread): string {
-  const ids = [UID, UID, UID, UID].join("\t");
+  const { uid, gid, groups, inheritable, permitted, effective, bounding } = task.credentials;
+  const listed = (ids: Ids): string =>
+    [ids.real, ids.effective, ids.saved, ids.effective].join("\t");
+  const setOf = (bits: number): string => hex(bits >>> 0).padStart(16, "0");
   const size = `${RESIDENT_KB} kB`;
   const fields = {
     Name: name,
     State: "S (sleeping)",
     Tgid: task.pid,
     Pid: id,
-    PPid: task.parent?.pid ?? 1,
+    PPid: task.parentPid,
     TracerPid: 0,
-    Uid: ids,
-    Gid: ids,
+    Uid: listed(uid),
+    Gid: listed(gid),
+    Groups: groups.join(" "),
     VmSize: size,
     VmHWM: size,
     VmRSS: size,
     Threads: task.threads.length,
+    CapInh: setOf(inheritable),
+    CapPrm: setOf(permitted),
+    CapEff: setOf(effective),
+    CapBnd: setOf(bounding),
+    CapAmb: setOf(0),
   };
   return Object.entries(fields)
     .map(([key, value]) => `${key}:\t${value}\n`)
@@ -76,12 +86,17 @@ export const PROCESS_FILES: Readonly<Record<string, (thread: Thread) => Entry>> 
   limits: ({ task }) =>
     `Limit  Soft Limit  Hard Limit  Units\nMax open files  ${limitOf(task, RLIMIT.NOFILE).join("  ")}  files\n`,
   maps,
-  mountinfo: () =>
-    MOUNTS.map(
-      ({ path, type, device }, i) =>
-        `${i + 1} 1 ${device >> 8}:${device & 0xff} / ${path} rw - ${type} ${type} rw\n`,
-    ).join(""),
-  mounts: () => MOUNTS.map(({ path, type }) => `${type} ${path} ${type} rw 0 0\n`).join(""),
+  mountinfo: ({ kernel }) =>
+    mountsOf(kernel)
+      .map(
+        ({ path, type, device }, i) =>
+          `${i + 1} 1 ${device >> 8}:${device & 0xff} / ${path} rw - ${type} ${type} rw\n`,
+      )
+      .join(""),
+  mounts: ({ kernel }) =>
+    mountsOf(kernel)
+      .map(({ path, type }) => `${type} ${path} ${type} rw 0 0\n`)
+      .join(""),
   oom_score_adj: () => ({ setting: "0\n" }),
   root: () => ({ link: "/" }),
   stat,
@@ -146,6 +161,8 @@ export class MachineNode extends FileNode {
   ) {
     super(inodeOfPath(path), S.IFREG | 0o444);
     this.nlink = 1;
+    this.uid = 0;
+    this.gid = 0;
     this.times = { atime: 0, mtime: 0, ctime: 0, birthtime: 0 };
     if (typeof entry === "string" || Buffer.isBuffer(entry)) this.content = Buffer.from(entry);
     else if ("setting" in entry) {
@@ -172,5 +189,8 @@ export class MachineNode extends FileNode {
 
 export function machineNode(thread: Thread, path: string): MachineNode | null {
   const entry = entryAt(thread, path);
-  return entry === undefined ? null : new MachineNode(path, entry);
+  if (entry === undefined) return null;
+  const node = new MachineNode(path, entry);
+  if (/^\/proc\/\d/.test(path)) initOwner(thread, node);
+  return node;
 }

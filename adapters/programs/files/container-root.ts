@@ -1,0 +1,156 @@
+/**
+ * The files of a container, as a view of its host's disk. Its layer and its volumes are folders there, so they share the journal
+ * and the faults of the host, and any number of containers fit on one.
+ */
+import fs from "node:fs";
+import { posix } from "node:path";
+import { CONTAINER_FOLDERS } from "../../../sim/campaign/index.js";
+import type { UnpackedImage } from "../../../sim/images/index.js";
+import type { ContainerSpec } from "../../../sim/scenario/index.js";
+import { outside } from "../runtime/index.js";
+import { Errno } from "./errors.js";
+import type { FileNode } from "./file-node.js";
+import { LINKS_MAX, type Overlay } from "./overlay.js";
+
+const { S_IFDIR, S_IFREG } = fs.constants;
+
+type MountSpec = NonNullable<ContainerSpec["volumes"]>[number];
+
+/** A node with its path, which has no links. */
+interface Placed {
+  readonly node: FileNode;
+  readonly path: string;
+}
+
+interface ContainerMount {
+  /** In the container, and without links; "" for the root. */
+  readonly target: string;
+  readonly source: Placed;
+  readonly type: MountSpec["type"] | "layer";
+  readonly isReadOnly: boolean;
+}
+
+/** The engine makes these up, but a listing must show them. */
+const MADE_UP = { folders: ["/dev", "/proc", "/sys"], inEtc: ["hosts", "hostname", "resolv.conf"] };
+
+/** It lasts for one start. What an earlier start has left on the disk is used again. */
+export class ContainerRoot {
+  /** A later one hides an earlier one. */
+  readonly mounts: [layer: ContainerMount, ...others: ContainerMount[]];
+  readonly directory: string;
+  /** By their real paths, the names of the files that were mapped into memory. */
+  readonly mappedNames = new Map<string, string>();
+
+  /** @param name - of its layer, among those of the host @throws Errno if a mount has no place */
+  constructor(
+    private readonly overlay: Overlay,
+    private readonly name: string,
+    readonly image: UnpackedImage,
+    readonly spec: ContainerSpec,
+  ) {
+    const layer = `${CONTAINER_FOLDERS.layers}/${name}`;
+    const source = this.#provide("disk", layer, () =>
+      overlay.ofImage({ image, entry: image.root, path: layer }),
+    );
+    this.mounts = [{ target: "", source, type: "layer", isReadOnly: false }];
+    for (const path of [...MADE_UP.folders, ...Object.keys(image.settings.Volumes ?? {})])
+      this.#provide("container", path);
+    const etc = this.#provide("container", "/etc").node;
+    for (const file of MADE_UP.inEtc)
+      if (overlay.child(etc, file) === null)
+        overlay.attach(etc, file, this.#create(S_IFREG | 0o644));
+    const mounts: MountSpec[] = [{ type: "tmpfs", target: "/dev/shm" }, ...(spec.volumes ?? [])];
+    const depthOf = ({ target }: MountSpec): number => posix.resolve(target).split("/").length;
+    for (const mount of mounts.sort((a, b) => depthOf(a) - depthOf(b))) this.#mount(mount);
+    this.directory =
+      this.#provide("container", spec.working_dir ?? image.settings.WorkingDir ?? "/").path || "/";
+  }
+
+  get node(): FileNode {
+    return this.mounts[0].source.node;
+  }
+
+  /** @param path - in the container, and without links */
+  mountOf(path: string): ContainerMount {
+    return (
+      this.mounts.findLast(({ target }) => `${path}/`.startsWith(`${target}/`)) ?? this.mounts[0]
+    );
+  }
+
+  /** What is mounted at exactly this path. */
+  mountedAt(path: string): FileNode | undefined {
+    return this.mounts.findLast(({ target }) => target === path)?.source.node;
+  }
+
+  pathOnDisk(path: string): string {
+    const { source, target } = this.mountOf(path);
+    return source.path + path.slice(target.length);
+  }
+
+  #mount(mount: MountSpec): void {
+    const source = this.#sourceOf(mount);
+    const point = this.#provide("container", mount.target, () =>
+      this.#create((source.node.isDirectory ? S_IFDIR : S_IFREG) | 0o755),
+    );
+    if (point.node.isDirectory !== source.node.isDirectory) throw new Errno("ENOTDIR");
+    this.mounts.push({
+      target: point.path,
+      source,
+      type: mount.type,
+      isReadOnly: mount.read_only === true,
+    });
+  }
+
+  #sourceOf(mount: MountSpec): Placed {
+    if (mount.type === "bind")
+      return this.#provide(
+        "disk",
+        outside(() => posix.resolve(mount.source)),
+      );
+    if (mount.type === "volume") {
+      const path = `${CONTAINER_FOLDERS.volumes}/${mount.source}`;
+      // A new volume gets the files and the owner that the image has there.
+      const origin = this.#provide("container", mount.target).node.real?.origin;
+      return this.#provide(
+        "disk",
+        path,
+        origin && (() => this.overlay.ofImage({ ...origin, path })),
+      );
+    }
+    const above = this.#provide("disk", `${CONTAINER_FOLDERS.memory}/${this.name}`);
+    const [name, node] = [`${this.mounts.length}`, this.#create(S_IFDIR | 0o1777)];
+    this.overlay.attach(above.node, name, node);
+    return { node, path: `${above.path}/${name}` };
+  }
+
+  #create(mode: number): FileNode {
+    return Object.assign(this.overlay.create(mode), { uid: 0, gid: 0 });
+  }
+
+  /** Follows a path, and makes the folders that are missing. @param make - makes its last part instead */
+  #provide(where: "disk" | "container", whole: string, make?: () => FileNode): Placed {
+    const { overlay } = this;
+    const top = { node: where === "disk" ? overlay.root : this.node, path: "" };
+    const parts = whole.split("/").filter(Boolean);
+    const trail: Placed[] = [];
+    let links = 0;
+    for (let name = parts.shift(); name !== undefined; name = parts.shift()) {
+      if (name === "..") trail.pop();
+      if (name === "." || name === "..") continue;
+      const above = trail.at(-1) ?? top;
+      if (!above.node.isDirectory) throw new Errno("ENOTDIR");
+      const path = `${above.path}/${name}`;
+      let node = (where === "container" && this.mountedAt(path)) || overlay.child(above.node, name);
+      if (node === null) {
+        node = make && parts.length === 0 ? make() : this.#create(S_IFDIR | 0o755);
+        overlay.attach(above.node, name, node);
+      }
+      if (node.isLink) {
+        if (++links > LINKS_MAX) throw new Errno("ELOOP");
+        if (node.target.startsWith("/")) trail.length = 0;
+        parts.unshift(...node.target.split("/").filter(Boolean));
+      } else trail.push({ node, path });
+    }
+    return trail.at(-1) ?? top;
+  }
+}

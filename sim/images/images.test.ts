@@ -1,0 +1,120 @@
+import fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, beforeEach, expect, test, vi } from "vitest";
+import { type ImageEntry, imageIdOf, openImage, unpackImage } from "./index.js";
+import { buildImage, type Layer, tarOf } from "./testing.js";
+
+const top = fs.mkdtempSync(join(tmpdir(), "orrery-images-"));
+let [folder, file] = ["", ""];
+
+beforeEach(() => {
+  folder = fs.mkdtempSync(join(top, "test-"));
+  file = join(folder, "image.tar");
+  vi.stubEnv("XDG_CACHE_HOME", folder);
+});
+afterAll(() => {
+  vi.unstubAllEnvs();
+  fs.rmSync(top, { recursive: true });
+});
+
+/** The contents of the regular files, by path. */
+async function filesOf(source: { image: string; file?: string } = { image: "test:1", file }) {
+  const image = openImage(await unpackImage(source, imageIdOf(source)));
+  const below = (path: string, { entries, target, number }: ImageEntry): string[][] => {
+    if (entries) return [...entries].flatMap(([name, entry]) => below(`${path}/${name}`, entry));
+    return target ? [] : [[path, fs.readFileSync(join(image.folder, `${number}`), "utf8")]];
+  };
+  return Object.fromEntries(below("", image.root));
+}
+
+test.each<[string, Layer[], object]>([
+  [
+    "a whiteout hides only lower layers",
+    [
+      { a: "1", "b/c": "1" },
+      { a: "2", ".wh.a": "", ".wh.b": "" },
+    ],
+    { "/a": "2" },
+  ],
+  [
+    "an opaque folder keeps its own files",
+    [{ "d/a": "1" }, { "d/b": "2", "d/.wh..wh..opq": "" }],
+    { "/d/b": "2" },
+  ],
+  ["a repeated folder keeps its entries", [{ "d/a": "1" }, { d: {} }], { "/d/a": "1" }],
+  [
+    "a folder in place of a link spares its target",
+    [
+      { "d/a": "1", l: { link: "d" } },
+      { l: {}, "l/.wh..wh..opq": "" },
+    ],
+    { "/d/a": "1" },
+  ],
+  [
+    "a hard link outlives its first name",
+    [{ a: "1", b: { hardLink: "a" } }, { a: "2" }],
+    { "/a": "2", "/b": "1" },
+  ],
+  [
+    "dots and links stay inside",
+    [{ "../a": "1", l: { link: "../d" }, "l/entries": "2" }],
+    { "/a": "1", "/d/entries": "2" },
+  ],
+])("%s", async (_, layers, files) => {
+  await buildImage(file, { layers, format: "oci" });
+  expect(await filesOf()).toEqual(files);
+});
+
+test("an archive in gzip has the same ID, and another image is refused", async () => {
+  const id = await buildImage(file, { layers: [{ a: "1" }] });
+  fs.writeFileSync(file, gzipSync(fs.readFileSync(file)));
+  expect(imageIdOf({ image: "x", file })).toBe(id);
+  await buildImage(file, { layers: [{ a: "2" }] });
+  await expect(unpackImage({ image: "x", file }, id)).rejects.toThrow("x with the ID");
+});
+
+test.each<[string, () => unknown]>([
+  ["linux/arm64", () => buildImage(file, { layers: [], architecture: "arm64" })],
+  ["a loop of links", () => buildImage(file, { layers: [{ l: { link: "l" }, "l/a": "" }] })],
+  ["200 nested folders", () => buildImage(file, { layers: [{ [`${"d/".repeat(300)}a`]: "" }] })],
+  [
+    "4096 bytes in a path",
+    () => buildImage(file, { layers: [{ ["a".repeat(5000)]: "1", b: "2" }] }),
+  ],
+  [
+    "a damaged layer",
+    () =>
+      fs.writeFileSync(file, fs.readFileSync(file, "latin1").replace("right", "wrong"), "latin1"),
+  ],
+  ["cut off", () => fs.truncateSync(file, 2000)],
+  ["no tar archive", () => fs.writeFileSync(file, "FROM scratch")],
+  ["docker export", async () => fs.writeFileSync(file, await tarOf({ a: "" }))],
+])("a refusal says %s, and leaves no files", async (text, spoil) => {
+  await buildImage(file, { layers: [{ a: "right" }] });
+  await spoil();
+  await expect(filesOf()).rejects.toThrow(text);
+  expect(
+    fs
+      .readdirSync(folder, { recursive: true })
+      .filter((path) => /(work|unpacked)./.test(`${path}`)),
+  ).toEqual([]);
+});
+
+test.skipIf(process.platform === "win32")(
+  "the local engine saves an image once, and pulls none",
+  async () => {
+    await buildImage(file, { layers: [{ a: "1" }] });
+    const script = `#!/bin/sh
+echo $2 >>${folder}/calls
+case "$2 $5" in "inspect test:1") echo ${"a".repeat(64)} 9;; save*) /bin/cp ${file} $4;; *) echo unknown >&2; exit 1;; esac`;
+    fs.writeFileSync(join(folder, "podman"), script, { mode: 0o755 });
+    vi.stubEnv("PATH", folder);
+    for (const _ of [1, 2]) expect(await filesOf({ image: "test:1" })).toEqual({ "/a": "1" });
+    expect(() => imageIdOf({ image: "other" })).toThrow("docker is not installed; podman: unknown");
+    expect(fs.readFileSync(join(folder, "calls"), "utf8").replaceAll("inspect\n", "")).toBe(
+      "save\n",
+    );
+  },
+);

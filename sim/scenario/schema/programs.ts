@@ -1,0 +1,54 @@
+/** A program that is a container. Files and logs have its keys in the same form, which is that of Compose. */
+import * as z from "zod";
+
+const text = z.string().min(1).max(4_096);
+const name = z.string().regex(/^\w[\w.-]{0,127}$/, "a name of letters, digits and _.-");
+const path = text.regex(/^\//, "an absolute path");
+const place = {
+  target: path.regex(/[^/.]/, "a path below /").describe("Its path in the container"),
+  read_only: z.boolean().optional().describe("Whether changes fail with EROFS"),
+};
+
+const mountSchema = z.discriminatedUnion("type", [
+  z.strictObject({
+    type: z.literal("volume").describe("A folder of the host that begins with the image's files"),
+    source: name.describe("The name of the volume"),
+    ...place,
+  }),
+  z.strictObject({
+    type: z.literal("bind").describe("The host's copy of a real file or folder"),
+    source: text.describe("Its path, from the scenario's folder"),
+    ...place,
+  }),
+  z.strictObject({
+    type: z.literal("tmpfs").describe("A folder that each start empties"),
+    ...place,
+  }),
+]);
+
+export const containerSchema = z.strictObject({
+  name: name.describe(
+    "A unit starts it with ExecStart=/any/folder/NAME. Arguments replace the image's command",
+  ),
+  image: text.describe("The name of its image, such as redis:7"),
+  file: text
+    .optional()
+    .describe(
+      "A file of docker save, or an OCI archive or folder. Default: ask the local Docker or Podman",
+    ),
+  entrypoint: z
+    .array(z.string())
+    .optional()
+    .describe("Replaces the image's entry point, and drops its command"),
+  user: text.optional().describe("USER or USER:GROUP, by name or number. Default: the image's"),
+  working_dir: path.optional().describe("Where it starts. Default: the image's"),
+  stop_signal: text.optional().describe("What it gets in place of SIGTERM. Default: the image's"),
+  init: z
+    .boolean()
+    .optional()
+    .describe("Whether an init is process 1, which reaps orphans and passes signals on"),
+  volumes: z.array(mountSchema).max(100).optional().describe("Its mounts"),
+});
+
+/** In a resolved scenario, the paths of real files are seen from the working directory. */
+export type ContainerSpec = z.infer<typeof containerSchema>;

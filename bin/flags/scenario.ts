@@ -14,6 +14,7 @@ import {
   BUGS,
   counterfactual,
   type FaultPlan,
+  type FileSystemChoice,
   loadScenario,
   NO_FAULTS,
   parseFaultPlan,
@@ -74,6 +75,7 @@ export interface ScenarioFlags {
   /** More names for the `allow_untested` of the scenario. */
   readonly allowUntested?: readonly string[];
   readonly quietTime?: QuietTimeMode;
+  readonly fileSystem?: FileSystemChoice;
   readonly invariants?: InvariantMode | undefined;
   readonly counterfactual?: true;
   readonly variant?: string;
@@ -176,6 +178,7 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
       ? {}
       : { allowUntested: [...(scenario.allowUntested ?? []), ...excused] }),
     ...(flags.quietTime === undefined ? {} : { quietTime: flags.quietTime }),
+    ...(flags.fileSystem && { fileSystem: flags.fileSystem }),
   };
 }
 
@@ -273,12 +276,15 @@ export function invariantsOption(shipped = "events"): Option {
   return new Option("--invariants <when>", description).choices(INVARIANT_MODES);
 }
 
-/** The words that make `orrery run` check a scenario in this mode. */
+/** The words that make `orrery run` check a scenario in this mode, and on its file system. */
 export function modeWords(
   scenario: Scenario,
   mode = defaultInvariants(scenario),
 ): readonly string[] {
-  return mode === defaultInvariants(scenario) ? [] : ["--invariants", mode];
+  return [
+    ...(mode === defaultInvariants(scenario) ? [] : ["--invariants", mode]),
+    ...(scenario.fileSystem === undefined ? [] : ["--file-system", scenario.fileSystem]),
+  ];
 }
 
 /** Collects the values of an option that can be repeated; each may be a comma-separated list. */

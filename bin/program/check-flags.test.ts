@@ -137,6 +137,11 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     words: ["raft-election-safety"],
     works: ({ origin }) => expect(origin.scenario.skipInvariants).toEqual(["raft-election-safety"]),
   },
+  "--file-system": {
+    words: ["xfs"],
+    refused: { exec: "your real files" },
+    works: ({ origin }) => expect(origin.scenario.fileSystem).toBe("xfs"),
+  },
   "--quiet-time": {
     words: ["skip"],
     refused: { exec: "nothing can be skipped" },

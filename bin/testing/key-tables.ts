@@ -42,6 +42,7 @@ const LINKS: Readonly<Record<string, string>> = {
   procfile: "servers.md#the-procfile",
   workload: "servers.md#the-client",
   without_etcd: "programs.md#without-etcd",
+  file_system: "file-systems.md",
   localhost: "programs.md#network",
   quiet_time: "quiet-time.md",
   allow_untested: "check.md#zero-is-no-pass",

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 import { postgresFolder } from "./postgres-server.js";
@@ -9,6 +10,7 @@ type Needs =
   | "postgres"
   | "pgbouncer"
   | "kubernetes"
+  | "loop-disks"
   | "tmux"
   | "go"
   | "cc"
@@ -37,6 +39,7 @@ function missing(needs: Needs): string | null {
   if (["cc", "c++", "rustc", "python3"].includes(needs)) return whyNoNative(needs);
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (needs === "tmux") return hasProgram(needs) ? null : "tmux is not installed";
+  if (needs === "loop-disks") return whyNoLoopDisks();
   if (needs === "postgres") return whyNoQueue();
   if (!hasProgram("etcd")) return "etcd is not installed";
   if (needs === "namespaces") return process.getuid?.() === 0 ? null : "namespaces need root";
@@ -52,4 +55,10 @@ function whyNoNative(...programs: string[]): string | null {
 
 function whyNoQueue(): string | null {
   return postgresFolder() === null ? "PostgreSQL is not installed" : null;
+}
+
+export function whyNoLoopDisks(): string | null {
+  if (process.getuid?.() !== 0 || !existsSync("/dev/loop-control"))
+    return "loop devices need Linux and root";
+  return hasProgram("mkfs.xfs") ? null : "xfsprogs is not installed";
 }

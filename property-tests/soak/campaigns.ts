@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { hasProgram, whyNoLab, whyNoVm } from "../../adapters/lab/index.js";
+import { whyNoLoopDisks } from "../live/needs.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 
 /** A search that is too long for CI, or worth repeating with other seeds. */
@@ -45,6 +46,10 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
   determinism: { command: tests("property-tests/determinism") },
   properties: { command: tests("core/ adapters/ viz/ sim/faults sim/scenario/ plan.test") },
+  "power-loss": {
+    command: `ORRERY_RUNS=1000 ORRERY_TEST_SEED=$SEED ${live("power-loss")}`,
+    whyNot: whyNoLoopDisks,
+  },
   scenarios: { command: check("--for 2m") },
   "first-light": { command: check("first-light --seeds 50") },
   histories: { command: check("etcd-histories --seeds 100") },

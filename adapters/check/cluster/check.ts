@@ -5,6 +5,7 @@ import {
   type CheckRow,
   labelOf,
   loadWithFittingEngines,
+  onFileSystemOf,
   type Property,
   type Runner,
   runCheck,
@@ -12,6 +13,7 @@ import {
   type Tally,
   type Tested,
   THIS_THREAD,
+  withFileSystems,
 } from "../../../sim/campaign/index.js";
 import {
   drawFaultPlan,
@@ -23,6 +25,9 @@ import {
 } from "../../../sim/faults/index.js";
 import {
   type FaultPlan,
+  FILE_SYSTEM_CHOICES,
+  type FileSystem,
+  type FileSystemChoice,
   NO_FAULTS,
   parseFaultPlan,
   type Scenario,
@@ -49,6 +54,8 @@ export interface Seeds {
   readonly faults?: string | FaultPlan;
   /** How much is checked, as with `--invariants`. Default: `cluster`, and `events` with a bug. */
   readonly invariants?: InvariantMode | undefined;
+  /** That of the programs' disks. Default: `both`, and for one seed the milder rules of 0.4.0. */
+  readonly fileSystem?: FileSystemChoice | undefined;
 }
 
 /** A seed that violates something, with as few faults as possible. */
@@ -59,8 +66,10 @@ export interface PropertyFailure {
   readonly plan: FaultPlan;
   /** How the plan was found; null if the caller gave it. */
   readonly shrunk: Shrunk | null;
-  /** The scenario that has failed, if the check has moved a program to the native engine. */
+  /** The scenario that has failed, if the check has chosen an engine or a file system. */
   readonly scenario?: Scenario;
+  /** The file systems on which this run fails, its own first. Absent if they cannot matter. */
+  readonly fileSystems?: readonly FileSystem[] | undefined;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
   /** How much was checked, if not the default. */
@@ -95,10 +104,14 @@ export async function checkProperties(
   options: Seeds & { readonly signal?: AbortSignal } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
-  const { invariants, signal, seed } = options;
+  const { invariants, signal, seed, fileSystem } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
   const loaded = await loadWithFittingEngines(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
+  if (fileSystem !== undefined && !FILE_SYSTEM_CHOICES.includes(fileSystem))
+    throw new TypeError(
+      `fileSystem: found ${fileSystem}, expected ${FILE_SYSTEM_CHOICES.join(", ")}`,
+    );
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
   const planned: Runner = {
     size: 1,
@@ -110,7 +123,7 @@ export async function checkProperties(
   };
   const runner = faults === undefined ? THIS_THREAD : planned;
   const subject = {
-    scenario: loaded.value,
+    scenario: fileSystem === undefined ? loaded.value : { ...loaded.value, fileSystem },
     invariants,
     properties: { list: properties, modules: null },
   };
@@ -135,9 +148,21 @@ export async function checkProperties(
     faults === undefined
       ? { plan: shrunk.plan, shrunk }
       : { plan: planFor(verdict.seed), shrunk: null };
+  // The check has taken the seed's own faults for those of the caller.
+  const { fileSystems } =
+    faults === undefined
+      ? failure
+      : await withFileSystems(THIS_THREAD, tally, {
+          ...failure,
+          fileSystems: undefined,
+          shrunk: { ...shrunk, plan: plans.plan },
+        });
   const about = {
     seed: verdict.seed,
-    ...(tally.subject.scenario !== scenario && { scenario: tally.subject.scenario }),
+    ...(tally.subject.scenario !== scenario && {
+      scenario: onFileSystemOf(tally.subject.scenario, { fileSystems }),
+    }),
+    ...(fileSystems && { fileSystems }),
     broken: failure.first,
     units: [...tally.units.keys()],
     invariants,
@@ -230,6 +255,7 @@ export function storyOf(checked: Scenario, failure: PropertyFailure): string {
     faultsDrawn: drawn.faults.length,
     minimal: shrunk?.minimal === true,
     replaced: shrunk?.replaced,
+    fileSystems: failure.fileSystems,
   };
   const broken = first.kind === "crash" ? [] : [labelOf(first)];
   const finding = findingOf({ scenario, seed, invariants, ...faults, first, broken, units });

@@ -2,7 +2,7 @@ import { execSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { runCheck, THIS_THREAD } from "../../../sim/campaign/index.js";
+import { kindsFor, runCheck, THIS_THREAD } from "../../../sim/campaign/index.js";
 import { type ClusterOptions, cluster, unique } from "./index.js";
 
 const { at, file } = scratch();
@@ -57,10 +57,10 @@ async function sweepOf(subject: ReturnType<typeof store>, seeds = 40, size = 1) 
   return (await runCheck(runners, [subject.subject()], { seeds, sweeps: true })).rows[0]?.sweep;
 }
 
-test("a correct store survives all three faults at each point", async () => {
+test("a correct store survives all faults at each point", async () => {
   const { points = [] } = (await sweepOf(store(""))) ?? {};
   expect(points.map(({ point }) => point)).toContain("rename new to log");
-  expect(points.filter(({ passed }) => passed.length !== 3)).toEqual([]);
+  expect(points.filter((each) => each.passed.length !== kindsFor(each).length)).toEqual([]);
 });
 
 test.each([

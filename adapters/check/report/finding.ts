@@ -22,7 +22,12 @@ import {
   SERVES_AGAIN,
 } from "../../../sim/campaign/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
-import { type FaultPlan, runsGoTests, type Scenario } from "../../../sim/scenario/index.js";
+import {
+  type FaultPlan,
+  type FileSystem,
+  runsGoTests,
+  type Scenario,
+} from "../../../sim/scenario/index.js";
 import { pluginsOf, REFUSED } from "../../../sim/simulation/index.js";
 import { versionLines } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -44,6 +49,8 @@ export interface FailedRun extends RunOrigin {
   readonly minimal: boolean;
   /** True if one simple fault stands in for those of the seed. */
   readonly replaced?: true | undefined;
+  /** See `ShrunkFailure.fileSystems`. */
+  readonly fileSystems?: readonly FileSystem[] | undefined;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
   /** Given if another thread has executed the run again. */
@@ -55,7 +62,7 @@ export interface FailedRun extends RunOrigin {
 /** A failed run, as every report tells it. All times are in µs of the run. */
 export interface Finding
   extends Explanation,
-    Pick<FailedRun, "first" | "faultsDrawn" | "minimal" | "replaced"> {
+    Pick<FailedRun, "first" | "faultsDrawn" | "minimal" | "replaced" | "fileSystems"> {
   /** An early warning is a broken rule of which users notice nothing yet. */
   readonly kind: "damage" | "early-warning" | "crash";
   /** Violated invariants with their meaning, failed expectations, and a violated property. */
@@ -89,8 +96,18 @@ export function evidenceOf(origin: RunOrigin, first: Broken): Evidence | null {
 
 /** Runs a failure again, up to the violation, and tells what happened. */
 export function findingOf(run: FailedRun): Finding {
-  const { first, broken, faultsDrawn, minimal, replaced, units, evidence, recording, ...origin } =
-    run;
+  const {
+    first,
+    broken,
+    faultsDrawn,
+    minimal,
+    replaced,
+    fileSystems,
+    units,
+    evidence,
+    recording,
+    ...origin
+  } = run;
   const { scenario, seed, plan } = origin;
   const about = {
     first,
@@ -104,6 +121,7 @@ export function findingOf(run: FailedRun): Finding {
     // A run in real time has more faults than those of its plan.
     minimal: minimal && recording === undefined,
     ...(replaced ? { replaced } : {}),
+    ...(fileSystems && { fileSystems }),
     ...(plan.faults.length === 1 &&
       plan.faults.every((fault) => "point" in fault) && { swept: true as const }),
   };

@@ -12,6 +12,7 @@ import {
 import { writeDuration } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import { engineLines } from "./engines.js";
+import { fileSystemLines } from "./file-systems.js";
 import type { Finding } from "./finding.js";
 import { testLines } from "./go-tests.js";
 import { storyLines, violationLines } from "./story.js";
@@ -122,6 +123,7 @@ export function reportJson(report: CheckReport): object {
     unreached: unreachedIn(report),
     tested: testedIn(report),
     sweep: main?.sweep,
+    fileSystem: tally?.subject.scenario.fileSystem,
     untested: main?.untested ?? [],
     difference: main?.doubts?.difference ?? undefined,
     measures: isSuite(report) ? [] : (tally?.measures ?? []),
@@ -254,7 +256,7 @@ function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckRep
   const details = [
     ...engineLines(tally.subject.scenario),
     ...((tally.firstFailed ?? failure) === null
-      ? testedLines(withSwept(tally.tested, sweep))
+      ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]
       : uncaughtLines(tally.tested)),
     ...(sweep === undefined ? [] : sweepLines(sweep)),
     ...tally.measures.map(({ line, kind, least, median, most }) => {

@@ -2,6 +2,7 @@ import { SELF_CHECK_ADVICE } from "../../../core/checks/cluster/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { formatTime, plural, printable } from "../../../core/view/index.js";
 import { isProperty } from "../../../sim/campaign/index.js";
+import { whereItFails } from "./file-systems.js";
 import type { Finding } from "./finding.js";
 import { sentenceOf } from "./moments.js";
 import { settingsText } from "./settings.js";
@@ -52,7 +53,7 @@ export function storyLines(finding: Finding): string[] {
 }
 
 /** What was violated and when, and what that means. */
-export function violationLines({ first, seed, violated }: Finding): string[] {
+export function violationLines({ first, seed, violated, fileSystems }: Finding): string[] {
   // The explanation has the detail of all others, with names for ids.
   const hasDetail = first.kind === "crash" || (isProperty(first) && first.claims === undefined);
   const detail = hasDetail && first.detail !== "" ? first.detail.split("\n") : [];
@@ -60,7 +61,11 @@ export function violationLines({ first, seed, violated }: Finding): string[] {
     if (isProperty(first) || name === first.name) return meaning === "" ? [] : meaning;
     return `also ${name}${meaning === "" ? "" : `: ${meaning}`}`;
   });
-  return [`${sentenceOf(first)} (seed ${seed})`, ...[...detail, ...meanings].map(indented)];
+  const where = fileSystems === undefined ? [] : [`This run fails ${whereItFails(fileSystems)}.`];
+  return [
+    `${sentenceOf(first)} (seed ${seed})`,
+    ...[...detail, ...meanings, ...where].map(indented),
+  ];
 }
 
 function faultLines({ begun, faults, faultsDrawn, minimal, replaced, swept }: Finding): string[] {

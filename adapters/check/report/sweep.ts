@@ -1,5 +1,7 @@
 import { counted, printable } from "../../../core/view/index.js";
 import {
+  kindsFor,
+  runsFor,
   SWEPT_KINDS,
   type Sweep,
   type SweptKind,
@@ -10,25 +12,25 @@ import { limited } from "./tested.js";
 const WORDS: Readonly<Record<SweptKind, string>> = {
   "crash-at-call": "a power loss",
   "fail-at-call": "an error",
+  "crash-after-call": "a later power loss",
   "kill-at-call": "a kill",
 };
 
 /** Says how much of the sweep was done, and where it has failed. */
-export function sweepLines({ points, unvisited, runs }: Sweep): string[] {
+export function sweepLines(sweep: Sweep): string[] {
+  const { points, unvisited, runs } = sweep;
   const unknown =
     unvisited.length === 0 ? [] : [`the file calls of ${unvisited.join(", ")} were not swept`];
   if (points.length === 0)
     return unvisited.length > 0
       ? unknown
-      : ["swept no point, because no file changed after a restart"];
-  const done = points.filter(
-    ({ passed, failed }) => passed.length + failed.length === SWEPT_KINDS.length,
-  );
-  const share = `swept ${done.length} of ${counted(points.length, "point")}`;
+      : ["nothing was swept, because no file changed after a restart"];
+  const calls = counted(points.length, "file call");
+  const isDone = points.every((point) => point.passed.length === kindsFor(point).length);
   const hasFailed = points.some(({ failed }) => failed.length > 0);
-  if (done.length === points.length && !hasFailed)
-    return [`${share}, each with a power loss, an error and a kill`, ...unknown];
-  const needed = SWEPT_KINDS.length * points.length;
+  if (isDone)
+    return [`swept ${calls}: each survived a power loss, an error and a kill`, ...unknown];
+  const needed = runsFor(sweep);
   const kinds = SWEPT_KINDS.flatMap((kind) => {
     const passes = points.filter(({ passed }) => passed.includes(kind)).length;
     const failures = points.filter(({ failed }) => failed.some((each) => each.kind === kind));
@@ -42,10 +44,15 @@ export function sweepLines({ points, unvisited, runs }: Sweep): string[] {
       ...limited(places).map((line) => `    ${line}`),
     ];
   });
-  const partial = hasFailed
-    ? `the sweep of ${counted(points.length, "point")} ended after ${runs} of ${needed} runs`
-    : `${share}; all need --seeds ${needed}${unvisited.length > 0 ? " or more" : ""}`;
-  return [runs < needed ? partial : share, ...kinds, ...unknown].map(printable);
+  const advice =
+    runs < needed && !hasFailed
+      ? `; all need --seeds ${needed}${unvisited.length > 0 ? " or more" : ""}`
+      : "";
+  return [
+    `the sweep tried ${runs} of ${needed} faults at ${calls}${advice}`,
+    ...kinds,
+    ...unknown,
+  ].map(printable);
 }
 
 /** The counts of the seeds, in which the points that the sweep has struck are no longer missed. */

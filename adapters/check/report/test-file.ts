@@ -39,6 +39,7 @@ export function testText(tested: TestedFailure): string {
     choice === "read.value" ? "...read.value" : `...${choice}`,
     ...(isSafer ? [`safeguards: ${JSON.stringify(safeguards)}`] : []),
     ...(bugs.length === 0 ? [] : ["bugs"]),
+    ...(scenario.fileSystem === undefined ? [] : [`fileSystem: "${scenario.fileSystem}"`]),
   ];
   const bugLines = [
     "",

@@ -3,11 +3,18 @@ import { expect, test } from "vitest";
 import { createGenerator } from "../../../core/kernel/index.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import { FileData } from "./file-data.js";
+import { rulesOf } from "./file-systems.js";
 import { Journal } from "./journal.js";
 import { areEqual } from "./sparse.js";
 
 /** Copies the whole file at each change. */
 class PlainData {
+  get view() {
+    return this.read();
+  }
+  get size() {
+    return this.view.length;
+  }
   durable: Buffer = Buffer.alloc(0);
   #content = Buffer.alloc(0);
   read = (): Buffer => Buffer.from(this.#content);
@@ -24,7 +31,7 @@ class PlainData {
 }
 
 const open = (isPlain: boolean) => ({
-  journal: new Journal(),
+  journal: new Journal(rulesOf("ext4")),
   inode: isPlain ? new PlainData() : new FileData(),
 });
 
@@ -45,13 +52,14 @@ test("copying only what was written keeps the same data as copying whole files",
           journal.wrote(0, inode);
         } else {
           inode.truncate(at);
-          journal.add(0, { kind: "truncate", inode, size: at });
+          journal.truncated(0, inode);
         }
       }
       expect(ranges.inode.read().equals(whole.inode.read())).toBe(true);
       expect(ranges.inode.durable.equals(whole.inode.durable)).toBe(true);
     }
-    for (const { journal } of [whole, ranges]) journal.losePower(createGenerator(seed, "test"));
+    for (const { journal } of [whole, ranges])
+      journal.losePower("drawn", createGenerator(seed, "test"), createGenerator(seed, "test"));
     const [kept, latest] = [ranges.inode.durable, ranges.inode.read()];
     expect(kept.equals(whole.inode.durable)).toBe(true);
     expect(areEqual(kept, latest)).toBe(kept.equals(latest));
@@ -76,7 +84,11 @@ test("a sync of a preallocated log allocates nothing, and a write that is lost w
   for (let seed = 0; seed < 20; seed++) {
     append();
     const before = Buffer.from(inode.durable);
-    const changed = journal.losePower(createGenerator(seed, "test"));
+    const changed = journal.losePower(
+      "drawn",
+      createGenerator(seed, "test"),
+      createGenerator(seed, "test"),
+    );
     expect(changed.has(inode)).toBe(!inode.durable.equals(before));
   }
 });

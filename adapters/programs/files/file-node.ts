@@ -2,7 +2,8 @@ import fs from "node:fs";
 import type { ImageEntry, UnpackedImage } from "../../../sim/images/index.js";
 import { outside } from "../runtime/index.js";
 import type { FileData } from "./file-data.js";
-import { type DurableName, PAGE_BYTES } from "./journal.js";
+import type { DurableName } from "./journal.js";
+import { PAGE_BYTES } from "./pages.js";
 
 const { S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } = fs.constants;
 

@@ -1,6 +1,6 @@
 /**
  * The files of users' programs. Each host has a disk in memory over a read-only view of the real files, and a power loss
- * takes from it what ext4 might have lost.
+ * takes from it what ext4 or XFS might have lost.
  *
  *     node:fs (node-fs.ts) ──▶ Disk ──▶ Overlay (what programs see)
  *                                 └───▶ Journal (what survives)
@@ -13,11 +13,11 @@ export { Disks } from "./disks.js";
 export { Errno, unless } from "./errors.js";
 export type { FileData } from "./file-data.js";
 export { FileNode } from "./file-node.js";
-export { endOfPage } from "./journal.js";
 export { rename, rmdir, unlink } from "./names.js";
 export { FILE_CALLS } from "./node-fs.js";
 export { OpenFile } from "./open-file.js";
 export { TooMuchCopied } from "./overlay.js";
+export { endOfPage } from "./pages.js";
 export { files } from "./part.js";
 export { performNow, promised } from "./perform.js";
 export { isScratch } from "./scratch.js";

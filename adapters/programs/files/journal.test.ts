@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { createGenerator, SECOND } from "../../../core/kernel/index.js";
+import type { FileSystem } from "../../../sim/scenario/index.js";
+import { rulesOf } from "./file-systems.js";
 import { type Inode, Journal } from "./journal.js";
 
 /** All that a file can hold after a power loss, when it held `old` and `change` was done to it `seconds` ago. */
@@ -8,14 +10,20 @@ function outcomes(
   latest: string,
   seconds: number,
   change: (journal: Journal, inode: Inode) => void = () => {},
+  fileSystem?: FileSystem,
 ) {
   const found = Array.from({ length: 200 }, (_, seed) => {
-    const inode = { durable: Buffer.from(old), read: () => Buffer.from(latest) };
-    const journal = new Journal();
+    const inode = {
+      durable: Buffer.from(old),
+      read: () => Buffer.from(latest),
+      view: Buffer.from(latest),
+      size: latest.length,
+    };
+    const journal = new Journal(rulesOf(fileSystem));
     journal.wrote(0, inode);
     change(journal, inode);
     journal.advance(seconds * SECOND);
-    journal.losePower(createGenerator(seed, "test"));
+    journal.losePower("drawn", createGenerator(seed, "test"), createGenerator(seed, "extra"));
     return String(inode.durable).replace(/(.)\1{9,}/g, (run, char) => `${run.length}${char}`);
   });
   return [...new Set(found)].sort();
@@ -26,7 +34,9 @@ test("an append is lost, whole, or cut at a page, until it is 30 s old", () => {
   expect(outcomes(old, latest, 29)).toEqual(["4000a", "4000a200b", "4000a96b"]);
   expect(outcomes(old, latest, 30)).toEqual(["4000a200b"]);
   expect(outcomes(old, latest, 0, (journal, inode) => journal.sync(inode))).toEqual(["4000a200b"]);
-  expect(outcomes(old, latest, 0, (journal) => journal.sync(null))).toHaveLength(3);
+  expect(outcomes(old, latest, 0, (journal) => journal.syncNode({}, true, "fsync"))).toHaveLength(
+    3,
+  );
 });
 
 test("the pages of an overwrite reach the disk in any order", () => {
@@ -45,4 +55,7 @@ test("a file that is emptied and written again is old, empty or new, and new aft
   };
   expect(outcomes("old one", "new", 4, rewrite)).toEqual(["", "new", "old one"]);
   expect(outcomes("old one", "new", 5, rewrite)).toEqual(["new"]);
+  expect(outcomes("old one", "new", 5, rewrite, "ext4")).toEqual(["new"]);
+  expect(outcomes("old one", "new", 29, rewrite, "xfs")).toEqual(["", "new", "old one"]);
+  expect(outcomes("old one", "new", 30, rewrite, "xfs")).toEqual(["new"]);
 });

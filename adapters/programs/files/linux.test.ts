@@ -2,12 +2,11 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createGenerator } from "../../../core/kernel/index.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
-import type { Process } from "../runtime/index.js";
 import { CERTAIN_PPM } from "./disk.js";
 import { Disks } from "./disks.js";
 import { performNow } from "./perform.js";
+import { newProcess } from "./testing/process.js";
 
 type Perform = (name: string, ...given: unknown[]) => unknown;
 type Call = readonly [name: string, ...given: unknown[]];
@@ -112,25 +111,6 @@ function results(perform: Perform, folder: string, calls: readonly Call[]): unkn
 
 const real: Perform = (name, ...given) =>
   (name === "realpath" ? fs.realpathSync.native : Reflect.get(fs, `${name}Sync`))(...given);
-
-/** A process on a new host without faults. */
-function newProcess(): Process {
-  const run = {
-    at: 0,
-    generator: () => createGenerator(1, "test"),
-    simulation: { hosts: [], scenario: {} },
-  };
-  const owner = {
-    run,
-    node: 0,
-    isAlive: true,
-    struckBy: null,
-    umask: process.umask(),
-    survives: () => true,
-  } as unknown as Process;
-  new Disks(owner.run);
-  return owner;
-}
 
 test.runIf(process.platform === "linux")(
   "file calls give the results, error codes and contents of a real folder, also after a late power loss",

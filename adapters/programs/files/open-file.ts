@@ -3,7 +3,7 @@ import { outside, type Process } from "../runtime/index.js";
 import { fileError } from "./errors.js";
 import type { FileData } from "./file-data.js";
 import type { FileNode } from "./file-node.js";
-import { endOfPage } from "./journal.js";
+import { endOfPage } from "./pages.js";
 
 const { O_APPEND, O_NONBLOCK, O_RDWR, O_WRONLY } = fs.constants;
 

@@ -3,7 +3,7 @@ import type { Process } from "../runtime/index.js";
 import { pathOf } from "./arguments.js";
 import { changes, writtenBy } from "./calls.js";
 import { Disks } from "./disks.js";
-import { endOfPage } from "./journal.js";
+import { endOfPage } from "./pages.js";
 
 /**
  * Names the files that a system call changes or syncs, without their folders, which depend on the machine. Returns null for

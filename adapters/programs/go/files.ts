@@ -63,6 +63,8 @@ export class Files {
         (name) => (from: string, to: string) => promised(owner, name, visible(from), visible(to)),
       ),
       symlink: (target: string, path: string) => promised(owner, "symlink", target, visible(path)),
+      fdatasync: (fd: number) =>
+        fd > 2 ? promised(owner, "fsync", fd, "fdatasync") : ofStream("fsync"),
       open: this.#open.bind(this),
       close: (fd: number) => {
         releaseLocks(owner, fd);

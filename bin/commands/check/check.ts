@@ -25,7 +25,10 @@ const timeFlag = (text: string) => readDurationFlag("--for", text);
 const GROUPS: readonly (readonly [heading: string, options: string])[] = [
   ["What to check:", "procfile program go-test exec"],
   ["What must hold:", "ports write read setup header properties allow-untested"],
-  ["How a program runs:", "arg env native copies restart serves upgrade-to no-rollback no-etcd"],
+  [
+    "How a program runs:",
+    "arg env native copies restart serves upgrade-to no-rollback no-etcd file-system",
+  ],
   ["The search:", "seeds for first-seed workers keep-going no-shrink queue"],
   ["The result:", "out overwrite json"],
 ];

@@ -85,6 +85,12 @@ const REFUSALS: readonly (readonly [
     "--exec runs in real time, of which nothing can be skipped",
   ],
   [
+    ["exec"],
+    "--file-system <name>",
+    ({ fileSystem }) => fileSystem !== undefined,
+    "the processes of --exec use your real files",
+  ],
+  [
     "all",
     "--queue <url>",
     (flags) => flags.queue !== undefined && flags.for !== undefined,

@@ -12,6 +12,7 @@ import {
   type Investigation,
   investigate,
   isProperty,
+  onFileSystemOf,
   type ShrunkFailure,
   type ShrunkScenario,
 } from "../../../sim/campaign/index.js";
@@ -96,11 +97,17 @@ export async function reportOn(
           onProgress,
         });
   screen.show({ title: "running the failure again, to tell what happened" });
-  const runOf = ({ verdict: { seed, broken }, shrunk, first }: ShrunkFailure): FailedRun => {
+  const runOf = ({
+    verdict: { seed, broken },
+    shrunk,
+    first,
+    fileSystems,
+  }: ShrunkFailure): FailedRun => {
     const { plan, faultsBefore: faultsDrawn, minimal, replaced } = shrunk;
     const units = [...tally.units.keys()];
     return {
-      scenario,
+      scenario: onFileSystemOf(scenario, { fileSystems }),
+      fileSystems,
       seed,
       invariants,
       plan,
@@ -162,7 +169,7 @@ function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): Fail
 /** The command that runs a failure again. */
 function reproduction(
   { scenario, invariants, words }: NamedSubject,
-  { verdict, drawn, shrunk }: ShrunkFailure,
+  { verdict, drawn, shrunk, fileSystems }: ShrunkFailure,
   { exec }: CheckFlags,
 ): string {
   const seed = String(verdict.seed);
@@ -175,6 +182,6 @@ function reproduction(
     "--seed",
     seed,
     ...faults,
-    ...modeWords(scenario, invariants),
+    ...modeWords(onFileSystemOf(scenario, { fileSystems }), invariants),
   );
 }

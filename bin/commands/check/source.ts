@@ -25,7 +25,7 @@ export interface ScenarioFile extends ScenarioSource {
 export function sourceOf(
   argument: string,
   flags: Pick<ScenarioFlags, "counterfactual" | "variant">,
-  { safeguards, bugs, skipInvariants, quietTime }: Scenario,
+  { safeguards, bugs, skipInvariants, quietTime, fileSystem }: Scenario,
 ): ScenarioFile {
   const file = accept(findScenario(argument));
   const included = new Map<string, Uint8Array>();
@@ -44,7 +44,9 @@ export function sourceOf(
         },
       });
       const chosen = parsed.ok ? choose(parsed.value, flags) : null;
-      return chosen === null ? null : { ...chosen, safeguards, bugs, skipInvariants, quietTime };
+      return chosen === null
+        ? null
+        : { ...chosen, safeguards, bugs, skipInvariants, quietTime, fileSystem };
     },
   };
 }

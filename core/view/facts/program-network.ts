@@ -123,7 +123,11 @@ export const PROGRAM_NETWORK = {
     sentence: ({ host, text, data }) => {
       const failed =
         data.isShort === true ? "ran out of space halfway through" : "got an error from";
-      const words = { "crash-at-call": "lost power just before", "fail-at-call": failed };
+      const words = {
+        "crash-at-call": "lost power just before",
+        "crash-after-call": data.hasFailed === true ? failed : "called",
+        "fail-at-call": failed,
+      };
       return `${host} ${lookUp(words, text("by")) ?? "was killed just before"} "${text("call")}"${siteOf(data)}`;
     },
   },

@@ -40,7 +40,7 @@ export function resolvePlugins(
   raw: RawScenario,
   includes: Includes,
   file: string,
-): Pick<Scenario, "plugins" | "programs" | "programRules"> {
+): Pick<Scenario, "plugins" | "programs" | "programRules" | "fileSystem"> {
   const read = (key: "plugins" | "programs") => {
     const specs = raw[key].flatMap((entry, i): PluginSpec | [] => {
       if (typeof entry !== "string") {
@@ -66,7 +66,11 @@ export function resolvePlugins(
     });
     return specs.length === 0 ? {} : { [key]: specs };
   };
-  const modules = { ...read("plugins"), ...read("programs") };
+  const modules: ReturnType<typeof resolvePlugins> = {
+    ...read("plugins"),
+    ...read("programs"),
+    ...(raw.file_system && { fileSystem: raw.file_system }),
+  };
   return "programs" in modules ? { ...modules, programRules: 2 } : modules;
 }
 

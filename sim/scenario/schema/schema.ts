@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { SITUATIONS, type SituationName } from "../../../core/checks/selfcheck/checks/index.js";
 import { RESTORE_OBSTACLES } from "../../../core/models/update/index.js";
+import { FILE_SYSTEM_CHOICES } from "../file-systems.js";
 import { BUGS, QUIET_TIMES, SAFEGUARDS } from "../spec/catalogue.js";
 import { startSchema } from "../spec/start.js";
 import { clientGroupSchema } from "./clients.js";
@@ -442,6 +443,10 @@ const rareFields = {
   workload: workloadSchema
     .optional()
     .describe("The built-in client, which checks that the programs keep confirmed writes"),
+  file_system: z
+    .enum(FILE_SYSTEM_CHOICES)
+    .optional()
+    .describe("Whose rules the disks of programs follow in a power loss"),
   without_etcd: z
     .boolean()
     .default(false)

@@ -16,6 +16,7 @@ export const O = {
   APPEND: 0x400,
   NONBLOCK: 0x800,
   DSYNC: 0x1000,
+  SYNC: 0x10_1000,
   ASYNC: 0x2000,
   DIRECT: 0x4000,
   LARGEFILE: 0x8000,

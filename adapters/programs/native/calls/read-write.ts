@@ -125,7 +125,9 @@ function pwritev2(
 ): Result {
   if (flags & ~(RWF.HIPRI | RWF.DSYNC | RWF.SYNC | RWF.APPEND)) fail("EOPNOTSUPP");
   const asOpen =
-    (flags & (RWF.DSYNC | RWF.SYNC) ? O.DSYNC : 0) | (flags & RWF.APPEND ? O.APPEND : 0);
+    (flags & RWF.SYNC ? O.SYNC : 0) |
+    (flags & RWF.DSYNC ? O.DSYNC : 0) |
+    (flags & RWF.APPEND ? O.APPEND : 0);
   return pwrite(
     thread,
     fd,

@@ -81,7 +81,10 @@ func Dup2(_, _ int) error { return OrreryRefuse("syscall.Dup2") }
 //orrery:replace
 func Pipe([]int) error { return OrreryRefuse("syscall.Pipe") }
 
-func Fdatasync(fd int) error { return Fsync(fd) }
+func Fdatasync(fd int) error {
+	_, err := fsCall("fdatasync", fd)
+	return err
+}
 
 func Fallocate(fd int, mode uint32, offset, size int64) error {
 	const keepSize = 1

@@ -82,8 +82,10 @@ func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (uintptr, uintptr, Errno) {
 		err = Close(fd)
 	case SYS_FLOCK:
 		err = Flock(fd, int(a2))
-	case SYS_FSYNC, SYS_FDATASYNC:
+	case SYS_FSYNC:
 		err = Fsync(fd)
+	case SYS_FDATASYNC:
+		err = Fdatasync(fd)
 	case SYS_FTRUNCATE:
 		err = Ftruncate(fd, int64(a2))
 	case SYS_FALLOCATE:

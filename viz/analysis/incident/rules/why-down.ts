@@ -81,7 +81,7 @@ const OPERATED: Readonly<Record<string, Predicate>> = {
 const powerCut: Rule = (timeline, { host, index }) => {
   const booted = lastOn(timeline, host, index, "host.up")?.index ?? -1;
   const struck = lastOn(timeline, host, index, "program.struck");
-  if (struck?.data.by === "crash-at-call" && struck.index > booted) {
+  if (struck && String(struck.data.by).startsWith("crash-") && struck.index > booted) {
     return did(host, "lost power", "power-loss", struck);
   }
   const stalled = lastOn(timeline, host, index, "program.stalled");

@@ -37,6 +37,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   "bad-certificate": "tls-wrong-certificate",
   "boot-full": "boot-partition-full",
   crash: "power-loss",
+  "crash-after-call": "power-loss",
   "crash-at-call": "power-loss",
   "damaged-log": "data-corrupt",
   "disk-error": "disk-error",

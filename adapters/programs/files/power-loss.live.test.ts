@@ -1,0 +1,158 @@
+import fs from "node:fs";
+import fc from "fast-check";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
+import { runs } from "../../../core/kernel/testing/sample.js";
+import { whyNot } from "../../../property-tests/live/needs.js";
+import { FILE_SYSTEMS, type FileSystem } from "../../../sim/scenario/index.js";
+import { CERTAIN_PPM } from "./disk.js";
+import { Disks } from "./disks.js";
+import { performNow } from "./perform.js";
+import { LoopDisk } from "./testing/loop-disk.js";
+import { newProcess } from "./testing/process.js";
+
+type Perform = (name: string, ...given: unknown[]) => unknown;
+
+const { at } = scratch();
+const FILES = ["a", "b", "new", "d/c", "d/new"];
+/** The rarest outcomes of the model need several unlikely draws. */
+const SEEDS_MAX = 20_000;
+
+const file = fc.constantFrom(...FILES, "a", "new");
+const size = fc.constantFrom(10, 3_000, 6_000);
+const step = (names: string, ...given: fc.Arbitrary<unknown>[]) =>
+  fc.tuple(fc.constantFrom(...names.split(" ")), ...given).map((words) => words.join(" "));
+const anyStep = fc.oneof(
+  step("write append", file, size),
+  step("write overwrite truncate", file, size),
+  step("rename rename rename link unlink", file, file),
+  step("fsync fdatasync", fc.oneof(file, file, fc.constantFrom(".", "d"))),
+);
+
+function prepare(perform: Perform, folder: string) {
+  perform("mkdir", `${folder}/d`, { recursive: true });
+  for (const [name, bytes] of Object.entries({ a: 20, b: 5_000, "d/c": 20 }))
+    perform("writeFile", `${folder}/${name}`, name.slice(-1).repeat(bytes), { flush: true });
+}
+
+/** Each step writes a letter of its own. */
+function play(perform: Perform, folder: string, steps: readonly string[]) {
+  for (const [i, words] of steps.entries()) {
+    const [name = "", first, second] = words.split(" ");
+    const path = `${folder}/${first}`;
+    const flag = { write: "w", append: "a", overwrite: "r+" }[name];
+    try {
+      if (flag) perform("writeFile", path, Buffer.alloc(Number(second), 65 + i), { flag });
+      else if (name === "truncate") perform(name, path, Number(second));
+      else if (name.endsWith("sync")) {
+        const fd = perform("open", path, "r");
+        perform(name, fd);
+        perform("close", fd);
+      } else perform(name, path, `${folder}/${second}`);
+    } catch (error) {
+      if (!/ENOENT|EEXIST/.test(Object(error).code)) throw error;
+    }
+  }
+}
+
+/** Such as `a=20a10B new=`, with the length of each run of a letter. Zeros are `_`. */
+const contents = (perform: Perform, folder: string) =>
+  FILES.filter((name) => perform("exists", `${folder}/${name}`))
+    .map((name) => {
+      const text = String(perform("readFile", `${folder}/${name}`)).replaceAll("\0", "_");
+      return `${name}=${text.replace(/(.)\1*/g, (run, letter) => run.length + letter)}`;
+    })
+    .join(" ");
+
+function simulated(type: FileSystem, steps: readonly string[], seed: number) {
+  const owner = newProcess(seed, type);
+  const perform: Perform = (name, ...given) => performNow(owner, name, given);
+  prepare(perform, at("files"));
+  play(perform, at("files"), steps);
+  Disks.of(owner).shutDown(CERTAIN_PPM);
+  return contents(perform, at("files"));
+}
+
+const real: Perform = (name, ...given) => Reflect.get(fs, `${name}Sync`)(...given);
+
+describe.skipIf(whyNot("loop-disks")).each(FILE_SYSTEMS)("%s", (type) => {
+  let disk: LoopDisk;
+  beforeAll(() => {
+    disk = new LoopDisk(type);
+  });
+  afterAll(() => disk.remove());
+
+  function realOutcome(task: (folder: string) => void) {
+    const folder = `${disk.folder}/files`;
+    fs.rmSync(folder, { recursive: true, force: true });
+    prepare(real, folder);
+    disk.sync();
+    task(folder);
+    return disk.afterPowerLoss((copy) => contents(real, `${copy}/files`));
+  }
+
+  function expectPossible(steps: readonly string[]) {
+    // Races with writes in flight do not repeat, so only the soak has them.
+    const paced: Perform = (name, ...given) => {
+      if (process.env.ORRERY_TEST_SEED === undefined) disk.settle();
+      return real(name, ...given);
+    };
+    const outcome = realOutcome((folder) => play(paced, folder, steps));
+    const possible = new Set<string>();
+    for (let seed = 1; seed <= SEEDS_MAX && !possible.has(outcome); seed++)
+      possible.add(simulated(type, steps, seed));
+    expect([...possible]).toContain(outcome);
+  }
+
+  test("the model can give whatever a power loss leaves", () => {
+    const seed = Number(process.env.ORRERY_TEST_SEED ?? 1);
+    fc.assert(fc.property(fc.array(anyStep, { minLength: 3, maxLength: 8 }), expectPossible), {
+      seed,
+      numRuns: runs(100),
+      // Each step of shrinking would try all seeds, and real outcomes depend on timing.
+      endOnFailure: true,
+    });
+  });
+
+  // From the other side: the model loses no more than the kernel does.
+  test.each([
+    "write new 10, fsync new, rename new a",
+    "write new 10, fsync new, rename new a, fsync .",
+    "write new 10, fsync new, rename new a, fsync d",
+    "write new 10, fsync new, rename new a, fsync a",
+    "write new 10, fsync new, rename new a, fdatasync a",
+    "write new 10, fsync new, rename new a, fsync b",
+    "write new 10, fsync new, rename new a, overwrite b 10, fdatasync b",
+    "write new 10, fsync new, rename new a, append b 10, fdatasync b",
+
+    "write new 10, fdatasync new",
+    "unlink a, fsync b",
+  ])("the model can lose something just if the kernel does: %s", (text) => {
+    const steps = text.split(", ");
+    let written = "";
+    // The kernel may commit by itself at any time, so one try may keep more than it must.
+    const kept = [1, 2, 3].map(() =>
+      realOutcome((folder) => {
+        play(real, folder, steps);
+        written = contents(real, folder);
+      }),
+    );
+    const possible = Array.from({ length: 50 }, (_, seed) => simulated(type, steps, seed));
+    expect(
+      possible.some((each) => each !== written),
+      `${kept}`,
+    ).toBe(kept.some((each) => each !== written));
+  });
+
+  test("a sync that is retried succeeds, and the data is lost", () => {
+    const outcome = realOutcome((folder) => {
+      const fd = fs.openSync(`${folder}/a`, "r+");
+      fs.writeSync(fd, "new");
+      disk.whileBroken(() => expect(() => fs.fdatasyncSync(fd)).toThrow(/EIO/));
+      fs.fdatasyncSync(fd);
+      fs.closeSync(fd);
+      expect(fs.readFileSync(`${folder}/a`, "utf8")).toMatch(/^new/);
+    });
+    expect(outcome).toMatch(/^a=20a /);
+  });
+});

@@ -37,11 +37,14 @@ const isWorn = (): boolean => getHeapStatistics().used_heap_size > HEAP_BYTES_MA
 
 async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
   await loadTrials(scenario, "cluster");
-  const loaded = await loadPlugins({ ...scenario, programs: undefined }, ({ module }) => ({
-    ok: true,
-    value: paths[module] ?? module,
-    warnings: [],
-  }));
+  const loaded = await loadPlugins(
+    { ...scenario, programs: undefined, workload: undefined },
+    ({ module }) => ({
+      ok: true,
+      value: paths[module] ?? module,
+      warnings: [],
+    }),
+  );
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
 }
 

@@ -28,7 +28,8 @@ export async function loadCodeOf(
   if (origin?.ok !== true) return;
   const { scenario, invariants } = origin.value;
   const moves: { readonly from: string; readonly to: string }[] = [];
-  for (const spec of [...(scenario.plugins ?? []), ...(scenario.programs ?? [])]) {
+  const { plugins = [], programs = [], workload } = scenario;
+  for (const spec of [plugins, programs, workload?.client ?? []].flat()) {
     const located = locateModule(spec, path, given);
     if (!located.ok) continue;
     keepInput(located.value);

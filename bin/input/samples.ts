@@ -10,6 +10,13 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       { path: "samples/server/Procfile", about: "the Procfile of a store in Node, with a bug" },
     ],
     [
+      "postgres",
+      {
+        path: "samples/postgres-client.mjs",
+        about: "a module for --client, which needs the package pg",
+      },
+    ],
+    [
       "program",
       {
         path: "scenarios/programs/payment/wrong.mjs",

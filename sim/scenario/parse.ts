@@ -1,6 +1,7 @@
 import type { Diagnostic, NodeIndex, Parsed } from "../../core/kernel/index.js";
 import { type PlacedUnit, unitsOfCloudConfig, warnOfImages } from "./resolve/check-programs.js";
 import { checkUnitFile } from "./resolve/check-texts.js";
+import { resolveClient } from "./resolve/client.js";
 import { nameClients, resolveClients } from "./resolve/clients.js";
 import { resolveContainers, resolveUsers } from "./resolve/containers.js";
 import { resolveDraws } from "./resolve/draws.js";
@@ -13,12 +14,13 @@ import { resolveKubernetes } from "./resolve/kubernetes.js";
 import { lockGroups } from "./resolve/lock-groups.js";
 import { Names } from "./resolve/names.js";
 import { resolveOperators } from "./resolve/operators.js";
-import { resolvePlugins, resolveSkipped } from "./resolve/plugins.js";
+import { clientSpecOf, resolvePlugins, resolveSkipped } from "./resolve/plugins.js";
 import { resolveStart } from "./resolve/start.js";
 import { resolveTimeZones } from "./resolve/time-zones.js";
 import { resolveTimeline } from "./resolve/timeline.js";
 import { resolveUpdate, warnOfUpdateGroups } from "./resolve/update.js";
 import { resolveVariants } from "./resolve/variants.js";
+import type { PluginSpec } from "./scenario.js";
 import {
   type Defect,
   type DiscoverySpec,
@@ -42,6 +44,8 @@ import { checkText, FILE_BYTES_MAX } from "./yaml/text.js";
 export interface ParseOptions {
   /** Name of the file, for diagnostics. */
   readonly file: string;
+  /** The module of `workload.client`, if the caller has read it. It may then be in any folder. */
+  readonly client?: PluginSpec | undefined;
   /** Reads included files. Without it, a scenario that includes files is refused. */
   readonly readFile?: ReadFile;
   /** Names of all invariants. Without them, any name is accepted. */
@@ -203,7 +207,12 @@ function resolve(
     ...resolveDraws(source, raw, hosts, clients),
     ...resolveStart(source, raw, names, safeguards.maxReboots),
     ...resolveWithoutEtcd(source, raw, hosts),
-    ...resolveServers(source, raw, hosts),
+    ...resolveServers(
+      source,
+      raw,
+      hosts,
+      (name) => options.client ?? clientSpecOf(name, includes, options.file),
+    ),
     ...resolveLocalhost(source, raw, hosts),
     ...(raw.quiet_time === undefined ? {} : { quietTime: raw.quiet_time }),
     ...resolveKubernetes(source, raw, hosts, names, includes),
@@ -233,6 +242,7 @@ function resolveServers(
   source: SourceDocument,
   { procfile, workload }: RawScenario,
   hosts: Scenario["hosts"],
+  readModule: (name: string) => PluginSpec | undefined,
 ): Pick<Scenario, "procfile" | "workload"> {
   for (const [key, names = []] of Object.entries({
     procfile: procfile?.hosts,
@@ -241,7 +251,10 @@ function resolveServers(
     for (const name of names.filter((each) => hosts.every((host) => host.name !== each)))
       source.report([key], "E_SCENARIO_VALUE", name, "the name of a host", "Add it to `hosts`.");
   }
-  return { ...(procfile && { procfile }), ...(workload && { workload }) };
+  return {
+    ...(procfile && { procfile }),
+    ...(workload && { workload: resolveClient(source, workload, readModule) }),
+  };
 }
 
 function resolveLocalhost(

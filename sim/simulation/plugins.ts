@@ -17,7 +17,7 @@ import {
   readText,
   type Scenario,
 } from "../scenario/index.js";
-import { hasPath, loadProgram, notePath } from "./programs.js";
+import { hasPath, loadProgram, notePath, programFilesOf } from "./programs.js";
 import { importUserModule } from "./user-module.js";
 
 /** The modules that this thread has loaded. Like Node's own cache of modules, it only grows. */
@@ -77,7 +77,8 @@ export async function loadPlugins(
     warnings: [],
   }),
 ): Promise<Parsed<Scenario>> {
-  const { plugins = [], programs = [] } = scenario;
+  const { plugins = [] } = scenario;
+  const programs = programFilesOf(scenario);
   for (const spec of [...plugins, ...programs]) {
     const isProgram = programs.includes(spec);
     if (isProgram ? hasPath(spec) : loaded(spec) !== undefined) continue;

@@ -11,7 +11,12 @@ export async function buildsOf(scenario: Scenario): Promise<string[]> {
     scenario.programs?.filter(
       ({ module, engine }) => engine === undefined && isGoProgram(module),
     ) ?? [];
-  const loaded = await loadPlugins({ ...scenario, programs, procfile: undefined });
+  const loaded = await loadPlugins({
+    ...scenario,
+    programs,
+    procfile: undefined,
+    workload: undefined,
+  });
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   return Object.entries(pathsOf(loaded.value)).map(([module, manifest]) => {
     const { go, sha256 }: GoProgram = JSON.parse(readFileSync(manifest, "utf8"));

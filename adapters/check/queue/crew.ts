@@ -103,6 +103,12 @@ export class Crew {
         `${name} runs ${names.join(" and ")}; give this worker the files by these paths`,
       );
     }
+    let { workload } = read.value;
+    if (workload?.client !== undefined) {
+      const wanted = workload.client;
+      const client = ownPrograms.find((own) => isSame(own, wanted)) ?? missing(wanted, "--program");
+      workload = { ...workload, client };
+    }
     const dotenvs = loadDotenvs(read.value);
     if (!dotenvs.ok) throw new Error(dotenvs.diagnostics.map(formatDiagnostic).join("\n"));
     const modules = task.properties?.map(
@@ -112,7 +118,7 @@ export class Crew {
     );
     const properties = modules && joinProperties(modules);
     const subject = {
-      scenario: { ...read.value, programs },
+      scenario: { ...read.value, programs, ...(workload && { workload }) },
       invariants: task.invariants,
       properties,
     };

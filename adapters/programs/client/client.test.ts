@@ -7,6 +7,8 @@ const { at } = scratch();
 const STORE = new URL("testing/store.mjs", import.meta.url);
 const HTTP = { ports: [5000], write: "PUT /{key} {value}", read: "GET /{key}" };
 const REDIS = { ports: [5001], write: "SET {key} {value}", read: "GET {key}" };
+const DELETES = { ...HTTP, delete: "DELETE /{key}" };
+const UPDATES = { ...HTTP, update: HTTP.write };
 const PAIR = { ...HTTP, ports: [5000, 5100] };
 
 /** The lines are called etcd and second. */
@@ -41,6 +43,13 @@ test.each([
   [["forgets"], HTTP, /^the write "PUT .*", which etcd confirmed at .*, was lost: etcd lost power/],
   [["forgets"], REDIS, /^the write "SET .* was lost/],
   [["forgets", ""], PAIR, /^the write .* which etcd confirmed/],
+  [["drops"], { ...DELETES, ...UPDATES }, /^audited 1$/],
+  [["logs-once"], DELETES, /^the delete "DELETE .* was undone/],
+  [["logs-once"], UPDATES, /^the update "PUT .* was lost/],
+  [[""], { ...HTTP, delete: "POST /{key}" }, /does not show the effect of the delete/],
+  [["locks"], { ...REDIS, setup: ["AUTH secret"] }, /^audited 1$/],
+  [["locks"], { ...REDIS, setup: ["AUTH other"] }, /WRONGPASS .in the setup/],
+  [["locks"], REDIS, /--setup 'AUTH/],
   [["refuses"], HTTP, /^audited 1$/],
   [["refuses forgets"], HTTP, /was lost.*although the write got "200 vq/s],
   [["defers"], HTTP, /^audited 1 "PUT .* got "202"/],
@@ -126,6 +135,8 @@ const PAGES = {
 test.each([
   ["", TOKEN, /^audited 1$/],
   ["", { ...TOKEN, write: "POST /{list} text={value}", read: "GET /{list}" }, /^audited 1$/],
+  ["", { ...TOKEN, delete: "DELETE /notes/{id}" }, /^audited 1$/],
+  ["pages", { ...PAGES, delete: "DELETE {location}" }, /^audited 1$/],
   ["pages", PAGES, /^audited 1$/],
   ["pages forgets", PAGES, /was lost.*the write got "303 .notes/s],
   ["open forgets", BY_ID, /was lost/],
@@ -142,4 +153,31 @@ test.each([
   expect(
     await outcomeOf(crashing("web").procfile(at("notes/Procfile")).workload(workload)),
   ).toMatch(outcome);
+});
+
+/** It goes to the first server, whichever it is given. */
+const MODULE = `
+export async function write({ key, value, servedBy }) {
+  const url = "http://127.0.0.1:5000/" + key;
+  servedBy("127.0.0.1", 5000);
+  await fetch(url, { method: "PUT", body: value });
+  return url;
+}
+export async function read({ receipt, servedBy }) {
+  servedBy("etcd", 5000);
+  return [await (await fetch(receipt)).arrayBuffer()];
+}
+export const update = write;
+`;
+
+test.each([
+  ["", /^audited 1$/, MODULE],
+  ["forgets", /which etcd confirmed .* was lost: etcd lost power/, MODULE],
+  ["", /client.mjs failed outside of its calls .*oops/, `${MODULE} setTimeout(() => oops, 20e3);`],
+  ["", /must export the functions write and read/, "export function write() {}"],
+])("a module with a server that %j gives %s", async (trait, outcome, text) => {
+  const subject = crashing("etcd").procfile(checkout("one", [trait, ""]));
+  const client = at(`one/${text.length}-client.mjs`);
+  writeFileSync(client, text);
+  expect(await outcomeOf(subject.workload({ ports: [5100], client }))).toMatch(outcome);
 });

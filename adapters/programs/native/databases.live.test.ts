@@ -32,6 +32,13 @@ const DATABASES = [
     "on",
   ],
   [
+    "PostgreSQL with the sample client",
+    `db: ${postgresFolder()}/postgres -D pg -c wal_writer_delay=10s -c synchronous_commit=$MODE`,
+    { ports: [5432], client: new URL("../../../samples/postgres-client.mjs", import.meta.url) },
+    "off",
+    "on",
+  ],
+  [
     "MariaDB",
     `web: ${STORE} mariadb\ndb: mariadbd --no-defaults --datadir=${at("maria")} --innodb-flush-log-at-timeout=10 --innodb-flush-log-at-trx-commit=$MODE`,
     HTTP,
@@ -47,6 +54,11 @@ describe.skipIf(whyNot("databases"))("after a power loss", () => {
     const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
     const options = { cwd: folder, stdio: "ignore", ...user } as const;
     execFileSync(`${postgresFolder()}/initdb`, ["--no-sync", "-U", "app", "pg"], options);
+    execFileSync(`${postgresFolder()}/postgres`, ["--single", "-D", "pg", "postgres"], {
+      ...options,
+      stdio: "pipe",
+      input: "CREATE ROLE postgres SUPERUSER LOGIN\n",
+    });
     execFileSync(
       "mariadb-install-db",
       ["--no-defaults", `--datadir=${at("maria")}`, "--auth-root-authentication-method=normal"],

@@ -74,6 +74,16 @@ export function resolvePlugins(
   return "programs" in modules ? { ...modules, programRules: 2 } : modules;
 }
 
+/** The same for the module of the built-in client. */
+export function clientSpecOf(
+  name: string,
+  includes: Includes,
+  file: string,
+): PluginSpec | undefined {
+  const text = includes.file(["workload", "client"], name);
+  return text === null ? undefined : pluginSpecOf(join(dirname(file), name), text);
+}
+
 /** @param known - names of all invariants; without them, any name is accepted */
 export function resolveSkipped(
   raw: RawScenario,

@@ -26,6 +26,12 @@ http
     }
     if (!has("open") && headers.authorization !== token && headers.cookie !== `sid=${token}`)
       return has("pages") ? redirect("/login") : send(401);
+    if (method === "DELETE") {
+      fs.appendFileSync(log, `\n-${url}`);
+      fs.fsyncSync(log);
+      return has("pages") ? redirect("/") : send(200);
+    }
+    if (notes().includes(`-${url}`)) return send(404);
     if (method === "GET")
       return send(
         200,

@@ -12,10 +12,10 @@ const isRestart = fs.existsSync(path);
 const log = fs.openSync(path, has("forgets") ? "w" : "a");
 fs.fsyncSync(log);
 const values = new Map(
-  [...fs.readFileSync(path, "utf8").matchAll(/(\w+)=(\w+);/g)].map((match) => match.slice(1)),
+  [...fs.readFileSync(path, "utf8").matchAll(/(\w+)=(\w*);/g)].map((match) => match.slice(1)),
 );
 function put(key, value) {
-  fs.appendFileSync(log, ` ${key}=${value};`);
+  if (!(has("logs-once") && values.has(key))) fs.appendFileSync(log, ` ${key}=${value};`);
   fs.fsyncSync(log);
   values.set(key, value);
 }
@@ -58,17 +58,27 @@ const server = http.createServer(async (request, reply) => {
     return reply.writeHead(response?.status ?? 503).end(await response?.text());
   }
   if (url === "/page") return reply.end([...values.values()].slice(0, 50).join());
-  if (method === "PUT") put(url.slice(1), body);
+  const isChange = method !== "GET" && values.has(url.slice(1));
+  const drops = () => has("drops") && isChange && process.uptime() > 6 && Math.random() < 0.4;
+  if (drops()) return reply.destroy();
+  if (method === "PUT" || method === "DELETE") put(url.slice(1), body);
+  if (drops()) return reply.destroy();
   reply.writeHead(values.has(url.slice(1)) ? 200 : 404).end(values.get(url.slice(1)));
 });
 if (!(has("deaf") && isRestart)) server.listen(port, "127.0.0.1");
 
 net
   .createServer((socket) => {
+    let isLocked = has("locks");
     socket
       .on("error", () => {})
       .on("data", (bytes) => {
         const [command, key, value] = String(bytes).match(/^\w+/gm);
+        if (command === "AUTH") {
+          isLocked = key !== "secret";
+          return socket.write(isLocked ? "-WRONGPASS \r\n" : "+OK\r\n");
+        }
+        if (isLocked) return socket.write("-NOAUTH \r\n");
         if (command === "SET") put(key, value);
         socket.write(values.has(key) ? `*1\r\n$8\r\n${values.get(key)}\r\n` : "$-1\r\n");
       });

@@ -52,7 +52,7 @@ function shows(output, shown) {
 
 /** Pages with all their files and outputs, each with the PATH for its commands. */
 const WALKS = [
-  ...["test", "outage", "plan", "rollout", "write-a-scenario"].map((name) => [
+  ...["test", "outage", "plan", "rollout", "service-rollout", "write-a-scenario"].map((name) => [
     `tutorials/${name}`,
     env.PATH,
   ]),

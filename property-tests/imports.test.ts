@@ -146,7 +146,7 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/serve": ["cluster", "page fleetctl"],
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
   "adapters/check": ["report procfile queue", "cluster exec"],
-  "adapters/programs": ["runtime", "files net", "linux", "node go native", "client"],
+  "adapters/programs": ["runtime", "files net", "linux", "node go native", "client gates"],
   "adapters/programs/native": ["abi", "trace", "kernel", "vfs stacks", "sockets", "calls"],
   "adapters/explain": ["import rerun rebuild compare service-log", "what-if replay"],
   viz: ["analysis live status", "pictures", "page", "report plan dashboard", "tui"],

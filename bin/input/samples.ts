@@ -10,6 +10,20 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       { path: "samples/server/Procfile", about: "the Procfile of a store in Node, with a bug" },
     ],
     [
+      "replicas",
+      {
+        path: "samples/replicas/Procfile",
+        about: "the Procfile of three replicas in Node, for --rollout",
+      },
+    ],
+    [
+      "sentinel",
+      {
+        path: "samples/sentinel-client.mjs",
+        about: "a module for --client that follows Redis Sentinel",
+      },
+    ],
+    [
       "postgres",
       {
         path: "samples/postgres-client.mjs",

@@ -84,6 +84,10 @@ const NEEDS_PROGRAM = {
   exec: "needs '--program <file>'",
 };
 
+const NEEDS_ROLLOUT = Object.fromEntries(
+  [...Object.keys(NEEDS_PROGRAM), "program"].map((mode) => [mode, "needs '--rollout <policy>'"]),
+);
+
 const OF_CLIENT = {
   scenario: "need '--procfile <file>'",
   suite: "need '--procfile <file>'",
@@ -189,6 +193,9 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--setup": { words: ["POST /login"], refused: OF_CLIENT },
   "--header": { words: ["a:b"], refused: OF_CLIENT },
   "--no-etcd": { words: [], refused: NEEDS_PROGRAM },
+  "--rollout": { words: ["policy.yaml"], refused: NEEDS_PROGRAM },
+  "--require": { words: ["outage=5s"], refused: NEEDS_ROLLOUT },
+  "--with-faults": { words: [], refused: NEEDS_ROLLOUT },
   "--native": { words: ["web"], refused: NEEDS_PROGRAM },
   "--arg": { words: ["one"], refused: NEEDS_PROGRAM },
   "--env": { words: ["A=b"], refused: NEEDS_PROGRAM },

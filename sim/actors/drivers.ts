@@ -10,6 +10,7 @@ import {
   type ChangeResult,
   type DriverState,
   follows,
+  type GateResult,
   type HostEffect,
   type NodeEffect,
   type RolloutConfig,
@@ -26,13 +27,11 @@ import type { World } from "../world/index.js";
 import { commandOf } from "./disturbances.js";
 import type { Kubernetes } from "./kubernetes.js";
 import { DISTURBED, ManagedHosts, type Reply, silence } from "./managed-hosts.js";
+import { GATE_LIMIT } from "./program-gates.js";
 import { Promises } from "./promises.js";
 
 /** Time after which SSH gives up on a host that doesn't answer. */
 const NO_ANSWER: Micros = 5 * SECOND;
-
-/** The time limit of a gate on a host. */
-const GATE_LIMIT: Micros = 30 * SECOND;
 
 /** With `skipsWaits`, a wait is over if nothing has happened for so long. */
 const IDLE: Micros = 30 * SECOND;
@@ -282,7 +281,7 @@ export class Drivers {
     const tellsFallbacks = follows(state.config, "tells-fallbacks");
     if (effect.kind === "look") reply({ kind: "looked", ...hosts.look(node, tellsFallbacks) });
     else if (effect.kind === "check")
-      reply({ kind: "checked", host, ...hosts.check(node, effect.gate) });
+      hosts.probe(node, effect.gate, (result) => reply({ kind: "checked", host, ...result }));
     else if (effect.kind === "change") {
       const accepted = () => promises.changes(node, effect);
       hosts.change(
@@ -298,7 +297,20 @@ export class Drivers {
         effect,
         () => effect.when === "before" && !isOut && promises.takesOut(node),
       );
-      reply({ kind: "hooked", host, result, error: errorOf(result) });
+      const ran = ({ problem: error, isUnknown }: GateResult): void =>
+        reply(
+          isUnknown
+            ? null
+            : { kind: "hooked", host, result: error === "" ? "ok" : "failed", error },
+        );
+      if (result === "ok" && hosts.programs.hasProgram(node))
+        hosts.programs.ask(
+          node,
+          { kind: "hook", version: effect.version, ...effect.hook },
+          ran,
+          launch.policy.silentAfter,
+        );
+      else reply({ kind: "hooked", host, result, error: errorOf(result) });
     } else if (effect.kind === "node") {
       if (effect.request.kind === "cordon") promises.takesOut(node);
       const answer = launch.drain && this.kubernetes?.answer(node, effect, launch.drain);

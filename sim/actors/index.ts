@@ -11,9 +11,12 @@
  */
 
 export { Clients } from "./clients.js";
+export type { Drivers } from "./drivers.js";
 export { Kubernetes } from "./kubernetes.js";
 export { NodeOperator } from "./node-operator.js";
 export { Operator } from "./operator.js";
 export { Probe } from "./probe.js";
+export type { GateAnswer, GateQuestion } from "./program-gates.js";
 export { RebootGates } from "./reboot-gates.js";
+export { Rehearser } from "./rehearser.js";
 export { Users } from "./users.js";

@@ -10,6 +10,7 @@ import { answersOn } from "../../core/models/container/index.js";
 import { viewUnit } from "../../core/models/systemd/index.js";
 import type { HostSpec } from "../scenario/index.js";
 import type { World } from "../world/index.js";
+import type { ProgramGates } from "./program-gates.js";
 
 type Gate = NonNullable<HostSpec["gate"]>;
 
@@ -33,7 +34,10 @@ export class RebootGates {
   /** The version that each host ran last. */
   readonly #versions = new Map<NodeIndex, string>();
 
-  constructor(world: World) {
+  constructor(
+    world: World,
+    private readonly programs: ProgramGates,
+  ) {
     this.#world = world;
   }
 
@@ -50,11 +54,24 @@ export class RebootGates {
   }
 
   #look(node: NodeIndex, watch: Watch): void {
+    const [{ port }, host] = [watch.gate, this.#world.hosts[node]];
+    if (host === undefined) return;
+    const isOpen = port === undefined || answers(host, port);
+    if (isOpen || !this.programs.hasProgram(node)) this.#judge(node, watch, isOpen);
+    else
+      this.programs.ask(
+        node,
+        { kind: "port", port },
+        ({ problem, isUnknown }) => isUnknown || this.#judge(node, watch, problem === ""),
+      );
+  }
+
+  #judge(node: NodeIndex, watch: Watch, isPortOpen: boolean): void {
     const world = this.#world;
     const { gate, since } = watch;
     const host = world.hosts[node];
     if (host === undefined) return;
-    if (!this.#isHealthy(host, gate)) watch.holdsSince = null;
+    if (!isPortOpen || !this.#isHealthy(host, gate)) watch.holdsSince = null;
     else watch.holdsSince ??= world.at;
     if (watch.holdsSince !== null && world.at - watch.holdsSince >= gate.lasting) {
       world.record(world.name(node), "gate.passed", {}, null);
@@ -79,9 +96,9 @@ export class RebootGates {
     world.services.haltGroupOf(machine);
   }
 
-  #isHealthy(host: HostState, { unit, port, key }: Gate): boolean {
+  #isHealthy(host: HostState, { unit, key }: Gate): boolean {
     if (unit !== undefined && !isActive(host, unit)) return false;
-    if (port !== undefined && !answers(host, port)) return false;
+
     return key === undefined || this.#hasKey(key);
   }
 
@@ -105,7 +122,7 @@ function someKey(node: V2Node, glob: string): boolean {
   return [...(node.children?.values() ?? [])].some((child) => someKey(child, glob));
 }
 
-/** Whether a container or etcd replies on a port. Other programs have no ports. */
+/** Whether a container or etcd replies on a port.  */
 export function answers({ containers, etcd, member }: HostState, port: number): boolean {
   if (containers !== undefined && answersOn(containers.engine, port)) return true;
   const urls = member?.config.clientUrls ?? [];

@@ -1,6 +1,6 @@
 import type { HostFact } from "../../core/host/index.js";
 import { createGenerator, type NodeIndex } from "../../core/kernel/index.js";
-import { Kubernetes, NodeOperator, RebootGates } from "../actors/index.js";
+import { type Drivers, Kubernetes, NodeOperator, RebootGates, Rehearser } from "../actors/index.js";
 import { EtcdView } from "../verdict/index.js";
 import type { World } from "../world/index.js";
 import type { EtcdHosts } from "./etcd-hosts.js";
@@ -12,12 +12,21 @@ import type { RunMonitor } from "./monitor.js";
  */
 export class Controllers {
   readonly kubernetes: Kubernetes | null;
+  readonly rehearser: Rehearser | null;
   readonly #gates: RebootGates | null;
   readonly #nodeOperator: NodeOperator | null;
 
-  constructor(world: World, seed: number, etcdNodes: EtcdHosts["nodes"], monitor: RunMonitor) {
-    const { hosts, update, kubernetes } = world.scenario;
-    this.#gates = hosts.some(({ gate }) => gate !== undefined) ? new RebootGates(world) : null;
+  constructor(
+    world: World,
+    seed: number,
+    etcdNodes: EtcdHosts["nodes"],
+    monitor: RunMonitor,
+    drivers: Drivers,
+  ) {
+    const { hosts, update, kubernetes, rehearsal } = world.scenario;
+    this.#gates = hosts.some(({ gate }) => gate !== undefined)
+      ? new RebootGates(world, drivers.hosts.programs)
+      : null;
     this.#nodeOperator =
       update?.operator === undefined
         ? null
@@ -31,11 +40,14 @@ export class Controllers {
             apiServers: () => etcd.withQuorum(),
             reportViolations: () => monitor.reportViolations(),
           });
+    this.rehearser =
+      rehearsal === undefined ? null : new Rehearser(world, rehearsal, drivers, seed);
   }
 
   observe(node: NodeIndex, fact: HostFact): void {
     this.#gates?.observe(node, fact);
     this.#nodeOperator?.observe(node, fact);
     this.kubernetes?.observe(fact);
+    this.rehearser?.observe(node, fact);
   }
 }

@@ -169,7 +169,8 @@ export class Hardware {
     );
     if (hangs) return;
     const host = scenario.hosts[node];
-    const full = (at < 0 ? null : host?.boot) ?? WARM_UP_BOOT;
+    const rehearsed = at > 0 ? scenario.rehearsal?.boot : undefined;
+    const full = rehearsed ?? (at < 0 ? null : host?.boot) ?? WARM_UP_BOOT;
     const span = bootTimeOf(method, host?.reboot ?? { method }, full);
     this.#world.answer(node, drawSpan(this.#parts.draws.boot, span), { kind: "booted" }, cause);
   }

@@ -65,6 +65,8 @@ export interface Rehearsal {
   readonly hasEtcd: boolean;
   readonly leaders: readonly string[];
   readonly durations: Durations;
+  /** The keys of the policy that a model cannot try, and takes to pass. Absent if it has none. */
+  readonly untested?: readonly string[];
   /** `good` is the first. */
   readonly cases: readonly CaseResult[];
   /** The same in sentences. The first line is the answer. */

@@ -54,7 +54,15 @@ export function rehearse(
   const refusal = ended?.outcome === "refused" ? ended : null;
   const part = sampleOf(looks, config, state, options.budgetMs);
   const sample = part && { ...part.counts, course: [] };
-  const data = { version: config.version, durations, hasEtcd, leaders, refusal, sample };
+  const data = {
+    version: config.version,
+    durations,
+    hasEtcd,
+    leaders,
+    refusal,
+    sample,
+    ...untestedOf(config),
+  };
   const modelled = part ?? { looks, config };
   const usual = modelled.looks.length > COUNTED.many ? COUNTED.seedsOfMany : COUNTED.seeds;
   const {
@@ -82,6 +90,16 @@ export function rehearse(
     if (!(error instanceof RangeError)) throw error;
     return withLines({ ...data, cases: [], problem: error.message });
   }
+}
+
+function untestedOf({ policy }: RolloutConfig): Pick<Rehearsal, "untested"> {
+  const untested = [
+    ...["url", "command"]
+      .filter((kind) => policy.gates.some((gate) => gate.kind === kind))
+      .map((kind) => `healthy.${kind}`),
+    ...(["before", "booted", "after"] as const).filter((when) => policy[when]?.length),
+  ];
+  return untested.length === 0 ? {} : { untested };
 }
 
 function withLines(data: Omit<Rehearsal, "lines">): Rehearsal {

@@ -68,6 +68,11 @@ export function rehearsalLines(rehearsal: Omit<Rehearsal, "lines">): string[] {
     ),
     ...(skipped.length === 0 ? [] : [`Not rehearsed, for lack of time: ${skipped.join("; ")}.`]),
     ...[...new Set(cases.flatMap(({ violations }) => violations))].map(warningOf),
+    ...(rehearsal.untested === undefined
+      ? []
+      : [
+          `Untested, because no server runs in this model: ${rehearsal.untested.join(", ")}. orrery check --rollout tries them.`,
+        ]),
     ...durationLines(durations, version !== ""),
   ];
 }

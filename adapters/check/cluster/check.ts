@@ -7,6 +7,7 @@ import {
   loadWithFittingEngines,
   onFileSystemOf,
   type Property,
+  type Remedy,
   type Runner,
   runCheck,
   type Sweep,
@@ -37,6 +38,7 @@ import {
   engineLines,
   findingOf,
   gapsIn,
+  ROLLOUT_SEEDS,
   sometimesOf,
   storyLines,
   USUAL_SEEDS,
@@ -90,6 +92,8 @@ export interface PropertyReport {
   readonly warnings: readonly string[];
   /** The file points that were struck after the seeds. Absent if there was no sweep. */
   readonly sweep?: Sweep;
+  /** The more careful policies that were tried after a rollout had failed. */
+  readonly remedies?: readonly Remedy[];
   /** Where two runs of one seed differ, if a program is not deterministic. No other seed is run then. */
   readonly difference?: string;
 }
@@ -129,7 +133,10 @@ export async function checkProperties(
   };
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
     from: seed ?? options.from,
-    seeds: seed === undefined ? (options.seeds ?? USUAL_SEEDS) : 1,
+    seeds:
+      seed === undefined
+        ? (options.seeds ?? (scenario.rehearsal ? ROLLOUT_SEEDS : USUAL_SEEDS))
+        : 1,
     // A test must fail with the same message on any machine.
     shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
     triesPrograms: true,
@@ -183,6 +190,7 @@ export async function reportOn(row: CheckRow, extent: Extent): Promise<PropertyR
     reached: sometimesOf(tally),
     tested: tally.tested,
     ...(row.sweep && { sweep: row.sweep }),
+    ...(row.remedies && { remedies: row.remedies }),
     untested: gaps.untested,
     warnings: [...gaps.warnings, ...partlyUndecided(tally)],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),

@@ -16,7 +16,7 @@ export function whereItFails(failing: readonly FileSystem[]): string {
 /** What a pass has assumed of the disks. */
 export function fileSystemLines({ subject, tested }: Tally): string[] {
   const { fileSystem } = subject.scenario;
-  if (!changesFiles(tested)) return [];
+  if (!changesFiles(tested) || tested.faults.length === 0) return [];
   return [
     `file system: ${fileSystem === undefined ? "a milder one than ext4; choose a real one with --file-system" : NAMES[fileSystem]}`,
   ];

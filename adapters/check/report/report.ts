@@ -15,6 +15,7 @@ import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
 import type { Finding } from "./finding.js";
 import { testLines } from "./go-tests.js";
+import { rehearsalLines, remedyLines, rolloutAnswer } from "./rollouts.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -123,6 +124,7 @@ export function reportJson(report: CheckReport): object {
     unreached: unreachedIn(report),
     tested: testedIn(report),
     sweep: main?.sweep,
+    remedies: main?.remedies,
     fileSystem: tally?.subject.scenario.fileSystem,
     untested: main?.untested ?? [],
     difference: main?.doubts?.difference ?? undefined,
@@ -155,7 +157,7 @@ function reachedIn({ kind, rows: [row] }: CheckReport): Iterable<readonly [strin
 export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INFINITY): string[] {
   const { rows, interrupted, seeds } = report;
   const paragraphs = rows.flatMap((row) => {
-    const parts = [failureLines(row, report), gapLines(row), row.files];
+    const parts = [failureLines(row, report), remedyLines(row.remedies), gapLines(row), row.files];
     const [, first, ...rest] = parts.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines]));
     if (first === undefined) return [];
     return [isSuite(report) ? `${row.name}: ${first}` : first, ...rest, ""];
@@ -164,6 +166,7 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
   const done =
     seeds === null || isSuite(report) ? counted(runs, "run") : `${runs} of ${seeds} seeds`;
   return [
+    ...(outcomeOf(report) === "passed" ? rows.flatMap(({ tally }) => rolloutAnswer(tally)) : []),
     ...paragraphs,
     ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
     ...(isSuite(report) ? suiteTotals(report) : rows.flatMap((row) => totals(row, report))),
@@ -255,6 +258,7 @@ function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckRep
       : `${counted(realTime.faults, "fault")} and ${counted(realTime.claims, "claim")} in ${seconds(tookMs * 1000)}`;
   const details = [
     ...engineLines(tally.subject.scenario),
+    ...rehearsalLines(tally),
     ...((tally.firstFailed ?? failure) === null
       ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]
       : uncaughtLines(tally.tested)),

@@ -16,7 +16,7 @@ export class Changes {
 
   constructor(
     private readonly client: Client,
-    private readonly until: Micros,
+    private readonly until: () => Micros,
   ) {}
 
   /** Draws whether a confirmed write gets a change, and when. */
@@ -25,8 +25,8 @@ export class Changes {
     const kinds = client.changeKinds;
     if (kinds.length === 0) return;
     const kind = kinds[client.below(kinds.length * CHANGED_ONE_IN)];
-    if (kind === undefined || client.now >= this.until) return;
-    const delay = client.below(Math.min(DELAY_MAX, this.until - client.now));
+    if (kind === undefined || client.now >= this.until()) return;
+    const delay = client.below(Math.min(DELAY_MAX, this.until() - client.now));
     this.#pending.push(client.sleep(delay).then(() => this.#change(kind, write)));
   }
 
@@ -34,7 +34,7 @@ export class Changes {
     const { client } = this;
     const read = await client.read(write.server, write);
     // A change would hide the loss of the write.
-    if (!shows(read, write.value) || client.now >= this.until) return;
+    if (!shows(read, write.value) || client.now >= this.until()) return;
     const sent = client.now;
     const change = await client.change(kind, write, read);
     this.#byWrite.set(write, change);

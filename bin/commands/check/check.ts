@@ -32,6 +32,7 @@ const GROUPS: readonly (readonly [heading: string, options: string])[] = [
     "How a program runs:",
     "arg env native copies restart serves upgrade-to no-rollback no-etcd file-system",
   ],
+  ["An OS rollout:", "rollout require with-faults"],
   ["The search:", "seeds for first-seed workers keep-going no-shrink queue"],
   ["The result:", "out overwrite json"],
 ];
@@ -64,7 +65,7 @@ export function checkCommand(): Command {
     .option("--for <time>", "run as many seeds as there is time for, such as 2m", timeFlag)
     .option(
       "-n, --seeds <n>",
-      "number of seeds of each scenario (default: 100, with --for no limit)",
+      "number of seeds of each scenario (default: 100, with --rollout 20, with --for no limit)",
       wholeNumber(1, 10_000_000),
     )
     .addOption(

@@ -53,6 +53,14 @@ export const SIMULATOR = {
     isMinor: ({ data }) => fieldsOf(data.fault).kind === "crash",
   },
   "fault.end": { about: "A fault ended", line: ({ text }) => `#${text("id")}` },
+  "gate.answered": {
+    ...plain("A user's program answered a gate, or a hook on its host has ended"),
+    isMinor: () => true,
+  },
+  "gate.asked": {
+    ...plain("A gate or a hook began on a host with a user's program"),
+    isMinor: () => true,
+  },
   "gate.failed": plain("A host was not healthy in time after its reboot (`reboot.healthy`)"),
   "gate.passed": plain("A host is healthy after its reboot (`reboot.healthy`)"),
   "history.checked": plain("The history of etcd's clients was checked for linearizability"),

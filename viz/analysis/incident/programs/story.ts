@@ -6,7 +6,8 @@ import type { Problem, Story } from "../problems/problem.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
 import { faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
-import { AFTERMATH, focusOf, suspectsOf } from "./focus.js";
+import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
+import { rebootsBehind } from "./reboots.js";
 import { stepsOf } from "./steps.js";
 import { changeClauses, rolloutIn, versionsText } from "./versions.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
@@ -20,6 +21,8 @@ const KINDS = [
 ]
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");
+
+const OF_ROLLOUTS = ["host.rebooting", "rollout.updated", "rollout.failed", "rollout.ended"];
 
 /** The user's property that the run of a log violated. */
 export function propertyProblems(timeline: Timeline): Problem[] {
@@ -41,13 +44,10 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const all = disturbances(timeline).filter(
     (one) => one.from <= problem.from && hasActed(one, known),
   );
-  const { faults, until, lastWork } = focusOf(
-    problem,
-    verdict?.kind === "eventually",
-    claims,
-    known,
-    all,
-  );
+  const reboots = rebootsBehind(timeline, claims);
+  const focus = focusOf(problem, verdict?.kind === "eventually", claims, known, all);
+  const { faults, until, lastWork }: Focus =
+    reboots === null || all.length > 0 ? focus : { faults: [], until: reboots.until };
   // The built-in client has no unit. Its hundreds of requests would leave room for nothing else.
   const facts = known.filter(
     ({ at, kind, data }) => at <= until && (data.unit !== "" || kind === "program.said"),
@@ -55,7 +55,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const losses = facts.filter(({ kind }) => kind === "program.file-lost");
   const rollout = rolloutIn(facts);
   const from = Math.min(
-    faults[0]?.from ?? Math.max(0, until - AFTERMATH),
+    faults[0]?.from ?? reboots?.from ?? Math.max(0, until - AFTERMATH),
     rollout.changes[0]?.fact.at ?? Infinity,
   );
   const said = verdict?.claims?.length ? [] : claims.flatMap((claim) => twinOf(facts, claim) ?? []);
@@ -67,6 +67,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const effects = firstEffect(problem.names.length > 0 ? scenes.slice(0, 2) : scenes);
   const clauses = [
     ...faults.flatMap((one) => faultClauses(timeline, one)),
+    ...(reboots?.clauses ?? []),
     ...killsAfterWrites(faults, facts),
     ...strikeClauses(timeline, faults, facts),
     ...changeClauses(rollout, [...problem.names, ...effects.map(({ who }) => who)]),
@@ -108,7 +109,8 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
 
 function factsUpTo(timeline: Timeline, at: Micros): LoggedFact[] {
   const found: LoggedFact[] = [];
-  for (const fact of factsOf(timeline, KINDS)) {
+  const hasRollout = [...factsOf(timeline, ["rollout.started"])].length > 0;
+  for (const fact of factsOf(timeline, hasRollout ? [...KINDS, ...OF_ROLLOUTS] : KINDS)) {
     if (fact.at > at) break;
     if (fact.kind !== "etcd.role" || fact.fields.role === "leader") found.push(fact);
   }

@@ -1,0 +1,91 @@
+import { mkdirSync } from "node:fs";
+import { expect, test, vi } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
+import { IS_FULL } from "../../../core/kernel/testing/sample.js";
+import { cluster } from "./index.js";
+
+const { at, file } = scratch();
+
+/** A shard with its own log. After a reboot it is unwell for SLOW seconds. */
+const SERVER = `import fs from "node:fs";
+import { createServer } from "node:http";
+const { SLOW = 0, FORGET, DEAF } = process.env;
+const wellAt = fs.existsSync("log") ? Date.now() + SLOW * 1000 : 0;
+const log = fs.openSync("log", FORGET ? "w" : "a");
+const known = new Set(fs.readFileSync("log", "utf8").split(" "));
+if (DEAF) process.on("SIGTERM", () => {});
+createServer(({ method, url }, reply) => {
+  if (Date.now() < wellAt) return reply.writeHead(503).end();
+  if (method === "PUT") known.add(url), fs.writeSync(log, " " + url);
+  reply.end(known.has(url) ? url : "");
+}).listen(process.env.PORT);`;
+
+function rollout(reboot: string, environment = {}, more = {}) {
+  file("server.mjs", SERVER);
+  return cluster()
+    .procfile(file("Procfile", "a: node server.mjs\nb: node server.mjs"), { environment, ...more })
+    .workload({ ports: [5000, 5100], write: "PUT /{value}", read: "GET /{value}" })
+    .rollout(file("policy.yaml", `reboot: ${reboot}`), { outage: "2s" });
+}
+
+const ONE = { seed: 1, tested: true } as const;
+const URL_GATE = "url: 'http://localhost:5000/health'";
+
+test("a url gate makes the rollout wait for the host's own server", async () => {
+  const { rollouts } = await rollout(`{ healthy: { ${URL_GATE} } }`, { SLOW: "8" }).check(ONE);
+  expect(rollouts).toMatchObject({ done: 1, killed: [] });
+  expect(rollouts?.outage?.time).toBeLessThan(500_000);
+});
+
+test("a wrong policy is refused with its line", () => {
+  expect(() => rollout("\n  max_reboots: many").scenario).toThrow(/policy.yaml:2: found "many"/);
+});
+
+test.runIf(IS_FULL).each([
+  [
+    `{ healthy: { ${URL_GATE}, within: 10s, otherwise: halt } }`,
+    { SLOW: "9999" },
+    /halted after 0 of 2 hosts.*status 503/,
+  ],
+  ["{ healthy: { port: 5000 } }", { SLOW: "8" }, /writes failed for .* longer than the allowed 2/],
+  ["{ healthy: { unit: shop.service } }", { FORGET: "1" }, /was lost.*rebooted/s],
+])("%s with %o fails", async (policy, environment, message) => {
+  await expect(rollout(policy, environment).check(ONE)).rejects.toThrow(message);
+});
+
+test.runIf(IS_FULL)("after a failure, a more careful policy is tried", async () => {
+  await expect(rollout("{ max_reboots: 2 }").check({ seeds: 2 })).rejects.toThrow(
+    /passes:\n {2}with reboot.max_reboots: 1: 5 seeds passed/,
+  );
+});
+
+test.runIf(IS_FULL)(
+  "the next version starts at the reboot, and SIGKILL and untested gates are named",
+  async () => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    mkdirSync(at("next"));
+    file("next/server.mjs", SERVER);
+    const policy = "{ healthy: { url: 'https://localhost/health' }, before: systemctl stop proxy }";
+    const { rollouts, programs } = await rollout(
+      policy,
+      { DEAF: "1" },
+      { upgradeTo: at("next") },
+    ).check(ONE);
+    expect(programs.map(({ upgrades }) => upgrades)).toEqual([undefined, 2]);
+    expect(rollouts?.killed).toHaveLength(2);
+    expect(warn.mock.calls.join()).toMatch(
+      /untested.*needs TLS.*untested.*systemctl is not simulated/,
+    );
+    warn.mockRestore();
+  },
+);
+
+test.runIf(IS_FULL && process.platform === "linux" && process.arch === "x64")(
+  "hooks and commands run on the host's disk",
+  async () => {
+    const policy = `{ before: 'echo $ORRERY_HOST > out', healthy: { command: '! cat out', within: 5s, otherwise: halt } }`;
+    await expect(rollout(policy).check(ONE)).rejects.toThrow(
+      /halted.*\((\w): .*the command `! cat out` fails: \1/,
+    );
+  },
+);

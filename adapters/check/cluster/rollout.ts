@@ -1,0 +1,43 @@
+import type { Parsed } from "../../../core/kernel/index.js";
+import {
+  readDuration,
+  readText,
+  type Scenario,
+  withRehearsal,
+} from "../../../sim/scenario/index.js";
+import { groupOf, type Program, pathOf } from "./programs.js";
+
+/** How an OS rollout is rehearsed. */
+export interface RolloutOptions {
+  /** The check fails if no write is confirmed for longer than this, such as `5s`. */
+  readonly outage?: string | undefined;
+}
+
+export interface Rollout extends RolloutOptions {
+  readonly policy: string | URL;
+}
+
+/** Updates the hosts of these programs. @throws TypeError if the options cannot apply */
+export function rehearsed(
+  scenario: Scenario,
+  programs: readonly Program[],
+  { policy, outage }: Rollout,
+): Parsed<Scenario> {
+  const outageMax = outage === undefined ? undefined : readDuration(outage);
+  if (outageMax === null)
+    throw new TypeError(`rollout: outage is ${outage}; expected a time such as 5s`);
+  if (outage !== undefined && scenario.workload === undefined)
+    throw new TypeError("rollout: an outage is measured by the client; add a workload()");
+  if (programs.length === 0)
+    throw new TypeError("rollout: there is no server; add a procfile() or a program()");
+  const units = programs.flatMap((program) =>
+    scenario.hosts
+      .filter(({ name, group }) => [name, group].includes(groupOf(program)))
+      .map(({ name }) => [name, program.unit] as const),
+  );
+  const file = pathOf(policy);
+  const text = readText(file, "a policy file");
+  return text.ok
+    ? withRehearsal(scenario, { file, text: text.value, units: new Map(units), outageMax })
+    : text;
+}

@@ -1,0 +1,23 @@
+import type { ShellCommand } from "./interfaces.js";
+import { type Ending, SimulatedProcess } from "./process.js";
+
+/** A command that an operator runs on a host. It belongs to no unit, no fault strikes its calls, and its facts reach only its caller. */
+export class ShellProcess extends SimulatedProcess {
+  onFact: ShellCommand["onFact"] = () => {};
+
+  override note(kind: string, data: Readonly<Record<string, unknown>>): void {
+    if (this.isAlive) this.onFact(kind, data);
+  }
+
+  override survives(): boolean {
+    return true;
+  }
+
+  override end(ending: Ending): void {
+    if (!this.isAlive) return;
+    this.note("program.ended", ending);
+    this.isAlive = false;
+    // Its host knows nothing of it, and so must not hear of an exit.
+    this.run.ended(this, { reason: "killed" });
+  }
+}

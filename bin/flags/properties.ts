@@ -116,7 +116,7 @@ export async function openWithProperties(
   if (flags.json === true) globalThis.console = new Console(process.stderr);
   const modules: LoadedModule[] = [];
   // The built-in client judges by itself, so a module may bring only faults.
-  const hasClient = flags.ports !== undefined;
+  const hasClient = (flags.write ?? flags.client) !== undefined;
   const files = new Map(flags.properties.map((file) => [resolve(file), file]));
   for (const file of files.values())
     modules.push(await loadProperties(file, files.size > 1 || hasClient));

@@ -12,6 +12,7 @@ type Needs =
   | "kubernetes"
   | "loop-disks"
   | "tmux"
+  | "docker-compose"
   | "go"
   | "cc"
   | "c++"
@@ -38,7 +39,8 @@ function missing(needs: Needs): string | null {
   if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
   if (["cc", "c++", "rustc", "python3"].includes(needs)) return whyNoNative(needs);
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
-  if (needs === "tmux") return hasProgram(needs) ? null : "tmux is not installed";
+  if (needs === "tmux" || needs === "docker-compose")
+    return hasProgram(needs) ? null : `${needs} is not installed`;
   if (needs === "loop-disks") return whyNoLoopDisks();
   if (needs === "postgres") return whyNoQueue();
   if (!hasProgram("etcd")) return "etcd is not installed";

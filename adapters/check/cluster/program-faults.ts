@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { writeDuration } from "../../../sim/scenario/index.js";
+import { readDuration, writeDuration } from "../../../sim/scenario/index.js";
 
 /** etcd has a leader and the programs are at work by then. */
 const BEGIN: Micros = 8 * SECOND;
@@ -92,4 +92,18 @@ export function programFaults(
 /** Returns the `faults` of a run of 70 s with a user's kinds of faults, by default at the usual times. */
 export function ownBudget(kinds: object): Readonly<Record<string, unknown>> {
   return { budget: { from: writeDuration(BEGIN), until: "40s", keep: "nothing", ...kinds } };
+}
+
+/** Moves a budget behind a slow first start. A plan keeps its times, because reports print those. */
+export function afterStart(faults: unknown, start: Micros): unknown {
+  const { budget } = Object(faults);
+  if (start === 0 || budget === undefined) return faults;
+  const later = (given: unknown): unknown => {
+    const time = readDuration(String(given));
+    return time === null ? given : writeDuration(start + time);
+  };
+  return {
+    ...Object(faults),
+    budget: { ...budget, from: later(budget.from ?? "0s"), until: later(budget.until) },
+  };
 }

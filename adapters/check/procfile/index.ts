@@ -1,2 +1,3 @@
 /** Reads a Procfile as foreman does, and finds the Go package or the JavaScript file behind each of its commands. */
 export { type ProcfileOptions, readCheckouts } from "./checkouts.js";
+export { hostOf } from "./lines.js";

@@ -64,6 +64,7 @@ function dockerSteps(container: ContainerSpec, disk: KeptDisk, secrets: Secrets)
     ...Object.entries(disk.environment).flatMap((entry) =>
       entry[0] === "PATH" ? [] : ["-e", entry.join("=")],
     ),
+    ...Object.entries(container.environment ?? {}).flatMap((entry) => ["-e", entry.join("=")]),
     ...(user ? ["-u", user] : []),
     ...(directory ? ["-w", directory] : []),
     ...(entrypoint ? ["--entrypoint", entrypoint[0] ?? ""] : []),

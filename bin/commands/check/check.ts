@@ -23,14 +23,14 @@ const timeFlag = (text: string) => readDurationFlag("--for", text);
 
 /** The headings of the help, with what a user of programs needs first. Options that are not listed come last. */
 const GROUPS: readonly (readonly [heading: string, options: string])[] = [
-  ["What to check:", "procfile program go-test exec"],
+  ["What to check:", "procfile compose program go-test exec"],
   [
     "What must hold:",
     "ports write read delete update setup header client properties allow-untested",
   ],
   [
     "How a program runs:",
-    "arg env native copies restart serves upgrade-to no-rollback no-etcd file-system",
+    "image without arg env native copies restart serves upgrade-to no-rollback no-etcd file-system",
   ],
   ["An OS rollout:", "rollout require with-faults"],
   ["The search:", "seeds for first-seed workers keep-going no-shrink queue"],

@@ -50,6 +50,12 @@ const REFUSALS: readonly (readonly [
   ],
   [
     ["exec"],
+    "--compose <file>",
+    ({ compose }) => compose !== undefined,
+    "--exec runs a real command in place of simulated servers",
+  ],
+  [
+    ["exec"],
     "--program <file>",
     ({ program }) => program !== undefined,
     "--exec runs a real command in place of a simulated program",

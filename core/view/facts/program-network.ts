@@ -61,6 +61,22 @@ export const PROGRAM_NETWORK = {
     about: "The built-in client has looked for its confirmed writes",
     sentence: ({ text }) => text("evidence") || text("detail"),
   },
+  "program.health": {
+    about: "The `status` of a container with a health check became starting, healthy or unhealthy",
+    sentence: ({ host, text }) =>
+      `${host} is ${text("status")}${text("text") && `: ${text("text")}`}`,
+    isMinor: () => true,
+  },
+  "program.held": {
+    about: "The first start of a container waits for a dependency",
+    sentence: ({ host, text }) => `${host} waits until ${text("dependency")} has ${text("goal")}`,
+    isMinor: () => true,
+  },
+  "program.released": {
+    about: "A container has waited for its dependencies, and begins",
+    sentence: ({ host }) => `the dependencies of ${host} are ready`,
+    isMinor: () => true,
+  },
   "program.tested": {
     about: "A test of a Go package began or ended",
     sentence: ({ text }) => `${text("test") || "the tests"}: ${text("outcome")}`,

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
 import type { Scenario } from "../scenario.js";
+import { readComposeDotenv } from "./compose.js";
 import { readDotenv, type Variables } from "./read.js";
 import { Secrets } from "./secrets.js";
 
@@ -48,7 +49,7 @@ export function loadDotenvs(
   for (const spec of specs.filter((each) => !loaded.has(keyOf(each)))) {
     const paths = [spec.module, ...elsewhere(spec)].filter((path) => existsSync(path));
     const file = paths
-      .map((path) => readNames(path, spec.names))
+      .map((path) => readNames(path, spec, specs[0]))
       .find(({ values }) => hashOf(values) === spec.hash);
     if (file === undefined) return refusal(spec, paths[0]);
     loaded.set(keyOf(spec), file);
@@ -56,8 +57,10 @@ export function loadDotenvs(
   return { ok: true, value: specs.map((spec) => loadedDotenv(spec).path), warnings: [] };
 }
 
-function readNames(path: string, names: readonly string[]): LoadedDotenv {
-  const read = readDotenv(path);
+/** @param first - of the scenario. If that is `.env`, an `env_file` may use its values */
+function readNames(path: string, { names, compose }: DotenvSpec, first?: DotenvSpec): LoadedDotenv {
+  const outer = first?.prefix === "DOTENV" ? loaded.get(keyOf(first))?.values : {};
+  const read = compose ? readComposeDotenv(path, { ...outer, ...compose }) : readDotenv(path);
   const entries = Object.entries(read.ok ? read.value : {}).filter(([name]) =>
     names.includes(name),
   );

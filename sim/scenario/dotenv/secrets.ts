@@ -1,7 +1,7 @@
 import type { Variables } from "./read.js";
 
 /** Such as `${DOTENV_KEY}`, or `${DOTENV2_FLAGS}` for the second word of a value. It is a variable of sh too, for printed commands. */
-const REFERENCE = /(\$\{\w+\})/g;
+const REFERENCE = /(\$\{[\w.-]+\})/g;
 
 /** Shorter values, such as `true` or `3000`, occur in any output. */
 const MASKED_LENGTH_MIN = 8;

@@ -14,7 +14,7 @@ export function pluginSpecOf(path: string, text: string): PluginSpec {
 }
 
 /** Its module ends in its name, by which units start it, and is never taken for a real folder. */
-function containerProgramOf(container: ContainerSpec, imageId: string): PluginSpec {
+export function containerProgramOf(container: ContainerSpec, imageId: string): PluginSpec {
   return { module: `container:/${container.name}`, hash: imageId, engine: "native", container };
 }
 

@@ -26,6 +26,16 @@ const mountSchema = z.discriminatedUnion("type", [
   }),
 ]);
 
+const setting = z.int().min(0).optional();
+const healthcheckSchema = z.strictObject({
+  test: z.array(z.string()).optional().describe("CMD and words, CMD-SHELL and a line, or NONE"),
+  interval_ms: setting.describe("The time between two tests"),
+  timeout_ms: setting.describe("A longer test fails"),
+  start_period_ms: setting.describe("Failures do not count for so long after a start"),
+  start_interval_ms: setting.describe("The interval within that period"),
+  retries: setting.describe("So many failures in a row make it unhealthy"),
+});
+
 export const containerSchema = z.strictObject({
   name: name.describe(
     "A unit starts it with ExecStart=/any/folder/NAME. Arguments replace the image's command",
@@ -47,6 +57,12 @@ export const containerSchema = z.strictObject({
     .boolean()
     .optional()
     .describe("Whether an init is process 1, which reaps orphans and passes signals on"),
+  hostname: text.max(64).optional().describe("Default: the name of its host"),
+  environment: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe("Variables in addition to the image's"),
+  healthcheck: healthcheckSchema.optional().describe("Changes the image's health check"),
   volumes: z.array(mountSchema).max(100).optional().describe("Its mounts"),
 });
 

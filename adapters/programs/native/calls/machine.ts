@@ -75,7 +75,7 @@ function prlimit(thread: Thread, pid: number, resource: number, at: number, oldA
 }
 
 function uname({ kernel, memory }: Thread, at: number): void {
-  const fields = ["Linux", kernel.owner.host, KERNEL_RELEASE, "#1 SMP", "x86_64", "(none)"];
+  const fields = ["Linux", kernel.hostname, KERNEL_RELEASE, "#1 SMP", "x86_64", "(none)"];
   memory.write(at, Buffer.concat(fields.map((field) => struct(UTS_FIELD_BYTES, cString(field)))));
 }
 

@@ -1,0 +1,117 @@
+import { execFileSync } from "node:child_process";
+import { afterAll, describe, expect, test, vi } from "vitest";
+import { orrery, scratch } from "../../../bin/testing/program.js";
+import { whyNot } from "../../../property-tests/live/needs.js";
+import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
+import { drawFaultPlan, loadPlugins, Simulation } from "../../../sim/index.js";
+import { cluster } from "../cluster/index.js";
+import { ComposeFile } from "./file.js";
+import { servicesOf } from "./services.js";
+
+const { at, file } = scratch();
+
+file(".env", `PIN=s3cr3t # comment\nFLAGS="-a 'b c'"\nEMPTY=\nexport RAW='$PIN'\nCOLON: a#b\n`);
+file("app.env", `node.url=db://$PIN@db\nLINES="a\\n\\"b\\" \\$c"\nOLD=file\nPIN\n`);
+
+test.skipIf(whyNot("docker-compose"))(
+  "variables and commands are those of docker compose config",
+  () => {
+    const text = String.raw`
+x-one: &one { image: one, user: a }
+x-two: &two { image: two, working_dir: /two }
+services:
+  web:
+    <<: [*one, *two]
+    entrypoint: run $FLAGS "$FLAGS" a\ b '' "c\"d" && dropped
+    env_file: [app.env, { path: missing, required: false }]
+    environment: [OLD=new=1, RAW, COLON, "A=%{EMPTY:-%{PIN}x}%{EMPTY-y}%{PIN:+z}$$PIN", 'B=%{NONE:-{"a":1}}']
+  tool: { image: tool, profiles: [tools] }`.replaceAll("%", "$");
+    const path = file("config.yaml", text);
+    const printed = execFileSync("docker-compose", ["-f", path, "config", "--format", "json"], {
+      encoding: "utf8",
+    });
+    const { web, ...others } = JSON.parse(printed.replaceAll("$$", "$")).services;
+    const compose = new ComposeFile(text, path, {});
+    const ours = JSON.parse(JSON.stringify(servicesOf(compose)), (_, value) =>
+      typeof value === "string" ? compose.secrets.reveal(value) : value,
+    );
+    expect([ours.length, others]).toEqual([1, {}]);
+    for (const key of ["image", "user", "working_dir", "entrypoint", "environment"])
+      expect(ours[0].container[key]).toEqual(web[key]);
+  },
+);
+
+describe.skipIf(whyNot("cc"))("a Compose file", () => {
+  afterAll(() => void vi.unstubAllEnvs());
+
+  test("orders only the first start, records health, and keeps secrets", async () => {
+    vi.stubEnv("XDG_CACHE_HOME", at("cache"));
+    const own = {
+      "/bin/sh": { link: "/usr/bin/dash" },
+      "/etc/nsswitch.conf": "hosts: files dns\n",
+    };
+    await buildImage(at("app.tar"), {
+      layers: [layerOfMachine("dash", "sleep", "getent", "printenv"), own],
+      settings: { Entrypoint: ["sh", "-c"] },
+    });
+    const path = file(
+      "compose.yaml",
+      `services:
+  my_db:
+    image: app
+    command: ["sleep 7; echo $PIN >/up; sleep 9; >/slow; sleep 999"]
+    healthcheck: { test: "test -e /slow && sleep 5; read a </up && test $$a = $PIN", interval: 2s, timeout: 1s, retries: 2, start_period: 9s }
+  job: { image: app, entrypoint: printenv node.url, env_file: app.env, depends_on: { my_db: { condition: service_healthy } } }
+  web:
+    image: app
+    hostname: front
+    command: ["echo $$HOSTNAME $$(getent hosts my_db); sleep 999"]
+    depends_on: { job: { condition: service_completed_successfully } }`,
+    );
+    const plan = ["job", "web"].map((host, id) => ({
+      id,
+      host,
+      kind: "crash",
+      at: "35s",
+      for: "1s",
+    }));
+    const { scenario } = cluster({ faults: { plan }, duration: "10s" }).compose(path, {
+      images: { app: at("app.tar") },
+    });
+    expect((await loadPlugins(scenario)).ok).toBe(true);
+    const lines: string[] = [];
+    const simulation = new Simulation({
+      scenario,
+      seed: 1,
+      plan: drawFaultPlan(scenario, 1),
+      observer: {
+        record({ kind, host, data }) {
+          const { status = "", text = "" } = Object(data);
+          if (/^program\.(?:health|printed)$/.test(kind))
+            lines.push([host, status, text].filter(Boolean).join(" "));
+        },
+      },
+    });
+    simulation.advance(scenario.duration);
+    expect(simulation.finish(false).violations).toEqual([]);
+    expect(lines).toEqual([
+      "my-db starting",
+      "my-db healthy",
+      `job \${ENVFILEX_node.url}`,
+      "web front 10.0.2.1 my_db",
+      "my-db unhealthy the test timed out",
+      "web front 10.0.2.1 my_db",
+    ]);
+    expect(JSON.stringify(scenario)).not.toContain("s3cr3t");
+    await orrery(
+      "run",
+      "--compose",
+      path,
+      "--image",
+      `app=${at("app.tar")}`,
+      "--out",
+      at("run.orlog"),
+    );
+    expect(await orrery("verify", at("run.orlog"))).toMatchObject({ code: 0 });
+  });
+});

@@ -149,7 +149,7 @@ export class ProgramThread {
   /**
    * Returns the reply, or the number of a turn that seems endless. The thread is closed then.
    *
-   * @param onProgress - called while the simulated time of a whole run passes
+   * @param onProgress - called while the simulated time of a whole run passes, or a process with patience works
    */
   wait(onProgress?: () => void): ProgramReply | number {
     const shared = this.#shared;
@@ -160,12 +160,13 @@ export class ProgramThread {
       // The notice of the previous reply may come late, and end this wait.
       if (Atomics.wait(shared, SHARED.replied, 0, LOOK_MS) !== "timed-out") continue;
       const hasAdvanced = Atomics.exchange(shared, SHARED.seconds, 0) > 0;
-      if (hasAdvanced) onProgress?.();
       const now = Atomics.load(shared, SHARED.progress);
       const turn = Atomics.load(shared, SHARED.turn);
       // On a busy machine a turn gets only a part of the time, which makes it no endless loop.
       const share = Math.min(1, Math.max(LOOK_WEIGHT_MIN, (cpuMs() - cpuMsBefore) / LOOK_MS));
       const patience = turn === endless[0] ? 1 : Atomics.load(shared, SHARED.patience);
+      // One simulated second of initdb can take a minute on a busy machine. Engines with patience have their own limits for a turn.
+      if (hasAdvanced || (patience > 1 && (turn > 0 || now !== progress))) onProgress?.();
       const weight = turn > 0 ? share / patience : 1;
       const turnLooks = patience > 1 ? PATIENT_LOOKS : TURN_LOOKS;
       looks = now === progress && !hasAdvanced ? looks + weight : 0;

@@ -47,6 +47,13 @@ test.each([
   ["npm -s run start --loglevel warn -- -s", "app.js", ["-p", "5000", "-s"]],
   ["npm start --port 1", "app.js", ["-p", "5000", "--port", "1"]],
   ["yarn start --cwd x", "app.js", ["-p", "5000", "--cwd", "x"]],
+  ["npm run build && node app ';' a#b; # c && d", "app.js", [";", "a#b"]],
+  ["export A=1; tsx watch --clear-screen=false app.js $A", "app.js", ["1"]],
+  ["ts-node-dev --respawn --transpile-only app.js -w", "app.js", ["-w"]],
+  ["nodemon -w src --exec 'ts-node app.js'", "app.js", []],
+  ["node app $FLAGS > log", "/sh", ["-c", "node app $FLAGS > log"]],
+  ["until false; do x; done", "/sh", ["-c", "until false; do x; done"]],
+  ["source env && x", "/bash", ["-c", "source env && x"]],
   ["cd apps && ../store", "cmd/store", []],
   ["bin/store ~/data", "cmd/store", ["/tmp/data"]],
 ])("%s runs %s", (command, path, args) => {
@@ -56,11 +63,13 @@ test.each([
 });
 
 test.each([
-  ["b: make && node app", "a list of commands"],
+  ["b: tsc && node dist/app", "no file dist/app"],
+  ["b: node app &&", "no command"],
+  ["b: nest start", "nest start"],
   ["b: sleep soon && node app", "sleep soon"],
-  ["b: sleep 6; sleep 5; node app", "sleep 6"],
-  ["b: node app > log", "a redirection"],
-  ['b: node app "$(date)"', "a substitution"],
+  ["b: sleep 6; sleep 5; node app", "sleep 11"],
+  ["b: go run . > log", "Go's compiler"],
+  ["b: node app >", "a syntax error"],
   ["b: node app 'x", "a quote"],
   ["b: node app $HOST", "$HOST, which is not set"],
   ["b: no-such-tool app.py", "the command no-such-tool"],
@@ -124,4 +133,31 @@ test("a server starts in its line's folder, and gets a value of several lines", 
   await expect(
     cluster({ duration: "30s" }).procfile(at("Procfile")).check({ seed: 1 }),
   ).rejects.toThrow("apps/api a%0Ab");
+});
+
+test("a database does not wait for the release, and a release that serves keeps its host", () => {
+  const lines = read("release: node app $FLAGS\ndb: node app\nweb: node app $PORT");
+  expect(lines).toMatchObject([{ host: "db" }, { args: ["5200"], steps: [{ once: true }] }]);
+  expect(lines[0]).not.toHaveProperty("steps");
+  expect(JSON.stringify(lines)).not.toContain("-a -b");
+  expect(read("release: node app $PORT\nweb: node app")).toHaveLength(2);
+});
+
+test.each([
+  ["release: node step r\nweb: node step a 1; X=x node step b && node app", "saw rabxabx."],
+  ["web: node step a 1 && node app", "web does not get past step.js"],
+])("the steps of %j run in order on the server's disk", async (text, result) => {
+  file(
+    "step.js",
+    'require("fs").appendFileSync("seen", process.argv[2] + (process.env.X ?? "")); process.exit(process.argv[3]);',
+  );
+  read(text);
+  file(
+    "app.js",
+    'throw new Error("saw " + require("fs").readFileSync("seen", "utf8").slice(0, 7) + ".");',
+  );
+  const workload = { ports: [1], write: "SET {key} {value}", read: "GET {key}" };
+  await expect(
+    cluster().procfile(at("Procfile")).workload(workload).check({ seeds: 1 }),
+  ).rejects.toThrow(result);
 });

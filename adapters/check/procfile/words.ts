@@ -26,31 +26,16 @@ const VARIABLE = /\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::?-([^}$`'"]*))?\})/.so
 const TOKEN = new RegExp(`${VARIABLE}|\\\\.|\\$[({]|&&|\\|\\||.`, "gs");
 
 /** What only a shell can do, outside of quotes. */
-const SYNTAX: readonly (readonly [token: RegExp, name: string, advice: string])[] = [
-  [
-    /^(?:&&|\|\||;)$/,
-    "a list of commands",
-    "Keep only the server's command, and any cd FOLDER && or sleep SECONDS && before it.",
-  ],
-  [/^\|$/, "a pipe", "Remove it; the log has all output."],
-  [/^[<>]$/, "a redirection", "Remove it; the log has all output."],
-  [/^&$/, "a background job", "Give each server its own line, or quote the word."],
-  [/^[()]$/, "a subshell", "Remove it, or quote the word."],
-  [/^\*$/, "a glob", "Write the names, or quote the word. A Go package is `go run .`"],
-];
+const SYNTAX = /^(?:&&|\|\||[;|<>&()*])$/;
 
-const needsShell = (found: string, advice: string): LineError =>
-  new LineError(
-    found,
-    "variables, one command and its arguments, because no shell runs",
-    `${advice} For a real shell, write sh -c '…'.`,
-  );
+/** A command has syntax that is left to a real shell. */
+export class NeedsShell extends Error {}
 
 /**
  * Splits a command into words and expands its variables, as sh does.
  *
  * @param expanded - gets the names of those variables
- * @throws LineError at any other syntax
+ * @throws NeedsShell at any other syntax
  */
 export function wordsOf(command: string, variables: Variables, expanded?: Set<string>): string[] {
   const words: string[] = [];
@@ -69,15 +54,18 @@ export function wordsOf(command: string, variables: Variables, expanded?: Set<st
     if (name !== undefined) {
       const value = valueOfVariable(variables, name, fallback);
       expanded?.add(name);
-      const isAssignment = [...words, word ?? ""].every((each) => /^\w+=/.test(each));
+      const isAssignment = [...words, word ?? ""].every((each) => /^(?:\w+=|export$)/.test(each));
       for (const [i, part] of (quote || isAssignment ? [value] : value.split(/\s+/)).entries()) {
         if (i > 0) endWord();
         if (part !== "") append(part);
       }
-    } else if (/^(?:`|\$[({])$/.test(token))
-      throw needsShell(`a substitution (${token})`, "Write its value.");
+    } else if (/^(?:`|\$[({])$/.test(token)) throw new NeedsShell();
     else if (token === "\\")
-      throw needsShell("a backslash at the end", "Write the command on one line.");
+      throw new LineError(
+        "a backslash at the end",
+        "a whole command",
+        "Write the command on one line.",
+      );
     else if (token.startsWith("\\"))
       append(quote && !/.["$`\\]/.test(token) ? token : token.slice(1));
     else if (token === '"') {
@@ -107,8 +95,7 @@ const unclosed = (quote: string): LineError =>
   );
 
 function plainCharacter(token: string): string {
-  const row = SYNTAX.find(([pattern]) => pattern.test(token));
-  if (row !== undefined) throw needsShell(`${row[1]} (${token})`, row[2]);
+  if (SYNTAX.test(token)) throw new NeedsShell();
   return token;
 }
 

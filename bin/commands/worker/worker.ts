@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { readCheckouts } from "../../../adapters/check/procfile/index.js";
+import { commandsOf, readCheckouts } from "../../../adapters/check/procfile/index.js";
 import {
   Crew,
   type ForeignCampaign,
@@ -104,7 +104,7 @@ async function work(
   const idleMaxMs =
     untilIdle === undefined ? Infinity : readDurationFlag("--until-idle", untilIdle) / 1_000;
   const lines = procfile.flatMap((path) => accept(readCheckouts(path, { program: program[0] })));
-  const programs = [...program, ...lines.map(({ file }) => file)].map((path) =>
+  const programs = [...program, ...lines.flatMap(commandsOf).map(({ file }) => file)].map((path) =>
     pluginSpecOf(isGoProgram(path) ? resolve(path) : path, accept(readProgram(path))),
   );
   const properties = await Promise.all(

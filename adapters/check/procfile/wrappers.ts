@@ -1,0 +1,40 @@
+import { LineError, wordsOf } from "./words.js";
+
+/** Tools that start a server again when its source changes. No source changes in a run. */
+const WATCHER = /^(?:nodemon|node-dev|ts-node-dev|tsnd)$/;
+const WITH_VALUE =
+  /^-(?:[weid]|-(?:watch|ext|ignore|ignore-watch|include|exclude|delay|signal|debounce|interval))$/;
+const WITHOUT_VALUE =
+  /^-(?:[qLT]|-(?:respawn|transpile-?[oO]nly|quiet|legacy-watch|poll|no-notify|no-deps|exit-child|clear|clear-screen|rs|files|pretty))$/;
+
+/** Tools that compile and then start a child process, and what they build. */
+const COMPILERS: readonly (readonly [pattern: RegExp, advice: string])[] = [
+  [/^nest start$/, "Run nest build first, and write node dist/main.js."],
+  [
+    /^next(?: dev)?$/,
+    'Run next build with output: "standalone" first, and write node .next/standalone/server.js.',
+  ],
+];
+
+/** The command that a tool for development would start; null for other commands. @throws LineError if it must be built first */
+export function unwrapped(name: string, words: readonly string[]): string[] | null {
+  const call = [name, ...words.slice(0, 1)].join(" ");
+  const [, advice] = COMPILERS.find(([pattern]) => pattern.test(call)) ?? [];
+  if (advice !== undefined)
+    throw new LineError(`${call}, which compiles the server`, "the built server", advice);
+  if (call !== "tsx watch" && !WATCHER.test(name)) return null;
+  const rest = words.slice(name === "tsx" ? 1 : 0);
+  const kept: string[] = [];
+  let runner = ["node"];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [option = "", attached] = word.split(/=(.*)/s);
+    if (name === "nodemon" && /^(?:-x|--exec)$/.test(option))
+      runner = wordsOf(attached ?? rest.shift() ?? "", {});
+    else if (kept.some((each) => !each.startsWith("-"))) kept.push(word);
+    else if (WITH_VALUE.test(option)) {
+      // The last word is the program.
+      if (attached === undefined && (rest.length > 1 || runner.length > 1)) rest.shift();
+    } else if (word !== "--" && !WITHOUT_VALUE.test(option)) kept.push(word);
+  }
+  return [...runner, ...kept];
+}

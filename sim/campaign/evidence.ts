@@ -1,11 +1,13 @@
 import { isAbsolute, join, relative } from "node:path";
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
+import type { TraceNote } from "../../core/view/index.js";
 
 /** What the repeated run of a failure gives its report. Logs lack most of it, because it is costly, and stored logs must repeat. */
 export interface Evidence {
   /** The log up to the violation. Its facts about files also have the stacks of their calls. */
   readonly records: readonly LogRecord[];
   readonly disks: readonly KeptDisk[];
+  readonly trace: readonly TraceNote[];
   /** Where the goroutines of each Go process wait at the end of a complete run. */
   readonly waits: readonly { readonly host: string; readonly lines: readonly string[] }[];
 }

@@ -33,6 +33,8 @@ export interface RunTask extends Subject {
   readonly hashesFailure?: boolean;
   /** Asks for the log and the evidence of a run of programs up to `until`. A runner that has no warm thread for them ignores it. */
   readonly wantsRecords?: boolean;
+  /** With that, the value whose way is traced. */
+  readonly followed?: string | undefined;
 }
 
 /** Executes runs, `size` at a time: in threads, in this thread, on the workers of a queue, or in real time. */
@@ -84,7 +86,12 @@ export async function execute(
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
   if (mayDelegate && task.wantsRecords === true) {
-    const evidence = evidenceFromThread(origin, onProgress, until ?? scenario.duration);
+    const evidence = evidenceFromThread(
+      origin,
+      onProgress,
+      until ?? scenario.duration,
+      task.followed,
+    );
     if (evidence !== null) return { ...verdictOf(seed, null), records: evidence.records, evidence };
   }
   const keepsFacts = task.triesPrograms === true;

@@ -30,6 +30,8 @@ export interface WholeRun {
   readonly until?: Micros;
   /** Without `options`: the evidence is wanted in place of the facts. */
   readonly isInspected?: true;
+  /** The value whose way the evidence traces. */
+  readonly followed?: string | undefined;
   /** Without `options`: those of an earlier run, with which its system calls are compared. */
   readonly callHashes?: readonly number[] | undefined;
 }
@@ -89,8 +91,11 @@ export function evidenceFromThread(
   origin: RunOrigin,
   onProgress: () => void,
   until: Micros,
+  followed?: string,
 ): Evidence | null {
-  return ask({ origin, options: null, until, isInspected: true }, onProgress).evidence ?? null;
+  return (
+    ask({ origin, options: null, until, isInspected: true, followed }, onProgress).evidence ?? null
+  );
 }
 
 /**

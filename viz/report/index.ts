@@ -43,4 +43,4 @@ export {
 } from "./page/index.js";
 export { reportOf } from "./report.js";
 export { countsText, serviceLines, serviceReport } from "./service.js";
-export { formatReport } from "./text.js";
+export { formatReport, reportTail } from "./text.js";

@@ -47,7 +47,7 @@ export function formatReport(report: Report, options: TextOptions): string {
     ...faults(report, tone, time),
     ...events("operator", "action", report.operations, tone, time),
     ...events("daemons", "fact", report.daemons ?? [], tone, time),
-    ...tail(report),
+    ...reportTail(report),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -320,7 +320,8 @@ function events(
   return ["", tone(title, "bold"), ...table([right("at"), right("seq"), left(column)], rows, tone)];
 }
 
-function tail(report: Report): string[] {
+/** The hashes, and how to replay the log. */
+export function reportTail(report: Report): string[] {
   const lines = [""];
   if (report.dropped > 0) {
     lines.push(

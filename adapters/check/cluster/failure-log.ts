@@ -6,7 +6,7 @@ import { quoteWord } from "../../../core/models/shell/index.js";
 import { runToEnd } from "../../../sim/campaign/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { LogWriter } from "../../files/orlog/index.js";
-import { evidenceOf, headerOf, saveDisks } from "../report/index.js";
+import { evidenceOf, headerOf, saveDisks, saveTrace } from "../report/index.js";
 import type { PropertyFailure } from "./check.js";
 
 /** Writes the log of a failure into a folder, and returns lines for its message. It never throws, which would hide the failure. */
@@ -18,12 +18,13 @@ export function saveLog(out: string | URL, checked: Scenario, failure: PropertyF
     mkdirSync(folder, { recursive: true });
     writeLog(path, scenario, failure);
     const { seed, plan, invariants, broken } = failure;
-    const disks = saveDisks(
-      folder,
-      scenario,
-      evidenceOf({ scenario, seed, plan, invariants }, broken)?.disks ?? [],
-    );
-    return ["Replay it:", `  npx orrery replay ${quoteWord(path)}`, ...disks];
+    const origin = { scenario, seed, plan, invariants };
+    const evidence = evidenceOf(origin, broken);
+    const files =
+      evidence === null
+        ? []
+        : [...saveTrace(folder, origin, evidence), ...saveDisks(folder, scenario, evidence.disks)];
+    return ["Replay it:", `  npx orrery replay ${quoteWord(path)}`, ...files];
   } catch (error) {
     return [
       `The log could not be written to ${out}: ${error instanceof Error ? error.message : error}`,

@@ -34,6 +34,7 @@ import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type Explanation, explanationOf } from "./moments.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";
+import { lostValueOf, type Summary, summaryOf } from "./summary.js";
 import { unwantedFact } from "./unwanted-fact.js";
 
 /** A run that failed, with the fewest faults that were found. */
@@ -85,13 +86,17 @@ export interface Finding
   readonly waits?: Evidence["waits"];
   /** The calls that had got an error because they are not simulated, with their places. Absent if there is none. */
   readonly refused?: readonly string[];
+  /** Present if servers have failed the built-in client. */
+  readonly summary?: Summary;
   /** The state of the cluster at that time, in lines. */
   readonly state: readonly string[];
 }
 
 /** Repeats a run whose programs have violated a property. Null for any other failure. */
 export function evidenceOf(origin: RunOrigin, first: Broken): Evidence | null {
-  return isProperty(first) ? evidenceFromThread(origin, () => {}, first.at) : null;
+  return isProperty(first)
+    ? evidenceFromThread(origin, () => {}, first.at, lostValueOf(first))
+    : null;
 }
 
 /** Runs a failure again, up to the violation, and tells what happened. */
@@ -129,14 +134,21 @@ export function findingOf(run: FailedRun): Finding {
     const sentence = crashSentence(first.detail);
     return { kind: "crash", sentence, moments: [], ...about, begun: null, state: [] };
   }
-  const { records, waits = [] } = evidence ?? evidenceOf(origin, first) ?? {};
+  const { records, waits = [], trace = [] } = evidence ?? evidenceOf(origin, first) ?? {};
   const log = recording ?? (records && { header: headerOf(origin, first), records });
   const replay = log ? Replay.ofRecording(log, first) : Replay.of(origin, first);
   const { timeline, claims } = replay;
+  const explanation =
+    unwantedFact(timeline, first, scenario) ??
+    explanationOf(replay, first, units, recording ? null : () => wholeLog(origin));
+  const summary =
+    scenario.workload !== undefined && isProperty(first)
+      ? summaryOf(timeline, first, explanation, trace)
+      : undefined;
   return {
     kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",
-    ...(unwantedFact(timeline, first, scenario) ??
-      explanationOf(replay, first, units, recording ? null : () => wholeLog(origin))),
+    ...explanation,
+    ...(summary && { summary, sentence: `${summary.what}${summary.why && `: ${summary.why}`}` }),
     ...about,
     begun: begunFaults(timeline),
     ...refusedIn(timeline),

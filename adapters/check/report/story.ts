@@ -6,6 +6,7 @@ import { whereItFails } from "./file-systems.js";
 import type { Finding } from "./finding.js";
 import { sentenceOf } from "./moments.js";
 import { settingsText } from "./settings.js";
+import type { Summary } from "./summary.js";
 import { limited } from "./tested.js";
 
 /** A run in real time may have many faults, of which the last ones matter most. */
@@ -14,16 +15,7 @@ const WAITING_HOSTS_MAX = 3;
 
 /** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
 export function storyLines(finding: Finding): string[] {
-  const {
-    sentence,
-    first,
-    moments,
-    settings,
-    state,
-    isOrrerysFault,
-    refused,
-    waits = [],
-  } = finding;
+  const { summary, first, settings, state, isOrrerysFault, refused, waits = [] } = finding;
   if (finding.output !== undefined)
     return [
       `"${first.name}" was false in seed ${finding.seed}:`,
@@ -35,21 +27,46 @@ export function storyLines(finding: Finding): string[] {
       : [
           `These calls are not simulated and got an error, which may have caused the failure: ${limited(refused).join("; ")}`,
         ],
-    sentence === sentenceOf(first) ? [] : [sentence],
-    violationLines(finding),
-    faultLines(finding),
-    moments.length === 0 ? [] : ["What happened before:", ...moments.map(timed)],
+    ...(summary === undefined ? longForm(finding) : shortForm(finding, summary)),
     ...waits
       .slice(0, WAITING_HOSTS_MAX)
       .map(({ host, lines }) =>
         lines.length === 0 ? [] : [`Where ${host} waits:`, ...lines.map(indented)],
       ),
-    ["The cluster at that time:", ...[settingsText(settings), ...state].map(indented)],
+    summary?.versions ?? [
+      "The cluster at that time:",
+      ...[settingsText(settings), ...state].map(indented),
+    ],
     isOrrerysFault ? [SELF_CHECK_ADVICE] : [],
   ];
   return paragraphs
     .flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines.map(printable)]))
     .slice(1);
+}
+
+function longForm(finding: Finding): string[][] {
+  const { sentence, first, moments } = finding;
+  return [
+    sentence === sentenceOf(first) ? [] : [sentence],
+    violationLines(finding),
+    faultLines(finding),
+    moments.length === 0 ? [] : ["What happened before:", ...moments.map(timed)],
+  ];
+}
+
+function shortForm(
+  { first, seed, begun, minimal, fileSystems }: Finding,
+  { what, why, steps }: Summary,
+): string[][] {
+  const count = begun?.length ?? 0;
+  const verdict = [
+    `"${first.name}" was ${first.kind === "never" ? "true" : "false"} in seed ${seed}`,
+    count === 0
+      ? "without any fault"
+      : `with ${count} ${plural(count, "fault", "faults")}${minimal || count === 1 ? "" : " (it may need fewer)"}`,
+    ...(fileSystems === undefined ? [] : [whereItFails(fileSystems)]),
+  ];
+  return [why === "" ? [what] : [what, why], [`${verdict.join(", ")}:`, ...steps.map(timed)]];
 }
 
 /** What was violated and when, and what that means. */

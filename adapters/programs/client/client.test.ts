@@ -40,7 +40,11 @@ test.each([
   [["", "lags"], PAIR, /^audited 1/],
   [["", "redirects"], PAIR, /^audited 1/],
   [["", "forwards"], PAIR, /^audited 1/],
-  [["forgets"], HTTP, /^the write "PUT .*", which etcd confirmed at .*, was lost: etcd lost power/],
+  [
+    ["forgets"],
+    HTTP,
+    /^the write "PUT .*", which etcd confirmed at .*, was lost\netcd removed it .* at store.mjs:12/,
+  ],
   [["forgets"], REDIS, /^the write "SET .* was lost/],
   [["forgets", ""], PAIR, /^the write .* which etcd confirmed/],
   [["drops"], { ...DELETES, ...UPDATES }, /^audited 1$/],
@@ -107,7 +111,7 @@ test("a write that is refused in a 200 is no operation of a register", async () 
 
 test.each([
   ["", /^audited 1/],
-  ["forgets", /which second confirmed.*was lost.*upgraded/],
+  ["forgets", /which second confirmed.*was lost.*upgraded/s],
 ])(
   "an upgrade to a checkout that %j keeps the data beside the source: %s",
   async (trait, outcome) => {
@@ -172,7 +176,7 @@ export const update = write;
 
 test.each([
   ["", /^audited 1$/, MODULE],
-  ["forgets", /which etcd confirmed .* was lost: etcd lost power/, MODULE],
+  ["forgets", /which etcd confirmed .* was lost\netcd removed it .* at store.mjs:12/, MODULE],
   ["", /client.mjs failed outside of its calls .*oops/, `${MODULE} setTimeout(() => oops, 20e3);`],
   ["", /must export the functions write and read/, "export function write() {}"],
 ])("a module with a server that %j gives %s", async (trait, outcome, text) => {

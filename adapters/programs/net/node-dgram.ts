@@ -3,7 +3,7 @@ import { AsyncResource } from "node:async_hooks";
 import dgram from "node:dgram";
 import { EventEmitter } from "node:events";
 import type { Micros } from "../../../core/kernel/index.js";
-import { type Process, type ProgramRun, swap } from "../runtime/index.js";
+import { NO_SITE, type Process, type ProgramRun, swap } from "../runtime/index.js";
 import { LOOPBACK, ProgramNetwork } from "./network.js";
 import { addressInfo, reference, systemError } from "./socket.js";
 import type { Address } from "./tcp.js";
@@ -213,6 +213,13 @@ class DatagramSocket extends EventEmitter {
           for (const process of [owner, taker.#owner]) run.communicated(process);
           const network = ProgramNetwork.of(owner);
           network.notePeers(owner.node, node);
+          run.tap?.sent(
+            { host: owner.host, unit: "", siteOfCall: () => NO_SITE },
+            taker.#owner.host,
+            bytes,
+            [{}, null],
+          );
+          run.tap?.arrived(bytes);
           network.onDelivery?.({
             from: { node: owner.node, port },
             to: { node, port: to.port },

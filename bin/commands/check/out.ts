@@ -6,6 +6,7 @@ import {
   type Recording,
   type SubjectReport,
   settingsOf,
+  TRACE_FILE,
   testText,
   type WrittenFailure,
 } from "../../../adapters/check/report/index.js";
@@ -47,9 +48,10 @@ type Files = Pick<SubjectReport, "written" | "log" | "files">;
 const NAME = "failure";
 
 /** The files that `--out` may write. */
-export const FAILURE_FILES: readonly string[] = ["orlog", "yaml", "test.mjs"].map(
-  (end) => `${NAME}.${end}`,
-);
+export const FAILURE_FILES: readonly string[] = [
+  ...["orlog", "yaml", "test.mjs"].map((end) => `${NAME}.${end}`),
+  TRACE_FILE,
+];
 
 /**
  * Writes the log of the smallest run, its scenario, and a test that fails as long as the scenario does. Returns null if

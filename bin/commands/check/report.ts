@@ -2,8 +2,10 @@ import {
   type FailedRun,
   findingOf,
   gapsIn,
+  lostValueOf,
   type SubjectReport,
   saveDisks,
+  saveTrace,
   testGaps,
   unrepeatedIn,
 } from "../../../adapters/check/report/index.js";
@@ -133,9 +135,15 @@ export async function reportOn(
     const files =
       out === undefined || recording !== undefined ? recorded : writeLogOnly(out, runOf(worst));
     const disks =
-      out === undefined || files.log === null || flags.goTest !== undefined
+      out === undefined ||
+      files.log === null ||
+      evidence === undefined ||
+      flags.goTest !== undefined
         ? []
-        : saveDisks(out, scenario, evidence?.disks ?? []);
+        : [
+            ...saveTrace(out, runOf(failure), evidence),
+            ...saveDisks(out, scenario, evidence.disks),
+          ];
     const findings = [told(worst), ...warnings, ...(row.further ?? []).map(told)];
     return { ...about, findings, ...files, files: [...files.files, ...disks] };
   }
@@ -158,7 +166,8 @@ async function evidenceFrom(
 ): Promise<FailedRun["evidence"]> {
   if (scenario.programs === undefined || !isProperty(first)) return undefined;
   const task = { scenario, seed, invariants, plan, ends: "complete", until: first.at } as const;
-  return (await again?.run({ ...task, wantsRecords: true }))?.evidence;
+  return (await again?.run({ ...task, wantsRecords: true, followed: lostValueOf(first) }))
+    ?.evidence;
 }
 
 function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): FailedRun {

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
-import { explainHost } from "../../../viz/analysis/explain/index.js";
+import { explainHost, explainServer } from "../../../viz/analysis/explain/index.js";
 import {
   askingAbout,
   chainOf,
@@ -158,7 +158,8 @@ async function explain(
   else {
     const names = timeline.latest.hosts.map(({ name }) => name);
     const host = (history && served?.servedHostNamed(history, target)) ?? hostNamed(target, names);
-    const why = explainHost(timeline, host, at ?? timeline.duration);
+    const until = at ?? timeline.duration;
+    const why = explainServer(timeline, host, until) ?? explainHost(timeline, host, until);
     if (why !== null && flags.json === true) printAnswer(jsonOfHost(why), flags);
     else if (why !== null) printHost(timeline, why);
   }

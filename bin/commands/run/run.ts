@@ -7,8 +7,10 @@ import {
   WatchedRun,
 } from "../../../adapters/check/cluster/index.js";
 import {
+  findingOf,
   RunNotes,
   serverZeros,
+  storyLines,
   testGaps,
   testLines,
 } from "../../../adapters/check/report/index.js";
@@ -16,12 +18,14 @@ import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder, type LogRecord } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
+  type Broken,
   createSimulation,
   keepHeapSmall,
   NOTHING_TESTED,
   type RunOrigin,
   runHeader,
 } from "../../../sim/campaign/index.js";
+import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import { type Scenario, WORTH_SLEEPING } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
@@ -34,6 +38,7 @@ import {
   formatReport,
   type Report,
   reportOf,
+  reportTail,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
 import { hasPrograms, type ProgramFlags } from "../../flags/program-options.js";
@@ -115,12 +120,24 @@ export async function run(
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
   const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
+  const broken = scenario.workload === undefined ? null : (watched?.monitor.broken ?? null);
+  const sum = log.sum();
   // The report would blame the program for being down after Orrery has ended it.
   if (limit !== undefined && flags.json !== true)
     console.log(`No verdict, because ${printable(limit.detail)}`);
   else if (watched !== null && flags.goTest !== undefined && flags.json !== true)
     reportTests(watched);
-  else report(timeline, summary, isSaved ? flags : unsaved, wall, log.sum(), command);
+  else if (broken !== null && flags.json !== true && flags.verbose !== true)
+    reportServers(
+      origin,
+      broken,
+      reportOf(timeline, {
+        commandLine,
+        ...(sum !== null && { sum }),
+        ...(isSaved && flags.out !== undefined && { path: flags.out }),
+      }),
+    );
+  else report(timeline, summary, isSaved ? flags : unsaved, wall, sum, command);
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path ?? "", flags);
   }
@@ -185,6 +202,21 @@ function reportTests({ monitor, judges }: WatchedRun): void {
     ].join("\n"),
   );
   if (untested.length > 0) process.exitCode = EXIT.violated;
+}
+
+/** The same story as `check` tells. The tables of hosts need `--verbose`. */
+function reportServers(origin: RunOrigin, first: Broken, report: Report): void {
+  const { plan = drawFaultPlan(origin.scenario, origin.seed) } = origin;
+  const finding = findingOf({
+    ...origin,
+    plan,
+    first,
+    broken: [first.name],
+    faultsDrawn: plan.faults.length,
+    minimal: false,
+    units: [],
+  });
+  console.log([...storyLines(finding), ...reportTail(report)].join("\n"));
 }
 
 function warnOfIdleServers({ judges }: WatchedRun, { allowUntested = [] }: Scenario): void {

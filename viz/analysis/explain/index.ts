@@ -11,3 +11,4 @@ export { causeText, type Explanation, isOwn, sentenceOf, sinceOf } from "./expla
 export { explainHost, explainStuckHosts } from "./host.js";
 export { holdupOf } from "./kubernetes.js";
 export { explainServed, servedWords, slotHolders } from "./served.js";
+export { explainServer } from "./server.js";

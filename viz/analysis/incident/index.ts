@@ -25,7 +25,14 @@ export type { Problem, ProblemKind, Story, StoryStep } from "./problems/problem.
 export { earlierIn, problemsIn } from "./problems/problems.js";
 export { lengthOf } from "./problems/spanned.js";
 export { completedUnits, neverScheduled } from "./problems/units.js";
-export { conflictsOf, versionLines, withVerdict } from "./programs/index.js";
+export {
+  conflictsOf,
+  lifeOfValue,
+  versionLines,
+  withEvents,
+  withoutUnits,
+  withVerdict,
+} from "./programs/index.js";
 export { askingAbout, beganThen, lastOnset } from "./real/asked-time.js";
 export { bootsOf } from "./real/boots.js";
 export { missingIn } from "./real/changes.js";

@@ -23,6 +23,8 @@ export interface Scene {
   readonly from: Micros;
   /** The copies whose claims broke the property, and the hosts of those faults. */
   readonly suspects: ReadonlySet<string>;
+  /** The built-in client makes the writes. */
+  readonly hasClient: boolean;
 }
 
 export const whoOf = ({ host, data }: LoggedFact): string => copyOf(host, data);

@@ -150,7 +150,9 @@ function unknownOutcome(scene: Scene): Clause[] {
 }
 
 /** A client gave up an HTTP request and sent it again, but the server handled the first one too. */
-function repeatedRequest({ facts, from, suspects }: Scene): Clause[] {
+function repeatedRequest({ facts, from, suspects, hasClient }: Scene): Clause[] {
+  // Among servers, the next request to a path is the next heartbeat.
+  if (hasClient) return [];
   const answers = facts.filter((fact) => isFact(fact, ["program.request"]));
   for (const left of facts.filter((fact) => isFact(fact, ["program.abandoned"])).reverse()) {
     const { method, path, server } = left.fields;

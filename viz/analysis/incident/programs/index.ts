@@ -8,6 +8,8 @@
  * ```
  */
 export { conflictsOf } from "./conflicts.js";
+export { lifeOfValue } from "./lost-value.js";
 export { propertyProblems, storyOfProperty } from "./story.js";
+export { withEvents, withoutUnits } from "./trace.js";
 export { versionLines } from "./versions.js";
 export { withVerdict } from "./violation.js";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../../core/kernel/index.js";
-import { formatDuration, printable, textOf } from "../../../../core/view/index.js";
+import { formatDuration, numberOf, printable, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import type { Problem, Story } from "../problems/problem.js";
@@ -9,6 +9,7 @@ import { faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
 import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
 import { rebootsBehind } from "./reboots.js";
 import { stepsOf } from "./steps.js";
+import { tellingLines } from "./telling-lines.js";
 import { changeClauses, rolloutIn, versionsText } from "./versions.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
 
@@ -59,11 +60,12 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     rollout.changes[0]?.fact.at ?? Infinity,
   );
   const said = verdict?.claims?.length ? [] : claims.flatMap((claim) => twinOf(facts, claim) ?? []);
+  const hasClient = known.some(({ kind }) => kind === "program.confirmed");
   const scenes = [
     [...problem.names, ...said.map(whoOf)],
     faults.flatMap(victimsOf),
     facts.map(whoOf),
-  ].map((names): Scene => ({ timeline, facts, from, suspects: new Set(names) }));
+  ].map((names): Scene => ({ timeline, facts, from, suspects: new Set(names), hasClient }));
   const effects = firstEffect(problem.names.length > 0 ? scenes.slice(0, 2) : scenes);
   const clauses = [
     ...faults.flatMap((one) => faultClauses(timeline, one)),
@@ -78,6 +80,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...faults.map(({ fact }) => fact),
     ...clauses.flatMap((one) => one.facts),
     ...claims,
+    ...(hasClient ? tellingLines(known, from, until) : []),
     ...losses.filter(({ at }) => at === losses.at(-1)?.at && at >= from),
     ...facts.filter(({ kind }) => kind === "program.file-inherited").slice(0, 1),
     ...(lastWork === undefined ? [] : [lastWork]),
@@ -92,7 +95,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     steps: stepsOf(
       timeline,
       problem,
-      facts,
+      hasClient ? facts.filter((fact) => !isRoutineAnswer(fact)) : facts,
       shown,
       rollout.changes,
       lastWork?.at ?? from,
@@ -106,6 +109,9 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
         : [`which of its ${all.length} faults it needs: \`orrery check\` finds the fewest`],
   };
 }
+
+const isRoutineAnswer = ({ kind, data }: LoggedFact): boolean =>
+  kind === "program.request" && numberOf(data, "status") < 400;
 
 function factsUpTo(timeline: Timeline, at: Micros): LoggedFact[] {
   const found: LoggedFact[] = [];

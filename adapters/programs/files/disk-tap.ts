@@ -1,0 +1,131 @@
+import { basename } from "node:path";
+import type { Holding, TraceNote } from "../../../core/view/index.js";
+import { NO_SITE, OVERLAP_BYTES, type Site, type Tap, tellingFrames } from "../runtime/index.js";
+import type { FileData } from "./file-data.js";
+import type { FileNode } from "./file-node.js";
+import type { Overlay } from "./overlay.js";
+import { isScratch } from "./scratch.js";
+import { filled } from "./sparse.js";
+
+/** A file that has got the followed value. */
+interface Copy {
+  /** Where it was last found; -1 if it is gone. */
+  offset: number;
+  /** Of the write that has put it there. Null until that call is noted. */
+  site: Site | null;
+  isSynced: boolean;
+}
+
+/** Notes the file calls of one host, and what each does to the followed value. It searches only what has changed. */
+export class DiskTap {
+  readonly #watched = new WeakSet<FileData>();
+  readonly #names = new WeakMap<
+    FileNode,
+    { readonly name: string; readonly call: string; readonly site: Site }
+  >();
+  readonly #copies = new Map<FileNode, Copy>();
+  #holders: FileNode[] = [];
+  #holding: Holding = "gone";
+  #files = "";
+
+  constructor(
+    private readonly tap: Tap,
+    private readonly host: string,
+    private readonly overlay: Overlay,
+  ) {}
+
+  /** Call it before a file can change, also through a mapping. */
+  watch(node: FileNode, path: string): void {
+    const { data } = node;
+    if (data === null || this.#watched.has(data) || isScratch(path)) return;
+    if (!this.#names.has(node)) this.named(node, path, "open", NO_SITE);
+    this.#watched.add(data);
+    data.watchers.add((from, to) => this.#changed(node, data, from, to));
+  }
+
+  named(node: FileNode, path: string, call: string, site: Site): void {
+    this.#names.set(node, { name: basename(path), call, site });
+  }
+
+  /** Call it after each call that changes or syncs. */
+  called(call: string, path: string, site: Site): void {
+    const holders = [...this.#copies].filter(([{ nlink }, { offset }]) => nlink > 0 && offset >= 0);
+    for (const [, copy] of holders) copy.site ??= site;
+    const nodes = holders.map(([node]) => node);
+    const stays =
+      this.#holding === "durable" && this.#holders.every((node) => nodes.includes(node));
+    for (const [{ data }, copy] of stays ? [] : holders)
+      copy.isSynced = data !== null && this.#isAt(data.durable, copy.offset);
+    const synced = holders.flatMap(([node, { isSynced }]) => (isSynced ? node : []));
+    const isDurable =
+      stays ||
+      (synced.length > 0 &&
+        [...this.overlay.durableTree().values()].some((node) => synced.includes(node)));
+    this.tap.add({
+      kind: "file",
+      host: this.host,
+      text: `${call} ${basename(path)}`,
+      frames: tellingFrames(site),
+      ...this.#hold(nodes, isDurable),
+    });
+  }
+
+  /** @param kept - the files that have survived, by path */
+  wentDown(kept: ReadonlyMap<string, FileNode>): void {
+    const [lost] = [...this.#copies].filter(([{ nlink }, { offset }]) => nlink > 0 && offset >= 0);
+    const unsynced = lost && this.#unsynced(...lost);
+    const left = [...kept].flatMap(([path, node]) => {
+      const copy = this.#copies.get(node);
+      if (copy === undefined || node.data === null) return [];
+      this.named(node, path, "open", NO_SITE);
+      return [[node, { ...copy, offset: this.tap.find(filled(node.data.durable)) }] as const];
+    });
+    this.#copies.clear();
+    for (const [node, copy] of left) if (copy.offset >= 0) this.#copies.set(node, copy);
+    const change = this.#hold([...this.#copies.keys()], true);
+    if (unsynced && this.#holding === "gone")
+      this.tap.add({
+        kind: "power-loss",
+        host: this.host,
+        ...unsynced,
+        holding: "gone",
+        files: [],
+      });
+    else if (change.holding)
+      this.tap.add({ kind: "file", host: this.host, text: "the kernel's writeback", ...change });
+  }
+
+  #unsynced(node: FileNode, { isSynced, site }: Copy): Pick<TraceNote, "text" | "frames"> {
+    const { name = "", call = "", site: ofName = NO_SITE } = this.#names.get(node) ?? {};
+    return isSynced && call !== "open"
+      ? { text: `the folder after its ${call} to ${name}`, frames: tellingFrames(ofName) }
+      : { text: `its write to ${name}`, frames: tellingFrames(site ?? NO_SITE) };
+  }
+
+  /** Returns what has changed. */
+  #hold(nodes: FileNode[], isDurable: boolean): Pick<TraceNote, "holding" | "files"> {
+    const holding = nodes.length === 0 ? "gone" : isDurable ? "durable" : "written";
+    const files = nodes.map((node) => this.#names.get(node)?.name ?? "");
+    const isSame = holding === this.#holding && files.join() === this.#files;
+    this.#holders = nodes;
+    this.#holding = holding;
+    this.#files = files.join();
+    return isSame ? {} : { holding, files };
+  }
+
+  #changed(node: FileNode, { view }: FileData, from: number, to: number): void {
+    if (!this.tap.hasValue) return;
+    const copy = this.#copies.get(node);
+    if (copy !== undefined && copy.offset >= 0) {
+      if (!this.#isAt(view, copy.offset)) copy.offset = this.tap.find(filled(view));
+      return;
+    }
+    const start = Math.max(0, from - OVERLAP_BYTES);
+    const index = this.tap.find(view.subarray(start, to + OVERLAP_BYTES));
+    if (index >= 0) this.#copies.set(node, { offset: start + index, site: null, isSynced: false });
+  }
+
+  #isAt(bytes: Buffer, offset: number): boolean {
+    return this.tap.find(bytes.subarray(offset, offset + OVERLAP_BYTES)) === 0;
+  }
+}

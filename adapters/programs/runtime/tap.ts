@@ -1,0 +1,136 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import type { TraceNote } from "../../../core/view/index.js";
+import { type Site, tellingFrames } from "./frames.js";
+import { gistOf, patternOf } from "./gist.js";
+
+type Note = { -readonly [Key in keyof TraceNote]: TraceNote[Key] };
+
+/** Beyond this, only the notes about the followed value are kept. */
+const NOTES_MAX = 200_000;
+/** A stack costs more than a message, so each form of message gets so many. */
+const STACKS_MAX = 3;
+/** More than any form of a value of the built-in client needs, which may span two writes. */
+export const OVERLAP_BYTES = 64;
+/** V8's strings have a limit. */
+const SEARCHED_BYTES = 16 << 20;
+
+interface Sender {
+  readonly host: string;
+  readonly unit: string;
+  siteOfCall(): Site;
+}
+
+/** Listens to a run that is repeated for a report. It draws nothing, schedules nothing and records no fact, so the run stays the same. */
+export class Tap {
+  readonly notes: Note[] = [];
+  /** The note that has led to the present task. */
+  cause: number | undefined;
+  /** Until a message has the value, no file can. */
+  hasValue = false;
+  readonly #pattern: RegExp | null;
+  readonly #ofMessage = new WeakMap<object, Note>();
+  /** By the sending end. */
+  readonly #latest = new WeakMap<object, { readonly note: Note; readonly tail: Buffer }>();
+  readonly #unanswered = new WeakSet<object>();
+  readonly #forms = new Map<string, number>();
+
+  /** @param followed - the value whose way is traced */
+  constructor(
+    private readonly run: { readonly at: Micros },
+    private readonly mask: (text: string) => string,
+    followed: string | undefined,
+  ) {
+    this.#pattern = followed ? patternOf(followed) : null;
+  }
+
+  /** Where the followed value begins; -1 if it is not there. */
+  find(bytes: Buffer): number {
+    for (let from = 0; this.#pattern !== null && from < bytes.length; from += SEARCHED_BYTES) {
+      const index = bytes
+        .toString("latin1", from, from + SEARCHED_BYTES + OVERLAP_BYTES)
+        .search(this.#pattern);
+      if (index >= 0) return from + index;
+    }
+    return -1;
+  }
+
+  add(fields: Omit<TraceNote, "id" | "at" | "cause">): Note {
+    const note = {
+      id: this.notes.length,
+      at: this.run.at,
+      ...fields,
+      ...(this.cause !== undefined && { cause: this.cause }),
+    };
+    if (this.notes.length >= NOTES_MAX && (fields.holding ?? fields.value) === undefined)
+      return note;
+    this.notes.push(note);
+    return note;
+  }
+
+  /** @param ends - the sender's end of the connection, and the other one */
+  sent(
+    sender: Sender,
+    peer: string,
+    message: unknown,
+    [own, other]: readonly [object, object | null],
+  ): void {
+    const bytes = bytesOf(message);
+    if (bytes === null) return;
+    const before = this.#latest.get(own);
+    const carries =
+      this.find(bytes) >= 0 || (before !== undefined && this.#spans(before.tail, bytes));
+    if (carries && !this.hasValue) this.#forms.clear();
+    this.hasValue ||= carries;
+    if (carries) this.#unanswered.add(own);
+    const value =
+      other !== null && this.#unanswered.delete(other)
+        ? "answers"
+        : carries
+          ? "carries"
+          : undefined;
+    const text = gistOf(bytes, this.mask);
+    // Programs often write the head and the body of one message apart.
+    const isRest = before?.note.at === this.run.at && before.note.cause === this.cause;
+    const note = isRest
+      ? before.note
+      : this.add({ kind: "message", host: sender.host, peer, text, ...(value && { value }) });
+    if (isRest) note.text = gistOf(Buffer.from(`${note.text} ${text}`), String);
+    if (value !== undefined) note.value ??= value;
+    if (!isRest && sender.unit !== "" && (value === "answers" || this.#isRare(note)))
+      note.frames = tellingFrames(sender.siteOfCall());
+    this.#latest.set(own, { note, tail: bytes.subarray(-OVERLAP_BYTES) });
+    this.#ofMessage.set(Object(message), note);
+  }
+
+  /** What its receiver does next is caused by it. */
+  arrived(message: unknown): void {
+    const note = this.#ofMessage.get(Object(message));
+    if (note !== undefined) note.arrivedAt ??= this.run.at;
+    this.cause = note !== undefined && this.notes[note.id] === note ? note.id : undefined;
+  }
+
+  #spans(tail: Buffer, bytes: Buffer): boolean {
+    return (
+      this.find(Buffer.concat([tail, bytes.subarray(0, OVERLAP_BYTES)])) >= 0 && this.find(tail) < 0
+    );
+  }
+
+  /** A reply counts by its request, because "200" answers anything. */
+  #isRare({ host, peer, text, cause = -1 }: Note): boolean {
+    const formOf = (gist = ""): string => gist.replace(/[^a-z]+/gi, " ").slice(0, 20);
+    const key = `${host} ${peer} ${formOf(text)} ${formOf(this.notes[cause]?.text)}`;
+    const count = this.#forms.get(key) ?? 0;
+    this.#forms.set(key, count + 1);
+    return count < STACKS_MAX;
+  }
+}
+
+/** Of bytes, or of a frame of gRPC that has a path or a payload. */
+function bytesOf(message: unknown): Buffer | null {
+  const parts: unknown[] =
+    message instanceof Uint8Array ? [message] : Object.values(Object(message));
+  const bytes = parts.find((part) => part instanceof Uint8Array);
+  if (bytes !== undefined) return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const { path } = Object(message);
+  return typeof path === "string" ? Buffer.from(path) : null;
+}

@@ -1,0 +1,27 @@
+import type { Micros } from "../kernel/index.js";
+
+/** Where a host's disk has the followed value. */
+export type Holding = "gone" | "written" | "durable";
+
+/** Something that a program did, as a tap on a repeated run has seen it. No log has these. A trace is a list of them, in order. */
+export interface TraceNote {
+  readonly id: number;
+  readonly at: Micros;
+  readonly host: string;
+  /** An `event` is a fault, or the start or end of a host or process. */
+  readonly kind: "message" | "file" | "power-loss" | "printed" | "event";
+  /** The beginning of a message, a call such as `rename new to log`, or a line. Of a power loss: what was not synced. */
+  readonly text: string;
+  /** The note that has led to it, within a process or by a message. Absent after a timer. */
+  readonly cause?: number;
+  /** The lines of the call, the innermost first. Frequent messages have none. */
+  readonly frames?: readonly string[];
+  /** Of a message: its receiver, and when it arrived there. */
+  readonly peer?: string;
+  readonly arrivedAt?: Micros;
+  /** The message has the followed value, or is the first reply to one that has. */
+  readonly value?: "carries" | "answers";
+  /** Present if it has changed which files of its host have that value, or whether that is durable. */
+  readonly holding?: Holding;
+  readonly files?: readonly string[];
+}

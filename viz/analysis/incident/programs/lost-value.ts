@@ -1,0 +1,281 @@
+/** Tells the life of a lost value. It states only what the tap has seen, and blames a line only if that line removed the value. */
+import { type Micros, SECOND } from "../../../../core/kernel/index.js";
+import { listNames, listOf, type TraceNote, textOf } from "../../../../core/view/index.js";
+import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import { disturbances } from "../disturbances.js";
+import { joinClauses, shortened } from "./clause.js";
+import { faultClauses } from "./faults.js";
+import { tellingLines } from "./telling-lines.js";
+import { causesOf, noteText, plainSentence, shortSite, withoutUnits } from "./trace.js";
+import { changeText, rolloutIn } from "./versions.js";
+
+interface Row {
+  readonly at: Micros;
+  readonly text: string;
+}
+
+const MESSAGES_MAX = 4;
+const FAULTS_MAX = 3;
+const HOSTS_MAX = 3;
+/** A removal this soon after a start belongs to the recovery. */
+const START: Micros = SECOND;
+
+/** The note with which the last host has lost the value from its disk for good; undefined if none has. */
+const removalIn = (notes: readonly TraceNote[]): TraceNote | undefined =>
+  lastStates(notes).findLast(({ holding }) => holding === "gone");
+
+/** The last change on each host that has had the value in a file, in order. */
+function lastStates(notes: readonly TraceNote[]): TraceNote[] {
+  const changes = notes.filter(({ holding }) => holding !== undefined);
+  return [...new Map(changes.map((note) => [note.host, note])).values()].sort(
+    (a, b) => a.id - b.id,
+  );
+}
+
+/** Null if the run has lost no write, or the tap has not seen its value. */
+export function lifeOfValue(
+  timeline: Timeline,
+  notes: readonly TraceNote[],
+): { readonly why: string; readonly rows: Row[] } | null {
+  const [audit] = factsOf(timeline, ["program.audited"]);
+  const write = [...factsOf(timeline, ["program.confirmed"])].find(
+    ({ data }) => data.request === audit?.data.request,
+  );
+  if (audit === undefined || write === undefined || !notes.some(({ value }) => value)) return null;
+  const life = new Life(timeline, notes, write, audit);
+  return { why: life.why, rows: life.rows.sort((a, b) => a.at - b.at) };
+}
+
+class Life {
+  readonly #facts: LoggedFact[];
+  readonly #removal: TraceNote | undefined;
+  /** The files that still have it. */
+  readonly #remains: TraceNote[];
+  /** The first message with it that each server has got. */
+  readonly #arrivals: TraceNote[];
+
+  constructor(
+    private readonly timeline: Timeline,
+    private readonly notes: readonly TraceNote[],
+    private readonly write: LoggedFact,
+    private readonly audit: LoggedFact,
+  ) {
+    this.#facts = [
+      ...factsOf(timeline, [
+        "program.printed",
+        "program.started",
+        "program.ended",
+        "program.struck",
+        "host.rebooting",
+      ]),
+    ];
+    this.#removal = removalIn(notes);
+    this.#remains = lastStates(notes).filter(({ holding }) => holding !== "gone");
+    const arrived = notes.filter(
+      ({ value, peer, arrivedAt }) =>
+        value === "carries" && peer !== write.host && arrivedAt !== undefined,
+    );
+    // The audit's reads may have the value too.
+    const ofServers = arrived.filter(
+      (note) =>
+        note.at <= write.at ||
+        causesOf(notes, note, 1)
+          .concat(note)
+          .every(({ host, at }) => host !== write.host || at <= write.at),
+    );
+    this.#arrivals = ofServers.filter(
+      (note) => ofServers.find(({ peer }) => peer === note.peer) === note,
+    );
+  }
+
+  get why(): string {
+    const removal = this.#removal;
+    const files = [...new Set(this.#remains.flatMap(({ files = [] }) => files))];
+    const rest = `it is still in ${listNames(files)} on ${listNames(this.#remains.map(({ host }) => host))}`;
+    if (removal !== undefined)
+      return this.#removed(removal) + (files.length > 0 ? `; ${rest}` : "");
+    const reader = String(listOf(this.audit.data, "servers").at(-1));
+    if (files.length > 0) return `${rest}, but ${reader} does not return it`;
+    const holders = this.#arrivals.map(({ peer = "" }) => peer);
+    const ends = this.#ends.map((end) =>
+      this.#endOf(end).text.replace("began to reboot", "rebooted"),
+    );
+    return `it reached ${listNames(holders)}, and was never seen on a disk${ends.length > 0 ? `; ${ends.join(", then ")}` : ""}`;
+  }
+
+  #removed(removal: TraceNote): string {
+    const { kind, host, text } = removal;
+    const failed = this.#strikes.findLast(
+      (each) => each.host === host && each.data.hasFailed === true,
+    );
+    if (kind === "power-loss")
+      return failed
+        ? `${plainSentence(this.timeline, failed)}, went on, and lost that data with its power`
+        : noteText(removal);
+    const [message] = this.#messages.slice(-1);
+    const death = this.#facts.find(
+      (fact) => fact.kind === "program.ended" && fact.host === host && fact.at >= removal.at,
+    );
+    const isCutOff =
+      death !== undefined &&
+      death.at - removal.at < START &&
+      !this.notes.some(
+        (each) =>
+          each.host === host && each.kind === "file" && each.id > removal.id && each.at <= death.at,
+      );
+    const after =
+      message && message.host !== this.write.host
+        ? `, after ${message.host}'s "${shortened(message.text, 40)}"`
+        : "";
+    const change = rolloutIn(this.#facts).changes.find(({ fact }) => fact === this.#start);
+    const when = this.#start
+      ? `, ${change ? `when it ${changeText(change)}` : "at its next start"}`
+      : isCutOff
+        ? ", and ended before its next file call"
+        : "";
+    return `${host} removed it by "${shortened(text)}"${shortSite(removal)}${after || when}`;
+  }
+
+  /** The start whose recovery has removed it. */
+  get #start(): LoggedFact | undefined {
+    const { host, at = 0 } = this.#removal ?? {};
+    return this.#facts.findLast(
+      (fact) =>
+        fact.kind === "program.started" &&
+        fact.host === host &&
+        fact.at > this.write.at &&
+        fact.at <= at &&
+        at - fact.at < START,
+    );
+  }
+
+  get #messages(): TraceNote[] {
+    return this.#removal?.kind === "file" ? causesOf(this.notes, this.#removal, MESSAGES_MAX) : [];
+  }
+
+  /** The first end of each process that had got it. */
+  get #ends(): LoggedFact[] {
+    return this.#arrivals
+      .flatMap(
+        ({ peer, at }) =>
+          this.#facts.find(
+            (fact) => fact.kind === "program.ended" && fact.host === peer && fact.at >= at,
+          ) ?? [],
+      )
+      .sort((a, b) => a.index - b.index);
+  }
+
+  /** A reboot or a strike says more than the end that follows from it. */
+  #endOf(end: LoggedFact): Row {
+    const before = this.#facts.findLast(
+      ({ kind, host, index }) =>
+        host === end.host && index < end.index && kind !== "program.printed",
+    );
+    const fact = before?.kind === "host.rebooting" || before?.at === end.at ? before : end;
+    return {
+      at: fact.at,
+      text:
+        fact.data.reason === "host-down"
+          ? `${end.host} lost power`
+          : plainSentence(this.timeline, fact),
+    };
+  }
+
+  get #until(): Micros {
+    return this.#removal?.at ?? this.audit.at;
+  }
+
+  get #strikes(): LoggedFact[] {
+    return this.#facts.filter(
+      ({ kind, at }) => kind === "program.struck" && at <= this.#until + START,
+    );
+  }
+
+  /** Of many, those that are nearest to the removal, or else to the write. */
+  get #faults(): Row[] {
+    const { timeline, write } = this;
+    const all = [
+      ...disturbances(timeline).map((one) => ({
+        at: one.from,
+        text: withoutUnits(joinClauses(faultClauses(timeline, one))),
+      })),
+      ...[
+        ...this.#strikes,
+        ...this.#facts.filter(
+          ({ kind, host }) =>
+            kind === "host.rebooting" && this.#arrivals.some(({ peer }) => peer === host),
+        ),
+      ].map((fact) => ({ at: fact.at, text: plainSentence(timeline, fact) })),
+    ].filter(({ at, text }) => text !== "" && at <= this.#until + START);
+    const centre = this.#removal?.at ?? this.#ends.at(-1)?.at ?? write.at;
+    return all
+      .sort((a, b) => Math.abs(a.at - centre) - Math.abs(b.at - centre))
+      .slice(0, FAULTS_MAX);
+  }
+
+  /** How it came to each disk. A sync before the confirmation says all that its write would. */
+  get #storing(): Row[] {
+    const first = (host: string, state: string) =>
+      this.notes.find((note) => note.host === host && note.holding === state);
+    return lastStates(this.notes)
+      .slice(0, HOSTS_MAX)
+      .flatMap(({ host }) => {
+        const [written, durable] = [first(host, "written"), first(host, "durable")];
+        const isInTime =
+          durable !== undefined &&
+          (durable.at <= this.write.at || (written?.at ?? 0) > this.write.at);
+        return [isInTime ? undefined : written, durable].flatMap((note) => {
+          if (note === undefined) return [];
+          const files = shortened(listNames(note.files ?? []));
+          const site = note === written || /sync /.test(note.text) ? shortSite(note) : "";
+          return {
+            at: note.at,
+            text: `${host} ${note === written ? "wrote it to" : "had it durably in"} ${files}${site}`,
+          };
+        });
+      });
+  }
+
+  get rows(): Row[] {
+    const { timeline, notes, write, audit } = this;
+    const [faults, start] = [this.#faults, this.#start];
+    const reply = notes.findLast(
+      ({ value, peer, at }) => value === "answers" && peer === write.host && at <= write.at,
+    );
+    const unstored = this.#arrivals.filter(
+      ({ host, peer }) =>
+        host !== write.host && lastStates(notes).every((each) => each.host !== peer),
+    );
+    const from = faults.length === 0 ? write.at : Math.min(...faults.map(({ at }) => at));
+    const lines = tellingLines(this.#facts, from, this.#until + START);
+    const rowOf = (note: TraceNote): Row => ({ at: note.at, text: noteText(note) });
+    const removals = lastStates(notes)
+      .filter(({ holding }) => holding === "gone")
+      .slice(-HOSTS_MAX);
+    return [
+      ...unstored
+        .slice(0, HOSTS_MAX)
+        .map(({ at, host, peer }) => ({ at, text: `${host} sent it to ${peer}` })),
+      ...this.#storing,
+      {
+        at: reply?.at ?? write.at,
+        text: `${textOf(write.data, "server")} confirmed it${shortSite(reply ?? {})}`,
+      },
+      ...faults,
+      ...(start ? [{ at: start.at, text: plainSentence(timeline, start) }] : []),
+      ...lines.map(({ at, host, data }) => ({
+        at,
+        text: `${host} printed: ${shortened(textOf(data, "text"), 140)}`,
+      })),
+      ...this.#messages.map(rowOf),
+      ...removals.map((note) => ({
+        at: note.at,
+        text:
+          note.kind === "file"
+            ? `${noteText(note)}, which removed it`
+            : `${note.host} no longer had it on its disk`,
+      })),
+      { at: audit.at, text: plainSentence(timeline, audit) },
+    ];
+  }
+}

@@ -11,7 +11,7 @@ const WITHOUT_VALUE =
 const COMPILERS: readonly (readonly [pattern: RegExp, advice: string])[] = [
   [/^nest start$/, "Run nest build first, and write node dist/main.js."],
   [
-    /^next(?: dev)?$/,
+    /^next dev$/,
     'Run next build with output: "standalone" first, and write node .next/standalone/server.js.',
   ],
 ];

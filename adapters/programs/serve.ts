@@ -29,6 +29,7 @@ import {
   turn,
   whileLoading,
 } from "./runtime/index.js";
+import { prepareStart } from "./warm-start.js";
 
 /** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
 const HEAP_BYTES_MAX = 400_000_000;
@@ -75,6 +76,21 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
     });
   }
   let run: Run | null = null;
+  const abandon = (): void => {
+    run?.abandon();
+    run = null;
+    switchGlobals(null);
+    disableStorages();
+  };
+  const prepare = async (wanted: ProgramSetup): ReturnType<typeof prepareStart> => {
+    abandon();
+    await whileLoading(() => loadCode(wanted));
+    return prepareStart(wanted, (setup, checks) => {
+      if (run !== null) abandon();
+      run = new Run(setup, parts, shared, checks);
+      return run;
+    });
+  };
   port.on("message", async (request: ProgramRequest) => {
     if (request.kind === "load" && request.program?.engine !== undefined) {
       const { engine } =
@@ -87,23 +103,16 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
       const failure = await new Modules(request.path, null).link().then(() => null, String);
       return reply(failure === null ? { acts: [] } : { acts: [], error: failure });
     }
-    if (request.setup !== null) {
-      run?.abandon();
-      switchGlobals(null);
-      disableStorages();
-      const { setup } = request;
-      await whileLoading(() => loadCode(setup));
-    }
     if (request.kind === "whole-run") {
-      const result = await runWhole(request.task as WholeRun, shared, (checks) => {
-        run = new Run(request.setup, parts, shared, checks);
-        return run;
-      });
+      const result = await runWhole(request.task as WholeRun, shared, await prepare(request.setup));
       return reply(
         result === null ? { acts: [], isStuck: true } : { acts: [], result, isWorn: isWorn() },
       );
     }
-    if (request.setup !== null) run = new Run(request.setup, parts, shared);
+    if (request.setup !== null) {
+      const begin = await prepare(request.setup);
+      begin();
+    }
     run?.advance(request.until, (acts, isStuck) => reply({ acts, isStuck, isWorn: isWorn() }));
   });
 }

@@ -7,6 +7,9 @@ export const CONTAINER_FOLDERS = {
   memory: "/orrery-containers/tmpfs",
 } as const;
 
+/** How the name of a volume begins that belongs to one container, and goes with it. */
+export const ANONYMOUS_VOLUME = "orrery-anonymous-";
+
 /** The path of a layer among the layers. A unit that starts another container, as in an upgrade, gets another one. */
 export const containerLayerOf = (unit: string, { name }: ContainerSpec): string =>
   `${name}/${unit}`;

@@ -20,12 +20,14 @@ export function troubledTime(duration: Micros): { readonly from: Micros; readonl
  * @param units - the units of the programs.
  * @param hasEtcd - false leaves out the faults that need a member
  * @param hosts - by default, those of `app.service` are the group `app`
+ * @param containers - those of the hosts that run one
  */
 export function programFaults(
   duration: Micros,
   units: readonly string[],
   hasEtcd = true,
   hosts: readonly string[] = units.map((unit) => unit.replace(/\.service$/, "")),
+  containers: readonly string[] = [],
 ): Readonly<Record<string, unknown>> {
   // A glob makes a kill or a stop look for a host on which the unit runs.
   const running = units.map((unit) => `${unit}*`);
@@ -85,6 +87,9 @@ export function programFaults(
       "kill-at-call": atCall,
       "crash-at-call": atCall,
       "stall-syncs": { count: "1..3", for: "500ms..15s", hosts, crash: "40%" },
+      ...(containers.length > 0 && {
+        "recreate-container": { count: "2..4", for: "1s..5s", hosts: containers, units: running },
+      }),
     },
   };
 }

@@ -6,6 +6,7 @@ import {
   withRehearsal,
 } from "../../../sim/scenario/index.js";
 import { groupOf, type Program, pathOf } from "./programs.js";
+import { jobsOf } from "./servers.js";
 
 /** How an OS rollout is rehearsed. */
 export interface RolloutOptions {
@@ -30,9 +31,11 @@ export function rehearsed(
     throw new TypeError("rollout: an outage is measured by the client; add a workload()");
   if (programs.length === 0)
     throw new TypeError("rollout: there is no server; add a procfile() or a program()");
+  // A job has ended by then, and would pass no gate.
+  const jobs = jobsOf(scenario.procfile);
   const units = programs.flatMap((program) =>
     scenario.hosts
-      .filter(({ name, group }) => [name, group].includes(groupOf(program)))
+      .filter(({ name, group }) => [name, group].includes(groupOf(program)) && !jobs.includes(name))
       .map(({ name }) => [name, program.unit] as const),
   );
   const file = pathOf(policy);

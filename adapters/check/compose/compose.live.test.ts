@@ -103,8 +103,10 @@ describe.skipIf(whyNot("cc"))("a Compose file", () => {
       "web front 10.0.2.1 my_db",
     ]);
     expect(JSON.stringify(scenario)).not.toContain("s3cr3t");
-    await orrery(
+    const { out } = await orrery(
       "run",
+      "--faults",
+      "none",
       "--compose",
       path,
       "--image",
@@ -112,6 +114,8 @@ describe.skipIf(whyNot("cc"))("a Compose file", () => {
       "--out",
       at("run.orlog"),
     );
+    // A job that has completed is not down.
+    expect(out).not.toContain("was down");
     expect(await orrery("verify", at("run.orlog"))).toMatchObject({ code: 0 });
   });
 });

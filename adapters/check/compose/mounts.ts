@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { ANONYMOUS_VOLUME } from "../../../sim/campaign/index.js";
 import type { ContainerSpec } from "../../../sim/scenario/index.js";
 import type { ComposeFile } from "./file.js";
 import { grantSchema, type ProjectKeys, type ServiceKeys } from "./keys.js";
@@ -29,7 +30,7 @@ export function mountsOf(
         );
       return { type, source: file.pathOf(source ?? ""), ...place };
     }
-    if (!source) return { type, source: `anonymous-${i}`, ...place };
+    if (!source) return { type, source: ANONYMOUS_VOLUME + i, ...place };
     if (!/^\w[\w.-]{0,127}$/.test(source) || !Object.hasOwn(project.volumes ?? {}, source))
       file.refuse(
         path,

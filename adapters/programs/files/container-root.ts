@@ -4,7 +4,7 @@
  */
 import fs from "node:fs";
 import { posix } from "node:path";
-import { CONTAINER_FOLDERS } from "../../../sim/campaign/index.js";
+import { ANONYMOUS_VOLUME, CONTAINER_FOLDERS } from "../../../sim/campaign/index.js";
 import type { UnpackedImage } from "../../../sim/images/index.js";
 import type { ContainerSpec } from "../../../sim/scenario/index.js";
 import { outside } from "../runtime/index.js";
@@ -85,6 +85,28 @@ export class ContainerRoot {
   pathOnDisk(path: string): string {
     const { source, target } = this.mountOf(path);
     return source.path + path.slice(target.length);
+  }
+
+  /** Removes its layer and its anonymous volumes. Returns how many written files they had, and the folder with the most data. */
+  remove(): { readonly files: number; readonly folder: string } {
+    const { overlay } = this;
+    const anonymous = `${CONTAINER_FOLDERS.volumes}/${ANONYMOUS_VOLUME}`;
+    const volumes = Object.keys(this.image.settings.Volumes ?? {});
+    const sizes = new Map<string, number>();
+    let files = 0;
+    for (const { type, source, target } of this.mounts) {
+      if (type !== "layer" && !source.path.startsWith(anonymous)) continue;
+      for (const [path, { data }] of overlay.tree(target || "/", source.node)) {
+        if (!data?.size) continue;
+        const volume = target || volumes.find((each) => path.startsWith(posix.join(each, "/")));
+        const folder = volume ?? posix.dirname(path);
+        sizes.set(folder, (sizes.get(folder) ?? 0) + data.size);
+        files++;
+      }
+      const { parent, name } = overlay.locate(source.path);
+      overlay.attach(parent, name, null);
+    }
+    return { files, folder: [...sizes].sort(([, a], [, b]) => b - a)[0]?.[0] ?? "" };
   }
 
   #mount(mount: MountSpec): void {

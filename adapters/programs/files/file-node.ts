@@ -35,6 +35,8 @@ export class FileNode {
     null;
   /** Of a regular file; null while the real one has it. */
   data: FileData | null = null;
+  /** Of a real file: whether its owner, number and times were replaced by ones that are the same on each machine. */
+  isTamed = false;
   /** Of a symbolic link. */
   target = "";
   /** Of a directory. Null hides a real entry. */

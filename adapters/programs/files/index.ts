@@ -16,7 +16,7 @@ export { FileNode } from "./file-node.js";
 export { rename, rmdir, unlink } from "./names.js";
 export { FILE_CALLS } from "./node-fs.js";
 export { OpenFile } from "./open-file.js";
-export { TooMuchCopied } from "./overlay.js";
+export { type Overlay, TooMuchCopied } from "./overlay.js";
 export { endOfPage } from "./pages.js";
 export { files } from "./part.js";
 export { performNow, promised } from "./perform.js";

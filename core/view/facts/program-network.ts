@@ -77,6 +77,22 @@ export const PROGRAM_NETWORK = {
     sentence: ({ host }) => `the dependencies of ${host} are ready`,
     isMinor: () => true,
   },
+  "program.prepared": {
+    about: "In a warm start, a container begins with the files of an earlier start",
+    sentence: ({ host }) => `${host} has the files of an earlier start`,
+    isMinor: () => true,
+  },
+  "program.removing": {
+    about: "The fault `recreate-container` has found a container, and stops it",
+    sentence: ({ host }) => `the container on ${host} is to be created again`,
+    isMinor: () => true,
+  },
+  "program.removed": {
+    about:
+      "A container was removed with the `files` that it had written outside of named volumes. `folder` had the most data",
+    sentence: ({ host, text }) =>
+      `the container on ${host} was removed${text("folder") && ` with its files in ${text("folder")}, which is no named volume`}`,
+  },
   "program.tested": {
     about: "A test of a Go package began or ended",
     sentence: ({ text }) => `${text("test") || "the tests"}: ${text("outcome")}`,

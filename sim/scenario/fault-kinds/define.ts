@@ -35,7 +35,7 @@ interface Behaviour<F> {
    * It joined the default faults after users had saved seeds. A swarm draws such kinds apart from the others, so that those
    * keep their IDs, hosts and times. The value names the random stream of that draw, so kinds with the same one come together.
    */
-  readonly extra?: "extra" | "syncs";
+  readonly extra?: "extra" | "syncs" | "containers";
   /** Its duration is a grace period. Shrinking keeps it, because a shorter one is harsher and would fail a correct program too. */
   readonly isGracePeriod?: true;
   /** Begins the fault. Returns the function that ends it. */

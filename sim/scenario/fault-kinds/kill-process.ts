@@ -1,10 +1,11 @@
 import * as z from "zod";
 import type { HostState } from "../../../core/host/index.js";
-import { createGenerator, nameMatches, pick } from "../../../core/kernel/index.js";
+import { createGenerator, type NodeIndex, nameMatches, pick } from "../../../core/kernel/index.js";
 import { viewUnit } from "../../../core/models/systemd/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
 import { countSpan, oneOrMore, unitGlob } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
+import type { Stage } from "../stage.js";
 import { defineFault } from "./define.js";
 import { amount, option, type Parameter, writeUnit } from "./parameters.js";
 import { HOST } from "./targets.js";
@@ -24,7 +25,7 @@ export const unit: Parameter<string, readonly string[]> = {
   write: writeUnit,
 };
 
-const isGlob = (fault: { readonly unit: string }): boolean => /[*?[]/.test(fault.unit);
+export const isGlob = (fault: { readonly unit: string }): boolean => /[*?[]/.test(fault.unit);
 
 /** Chooses a unit that matches and runs on this host. */
 export function find(
@@ -67,6 +68,25 @@ export const killProcess = defineFault({
   },
 });
 
+/** Stops a unit, and returns the function that starts it again. */
+export function stopForAWhile(
+  { host, unit }: { readonly host: NodeIndex; readonly unit: string },
+  world: Stage,
+): () => void {
+  const state = world.hosts[host];
+  // The end must not start a unit that did not run.
+  if (state?.power !== "up" || isGlob({ unit }) || !hasProcess({ unit }, state)) return () => {};
+  world.deliver(host, { kind: "systemctl", verb: "stop", unit }, -1);
+  return () => {
+    const systemd = world.hosts[host]?.systemd;
+    if (systemd && viewUnit(systemd, unit)?.activeState === "deactivating") {
+      world.deliver(host, { kind: "hold-unit", unit }, -1);
+      world.deliver(host, { kind: "release-unit", unit }, -1);
+    }
+    world.deliver(host, { kind: "systemctl", verb: "start", unit }, -1);
+  };
+}
+
 /**
  * An orderly stop, as in a deployment. A process that outlasts the fault is killed, because systemd would wait for it
  * longer than most runs last.
@@ -93,20 +113,7 @@ export const stopUnit = defineFault({
   searches: isGlob,
   find,
   hasTarget: hasProcess,
-  begin({ host, unit }, world) {
-    const state = world.hosts[host];
-    // The end must not start a unit that did not run.
-    if (state?.power !== "up" || isGlob({ unit }) || !hasProcess({ unit }, state)) return () => {};
-    world.deliver(host, { kind: "systemctl", verb: "stop", unit }, -1);
-    return () => {
-      const systemd = world.hosts[host]?.systemd;
-      if (systemd && viewUnit(systemd, unit)?.activeState === "deactivating") {
-        world.deliver(host, { kind: "hold-unit", unit }, -1);
-        world.deliver(host, { kind: "release-unit", unit }, -1);
-      }
-      world.deliver(host, { kind: "systemctl", verb: "start", unit }, -1);
-    };
-  },
+  begin: stopForAWhile,
 });
 
 const WRITES = "Number of the write after which it is killed";

@@ -1,5 +1,12 @@
 import { SECOND } from "../../../../core/kernel/index.js";
-import { compareNames, listNames, plural, textOf } from "../../../../core/view/index.js";
+import {
+  compareNames,
+  fieldsOf,
+  listNames,
+  listOf,
+  plural,
+  textOf,
+} from "../../../../core/view/index.js";
 import {
   facts,
   factsBack,
@@ -16,7 +23,7 @@ import { isVital } from "../real/host-units.js";
 import { isImported } from "../real/imported.js";
 import type { Question } from "../rules/question.js";
 import { isEtcdUnit } from "../rules/why-ended.js";
-import { isFleetFile, unitSetting, unitsNamed, unitTexts } from "../settings.js";
+import { isFleetFile, scenarioOf, unitSetting, unitsNamed, unitTexts } from "../settings.js";
 import { type Lapse, LOOP_MAX, lapseAt, lapses } from "../unit-history.js";
 import { merged, overlap } from "./outages.js";
 import type { Problem } from "./problem.js";
@@ -201,11 +208,26 @@ function isHarm(timeline: Timeline, lapse: Lapse): boolean {
         (text) => text.unit === unit.replace(/@.*\./, "@.") || text.unit === unit,
       )
     );
-  if (length < RESTART_MAX) return false;
+  if (length < RESTART_MAX || (!lapse.isByJob && mayComplete(timeline, host))) return false;
   const restart = unitSetting(timeline, host, unit, "Restart").at(-1) ?? "no";
   // Restart=always after an exit without an error is how some units poll.
   return (
     lapse.isByJob || detaches(timeline, host, unit) || (restart !== "no" && restart !== "always")
+  );
+}
+
+/** Whether a host has a container of Compose that may be a job: one whose end is awaited, or that nothing takes for a server. */
+function mayComplete(timeline: Timeline, host: string): boolean {
+  const services = listOf(fieldsOf(scenarioOf(timeline).procfile), "services").map(fieldsOf);
+  const own = services.find((service) => service.host === host);
+  const conditions = services
+    .flatMap((service) => listOf(service, "needs").map(fieldsOf))
+    .flatMap((need) => (need.host === host ? textOf(need, "condition") : []));
+  if (conditions.includes("service_completed_successfully")) return true;
+  return (
+    own !== undefined &&
+    listOf(own, "ports").length === 0 &&
+    !conditions.includes("service_healthy")
   );
 }
 

@@ -83,6 +83,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...(hasClient ? tellingLines(known, from, until) : []),
     ...losses.filter(({ at }) => at === losses.at(-1)?.at && at >= from),
     ...facts.filter(({ kind }) => kind === "program.file-inherited").slice(0, 1),
+    ...facts.filter(({ kind, data }) => kind === "program.removed" && data.files !== 0),
     ...(lastWork === undefined ? [] : [lastWork]),
   ];
   const evidence = faults.map(({ fact }) => ({ seq: fact.seq }));

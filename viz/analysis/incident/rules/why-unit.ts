@@ -62,14 +62,14 @@ const killed: Rule = (timeline, question) => {
   const fault = disturbancesWithin(timeline, pause?.to === at ? pause.from : at, at).find(
     ({ kind, hosts, fields }) => {
       return (
-        (kind === "kill-process" || kind === "stop-unit") &&
+        (kind === "kill-process" || kind === "stop-unit" || kind === "recreate-container") &&
         hosts.includes(question.host) &&
         nameMatches(textOf(fields, "unit"), question.name)
       );
     },
   );
   if (fault === undefined) return null;
-  return fault.kind === "stop-unit"
+  return fault.kind !== "kill-process"
     ? unitDid(question, says`${WAS} told to stop`, "stopped-from-outside", fault.fact)
     : unitDid(question, says`${WAS} killed`, "process-killed", fault.fact);
 };

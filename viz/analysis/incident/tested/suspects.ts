@@ -50,6 +50,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   "member-change": "member-replaced",
   "out-of-memory": "oom-kill",
   "port-in-use": "port-in-use",
+  "recreate-container": "stopped-from-outside",
   "stall-syncs": "slow-disk",
   "stop-unit": "stopped-from-outside",
   "cancel-update": "update-not-cancelled",

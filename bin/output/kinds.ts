@@ -13,6 +13,7 @@ export const BEGINNINGS = {
   "copy of a log": /^\{"orrery":\d+,"kind":"run","origin":\{"program":"serve",/,
   rehearsal: /^\{\n {2}"orrery": "rehearsal",\n/,
   "imported log": /^\{"orrery":\d+,"kind":"recording","origin":\{"program":"import",/,
+  "JUnit report": /^<\?xml [^\n]+\n<testsuites name="orrery">/,
   file: null,
 } as const satisfies Readonly<Record<string, RegExp | null>>;
 

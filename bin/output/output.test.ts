@@ -149,6 +149,12 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
     again: "refuses",
     result: /\(seed 1\).*run \S+fails\.yaml --seed 1/s,
   },
+  "check --junit": {
+    run: (output, ...more) => inProcess("check", small, "-n1", "-w1", "--junit", output, ...more),
+    input: small,
+    begins: "<?xml",
+    again: "replaces",
+  },
   "plan rollout --html": {
     run: toEnd("plan", "rollout", hosts, "--to", "2.0.0", "-n1", "-w1", "--html"),
     input: hosts,
@@ -281,7 +287,7 @@ async function saveServedLog(output: string, ...more: string[]): Promise<Ended> 
 
 /** Options whose value is a path, but no output. `serve --control` and the folders of `update-service` have their own tests. */
 const OTHER_PATHS =
-  /^--(messages|properties|plugin|program|procfile|compose|image|client|upgrade-to|workload|(drain-)?policy|service-account|payloads?|upstream-extra|((in)?to-)?token-file|extension|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|files-dir|data|(web|tls|etcd)-(cacert|cert|key)|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
+  /^--(messages|options|failures|properties|plugin|program|procfile|compose|image|client|upgrade-to|workload|(drain-)?policy|service-account|payloads?|upstream-extra|((in)?to-)?token-file|extension|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|files-dir|data|(web|tls|etcd)-(cacert|cert|key)|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
 
 test("every option that names an output is in the table", async () => {
   const paths = (command: Command, name: string): string[] => [

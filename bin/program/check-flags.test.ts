@@ -118,6 +118,18 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     words: [at("out")],
     works: ({ json }) => expect(json.log).toBe(at("out/failure.orlog")),
   },
+  "--reads": {
+    words: ["one"],
+    refused: Object.fromEntries(
+      Object.keys(MODES).map((mode) => [mode, "needs the built-in client"]),
+    ),
+  },
+  "--options": { words: [file("options.yaml", "seeds: 1")] },
+  "--junit": {
+    words: [at("junit.xml")],
+    works: () => expect(readFileSync(at("junit.xml"), "utf8")).toContain("<failure "),
+  },
+  "--failures": { words: [at("old")], refused: { exec: "runs repeat", suite: "runs repeat" } },
   "--overwrite": { words: [], works: ({ origin }) => expect(origin.seed).toBe(7) },
   "--invariants": {
     words: ["trials"],

@@ -1,4 +1,4 @@
-/** Writes the README's picture: the first screen of `orrery replay` for the log that is named on the command line. */
+/** Writes a picture of the README: the first screen of `orrery replay` for the log that is named on the command line. */
 import { writeFileSync } from "node:fs";
 import { openLog } from "../../adapters/files/orlog/index.js";
 import { Timeline } from "../../viz/analysis/timeline/index.js";
@@ -6,6 +6,8 @@ import { type Line, type Style, widthOf } from "../../viz/tui/cells.js";
 import { frame } from "../../viz/tui/frame.js";
 import { Player } from "../../viz/tui/player.js";
 import { initialUi } from "../../viz/tui/state.js";
+import { traceViewOf } from "../../viz/tui/trace-view.js";
+import { openTrace } from "../input/open-trace.js";
 
 const [COLUMNS, ROWS] = [100, 27];
 const [CELL, LINE] = [8, 17];
@@ -43,11 +45,13 @@ function drawn(line: Line, row: number): string {
 
 const opened = openLog(process.argv[2] ?? "");
 if (!opened.ok) throw new Error("Name the log of a run.");
-const player = new Player(Timeline.of(opened.value.header, opened.value.records()), initialUi());
+const timeline = Timeline.of(opened.value.header, opened.value.records());
+const trace = traceViewOf(openTrace(process.argv[2] ?? "", timeline), true);
+const player = new Player(timeline, { ...initialUi(), trace });
 player.dispatch({ kind: "worst-problem", stay: false });
 const size = `width="${(COLUMNS + 2) * CELL}" height="${(ROWS + 1) * LINE}"`;
 writeFileSync(
-  new URL("../../docs/replay.svg", import.meta.url),
+  new URL(`../../docs/${trace === null ? "replay" : "lanes"}.svg`, import.meta.url),
   `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="monospace" font-size="13">
 <title>orrery replay</title>
 <rect ${size} rx="6" fill="#0d1117"/>

@@ -137,7 +137,7 @@ export {
   unknownHost,
 } from "./service.js";
 export { type StandInWords, standInWords } from "./stand-ins.js";
-export type { Holding, TraceNote } from "./trace.js";
+export { type Holding, TRACE_FILE, TRACE_KINDS, type TraceNote } from "./trace.js";
 export { type UnitVersions, type VersionChange, Versions } from "./versions.js";
 export {
   type ActiveFault,

@@ -1,5 +1,10 @@
 import type { Micros } from "../kernel/index.js";
 
+/** Beside the log of a failure. */
+export const TRACE_FILE = "trace.jsonl";
+
+export const TRACE_KINDS = ["message", "file", "power-loss", "printed", "event", "probe"] as const;
+
 /** Where a host's disk has the followed value. */
 export type Holding = "gone" | "written" | "durable";
 
@@ -9,7 +14,7 @@ export interface TraceNote {
   readonly at: Micros;
   readonly host: string;
   /** An `event` is a fault, or the start or end of a host or process. */
-  readonly kind: "message" | "file" | "power-loss" | "printed" | "event";
+  readonly kind: (typeof TRACE_KINDS)[number];
   /** The beginning of a message, a call such as `rename new to log`, or a line. Of a power loss: what was not synced. */
   readonly text: string;
   /** The note that has led to it, within a process or by a message. Absent after a timer. */

@@ -53,3 +53,11 @@ export interface NumberedPoint {
   readonly isAcrossPages: boolean;
   readonly frames: readonly string[];
 }
+
+/** An expression whose value the trace gets whenever a Node program reaches a line. */
+export interface Probe {
+  /** The end of its path. */
+  readonly file: string;
+  readonly line: number;
+  readonly expression: string;
+}

@@ -86,12 +86,9 @@ export async function execute(
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
   if (mayDelegate && task.wantsRecords === true) {
-    const evidence = evidenceFromThread(
-      origin,
-      onProgress,
-      until ?? scenario.duration,
-      task.followed,
-    );
+    const evidence = evidenceFromThread(origin, onProgress, until ?? scenario.duration, {
+      followed: task.followed,
+    });
     if (evidence !== null) return { ...verdictOf(seed, null), records: evidence.records, evidence };
   }
   const keepsFacts = task.triesPrograms === true;

@@ -6,7 +6,7 @@ import type { LogRecord, Micros } from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import type { PluginSpec, Scenario } from "../scenario/index.js";
 import { pathsOf, programThread } from "../simulation/index.js";
-import type { Evidence } from "./evidence.js";
+import type { Evidence, Probe } from "./evidence.js";
 import type { JudgeOptions, RunVerdict } from "./judge.js";
 import { PropertyMistake } from "./property.js";
 import type { RunOrigin } from "./run.js";
@@ -32,6 +32,7 @@ export interface WholeRun {
   readonly isInspected?: true;
   /** The value whose way the evidence traces. */
   readonly followed?: string | undefined;
+  readonly probes?: readonly Probe[];
   /** Without `options`: those of an earlier run, with which its system calls are compared. */
   readonly callHashes?: readonly number[] | undefined;
 }
@@ -91,10 +92,10 @@ export function evidenceFromThread(
   origin: RunOrigin,
   onProgress: () => void,
   until: Micros,
-  followed?: string,
+  tapped: Pick<WholeRun, "followed" | "probes"> = {},
 ): Evidence | null {
   return (
-    ask({ origin, options: null, until, isInspected: true, followed }, onProgress).evidence ?? null
+    ask({ origin, options: null, until, isInspected: true, ...tapped }, onProgress).evidence ?? null
   );
 }
 

@@ -44,11 +44,26 @@ export function drawFaultPlan(written: Scenario, seed: number): FaultPlan {
     for (let n = 0; n < count; n++) {
       const generator = createGenerator(seed, `faults/${allowance.kind}/${n}`);
       const fault = drawWithin(scenario, budget, allowance, generator, limiter, id);
-      if (fault !== null) faults.push(fault);
+      if (fault !== null) faults.push(amongServers(scenario, fault));
       id++;
     }
   }
   return faultPlan(faults);
+}
+
+/** Only a client that reaches both sides can see that a deposed leader still answers. */
+function amongServers({ workload, hosts }: Scenario, fault: Fault): Fault {
+  if (fault.kind !== "partition" || workload?.reads !== "everywhere") return fault;
+  const client = hosts.find(({ name }) => name === workload.host)?.index;
+  const servers = hosts.map(({ index }) => index).filter((node) => node !== client);
+  const named = servers.filter((node) => fault.from.includes(node));
+  const from =
+    named.length % servers.length > 0
+      ? named
+      : servers.filter((_, i) => i === fault.at % servers.length);
+  return servers.length < 2
+    ? fault
+    : { ...fault, from, to: servers.filter((node) => !from.includes(node)) };
 }
 
 /** Draws how many faults of each allowance a seed has, unless the limits of the budget forbid them. */

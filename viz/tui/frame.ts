@@ -1,3 +1,4 @@
+import { printable } from "../../core/view/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { clockOf } from "../analysis/timeline/index.js";
 import { beside, type Line, lineOf, span, wrapText } from "./cells.js";
@@ -10,6 +11,7 @@ import { footLine, helpLines } from "./panels/foot.js";
 import { headerLines } from "./panels/header.js";
 import type { Scene } from "./panels/scene.js";
 import { scrubLines } from "./panels/scrub.js";
+import { traceLines } from "./panels/trace.js";
 import { ABOUT, compactRows, type Draw, panelsOf } from "./panels/views.js";
 import type { Panel, UiState } from "./ui-state.js";
 
@@ -37,6 +39,13 @@ export function frame(
       ? helpLines(ui, columns, rows - 1)
       : fileLines(ui.pager, columns, rows - 1);
     return [...padded(lines, columns, rows - 1), footLine(scene, columns)];
+  }
+  if (ui.trace?.isOpen) {
+    const title = lineOf([span(` ${printable(ui.problem?.text ?? "")}`, "bad")], columns);
+    const lines = ui.help
+      ? helpLines(ui, columns, rows - 2)
+      : traceLines(ui.trace, columns, rows - 2);
+    return [title, ...padded(lines, columns, rows - 2), footLine(scene, columns)];
   }
   const isWhy = ui.about === "why" && !ui.help;
   const top = headerLines(scene, columns);

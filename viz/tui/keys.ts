@@ -1,5 +1,6 @@
 import type { PagerAction } from "./pager.js";
 import type { Action } from "./state.js";
+import type { TraceAction } from "./trace-view.js";
 import type { UiState } from "./ui-state.js";
 
 /** The fields of ink's `Key` that are used here. */
@@ -21,6 +22,8 @@ export interface KeyPress {
   readonly delete?: boolean;
 }
 
+const inTrace = (action: TraceAction): Action => ({ kind: "trace", action });
+
 const PLAIN: Readonly<Record<string, Action>> = {
   " ": { kind: "toggle-play" },
   "[": { kind: "step-host", direction: -1 },
@@ -28,6 +31,7 @@ const PLAIN: Readonly<Record<string, Action>> = {
   ",": { kind: "step-kind", direction: -1 },
   ".": { kind: "step-kind", direction: 1 },
   m: { kind: "merge-files" },
+  t: inTrace({ kind: "toggle" }),
   w: { kind: "toggle-why" },
   p: { kind: "problem", direction: 1 },
   P: { kind: "problem", direction: -1 },
@@ -102,9 +106,30 @@ const FILE_HELP: typeof KEY_HELP = [
   ["esc q", "back"],
 ];
 
+const PLAIN_IN_TRACE: Readonly<Record<string, Action>> = {
+  c: inTrace({ kind: "cause" }),
+  e: inTrace({ kind: "effect" }),
+  r: inTrace({ kind: "opening" }),
+  u: inTrace({ kind: "fold" }),
+};
+
+const TRACE_HELP: typeof KEY_HELP = [
+  ["c e", "the message that led to this row; back, or the first row it led to"],
+  ["r", "the removal of the lost value"],
+  ["↑ ↓, PgUp PgDn", "select a row"],
+  ["/", "only rows with a text"],
+  ["u", "unfold or fold the rows that differ only in numbers"],
+  ["t, enter", "the events of the log; with enter at this moment"],
+  ["? q", "this help, quit"],
+  ["●─► ●─×", "a message; one that was never read"],
+  ["□ ✗ ≡ ! ?", "a file call, the removal, a printed line, a fault or start, a probe"],
+];
+
 /** Describes the keys that work now. */
-export function keyHelp({ pager, filesProblem }: UiState): typeof KEY_HELP {
+export function keyHelp({ pager, trace, filesProblem }: UiState): typeof KEY_HELP {
   if (pager !== null) return FILE_HELP;
+  if (trace !== null)
+    return trace.isOpen ? TRACE_HELP : [["t", "the lanes of messages and file calls"], ...KEY_HELP];
   if (filesProblem !== null) return KEY_HELP;
   return [
     ["enter", "open the file at this event's line; / there searches all files"],
@@ -155,6 +180,7 @@ export function actionOf(input: string, key: KeyPress, ui: UiState): Action | nu
   if (key.ctrl === true && input === "c") return { kind: "quit" };
   if (ui.prompt !== null) return promptAction(input, key);
   if (ui.pager !== null) return fileAction(input, key);
+  if (ui.trace?.isOpen) return traceAction(input, key);
   if (key.return === true) return { kind: "open-file" };
   const special = specialAction(key);
   if (special !== null) return special;
@@ -165,6 +191,19 @@ export function actionOf(input: string, key: KeyPress, ui: UiState): Action | nu
 function fileAction(input: string, key: KeyPress): Action | null {
   if (key.ctrl === true) return null;
   return SPECIAL_IN_FILE.find(([name]) => key[name] === true)?.[1] ?? PLAIN_IN_FILE[input] ?? null;
+}
+
+function traceAction(input: string, key: KeyPress): Action | null {
+  const special = specialAction(key);
+  if (special?.kind === "move" || special?.kind === "step")
+    return inTrace({ kind: "scroll", by: special.by });
+  if (special?.kind === "edge")
+    return inTrace({ kind: "scroll", by: special.end ? Infinity : -Infinity });
+  if (special?.kind === "cancel") return special;
+  if (key.return === true) return inTrace({ kind: "to-record" });
+  return key.ctrl === true
+    ? null
+    : (("t/?q".includes(input) ? PLAIN : PLAIN_IN_TRACE)[input] ?? null);
 }
 
 function specialAction(key: KeyPress): Action | null {

@@ -1,4 +1,5 @@
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import type { TraceNote } from "../../core/view/index.js";
 import { clockOf, Timeline } from "../analysis/timeline/index.js";
 import { formatReport, reportOf } from "../report/index.js";
 import type { LogFiles } from "./log-files.js";
@@ -8,6 +9,7 @@ import type { Player } from "./player.js";
 import { serveFiles } from "./serve-files.js";
 import { showLines } from "./show-lines.js";
 import { initialUi } from "./state.js";
+import { traceViewOf } from "./trace-view.js";
 
 /** The log to show: its header and records, or an existing timeline. */
 export type ReplayLog =
@@ -64,6 +66,8 @@ export function openReplay(log: ReplayLog, options: ReplayOptions = {}): Promise
 interface OptionsWithFiles extends ReplayOptions {
   /** The files that the log was imported from, or why they cannot be opened. */
   readonly files?: LogFiles | string;
+  /** The replay then begins with its lanes, if they follow a value. */
+  readonly trace?: readonly TraceNote[];
 }
 
 /** As `openReplay`, and Enter opens the original files. */
@@ -71,7 +75,7 @@ export async function openReplayWithFiles(
   log: ReplayLog,
   options: OptionsWithFiles,
 ): Promise<ReplayResult> {
-  const { files } = options;
+  const { files, trace = [] } = options;
   const timeline = "timeline" in log ? log.timeline : Timeline.of(log.header, log.records);
   const stdin = options.stdin ?? process.stdin;
   const stdout = options.stdout ?? process.stdout;
@@ -96,6 +100,7 @@ export async function openReplayWithFiles(
     {
       ...initialUi(bookmarks, options.notes?.read()),
       ...(files !== undefined && { filesProblem: typeof files === "string" ? files : null }),
+      trace: traceViewOf(trace, options.start === undefined && trace.some(({ value }) => value)),
       message: options.notice ?? "",
     },
     {

@@ -10,6 +10,7 @@ import { hostDetails } from "./panels/host-details.js";
 import type { Scene } from "./panels/scene.js";
 import { ABOUT, type Draw, panelsOf, VIEWS } from "./panels/views.js";
 import { noProblem, problemPlace } from "./story-steps.js";
+import { selectedText } from "./trace-view.js";
 import type { UiState } from "./ui-state.js";
 
 /** Events that are read out after one step of the playback. */
@@ -24,6 +25,12 @@ export function greeting(timeline: Timeline, ui: UiState, matches: Matches): str
   const scene = sceneOf(timeline, ui, matches);
   const { name, seed } = nameAndSeed(timeline.header.origin);
   const size = `${formatDuration(timeline.duration)}, ${timeline.length} events`;
+  if (ui.trace?.isOpen)
+    return [
+      ...problemText(scene),
+      printable(selectedText(ui)),
+      "Keys: c cause, up and down arrow step, t events, question mark all keys, q quit",
+    ];
   return [
     `${name}${seed === "" ? "" : `, seed ${seed}`}, ${size}`,
     ...problemText(scene),
@@ -49,6 +56,7 @@ export function spoken(
   const line = fileText(after);
   if (line !== "" && line !== fileText(before)) lines.push(line);
   if (after.pager === null && before.pager !== null) lines.push("events");
+  if (after.trace !== before.trace) lines.push(printable(selectedText(after)) || "events");
   if (after.problem !== before.problem) lines.push(...problemText(scene));
   if (after.about !== before.about) {
     lines.push(

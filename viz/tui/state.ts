@@ -30,6 +30,7 @@ import {
 import { workRows } from "./panels/work.js";
 import { changeSpeed, tick, togglePlay } from "./playback.js";
 import { chooseWorst, moveStep, nextProblem, renewProblem, toggleWhy } from "./story-steps.js";
+import { reduceTrace, type TraceAction } from "./trace-view.js";
 import type { Note, Panel, PromptKind, UiState, View } from "./ui-state.js";
 
 export { SPEED_MAX, SPEED_MIN } from "./playback.js";
@@ -62,6 +63,7 @@ export type Action =
   | { readonly kind: "open-file" }
   | { readonly kind: "merge-files" }
   | { readonly kind: "pager"; readonly action: PagerAction }
+  | { readonly kind: "trace"; readonly action: TraceAction }
   | { readonly kind: "go"; readonly to: string }
   /** The notes are those of the file now, or could not be saved. */
   | { readonly kind: "notes"; readonly notes: readonly Note[]; readonly problem: string }
@@ -149,6 +151,8 @@ export function reduceUi(
       return openMerged(ui, timeline);
     case "pager":
       return reducePager(ui, action.action, timeline);
+    case "trace":
+      return reduceTrace(ui, action.action, timeline);
     case "go":
       return goTo(ui, timeline, action.to);
     case "notes":
@@ -183,6 +187,7 @@ function cancel(ui: UiState): UiState {
   if (ui.prompt !== null) return { ...ui, prompt: null, message: "" };
   if (ui.help) return { ...ui, help: false, message: "" };
   if (ui.pager !== null) return { ...ui, pager: null, message: "" };
+  if (ui.trace?.isOpen) return { ...ui, trace: { ...ui.trace, isOpen: false }, message: "" };
   const panel = ui.about === "record" ? ui.panel : "events";
   return { ...ui, about: "record", panel, message: "" };
 }
@@ -236,6 +241,7 @@ function submit(ui: UiState, timeline: Timeline): UiState {
     case "note":
       return writeNote(closed, timeline, text);
     case "filter":
+      if (ui.trace?.isOpen) return reduceTrace(closed, { kind: "filter", word: text }, timeline);
       return filterOrSearch(ui, timeline, text);
     case "search":
       return searchFor(closed, text);

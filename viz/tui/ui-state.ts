@@ -1,5 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Problem } from "../analysis/incident/index.js";
+import type { TraceNote } from "../../core/view/index.js";
+import type { LaneRow, Problem } from "../analysis/incident/index.js";
 import type { Excerpt, FilePlace, Hits } from "./log-files.js";
 
 export type Panel = "hosts" | "units" | "events" | "details";
@@ -31,6 +32,20 @@ export interface Pager extends FilePlace {
     readonly pattern: RegExp;
     readonly hits: Hits | null;
   } | null;
+}
+
+/** The lanes of a trace, and the selected row. */
+export interface TraceView {
+  readonly notes: readonly TraceNote[];
+  readonly hosts: readonly string[];
+  readonly isOpen: boolean;
+  readonly folds: boolean;
+  /** Only notes with this text are shown. */
+  readonly word: string;
+  readonly rows: readonly LaneRow[];
+  readonly row: number;
+  /** The notes from which the user has gone to a cause. */
+  readonly trail: readonly TraceNote[];
 }
 
 /** What the user can be asked to type. */
@@ -67,6 +82,7 @@ export interface UiState {
   readonly prompt: { readonly kind: PromptKind; readonly text: string } | null;
   /** The file that replaces the panels; null if none is open. */
   readonly pager: Pager | null;
+  readonly trace: TraceView | null;
   /** Why no file can be opened; null if they can. */
   readonly filesProblem: string | null;
   readonly help: boolean;
@@ -101,6 +117,7 @@ export function initialUi(bookmarks: readonly number[] = [], notes: readonly Not
     filter: "",
     prompt: null,
     pager: null,
+    trace: null,
     filesProblem: "an imported log has only the events; replay the original files for all lines",
     help: false,
     helpScroll: 0,

@@ -95,7 +95,7 @@ export interface Finding
 /** Repeats a run whose programs have violated a property. Null for any other failure. */
 export function evidenceOf(origin: RunOrigin, first: Broken): Evidence | null {
   return isProperty(first)
-    ? evidenceFromThread(origin, () => {}, first.at, lostValueOf(first))
+    ? evidenceFromThread(origin, () => {}, first.at, { followed: lostValueOf(first) })
     : null;
 }
 

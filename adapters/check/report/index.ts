@@ -9,7 +9,9 @@
 export { saveDisks } from "./disks.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
+export { annotationOf, withoutCommands } from "./github.js";
 export { testGaps, testLines } from "./go-tests.js";
+export { junitXml } from "./junit.js";
 export { sentenceOf } from "./moments.js";
 export { CONTENDERS } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";
@@ -30,6 +32,6 @@ export { storyLines } from "./story.js";
 export { lostValueOf } from "./summary.js";
 export { testText } from "./test-file.js";
 export { testedLines, uncaughtLines } from "./tested.js";
-export { saveTrace, TRACE_FILE } from "./trace-files.js";
+export { saveTrace } from "./trace-files.js";
 export { type Extent, gapsIn, gapsOf, sometimesOf, unrepeatedIn } from "./untested.js";
 export { serverZeros } from "./zeros.js";

@@ -1,7 +1,12 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable, type TraceNote } from "../../../core/view/index.js";
 import type { Broken } from "../../../sim/campaign/index.js";
-import { lifeOfValue, versionLines, withoutUnits } from "../../../viz/analysis/incident/index.js";
+import {
+  lifeOfValue,
+  staleRead,
+  versionLines,
+  withoutUnits,
+} from "../../../viz/analysis/incident/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Explanation } from "./moments.js";
 
@@ -31,6 +36,8 @@ export function summaryOf(
   const detail = printable(first.detail);
   const what = detail !== "" && sentence.startsWith(detail) ? detail : sentence;
   const versions = versionLines(timeline);
+  const stale = staleRead(timeline, trace);
+  if (stale !== null) return { what: stale.what, why: stale.why, steps: stale.rows, versions };
   const life = lifeOfValue(timeline, trace);
   if (life !== null) return { what, why: life.why, steps: life.rows, versions };
   const steps = moments

@@ -1,12 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { formatTime, printable, textOf } from "../../../core/view/index.js";
+import { formatTime, printable, TRACE_FILE, textOf } from "../../../core/view/index.js";
 import { type Evidence, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
 import { withEvents } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
-
-/** Beside the log of a failure. */
-export const TRACE_FILE = "trace.jsonl";
 
 /** Writes the trace of a failure and each host's output, and returns lines about them. It never throws, which would hide the failure. */
 export function saveTrace(out: string, origin: RunOrigin, { records, trace }: Evidence): string[] {

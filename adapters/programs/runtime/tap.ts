@@ -37,7 +37,7 @@ export class Tap {
   /** @param followed - the value whose way is traced */
   constructor(
     private readonly run: { readonly at: Micros },
-    private readonly mask: (text: string) => string,
+    readonly mask: (text: string) => string,
     followed: string | undefined,
   ) {
     this.#pattern = followed ? patternOf(followed) : null;

@@ -14,6 +14,7 @@ import {
   scenarioOptions,
   wholeNumber,
 } from "../../flags/scenario.js";
+import { requestsOf, wantsRegisters } from "../../flags/server-options.js";
 import { declareOutputs } from "../../output/index.js";
 import { type CheckFlags, whyRefused } from "./flags.js";
 import { FAILURE_FILES } from "./out.js";
@@ -23,18 +24,18 @@ const timeFlag = (text: string) => readDurationFlag("--for", text);
 
 /** The headings of the help, with what a user of programs needs first. Options that are not listed come last. */
 const GROUPS: readonly (readonly [heading: string, options: string])[] = [
-  ["What to check:", "procfile compose program go-test exec"],
+  ["What to check:", "procfile compose program go-test exec options"],
   [
     "What must hold:",
-    "ports write read delete update setup header client properties allow-untested",
+    "ports write read delete update setup header client properties reads allow-untested",
   ],
   [
     "How a program runs:",
     "image without arg env native copies restart serves upgrade-to no-rollback no-etcd file-system",
   ],
   ["An OS rollout:", "rollout require with-faults"],
-  ["The search:", "seeds for first-seed workers keep-going no-shrink queue"],
-  ["The result:", "out overwrite json"],
+  ["The search:", "seeds for first-seed workers keep-going no-shrink failures queue"],
+  ["The result:", "out overwrite json junit"],
 ];
 
 function grouped(command: Command): Command {
@@ -87,10 +88,16 @@ export function checkCommand(): Command {
     );
   declareOutputs(
     command,
-    { out: FAILURE_FILES },
+    { out: FAILURE_FILES, junit: "JUnit report", failures: [] },
     "replace the files of an earlier check in the folder",
   )
     .option("--json", "print the result as JSON")
+    .option("--junit <file>", "also write it in JUnit's XML")
+    .option("--options <file>", "read options from this YAML file, whose keys are their long names")
+    .option(
+      "--failures <folder>",
+      "keep the seed and faults of each failure there, and run those first",
+    )
     .option("--queue <url>", "let the workers of this queue run the seeds (orrery worker)")
     .addOption(
       invariantsOption(
@@ -112,6 +119,7 @@ export function checkCommand(): Command {
       `
 Examples:
   orrery check --procfile Procfile --ports 8001,8002 --write 'PUT /{key} {value}' --read 'GET /{key}'
+  orrery check --options orrery.yaml --junit orrery.xml
   orrery check --go-test ./...
   orrery check --program worker.js --properties mine.mjs --seeds 100
   orrery check --program v1.js --upgrade-to v2.js --properties mine.mjs
@@ -130,6 +138,11 @@ Examples:
       );
       if (refusal !== null) command.error(`error: ${refusal}`);
       allocateYoung();
-      await check(paths, flags).catch(refuseMistake);
+      // A saved command with one seed means that run.
+      const searchesReads =
+        flags.seeds !== 1 && wantsRegisters(flags) && requestsOf(flags).length > 0;
+      await check(paths, searchesReads ? { reads: "everywhere", ...flags } : flags).catch(
+        refuseMistake,
+      );
     });
 }

@@ -14,6 +14,9 @@ export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   readonly keepGoing?: true;
   readonly shrink: boolean;
   readonly json?: true;
+  readonly junit?: string;
+  readonly options?: string;
+  readonly failures?: string;
   /** A shell command, of which copies run in real time. */
   readonly exec?: string;
   readonly queue?: string;
@@ -101,6 +104,18 @@ const REFUSALS: readonly (readonly [
     "--queue <url>",
     (flags) => flags.queue !== undefined && flags.for !== undefined,
     "a queue hands out a number of seeds; give --seeds instead of --for",
+  ],
+  [
+    ["exec", "suite"],
+    "--failures <folder>",
+    ({ failures }) => failures !== undefined,
+    "it needs one subject whose runs repeat",
+  ],
+  [
+    "all",
+    "--failures <folder>",
+    ({ failures, goTest }) => failures !== undefined && goTest !== undefined,
+    "a seed of Go's tests gives another schedule after each change",
   ],
   [
     ["suite"],

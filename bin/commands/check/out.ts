@@ -6,13 +6,12 @@ import {
   type Recording,
   type SubjectReport,
   settingsOf,
-  TRACE_FILE,
   testText,
   type WrittenFailure,
 } from "../../../adapters/check/report/index.js";
 import { type LogSink, LogWriter, writeProblem } from "../../../adapters/files/orlog/index.js";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
-import { printable } from "../../../core/view/index.js";
+import { printable, TRACE_FILE } from "../../../core/view/index.js";
 import {
   type Broken,
   judge,
@@ -137,7 +136,7 @@ function hasContent(path: string, content: Uint8Array): boolean {
 }
 
 /** Creates the missing folders of these files, and removes them again if the files cannot be saved. */
-function saveInFolders(outputs: readonly Output[]): boolean {
+export function saveInFolders(outputs: readonly Output[]): boolean {
   const created: string[] = [];
   const create = (folder: string): void => {
     if (existsSync(folder)) return;

@@ -15,7 +15,9 @@ import {
   PluginFacts,
   parseTime,
   printable,
+  type TraceNote,
 } from "../../../core/view/index.js";
+import { noteSentence, registerHistoryOf } from "../../../viz/analysis/incident/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { EXIT, refuse, wholeNumber } from "../../flags/scenario.js";
 import { loadCodeOf, rerunLog } from "../../input/log-code.js";
@@ -26,6 +28,7 @@ import { declareOutputs, saveOutput } from "../../output/index.js";
 import { outputIsTaken } from "../../terminal/standard-output.js";
 import { Grep } from "./grep.js";
 import { writeTlaTrace } from "./tla-trace.js";
+import { probeList, type TraceFlags, traceOfLog } from "./trace.js";
 import { explainRecord } from "./why.js";
 
 const RECORD_TYPES: readonly LogRecord["type"][] = [
@@ -36,7 +39,7 @@ const RECORD_TYPES: readonly LogRecord["type"][] = [
   "end",
 ];
 
-interface LogFlags {
+interface LogFlags extends TraceFlags {
   readonly kind?: string;
   readonly host?: string;
   readonly type?: string;
@@ -51,6 +54,8 @@ interface LogFlags {
   readonly history?: string;
   readonly tlaTrace?: string;
 }
+
+const NOT_WITH_TRACE = ["why", "stimuli", "svg", "history", "tlaTrace", "type"];
 
 /** `orrery log FILE`: prints the records of a log, or draws them. */
 export function logCommand(): Command {
@@ -84,6 +89,26 @@ export function logCommand(): Command {
     )
     .option("--stimuli", "execute the run again and also print its stimuli")
     .addOption(
+      new Option(
+        "--trace",
+        "execute the run again and print its programs' messages and file calls",
+      ).conflicts(NOT_WITH_TRACE),
+    )
+    .addOption(
+      new Option(
+        "--follow <word>",
+        "the same for those that carry, store or remove this word",
+      ).conflicts(NOT_WITH_TRACE),
+    )
+    .addOption(
+      new Option(
+        "--probe <line and expression>",
+        "the same for a value at a line of a Node program: 'kv.mjs:88 log.length'; can be repeated",
+      )
+        .argParser(probeList)
+        .conflicts(NOT_WITH_TRACE),
+    )
+    .addOption(
       new Option("--svg <file>", "draw hosts, units and drains over time to an SVG file").conflicts(
         ["history", "tlaTrace"],
       ),
@@ -91,7 +116,7 @@ export function logCommand(): Command {
     .addOption(
       new Option(
         "--history <file>",
-        "draw the operations of etcd's clients to an SVG file, with the result of the linearizability check",
+        "draw the operations of etcd's clients, or those around a stale read, to an SVG file, with the result of the linearizability check",
       ).conflicts("tlaTrace"),
     )
     .option(
@@ -106,6 +131,7 @@ the sequence number of the event that caused it.
 
 Exit codes:
   0  success
+  1  --trace, --follow or --probe: the run differs from the log
   2  invalid option, or the log is damaged
   3  --stimuli or --tla-trace: another version wrote the log, and this one runs it differently.
      Records up to the first difference are printed.
@@ -144,6 +170,10 @@ async function log(path: string, flags: LogFlags, command: Command): Promise<voi
     checkLog(path, reader.verify());
     await loadCodeOf(reader.header, path);
     writeTlaTrace(reader, path, flags.tlaTrace, flags);
+  } else if ((flags.trace ?? flags.follow ?? flags.probe) !== undefined) {
+    const printer = new Printer(reader.header, flags);
+    for (const note of await traceOfLog(path, flags)) if (!printer.add(note)) break;
+    printer.end();
   } else if (flags.why !== undefined) {
     explainRecord(readTimeline(path).timeline, path, flags.why);
   } else if (flags.stimuli === true && reader.header.kind === "run") {
@@ -208,6 +238,13 @@ async function drawHistory(reader: LogReader, path: string, file: string): Promi
   const history = historyOfRecords(reader.records());
   checkLog(path, reader.status);
   if (history.calls.length + history.watches.length === 0) {
+    const operations = registerHistoryOf(readTimeline(path).timeline);
+    if (operations !== null)
+      return void saveOutput({
+        path: file,
+        kind: "picture",
+        content: (await pictures()).registersPicture(operations),
+      });
     const position = { file: path, line: 1, column: 1 };
     const found = "a log without clients of etcd";
     const expected = "a run whose scenario has `clients:`";
@@ -235,7 +272,7 @@ class Printer {
   }
 
   /** Takes the next record. Returns false if no later record can be printed. */
-  add(record: LogRecord): boolean {
+  add(record: LogRecord | TraceNote): boolean {
     const { to, json } = this.#flags;
     if (to !== undefined && record.at > to) return false;
     if (!passes(record, this.#flags)) return this.#wantsMore();
@@ -261,14 +298,16 @@ class Printer {
   }
 }
 
-function passes(record: LogRecord, flags: LogFlags): boolean {
+function passes(record: LogRecord | TraceNote, flags: LogFlags): boolean {
   if (flags.from !== undefined && record.at < flags.from) return false;
-  if (flags.type !== undefined && record.type !== flags.type) return false;
+  if (flags.type !== undefined && "type" in record && record.type !== flags.type) return false;
   if (flags.kind !== undefined && !globMatches(flags.kind, record.kind)) return false;
   return flags.host === undefined || globMatches(flags.host, record.host);
 }
 
-function lineOf(record: LogRecord, plugins: PluginFacts, names?: HostNames): string {
+function lineOf(record: LogRecord | TraceNote, plugins: PluginFacts, names?: HostNames): string {
+  if ("id" in record)
+    return `${formatTime(record.at).padStart(14)} ${String(record.id).padStart(8)} ${noteSentence(record)}${record.cause === undefined ? "" : `  <- ${record.cause}`}`;
   const { seq, at, host, type, kind, data, cause } = record;
   const mark = type === "fact" ? "" : `${type} `;
   const from = cause === null ? "" : `  <- ${cause}`;

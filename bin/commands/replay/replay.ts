@@ -13,6 +13,7 @@ import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { openTimeline } from "../../input/open-timeline.js";
+import { openTrace } from "../../input/open-trace.js";
 import { commandLine } from "../../terminal/invocation.js";
 import {
   openRealLogs,
@@ -42,6 +43,7 @@ Keys:
   w         why: the moments that led to the problem; up and down go through them
   p         next problem; with shift the previous one
   1 2 3 4   show hosts and units, raft, network, updates
+  t         the lanes of the trace.jsonl beside the log, where c goes to the cause
   space     play or pause
   ← →       previous or next record; [ and ] on the selected host only
   g         go to a time or a record
@@ -122,12 +124,13 @@ async function replay(
   const follows = flags.follow === true && status?.kind === "truncated";
   const tail = follows ? logTail(openLogFile(path), status) : null;
   const notice = follows || status === null ? "" : NOTICES[status.kind];
-  await openReplay(
+  await openReplayWithFiles(
     { timeline },
     {
       ...shown,
       path,
       notice,
+      trace: hasScreen ? openTrace(path, timeline) : [],
       notes: openNotes(paths),
       ...(tail === null ? {} : { tail }),
     },

@@ -22,6 +22,7 @@ import { openLogFile } from "../../input/open-log.js";
 import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
+import { openTrace } from "../../input/open-trace.js";
 import { findInPlaceOfLogs } from "../../input/scenarios.js";
 import { declareOutputs, saveOutput, standardStream } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
@@ -102,7 +103,12 @@ async function report(
   const tests = test(tellsWhy ? problemsIn(timeline) : []);
   if (flags.html !== undefined) {
     const whatIf = flags.whatIf === true ? whatIfRuns(timeline, path, flags.for) : null;
-    const page = incidentPage(timeline, { ...context, tests, ...(whatIf && { whatIf }) });
+    const page = incidentPage(timeline, {
+      ...context,
+      tests,
+      trace: openTrace(path, timeline),
+      ...(whatIf && { whatIf }),
+    });
     saveOutput({ path: flags.html, kind: "page", content: page });
   }
   if (flags.asciicast !== undefined) {

@@ -6,6 +6,7 @@ import { commandLine } from "../../terminal/invocation.js";
 
 /** One for each job. */
 const TRIES = [
+  "check --procfile sample:server --ports 5000 --write 'PUT /{key} {value}' --read 'GET /{key}'",
   "explain sample:outage",
   "plan drain sample:cluster",
   "plan rollout sample:hosts --to 2.0.0 --policy sample:policy",
@@ -28,7 +29,9 @@ export function samplesCommand(): Command {
 
 function list(): void {
   for (const [name, { about }] of SAMPLES) console.log(`sample:${name.padEnd(15)}${about}`);
-  console.log(`\nTry:\n${TRIES.map((line) => `  ${commandLine(...line.split(" "))}`).join("\n")}`);
+  console.log(
+    `\nTry:\n${TRIES.map((line) => `  ${commandLine(...(line.match(/(?<= ')[^']+|[^' ]+/g) ?? []))}`).join("\n")}`,
+  );
 }
 
 function copy(folder: string, command: Command): void {

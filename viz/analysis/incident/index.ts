@@ -27,7 +27,18 @@ export { lengthOf } from "./problems/spanned.js";
 export { completedUnits, neverScheduled } from "./problems/units.js";
 export {
   conflictsOf,
+  foldedRows,
+  hostsOfTrace,
+  type LaneRow,
+  laneNames,
+  laneSigns,
   lifeOfValue,
+  noteSentence,
+  openingOf,
+  type RegisterOperation,
+  registerHistoryOf,
+  staleRead,
+  verdictIn,
   versionLines,
   withEvents,
   withoutUnits,

@@ -1,6 +1,12 @@
 import { DAY, SECOND } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
-import { capitalised, counted, formatCount, formatDuration } from "../../../core/view/index.js";
+import {
+  capitalised,
+  counted,
+  formatCount,
+  formatDuration,
+  type TraceNote,
+} from "../../../core/view/index.js";
 import {
   type CauseTests,
   claimText,
@@ -25,6 +31,7 @@ import { originalLine } from "./records.js";
 import { scriptText } from "./script-text.js";
 import { stateList } from "./state-list.js";
 import { INCIDENT_STYLE } from "./style.js";
+import { historySections, traceSections } from "./trace-section.js";
 import { type WhatIfRuns, whatIfSection } from "./what-if.js";
 
 /** Width of the picture until the script knows that of the screen, in pixels. */
@@ -39,6 +46,8 @@ export interface IncidentPageContext extends ReportContext {
   /** The run with one thing changed at a time. */
   readonly whatIf?: WhatIfRuns;
   readonly tests?: CauseTests;
+  /** The messages and file calls of its programs. */
+  readonly trace?: readonly TraceNote[];
 }
 
 /**
@@ -57,6 +66,8 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   const script = scriptText();
   const hasProblem = incident.problems.length > 0;
   const sections: PageSection[] = [
+    ...historySections(timeline),
+    ...traceSections(context.trace ?? []),
     ...(hasProblem ? [{ id: "story", title: "What led to it", body: storySection(told) }] : []),
     {
       id: "over-time",

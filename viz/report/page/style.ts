@@ -98,7 +98,7 @@ code { font-size: .875rem; user-select: all; }
 
 @media screen and (min-width: 1100px) {
   main { display: grid; grid-template-columns: 24rem minmax(0, 1fr); gap: 0 2.25rem; }
-  #what-if, #rollouts, #hosts, #changes, #notes, #again, main:not(:has(#story)) #over-time { grid-column: 1 / -1; }
+  #trace, #operations, #what-if, #rollouts, #hosts, #changes, #notes, #again, main:not(:has(#story)) #over-time { grid-column: 1 / -1; }
 }
 @media (max-width: 640px) {
   .sentence, .sentence.long { font-size: 1.2rem; }

@@ -36,12 +36,24 @@ export function footLine(scene: Scene, width: number): Line {
   return lineOf(spans, width);
 }
 
-function keysOf({ pager, filesProblem }: UiState): typeof KEYS {
+function keysOf({ pager, trace, filesProblem }: UiState): typeof KEYS {
+  if (trace !== null) return trace.isOpen ? TRACE_KEYS : KEYS.toSpliced(2, 0, ["t", "lanes"]);
   if (pager !== null) return pager.around === undefined ? FILE_KEYS : MERGED_KEYS;
   return filesProblem === null
     ? [...KEYS.slice(0, 4), ["enter", "file"], ["m", "all files"], ...KEYS.slice(4)]
     : KEYS;
 }
+
+const TRACE_KEYS: typeof KEYS = [
+  ["?", "help"],
+  ["q", "quit"],
+  ["c", "cause"],
+  ["e", "effect"],
+  ["r", "removal"],
+  ["/", "filter"],
+  ["u", "unfold"],
+  ["t", "events"],
+];
 
 const MERGED_KEYS: typeof KEYS = [
   ["?", "help"],
@@ -91,7 +103,7 @@ const KEYS: readonly (readonly [string, string])[] = [
 
 /** The help screen. `helpScroll` is the number of lines to skip, as far as there are more than fit. */
 export function helpLines(ui: UiState, width: number, height: number): Line[] {
-  const texts = [...keyHelp(ui), ...(ui.pager === null ? SIGN_HELP : [])];
+  const texts = [...keyHelp(ui), ...(ui.pager === null && !ui.trace?.isOpen ? SIGN_HELP : [])];
   const lines = texts.flatMap(([keys, meaning]) =>
     wrapText(meaning, width - 19).map((text, row) =>
       lineOf([span(` ${(row === 0 ? keys : "").padEnd(17)} `, "bold"), span(text)], width),

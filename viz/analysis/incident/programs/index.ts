@@ -8,8 +8,18 @@
  * ```
  */
 export { conflictsOf } from "./conflicts.js";
+export {
+  foldedRows,
+  hostsOfTrace,
+  type LaneRow,
+  laneNames,
+  laneSigns,
+  noteSentence,
+  openingOf,
+} from "./lanes.js";
 export { lifeOfValue } from "./lost-value.js";
+export { type RegisterOperation, registerHistoryOf, staleRead } from "./stale-read.js";
 export { propertyProblems, storyOfProperty } from "./story.js";
 export { withEvents, withoutUnits } from "./trace.js";
 export { versionLines } from "./versions.js";
-export { withVerdict } from "./violation.js";
+export { verdictIn, withVerdict } from "./violation.js";

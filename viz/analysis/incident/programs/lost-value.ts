@@ -2,17 +2,20 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { listNames, listOf, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
-import { disturbances } from "../disturbances.js";
-import { joinClauses, shortened } from "./clause.js";
-import { faultClauses } from "./faults.js";
-import { tellingLines } from "./telling-lines.js";
-import { causesOf, noteText, plainSentence, shortSite, withoutUnits } from "./trace.js";
-import { changeText, rolloutIn } from "./versions.js";
 
-interface Row {
-  readonly at: Micros;
-  readonly text: string;
-}
+import { shortened } from "./clause.js";
+
+import { tellingLines } from "./telling-lines.js";
+import {
+  causesOf,
+  faultRows,
+  noteText,
+  plainSentence,
+  printedRow,
+  type Row,
+  shortSite,
+} from "./trace.js";
+import { changeText, rolloutIn } from "./versions.js";
 
 const MESSAGES_MAX = 4;
 const FAULTS_MAX = 3;
@@ -21,7 +24,7 @@ const HOSTS_MAX = 3;
 const START: Micros = SECOND;
 
 /** The note with which the last host has lost the value from its disk for good; undefined if none has. */
-const removalIn = (notes: readonly TraceNote[]): TraceNote | undefined =>
+export const removalIn = (notes: readonly TraceNote[]): TraceNote | undefined =>
   lastStates(notes).findLast(({ holding }) => holding === "gone");
 
 /** The last change on each host that has had the value in a file, in order. */
@@ -121,7 +124,10 @@ class Life {
       death.at - removal.at < START &&
       !this.notes.some(
         (each) =>
-          each.host === host && each.kind === "file" && each.id > removal.id && each.at <= death.at,
+          each.host === host &&
+          each.kind !== "power-loss" &&
+          each.id > removal.id &&
+          each.at <= death.at,
       );
     const after =
       message && message.host !== this.write.host
@@ -195,10 +201,7 @@ class Life {
   get #faults(): Row[] {
     const { timeline, write } = this;
     const all = [
-      ...disturbances(timeline).map((one) => ({
-        at: one.from,
-        text: withoutUnits(joinClauses(faultClauses(timeline, one))),
-      })),
+      ...faultRows(timeline),
       ...[
         ...this.#strikes,
         ...this.#facts.filter(
@@ -206,7 +209,7 @@ class Life {
             kind === "host.rebooting" && this.#arrivals.some(({ peer }) => peer === host),
         ),
       ].map((fact) => ({ at: fact.at, text: plainSentence(timeline, fact) })),
-    ].filter(({ at, text }) => text !== "" && at <= this.#until + START);
+    ].filter(({ at }) => at <= this.#until + (this.#removal?.kind === "file" ? START : 0));
     const centre = this.#removal?.at ?? this.#ends.at(-1)?.at ?? write.at;
     return all
       .sort((a, b) => Math.abs(a.at - centre) - Math.abs(b.at - centre))
@@ -248,6 +251,12 @@ class Life {
     );
     const from = faults.length === 0 ? write.at : Math.min(...faults.map(({ at }) => at));
     const lines = tellingLines(this.#facts, from, this.#until + START);
+    // What the remover's peer has said last, such as that it leads, often follows the faulty reply.
+    const line = lines.findLast(({ host }) => host === this.#messages.at(-1)?.host);
+    const said = notes.find(
+      ({ kind, at, host }) => kind === "printed" && at === line?.at && host === line.host,
+    );
+    const votes = said === undefined ? [] : causesOf(notes, said, 2);
     const rowOf = (note: TraceNote): Row => ({ at: note.at, text: noteText(note) });
     const removals = lastStates(notes)
       .filter(({ holding }) => holding === "gone")
@@ -263,11 +272,8 @@ class Life {
       },
       ...faults,
       ...(start ? [{ at: start.at, text: plainSentence(timeline, start) }] : []),
-      ...lines.map(({ at, host, data }) => ({
-        at,
-        text: `${host} printed: ${shortened(textOf(data, "text"), 140)}`,
-      })),
-      ...this.#messages.map(rowOf),
+      ...lines.map(printedRow),
+      ...[...new Set([...votes, ...this.#messages])].map(rowOf),
       ...removals.map((note) => ({
         at: note.at,
         text:

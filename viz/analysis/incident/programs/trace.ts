@@ -1,5 +1,7 @@
 /** Reads the notes of a tapped run together with its log. */
-import { factSentence, siteOf, type TraceNote } from "../../../../core/view/index.js";
+
+import type { Micros } from "../../../../core/kernel/index.js";
+import { factSentence, siteOf, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import { joinClauses, shortened } from "./clause.js";
@@ -13,23 +15,39 @@ const EVENTS = [
   "program.struck",
 ];
 
+/** A line of a story. */
+export interface Row {
+  readonly at: Micros;
+  readonly text: string;
+}
+
+export const faultRows = (timeline: Timeline): (Row & { readonly host: string })[] =>
+  disturbances(timeline)
+    .map((one) => ({
+      at: one.from,
+      host: victimsOf(one)[0] ?? "",
+      text: withoutUnits(joinClauses(faultClauses(timeline, one))),
+    }))
+    .filter(({ text }) => text !== "");
+
+export const printedRow = ({ at, host, data }: LoggedFact): Row => ({
+  at,
+  text: `${host} printed: ${shortened(textOf(data, "text"), 140)}`,
+});
+
 /** A trace with the faults, starts and ends of its log. They get the ids after those of the tap. */
 export function withEvents(timeline: Timeline, notes: readonly TraceNote[]): TraceNote[] {
   const events = [
-    ...disturbances(timeline).map((one) => ({
-      at: one.from,
-      host: victimsOf(one)[0] ?? "",
-      text: joinClauses(faultClauses(timeline, one)),
-    })),
+    ...faultRows(timeline),
     ...[...factsOf(timeline, EVENTS)].map((fact) => ({
       at: fact.at,
       host: fact.host,
       text: plainSentence(timeline, fact),
     })),
   ];
-  const added = events
-    .filter(({ text }) => text !== "")
-    .map((event, i): TraceNote => ({ id: notes.length + i, kind: "event", ...event }));
+  const added = events.map(
+    (event, i): TraceNote => ({ id: notes.length + i, kind: "event", ...event }),
+  );
   return [...added, ...notes].sort((a, b) => a.at - b.at);
 }
 
@@ -62,6 +80,7 @@ export function noteText(note: TraceNote, most = 60): string {
   const text = shortened(note.text, most);
   if (kind === "event") return text;
   if (kind === "printed") return `${host} printed: ${text}`;
+  if (kind === "probe") return `${host}${shortSite(note)}: ${text}`;
   if (kind === "power-loss")
     return `${host} lost power, and had not synced ${text}${shortSite(note)}`;
   return `${kind === "message" ? `${host} → ${peer}:` : `${host} called`} ${text}${shortSite(note)}`;

@@ -24,7 +24,8 @@ func main() {
 			if err := log.Log(append(Key(n), value...)); err != nil {
 				return err
 			}
-			return log.Sync()
+			// A second sync would succeed without the pages that the first has dropped.
+			return Must[error](nil, log.Sync())
 		},
 	})
 }

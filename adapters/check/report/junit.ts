@@ -1,0 +1,96 @@
+import { printable } from "../../../core/view/index.js";
+import { type CheckReport, outcomeOf, reportLines, type SubjectReport } from "./report.js";
+import { storyLines } from "./story.js";
+
+interface Case {
+  readonly name: string;
+  /** Absent if it has passed. */
+  readonly result?: "failure" | "error" | "skipped";
+  readonly message?: string;
+  readonly lines?: readonly string[];
+}
+
+/** The test that every subject has, so that no result of the check depends on a property. */
+const WHOLE = "the check";
+
+/** XML has no way to write most control characters. */
+const escaped = (text: string): string =>
+  printable(text)
+    .replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "\ufffd")
+    .replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+
+function casesOf(
+  { findings: [finding], tally, untested }: SubjectReport,
+  report: CheckReport,
+): Case[] {
+  const { tests, properties } = tally.tested;
+  const outcome = outcomeOf(report);
+  const failure = finding && {
+    result: "failure" as const,
+    message: finding.sentence,
+    lines: [...storyLines(finding), "", "reproduce:", `  ${finding.reproduce}`],
+  };
+  const isOpen =
+    untested.length > 0 ||
+    outcome === "interrupted" ||
+    (outcome === "untested" && report.rows.every((row) => row.untested.length === 0));
+  const error = {
+    result: "error" as const,
+    message: `no verdict: ${untested[0] ?? outcome}`,
+    lines: untested.length > 0 ? untested : reportLines(report),
+  };
+  const skipped = (message: string) => ({ result: "skipped" as const, message });
+  const parts: Case[] =
+    tests?.map(({ name, failed, passed, unsimulated }) => {
+      if (failed > 0) return { name, ...(failure ?? error) };
+      if (unsimulated !== undefined)
+        return {
+          name,
+          result: isOpen ? "error" : "skipped",
+          message: `not simulated: ${unsimulated}`,
+        };
+      return { name, ...(passed === 0 && skipped("it has skipped itself")) };
+    }) ??
+    properties.map(({ name }) => ({
+      name,
+      ...(name === finding?.first.name
+        ? failure
+        : (failure || isOpen) && skipped("the check has not passed")),
+    }));
+  if (failure)
+    return parts.some(({ result }) => result === "failure")
+      ? parts
+      : [{ name: finding.first.name || WHOLE, ...failure }, ...parts];
+  return [
+    { name: WHOLE, ...(isOpen ? error : tally.runs === 0 && skipped("it has not run")) },
+    ...parts,
+  ];
+}
+
+/** The report in JUnit's XML: a suite for each subject, and a test for each property or test of Go. */
+export function junitXml(report: CheckReport): string {
+  const suites = report.rows.flatMap((row) => {
+    const cases = casesOf(row, report);
+    const count = (result: Case["result"]): number =>
+      cases.filter((each) => each.result === result).length;
+    const suite = escaped(row.name);
+    return [
+      `  <testsuite name="${suite}" tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}" time="${row.tally.spentMs / 1000}">`,
+      ...cases.map(({ name, result, message = "", lines = [] }) => {
+        const body =
+          result === undefined
+            ? ""
+            : `<${result} message="${escaped(message)}">${lines.map(escaped).join("\n")}</${result}>`;
+        return `    <testcase classname="${suite}" name="${escaped(name)}">${body}</testcase>`;
+      }),
+      "  </testsuite>",
+    ];
+  });
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    '<testsuites name="orrery">',
+    ...suites,
+    "</testsuites>",
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,105 @@
+import { existsSync } from "node:fs";
+import { dirname, isAbsolute, join } from "node:path";
+import type { Command, Option } from "commander";
+import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
+import { readText } from "../../sim/scenario/index.js";
+import { accept, refuse } from "./scenario.js";
+
+const isTyped = (words: readonly string[], { long, short }: Option): boolean =>
+  words.some(
+    (word) => word.split("=")[0] === long || (short !== undefined && word.startsWith(short)),
+  );
+
+/** Returns the words that the file of `--options` adds before those of a command line. Ends the program if it is invalid. */
+export function wordsOfOptionsFile(command: Command, words: readonly string[]): string[] {
+  const place = words.findLastIndex(
+    (word, i) => /^--options(?:=|$)/.test(word) && words[i - 1] !== "--arg",
+  );
+  const file = place < 0 ? undefined : words[place]?.slice("--options=".length) || words[place + 1];
+  if (file === undefined) return [];
+  const lineCounter = new LineCounter();
+  // All values are texts, so that 1.10 and 007 stay as they are.
+  const { contents, errors } = parseDocument(accept(readText(file)), {
+    lineCounter,
+    schema: "failsafe",
+    prettyErrors: false,
+  });
+  const refuseAt = (offset: number, found: string, expected: string, advice: string): never => {
+    const { line, col: column } = lineCounter.linePos(offset);
+    return refuse([
+      {
+        code: "E_FLAG",
+        severity: "error",
+        position: { file, line: line || 1, column: column || 1 },
+        found,
+        expected,
+        advice,
+      },
+    ]);
+  };
+  for (const { pos, message } of errors)
+    refuseAt(
+      pos[0],
+      `invalid YAML (${message})`,
+      "an option on each line",
+      "Put a value with a colon in single quotes.",
+    );
+  if (!isMap(contents))
+    return refuseAt(
+      0,
+      "no options",
+      "lines such as `procfile: Procfile`",
+      "Write each long option as a key.",
+    );
+  return contents.items.flatMap(({ key, value }) => {
+    const name = String(key).replace(/^--/, "").replaceAll("_", "-").toLowerCase();
+    const wrong = (found: string, expected: string): never =>
+      refuseAt(key.range[0], found, expected, `See orrery ${command.name()} --help.`);
+    const option =
+      command.options.find(({ long }) => long === `--${name}` && name !== "options") ??
+      wrong(`the key ${key}`, "the name of a long option");
+    const textOf = (node: unknown): string =>
+      (isScalar(node) && String(node.value)) ||
+      wrong(`no plain value for ${name}`, "a text, or a list of texts");
+    if (name !== "env" && isTyped(words, option)) return [];
+    if (!option.required) {
+      if (/^(?:true|yes)$/i.test(textOf(value))) return `--${name}`;
+      return /^(?:false|no)$/i.test(textOf(value))
+        ? []
+        : wrong(`${name}: ${value}`, "true or false");
+    }
+    const separator = /<name([=:])/.exec(option.flags)?.[1];
+    const texts =
+      isMap(value) && separator
+        ? value.items.map((pair) => `${pair.key}${separator}${textOf(pair.value)}`)
+        : (isSeq(value) ? value.items : [value]).map(textOf);
+    return (option.flags.endsWith("<list>") ? [texts.join()] : texts).flatMap((text) => {
+      try {
+        // Only a parser that sets nothing else can be tried ahead.
+        if (/<(?:list|request)>|seeds?\b|workers/.test(option.flags) || option.argChoices)
+          option.parseArg?.(text, undefined);
+      } catch (error) {
+        refuseAt(
+          key.range[0],
+          `${name}: ${text}`,
+          `a value of ${option.flags}`,
+          Object(error).message,
+        );
+      }
+      return [`--${name}`, located(text, option, dirname(file))];
+    });
+  });
+}
+
+/** Paths count from the file. */
+function located(text: string, option: Option, folder: string): string {
+  if (folder === "." || !/(?:file|folder|policy|package)>$/.test(option.flags)) return text;
+  const name = option.flags.endsWith("=file>") ? text.slice(0, text.indexOf("=") + 1) : "";
+  const given = text.slice(name.length);
+  const path = join(folder, given);
+  const isName =
+    given.startsWith("sample:") || (option.name() === "properties" && !existsSync(path));
+  if (isName || isAbsolute(given)) return text;
+  // Go takes any other relative path for the name of a package.
+  return `${name}${/^[./]/.test(path) ? "" : "./"}${path}`;
+}

@@ -1,0 +1,101 @@
+import { cpSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { textOfLine } from "../../viz/tui/cells.js";
+import { frame } from "../../viz/tui/frame.js";
+import { actionOf } from "../../viz/tui/keys.js";
+import { Player } from "../../viz/tui/player.js";
+import { initialUi } from "../../viz/tui/state.js";
+import { traceViewOf } from "../../viz/tui/trace-view.js";
+import { readTimeline } from "../input/open-timeline.js";
+import { openTrace } from "../input/open-trace.js";
+import { scratch } from "../testing/program.js";
+import { orreryIn } from "../testing/reused.js";
+
+const { at, file } = scratch();
+const orrery = (...words: string[]) => orreryIn(at("."), ...words);
+const run = (...words: string[]) =>
+  orrery(
+    "run",
+    "-q",
+    "--procfile",
+    "Procfile",
+    "--write",
+    "PUT /{key} {value}",
+    "--read",
+    "GET /{key}",
+    "--out",
+    "run.orlog",
+    "--overwrite",
+    ...words,
+  );
+
+test("a lost value is followed, probed, and shown with its cause", async () => {
+  file("Procfile", "db: node db.cjs");
+  file(
+    "db.cjs",
+    `const fs = require("fs");
+    require("http").createServer(async (request, reply) => {
+      const name = request.url.slice(1), value = await require("stream/consumers").text(request);
+      if (value) fs.writeFileSync(name, value, { flush: true });
+      if (value === "vq000009") fs.unlinkSync("kq000005"), console.log("<b>pruned");
+      fs.existsSync(name) ? reply.end(fs.readFileSync(name)) : reply.writeHead(404).end();
+    }).listen(5000);`,
+  );
+  expect((await run("--ports", "5000", "--faults", "none")).out).toMatch(
+    /was lost\ndb removed it by "unlink kq000005" at db.cjs:5/,
+  );
+  expect((await orrery("explain", "run.orlog", "host/db")).out).toMatch(
+    /^db has started its program once/,
+  );
+  const traced = await orrery("log", "run.orlog", "--trace", "--json", "--probe", "db.cjs:4 name");
+  expect(traced).toMatchObject({ code: 0, out: expect.stringContaining("name = 'kq000002'") });
+  expect(
+    await orrery("log", "run.orlog", "--probe", "db.cjs:4 reply.statusCode = 500"),
+  ).toMatchObject({ code: 1, err: expect.stringContaining("differs from the log") });
+
+  file("trace.jsonl", traced.out);
+  const { timeline } = readTimeline(at("run.orlog"));
+  const player = new Player(timeline, {
+    ...initialUi(),
+    trace: traceViewOf(openTrace(at("run.orlog"), timeline), true),
+  });
+  const after = (key: string) => {
+    player.dispatch(actionOf(key, {}, player.ui) ?? { kind: "quit" });
+    return frame(timeline, player.ui, player.matches, 80, 23)
+      .map(textOfLine)
+      .find((line) => line.startsWith("›"));
+  };
+  expect(after("c")).toMatch(/►.*PUT .kq000009/);
+  expect(after("e")).toMatch(/✗ unlink kq000005/);
+
+  await orrery("report", "run.orlog", "--html", "page.html");
+  const page = readFileSync(at("page.html"), "utf8");
+  expect(page).toMatch(/id="(note-\d+)"[^<]*PUT .kq000009.*class="gone" href="#\1"/s);
+  expect(page).not.toContain("<b>pruned");
+});
+
+test("the read of a deposed leader is told and drawn", async () => {
+  cpSync(
+    new URL("../../adapters/programs/client/testing/raft.mjs", import.meta.url),
+    at("raft.mjs"),
+  );
+  file("Procfile", "a: node raft.mjs\nb: node raft.mjs\nc: node raft.mjs");
+  const plan = ["[a], [b, c]", "[b], [a, c]", "[c], [a, b]"].map(
+    (sides, i) => `{at: ${6 + 10 * i}s, for: 8s, kind: partition, between: [${sides}]}`,
+  );
+  const { out } = await run(
+    "--ports",
+    "5000,5100,5200",
+    "--env",
+    "BUG=leader-reads",
+    "--properties",
+    "linearizable",
+    "--reads",
+    "everywhere",
+    "--fault-plan",
+    `[${plan}]`,
+  );
+  expect(out).toMatch(/^a stale read: (\w) returned .*\n.* after (?!\1)\w confirmed vq/);
+  await orrery("log", "run.orlog", "--history", "key.svg");
+  expect(readFileSync(at("key.svg"), "utf8")).toMatch(/red: \w: read/);
+});

@@ -1,6 +1,11 @@
 import type { NodeIndex } from "../kernel/index.js";
 import type { Backend, ConfdState } from "../models/balancer/index.js";
-import type { ContainerConfig, ContainerState } from "../models/container/index.js";
+import type {
+  ContainerConfig,
+  ContainerState,
+  ContainerStimulus,
+  Image,
+} from "../models/container/index.js";
 import type { FlannelState } from "../models/flannel/index.js";
 import type { ShellState } from "../models/shell/index.js";
 import type { SystemctlCommand } from "./systemctl-command.js";
@@ -8,6 +13,12 @@ import type { SystemctlCommand } from "./systemctl-command.js";
 /** Configuration of a host's containers. It does not change during a run. */
 export interface HostContainerConfig {
   readonly engine: ContainerConfig;
+  /** The images that have a file, each with the name of its program. Absent if there is none. */
+  readonly realImages?: readonly {
+    readonly name: string;
+    readonly module: string;
+    readonly image: Image;
+  }[];
   readonly flannel: {
     readonly watchesLease: boolean;
     readonly keepsPrevious: boolean;
@@ -37,7 +48,7 @@ export interface Program {
     /** A command of a script that is not modelled. The world reports its end. */
     | { readonly kind: "other" }
     /** The container engines report its end. */
-    | { readonly kind: "docker" | "rkt" }
+    | { readonly kind: "docker" | "podman" | "rkt" }
     | { readonly kind: "shell"; readonly shell: ShellState };
   /** For a shell: pid of the child it waits for; 0 if none. */
   child: number;
@@ -74,6 +85,8 @@ export interface WebRequest {
 /** State of a host with container engines: the engines, the balancer, and the programs of units. */
 export interface ContainerHost extends Programs {
   engine: ContainerState;
+  /** Absent without real images. */
+  podman?: ContainerState;
   flannel: FlannelState | null;
   /**
    * FLANNEL_SUBNET in `/run/flannel/subnet.env`; "" until flanneld writes the file after a boot.
@@ -88,3 +101,7 @@ export interface ContainerHost extends Programs {
   /** Backends whose last request failed. */
   failing: Set<string>;
 }
+
+/** Input of docker and rkt, or of podman. */
+export type EngineStimulus =
+  ContainerStimulus | { readonly kind: "podman"; readonly stimulus: ContainerStimulus };

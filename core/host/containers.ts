@@ -1,4 +1,4 @@
-import { afterPowerLoss, containerEngine } from "../models/container/index.js";
+import { afterPowerLoss, answersOn, containerEngine } from "../models/container/index.js";
 import type { ContainerHost } from "./container-state.js";
 import { planted } from "./planted-bugs.js";
 import type { HostConfig } from "./state.js";
@@ -7,8 +7,14 @@ import type { HostConfig } from "./state.js";
 export function newContainers(host: HostConfig): ContainerHost | undefined {
   const config = host.containers;
   if (config === undefined) return undefined;
+  const images =
+    config.realImages &&
+    Object.fromEntries(config.realImages.map(({ name, image }) => [name, image]));
   return {
     engine: containerEngine.create({ ...config.engine, ...planted(host) }),
+    ...(images && {
+      podman: { ...containerEngine.create({ ...config.engine, images }), daemon: "up" },
+    }),
     flannel: null,
     flannelSubnet: "",
     confd: null,
@@ -25,6 +31,10 @@ export function newContainers(host: HostConfig): ContainerHost | undefined {
 export function containersDown(containers: ContainerHost | undefined): void {
   if (containers === undefined) return;
   afterPowerLoss(containers.engine);
+  if (containers.podman !== undefined) {
+    afterPowerLoss(containers.podman);
+    containers.podman.daemon = "up";
+  }
   containers.flannel = null;
   containers.flannelSubnet = "";
   containers.confd = null;
@@ -32,3 +42,7 @@ export function containersDown(containers: ContainerHost | undefined): void {
   containers.failing.clear();
   containers.programs.clear();
 }
+
+/** Whether a container of any engine answers on a port. For a real one, its description decides that too. */
+export const hasServerOn = ({ engine, podman }: ContainerHost, port: number): boolean =>
+  answersOn(engine, port) || (podman !== undefined && answersOn(podman, port));

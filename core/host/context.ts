@@ -1,6 +1,5 @@
 import type { Micros, Out } from "../kernel/index.js";
 import type { ConfdStimulus } from "../models/balancer/index.js";
-import type { ContainerStimulus } from "../models/container/index.js";
 import type { DiscoveryStimulus } from "../models/discovery/index.js";
 import type { EtcdReplied, EtcdStimulus } from "../models/etcd/index.js";
 import type { FlannelStimulus } from "../models/flannel/index.js";
@@ -12,6 +11,7 @@ import type {
   SystemdStimulus,
 } from "../models/systemd/index.js";
 import type { LocksmithStimulus, RebootMethod, UpdateStimulus } from "../models/update/index.js";
+import type { EngineStimulus } from "./container-state.js";
 import type { HostEffect, HostFact, TimerOwner } from "./events.js";
 import type { Daemon, DaemonName, HostState } from "./state.js";
 
@@ -27,7 +27,7 @@ export type Inner =
   | { readonly to: "locksmith"; readonly stimulus: LocksmithStimulus }
   | { readonly to: "cloud-init"; readonly stimulus: SystemdReplied }
   | { readonly to: "discovery"; readonly stimulus: DiscoveryStimulus }
-  | { readonly to: "container"; readonly stimulus: ContainerStimulus }
+  | { readonly to: "container"; readonly stimulus: EngineStimulus }
   | { readonly to: "flannel"; readonly stimulus: FlannelStimulus }
   | { readonly to: "confd"; readonly stimulus: ConfdStimulus }
   /** etcd's reply to a daemon that `defineDaemon` describes. */

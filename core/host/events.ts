@@ -294,9 +294,9 @@ export type HostFact =
   | {
       readonly kind: "host.not-modelled";
       readonly unit: string;
-      /** Base name of the program. */
+      /** Base name of the program, or the `flags` of a real container that are not applied. */
       readonly program: string;
-      readonly instead: StandIn["instead"] | "containers" | "restart" | "unit-file" | "";
+      readonly instead: StandIn["instead"] | "containers" | "flags" | "restart" | "unit-file" | "";
     }
   /** A modelled daemon rejects its settings and exits. `message` is its error message. */
   | {

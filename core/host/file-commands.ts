@@ -14,7 +14,7 @@ interface FileCommand {
 }
 
 /** A directory exists only if it has a file. This one is hidden, so the directory still counts as empty. */
-const KEEP = ".directory";
+export const FOLDER_MARK = ".directory";
 
 const COMMANDS = new Map<string, FileCommand>([
   ["touch", { flags: /^-[am]+$/, changes: touch }],
@@ -39,7 +39,7 @@ function makeDirectories({ systemd }: HostState, paths: readonly string[]): Chan
   return paths
     .map((path) => path.replace(/\/*$/, "/"))
     .filter((folder) => conditions.some(({ path }) => folder.startsWith(path)))
-    .map((folder) => [`${folder}${KEEP}`, ""]);
+    .map((folder) => [`${folder}${FOLDER_MARK}`, ""]);
 }
 
 function remove(host: HostState, paths: readonly string[], flags: readonly string[]): Change[] {

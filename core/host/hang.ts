@@ -1,6 +1,7 @@
 import { FOREVER } from "../models/systemd/index.js";
 import { armTimer, type HostStep } from "./context.js";
 import { daemonOf } from "./etcd-container.js";
+import { containedIn } from "./real-containers.js";
 import type { HostState } from "./state.js";
 
 /** Timer of a hung process whose unit has WatchdogSec=. Its pid follows. */
@@ -20,6 +21,7 @@ export function hangProcess(step: HostStep, pid: number, unit: string): void {
     step.table.byName.get(daemon.name)?.stop(step, daemon);
     host.daemons.delete(daemon.pid);
   }
+  for (const contained of containedIn(host, unit)) host.daemons.delete(contained.pid);
   const { containers, pods } = host.containers?.engine ?? {};
   for (const app of [...(containers?.values() ?? []), ...(pods?.values() ?? [])]) {
     if (app.unit === unit) app.isHung = true;

@@ -29,8 +29,6 @@ export {
   daemonKindOf,
   daemonTable,
   defineDaemon,
-  type ProgramCommand,
-  programCommandOf,
   programKindOf,
   programNames,
 } from "./daemons/index.js";
@@ -48,7 +46,7 @@ export type {
   TimerOwner,
 } from "./events.js";
 export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./family.js";
-export { isFileCommand } from "./file-commands.js";
+export { FOLDER_MARK, isFileCommand } from "./file-commands.js";
 export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
 export { MemberOutput } from "./member-output.js";
@@ -64,8 +62,10 @@ export {
   type Packet,
   packetBytes,
 } from "./packet.js";
+export { type ProgramCommand, programCommandOf } from "./program-command.js";
 export { sourceOf } from "./programs.js";
 export { messagesIfQuiet, receiveIfQuiet, tickIfQuiet, tickOf } from "./quiet.js";
+export { engineOf } from "./real-containers.js";
 export { rebootCauseOf } from "./reboot-reason.js";
 export { serviceOfContainer } from "./services.js";
 export type {

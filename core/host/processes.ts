@@ -11,7 +11,9 @@ import {
   runProgram,
   signalProgram,
   usesEtcdContainer,
+  usesRealContainer,
 } from "./programs.js";
+import { containedIn, endContained } from "./real-containers.js";
 import { baseName } from "./services.js";
 import { noteProcess } from "./stand-ins.js";
 import type { Daemon, HostState } from "./state.js";
@@ -47,7 +49,11 @@ export function startProcess(step: HostStep, child: ExecProcess, kind = kindOf(s
   const { host } = step;
   if (kind === undefined || child.role !== "main") {
     const isStock = isStockService(host, child);
-    if (kind === undefined && !usesEtcdContainer(host, child, child.argv))
+    if (
+      kind === undefined &&
+      !usesEtcdContainer(host, child, child.argv) &&
+      !usesRealContainer(host, child, child.argv)
+    )
       noteProcess(step, child, isStock);
     if (isStock || !runProgram(step, child)) runUnknown(step, child);
     return;
@@ -127,6 +133,7 @@ export function endDaemon(
   code: number | null,
   signal: string | null,
 ): void {
+  if (endContained(step, daemon, code, signal)) return;
   if (daemon.pid === CONTAINED_PID) {
     endEtcdContainer(step, code, signal);
     return;
@@ -158,6 +165,7 @@ export function endProcess(
 export function holdUnit(step: HostStep, unit: string): void {
   const { host } = step;
   host.held.push(unit);
+  for (const daemon of containedIn(host, unit)) endDaemon(step, daemon, null, "SIGKILL");
   for (const { pid, unit: of } of [...host.systemd.processes.values()]) {
     if (of === unit) endProcess(step, pid, null, "SIGKILL");
   }

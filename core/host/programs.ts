@@ -22,6 +22,7 @@ import { etcdctlRequest, isEtcdctlModelled } from "./etcdctl.js";
 import { callEtcd, cancelEtcd } from "./etcdlink.js";
 import { applyFileCommand, applyFileScript, isFailingTest } from "./file-commands.js";
 import { isHung } from "./hang.js";
+import { callEngine, realContainerCall, tellEngine } from "./real-containers.js";
 import type { HostState } from "./state.js";
 import {
   announceCall,
@@ -74,7 +75,7 @@ function add({ host }: HostStep, process: Process, does: Program["does"]): void 
   programsOf(host)?.programs.set(process.pid, { ...process, does, child: 0, ended: 0 });
 }
 
-/** Starts systemctl, a client of etcd's container, or a script. Returns null for other programs. */
+/** Starts systemctl, a client of a real container or of etcd's, or a script. Returns null for other programs. */
 function startForAnyHost(
   step: HostStep,
   process: Process,
@@ -94,6 +95,12 @@ function startForAnyHost(
     });
     return true;
   }
+  const real = realContainerCall(step.host, process, argv);
+  if (real !== null) {
+    add(step, process, { kind: real.engine });
+    callEngine(step, process, real);
+    return true;
+  }
   const call = etcdContainerCall(step.host, process, argv);
   if (call !== null) {
     add(step, process, { kind: "etcd-container" });
@@ -104,35 +111,57 @@ function startForAnyHost(
   if (source === null) return null;
   const isForEtcd = usesEtcdContainer(step.host, process, argv);
   if (!isForEtcd) assumeRemoval(step, process.unit, source.text);
+  const hasClient = isForEtcd || usesRealContainer(step.host, process, argv);
   const mentions = /\bsystemctl\b/.test(source.text);
   const isPlain = source.isInline && step.host.containers !== undefined;
-  if (!isForEtcd && !mentions && !isPlain && !/\b(?:reboot|poweroff|shutdown)\b/.test(source.text))
+  if (!hasClient && !mentions && !isPlain && !/\b(?:reboot|poweroff|shutdown)\b/.test(source.text))
     return false;
   const script = parseScript(source.text, process.environment);
   if (!script.ok)
     return mentions && notModelled(step, process, `systemctl in a script with ${script.found}`);
-  if (!isForEtcd && !script.code.some(runsSystemctl) && !(isPlain && script.code.every(isKnown)))
+  if (!hasClient && !script.code.some(runsSystemctl) && !(isPlain && script.code.every(isKnown)))
     return false;
   add(step, process, { kind: "shell", shell: startShell(script.code) });
   continueProgram(step, process.pid, null);
   return true;
 }
 
+type Caller = Pick<Process, "unit" | "environment">;
+
 /** Whether a command line, or the script that it runs, has a command for etcd's container. */
-export function usesEtcdContainer(
+export const usesEtcdContainer = (
   host: HostState,
-  process: Pick<Process, "unit" | "environment">,
+  process: Caller,
   argv: readonly string[],
-): boolean {
+): boolean =>
+  engineLinesOf(host, process, argv).some(
+    (words) => etcdContainerCall(host, process, words) !== null,
+  );
+
+/** The same for a real container. */
+export const usesRealContainer = (
+  host: HostState,
+  process: Caller,
+  argv: readonly string[],
+): boolean =>
+  host.containers?.podman !== undefined &&
+  engineLinesOf(host, process, argv).some(
+    (words) => realContainerCall(host, process, words) !== null,
+  );
+
+/** A command line itself, or the commands of its script if that mentions an engine. */
+function engineLinesOf(
+  host: HostState,
+  { environment }: Caller,
+  argv: readonly string[],
+): (readonly string[])[] {
   const text = sourceOf(host, argv)?.text;
-  if (text === undefined) return etcdContainerCall(host, process, argv) !== null;
-  const script = /\b(?:docker|podman)\b/.test(text) ? parseScript(text, process.environment) : null;
-  if (script?.ok !== true) return false;
-  return script.code.some((instruction) => {
-    if (instruction.op !== "run") return false;
-    const words = instruction.argv.slice(instruction.argv[0] === "exec" ? 1 : 0);
-    return etcdContainerCall(host, process, words) !== null;
-  });
+  if (text === undefined) return [argv];
+  const script = /\b(?:docker|podman)\b/.test(text) ? parseScript(text, environment) : null;
+  if (script?.ok !== true) return [];
+  return script.code.flatMap((each) =>
+    each.op === "run" ? [each.argv.slice(each.argv[0] === "exec" ? 1 : 0)] : [],
+  );
 }
 
 function runsSystemctl(instruction: Instruction): boolean {
@@ -318,6 +347,9 @@ export function signalProgram(step: HostStep, pid: number, signal: string): bool
     case "rkt":
       step.inbox.push({ to: "container", stimulus: { kind: "signal", pid, signal } });
       return true;
+    case "podman":
+      tellEngine(step, "podman", { kind: "signal", pid, signal });
+      return true;
     case "etcd-container":
       if (signalClient(step, pid, signal)) return true;
       break;
@@ -351,8 +383,8 @@ export function exitProgram(step: HostStep, pid: number, code: number): boolean 
   const program = programsOf(step.host)?.programs.get(pid);
   if (program === undefined) return false;
   const { does, child } = program;
-  if (does.kind === "docker" || does.kind === "rkt") {
-    step.inbox.push({ to: "container", stimulus: { kind: "app-exit", pid, code } });
+  if (does.kind === "docker" || does.kind === "rkt" || does.kind === "podman") {
+    tellEngine(step, does.kind, { kind: "app-exit", pid, code });
     return true;
   }
   if (standsForEtcd(step.host, pid)) endEtcdContainer(step, code, null);

@@ -1,5 +1,5 @@
 import { type Micros, type NodeIndex, SECOND } from "../kernel/index.js";
-import { answersOn } from "../models/container/index.js";
+import { hasServerOn } from "./containers.js";
 import { armTimer, type HostStep } from "./context.js";
 import { type Packet, packetBytes } from "./packet.js";
 
@@ -25,7 +25,7 @@ export function webRequested(
   const { containers, config } = step.host;
   if (containers === undefined) return;
   if (port !== null) {
-    answer(step, from, call, answersOn(containers.engine, port) ? 200 : 502);
+    answer(step, from, call, hasServerOn(containers, port) ? 200 : 502);
     return;
   }
   const backend = containers.backends[containers.turn % Math.max(1, containers.backends.length)];
@@ -42,7 +42,7 @@ export function webRequested(
     return;
   }
   if (node === config.index) {
-    conclude(step, from, call, answersOn(containers.engine, behind) ? 200 : 502, name);
+    conclude(step, from, call, hasServerOn(containers, behind) ? 200 : 502, name);
     return;
   }
   const number = step.host.nextCall++;

@@ -5,6 +5,8 @@ export const CONTAINER_FOLDERS = {
   layers: "/orrery-containers/layers",
   volumes: "/orrery-containers/volumes",
   memory: "/orrery-containers/tmpfs",
+  /** The paths of the simulated host that its units mount. */
+  host: "/orrery-containers/host",
 } as const;
 
 /** How the name of a volume begins that belongs to one container, and goes with it. */

@@ -1,6 +1,7 @@
 import { isAbsolute, join, relative } from "node:path";
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
 import type { TraceNote } from "../../core/view/index.js";
+import type { ContainerSpec } from "../scenario/index.js";
 
 /** What the repeated run of a failure gives its report. Logs lack most of it, because it is costly, and stored logs must repeat. */
 export interface Evidence {
@@ -20,6 +21,8 @@ export interface KeptDisk {
   readonly module: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
+  /** The flags of its container, if a unit has created one. */
+  readonly launch?: Partial<ContainerSpec>;
   /** The absolute path of the project, and the way from there to the process's working directory. */
   readonly root: string;
   readonly directory: string;

@@ -1,7 +1,7 @@
 import { programNames } from "../../core/host/index.js";
 import { createHash, hashHex, hashText, type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../core/view/index.js";
-import { NO_FAULTS, runsGoTests } from "../scenario/index.js";
+import { imageOfProgram, NO_FAULTS, runsGoTests } from "../scenario/index.js";
 import { strideOf } from "../simulation/index.js";
 import { createSimulation, type RunOrigin } from "./run.js";
 import type { ProgramDoubts } from "./tested.js";
@@ -104,6 +104,9 @@ export function tryPrograms(
     if (facts.some(starts) && onlyCrash(facts, module) === null) return [];
     const calm = factsOf({ ...origin, plan: NO_FAULTS }, onProgress);
     if (!calm.some(starts)) {
+      const image = imageOfProgram(origin.scenario, module);
+      if (image !== undefined)
+        return `no unit ran ${image}; start it with docker run, podman run or a quadlet`;
       return `no unit ran ${module}; start one with ExecStart=/usr/bin/node /opt/${module}`;
     }
     const error = onlyCrash(calm, module);

@@ -363,7 +363,7 @@ export class ExpectationMonitor {
   #countContainers({ containers, on }: Expectation & { readonly kind: "containers" }): number {
     return this.#hosts.reduce((count, { containers: own }, node) => {
       if (own === undefined || (on !== null && !on.includes(node))) return count;
-      const running = runningContainers(own.engine);
+      const running = [own.engine, own.podman ?? []].flat().flatMap(runningContainers);
       return count + running.filter((name) => nameMatches(containers, name)).length;
     }, 0);
   }

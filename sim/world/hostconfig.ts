@@ -229,6 +229,11 @@ function containersOf(
   if (containers === undefined) return {};
   const { docker, flannel, images } = containers;
   const [major = 1, minor = 0] = docker.version.split(".").map(Number);
+  const realImages = images.flatMap((spec) =>
+    spec.program === undefined
+      ? []
+      : { name: spec.name, module: spec.program, image: imageOf(spec) },
+  );
   const present = images.filter((image) => image.present);
   return {
     containers: {
@@ -239,6 +244,7 @@ function containersOf(
         images: Object.fromEntries(present.map((image) => [image.name, imageOf(image)])),
         seed: seed * 4096 + host.index,
       },
+      ...(realImages.length > 0 && { realImages }),
       flannel: {
         watchesLease: isAtLeast(flannel, 0, 6),
         keepsPrevious: isAtLeast(flannel, 0, 7),

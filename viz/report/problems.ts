@@ -108,6 +108,7 @@ const DIRECT: ByKind<void, [problems: Problems]> = {
     if (program === "dockerd" && fields.instead === "containers") return;
     const runs = {
       containers: `${program}, which does nothing without \`containers:\` in the scenario`,
+      flags: `a container without ${program}, which Orrery does not apply`,
       restart: `${program}, which is not modelled. It is stopped and started instead`,
       "unit-file":
         "as a stand-in that does nothing. Its file is unknown, and is assumed to come with the image or with what the config installs",

@@ -49,7 +49,7 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
     ...reads,
     ...disk.withheld.map((file) => command("ln", "-sf", file.source, `./${file.path}`)),
     ...(program?.container
-      ? dockerSteps(program.container, disk, secrets)
+      ? dockerSteps({ ...program.container, ...disk.launch }, disk, secrets)
       : [...(disk.directory === "" ? [] : [command("cd", `./${disk.directory}`)]), start]),
   ];
   if (steps.some((step) => step.includes(LINE_BREAK.use)))

@@ -70,6 +70,18 @@ export class DiskTap {
     });
   }
 
+  /** Call it after a container's files were detached, which no call of a program does. */
+  removedContainer(): void {
+    const left = new Set([...this.overlay.tree()].map(([, node]) => node));
+    for (const node of this.#copies.keys()) if (!left.has(node)) this.#copies.delete(node);
+    const change = this.#hold(
+      this.#holders.filter((node) => left.has(node)),
+      this.#holding === "durable",
+    );
+    const text = `the container on ${this.host} was removed with it, because it was on no named volume`;
+    if (change.holding) this.tap.add({ kind: "event", host: this.host, text, ...change });
+  }
+
   /** @param kept - the files that have survived, by path */
   wentDown(kept: ReadonlyMap<string, FileNode>): void {
     const [lost] = [...this.#copies].filter(([{ nlink }, { offset }]) => nlink > 0 && offset >= 0);

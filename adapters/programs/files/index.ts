@@ -13,6 +13,7 @@ export { Disks } from "./disks.js";
 export { Errno, unless } from "./errors.js";
 export type { FileData } from "./file-data.js";
 export { FileNode } from "./file-node.js";
+export { labelOf, launchSettingsOf, provideHostFiles } from "./host-mounts.js";
 export { rename, rmdir, unlink } from "./names.js";
 export { FILE_CALLS } from "./node-fs.js";
 export { OpenFile } from "./open-file.js";

@@ -5,11 +5,16 @@ import {
   containerEngine,
   isDaemon,
 } from "../../models/container/index.js";
+import type { EngineStimulus } from "../container-state.js";
 import { armTimer, type DaemonKind, daemonNamed, type HostStep } from "../context.js";
 import { endProgram } from "../programs.js";
+import { performOnProcess } from "../real-containers.js";
 
-/** docker's daemon. Its address also serves the clients of docker and rkt, which run without it. */
-export const dockerDaemon: DaemonKind<ContainerStimulus> = {
+/** Begins the names of podman's timers. */
+const OF_PODMAN = "podman ";
+
+/** docker's daemon. Its address also serves the clients of docker, rkt and podman, which run without it. */
+export const dockerDaemon: DaemonKind<EngineStimulus> = {
   name: "dockerd",
   address: "container",
   matches: (program, { containers }, { argv }) =>
@@ -19,7 +24,12 @@ export const dockerDaemon: DaemonKind<ContainerStimulus> = {
     const bip = (environment.DOCKER_OPT_BIP ?? "").replace(/^--bip=/, "");
     stepContainers(step, { kind: "daemon-start", bip });
   },
-  deliver: stepContainers,
+  deliver(step, stimulus) {
+    if (stimulus.kind === "podman") stepPodman(step, stimulus.stimulus);
+    else if (stimulus.kind === "timer" && stimulus.timer.startsWith(OF_PODMAN))
+      stepPodman(step, { ...stimulus, timer: stimulus.timer.slice(OF_PODMAN.length) });
+    else stepContainers(step, stimulus);
+  },
   signal(step, signal) {
     stepContainers(step, { kind: "daemon-signal", signal });
     return true;
@@ -39,10 +49,27 @@ function stepContainers(step: HostStep, stimulus: ContainerStimulus): void {
   for (const effect of effects) performContainers(step, effect);
 }
 
+function stepPodman(step: HostStep, stimulus: ContainerStimulus): void {
+  const podman = step.host.containers?.podman;
+  if (podman === undefined) return;
+  const effects: ContainerEffect[] = [];
+  containerEngine.step(podman, stimulus, step.now, { facts: step.out.facts, effects });
+  for (const effect of effects)
+    performContainers(
+      step,
+      "timer" in effect ? { ...effect, timer: OF_PODMAN + effect.timer } : effect,
+    );
+}
+
 function performContainers(step: HostStep, effect: ContainerEffect): void {
   switch (effect.kind) {
     case "client-exit":
       endProgram(step, effect.pid, effect.code, effect.signal);
+      return;
+    case "start-process":
+    case "signal-process":
+    case "end-process":
+      performOnProcess(step, effect);
       return;
     case "connect":
       connect(step, effect.pid);

@@ -17,5 +17,5 @@ export {
   deliverTimer,
 } from "./define.js";
 export { fleetRequested, stepFleet } from "./fleetd.js";
-export { type ProgramCommand, programCommandOf, programKindOf, programNames } from "./program.js";
+export { programKindOf, programNames } from "./program.js";
 export { DAEMONS, daemonTable } from "./table.js";

@@ -1,16 +1,6 @@
 import type { DaemonKind } from "../context.js";
-import type { Daemon } from "../state.js";
+import { startProgram, USER_PROGRAM } from "../program-command.js";
 import { DAEMONS } from "./table.js";
-
-const NAME = "user-program";
-
-/** What a host knows of a process of a user's program. Its code runs in the world. */
-export interface ProgramCommand {
-  /** The program's name, as `programNames` gives it. */
-  readonly module: string;
-  /** The arguments after the file. */
-  readonly args: readonly string[];
-}
 
 const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
@@ -43,7 +33,7 @@ export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
     return index === 0 || LAUNCHERS.has(baseName(argv[0] ?? "")) ? index : -1;
   };
   return {
-    name: NAME,
+    name: USER_PROGRAM,
     matches: (program, host, command) =>
       indexIn(command.argv) >= 0 &&
       // A Go package may be named like a daemon of the image, such as etcd.
@@ -52,12 +42,12 @@ export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
         names.some((name) => baseName(name) === program) &&
         DAEMONS.kinds.some((kind) => kind.matches(program, host, command))
       ),
-    start({ out }, daemon, argv) {
-      const { unit, pid } = daemon;
+    start(step, daemon, argv) {
       const index = indexIn(argv);
-      const command = { module: nameOf(argv[index] ?? "") ?? "", args: argv.slice(index + 1) };
-      daemon.machine = { state: command, timers: new Set() };
-      out.facts.push({ kind: "program.started", unit, pid, ...command });
+      startProgram(step, daemon, {
+        module: nameOf(argv[index] ?? "") ?? "",
+        args: argv.slice(index + 1),
+      });
     },
     // Only the program's code knows whether it handles a signal. If it doesn't, the world ends the process.
     signal({ out }, signal, { unit, pid }) {
@@ -67,9 +57,4 @@ export function programKindOf(paths: readonly string[]): DaemonKind<unknown> {
     },
     stop() {},
   };
-}
-
-/** Returns the command of a daemon that is a user's program; null for others. */
-export function programCommandOf({ name, machine }: Daemon): ProgramCommand | null {
-  return name === NAME ? (machine?.state as ProgramCommand) : null;
 }

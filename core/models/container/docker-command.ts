@@ -1,5 +1,6 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
 import { imageReference } from "./image.js";
+import type { Flags, Launch } from "./launch.js";
 
 /** `--restart`: when the daemon restarts a container that has ended. */
 export interface RestartPolicy {
@@ -19,7 +20,13 @@ export type DockerCommand =
       readonly grace: Micros;
     }
   | { readonly command: "kill"; readonly names: readonly string[]; readonly signal: string }
-  | { readonly command: "rm"; readonly names: readonly string[]; readonly force: boolean }
+  | {
+      readonly command: "rm";
+      readonly names: readonly string[];
+      readonly force: boolean;
+      /** Present if it begins with a stop. */
+      readonly grace?: Micros;
+    }
   | { readonly command: "pull"; readonly image: string }
   | { readonly command: "rmi"; readonly images: readonly string[] }
   /** `wait`, `attach` and `logs -f`, which end with the container. */
@@ -44,6 +51,10 @@ export interface DockerRun {
   readonly argv?: readonly string[];
   /** `docker create`: the container is not started. */
   readonly createOnly?: true;
+  /** Present if the code of its image really runs. */
+  readonly launch?: Launch;
+  /** It first removes a container of the same name. */
+  readonly replaces?: true;
 }
 
 /** The result of parsing a docker command line. */
@@ -56,7 +67,7 @@ export type DockerLine =
   | { readonly kind: "other"; readonly command: string };
 
 /** Docker's default time from SIGTERM to SIGKILL. */
-const GRACE: Micros = 10 * SECOND;
+export const STOP_GRACE: Micros = 10 * SECOND;
 
 const NO_RESTART: RestartPolicy = { name: "no", most: 0 };
 
@@ -138,15 +149,39 @@ const CONTAINER_COMMAND = /^(?:run|create|start|stop|restart|kill|rm|wait|attach
  * @param ofCidFile - the name of the container that `--cidfile` means
  */
 export function parseEngine(args: readonly string[], ofCidFile = ""): EngineCommand | null {
+  const line = readLine(args, ofCidFile, false);
+  return line !== null && CONTAINER_COMMAND.test(line.verb)
+    ? { command: line.command, setup: readSetup(line) }
+    : null;
+}
+
+/** A command with all its flags. */
+export interface ModernLine extends Line {
+  readonly verb: string;
+  readonly command: DockerCommand;
+  /** The time for a stop, if a flag gives one. */
+  readonly grace: Micros | null;
+}
+
+/** Like `parseEngine`, but also for `pull`, and with joined flags. Stored runs depend on how that one reads `-name`. */
+export const parseModern = (args: readonly string[], ofCidFile: string): ModernLine | null =>
+  readLine(args, ofCidFile, true);
+
+function readLine(args: readonly string[], ofCidFile: string, joins: boolean): ModernLine | null {
   const words =
     readFlags(args, new Set(["D", "debug", "remote", "syslog", "tls", "tlsverify"]))?.rest ?? [];
   const [verb = "", ...others] = words[0] === "container" ? words.slice(1) : words;
-  const line = CONTAINER_COMMAND.test(verb) ? readFlags(others, switchesOf(verb)) : null;
+  const line =
+    CONTAINER_COMMAND.test(verb) || verb === "pull"
+      ? readFlags(others, switchesOf(verb), joins)
+      : null;
   if (line === null) return null;
   const { flags } = line;
   const rest = line.rest.length === 0 && flags.has("cidfile") ? [ofCidFile] : line.rest;
   const read = readCommand(verb, { flags, rest });
-  return read.kind === "command" ? { command: read.command, setup: readSetup(line) } : null;
+  const seconds = Number(["t", "time", "timeout"].flatMap((name) => flags.get(name) ?? []).at(-1));
+  const grace = Number.isInteger(seconds) && seconds >= 0 ? seconds * SECOND : null;
+  return read.kind === "command" ? { verb, command: read.command, flags, rest, grace } : null;
 }
 
 function readSetup({ flags }: Line): ContainerSetup {
@@ -181,15 +216,23 @@ const usage = (error: string): DockerLine => ({ kind: "usage", error });
 
 /** Flags with all their values, and the remaining arguments. */
 interface Line {
-  readonly flags: ReadonlyMap<string, readonly string[]>;
+  readonly flags: Flags;
   readonly rest: readonly string[];
 }
 
-function readFlags(args: readonly string[], switches: ReadonlySet<string>): Line | null {
+/** @param joins - whether a short flag may be joined with others and with its value, as in `-dp80:80` */
+function readFlags(
+  given: readonly string[],
+  switches: ReadonlySet<string>,
+  joins = false,
+): Line | null {
+  const args = [...given];
   const flags = new Map<string, string[]>();
   const set = (name: string, value: string) => flags.set(name, [...(flags.get(name) ?? []), value]);
   let at = 0;
   for (; at < args.length; at++) {
+    const [, letter, tail] = (joins && /^-(\w)([^=].*)/s.exec(args[at] ?? "")) || [];
+    if (letter && tail) args.splice(at, 1, `-${letter}`, switches.has(letter) ? `-${tail}` : tail);
     const arg = args[at] ?? "";
     if (arg === "--") {
       at++;
@@ -231,7 +274,7 @@ function readCommand(command: string, { flags, rest }: Line): DockerLine {
       return done({ command, names: rest, attach: on("a", "attach") });
     case "stop":
     case "restart": {
-      const seconds = Number(value("t", "time") ?? GRACE / SECOND);
+      const seconds = Number(value("t", "time") ?? STOP_GRACE / SECOND);
       if (!Number.isInteger(seconds)) return usage(`invalid value for --time`);
       return done({ command, names: rest, grace: Math.max(0, seconds) * SECOND });
     }

@@ -37,7 +37,15 @@ export function dockerClient(
     end(step, pid, isDocker(step.state, 1, 10) ? 125 : 1);
     return true;
   }
-  const { command } = line;
+  addClient(step, { pid, unit, command: line.command, ...(ends && { ends }) });
+  return true;
+}
+
+/** Performs a command as soon as the daemon serves. */
+export function addClient(
+  step: ContainerStep,
+  { pid, unit, command, ends }: Pick<DockerClient, "pid" | "unit" | "command" | "ends">,
+): void {
   const waits = "daemon";
   const client: DockerClient = {
     pid,
@@ -52,7 +60,6 @@ export function dockerClient(
   step.state.clients.set(pid, client);
   if (step.state.daemon === "up") perform(step, client);
   else step.out.effects.push({ kind: "connect", pid });
-  return true;
 }
 
 /** Handles a refused connection to the daemon's socket. */
@@ -91,6 +98,12 @@ export function dockerSignal(step: ContainerStep, pid: number, signal: string): 
     return;
   }
   if (signal === "SIGHUP" && !attached) return;
+  // podman's container is in the control group of its unit.
+  if (attached && signal === "SIGKILL" && container?.launch?.engine === "podman") {
+    container.stopped = true;
+    step.state.clients.delete(pid);
+    if (signalContainer(step, container, signal)) notifyClients(step, container);
+  }
   if (client.waits === "image") leavePull(step, "docker", imageOf(command), pid);
   if (attached && container?.status === "running") {
     step.out.facts.push({ kind: "container.orphaned", unit: client.unit, name: container.name });
@@ -137,7 +150,8 @@ export function notifyClients(step: ContainerStep, container: Container): void {
   }
   // Before 1.13 the client removes the container, so without a client it stays.
   const gone = container.remove && container.status === "exited";
-  if (gone && (attached || isDocker(state, 1, 13))) removeContainer(step, container);
+  if (gone && (attached || container.launch || isDocker(state, 1, 13)))
+    removeContainer(step, container);
 }
 
 function perform(step: ContainerStep, client: DockerClient): void {
@@ -188,6 +202,8 @@ function runContainer(step: ContainerStep, client: DockerClient, run: DockerRun)
     waitForImage(step, client, run.image);
     return;
   }
+  const former = run.replaces && state.containers.get(run.name ?? "");
+  if (former) removeByForce(step, former);
   if (run.name !== null && state.containers.has(run.name)) {
     refuse(step, client, run.name, "name-in-use");
     endClient(step, client, failureOf(step, client));
@@ -272,12 +288,13 @@ function performOn(
         client.failed = true;
         return "done";
       }
-      if (running) {
-        container.stopped = true;
-        containerEnded(step, container, 137);
-        notifyClients(step, container);
+      if (running && command.grace !== undefined) {
+        client.container = container.name;
+        client.names.unshift(container.name);
+        stopContainer(step, container, command.grace);
+        return "waits";
       }
-      removeContainer(step, container);
+      removeByForce(step, container);
       return "done";
     case "start":
       if (!running) startOne(step, client, container);
@@ -288,6 +305,15 @@ function performOn(
     default:
       return "done";
   }
+}
+
+function removeByForce(step: ContainerStep, container: Container): void {
+  if (container.status === "running") {
+    container.stopped = true;
+    containerEnded(step, container, 137);
+    notifyClients(step, container);
+  }
+  removeContainer(step, container);
 }
 
 function startOne(step: ContainerStep, client: DockerClient, container: Container): void {

@@ -1,6 +1,7 @@
 import { createGenerator, type Machine } from "../../kernel/index.js";
 import { daemonUp, endIfIdle, signalDaemon, startDaemon } from "./daemon.js";
 import {
+  addClient,
   attachedTo,
   dockerClient,
   dockerRefused,
@@ -103,6 +104,8 @@ export function afterPowerLoss(state: ContainerState): void {
     container.terminating = false;
     container.restart = false;
     container.exitCode = 137;
+    // Today's engines complete `--rm` after the boot.
+    if (container.launch && container.remove) state.containers.delete(container.name);
   }
 }
 
@@ -125,6 +128,14 @@ function receive(step: ContainerStep, stimulus: ContainerStimulus): void {
     case "docker":
       dockerClient(step, stimulus);
       return;
+    case "command":
+      addClient(step, stimulus);
+      return;
+    case "process-ended": {
+      const container = [...step.state.containers.values()].find(({ id }) => id === stimulus.id);
+      if (container?.status === "running") ended(step, container, stimulus.code);
+      return;
+    }
     case "rkt":
       rktProcess(step, stimulus);
       return;

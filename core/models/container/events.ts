@@ -1,5 +1,7 @@
 import type { Bytes, TimerEffect, TimerFired } from "../../kernel/index.js";
+import type { DockerCommand } from "./docker-command.js";
 import type { Image } from "./image.js";
+import type { RealContainer } from "./launch.js";
 
 /** Input of a host's container engines. */
 export type ContainerStimulus =
@@ -21,6 +23,15 @@ export type ContainerStimulus =
       readonly args: readonly string[];
       readonly ends?: true;
     }
+  /** The same with a command that the host has read, because it is for a real container. */
+  | {
+      readonly kind: "command";
+      readonly pid: number;
+      readonly unit: string;
+      readonly command: DockerCommand;
+    }
+  /** The process of a real container has ended. */
+  | { readonly kind: "process-ended"; readonly id: number; readonly code: number }
   /** A process runs `rkt …`. `args` does not include `rkt`. */
   | {
       readonly kind: "rkt";
@@ -42,6 +53,13 @@ export type ContainerStimulus =
   | { readonly kind: "fetch-broken"; readonly id: number }
   | TimerFired;
 
+/** For the process of a real container. `process-ended` reports its end, unless `end-process` has come first. */
+export type ProcessEffect = { readonly container: RealContainer } & (
+  | { readonly kind: "start-process" }
+  | { readonly kind: "end-process" }
+  | { readonly kind: "signal-process"; readonly signal: string }
+);
+
 /** Output of the container engines: requests to their world. */
 export type ContainerEffect =
   /** A `docker` or `rkt` process ends. */
@@ -62,6 +80,7 @@ export type ContainerEffect =
   | { readonly kind: "fetch-layer"; readonly id: number; readonly bytes: Bytes }
   /** Cancels a fetch. */
   | { readonly kind: "cancel-fetch"; readonly id: number }
+  | ProcessEffect
   | TimerEffect;
 
 /** Facts of the container engines. `unit` is the unit whose process made the request. */
@@ -73,14 +92,14 @@ export type ContainerFact =
       readonly unit: string;
       readonly name: string;
       readonly image: string;
-      readonly engine: "docker" | "rkt";
+      readonly engine: "docker" | "podman" | "rkt";
     }
   | {
       readonly kind: "container.exited";
       readonly unit: string;
       readonly name: string;
       readonly code: number;
-      readonly engine: "docker" | "rkt";
+      readonly engine: "docker" | "podman" | "rkt";
     }
   /** The client has ended and its container keeps running, so no unit controls it any more. */
   | { readonly kind: "container.orphaned"; readonly unit: string; readonly name: string }

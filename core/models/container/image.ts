@@ -42,3 +42,7 @@ export function imageReference(text: string): string {
   const last = name.slice(name.lastIndexOf("/") + 1);
   return /[:@]/.test(last) ? name : `${name}:latest`;
 }
+
+/** The same for each spelling of an image of Docker Hub. */
+export const shortImageName = (text: string): string =>
+  imageReference(text).replace(/^(?:docker\.io\/)?(?:library\/)?/, "");

@@ -21,8 +21,11 @@ export {
   type DockerLine,
   type DockerRun,
   type EngineCommand,
+  type ModernLine,
   parseDocker,
   parseEngine,
+  parseModern,
+  STOP_GRACE,
 } from "./docker-command.js";
 export {
   afterPowerLoss,
@@ -32,13 +35,15 @@ export {
   isModelled,
   runningContainers,
 } from "./engine.js";
-export type { ContainerEffect, ContainerFact, ContainerStimulus } from "./events.js";
+export type { ContainerEffect, ContainerFact, ContainerStimulus, ProcessEffect } from "./events.js";
 export {
   type ContainerProcess,
   type Image,
   imageReference,
   type Layer,
   type Range,
+  shortImageName,
 } from "./image.js";
+export { type Launch, type RealContainer, readLaunch } from "./launch.js";
 export { parseRkt, type RktCommand } from "./rkt-command.js";
-export type { ContainerConfig, ContainerState } from "./state.js";
+export type { Container, ContainerConfig, ContainerState } from "./state.js";

@@ -34,6 +34,7 @@ export function createContainer(
     image: run.image,
     process: run.argv === undefined ? image.process : commandProcess(run.argv, image.process),
     ports: run.hostNetwork ? image.listens : run.ports,
+    ...(run.launch && { launch: run.launch }),
     policy: run.restart,
     remove: run.remove,
     status: "created",
@@ -70,10 +71,17 @@ export function startContainer(step: ContainerStep, container: Container): void 
   container.stopped = false;
   container.terminating = false;
   container.startedAt = now;
-  const { id, name, unit, image, process } = container;
-  out.facts.push({ kind: "container.started", unit, name, image, engine: "docker" });
+  const { id, name, unit, image, process, launch } = container;
+  out.facts.push({
+    kind: "container.started",
+    unit,
+    name,
+    image,
+    engine: launch?.engine ?? "docker",
+  });
   arm(step, `ready ${id}`, draw(state, process.readyAfter));
-  if (process.exits !== null) arm(step, `exit ${id}`, draw(state, process.exits.after));
+  if (launch) out.effects.push({ kind: "start-process", container: { id, name, unit, launch } });
+  else if (process.exits !== null) arm(step, `exit ${id}`, draw(state, process.exits.after));
 }
 
 /** Sends a signal to a container's process. Returns whether the process has ended. */
@@ -86,6 +94,15 @@ export function signalContainer(
   if (signal === "SIGKILL") {
     containerEnded(step, container, KILLED);
     return true;
+  }
+  const { id, name, unit, launch } = container;
+  if (launch) {
+    step.out.effects.push({
+      kind: "signal-process",
+      container: { id, name, unit, launch },
+      signal,
+    });
+    return false;
   }
   const { stopTakes } = container.process;
   const ends = signal === "SIGTERM" || signal === "SIGINT" || signal === "SIGQUIT";
@@ -106,13 +123,20 @@ export function stopContainer(step: ContainerStep, container: Container, grace: 
 /** Handles the end of a container's process. The caller notifies the waiting clients. */
 export function containerEnded(step: ContainerStep, container: Container, code: number): void {
   const { state, now, out } = step;
-  const { id, name, unit } = container;
+  const { id, name, unit, launch } = container;
+  if (launch) out.effects.push({ kind: "end-process", container: { id, name, unit, launch } });
   for (const timer of ["ready", "exit", "term", "grace"]) disarm(step, `${timer} ${id}`);
   container.status = "exited";
   container.ready = false;
   container.terminating = false;
   container.exitCode = code;
-  out.facts.push({ kind: "container.exited", unit, name, code, engine: "docker" });
+  out.facts.push({
+    kind: "container.exited",
+    unit,
+    name,
+    code,
+    engine: launch?.engine ?? "docker",
+  });
   if (container.restart || !mayRestart(state, container)) return;
   container.backoff = now - container.startedAt >= RAN_WELL ? BACKOFF : container.backoff * 2;
   container.restarts++;

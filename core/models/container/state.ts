@@ -3,6 +3,7 @@ import type { ContainerBug } from "./bugs.js";
 import type { DockerCommand, RestartPolicy } from "./docker-command.js";
 import type { ContainerEffect, ContainerFact } from "./events.js";
 import type { ContainerProcess, Image, Range } from "./image.js";
+import type { Launch } from "./launch.js";
 
 /** Configuration of a host's engines. It does not change during a run. */
 export interface ContainerConfig {
@@ -58,6 +59,8 @@ export interface Container {
   readonly unit: string;
   readonly image: string;
   readonly process: ContainerProcess;
+  /** Present if the code of its image really runs, which then decides when it ends. */
+  readonly launch?: Launch;
   /** Ports of the host that it answers on. */
   readonly ports: readonly number[];
   readonly policy: RestartPolicy;

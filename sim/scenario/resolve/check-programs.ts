@@ -1,7 +1,12 @@
 import { serviceOfContainer } from "../../../core/host/index.js";
 import type { Diagnostic, Position } from "../../../core/kernel/index.js";
 import { embeddedUnits } from "../../../core/models/cloudconfig/index.js";
-import { imageReference, parseDocker, parseRkt } from "../../../core/models/container/index.js";
+import {
+  imageReference,
+  parseDocker,
+  parseRkt,
+  shortImageName,
+} from "../../../core/models/container/index.js";
 import type { ContainersSpec } from "../spec/containers.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
 import { nearest } from "../yaml/issues.js";
@@ -44,6 +49,10 @@ export function warnOfImages(
   warnings: Diagnostic[],
 ): void {
   const known = containers?.images.map(({ name }) => name) ?? [];
+  const real =
+    containers?.images.flatMap(({ name, program }) =>
+      program === undefined ? [] : shortImageName(name),
+    ) ?? [];
   const seen = new Set<string>();
   const warn = (subject: string, position: Position, found: string, expected: string) => {
     if (seen.has(subject)) return undefined;
@@ -66,7 +75,9 @@ export function warnOfImages(
         )?.("Add `containers: {}` and its images. Without it, hosts have no container engine.");
         continue;
       }
-      for (const image of images.filter((name) => !known.includes(name))) {
+      for (const image of images.filter(
+        (name) => !known.includes(name) && !real.includes(shortImageName(name)),
+      )) {
         const meant = nearest(image, known);
         const found = `the image ${image} in ${unit}`;
         warn(

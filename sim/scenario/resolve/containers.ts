@@ -34,7 +34,17 @@ export function resolveContainers(
       );
     }
     seen.add(name);
-    const layers = image.layers.map((layer, i) => {
+    if (image.layers === undefined && image.file === undefined)
+      source.report(
+        path,
+        "E_SCENARIO_VALUE",
+        `the image ${name} without content`,
+        "`layers` or `file`",
+        "Add `layers: [100MB]`, or the file of `docker save`.",
+        "key",
+      );
+    // A pull needs a layer to ask for.
+    const layers = (image.layers ?? [1]).map((layer, i) => {
       if (typeof layer === "number") return { id: `${name}#${i + 1}`, bytes: layer };
       const known = sizes.get(layer.id);
       if (known !== undefined && known !== layer.size) {
@@ -53,7 +63,8 @@ export function resolveContainers(
     });
     return {
       name,
-      present: image.present,
+      ...(image.file !== undefined && { program: programOfImage(name) }),
+      present: image.present || image.layers === undefined,
       layers,
       readyAfter: image.ready_after,
       exits: image.exits === "never" ? null : image.exits,
@@ -75,6 +86,12 @@ export function resolveContainers(
     images,
   };
 }
+
+/** The name of the program for an image with a file. No executable of a unit is called so. */
+export const programOfImage = (image: string): string =>
+  `image-${imageReference(image)
+    .replace(/[^\w.-]/g, "_")
+    .slice(-120)}`;
 
 /** Resolves the users of a scenario and the balancers that they use. */
 export function resolveUsers(

@@ -168,7 +168,10 @@ export class IgnitionConfigs {
       sources,
       additions,
     );
-    const { quadlets, ...firstBoot } = withQuadlets(ignited.firstBoot);
+    const realImages = Object.entries(this.#raw.containers?.images ?? {}).flatMap(
+      ([name, { file }]) => (file === undefined ? [] : name),
+    );
+    const { quadlets, ...firstBoot } = withQuadlets(ignited.firstBoot, realImages);
     const position = this.#source.position(path);
     const warn = (found: string, expected: string, advice: string) =>
       this.#tell({ severity: "warning", position, found, expected, advice });

@@ -4,7 +4,9 @@ import { isExecutable } from "../executables.js";
 import type { PluginSpec, Scenario } from "../scenario.js";
 import type { ContainerSpec } from "../schema/programs.js";
 import type { RawScenario } from "../schema/schema.js";
+import type { Path } from "../yaml/document.js";
 import type { Includes } from "../yaml/include.js";
+import { programOfImage } from "./containers.js";
 import type { Names } from "./names.js";
 
 /** Describes the module at `path`, whose content is `text`. Its line ends don't count, because checkouts change them. */
@@ -17,6 +19,13 @@ export function pluginSpecOf(path: string, text: string): PluginSpec {
 export function containerProgramOf(container: ContainerSpec, imageId: string): PluginSpec {
   return { module: `container:/${container.name}`, hash: imageId, engine: "native", container };
 }
+
+/** Returns the image of `containers` that a program stands for, if it does. */
+export const imageOfProgram = (
+  { containers }: Scenario,
+  name: string | undefined,
+): string | undefined =>
+  containers?.images.find(({ program }) => program !== undefined && program === name)?.name;
 
 /** Changes the paths of the real files that a container names. */
 export function withRealPaths(
@@ -41,29 +50,34 @@ export function resolvePlugins(
   includes: Includes,
   file: string,
 ): Pick<Scenario, "plugins" | "programs" | "programRules" | "fileSystem"> {
+  const names = new Set<string>();
+  const readContainer = (at: Path, entry: ContainerSpec, nameAt: Path = at): PluginSpec[] => {
+    if (names.has(entry.name)) includes.duplicate(nameAt, entry.name);
+    names.add(entry.name);
+    const container = withRealPaths(entry, (path) =>
+      isAbsolute(path) ? path : join(dirname(file), path),
+    );
+    const id = includes.imageId([...at, entry.file === undefined ? "image" : "file"], container);
+    return id === null ? [] : [containerProgramOf(container, id)];
+  };
+  const images = Object.entries(raw.containers?.images ?? {}).flatMap(([image, { file }]) =>
+    file === undefined
+      ? []
+      : readContainer(["containers", "images", image], {
+          name: programOfImage(image),
+          image,
+          file,
+        }),
+  );
   const read = (key: "plugins" | "programs") => {
-    const specs = raw[key].flatMap((entry, i): PluginSpec | [] => {
-      if (typeof entry !== "string") {
-        if (
-          raw.programs
-            .slice(0, i)
-            .some((other) => typeof other !== "string" && other.name === entry.name)
-        )
-          includes.duplicate([key, i, "name"], entry.name);
-        const container = withRealPaths(entry, (path) =>
-          isAbsolute(path) ? path : join(dirname(file), path),
-        );
-        const id = includes.imageId(
-          [key, i, entry.file === undefined ? "image" : "file"],
-          container,
-        );
-        return id === null ? [] : containerProgramOf(container, id);
-      }
+    const specs = raw[key].flatMap((entry, i): PluginSpec | PluginSpec[] => {
+      if (typeof entry !== "string") return readContainer([key, i], entry, [key, i, "name"]);
       const text = includes.file([key, i], entry);
       if (text === null) return [];
       const spec = pluginSpecOf(join(dirname(file), entry), text);
       return key === "programs" && isExecutable(spec.module) ? { ...spec, engine: "native" } : spec;
     });
+    if (key === "programs") specs.push(...images);
     return specs.length === 0 ? {} : { [key]: specs };
   };
   const modules: ReturnType<typeof resolvePlugins> = {

@@ -24,6 +24,28 @@ export const CONTAINER_KEYS: ReadonlySet<string> = new Set(
   ),
 );
 
+/** The keys that every service already reflects, or that concern only podman. */
+const WITHOUT_FLAG =
+  /^(?:ContainerName|Entrypoint|Environment\w*|Exec|Group|Image|Mount|Network|Notify|PodmanArgs|PublishPort|Retry\w*|ServiceName|StartWithPod|Volume|WorkingDir)$/;
+
+const FLAGS: Readonly<Record<string, string>> = {
+  AddCapability: "cap-add",
+  AddDevice: "device",
+  CgroupsMode: "cgroups",
+  DropCapability: "cap-drop",
+  ExposeHostPort: "expose",
+  HostName: "hostname",
+  RunInit: "init",
+  UserNS: "userns",
+};
+
+/** The further flag for a key of `[Container]`. Most are named like their keys. */
+export function flagOfKey(key: string): string | null {
+  return WITHOUT_FLAG.test(key)
+    ? null
+    : (FLAGS[key] ?? key.replace(/(?<=[a-z])(?=[A-Z])/g, "-").toLowerCase());
+}
+
 const ENDING = new RegExp(`[./](?:${Object.keys(QUADLET_TYPES).join("|")})(\\.d/[^/]+\\.conf)?$`);
 
 /** Says what a file is to podman's generator. Null if it doesn't read the file. */

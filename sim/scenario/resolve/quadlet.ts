@@ -2,10 +2,12 @@
  * podman's generator, which turns the files in /etc/containers/systemd into services (podman-systemd.unit(5), podman 5).
  * A command gets only the flags that the model of a host reads.
  */
+
 import { posix } from "node:path";
+import { shortImageName } from "../../../core/models/container/index.js";
 import { type FirstBoot, UNITS, UNKNOWN_CONTENTS } from "../../../core/models/ignition/index.js";
 import { parseUnitFile, type UnitOption } from "../../../core/models/systemd/index.js";
-import { CONTAINER_KEYS, QUADLET_TYPES, quadletAt } from "./quadlet-format.js";
+import { CONTAINER_KEYS, flagOfKey, QUADLET_TYPES, quadletAt } from "./quadlet-format.js";
 
 /** A reason why the generator makes no service. */
 export interface QuadletFault {
@@ -41,7 +43,12 @@ class Source {
   readonly suffix: string;
   readonly options: readonly Option[];
 
-  constructor(path: string, files: Files) {
+  /** @param realImages - those whose code runs */
+  constructor(
+    path: string,
+    files: Files,
+    readonly realImages: readonly string[],
+  ) {
     const { base, name, ext } = posix.parse(path);
     const type = QUADLET_TYPES[ext.slice(1)];
     this.path = path;
@@ -91,8 +98,9 @@ function dropInsOf(path: string, files: Files): string[] {
 export function readQuadlets(
   files: Files,
   paths = Object.keys(files).filter((path) => quadletAt(path)?.isDropIn === false),
+  realImages: readonly string[] = [],
 ): Quadlet[] {
-  const sources = paths.map((path) => new Source(path, files));
+  const sources = paths.map((path) => new Source(path, files, realImages));
   const isRootless = ({ path }: Source) => quadletAt(path)?.isRootless === true;
   return sources
     .filter(({ path }) => !files[path]?.includes(UNKNOWN_CONTENTS))
@@ -111,7 +119,10 @@ export function readQuadlets(
 }
 
 /** Adds the services of root's quadlets. A unit or a mask of the same name takes precedence, as it does over a generator. */
-export function withQuadlets(firstBoot: FirstBoot): FirstBoot & { quadlets: Quadlet[] } {
+export function withQuadlets(
+  firstBoot: FirstBoot,
+  realImages: readonly string[] = [],
+): FirstBoot & { quadlets: Quadlet[] } {
   const files = { ...firstBoot.files };
   const links = { ...firstBoot.links };
   // An instance is a link to its template.
@@ -119,7 +130,7 @@ export function withQuadlets(firstBoot: FirstBoot): FirstBoot & { quadlets: Quad
     const text = files[target];
     return text === undefined ? [] : [[path, text] as const];
   });
-  const quadlets = readQuadlets({ ...files, ...Object.fromEntries(linked) });
+  const quadlets = readQuadlets({ ...files, ...Object.fromEntries(linked) }, undefined, realImages);
   for (const { unit, text, links: wanted, isRootless, faults } of quadlets) {
     if (isRootless || faults.length > 0) continue;
     const path = `${UNITS}/${unit}`;
@@ -239,6 +250,8 @@ function argumentsOf(source: Source, others: Others): string[] {
     /^["/%$]/.test(path) ? path : posix.join(posix.dirname(source.path), path);
   const image = source.last("Image") ?? source.last("Rootfs") ?? "";
   const made = others.get(image);
+  const name = made?.last("ImageTag") ?? made?.last("Image") ?? image;
+  const isReal = source.realImages.map(shortImageName).includes(shortImageName(name));
   const pod = others.get(source.last("Pod") ?? "");
   const shared = (key: string) => [...(pod?.values(key) ?? []), ...source.values(key)];
   const volumes = shared("Volume").map((each) => (each.startsWith(".") ? beside(each) : each));
@@ -256,8 +269,22 @@ function argumentsOf(source: Source, others: Others): string[] {
     ...flag("workdir", source.values("WorkingDir")),
     ...flag("entrypoint", program === undefined ? [] : [program]),
     ...source.values("PodmanArgs"),
-    made?.last("ImageTag") ?? made?.last("Image") ?? image,
+    ...(isReal ? furtherFlagsOf(source) : []),
+    name,
     ...first,
     ...source.values("Exec").slice(-1),
   ];
+}
+
+/** A real container gets a flag for every key, so that the host either applies it or names it as untested. */
+function furtherFlagsOf(source: Source): string[] {
+  const user = [source.last("User"), source.last("Group")].join(":").replace(/:$/, "");
+  return [...CONTAINER_KEYS].flatMap((key) => {
+    const flag = flagOfKey(key);
+    if (flag === null) return [];
+    return source.values(key).map((value) => {
+      const given = key === "User" ? user : key === "RunInit" ? isTrue(value) : value;
+      return JSON.stringify(`--${flag}=${given}`);
+    });
+  });
 }

@@ -20,10 +20,14 @@ const layerSchema = z.union([
 ]);
 
 const imageSchema = keys({
+  file: text
+    .optional()
+    .describe("A file of docker save, or an OCI archive or folder, whose code then really runs"),
   layers: z
     .array(layerSchema)
     .min(1)
     .max(128)
+    .optional()
     .describe("Layers by size, or { id, size } for a layer that several images share"),
   present: z.boolean().default(false).describe("Whether every host has the image from the start"),
   listens: z

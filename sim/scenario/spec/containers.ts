@@ -26,6 +26,8 @@ export interface ContainersSpec {
 export interface ImageSpec {
   /** Name with its tag. */
   readonly name: string;
+  /** The name of the program that has its file. Absent if it is only described. */
+  readonly program?: string;
   /** On every host's disk from the start, for docker and rkt. */
   readonly present: boolean;
   readonly layers: readonly { readonly id: string; readonly bytes: Bytes }[];

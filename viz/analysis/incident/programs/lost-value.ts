@@ -108,6 +108,7 @@ class Life {
 
   #removed(removal: TraceNote): string {
     const { kind, host, text } = removal;
+    if (kind === "event") return text;
     const failed = this.#strikes.findLast(
       (each) => each.host === host && each.data.hasFailed === true,
     );

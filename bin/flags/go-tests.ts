@@ -1,6 +1,11 @@
 import { basename, join, relative, resolve } from "node:path";
 import { cluster } from "../../adapters/check/cluster/index.js";
-import { GO_TESTS, readProgram, type Scenario } from "../../sim/scenario/index.js";
+import {
+  GO_TESTS,
+  readProgram,
+  type Scenario,
+  WATCHED_GO_TESTS,
+} from "../../sim/scenario/index.js";
 import { type ProgramFlags, testsOf } from "./program-options.js";
 import { accept, refuse, type ScenarioFlags, withFlags } from "./scenario.js";
 
@@ -37,7 +42,7 @@ export function scenarioOfTests(
   more: readonly string[] = [],
 ): Scenario {
   const { args = [], environment } = testsOf(flags);
-  const path = join(folder, GO_TESTS);
+  const path = join(folder, flags.switches === "all" ? WATCHED_GO_TESTS : GO_TESTS);
   accept(readProgram(path));
   const { scenario } = cluster({ etcd: false, faults: "none", duration: DURATION }).program(
     "test.service",
@@ -55,5 +60,13 @@ export function scenarioOfTests(
       environment: { HOME: "/tmp", ...environment },
     },
   );
-  return withFlags({ ...scenario, name: basename(resolve(folder)) }, flags);
+  return withFlags(
+    {
+      ...scenario,
+      name: basename(resolve(folder)),
+      ...(flags.switches === "all" &&
+        flags.allowUntested && { allowUntested: flags.allowUntested }),
+    },
+    flags,
+  );
 }

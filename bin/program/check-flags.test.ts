@@ -130,6 +130,10 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     works: () => expect(readFileSync(at("junit.xml"), "utf8")).toContain("<failure "),
   },
   "--failures": { words: [at("old")], refused: { exec: "runs repeat", suite: "runs repeat" } },
+  "--switches": {
+    words: ["all"],
+    refused: Object.fromEntries(Object.keys(MODES).map((mode) => [mode, "needs '--go-test"])),
+  },
   "--overwrite": { words: [], works: ({ origin }) => expect(origin.seed).toBe(7) },
   "--invariants": {
     words: ["trials"],

@@ -67,5 +67,6 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
   badger: store("badger", /fsync MANIFEST.*file does not exist/),
   "raft-wal": store("raft-wal", /segment is sealed/),
   "tidwall-wal": store("tidwall-wal", /log corrupt/),
+  buntdb: store("buntdb", /got an error from "fsync data"/),
   goleveldb: store("goleveldb", /manifest corrupted/),
 };

@@ -19,6 +19,7 @@ import {
   settle,
 } from "../scenario/index.js";
 import { FaultLimiter } from "./limits.js";
+import { amongServers, isolationsInTurn } from "./split-servers.js";
 
 /** Attempts to draw a fault within the limits, before it is left out. */
 const DRAWS_MAX = 50;
@@ -37,6 +38,8 @@ export function drawFaultPlan(written: Scenario, seed: number): FaultPlan {
   if (scenario.faults.kind === "plan") return scenario.faults.plan;
   const { budget } = scenario.faults;
   if (budget.until <= budget.from) return NO_FAULTS;
+  const turns = isolationsInTurn(scenario, budget, seed);
+  if (turns.length > 0) return faultPlan(turns);
   const limiter = new FaultLimiter(scenario, budget);
   const faults: Fault[] = [];
   let id = 0;
@@ -49,21 +52,6 @@ export function drawFaultPlan(written: Scenario, seed: number): FaultPlan {
     }
   }
   return faultPlan(faults);
-}
-
-/** Only a client that reaches both sides can see that a deposed leader still answers. */
-function amongServers({ workload, hosts }: Scenario, fault: Fault): Fault {
-  if (fault.kind !== "partition" || workload?.reads !== "everywhere") return fault;
-  const client = hosts.find(({ name }) => name === workload.host)?.index;
-  const servers = hosts.map(({ index }) => index).filter((node) => node !== client);
-  const named = servers.filter((node) => fault.from.includes(node));
-  const from =
-    named.length % servers.length > 0
-      ? named
-      : servers.filter((_, i) => i === fault.at % servers.length);
-  return servers.length < 2
-    ? fault
-    : { ...fault, from, to: servers.filter((node) => !from.includes(node)) };
 }
 
 /** Draws how many faults of each allowance a seed has, unless the limits of the budget forbid them. */

@@ -10,11 +10,15 @@ import {
   setAside,
   unconstrained,
   withBodies,
+  withPrefixes,
 } from "./source.js";
 import { BuildError, type Package, type Toolchain } from "./toolchain.js";
 
 /** It is nearly empty for WebAssembly, so it always gets its files for Linux. */
 export const UNIX = "golang.org/x/sys/unix";
+
+/** A second layer, for tests with `--switches all`. Other builds lack it, so that their saved seeds repeat. */
+const WATCHED = "_watched/";
 
 const read = (path: string): string => readFileSync(path, "utf8").replaceAll("\r\n", "\n");
 const below = (folder: string): string[] =>
@@ -53,14 +57,18 @@ export class Overlay {
   ) {}
 
   /** Puts the standard library on the simulated host. */
-  async addStandard(): Promise<void> {
+  async addStandard(isWatched: boolean): Promise<void> {
+    const paths = [...this.#additions.keys()].map((path) => path.replace(WATCHED, ""));
     const [packages, ofLinux] = await Promise.all([
-      this.go.list([...this.#additions.keys()].filter((path) => path !== UNIX)),
+      this.go.list(paths.filter((path) => path !== UNIX)),
       this.go.list(["syscall"], "linux/amd64"),
     ]);
     for (const each of packages) {
       const real = filesOf(each);
-      const files = this.#withAdditions(each.ImportPath, real);
+      const plain = this.#withAdditions(each.ImportPath, real);
+      const files = isWatched
+        ? this.#withAdditions(WATCHED + each.ImportPath, plain, "plain")
+        : plain;
       if (each.ImportPath === "syscall") {
         const linux = ofLinux.flatMap((one) => [...filesOf(one).values()]).join("\n");
         const names = new Set(declaredIn(linux));
@@ -131,12 +139,15 @@ export class Overlay {
   }
 
   /** @throws BuildError if something that is to be replaced does not exist, because Go's own would silently stay in use */
-  #withAdditions(path: string, real: Files): Files {
+  #withAdditions(path: string, real: Files, prefix = "real"): Files {
     const added: Files = this.#additions.get(path) ?? new Map();
     const texts = [...added.values()];
     const wanted = new Set([...texts.flatMap(replacedBy), ...texts.flatMap(removedBy)]);
     const kept = [...real].filter(([name]) => !wanted.delete(name));
-    const changed = kept.map(([name, text]) => [name, setAside(text, wanted)] as const);
+    const changed = kept.map(
+      ([name, text]) =>
+        [name, withPrefixes(setAside(text, wanted, prefix), texts.join("\n"))] as const,
+    );
     if (wanted.size === 0) return new Map([...changed, ...added]);
     throw new BuildError(
       `no ${[...wanted].join(", ")} in the package ${path}, with ${this.go.settings.GOVERSION}`,

@@ -3,7 +3,7 @@
  * of all lines.
  */
 
-const FUNCTION = /^func (\((?:\w+ )?\*?(\w+)\) )?(\w+)(?=[([])/gm;
+const FUNCTION = /^func (\((?:\w+ )?\*?(\w+)(?:\[\w+\])?\) )?(\w+)(?=[([])/gm;
 const REPLACEMENT = new RegExp(`^//orrery:replace\\n${FUNCTION.source}`, "gm");
 
 const nameOf = (type: string | undefined, name = ""): string => (type ? `${type}.${name}` : name);
@@ -18,10 +18,25 @@ export function removedBy(text: string): string[] {
   return text.match(/(?<=^\/\/orrery:remove ).+/gm) ?? [];
 }
 
-/** Renames each function of `wanted` to `real_NAME`, and takes it out of the set. */
-export function setAside(text: string, wanted: Set<string>): string {
+/** Renames each function of `wanted` to `real_NAME` or the like, and takes it out of the set. */
+export function setAside(text: string, wanted: Set<string>, prefix: string): string {
   return text.replace(FUNCTION, (all, receiver: string = "", type?: string, name?: string) =>
-    wanted.delete(nameOf(type, name)) ? `func ${receiver}real_${name}` : all,
+    wanted.delete(nameOf(type, name)) ? `func ${receiver}${prefix}_${name}` : all,
+  );
+}
+
+/** Applies the lines `//orrery:prefix CALL NAMES` of `overlay`: each function whose name matches begins with that call. */
+export function withPrefixes(text: string, overlay: string): string {
+  const rules = [...overlay.matchAll(/^\/\/orrery:prefix (\w+) (.+)/gm)];
+  if (rules.length === 0) return text;
+  return text.replace(
+    new RegExp(`${FUNCTION.source}.*? \\{`, "gm"),
+    (head, _, type?: string, name?: string) => {
+      const call = rules.find(([, , names]) =>
+        new RegExp(`^(?:${names})$`).test(nameOf(type, name)),
+      )?.[1];
+      return call === undefined ? head : `${head} ${call}();`;
+    },
   );
 }
 

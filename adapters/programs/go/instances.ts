@@ -14,6 +14,7 @@ declare const WebAssembly: {
 };
 
 const PAGE_BYTES = 64 << 10;
+const RESERVED_MAX = 768 << 20;
 const ZEROS = Buffer.alloc(PAGE_BYTES);
 
 /** Go grows its memory in small steps, and V8 collects its own garbage at each one. Unused pages cost little. */
@@ -36,7 +37,8 @@ interface Slot {
  */
 export class Instances {
   readonly #module: object;
-  readonly #reservedBytes: number;
+  /** It grows to what a process has needed. Go takes its addresses in the same order, whatever the size. */
+  #reservedBytes: number;
   readonly #idle: Slot[] = [];
   /** The memory of a new instance, without the reserve. */
   image: Buffer = Buffer.alloc(0);
@@ -55,9 +57,11 @@ export class Instances {
     for (const binding of bindings) binding.call = imports[binding.module]?.[binding.name];
     const release = (): void => {
       for (const binding of bindings) binding.call = undefined;
-      // Memory cannot shrink, and Go can see its size.
-      if (instance.exports.mem.buffer.byteLength === this.image.length + this.#reservedBytes)
-        this.#idle.push(slot);
+      const needed = instance.exports.mem.buffer.byteLength - this.image.length;
+      // Memory cannot shrink.
+      if (needed > RESERVED_MAX) return;
+      this.#reservedBytes = Math.max(this.#reservedBytes, needed);
+      this.#idle.push(slot);
     };
     return { instance, release };
   }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { siteIn, waitsIn } from "./stack.js";
+import { siteIn } from "./stack.js";
+import { waitLines, waitsIn } from "./waits.js";
 
 const PROGRAM = { main: "example.com/shop/cmd/worker", modules: ["example.com/shop"] };
 const BOLT = "go.etcd.io/bbolt@v1.4.0/db.go:5";
@@ -17,7 +18,9 @@ test.each([
 test("equal waits are grouped, and those for a lock come first", () => {
   const wait = (reason: string) =>
     `goroutine 1 [${reason}, 1 minutes]:\nf()\n\t${BOLT}\ng()\n\t./main.go:4\ncreated by h\n\t./main.go:9`;
-  expect(waitsIn(["select", "select", "sync.Mutex.Lock"].map(wait).join("\n\n"), PROGRAM)).toEqual([
+  expect(
+    waitLines(waitsIn(["select", "select", "sync.Mutex.Lock"].map(wait).join("\n\n"), PROGRAM)),
+  ).toEqual([
     "1 goroutine in sync.Mutex.Lock at bbolt/db.go:5 < main.go:4",
     "2 goroutines in select at bbolt/db.go:5 < main.go:4",
   ]);

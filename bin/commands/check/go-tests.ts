@@ -25,6 +25,7 @@ function subjectOf(
   const skips = skipped.map((name) => `-test.skip=^${name}$`);
   const words = [
     ...wordsOfPrograms({ ...flags, goTest: folder }),
+    ...(flags.allowUntested ?? []).flatMap((name) => ["--allow-untested", name]),
     ...skips.map((word) => `--arg=${word}`),
   ];
   return {

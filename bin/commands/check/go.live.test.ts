@@ -66,6 +66,28 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
     expect(await check("--seeds 1 --arg=-test.run=None")).toMatchObject({ code: 1 });
   });
 
+  test.each([
+    [
+      "Twice",
+      1,
+      /asleep.*RWMutex.Lock at stuck_test.go:15; it took that lock at stuck_test.go:14/s,
+    ],
+    [
+      "Unlock",
+      1,
+      /started at stuck_test.go:20; a goroutine that has ended took that lock at stuck_test.go:19/,
+    ],
+    ["Unlock --allow-untested TestBadUnlock", 0, /warning: TestBadUnlock/],
+    ["Atomics", 1, /--switches all/],
+    ["Good", 0, /warning: TestGoodLeak .* chan send at stuck_test.go:35/],
+    ["Leak --env ORRERY_LEAKS=fail", 1, /wait for ever/],
+    ["Late", 0, /warning: .* panic: late/],
+  ])("--go-test gives the stuck goroutines of %s the code %i", async (words, code, text) => {
+    expect(
+      await orrery(PAIRS, `check -w1 -n10 --go-test ./stuck --arg=-test.run=${words}`),
+    ).toMatchObject({ code, out: expect.stringMatching(text) });
+  });
+
   test("one file of a package gets the advice to name its folder", async () => {
     copySample("part");
     expect((await orrery(folder, "check --program part/main.go")).err).toContain(

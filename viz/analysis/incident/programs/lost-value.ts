@@ -157,7 +157,14 @@ class Life {
   }
 
   get #messages(): TraceNote[] {
-    return this.#removal?.kind === "file" ? causesOf(this.notes, this.#removal, MESSAGES_MAX) : [];
+    return this.#removal?.kind === "file" ? this.#causesOf(this.#removal, MESSAGES_MAX) : [];
+  }
+
+  /** A busy server always has a request of the client before it, so that counts only as the direct cause. */
+  #causesOf(note: TraceNote, most: number): TraceNote[] {
+    return causesOf(this.notes, note, most).filter(
+      ({ id, host, peer }) => id === note.cause || ![host, peer].includes(this.write.host),
+    );
   }
 
   /** The first end of each process that had got it. */
@@ -257,7 +264,7 @@ class Life {
     const said = notes.find(
       ({ kind, at, host }) => kind === "printed" && at === line?.at && host === line.host,
     );
-    const votes = said === undefined ? [] : causesOf(notes, said, 2);
+    const votes = said === undefined ? [] : this.#causesOf(said, 2);
     const rowOf = (note: TraceNote): Row => ({ at: note.at, text: noteText(note) });
     const removals = lastStates(notes)
       .filter(({ holding }) => holding === "gone")

@@ -18,6 +18,16 @@ if (IS_QUICK) process.once("exit", () => console.error(LEFT_OUT));
 const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ? SLOW_TESTS : [])];
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 
+/** The models of fleet and the trials are frozen, so only a search with a seed of its own runs all their cases. */
+const FROZEN_TESTS =
+  IS_FULL && process.env.ORRERY_TEST_SEED === undefined
+    ? ["core/models/fleet/**/*.test.ts", "property-tests/{fleet-history,trials/all}.test.ts"]
+    : [];
+const SHARING = {
+  isolate: false,
+  setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
+};
+
 /**
  * - `program`: the program as users have it, built once and started.
  * - `shared`: all others. They share a few processes, so that code is loaded and compiled only once in each. A test
@@ -27,10 +37,12 @@ const KINDS = {
   program: { include: [PROGRAM_TESTS] },
   shared: {
     include: ["{core,sim,adapters,viz,property-tests,bin}/**/*.test.{ts,tsx}"],
-    exclude: [...EXCLUDED, PROGRAM_TESTS],
-    isolate: false,
-    setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
+    exclude: [...EXCLUDED, PROGRAM_TESTS, ...FROZEN_TESTS],
+    ...SHARING,
   },
+  ...(FROZEN_TESTS.length > 0 && {
+    frozen: { include: FROZEN_TESTS, env: { ORRERY_TESTS: "sample" }, ...SHARING },
+  }),
 };
 
 /**

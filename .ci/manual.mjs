@@ -25,7 +25,7 @@ async function run(line, cwd) {
   const [code] = await once(child, "close");
   // Node also exits with 1 after a crash.
   const works = (code === 0 || code === 1) && text !== "" && !/^Node\.js v/m.test(text);
-  return { text, works: works && (await visit)?.ok !== false };
+  return { text, code, works: works && (await visit)?.ok !== false };
 }
 
 function report(line, isRight, text) {
@@ -33,11 +33,25 @@ function report(line, isRight, text) {
   if (!isRight) process.exitCode = 1;
 }
 
+/** The exit code and a phrase of each job, by words of its command. */
+const ANSWERS = [
+  ["sample:program", 1, /reproduce:/],
+  ["sample:go", 1, /issued twice/],
+  ["first-light", 0, /2 seeds checked, 0 failed/],
+  ["explain", 0, /quorum/],
+  ["plan rollout", 0, /2\.0\.0/],
+  ["plan drain", 1, /drain/],
+  ["status", 0, /leader/],
+  ["rollout --hosts", 0, /--apply/],
+  ["update-service", 0, /127\.0\.0\.1/],
+];
+
 const rows = [...page("README.md").matchAll(/^\| \*\*[^|]*\| `(orrery [^`]+)`/gm)];
 report(`the README has ${rows.length} jobs`, rows.length > 0, "");
 for (const [, line] of rows) {
-  const { text, works } = await run(line);
-  report(line, works, text);
+  const { text, code, works } = await run(line);
+  const [, wanted, phrase] = ANSWERS.find(([words]) => line.includes(words)) ?? [];
+  report(line, works && code === wanted && phrase.test(text), `${text}exit code ${code}`);
 }
 
 /** Whether the output has all that the page shows, in this order. */

@@ -96,6 +96,7 @@ test("the read of a deposed leader is told and drawn", async () => {
     `[${plan}]`,
   );
   expect(out).toMatch(/^a stale read: (\w) returned .*\n.* after (?!\1)\w confirmed vq/);
+  expect(out).toMatch(/ returned .* at raft.mjs:\d+/);
   await orrery("log", "run.orlog", "--history", "key.svg");
   expect(readFileSync(at("key.svg"), "utf8")).toMatch(/red: \w: read/);
 });

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { wholeProgram } from "../commands/program.js";
 import { checksReference } from "./checks-reference.js";
-import { cliReference } from "./cli-reference.js";
+import { cliReference, helpOf } from "./cli-reference.js";
 
 test("docs/reference/cli.md is current", async () => {
   const written = readFileSync(new URL("../../docs/reference/cli.md", import.meta.url), "utf8");
@@ -36,6 +36,6 @@ test("every command and option has a short description in one style", async () =
 });
 
 test("the help of every command shows examples", async () => {
-  const [, ...commands] = (await cliReference()).split(/^## (?=orrery)/m);
-  for (const help of commands) expect(help).toMatch(/Examples:\n {2}.*orrery /);
+  for (const command of (await wholeProgram()).commands)
+    expect([command, ...command.commands].map(helpOf).join()).toMatch(/Examples:\n {2}.*orrery /);
 });

@@ -42,7 +42,7 @@ function needs(...programs: readonly string[]): () => string | null {
 
 /** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `zoo`, `lab`, `vm` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
-  trials: { command: tests("property-tests/trials/all") },
+  trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
   determinism: { command: tests("property-tests/determinism") },
   properties: { command: tests("core/ adapters/ viz/ sim/faults sim/scenario/ plan.test") },

@@ -9,6 +9,8 @@ type Note = { -readonly [Key in keyof TraceNote]: TraceNote[Key] };
 const NOTES_MAX = 200_000;
 /** A stack costs more than a message, so each form of message gets so many. */
 const STACKS_MAX = 3;
+/** So do all messages just before the violation, which may be a wrong reply. */
+const LAST_MOMENTS: Micros = 100_000;
 /** More than any form of a value of the built-in client needs, which may span two writes. */
 export const OVERLAP_BYTES = 64;
 /** V8's strings have a limit. */
@@ -36,7 +38,7 @@ export class Tap {
 
   /** @param followed - the value whose way is traced */
   constructor(
-    private readonly run: { readonly at: Micros },
+    private readonly run: { readonly at: Micros; readonly inspectedUntil: Micros | null },
     readonly mask: (text: string) => string,
     followed: string | undefined,
   ) {
@@ -96,7 +98,8 @@ export class Tap {
       : this.add({ kind: "message", host: sender.host, peer, text, ...(value && { value }) });
     if (isRest) note.text = gistOf(Buffer.from(`${note.text} ${text}`), String);
     if (value !== undefined) note.value ??= value;
-    if (!isRest && sender.unit !== "" && (value === "answers" || this.#isRare(note)))
+    const isLast = this.run.at >= (this.run.inspectedUntil ?? Infinity) - LAST_MOMENTS;
+    if (!isRest && sender.unit !== "" && (value === "answers" || isLast || this.#isRare(note)))
       note.frames = tellingFrames(sender.siteOfCall());
     this.#latest.set(own, { note, tail: bytes.subarray(-OVERLAP_BYTES) });
     this.#ofMessage.set(Object(message), note);

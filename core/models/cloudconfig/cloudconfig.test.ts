@@ -342,7 +342,7 @@ test("no text makes the reader, the validator, the substitution or the steps thr
   );
 });
 
-test("long texts of every hostile shape are read in reasonable time", () => {
+test("long texts of every hostile shape are read to their end", () => {
   for (const piece of sampled([
     "a: b\n",
     "- a\n",

@@ -25,7 +25,7 @@ if [ -e /data/0 ]; then ${atRestart}; else
   echo first; i=0; while [ $i -lt 100 ]; do echo >/data/$i; i=$((i + 1)); done
   echo >/etc/mark; echo long >/anonymous/mark; chown 7 /bound; rm /bound/mark; ln /data/0 /data/mark
 fi
-exec redis-server --protected-mode no --hz 1 >/dev/null`;
+exec redis-server --protected-mode no --hz 1 --dir /etc >/dev/null`;
 
 /** What the containers print, and which files they lose. */
 async function linesOf(seed: number, plan: readonly object[] = []): Promise<string[]> {
@@ -75,6 +75,22 @@ describe.skipIf(whyNot("databases"))("after a costly first start", () => {
     expect(await linesOf(1, [fault])).toEqual([warm, "lost 3", "/data/mark 7 3"]);
     expect(await linesOf(2)).toEqual([warm]);
     expect((await linesOf(5)).sort()).toEqual(["first", "job"]);
+  });
+
+  test("the story of a write outside of volumes names the removal", async () => {
+    file("bound/start", startWith(":"));
+    const fault = {
+      kind: "recreate-container",
+      host: "db",
+      unit: "server.service",
+      at: "11s",
+      for: "1s",
+    };
+    const check = cluster({ faults: { plan: [fault] }, duration: "32s" })
+      .compose(file("compose.yaml", PROJECT), { images: { app: at("app.tar") } })
+      .workload({ write: "SET {key} {value}", read: "GET {key}" })
+      .check({ seed: 1, faults: "all" });
+    await expect(check).rejects.toThrow(/was lost\s+the container on db was removed/);
   });
 
   test("all seeds are cold if the disks are not enough for the service", async () => {

@@ -18,7 +18,7 @@ const KINDS = [
   ..."watching disconnected request abandoned interrupted struck stalled confirmed audited".split(
     " ",
   ),
-  ..."file-emptied file-failed file-inherited file-lost".split(" "),
+  ..."file-emptied file-failed file-inherited file-lost removed".split(" "),
 ]
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");

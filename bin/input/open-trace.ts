@@ -40,7 +40,7 @@ export function openTrace(log: string, timeline: Timeline): TraceNote[] {
     return [];
   }
   const known = new Set(withEvents(timeline, []).map(({ at, host }) => `${at} ${host}`));
-  const events = notes.filter(({ kind }) => kind === "event");
+  const events = notes.filter(({ kind, holding }) => kind === "event" && holding === undefined);
   return events.length > 0 && events.every(({ at, host }) => known.has(`${at} ${host}`))
     ? notes
     : [];

@@ -5,8 +5,8 @@ import { text } from "node:stream/consumers";
 
 const log = fs.openSync("store.log", "a");
 fs.fsyncSync(fs.openSync(".", "r"));
-// A record that a crash has cut off lacks its semicolon.
-const records = fs.readFileSync("store.log", "utf8").matchAll(/^(\S+) (\S*);$/gm);
+// A record that a crash has cut off lacks its semicolon, and zeros may follow a whole one.
+const records = fs.readFileSync("store.log", "utf8").matchAll(/^(\S+) (\S*);/gm);
 const values = new Map([...records].map(([, key, value]) => [key, decodeURIComponent(value)]));
 
 createServer(async (request, reply) => {

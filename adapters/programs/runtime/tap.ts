@@ -38,7 +38,7 @@ export class Tap {
 
   /** @param followed - the value whose way is traced */
   constructor(
-    private readonly run: { readonly at: Micros; readonly inspectedUntil: Micros | null },
+    private readonly run: { readonly at: Micros; readonly inspectedUntil: Micros },
     readonly mask: (text: string) => string,
     followed: string | undefined,
   ) {
@@ -98,7 +98,7 @@ export class Tap {
       : this.add({ kind: "message", host: sender.host, peer, text, ...(value && { value }) });
     if (isRest) note.text = gistOf(Buffer.from(`${note.text} ${text}`), String);
     if (value !== undefined) note.value ??= value;
-    const isLast = this.run.at >= (this.run.inspectedUntil ?? Infinity) - LAST_MOMENTS;
+    const isLast = this.run.at >= this.run.inspectedUntil - LAST_MOMENTS;
     if (!isRest && sender.unit !== "" && (value === "answers" || isLast || this.#isRare(note)))
       note.frames = tellingFrames(sender.siteOfCall());
     this.#latest.set(own, { note, tail: bytes.subarray(-OVERLAP_BYTES) });

@@ -171,6 +171,7 @@ export function fileLoss(file: string, how: string): string {
     missing: "was lost",
     returned: "came back",
     empty: "was left empty",
+    zeros: "then ended in zeros",
     torn: "was cut off within a write",
   };
   return `had not synced ${file}, which ${lookUp(outcomes, how) ?? "went back to earlier contents"}`;

@@ -224,6 +224,19 @@ class Life {
       .slice(0, FAULTS_MAX);
   }
 
+  /** A power loss may have kept the value, and damaged what the recovery reads with it. */
+  get #damage(): Row[] {
+    return [...factsOf(this.timeline, ["program.file-lost"])]
+      .filter(
+        ({ at, host }) => at > this.write.at && this.#remains.some((each) => each.host === host),
+      )
+      .slice(0, FAULTS_MAX)
+      .map((fact) => ({
+        at: fact.at,
+        text: `at a power loss, ${plainSentence(this.timeline, fact)}`,
+      }));
+  }
+
   /** How it came to each disk. A sync before the confirmation says all that its write would. */
   get #storing(): Row[] {
     const first = (host: string, state: string) =>
@@ -274,6 +287,7 @@ class Life {
         .slice(0, HOSTS_MAX)
         .map(({ at, host, peer }) => ({ at, text: `${host} sent it to ${peer}` })),
       ...this.#storing,
+      ...this.#damage,
       {
         at: reply?.at ?? write.at,
         text: `${textOf(write.data, "server")} confirmed it${shortSite(reply ?? {})}`,

@@ -3,7 +3,7 @@ package runtime
 import "unsafe"
 
 // A stack costs more than a lock, so a test gets only so many.
-const stacksPerTest = 20_000
+const stacksPerTest = 2_000
 
 // The address is no pointer, so that it keeps no lock reachable.
 type holder struct {

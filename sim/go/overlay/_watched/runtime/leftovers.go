@@ -33,6 +33,7 @@ func OrreryBegins(name string) {
 	tests++
 	*testOf(getg()) = tests
 	inTest.fullTurns, inTest.pollingTurns, inTest.stacks, inTest.extraNanos = 0, 0, 0, 0
+	inTest.from = operations
 	hostTestBegins(unsafe.Pointer(unsafe.StringData(name)), int32(len(name)))
 }
 

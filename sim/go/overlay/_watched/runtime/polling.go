@@ -19,8 +19,8 @@ var (
 	inTurn     struct{ operations, polls int }
 	// Since the latest test began.
 	inTest struct {
-		fullTurns, pollingTurns, stacks int
-		extraNanos                      int64
+		from, fullTurns, pollingTurns, stacks int
+		extraNanos                            int64
 	}
 )
 

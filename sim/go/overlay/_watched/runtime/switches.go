@@ -8,9 +8,14 @@ package runtime
 //go:wasmimport orrery switchesMore
 func hostSwitchesMore() uint32
 
-var switchesMore bool
+// A switch costs as much as many atomics, so a test of load gets the further ones only for so many operations.
+const operationsWithMore = 20_000
 
-func init() { switchesMore = hostSwitchesMore() != 0 }
+var hasMoreSwitches bool
+
+func switchesMore() bool { return hasMoreSwitches && operations-inTest.from < operationsWithMore }
+
+func init() { hasMoreSwitches = hostSwitchesMore() != 0 }
 
 //orrery:replace
 func OrrerySwitch() {
@@ -24,7 +29,7 @@ func OrrerySwitch() {
 	}
 	plain_Gosched()
 	// Some orders need a goroutine to stay behind while others take many steps.
-	if switchesMore && cheaprandn(2) == 0 {
+	if switchesMore() && cheaprandn(2) == 0 {
 		for turns := 1 << cheaprandn(6); turns > 0 && !(runqempty(getg().m.p.ptr()) && sched.runq.empty()); turns-- {
 			plain_Gosched()
 		}
@@ -33,7 +38,7 @@ func OrrerySwitch() {
 
 // OrreryMaySwitch is a place at which only some seeds switch.
 func OrreryMaySwitch() {
-	if switchesMore {
+	if switchesMore() {
 		OrrerySwitch()
 	} else {
 		takesTime()

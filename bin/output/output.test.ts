@@ -153,6 +153,7 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
     run: (output, ...more) => inProcess("check", small, "-n1", "-w1", "--junit", output, ...more),
     input: small,
     begins: "<?xml",
+    result: /1 seed checked/,
     again: "replaces",
   },
   "plan rollout --html": {

@@ -36,7 +36,7 @@ export function locateModule(
             : `${other} with another content`,
           spec.engine === "native" && other === undefined
             ? `A log may not start installed programs by itself. If you trust it: orrery verify LOG --plugin ${resolve(spec.module)}`
-            : "Put that version beside the log, or name it: orrery verify LOG --plugin FILE.",
+            : "Put that version beside the log, or name it with --plugin FILE.",
         ];
   const expected =
     spec.module === "" ? "a module" : `the run's module ${spec.module}, with SHA-256 ${spec.hash}`;

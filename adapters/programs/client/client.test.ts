@@ -99,7 +99,7 @@ test("the client reaches each copy of a program, and finds that they are not one
   const shared = copies
     .workload({ ...HTTP, registers: true })
     .always("one register", linearizable());
-  expect(await outcomeOf(shared)).toMatch(/no order of the operations explains/);
+  expect(await outcomeOf(shared)).toMatch(/^a stale read: app-\d returned/);
 });
 
 test("a write that is refused in a 200 is no operation of a register", async () => {

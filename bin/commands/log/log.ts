@@ -19,6 +19,7 @@ import {
 } from "../../../core/view/index.js";
 import { noteSentence, registerHistoryOf } from "../../../viz/analysis/incident/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
+import { append } from "../../flags/repeated.js";
 import { EXIT, refuse, wholeNumber } from "../../flags/scenario.js";
 import { loadCodeOf, rerunLog } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
@@ -123,6 +124,11 @@ export function logCommand(): Command {
       "--tla-trace <file>",
       "execute the run again and write raft's events for etcd's TLA+ specification",
     )
+    .option(
+      "--plugin <file>",
+      "to execute the run again: a program or plugin of it that is elsewhere, such as /usr/bin/python3; can be repeated",
+      append,
+    )
     .addHelpText(
       "after",
       `
@@ -168,7 +174,7 @@ async function log(path: string, flags: LogFlags, command: Command): Promise<voi
     await drawHistory(reader, path, flags.history);
   } else if (flags.tlaTrace !== undefined) {
     checkLog(path, reader.verify());
-    await loadCodeOf(reader.header, path);
+    await loadCodeOf(reader.header, path, flags.plugin);
     writeTlaTrace(reader, path, flags.tlaTrace, flags);
   } else if ((flags.trace ?? flags.follow ?? flags.probe) !== undefined) {
     const printer = new Printer(reader.header, flags);
@@ -178,7 +184,7 @@ async function log(path: string, flags: LogFlags, command: Command): Promise<voi
     explainRecord(readTimeline(path).timeline, path, flags.why);
   } else if (flags.stimuli === true && reader.header.kind === "run") {
     checkLog(path, reader.verify());
-    await loadCodeOf(reader.header, path);
+    await loadCodeOf(reader.header, path, flags.plugin);
     printRerun(reader, path, flags);
   } else {
     printRecords(reader, path, flags);

@@ -14,6 +14,7 @@ import { readTimeline } from "../../input/open-timeline.js";
 export interface TraceFlags {
   readonly trace?: true;
   readonly follow?: string;
+  readonly plugin?: readonly string[];
   readonly probe?: readonly Probe[];
 }
 
@@ -47,10 +48,10 @@ const keyOf = (fact?: Pick<LogRecord, "at" | "host" | "kind" | "data">): string 
 /** Executes the run of a log again, and returns the wanted notes as far as it stays the same. Imports have no hash, and a probe can change a value. */
 export async function traceOfLog(
   path: string,
-  { trace, follow, probe: probes = [] }: TraceFlags,
+  { trace, follow, plugin, probe: probes = [] }: TraceFlags,
 ): Promise<TraceNote[]> {
   const { timeline } = readTimeline(path);
-  await loadCodeOf(timeline.header, path);
+  await loadCodeOf(timeline.header, path, plugin);
   const verdict = verdictIn(timeline.header);
   const until = verdict?.at ?? timeline.duration;
   const followed = follow ?? lostValueOf(verdict ?? { detail: "" });

@@ -48,7 +48,11 @@ test.runIf(IS_FULL).each([
     /halted after 0 of 2 hosts.*status 503/,
   ],
   ["{ healthy: { port: 5000 } }", { SLOW: "8" }, /writes failed for .* longer than the allowed 2/],
-  ["{ healthy: { unit: shop.service } }", { FORGET: "1" }, /was lost.*rebooted/s],
+  [
+    "{ healthy: { unit: shop.service } }",
+    { FORGET: "1" },
+    /was lost.*began to reboot.*removed it/s,
+  ],
 ])("%s with %o fails", async (policy, environment, message) => {
   await expect(rollout(policy, environment).check(ONE)).rejects.toThrow(message);
 });

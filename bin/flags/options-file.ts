@@ -19,11 +19,14 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
   if (file === undefined) return [];
   const lineCounter = new LineCounter();
   // All values are texts, so that 1.10 and 007 stay as they are.
-  const { contents, errors } = parseDocument(accept(readText(file)), {
-    lineCounter,
-    schema: "failsafe",
-    prettyErrors: false,
-  });
+  const { contents, errors } = parseDocument(
+    accept(readText(file)).replace(/\r\n?/g, "\n").replaceAll(":\u00a0", ": "),
+    {
+      lineCounter,
+      schema: "failsafe",
+      prettyErrors: false,
+    },
+  );
   const refuseAt = (offset: number, found: string, expected: string, advice: string): never => {
     const { line, col: column } = lineCounter.linePos(offset);
     return refuse([

@@ -89,7 +89,9 @@ for (const [i, [path, PATH]] of WALKS.entries()) {
     for (const step of file === undefined ? block.split(/^\$ /m).slice(1) : []) {
       const [line, ...shown] = step.split("\n");
       const { text, works } = await run(line, name);
-      report(line, works && shows(text, shown.join("\n")), text);
+      // The README shows a checkout, where a sample's lines lack the name of the package.
+      const output = text.replaceAll(" at orrery/samples/server/", " at ");
+      report(line, works && shows(output, shown.join("\n")), text);
     }
   }
 }

@@ -220,7 +220,14 @@ live("a program and its properties run on a worker that has them all", async () 
   own.push("--properties", "exclusive:enter,leave");
   const queued = new Orrery("check", ...own, "--no-shrink", "--json", "--queue", server.url());
   const lacking = new Orrery("worker", server.url(), ...own.slice(0, 2));
-  await lacking.waitForMessage("give this worker that file with --properties");
+  // A check that ends too early should say why, and not leave the worker waiting.
+  const ended = queued.exit().then(() => queued.output + queued.errorOutput);
+  expect(
+    await Promise.race([
+      lacking.waitForMessage("give this worker that file with --properties"),
+      ended,
+    ]),
+  ).toBeUndefined();
   await lacking.end("SIGINT");
   const worker = new Orrery("worker", server.url(), ...own, "--workers", "1");
   expect(await queued.exit()).toBe(1);

@@ -36,6 +36,11 @@ test.each([
     /^db removed it by "\w*truncate log" at \S+:3, at its next start$/,
   ],
   ["", SYNCED, /^it is still in log on db, but db\S* does not return it$/],
+  [
+    "",
+    "fs.writeSync(fd, Buffer.from(value).reverse());",
+    /unless "write log" at \S+:7 has compressed/,
+  ],
   ["", "", /^it reached db, and was never seen on a disk; db lost power$/],
 ])("a start with %j and a write with %j give %s", async (start, write, why) => {
   const name = `db-${start.length + write.length}.cjs`;

@@ -99,11 +99,18 @@ class Life {
       return this.#removed(removal) + (files.length > 0 ? `; ${rest}` : "");
     const reader = String(listOf(this.audit.data, "servers").at(-1));
     if (files.length > 0) return `${rest}, but ${reader} does not return it`;
+    const stored = this.notes.find(
+      ({ kind, text, cause }) =>
+        kind === "file" && /^p?write/.test(text) && this.#arrivals.some(({ id }) => id === cause),
+    );
+    const doubt = stored
+      ? `, unless "${shortened(stored.text)}"${shortSite(stored)} has compressed or encrypted it`
+      : "";
     const holders = this.#arrivals.map(({ peer = "" }) => peer);
     const ends = this.#ends.map((end) =>
       this.#endOf(end).text.replace("began to reboot", "rebooted"),
     );
-    return `it reached ${listNames(holders)}, and was never seen on a disk${ends.length > 0 ? `; ${ends.join(", then ")}` : ""}`;
+    return `it reached ${listNames(holders)}, and was never seen on a disk${doubt}${ends.length > 0 ? `; ${ends.join(", then ")}` : ""}`;
   }
 
   #removed(removal: TraceNote): string {

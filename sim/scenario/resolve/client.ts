@@ -2,7 +2,8 @@ import type { PluginSpec, Workload } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
 import type { SourceDocument } from "../yaml/document.js";
 
-const isHttp = (request: string): boolean => /^\w+ +\//.test(request);
+/** A request without a path is a command of Redis. */
+export const isHttp = (request: string): boolean => /^\w+ +\//.test(request);
 
 /** The built-in client, with either requests or a module. Undefined after a reported mistake. */
 export function resolveClient(

@@ -121,6 +121,10 @@ export class BrowserPage {
     await this.call("Emulation.setDeviceMetricsOverride", screen);
     const features = [{ name: "prefers-color-scheme", value: isDark ? "dark" : "light" }];
     await this.call("Emulation.setEmulatedMedia", { features });
+    // The page gets its event with the next frame, and observers of sizes run after the callbacks of that frame.
+    await this.evaluate(
+      "new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))",
+    );
   }
 
   /** Returns a picture of the page from its top to its end, or only of the screen, as PNG. */

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { drawFaultPlan, loadPlugins, type Scenario, Simulation } from "../../../../sim/index.js";
+import { programThread } from "../../../../sim/simulation/index.js";
 import { cluster, type Settings } from "../../../check/cluster/index.js";
 
 /** Builds a C file of this folder into another one, and returns the executable. */
@@ -62,6 +63,8 @@ export async function runLives(
     },
   });
   while (lives[wanted - 1]?.ending === undefined && simulation.advance(simulation.at + 500_000));
+  // The thread runs ahead, and would use files that the next test replaces.
+  programThread(null);
   return {
     lives: lives.slice(0, wanted),
     violations: simulation.finish(false).violations.map(({ detail }) => detail),

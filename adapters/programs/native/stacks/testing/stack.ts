@@ -2,6 +2,7 @@ import { execSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../../../sim/index.js";
+import { programThread } from "../../../../../sim/simulation/index.js";
 import { cluster } from "../../../../check/cluster/index.js";
 import type { Site } from "../../../runtime/index.js";
 
@@ -42,6 +43,8 @@ export async function siteOfFirst(call: string, folder: string, command: string)
   });
   while (sites.length === 0 && simulation.advance(simulation.at + 100_000));
   simulation.finish(false);
+  // The thread runs ahead, and would start the executable while the next test builds it.
+  programThread(null);
   if (sites[0] === undefined) throw new Error(`${command} made no call like "${call}"`);
   return sites[0];
 }

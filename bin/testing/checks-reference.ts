@@ -1,7 +1,6 @@
 import {
   CLUSTER_INVARIANTS,
   FACT_INVARIANTS,
-  isEarlyWarning,
   isSelfCheck,
   MEANINGS,
 } from "../../core/checks/cluster/index.js";
@@ -23,14 +22,15 @@ export function checksReference(): string {
   const invariants = Object.entries<string>(CLUSTER_INVARIANTS).map(
     ([name, about]): Row => [name, about, name in FACT_INVARIANTS ? "yes" : ""],
   );
-  const selfChecks = [...MEANINGS]
-    .filter(([name]) => isSelfCheck(name) && !(name in RETIRED_INVARIANTS))
-    .map(([name, about]): Row => [name, about, isEarlyWarning(name) ? "yes" : ""]);
+  const selfChecks = [...MEANINGS.keys()].filter(
+    (name) => isSelfCheck(name) && !(name in RETIRED_INVARIANTS),
+  );
+  const areas = new Set(selfChecks.map((name) => `\`${name.split("-")[0]}-\``));
   return `# Invariants and facts
 
 <!-- Written by \`npm run docs:cli\`. -->
 
-What a run checks, and what a log says. [Finding bugs](check.md#invariants-and-self-checks) explains which checks a run has.
+This page lists what a run checks, and what a log says. [Checks](check.md#invariants-and-self-checks) explains which checks a run has.
 
 ## Invariants
 
@@ -40,9 +40,8 @@ ${table(["name", "what must hold", "on recordings too"], invariants)}
 
 ## Self-checks
 
-These watch Orrery's own models. An early warning is a broken rule of which users notice nothing yet.
-
-${table(["name", "what must hold", "early warning"], selfChecks)}
+${selfChecks.length} self-checks watch Orrery's own models. Their names begin with one of ${[...areas].sort().join(", ")}.
+If one fails, \`orrery check\` prints its name and the rule that was broken.
 
 ## Facts
 

@@ -60,9 +60,9 @@ const LINKS: Readonly<Record<string, string>> = {
   "hosts.boot_setup": "updates.md#updates-without-a-reboot",
   "clients.explore": "faults.md#explored-apis",
   "faults.budget.optional": "check.md#zero-is-no-pass",
-  "safeguards.fleet_profile": "fleet.md#profiles",
-  "safeguards.update_profile": "updates.md#the-update-service-without-its-bugs",
+
   "timeline.rollout": "updates.md#rollouts-by-a-driver",
+  "timeline.disturb-rollout": "updates.md#rollouts-by-a-driver",
   "timeline.set-policy": "updates.md#groups-and-policies",
 };
 
@@ -181,6 +181,16 @@ function shareKeys(kinds: readonly Kind[]): { shared: Key[]; cellOf: (kind: Kind
   return { shared, cellOf };
 }
 
+/** Joins the rows that differ only in their first cell. */
+function joinAlike(rows: readonly (readonly string[])[]): string[][] {
+  const names = new Map<string, string[]>();
+  for (const [name = "", ...cells] of rows) {
+    const rest = cells.join(" | ");
+    names.set(rest, [...(names.get(rest) ?? []), name]);
+  }
+  return [...names].map(([rest, alike]) => [alike.join(", "), rest]);
+}
+
 function kindTables(
   path: string,
   tag: string,
@@ -194,26 +204,45 @@ function kindTables(
     `${path}.${kind.names[0]}` in LINKS ? "see there" : cellOf(kind),
   ]);
   const head = [code(tag), ...(hasEffects ? ["effect"] : []), "further keys"];
-  return `${keyTable(path, shared)}\n\n${table(head, rows)}`;
+  return `${keyTable(path, shared)}\n\n${table(head, joinAlike(rows))}`;
 }
 
-/** A budget has its limits and the kinds of faults side by side. */
-function budgetTables(path: string): string {
+/** The keys of a planned fault that a budget has under other names. Those without one are drawn. */
+const IN_BUDGET: Readonly<Record<string, readonly string[]>> = {
+  id: [],
+  at: [],
+  host: ["hosts"],
+  between: ["hosts"],
+  isolate: [],
+  unit: ["units"],
+  port: ["ports"],
+};
+
+/** The page derives the keys of a budget's kinds from those of a plan. @throws Error if a kind has other keys */
+function assertKeysAsInPlan([kind, schema]: Key): void {
+  const planned = kindsOf("faults.plan", "kind").find(({ names }) => names.includes(kind));
+  const derived = planned?.keys.flatMap(([name]) => IN_BUDGET[name] ?? [name]) ?? [];
+  const expected = ["count", ...derived].sort().join(", ");
+  const found = keysOf(schema)
+    .map(([name]) => name)
+    .sort()
+    .join(", ");
+  if (found !== expected) {
+    throw new Error(`a budget's ${kind} has the keys ${found}, but faults.md implies ${expected}`);
+  }
+}
+
+/** A budget has its limits and the kinds of faults side by side. Only the limits need a table. */
+function budgetTable(path: string): string {
   const keys = keysOf(at(root, path));
   const limits = keys.filter(([, schema]) => schema.properties === undefined);
-  const kinds = keys
-    .filter((key) => !limits.includes(key))
-    .map(([name, schema]) => ({ names: [name], about: "", keys: keysOf(schema) }));
-  return [
-    keyTable(path, limits),
-    "Each kind of fault is a key of the budget too. It has `count`, `for`, and the further keys of its row.",
-    kindTables(path, "kind", kinds, false),
-  ].join("\n\n");
+  keys.filter((key) => !limits.includes(key)).forEach(assertKeysAsInPlan);
+  return keyTable(path, limits);
 }
 
 function tablesFor(form: string, [path = ".", ...words]: readonly string[]): string {
   if (form === "keys") return keyTable(path, nestedKeys(at(root, path), words));
-  if (form === "budget") return budgetTables(path);
+  if (form === "budget") return budgetTable(path);
   const [tag = "kind"] = words;
   // The effects of faults need more words than an editor's hint has, so their page explains them.
   return kindTables(path, tag, kindsOf(path, tag), form !== "faults");

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { BUGS } from "../../sim/index.js";
 import { integer, runCommand } from "../command-line.js";
-import { type Hunt, page } from "./page.js";
+import { type Hunt, page, table } from "./page.js";
 
 const PAGE = fileURLToPath(new URL("../../docs/internals/bug-zoo.md", import.meta.url));
 const PROGRAM = fileURLToPath(new URL("../../dist/bin/orrery.js", import.meta.url));
@@ -19,7 +19,7 @@ the package. Prints what found it, and when. Exits with 1 if a bug was not found
   --sample N    hunts only N bugs, spread over the list; another sample each day
   --only NAME   hunts only these bugs
   --out FILE    saves each hunt to FILE, so that an interrupted run can be resumed
-  --write       writes the table to docs/internals/bug-zoo.md`;
+  --write       writes the totals to docs/internals/bug-zoo.md`;
 
 /** Seeds between the first seeds of two hunts for a bug. */
 const SEEDS_APART = 1_000_000;
@@ -138,7 +138,7 @@ async function run({ seconds, repeat, bugs, out, write }: Options): Promise<numb
     `an ${cpu?.model ?? "unknown CPU"} with ${cpus().length} cores, with Orrery ${version}`,
   );
   if (write) writeFileSync(PAGE, text);
-  else console.log(`\n${text}`);
+  console.log(`\n${text}\n${table(hunts)}`);
   return hunts.every(({ found }) => found !== null) ? 0 : 1;
 }
 

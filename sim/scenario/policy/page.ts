@@ -3,12 +3,6 @@ import { clausesOf, type Engine, KEY_ROWS, NEEDS_DRIVER, POLICY_KEYS } from "./k
 /** The page is written by hand up to this line. */
 const MARK = "<!-- `npm run docs:policy` writes the rest from sim/scenario/policy/keys.ts. -->";
 
-const TITLES: readonly (readonly [Engine, string])[] = [
-  ["rollout", "In a rollout"],
-  ["predicted", "In a plan of the driver"],
-  ["plan", "In other plans"],
-];
-
 const code = (name: string): string => `\`${name}\``;
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -16,8 +10,10 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n");
 }
 
+type Exception = readonly [keys: string, verdictAndReason: string];
+
 /** The keys that an engine doesn't always obey. Those with the same reason share a row, and refusals come first. */
-function exceptionsOf(engine: Engine): string {
+function exceptionsOf(engine: Engine): Exception[] {
   const rows = new Map<string, string[]>();
   for (const wanted of ["refused", "ignored"]) {
     for (const row of KEY_ROWS) {
@@ -28,10 +24,34 @@ function exceptionsOf(engine: Engine): string {
       }
     }
   }
-  return table(
-    ["keys", "are", "advice or reason"],
-    [...rows].map(([cells, keys]) => [keys.join(", "), cells]),
-  );
+  return [...rows].map(([cells, keys]) => [keys.join(", "), cells]);
+}
+
+/** The driver and its plan have most exceptions in common, and the page lists those once. */
+function exceptionSections(): string[] {
+  const [driven, predicted] = [exceptionsOf("rollout"), exceptionsOf("predicted")];
+  const isShared = (row: Exception): boolean =>
+    [driven, predicted].every((rows) => rows.some((other) => other.join() === row.join()));
+  const head = ["keys", "are", "advice or reason"];
+  return [
+    "## In a rollout",
+    "All keys apply, with some exceptions. These hold for the driver and for a plan of it:",
+    table(head, driven.filter(isShared)),
+    "These hold only for the driver itself:",
+    table(
+      head,
+      driven.filter((row) => !isShared(row)),
+    ),
+    "## In a plan of the driver",
+    "Such a plan has the exceptions that it [shares with the driver](#in-a-rollout), and these:",
+    table(
+      head,
+      predicted.filter((row) => !isShared(row)),
+    ),
+    "## In other plans",
+    "All keys apply, with these exceptions.",
+    table(head, exceptionsOf("plan")),
+  ];
 }
 
 /** Returns docs/reference/policy.md with current tables. */
@@ -49,11 +69,7 @@ export function policyPage(page: string): string {
         rows.map(({ key, means, usual = "" }) => [code(key), means, usual]),
       ),
     ]),
-    ...TITLES.flatMap(([engine, title]) => [
-      `## ${title}`,
-      "All keys apply, with these exceptions.",
-      exceptionsOf(engine),
-    ]),
+    ...exceptionSections(),
     "## In the update service",
     "Only these keys apply, as fields of a group's policy.",
     table(["key", "field"], fields),

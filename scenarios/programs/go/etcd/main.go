@@ -1,5 +1,5 @@
 // Each copy runs a member of the real etcd, and a client of all members. go.mod chooses the version, from 3.5.0 on.
-// docs/guides/etcd.md says how to check it.
+// docs/guides/go.md says how to check it.
 package main
 
 import (

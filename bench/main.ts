@@ -5,6 +5,7 @@ import { benchImport } from "./import.js";
 import { benchLinearizability } from "./linearizability.js";
 import { benchLog } from "./log.js";
 import { benchMvcc } from "./mvcc.js";
+import { benchNative } from "./native.js";
 import { benchPlan } from "./plan.js";
 import { benchQueue } from "./queue.js";
 import { benchQuiet } from "./quiet.js";
@@ -30,6 +31,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   memory: benchDay,
   quiet: benchQuiet,
   programs: benchPrograms,
+  native: benchNative,
   plan: benchPlan,
   dump: benchDump,
   replay: benchReplay,

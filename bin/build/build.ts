@@ -22,7 +22,7 @@ const STARTED = {
 };
 
 /** The sources in which simulations spend their time. */
-const SIMULATING = /^(core|sim)\//;
+const SIMULATING = /^(core|sim|adapters\/programs)\//;
 
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
   readonly bin: Readonly<Record<string, string>>;

@@ -126,7 +126,7 @@ export class StreamSocket {
       return;
     // Go sets four options in a row, and each would leave a timer behind.
     this.#hasNewProbes = true;
-    queueMicrotask(() => {
+    end.owner.soon(() => {
       this.#hasNewProbes = false;
       const { keepAlive, idleSeconds, intervalSeconds, probes } = this.#options;
       end.keepAlive(keepAlive ? idleSeconds * SECOND : null, intervalSeconds * SECOND, probes);

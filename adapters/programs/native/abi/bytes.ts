@@ -1,8 +1,17 @@
 /** The fields of C structures. A word has 64 bits and a sign, and is exact up to 2^53, which covers addresses and sizes. */
 
+/** The methods of `Buffer` check their arguments, which takes longer than the access. */
+function setInt(bytes: Buffer, at: number, value: number): void {
+  if (at + 4 > bytes.length) throw new RangeError(`no room for a field at ${at}`);
+  bytes[at] = value;
+  bytes[at + 1] = value >> 8;
+  bytes[at + 2] = value >> 16;
+  bytes[at + 3] = value >> 24;
+}
+
 export function setWord(bytes: Buffer, at: number, value: number): void {
-  bytes.writeUInt32LE(value >>> 0, at);
-  bytes.writeInt32LE(Math.floor(value / 2 ** 32) | 0, at + 4);
+  setInt(bytes, at, value | 0);
+  setInt(bytes, at + 4, Math.floor(value / 2 ** 32) | 0);
 }
 
 export const wordAt = (bytes: Buffer, at: number): number =>
@@ -10,18 +19,21 @@ export const wordAt = (bytes: Buffer, at: number): number =>
 
 export function words(...values: readonly number[]): Buffer {
   const bytes = Buffer.allocUnsafe(8 * values.length);
-  for (const [i, value] of values.entries()) setWord(bytes, 8 * i, value);
+  for (let i = 0; i < values.length; i++) setWord(bytes, 8 * i, values[i] as number);
   return bytes;
 }
 
 export function ints(...values: readonly number[]): Buffer {
   const bytes = Buffer.allocUnsafe(4 * values.length);
-  for (const [i, value] of values.entries()) bytes.writeInt32LE(value | 0, 4 * i);
+  for (let i = 0; i < values.length; i++) setInt(bytes, 4 * i, values[i] as number);
   return bytes;
 }
 
-export const shorts = (...values: readonly number[]): Buffer =>
-  Buffer.from(Uint16Array.from(values).buffer);
+export function shorts(...values: readonly number[]): Buffer {
+  const bytes = Buffer.allocUnsafe(2 * values.length);
+  for (const [i, value] of values.entries()) bytes.writeUInt16LE(value & 0xffff, 2 * i);
+  return bytes;
+}
 
 /** A word of which all bits count, such as a set of signals. */
 export const bigWord = (value: bigint): Buffer => Buffer.from(BigUint64Array.of(value).buffer);

@@ -46,6 +46,13 @@ export const SOCKET_OPTIONS: Readonly<Record<number, Readonly<Record<string, num
   [LEVEL.IPV6]: { IPV6_V6ONLY: 26, IPV6_TCLASS: 67 },
 };
 
+const NAMES = new Map(
+  Object.entries(SOCKET_OPTIONS).map(([level, options]) => [
+    Number(level),
+    new Map(Object.entries(options).map(([name, number]) => [number, name])),
+  ]),
+);
+
 /** These have a name only for that list. */
 const UNHEEDED = /^option |TCP_USER_TIMEOUT|IP_ADD_MEMBERSHIP/;
 
@@ -78,8 +85,7 @@ export const socketOf = (thread: Thread, fd: number): Socket =>
 
 function nameOf({ kernel }: Thread, { family }: Socket, level: number, option: number): string {
   if (family === AF.UNIX && level !== LEVEL.SOCKET) fail("EOPNOTSUPP");
-  const [name = `option ${option} of level ${level}`] =
-    Object.entries(SOCKET_OPTIONS[level] ?? {}).find(([, number]) => number === option) ?? [];
+  const name = NAMES.get(level)?.get(option) ?? `option ${option} of level ${level}`;
   if (UNHEEDED.test(name)) kernel.lacks(`${name} of a socket`);
   return name;
 }

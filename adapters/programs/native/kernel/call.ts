@@ -1,6 +1,7 @@
 /** The rows of the table of system calls. The manual is written from them. */
 
 import { E, type ErrorName } from "../abi/index.js";
+import type { FixedAnswers } from "../trace/index.js";
 import type { Result, Thread } from "./state.js";
 
 type Serve = (thread: Thread, ...given: number[]) => Result;
@@ -13,6 +14,8 @@ export interface Call {
   readonly serve: Serve;
   /** How it differs from Linux, and whether that is milder or harsher. */
   readonly note: string;
+  /** Its errno or 0, if that is all that it does. The filter then answers without a stop. */
+  readonly fixedErrno?: number;
 }
 
 /** By name. */
@@ -34,7 +37,9 @@ export const partial = (parameters: string, serve: Serve, note: string): Call =>
 
 /** Calls that succeed and do nothing. */
 export const ignored = (names: string, note: string): Calls =>
-  Object.fromEntries(names.split(" ").map((name) => [name, partial("", () => 0, note)]));
+  Object.fromEntries(
+    names.split(" ").map((name) => [name, { ...partial("", () => 0, note), fixedErrno: 0 }]),
+  );
 
 /** @param use - `routine` if every libc tries it, so that it can explain no failure */
 export function absent(
@@ -47,6 +52,7 @@ export function absent(
     support: "absent",
     parameters: "",
     note: `${code}. ${note}`,
+    ...(use === "routine" && { fixedErrno: E[code] }),
     serve({ kernel }) {
       if (use === "listed") kernel.lacks(name);
       return -E[code];
@@ -54,6 +60,11 @@ export function absent(
   });
   return Object.fromEntries(names.split(" ").map((name) => [name, rowOf(name)]));
 }
+
+export const fixedAnswersOf = (calls: Calls): FixedAnswers =>
+  Object.entries(calls).flatMap(([name, { fixedErrno }]) =>
+    fixedErrno === undefined ? [] : [[name, fixedErrno] as const],
+  );
 
 /** Refuses the flags that a call does not know. */
 export function checkFlags({ kernel }: Thread, call: string, flags: number, known: number): void {

@@ -23,7 +23,8 @@ export function describedAs<Kind>(
 
 /** Returns the lowest free number. @param flags - only O_NONBLOCK and O_CLOEXEC count */
 export function install({ task }: Thread, description: Description, flags = 0, lowest = 0): number {
-  let fd = lowest;
+  while (task.descriptors.has(task.lowestFree)) task.lowestFree++;
+  let fd = Math.max(lowest, task.lowestFree);
   while (task.descriptors.has(fd)) fd++;
   description.references++;
   if (fd >= limitOf(task, RLIMIT.NOFILE)[0]) {
@@ -38,5 +39,6 @@ export function install({ task }: Thread, description: Description, flags = 0, l
 export function closeDescriptor(task: Task, fd: number): void {
   const { description } = task.descriptors.get(fd) ?? fail("EBADF");
   task.descriptors.delete(fd);
+  task.lowestFree = Math.min(task.lowestFree, fd);
   description.release(task);
 }

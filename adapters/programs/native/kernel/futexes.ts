@@ -20,10 +20,8 @@ export const sleepersOf = attached((_: Kernel) => new Set<Sleeper>());
 
 /** Names a word of shared memory, wherever a process has mapped it; null for private memory. */
 function keyOf({ memory }: Thread, at: number): string | null {
-  const area = memory.areas().find(({ from, to }) => at >= from && at < to);
-  return area?.permissions.endsWith("s")
-    ? `${area.identity} ${area.offset + at - area.from}`
-    : null;
+  const area = memory.areas("shared").find(({ from, to }) => at >= from && at < to);
+  return area ? `${area.identity} ${area.offset + at - area.from}` : null;
 }
 
 const keyOfSleeper = attached(({ thread, at }: Sleeper) => keyOf(thread, at) ?? "");

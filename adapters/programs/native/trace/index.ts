@@ -1,5 +1,7 @@
 /** Real processes under ptrace. Apart from `abi`, this is all that depends on the CPU. */
 
+export { releaseTracer } from "./affinity.js";
+export type { FixedAnswers } from "./filter.js";
 export { emulateInstruction } from "./instructions.js";
 export { bootReal, cloneReal, execReal, type Launch, STACK_BYTES, TICK_MS } from "./lifecycle.js";
 export { elfHeadersOf } from "./loader.js";

@@ -1,7 +1,7 @@
 /** How real processes and threads begin. */
 
 import { AT, CLONE, cString, MAP, O, PAGE_BYTES, PROT, RLIMIT, SIG, words } from "../abi/index.js";
-import { seccompFilter } from "./filter.js";
+import { type FixedAnswers, seccompFilter } from "./filter.js";
 import { spawn, succeeded } from "./libc.js";
 import { type ElfHeaders, mapPrivate, mapProgram } from "./loader.js";
 import { BOOT_STUB, bootImage, MAP_AND_STOP, SHARED, STUB } from "./machine-code.js";
@@ -43,7 +43,10 @@ const AUXV = {
 } as const;
 
 /** A process that has the filter and waits for `execReal`. Docker's default profile keeps its addresses random. */
-export function bootReal(pages: SharedPages): { real: Tracee; hasFixedAddresses: boolean } {
+export function bootReal(
+  pages: SharedPages,
+  answers: FixedAnswers = [],
+): { real: Tracee; hasFixedAddresses: boolean } {
   const program = new MemoryFile(bootImage());
   const pid = spawn(program.path);
   const real = new Tracee(pid, pid, pages);
@@ -67,7 +70,7 @@ export function bootReal(pages: SharedPages): { real: Tracee; hasFixedAddresses:
     real.inject("setrlimit", resource, pages.put(words(limit, limit)));
   step("prctl", PR.SET_NO_NEW_PRIVS, 1);
   step("prctl", PR.SET_TSC, PR.TSC_SIGSEGV);
-  const filter = seccompFilter();
+  const filter = seccompFilter(answers);
   step(
     "seccomp",
     SECCOMP_SET_MODE_FILTER,

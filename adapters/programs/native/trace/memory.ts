@@ -9,6 +9,11 @@ const [LOCAL, REMOTE, DATA] = [0, 16, 32];
 /** Most paths are shorter. */
 const TEXT_PIECE_BYTES = 256;
 
+const MAP_LINES = {
+  all: /^(\w{1,12})-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm,
+  shared: /^(\w{1,12})-(\w+) (...s) (\w+) (\S+ \d+) *(.*)$/gm,
+} as const;
+
 /** A line of /proc/PID/maps. */
 export interface Area {
   readonly from: number;
@@ -68,8 +73,8 @@ export class Memory {
   }
 
   /** Linux keeps the mappings, because most changes of them don't stop. */
-  areas(): Area[] {
-    const lines = this.#proc("maps").matchAll(/^(\w{1,12})-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm);
+  areas(kind: keyof typeof MAP_LINES = "all"): Area[] {
+    const lines = this.#proc("maps").matchAll(MAP_LINES[kind]);
     return [...lines].map(([, from, to, permissions = "", offset, identity = "", name = ""]) => ({
       from: Number(`0x${from}`),
       to: Number(`0x${to}`),
@@ -78,6 +83,12 @@ export class Memory {
       identity,
       name,
     }));
+  }
+
+  /** Returns those of the files that it does not map. That is much faster than `areas`. */
+  unmapped(names: readonly string[]): readonly string[] {
+    const maps = names.length === 0 ? "" : this.#proc("maps");
+    return names.filter((name) => !maps.includes(name));
   }
 
   /** @param counting - `share` divides each page among the processes that have it, which is much slower */

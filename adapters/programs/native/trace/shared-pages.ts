@@ -2,9 +2,11 @@ import { fail, NO_BYTES, setWord, wordAt } from "../abi/index.js";
 import { SHARED, vdsoImage } from "./machine-code.js";
 import { MemoryFile } from "./memory-file.js";
 
+const VDSO = vdsoImage();
+
 /** The tracer's side of the pages that all processes of a line have. */
 export class SharedPages {
-  readonly file = new MemoryFile(vdsoImage());
+  readonly file = new MemoryFile(VDSO);
   #bytes: Buffer;
 
   constructor() {

@@ -1,7 +1,9 @@
 /** The folders of processes in /proc, and the lookup of all made-up files. See proc_pid(5). */
 
+import { basename, dirname } from "node:path/posix";
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
 import { FileNode } from "../../files/index.js";
+import { kept } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
 import { type Description, type Ids, limitOf, type Thread } from "../kernel/index.js";
 import { type Entry, MACHINE_FILES, mountsOf } from "./machine.js";
@@ -28,18 +30,10 @@ function maps({ kernel, memory }: Thread): string {
 }
 
 function stat({ id, name, task }: Thread): string {
-  const known: Readonly<Record<number, number | string>> = {
-    1: id,
-    2: `(${name})`,
-    3: "S",
-    4: task.parentPid,
-    5: task.group,
-    6: task.session,
-    20: task.threads.length,
-    23: RESIDENT_PAGES * PAGE_BYTES,
-    24: RESIDENT_PAGES,
-  };
-  return `${Array.from({ length: STAT_FIELDS }, (_, i) => known[i + 1] ?? 0).join(" ")}\n`;
+  const zeros = (from: number, to: number): string => " 0".repeat(to - from + 1);
+  const ids = `${id} (${name}) S ${task.parentPid} ${task.group} ${task.session}`;
+  const memory = `${RESIDENT_PAGES * PAGE_BYTES} ${RESIDENT_PAGES}`;
+  return `${ids}${zeros(7, 19)} ${task.threads.length}${zeros(21, 22)} ${memory}${zeros(25, STAT_FIELDS)}\n`;
 }
 
 function status({ id, name, task }: Thread): string {
@@ -118,6 +112,12 @@ function entryOfProcess(thread: Thread, name: string): Entry | undefined {
   );
 }
 
+/** The names in each folder above the machine's files. */
+const FOLDERS = new Map<string, Set<string>>();
+for (const file of Object.keys(MACHINE_FILES))
+  for (let path = file; path !== "/"; path = dirname(path))
+    kept(FOLDERS, dirname(path), () => new Set()).add(basename(path));
+
 function entryAt(thread: Thread, path: string): Entry | undefined {
   const [, pid, tid = pid, name = ""] =
     /^\/proc\/(\d+)(?:\/task\/(\d+))?(?:\/(.*))?$/.exec(path) ?? [];
@@ -129,14 +129,9 @@ function entryAt(thread: Thread, path: string): Entry | undefined {
   }
   const entry = MACHINE_FILES[path];
   if (entry !== undefined) return typeof entry === "function" ? entry(thread) : entry;
-  const paths = [
-    ...Object.keys(MACHINE_FILES),
-    ...[...thread.kernel.tasks.keys()].map((each) => `/proc/${each}`),
-  ];
-  const names = paths.flatMap((each) =>
-    each.startsWith(`${path}/`) ? each.slice(path.length + 1).split("/", 1) : [],
-  );
-  return names.length === 0 ? undefined : { names: [...new Set(names)] };
+  const names = FOLDERS.get(path);
+  const pids = path === "/proc" ? [...thread.kernel.tasks.keys()].map(String) : [];
+  return names && { names: [...names, ...pids] };
 }
 
 /** The number of a file that the simulation has not made. It depends on nothing but the path. */

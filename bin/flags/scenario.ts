@@ -23,6 +23,7 @@ import {
   SAFEGUARDS,
   type Scenario,
   variantOf,
+  wordsOfChoices,
 } from "../../sim/scenario/index.js";
 import { defaultInvariants, loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { wrongKind } from "../input/file-kind.js";
@@ -283,7 +284,7 @@ export function modeWords(
 ): readonly string[] {
   return [
     ...(mode === defaultInvariants(scenario) ? [] : ["--invariants", mode]),
-    ...(scenario.fileSystem === undefined ? [] : ["--file-system", scenario.fileSystem]),
+    ...wordsOfChoices(scenario),
   ];
 }
 

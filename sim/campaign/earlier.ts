@@ -1,4 +1,6 @@
+import type { Micros } from "../../core/kernel/index.js";
 import type { FaultPlan, FileSystem } from "../scenario/index.js";
+import { withAuditAt } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
 import type { RunVerdict } from "./judge.js";
 import type { Runner, Subject } from "./runner.js";
@@ -10,6 +12,7 @@ export interface EarlierFailure {
   readonly seed: number;
   readonly plan: FaultPlan;
   readonly fileSystem?: FileSystem | undefined;
+  readonly auditAt?: Micros | undefined;
   onVerdict(verdict: RunVerdict): void;
 }
 
@@ -20,23 +23,29 @@ export async function repeatEarlier(
   failures: readonly EarlierFailure[],
   signal: AbortSignal | undefined,
 ): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure } | null> {
-  for (const { seed, plan, fileSystem, onVerdict } of failures) {
+  for (const { seed, plan, fileSystem, auditAt, onVerdict } of failures) {
     if (signal?.aborted) break;
     const subject = {
       ...given,
       scenario: { ...(fileSystem && { fileSystem }), ...given.scenario },
     };
-    const task = { ...subject, seed, plan, ends: "failure" } as const;
+    const task = {
+      ...subject,
+      scenario: withAuditAt(subject.scenario, auditAt),
+      seed,
+      plan,
+      ends: "failure",
+    } as const;
     const first = await runner.run(task);
     // A wrong port must not be blamed on the old fault.
     const verdict = first.failed
-      ? await withFirstRun({ size: 1, run: async () => first }, runner)(task)
+      ? await withFirstRun({ size: 1, run: async () => first }, runner)({ ...task, ...subject })
       : first;
     onVerdict(verdict);
     if (!verdict.failed) continue;
     const tally = new Tally(subject);
     tally.add(verdict);
-    return { tally, failure: singleFaultFailure(subject, verdict, plan) };
+    return { tally, failure: { ...singleFaultFailure(subject, verdict, plan), auditAt } };
   }
   return null;
 }

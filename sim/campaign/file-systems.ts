@@ -6,8 +6,10 @@ import {
   runsGoTests,
   type Scenario,
 } from "../scenario/index.js";
+import { withAuditAt } from "./early-audit.js";
+import { sameFailure } from "./judge.js";
 import type { Runner, Subject } from "./runner.js";
-import { type ShrunkFailure, sameFailure } from "./shrink.js";
+import type { ShrunkFailure } from "./shrink.js";
 import type { Tally } from "./tally.js";
 import type { Tested } from "./tested.js";
 
@@ -32,7 +34,7 @@ export async function withFileSystems(
   { subject, tested }: Tally,
   failure: ShrunkFailure,
 ): Promise<ShrunkFailure> {
-  const { scenario } = subject;
+  const scenario = withAuditAt(subject.scenario, failure.auditAt);
   const {
     verdict,
     shrunk: { plan },
@@ -55,10 +57,11 @@ export async function withFileSystems(
 }
 
 /** The scenario with which the reproduction of a failure runs. */
-export function onFileSystemOf(
-  scenario: Scenario,
-  { fileSystems }: Pick<ShrunkFailure, "fileSystems">,
+export function scenarioOfFailure(
+  checked: Scenario,
+  { fileSystems, auditAt }: Pick<ShrunkFailure, "fileSystems" | "auditAt">,
 ): Scenario {
+  const scenario = withAuditAt(checked, auditAt);
   const { fileSystem: chosen, ...rest } = scenario;
   if (fileSystems !== undefined) return { ...rest, fileSystem: fileSystems[0] };
   return chosen === "both" ? rest : scenario;

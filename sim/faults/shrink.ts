@@ -18,6 +18,8 @@ export interface ShrinkOptions {
   readonly isTimingSensitive?: boolean;
   /** Whether a fault may lose its `aim`, and so strike the host that it was drawn with. Default: each may. */
   readonly mayLoseAim?: (fault: Fault) => boolean;
+  /** No fault is made shorter than this, in µs. Default: 1 ms. */
+  readonly durationMin?: number | undefined;
   /** Called for each smaller plan that still fails. */
   readonly onSmaller?: (plan: FaultPlan, runs: number) => void;
 }
@@ -200,7 +202,10 @@ class Search {
     if (fault === undefined) return false;
     const others = this.plan.faults.filter((each) => each.id !== id);
     const mayLoseAim = this.#options.mayLoseAim?.(fault) ?? true;
-    const plainer = plainerFaults(fault, mayLoseAim).map((each) => [...others, each]);
+    const plainer = plainerFaults(fault, mayLoseAim, this.#options.durationMin).map((each) => [
+      ...others,
+      each,
+    ]);
     return ((await this.#tryEach(plainer)) ?? -1) >= 0;
   }
 }
@@ -211,9 +216,9 @@ const ALONE_MAX = 3;
 const EARLIER = [0, SECOND, 2 * SECOND];
 
 /** Returns simpler versions of a fault, the simplest first. */
-function plainerFaults(fault: Fault, mayLoseAim: boolean): Fault[] {
+function plainerFaults(fault: Fault, mayLoseAim: boolean, durationMin = 1_000): Fault[] {
   const { on, parameters, shrinks, isGracePeriod } = faultRow(fault);
-  const durations = isGracePeriod ? [] : shorter(fault.duration);
+  const durations = isGracePeriod ? [] : shorter(fault.duration, durationMin);
   const plainer: Fault[] = durations.map((duration) => ({ ...fault, duration }));
   if (fault.aim !== undefined && mayLoseAim) {
     const { aim: _, ...plain } = fault;
@@ -230,12 +235,12 @@ function plainerFaults(fault: Fault, mayLoseAim: boolean): Fault[] {
 }
 
 /** Returns half the duration, if possible in whole seconds, and the duration in whole seconds. */
-function shorter(duration: number): number[] {
+function shorter(duration: number, min: number): number[] {
   const half = Math.floor(duration / 2);
   const whole = Math.floor(half / SECOND) * SECOND;
   const tidy = Math.floor(duration / SECOND) * SECOND;
   const lengths = [whole > 0 ? whole : half, tidy];
-  return lengths.filter((length) => length >= 1_000 && length < duration);
+  return lengths.filter((length) => length >= min && length < duration);
 }
 
 function total(plan: FaultPlan): number {

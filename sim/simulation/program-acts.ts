@@ -9,6 +9,8 @@ const SLICE: Micros = 5 * SECOND;
 /** How the last run with an endless loop ended. Reports repeat that run, and finding the loop again would take seconds. */
 let lastStuck: { readonly key: string; readonly acts: readonly TimedAct[] } | null = null;
 
+type Setup = Omit<ProgramSetup, "suspects" | "reseeds">;
+
 /**
  * The acts of the programs of a run, in order of time.
  *
@@ -24,7 +26,11 @@ export class ProgramActs {
   /** True once a program is in an endless loop. The run ends after the last act. */
   #isStuck = false;
 
-  constructor(setup: Omit<ProgramSetup, "suspects" | "reseeds">) {
+  /** @param taken - gets each act that is taken */
+  constructor(
+    setup: Setup,
+    private readonly taken?: TimedAct[],
+  ) {
     this.#setup = { ...setup, suspects: [], reseeds: [] };
   }
 
@@ -44,7 +50,14 @@ export class ProgramActs {
     const act = this.#acts[this.#next];
     if (act === undefined || act[0] > until) return null;
     this.#next++;
+    this.taken?.push(act);
     return act;
+  }
+
+  /** Puts the taken acts back. */
+  rewind(): void {
+    this.#acts = [...(this.taken?.splice(0) ?? []), ...this.#acts.slice(this.#next)];
+    this.#next = 0;
   }
 
   /** Drops the acts after `at`, where the run goes on with another seed. */
@@ -93,5 +106,17 @@ export class ProgramActs {
       Math.max(known, 0) + strideOf(this.#setup.scenario, known, SLICE),
       this.#setup.scenario.duration,
     );
+  }
+}
+
+/** Lets equal simulations, one after the other, follow one execution of their programs. */
+export class SharedActs {
+  readonly taken: TimedAct[] = [];
+  #acts: ProgramActs | undefined;
+
+  fromStart(setup: Setup): ProgramActs {
+    this.#acts ??= new ProgramActs(setup, this.taken);
+    this.#acts.rewind();
+    return this.#acts;
   }
 }

@@ -5,6 +5,7 @@ import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/models/raft/index.js";
 import type { ServiceStimulus } from "../../core/models/update/index.js";
 import type { Action, Fault, FaultPlan, Scenario } from "../scenario/index.js";
+import type { SharedActs } from "./program-acts.js";
 
 /** Receives the records of a run, in the order of the log. */
 export interface RunObserver {
@@ -36,6 +37,8 @@ export interface SimulationOptions {
   readonly outside?: (from: NodeIndex, packet: Packet) => void;
   /** @internal `here`: the caller runs the scenario's programs, and passes what they do to `act`. */
   readonly hasPrograms?: "here";
+  /** Only `orrery run` has these. */
+  readonly acts?: SharedActs | undefined;
 }
 
 /**

@@ -5,15 +5,16 @@ import {
   type CheckRow,
   labelOf,
   loadWithFittingEngines,
-  onFileSystemOf,
   type Property,
   type Remedy,
   type Runner,
   runCheck,
   type Sweep,
+  scenarioOfFailure,
   type Tally,
   type Tested,
   THIS_THREAD,
+  withAuditAt,
   withFileSystems,
 } from "../../../sim/campaign/index.js";
 import {
@@ -31,6 +32,7 @@ import {
   type FileSystemChoice,
   NO_FAULTS,
   parseFaultPlan,
+  readDuration,
   type Scenario,
 } from "../../../sim/scenario/index.js";
 import {
@@ -58,6 +60,8 @@ export interface Seeds {
   readonly invariants?: InvariantMode | undefined;
   /** That of the programs' disks. Default: `both`, and for one seed the milder rules of 0.4.0. */
   readonly fileSystem?: FileSystemChoice | undefined;
+  /** With `seed` and `faults`: when the built-in client stops writing, such as `18s`. */
+  readonly auditAt?: string | undefined;
 }
 
 /** A seed that violates something, with as few faults as possible. */
@@ -68,7 +72,7 @@ export interface PropertyFailure {
   readonly plan: FaultPlan;
   /** How the plan was found; null if the caller gave it. */
   readonly shrunk: Shrunk | null;
-  /** The scenario that has failed, if the check has chosen an engine or a file system. */
+  /** The scenario that has failed, if the check has chosen an engine, a file system or a shorter run. */
   readonly scenario?: Scenario;
   /** The file systems on which this run fails, its own first. Absent if they cannot matter. */
   readonly fileSystems?: readonly FileSystem[] | undefined;
@@ -116,6 +120,9 @@ export async function checkProperties(
     throw new TypeError(
       `fileSystem: found ${fileSystem}, expected ${FILE_SYSTEM_CHOICES.join(", ")}`,
     );
+  const auditAt = options.auditAt === undefined ? undefined : readDuration(String(options.auditAt));
+  if (auditAt === null)
+    throw new TypeError(`auditAt: found ${options.auditAt}, expected a time such as "18s"`);
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
   const planned: Runner = {
     size: 1,
@@ -127,7 +134,10 @@ export async function checkProperties(
   };
   const runner = faults === undefined ? THIS_THREAD : planned;
   const subject = {
-    scenario: fileSystem === undefined ? loaded.value : { ...loaded.value, fileSystem },
+    scenario: withAuditAt(
+      fileSystem === undefined ? loaded.value : { ...loaded.value, fileSystem },
+      auditAt,
+    ),
     invariants,
     properties: { list: properties, modules: null },
   };
@@ -166,8 +176,8 @@ export async function checkProperties(
         });
   const about = {
     seed: verdict.seed,
-    ...(tally.subject.scenario !== scenario && {
-      scenario: onFileSystemOf(tally.subject.scenario, { fileSystems }),
+    ...((tally.subject.scenario !== scenario || failure.auditAt !== undefined) && {
+      scenario: scenarioOfFailure(tally.subject.scenario, { ...failure, fileSystems }),
     }),
     ...(fileSystems && { fileSystems }),
     broken: failure.first,

@@ -24,6 +24,7 @@ const storedSchema = z.object({
   seed: z.int().min(0).max(SEED_MAX),
   faults: z.string(),
   fileSystem: z.enum(FILE_SYSTEMS).optional(),
+  auditAt: z.int().min(0).optional(),
 });
 
 function refuseFile(file: string, found: string, expected: string, advice: string): never {
@@ -57,13 +58,14 @@ export class FailureFolder {
       .sort()
       .flatMap((name) => {
         const path = join(folder, name);
-        const { seed, faults, fileSystem } = readStored(path);
+        const { seed, faults, fileSystem, auditAt } = readStored(path);
         const plan = parseFaultPlan(faults, path, scenario);
         if (plan.ok)
           return {
             seed,
             plan: plan.value,
             fileSystem,
+            auditAt,
             onVerdict: (verdict) => void this.#verdicts.set(path, verdict),
           };
         this.#unfit.push(
@@ -98,6 +100,7 @@ export class FailureFolder {
       verdict: { seed },
       shrunk,
       fileSystems,
+      auditAt,
     } = failure;
     const stored: z.infer<typeof storedSchema> = {
       orrery: "failure",
@@ -105,6 +108,7 @@ export class FailureFolder {
       seed,
       faults: writeFaultPlan(tally.subject.scenario, shrunk.plan),
       fileSystem: fileSystems?.[0],
+      auditAt,
     };
     const content = `${JSON.stringify(stored, null, 2)}\n`;
     const path = join(

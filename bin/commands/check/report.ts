@@ -14,9 +14,9 @@ import {
   type Investigation,
   investigate,
   isProperty,
-  onFileSystemOf,
   type ShrunkFailure,
   type ShrunkScenario,
+  scenarioOfFailure,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
 import { hasPrograms } from "../../flags/program-options.js";
@@ -104,11 +104,12 @@ export async function reportOn(
     shrunk,
     first,
     fileSystems,
+    auditAt,
   }: ShrunkFailure): FailedRun => {
     const { plan, faultsBefore: faultsDrawn, minimal, replaced } = shrunk;
     const units = [...tally.units.keys()];
     return {
-      scenario: onFileSystemOf(scenario, { fileSystems }),
+      scenario: scenarioOfFailure(scenario, { fileSystems, auditAt }),
       fileSystems,
       seed,
       invariants,
@@ -178,7 +179,7 @@ function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): Fail
 /** The command that runs a failure again. */
 function reproduction(
   { scenario, invariants, words }: NamedSubject,
-  { verdict, drawn, shrunk, fileSystems }: ShrunkFailure,
+  { verdict, drawn, shrunk, fileSystems, auditAt }: ShrunkFailure,
   { exec }: CheckFlags,
 ): string {
   const seed = String(verdict.seed);
@@ -191,6 +192,6 @@ function reproduction(
     "--seed",
     seed,
     ...faults,
-    ...modeWords(onFileSystemOf(scenario, { fileSystems }), invariants),
+    ...modeWords(scenarioOfFailure(scenario, { fileSystems, auditAt }), invariants),
   );
 }

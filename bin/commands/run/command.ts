@@ -1,4 +1,6 @@
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
+import type { Micros } from "../../../core/kernel/index.js";
+import { readDuration } from "../../../sim/scenario/index.js";
 import { addProgramOptions, whyNotForProgram } from "../../flags/program-options.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
@@ -14,6 +16,12 @@ import {
 } from "../../flags/scenario.js";
 import { formatOption } from "../../terminal/data.js";
 import type { RunFlags } from "./run.js";
+
+function timeOfRun(text: string): Micros {
+  const time = readDuration(text);
+  if (time === null || time <= 0) throw new InvalidArgumentError("Expected a time such as 18s.");
+  return time;
+}
 
 /** `orrery run SCENARIO`: runs a scenario once, writes its log and prints a report. */
 export function runCommand(): Command {
@@ -36,6 +44,11 @@ export function runCommand(): Command {
       "--allow-untested <name>",
       "this program may stay down or have runtime errors; can be repeated",
       collect,
+    )
+    .option(
+      "--audit-at <time>",
+      "the built-in client stops writing then, and the run ends sooner by as much; a check prints it",
+      timeOfRun,
     )
     .addOption(invariantsOption());
   addProgramOptions(command, ["counterfactual"]).addOption(propertiesOption());

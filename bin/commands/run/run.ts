@@ -1,11 +1,6 @@
 import { dirname } from "node:path/posix";
 import { type Command, Help } from "commander";
-import {
-  headerOf,
-  type Property,
-  runWatched,
-  WatchedRun,
-} from "../../../adapters/check/cluster/index.js";
+import { type Property, WatchedRun } from "../../../adapters/check/cluster/index.js";
 import {
   findingOf,
   RunNotes,
@@ -15,15 +10,17 @@ import {
   testLines,
 } from "../../../adapters/check/report/index.js";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
-import { LogEncoder, type LogRecord } from "../../../core/kernel/index.js";
+import { LogEncoder, type LogRecord, type Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
   type Broken,
   createSimulation,
   keepHeapSmall,
+  mayAuditEarly,
   NOTHING_TESTED,
   type RunOrigin,
   runHeader,
+  withAuditAt,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
@@ -57,11 +54,13 @@ import { failAfterResult, isStream } from "../../output/index.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
 
 /** The options of `orrery run`. */
 export interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
   readonly seed: number;
+  readonly auditAt?: Micros;
   readonly out?: string;
   readonly overwrite?: true;
   readonly quiet?: true;
@@ -77,18 +76,28 @@ export async function run(
 ): Promise<void> {
   if (path === undefined && !hasPrograms(flags)) return listScenarios(command);
   keepHeapSmall();
-  const { scenario, properties: loaded } = await openWithProperties(path, flags);
-  const properties = loaded?.list ?? (scenario.programs === undefined ? null : []);
-  const plan = choosePlan(scenario, flags.seed, flags);
-  const origin: RunOrigin = { scenario, seed: flags.seed, plan, invariants: flags.invariants };
-  // The header names a violated property of programs, so that takes a run of its own.
-  const isJudgedFirst = properties !== null && scenario.programs !== undefined;
-  const header = headerOf(origin, isJudgedFirst ? runWatched(origin, properties).broken : null);
+  const { scenario: whole, properties: loaded } = await openWithProperties(path, flags);
+  const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
+  const plan = choosePlan(whole, flags.seed, flags);
+  const { seed, invariants, auditAt } = flags;
+  if (auditAt !== undefined && !mayAuditEarly(whole))
+    command.error(
+      "error: option '--audit-at <time>' needs the built-in client with random faults, and no upgrade or rollout",
+    );
+  if (plan.faults.some(({ at, duration }) => at + duration > (auditAt ?? Infinity)))
+    command.error(
+      "error: option '--audit-at <time>' needs faults that have ended by then; give a later time, or choose them with --faults",
+    );
+  const started = process.hrtime.bigint();
+  const { origin, header, acts } = prepare(
+    { scenario: withAuditAt(whole, auditAt), seed, plan, invariants },
+    properties,
+  );
+  const { scenario } = origin;
   const log = openOutput(flags, header);
   if (flags.goTest === undefined) suggestSleep(scenario);
   const timeline = new Timeline(header);
   const progress = new Progress(flags.quiet !== true && flags.json !== true);
-  const started = process.hrtime.bigint();
   const notes =
     scenario.programs === undefined || flags.goTest !== undefined ? null : new RunNotes(scenario);
   const observer: RunObserver = {
@@ -99,7 +108,8 @@ export async function run(
       notes?.record(record);
     },
   };
-  const watched = properties === null ? null : new WatchedRun(origin, properties, observer);
+  const watched =
+    properties === null ? null : new WatchedRun({ ...origin, acts }, properties, observer);
   const simulation = watched?.simulation ?? createSimulation(origin, observer);
   const running = watched ?? simulation;
   const interruption = new Interruption();

@@ -1,0 +1,20 @@
+import { headerOf, type Property, runWatched } from "../../../adapters/check/cluster/index.js";
+import type { LogHeader } from "../../../core/kernel/index.js";
+import type { RunOrigin } from "../../../sim/campaign/index.js";
+import { SharedActs } from "../../../sim/simulation/index.js";
+
+interface Prepared {
+  readonly origin: RunOrigin;
+  readonly header: LogHeader;
+  /** With these, the run that is logged need not execute the programs again. */
+  readonly acts?: SharedActs;
+}
+
+/** The header of a log names a violated property of programs, so their run is judged first. */
+export function prepare(origin: RunOrigin, properties: readonly Property[] | null): Prepared {
+  if (properties === null || origin.scenario.programs === undefined)
+    return { origin, header: headerOf(origin, null) };
+  const acts = new SharedActs();
+  const { broken } = runWatched({ ...origin, acts }, properties);
+  return { origin, header: headerOf(origin, broken), acts };
+}

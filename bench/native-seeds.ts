@@ -2,9 +2,9 @@
 import { readSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type * as Orrery from "../adapters/check/cluster/index.js";
+import { usage } from "../adapters/programs/native/testing/usage.js";
 import type * as Sim from "../sim/index.js";
 import { allocateYoung } from "../sim/threads/index.js";
-import { usage } from "./native-usage.js";
 
 export interface SeedJob {
   readonly checkout: string;

@@ -4,11 +4,10 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { whyNotTraceable } from "../adapters/programs/native/trace/index.js";
+import { bareStopSeconds, type Usage } from "../adapters/programs/native/testing/usage.js";
 import { whyNot } from "../property-tests/live/needs.js";
 import { postgresFolder } from "../property-tests/live/postgres-server.js";
 import type { SeedJob } from "./native-seeds.js";
-import { bareStopSeconds, type Usage } from "./native-usage.js";
 import { figure, print } from "./report.js";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
@@ -91,7 +90,7 @@ async function measure(
 
 /** The CPU time of a seed of native programs, beside that of its bare stops. ORRERY_BESIDE names another built checkout. */
 export async function benchNative(): Promise<void> {
-  const obstacle = whyNotTraceable() ?? whyNot("databases");
+  const obstacle = whyNot("databases");
   if (obstacle) {
     console.log(`native: skipped, because ${obstacle}`);
     return;

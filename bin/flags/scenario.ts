@@ -77,6 +77,7 @@ export interface ScenarioFlags {
   readonly allowUntested?: readonly string[];
   readonly quietTime?: QuietTimeMode;
   readonly fileSystem?: FileSystemChoice;
+  readonly spinAt?: readonly string[];
   readonly invariants?: InvariantMode | undefined;
   readonly counterfactual?: true;
   readonly variant?: string;
@@ -180,6 +181,7 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
       : { allowUntested: [...(scenario.allowUntested ?? []), ...excused] }),
     ...(flags.quietTime === undefined ? {} : { quietTime: flags.quietTime }),
     ...(flags.fileSystem && { fileSystem: flags.fileSystem }),
+    ...(flags.spinAt && { spins: flags.spinAt }),
   };
 }
 

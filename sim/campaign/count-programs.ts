@@ -109,6 +109,9 @@ export class ProgramCounter {
       case "program.muted":
         program.outputLimit = textOf(fields, "limit");
         return;
+      case "program.spun":
+        program.spins = addCalls(program.spins, [textOf(fields, "place")]);
+        return;
       case "program.lacked":
         program.lacked = addCalls(program.lacked, [textOf(fields, "what")]);
         return;

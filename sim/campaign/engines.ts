@@ -7,6 +7,7 @@ import {
   type PluginSpec,
   runsGoTests,
   type Scenario,
+  withSpins,
 } from "../scenario/index.js";
 import { loadPlugins } from "../simulation/index.js";
 import type { Tally } from "./tally.js";
@@ -42,13 +43,15 @@ export async function loadWithFittingEngines(given: Scenario): Promise<Parsed<Sc
   return loadPlugins(scenario);
 }
 
-/** After a first run that has failed, the scenario with one more native program; null if that could not help. */
+/** After a first run that has failed, the scenario with one more native program, or after a spin with its place; null if that could not help. */
 export async function withFitterEngine({
   subject: { scenario },
   doubts,
   tested,
 }: Tally): Promise<Scenario | null> {
   const { programs = [], workload } = scenario;
+  const spins = tested.programs.flatMap((program) => program.spins ?? []);
+  if (spins.length > 0) return withSpins(scenario, spins);
   if (doubts?.difference !== null || workload === undefined) return null;
   const names = programNames(programs.map(({ module }) => module));
   for (const [index, program] of programs.entries()) {

@@ -86,6 +86,8 @@ export function tryPrograms(
   if (programs === undefined) return null;
   const known = first ?? factsFromThread(origin, onProgress);
   const facts = known.facts ?? factsOf(origin, onProgress);
+  // Where a spin is noticed depends on the machine, and the run has no verdict anyway.
+  if (facts.some(({ kind }) => kind === "program.spun")) return null;
   // The repeat is not judged, because a property may remember the first run. So it goes on after a failure.
   const repeat = factsFromThread(origin, onProgress, known);
   const again = (repeat.facts ?? factsOf(origin, onProgress)).filter(

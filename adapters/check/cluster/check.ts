@@ -34,6 +34,7 @@ import {
   parseFaultPlan,
   readDuration,
   type Scenario,
+  withSpins,
 } from "../../../sim/scenario/index.js";
 import {
   type Extent,
@@ -62,6 +63,8 @@ export interface Seeds {
   readonly fileSystem?: FileSystemChoice | undefined;
   /** With `seed` and `faults`: when the built-in client stops writing, such as `18s`. */
   readonly auditAt?: string | undefined;
+  /** As `--spin-at`. */
+  readonly spinAt?: readonly string[] | undefined;
 }
 
 /** A seed that violates something, with as few faults as possible. */
@@ -114,7 +117,9 @@ export async function checkProperties(
 ): Promise<PropertyReport> {
   const { invariants, signal, seed, fileSystem } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
-  const loaded = await loadWithFittingEngines(scenario);
+  const loaded = await loadWithFittingEngines(
+    withSpins(scenario, options.spinAt ?? []) ?? scenario,
+  );
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   if (fileSystem !== undefined && !FILE_SYSTEM_CHOICES.includes(fileSystem))
     throw new TypeError(

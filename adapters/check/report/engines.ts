@@ -1,10 +1,11 @@
 import { resolve } from "node:path";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { printable } from "../../../core/view/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 
 /** Names the file of each native program, because a command in the PATH may not be the one that the user means. */
-export function engineLines({ programs = [] }: Scenario): string[] {
-  return programs.flatMap(({ module, hash, engine, reason, container }) => {
+export function engineLines({ programs = [], spins = [] }: Scenario): string[] {
+  const files = programs.flatMap(({ module, hash, engine, reason, container }) => {
     if (container !== undefined) {
       const { name, image, file: source = "the local Docker or Podman" } = container;
       return printable(`${name} ran the image ${image} (${hash.slice(0, 12)}) from ${source}`);
@@ -14,6 +15,10 @@ export function engineLines({ programs = [] }: Scenario): string[] {
       ? []
       : printable(`${file} ran natively${reason === undefined ? "" : `, because ${reason}`}`);
   });
+  const loops = spins.map((place) =>
+    printable(`a loop without system calls let time pass, as with --spin-at ${quoteWord(place)}`),
+  );
+  return [...files, ...loops];
 }
 
 /** The options with which another command gets the engines that this one has chosen. */

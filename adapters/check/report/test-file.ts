@@ -40,6 +40,7 @@ export function testText(tested: TestedFailure): string {
     ...(isSafer ? [`safeguards: ${JSON.stringify(safeguards)}`] : []),
     ...(bugs.length === 0 ? [] : ["bugs"]),
     ...(scenario.fileSystem === undefined ? [] : [`fileSystem: "${scenario.fileSystem}"`]),
+    ...(scenario.spins === undefined ? [] : [`spins: ${JSON.stringify(scenario.spins)}`]),
   ];
   const bugLines = [
     "",

@@ -31,7 +31,6 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     ["allocates", /limit of 4 GB of memory/],
     ["forks", /limit of 256 processes/],
     ["grows", /limit of 2 GB for one file, with huge/],
-    ["spins", /limit of 10 s of CPU time.*may wait for another thread/],
   ])("that %s without end is stopped, and the limit is named", async (mode, limit) => {
     expect((await runLine(folder, `./unruly ${mode}`)).violations).toEqual([
       expect.stringMatching(limit),
@@ -43,6 +42,20 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     const { out } = await orrery("check", "--program", at("unruly"), "--arg", "grows", "--no-etcd");
     expect(out).toMatch(/No verdict.*limit of 2 GB/s);
     expect(out).not.toContain("reproduce");
+  });
+
+  test("that spins until another thread acts is checked again with a breakpoint", async () => {
+    const { out } = await orrery(
+      "check",
+      "--program",
+      at("unruly"),
+      "--arg",
+      "spins",
+      "--no-etcd",
+      "--seeds",
+      "2",
+    );
+    expect(out).toMatch(/2 seeds checked, 0 failed.*--spin-at '?unruly@0x/s);
   });
 
   test("leaves no process if Orrery is killed", async () => {

@@ -31,7 +31,7 @@ const GROUPS: readonly (readonly [heading: string, options: string])[] = [
   ],
   [
     "How a program runs:",
-    "image without arg env native copies restart serves upgrade-to no-rollback no-etcd file-system switches",
+    "image without arg env native spin-at copies restart serves upgrade-to no-rollback no-etcd file-system switches",
   ],
   ["An OS rollout:", "rollout require with-faults"],
   ["The search:", "seeds for first-seed workers keep-going no-shrink failures queue"],

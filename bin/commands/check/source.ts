@@ -25,7 +25,7 @@ export interface ScenarioFile extends ScenarioSource {
 export function sourceOf(
   argument: string,
   flags: Pick<ScenarioFlags, "counterfactual" | "variant">,
-  { safeguards, bugs, skipInvariants, quietTime, fileSystem }: Scenario,
+  { safeguards, bugs, skipInvariants, quietTime, fileSystem, spins }: Scenario,
 ): ScenarioFile {
   const file = accept(findScenario(argument));
   const included = new Map<string, Uint8Array>();
@@ -46,7 +46,7 @@ export function sourceOf(
       const chosen = parsed.ok ? choose(parsed.value, flags) : null;
       return chosen === null
         ? null
-        : { ...chosen, safeguards, bugs, skipInvariants, quietTime, fileSystem };
+        : { ...chosen, safeguards, bugs, skipInvariants, quietTime, fileSystem, spins };
     },
   };
 }

@@ -1,6 +1,8 @@
 import { headerOf, type Property, runWatched } from "../../../adapters/check/cluster/index.js";
 import type { LogHeader } from "../../../core/kernel/index.js";
+import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { RunOrigin } from "../../../sim/campaign/index.js";
+import { withSpins } from "../../../sim/scenario/index.js";
 import { SharedActs } from "../../../sim/simulation/index.js";
 
 interface Prepared {
@@ -10,11 +12,16 @@ interface Prepared {
   readonly acts?: SharedActs;
 }
 
-/** The header of a log names a violated property of programs, so their run is judged first. */
+/** The header of a log names a violated property of programs, so their run is judged first. That also finds the loops in which they must yield. */
 export function prepare(origin: RunOrigin, properties: readonly Property[] | null): Prepared {
   if (properties === null || origin.scenario.programs === undefined)
     return { origin, header: headerOf(origin, null) };
   const acts = new SharedActs();
   const { broken } = runWatched({ ...origin, acts }, properties);
+  const spins = acts.taken.flatMap(([, , act]) =>
+    act.kind === "fact" && act.fact === "program.spun" ? textOf(fieldsOf(act.data), "place") : [],
+  );
+  const scenario = withSpins(origin.scenario, spins);
+  if (scenario !== null) return prepare({ ...origin, scenario }, properties);
   return { origin, header: headerOf(origin, broken), acts };
 }

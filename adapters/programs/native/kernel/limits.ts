@@ -15,6 +15,8 @@ export const LIMITS = {
   copiedBytes: 2 ** 30,
   /** Of CPU time between two system calls. */
   computingMs: 10_000,
+  /** Of simulated time in a loop that yields. It may be a long computation, which the rests would make seem to hang. */
+  spinningNs: 20e9,
   /** A tick does not count as computing if the line has grown by this much, since a virtual machine can take seconds for 1 GB of new pages. */
   growthBytes: 4 * 2 ** 20,
 } as const;

@@ -15,7 +15,10 @@ int main(int count, char **words) {
   WHEN("allocates") for (;;) memset(malloc(1 << 26), 1, 1 << 26);
   WHEN("forks") for (;;) fork();
   WHEN("grows") ftruncate(creat("huge", 0600), 1L << 40);
-  WHEN("spins") for (pthread_create(&thread, NULL, later, NULL); !ready;) continue;
+  WHEN("spins") {
+    for (pthread_create(&thread, NULL, later, NULL); !ready;) continue;
+    for (;; sleep(1)) write(1, "say ready\n", 10);
+  }
   WHEN("reads") {
     time_t start = time(NULL);
     for (int i = 0, fd = open("/dev/zero", O_RDONLY); i < 70000; i++) read(fd, text, 1);

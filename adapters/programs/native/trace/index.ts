@@ -9,4 +9,4 @@ export { type Area, Memory } from "./memory.js";
 export { MemoryFile } from "./memory-file.js";
 export { SharedPages } from "./shared-pages.js";
 export { whyNotTraceable } from "./support.js";
-export { ARGUMENTS, R, SIGINFO_BYTES, Tracee } from "./tracee.js";
+export { ARGUMENTS, isBreakpoint, R, SIGINFO_BYTES, Tracee } from "./tracee.js";

@@ -1,11 +1,6 @@
-import { wordAt } from "../adapters/programs/native/abi/index.js";
-import {
-  bootReal,
-  releaseTracer,
-  SharedPages,
-  Tracee,
-} from "../adapters/programs/native/trace/index.js";
-import { loadLibc, must, scratch } from "../adapters/programs/native/trace/libc.js";
+import { wordAt } from "../abi/index.js";
+import { bootReal, releaseTracer, SharedPages, Tracee } from "../trace/index.js";
+import { loadLibc, must, scratch } from "../trace/libc.js";
 
 /** See getrusage(2). */
 const RUSAGE = { CHILDREN: -1, user: 0, system: 16, voluntarySwitches: 128 } as const;

@@ -115,6 +115,9 @@ function lacksInput(line, cwd) {
   return words.some((word) => isPath(word) && !existsSync(`${cwd}/${word}`));
 }
 
+// These only show that a command still runs, which takes minutes. The soak asks for them.
+if (env.ORRERY_ALL_EXAMPLES === undefined) process.exit();
+
 let examples = 0;
 for (const name of readdirSync("node_modules/orrery/docs/guides")) {
   if (WALKS.some(([path]) => `${path}.md` === `guides/${name}`)) continue;

@@ -16,6 +16,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const DIST = join(ROOT, "dist");
+const SCHEMA = join(ROOT, "scenarios", "schema.json");
 
 const FOLDERS = ["core", "sim", "adapters", "viz", "property-tests", "bench", "bin"];
 /** docs/reference/library.md decides which declarations are marked as internal. */
@@ -53,7 +54,9 @@ const stampOf = (part) => join(DIST, `.${part}.stamp`);
 
 /** @param {"program" | "types"} part @param {string} hash */
 function isCurrent(part, hash) {
-  return existsSync(stampOf(part)) && readFileSync(stampOf(part), "utf8") === hash;
+  return (
+    existsSync(SCHEMA) && existsSync(stampOf(part)) && readFileSync(stampOf(part), "utf8") === hash
+  );
 }
 
 /** Exits if the command fails, which has then printed why. @param {string[]} words */
@@ -62,12 +65,18 @@ function node(...words) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
+/** @param {string[]} options */
+function bundle(...options) {
+  node("--import", "tsx", "bin/build/build.ts", ...options);
+  node("--import", "tsx", "bin/testing/run-bundled.ts", "sim/scenario/schema/write-schema.ts");
+}
+
 /** Builds the program without type declarations, which take most of the time and memory of a build. */
 export function makeProgram() {
   const hash = hashOfSources();
   if (isCurrent("program", hash)) return;
   rmSync(stampOf("program"), { force: true });
-  node("--import", "tsx", "bin/build/build.ts");
+  bundle();
   writeFileSync(stampOf("program"), hash);
 }
 
@@ -78,7 +87,7 @@ function makePackage() {
   rmSync(DIST, { recursive: true, force: true });
   // `npm run typecheck` checks the types, which would take as long again here.
   node("node_modules/tsc7/bin/tsc", "-p", "tsconfig.build.json", "--noCheck");
-  node("--import", "tsx", "bin/build/build.ts", "--mark-internal");
+  bundle("--mark-internal");
   writeFileSync(stampOf("types"), hash);
   writeFileSync(stampOf("program"), hash);
 }

@@ -18,11 +18,14 @@ export interface Outcome {
 }
 
 /** Whether a host is out of service, is not confirmed, or would boot another release. */
-function isHalfDone({ reading: { status }, note }: HostLook, isPlain: boolean): boolean {
+function isHalfDone(
+  { reading: { status }, note }: HostLook,
+  isBeforePlainReboot: boolean,
+): boolean {
   if (status === null || note?.isOut || note?.phase === "rebooting") return true;
   // A plain reboot that has not begun, or was withdrawn, leaves a slot armed as it found it.
   const isWithdrawn = note?.phase === "confirmed" && note.version === status.version;
-  if (isPlain && (note === null || isWithdrawn)) return false;
+  if (isBeforePlainReboot && (note === null || isWithdrawn)) return false;
   return status.slots.some(({ isNext, version }) => isNext && version !== status.version);
 }
 
@@ -40,9 +43,11 @@ export function runRollout(
   let isDisturbed = false;
   // Failed probes are recorded as disturbances of gates, but excuse no halt.
   const disturbed = new Set<string>(rollout.disturbances.map(({ command }) => command));
+  const rebooted = new Set<string>();
   const observer = {
     record(each: LogRecord): void {
       record(each);
+      if (each.kind === "host.down") rebooted.add(each.host);
       isDisturbed ||=
         each.kind === "driver.disturbed" &&
         disturbed.has((each.data as { command: string }).command);
@@ -64,7 +69,9 @@ export function runRollout(
   const halfDone =
     endings[0]?.cause === "interrupted" && rollout.killedAfter === null
       ? parsed.value.hosts.find(
-          (_, node) => hosts.isOut(node) || isHalfDone(hosts.look(node), rollout.plain !== null),
+          ({ name }, node) =>
+            hosts.isOut(node) ||
+            isHalfDone(hosts.look(node), rollout.plain !== null && !rebooted.has(name)),
         )
       : undefined;
   if (hasEnded && rollout.sequel !== null) {

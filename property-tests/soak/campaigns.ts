@@ -78,6 +78,11 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     whyNot: whyNoKubernetes,
   },
   systemd: { command: oracle("systemd --sets 39 --files 200 --calendars 5000"), whyNot: whyNoLab },
+  manual: {
+    command: "ORRERY_ALL_EXAMPLES=1 .ci/run old-go build install-tarball",
+    whyNot: () => (process.getuid?.() === 0 ? needs("go", "micromamba")() : "namespaces need root"),
+  },
+  pages: { command: `ORRERY_ALL_EXAMPLES=1 ${live("incident-pages")}`, whyNot: needs("chromium") },
   zoo: { command: "npm run --silent zoo -- --repeat 1" },
   fleet: { command: live("live/fleet-"), whyNot: needs("go", "etcd") },
   drive: { command: live("live/drive live/partial-partition"), whyNot: whyNoLab },

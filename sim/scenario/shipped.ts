@@ -8,8 +8,10 @@ const PACKAGE_FOLDER = packageFolder();
 /** Whether a file is one of the scenarios that come with Orrery. A copy of one is not. */
 export function isShipped(path: string): boolean {
   try {
-    // A program that bundles Orrery has a `package.json` of its own, and perhaps scenarios, but not Orrery's schema.
-    const folder = dirname(realpathSync(join(PACKAGE_FOLDER, "scenarios", "schema.json")));
+    // A program that bundles Orrery has a `package.json` of its own, and perhaps scenarios, but not this one.
+    const folder = dirname(
+      realpathSync(join(PACKAGE_FOLDER, "scenarios", "coreos-1838-two-reboots.yaml")),
+    );
     return realpathSync(path).startsWith(folder + sep);
   } catch {
     return false;

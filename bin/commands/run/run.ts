@@ -88,6 +88,7 @@ export async function run(
     command.error(
       "error: option '--audit-at <time>' needs faults that have ended by then; give a later time, or choose them with --faults",
     );
+  const progress = new Progress(flags.quiet !== true && flags.json !== true);
   const started = process.hrtime.bigint();
   const { origin, header, acts } = prepare(
     { scenario: withAuditAt(whole, auditAt), seed, plan, invariants },
@@ -97,7 +98,6 @@ export async function run(
   const log = openOutput(flags, header);
   if (flags.goTest === undefined) suggestSleep(scenario);
   const timeline = new Timeline(header);
-  const progress = new Progress(flags.quiet !== true && flags.json !== true);
   const notes =
     scenario.programs === undefined || flags.goTest !== undefined ? null : new RunNotes(scenario);
   const observer: RunObserver = {

@@ -107,11 +107,6 @@ function breaches(value: unknown, node: Node, path = "$"): string[] {
   });
 }
 
-test("schema.json is current: `npm run schema` writes it", () => {
-  const written: unknown = JSON.parse(readFileSync(new URL("schema.json", FOLDER), "utf8"));
-  expect(written).toEqual(JSON.parse(JSON.stringify(schema)));
-});
-
 test("every scenario that ships matches the schema and names it for editors", () => {
   const files = readdirSync(FOLDER, { recursive: true, encoding: "utf8" });
   for (const file of files.filter((name) => name.endsWith(".yaml"))) {

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { scenarioJsonSchema } from "./json-schema.js";
 
-/** `npm run schema` writes the JSON Schema of scenario files. */
+/** The build runs this, so that editors find the JSON Schema beside the scenarios. */
 const file = new URL("../../../scenarios/schema.json", import.meta.url);
 writeFileSync(file, `${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`);

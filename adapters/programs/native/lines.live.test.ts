@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { beforeAll, describe, expect, test, vi } from "vitest";
@@ -123,6 +123,20 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     const always = kept[0]?.filter((way) => kept.every((each) => each.includes(way)));
     expect(always).toEqual(["old-store", ...more, "dsync", "rwf-dsync", "mprotect", "mremap"]);
   });
+
+  test.skipIf(whyNot("c++"))(
+    "draws from std::random_device by the seed, as MongoDB does at its start",
+    async () => {
+      const source =
+        '#include <cstdio>\n#include <random>\nint main() { printf("%u\\n", std::random_device()()); }';
+      execFileSync("c++", ["-o", at("device"), file("device.cc", source)]);
+      const drawn = async (seed: number) =>
+        (await runLine(folder, "./device", { seed })).lives[0]?.printed;
+      const first = await drawn(1);
+      expect(await drawn(1)).toBe(first);
+      expect(await drawn(2)).not.toBe(first);
+    },
+  );
 
   test("that does not repeat is found by its calls alone", async () => {
     await expect(check("draws")).rejects.toThrow(

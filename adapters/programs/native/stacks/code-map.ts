@@ -35,6 +35,10 @@ function binaryOf({ kernel, real, task }: Thread, path: string): Binary | null {
   return binary;
 }
 
+/** Where a function begins in a real file. Null if no symbol says so. */
+export const offsetOfFunction = (thread: Thread, path: string, symbol: string): number | null =>
+  tried(() => binaryOf(thread, path)?.elf.offsetOfFunction(symbol)) ?? null;
+
 /** Which file has the code at an address, during one stop of a thread. Asking Linux costs more than a whole stack, so it is rarely done. */
 export class CodeMap {
   #mappings: readonly Mapping[];

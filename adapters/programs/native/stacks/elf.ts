@@ -86,7 +86,18 @@ export class Elf {
   }
 
   addressOfVariable(name: string): number | undefined {
-    for (const { from, nameAt } of this.#symbols(STT.OBJECT))
+    return this.#addressOf(STT.OBJECT, name);
+  }
+
+  readonly offsetOfFunction = triedOnce((name: string) => {
+    const address = this.#addressOf(STT.FUNC, name);
+    if (address === undefined) return null;
+    const segment = this.#segments.find((each) => covers(each, address));
+    return segment ? address - segment.from + segment.offset : null;
+  });
+
+  #addressOf(type: number, name: string): number | undefined {
+    for (const { from, nameAt } of this.#symbols(type))
       if (this.#nameAt(nameAt) === name) return from;
     return undefined;
   }

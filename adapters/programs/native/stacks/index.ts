@@ -3,4 +3,5 @@
  * What is missing or damaged makes a stack poorer, and is never an error.
  */
 
+export { offsetOfFunction } from "./code-map.js";
 export { siteOf } from "./site.js";

@@ -5,6 +5,7 @@ export type { FixedAnswers } from "./filter.js";
 export { emulateInstruction } from "./instructions.js";
 export { bootReal, cloneReal, execReal, type Launch, STACK_BYTES, TICK_MS } from "./lifecycle.js";
 export { elfHeadersOf } from "./loader.js";
+export { RANDOM_INT } from "./machine-code.js";
 export { type Area, Memory } from "./memory.js";
 export { MemoryFile } from "./memory-file.js";
 export { SharedPages } from "./shared-pages.js";

@@ -16,6 +16,8 @@ export const wasOpened = (node: FileNode): boolean => opened.has(node);
 export class OpenFile {
   /** Whether its opening has emptied a file that existed. */
   replaces = false;
+  /** Whether that file had data. */
+  replacesData = false;
   /** After a short write, the next one fails. */
   isFull = false;
   /** Of an `msync`: the only part of the mappings that a sync takes. */

@@ -17,6 +17,8 @@ const { at } = scratch();
 const FILES = ["a", "b", "new", "d/c", "d/new"];
 /** The rarest outcomes of the model need several unlikely draws. */
 const SEEDS_MAX = 20_000;
+/** Of the step `wait`, in which a write in flight ends. */
+const WAIT_MS = 200;
 
 const file = fc.constantFrom(...FILES, "a", "new");
 const size = fc.constantFrom(10, 3_000, 6_000);
@@ -66,14 +68,20 @@ const contents = (perform: Perform, folder: string) =>
 
 function simulated(type: FileSystem, steps: readonly string[], seed: number) {
   const owner = newProcess(seed, type);
-  const perform: Perform = (name, ...given) => performNow(owner, name, given);
+  const perform: Perform = (name, ...given) =>
+    name === "wait"
+      ? Object.assign(owner.run, { at: owner.run.at + WAIT_MS * 1_000 })
+      : performNow(owner, name, given);
   prepare(perform, at("files"));
   play(perform, at("files"), steps);
   Disks.of(owner).shutDown(CERTAIN_PPM);
   return contents(perform, at("files"));
 }
 
-const real: Perform = (name, ...given) => Reflect.get(fs, `${name}Sync`)(...given);
+const real: Perform = (name, ...given) =>
+  name === "wait"
+    ? Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAIT_MS)
+    : Reflect.get(fs, `${name}Sync`)(...given);
 
 describe.skipIf(whyNot("loop-disks")).each(FILE_SYSTEMS)("%s", (type) => {
   let disk: LoopDisk;
@@ -127,6 +135,9 @@ describe.skipIf(whyNot("loop-disks")).each(FILE_SYSTEMS)("%s", (type) => {
 
     "write new 10, fdatasync new",
     "unlink a, fsync b",
+    // As ZooKeeper does with its first snapshot and its log.
+    "write a 10, wait, append b 10, fdatasync b",
+    "write new 10, wait, append b 10, fdatasync b",
   ])("the model can lose something just if the kernel does: %s", (text) => {
     const steps = text.split(", ");
     let written = "";

@@ -2,23 +2,42 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { basename, delimiter, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { postgresFolder } from "../live/postgres-server.js";
 import { FOUND_BUGS, type FoundBug } from "./table.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ORRERY = join(ROOT, "dist/bin/orrery.js");
 const work = mkdtempSync(join(tmpdir(), "orrery-found-bugs-"));
 process.on("exit", () => rmSync(work, { recursive: true, force: true }));
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
 
+const prefixOf = ({ folder }: FoundBug): string => join(work, "conda", basename(folder));
+
+function environmentOf(bug: FoundBug): NodeJS.ProcessEnv {
+  const folders = [join(prefixOf(bug), "bin"), process.env.PATH, postgresFolder()];
+  return { ...process.env, ORRERY, PATH: folders.filter(Boolean).join(delimiter) };
+}
+
+const isInstalled = (name: string): boolean =>
+  /^Status: .* installed$/m.test(String(spawnSync("dpkg", ["--status", name]).stdout));
+
 /** Returns a copy of the bug's folder with its packages. It keeps the name, on which the seeds of Go depend. */
-function install({ folder, module }: FoundBug): string {
+function install(bug: FoundBug): string {
+  const { folder, module, conda } = bug;
   const cwd = join(work, module ?? "", basename(folder));
   if (existsSync(cwd)) return cwd;
   cpSync(join(ROOT, "scenarios/programs", folder), cwd, { recursive: true });
-  const run = (command: string, words: string): unknown =>
-    execFileSync(command, words.split(" "), { cwd, stdio: "pipe" });
+  const run = (command: string, words: string, ...more: string[]): unknown =>
+    execFileSync(command, [...words.split(" "), ...more], {
+      cwd,
+      env: environmentOf(bug),
+      stdio: "pipe",
+    });
+  if (conda !== undefined) run("micromamba", `create -y -c conda-forge ${conda} -p`, prefixOf(bug));
+  if (existsSync(join(cwd, "prepare.sh"))) run("sh", "-e prepare.sh");
   if (folder === "npm") run("npm", "install --ignore-scripts --no-audit --no-fund");
   if (module === undefined) return cwd;
   // An old etcd needs its old dependencies.
@@ -31,22 +50,27 @@ function install({ folder, module }: FoundBug): string {
   return cwd;
 }
 
-/** What the check of a bug says, and whether that is the bug. */
-function outcomeOf(bug: FoundBug): { readonly isFound: boolean; readonly said: string } {
+/** What the check of a bug says, and whether its row expects that. */
+function outcomeOf(bug: FoundBug): { readonly isExpected: boolean; readonly said: string } {
   const words = `check ${bug.words} --seeds ${bug.seeds} --no-shrink --workers 1 --json`.split(" ");
   try {
-    const { stdout, stderr } = spawnSync(
-      process.execPath,
-      [join(ROOT, "dist/bin/orrery.js"), ...words],
-      { cwd: install(bug), encoding: "utf8" },
-    );
+    const { stdout, stderr, status } = spawnSync(process.execPath, [ORRERY, ...words], {
+      cwd: install(bug),
+      env: environmentOf(bug),
+      encoding: "utf8",
+    });
     if (stdout === "") throw new Error(stderr);
-    const { violated, findings = [] } = JSON.parse(stdout);
-    if (!violated) return { isFound: false, said: `nothing failed ${stderr}` };
+    const { violated, untested, difference, findings = [] } = JSON.parse(stdout);
+    if (status === 0) return { isExpected: bug.shows === null, said: "nothing failed" };
+    if (!violated)
+      return {
+        isExpected: false,
+        said: `no verdict: ${JSON.stringify(difference ?? untested)} ${stderr}`,
+      };
     const said = `"${violated.name}" in seed ${violated.seed}: ${findings[0]?.sentence}`;
-    return { isFound: bug.shows.test(said), said };
+    return { isExpected: bug.shows?.test(said) ?? false, said };
   } catch (error) {
-    return { isFound: false, said: `the check did not run: ${(error as Error).message.trim()}` };
+    return { isExpected: false, said: `the check did not run: ${(error as Error).message.trim()}` };
   }
 }
 
@@ -58,13 +82,18 @@ const wanted = process.argv.slice(2);
 const unknown = wanted.find((word) => named(word).length === 0);
 if (unknown !== undefined) {
   const names = Object.keys(FOUND_BUGS).join(", ");
-  console.error(`There is no bug "${unknown}". Name npm, go, or some of these: ${names}`);
+  console.error(`There is no bug "${unknown}". Name npm, go, servers, or some of these: ${names}`);
   process.exit(2);
 }
 for (const [name, bug] of wanted.length === 0 ? all : new Set(wanted.flatMap(named))) {
-  const { isFound, said } = outcomeOf(bug);
+  if (bug.debian !== undefined && !isInstalled(bug.debian)) {
+    console.log(`skipped ${name}: Debian's package ${bug.debian} is not installed`);
+    continue;
+  }
+  const { isExpected, said } = outcomeOf(bug);
   // A signal that has ended the check is handled here, before it could count as a miss.
   await setTimeout(10);
-  console.log(`${isFound ? "found " : "MISSED"} ${name}: ${said}`);
-  if (!isFound) process.exitCode = 1;
+  const [good, bad] = bug.shows === null ? ["passed", "FAILED"] : ["found ", "MISSED"];
+  console.log(`${isExpected ? good : bad} ${name}: ${said}`);
+  if (!isExpected) process.exitCode = 1;
 }

@@ -1,15 +1,19 @@
-/** A bug of other software that `orrery check` finds. docs/internals/bugs-found.md describes each. */
+/** A bug of other software that `orrery check` finds, or a server that passes. docs/internals/bugs-found.md describes each. */
 export interface FoundBug {
-  /** Below `scenarios/programs`. */
+  /** Below `scenarios/programs`. If it has a `prepare.sh`, that runs first. */
   readonly folder: string;
   /** The Go module and version that has the bug, if the folder's `go.mod` names another. */
   readonly module?: string;
+  /** The package of conda-forge that has the server. */
+  readonly conda?: string;
+  /** The package of Debian that has it. The row is skipped unless that is installed. */
+  readonly debian?: string;
   /** The arguments of `orrery check`. */
   readonly words: string;
   /** It shows within so many seeds, or in their sweep. Those of Go have room, because they change with its version. */
   readonly seeds: number;
-  /** Matches the violated property, or the sentence that explains it. */
-  readonly shows: RegExp;
+  /** Matches the violated property, or the sentence that explains it. Null if the check must pass. */
+  readonly shows: RegExp | null;
 }
 
 const npm = (words: string, seeds: number, shows: RegExp): FoundBug => ({
@@ -33,6 +37,14 @@ const etcd = (version: string, words: string, shows: RegExp): FoundBug => ({
 
 const store = (name: string, shows: RegExp): FoundBug =>
   go("stores", `./${name} --copies 1 --properties properties.mjs`, shows);
+
+const server = (name: string, shows: RegExp | null, more: Partial<FoundBug> = {}): FoundBug => ({
+  folder: `servers/${name}`,
+  words: "--options orrery.yml",
+  seeds: shows === null ? 5 : 100,
+  shows,
+  ...more,
+});
 
 const PARTITIONS = ". --properties properties.mjs --properties partitions.mjs";
 
@@ -69,4 +81,18 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
   "tidwall-wal": store("tidwall-wal", /log corrupt/),
   buntdb: store("buntdb", /got an error from "fsync data"/),
   goleveldb: store("goleveldb", /manifest corrupted/),
+  "etcd-alone": server("etcd-alone", /no confirmed write is lost/),
+  redis: server("redis", /takes writes again.*MISCONF/, { conda: "redis-server=8.8.0" }),
+  valkey: server("valkey", /nodes-\d.conf/, { conda: "valkey-server=9.1.0" }),
+  postgres: server("postgres", /stays down.*lock file/, { debian: "postgresql" }),
+  seaweedfs: server("seaweedfs", /no confirmed write is lost/, { conda: "seaweedfs=4.18" }),
+  beanstalkd: server("beanstalkd", /write is lost.*lost power/, {
+    debian: "beanstalkd",
+    words: "--options orrery.yml --procfile Procfile.twice",
+  }),
+  etcd: server("etcd", null, { debian: "etcd-server" }),
+  mariadb: server("mariadb", null, { debian: "mariadb-server" }),
+  minio: server("minio", null, { conda: "minio-server=2025.01.20.14.49.07" }),
+  mongodb: server("mongodb", null, { conda: "mongodb=8.3.7" }),
+  zookeeper: server("zookeeper", null, { debian: "libzookeeper-java" }),
 };

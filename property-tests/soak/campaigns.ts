@@ -40,7 +40,7 @@ function needs(...programs: readonly string[]): () => string | null {
   };
 }
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `zoo`, `lab`, `vm` and `kubelets`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `servers`, `zoo`, `lab`, `vm` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -69,7 +69,8 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     ),
     whyNot: needs("go"),
   },
-  "found-bugs": { command: "npm run --silent found-bugs", whyNot: needs("go") },
+  "found-bugs": { command: "npm run --silent found-bugs -- npm go", whyNot: needs("go") },
+  servers: { command: "npm run --silent found-bugs -- servers", whyNot: needs("go", "micromamba") },
   raft: { command: oracle("raft --scripts 300"), whyNot: needs("go") },
   "raft-trace": { command: oracle("raft-trace --scripts 300"), whyNot: needs("go") },
   gpt: { command: oracle("gpt --edits 1000"), whyNot: needs("cgpt", "sgdisk") },

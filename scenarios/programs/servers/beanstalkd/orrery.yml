@@ -1,0 +1,3 @@
+procfile: Procfile
+ports: 11300
+client: client.mjs

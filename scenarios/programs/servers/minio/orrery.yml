@@ -1,0 +1,3 @@
+procfile: Procfile
+ports: 9000
+client: client.mjs

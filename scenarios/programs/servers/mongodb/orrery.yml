@@ -1,0 +1,3 @@
+procfile: Procfile
+ports: 27017
+client: client.mjs

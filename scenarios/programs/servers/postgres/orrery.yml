@@ -1,0 +1,3 @@
+procfile: Procfile
+ports: 5432
+client: samples/postgres.mjs

@@ -1,0 +1,4 @@
+procfile: Procfile
+ports: 6379
+write: SET {key} {value}
+read: GET {key}

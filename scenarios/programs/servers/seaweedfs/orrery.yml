@@ -1,0 +1,4 @@
+procfile: Procfile
+ports: 8888
+write: PUT /files/{key}?fsync=true {value}
+read: GET /files/{key}

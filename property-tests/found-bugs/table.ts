@@ -83,16 +83,21 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
   goleveldb: store("goleveldb", /manifest corrupted/),
   "etcd-alone": server("etcd-alone", /no confirmed write is lost/),
   redis: server("redis", /takes writes again.*MISCONF/, { conda: "redis-server=8.8.0" }),
-  valkey: server("valkey", /nodes-\d.conf/, { conda: "valkey-server=9.1.0" }),
+  valkey: server("valkey", /takes writes again.*CLUSTERDOWN/, {
+    conda: "valkey-server=9.1.0",
+    words: "--options orrery.yml --file-system xfs",
+  }),
   postgres: server("postgres", /stays down.*lock file/, { debian: "postgresql" }),
   seaweedfs: server("seaweedfs", /no confirmed write is lost/, { conda: "seaweedfs=4.18" }),
-  beanstalkd: server("beanstalkd", /write is lost.*lost power/, {
+  beanstalkd: server("beanstalkd", /write is lost.*(?:lost power|unlink binlog)/, {
     debian: "beanstalkd",
     words: "--options orrery.yml --procfile Procfile.twice",
+  }),
+  zookeeper: server("zookeeper", /stays down.*(?:write|fdatasync) log\./, {
+    debian: "libzookeeper-java",
   }),
   etcd: server("etcd", null, { debian: "etcd-server" }),
   mariadb: server("mariadb", null, { debian: "mariadb-server" }),
   minio: server("minio", null, { conda: "minio-server=2025.01.20.14.49.07" }),
   mongodb: server("mongodb", null, { conda: "mongodb=8.3.7" }),
-  zookeeper: server("zookeeper", null, { debian: "libzookeeper-java" }),
 };

@@ -1,5 +1,8 @@
 import { connect } from "node:net";
 
+/** The power losses of the sweep keep the first page of a new file, so the jobs must fill several. */
+const JOB_BYTES = 500;
+
 async function ask({ host, port }, command, expected) {
   const socket = connect(port, host);
   socket.write(`${command}\r\nquit\r\n`);
@@ -11,7 +14,7 @@ async function ask({ host, port }, command, expected) {
 }
 
 export const write = ({ value, ...server }) =>
-  ask(server, `put 0 0 60 ${value.length}\r\n${value}`, /^INSERTED (\d+)\r\n/);
+  ask(server, `put 0 0 60 ${JOB_BYTES}\r\n${value.padEnd(JOB_BYTES)}`, /^INSERTED (\d+)\r\n/);
 
 export const read = ({ receipt, ...server }) =>
   ask(server, `peek ${receipt}`, /^NOT_FOUND|^FOUND .*\r\n(.*)\r\n/);

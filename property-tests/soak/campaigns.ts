@@ -91,9 +91,9 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     command: `ORRERY_ROLLOUT_ALL=1 ${live("live/rollout live/status-etcd")}`,
     whyNot: whyNoLab,
   },
-  // The namespace of processes ends QEMU if the tests are interrupted.
+  // The first image needs downloads, so it is built outside. The namespace of processes ends QEMU if the tests are interrupted.
   vm: {
-    command: `ORRERY_VM=1 ${isolated(live("live/vm.live --reporter verbose"), "-n --pid --mount-proc --kill-child")}`,
+    command: `npm run --silent lab -- image 1 --vm && ORRERY_VM=1 ${isolated(live("live/vm.live --reporter verbose"), "-n --pid --mount-proc --kill-child")}`,
     whyNot: whyNoVm,
   },
   kubelets: {

@@ -1,6 +1,6 @@
 /**
  * A thread that spins without a call can only be noticed by its CPU time, and a switch at such a time would not repeat. So that run
- * only finds an instruction of the loop. Later runs have a breakpoint there, which counts as a `sched_yield`.
+ * only finds an instruction of the loop. Later runs have a breakpoint there, at which the thread rests.
  */
 import { basename } from "node:path";
 import { kept } from "../../runtime/index.js";

@@ -55,7 +55,7 @@ function park(thread: Thread, wait: Wait): void {
   thread.isParked = true;
   thread.calls = 0;
   thread.rests = 0;
-  thread.spinsSince = null;
+  thread.spin = null;
   for (const queue of wait.queues ?? []) queue.watchers.add(thread.wake);
   if (wait.deadline !== undefined)
     thread.kernel.at(wait.deadline, () => thread.wait === wait, thread.wake);

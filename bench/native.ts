@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { buildSync } from "esbuild";
 import { bareStopSeconds, type Usage } from "../adapters/programs/native/testing/usage.js";
 import { whyNot } from "../property-tests/live/needs.js";
 import { postgresFolder } from "../property-tests/live/postgres-server.js";
@@ -11,6 +12,8 @@ import type { SeedJob } from "./native-seeds.js";
 import { figure, print } from "./report.js";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
+/** A bundle, because the child process of a loader would slow the stops of some builds. */
+const SEEDS_SCRIPT = join(ROOT, "dist/bench/native-seeds.js");
 const STORE = `/usr/bin/python3 ${ROOT}adapters/programs/native/testing/sql-store.py`;
 const HTTP = { ports: [5000], write: "PUT /{key} {value}", read: "GET /{key}" };
 const MEMBERS = [1, 2, 3];
@@ -47,7 +50,7 @@ const SUBJECTS = {
 
 /** Each build gets a process of its own, because they replace the same globals. */
 function startSeeds(job: SeedJob): { next(): Promise<Usage>; end(): void } {
-  const words = ["--import", "tsx", "bench/native-seeds.ts", JSON.stringify(job)];
+  const words = [SEEDS_SCRIPT, JSON.stringify(job)];
   const child = spawn(process.execPath, words, { cwd: ROOT, stdio: ["pipe", "pipe", "inherit"] });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   let isWaiting = false;
@@ -96,6 +99,14 @@ export async function benchNative(): Promise<void> {
     return;
   }
   console.log("native: CPU time of a seed, with all traced processes");
+  buildSync({
+    entryPoints: [join(ROOT, "bench/native-seeds.ts")],
+    outfile: SEEDS_SCRIPT,
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    packages: "external",
+  });
   const { ORRERY_BESIDE: beside } = process.env;
   const checkouts = beside === undefined ? [ROOT] : [ROOT, resolve(beside)];
   const folder = mkdtempSync(join(tmpdir(), "orrery-native-"));

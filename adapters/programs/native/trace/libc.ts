@@ -1,7 +1,17 @@
 /** The real system calls of the tracer. They go through koffi, whose prebuilt addon needs no compiler and no install script. */
 import { createRequire } from "node:module";
 import { getSystemErrorName } from "node:util";
-import { callNumber, cString, MAP, NO_BYTES, PROT, words } from "../abi/index.js";
+import {
+  callNumber,
+  cString,
+  MAP,
+  NO_BYTES,
+  PROT,
+  SIG,
+  setWord,
+  wordAt,
+  words,
+} from "../abi/index.js";
 
 type Foreign = (...given: unknown[]) => number;
 
@@ -19,6 +29,7 @@ export const SCRATCH_BYTES = 1 << 20;
 const POSIX_SPAWN = { SETSIGDEF: 0x04, SETSIGMASK: 0x08, SETSID: 0x80 } as const;
 /** Where the first 64 signals of `__sd` are in a `posix_spawnattr_t` of glibc and musl. */
 const DEFAULT_SIGNALS = { from: 8, to: 16 } as const;
+const SA_NOCLDSTOP = 1;
 
 let koffi: Koffi;
 let syscall: Foreign;
@@ -75,8 +86,20 @@ export function succeeded(name: string, result: number): number {
 export const must = (name: string, ...given: number[]): number =>
   succeeded(name, realCall(callNumber(name), ...given));
 
+/** While Node has a child of its own, its handler of SIGCHLD would run at each stop, and double the cost. It only needs to learn of ends. */
+function muteStops(): void {
+  const maskBytes = 8;
+  must("rt_sigaction", SIG.SIGCHLD, 0, scratch.at, maskBytes);
+  const [handler, flags] = [wordAt(scratch.bytes, 0), wordAt(scratch.bytes, 8)];
+  // Writing the default back could remove a handler that another thread has just set.
+  if (handler === 0 || flags & SA_NOCLDSTOP) return;
+  setWord(scratch.bytes, 8, flags + SA_NOCLDSTOP);
+  must("rt_sigaction", SIG.SIGCHLD, scratch.at, 0, maskBytes);
+}
+
 /** Starts a program apart from our terminal, with no blocked or ignored signal. libuv would reap one that `child_process` starts. */
 export function spawn(path: string): number {
+  muteStops();
   const attributes = Buffer.alloc(512).fill(0xff, DEFAULT_SIGNALS.from, DEFAULT_SIGNALS.to);
   attributes.writeUInt16LE(POSIX_SPAWN.SETSIGDEF | POSIX_SPAWN.SETSIGMASK | POSIX_SPAWN.SETSID);
   const pid = Buffer.alloc(4);

@@ -162,6 +162,11 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     refused: { exec: "your real files" },
     works: ({ origin }) => expect(origin.scenario.fileSystem).toBe("xfs"),
   },
+  "--spin-at": {
+    words: ["app@0x10"],
+    refused: { exec: "real time" },
+    works: ({ origin }) => expect(origin.scenario.spins).toEqual(["app@0x10"]),
+  },
   "--quiet-time": {
     words: ["skip"],
     refused: { exec: "nothing can be skipped" },

@@ -99,6 +99,7 @@ const REFUSALS: readonly (readonly [
     ({ fileSystem }) => fileSystem !== undefined,
     "the processes of --exec use your real files",
   ],
+  [["exec"], "--spin-at <place>", ({ spinAt }) => spinAt !== undefined, "--exec runs in real time"],
   [
     "all",
     "--queue <url>",

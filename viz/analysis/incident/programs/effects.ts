@@ -285,20 +285,8 @@ export function killsAfterWrites(
 
 function lostFile(scene: Scene): Clause[] {
   const losses = recent(scene, "program.file-lost");
-  const complaints = scene.facts.filter(
-    ({ kind, data }) =>
-      kind === "program.printed" && /error|fatal|panic|exception/i.test(textOf(data, "text")),
-  );
-  const named = losses.find((each) =>
-    complaints.some(
-      ({ host, at, data }) =>
-        host === each.host &&
-        at > each.at &&
-        textOf(data, "text").includes(textOf(each.data, "file").replace(/.*\//, "")),
-    ),
-  );
   // A temporary file that comes back says less than the one that it had replaced.
-  const loss = named ?? losses.find(({ fields }) => fields.how !== "returned") ?? losses[0];
+  const loss = losses.find(({ fields }) => fields.how !== "returned") ?? losses[0];
   if (loss === undefined) return [];
   const site = siteOf({ frames: listOf(loss.data, "frames").slice(0, 1) });
   const change =

@@ -16,7 +16,7 @@ export function engineLines({ programs = [], spins = [] }: Scenario): string[] {
       : printable(`${file} ran natively${reason === undefined ? "" : `, because ${reason}`}`);
   });
   const loops = spins.map((place) =>
-    printable(`a loop without system calls let time pass, as with --spin-at ${quoteWord(place)}`),
+    printable(`time passes in a loop without system calls: --spin-at ${quoteWord(place)}`),
   );
   return [...files, ...loops];
 }

@@ -64,3 +64,11 @@ test("a run ends early only if all writes are back and every server stays up", a
     "no program stays down",
   );
 });
+
+test.each([
+  [{ auditAt: "soon" }, /auditAt: found soon/],
+  [{ auditAt: "18s" }, /auditAt needs a workload/],
+  [{ spinAt: ["main.go:12"] }, /spinAt: found \["main.go:12"\]/],
+])("a test refuses %j, which could have no effect", async (options, message) => {
+  await expect(cluster().check({ seed: 1, ...options })).rejects.toThrow(message);
+});

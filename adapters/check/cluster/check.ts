@@ -1,10 +1,11 @@
 import { type InvariantMode, PluginError } from "../../../core/checks/cluster/index.js";
-import { formatDiagnostic, type Parsed } from "../../../core/kernel/index.js";
+import { formatDiagnostic, type Micros, type Parsed } from "../../../core/kernel/index.js";
 import {
   type Broken,
   type CheckRow,
   labelOf,
   loadWithFittingEngines,
+  mayAuditEarly,
   type Property,
   type Remedy,
   type Runner,
@@ -34,6 +35,8 @@ import {
   parseFaultPlan,
   readDuration,
   type Scenario,
+  SPIN_PLACE,
+  SPINS_MAX,
   withSpins,
 } from "../../../sim/scenario/index.js";
 import {
@@ -117,17 +120,13 @@ export async function checkProperties(
 ): Promise<PropertyReport> {
   const { invariants, signal, seed, fileSystem } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
-  const loaded = await loadWithFittingEngines(
-    withSpins(scenario, options.spinAt ?? []) ?? scenario,
-  );
+  const loaded = await loadWithFittingEngines(withSpins(scenario, spinsOf(options)) ?? scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   if (fileSystem !== undefined && !FILE_SYSTEM_CHOICES.includes(fileSystem))
     throw new TypeError(
       `fileSystem: found ${fileSystem}, expected ${FILE_SYSTEM_CHOICES.join(", ")}`,
     );
-  const auditAt = options.auditAt === undefined ? undefined : readDuration(String(options.auditAt));
-  if (auditAt === null)
-    throw new TypeError(`auditAt: found ${options.auditAt}, expected a time such as "18s"`);
+  const auditAt = auditTimeOf(scenario, options);
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
   const planned: Runner = {
     size: 1,
@@ -190,6 +189,23 @@ export async function checkProperties(
     invariants,
   };
   return { ...report, failure: { ...about, drawn, ...plans } };
+}
+
+function spinsOf({ spinAt = [] }: Seeds): readonly string[] {
+  const isList = Array.isArray(spinAt) && spinAt.length <= SPINS_MAX;
+  if (isList && spinAt.every((place) => SPIN_PLACE.test(place))) return spinAt;
+  throw new TypeError(
+    `spinAt: found ${JSON.stringify(spinAt)}, expected up to ${SPINS_MAX} places as a result prints them, such as ["server@0x4a01c3"]`,
+  );
+}
+
+function auditTimeOf(scenario: Scenario, { auditAt }: Seeds): Micros | undefined {
+  if (auditAt === undefined) return undefined;
+  const time = readDuration(String(auditAt));
+  if (time === null)
+    throw new TypeError(`auditAt: found ${auditAt}, expected a time such as "18s"`);
+  if (mayAuditEarly(scenario)) return time;
+  throw new TypeError("auditAt needs a workload with random faults, and no upgrade or rollout");
 }
 
 /** Reports what the runs have tested, and leaves their failure out. */

@@ -30,6 +30,7 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
   test.each([
     ["allocates", /limit of 4 GB of memory/],
     ["forks", /limit of 256 processes/],
+    ["spins", /limit of 10 s of CPU time without a system call/],
     ["grows", /limit of 2 GB for one file, with huge/],
   ])("that %s without end is stopped, and the limit is named", async (mode, limit) => {
     expect((await runLine(folder, `./unruly ${mode}`)).violations).toEqual([

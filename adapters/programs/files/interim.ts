@@ -1,5 +1,5 @@
 import { type Generator, type Micros, nextBelow } from "../../../core/kernel/index.js";
-import { endOfPage } from "./pages.js";
+import { endOfPage, PAGE_BYTES } from "./pages.js";
 import { filled, resized, withHole } from "./sparse.js";
 
 const STATES_MAX = 16;
@@ -29,8 +29,18 @@ export class Interim {
     for (const base of [...this.#states, durable]) {
       const state = resized(base, base.length);
       const copied = resized(data, Math.min(endOfPage(data.length - 1), base.length)).copy(state);
-      this.written(withHole(state, Math.max(copied, filled(base).length)));
+      this.flushed(base, withHole(state, Math.max(copied, filled(base).length)), data.length);
     }
+  }
+
+  /** A truncation to `size` writes the pages from the old end on. Earlier ones come along only if they share a folio with these. */
+  flushed(old: Buffer, data: Buffer, size: number): void {
+    this.written(data);
+    const head = Math.min(endOfPage(Math.min(old.length, size)) - PAGE_BYTES, filled(data).length);
+    if (old.compare(data, 0, head, 0, head) === 0) return;
+    const mixed = resized(data, data.length);
+    old.copy(mixed, 0, 0, head);
+    this.written(mixed);
   }
 
   /** With `dioread_nolock`, a commit does not wait for a write in flight. Its new blocks read as zeros until the next commit. */

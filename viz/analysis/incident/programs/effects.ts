@@ -1,6 +1,7 @@
 import { SECOND } from "../../../../core/kernel/index.js";
 import {
   counted,
+  fieldsOf,
   fileLoss,
   formatDuration,
   type LoggedKind,
@@ -12,6 +13,7 @@ import {
 import { isFact, type LoggedFact } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
 import { type Clause, type Deed, keyOf, quoted, type Scene, shortened, whoOf } from "./clause.js";
+import { complaintAbout } from "./complaints.js";
 import { rolloutIn } from "./versions.js";
 
 /** Finds one way in which faults reach a program. Returns no clause if the facts do not show it. */
@@ -19,6 +21,7 @@ type Effect = (scene: Scene) => readonly Clause[];
 
 /** The first one that the facts show is told. */
 export const EFFECTS: readonly Effect[] = [
+  unwrittenFile,
   lostFile,
   lostLease,
   unknownOutcome,
@@ -283,16 +286,42 @@ export function killsAfterWrites(
   });
 }
 
+/** What the same copy said of a file when it next failed; null if nothing. */
+function complaintAfter(scene: Scene, fact: LoggedFact, file: string): string | null {
+  const end = failureAfter(scene, fact);
+  return end === undefined ? null : complaintAbout(scene.facts, end, file);
+}
+
+/** The power failed during the work on the file of which a server then complains. What other files have lost is beside the point. */
+function unwrittenFile(scene: Scene): Clause[] {
+  const [strike] = recent(scene, "program.struck");
+  const losses = recent(scene, "program.file-lost");
+  if (strike === undefined || losses.length === 0) return [];
+  if (losses.some((loss) => complaintAfter(scene, loss, loss.fields.file) !== null)) return [];
+  const [complaint] = [strike.data, ...listOf(strike.data, "calls").map(fieldsOf)].flatMap(
+    (call) => complaintAfter(scene, strike, textOf(call, "call").replace(/.* /, "")) ?? [],
+  );
+  if (complaint === undefined) return [];
+  return [
+    { who: whoOf(strike), text: `failed with "${shortened(complaint, 140)}"`, facts: [strike] },
+  ];
+}
+
 function lostFile(scene: Scene): Clause[] {
   const losses = recent(scene, "program.file-lost");
+  const named = losses.find((each) => complaintAfter(scene, each, each.fields.file) !== null);
   // A temporary file that comes back says less than the one that it had replaced.
-  const loss = losses.find(({ fields }) => fields.how !== "returned") ?? losses[0];
+  const harmed = losses.filter(({ fields }) => fields.how !== "returned");
+  const loss = named ?? harmed[0] ?? losses[0];
   if (loss === undefined) return [];
+  const isGuess =
+    named === undefined &&
+    harmed.some(({ host, fields }) => host === loss.host && fields.file !== loss.fields.file);
   const site = siteOf({ frames: listOf(loss.data, "frames").slice(0, 1) });
   const change =
     site && ` after its ${shortened(textOf(loss.data, "call"))}${shortened(site, 100)}`;
   const text = fileLoss(quoted(loss.fields.file) + change, loss.fields.how);
-  return withCrash(scene, loss, text);
+  return withCrash(scene, loss, isGuess ? `${text} (one of several unsynced files)` : text);
 }
 
 function failedFile(scene: Scene): Clause[] {
@@ -310,12 +339,15 @@ function emptiedFile(scene: Scene): Clause[] {
   return withCrash(scene, left, `had emptied ${quoted(left.fields.file)} and not yet written it`);
 }
 
+const failureAfter = (scene: Scene, fact: LoggedFact): LoggedFact<"program.ended"> | undefined =>
+  recent(scene, "program.ended").findLast(
+    (each) => hasFailed(each) && each.index > fact.index && whoOf(each) === whoOf(fact),
+  );
+
 /** What happened to a file, and the first error with which the same copy ended after that. */
 function withCrash(scene: Scene, fact: LoggedFact, text: Deed): Clause[] {
   const who = whoOf(fact);
-  const end = recent(scene, "program.ended").findLast(
-    (each) => hasFailed(each) && each.index > fact.index && whoOf(each) === who,
-  );
+  const end = failureAfter(scene, fact);
   return [{ who, text, facts: [fact] }, ...(end === undefined ? [] : [crashClause(scene, end)])];
 }
 

@@ -1,0 +1,3 @@
+reboot:
+  max_reboots: 1
+  wait: 5s

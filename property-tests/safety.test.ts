@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { runs } from "../core/kernel/testing/sample.js";
 import { cases } from "./arbitraries/case.js";
+import { scenarioOf } from "./arbitraries/scenario.js";
 import { slotsStaySafe } from "./checks/hosts-again.js";
 import { holdsInvariants, violationsOf } from "./checks/invariants.js";
 import { holdsRaftInStates } from "./checks/raft-states.js";
@@ -23,6 +24,32 @@ test("every named invariant holds whatever fails (a lock given away twice, a slo
     }),
     { numRuns: runs(18) },
   );
+});
+
+test("an etcd that is killed during discovery breaks no invariant (a refused member taken for a waiting one)", () => {
+  const scenario = scenarioOf({
+    topology: { hosts: 6, members: 6, zones: 3, bootstrap: "discovery" },
+    seconds: 30,
+    electionMs: 2000,
+    snapshotCount: 7,
+    preVote: true,
+    strategy: "etcd-lock",
+    agentTtlSeconds: 15,
+    fleetProfile: "fixed",
+    driftPpm: 0,
+    transport: "tcp",
+    lossPercent: 0,
+    timeline: [],
+  });
+  const kill = {
+    id: 0,
+    at: 1_180_000,
+    duration: 1000,
+    kind: "kill-process",
+    host: 0,
+    unit: "etcd2.service",
+  } as const;
+  expect(holdsInvariants({ ...scenario, shipped: true }, 0, { faults: [kill] })).toBeNull();
 });
 
 test("lost disks break raft's promises and nothing else (a reboot lock or a slot that depended on them)", () => {

@@ -10,6 +10,8 @@ interface Client {
   /** Its own ID, once it has registered. */
   member: string | null;
   joined: boolean;
+  /** Whether it has begun discovery anew after it had registered. */
+  restarted: boolean;
 }
 
 /**
@@ -39,7 +41,12 @@ export const discoveryCheck = defineCheck({
       calmSince = at;
     };
     const clientOf = (node: NodeIndex): Client => {
-      const client = clients.get(node) ?? { size: 0, member: null, joined: false };
+      const client = clients.get(node) ?? {
+        size: 0,
+        member: null,
+        joined: false,
+        restarted: false,
+      };
       clients.set(node, client);
       return client;
     };
@@ -63,7 +70,9 @@ export const discoveryCheck = defineCheck({
           if (at >= 0) members.splice(at, 1);
         },
         "discovery.size-found"({ size }, { node }) {
-          clientOf(node).size = size;
+          const client = clientOf(node);
+          client.size = size;
+          client.restarted = client.member !== null;
         },
         "discovery.registered"({ memberId }, { node }) {
           clientOf(node).member = memberId;
@@ -86,6 +95,8 @@ export const discoveryCheck = defineCheck({
           if (error === "too-many-retries") {
             violate("discovery-patience", "gave up on the discovery service", [node]);
           }
+          // An etcd that died after it had registered is refused at every start, so it waits for nothing.
+          if (error === "duplicate-id" && clientOf(node).restarted) clients.delete(node);
           if (error !== "full-cluster") return;
           reach("discovery-late-member");
           const { member, size } = clientOf(node);

@@ -86,7 +86,7 @@ export function wrongLeases(
     }
   }
   for (const [id, ttl] of timeline.last.leases) {
-    const since = Math.max(lifeOf(id).touched, timeline.ledSince, quietFrom);
+    const since = Math.max(lifeOf(id).touched, timeline.ledSince + electionTimeout, quietFrom);
     if (since + ttl * SECOND + REVOKED_WITHIN + clockError >= end) continue;
     findings.push(
       `lease ${id} still exists, although nobody has renewed it for longer than it lasts`,

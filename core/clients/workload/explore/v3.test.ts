@@ -146,3 +146,16 @@ test("a new leader must extend a lease by an election timeout", () => {
   expect(endingAt(7.6 * SECOND)).toEqual([]);
   expect(JSON.stringify(endingAt(6.6 * SECOND))).toContain("a new leader had to extend it");
 });
+
+test("a lease is overdue only after the election timeout that a new leader has added", () => {
+  const { entry, at } = entryOf({ op: "kv-put", key: "a", value: "1" }, 1);
+  const log = [
+    entryOf({ op: "lease-grant", id: LEASE, ttl: 8 }, 0),
+    { entry: { ...entry, term: 2 }, at },
+  ];
+  const times = { clockError: 0, quietFrom: 0, electionTimeout: 5 * SECOND, ttlMin: 8 };
+  const existingAt = (end: number) =>
+    checkExploration({ trials: [], log, restores: [], calm: false, end, ...times });
+  expect(existingAt(15 * SECOND)).toEqual([]);
+  expect(JSON.stringify(existingAt(18 * SECOND))).toContain("still exists");
+});

@@ -26,6 +26,9 @@ export class TrialRules {
   /** When a machine last wrote the state of a unit, and when anybody last wrote its heartbeat. */
   readonly #reportedAt = new Map<string, Micros>();
   readonly #beatAt = new Map<string, Micros>();
+  /** The last heartbeat that a machine has sent for a unit, and those after which it has sent a removal. */
+  readonly #lastBeat = new Map<string, V2Request>();
+  readonly #withdrawnBeats = new Set<V2Request>();
   /** The machines that have removed themselves from the registry, and have not returned. */
   readonly #left = new Set<string>();
   /** When the engine's lease was last written. */
@@ -52,6 +55,7 @@ export class TrialRules {
     const [kind, name, field] = request.key.slice(keyPrefix.length + 1).split("/");
     if (kind === "state" && request.op === "put")
       this.#reports.begun(host, name ?? "", request.value ?? "");
+    if (field === "job-state" && !this.#isFixed) this.#noteBeat(`${name} ${machineId}`, request);
     const { prevValue, prevIndex } = request;
     const isCreation = request.op === "put" && request.prevExist === false;
     const isGuarded = isCreation || prevValue !== undefined || prevIndex !== undefined;
@@ -70,6 +74,16 @@ export class TrialRules {
     if (kind === "state" || (field === "job-state" && !this.#isFixed)) return;
     if (isShared && !isGuarded)
       throw new Difference(`${request.op} of ${kind}/${name}/${field} without a condition`);
+  }
+
+  /**
+   * fleet 1.0 doesn't wait for a periodic heartbeat (agent/agent.go, heartbeatJobs). If the unit is unloaded meanwhile, the
+   * removal can arrive first. The heartbeat then stays until it expires, because the agent has forgotten the unit.
+   */
+  #noteBeat(key: string, request: V2Request): void {
+    const last = this.#lastBeat.get(key);
+    if (request.op === "put") this.#lastBeat.set(key, request);
+    else if (last !== undefined) this.#withdrawnBeats.add(last);
   }
 
   /** An engine that could not read the registry doesn't know where units run, so it must not move any. */
@@ -123,7 +137,8 @@ export class TrialRules {
   }
 
   /** The registry has changed. */
-  written({ op, key }: V2Request, reply: EtcdReply): void {
+  written(request: V2Request, reply: EtcdReply): void {
+    const { op, key } = request;
     if (!reply.ok || (op !== "put" && op !== "delete")) return;
     if (this.#isFixed) for (const host of this.#world.hosts) this.#checkAbsent(host);
     const { now } = this.#world;
@@ -131,6 +146,7 @@ export class TrialRules {
     if (kind === "states" && this.#isFixed) this.#reports.written(name, field, op);
     if (kind === "states" && op === "put") this.#reportedAt.set(`${name} ${field}`, now);
     if (field === "job-state" && op === "put") this.#beatAt.set(name, now);
+    if (this.#withdrawnBeats.has(request)) this.#beatAt.delete(name);
     if (kind === "lease") this.#leasedAt = now;
     if (kind === "job" && field !== "job-state" && field !== "ended") this.#changed.set(name, now);
     if (kind !== "machines") return;

@@ -56,3 +56,7 @@ test("a trial notices a machine without etcd that never stops its units", () => 
   expect(notices(tryFleet, 15, /whose presence has expired/)).toBe(true);
   vi.restoreAllMocks();
 });
+
+test("a trial accepts a heartbeat of fleet 1.0 that arrives after the removal that was sent later", () => {
+  expect(tryFleet(104428626)).toBeNull();
+});

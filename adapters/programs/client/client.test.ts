@@ -185,3 +185,20 @@ test.each([
   writeFileSync(client, text);
   expect(await outcomeOf(subject.workload({ ports: [5100], client }))).toMatch(outcome);
 });
+
+test("a store that keeps only its last key is not told to use keys", async () => {
+  const procfile = checkout("last", [""]);
+  writeFileSync(
+    at("last/store.mjs"),
+    `import { createServer } from "node:http";
+    import { text } from "node:stream/consumers";
+    let data = {};
+    createServer(async (request, reply) => {
+      if (request.method === "PUT") data = { [request.url]: await text(request) };
+      reply.end(data[request.url]);
+    }).listen(5000);`,
+  );
+  expect(await outcomeOf(crashing("etcd").procfile(procfile).workload(HTTP))).toContain(
+    "lose writes in normal operation",
+  );
+});

@@ -190,7 +190,7 @@ class Life {
   #endOf(end: LoggedFact): Row {
     const before = this.#facts.findLast(
       ({ kind, host, index }) =>
-        host === end.host && index < end.index && kind !== "program.printed",
+        host === end.host && index < end.index && !/printed|started/.test(kind),
     );
     const fact = before?.kind === "host.rebooting" || before?.at === end.at ? before : end;
     return {
@@ -212,7 +212,7 @@ class Life {
     );
   }
 
-  /** Of many, those that are nearest to the removal, or else to the write. */
+  /** Of many, those that are nearest to the removal, or else to the end of a process that had it, or else to the write. */
   get #faults(): Row[] {
     const { timeline, write } = this;
     const all = [
@@ -225,10 +225,11 @@ class Life {
         ),
       ].map((fact) => ({ at: fact.at, text: plainSentence(timeline, fact) })),
     ].filter(({ at }) => at <= this.#until + (this.#removal?.kind === "file" ? START : 0));
-    const centre = this.#removal?.at ?? this.#ends.at(-1)?.at ?? write.at;
-    return all
-      .sort((a, b) => Math.abs(a.at - centre) - Math.abs(b.at - centre))
-      .slice(0, FAULTS_MAX);
+    const ends = this.#ends;
+    const centres = this.#removal ? [this.#removal] : ends.length > 0 ? ends : [write];
+    const distance = (row: Row): Micros =>
+      Math.min(...centres.map(({ at }) => Math.abs(row.at - at)));
+    return all.sort((a, b) => distance(a) - distance(b)).slice(0, FAULTS_MAX);
   }
 
   /** A power loss may have kept the value, and damaged what the recovery reads with it. */

@@ -58,6 +58,13 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
     const name = String(key).replace(/^--/, "").replaceAll("_", "-").toLowerCase();
     const wrong = (found: string, expected: string): never =>
       refuseAt(key.range[0], found, expected, `See orrery ${command.name()} --help.`);
+    if (/^scenarios?$/.test(name))
+      refuseAt(
+        key.range[0],
+        `the key ${key}`,
+        "only options",
+        "Name scenarios on the command line, beside --options.",
+      );
     const option =
       command.options.find(({ long }) => long === `--${name}` && name !== "options") ??
       wrong(`the key ${key}`, "the name of a long option");

@@ -123,6 +123,11 @@ export function saveOutput(...outputs: readonly Output[]): boolean {
   return problem === null;
 }
 
+/** Replaces only what an earlier command has written there. A problem shows when the result is saved. */
+export function replaceEarlier(output: Output): void {
+  if (statusOf(output.path)?.isFile() && !isStream(output.path)) writeOutputs([output], false);
+}
+
 /** Reports an output that was not saved, once the command has printed its result. */
 export function failAfterResult(problem: Diagnostic): void {
   files.problems.push(problem);

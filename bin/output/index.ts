@@ -7,6 +7,13 @@
  * An output never replaces an input. It replaces an empty file or an earlier output of its kind, and any other file only
  * with `--overwrite`. Logs that grow while a command runs are written by `LogWriter`, after the same check for inputs.
  */
-export { declareOutputs, failAfterResult, keepInput, saveOutput, writeOutputs } from "./command.js";
+export {
+  declareOutputs,
+  failAfterResult,
+  keepInput,
+  replaceEarlier,
+  saveOutput,
+  writeOutputs,
+} from "./command.js";
 export { isSameFile, isStream, standardStream, statusOf } from "./file.js";
 export type { Output } from "./kinds.js";

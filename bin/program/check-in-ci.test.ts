@@ -34,6 +34,8 @@ test("a failure is reported in JUnit, runs first in the next check, and passes a
     out: expect.stringMatching(/passes now.* 2 seeds checked/s),
   });
   expect(suite()).toMatchObject({ tests: "2", failures: "0", errors: "0", skipped: "0" });
+  expect(await check(options, "--program", at("missing.mjs"))).toMatchObject({ code: 2 });
+  expect(suite().testcase.error.message).toContain("has not finished");
   await check(options, "--properties", "unique:other");
   expect(suite()).toMatchObject({ failures: "0", errors: "1" });
 });
@@ -42,6 +44,7 @@ test.each([
   ["", /yaml:1:1: .*no options/],
   ["seeds: 2\nprofile: x", /yaml:2:1: .*the key profile/],
   ["\nseeds: many", /yaml:2:1: .*seeds: many/],
+  ["scenario: first-light", /Name scenarios on the command line/],
   ["json: 2", /true or false/],
   ['write: POST / {"a": 1}', /yaml:1:.*single quotes/],
 ])("the options %j are refused", async (options, message) => {

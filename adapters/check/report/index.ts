@@ -11,7 +11,7 @@ export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { annotationOf, withoutCommands } from "./github.js";
 export { testGaps, testLines } from "./go-tests.js";
-export { junitXml } from "./junit.js";
+export { junitXml, unfinishedXml } from "./junit.js";
 export { sentenceOf } from "./moments.js";
 export { CONTENDERS } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";

@@ -10,6 +10,12 @@ interface Case {
   readonly lines?: readonly string[];
 }
 
+interface Suite {
+  readonly name: string;
+  readonly ms: number;
+  readonly cases: readonly Case[];
+}
+
 /** The test that every subject has, so that no result of the check depends on a property. */
 const WHOLE = "the check";
 
@@ -69,13 +75,27 @@ function casesOf(
 
 /** The report in JUnit's XML: a suite for each subject, and a test for each property or test of Go. */
 export function junitXml(report: CheckReport): string {
-  const suites = report.rows.flatMap((row) => {
-    const cases = casesOf(row, report);
+  return xmlOf(
+    report.rows.map((row) => ({
+      name: row.name,
+      ms: row.tally.spentMs,
+      cases: casesOf(row, report),
+    })),
+  );
+}
+
+export function unfinishedXml(): string {
+  const message = "no verdict: the check has not finished";
+  return xmlOf([{ name: "orrery", ms: 0, cases: [{ name: WHOLE, result: "error", message }] }]);
+}
+
+function xmlOf(all: readonly Suite[]): string {
+  const suites = all.flatMap(({ name: title, ms, cases }) => {
     const count = (result: Case["result"]): number =>
       cases.filter((each) => each.result === result).length;
-    const suite = escaped(row.name);
+    const suite = escaped(title);
     return [
-      `  <testsuite name="${suite}" tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}" time="${row.tally.spentMs / 1000}">`,
+      `  <testsuite name="${suite}" tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}" time="${ms / 1000}">`,
       ...cases.map(({ name, result, message = "", lines = [] }) => {
         const body =
           result === undefined

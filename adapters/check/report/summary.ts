@@ -3,6 +3,7 @@ import { printable, type TraceNote } from "../../../core/view/index.js";
 import type { Broken } from "../../../sim/campaign/index.js";
 import {
   lifeOfValue,
+  lostPeer,
   staleRead,
   versionLines,
   withoutUnits,
@@ -38,7 +39,7 @@ export function summaryOf(
   const versions = versionLines(timeline);
   const stale = staleRead(timeline, trace);
   if (stale !== null) return { what: stale.what, why: stale.why, steps: stale.rows, versions };
-  const life = lifeOfValue(timeline, trace);
+  const life = lifeOfValue(timeline, trace) ?? lostPeer(timeline, trace);
   if (life !== null) return { what, why: life.why, steps: life.rows, versions };
   const steps = moments
     .filter(({ text }) => !WAITING.test(text))

@@ -33,6 +33,7 @@ export {
   laneNames,
   laneSigns,
   lifeOfValue,
+  lostPeer,
   noteSentence,
   openingOf,
   type RegisterOperation,

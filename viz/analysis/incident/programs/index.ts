@@ -17,6 +17,7 @@ export {
   noteSentence,
   openingOf,
 } from "./lanes.js";
+export { lostPeer } from "./lost-peer.js";
 export { lifeOfValue } from "./lost-value.js";
 export { type RegisterOperation, registerHistoryOf, staleRead } from "./stale-read.js";
 export { propertyProblems, storyOfProperty } from "./story.js";

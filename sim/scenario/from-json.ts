@@ -30,7 +30,10 @@ export function faultPlanFromJson(
   if (!parsed.success) return refuse(file, "faults", parsed.error.issues);
   const stray = parsed.data.faults.find((fault) => !knows(scenario, nodesOf(fault)));
   if (stray !== undefined) return refuseWith(file, `fault ${stray.id} on an unknown node`);
-  return { ok: true, value: parsed.data, warnings: [] };
+  // The log's facts have each fault's keys in the order of its header, which after a sweep is not that of the schema.
+  const written = (value as FaultPlan).faults;
+  const faults = parsed.data.faults.map((fault, i) => ({ ...written[i], ...fault }));
+  return { ok: true, value: { faults }, warnings: [] };
 }
 
 function incoherence(scenario: Scenario): string | null {

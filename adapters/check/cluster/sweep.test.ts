@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { kindsFor, runCheck, THIS_THREAD } from "../../../sim/campaign/index.js";
+import { faultPlanFromJson } from "../../../sim/scenario/index.js";
 import { type ClusterOptions, cluster, unique } from "./index.js";
 
 const { at, file } = scratch();
@@ -43,7 +44,7 @@ function store(BUG: string, options: ClusterOptions = {}) {
 }
 
 /** Runs only the first seed, so that the sweep decides. */
-async function sweepOf(subject: ReturnType<typeof store>, seeds = 40, size = 1) {
+async function rowOf(subject: ReturnType<typeof store>, seeds = 40, size = 1) {
   const first = await THIS_THREAD.run({
     ...subject.subject(),
     seed: 1,
@@ -54,8 +55,10 @@ async function sweepOf(subject: ReturnType<typeof store>, seeds = 40, size = 1) 
     seeds: { size: 1, run: async ({ seed }: { seed: number }) => ({ ...first, seed }) },
     again: { ...THIS_THREAD, size },
   };
-  return (await runCheck(runners, [subject.subject()], { seeds, sweeps: true })).rows[0]?.sweep;
+  return (await runCheck(runners, [subject.subject()], { seeds, sweeps: true })).rows[0];
 }
+
+const sweepOf = async (...given: Parameters<typeof rowOf>) => (await rowOf(...given))?.sweep;
 
 test("a correct store survives all faults at each point", async () => {
   const { points = [] } = (await sweepOf(store(""))) ?? {};
@@ -116,4 +119,11 @@ await (await fs.open("body")).sync();`,
   await expect(hasty.check({ seeds: 20 })).rejects.toThrow(
     /syncs stalled.*not synced body.*write at hasty.mjs:4.*"rename \w+" at hasty.mjs:5/s,
   );
+});
+
+test("a fault of the sweep is read from a header as it was written, so that its log verifies", async () => {
+  const subject = store("in-place");
+  const plan = (await rowOf(subject))?.failure?.shrunk.plan;
+  const read = faultPlanFromJson(plan, subject.scenario, "header");
+  expect(JSON.stringify(read.ok && read.value)).toBe(JSON.stringify(plan));
 });

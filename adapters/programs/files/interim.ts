@@ -1,6 +1,6 @@
 import { type Generator, type Micros, nextBelow } from "../../../core/kernel/index.js";
 import { endOfPage, PAGE_BYTES } from "./pages.js";
-import { filled, resized, withHole } from "./sparse.js";
+import { areEqual, filled, resized, withHole } from "./sparse.js";
 
 const STATES_MAX = 16;
 
@@ -67,4 +67,11 @@ export class Interim {
     const size = Math.min(seldom([...this.#sizes]) ?? 0, endOfPage(data.length - 1));
     return size > data.length ? resized(data, size) : data;
   }
+}
+
+/** Pages are overwritten in place, but a new size needs a commit. */
+export function seldomAtOldSize(old: Buffer, data: Buffer, random: Generator): Buffer {
+  if (data.length <= old.length) return data;
+  const inPlace = resized(data, old.length);
+  return !areEqual(old, inPlace) && nextBelow(random, ODDS) === 0 ? inPlace : data;
 }

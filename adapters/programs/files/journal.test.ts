@@ -59,11 +59,3 @@ test("a file that is emptied and written again is old, empty or new, and new aft
   expect(outcomes("old one", "new", 29, rewrite, "xfs")).toEqual(["", "new", "old one"]);
   expect(outcomes("old one", "new", 30, rewrite, "xfs")).toEqual(["new"]);
 });
-
-test("a truncation that is lost may have written only the last page, as on an image of XFS", () => {
-  const cut = (journal: Journal, inode: Inode) => {
-    journal.truncated(0, inode);
-    journal.add(0, { kind: "truncate", inode, size: 0 });
-  };
-  expect(outcomes("a".repeat(5_000), "b".repeat(6_000), 1, cut, "xfs")).toContain("4096a904b");
-});

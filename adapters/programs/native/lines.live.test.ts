@@ -1,7 +1,14 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { beforeAll, describe, expect, test, vi } from "vitest";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmdirSync,
+} from "node:fs";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { orrery, PROGRAM, scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { cluster } from "../../check/cluster/index.js";
@@ -94,6 +101,13 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     });
     expect(lives.map(({ printed }) => printed.trim()).join("")).toBe("12333333333333344");
     expect(lives.at(-1)?.ending).toMatchObject({ code: 3 });
+  });
+
+  test("does not list what others have in a shared folder", async () => {
+    const foreign = mkdtempSync("/var/tmp/orrery-");
+    onTestFinished(() => rmdirSync(foreign));
+    const { lives } = await runLine(folder, "sh -c ': >/var/tmp/own; ls /var/tmp'");
+    expect(lives[0]?.printed).toBe("own\n");
   });
 
   test("is not slowed down like a busy loop while it reads much", async () => {

@@ -18,7 +18,13 @@ const prefixOf = ({ folder }: FoundBug): string => join(work, "conda", basename(
 
 function environmentOf(bug: FoundBug): NodeJS.ProcessEnv {
   const folders = [join(prefixOf(bug), "bin"), process.env.PATH, postgresFolder()];
-  return { ...process.env, ORRERY, PATH: folders.filter(Boolean).join(delimiter) };
+  // The stores ask for a newer Go than most machines have.
+  return {
+    ...process.env,
+    ORRERY,
+    GOTOOLCHAIN: "auto",
+    PATH: folders.filter(Boolean).join(delimiter),
+  };
 }
 
 const isInstalled = (name: string): boolean =>

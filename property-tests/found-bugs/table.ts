@@ -99,9 +99,9 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
   etcd: server("etcd", null, { debian: "etcd-server" }),
   "etcd-rollout": server("etcd", null, {
     debian: "etcd-server",
-    words: "--options orrery.yml --rollout policy.yaml --require outage=1s",
+    words: "--options orrery.yml --rollout policy.yml --require outage=1s",
   }),
-  sentinel: server("sentinel", /write is lost.*reboot/, { debian: "redis-server" }),
+  sentinel: server("sentinel", /write is lost.*FULLRESYNC/, { debian: "redis-server" }),
   mariadb: server("mariadb", null, { debian: "mariadb-server" }),
   minio: server("minio", null, { conda: "minio-server=2025.01.20.14.49.07" }),
   mongodb: server("mongodb", null, { conda: "mongodb=8.3.7" }),

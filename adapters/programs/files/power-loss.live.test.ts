@@ -83,9 +83,14 @@ const real: Perform = (name, ...given) =>
     ? Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAIT_MS)
     : Reflect.get(fs, `${name}Sync`)(...given);
 
-// These need a race with the kernel's writeback, so an image shows them only about once in a thousand sequences.
+// These need a race with the kernel's writeback, so an image shows them seldom, and mostly on a busy machine.
 test.each([
   ["ext4", "overwrite a 6000, rename a d/c", "a=20A b=5000b d/c=20c"],
+  [
+    "ext4",
+    "write a 6000, overwrite a 3000, fsync ., overwrite a 3000",
+    "a=3000B3000A b=5000b d/c=20c",
+  ],
   ["xfs", "overwrite b 6000, truncate b 6000, write b 10", "a=20a b=4096b904A d/c=20c"],
   ["xfs", "write b 10, append d/new 10, fsync b", "a=20a b=10A d/c=20c"],
 ] as const)("on %s, the model can give what %s has left", (type, text, outcome) => {

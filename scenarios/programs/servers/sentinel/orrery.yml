@@ -1,4 +1,4 @@
 procfile: Procfile
 ports: 27001-27003
 client: sample:sentinel
-rollout: policy.yaml
+rollout: policy.yml

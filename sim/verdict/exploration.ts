@@ -1,6 +1,7 @@
 import { checkExploration } from "../../core/clients/workload/index.js";
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { type ConcludedRun, clockErrorOf } from "./concluded-run.js";
+import { leasesRunSince } from "./leases.js";
 
 /** Compares what explorers received with the models of etcd's APIs. Does nothing without explorers. */
 export function concludeExploration(run: ConcludedRun): void {
@@ -16,7 +17,7 @@ export function concludeExploration(run: ConcludedRun): void {
     restores: committed.restores.map(({ node, at }) => ({ member: run.name(node), at: read(at) })),
     calm: isCalm(run),
     clockError: errorOfHosts(run),
-    quietFrom: read(run.faultsUntil),
+    quietFrom: read(leasesRunSince(run)),
     end: read(at),
     electionTimeout: shortestElectionTimeout(run),
     ttlMin: Math.ceil((1.5 * scenario.etcd.election) / SECOND),

@@ -9,6 +9,7 @@ import { hashState, type Micros, type NodeIndex, SECOND } from "../../core/kerne
 import { rowsSince, v2Digest } from "../../core/models/etcd/index.js";
 import { type ConcludedRun, clockErrorOf } from "./concluded-run.js";
 import { concludeExploration } from "./exploration.js";
+import { leasesRunSince } from "./leases.js";
 import { hostsAway } from "./progress.js";
 
 /** Data of the record `history.checked`. */
@@ -69,12 +70,13 @@ function reportUnequalStores(run: ConcludedRun, seq: number): void {
 
 /** Reports a lease that should have expired but still exists on a member. */
 function reportOverdueLease(
-  { hosts, invariants, at, faultsUntil }: ConcludedRun,
+  concluded: ConcludedRun,
   { calls }: ClientHistory,
   clocks: ClockError,
   seq: number,
 ): void {
-  const overdue = overdueLeases(calls, clocks, faultsUntil, at);
+  const { hosts, invariants, at } = concluded;
+  const overdue = overdueLeases(calls, clocks, leasesRunSince(concluded), at);
   if (overdue.length === 0) return;
   for (const [node, host] of hosts.entries()) {
     const run = host.etcd?.serving === true ? (host.member?.run ?? null) : null;

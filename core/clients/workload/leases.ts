@@ -75,12 +75,12 @@ export function expiriesOf({ calls, watches }: ClientHistory, clocks: ClockError
   }));
 }
 
-/** Time for an election, and for the leader to notice and revoke expired leases. */
+/** Time for the leader to notice and revoke expired leases. */
 const REVOKED_WITHIN: Micros = 3 * SECOND;
 
 /**
  * The leases that must have expired by `at`. A new leader starts all leases anew, so their time counts from
- * `quietFrom`, when the last fault ended.
+ * `quietFrom`, when the last fault and the last leader's extension ended.
  */
 export function overdueLeases(
   calls: readonly ClientCall[],

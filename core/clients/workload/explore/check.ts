@@ -45,7 +45,7 @@ export interface Exploration {
   readonly calm: boolean;
   /** How wrong the clocks of members were at most. */
   readonly clockError: Micros;
-  /** When the last fault ended, and when the run did. */
+  /** When the last fault and the last leader's extension of leases ended, and when the run did. */
   readonly quietFrom: Micros;
   readonly end: Micros;
   /** The shortest time to live of a lease, in seconds. */

@@ -8,7 +8,7 @@ const REVOKED_WITHIN: Micros = 3 * SECOND;
 
 /** Times between which leases may not, or must, have expired. */
 export interface LeaseTimes {
-  /** When the last fault ended. */
+  /** When the last fault and the last leader's extension of leases ended. */
   readonly quietFrom: Micros;
   readonly end: Micros;
   readonly clockError: Micros;

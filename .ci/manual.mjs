@@ -72,7 +72,10 @@ const WALKS = [
   ]),
   ["../README", env.PATH],
   ["guides/servers", env.PATH],
-  ["guides/go", env.ORRERY_OLD_GO + delimiter + env.PATH],
+  // Each version of Go builds its standard library anew, so only the soak tries the oldest.
+  ...(env.ORRERY_ALL_EXAMPLES === undefined
+    ? []
+    : [["guides/go", env.ORRERY_OLD_GO + delimiter + env.PATH]]),
   ["guides/go", env.PATH],
 ];
 

@@ -49,5 +49,11 @@ test.each(sampled([...goldenRuns()]))("%s runs as recorded, and its log is whole
   onTestFinished(() => reader.close());
   expect(reader.header).toMatchObject(stored);
   expect(reader.verify().kind).toBe("ended");
-  expect([...reader.records()].map((record) => JSON.stringify(record))).toEqual(written);
+  // `toEqual` is slow on long lists.
+  let count = 0;
+  for (const record of reader.records()) {
+    const [read, wanted] = [JSON.stringify(record), written[count++]];
+    if (read !== wanted) expect(read, `record ${count}`).toBe(wanted);
+  }
+  expect(count).toBe(written.length);
 });

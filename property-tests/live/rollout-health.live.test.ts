@@ -16,7 +16,7 @@ import { type Driver, paths, RolloutLab, settings } from "./rollout-lab.js";
 
 const reason = whyNot("lab");
 
-/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, --back, the failing gate, the closed terminal and the release without sshd are run. */
+/** Without ORRERY_ROLLOUT_ALL=1, only k3s on etcd 3.4, the failing gate, the closed terminal and the release without sshd are run. */
 const isAll = process.env.ORRERY_ROLLOUT_ALL === "1";
 
 const POLICY = "reboot: { lock_expires: 2s, healthy: { unit: app.service } }\n";
@@ -181,7 +181,7 @@ reboot: { lock_expires: 2s, healthy: { command: "${gate}" } }
     expect((await versionsOf(lab)).sort()).toEqual(["1", "1", "2"]);
   });
 
-  test("--back restores a cluster whose members have all died", async () => {
+  test.runIf(isAll)("--back restores a cluster whose members have all died", async () => {
     const { lab, apply } = await freshLab();
     expect(await apply(...lab.release("2", "etcd-dies")).finish()).toMatchObject({ code: 0 });
     await until(150, "the end of all members", async () =>

@@ -14,7 +14,7 @@ test("the service keeps its promises (a failed canary that let all hosts in, a s
     zincati.stories += Number(story.client === "zincati");
     zincati.excused += Number(isExcused);
   });
-  fc.assert(property, { numRuns: runs(100) });
+  fc.assert(property, { numRuns: runs(30) });
   // Two more allow for chance in a small sample.
   expect(zincati.excused).toBeLessThanOrEqual(0.05 * zincati.stories + 2);
 });

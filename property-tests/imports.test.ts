@@ -11,16 +11,25 @@ interface Import {
   readonly target: string;
 }
 
-function sources(folder: string): string[] {
-  return readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
-    .map((name) => join(folder, name))
-    .filter((name) => /\.tsx?$/.test(name) && !name.includes("node_modules"));
+/** Each rule asks for the same files again. */
+function once<Value>(read: (path: string) => Value): (path: string) => Value {
+  const known = new Map<string, Value>();
+  return (path) => {
+    if (!known.has(path)) known.set(path, read(path));
+    return known.get(path) as Value;
+  };
 }
+
+const sources = once((folder): readonly string[] =>
+  readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+    .map((name) => join(folder, name))
+    .filter((name) => /\.tsx?$/.test(name) && !name.includes("node_modules")),
+);
 
 const IMPORT = /^\s*(?:import|export)\s+(?:type\s+)?(?:[^"';]*?\sfrom\s+)?["']([^"']+)["']/gm;
 const DYNAMIC = /\bimport\(\s*["']([^"']+)["']\s*\)/g;
 
-function importsOf(file: string): Import[] {
+const importsOf = once((file): readonly Import[] => {
   const text = readFileSync(join(root, file), "utf8");
   const found: Import[] = [];
   const add = (specifier: string) => {
@@ -32,7 +41,7 @@ function importsOf(file: string): Import[] {
   for (const match of text.matchAll(IMPORT)) add(match[1] ?? "");
   for (const match of text.matchAll(DYNAMIC)) add(match[1] ?? "");
   return found;
-}
+});
 
 const isTest = (file: string) => /\.test\.tsx?$/.test(file) || /\/testing[/.]/.test(file);
 const top = (path: string) => path.split("/")[0] ?? "";

@@ -141,8 +141,7 @@ timeline:
   - { at: 4m40s, do: heal }
   - { at: 6m, do: publish, version: 1010.0.0 }
   - { at: 6m10s, do: attempt-update, hosts: core }
-  # A host that was cut off at that time would check again only after 45 minutes. In a rare seed, such as 188278792,
-  # the same host is cut off both times, and the check rightly reports that it is not updated in time.
+  # A host that was cut off at that time would check again only after 45 minutes. A rare seed cuts it off twice, and fails.
   - { at: 14m, do: attempt-update, hosts: core }
 
 faults:

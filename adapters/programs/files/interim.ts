@@ -18,10 +18,14 @@ export class Interim {
     this.#states = [...this.#states, data].slice(-STATES_MAX);
   }
 
-  /** A truncation is committed. */
+  /** A truncation is committed. One that extends the file does not wait for a write in flight. */
   truncated(size: number): void {
     this.#states = this.#states.map((data) => resized(data, size));
-    this.#inFlight = null;
+    const flight = this.#inFlight;
+    this.#inFlight =
+      flight !== null && size > flight.data.length
+        ? { ...flight, data: resized(flight.data, size) }
+        : null;
   }
 
   /** A truncation is lost, but its data and the zeros after it may have been written in place (`xfs_setattr_size`). */

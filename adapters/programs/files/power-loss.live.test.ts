@@ -91,6 +91,11 @@ test.each([
     "write a 6000, overwrite a 3000, fsync ., overwrite a 3000",
     "a=3000B3000A b=5000b d/c=20c",
   ],
+  [
+    "ext4",
+    "write a 3000, overwrite b 6000, truncate a 6000, fdatasync d, rename d/c b, fsync new",
+    "a=6000_ b=5000b1000_ d/c=20c",
+  ],
   ["xfs", "overwrite b 6000, truncate b 6000, write b 10", "a=20a b=4096b904A d/c=20c"],
   ["xfs", "write b 10, append d/new 10, fsync b", "a=20a b=10A d/c=20c"],
 ] as const)("on %s, the model can give what %s has left", (type, text, outcome) => {

@@ -96,6 +96,7 @@ test.each([
     "write a 3000, overwrite b 6000, truncate a 6000, fdatasync d, rename d/c b, fsync new",
     "a=6000_ b=5000b1000_ d/c=20c",
   ],
+  ["ext4", "write a 6000, rename a b, fsync .", "b=6000_ d/c=20c"],
   ["xfs", "overwrite b 6000, truncate b 6000, write b 10", "a=20a b=4096b904A d/c=20c"],
   ["xfs", "write b 10, append d/new 10, fsync b", "a=20a b=10A d/c=20c"],
 ] as const)("on %s, the model can give what %s has left", (type, text, outcome) => {
@@ -157,6 +158,8 @@ describe.skipIf(whyNot("loop-disks")).each(FILE_SYSTEMS)("%s", (type) => {
 
     "write new 10, fdatasync new",
     "unlink a, fsync b",
+    "append a 10, write new 10, fsync new, unlink new, fsync a",
+    "append a 6000, write new 10, fsync new, unlink new, fsync a",
     // As ZooKeeper does with its first snapshot and its log.
     "write a 10, wait, append b 10, fdatasync b",
     "write new 10, wait, append b 10, fdatasync b",

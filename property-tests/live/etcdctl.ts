@@ -96,15 +96,14 @@ class Running {
       step.api === 2
         ? ["--endpoints", endpoints.map((address) => `http://${address}`).join(",")]
         : ["--endpoints", endpoints.join(",")];
-    this.#child = spawn("etcdctl", [...flags, ...words], {
+    // One pipe keeps the order of its output and its errors. Two would be read in either order on a busy machine.
+    this.#child = spawn("sh", ["-c", 'exec etcdctl "$@" 2>&1', "sh", ...flags, ...words], {
       env: { ...process.env, ETCDCTL_API: String(step.api ?? 3) },
-      stdio: "pipe",
+      stdio: ["pipe", "pipe", "inherit"],
     });
-    const collect = (chunk: Buffer): void => {
+    this.#child.stdout?.on("data", (chunk: Buffer) => {
       this.output += chunk.toString("latin1");
-    };
-    this.#child.stdout?.on("data", collect);
-    this.#child.stderr?.on("data", collect);
+    });
     // It may exit without reading its input.
     this.#child.stdin?.on("error", () => {});
     if (step.lines === undefined || step.stdin !== undefined) {

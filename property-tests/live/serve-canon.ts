@@ -49,10 +49,10 @@ const UNORDERED = /^(endpoint (health|status)|member|cluster-health|ls)/;
 const LEASE_KEYS = /("keys":\[|attached keys\(\[)([^\]]*)(\])/g;
 
 const RULES: readonly (readonly [RegExp, string])[] = [
-  // Times in logs, and durations of calls.
+  // Times in logs, and durations of calls. The output is read as bytes, of which µ has two.
   [/"ts":"?[^",]*"?,/g, '"ts":<time>,'],
   [/"took":[\d.]+/g, '"took":<time>'],
-  [/\d+(\.\d+)?(µs|ms|s)\b/g, "<time>"],
+  [/\d+(\.\d+)?(\xc2\xb5s|ms|s)\b/g, "<time>"],
   [/endpoint:\/\/client-[0-9a-f-]+/g, "endpoint://client"],
   // Ids of leases and added members, which are derived from the time. They have 64 bits and are printed without leading
   // zeros, in hex or decimal, so one in 256 has fewer than 15 hex digits.

@@ -89,7 +89,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   drive: { command: live("live/drive live/partial-partition"), whyNot: whyNoLab },
   lab: {
     command: `ORRERY_ROLLOUT_ALL=1 ${live("live/rollout live/status-etcd")}`,
-    whyNot: whyNoLab,
+    whyNot: () => whyNoLab() ?? needs("ostree")(),
   },
   // The first image needs downloads, so it is built outside. The namespace of processes ends QEMU if the tests are interrupted.
   vm: {

@@ -11,13 +11,15 @@ export function concludeExploration(run: ConcludedRun): void {
   // Every client has an exact clock.
   const clock = run.clocks[scenario.clients[0]?.node ?? 0];
   const read = (time: number): number => clock?.read(time) ?? time;
+  const explorers = scenario.clients.filter(({ does }) => does.kind === "explores");
+  const { cluster, entries } = committed.of(explorers.flatMap(({ members }) => members));
   const found = checkExploration({
     trials: trials.all,
-    log: committed.entries.map(({ entry, at }) => ({ entry, at: read(at) })),
+    log: entries.map(({ entry, at }) => ({ entry, at: read(at) })),
     restores: committed.restores.map(({ node, at }) => ({ member: run.name(node), at: read(at) })),
     calm: isCalm(run),
     clockError: errorOfHosts(run),
-    quietFrom: read(leasesRunSince(run)),
+    quietFrom: read(leasesRunSince(run, cluster)),
     end: read(at),
     electionTimeout: shortestElectionTimeout(run),
     ttlMin: Math.ceil((1.5 * scenario.etcd.election) / SECOND),

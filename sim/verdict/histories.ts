@@ -26,7 +26,7 @@ export interface HistorySummary {
 }
 
 /**
- * Checks the history of a run's clients, and that all members end with the same data. Does nothing if no
+ * Checks the history of a run's clients, and that the members of each cluster end with the same data. Does nothing if no
  * client has made a request.
  */
 export function concludeHistory(run: ConcludedRun, complete: boolean): void {
@@ -76,11 +76,11 @@ function reportOverdueLease(
   seq: number,
 ): void {
   const { hosts, invariants, at } = concluded;
-  const overdue = overdueLeases(calls, clocks, leasesRunSince(concluded), at);
-  if (overdue.length === 0) return;
   for (const [node, host] of hosts.entries()) {
     const run = host.etcd?.serving === true ? (host.member?.run ?? null) : null;
-    const id = overdue.find((lease) => run?.stores.lessor.leases.has(lease) === true);
+    if (run === null || run.stores.lessor.leases.size === 0) continue;
+    const overdue = overdueLeases(calls, clocks, leasesRunSince(concluded, run.clusterId), at);
+    const id = overdue.find((lease) => run.stores.lessor.leases.has(lease));
     if (id === undefined) continue;
     const detail = `lease ${id} still exists, although nobody has renewed it for longer than it lasts`;
     invariants.report("etcd-lease-expiry", detail, [node], at, seq);
@@ -100,7 +100,7 @@ interface Unequal {
 const QUIET: Micros = 5 * SECOND;
 
 /**
- * Finds two members that differ. Members with the same applied index must have the same data. If clients
+ * Finds two members of a cluster that differ. Members with the same applied index must have the same data. If clients
  * and faults ended some time before the run, all members must have the same applied index.
  */
 function unequalStores(concluded: ConcludedRun): Unequal | null {
@@ -109,14 +109,21 @@ function unequalStores(concluded: ConcludedRun): Unequal | null {
   const writers = scenario.clients.filter(({ does }) => does.kind !== "watches");
   const quietFrom = Math.max(faultsUntil, ...writers.map(({ until }) => until));
   const isQuiet = scenario.duration - quietFrom >= QUIET;
-  let first: { readonly node: NodeIndex; readonly index: number; readonly hash: string } | null =
-    null;
+  // Clients take all that they ask for one cluster, so a member that has founded its own is still compared.
+  const asked = new Set(
+    scenario.clients.flatMap(({ members }) =>
+      members.map((node) => hosts[node]?.member?.run?.clusterId),
+    ),
+  );
+  const firsts = new Map<string, { node: NodeIndex; index: number; hash: string }>();
   for (const [node, host] of hosts.entries()) {
     const run = host.etcd?.serving === true ? (host.member?.run ?? null) : null;
     if (run === null || away.has(node)) continue;
     const { index } = run.stores.applied;
-    if (first === null) {
-      first = { node, index, hash: contentOf(run.stores) };
+    const cluster = asked.has(run.clusterId) ? "asked" : run.clusterId;
+    const first = firsts.get(cluster);
+    if (first === undefined) {
+      firsts.set(cluster, { node, index, hash: contentOf(run.stores) });
     } else if (index !== first.index) {
       if (!isQuiet || Math.abs(index - first.index) <= IN_FLIGHT_MAX) continue;
       const other = hosts[first.node]?.config.name ?? "";

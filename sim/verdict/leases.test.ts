@@ -5,8 +5,18 @@ import { type BugName, parseScenario } from "../scenario/index.js";
 
 const CONFIG = JSON.stringify(readFileSync("scenarios/etcd/three.cloud-config", "utf8"));
 
+const MEMBERS = "members: [etcd-1, etcd-2, etcd-3]";
+const OTHER_CONFIG = CONFIG.replaceAll("etcd-", "other-").replaceAll("10.3.", "10.4.");
+const OTHER_CLUSTER = `  - { group: other, count: 3, address: 10.4.0.1, os: { version: 1000.0.0 }, boot: 100ms, cloud_config: ${OTHER_CONFIG} }`;
+
 /** The broken invariants of a cluster without faults, whose clients give up their leases after 40 s. */
-function brokenBy(actions: readonly string[], duration: string, bugs: readonly BugName[] = []) {
+function brokenBy(
+  actions: readonly string[],
+  duration: string,
+  bugs: readonly BugName[] = [],
+  moreHosts = "",
+  does = `${MEMBERS}, mix: { session: 1 }`,
+) {
   const parsed = parseScenario(
     `orrery: 1
 name: late-leader
@@ -14,8 +24,9 @@ duration: ${duration}
 etcd: { version: "3.6", heartbeat: 500ms, election: 5s }
 hosts:
   - { group: etcd, count: 3, address: 10.3.0.1, os: { version: 1000.0.0 }, boot: 100ms, cloud_config: ${CONFIG} }
+${moreHosts}
 clients:
-  - { group: app, from: 20s, until: 40s, pause: 200ms, timeout: 1s, mix: { session: 1 } }
+  - { group: app, from: 20s, until: 40s, pause: 200ms, timeout: 1s, ${does} }
 timeline: [${actions.map((action) => `{ ${action} }`).join(", ")}]
 `,
     { file: "late-leader.yaml" },
@@ -39,7 +50,32 @@ test("leases that a new leader forgets are overdue", () => {
   );
 });
 
+const QUORUM_LOSS = [1, 2].map((i) => `at: 41s, do: power-off, hosts: etcd-${i}`);
+
 test("leases are not overdue while nobody leads", () => {
-  const crashes = [1, 2].map((i) => `at: 41s, do: power-off, hosts: etcd-${i}`);
-  expect(brokenBy(crashes, "90s")).toEqual([]);
+  expect(brokenBy(QUORUM_LOSS, "90s")).toEqual([]);
+});
+
+test("a second cluster may hold other data", () => {
+  expect(brokenBy([], "60s", [], OTHER_CLUSTER)).toEqual([]);
+});
+
+test("two clusters that the same clients ask must hold the same data", () => {
+  expect(brokenBy([], "60s", [], OTHER_CLUSTER, "members: any")).toContain("etcd-equal-stores");
+});
+
+test("the leader of a second cluster makes no lease overdue", () => {
+  expect(brokenBy(QUORUM_LOSS, "90s", [], OTHER_CLUSTER)).toEqual([]);
+});
+
+test("a new leader of a second cluster excuses no lease", () => {
+  const late = [1, 2].map((i) => `at: ${68 + i}s, do: move-leader, to: other-${i}`);
+  expect(
+    brokenBy([...TRANSFERS, ...late], "73s", ["etcd-lease-forgotten-by-new-leader"], OTHER_CLUSTER),
+  ).toContain("etcd-lease-expiry");
+});
+
+test("explorers are compared with their own cluster, although another began first", () => {
+  const earlier = OTHER_CLUSTER.replace("100ms", "1ms");
+  expect(brokenBy([], "60s", [], earlier, `${MEMBERS}, explore: v3`)).toEqual([]);
 });

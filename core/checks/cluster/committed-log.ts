@@ -9,26 +9,38 @@ export interface CommittedEntry {
 }
 
 /**
- * All entries that the members of one cluster have applied, in their order. Members forget old entries, so they are read as
+ * All entries that the members of each cluster have applied, in their order. Members forget old entries, so they are read as
  * soon as the first member has applied them.
  */
 export class CommittedLog {
+  /** Those of the cluster that began first. */
   readonly entries: CommittedEntry[] = [];
   /** When members received snapshots. */
   readonly restores: { readonly node: NodeIndex; readonly at: Micros }[] = [];
-  #cluster = "";
+  readonly #byCluster = new Map<string, CommittedEntry[]>();
+  /** The first cluster of each host, in the order of their first entries. */
+  readonly #clusters = new Map<NodeIndex, string>();
+
+  /** Returns the first cluster in which one of these hosts applied an entry, with all its entries. */
+  of(hosts: readonly NodeIndex[]): { cluster: string; entries: readonly CommittedEntry[] } {
+    const cluster = [...this.#clusters].find(([host]) => hosts.includes(host))?.[1] ?? "";
+    return { cluster, entries: this.#byCluster.get(cluster) ?? [] };
+  }
 
   /** Reads what a member has applied since. Call it after each step that may apply entries. */
-  read({ clusterId, stores, node }: Running, at: Micros): void {
-    if (this.#cluster === "") this.#cluster = clusterId;
-    const next = this.entries.length + 1;
+  read({ clusterId, stores, node }: Running, at: Micros, host?: NodeIndex): void {
+    if (host !== undefined && !this.#clusters.has(host)) this.#clusters.set(host, clusterId);
+    const known =
+      this.#byCluster.get(clusterId) ?? (this.#byCluster.size === 0 ? this.entries : []);
+    this.#byCluster.set(clusterId, known);
+    const next = known.length + 1;
     const { index } = stores.applied;
-    if (index < next || clusterId !== this.#cluster) return;
+    if (index < next) return;
     const entries = entriesFrom(node.log, next, Number.POSITIVE_INFINITY);
     if (entries === "compacted") return;
     for (const entry of entries) {
       if (entry.index > index) return;
-      this.entries.push({ entry, at });
+      known.push({ entry, at });
     }
   }
 }

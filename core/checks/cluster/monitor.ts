@@ -207,7 +207,7 @@ export class InvariantMonitor {
       hasApplied = applied.index !== this.#appliedBy[node];
       if (hasApplied) {
         this.#appliedBy[node] = applied.index;
-        this.#committed?.read(run, at);
+        this.#committed?.read(run, at, node);
         this.#historyOf[node] ??= this.#history(run.clusterId);
         const history = this.#historyOf[node];
         const commit = run.node.role === "leader" ? history.recordCommit(node, run.node) : null;

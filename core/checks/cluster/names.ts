@@ -13,7 +13,7 @@ export const CLUSTER_INVARIANTS = {
   "raft-log-matching": RAFT_INVARIANTS["log-matching"],
   "raft-leader-completeness": RAFT_INVARIANTS["leader-completeness"],
   "raft-state-machine-safety": RAFT_INVARIANTS["state-machine-safety"],
-  "etcd-equal-stores": "after a run with clients all etcd members have the same data",
+  "etcd-equal-stores": "after a run with clients the members of an etcd cluster have the same data",
   "cluster-progress":
     "after the faults of a budget hosts are up and etcd elects, serves and catches up",
   "driver-one-reboot": "a rollout reboots a host once, and once more only to go back",

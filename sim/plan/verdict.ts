@@ -60,7 +60,10 @@ export async function judge(
       // The share of futures that hang is no probability, since the scheduler's real choices aren't known.
       const mayHang = worse.length > 0 || hung.length > 0;
       // Only a controller that drains shows what happens to pods, and a hang hides the rest of the rollout.
-      const isUnseen = limit.kind === "outages" && (!plan.drains?.snapshot || mayHang);
+      const hasUnseenPods = limit.kind === "outages" && (!plan.drains?.snapshot || mayHang);
+      // An inventory without members may still describe hosts that run etcd.
+      const hasUnseenMembers = limit.kind === "quorum" && forecast.quorum === null;
+      const isUnseen = hasUnseenPods || hasUnseenMembers;
       const isUnknown =
         limit.kind === "done"
           ? anyWay.length > 0 || (holds && mayHang)

@@ -50,6 +50,8 @@ export function withoutSkipped(forecast: RolloutForecast): RolloutForecast {
 
 const NO_PODS =
   "the inventory has no pods, so the plan can't tell whether a Kubernetes drain would hang";
+const NO_MEMBERS =
+  'the inventory names no members. Put them into the Ansible group "etcd", or mark them in the column "member"';
 
 /** Writes a forecast for the terminal. The answer is first, then the evidence. */
 export function rolloutText(whole: RolloutForecast): string {
@@ -87,8 +89,8 @@ export function rolloutRows(forecast: RolloutForecast): readonly (readonly [stri
     ),
     ...forecast.limits.map(({ holds, isUnknown, limit }) => {
       const result = holds ? "holds" : isUnknown ? "UNKNOWN" : "BROKEN";
-      const isIdle = limit.kind === "quorum" && forecast.quorum === null;
-      const why = isIdle ? ", but the inventory names no members" : "";
+      const lacksMembers = limit.kind === "quorum" && forecast.quorum === null;
+      const why = lacksMembers ? `, because ${NO_MEMBERS}` : "";
       return ["limits", `${limitText(limit)}: ${result}${why}`] as const;
     }),
     ...warnings.map((what) => ["warning", printable(what)] as const),

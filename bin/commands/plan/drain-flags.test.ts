@@ -61,3 +61,13 @@ test("a limit on outages is unknown if a pod may hold the rollout up", async () 
     limits: [{ holds: false, isUnknown: true }],
   });
 });
+
+test.each([
+  ["master", 1, /quorum: UNKNOWN, because the inventory names no members.*group "etcd"/s],
+  ["etcd", 0, /quorum: holds/],
+])("a limit on the quorum, with three hosts in the group %s", async (group, code, says) => {
+  const files = { "hosts.ini": `[${group}]\ncp-[1:3]\n\n[node]\nworker-[1:4]\n` };
+  const result = await plan("rollout -n 4 -w 1 --require quorum --policy rolling", files);
+  expect(result.text).toMatch(says);
+  expect(result.code).toBe(code);
+});

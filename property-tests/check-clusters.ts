@@ -8,9 +8,11 @@ import {
 import { counted, printable } from "../core/view/index.js";
 import type { Tested } from "../sim/campaign/index.js";
 import type { FaultPlan, Scenario } from "../sim/index.js";
+import { NEWEST_RULES } from "../sim/scenario/index.js";
 
 /** Options of `checkClusters`. */
-export interface CheckClustersOptions extends Pick<CheckOptions, "bug" | "invariants" | "out"> {
+export interface CheckClustersOptions
+  extends Pick<CheckOptions, "bug" | "invariants" | "out" | "rules" | "date"> {
   /** Number of generated clusters, each with one run. Default: that of `fc.configureGlobal`, or 100. */
   readonly numRuns?: number;
   /** The seed of fast-check. Default: that of `fc.configureGlobal`, or 1. */
@@ -19,7 +21,7 @@ export interface CheckClustersOptions extends Pick<CheckOptions, "bug" | "invari
   readonly faults?: (scenario: Scenario) => fc.Arbitrary<FaultPlan>;
 }
 
-const OPTIONS = ["numRuns", "seed", "faults", "invariants", "bug", "out"];
+const OPTIONS = ["numRuns", "seed", "faults", "invariants", "bug", "out", "rules", "date"];
 
 /** Least number of seeds that a smaller value must pass before shrinking gives it up. */
 const TRIES_MIN = 20;
@@ -39,7 +41,7 @@ export async function checkClusters<Value>(
   const { numRuns = global.numRuns ?? 100, seed = global.seed ?? 1, faults, ...each } = options;
   const mistake = mistakeIn(values, build, { ...options, numRuns });
   if (mistake !== null) throw new TypeError(`checkClusters: ${mistake}`);
-  const series = new ClusterSeries(each);
+  const series = new ClusterSeries({ ...each, rules: each.rules ?? NEWEST_RULES });
   const search = new Search(series, build, faults);
   const seeds = fc.noShrink(fc.noBias(fc.nat()));
   const property = fc.asyncProperty(values, seeds, (value, from) => search.holds(value, from));

@@ -15,14 +15,17 @@ import {
   counterfactual,
   type FaultPlan,
   type FileSystemChoice,
+  follows,
   loadScenario,
   NO_FAULTS,
   parseFaultPlan,
   QUIET_TIMES,
   type QuietTimeMode,
+  type RulesChoice,
   SAFEGUARDS,
   type Scenario,
   variantOf,
+  withRules,
   wordsOfChoices,
 } from "../../sim/scenario/index.js";
 import { defaultInvariants, loadPlugins, loadTrials } from "../../sim/simulation/index.js";
@@ -69,7 +72,7 @@ export function wholeNumber(low: number, high: number): (text: string) => number
 }
 
 /** Values of the options that {@link scenarioOptions} adds. */
-export interface ScenarioFlags {
+export interface ScenarioFlags extends RulesChoice {
   readonly safeguard?: readonly string[];
   readonly bug?: readonly string[];
   readonly skipInvariant?: readonly string[];
@@ -159,7 +162,14 @@ export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
 
 /** Applies the options to a scenario. Ends the program if one is invalid. */
 export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
-  const scenario = variantFor(given, flags);
+  const scenario = withRules(variantFor(given, flags), flags);
+  if (flags.date !== undefined && flags.date !== scenario.date) {
+    const position = { file: "--date", line: 1, column: 1 };
+    const found = `the scenario ${scenario.name}`;
+    const expected = "one with programs, and without updates or time zones";
+    const advice = "Give the scenario the key date instead.";
+    refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+  }
   const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));
   let { safeguards } = scenario;
   for (const text of flags.safeguard ?? [])
@@ -259,7 +269,8 @@ export function choosePlan(
     const { faults } = scenario;
     const hasDefaults =
       flags.program !== undefined && faults.kind === "budget" && faults.budget.optional === true;
-    return hasDefaults ? drawFaultPlan(withoutExtras(scenario), seed) : drawn;
+    const isSaved = hasDefaults && !follows(scenario, "runs-as-in-a-search");
+    return isSaved ? drawFaultPlan(withoutExtras(scenario), seed) : drawn;
   }
   if (flags.faults === "all") return drawn;
   if (flags.faults === "none") return NO_FAULTS;
@@ -279,7 +290,7 @@ export function invariantsOption(shipped = "events"): Option {
   return new Option("--invariants <when>", description).choices(INVARIANT_MODES);
 }
 
-/** The words that make `orrery run` check a scenario in this mode, and on its file system. */
+/** The words that make `orrery run` check a scenario in this mode, and with what a check has chosen for it. */
 export function modeWords(
   scenario: Scenario,
   mode = defaultInvariants(scenario),

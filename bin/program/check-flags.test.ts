@@ -162,6 +162,20 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     refused: { exec: "your real files" },
     works: ({ origin }) => expect(origin.scenario.fileSystem).toBe("xfs"),
   },
+  "--rules": {
+    words: ["2"],
+    works: ({ origin: { scenario } }) => expect(scenario.programRules).toBe(scenario.programs && 2),
+  },
+  "--date": {
+    words: ["2030-05-06"],
+    refused: {
+      scenario: "the key date",
+      suite: "the key date",
+      properties: "the key date",
+      exec: "real time",
+    },
+    works: ({ origin }) => expect(origin.scenario.date).toBe(Date.UTC(2030, 4, 6) * 1000),
+  },
   "--spin-at": {
     words: ["app@0x10"],
     refused: { exec: "real time" },

@@ -112,7 +112,9 @@ test("any file name gives hosts of their own, and a replaced option gets a warni
     "--out",
     log,
   );
-  expect(err).toBe("warning: --copies takes one value, so '1' replaces '2'\n");
+  expect(err.replace(/^note: one seed.*\n/m, "")).toBe(
+    "warning: --copies takes one value, so '1' replaces '2'\n",
+  );
   expect(hostsIn(log).join(" ")).toBe(
     "peer-1 peer2-1 peer1-1 host-app-1 app2-phase-1 leader-1 all-app-1",
   );

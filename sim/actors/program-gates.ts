@@ -1,6 +1,7 @@
 import type { HostFact } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
 import type { Gate, GateResult, Hook } from "../../core/operate/rollout/index.js";
+import { follows } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 
 /** The time limit of a gate on a host. */
@@ -38,8 +39,7 @@ export class ProgramGates {
   }
 
   observe(node: NodeIndex, { kind }: HostFact): void {
-    // Logs up to 0.4.0 have no such facts, and must repeat.
-    if (kind === "program.started" && this.#world.scenario.programRules !== undefined)
+    if (kind === "program.started" && follows(this.#world.scenario, "gates-ask-programs"))
       this.#hosts.add(node);
     if (kind !== "host.down") return;
     for (const [id, open] of this.#open)

@@ -1,5 +1,13 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { FaultPlan, FileSystem } from "../scenario/index.js";
+import {
+  type FaultPlan,
+  type FileSystem,
+  nextMidnight,
+  type ProgramRules,
+  type Scenario,
+  UNNAMED_RULES,
+  withRules,
+} from "../scenario/index.js";
 import { withAuditAt } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
 import type { RunVerdict } from "./judge.js";
@@ -13,6 +21,10 @@ export interface EarlierFailure {
   readonly plan: FaultPlan;
   readonly fileSystem?: FileSystem | undefined;
   readonly auditAt?: Micros | undefined;
+  /** Default: those of 0.5.0, which stored none. */
+  readonly rules?: ProgramRules | undefined;
+  /** UTC at which the run began, in µs since 1970. Absent for the default of scenarios. */
+  readonly date?: Micros | undefined;
   onVerdict(verdict: RunVerdict): void;
 }
 
@@ -23,12 +35,18 @@ export async function repeatEarlier(
   failures: readonly EarlierFailure[],
   signal: AbortSignal | undefined,
 ): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure } | null> {
-  for (const { seed, plan, fileSystem, auditAt, onVerdict } of failures) {
+  for (const {
+    seed,
+    plan,
+    fileSystem,
+    auditAt,
+    rules = UNNAMED_RULES,
+    date,
+    onVerdict,
+  } of failures) {
     if (signal?.aborted) break;
-    const subject = {
-      ...given,
-      scenario: { ...(fileSystem && { fileSystem }), ...given.scenario },
-    };
+    const own = withRules(withoutToday(given.scenario), { rules, date });
+    const subject = { ...given, scenario: { ...(fileSystem && { fileSystem }), ...own } };
     const task = {
       ...subject,
       scenario: withAuditAt(subject.scenario, auditAt),
@@ -48,4 +66,10 @@ export async function repeatEarlier(
     return { tally, failure: { ...singleFaultFailure(subject, verdict, plan), auditAt } };
   }
   return null;
+}
+
+/** 0.5.0 stored no date. Its failures had that of their scenario, and never the one that a search chooses. */
+function withoutToday(scenario: Scenario): Scenario {
+  const { date, ...undated } = scenario;
+  return date === nextMidnight() ? undated : scenario;
 }

@@ -1,6 +1,7 @@
 /** Lets a search try both file systems, and finds out on which of them a failure happens. */
 import {
   FILE_SYSTEMS,
+  fileSystemChoiceOf,
   fileSystemOf,
   isFileCall,
   runsGoTests,
@@ -39,7 +40,7 @@ export async function withFileSystems(
     verdict,
     shrunk: { plan },
   } = failure;
-  const own = fileSystemOf(scenario.fileSystem, verdict.seed, plan);
+  const own = fileSystemOf(fileSystemChoiceOf(scenario), verdict.seed, plan);
   const mayLosePower =
     plan.faults.some(
       (fault) => fault.kind.startsWith("crash") || ("crash" in fault && fault.crash),

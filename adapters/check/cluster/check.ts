@@ -32,11 +32,17 @@ import {
   type FileSystem,
   type FileSystemChoice,
   NO_FAULTS,
+  PROGRAM_RULES,
+  type ProgramRules,
   parseFaultPlan,
+  readDate,
   readDuration,
+  rulesFor,
   type Scenario,
   SPIN_PLACE,
   SPINS_MAX,
+  takesAnyDate,
+  withRules,
   withSpins,
 } from "../../../sim/scenario/index.js";
 import {
@@ -62,7 +68,11 @@ export interface Seeds {
   readonly faults?: string | FaultPlan;
   /** How much is checked, as with `--invariants`. Default: `cluster`, and `events` with a bug. */
   readonly invariants?: InvariantMode | undefined;
-  /** That of the programs' disks. Default: `both`, and for one seed the milder rules of 0.4.0. */
+  /** The rules by which programs are simulated and judged. Default: the newest, and with `seed` 2, so that saved tests repeat. */
+  readonly rules?: ProgramRules | undefined;
+  /** The day on which the hosts of programs live, such as `2027-01-15`. Default: tomorrow, and under rules 2 2017-03-01. */
+  readonly date?: string | undefined;
+  /** That of the programs' disks. Default: `both`, but for one seed under rules 2 the milder disk of 0.4.0. */
   readonly fileSystem?: FileSystemChoice | undefined;
   /** With `seed` and `faults`: when the built-in client stops writing, such as `18s`. */
   readonly auditAt?: string | undefined;
@@ -78,7 +88,7 @@ export interface PropertyFailure {
   readonly plan: FaultPlan;
   /** How the plan was found; null if the caller gave it. */
   readonly shrunk: Shrunk | null;
-  /** The scenario that has failed, if the check has chosen an engine, a file system or a shorter run. */
+  /** The scenario that has failed, if the check has chosen rules, an engine, a file system or a shorter run. */
   readonly scenario?: Scenario;
   /** The file systems on which this run fails, its own first. Absent if they cannot matter. */
   readonly fileSystems?: readonly FileSystem[] | undefined;
@@ -120,7 +130,8 @@ export async function checkProperties(
 ): Promise<PropertyReport> {
   const { invariants, signal, seed, fileSystem } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
-  const loaded = await loadWithFittingEngines(withSpins(scenario, spinsOf(options)) ?? scenario);
+  const ruled = withChosenRules(scenario, options, seed === undefined);
+  const loaded = await loadWithFittingEngines(withSpins(ruled, spinsOf(options)) ?? ruled);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   if (fileSystem !== undefined && !FILE_SYSTEM_CHOICES.includes(fileSystem))
     throw new TypeError(
@@ -189,6 +200,23 @@ export async function checkProperties(
     invariants,
   };
   return { ...report, failure: { ...about, drawn, ...plans } };
+}
+
+/** The scenario under the rules and on the day that a test has chosen. @throws TypeError if either is wrong */
+export function withChosenRules(
+  scenario: Scenario,
+  { rules, date: day }: Pick<Seeds, "rules" | "date">,
+  isSearch: boolean,
+): Scenario {
+  if (rules !== undefined && !PROGRAM_RULES.includes(rules))
+    throw new TypeError(`rules: found ${rules}, expected ${PROGRAM_RULES.join(" or ")}`);
+  const date = day === undefined ? undefined : readDate(String(day));
+  if (date === null) throw new TypeError(`date: found ${day}, expected a day such as "2027-01-15"`);
+  if (date !== undefined && !takesAnyDate(scenario))
+    throw new TypeError(
+      "date needs programs, and no updates or time zones; give the scenario the key date instead",
+    );
+  return withRules(scenario, { rules: rulesFor({ rules, date }, isSearch), date });
 }
 
 function spinsOf({ spinAt = [] }: Seeds): readonly string[] {

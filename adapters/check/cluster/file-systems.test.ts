@@ -34,7 +34,9 @@ test.each(sampled(["folder", "retry"]))(
       .catch((error) => error);
     expect(message).toContain("on ext4 and XFS");
     const again = JSON.parse(
-      /\.check\((.*)\)/.exec(message)?.[1]?.replace(/(seed|faults|fileSystem):/g, '"$1":') ?? "",
+      /\.check\((.*)\)/
+        .exec(message)?.[1]
+        ?.replace(/(seed|faults|rules|date|fileSystem):/g, '"$1":') ?? "",
     );
     expect(again.fileSystem).toMatch(/ext4|xfs/);
     await expect(issuer(bug).check(again)).rejects.toThrow("no number twice");

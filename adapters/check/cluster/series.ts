@@ -8,11 +8,11 @@ import {
 } from "../../../sim/campaign/index.js";
 import type { FaultPlan } from "../../../sim/scenario/index.js";
 import { gapsOf, uncaughtLines } from "../report/index.js";
-import { checkedPlan, reportOn } from "./check.js";
+import { checkedPlan, reportOn, withChosenRules } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
 
 /** The options of `check` that apply to a series. */
-type SeriesOptions = Pick<CheckOptions, "bug" | "invariants" | "out">;
+type SeriesOptions = Pick<CheckOptions, "bug" | "invariants" | "out" | "rules" | "date">;
 
 interface Run {
   readonly subject: Subject;
@@ -78,7 +78,13 @@ export class ClusterSeries {
     given: FaultPlan | null,
     triesPrograms: boolean,
   ): Promise<Run> {
-    const subject = { ...cluster.subject(this.options.bug), invariants: this.options.invariants };
+    const { bug, invariants } = this.options;
+    const own = cluster.subject(bug);
+    const subject = {
+      ...own,
+      scenario: withChosenRules(own.scenario, this.options, false),
+      invariants,
+    };
     const plan = given === null ? null : checkedPlan(subject.scenario, given);
     const task = { ...subject, seed, plan, ends: "failure", triesPrograms } as const;
     const verdict = await THIS_THREAD.run(task);

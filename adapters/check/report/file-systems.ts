@@ -1,5 +1,5 @@
 import { changesFiles, type Tally } from "../../../sim/campaign/index.js";
-import { FILE_SYSTEMS, type FileSystem } from "../../../sim/scenario/index.js";
+import { FILE_SYSTEMS, type FileSystem, fileSystemChoiceOf } from "../../../sim/scenario/index.js";
 
 const NAMES = { ext4: "ext4", xfs: "XFS", both: "ext4 and XFS, in turns" } as const;
 
@@ -15,7 +15,7 @@ export function whereItFails(failing: readonly FileSystem[]): string {
 
 /** What a pass has assumed of the disks. */
 export function fileSystemLines({ subject, tested }: Tally): string[] {
-  const { fileSystem } = subject.scenario;
+  const fileSystem = fileSystemChoiceOf(subject.scenario);
   if (!changesFiles(tested) || tested.faults.length === 0) return [];
   return [
     `file system: ${fileSystem === undefined ? "a milder one than ext4; choose a real one with --file-system" : NAMES[fileSystem]}`,

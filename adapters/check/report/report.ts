@@ -9,7 +9,7 @@ import {
   suiteResultOf,
   type Tested,
 } from "../../../sim/campaign/index.js";
-import { writeDuration } from "../../../sim/scenario/index.js";
+import { fieldsOfChoices, fileSystemChoiceOf, writeDuration } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
@@ -125,7 +125,9 @@ export function reportJson(report: CheckReport): object {
     tested: testedIn(report),
     sweep: main?.sweep,
     remedies: main?.remedies,
-    fileSystem: tally?.subject.scenario.fileSystem,
+    fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
+    rules: tally?.subject.scenario.programRules,
+    date: tally && fieldsOfChoices(tally.subject.scenario).date,
     untested: main?.untested ?? [],
     difference: main?.doubts?.difference ?? undefined,
     measures: isSuite(report) ? [] : (tally?.measures ?? []),

@@ -39,6 +39,10 @@ export function testText(tested: TestedFailure): string {
     choice === "read.value" ? "...read.value" : `...${choice}`,
     ...(isSafer ? [`safeguards: ${JSON.stringify(safeguards)}`] : []),
     ...(bugs.length === 0 ? [] : ["bugs"]),
+    ...(scenario.programs === undefined ? [] : [`programRules: ${scenario.programRules}`]),
+    ...(scenario.programs === undefined || scenario.date === undefined
+      ? []
+      : [`date: ${scenario.date}`]),
     ...(scenario.fileSystem === undefined ? [] : [`fileSystem: "${scenario.fileSystem}"`]),
     ...(scenario.spins === undefined ? [] : [`spins: ${JSON.stringify(scenario.spins)}`]),
   ];

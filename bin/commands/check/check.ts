@@ -6,6 +6,7 @@ import { addProgramOptions } from "../../flags/program-options.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
+import { getsOlderRules, OLDER_RULES_NOTE, withRuleDefaults } from "../../flags/rules.js";
 import {
   collect,
   invariantsOption,
@@ -14,7 +15,6 @@ import {
   scenarioOptions,
   wholeNumber,
 } from "../../flags/scenario.js";
-import { requestsOf, wantsRegisters } from "../../flags/server-options.js";
 import { declareOutputs } from "../../output/index.js";
 import { type CheckFlags, whyRefused } from "./flags.js";
 import { FAILURE_FILES } from "./out.js";
@@ -31,7 +31,7 @@ const GROUPS: readonly (readonly [heading: string, options: string])[] = [
   ],
   [
     "How a program runs:",
-    "image without arg env native spin-at copies restart serves upgrade-to no-rollback no-etcd file-system switches",
+    "image without arg env native spin-at copies restart serves upgrade-to no-rollback no-etcd file-system switches date rules",
   ],
   ["An OS rollout:", "rollout require with-faults"],
   ["The search:", "seeds for first-seed workers keep-going no-shrink failures queue"],
@@ -139,10 +139,8 @@ Examples:
       if (refusal !== null) command.error(`error: ${refusal}`);
       allocateYoung();
       // A saved command with one seed means that run.
-      const searchesReads =
-        flags.seeds !== 1 && wantsRegisters(flags) && requestsOf(flags).length > 0;
-      await check(paths, searchesReads ? { reads: "everywhere", ...flags } : flags).catch(
-        refuseMistake,
-      );
+      const isSearch = flags.seeds !== 1;
+      const note = !isSearch && getsOlderRules(flags) ? OLDER_RULES_NOTE : undefined;
+      await check(paths, withRuleDefaults(flags, isSearch), note).catch(refuseMistake);
     });
 }

@@ -8,6 +8,7 @@ import type { EarlierFailure, RunVerdict } from "../../../sim/campaign/index.js"
 import { writeFaultPlan } from "../../../sim/faults/index.js";
 import {
   FILE_SYSTEMS,
+  PROGRAM_RULES,
   parseFaultPlan,
   readText,
   type Scenario,
@@ -25,6 +26,8 @@ const storedSchema = z.object({
   faults: z.string(),
   fileSystem: z.enum(FILE_SYSTEMS).optional(),
   auditAt: z.int().min(0).optional(),
+  rules: z.literal(PROGRAM_RULES).optional(),
+  date: z.int().min(0).optional(),
 });
 
 function refuseFile(file: string, found: string, expected: string, advice: string): never {
@@ -58,7 +61,7 @@ export class FailureFolder {
       .sort()
       .flatMap((name) => {
         const path = join(folder, name);
-        const { seed, faults, fileSystem, auditAt } = readStored(path);
+        const { seed, faults, fileSystem, auditAt, rules, date } = readStored(path);
         const plan = parseFaultPlan(faults, path, scenario);
         if (plan.ok)
           return {
@@ -66,6 +69,8 @@ export class FailureFolder {
             plan: plan.value,
             fileSystem,
             auditAt,
+            rules,
+            date,
             onVerdict: (verdict) => void this.#verdicts.set(path, verdict),
           };
         this.#unfit.push(
@@ -109,6 +114,8 @@ export class FailureFolder {
       faults: writeFaultPlan(tally.subject.scenario, shrunk.plan),
       fileSystem: fileSystems?.[0],
       auditAt,
+      rules: tally.subject.scenario.programRules,
+      date: tally.subject.scenario.date,
     };
     const content = `${JSON.stringify(stored, null, 2)}\n`;
     const path = join(

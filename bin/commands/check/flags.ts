@@ -99,6 +99,7 @@ const REFUSALS: readonly (readonly [
     ({ fileSystem }) => fileSystem !== undefined,
     "the processes of --exec use your real files",
   ],
+  [["exec"], "--date <day>", ({ date }) => date !== undefined, "--exec runs in real time"],
   [["exec"], "--spin-at <place>", ({ spinAt }) => spinAt !== undefined, "--exec runs in real time"],
   [
     "all",

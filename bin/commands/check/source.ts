@@ -6,6 +6,7 @@ import {
   readText,
   type Scenario,
   variantOf,
+  withRules,
 } from "../../../sim/scenario/index.js";
 import { accept, type ScenarioFlags } from "../../flags/scenario.js";
 import { findScenario } from "../../input/scenarios.js";
@@ -25,7 +26,16 @@ export interface ScenarioFile extends ScenarioSource {
 export function sourceOf(
   argument: string,
   flags: Pick<ScenarioFlags, "counterfactual" | "variant">,
-  { safeguards, bugs, skipInvariants, quietTime, fileSystem, spins }: Scenario,
+  {
+    safeguards,
+    bugs,
+    skipInvariants,
+    quietTime,
+    fileSystem,
+    spins,
+    programRules: rules,
+    date,
+  }: Scenario,
 ): ScenarioFile {
   const file = accept(findScenario(argument));
   const included = new Map<string, Uint8Array>();
@@ -46,7 +56,15 @@ export function sourceOf(
       const chosen = parsed.ok ? choose(parsed.value, flags) : null;
       return chosen === null
         ? null
-        : { ...chosen, safeguards, bugs, skipInvariants, quietTime, fileSystem, spins };
+        : {
+            ...withRules(chosen, { rules, date }),
+            safeguards,
+            bugs,
+            skipInvariants,
+            quietTime,
+            fileSystem,
+            spins,
+          };
     },
   };
 }

@@ -40,6 +40,7 @@ import {
 import { wantsColour } from "../../../viz/tui/index.js";
 import { hasPrograms, type ProgramFlags } from "../../flags/program-options.js";
 import { openWithProperties, propertyLines } from "../../flags/properties.js";
+import { getsOlderRules, OLDER_RULES_NOTE, withRuleDefaults } from "../../flags/rules.js";
 import {
   accept,
   choosePlan,
@@ -71,9 +72,10 @@ export interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFl
 /** The action of `orrery run`. */
 export async function run(
   path: string | undefined,
-  flags: RunFlags,
+  typed: RunFlags,
   command: Command,
 ): Promise<void> {
+  const flags = withRuleDefaults(typed, false);
   if (path === undefined && !hasPrograms(flags)) return listScenarios(command);
   keepHeapSmall();
   const { scenario: whole, properties: loaded } = await openWithProperties(path, flags);
@@ -155,6 +157,7 @@ export async function run(
     reportProperties(properties, watched, flags);
   if (watched !== null) warnOfIdleServers(watched, scenario);
   for (const line of notes?.lines(watched?.monitor.broken != null) ?? []) console.error(line);
+  if (scenario.programs !== undefined && getsOlderRules(typed)) console.error(OLDER_RULES_NOTE);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
 }
 

@@ -1,6 +1,8 @@
 /** An addon calls the real kernel. No fault reaches its files, and each run would find those of the runs before. */
+
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { follows } from "../../../../sim/scenario/index.js";
 import {
   kept,
   outside,
@@ -23,8 +25,9 @@ function keepsFiles(path: string): boolean {
 
 /** Call it before an addon is loaded. @throws Error in the first run of a check, which then moves the line to the native engine */
 export function admitAddon({ run, host, unit, node }: Process, path: string): void {
-  const { programRules, workload, procfile, allowUntested } = run.simulation.scenario;
-  if (programRules === undefined) return;
+  const { scenario } = run.simulation;
+  if (!follows(scenario, "reports-addons")) return;
+  const { workload, procfile, allowUntested } = scenario;
   const owner = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1];
   const file = owner === undefined ? basename(path) : `${basename(path)} of ${owner}`;
   const hasFiles = kept(withFiles, path, () => keepsFiles(path));

@@ -1,0 +1,95 @@
+/**
+ * The numbered rules for runs of users' programs. A better rule changes runs, but stored logs must verify and saved commands must
+ * repeat. So each such rule is a row here, and a scenario names the number that it follows.
+ */
+import { DAY, type Micros } from "../../core/kernel/index.js";
+import type { Scenario } from "./scenario.js";
+
+/**
+ * The number from which each rule holds. The rules of one release share a number. Logs of 0.4.0 and before have none, which counts
+ * as 1. A call that was refused, or that answered differently from Linux, needs no row unless released logs depend on it.
+ */
+const SINCE = {
+  "replies-must-look-successful": 2,
+  "reports-idle-servers": 2,
+  "omits-lost-scratch-files": 2,
+  "reports-addons": 2,
+  "limits-output": 2,
+  "gates-ask-programs": 2,
+  /** Without a choice, the disks follow ext4 and XFS in turns. */
+  "real-file-systems": 3,
+  /** A single run draws all default faults, reads everywhere and switches goroutines everywhere, as a search does. */
+  "runs-as-in-a-search": 3,
+  "lives-today": 3,
+} as const;
+
+type ProgramRule = keyof typeof SINCE;
+
+/** The numbers that a command or a test can choose. */
+export const PROGRAM_RULES = [2, 3] as const;
+export type ProgramRules = (typeof PROGRAM_RULES)[number];
+
+/** Those of a search. */
+export const NEWEST_RULES: ProgramRules = 3;
+
+/** Those of a run that names no number, because it may be a command that 0.5.0 has printed. */
+export const UNNAMED_RULES: ProgramRules = 2;
+
+/** Whether a rule holds in the runs of a scenario. */
+export function follows(
+  { programRules }: Pick<Scenario, "programRules">,
+  rule: ProgramRule,
+): boolean {
+  return (programRules ?? 1) >= SINCE[rule];
+}
+
+/** What a command or a test has chosen. */
+export interface RulesChoice {
+  readonly rules?: ProgramRules | undefined;
+  /** UTC at which the run begins, in µs since 1970. */
+  readonly date?: Micros | undefined;
+}
+
+/** The rules of a command or a test that may name none. Only 0.5.0 lacked `date`, so a saved run cannot have it. */
+export function rulesFor({ rules, date }: RulesChoice, isSearch: boolean): ProgramRules {
+  return rules ?? (isSearch || date !== undefined ? NEWEST_RULES : UNNAMED_RULES);
+}
+
+/**
+ * Whether the date of a scenario can change after it was read. Windows, office hours and time zones were resolved for its own date,
+ * and its expectations rest on that day of the week.
+ */
+export function takesAnyDate({
+  programs,
+  timeZones,
+  update,
+  kubernetes,
+  timeline,
+}: Scenario): boolean {
+  const hasCalendar =
+    timeZones !== undefined ||
+    update !== null ||
+    kubernetes !== undefined ||
+    timeline.some(({ action }) => action.kind === "rollout");
+  return programs !== undefined && !hasCalendar;
+}
+
+/**
+ * Returns the scenario under these rules. If they let hosts live today, a run without a date begins at the next midnight in UTC, so
+ * that a certificate or a file of this hour is not from its future. A scenario without programs stays as it is.
+ *
+ * @param choice - its date is ignored unless the scenario {@link takesAnyDate}
+ */
+export function withRules(scenario: Scenario, { rules, date }: RulesChoice): Scenario {
+  if (scenario.programs === undefined) return scenario;
+  const ruled = rules === undefined ? scenario : { ...scenario, programRules: rules };
+  if (!takesAnyDate(ruled)) return ruled;
+  const today = follows(ruled, "lives-today") ? nextMidnight() : undefined;
+  const chosen = date ?? ruled.date ?? today;
+  return chosen === undefined ? ruled : { ...ruled, date: chosen };
+}
+
+/** In UTC, as µs since 1970. */
+export function nextMidnight(): Micros {
+  return Math.ceil((Date.now() * 1_000) / DAY) * DAY;
+}

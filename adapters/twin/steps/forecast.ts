@@ -48,7 +48,14 @@ export async function forecastDrain(
   return outlookBeforeCordon(snapshot, node, away, gaps, Date.now(), moved);
 }
 
-const CENSUS = ["nodes", "pods", "replicasets.apps", "deployments.apps", "statefulsets.apps"];
+const CENSUS = [
+  "nodes",
+  "pods",
+  "replicasets.apps",
+  "deployments.apps",
+  "statefulsets.apps",
+  "replicationcontrollers",
+];
 
 /** A clause for each of the workloads that is short now, or for the failure that hides them. */
 export async function listShort(

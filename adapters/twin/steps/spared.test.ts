@@ -33,6 +33,9 @@ function cluster(...objects: object[]): Kubectl {
     nodes: NODES,
     pods: ofKind("Pod"),
     statefulsets: ofKind("StatefulSet"),
+    deployments: ofKind("Deployment"),
+    replicasets: ofKind("ReplicaSet"),
+    replicationcontrollers: ofKind("ReplicationController"),
     poddisruptionbudgets: ofKind("PodDisruptionBudget"),
   };
   return async ([, resource = ""]) =>
@@ -109,6 +112,8 @@ test.each([
   ["was not on the node", 0, store(2, "bc"), store(2, "bC")],
   ["was scaled down", 0, store(2, "ab"), store(1, "b")],
   ["is being scaled up", 0, store(2, "ab"), store(3, "abC")],
+  ["gets no pod at all", 1, store(2, "ab"), store(2, "")],
+  ["was scaled to zero", 0, store(2, "ab"), store(0, "")],
   ["was deleted", 0, store(2, "ab"), store(null, "")],
   ["cannot be listed", 1, store(2, "ab"), () => Promise.reject(new Error("timeout"))],
 ])(
@@ -118,3 +123,43 @@ test.each([
     expect(await listShort(after, moves)).toHaveLength(count);
   },
 );
+
+/** The objects of a workload, from the top to its pod on the node a. */
+function chain(kinds: readonly string[], replicas = 1, metadata = {}): object[] {
+  const labels = { [`${kinds[0] === "Rollout" ? "rollouts-" : ""}pod-template-hash`]: "5d8f" };
+  const names = ["web", "web-5d8f", "web-5d8f-q7x2m"];
+  return [...kinds, "Pod"].map((kind, i) => ({
+    kind,
+    metadata: {
+      name: names[i],
+      labels,
+      ownerReferences:
+        i === 0 ? [] : [{ kind: kinds[i - 1], name: names[i - 1], controller: true }],
+      ...metadata,
+    },
+    ...(kind === "Pod"
+      ? { spec: { nodeName: "a", containers: [{ name: "web" }] }, status: { phase: "Running" } }
+      : { spec: { replicas, template: { metadata: { labels } } } }),
+  }));
+}
+
+test.each([
+  [["Deployment", "ReplicaSet"]],
+  [["Rollout", "ReplicaSet"]],
+  [["ReplicaSet"]],
+  [["StatefulSet"]],
+  [["ReplicationController"]],
+])("%j without a pod holds the next node as long as it wants one", async (kinds) => {
+  const { moves = [] } = await forecastDrain(cluster(...chain(kinds)), "a", [], {});
+  const podless = (replicas: number, metadata = {}) =>
+    cluster(...chain(kinds, replicas, metadata).slice(0, -1));
+  const clause = `${kinds[0]} default/web has 0 ready pods, and had 1 before the last drain`;
+  expect(await listShort(podless(1), moves)).toEqual([clause]);
+  expect((await forecastDrain(podless(1), "b", [], {}, moves)).reasons).toEqual([clause]);
+  const forbidden: Kubectl = (words) =>
+    /\b(?:nodes|pods)\b/.test(words.join(" "))
+      ? podless(1)(words)
+      : Promise.reject(new Error("Error from server (Forbidden): no"));
+  for (const after of [podless(0), podless(1, { deletionTimestamp: ago(1) }), cluster(), forbidden])
+    expect(await listShort(after, moves)).toEqual([]);
+});

@@ -47,12 +47,15 @@ export function workloadsMovedBy(snapshot: Snapshot, node: string): MovedWorkloa
   );
 }
 
-/** A clause for each one that has fewer ready pods than before, unless it was scaled down or deleted. */
+/**
+ * A clause for each one that has fewer ready pods than before, unless it was scaled down or deleted. Only its own object shows
+ * that a workload without pods still exists, because a quota or a webhook may refuse all of them.
+ */
 export function shortWorkloads(snapshot: Snapshot, moved: readonly MovedWorkload[]): string[] {
   if (moved.length === 0) return [];
   const all = censusOf(snapshot);
   const clauses = moved.flatMap(({ name, ready: before }) => {
-    const { ready = 0, wanted = 0 } = all.get(name) ?? {};
+    const { ready = 0, wanted = snapshot.podless?.[name] ?? 0 } = all.get(name) ?? {};
     return ready < Math.min(before, wanted)
       ? `${name} has ${counted(ready, "ready pod")}, and had ${before} before the last drain`
       : [];

@@ -10,6 +10,8 @@ export interface Snapshot {
   readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
   /** Absent if no platform adds nodes. */
   readonly pools?: readonly NodePool[];
+  /** In a live cluster, the replicas of each workload that wants pods and has none, by names such as "Deployment shop/web". Absent if there is none. */
+  readonly podless?: Readonly<Record<string, number>>;
 }
 
 /** Nodes of which a platform can make more. */

@@ -10,6 +10,7 @@ import {
   type PodSpec,
   type Snapshot,
   selects,
+  workloadName,
 } from "../../../../core/models/kubernetes/index.js";
 import type { Manifest } from "../../../../core/operate/capacity/index.js";
 import type { Field } from "../../field.js";
@@ -236,7 +237,18 @@ export class SnapshotReader {
       if (nodesFor(cluster, specs.get(draft) as PodSpec).length > 0) this.#refused.add(spec);
     }
     if (this.#refused.size > doubted) return this.finish();
-    return { snapshot: { ...snapshot, budgets: checkedBudgets(cluster, budgets) }, cluster };
+    const checked = { ...snapshot, budgets: checkedBudgets(cluster, budgets) };
+    return { snapshot: { ...checked, ...this.#podlessIn(snapshot) }, cluster };
+  }
+
+  /** A file may lack the pods of a workload that has some. */
+  #podlessIn({ owners, pods }: Snapshot): Pick<Snapshot, "podless"> {
+    if (!this.liveKinds.has("pod")) return {};
+    const wanted = this.#workloads.replicasWanted();
+    const labels = new Map(pods.map(({ owner, spec }) => [owner, spec.labels]));
+    for (const [id, owner] of owners.entries())
+      wanted.delete(workloadName(owner, labels.get(id) ?? {}));
+    return wanted.size === 0 ? {} : { podless: Object.fromEntries(wanted) };
   }
 
   /** The pods that `finish` leaves out, unless they have ended. */

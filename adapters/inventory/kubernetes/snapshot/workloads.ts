@@ -1,7 +1,14 @@
 import { type Labels, type Owner, workloadName } from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readTemplate, TEMPLATE_KINDS, type Template } from "./templates.js";
-import { type Controller, controllerOf, nameOf, namespaceIn, readInteger } from "./values.js";
+import {
+  type Controller,
+  controllerOf,
+  nameOf,
+  namespaceIn,
+  readInteger,
+  readLabels,
+} from "./values.js";
 
 /** The kinds that have replicas, by their names in lower case. */
 export const WORKLOAD_KINDS: ReadonlyMap<string, string> = new Map(
@@ -15,6 +22,10 @@ interface Workload {
   readonly replicas: number;
   readonly parent: Controller | null;
   readonly isParallel: boolean;
+  /** It only waits for its finalizers, and makes no more pods. */
+  readonly isDeleted: boolean;
+  /** Those of a ReplicaSet that wants pods. They show its parent, as those of its pods do. */
+  readonly labels: Labels;
   readonly template: Template | null;
 }
 
@@ -35,7 +46,13 @@ export class Workloads {
     const template = makesPods
       ? readTemplate(object, this.#all.get(title)?.template ?? null)
       : null;
-    this.#all.set(title, { replicas, parent: controllerOf(object), isParallel, template });
+    const isDeleted = object.get("metadata", "deletionTimestamp").text() !== "";
+    const labels =
+      makesPods && title.startsWith("ReplicaSet ")
+        ? readLabels(object.get("spec", "template", "metadata", "labels"))
+        : {};
+    const parent = controllerOf(object);
+    this.#all.set(title, { replicas, parent, isParallel, isDeleted, labels, template });
   }
 
   templateOf({ kind, name }: Controller): Template | null {
@@ -51,6 +68,19 @@ export class Workloads {
     return [...this.#all].flatMap(([title, { parent, replicas }]) =>
       replicas > 0 && (parent === null || !title.startsWith("ReplicaSet ")) ? title : [],
     );
+  }
+
+  /** The replicas that should exist, by the names that `workloadName` gives to the workloads of their pods. */
+  replicasWanted(): Map<string, number> {
+    const wanted = new Map<string, number>();
+    for (const [title, { isDeleted, labels, parent, replicas }] of this.#all) {
+      // A Deployment speaks for its ReplicaSets. Other parents, such as a Rollout of Argo, are not listed.
+      if (replicas === 0 || isDeleted || parent?.kind === "Deployment") continue;
+      const [kind = "", name = ""] = title.split(" ");
+      const workload = workloadName({ kind, name, scale: null, isOrdered: false }, labels);
+      wanted.set(workload, (wanted.get(workload) ?? 0) + replicas);
+    }
+    return wanted;
   }
 
   /** The workload of a pod with this controller and these labels. */

@@ -144,3 +144,38 @@ test("a canary that cannot be drained lets a bad release boot on no further host
   expect(reached.size).toBeGreaterThan(2);
   expect([[...reached].filter(({ boots }) => boots > 0).length, violations]).toEqual([2, []]);
 });
+
+const WAVES = {
+  safeMode: false,
+  maxUpdatesPerPeriod: 999_999,
+  soak: 2 * HOUR,
+  waves: [
+    { at: 0, share: ALL / 4 },
+    { at: HOUR, share: ALL },
+  ],
+};
+
+test.each([
+  ["returns", 2, 1, "running"],
+  ["dies", 6, 2, "halted"],
+  [null, 6, 6, "done"],
+] as const)(
+  "a first wave that cannot be drained holds the next one: a release with the defect %s and %d hosts reaches %d",
+  (kind, hosts, count, status) => {
+    const cluster = { troubles: [[0, "budget"]], killed: 0, hasCordon: false } as const;
+    const groups = [{ arch: "aarch64", hosts, policy: WAVES }] as const;
+    const defect = kind && { kind, share: ALL };
+    const story = fleet(hosts, { seed: 324, client: "zincati", groups, defect, cluster });
+    const { reached, violations, world } = judge(story, DAY);
+    expect([reached.size, world.rollouts[0]?.status, violations]).toEqual([count, status, []]);
+  },
+);
+
+test("a first wave that was silent before its turn does not count, even when it updates later", () => {
+  const groups = [{ arch: "amd64", hosts: 3, policy: WAVES }] as const;
+  const incidents = [[23 * MINUTE, "network-outage"]] as const;
+  const defect = { kind: "returns", share: ALL } as const;
+  const story = fleet(3, { seed: 1_477_953_345, groups, defect, incidents });
+  const { reached, violations } = judge(story, 9 * HOUR);
+  expect([reached.size, violations]).toEqual([3, []]);
+});

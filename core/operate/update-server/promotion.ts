@@ -238,6 +238,8 @@ interface Evidence {
   /** They are yet to update or to soak, and `firstTurn` is their earliest wave. */
   pending: number;
   firstTurn: Micros;
+  /** The earliest wave of those that have given up their places, which `firstTurn` leaves out. */
+  yieldedTurn: Micros;
   /** They are yet to update, but have missed their checks. */
   absent: number;
   /** They are yet to update, but came late and have not had their time. A fleet that replaces hosts always has some. */
@@ -261,6 +263,7 @@ export function evidenceOf(
     failed: 0,
     pending: 0,
     firstTurn: LAST_TURN,
+    yieldedTurn: LAST_TURN,
     absent: 0,
     newcomers: 0,
   };
@@ -285,11 +288,10 @@ export function evidenceOf(
     else if (isAway) found.absent++;
     else {
       found.pending++;
-      if (hasYielded({ app, records }, instance.host)) continue;
-      found.firstTurn = Math.min(
-        found.firstTurn,
-        turnOf(policy, instance.host, rollout.version) ?? LAST_TURN,
-      );
+      const turn = turnOf(policy, instance.host, rollout.version) ?? LAST_TURN;
+      if (hasYielded({ app, records }, instance.host))
+        found.yieldedTurn = Math.min(found.yieldedTurn, turn);
+      else found.firstTurn = Math.min(found.firstTurn, turn);
     }
   }
   return found;
@@ -306,14 +308,16 @@ export function isComplete(evidence: Evidence): boolean {
 
 /** Opens the next wave, or the next stage, if the hosts before it have shown that the release works. */
 export function promote({ now }: Step, { group, rollout }: RolloutScope, evidence: Evidence): void {
-  const { good, lost, failed, pending, firstTurn } = evidence;
+  const { good, lost, failed, pending, firstTurn, yieldedTurn } = evidence;
   const { stage, waves } = group.policy;
   const soak = soakOf(group.policy);
   const hasWorked = good > lost;
   // A wave or a group is only known to be empty when all hosts have had the time to check.
   const isEmpty = good + lost + failed === 0 && now - rollout.startedAt > CHECK_ROUND;
+  // A wave whose nodes cannot be drained is not empty. It stops holding the next one only when the release has worked.
+  const turn = hasWorked ? firstTurn : Math.min(firstTurn, yieldedTurn);
   if (soak > 0 && (hasWorked || (isEmpty && pending > 0 && waves !== undefined)))
-    rollout.openTurn = Math.max(rollout.openTurn ?? 0, firstTurn);
+    rollout.openTurn = Math.max(rollout.openTurn ?? 0, turn);
   if (stage !== undefined && (hasWorked || isEmpty) && isThrough(evidence))
     rollout.hasPassed = true;
 }

@@ -25,6 +25,8 @@ export interface Host {
   heardAt: Micros;
   /** So many of its requests were lost in a row that it could not be told from a host that is gone. */
   seemedGone: boolean;
+  /** It did so before its first reboot. The service may then have passed its wave, which a later update does not undo. */
+  missedItsTurn: boolean;
   /** None of its requests arrives before this time. */
   cutOffUntil: Micros;
   /** It has rebooted between its last request before an outage and its first one after it. */

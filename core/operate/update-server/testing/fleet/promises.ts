@@ -169,7 +169,7 @@ function soak({ story, hosts }: World, host: Host): string | null {
   const own = policyOf(story, host.group);
   for (const other of hosts.values()) {
     const theirs = policyOf(story, other.group);
-    if ((isLate && theirs.soak === undefined) || (other.seemedGone && other.boots === 0)) continue;
+    if ((isLate && theirs.soak === undefined) || other.missedItsTurn) continue;
     if ((theirs.stage ?? Infinity) < (own.stage ?? Infinity))
       return `soak: it has passed the stage of ${other.id}`;
     const isLater = (turnOf(own, other.id, NEW) ?? 0) < (turnOf(own, host.id, NEW) ?? 0);

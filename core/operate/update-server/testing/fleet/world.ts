@@ -111,6 +111,7 @@ export class World implements Network {
     if (this.now < this.#downUntil) return null;
     if (this.now < host.cutOffUntil || chance(this.dice, this.story.lost / 2)) {
       host.seemedGone ||= this.now - host.heardAt > HOUR;
+      host.missedItsTurn ||= host.seemedGone && host.boots === 0;
       return null;
     }
     host.hasBootedUnseen ||= host.heardAt < host.cutOffUntil && host.boots > host.bootsHeard;
@@ -157,6 +158,7 @@ export class World implements Network {
       boots: 0,
       heardAt: this.now,
       seemedGone: false,
+      missedItsTurn: false,
       cutOffUntil: 0,
       hasBootedUnseen: false,
       bootsHeard: 0,

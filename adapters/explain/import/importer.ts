@@ -119,7 +119,7 @@ export class Importer implements FileSink<FileReader> {
     const cut = this.#cut;
     // Years and zones follow from the ends of the files, which only the first reading has seen.
     const whole = cut?.whole ?? this;
-    if (cut === null) this.#settled = settleTimes(files);
+    if (cut === null) this.#settled = settleTimes(files, this.#options.asked);
     const assumed = [...whole.#settled];
     if (cut?.unusual.isPartial)
       assumed.push(

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { DAY, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { counted, groupBy, listNames, textsOf } from "../../../core/view/index.js";
-import { type Guess, nearestYear, yearOf, zoneText } from "./containers/index.js";
+import { type Guess, inYear, nearestYear, yearOf, zoneText } from "./containers/index.js";
 import type { Finding } from "./program.js";
 import { withoutSecrets } from "./secrets.js";
 import type { Kept } from "./series.js";
@@ -32,7 +32,7 @@ const guessOf = ({ ended }: ReadFile): Guess | undefined => ended[0]?.guess;
 const isDated = (file: ReadFile): boolean => /^(?:nothing|zone)$/.test(guessOf(file)?.lacks ?? "");
 
 /** Corrects what each file had to guess by what the others show. Returns sentences on what remains assumed. */
-export function settleTimes(files: readonly ReadFile[]): string[] {
+export function settleTimes(files: readonly ReadFile[], asked?: Micros): string[] {
   const notes = new Map<string, string[]>();
   const note = (file: ReadFile, sentence: string): void => {
     const names = notes.get(sentence) ?? [];
@@ -48,8 +48,11 @@ export function settleTimes(files: readonly ReadFile[]): string[] {
     const guess = guessOf(file);
     if (guess?.lacks === "year") {
       if (dated.length > 0) guess.years += nearestYear(endOf(file), end) - yearOf(endOf(file));
-      const from =
-        dated.length > 0 ? "as in the other files" : "by the date of the file (--year sets it)";
+      // The first line could not show that the file is long enough to reach the asked time from the year before.
+      else if (asked !== undefined && inYear(endOf(file), yearOf(endOf(file)) - 1) > asked - DAY)
+        guess.years -= Number(startOf(file) > asked + DAY);
+      const source = asked === undefined ? "the date of the file" : "the asked time";
+      const from = dated.length > 0 ? "as in the other files" : `by ${source} (--year sets it)`;
       note(file, `the year of FILES is ${yearOf(startOf(file))}, ${from}`);
     }
     if (guess?.isZoneOpen === true) {

@@ -39,7 +39,7 @@ import {
 } from "../import/real-logs.js";
 import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
-import { cutOf, momentOf, printTime } from "./moment.js";
+import { askedIn, cutOf, momentOf, printTime } from "./moment.js";
 import { hostNamed, parsePlace, some, wrongArgument } from "./place.js";
 import { printHost, printSteps, printStory } from "./print.js";
 import { type Tester, testerOf, timeOption } from "./test-causes.js";
@@ -110,7 +110,7 @@ async function explain(
   };
   const real =
     service === null
-      ? await openRealLogs(paths, command, place.time === null ? {} : { until })
+      ? await openRealLogs(paths, command, place.time === null ? {} : { until, ...askedIn(place) })
       : null;
   const isLog = service !== null || (real === null && fileKind(path) === "log");
   if (isLog || real !== null) refuseScenarioOptions(command);

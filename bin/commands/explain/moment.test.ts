@@ -145,3 +145,24 @@ test("a line without a time is not given the date of its file", async () => {
   expect(out).toContain("--:--:-- !");
   expect(out).not.toMatch(/\d\d:\d\d:\d\d/);
 });
+
+test.each([
+  ["2023-03-02 14:03", ["Mar 02 14:00:00", "Mar 02 14:03:27"], "2023-03-02"],
+  ["1677765807", ["Mar 02 14:00:00", "Mar 02 14:03:27"], "2023-03-02"],
+  ["2020-02-29 14:03", ["Feb 28 14:00:00", "Feb 29 14:03:27"], "2020-02-29"],
+  ["2023-01-01 14:03", ["Dec 31 14:00:00", "Jan 01 14:03:27"], "2023-01-01"],
+  ["2022-12-31 14:03", ["Dec 31 14:03:27", "Jan 01 14:00:00"], "2022-12-31"],
+  ["2022-12-20 14:03", ["Jan 02 14:00:00", "Jul 01 14:00:00", "Dec 20 14:03:27"], "2022-12-20"],
+])("@%s gives its year to a journal that has none", async (typed, times, day) => {
+  const text = times.map((time) => `${time} web-1 ${/27$/.test(time) ? failure : "cron[3]: a"}\n`);
+  const out = await explain(`${file("no-year.log", text.join(""))}@${typed}`);
+  expect(out).toContain(`as of ${day} 14:03`);
+  expect(out.split("\n")[0]).toMatch(/^shop.service/);
+  expect(out).toContain("by the asked time");
+});
+
+test("an asked year replaces neither --year nor that of another file", async () => {
+  const bare = `${file("bare.log", `Mar 04 09:03:27 web-1 ${failure}\n`)}@2023-03-04 09:03`;
+  expect((await inProcess("explain", bare, "--year", "2024")).err).toContain("later, at 2024");
+  expect((await inProcess("explain", bare, log)).err).toContain("later, at 2025");
+});

@@ -11,7 +11,12 @@ import {
   printable,
   shortened,
 } from "../../../core/view/index.js";
-import { clockOf, type TimesMeant, timesMeant } from "../../../viz/analysis/timeline/index.js";
+import {
+  clockOf,
+  dayMeant,
+  type TimesMeant,
+  timesMeant,
+} from "../../../viz/analysis/timeline/index.js";
 import { type Place, wrongArgument } from "./place.js";
 
 /** The time in real logs that an answer is about. */
@@ -32,6 +37,10 @@ export interface Moment {
 
 /** An alert may come this long after the last line. */
 const LATE_MAX = 5 * MINUTE;
+
+/** An import has only times from 1970 to 2199, and a log may begin in the year before the asked one. */
+const ASKED_MIN = Date.UTC(1971, 0) * 1_000;
+const ASKED_MAX = Date.UTC(2199, 0) * 1_000;
 
 const QUOTE_MAX = 160;
 
@@ -56,6 +65,12 @@ function timesIn(header: LogHeader | null, { path, at, time }: Place): TimesMean
   }
   if (lastInstantOf(meant) >= 0) return meant;
   return wrongArgument(path, found, expected, `The log begins later, at ${fullTime(header, 0)}.`);
+}
+
+/** Tells an import the day that is asked about, if it has a year. */
+export function askedIn({ time }: Place): { readonly asked?: Micros } {
+  const asked = dayMeant(time ?? "");
+  return asked === null || asked < ASKED_MIN || asked >= ASKED_MAX ? {} : { asked };
 }
 
 const lastInstantOf = ({ times, unit }: TimesMeant): Micros => times[0] + (unit ?? 1) - 1;

@@ -60,6 +60,9 @@ function missingArgument(command: Command): never {
 
 type Rereading = Pick<ReadOptions, "until" | "onSettled">;
 
+/** What a command adds to the flags. */
+type Reading = Rereading & Pick<ReadOptions, "asked">;
+
 function isPipe(path: string): boolean {
   const status = statusOf(path);
   return path === "-" || (status !== null && !status.isFile() && !status.isDirectory());
@@ -80,17 +83,18 @@ function mayBeReal(path: string): boolean {
  * Reads the real logs that the arguments of a command name, and names the files that were skipped. Returns null if they name a scenario or
  * a log of Orrery, unless that is an imported one to be redacted. Ends the program if nothing can be read.
  *
- * @param again - prepares a further reading; ignored for input that can be read only once
+ * @param reading - may prepare a further reading, which is ignored for input that can be read only once
  */
 export async function openRealLogs(
   paths: readonly string[],
   command: Command,
-  again: Rereading = {},
+  { asked, ...again }: Reading = {},
 ): Promise<Imported | null> {
   const [path = "", ...others] = paths;
   const flags = command.opts<RealLogFlags>();
   if (others.length > 0 || mayBeReal(path)) {
-    const imported = await read(paths, flags, command, paths.some(isPipe) ? {} : again);
+    const reading = { ...(asked !== undefined && { asked }), ...(!paths.some(isPipe) && again) };
+    const imported = await read(paths, flags, command, reading);
     // The reader of scenarios says better what is wrong with one.
     const isMeant = others.length > 0 || !/\.ya?ml$/.test(path);
     if (isMeant || imported.header.origin.files.length > 0)
@@ -119,7 +123,7 @@ async function read(
   paths: readonly string[],
   flags: RealLogFlags,
   command: Command,
-  again: Rereading = {},
+  reading: Reading = {},
 ): Promise<Imported> {
   const missing = paths.filter((path) => path !== "-" && statusOf(path) === null);
   if (missing.length > 0) {
@@ -146,7 +150,7 @@ async function read(
   try {
     return await importLogs(paths, {
       programs,
-      ...again,
+      ...reading,
       onProgress: (file, files, bytes) =>
         screen.show(() => ({
           title: `read ${Math.round(bytes / 1e6)} MB of logs; file ${files}: ${file}`,

@@ -9,6 +9,7 @@
  * `core/view` has the function from one state and a record to the next.
  */
 export { cached } from "./cached.js";
+export { monthNamed } from "./calendar-names.js";
 export { type Cause, CauseIndex } from "./causes.js";
 export {
   CHRONICLE_ITEMS_MAX,
@@ -60,5 +61,5 @@ export { StoredRecords, type TimelineIndex } from "./stored-records.js";
 export { type Subject, subjectsOf } from "./subjects.js";
 export { runWithin } from "./time-limit.js";
 export { Timeline } from "./timeline.js";
-export { type TimesMeant, timesMeant } from "./times-meant.js";
+export { dayMeant, type TimesMeant, timesMeant } from "./times-meant.js";
 export { isPowerUnknown } from "./unrecorded.js";

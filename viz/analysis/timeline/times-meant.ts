@@ -32,6 +32,13 @@ export function timesMeant(header: LogHeader, text: string, end: Micros): TimesM
   return { times: [last, ...earlier], unit: typed.unit };
 }
 
+/** The midnight in UTC of the date in a text, since 1970; null unless it has a year. It needs no log. */
+export function dayMeant(text: string): Micros | null {
+  const typed = readTypedTime(text);
+  const date = "reason" in typed ? null : typed.date;
+  return date === null || date.year === null ? null : midnightOf(date, date.year);
+}
+
 function placed(header: LogHeader, typed: TypedTime, end: Micros): Micros[] {
   const { date, sinceMidnight, offset, unit } = typed;
   const clock = clockOf(header);

@@ -1,5 +1,6 @@
 import { DAY, HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { offsetOfZone } from "../../../core/view/index.js";
+import { isWeekday, monthNamed } from "./calendar-names.js";
 
 /** A day as it is written, which may not exist. January is 1. */
 export interface TypedDate {
@@ -23,12 +24,12 @@ export interface NoTime {
   readonly reason: string;
 }
 
-const MONTHS =
-  "january february march april may june july august september october november december".split(
-    " ",
-  );
-
-const WEEKDAY = /^(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)? /i;
+/** Times that have no separators, and how to add them. */
+const COMPACT: readonly (readonly [pattern: RegExp, replacement: string])[] = [
+  [/^(\d{4})(\d\d)(\d\d)T?(\d\d)(\d\d)(\d\d)(?!\d)/, "$1-$2-$3 $4:$5:$6"],
+  // Chromium's, which update_engine used.
+  [/^(\d{4})\/(\d\d)(\d\d)(\d\d)(?!\d)/, "$1 $2:$3:$4"],
+];
 
 /** Apache puts a colon between the year and the hour. */
 const TIME =
@@ -36,22 +37,29 @@ const TIME =
 
 const DATES: readonly RegExp[] = [
   /^(?<year>\d{4})[-/.](?<month>\d\d?)[-/.](?<day>\d\d?)$/,
-  /^(?<month>[a-z]{3,}) (?<day>\d\d?)(?:st|nd|rd|th)?(?: (?<year>\d{4}))?$/i,
+  /^(?<month>\p{L}{3,}\.?|Thg\d\d?|\d\d?[月월]) (?<day>\d\d?)(?:st|nd|rd|th)?(?: (?<year>\d{4}))?$/iu,
   /^(?<day>\d\d?)(?:st|nd|rd|th)?[-/ ](?<month>[a-z]{3,})(?:[-/ ](?<year>\d{4}))?$/i,
   /^(?<day>\d\d?)\.(?<month>\d\d?)\.(?<year>\d{4})$/,
-  // Orrery's own, and klog's.
+  // Orrery's own, and those of klog and glog.
   /^(?<month>\d\d)-(?<day>\d\d)$/,
-  /^[IWEF]?(?<month>\d\d)(?<day>\d\d)$/,
+  /^[IWEF]?(?<year>\d{4})?(?<month>\d\d)(?<day>\d\d)$/,
 ];
 
 /** Reads all of a text. `Date.parse` would guess: it skips unknown words, and takes the machine's zone. */
 export function readTypedTime(typed: string): TypedTime | NoTime {
-  const text = typed
+  const spaced = typed
     .replace(/(:\d\d:\d\d),(\d)/, "$1.$2")
     .replace(/(?:[\s,"'[\]()@]|\bat\b)+/g, " ")
-    .trim()
-    .replace(/^(\d{4})(\d\d)(\d\d)T?(\d\d)(\d\d)(\d\d)(?!\d)/, "$1-$2-$3 $4:$5:$6");
-  if (/^\d{10}(?:\.\d+|(?:\d{3}){0,3})$/.test(text)) return unixTime(text);
+    .trim();
+  const text = COMPACT.reduce((all, [pattern, parts]) => all.replace(pattern, parts), spaced);
+  if (/^\d{10}(?:\d{3}){0,3}(?:\.\d+)?$/.test(text)) return unixTime(text.replace(".", ""));
+  // zap writes the seconds as 1.7410934074e+09, without the zeros at their end.
+  const [, digits] = /^(\d\.\d+)e\+09$/.exec(text) ?? [];
+  if (digits !== undefined) return unixTime(digits.replace(".", "").padEnd(10, "0"));
+  if (/^\d{1,9}\.\d{3,6}$/.test(text))
+    return {
+      reason: "That is a time since a boot. Give a time of day, or one after the first line.",
+    };
   const found = TIME.exec(text);
   if (found === null) return { reason: "Give a time of day, with hours and minutes." };
   const [whole, hour, minute = "0", second, fraction = "", half] = found;
@@ -67,7 +75,9 @@ export function readTypedTime(typed: string): TypedTime | NoTime {
   // `date` and `dmesg -T` put the year last.
   const after = text.slice(found.index + whole.length);
   const [, zone = "", year = ""] = /^(.*?)( \d{4})?$/.exec(after) ?? [];
-  const day = `${text.slice(0, found.index)}${year}`.replace(WEEKDAY, "");
+  const written = `${text.slice(0, found.index)}${year}`;
+  // Tuesday is `mar` in several languages, so a month comes first.
+  const day = readDate(written) === null ? withoutWeekday(written) : written;
   const date = day === "" ? null : readDate(day);
   if (day !== "" && date === null)
     return { reason: `The date "${day}" is unknown or ambiguous: write it as YYYY-MM-DD.` };
@@ -84,7 +94,7 @@ const unitOf = (fraction: string): Micros => 10 ** Math.max(0, 6 - fraction.leng
 /** Seconds since 1970 have ten digits from 2001 to 2286, so further digits are a fraction. */
 function unixTime(text: string): TypedTime {
   const at = Number(text.slice(0, 10)) * SECOND;
-  const fraction = text.slice(10).replace(".", "");
+  const fraction = text.slice(10);
   const date = new Date(at / 1_000);
   return {
     date: { year: date.getUTCFullYear(), month: date.getUTCMonth() + 1, day: date.getUTCDate() },
@@ -94,12 +104,16 @@ function unixTime(text: string): TypedTime {
   };
 }
 
+function withoutWeekday(text: string): string {
+  const [first = "", ...rest] = text.split(" ");
+  return rest.length > 0 && isWeekday(first) ? rest.join(" ") : text;
+}
+
 function readDate(text: string): TypedDate | null {
   const { year, month, day } = DATES.map((form) => form.exec(text)).find(Boolean)?.groups ?? {};
   if (month === undefined) return null;
-  const named = MONTHS.findIndex((name) => name.startsWith(month.toLowerCase())) + 1;
-  const number = named || Number(month);
-  if (Number.isNaN(number)) return null;
+  const number = monthNamed(month);
+  if (number === 0) return null;
   return { year: year === undefined ? null : Number(year), month: number, day: Number(day) };
 }
 

@@ -7,10 +7,15 @@ const QUARTER = 15 * MINUTE;
 /** A collector is at most this late. A larger difference between the two times of a line means that one of them is wrong. */
 const LATE_MAX = 5 * MINUTE;
 
+/** Logs go forward, so a gap of ten months is likelier than a step back by two. */
+const FORWARD = 120 * DAY;
+
 /** What the user says about files that lack it. */
 export interface TimeOptions {
   /** Of the first line. */
   readonly year?: number;
+  /** A time since 1970 that the user asks about. It shows the year better than the date of a file, which may be a later copy. */
+  readonly asked?: Micros;
   /** How far the zone is ahead of UTC. */
   readonly offset?: Micros;
 }
@@ -181,10 +186,11 @@ export class FileClock {
     if (written === null) {
       const year = yearOf(this.#latest + DAY);
       const latest = inYear(clock, year) > this.#latest + 2 * DAY ? year - 1 : year;
-      this.#setYear(clock, this.hasYear ? latest : (this.#options.year ?? latest));
+      const { asked, year: given } = this.#options;
+      const guessed = asked === undefined ? latest : nearestYear(clock, asked - FORWARD);
+      this.#setYear(clock, this.hasYear ? latest : (given ?? guessed));
     } else if (Math.floor(clock / DAY) !== Math.floor(written / DAY)) {
-      // Logs go forward, so a gap of ten months is likelier than a step back by two.
-      this.#setYear(clock, nearestYear(clock, written + this.#toYear + 120 * DAY));
+      this.#setYear(clock, nearestYear(clock, written + this.#toYear + FORWARD));
     }
     return clock + this.#toYear;
   }

@@ -6,18 +6,20 @@ const PROMPT = /^(?:\[?[\w.-]{1,32}@([\w.-]{1,253})[: ]\S{0,200} ?[#$%]|\$)(?: (
 /** A name with a digit, as a heading of Markdown or between rules. Without a digit it is more likely a word. */
 const TITLE = /^(?:#{1,6}|[=*-]{2,40}) ?([a-z][\w.-]{0,99}\d[\w.-]{0,99}?):? ?[=*-]{0,40}$/;
 
-/** Commands that print the log of another place than the host of the prompt. The first that names one counts. */
+/** Commands that print the log of another place, or the drain of another node, than the host of the prompt. The first that names one counts. */
 const REMOTE: readonly (readonly [pattern: RegExp, origin: (name: string) => string])[] = [
   [
     /\b(?:kubectl|oc|k) (?:.* )?logs (.*)/,
     (pod) => `pods/${pod.replace(/^pods?\//, "")}/log/0.log`,
   ],
+  [/\b(?:kubectl|oc|k) (?:.* )?drain (.*)/, (node) => node.replace(/^no(?:des?)?\//, "")],
   [/\b(?:docker|podman) logs (.*)/, (name) => name],
   [/\bssh (.*)/, (target) => target.replace(/.*@/, "")],
 ];
 
 /** The options of these commands that take a value, and the others. */
-const OPTION = /(?:^| )(?:(?:-[ncilo]|--(?:namespace|container|context|tail|since)) \S+|-\S+)/g;
+const OPTION =
+  /(?:^| )(?:(?:-[ncilo]|--(?:namespace|container|context|tail|since|timeout|grace-period|(?:pod-)?selector|kubeconfig)) \S+|-\S+)/g;
 
 /**
  * Reads a line of pasted text that says whose lines follow: a prompt with its command, or a heading.

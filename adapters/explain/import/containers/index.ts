@@ -8,6 +8,7 @@ export { type Logged, readLogger } from "./logger.js";
 export { type Listed, type ListedNode, type ListedPod, listedOf } from "./objects.js";
 export { isGeneralName, isNameOfContent, type Place, placeOf } from "./place.js";
 export {
+  inYear,
   nearestYear,
   unixStamp,
   yearOf,

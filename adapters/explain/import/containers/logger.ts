@@ -38,7 +38,7 @@ const POSTGRES: Readonly<Record<string, string>> = {
 };
 
 /** The first whose pattern matches reads the line. */
-const LOGGERS: readonly Logger[] = [
+export const LOGGERS: readonly Logger[] = [
   {
     // zap, with its keys in the usual order.
     first: /\{/,

@@ -15,7 +15,7 @@ interface Prefix {
 const ISO = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)`;
 
 /** The patterns exclude each other, so they can be tried in any order. */
-const PREFIXES: readonly Prefix[] = [
+export const PREFIXES: readonly Prefix[] = [
   {
     // journalctl's short and short-precise, and syslog files.
     pattern: /^(?:<\d{1,3}>| )?([^\s<[{]{2,12}) {1,2}(\d\d?) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? /,

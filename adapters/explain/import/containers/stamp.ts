@@ -1,6 +1,6 @@
 import { DAY, MINUTE, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { offsetOfZone } from "../../../../core/view/index.js";
-import { monthNamed } from "./months.js";
+import { monthNamed } from "../../../../viz/analysis/timeline/index.js";
 
 /** A time as a line has it. */
 export interface Stamp {

@@ -1,4 +1,5 @@
 import type { Program, Said } from "../program.js";
+import { aboutDrainedNode, CORDONED } from "./drained-node.js";
 import { quoted, quoting, row } from "./said.js";
 
 function locksmithStatus({ status = "", version = "" }: Readonly<Record<string, string>>): Said {
@@ -60,23 +61,26 @@ export const KURED: Program = {
     row(/^(?:Acquired reboot lock|Holding lock)/, "lock.acquired"),
     row(/^Releasing lock/, "lock.released"),
     row(/^Draining node (?<node>\S+)/, "drain.started"),
-    row(
-      /error when evicting pods?[/ ]\\?"(?<pod>[^"\\]+).*?: (?<reason>Cannot evict pod as it would violate|.*more than one PodDisruptionBudget).*/,
-      "drain.blocked",
-      { budget: true },
-    ),
-    row(/Cannot evict pod as it would violate the pod's disruption budget/, "drain.blocked", {
-      budget: true,
-    }),
-    row(
-      /(?:Error draining|unable to drain node) "?[\w.-]+"?(?:[:,]| due to error:) ?(?<reason>.*)/s,
-      "drain.blocked",
-    ),
-    row(
-      /error when (?:evicting|waiting for) pods?[/ ]"(?<pod>[^"]+).*: (?<reason>global timeout reached.*)/,
-      "drain.blocked",
-    ),
-    row(/^node\/(?<node>\S+) drained/, "drain.finished"),
+    CORDONED,
+    ...[
+      row(
+        /error when evicting pods?[/ ]\\?"(?<pod>[^"\\]+).*?: (?<reason>Cannot evict pod as it would violate|.*more than one PodDisruptionBudget).*/,
+        "drain.blocked",
+        { budget: true },
+      ),
+      row(/Cannot evict pod as it would violate the pod's disruption budget/, "drain.blocked", {
+        budget: true,
+      }),
+      row(
+        /(?:Error draining|unable to drain node) "?(?<node>[\w.-]+)"?(?:[:,]| due to error:) ?(?<reason>.*)/s,
+        "drain.blocked",
+      ),
+      row(
+        /error when (?:evicting|waiting for) pods?[/ ]"(?<pod>[^"]+).*: (?<reason>global timeout reached.*)/,
+        "drain.blocked",
+      ),
+      row(/^node\/(?<node>\S+) drained/, "drain.finished"),
+    ].map(aboutDrainedNode),
     row(
       /^(?:Commanding reboot|Triggering reboot for node|Running command: .*reboot.* for node)/,
       "host.rebooting",

@@ -142,7 +142,8 @@ export const OSTREE: Program = {
     ),
     failed(/ostree-finalize-staged\.service failed on previous boot: (?<error>.*)/s, "finalize"),
     {
-      match: /^\s*error: (?<error>.*)/s,
+      // A pasted line has no tag, and kubectl's errors begin in the same way.
+      match: /^\s*error: (?!unable to drain node )(?<error>.*)/s,
       says: (groups, entry, context) => {
         // ostree itself runs only at shutdown, to write the staged deployment.
         const isKnown = /^(?:rpm-ostreed?|ostree|bootc|zincati)$/.test(entry.program);

@@ -41,3 +41,15 @@ function allAbbreviations(): Map<string, number> {
   }
   return all;
 }
+
+/** Whether a word is the name of a weekday, or its beginning, in one of the languages of `monthNamed`. */
+export function isWeekday(word: string): boolean {
+  const start = plain(word);
+  const isIn = (language: string): boolean =>
+    (["short", "long"] as const).some((weekday) => {
+      const format = new Intl.DateTimeFormat(language, { weekday, timeZone: "UTC" });
+      const names = [1, 2, 3, 4, 5, 6, 7].map((day) => format.format(Date.UTC(2000, 0, day)));
+      return names.some((name) => plain(name).startsWith(start));
+    });
+  return start.length >= 2 && LANGUAGES.some(isIn);
+}

@@ -19,10 +19,13 @@ export const sha256 = (content: string | Buffer): string =>
 
 let temporary: string | undefined;
 
+/** Where the cache is now. */
+export const cacheRoot = (): string =>
+  temporary ?? join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "orrery");
+
 /** A folder of the cache. Without a home that can be written, it lasts as long as the process. */
 export function cacheFolder(subject: "go" | "images", name: string): string {
-  const usual = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "orrery");
-  const folder = join(temporary ?? usual, subject, name);
+  const folder = join(cacheRoot(), subject, name);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     return folder;

@@ -1,2 +1,3 @@
 /** What is kept between commands. Several processes may use it at once, so a file appears whole and never changes. */
-export { cacheFolder, keepAs, pruneFolder, sha256 } from "./folders.js";
+export { cacheFolder, cacheRoot, keepAs, pruneFolder, sha256 } from "./folders.js";
+export { releaseSignals, removeTemporary, temporary } from "./temporary.js";

@@ -28,13 +28,13 @@ export interface EarlierFailure {
   onVerdict(verdict: RunVerdict): void;
 }
 
-/** Returns the first that still fails. Where a run has no verdict, the seeds will say why. */
+/** Returns the first that still fails, or in which Orrery itself fails. Where another run has no verdict, the seeds will say why. */
 export async function repeatEarlier(
   runner: Runner,
   given: Subject,
   failures: readonly EarlierFailure[],
   signal: AbortSignal | undefined,
-): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure } | null> {
+): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure | null } | null> {
   for (const {
     seed,
     plan,
@@ -60,9 +60,10 @@ export async function repeatEarlier(
       ? await withFirstRun({ size: 1, run: async () => first }, runner)({ ...task, ...subject })
       : first;
     onVerdict(verdict);
-    if (!verdict.failed) continue;
+    if (!verdict.failed && !verdict.doubts?.isCrash) continue;
     const tally = new Tally(subject);
     tally.add(verdict);
+    if (!verdict.failed) return { tally, failure: null };
     return { tally, failure: { ...singleFaultFailure(subject, verdict, plan), auditAt } };
   }
   return null;

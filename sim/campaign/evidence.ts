@@ -38,7 +38,12 @@ export interface KeptDisk {
   /** Symbolic links from one kept path to another. */
   readonly links: readonly { readonly path: string; readonly target: string }[];
   /** Real files that may hold secrets, with their absolute paths in place of their content. */
-  readonly withheld: readonly { readonly path: string; readonly source: string }[];
+  readonly withheld: readonly {
+    readonly path: string;
+    readonly source: string;
+    /** The program may write it, so it must get a copy and no link. */
+    readonly mayBeData?: true;
+  }[];
   /** Files that did not fit, or could not be read. */
   readonly omitted: number;
 }

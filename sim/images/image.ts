@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import fs from "node:fs";
 import { join } from "node:path";
 import type { ImageSettings } from "./manifest.js";
+import { CacheError } from "./refusals.js";
 
 /** A file, folder, symbolic link or FIFO. */
 export interface ImageEntry {
@@ -28,17 +29,38 @@ const opened = new Map<string, UnpackedImage>();
 
 export function writeIndex({ folder, ...index }: UnpackedImage): void {
   const text = JSON.stringify(index, (_, value) => (value instanceof Map ? [...value] : value));
-  writeFileSync(join(folder, INDEX), text);
+  fs.writeFileSync(join(folder, INDEX), text, { mode: 0o500 });
+}
+
+/** False on a file system that is mounted with `noexec`. The index has the mode of the contents, so it stands for them. */
+export function allowsExecution(folder: string): boolean {
+  try {
+    fs.accessSync(join(folder, INDEX), fs.constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** @param folder - as `unpackImage` returns it */
 export function openImage(folder: string): UnpackedImage {
   const image: UnpackedImage = opened.get(folder) ?? {
     folder,
-    ...JSON.parse(readFileSync(join(folder, INDEX), "utf8"), (key, value) =>
+    ...JSON.parse(fs.readFileSync(join(folder, INDEX), "utf8"), (key, value) =>
       key === "entries" && Array.isArray(value) ? new Map(value) : value,
     ),
   };
   opened.set(folder, image);
   return image;
+}
+
+/** Reads a file of an unpacked image. @throws CacheError, so that no program gets the error of a cache that has changed under it */
+export function readCached({ path, size }: { path: string; size: number }): Buffer {
+  try {
+    const content = fs.readFileSync(path);
+    if (content.length === size) return content;
+  } catch {
+    // The next command unpacks the image again, whatever the cause.
+  }
+  throw new CacheError("was changed or became unreadable during the run");
 }

@@ -2,8 +2,8 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeEach, expect, test, vi } from "vitest";
-import { type ImageEntry, imageIdOf, openImage, unpackImage } from "./index.js";
+import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
+import { describeImage, type ImageEntry, imageIdOf, openImage, unpackImage } from "./index.js";
 import { buildImage, type Layer, tarOf } from "./testing.js";
 
 const top = fs.mkdtempSync(join(tmpdir(), "orrery-images-"));
@@ -14,6 +14,7 @@ beforeEach(() => {
   file = join(folder, "image.tar");
   vi.stubEnv("XDG_CACHE_HOME", folder);
 });
+afterEach(() => void vi.restoreAllMocks());
 afterAll(() => {
   vi.unstubAllEnvs();
   fs.rmSync(top, { recursive: true });
@@ -102,16 +103,69 @@ test.each<[string, () => unknown]>([
   ).toEqual([]);
 });
 
+const cachedFiles = (): string[] =>
+  fs
+    .readdirSync(join(folder, "orrery"), { recursive: true })
+    .map((path) => join(folder, "orrery", `${path}`))
+    .filter((path) => fs.statSync(path).isFile());
+
+test.each<[string, (path: string) => void]>([
+  ["empty", (path) => fs.truncateSync(path)],
+  ["full of zeros", (path) => fs.writeFileSync(path, Buffer.alloc(fs.statSync(path).size))],
+  ["missing", (path) => fs.rmSync(path)],
+])("an image is whole again after any file of the cache was %s", async (_, spoil) => {
+  await buildImage(file, { layers: [{ a: "first", b: "second" }] });
+  const source = { image: "test:1", file };
+  await filesOf();
+  for (const path of cachedFiles()) {
+    fs.chmodSync(path, fs.statSync(path).mode | 0o200);
+    spoil(path);
+    expect(await filesOf()).toEqual({ "/a": "first", "/b": "second" });
+    const index = join(await unpackImage(source, imageIdOf(source)), "index.json");
+    expect(JSON.parse(fs.readFileSync(index, "utf8"))).toHaveProperty("root");
+  }
+});
+
+test("a cache whose files have only new times is not unpacked again", async () => {
+  await buildImage(file, { layers: [{ a: "1" }] });
+  await filesOf();
+  const inodes = (): number[] => cachedFiles().map((path) => fs.statSync(path).ino);
+  const before = inodes();
+  for (const path of cachedFiles()) fs.utimesSync(path, 1, 1);
+  await filesOf();
+  expect(inodes()).toEqual(before);
+});
+
+test.each([
+  ["writeFileSync", "ENOSPC", "is full"],
+  ["accessSync", "EACCES", "does not allow execution"],
+] as const)(
+  "if %s fails with %s, the cache is named and not the image",
+  async (call, code, text) => {
+    await buildImage(file, { layers: [{ a: "1" }] });
+    imageIdOf({ image: "test:1", file });
+    vi.spyOn(fs, call).mockImplementation(() => {
+      throw Object.assign(new Error(code), { code });
+    });
+    await expect(filesOf()).rejects.toMatchObject({
+      found: expect.stringContaining(`${join(folder, "orrery", "images")}, that ${text}`),
+      advice: expect.stringContaining("XDG_CACHE_HOME"),
+    });
+    expect(fs.readdirSync(join(folder, "orrery", "images", "work"))).toEqual([]);
+  },
+);
+
 test.skipIf(process.platform === "win32")(
   "the local engine saves an image once, and pulls none",
   async () => {
-    await buildImage(file, { layers: [{ a: "1" }] });
+    await buildImage(file, { layers: [{ a: "1" }], settings: { Cmd: ["serve"] } });
     const script = `#!/bin/sh
 echo $2 >>${folder}/calls
 case "$2 $5" in "inspect test:1") echo ${"a".repeat(64)} 9;; save*) /bin/cp ${file} $4;; *) echo unknown >&2; exit 1;; esac`;
     fs.writeFileSync(join(folder, "podman"), script, { mode: 0o755 });
     vi.stubEnv("PATH", folder);
     for (const _ of [1, 2]) expect(await filesOf({ image: "test:1" })).toEqual({ "/a": "1" });
+    expect(describeImage({ image: "test:1" }).settings.Cmd).toEqual(["serve"]);
     expect(() => imageIdOf({ image: "other" })).toThrow("docker is not installed; podman: unknown");
     expect(fs.readFileSync(join(folder, "calls"), "utf8").replaceAll("inspect\n", "")).toBe(
       "save\n",

@@ -3,7 +3,7 @@
  * in the cache, and names, owners, modes and links are an index. So `..`, links and set-ID bits do no harm.
  */
 export { type Healthcheck, healthcheckOf } from "./healthcheck.js";
-export { type ImageEntry, openImage, type UnpackedImage } from "./image.js";
-export { ImageError } from "./refusals.js";
-export { type ImageSource, imageIdOf, imageSettingsOf } from "./sources.js";
+export { type ImageEntry, openImage, readCached, type UnpackedImage } from "./image.js";
+export { CacheError, ImageError } from "./refusals.js";
+export { describeImage, type ImageSource, imageIdOf } from "./sources.js";
 export { unpackImage } from "./unpack.js";

@@ -14,7 +14,7 @@ const [text, texts, number] = [
   z.number().nullish(),
 ];
 const set = z.record(z.string(), z.unknown()).nullish();
-const settingsSchema = z.object({
+export const settingsSchema = z.object({
   Entrypoint: texts,
   Cmd: texts,
   Env: texts,

@@ -1,3 +1,7 @@
+import { existsSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { cacheRoot } from "../cache/index.js";
+
 /** `bytes` and `entries` count all layers, unpacked. An archive that is compressed as a whole is held in memory. */
 export const IMAGE_LIMITS = {
   bytes: 8 * 2 ** 30,
@@ -18,11 +22,33 @@ export class ImageError extends Error {
     super(found);
   }
 
-  /** The errors of files, zlib and tar all mean that the input is of no use. */
+  /** Unless they are of the cache, the errors of files, zlib and tar all mean that the input is of no use. */
   static from(error: unknown): ImageError {
-    return error instanceof ImageError
-      ? error
-      : new ImageError(`an image that cannot be read (${Object(error).message})`);
+    if (error instanceof ImageError) return error;
+    const { code, syscall, path, message } = Object(error);
+    if (code === "ENOSPC" || code === "EDQUOT") return new CacheError(`is full (${code})`);
+    // Images are only read.
+    if (syscall === "write" || isInCache(String(path)))
+      return new CacheError(`cannot be used (${message})`);
+    return new ImageError(`an image that cannot be read (${message})`);
+  }
+}
+
+function isInCache(path: string): boolean {
+  const root = cacheRoot();
+  return [root, existsSync(root) ? realpathSync(root) : root].some((each) =>
+    path.startsWith(join(each, "/")),
+  );
+}
+
+/** A problem of the cache, for which no image is to blame. */
+export class CacheError extends ImageError {
+  constructor(problem: string) {
+    super(
+      `a cache of images, ${join(cacheRoot(), "images")}, that ${problem}`,
+      "a folder that has room for the image, and allows writes and execution",
+      "Set XDG_CACHE_HOME to such a folder.",
+    );
   }
 }
 

@@ -3,13 +3,22 @@ import fs from "node:fs";
 import { join, posix } from "node:path";
 import { PassThrough, Readable, type Transform } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { setImmediate } from "node:timers/promises";
 import zlib from "node:zlib";
-import { cacheFolder, keepAs, pruneFolder } from "../cache/index.js";
+import {
+  cacheFolder,
+  keepAs,
+  pruneFolder,
+  releaseSignals,
+  removeTemporary,
+  temporary,
+} from "../cache/index.js";
 import { compressionOf, type Part } from "./archive.js";
-import { writeIndex } from "./image.js";
+import { allowsExecution, writeIndex } from "./image.js";
 import { LayeredTree, type Member } from "./layers.js";
 import type { Manifest } from "./manifest.js";
-import { beyondLimit, IMAGE_LIMITS, ImageError } from "./refusals.js";
+import { beyondLimit, CacheError, IMAGE_LIMITS, ImageError } from "./refusals.js";
+import { isWhole, seal } from "./seal.js";
 import { findImage, type ImageSource, imageIdOf } from "./sources.js";
 
 const CHUNK_BYTES = 1 << 20;
@@ -75,6 +84,8 @@ async function unpackLayer(
       checkSize(bytes);
       hash.update(chunk);
       yield chunk;
+      // A plain layer needs no turn of the event loop, but a signal does.
+      await setImmediate();
     }
   }
   const members: Member[] = [];
@@ -124,18 +135,30 @@ async function unpackTo(kept: string, { layers, settings }: Manifest): Promise<v
   let roomBytes: number = IMAGE_LIMITS.bytes;
   if (layers.reduce((sum, { part }) => sum + part.size, 0) > roomBytes) throw beyondLimit("8 GB");
   for (const [name, count] of Object.entries(KEPT)) pruneFolder(cacheFolder("images", name), count);
-  const folder = fs.mkdtempSync(join(cacheFolder("images", "work"), "unpack-"));
+  const work = temporary(fs.mkdtempSync(join(cacheFolder("images", "work"), "unpack-")));
   try {
+    const folder = fs.mkdtempSync(join(work, "new-"));
     const tree = new LayeredTree();
     for (const layer of layers) roomBytes -= await unpackLayer(layer, tree, folder, roomBytes);
     writeIndex({ folder, settings, root: tree.root });
+    seal(folder);
+    // Another process may have mended it meanwhile, and be using it.
+    if (!isWhole(kept)) moveAside(kept, join(work, "damaged"));
     keepAs(folder, kept);
   } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
+    removeTemporary(work);
   }
 }
 
-/** Returns the folder of an image in the cache. @param id - that it must have @throws ImageError */
+function moveAside(kept: string, aside: string): void {
+  try {
+    fs.renameSync(kept, aside);
+  } catch (error) {
+    if (Object(error).code !== "ENOENT") throw error;
+  }
+}
+
+/** Returns the folder of an image in the cache. A damaged one is unpacked again. @param id - that it must have @throws ImageError */
 export async function unpackImage(source: ImageSource, id: string): Promise<string> {
   const checkId = (present: string): void => {
     if (present !== id)
@@ -146,20 +169,22 @@ export async function unpackImage(source: ImageSource, id: string): Promise<stri
       );
   };
   checkId(imageIdOf(source));
-  // /proc/PID/maps names files without links.
-  const kept = join(fs.realpathSync(cacheFolder("images", "unpacked")), id);
   const { read, release } = findImage(source);
   try {
-    if (!fs.existsSync(kept)) {
+    // /proc/PID/maps names files without links.
+    const kept = join(fs.realpathSync(cacheFolder("images", "unpacked")), id);
+    if (!isWhole(kept)) {
       const manifest = read();
       checkId(manifest.id);
       await unpackTo(kept, manifest);
     }
+    if (!allowsExecution(kept)) throw new CacheError("does not allow execution (noexec)");
     fs.utimesSync(kept, new Date(), new Date());
     return kept;
   } catch (error) {
     throw ImageError.from(error);
   } finally {
     release?.();
+    await releaseSignals();
   }
 }

@@ -14,7 +14,7 @@
 export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
 export { NO_ETCD } from "./no-etcd.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
-export { SharedActs } from "./program-acts.js";
+export { EngineError, SharedActs } from "./program-acts.js";
 export {
   IO_AT_LOAD,
   type ProgramAct,

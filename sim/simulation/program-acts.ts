@@ -9,6 +9,9 @@ const SLICE: Micros = 5 * SECOND;
 /** How the last run with an endless loop ended. Reports repeat that run, and finding the loop again would take seconds. */
 let lastStuck: { readonly key: string; readonly acts: readonly TimedAct[] } | null = null;
 
+/** An exception of our own code in the programs' thread. Its message has the stack. */
+export class EngineError extends Error {}
+
 type Setup = Omit<ProgramSetup, "suspects" | "reseeds">;
 
 /**
@@ -88,7 +91,10 @@ export class ProgramActs {
     }
     if (reply.error !== undefined) {
       thread.close();
-      throw new Error(reply.error);
+      // A plugin is the user's code.
+      throw reply.error.startsWith("PluginError: ")
+        ? new Error(reply.error)
+        : new EngineError(reply.error);
     }
     this.#acts = setup === null ? reply.acts : reply.acts.filter(([at]) => at > known);
     this.#next = 0;

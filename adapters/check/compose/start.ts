@@ -1,5 +1,5 @@
 /** How long the first start of a project may take. The faults begin later by that time. */
-import { healthcheckOf, imageSettingsOf } from "../../../sim/images/index.js";
+import { describeImage, healthcheckOf } from "../../../sim/images/index.js";
 import type { ComposeFile } from "./file.js";
 import type { Service } from "./services.js";
 
@@ -13,7 +13,7 @@ const START_MS_MAX = 1_800_000;
 export function startMsOf(file: ComposeFile, services: readonly Service[]): number {
   const healthyAfter = ({ name, container }: Service): number => {
     const own = container.healthcheck;
-    const check = healthcheckOf(own, own?.test?.length ? {} : imageSettingsOf(container));
+    const check = healthcheckOf(own, own?.test?.length ? {} : describeImage(container).settings);
     if (check !== null)
       return (
         check.startPeriodMs +

@@ -228,7 +228,9 @@ function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
   const difference = doubts?.difference ?? undefined;
   if (doubts?.limitedSeed !== undefined)
     return [
-      `No verdict, because seed ${doubts.limitedSeed} went beyond the simulation:`,
+      doubts.isCrash
+        ? `No verdict, because Orrery itself failed in seed ${doubts.limitedSeed}:`
+        : `No verdict, because seed ${doubts.limitedSeed} went beyond the simulation:`,
       ...untested.map((line) => `  ${line}`),
     ];
   if (doubts?.difference === null && tally.tested.workload !== undefined)

@@ -7,6 +7,7 @@ import { CONTAINER_FOLDERS, type KeptDisk, keptPath } from "../../../sim/campaig
 import {
   type ContainerSpec,
   isGoProgram,
+  isSecretFile,
   loadedDotenv,
   type Scenario,
   type Secrets,
@@ -40,17 +41,24 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
     isGoProgram(path) ? command(binary) : command(...launcher, path),
     ...disk.args.map(written),
   ].join(" ");
-  const reads = (scenario.procfile?.dotenv ?? []).map((spec) => {
+  const dotenvs = (scenario.procfile?.dotenv ?? []).filter((spec) => !isSecretFile(spec));
+  const reads = dotenvs.map((spec) => {
     const read = command("node", `../${DOTENV_READER}`, loadedDotenv(spec).path, spec.prefix);
     return `values=$(${read}) && eval "$values"`;
   });
+  const withheld = disk.withheld.map(({ source, path, mayBeData }) =>
+    command(...(mayBeData ? ["cp", "-f"] : ["ln", "-sf"]), source, `./${path}`),
+  );
   const steps = [
     command("cd", folder),
     ...reads,
-    ...disk.withheld.map((file) => command("ln", "-sf", file.source, `./${file.path}`)),
     ...(program?.container
       ? dockerSteps({ ...program.container, ...disk.launch }, disk, secrets)
-      : [...(disk.directory === "" ? [] : [command("cd", `./${disk.directory}`)]), start]),
+      : [
+          ...withheld,
+          ...(disk.directory === "" ? [] : [command("cd", `./${disk.directory}`)]),
+          start,
+        ]),
   ];
   if (steps.some((step) => step.includes(LINE_BREAK.use)))
     steps.splice(1, 0, LINE_BREAK.definition);
@@ -60,7 +68,19 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
 /** Creates the container, and copies the kept files into it. So nothing changes the real source of a mount. */
 function dockerSteps(container: ContainerSpec, disk: KeptDisk, secrets: Secrets): string[] {
   const { name, image, file, entrypoint, user, working_dir: directory, volumes = [] } = container;
+  // Withheld files are mounted, so that no secret gets into the kept folder.
+  const withheld = volumes.flatMap((mount) => {
+    if (mount.type !== "bind") return [];
+    const folder = join("/", keptPath(disk.root, resolve(mount.source)));
+    return disk.withheld.flatMap(({ path, source }) => {
+      const inner = relative(folder, join("/", path));
+      return inner.split("/")[0] === ".."
+        ? []
+        : ["-v", `${source}:${join(mount.target, inner)}:ro`];
+    });
+  });
   const words = [
+    ...withheld,
     ...Object.entries(disk.environment).flatMap((entry) =>
       entry[0] === "PATH" ? [] : ["-e", entry.join("=")],
     ),

@@ -1,6 +1,7 @@
 import fs from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { CONTAINER_FOLDERS, type KeptDisk, keptPath } from "../../../sim/campaign/index.js";
+import { loadedDotenv, type Scenario, secretsOf } from "../../../sim/scenario/index.js";
 import type { FileNode } from "./file-node.js";
 import { wasOpened } from "./open-file.js";
 import { type Overlay, realContent } from "./overlay.js";
@@ -8,7 +9,7 @@ import { filled } from "./sparse.js";
 
 const KEPT_MAX = { bytes: 256 << 20, files: 10_000 } as const;
 
-/** Real files with such names are not copied, because people upload the kept folder. */
+/** Real files with such names, or in such folders, are not copied, because people upload the kept folder. */
 const PRIVATE = /^\.env|\.(?:env|pem|key|p12|pfx)$|secret|credential/i;
 
 type KeptFile = KeptDisk["files"][number];
@@ -17,6 +18,9 @@ type KeptFile = KeptDisk["files"][number];
 export class Snapshot {
   readonly #root: string;
   readonly #directory: string;
+  /** `.env`, which may be a link to a file of any name, and what a Compose file names as an `env_file` or a secret. */
+  readonly #declared: ReadonlySet<string>;
+  readonly #mask: (text: string) => string;
   /** By their paths on the host. */
   readonly #files = new Map<string, KeptFile>();
   readonly #links = new Map<string, string>();
@@ -27,10 +31,13 @@ export class Snapshot {
   #omitted = 0;
 
   /** @param directory - where the host's programs start; it stands for the project if it is outside of that */
-  constructor(overlay: Overlay, project: string, directory: string) {
+  constructor(overlay: Overlay, project: string, directory: string, scenario: Scenario) {
     this.#directory = realPath(directory);
     const root = realPath(project);
     this.#root = isWithin(root, this.#directory) ? root : this.#directory;
+    const declared = (scenario.procfile?.dotenv ?? []).map((spec) => loadedDotenv(spec).path);
+    this.#declared = new Set([join(this.#root, ".env"), ...declared].map(realPath));
+    this.#mask = secretsOf(scenario).mask;
     // The changes are the proof, so they get the room first.
     for (const [path, node] of overlay.tree())
       if (
@@ -80,31 +87,38 @@ export class Snapshot {
         content: new Uint8Array(content),
       }));
     } else if (node.real !== null) {
-      const { path: source, size } = node.real;
-      if (PRIVATE.test(basename(source)) || this.#isDotenv(source))
+      const { path: source, size, origin } = node.real;
+      if (PRIVATE.test(basename(source)) || this.#declared.has(source)) {
         this.#withheld.push({ path, source });
-      else
-        this.#copy(whole, size, () => ({
-          path,
-          mode,
-          size,
-          content: new Uint8Array(realContent(node)),
-        }));
+        return;
+      }
+      this.#copy(whole, size, () => {
+        const content = realContent(node);
+        if (origin !== undefined || !this.#mayHoldSecret(source, content))
+          return { path, mode, size, content: new Uint8Array(content) };
+        this.#withheld.push({ path, source, mayBeData: true });
+        return null;
+      });
     }
   }
 
-  /** `.env` may be a link to a file of any name. */
-  #isDotenv(source: string): boolean {
-    return source === realPath(join(this.#root, ".env"));
+  #mayHoldSecret(source: string, content: Buffer): boolean {
+    const folders = isWithin(this.#root, source) ? relative(this.#root, source).split(sep) : [];
+    if (folders.some((name) => PRIVATE.test(name))) return true;
+    const text = content.toString();
+    return this.#mask(text) !== text;
   }
 
-  #copy(whole: string, bytes: number, read: () => KeptFile): void {
+  /** @param read - returns null for a file that is withheld */
+  #copy(whole: string, bytes: number, read: () => KeptFile | null): void {
     if (this.#files.size === KEPT_MAX.files || this.#bytes + bytes > KEPT_MAX.bytes) {
       this.#omitted++;
       return;
     }
     try {
-      this.#files.set(whole, read());
+      const file = read();
+      if (file === null) return;
+      this.#files.set(whole, file);
       this.#bytes += bytes;
     } catch {
       // A real file that has vanished must not hide the failure.

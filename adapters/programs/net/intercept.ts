@@ -1,4 +1,5 @@
 import type { Traffic } from "../../../sim/scenario/index.js";
+import { secretsOf } from "../../../sim/scenario/index.js";
 import type { End } from "./tcp.js";
 
 /** Lets the active faults strike the sender or the connection at a moment of a request. @param client - the client's end */
@@ -35,7 +36,12 @@ export function interrupt<Message>(
   const server = client.remote.node;
   const how = simulation.connections.decide({ phase, method, isWrite, client: node, server });
   if (how === "pass") return;
-  const about = { unit, peer: simulation.name(server), phase, method };
+  const about = {
+    unit,
+    peer: simulation.name(server),
+    phase,
+    method: secretsOf(simulation.scenario).hideCut(method),
+  };
   run.record(host, "program.interrupted", how === "reset" ? about : { ...about, silence: how });
   client.interrupt(how);
 }

@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import { secretsOf } from "../../../sim/scenario/index.js";
 import { interrupt, senderSurvives } from "./intercept.js";
 import type { End } from "./tcp.js";
 
@@ -51,6 +52,7 @@ function record(
     unit,
     server: simulation.name(remote.node),
     ...request,
+    path: secretsOf(simulation.scenario).hideCut(request.path),
     ...(isTold && { waited }),
   });
 }

@@ -1,5 +1,6 @@
 import { Console } from "node:console";
 import { Writable } from "node:stream";
+import { secretsOf } from "../../../sim/scenario/index.js";
 import { replace, type SimulatedProcess } from "./process.js";
 
 type Stream = "out" | "err";
@@ -29,6 +30,8 @@ export function print(process: SimulatedProcess, stream: Stream, text: string): 
   const whole = process.unfinished[stream] + text;
   const lines = whole.split(whole.includes("\r") ? /\r?\n/ : "\n");
   process.unfinished[stream] = (lines.pop() ?? "").slice(0, 1_000_000);
+  // A line is masked before it is cut, because a part of a secret would not be recognised.
+  const { hide } = secretsOf(process.run.simulation.scenario);
   for (const line of lines) {
     const said =
       stream === "out" && line.startsWith("say ")
@@ -41,7 +44,7 @@ export function print(process: SimulatedProcess, stream: Stream, text: string): 
         line,
       )
     ) {
-      process.printLine({ stream, text: line.slice(0, LINE_MAX) });
+      process.printLine({ stream, text: hide(line).slice(0, LINE_MAX) });
     }
   }
 }

@@ -18,6 +18,7 @@ import {
   readScenario,
   type ScenarioFlags,
 } from "../../flags/scenario.js";
+import { withoutSecrets } from "../../flags/server-options.js";
 import { asTyped } from "../../input/samples.js";
 import { scenarioNames, scenarioSize } from "../../input/scenarios.js";
 import { type CheckFlags, modeOf } from "./flags.js";
@@ -48,7 +49,7 @@ export async function openSubjects(
   const { scenario, properties } = await openWithProperties(path, flags);
   if (exec !== undefined) refusePrograms(scenario, path ?? SERVED);
   const words = [
-    ...(hasPrograms(flags) ? wordsOfPrograms(flags) : [path ?? ""]),
+    ...(hasPrograms(flags) ? wordsOfPrograms(withoutSecrets(flags, scenario)) : [path ?? ""]),
     ...modules.flatMap((module) => ["--properties", module]),
     ...choiceOf(flags),
     ...changesOf(flags),

@@ -26,7 +26,7 @@ import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import { type Scenario, WORTH_SLEEPING } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
-import { strideOf } from "../../../sim/simulation/index.js";
+import { EngineError, strideOf } from "../../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -71,6 +71,21 @@ export interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFl
 
 /** The action of `orrery run`. */
 export async function run(
+  path: string | undefined,
+  flags: RunFlags,
+  command: Command,
+): Promise<void> {
+  try {
+    await runAndReport(path, flags, command);
+  } catch (error) {
+    if (!(error instanceof EngineError)) throw error;
+    console.error("No verdict, because Orrery itself failed:");
+    for (const line of error.message.split("\n")) console.error(`  ${printable(line)}`);
+    process.exit(EXIT.violated);
+  }
+}
+
+async function runAndReport(
   path: string | undefined,
   typed: RunFlags,
   command: Command,

@@ -1,5 +1,5 @@
 import { scryptSync } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
 import type { Scenario } from "../scenario.js";
@@ -19,7 +19,13 @@ interface LoadedDotenv {
 /** The files that this thread has read. */
 const loaded = new Map<string, LoadedDotenv>();
 const hashes = new Map<string, string>();
-const secrets = new WeakMap<Scenario, Secrets>();
+const NO_FILES: readonly DotenvSpec[] = [];
+const secrets = new WeakMap<object, Secrets>();
+
+/** The prefix of the references to the secrets of a Compose file. */
+const SECRET = "SECRET";
+/** Docker's limit for a secret. */
+const SECRET_LENGTH_MAX = 512_000;
 
 const keyOf = ({ module, hash }: DotenvSpec): string => `${hash} ${module}`;
 
@@ -35,9 +41,31 @@ function hashOf(values: Variables): string {
 /** Describes values that were read from a file, and keeps them for this thread. */
 export function keepDotenv(path: string, prefix: string, values: Variables): DotenvSpec {
   const names = Object.keys(values);
-  const spec = { module: relative(".", path), prefix, names, hash: hashOf(values) };
+  const spec = {
+    module: relative(".", path),
+    prefix,
+    names,
+    hash: hashOf(values),
+    masks_forms: true,
+  };
   loaded.set(keyOf(spec), { path: resolve(path), values });
   return spec;
+}
+
+/** Whether the whole file is one value. Programs read it themselves, so the value is only needed to mask it. */
+export const isSecretFile = ({ prefix }: DotenvSpec): boolean => prefix === SECRET;
+
+/** `keepDotenv` for a file that is a secret as a whole. */
+export const keepSecretFile = (path: string, name: string): DotenvSpec =>
+  keepDotenv(path, SECRET, { [name]: contentOf(path) });
+
+/** Empty if it cannot be read, because then no program can read it either. */
+function contentOf(path: string): string {
+  try {
+    return readFileSync(path, "utf8").slice(0, SECRET_LENGTH_MAX).trim();
+  } catch {
+    return "";
+  }
 }
 
 /** Reads the values of a scenario again, and returns the paths of their files. @param elsewhere - more paths to try */
@@ -58,7 +86,10 @@ export function loadDotenvs(
 }
 
 /** @param first - of the scenario. If that is `.env`, an `env_file` may use its values */
-function readNames(path: string, { names, compose }: DotenvSpec, first?: DotenvSpec): LoadedDotenv {
+function readNames(path: string, spec: DotenvSpec, first?: DotenvSpec): LoadedDotenv {
+  const { names, compose } = spec;
+  if (isSecretFile(spec))
+    return { path: resolve(path), values: { [names.join()]: contentOf(path) } };
   const outer = first?.prefix === "DOTENV" ? loaded.get(keyOf(first))?.values : {};
   const read = compose ? readComposeDotenv(path, { ...outer, ...compose }) : readDotenv(path);
   const entries = Object.entries(read.ok ? read.value : {}).filter(([name]) =>
@@ -67,11 +98,14 @@ function readNames(path: string, { names, compose }: DotenvSpec, first?: DotenvS
   return { path: resolve(path), values: Object.fromEntries(entries) };
 }
 
-function refusal({ module, names }: DotenvSpec, other: string | undefined): Parsed<never> {
+function refusal(spec: DotenvSpec, other: string | undefined): Parsed<never> {
+  const { module, names } = spec;
   const position = { file: other ?? module, line: 1, column: 1 };
   const found = other === undefined ? "no such file" : "other values";
   const expected = `the run's values of ${names.join(", ")}`;
-  const advice = "Logs and queues have only the names. Put the run's .env here, or beside the log.";
+  const advice = isSecretFile(spec)
+    ? `Logs have only the name of a secret. Put the run's file at ${module}.`
+    : "Logs and queues have only the names. Put the run's .env here, or beside the log.";
   return {
     ok: false,
     diagnostics: [{ code: "E_PROGRAM", severity: "error", position, found, expected, advice }],
@@ -86,10 +120,10 @@ export function loadedDotenv(spec: DotenvSpec): LoadedDotenv {
 }
 
 /** The values behind the references of a scenario. Logs up to 0.4.0 have no references. @throws as `loadedDotenv` */
-export function secretsOf(scenario: Scenario): Secrets {
-  const specs = scenario.procfile?.dotenv ?? [];
+export function secretsOf({ procfile }: Pick<Scenario, "procfile">): Secrets {
+  const specs = procfile?.dotenv ?? NO_FILES;
   const all =
-    secrets.get(scenario) ?? new Secrets(specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })));
-  secrets.set(scenario, all);
+    secrets.get(specs) ?? new Secrets(specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })));
+  secrets.set(specs, all);
   return all;
 }

@@ -1,3 +1,4 @@
+import { formsOf } from "./forms.js";
 import type { Variables } from "./read.js";
 
 /** Such as `${DOTENV_KEY}`, or `${DOTENV2_FLAGS}` for the second word of a value. It is a variable of sh too, for printed commands. */
@@ -10,7 +11,13 @@ const MASKED_LENGTH_MIN = 8;
 interface SecretFile {
   readonly prefix: string;
   readonly values: Variables;
+  /** Absent in the logs of releases up to 0.5.0, which must repeat with what those have masked. */
+  readonly masks_forms?: boolean | undefined;
 }
+
+type Replace = (text: string) => string;
+
+const unchanged: Replace = (text) => text;
 
 interface Secret {
   readonly name: string;
@@ -24,8 +31,14 @@ export const referenceTo = (prefix: string, name: string): string => `\${${prefi
 /** Translates between the values of `.env`, which only processes get, and the references that scenarios and logs have. */
 export class Secrets {
   readonly #byReference = new Map<string, Secret>();
+  /** By their references, the parts and the escaped forms of the long values. */
+  readonly #forms = new Map<string, string>();
+  /** Finds where a secret may begin. Most texts have none, and one search is much faster than one for each form. */
+  #beginning: RegExp | undefined;
   /** Hides the long values in a program's output. That comes in lines, so a value of several lines is hidden word by word. */
-  readonly mask: (text: string) => string;
+  readonly mask: Replace;
+  /** `mask` for the texts that releases up to 0.5.0 did not mask, such as replies. In the runs of their logs it changes nothing. */
+  readonly hide: Replace;
 
   constructor(files: readonly SecretFile[]) {
     const multiline = new Set<string>();
@@ -40,19 +53,42 @@ export class Secrets {
         }
       }
     }
-    this.mask = this.#replacer(
+    const masked = this.#chosen(
       ({ name, value, isWhole }) =>
         value.length >= MASKED_LENGTH_MIN && (isWhole || multiline.has(name)),
     );
+    if (!files.some((file) => file.masks_forms)) {
+      this.mask = replacerOf(masked);
+      this.hide = unchanged;
+      return;
+    }
+    for (const { prefix, values } of files)
+      for (const [name, value] of Object.entries(values))
+        for (const [suffix, form] of formsOf(value, MASKED_LENGTH_MIN))
+          this.#forms.set(referenceTo(prefix, name + suffix), form);
+    this.mask = this.#maskerOf([...masked, ...this.#forms]);
+    this.hide = this.mask;
   }
 
   /** Replaces the values of these variables, and their words. `reveal` undoes it. */
   conceal(text: string, names: ReadonlySet<string>): string {
-    return this.#replacer(({ name }) => names.has(name))(text);
+    return replacerOf(this.#chosen(({ name }) => names.has(name)))(text);
+  }
+
+  /** `hide` for a text that may have been cut within a secret. */
+  hideCut(text: string): string {
+    if (!this.#beginning?.test(text)) return text;
+    const forms = [...this.#forms];
+    for (let at = 0; at + MASKED_LENGTH_MIN <= text.length; at++) {
+      const end = text.slice(at);
+      const [reference] = forms.find(([, form]) => form.startsWith(end)) ?? [];
+      if (reference !== undefined) return this.hide(text.slice(0, at)) + reference;
+    }
+    return this.hide(text);
   }
 
   reveal(text: string): string {
-    return text.replace(REFERENCE, (each) => this.#byReference.get(each)?.value ?? each);
+    return text.replace(REFERENCE, (each) => this.#valueOf(each) ?? each);
   }
 
   /** Cuts a text into references, which have the name of their variable, and the text between them. */
@@ -63,18 +99,51 @@ export class Secrets {
       .map((part) => ({ text: part, name: this.#byReference.get(part)?.name }));
   }
 
-  #replacer(isChosen: (secret: Secret) => boolean): (text: string) => string {
-    const references = new Map<string, string>();
-    for (const [reference, secret] of this.#byReference)
-      if (secret.value !== "" && isChosen(secret) && !references.has(secret.value))
-        references.set(secret.value, reference);
-    if (references.size === 0) return (text) => text;
-    // No regular expression, because a bundle of certificates would be too large for one.
-    const longestFirst = [...references].sort(([a], [b]) => b.length - a.length);
-    const replace = (text: string): string => {
-      const [value, reference] = longestFirst.find(([each]) => text.includes(each)) ?? [];
-      return value === undefined ? text : text.split(value).map(replace).join(reference);
-    };
-    return replace;
+  #valueOf(reference: string): string | undefined {
+    return this.#byReference.get(reference)?.value ?? this.#forms.get(reference);
   }
+
+  #chosen(isChosen: (secret: Secret) => boolean): Replacement[] {
+    return [...this.#byReference]
+      .filter(([, secret]) => secret.value !== "" && isChosen(secret))
+      .map(([reference, { value }]) => [reference, value]);
+  }
+
+  /** It leaves references alone, so a text may be masked twice. */
+  #maskerOf(replacements: readonly Replacement[]): Replace {
+    if (replacements.length === 0) return unchanged;
+    const replace = replacerOf(replacements);
+    const beginnings = new Set(replacements.map(([, value]) => value.slice(0, MASKED_LENGTH_MIN)));
+    const suspect = new RegExp(
+      [...beginnings].map((each) => each.replace(/\W/g, "\\$&")).join("|"),
+    );
+    this.#beginning = suspect;
+    return (text) => {
+      if (!suspect.test(text)) return text;
+      let [masked, done] = ["", 0];
+      for (const { 0: reference, index } of text.matchAll(REFERENCE)) {
+        if (this.#valueOf(reference) === undefined) continue;
+        masked += replace(text.slice(done, index)) + reference;
+        done = index + reference.length;
+      }
+      return masked + replace(text.slice(done));
+    };
+  }
+}
+
+type Replacement = readonly [reference: string, value: string];
+
+/** Of equal values, the first one gives the reference. */
+function replacerOf(replacements: readonly Replacement[]): Replace {
+  const references = new Map<string, string>();
+  for (const [reference, value] of replacements)
+    if (!references.has(value)) references.set(value, reference);
+  if (references.size === 0) return unchanged;
+  // No regular expression, because a bundle of certificates would be too large for one.
+  const longestFirst = [...references].sort(([a], [b]) => b.length - a.length);
+  const replace = (text: string): string => {
+    const [value, reference] = longestFirst.find(([each]) => text.includes(each)) ?? [];
+    return value === undefined ? text : text.split(value).map(replace).join(reference);
+  };
+  return replace;
 }

@@ -9,8 +9,10 @@ const SLICE: Micros = 5 * SECOND;
 /** How the last run with an endless loop ended. Reports repeat that run, and finding the loop again would take seconds. */
 let lastStuck: { readonly key: string; readonly acts: readonly TimedAct[] } | null = null;
 
-/** An exception of our own code in the programs' thread. Its message has the stack. */
-export class EngineError extends Error {}
+/** An exception of our own code in the programs' thread. Its message is the stack in that thread. */
+export class EngineError extends Error {
+  override stack: string = this.message;
+}
 
 type Setup = Omit<ProgramSetup, "suspects" | "reseeds">;
 

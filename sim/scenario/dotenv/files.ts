@@ -122,8 +122,20 @@ export function loadedDotenv(spec: DotenvSpec): LoadedDotenv {
 /** The values behind the references of a scenario. Logs up to 0.4.0 have no references. @throws as `loadedDotenv` */
 export function secretsOf({ procfile }: Pick<Scenario, "procfile">): Secrets {
   const specs = procfile?.dotenv ?? NO_FILES;
-  const all =
-    secrets.get(specs) ?? new Secrets(specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })));
+  const all = secrets.get(specs) ?? sharedSecrets(specs);
   secrets.set(specs, all);
   return all;
+}
+
+/** A thread gets a new copy of the scenario for each run, and deriving the forms of many values takes time. */
+let latest: { readonly key: string; readonly secrets: Secrets } | undefined;
+
+function sharedSecrets(specs: readonly DotenvSpec[]): Secrets {
+  const key = JSON.stringify(specs);
+  if (latest?.key !== key)
+    latest = {
+      key,
+      secrets: new Secrets(specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) }))),
+    };
+  return latest.secrets;
 }

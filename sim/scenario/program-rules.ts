@@ -21,6 +21,8 @@ const SINCE = {
   /** A single run draws all default faults, reads everywhere and switches goroutines everywhere, as a search does. */
   "runs-as-in-a-search": 3,
   "lives-today": 3,
+  /** A sync covers only its range, as it was when the sync began. Stores to a mapping are found wherever they are. */
+  "exact-syncs": 3,
 } as const;
 
 type ProgramRule = keyof typeof SINCE;

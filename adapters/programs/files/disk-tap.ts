@@ -1,6 +1,7 @@
 import { basename } from "node:path";
 import type { Holding, TraceNote } from "../../../core/view/index.js";
 import { NO_SITE, OVERLAP_BYTES, type Site, type Tap, tellingFrames } from "../runtime/index.js";
+import type { Range } from "./dirty-pages.js";
 import type { FileData } from "./file-data.js";
 import type { FileNode } from "./file-node.js";
 import type { Overlay } from "./overlay.js";
@@ -14,6 +15,8 @@ interface Copy {
   /** Of the write that has put it there. Null until that call is noted. */
   site: Site | null;
   isSynced: boolean;
+  /** Why the latest sync of its file has not covered it. */
+  missed?: "made during a sync" | "outside the synced range";
 }
 
 /** Notes the file calls of one host, and what each does to the followed value. It searches only what has changed. */
@@ -70,6 +73,17 @@ export class DiskTap {
     });
   }
 
+  /** Call it after a sync of a file's range, before `called`. */
+  synced(node: FileNode, [from, to]: Range): void {
+    const copy = this.#copies.get(node);
+    if (copy === undefined || node.data === null || this.#isAt(node.data.durable, copy.offset))
+      return;
+    const isInRange = copy.offset >= from && copy.offset < to;
+    // Later syncs of other ranges say nothing new.
+    if (isInRange) copy.missed = "made during a sync";
+    else copy.missed ??= "outside the synced range";
+  }
+
   /** Call it after a container's files were detached, which no call of a program does. */
   removedContainer(): void {
     const left = new Set([...this.overlay.tree()].map(([, node]) => node));
@@ -90,7 +104,16 @@ export class DiskTap {
       const copy = this.#copies.get(node);
       if (copy === undefined || node.data === null) return [];
       this.named(node, path, "open", NO_SITE);
-      return [[node, { ...copy, offset: this.tap.find(filled(node.data.durable)) }] as const];
+      return [
+        [
+          node,
+          {
+            site: copy.site,
+            isSynced: copy.isSynced,
+            offset: this.tap.find(filled(node.data.durable)),
+          },
+        ] as const,
+      ];
     });
     this.#copies.clear();
     for (const [node, copy] of left) if (copy.offset >= 0) this.#copies.set(node, copy);
@@ -107,11 +130,18 @@ export class DiskTap {
       this.tap.add({ kind: "file", host: this.host, text: "the kernel's writeback", ...change });
   }
 
-  #unsynced(node: FileNode, { isSynced, site }: Copy): Pick<TraceNote, "text" | "frames"> {
+  /** Call it after the power loss, which has taken either the data or the name. */
+  #unsynced(
+    node: FileNode,
+    { isSynced, site, offset, missed }: Copy,
+  ): Pick<TraceNote, "text" | "frames"> {
     const { name = "", call = "", site: ofName = NO_SITE } = this.#names.get(node) ?? {};
-    return isSynced && call !== "open"
+    // ext4 sends the data with a rename, and may still lose it.
+    const hasData = isSynced && node.data !== null && this.#isAt(node.data.durable, offset);
+    const why = missed === undefined ? "" : ` (${missed})`;
+    return hasData && call !== "open"
       ? { text: `the folder after its ${call} to ${name}`, frames: tellingFrames(ofName) }
-      : { text: `its write to ${name}`, frames: tellingFrames(site ?? NO_SITE) };
+      : { text: `its write to ${name}${why}`, frames: tellingFrames(site ?? NO_SITE) };
   }
 
   /** Returns what has changed. */

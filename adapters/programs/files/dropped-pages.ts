@@ -11,15 +11,18 @@ export class DroppedPages {
   /** What the disk has, by offset. */
   readonly #stale = new Map<number, Buffer>();
 
+  /** @param isDropped - whether the sync had the page at this offset, and no write has made it dirty again */
   constructor(
     readonly owner: Process,
     readonly data: FileData,
+    isDropped: (at: number) => boolean,
   ) {
     const { view } = data;
     const durable = resized(data.durable, view.length);
     for (let at = 0; at < filled(view).length; at += PAGE_BYTES) {
       const page = durable.subarray(at, at + PAGE_BYTES);
-      if (!page.equals(view.subarray(at, at + PAGE_BYTES))) this.#stale.set(at, page);
+      if (isDropped(at) && !page.equals(view.subarray(at, at + PAGE_BYTES)))
+        this.#stale.set(at, page);
     }
     data.watchers.add((from, to) => {
       for (const at of this.#stale.keys())

@@ -8,6 +8,7 @@
 
 export { inFirstCheckout } from "./checkouts.js";
 export { ContainerRoot } from "./container-root.js";
+export type { Range } from "./dirty-pages.js";
 export type { Disk } from "./disk.js";
 export { Disks } from "./disks.js";
 export { Errno, unless } from "./errors.js";

@@ -34,9 +34,9 @@ test("an append is lost, whole, or cut at a page, until it is 30 s old", () => {
   expect(outcomes(old, latest, 29)).toEqual(["4000a", "4000a200b", "4000a96b"]);
   expect(outcomes(old, latest, 30)).toEqual(["4000a200b"]);
   expect(outcomes(old, latest, 0, (journal, inode) => journal.sync(inode))).toEqual(["4000a200b"]);
-  expect(outcomes(old, latest, 0, (journal) => journal.syncNode({}, true, "fsync"))).toHaveLength(
-    3,
-  );
+  expect(
+    outcomes(old, latest, 0, (journal) => journal.commit(journal.commitFor({}, true, "fsync"))),
+  ).toHaveLength(3);
 });
 
 test("the pages of an overwrite reach the disk in any order", () => {

@@ -20,8 +20,6 @@ export class OpenFile {
   replacesData = false;
   /** After a short write, the next one fails. */
   isFull = false;
-  /** Of an `msync`: the only part of the mappings that a sync takes. */
-  syncedRange: readonly [from: number, to: number] | undefined;
   #position = 0;
   /** Reads the real file until the host has a copy. */
   readonly #realFd: number = -1;
@@ -77,13 +75,14 @@ export class OpenFile {
     return at >= this.node.size && at + length > endOfPage(at) ? endOfPage(at) - at : null;
   }
 
-  /** Only `Disk` may call it. With `O_APPEND`, Linux ignores the position: see pwrite(2). */
-  write(bytes: Buffer, position: number | null): void {
-    if (bytes.length === 0) return;
+  /** Only `Disk` may call it. With `O_APPEND`, Linux ignores the position: see pwrite(2). Returns where it has written. */
+  write(bytes: Buffer, position: number | null): number {
     const at = this.flags & O_APPEND ? this.node.size : (position ?? this.#position);
+    if (bytes.length === 0) return at;
     this.inode?.write(bytes, at);
     this.node.touch();
     if (position === null) this.#position = at + bytes.length;
+    return at;
   }
 
   close(): void {

@@ -1,6 +1,6 @@
 import { NO_SITE, type Process, type Site } from "../runtime/index.js";
 import { optionsOf } from "./arguments.js";
-import { CALLS, changes, STEPS } from "./calls.js";
+import { CALLS, changes, STEPS, syncOf } from "./calls.js";
 import { Disks } from "./disks.js";
 import { abortError, fileError } from "./errors.js";
 import { TooMuchCopied } from "./overlay.js";
@@ -70,6 +70,17 @@ export function performNow(owner: Process, name: string, given: readonly unknown
   return step.value;
 }
 
+/** A sync covers what was written before it was asked for, so it begins before its turn. */
+function begun(owner: Process, call: readonly [string, ...unknown[]]): typeof call {
+  const [name, ...given] = call;
+  try {
+    return [name, given[0], syncOf(Disks.of(owner), owner, name, given)];
+  } catch {
+    // The call reports its wrong descriptor in its turn.
+    return call;
+  }
+}
+
 /** Performs it with each system call in a later turn. Calls that are under way together may overtake each other, as in Node. */
 export function performLater(
   owner: Process,
@@ -88,6 +99,7 @@ export function performLater(
     const from = isSync
       ? syncBeginsAt(owner, () => subjectOf(owner, call[0], call.slice(1)) ?? "")
       : owner.run.at;
+    const made = isSync ? begun(owner, call) : call;
     owner.enter(() => {
       release();
       if (!survives(owner, call, site)) return;
@@ -97,7 +109,7 @@ export function performLater(
         step =
           signal?.aborted && call[0] !== "close"
             ? procedure.throw(abortError(signal))
-            : take(owner, procedure, call);
+            : take(owner, procedure, made);
       } catch (error) {
         return done(error);
       }

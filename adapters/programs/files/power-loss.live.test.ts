@@ -1,15 +1,18 @@
+import { execFileSync } from "node:child_process";
 import fs from "node:fs";
+import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
-import { FILE_SYSTEMS, type FileSystem } from "../../../sim/scenario/index.js";
+import { FILE_SYSTEMS, type FileSystem, NEWEST_RULES } from "../../../sim/scenario/index.js";
 import { CERTAIN_PPM } from "./disk.js";
 import { Disks } from "./disks.js";
 import { performNow } from "./perform.js";
 import { LoopDisk } from "./testing/loop-disk.js";
 import { newProcess } from "./testing/process.js";
+import { SYNC_STEPS, takeSyncStep } from "./testing/sync-steps.js";
 
 type Perform = (name: string, ...given: unknown[]) => unknown;
 
@@ -29,6 +32,7 @@ const anyStep = fc.oneof(
   step("write overwrite truncate", file, size),
   step("rename rename rename link unlink", file, file),
   step("fsync fdatasync", fc.oneof(file, file, fc.constantFrom(".", "d"))),
+  step(SYNC_STEPS.join(" "), fc.constantFrom("a", "b", "b", "new"), fc.constantFrom(0, 4_096)),
 );
 
 function prepare(perform: Perform, folder: string) {
@@ -46,6 +50,8 @@ function play(perform: Perform, folder: string, steps: readonly string[]) {
     try {
       if (flag) perform("writeFile", path, Buffer.alloc(Number(second), 65 + i), { flag });
       else if (name === "truncate") perform(name, path, Number(second));
+      else if (SYNC_STEPS.includes(name))
+        perform(name, path, Number(second), String.fromCharCode(65 + i));
       else if (name.endsWith("sync")) {
         const fd = perform("open", path, "r");
         perform(name, fd);
@@ -67,21 +73,18 @@ const contents = (perform: Perform, folder: string) =>
     .join(" ");
 
 function simulated(type: FileSystem, steps: readonly string[], seed: number) {
-  const owner = newProcess(seed, type);
-  const perform: Perform = (name, ...given) =>
-    name === "wait"
-      ? Object.assign(owner.run, { at: owner.run.at + WAIT_MS * 1_000 })
+  const owner = newProcess(seed, type, NEWEST_RULES);
+  const perform: Perform = (name, ...given) => {
+    if (name === "wait") return Object.assign(owner.run, { at: owner.run.at + WAIT_MS * 1_000 });
+    return SYNC_STEPS.includes(name)
+      ? takeSyncStep(owner, name, ...(given as [string, number, string]))
       : performNow(owner, name, given);
+  };
   prepare(perform, at("files"));
   play(perform, at("files"), steps);
   Disks.of(owner).shutDown(CERTAIN_PPM);
   return contents(perform, at("files"));
 }
-
-const real: Perform = (name, ...given) =>
-  name === "wait"
-    ? Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAIT_MS)
-    : Reflect.get(fs, `${name}Sync`)(...given);
 
 // These need a race with the kernel's writeback, so an image shows them seldom, and mostly on a busy machine.
 test.each([
@@ -106,12 +109,22 @@ test.each([
   expect(new Set(possible)).toContain(outcome);
 });
 
-describe.skipIf(whyNot("loop-disks")).each(FILE_SYSTEMS)("%s", (type) => {
+describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (type) => {
   let disk: LoopDisk;
   beforeAll(() => {
     disk = new LoopDisk(type);
+    const source = fileURLToPath(new URL("testing/sync-steps.c", import.meta.url));
+    execFileSync("cc", ["-w", "-pthread", "-o", at("sync-steps"), source]);
   });
   afterAll(() => disk.remove());
+
+  const real: Perform = (name, ...given) => {
+    if (name === "wait")
+      return Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAIT_MS);
+    return SYNC_STEPS.includes(name)
+      ? execFileSync(at("sync-steps"), [name, ...given.map(String), disk.inFlight])
+      : Reflect.get(fs, `${name}Sync`)(...given);
+  };
 
   function realOutcome(task: (folder: string) => void) {
     const folder = `${disk.folder}/files`;
@@ -163,6 +176,18 @@ describe.skipIf(whyNot("loop-disks")).each(FILE_SYSTEMS)("%s", (type) => {
     // As ZooKeeper does with its first snapshot and its log.
     "write a 10, wait, append b 10, fdatasync b",
     "write new 10, wait, append b 10, fdatasync b",
+
+    "dsync b 4096",
+    "overwrite b 10, dsync b 0",
+    "overwrite b 10, dsync b 4096",
+    "store b 0",
+    "store b 0, msync b 0",
+    "store b 0, msync b 4096",
+    "store b 0, fdatasync b",
+    // The second thread appends, or overwrites a page that the sync does not have.
+    "append a 10, race a -1",
+    "overwrite b 10, race b 4096",
+    "append a 10, race a -1, fdatasync a",
   ])("the model can lose something just if the kernel does: %s", (text) => {
     const steps = text.split(", ");
     let written = "";

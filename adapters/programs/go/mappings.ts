@@ -67,9 +67,10 @@ export class Mappings {
     const { path, node, flags } = mapping.file;
     // The program may have closed its own descriptor.
     const file = new OpenFile(owner, path, node, flags);
-    file.syncedRange = [mapping.offset + from - at, mapping.offset + from - at + length];
+    const start = mapping.offset + from - at;
     const fd = disk.add(file);
-    await promised(owner, "fdatasync", fd).finally(() => disk.close(fd));
+    const sync = disk.beginSync(file, "fdatasync", [start, start + length]);
+    await promised(owner, "fdatasync", fd, sync).finally(() => disk.close(fd));
   }
 
   #map(file: OpenFile, at: number, offset: number, length: number, access: Access): void {

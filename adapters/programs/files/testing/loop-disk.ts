@@ -31,9 +31,14 @@ export class LoopDisk {
     run("sync", "-f", this.folder);
   }
 
+  /** The file with the numbers of reads and writes in flight. */
+  get inFlight(): string {
+    return `/sys/block/${this.#device}/inflight`;
+  }
+
   /** Returns once no write is in flight. */
   settle(): void {
-    while (/[1-9]/.test(readFileSync(`/sys/block/${this.#device}/inflight`, "utf8")));
+    while (/[1-9]/.test(readFileSync(this.inFlight, "utf8")));
   }
 
   /** The device fails all writes during `task`. */

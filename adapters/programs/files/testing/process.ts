@@ -1,14 +1,18 @@
 import { createGenerator } from "../../../../core/kernel/index.js";
-import type { FileSystem } from "../../../../sim/scenario/index.js";
+import type { FileSystem, ProgramRules } from "../../../../sim/scenario/index.js";
 import type { Process } from "../../runtime/index.js";
 import { Disks } from "../disks.js";
 
 /** A process on a new host without faults. */
-export function newProcess(seed = 1, fileSystem?: FileSystem): Process {
+export function newProcess(
+  seed = 1,
+  fileSystem?: FileSystem,
+  programRules: ProgramRules = 2,
+): Process {
   const run = {
     at: 0,
     generator: (name: string) => createGenerator(seed, name),
-    simulation: { hosts: [], scenario: { fileSystem }, activeFaults: new Map() },
+    simulation: { hosts: [], scenario: { fileSystem, programRules }, activeFaults: new Map() },
   };
   const owner = {
     run,

@@ -96,8 +96,8 @@ function pwrite(
     return position === null || file instanceof Device
       ? write(thread, fd, buffers)
       : fail("ESPIPE");
-  const count = file.writeAt(thread, gather(thread, buffers), position, file.flags | flags);
-  return file.afterWrite(thread, count, file.flags | flags);
+  const written = file.writeAt(thread, gather(thread, buffers), position, file.flags | flags);
+  return file.afterWrite(thread, written, file.flags | flags);
 }
 
 function preadv2(
@@ -149,20 +149,20 @@ function sendfile(
   if (!(from instanceof Seekable) || to.flags & O.APPEND) fail("EINVAL");
   const start = offsetAt === 0 ? from.position : memory.word(offsetAt);
   if (start < 0 || size < 0) fail("EINVAL");
-  const step = (done: number): number | null => {
-    const bytes = from.readAt(
-      to instanceof DiskFile ? size : Math.min(size - done, SENDFILE_BYTES),
-      start + done,
-    );
-    const count = to instanceof DiskFile ? to.writeAt(thread, bytes, null) : to.write(bytes);
-    const end = start + done + (count ?? 0);
-    if (offsetAt === 0) from.position = end;
-    else memory.write(offsetAt, words(end));
-    return count;
+  const advance = (count: number): void => {
+    if (offsetAt === 0) from.position = start + count;
+    else memory.write(offsetAt, words(start + count));
   };
-  return to instanceof DiskFile
-    ? to.afterWrite(thread, step(0) ?? 0)
-    : writeAll(thread, to, size, step);
+  if (to instanceof DiskFile) {
+    const written = to.writeAt(thread, from.readAt(size, start), null);
+    advance(written.count);
+    return to.afterWrite(thread, written);
+  }
+  return writeAll(thread, to, size, (done) => {
+    const count = to.write(from.readAt(Math.min(size - done, SENDFILE_BYTES), start + done));
+    advance(done + (count ?? 0));
+    return count;
+  });
 }
 
 function lseek(thread: Thread, fd: number, offset: number, whence: number): number {

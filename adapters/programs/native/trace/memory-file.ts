@@ -50,13 +50,19 @@ export class MemoryFile {
     return this.#mapping.bytes.subarray(0, this.#size);
   }
 
-  /** Where its last page ends that has memory. Even a read of the later ones would allocate them. */
-  endOfData(from: number): number {
-    for (let end = from; ; ) {
+  /** The parts of a range whose pages have memory. Even a read of the others would allocate them. */
+  *extents([from, to]: readonly [number, number]): Iterable<readonly [from: number, to: number]> {
+    for (let end = from; end < to; ) {
       const next = realCall(callNumber("lseek"), this.#fd, end, SEEK.DATA);
-      if (next < 0) return end;
+      if (next < 0 || next >= to) return;
       end = must("lseek", this.#fd, next, SEEK.HOLE);
+      yield [next, Math.min(end, to)];
     }
+  }
+
+  /** Where its last page ends that has memory, or `from` if that is later. */
+  endOfData(from: number): number {
+    return [...this.extents([from, Infinity])].at(-1)?.[1] ?? from;
   }
 
   /** Maps it into the tracer as code, for good. Returns the address. */

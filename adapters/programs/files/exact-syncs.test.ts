@@ -1,0 +1,143 @@
+import fs from "node:fs";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
+import { runs } from "../../../core/kernel/testing/sample.js";
+import { CERTAIN_PPM, type Sync } from "./disk.js";
+import { Disks } from "./disks.js";
+import { PAGE_BYTES } from "./pages.js";
+import { performNow } from "./perform.js";
+import { newProcess } from "./testing/process.js";
+
+const { at, folder } = scratch();
+const { O_CREAT, O_DSYNC, O_RDWR } = fs.constants;
+
+function opened(rules: 2 | 3 = 3) {
+  const owner = newProcess(1, "ext4", rules);
+  const disk = Disks.of(owner);
+  const file = disk.open(owner, at("log"), O_RDWR | O_CREAT, 0o666);
+  const write = (text: string, position: number) => disk.write(file, Buffer.from(text), position);
+  const durable = () => String(file.inode?.durable).replace(/\0+/g, "_");
+  return { owner, disk, file, write, durable };
+}
+
+test.each([
+  [3, "first"],
+  [2, "first second"],
+] as const)("under rules %i, a write during a sync leaves %j on the disk", (rules, kept) => {
+  const { disk, file, write, durable } = opened(rules);
+  write("first", 0);
+  const sync = disk.beginSync(file, "fdatasync");
+  write(" second", 5);
+  disk.endSync(sync);
+  expect(durable()).toBe(kept);
+});
+
+test("a write with O_DSYNC syncs only its own pages", () => {
+  const { owner, disk, write, durable } = opened();
+  write("lazy", 0);
+  disk.write(disk.open(owner, at("log"), O_RDWR | O_DSYNC, 0), Buffer.from("synced"), PAGE_BYTES);
+  expect(durable()).toBe("_synced");
+});
+
+test("a sync of a folder does not commit a name that is made while it waits", () => {
+  const { owner, disk } = opened();
+  const sync = disk.beginSync(disk.open(owner, folder, 0, 0), "fsync");
+  performNow(owner, "writeFile", [at("later"), ""]);
+  disk.endSync(sync);
+  disk.shutDown(CERTAIN_PPM, "all");
+  expect(["log", "later"].map((name) => performNow(owner, "exists", [at(name)]))).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test("a sync that fails does not drop a page that was written while it waited", () => {
+  const { owner, disk, file, write } = opened();
+  Object.assign(owner.run.simulation, {
+    activeFaults: new Map([[1, { kind: "crash-after-call", host: 0 }]]),
+  });
+  write("dropped", 0);
+  const sync = disk.beginSync(file, "fsync");
+  write("later", PAGE_BYTES);
+  owner.failsCall = true;
+  expect(() => disk.endSync(sync)).toThrow("EIO");
+  owner.failsCall = false;
+  disk.endSync(disk.beginSync(file, "fsync"));
+  disk.shutDown(CERTAIN_PPM, "all");
+  expect(String(performNow(owner, "readFile", [at("log")])).replace(/\0+/, "_")).toBe("_later");
+});
+
+test("a mapping that was synced once loses a later store far behind its data", () => {
+  const { disk, file, durable } = opened();
+  const memory = Buffer.alloc(20 << 20);
+  disk.truncate(file, memory.length);
+  disk.mapped.add({ file, offset: 0, bytes: () => memory });
+  memory.write("early", 18 << 20);
+  disk.endSync(disk.beginSync(file, "fsync"));
+  memory.write("late", 19 << 20);
+  disk.shutDown(CERTAIN_PPM, "all");
+  expect(durable()).toBe("_early_");
+});
+
+const step = fc.record({
+  name: fc.constantFrom("write", "write", "write", "begin", "range", "end", "end", "truncate"),
+  from: fc.nat(20_000),
+  size: fc.integer({ min: 1, max: 6_000 }),
+});
+
+// It would catch an older sync that brings its page back, and a copy that is cut at the wrong size.
+test("the disk has each page as the latest sync of it has found it, however syncs overlap", () => {
+  const holds = fc.property(fc.array(step, { size: "medium" }), (steps) => {
+    const { disk, file } = opened();
+    /** Each sync keeps a copy of the whole file. */
+    const open: { sync: Sync; number: number; content: Buffer }[] = [];
+    const dirty = new Map<number, number>();
+    const landed = new Map<number, number>();
+    let expected = Buffer.alloc(0);
+    let cuts: number[] = [];
+    const pagesOf = (from: number, to: number) =>
+      [0, 1, 2, 3, 4, 5, 6]
+        .map((i) => i * PAGE_BYTES)
+        .filter((page) => page < to && page + PAGE_BYTES > from);
+    const covered = new Map<Sync, number[]>();
+    const end = ({ sync, number, content }: (typeof open)[number]) => {
+      for (const size of cuts) expected = Buffer.concat([expected], size);
+      cuts = [];
+      for (const page of covered.get(sync) ?? []) {
+        if ((landed.get(page) ?? -1) > number) continue;
+        const bytes = content.subarray(page, page + PAGE_BYTES);
+        expected = Buffer.concat([expected], Math.max(expected.length, page + bytes.length));
+        bytes.copy(expected, page);
+        landed.set(page, number);
+        if ((dirty.get(page) ?? Infinity) < number) dirty.delete(page);
+      }
+    };
+    for (const [i, { name, from, size }] of steps.entries()) {
+      if (name === "write") {
+        disk.write(file, Buffer.alloc(size, i + 1), from);
+        for (const page of pagesOf(from, from + size)) dirty.set(page, i);
+      } else if (name === "truncate") {
+        disk.truncate(file, from);
+        for (const each of open.splice(0)) end(each);
+        cuts.push(from);
+        for (const page of dirty.keys()) if (page >= from) dirty.delete(page);
+      } else if (name === "end") {
+        for (const each of open.splice(from % (open.length || 1), 1)) {
+          disk.endSync(each.sync);
+          end(each);
+        }
+      } else {
+        const range = name === "range" ? ([from, from + size] as const) : ([0, Infinity] as const);
+        const sync = disk.beginSync(file, "fdatasync", range);
+        covered.set(
+          sync,
+          pagesOf(...range).filter((page) => dirty.has(page)),
+        );
+        open.push({ sync, number: i, content: file.inode?.read() ?? Buffer.alloc(0) });
+      }
+      expect(file.inode?.durable.equals(expected)).toBe(true);
+    }
+  });
+  fc.assert(holds, { numRuns: runs(1_000) });
+});

@@ -109,6 +109,9 @@ export class ProgramCounter {
       case "program.muted":
         program.outputLimit = textOf(fields, "limit");
         return;
+      case "program.randomized":
+        program.hasRandomAddresses = true;
+        return;
       case "program.spun":
         program.spins = addCalls(program.spins, [textOf(fields, "place")]);
         return;

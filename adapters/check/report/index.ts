@@ -33,5 +33,12 @@ export { lostValueOf } from "./summary.js";
 export { testText } from "./test-file.js";
 export { testedLines, uncaughtLines } from "./tested.js";
 export { saveTrace } from "./trace-files.js";
-export { type Extent, gapsIn, gapsOf, sometimesOf, unrepeatedIn } from "./untested.js";
+export {
+  type Extent,
+  gapsIn,
+  gapsOf,
+  machineWarnings,
+  sometimesOf,
+  unrepeatedIn,
+} from "./untested.js";
 export { serverZeros } from "./zeros.js";

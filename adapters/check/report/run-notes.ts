@@ -3,7 +3,7 @@ import { fieldsOf, printable, textOf } from "../../../core/view/index.js";
 import { LastWords, ProgramCounter } from "../../../sim/campaign/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { engineLines } from "./engines.js";
-import { lacksOf, refusalsOf } from "./untested.js";
+import { lacksOf, machineWarnings, refusalsOf } from "./untested.js";
 
 /** What `run` says of its programs after the report, so that nobody has to search the log for why a server does not work. */
 export class RunNotes {
@@ -43,7 +43,7 @@ export class RunNotes {
       ...engineLines(this.scenario),
       ...endings,
       ...(endings.length > 0 ? counts.flatMap(lacksOf) : []),
-      ...warnings.map((text) => `warning: ${text}`),
+      ...[...warnings, ...machineWarnings(counts)].map((text) => `warning: ${text}`),
     ].map(printable);
   }
 }

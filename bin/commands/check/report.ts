@@ -3,6 +3,7 @@ import {
   findingOf,
   gapsIn,
   lostValueOf,
+  machineWarnings,
   type SubjectReport,
   saveDisks,
   saveTrace,
@@ -129,7 +130,14 @@ export async function reportOn(
     reproduce: reproduction(subject, each, flags),
   });
   const reproduce = reproduction(subject, failure, flags);
-  const about = { ...row, name, reproduce, searched, untested, warnings: [] };
+  const about = {
+    ...row,
+    name,
+    reproduce,
+    searched,
+    untested,
+    warnings: machineWarnings(tally.tested.programs),
+  };
   const warnings = damage === null ? [] : [told(failure)];
   const worst = damage ?? failure;
   if (out === undefined || source === undefined) {

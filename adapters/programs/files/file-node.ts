@@ -37,6 +37,8 @@ export class FileNode {
   data: FileData | null = null;
   /** Of a real file: whether its owner, number and times were replaced by ones that are the same on each machine. */
   isTamed = false;
+  /** Of a memfd that is too large for `data`, and lives in real memory instead. */
+  memory?: { readonly size: number };
   /** Of a symbolic link. */
   target = "";
   /** Of a directory. Null hides a real entry. */
@@ -66,7 +68,9 @@ export class FileNode {
 
   get size(): number {
     if (this.isDirectory) return PAGE_BYTES;
-    return this.data?.size ?? this.real?.size ?? Buffer.byteLength(this.target);
+    return (
+      this.memory?.size ?? this.data?.size ?? this.real?.size ?? Buffer.byteLength(this.target)
+    );
   }
 
   /** Notes a change of its data or entries. */

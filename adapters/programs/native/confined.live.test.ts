@@ -29,7 +29,7 @@ describe.skipIf(whyNot("cc"))("under the seccomp profile of a container", () => 
     expect(log).toContain("it has ended well");
   });
 
-  test.skipIf(whyNot("redis")).each([
+  test.skipIf(whyNot("databases")).each([
     ["always", 0],
     ["no", 1],
   ])("Redis with appendfsync %s exits with %i, and ASLR gets one warning", (policy, code) => {

@@ -50,4 +50,16 @@ int main(void) {
   SHOW(pthread_mutex_unlock(mutex + 1) ?: status_of(rival));
   SHOW(pthread_mutex_lock(mutex + 1));
   SHOW(shmdt(mutex));
+
+  // Only the pages in use count, and a mapping from before the growth stays valid.
+  int huge = memfd_create("huge", 0);
+  write(huge, "small", 5);
+  char *early = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, huge, 0);
+  *early = 'S';
+  SHOW(ftruncate(huge, 2L << 40) ?: fstat(huge, &st) ?: st.st_size);
+  early[1] = 'M';
+  TEXT(pread(huge, text, 5, 0));
+  SHOW(pwrite(huge, "far", 3, 8L << 30));
+  TEXT(strlen(strcpy(text, mmap(NULL, 4096, PROT_READ, MAP_SHARED, huge, 8L << 30))));
+  SHOW(ftruncate(huge, 2) ?: lseek(huge, 0, SEEK_END));
 }

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { drawFaultPlan, loadPlugins, type Scenario, Simulation } from "../../../../sim/index.js";
+import { NEWEST_RULES, type ProgramRules, withRules } from "../../../../sim/scenario/index.js";
 import { programThread } from "../../../../sim/simulation/index.js";
 import { cluster, type Settings } from "../../../check/cluster/index.js";
 
@@ -22,6 +23,8 @@ interface Life {
 interface Options {
   readonly seed?: number;
   readonly faults?: Settings[];
+  /** Default: the newest. */
+  readonly rules?: ProgramRules;
   /** The run stops when so many processes have ended. */
   readonly lives?: number;
 }
@@ -32,12 +35,12 @@ export async function runLine(
   command: string,
   options: Options = {},
 ): Promise<{ lives: Life[]; violations: string[] }> {
-  const { seed = 1, faults = [], lives: wanted = 1 } = options;
+  const { seed = 1, faults = [], lives: wanted = 1, rules = NEWEST_RULES } = options;
   writeFileSync(join(folder, "Procfile"), `app: ${command}`);
   const { scenario } = cluster({
     faults: faults.length === 0 ? "none" : { plan: faults },
   }).procfile(join(folder, "Procfile"));
-  return runLives(scenario, seed, wanted);
+  return runLives(withRules(scenario, { rules }), seed, wanted);
 }
 
 /** Runs a scenario with one program until so many of its processes have ended. */

@@ -22,6 +22,10 @@ export class MemoryFile {
     this.write(content, 0);
   }
 
+  get size(): number {
+    return this.#size;
+  }
+
   resize(size: number): void {
     if (size !== this.#size) must("ftruncate", this.#fd, size);
     this.#size = size;
@@ -38,6 +42,17 @@ export class MemoryFile {
       );
       this.#size = Math.max(this.#size, offset + done);
     }
+  }
+
+  /** A copy of a range, which gives no memory to its holes. */
+  read(size: number, offset: number): Buffer {
+    const bytes = Buffer.alloc(Math.max(0, Math.min(size, this.#size - offset)));
+    for (let done = 0; done < bytes.length; ) {
+      const wanted = Math.min(bytes.length - done, scratch.bytes.length);
+      const count = must("pread64", this.#fd, scratch.at, wanted, offset + done);
+      done += scratch.bytes.copy(bytes, done, 0, count);
+    }
+    return bytes;
   }
 
   /** Its content without a copy. The view is valid until the next call of any method. */

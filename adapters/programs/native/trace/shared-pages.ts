@@ -9,12 +9,14 @@ export class SharedPages {
   readonly file = new MemoryFile(VDSO);
   #bytes: Buffer;
 
-  constructor() {
+  /** @param readingNs - what each reading of a program adds to the time */
+  constructor(readonly readingNs = 1) {
     this.file.resize(SHARED.bytes);
     this.#bytes = this.file.view();
+    setWord(this.#bytes, SHARED.readingNs, readingNs);
   }
 
-  /** Monotonic time in ns. Each reading of a program adds one. */
+  /** Monotonic time in ns. */
   get now(): number {
     return wordAt(this.#bytes, SHARED.now);
   }

@@ -12,7 +12,7 @@ export {
   NAME_SERVER,
   pathOnDisk,
 } from "./machine.js";
-export { DiskFile, MadeUpFile, presentPath, Seekable } from "./open-files.js";
+export { DiskFile, MadeUpFile, MEMFD_PREFIX, presentPath, Seekable } from "./open-files.js";
 export { pageCacheOf } from "./page-cache.js";
 export {
   addName,

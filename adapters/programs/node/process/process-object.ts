@@ -106,5 +106,5 @@ export function installProcess(): void {
   });
   replace(process, "emitWarning", () => {});
   replace(os, "hostname", ({ host }) => host);
-  replace(os, "uptime", ({ run }) => run.at / 1e6);
+  replace(os, "uptime", ({ run, node }) => run.uptimeOf(node) / 1e6);
 }

@@ -252,9 +252,9 @@ function installClocks(): void {
     ({ clock, startedAt }: SimulatedProcess) => clock.read(startedAt) / 1000,
   );
   replace(process, "uptime", ({ uptime }) => uptime / 1e6);
-  replace(process.hrtime, "bigint", ({ run, frozenFor }) => BigInt(run.at - frozenFor) * 1000n);
-  replace(process, "hrtime", ({ run, frozenFor }, [seconds, nanos]: [number, number] = [0, 0]) => {
-    const since = (run.at - frozenFor) * 1000 - seconds * 1e9 - nanos;
+  replace(process.hrtime, "bigint", ({ monotonic }) => BigInt(monotonic) * 1000n);
+  replace(process, "hrtime", ({ monotonic }, [seconds, nanos]: [number, number] = [0, 0]) => {
+    const since = monotonic * 1000 - seconds * 1e9 - nanos;
     return [Math.floor(since / 1e9), since % 1e9];
   });
 }

@@ -2,7 +2,9 @@
  * The numbered rules for runs of users' programs. A better rule changes runs, but stored logs must verify and saved commands must
  * repeat. So each such rule is a row here, and a scenario names the number that it follows.
  */
+
 import { DAY, type Micros } from "../../core/kernel/index.js";
+import type { FileSystemChoice } from "./file-systems.js";
 import type { Scenario } from "./scenario.js";
 
 /**
@@ -46,6 +48,13 @@ export function follows(
   rule: ProgramRule,
 ): boolean {
   return (programRules ?? 1) >= SINCE[rule];
+}
+
+/** The scenario's own file system, or that of its rules. Undefined for the milder disk of 0.4.0. */
+export function fileSystemChoiceOf(
+  scenario: Pick<Scenario, "fileSystem" | "programRules">,
+): FileSystemChoice | undefined {
+  return scenario.fileSystem ?? (follows(scenario, "real-file-systems") ? "both" : undefined);
 }
 
 /** What a command or a test has chosen. */

@@ -11,6 +11,8 @@ export interface Broken {
   readonly at: Micros;
   /** Of a ready-made or built-in property: the numbers of the records that show it, such as claims that contradict each other. */
   readonly claims?: readonly number[];
+  /** @internal The servers don't work without faults either. `detail` is then from a run without any. */
+  readonly needsNoFault?: true;
 }
 
 /**

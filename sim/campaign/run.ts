@@ -3,7 +3,7 @@ import { LOG_VERSION, type LogHeader, type Micros, SECOND } from "../../core/ker
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
 import type { RunObserver, RunSummary } from "../simulation/index.js";
-import { defaultInvariants, pluginsOf, Simulation } from "../simulation/index.js";
+import { defaultInvariants, latestEndOf, pluginsOf, Simulation } from "../simulation/index.js";
 
 /** The inputs of a run. They determine every byte of its log. */
 export interface RunOrigin {
@@ -43,7 +43,7 @@ export function runHeader(origin: RunOrigin): LogHeader {
  */
 export function runToEnd(origin: RunOrigin, observer?: RunObserver, hashed = true): RunSummary {
   const simulation = createSimulation(origin, observer);
-  simulation.advance(origin.scenario.duration);
+  simulation.advance(latestEndOf(origin.scenario));
   return simulation.finish(hashed);
 }
 

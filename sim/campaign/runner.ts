@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { type InvariantMode, PluginError } from "../../core/checks/cluster/index.js";
 import { formatDiagnostic, type Micros } from "../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
-import { loadPlugins, loadTrials } from "../simulation/index.js";
+import { latestEndOf, loadPlugins, loadTrials } from "../simulation/index.js";
 import { judging, type RunEnd, type RunVerdict, verdictOf } from "./judge.js";
 import type { PropertySet } from "./property-module.js";
 import type { ProgramDoubts } from "./tested.js";
@@ -86,7 +86,7 @@ export async function execute(
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
   if (mayDelegate && task.wantsRecords === true) {
-    const evidence = evidenceFromThread(origin, onProgress, until ?? scenario.duration, {
+    const evidence = evidenceFromThread(origin, onProgress, until ?? latestEndOf(scenario), {
       followed: task.followed,
     });
     if (evidence !== null) return { ...verdictOf(seed, null), records: evidence.records, evidence };

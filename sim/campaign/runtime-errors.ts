@@ -17,7 +17,9 @@ const RAISED = [
   "(?:sync/atomic|reflect[\\w.]*): ",
 ].join("|");
 
-const FATAL = new RegExp(`^(?:fatal error: |panic: (?:${RAISED}))`);
+export const NO_RUNTIME_ERROR = "no program has a runtime error";
+
+export const GO_FATAL: RegExp = new RegExp(`^(?:fatal error: |panic: (?:${RAISED}))`);
 
 /** net/http recovers from the panic of a handler, and prints this line and a stack. */
 const RECOVERED = new RegExp(`http2?: panic serving \\S+ ((?:${RAISED}).*)`);
@@ -43,7 +45,7 @@ export class RuntimeErrors implements RunJudge {
     if (this.#first?.record.host === host) this.#stack += `${textOf(fields, "text")}\n`;
     if (this.#first !== null || this.allowed.includes(this.#programs.get(key) ?? "")) return;
     const error = textOf(fields, "error");
-    if (FATAL.test(error)) this.#first = { record, text: `ended with ${error}` };
+    if (GO_FATAL.test(error)) this.#first = { record, text: `ended with ${error}` };
     const recovered = RECOVERED.exec(textOf(fields, "text"))?.[1];
     if (recovered !== undefined)
       this.#first = { record, text: `had a panic in an HTTP handler: ${recovered}` };
@@ -57,7 +59,7 @@ export class RuntimeErrors implements RunJudge {
     )?.[1];
     return {
       kind: "always",
-      name: "no program has a runtime error",
+      name: NO_RUNTIME_ERROR,
       detail: `${record.host} ${text}${place === undefined ? "" : ` (${place})`}`,
       at,
       claims: [record.seq],

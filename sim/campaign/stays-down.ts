@@ -6,6 +6,8 @@ import { ProgramCounter } from "./count-programs.js";
 import type { RunJudge } from "./run-judge.js";
 import { howEnded } from "./tested.js";
 
+export const NONE_STAYS_DOWN = "no program stays down";
+
 /** Fails a run at whose end a copy still fails at each start. Properties miss that, because they see only living copies. */
 export class StaysDown implements RunJudge {
   readonly #programs = new ProgramCounter(0);
@@ -30,7 +32,7 @@ export class StaysDown implements RunJudge {
         const first = this.#endings.filter((each) => each.host === host && each.at === since);
         return {
           kind: "eventually",
-          name: "no program stays down",
+          name: NONE_STAYS_DOWN,
           detail: `${name} stayed down on ${host}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}`,
           at,
           claims: first.map(({ seq }) => seq),

@@ -28,6 +28,9 @@ const SINCE = {
   "clocks-count-from-boot": 3,
   /** A native program's reading of a clock takes a microsecond, and moves the clocks of CPU time too. */
   "readings-take-time": 3,
+  "crashes-fail": 3,
+  /** The client finds out which servers are replicas, and a run goes on while one of them lags. */
+  "replicas-catch-up": 3,
 } as const;
 
 type ProgramRule = keyof typeof SINCE;

@@ -13,6 +13,7 @@
 
 export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
 export { NO_ETCD } from "./no-etcd.js";
+export { latestEndOf } from "./overtime.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
 export { EngineError, SharedActs } from "./program-acts.js";
 export {

@@ -1,4 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { latestEndOf } from "./overtime.js";
 import type { ProgramSetup, TimedAct } from "./program-protocol.js";
 import { programThread } from "./program-thread.js";
 import { strideOf } from "./stride.js";
@@ -103,7 +104,7 @@ export class ProgramActs {
     this.#known = until;
     this.#isStuck = reply.isStuck === true;
     if (this.#isStuck) lastStuck = { key: key(), acts: this.#acts };
-    else if (until < this.#setup.scenario.duration) {
+    else if (until < latestEndOf(this.#setup.scenario)) {
       // The thread works on the next slice while the caller follows this one.
       thread.post({ kind: "run", setup: null, until: this.#sliceAfter(until) });
     }
@@ -112,7 +113,7 @@ export class ProgramActs {
   #sliceAfter(known: Micros): Micros {
     return Math.min(
       Math.max(known, 0) + strideOf(this.#setup.scenario, known, SLICE),
-      this.#setup.scenario.duration,
+      latestEndOf(this.#setup.scenario),
     );
   }
 }

@@ -4,6 +4,7 @@ import { createSimulation, type RunOrigin } from "../../../sim/campaign/index.js
 import { faultPlanFromJson, scenarioFromJson } from "../../../sim/scenario/index.js";
 import {
   interventionFromJson,
+  latestEndOf,
   type RunObserver,
   type Simulation,
 } from "../../../sim/simulation/index.js";
@@ -90,7 +91,7 @@ export function rerun(
   });
   stop = () => simulation.stop();
   if (divergence !== null || exhausted) stop();
-  const until = Math.min(options.until ?? Number.POSITIVE_INFINITY, origin.scenario.duration);
+  const until = Math.min(options.until ?? Number.POSITIVE_INFINITY, latestEndOf(origin.scenario));
   const advance = (to: Micros): boolean => {
     while (simulation.at < to) {
       if (options.isDone?.() === true) simulation.stop();

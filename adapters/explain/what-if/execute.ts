@@ -1,5 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { createSimulation, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
+import { latestEndOf } from "../../../sim/simulation/index.js";
 import {
   bootsOf,
   type Problem,
@@ -34,7 +35,7 @@ export function execute(
   origin: RunOrigin,
   budget: Budget,
   turn?: Turn,
-  end: End = { at: origin.scenario.duration, isFinal: true },
+  end: End = { at: latestEndOf(origin.scenario), isFinal: true },
 ): Timeline | null {
   if (budget.isSpent()) return null;
   const timeline = new Timeline(runHeader(origin));

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
+import { latestEndOf } from "../../../sim/simulation/index.js";
 import { explainHost, explainServer } from "../../../viz/analysis/explain/index.js";
 import {
   askingAbout,
@@ -259,7 +260,7 @@ async function runScenario(
   const origin = { scenario, seed: flags.seed, plan: choosePlan(scenario, flags.seed, flags) };
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
-  await simulateTo(simulation, until ?? scenario.duration);
+  await simulateTo(simulation, until ?? latestEndOf(scenario));
   if (until === null) simulation.finish(false);
   return timeline;
 }

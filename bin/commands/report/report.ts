@@ -5,6 +5,7 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
+import { latestEndOf } from "../../../sim/simulation/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
 import { clockOf, cutShort, Timeline } from "../../../viz/analysis/timeline/index.js";
 import {
@@ -182,7 +183,7 @@ async function runScenario(path: string, seed: number): Promise<Source> {
   const origin = { scenario, seed, plan: drawFaultPlan(scenario, seed) };
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
-  await simulateTo(simulation, scenario.duration);
+  await simulateTo(simulation, latestEndOf(scenario));
   simulation.finish();
   const run = ["run", path, "--seed", String(seed)];
   return { timeline, context: { commandLine, run } };

@@ -1,7 +1,7 @@
 import { headerOf, type Property, runWatched } from "../../../adapters/check/cluster/index.js";
 import type { LogHeader } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
+import { afterFirstRun, type Broken, type RunOrigin } from "../../../sim/campaign/index.js";
 import { withSpins } from "../../../sim/scenario/index.js";
 import { SharedActs } from "../../../sim/simulation/index.js";
 
@@ -10,6 +10,8 @@ interface Prepared {
   readonly header: LogHeader;
   /** With these, the run that is logged need not execute the programs again. */
   readonly acts?: SharedActs;
+  /** Why the servers don't work even without faults. It takes the place of the run's own violation. */
+  readonly unfit?: Broken;
 }
 
 /** The header of a log names a violated property of programs, so their run is judged first. That also finds the loops in which they must yield. */
@@ -23,5 +25,14 @@ export function prepare(origin: RunOrigin, properties: readonly Property[] | nul
   );
   const scenario = withSpins(origin.scenario, spins);
   if (scenario !== null) return prepare({ ...origin, scenario }, properties);
-  return { origin, header: headerOf(origin, broken), acts };
+  const hasServed = acts.taken.some(
+    ([, , act]) => act.kind === "fact" && act.fact === "program.confirmed",
+  );
+  const blamed = broken && afterFirstRun(origin, broken, hasServed);
+  return {
+    origin,
+    header: headerOf(origin, blamed),
+    acts,
+    ...(blamed?.needsNoFault && { unfit: blamed }),
+  };
 }

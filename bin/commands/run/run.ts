@@ -26,7 +26,7 @@ import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import { type Scenario, WORTH_SLEEPING } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
-import { EngineError, strideOf } from "../../../sim/simulation/index.js";
+import { EngineError, latestEndOf, strideOf } from "../../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
 import { Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -107,7 +107,7 @@ async function runAndReport(
     );
   const progress = new Progress(flags.quiet !== true && flags.json !== true);
   const started = process.hrtime.bigint();
-  const { origin, header, acts } = prepare(
+  const { origin, header, acts, unfit } = prepare(
     { scenario: withAuditAt(whole, auditAt), seed, plan, invariants },
     properties,
   );
@@ -136,7 +136,7 @@ async function runAndReport(
     while (more && Date.now() < slice)
       more = running.advance(simulation.at + strideOf(scenario, simulation.at, STEP));
     if (log.failed() && isFarFromEnd(simulation.at / scenario.duration, started)) simulation.stop();
-    progress.show(simulation.at, scenario.duration, simulation.events);
+    progress.show(simulation.at, Math.max(scenario.duration, simulation.endsAt), simulation.events);
     await new Promise((resolve) => setImmediate(resolve));
   }
   const summary = simulation.finish();
@@ -147,6 +147,7 @@ async function runAndReport(
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
   const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
+  if (unfit !== undefined && watched?.monitor.broken) watched.monitor.broken = unfit;
   const broken = scenario.workload === undefined ? null : (watched?.monitor.broken ?? null);
   const sum = log.sum();
   // The report would blame the program for being down after Orrery has ended it.
@@ -210,7 +211,7 @@ async function compareWithOriginal(
   const origin = { scenario, seed, plan: choosePlan(scenario, seed, others), invariants };
   const original = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => original.append(record) });
-  simulation.advance(scenario.duration);
+  simulation.advance(latestEndOf(scenario));
   simulation.finish();
   const about = scenario.counterfactual?.about ?? "";
   const text = formatComparison(compareLogs(original, timeline), ["without", "with"]);
@@ -234,6 +235,11 @@ function reportTests({ monitor, judges }: WatchedRun): void {
 
 /** The same story as `check` tells. The tables of hosts need `--verbose`. */
 function reportServers(origin: RunOrigin, first: Broken, report: Report): void {
+  if (first.needsNoFault) {
+    const [cause = "", ...evidence] = first.detail.split("\n").map(printable);
+    console.log([cause, ...evidence.map((line) => `  ${line}`), ...reportTail(report)].join("\n"));
+    return;
+  }
   const { plan = drawFaultPlan(origin.scenario, origin.seed) } = origin;
   const finding = findingOf({
     ...origin,

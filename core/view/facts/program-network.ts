@@ -61,6 +61,11 @@ export const PROGRAM_NETWORK = {
     about: "The built-in client has looked for its confirmed writes",
     sentence: ({ text }) => text("evidence") || text("detail"),
   },
+  "program.overtime": {
+    about: "The built-in client lengthens the run, because `servers` have not caught up yet",
+    sentence: ({ data }) =>
+      `the run goes on, to let ${printable(listOf(data, "servers").join(" and "))} catch up`,
+  },
   "program.health": {
     about: "The `status` of a container with a health check became starting, healthy or unhealthy",
     sentence: ({ host, text }) =>

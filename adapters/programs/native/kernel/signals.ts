@@ -2,6 +2,7 @@
 
 import { bigWord, ints, NO_BYTES, SA, SIG, struct, words } from "../abi/index.js";
 import { R, SIGINFO_BYTES } from "../trace/index.js";
+import { noteFault, noteReturn, noteSent } from "./crashes.js";
 import {
   type Action,
   INIT_PID,
@@ -59,6 +60,7 @@ export function sendSignal(target: Task | Thread, info: Buffer): void {
   const task = target instanceof Task ? target : target.task;
   const threads = target instanceof Task ? target.threads : [target];
   if (task.status !== null || signal === 0) return;
+  if (threads[0] !== undefined) noteSent(threads[0], info);
   if (signal === SIG.SIGKILL) {
     if (task.pid !== INIT_PID) threads[0]?.kernel.endTask(task, signal);
     return;
@@ -137,6 +139,7 @@ export function restoreMask(thread: Thread): void {
 /** The signal of a faulting instruction can be neither blocked nor ignored. */
 export function deliverFault(thread: Thread, info: Buffer): void {
   const signal = info.readInt32LE();
+  noteFault(thread, signal);
   if (accepts(thread, signal) && actionOf(thread.task, signal).handler > SIG_IGN)
     enterHandler(thread, { signal, info });
   else thread.kernel.endTask(thread.task, signal);
@@ -172,6 +175,7 @@ export function leaveHandler(thread: Thread): typeof NO_RETURN {
   const at = real.get(R.rsp) + SAVED_MASK_AT;
   setMask(thread, maskAt(thread, at));
   memory.write(at, words(0));
+  noteReturn(thread);
   real.finishCall();
   return NO_RETURN;
 }

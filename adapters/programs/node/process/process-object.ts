@@ -1,7 +1,13 @@
 import fs from "node:fs";
 import os from "node:os";
 import util from "node:util";
-import { replace, replaceValue, type SimulatedProcess, turn } from "../../runtime/index.js";
+import {
+  CRASH_SIGNALS,
+  replace,
+  replaceValue,
+  type SimulatedProcess,
+  turn,
+} from "../../runtime/index.js";
 
 const LISTENING = [
   "on",
@@ -57,6 +63,8 @@ function kill(own: SimulatedProcess, target: unknown, given: string | number = "
   }
   if (signal === undefined) return true;
   if (id !== own.pid) throw own.refuse("process.kill of another process");
+  if (CRASH_SIGNALS.has(signal) && own.events.listenerCount(signal) === 0)
+    own.noteCrash(signal, { place: own.siteOfCall().place });
   if (signal === "SIGKILL") own.end({ reason: "signal", signal });
   else own.enter(() => own.signal(signal));
   return true;
@@ -92,6 +100,7 @@ export function installProcess(): void {
     process,
     "abort",
     (own) => {
+      own.noteCrash("SIGABRT", { place: own.siteOfCall().place });
       own.end({ reason: "signal", signal: "SIGABRT" });
       throw new Error("the process has aborted");
     },

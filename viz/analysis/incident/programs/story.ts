@@ -18,7 +18,7 @@ const KINDS = [
   ..."watching disconnected request abandoned interrupted struck stalled confirmed audited".split(
     " ",
   ),
-  ..."file-emptied file-failed file-inherited file-lost removed".split(" "),
+  ..."file-emptied file-failed file-inherited file-lost removed crashed".split(" "),
 ]
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");
@@ -45,6 +45,10 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const all = disturbances(timeline).filter(
     (one) => one.from <= problem.from && hasActed(one, known),
   );
+  if (verdict?.needsNoFault) {
+    const start = known.filter(({ at }) => at < (all[0]?.from ?? Infinity));
+    return storyOfStart(timeline, problem, verdict, start);
+  }
   const reboots = rebootsBehind(timeline, claims);
   const focus = focusOf(problem, verdict?.kind === "eventually", claims, known, all);
   const { faults, until, lastWork }: Focus =
@@ -111,6 +115,26 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   };
 }
 
+/** Of servers that never worked. @param facts - those before the first fault */
+function storyOfStart(
+  timeline: Timeline,
+  problem: Problem,
+  { detail }: PropertyVerdict,
+  facts: readonly LoggedFact[],
+): Story {
+  const evidence = detail.split("\n").slice(1);
+  const because = evidence.map((line) => printable(line.trim())).join("; ");
+  return {
+    problem,
+    sentence: `${problem.text}: ${because}`,
+    because,
+    steps: stepsOf(timeline, problem, facts, [], [], 0, true),
+    rootCause: { kind: "unknown", hosts: [], evidence: [] },
+    next: "",
+    notKnown: [],
+  };
+}
+
 const isRoutineAnswer = ({ kind, data }: LoggedFact): boolean =>
   kind === "program.request" && numberOf(data, "status") < 400;
 
@@ -124,7 +148,8 @@ function factsUpTo(timeline: Timeline, at: Micros): LoggedFact[] {
   return found;
 }
 
-function headline({ kind, name, detail, claims = [] }: PropertyVerdict): string {
+function headline({ kind, name, detail, claims = [], needsNoFault }: PropertyVerdict): string {
+  if (needsNoFault) return printable(detail.replace(/\.?(?:\n.*)?$/s, ""));
   if (claims.length > 0) return printable(detail);
   const answer = kind === "never" ? "true" : kind === "eventually" ? "false at the end" : "false";
   const [thrown = ""] = detail.split("\n", 1);

@@ -10,6 +10,8 @@ export interface PropertyVerdict {
   readonly at: Micros;
   /** Numbers of the records with the claims that a ready-made property blames. */
   readonly claims?: readonly number[];
+  /** The servers don't work without faults either. `detail` then has the cause and the evidence of a run without any, in lines. */
+  readonly needsNoFault?: true;
 }
 
 /** Returns the header of a run that violates a property. */
@@ -28,5 +30,6 @@ export function verdictIn({ origin }: LogHeader): PropertyVerdict | null {
     detail: textOf(fields, "detail"),
     at: numberOf(fields, "at"),
     claims,
+    ...(fields.needsNoFault === true && { needsNoFault: true }),
   };
 }

@@ -1,0 +1,57 @@
+import { cpSync } from "node:fs";
+import { expect, test } from "vitest";
+import { orrery, scratch } from "../testing/program.js";
+
+const { at, file } = scratch();
+const REPLICA = new URL("../../adapters/programs/client/testing/replica.mjs", import.meta.url);
+const KILL = "[{id: 0, at: 9s, for: 2s, kind: stop-unit, host: first, unit: server.service}]";
+const CLIENT = ["--write", "PUT / {value}", "--read", "GET /"];
+
+function run(lines: string[], ports: string, ...flags: string[]) {
+  cpSync(REPLICA, at("replica.mjs"));
+  file("Procfile", lines.join("\n"));
+  const words = ["--procfile", at("Procfile"), "--ports", ports, "--out", at("run.orlog")];
+  return orrery("run", "-q", "--overwrite", ...words, ...CLIENT, ...flags);
+}
+
+const withReplica = (traits: string, ...flags: string[]) =>
+  run(
+    ["first: node replica.mjs", `second: node replica.mjs ${traits}`],
+    "5000,5100",
+    ...["--fault-plan", KILL, "--audit-at", "12s", ...flags],
+  );
+
+test("a replica that serves old data for good fails the run, and its log repeats", async () => {
+  const { code, out } = await withReplica("9999", "--rules", "3");
+  expect([code, out]).toEqual([1, expect.stringMatching(/^second never caught up.* 5 m /)]);
+  expect((await orrery("verify", at("run.orlog"))).code).toBe(0);
+});
+
+test.each([
+  ["catches up late", "120", ["--rules", "3"]],
+  ["refuses reads", "9999 refuses", ["--rules", "3"]],
+  ["never followed", "9999 spare", ["--rules", "3"]],
+  ["is allowed", "9999", ["--rules", "3", "--allow-untested", "second"]],
+  ["is in a saved command", "9999", []],
+])("a server that %s passes", async (_, traits, flags) => {
+  expect((await withReplica(traits, ...flags)).code).toBe(0);
+  expect((await orrery("verify", at("run.orlog"))).code).toBe(0);
+});
+
+test("process.abort fails a run with its line, except in a saved command", async () => {
+  file("abort.mjs", 'import "./replica.mjs";\nsetTimeout(() => process.abort(), 45_000);');
+  const lines = ["first: node abort.mjs"];
+  const { out } = await run(lines, "5000", "--faults", "none", "--rules", "3");
+  expect(out).toMatch(/^first crashed with SIGABRT at abort.mjs:2/);
+  expect((await run(lines, "5000", "--faults", "none")).code).toBe(0);
+});
+
+test.each([
+  ["setInterval(() => {}, 1000);", /^Even without faults, no server listens .* none has opened/],
+  ['console.error("no config"); process.exit(1);', /^Even without faults, first does not stay up/],
+])("no fault is blamed for the server %s", async (source, answer) => {
+  file("broken.mjs", source);
+  const { code, out } = await run(["first: node broken.mjs"], "5000");
+  expect([code, out]).toEqual([1, expect.stringMatching(answer)]);
+  expect((await orrery("explain", at("run.orlog"))).out).toMatch(answer);
+});

@@ -104,7 +104,7 @@ const LISTINGS_AT_ONCE = 3;
  * Lists what drains depend on, in memory. Unlike `listCluster` it doesn't block, so a caller can renew its claims meanwhile.
  *
  * @param kubectl - returns the output, or rejects with kubectl's complaint
- * @param only - the resources to list, if not all
+ * @param only - the resources to list, if not all. Each is needed, unless it is forbidden
  * @throws KubectlError
  */
 export async function listForDrains(
@@ -115,8 +115,9 @@ export async function listForDrains(
     pagesOf(kubectl, listing).then(
       (pages) => [fileOf(listing, pages)],
       ({ message }: Error) => {
-        // One lost request must not hide the budget that holds a cordon.
-        const isNeeded = listing.about === "pods" || listing.resource === BUDGETS;
+        // One lost request must not hide the budget that holds a cordon, or make a workload look deleted.
+        const isNeeded =
+          only !== undefined || listing.about === "pods" || listing.resource === BUDGETS;
         if (isNeeded && !/forbidden/i.test(message)) throw new KubectlError(message);
         return doubtsOf(listing, message);
       },

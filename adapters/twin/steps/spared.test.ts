@@ -162,4 +162,11 @@ test.each([
       : Promise.reject(new Error("Error from server (Forbidden): no"));
   for (const after of [podless(0), podless(1, { deletionTimestamp: ago(1) }), cluster(), forbidden])
     expect(await listShort(after, moves)).toEqual([]);
+  const losesOwners: Kubectl = (words) =>
+    /\b(?:nodes|pods)\b/.test(words.join(" "))
+      ? podless(1)(words)
+      : Promise.reject(new Error("Unable to connect to the server: timeout"));
+  expect(await listShort(losesOwners, moves)).toEqual([
+    expect.stringContaining("cannot be counted"),
+  ]);
 });

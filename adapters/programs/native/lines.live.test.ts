@@ -66,6 +66,12 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     expect(out).toMatch(/2 seeds checked, 0 failed.*--spin-at '?unruly@0x/s);
   });
 
+  test("may have more loops with pause than the CPU has breakpoints", async () => {
+    const words = ["--arg", "pauses", "--copies", "1", "--no-etcd", "--faults", "none"];
+    const { code, err } = await orrery("run", "--program", at("unruly"), ...words);
+    expect([code, err.match(/--spin-at/g)?.length]).toEqual([0, 6]);
+  });
+
   test("leaves no process if Orrery is killed", async () => {
     const child = spawn(
       PROGRAM[0],

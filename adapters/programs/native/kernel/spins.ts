@@ -2,9 +2,12 @@
  * A thread that spins without a call can only be noticed by its CPU time, and a switch at such a time would not repeat. So that run
  * only finds an instruction of the loop. Later runs have a breakpoint there, at which the thread rests.
  */
+
 import { basename } from "node:path";
+import { unless } from "../../files/index.js";
 import { kept } from "../../runtime/index.js";
-import { R, type Tracee } from "../trace/index.js";
+import { SIG } from "../abi/index.js";
+import { isBreakpoint, R, type Tracee } from "../trace/index.js";
 import type { Thread } from "./state.js";
 
 const STEPS = 30_000;
@@ -13,31 +16,66 @@ const VISITS_MIN = 3;
 /** A stack pointer further from the usual one is on another stack, such as that of Go's scheduler. */
 const STACK_SPAN = 1 << 16;
 
+/** A CPU has so many. */
+const BREAKPOINTS_MAX = 4;
+
+const PAUSE = Buffer.from("f390", "hex");
+/** `int3` and `nop`, which are as long as `pause`. */
+const TRAP = Buffer.from("cc90", "hex");
+
 const prefixOf = ({ task }: Thread): string => `${basename(task.image.path)}@`;
 
-/** Linux clears breakpoints at a clone and an exec. */
+function addressesFor(thread: Thread): number[] {
+  const { spins = [] } = thread.kernel.owner.run.simulation.scenario;
+  const prefix = prefixOf(thread);
+  return spins
+    .filter((place) => place.startsWith(prefix))
+    .map((place) => Number(place.slice(prefix.length)));
+}
+
+const hasCode = (real: Tracee, at: number, code: Buffer): boolean =>
+  unless(() => real.memory.read(at, code.length))?.equals(code) === true;
+
+/** Linux clears the breakpoints of the CPU at a clone and an exec. A `pause` needs none, because a trap can take its place. */
 export function armSpins(thread: Thread): void {
   const { task, kernel, real } = thread;
   if (thread.armedFor === task.image) return;
   thread.armedFor = task.image;
-  const { spins = [] } = kernel.owner.run.simulation.scenario;
-  const prefix = prefixOf(thread);
-  const addresses = spins
-    .filter((place) => place.startsWith(prefix))
-    .map((place) => Number(place.slice(prefix.length)));
-  if (addresses.length > 0 && !real.breakAt(addresses))
+  const addresses = addressesFor(thread);
+  for (const at of addresses.filter((each) => hasCode(real, each, PAUSE)))
+    real.poke(at, Buffer.concat([TRAP, real.memory.read(at + TRAP.length, 8 - TRAP.length)]));
+  const others = addresses.filter((at) => !hasCode(real, at, TRAP)).slice(0, BREAKPOINTS_MAX);
+  if (others.length > 0 && !real.breakAt(others))
     kernel.giveUp(
       "spins without a system call, and this machine has refused a breakpoint in that loop",
     );
 }
 
+/** Whether a fault of a thread is only one more pass of a known loop. */
+export function passesSpin(thread: Thread, info: Buffer): boolean {
+  if (isBreakpoint(info)) return true;
+  const trapAt = thread.real.get(R.rip) - 1;
+  return info.readInt32LE() === SIG.SIGTRAP && addressesFor(thread).includes(trapAt);
+}
+
+/** Whether a tick has caught a thread at `pause`, which only loops that wait use. It is so slow that most of their ticks do. */
+export function isPausing({ real }: Thread): boolean {
+  const around = unless(() => real.memory.read(real.get(R.rip) - PAUSE.length, 2 * PAUSE.length));
+  return around?.includes(PAUSE) === true;
+}
+
 /** Steps through the loop of a thread, which cannot run on afterwards. Returns a value for `--spin-at`, or null. */
 export function placeOfSpin(thread: Thread): string | null {
   const address = headOfLoop(thread.real);
-  return address === null ? null : `${prefixOf(thread)}0x${address.toString(16)}`;
+  // ASLR moves all code but that of an executable with a low, fixed address, so the next run would not find the loop there.
+  if (address === null || (!thread.kernel.hasFixedAddresses && address >= 2 ** 32)) return null;
+  return `${prefixOf(thread)}0x${address.toString(16)}`;
 }
 
-/** The lowest address in the outermost frame. That does not depend on where the steps begin, and other code seldom shares it. */
+/**
+ * The `pause` of the outermost frame, or else its lowest address. That does not depend on where the steps begin, and other code
+ * seldom shares it.
+ */
 function headOfLoop(real: Tracee): number | null {
   const seen = new Map<string, { readonly ip: number; readonly sp: number; visits: number }>();
   const stackPointers: number[] = [];
@@ -48,8 +86,10 @@ function headOfLoop(real: Tracee): number | null {
     stackPointers.push(sp);
   }
   const usual = stackPointers.sort((a, b) => a - b)[STEPS / 2] ?? 0;
-  const [head] = [...seen.values()]
+  const loop = [...seen.values()]
     .filter(({ sp, visits }) => visits >= VISITS_MIN && Math.abs(sp - usual) < STACK_SPAN)
     .sort((a, b) => b.sp - a.sp || a.ip - b.ip);
-  return head?.ip ?? null;
+  const [head] = loop;
+  const pause = loop.find(({ ip, sp }) => sp === head?.sp && hasCode(real, ip, PAUSE));
+  return (pause ?? head)?.ip ?? null;
 }

@@ -19,6 +19,12 @@ int main(int count, char **words) {
     for (pthread_create(&thread, NULL, later, NULL); !ready;) continue;
     for (;; sleep(1)) write(1, "say ready\n", 10);
   }
+  // More loops than the CPU has breakpoints, as in MySQL.
+#define AWAIT for (ready = 0, pthread_create(&thread, NULL, later, NULL); !ready;) __builtin_ia32_pause();
+  WHEN("pauses") {
+    AWAIT AWAIT AWAIT AWAIT AWAIT AWAIT
+    for (;; sleep(1)) write(1, "say ready\n", 10);
+  }
   WHEN("reads") {
     time_t start = time(NULL);
     for (int i = 0, fd = open("/dev/zero", O_RDONLY); i < 70000; i++) read(fd, text, 1);

@@ -70,6 +70,7 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
   for (const origin of ["uncaughtException", "unhandledRejection"] as const) {
     process.on(origin, (error: unknown) => {
       const own = turn.process as SimulatedProcess | null;
+      if (own !== null && origin === "uncaughtException") turn.isInterrupted = true;
       if (own !== null) own.fail(error, origin);
       else if (!strays.wasRefused)
         reply({ acts: [], error: String(Object(error).stack ?? error), isStuck: true });

@@ -31,6 +31,8 @@ const SINCE = {
   "crashes-fail": 3,
   /** The client finds out which servers are replicas, and a run goes on while one of them lags. */
   "replicas-catch-up": 3,
+  /** The ticks and promises that a Node process leaves behind at its end send no more data. */
+  "ended-node-sends-nothing": 3,
 } as const;
 
 type ProgramRule = keyof typeof SINCE;

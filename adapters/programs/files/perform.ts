@@ -30,7 +30,7 @@ function survives(
 ): boolean {
   const subject = subjectOf(owner, name, given);
   return subject === null
-    ? owner.struckBy === null
+    ? !owner.isCutOff
     : owner.survives(name, subject, site, () => crossesPages(owner, name, given));
 }
 

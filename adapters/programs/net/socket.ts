@@ -170,7 +170,7 @@ function attach(socket: Socket, end: End<Buffer>, writes: (bytes: Buffer) => voi
     ref: chained(alive.ref),
     unref: chained(alive.unref),
     resetAndDestroy: chained(() => {
-      end.abort();
+      if (!owner.isCutOff) end.abort();
       socket.destroy();
     }),
     // Without a delay, the default of Linux applies: two hours.

@@ -2,7 +2,11 @@ import type { Process } from "./interfaces.js";
 import { refuseStray } from "./strays.js";
 
 /** Whose turn it is. Only one process runs between two drains of Node's queues, so one variable tells them apart. */
-export const turn: { process: Process | null } = { process: null };
+export const turn: {
+  process: Process | null;
+  /** Whether an uncaught exception has stopped that drain, so that ticks and microtasks of the process may still wait. */
+  isInterrupted: boolean;
+} = { process: null, isInterrupted: false };
 
 let isOutside = false;
 

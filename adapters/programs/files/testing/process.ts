@@ -19,6 +19,7 @@ export function newProcess(
     node: 0,
     isAlive: true,
     struckBy: null,
+    isCutOff: false,
     umask: process.umask(),
     survives: () => true,
   } as unknown as Process;

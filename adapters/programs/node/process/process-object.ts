@@ -42,6 +42,24 @@ function installEmit(): void {
   });
 }
 
+/** Enough for the packages that all processes share to finish what they have begun. */
+const CALLBACKS_AFTER_END_MAX = 10_000;
+
+/** The callbacks of a process that has ended run until Node's queues are empty, so one that queues itself must be stopped. */
+function limitAfterEnd(owner: object, name: "nextTick" | "queueMicrotask"): void {
+  const real = Reflect.get(owner, name) as (...given: unknown[]) => void;
+  const counts = new WeakMap<object, number>();
+  Reflect.set(owner, name, (...given: unknown[]): void => {
+    const own = turn.process;
+    if (own !== null && !own.isAlive) {
+      const count = (counts.get(own) ?? 0) + 1;
+      counts.set(own, count);
+      if (count > CALLBACKS_AFTER_END_MAX) return;
+    }
+    real(...given);
+  });
+}
+
 /** `process.kill`. Signal 0 only asks whether the host has such a process. */
 function kill(own: SimulatedProcess, target: unknown, given: string | number = "SIGTERM"): true {
   const pid = Number(target ?? Number.NaN);
@@ -108,6 +126,8 @@ export function installProcess(): void {
   );
   replace(process, "kill", kill, () => true);
   installEmit();
+  limitAfterEnd(process, "nextTick");
+  limitAfterEnd(globalThis, "queueMicrotask");
   replaceValue(process, "ppid", () => 1);
   replace(process, "loadEnvFile", ({ env }, path: fs.PathLike = ".env") => {
     const found = util.parseEnv(fs.readFileSync(path, "utf8"));

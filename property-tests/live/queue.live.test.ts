@@ -1,12 +1,18 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { cluster } from "../../adapters/check/cluster/index.js";
 import {
   type CampaignSpec,
   QueueCampaign,
   QueueDatabase,
+  QueueRunner,
+  type QueueTask,
   QueueWorker,
 } from "../../adapters/check/queue/index.js";
-import { verdictOfCrash } from "../../sim/campaign/index.js";
+import { type RunVerdict, THIS_THREAD, verdictOfCrash } from "../../sim/campaign/index.js";
 import { whyNot } from "./needs.js";
 import { startPooler, startRelay } from "./postgres-front.js";
 import { PostgresServer } from "./postgres-server.js";
@@ -239,6 +245,34 @@ live("a program and its properties run on a worker that has them all", async () 
   expect(worker.output).toMatch(/wrong\.mjs: \d+ seeds checked here/);
 });
 
+test.skipIf(whyNot("databases") !== null).each([
+  ["always", 0],
+  ["no", 1],
+])(
+  "Redis with appendfsync %s gets the same verdicts from two workers as alone",
+  async (sync, code) => {
+    const folder = mkdtempSync(join(tmpdir(), "orrery-"));
+    open.push({ close: async () => rmSync(folder, { recursive: true }) });
+    const procfile = join(folder, "Procfile");
+    writeFileSync(procfile, `db: redis-server --appendonly yes --appendfsync ${sync}\n`);
+    const check = ["check", "--procfile", procfile, "--ports", "6379", "--date", "2027-01-16"];
+    check.push("--write", "SET {key} {value}", "--read", "GET {key}");
+    check.push("--seeds", "3", "--workers", "1", "--keep-going", "--no-shrink", "--json");
+    const workers = [1, 2].map(
+      () => new Orrery("worker", server.url(), "--procfile", procfile, "-w", "1"),
+    );
+    const queued = new Orrery(...check, "--queue", server.url());
+    expect(await queued.exit(), queued.output + queued.errorOutput).toBe(code);
+    for (const worker of workers) await worker.end("SIGINT");
+    expect(workers.map(({ output }) => output).join()).toMatch(/seeds checked here/);
+    // The check would run such seeds itself, and hide that the workers cannot.
+    expect(queued.errorOutput).not.toContain("gave back");
+    const alone = new Orrery(...check);
+    expect(await alone.exit()).toBe(code);
+    expect(JSON.parse(queued.output)).toEqual(JSON.parse(alone.output));
+  },
+);
+
 /** Runs a small campaign. */
 async function multiply(url: string, name: string): Promise<Product[]> {
   const campaign = await QueueCampaign.start<Product>(
@@ -313,28 +347,68 @@ live("a dropped schema ends a worker and a check with a message", async () => {
   }
 });
 
-live("a seed that crashes on a worker is judged by the check command", async () => {
+/** Starts a check of two healthy seeds, with a worker that gives these verdicts without running them. */
+async function checkWithWorker(verdictOn: (seed: number) => RunVerdict, ...flags: string[]) {
   const check = new Orrery(
     "check",
     "vote-twice",
     "--seeds",
     "2",
-    "--json",
     "--queue",
     server.url(),
+    ...flags,
   );
   await check.waitForMessage("waiting for workers");
   const [, version = "", build = ""] =
     /version (\S+) \(build (\w+)\)/.exec(check.errorOutput) ?? [];
   const worker = await QueueWorker.start(await connect({ version, build }), {
-    judge: async (_campaign, { from, onVerdict }) => {
-      onVerdict(from, verdictOfCrash(from, "JS heap out of memory"));
-    },
+    judge: async (_campaign, { from, onVerdict }) => onVerdict(from, verdictOn(from)),
     onSaved: () => {},
     onFailed: () => {},
   });
   open.push(worker);
+  return check;
+}
+
+live("a seed that crashes on a worker is judged by the check command", async () => {
+  const check = await checkWithWorker(
+    (seed) => verdictOfCrash(seed, "JS heap out of memory"),
+    "--json",
+  );
   expect(await check.exit()).toBe(0);
   expect(JSON.parse(check.output)).toMatchObject({ runs: 2 });
   expect(check.errorOutput).toContain("gave back seed 2 (JS heap out of memory)");
+});
+
+live("a failure that only a worker sees gives no verdict", async () => {
+  const first = { kind: "invariant", name: "one-leader", detail: "two leaders", at: 1 } as const;
+  const check = await checkWithWorker((seed) => ({
+    ...verdictOfCrash(seed, ""),
+    crash: null,
+    first,
+  }));
+  const code = await check.exit();
+  expect(check.output).toContain("seed 1 failed on a worker, but passes on this machine");
+  expect(check.output).toContain("The worker reported: two leaders");
+  expect(check.output).not.toContain("reproduce:");
+  expect(code).toBe(1);
+});
+
+live("a check that begins again with another scenario gets the verdicts on that one", async () => {
+  const worker = await QueueWorker.start<QueueTask>(await connect(), {
+    judge: async ({ name }, { from, onVerdict }) =>
+      onVerdict(from, { ...verdictOfCrash(from, ""), crash: null, failed: false, hash: name }),
+    onSaved: () => {},
+    onFailed: () => {},
+  });
+  open.push(worker);
+  const options = { from: 1, seeds: 2, local: THIS_THREAD, signal: never, onNotice: () => {} };
+  const runner = new QueueRunner(await connect(), options);
+  // The runner closes its database.
+  open.splice(-1, 1, runner);
+  for (const name of ["first", "second"]) {
+    const scenario = { ...cluster({ hosts: 1 }).scenario, name };
+    const verdict = await runner.run({ scenario, seed: 1, plan: null, ends: "failure" });
+    expect(verdict).toMatchObject({ seed: 1, hash: name });
+  }
 });

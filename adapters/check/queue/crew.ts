@@ -12,7 +12,7 @@ import {
 } from "../../../sim/campaign/index.js";
 import { loadDotenvs, type PluginSpec, scenarioFromJson } from "../../../sim/scenario/index.js";
 import { buildsOf } from "./builds.js";
-import type { QueueTask } from "./runner.js";
+import { hasContainers, type QueueTask } from "./runner.js";
 import type { CampaignTask, SeedRange } from "./worker.js";
 
 /** Options of a `Crew`. A campaign names its code by a hash, and the worker must have agreed to run that file. */
@@ -86,6 +86,9 @@ export class Crew {
     if (read.value.plugins !== undefined) {
       throw new Error(`${name} has plugins, which workers do not run`);
     }
+    // Its mounts would name files of this machine that nobody has given to the worker.
+    if (hasContainers(read.value))
+      throw new Error(`${name} has containers, which workers do not run`);
     const missing = ({ module, hash }: PluginSpec, option: string): never => {
       throw new Error(
         `${name} runs ${basename(module)} with SHA-256 ${hash}; give this worker that file with ${option}`,
@@ -95,7 +98,8 @@ export class Crew {
     const programs = read.value.programs?.map((spec, i) => {
       const isIt = (own: PluginSpec) =>
         isSame(own, spec) && `/${own.module}`.endsWith(`/${names[i]}`);
-      return ownPrograms.find(isIt) ?? missing(spec, "--program");
+      // The check has chosen the engine. Only the path is this machine's.
+      return { ...spec, module: (ownPrograms.find(isIt) ?? missing(spec, "--program")).module };
     });
     // Units name their programs, so other names would run other files.
     if (namesOf(programs).join() !== names.join()) {
@@ -106,8 +110,9 @@ export class Crew {
     let { workload } = read.value;
     if (workload?.client !== undefined) {
       const wanted = workload.client;
-      const client = ownPrograms.find((own) => isSame(own, wanted)) ?? missing(wanted, "--program");
-      workload = { ...workload, client };
+      const { module } =
+        ownPrograms.find((own) => isSame(own, wanted)) ?? missing(wanted, "--program");
+      workload = { ...workload, client: { ...wanted, module } };
     }
     const dotenvs = loadDotenvs(read.value);
     if (!dotenvs.ok) throw new Error(dotenvs.diagnostics.map(formatDiagnostic).join("\n"));

@@ -1,6 +1,6 @@
 import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { RunEnd, Runner, RunTask, RunVerdict } from "../../../sim/campaign/index.js";
-import type { PluginSpec } from "../../../sim/scenario/index.js";
+import type { PluginSpec, Scenario } from "../../../sim/scenario/index.js";
 import { describeProgram } from "../../files/orlog/index.js";
 import { buildsOf } from "./builds.js";
 import { type CampaignSpec, QueueCampaign } from "./campaign.js";
@@ -27,12 +27,18 @@ export interface QueueRunnerOptions extends Pick<CampaignSpec, "from" | "seeds">
   readonly onNotice: (notice: string) => void;
 }
 
+/** Whether a scenario runs real images, which only the machine of the check has opened. */
+export function hasContainers({ programs = [] }: Scenario): boolean {
+  return programs.some(({ container }) => container !== undefined);
+}
+
 /** After so long without a worker, the user is told to start one. */
 const HINT_MS = 3_000;
 
 /**
  * Lets the workers of a queue run the seeds of one subject. The first task starts a campaign with all seeds. Tasks must
- * come in the order of their seeds, and only wait for their verdicts.
+ * come in the order of their seeds, and only wait for their verdicts. A check that begins again with another scenario, as after it
+ * has moved a program to another engine, gets a new campaign.
  */
 export class QueueRunner implements Runner {
   readonly size = 1;
@@ -40,6 +46,8 @@ export class QueueRunner implements Runner {
   readonly #options: QueueRunnerOptions;
   #campaign: QueueCampaign<RunVerdict> | null = null;
   #verdicts: AsyncIterator<RunVerdict, void> | null = null;
+  #scenario: Scenario | null = null;
+  #hasRepeatedFailure = false;
   #hint: NodeJS.Timeout | undefined;
 
   constructor(database: QueueDatabase, options: QueueRunnerOptions) {
@@ -52,13 +60,22 @@ export class QueueRunner implements Runner {
     const { local, onNotice } = this.#options;
     // A program that does not run should be noticed before any worker gets it.
     if (task.triesPrograms === true) return local.run(task, signal);
-    this.#verdicts ??= await this.#start(task);
+    if (task.scenario !== this.#scenario) {
+      clearTimeout(this.#hint);
+      await this.#campaign?.close(true);
+      this.#campaign = null;
+      this.#scenario = task.scenario;
+      this.#verdicts = hasContainers(task.scenario) ? null : await this.#start(task);
+      if (this.#verdicts === null)
+        onNotice("workers do not run containers; running all seeds here");
+    }
+    if (this.#verdicts === null) return local.run(task, signal);
     for (;;) {
       const next = await this.#verdicts.next();
       if (next.done === true) throw signal?.reason ?? new RangeError(`no seed ${task.seed}`);
       const { seed, crash } = next.value;
       if (seed < task.seed) continue;
-      if (crash === null) return next.value;
+      if (crash === null) return this.#confirmed(next.value, task, signal);
       // The worker may have less memory than this machine.
       onNotice(`a worker gave back seed ${seed} (${crash.split("\n", 1)}); running it here`);
       return local.run(task, signal);
@@ -73,6 +90,29 @@ export class QueueRunner implements Runner {
     await this.#campaign?.close(!signal.aborted).catch((error: Error) => onNotice(error.message));
     if (signal.aborted) onNotice("run the same command again to continue");
     await this.#database.close();
+  }
+
+  /**
+   * A worker's failure counts only if this machine repeats it, because programs also read the libraries and files of their machine.
+   * Without programs the build decides everything, so one repeated failure is enough.
+   */
+  async #confirmed(remote: RunVerdict, task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
+    const hasPrograms = task.scenario.programs !== undefined;
+    if (!remote.failed || (this.#hasRepeatedFailure && !hasPrograms)) return remote;
+    const { local } = this.#options;
+    const own = await local.run(task, signal);
+    if (own.failed) {
+      this.#hasRepeatedFailure = true;
+      return own;
+    }
+    // A program that is not deterministic would explain it without any difference between the machines.
+    const tried = hasPrograms ? await local.run({ ...task, triesPrograms: true }, signal) : own;
+    if (tried.doubts?.difference != null) return tried;
+    const untested = [
+      `The worker reported: ${remote.first?.detail || remote.broken.join(", ")}`,
+      "Give all machines the same programs, libraries and files, or check without --queue.",
+    ];
+    return { ...own, doubts: { difference: null, untested, unrepeatedSeed: task.seed } };
   }
 
   async #start({

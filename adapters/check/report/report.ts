@@ -226,6 +226,11 @@ function failureLines({ findings, searched }: SubjectReport, { realTime }: Check
 function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
   if (untested.length === 0) return [];
   const difference = doubts?.difference ?? undefined;
+  if (doubts?.unrepeatedSeed !== undefined)
+    return [
+      `No verdict, because seed ${doubts.unrepeatedSeed} failed on a worker, but passes on this machine:`,
+      ...untested.map((line) => `  ${line}`),
+    ];
   if (doubts?.limitedSeed !== undefined)
     return [
       doubts.isCrash

@@ -2,13 +2,16 @@
 import { type Command, InvalidArgumentError } from "commander";
 import type { Micros } from "../../core/kernel/index.js";
 import {
+  fieldsOfChoices,
   follows,
   NEWEST_RULES,
+  nextMidnight,
   PROGRAM_RULES,
   type ProgramRules,
   type RulesChoice,
   readDate,
   rulesFor,
+  type Scenario,
   UNNAMED_RULES,
 } from "../../sim/scenario/index.js";
 import { requestsOf, type ServerFlags, wantsRegisters } from "./server-options.js";
@@ -58,9 +61,12 @@ export function withRuleDefaults<Flags extends RuledFlags>(flags: Flags, isSearc
   };
 }
 
-/** What a command that has got older rules without asking for them says on standard error. */
-export const OLDER_RULES_NOTE = `note: one seed follows --rules ${UNNAMED_RULES}, so that saved commands repeat; --rules ${NEWEST_RULES} is closer to Linux`;
-
-/** Whether a command that names one run gets older rules without asking for them. */
-export const getsOlderRules = (typed: RulesChoice): boolean =>
-  typed.rules === undefined && rulesFor(typed, false) !== NEWEST_RULES;
+/** What a command that names one run says on standard error, if it has got older rules or a day without asking for them. */
+export function noteOnRules(typed: RulesChoice, scenario: Scenario): string | null {
+  if (scenario.programs === undefined || typed.date !== undefined) return null;
+  if (typed.rules === undefined)
+    return `note: one seed follows --rules ${UNNAMED_RULES}, so that saved commands repeat; --rules ${NEWEST_RULES} is closer to Linux`;
+  return scenario.date === nextMidnight()
+    ? `note: to repeat this run on another day, add --date ${fieldsOfChoices(scenario).date}`
+    : null;
+}

@@ -195,12 +195,15 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   };
 }
 
-/** The programs, hosts and ports that `--allow-untested` names. Only these names change the verdict on a run. */
+/** The names of `--allow-untested` that can change the verdict on a run, such as those of programs and hosts. */
 export function excusedPrograms(
-  { programs = [], hosts }: Scenario,
+  scenario: Scenario,
   { allowUntested = [] }: ScenarioFlags,
 ): string[] {
+  const { programs = [], hosts } = scenario;
   if (programs.length === 0) return [];
+  // Any name may be that of an executable which a script starts.
+  if (follows(scenario, "crashes-fail")) return [...new Set(allowUntested)];
   const files = programNames(programs.map(({ module }) => module));
   return [...new Set([...files, ...hosts.map(({ name }) => name), "ports"])].filter((name) =>
     allowUntested.includes(name),

@@ -51,6 +51,11 @@ test.each([
   expect(err.includes("note: one seed follows --rules 2")).toBe(hasNote);
 });
 
+test("a run that lives today says how to repeat it on another day", async () => {
+  const { err } = await orrery("run", "--rules", "3");
+  expect(isSoon(/another day, add --date (\S+)/.exec(err)?.[1])).toBe(true);
+});
+
 test("a check of one seed keeps the rules of a saved command, and says so", async () => {
   const { out, err } = await orrery("check", "--seeds", "1");
   expect(out).not.toMatch(/--rules|--date/);

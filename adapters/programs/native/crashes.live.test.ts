@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
-import { scratch } from "../../../bin/testing/program.js";
+import { orrery, scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { cluster } from "../../check/cluster/index.js";
 import { compile } from "./testing/run.js";
@@ -35,5 +35,12 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
 
   test.each(["handles", "jumps", "watchdog", "gives-up"])("that %s has not", async (mode) => {
     expect(await outcomeOf(`./crashes ${mode}`)).toBe("passed");
+  });
+
+  test("may crash in an executable that the command excuses", async () => {
+    writeFileSync(at("Procfile"), "app: sh -c './crashes asserts; sleep 99'");
+    const run = ["run", "--procfile", at("Procfile"), "--rules", "3", "--faults", "none"];
+    expect((await orrery(...run)).code).toBe(1);
+    expect((await orrery(...run, "--allow-untested", "crashes")).code).toBe(0);
   });
 });

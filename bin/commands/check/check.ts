@@ -6,7 +6,6 @@ import { addProgramOptions } from "../../flags/program-options.js";
 import { propertiesOption, refuseMistake } from "../../flags/properties.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
-import { getsOlderRules, OLDER_RULES_NOTE, withRuleDefaults } from "../../flags/rules.js";
 import {
   collect,
   invariantsOption,
@@ -138,9 +137,6 @@ Examples:
       );
       if (refusal !== null) command.error(`error: ${refusal}`);
       allocateYoung();
-      // A saved command with one seed means that run.
-      const isSearch = flags.seeds !== 1;
-      const note = !isSearch && getsOlderRules(flags) ? OLDER_RULES_NOTE : undefined;
-      await check(paths, withRuleDefaults(flags, isSearch), note).catch(refuseMistake);
+      await check(paths, flags).catch(refuseMistake);
     });
 }

@@ -40,7 +40,7 @@ import {
 import { wantsColour } from "../../../viz/tui/index.js";
 import { hasPrograms, type ProgramFlags } from "../../flags/program-options.js";
 import { openWithProperties, propertyLines } from "../../flags/properties.js";
-import { getsOlderRules, OLDER_RULES_NOTE, withRuleDefaults } from "../../flags/rules.js";
+import { noteOnRules, withRuleDefaults } from "../../flags/rules.js";
 import {
   accept,
   choosePlan,
@@ -173,7 +173,8 @@ async function runAndReport(
     reportProperties(properties, watched, flags);
   if (watched !== null) warnOfIdleServers(watched, scenario);
   for (const line of notes?.lines(watched?.monitor.broken != null) ?? []) console.error(line);
-  if (scenario.programs !== undefined && getsOlderRules(typed)) console.error(OLDER_RULES_NOTE);
+  const note = noteOnRules(typed, scenario);
+  if (note !== null) console.error(note);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
 }
 

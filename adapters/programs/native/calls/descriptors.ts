@@ -59,6 +59,8 @@ const NOT_HERE = {
   SIOCETHTOOL: 0x8946,
   FICLONE: 0x40049409,
   FS_IOC_GETFLAGS: 0x80086601,
+  // MySQL asks each file for the atomic writes of Fusion-io.
+  DFS_IOCTL_ATOMIC_WRITE_SET: 0x40049502,
 };
 const SETTABLE = O.APPEND | O.NONBLOCK | O.ASYNC | O.DIRECT | O.NOATIME;
 const CLOSE_RANGE_CLOEXEC = 4;

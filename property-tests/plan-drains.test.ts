@@ -54,7 +54,7 @@ function valueIn<T>(parsed: Parsed<T>): T {
 /** A Monday, 09:00 UTC. */
 const START = Date.UTC(2027, 0, 11, 9) * 1_000;
 
-/** Plain reboots of 20 minutes, with the limits `done=7d` and `quorum`. */
+/** Plain reboots of 20 minutes, with the limits `done=7d` and `quorum`. Without members that is unknown, so `down=3` takes its place. */
 function forecast(
   items: readonly object[],
   policy: string,
@@ -70,7 +70,10 @@ function forecast(
     times: { reboot: { low: 20 * MINUTE, high: 20 * MINUTE } },
     ...more,
   });
-  const limits = [{ kind: "done", within: 7 * DAY }, { kind: "quorum" }] as const;
+  const second = text.includes("control-plane")
+    ? ({ kind: "quorum" } as const)
+    : ({ kind: "down", hosts: 3 } as const);
+  const limits = [{ kind: "done", within: 7 * DAY }, second] as const;
   const options = { policy: "policy", futures: 8, seed: 1, foundAfter: HOUR, failures: null };
   return forecastRollout(planned, { ...options, limits }, 1);
 }

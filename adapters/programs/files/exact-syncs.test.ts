@@ -17,7 +17,10 @@ function opened(rules: 2 | 3 = 3) {
   const disk = Disks.of(owner);
   const file = disk.open(owner, at("log"), O_RDWR | O_CREAT, 0o666);
   const write = (text: string, position: number) => disk.write(file, Buffer.from(text), position);
-  const durable = () => String(file.inode?.durable).replace(/\0+/g, "_");
+  const durable = () =>
+    String(file.inode?.durable)
+      .replace(/\0{1,4096}/g, "_")
+      .replace(/_+/g, "_");
   return { owner, disk, file, write, durable };
 }
 
@@ -91,7 +94,8 @@ test("the disk has each page as the latest sync of it has found it, however sync
   const holds = fc.property(fc.array(step, { size: "medium" }), (steps) => {
     const { disk, file } = opened();
     /** Each sync keeps a copy of the whole file. */
-    const open: { sync: Sync; number: number; content: Buffer }[] = [];
+    const open: { sync: Sync; content: Buffer }[] = [];
+    /** Both have the number of a write for each page. */
     const dirty = new Map<number, number>();
     const landed = new Map<number, number>();
     let expected = Buffer.alloc(0);
@@ -100,17 +104,17 @@ test("the disk has each page as the latest sync of it has found it, however sync
       [0, 1, 2, 3, 4, 5, 6]
         .map((i) => i * PAGE_BYTES)
         .filter((page) => page < to && page + PAGE_BYTES > from);
-    const covered = new Map<Sync, number[]>();
-    const end = ({ sync, number, content }: (typeof open)[number]) => {
+    const covered = new Map<Sync, [page: number, write: number][]>();
+    const end = ({ sync, content }: (typeof open)[number]) => {
       for (const size of cuts) expected = Buffer.concat([expected], size);
       cuts = [];
-      for (const page of covered.get(sync) ?? []) {
-        if ((landed.get(page) ?? -1) > number) continue;
+      for (const [page, write] of covered.get(sync) ?? []) {
+        if ((landed.get(page) ?? -1) >= write) continue;
         const bytes = content.subarray(page, page + PAGE_BYTES);
         expected = Buffer.concat([expected], Math.max(expected.length, page + bytes.length));
         bytes.copy(expected, page);
-        landed.set(page, number);
-        if ((dirty.get(page) ?? Infinity) < number) dirty.delete(page);
+        landed.set(page, write);
+        if (dirty.get(page) === write) dirty.delete(page);
       }
     };
     for (const [i, { name, from, size }] of steps.entries()) {
@@ -132,9 +136,9 @@ test("the disk has each page as the latest sync of it has found it, however sync
         const sync = disk.beginSync(file, "fdatasync", range);
         covered.set(
           sync,
-          pagesOf(...range).filter((page) => dirty.has(page)),
+          [...dirty].filter(([page]) => pagesOf(...range).includes(page)),
         );
-        open.push({ sync, number: i, content: file.inode?.read() ?? Buffer.alloc(0) });
+        open.push({ sync, content: file.inode?.read() ?? Buffer.alloc(0) });
       }
       expect(file.inode?.durable.equals(expected)).toBe(true);
     }

@@ -67,6 +67,6 @@ export function noteOnRules(typed: RulesChoice, scenario: Scenario): string | nu
   if (typed.rules === undefined)
     return `note: one seed follows --rules ${UNNAMED_RULES}, so that saved commands repeat; --rules ${NEWEST_RULES} is closer to Linux`;
   return scenario.date === nextMidnight()
-    ? `note: to repeat this run on another day, add --date ${fieldsOfChoices(scenario).date}`
+    ? `note: to repeat this run on another day, add --date ${fieldsOfChoices({ date: scenario.date }).date}`
     : null;
 }

@@ -12,6 +12,7 @@ import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds, withoutExtras } from "../../sim/faults/index.js";
 import {
   BUGS,
+  choicesOf,
   counterfactual,
   type FaultPlan,
   type FileSystemChoice,
@@ -300,7 +301,7 @@ export function modeWords(
 ): readonly string[] {
   return [
     ...(mode === defaultInvariants(scenario) ? [] : ["--invariants", mode]),
-    ...wordsOfChoices(scenario),
+    ...wordsOfChoices(choicesOf(scenario)),
   ];
 }
 

@@ -1,30 +1,14 @@
-import type { Micros } from "../../core/kernel/index.js";
-import {
-  type FaultPlan,
-  type FileSystem,
-  nextMidnight,
-  type ProgramRules,
-  type Scenario,
-  UNNAMED_RULES,
-  withRules,
-} from "../scenario/index.js";
+import { nextMidnight, type Scenario, UNNAMED_RULES } from "../scenario/index.js";
 import { withAuditAt } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
 import type { RunVerdict } from "./judge.js";
+import { type Repetition, withChoices } from "./repetition.js";
 import type { Runner, Subject } from "./runner.js";
 import { type ShrunkFailure, singleFaultFailure } from "./shrink.js";
 import { Tally } from "./tally.js";
 
-/** A run that failed in an earlier check. */
-export interface EarlierFailure {
-  readonly seed: number;
-  readonly plan: FaultPlan;
-  readonly fileSystem?: FileSystem | undefined;
-  readonly auditAt?: Micros | undefined;
-  /** Default: those of 0.5.0, which stored none. */
-  readonly rules?: ProgramRules | undefined;
-  /** UTC at which the run began, in µs since 1970. Absent for the default of scenarios. */
-  readonly date?: Micros | undefined;
+/** A run that failed in an earlier check. One without rules has those of 0.5.0, which stored none. */
+export interface EarlierFailure extends Repetition {
   onVerdict(verdict: RunVerdict): void;
 }
 
@@ -35,18 +19,15 @@ export async function repeatEarlier(
   failures: readonly EarlierFailure[],
   signal: AbortSignal | undefined,
 ): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure | null } | null> {
-  for (const {
-    seed,
-    plan,
-    fileSystem,
-    auditAt,
-    rules = UNNAMED_RULES,
-    date,
-    onVerdict,
-  } of failures) {
+  for (const { seed, plan, auditAt, onVerdict, ...choices } of failures) {
     if (signal?.aborted) break;
-    const own = withRules(withoutToday(given.scenario), { rules, date });
-    const subject = { ...given, scenario: { ...(fileSystem && { fileSystem }), ...own } };
+    const scenario = withChoices(withoutToday(given.scenario), {
+      ...choices,
+      rules: choices.rules ?? UNNAMED_RULES,
+      // A user who asks about one file system does not want a failure on the other.
+      fileSystem: given.scenario.fileSystem ?? choices.fileSystem,
+    });
+    const subject = { ...given, scenario };
     const task = {
       ...subject,
       scenario: withAuditAt(subject.scenario, auditAt),

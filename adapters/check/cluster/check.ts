@@ -1,5 +1,5 @@
 import { type InvariantMode, PluginError } from "../../../core/checks/cluster/index.js";
-import { formatDiagnostic, type Micros, type Parsed } from "../../../core/kernel/index.js";
+import { formatDiagnostic, type Parsed } from "../../../core/kernel/index.js";
 import {
   type Broken,
   type CheckRow,
@@ -15,7 +15,7 @@ import {
   type Tally,
   type Tested,
   THIS_THREAD,
-  withAuditAt,
+  withChoices,
   withFileSystems,
 } from "../../../sim/campaign/index.js";
 import {
@@ -28,22 +28,15 @@ import {
 } from "../../../sim/faults/index.js";
 import {
   type FaultPlan,
-  FILE_SYSTEM_CHOICES,
   type FileSystem,
   type FileSystemChoice,
   NO_FAULTS,
-  PROGRAM_RULES,
   type ProgramRules,
   parseFaultPlan,
-  readDate,
-  readDuration,
+  readChoices,
   rulesFor,
   type Scenario,
-  SPIN_PLACE,
-  SPINS_MAX,
   takesAnyDate,
-  withRules,
-  withSpins,
 } from "../../../sim/scenario/index.js";
 import {
   type Extent,
@@ -128,16 +121,10 @@ export async function checkProperties(
   options: Seeds & { readonly signal?: AbortSignal } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
-  const { invariants, signal, seed, fileSystem } = options;
+  const { invariants, signal, seed } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
-  const ruled = withChosenRules(scenario, options, seed === undefined);
-  const loaded = await loadWithFittingEngines(withSpins(ruled, spinsOf(options)) ?? ruled);
+  const loaded = await loadWithFittingEngines(withChosen(scenario, options, seed === undefined));
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
-  if (fileSystem !== undefined && !FILE_SYSTEM_CHOICES.includes(fileSystem))
-    throw new TypeError(
-      `fileSystem: found ${fileSystem}, expected ${FILE_SYSTEM_CHOICES.join(", ")}`,
-    );
-  const auditAt = auditTimeOf(scenario, options);
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
   const planned: Runner = {
     size: 1,
@@ -149,10 +136,7 @@ export async function checkProperties(
   };
   const runner = faults === undefined ? THIS_THREAD : planned;
   const subject = {
-    scenario: withAuditAt(
-      fileSystem === undefined ? loaded.value : { ...loaded.value, fileSystem },
-      auditAt,
-    ),
+    scenario: loaded.value,
     invariants,
     properties: { list: properties, modules: null },
   };
@@ -202,38 +186,16 @@ export async function checkProperties(
   return { ...report, failure: { ...about, drawn, ...plans } };
 }
 
-/** The scenario under the rules and on the day that a test has chosen. @throws TypeError if either is wrong */
-export function withChosenRules(
-  scenario: Scenario,
-  { rules, date: day }: Pick<Seeds, "rules" | "date">,
-  isSearch: boolean,
-): Scenario {
-  if (rules !== undefined && !PROGRAM_RULES.includes(rules))
-    throw new TypeError(`rules: found ${rules}, expected ${PROGRAM_RULES.join(" or ")}`);
-  const date = day === undefined ? undefined : readDate(String(day));
-  if (date === null) throw new TypeError(`date: found ${day}, expected a day such as "2027-01-15"`);
-  if (date !== undefined && !takesAnyDate(scenario))
+/** The scenario with what a test has chosen. @throws TypeError if a choice is wrong, or could have no effect */
+export function withChosen(scenario: Scenario, options: Seeds, isSearch: boolean): Scenario {
+  const choices = readChoices(options, "written");
+  if (choices.date !== undefined && !takesAnyDate(scenario))
     throw new TypeError(
       "date needs programs, and no updates or time zones; give the scenario the key date instead",
     );
-  return withRules(scenario, { rules: rulesFor({ rules, date }, isSearch), date });
-}
-
-function spinsOf({ spinAt = [] }: Seeds): readonly string[] {
-  const isList = Array.isArray(spinAt) && spinAt.length <= SPINS_MAX;
-  if (isList && spinAt.every((place) => SPIN_PLACE.test(place))) return spinAt;
-  throw new TypeError(
-    `spinAt: found ${JSON.stringify(spinAt)}, expected up to ${SPINS_MAX} places as a result prints them, such as ["server@0x4a01c3"]`,
-  );
-}
-
-function auditTimeOf(scenario: Scenario, { auditAt }: Seeds): Micros | undefined {
-  if (auditAt === undefined) return undefined;
-  const time = readDuration(String(auditAt));
-  if (time === null)
-    throw new TypeError(`auditAt: found ${auditAt}, expected a time such as "18s"`);
-  if (mayAuditEarly(scenario)) return time;
-  throw new TypeError("auditAt needs a workload with random faults, and no upgrade or rollout");
+  if (choices.auditAt !== undefined && !mayAuditEarly(scenario))
+    throw new TypeError("auditAt needs a workload with random faults, and no upgrade or rollout");
+  return withChoices(scenario, { ...choices, rules: rulesFor(choices, isSearch) });
 }
 
 /** Reports what the runs have tested, and leaves their failure out. */

@@ -8,7 +8,7 @@ import {
 } from "../../../sim/campaign/index.js";
 import type { FaultPlan } from "../../../sim/scenario/index.js";
 import { gapsOf, uncaughtLines } from "../report/index.js";
-import { checkedPlan, reportOn, withChosenRules } from "./check.js";
+import { checkedPlan, reportOn, withChosen } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
 
 /** The options of `check` that apply to a series. */
@@ -82,7 +82,7 @@ export class ClusterSeries {
     const own = cluster.subject(bug);
     const subject = {
       ...own,
-      scenario: withChosenRules(own.scenario, this.options, false),
+      scenario: withChosen(own.scenario, this.options, false),
       invariants,
     };
     const plan = given === null ? null : checkedPlan(subject.scenario, given);

@@ -9,7 +9,12 @@ import {
   suiteResultOf,
   type Tested,
 } from "../../../sim/campaign/index.js";
-import { fieldsOfChoices, fileSystemChoiceOf, writeDuration } from "../../../sim/scenario/index.js";
+import {
+  choicesOf,
+  fieldsOfChoices,
+  fileSystemChoiceOf,
+  writeDuration,
+} from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
@@ -127,7 +132,7 @@ export function reportJson(report: CheckReport): object {
     remedies: main?.remedies,
     fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
     rules: tally?.subject.scenario.programRules,
-    date: tally && fieldsOfChoices(tally.subject.scenario).date,
+    date: tally && fieldsOfChoices(choicesOf(tally.subject.scenario)).date,
     untested: main?.untested ?? [],
     difference: main?.doubts?.difference ?? undefined,
     measures: isSuite(report) ? [] : (tally?.measures ?? []),

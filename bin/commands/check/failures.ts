@@ -4,12 +4,16 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { SubjectReport } from "../../../adapters/check/report/index.js";
 import { printable } from "../../../core/view/index.js";
-import type { EarlierFailure, RunVerdict } from "../../../sim/campaign/index.js";
+import {
+  type EarlierFailure,
+  type Repetition,
+  type RunVerdict,
+  repetitionOf,
+} from "../../../sim/campaign/index.js";
 import { writeFaultPlan } from "../../../sim/faults/index.js";
 import {
-  FILE_SYSTEMS,
-  PROGRAM_RULES,
   parseFaultPlan,
+  readChoices,
   readText,
   type Scenario,
 } from "../../../sim/scenario/index.js";
@@ -19,15 +23,12 @@ import { saveInFolders } from "./out.js";
 
 const NAME = /^seed-.*\.json$/;
 
-const storedSchema = z.object({
+/** The other fields are the choices. */
+const storedSchema = z.looseObject({
   orrery: z.literal("failure"),
   version: z.literal(1),
   seed: z.int().min(0).max(SEED_MAX),
   faults: z.string(),
-  fileSystem: z.enum(FILE_SYSTEMS).optional(),
-  auditAt: z.int().min(0).optional(),
-  rules: z.literal(PROGRAM_RULES).optional(),
-  date: z.int().min(0).optional(),
 });
 
 function refuseFile(file: string, found: string, expected: string, advice: string): never {
@@ -61,16 +62,12 @@ export class FailureFolder {
       .sort()
       .flatMap((name) => {
         const path = join(folder, name);
-        const { seed, faults, fileSystem, auditAt, rules, date } = readStored(path);
+        const { faults, ...kept } = readFailure(path);
         const plan = parseFaultPlan(faults, path, scenario);
         if (plan.ok)
           return {
-            seed,
+            ...kept,
             plan: plan.value,
-            fileSystem,
-            auditAt,
-            rules,
-            date,
             onVerdict: (verdict) => void this.#verdicts.set(path, verdict),
           };
         this.#unfit.push(
@@ -101,22 +98,10 @@ export class FailureFolder {
 
   #store({ failure, tally }: SubjectReport): string[] {
     if (failure === null) return [];
-    const {
-      verdict: { seed },
-      shrunk,
-      fileSystems,
-      auditAt,
-    } = failure;
-    const stored: z.infer<typeof storedSchema> = {
-      orrery: "failure",
-      version: 1,
-      seed,
-      faults: writeFaultPlan(tally.subject.scenario, shrunk.plan),
-      fileSystem: fileSystems?.[0],
-      auditAt,
-      rules: tally.subject.scenario.programRules,
-      date: tally.subject.scenario.date,
-    };
+    const { scenario } = tally.subject;
+    const { seed, plan, ...choices } = repetitionOf(scenario, failure);
+    const faults = writeFaultPlan(scenario, plan);
+    const stored = { orrery: "failure", version: 1, seed, faults, ...choices };
     const content = `${JSON.stringify(stored, null, 2)}\n`;
     const path = join(
       this.folder,
@@ -128,10 +113,14 @@ export class FailureFolder {
   }
 }
 
-function readStored(path: string): z.infer<typeof storedSchema> {
+/** A repetition whose plan is still a text, because only its scenario knows the hosts. */
+type KeptFailure = Omit<Repetition, "plan"> & { readonly faults: string };
+
+function readFailure(path: string): KeptFailure {
   const text = accept(readText(path));
   try {
-    return storedSchema.parse(JSON.parse(text.trim()));
+    const { seed, faults, ...fields } = storedSchema.parse(JSON.parse(text.trim()));
+    return { seed, faults, ...readChoices(Object(fields), "stored") };
   } catch {
     return refuseFile(
       path,

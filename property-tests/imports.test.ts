@@ -143,6 +143,7 @@ const ORDER: Record<string, readonly string[]> = {
     "simulation",
     "campaign twin",
   ],
+  "sim/campaign": ["properties", "counts", "judges", "runners", "phases"],
   adapters: [
     "files clients live terminal lab",
     "protocols inventory",
@@ -299,7 +300,7 @@ test("no command loads the trials before it runs them", () => {
     }
   };
   for (const file of sources("bin/commands")) if (!isTest(file)) visit(file);
-  visit("sim/campaign/worker.ts");
+  visit("sim/campaign/runners/worker.ts");
   expect(reached).toContain("core/checks/cluster/monitor.ts");
   expect([...reached].filter((file) => file.startsWith("core/checks/selfcheck/trials/"))).toEqual(
     [],

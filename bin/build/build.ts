@@ -14,7 +14,7 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** Files that are started by their names. */
 const STARTED = {
   // The pool of threads expects it beside its own file.
-  "chunks/worker": "sim/campaign/worker.ts",
+  "chunks/worker": "sim/campaign/runners/worker.ts",
   "chunks/programs": "adapters/programs/thread.ts",
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
   "chunks/service-worker": "sim/plan/service-worker.ts",

@@ -29,7 +29,11 @@ const BROWSER = "viz/dashboard/browser";
 const LAB_FILES = ["guard", "adapters/lab/etcd"];
 
 /** Each thread loads its modules again, which takes longer than what most tests ask of it. */
-const THREADS = ["sim/campaign/worker.js", "sim/plan/plan-worker.js", "sim/plan/service-worker.js"];
+const THREADS = [
+  "sim/campaign/runners/worker.js",
+  "sim/plan/plan-worker.js",
+  "sim/plan/service-worker.js",
+];
 
 /**
  * Builds the package outside the tree, once for all tests, and deletes it when they are done. Types are not checked,

@@ -1,10 +1,10 @@
 import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { runCheck } from "./check.js";
-import type { RunVerdict } from "./judge.js";
-import { Pool } from "./pool.js";
-import type { ShrunkFailure } from "./shrink.js";
-import { type MeasureSummary, Tally } from "./tally.js";
+import type { RunVerdict } from "./judges/judge.js";
+import type { ShrunkFailure } from "./phases/shrink.js";
+import { type MeasureSummary, Tally } from "./phases/tally.js";
+import { Pool } from "./runners/pool.js";
 
 /** Options of `runCampaign`. */
 export interface CampaignOptions {

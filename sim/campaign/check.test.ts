@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { scenarioOf } from "../scenario/testing.js";
 import { runCheck } from "./check.js";
-import { verdictOf } from "./judge.js";
-import { Pool } from "./pool.js";
-import { property } from "./property.js";
+import { verdictOf } from "./judges/judge.js";
+import { runSeeds } from "./phases/seeds.js";
+import { property } from "./properties/property.js";
 import { suiteInvariants } from "./run.js";
-import { type Runner, THIS_THREAD } from "./runner.js";
-import { runSeeds } from "./seeds.js";
+import { Pool } from "./runners/pool.js";
+import { type Runner, THIS_THREAD } from "./runners/runner.js";
 import { suiteResultOf } from "./suite.js";
 
 const quiet = (name: string, more = "", duration = "1s") =>

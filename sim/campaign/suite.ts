@@ -3,11 +3,11 @@ import type { SituationName } from "../../core/checks/selfcheck/checks/index.js"
 import type { Micros } from "../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { type CheckResult, runCheck } from "./check.js";
-import type { RunVerdict } from "./judge.js";
-import { Pool } from "./pool.js";
+import type { RunVerdict } from "./judges/judge.js";
+import type { ShrunkFailure } from "./phases/shrink.js";
 import { suiteInvariants } from "./run.js";
-import type { Subject } from "./runner.js";
-import type { ShrunkFailure } from "./shrink.js";
+import { Pool } from "./runners/pool.js";
+import type { Subject } from "./runners/runner.js";
 
 /** Options of `runSuite`. */
 export interface SuiteOptions {

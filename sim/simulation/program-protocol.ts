@@ -54,7 +54,7 @@ export interface ProgramSetup {
 export type ProgramRequest =
   /** Loads a program and what it imports, without running it. */
   | { readonly kind: "load"; readonly path: string; readonly program?: PluginSpec }
-  /** Executes a run that the caller does not follow. `campaign/whole-run.ts` defines the task and its result. */
+  /** Executes a run that the caller does not follow. `campaign/runners/whole-run.ts` defines the task and its result. */
   | { readonly kind: "whole-run"; readonly setup: ProgramSetup; readonly task: object }
   /** Continues the thread's run, or begins another one. */
   | { readonly kind: "run"; readonly setup: ProgramSetup | null; readonly until: Micros };

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../../../core/kernel/index.js";
 import { createSimulation } from "../../../sim/campaign/index.js";
-import { StoredKeys } from "../../../sim/campaign/stored-keys.js";
+import { StoredKeys } from "../../../sim/campaign/judges/stored-keys.js";
 import { drawFaultPlan, simpleFaults, writeFaultPlan } from "../../../sim/faults/index.js";
 import { parseFaultPlan, type Traffic } from "../../../sim/scenario/index.js";
 import { cluster } from "./cluster.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NOTHING_TESTED } from "../../../sim/campaign/index.js";
-import { Tally } from "../../../sim/campaign/tally.js";
+import { Tally } from "../../../sim/campaign/phases/tally.js";
 import { scenarioOf } from "../../../sim/scenario/testing.js";
 import { reportOn } from "../cluster/check.js";
 import { gapsIn } from "./untested.js";

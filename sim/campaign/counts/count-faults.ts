@@ -1,0 +1,85 @@
+import { type Micros, nameMatches } from "../../../core/kernel/index.js";
+import { fieldsOf } from "../../../core/view/index.js";
+import { requestedGlobs, wantedFaults } from "../../faults/index.js";
+import { type Fault, faultRow } from "../../scenario/index.js";
+import type { Simulation } from "../../simulation/index.js";
+import type { RunOrigin } from "../run.js";
+import type { TestedFault } from "./tested.js";
+
+/** Counts the faults of one run that find their target. A kill of a unit that doesn't run begins, but tests nothing. */
+export class FaultCounter {
+  readonly #origin: RunOrigin;
+  readonly #simulation: Simulation;
+  readonly #struck: Fault[] = [];
+  /** Faults that have begun and not struck yet, by ID. */
+  readonly #waiting = new Map<number, { readonly fault: Fault; readonly since: Micros }>();
+  /** The units that the scenario declares, or that a host has had. */
+  readonly #units: Set<string>;
+
+  /** @param simulation - the run of `origin`, which has not advanced yet */
+  constructor(origin: RunOrigin, simulation: Simulation) {
+    this.#origin = origin;
+    this.#simulation = simulation;
+    this.#units = new Set(origin.scenario.units.map(({ name }) => name));
+    simulation.listen((host, kind, data) => this.#observe(host, kind, data));
+  }
+
+  get counts(): readonly TestedFault[] {
+    const { scenario, plan } = this.#simulation;
+    const count = (faults: readonly Fault[], kind: string): number =>
+      faults.filter((fault) => fault.kind === kind).length;
+    const wanted = new Map<string, number>();
+    const want = (kind: string, more: number) => wanted.set(kind, (wanted.get(kind) ?? 0) + more);
+    if (this.#origin.plan === undefined && scenario.faults.kind === "budget") {
+      for (const [allowance, drawn] of wantedFaults(scenario.faults.budget, this.#origin.seed)) {
+        if (allowance.count.high > 0) want(allowance.kind, drawn);
+      }
+    } else for (const { kind } of plan.faults) want(kind, 1);
+    this.#noteUnits();
+    return [...wanted].map(([kind, wanted]) => ({
+      kind,
+      wanted,
+      planned: count(plan.faults, kind),
+      struck: count(this.#struck, kind),
+      ...this.#unknownUnits(kind),
+    }));
+  }
+
+  #unknownUnits(kind: string): Pick<TestedFault, "unknownUnits"> {
+    const unknownUnits = requestedGlobs(this.#origin.scenario, kind, "unit").filter(
+      (glob) => ![...this.#units].some((name) => nameMatches(glob, name)),
+    );
+    return unknownUnits.length === 0 ? {} : { unknownUnits };
+  }
+
+  #noteUnits(): void {
+    for (const { systemd } of this.#simulation.hosts) {
+      for (const name of systemd.units.keys()) this.#units.add(name);
+    }
+  }
+
+  #observe(who: string, kind: string, data: unknown): void {
+    if (kind === "fault.begin") {
+      // Only the simulator records this kind, and it does so before the fault has any effect.
+      const { fault } = data as { readonly fault: Fault };
+      if ("unit" in fault) this.#noteUnits();
+      this.#waiting.set(fault.id, { fault, since: this.#simulation.at });
+    }
+    if (this.#waiting.size === 0) return;
+    for (const [id, { fault, since }] of this.#waiting) {
+      const hasStruck = this.#strikes(fault, since, who, kind, data);
+      if (hasStruck) this.#struck.push(fault);
+      if (hasStruck || (kind === "fault.end" && fieldsOf(data).id === id)) this.#waiting.delete(id);
+    }
+  }
+
+  #strikes(fault: Fault, since: Micros, who: string, kind: string, data: unknown): boolean {
+    const host = "host" in fault ? this.#simulation.hosts[fault.host] : undefined;
+    if (host === undefined) return true;
+    const { hasTarget, isEffect } = faultRow(fault);
+    if (isEffect === undefined) return host.power !== "off" && (hasTarget?.(fault, host) ?? true);
+    const fields = fieldsOf(data);
+    const isThere = who === host.config.name || fields.peer === host.config.name;
+    return isThere && isEffect(fault, { kind, fields, after: this.#simulation.at - since });
+  }
+}

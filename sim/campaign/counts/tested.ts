@@ -1,0 +1,443 @@
+import type { Micros } from "../../../core/kernel/index.js";
+import type { PropertyInput } from "../../../core/view/index.js";
+import type { PropertyKind } from "../properties/property.js";
+
+/** What one run has tested, or many together. It is plain JSON, because it passes between threads and machines. */
+export interface Tested {
+  readonly runs: number;
+  /** Each kind that the plan or the budget asks for, also if none struck. */
+  readonly faults: readonly TestedFault[];
+  /** Each of the user's programs that has started. */
+  readonly programs: readonly TestedProgram[];
+  /** Each of the user's properties, in order. */
+  readonly properties: readonly TestedProperty[];
+  /** Null without clients whose history is checked for linearizability. */
+  readonly histories: TestedHistories | null;
+  /** Absent without the built-in client. */
+  readonly workload?: TestedWorkload;
+  /** Absent unless the program is a Go package's tests. */
+  readonly tests?: readonly TestedTest[];
+  /** What such tests have left behind, in one sentence for each, which begins with its name. Absent if nothing. */
+  readonly leaks?: readonly string[];
+  /** Absent unless an OS rollout is rehearsed. */
+  readonly rollouts?: TestedRollouts;
+  /** The gates and hooks of a policy that could not be simulated, each with the reason. Absent if there is none. */
+  readonly untestedGates?: readonly string[];
+}
+
+/** How long something took, the hosts that rebooted then, and the seed. */
+interface TestedTime {
+  readonly time: Micros;
+  readonly hosts: readonly string[];
+  readonly seed: number;
+}
+
+/** The rollouts of a rehearsal. */
+export interface TestedRollouts {
+  readonly done: number;
+  readonly halted: number;
+  /** The longest time without a confirmed write: in the worst run, and in the best. Null without the built-in client. */
+  readonly outage: TestedTime | null;
+  readonly leastOutage: TestedTime | null;
+  /** The longest time that a program took to stop for a reboot. */
+  readonly stop: TestedTime | null;
+  /** Of each host, the first stop that ended with SIGKILL. */
+  readonly killed: readonly TestedTime[];
+}
+
+/** A test of Go, and the runs in which it passed and failed. */
+export interface TestedTest {
+  readonly name: string;
+  readonly passed: number;
+  readonly failed: number;
+  /** Why some run has no result for it. */
+  readonly unsimulated?: string;
+}
+
+/** The writes of the built-in client. */
+interface TestedWorkload {
+  readonly confirmed: number;
+  /** Runs that had confirmed writes, and in which all were read back. */
+  readonly audited: number;
+  /** The hosts that gave no reply at the end of some run, while others served. */
+  readonly silent: readonly string[];
+  /** The first absent write whose reply was neither that of a success nor a failure. */
+  readonly unclear?: string;
+  /** The first limit, of rate or size, that kept a run from being audited. */
+  readonly limit?: string;
+  /** The servers that took no part in some run. Absent if there is none. */
+  readonly idle?: readonly TestedIdleServer[];
+}
+
+interface TestedIdleServer {
+  readonly host: string;
+  /** From the earliest such run. */
+  readonly evidence: string;
+  /** Runs at whose end it took no part. */
+  readonly runs: number;
+  /** Whether it took no part in the run without faults that precedes them. */
+  readonly inFirstRun: boolean;
+}
+
+/** The faults of one kind. Each count is a part of the one before it. */
+export interface TestedFault {
+  readonly kind: string;
+  /** Faults that the seeds chose to have. It can be 0 by chance. */
+  readonly wanted: number;
+  /** Those that fit the hosts and the limits of the budget. */
+  readonly planned: number;
+  /** Those that began and found their target. */
+  readonly struck: number;
+  /** The units and globs that it names, and that matched no unit in any run. Absent if there is none. */
+  readonly unknownUnits?: readonly string[];
+}
+
+/** The processes of one program. */
+export interface TestedProgram {
+  /** The name of its file, or its command. */
+  readonly name: string;
+  readonly started: number;
+  /** Calls of `say`. */
+  readonly said: number;
+  /** Its writes, serializable reads, watches and HTTP requests that a server accepted. Logs have no other requests. */
+  readonly requests: number;
+  /** Simulated processes that had a reply from etcd, or exchanged data over TCP. */
+  readonly communicated: number;
+  /** Times that it started in place of another program of the same unit and host, for the first time. Absent if 0. */
+  readonly upgrades?: number;
+  /** Times that it returned there after another program. Absent if 0. */
+  readonly rollbacks?: number;
+  /** Present if its default export was not called, because it has several parameters. */
+  readonly hasUncalledExport?: true;
+  /** Present if the real machine has kept ASLR on for it. */
+  readonly hasRandomAddresses?: true;
+  /** The calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
+  readonly ioAtLoad?: readonly string[];
+  /** The same for the calls from which a Go program got an error. */
+  readonly refused?: readonly string[];
+  /** The limit beyond which its output was not recorded. Absent if no run has reached it. */
+  readonly outputLimit?: string;
+  /** What a native program has asked for in vain, although programs usually do without it. Absent if there is nothing. */
+  readonly lacked?: readonly string[];
+  /** The loops in which a native program has reached the limit of CPU time. Absent if there is none. */
+  readonly spins?: readonly string[];
+  /** The addons of Node that it has loaded, those of them that make file calls, and those that a first run has kept from loading. */
+  readonly addons?: readonly string[];
+  readonly fileAddons?: readonly string[];
+  readonly stoppedAddons?: readonly string[];
+  /** The real files that a line of a Procfile has opened for writing. Absent if there is none. */
+  readonly realFiles?: readonly string[];
+  /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
+  readonly points?: readonly { readonly name: string; readonly struck: number }[];
+  /** The errors, such as `ENOSPC`, that faults of the disk gave its file calls. Absent if there is none. */
+  readonly diskErrors?: readonly string[];
+  /** Present if it made a claim or did I/O during a fault, or both before and after one. */
+  readonly hasMetFault?: true;
+  /** Its copies that failed at each start through the calm end of a run. Absent if there is none. */
+  readonly crashLoops?: readonly TestedCrashLoop[];
+  /** A process that lives until the end of its run is not among them. */
+  readonly endings: readonly TestedEnding[];
+}
+
+/** The first of the copies that kept failing in the same way. */
+export interface TestedCrashLoop {
+  readonly host: string;
+  readonly since: Micros;
+  /** How its last process ended. */
+  readonly ending: TestedEnding;
+  /** Whether all copies of the program kept failing. */
+  readonly isTotal: boolean;
+  /** Whether the program also failed in this way before the first fault, as a standby does that exits if a lock is taken. */
+  readonly needsNoFault: boolean;
+}
+
+/** Processes that ended in the same way. `seed`, `error` and `lastLine` are those of the first. */
+export interface TestedEnding {
+  /** `exit`, `error`, `signal`, `killed` or `host-down`. */
+  readonly reason: string;
+  /** The exit status, the signal or the class of the uncaught error; else "". */
+  readonly detail: string;
+  /** Where the error was thrown, such as `app.mjs:6`; "" if that is not known. */
+  readonly place: string;
+  readonly count: number;
+  readonly seed: number;
+  /** The uncaught error with its message and place; else "". */
+  readonly error: string;
+  /** The last line that the process printed; else "". */
+  readonly lastLine: string;
+}
+
+/** What one property had to judge. */
+export interface TestedProperty {
+  readonly kind: PropertyKind;
+  readonly name: string;
+  /** Runs in which its inputs gave it something to judge. */
+  readonly judged: number;
+  /** Runs in which it had the wanted answer at least once. */
+  readonly satisfied: number;
+  /** Runs that ended during an exception, which `within` may still have allowed. */
+  readonly pending: number;
+  readonly inputs: readonly TestedInput[];
+}
+
+/** Something that a property has read, such as `said("sold")`. */
+export interface TestedInput {
+  readonly kind: PropertyInput;
+  /** The word, unit, field or prefix; else "". */
+  readonly name: string;
+  /** Runs in which it was not always empty. */
+  readonly found: number;
+  /** For how long it was not empty, from read to read. A unit that exits at once is active, but only for a moment. */
+  readonly foundFor: Micros;
+  /** The most items that it had at one time. */
+  readonly most: number;
+}
+
+/** The histories of a scenario's clients. A run without any request has none. */
+export interface TestedHistories {
+  readonly decided: number;
+  /** Histories whose check reached its search limit. */
+  readonly undecided: number;
+  readonly requests: number;
+  /** Requests that succeeded. */
+  readonly succeeded: number;
+  /** Those of them that read keys: ranges and transactions. */
+  readonly reads: number;
+}
+
+/** The counts before the first run. */
+export const NOTHING_TESTED: Tested = {
+  runs: 0,
+  faults: [],
+  programs: [],
+  properties: [],
+  histories: null,
+};
+
+/** Most inputs that are listed for a property. It may compute their names, so that each run has new ones. */
+export const INPUTS_MAX = 100;
+
+/** Adds the counts of later runs, which have the same properties. */
+export function addTested(earlier: Tested, later: Tested): Tested {
+  const [one, other] = [earlier.histories, later.histories];
+  return {
+    ...earlier,
+    runs: earlier.runs + later.runs,
+    faults: merge(earlier.faults, later.faults, ({ kind }) => kind, addFaults),
+    programs: merge(earlier.programs, later.programs, ({ name }) => name, addPrograms),
+    // By position, because two properties may have the same name.
+    properties: merge(earlier.properties, later.properties, (_, i) => i, addProperties),
+    histories:
+      one === null || other === null
+        ? (one ?? other)
+        : sum(one, other, ["decided", "undecided", "requests", "succeeded", "reads"]),
+    ...(later.tests && {
+      tests: merge(
+        earlier.tests ?? [],
+        later.tests,
+        ({ name }) => name,
+        (a, b) => ({ ...b, ...sum(a, b, ["passed", "failed"]) }),
+      ),
+    }),
+    ...((earlier.leaks ?? later.leaks) && {
+      leaks: merge(
+        earlier.leaks ?? [],
+        later.leaks ?? [],
+        (text) => text.replace(/ .*/s, ""),
+        (first) => first,
+      ),
+    }),
+    ...(later.workload && { workload: addWorkloads(earlier.workload, later.workload) }),
+    ...(later.rollouts && { rollouts: addRollouts(earlier.rollouts, later.rollouts) }),
+    ...(later.untestedGates && {
+      untestedGates: addCalls(earlier.untestedGates, later.untestedGates),
+    }),
+  };
+}
+
+function addRollouts(one: TestedRollouts | undefined, other: TestedRollouts): TestedRollouts {
+  if (one === undefined) return other;
+  const longestFirst = (key: "outage" | "leastOutage" | "stop"): TestedTime[] =>
+    [one, other].flatMap((each) => each[key] ?? []).sort((a, b) => b.time - a.time);
+  return {
+    ...sum(one, other, ["done", "halted"]),
+    outage: longestFirst("outage")[0] ?? null,
+    leastOutage: longestFirst("leastOutage").at(-1) ?? null,
+    stop: longestFirst("stop")[0] ?? null,
+    killed: merge(
+      one.killed,
+      other.killed,
+      ({ hosts }) => hosts.join(),
+      (first) => first,
+    ),
+  };
+}
+
+/** Joins two values of `workload`. */
+export function addWorkloads(
+  one: TestedWorkload | undefined,
+  other: TestedWorkload,
+): TestedWorkload {
+  if (one === undefined) return other;
+  return {
+    ...other,
+    ...sum(one, other, ["confirmed", "audited"]),
+    silent: addCalls(one.silent, other.silent),
+    ...(other.idle && {
+      idle: merge(
+        one.idle ?? [],
+        other.idle,
+        ({ host }) => host,
+        (a, b) => ({ ...sum(a, b, ["runs"]), inFirstRun: a.inFirstRun || b.inFirstRun }),
+      ),
+    }),
+  };
+}
+
+function addFaults(one: TestedFault, other: TestedFault): TestedFault {
+  const { unknownUnits: earlier = [], ...counts } = sum(one, other, [
+    "wanted",
+    "planned",
+    "struck",
+  ]);
+  const unknownUnits = earlier.filter((unit) => other.unknownUnits?.includes(unit));
+  return unknownUnits.length === 0 ? counts : { ...counts, unknownUnits };
+}
+
+/** Joins two lists of `crashLoops`. */
+export function addCrashLoops(
+  one: readonly TestedCrashLoop[] | undefined,
+  other: readonly TestedCrashLoop[],
+): TestedCrashLoop[] {
+  return merge(
+    one ?? [],
+    other,
+    ({ ending, isTotal }) => `${isTotal} ${failureOf(ending)}`,
+    (a, b) => ({ ...a, needsNoFault: a.needsNoFault || b.needsNoFault }),
+  );
+}
+
+/** Equal for failures that differ only in words with digits, such as the names of hosts. */
+export function failureOf({ reason, detail, place, lastLine }: TestedEnding): string {
+  return `${detail} ${reason === "error" ? place : lastLine.replace(/\S*\d\S*/g, "")}`;
+}
+
+/** `exited with 1 after "no such file"`, for a process that has failed. */
+export function howEnded({ reason, detail, error, lastLine }: TestedEnding): string {
+  const after = lastLine === "" ? "" : ` after "${lastLine}"`;
+  return reason === "error" ? `ended with ${error}` : `exited with ${detail}${after}`;
+}
+
+/** A call may name a random address, so there can be any number of them. */
+const CALLS_MAX = 10;
+
+/** Joins two lists such as `ioAtLoad`. */
+export function addCalls(one: readonly string[] | undefined, other: readonly string[]): string[] {
+  return [...new Set([...(one ?? []), ...other])].sort().slice(0, CALLS_MAX);
+}
+
+/** The names of files may be random, so that each run has new points. */
+const POINTS_MAX = 1000;
+
+type Points = NonNullable<TestedProgram["points"]>;
+
+/** Joins two lists of `points`. */
+export function addPoints(one: Points | undefined, other: Points): Points {
+  return merge(
+    one ?? [],
+    other,
+    ({ name }) => name,
+    (a, b) => sum(a, b, ["struck"]),
+  ).slice(0, POINTS_MAX);
+}
+
+const NAME_LISTS = [
+  "ioAtLoad",
+  "diskErrors",
+  "refused",
+  "lacked",
+  "spins",
+  "addons",
+  "fileAddons",
+  "stoppedAddons",
+  "realFiles",
+] as const;
+
+function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
+  const endings = addEndings(one.endings, other.endings);
+  return {
+    ...other,
+    ...sum(one, other, ["started", "said", "requests", "communicated"]),
+    ...(other.upgrades && { upgrades: (one.upgrades ?? 0) + other.upgrades }),
+    ...(other.rollbacks && { rollbacks: (one.rollbacks ?? 0) + other.rollbacks }),
+    ...Object.fromEntries(
+      NAME_LISTS.flatMap((list) => (other[list] ? [[list, addCalls(one[list], other[list])]] : [])),
+    ),
+    ...(other.outputLimit && { outputLimit: other.outputLimit }),
+    ...(other.points && { points: addPoints(one.points, other.points) }),
+    ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),
+    endings,
+  };
+}
+
+/** Errors of one class and place count together, because their messages often have values in them. */
+export function addEndings(
+  earlier: readonly TestedEnding[],
+  later: readonly TestedEnding[],
+): TestedEnding[] {
+  return merge(
+    earlier,
+    later,
+    ({ reason, detail, place }) => `${reason} ${detail} ${place}`,
+    (one, other) => sum(one, other, ["count"]),
+  );
+}
+
+function addProperties(one: TestedProperty, other: TestedProperty): TestedProperty {
+  const inputs = merge(
+    one.inputs,
+    other.inputs,
+    ({ kind, name }) => `${kind} ${name}`,
+    (a, b) => ({ ...sum(a, b, ["found", "foundFor"]), most: Math.max(a.most, b.most) }),
+  ).slice(0, INPUTS_MAX);
+  return { ...sum(one, other, ["judged", "satisfied", "pending"]), inputs };
+}
+
+/** Adds the rows that have the same key, and keeps the order in which keys first appear. */
+function merge<Row>(
+  earlier: readonly Row[],
+  later: readonly Row[],
+  keyOf: (row: Row, position: number) => string | number,
+  add: (one: Row, other: Row) => Row,
+): Row[] {
+  const rows = new Map(earlier.map((row, i) => [keyOf(row, i), row]));
+  for (const [i, row] of later.entries()) {
+    const key = keyOf(row, i);
+    const known = rows.get(key);
+    rows.set(key, known === undefined ? row : add(known, row));
+  }
+  return [...rows.values()];
+}
+
+function sum<Field extends string, Row extends Readonly<Record<Field, number>>>(
+  one: Row,
+  other: Row,
+  fields: readonly Field[],
+): Row {
+  const sums = fields.map((field) => [field, one[field] + other[field]]);
+  return { ...one, ...Object.fromEntries(sums) };
+}
+
+/** What makes a check of programs worthless, in sentences. */
+export interface ProgramDoubts {
+  /** The first difference between two runs of the same seed; null if there is none. */
+  readonly difference: string | null;
+  /** The seed in which a program has reached a limit of the simulation. */
+  readonly limitedSeed?: number;
+  /** An exception of Orrery itself has ended that seed. `untested` has its stack. */
+  readonly isCrash?: true;
+  /** The seed that has failed on a worker of a queue, but not on this machine. */
+  readonly unrepeatedSeed?: number;
+  /** Programs that never run, or only crash. */
+  readonly untested: readonly string[];
+}

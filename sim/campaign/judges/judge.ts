@@ -1,0 +1,331 @@
+import { isEarlyWarning, type SituationName } from "../../../core/checks/selfcheck/checks/index.js";
+import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { fieldsOf, standInWords } from "../../../core/view/index.js";
+import type { ClaimSite } from "../../faults/index.js";
+import type { RunObserver, Simulation } from "../../simulation/index.js";
+import { strideOf } from "../../simulation/index.js";
+import type { Measurement } from "../../verdict/index.js";
+import { FaultCounter } from "../counts/count-faults.js";
+import { countHistory } from "../counts/count-histories.js";
+import { ProgramCounter } from "../counts/count-programs.js";
+import type { ProgramDoubts, Tested } from "../counts/tested.js";
+import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "../properties/broken.js";
+import { type Property, PropertyMistake } from "../properties/property.js";
+import { createSimulation, type RunOrigin } from "../run.js";
+import type { Evidence, NumberedPoint } from "./evidence.js";
+import type { Coverage } from "./property-monitor.js";
+import { WatchedRun } from "./watched-run.js";
+
+/** The verdict on a run, as campaigns collect it. */
+export interface RunVerdict {
+  readonly seed: number;
+  readonly failed: boolean;
+  readonly events: number;
+  /** Violated invariants by name, failed expectations in words, and a violated property as `KIND: NAME`. */
+  readonly broken: readonly string[];
+  /** The one of these that ended the run, or else the first, or else the crash. Absent if nothing broke. */
+  readonly first?: Broken;
+  /** The word of the last claim before a property was violated. Absent without either. */
+  readonly lastWord?: string;
+  /** The claims with `JudgeOptions.tracedWord`. Absent without that option. */
+  readonly traced?: readonly ClaimSite[];
+  /** Measured values of expectations, in the order of the file. */
+  readonly measured: readonly Measurement[];
+  /** Whether the check of the clients' history reached its search limit without a result. */
+  readonly undecided: boolean;
+  /** Situations that the run reached, sorted. */
+  readonly reached: readonly SituationName[];
+  /** Units in expectations that no host has had. Absent if there are none. */
+  readonly unseenUnits?: readonly string[];
+  /** Services that matter and did nothing, in sentences. Absent if there are none. */
+  readonly standIns?: readonly string[];
+  /** Absent in a run without properties. */
+  readonly coverage?: Coverage;
+  /** What the run has tested. Absent if the simulator crashed. */
+  readonly tested?: Tested;
+  /** Why this verdict says nothing about the scenario's programs. Absent unless they were tried and found wanting. */
+  readonly doubts?: ProgramDoubts;
+  /** Hash of the facts of a failed run, if `RunTask.hashesFailure` asks for it and the programs' thread has judged. */
+  readonly factsHash?: string;
+  /** The log, if `RunTask.wantsRecords` asks for it. Nothing else is judged then. */
+  readonly records?: readonly LogRecord[];
+  /** @internal Comes with `records`. */
+  readonly evidence?: Evidence;
+  /** @internal The file points that a fault with `point` has counted. */
+  readonly points?: readonly NumberedPoint[];
+  /** @internal When faults have struck calls of programs. */
+  readonly strikes?: readonly Strike[];
+  /** Simulated time at the end of the run, in µs. */
+  readonly at: Micros;
+  /** Stack trace if the simulator itself crashed. */
+  readonly crash: string | null;
+  /** Hash of the final state; "" if it was not requested. */
+  readonly hash: string;
+}
+
+export interface Strike {
+  readonly point: string;
+  readonly fault: number;
+  readonly at: Micros;
+}
+
+/**
+ * When a run ends: with its scenario (`complete`), at the first violation or failed expectation that the scenario does
+ * not expect (`failure`), at the first one that is more than an early warning (`damage`), or at the first of these.
+ * A violated property ends it in any case.
+ */
+export type RunEnd = "complete" | "failure" | "damage" | readonly string[];
+
+/** Options of `judge`. */
+export interface JudgeOptions {
+  /** Default: `complete`. */
+  readonly ends?: RunEnd;
+  /**
+   * The run ends at this time, and nothing is checked at its end. That saves a good part of the time of a short run, but
+   * `reached` is empty.
+   */
+  readonly until?: Micros | null;
+  /** Checked in addition to invariants and expectations. */
+  readonly properties?: readonly Property[] | undefined;
+  /** The verdict tells where and when programs said this word. */
+  readonly tracedWord?: string | undefined;
+  /** Called after each simulated second. */
+  readonly onProgress?: () => void;
+}
+
+/**
+ * Executes a run and returns its verdict. A crash of the simulator is a verdict too.
+ *
+ * @param hashed - whether to hash the final state, which takes as long as a short run
+ * @throws PropertyMistake if a property cannot be evaluated, and nothing else
+ */
+export function judge(origin: RunOrigin, hashed = false, options: JudgeOptions = {}): RunVerdict {
+  const seconds = judging(origin, hashed, options);
+  for (let step = seconds.next(); ; step = seconds.next()) {
+    if (step.done === true) return step.value;
+    options.onProgress?.();
+  }
+}
+
+/** As {@link judge}, but pauses after each simulated second. */
+export function* judging(
+  origin: RunOrigin,
+  hashed: boolean,
+  options: JudgeOptions,
+): Generator<void, RunVerdict> {
+  const found = new Findings(origin, options);
+  let run: JudgedRun | undefined;
+  try {
+    run = new JudgedRun(origin, options, createSimulation, found);
+    const running = run.watched ?? run.simulation;
+    for (let stop = run.nextStop; stop !== null && running.advance(stop); stop = run.nextStop)
+      yield;
+    return run.verdict(hashed);
+  } catch (error) {
+    if (error instanceof PropertyMistake) throw error;
+    return {
+      ...verdictOf(origin.seed, brokenByCrash(error, run?.simulation.at ?? 0)),
+      ...found.summary(),
+    };
+  }
+}
+
+/** A run with all that its verdict needs. The caller advances it, because the programs' thread cannot do that synchronously. */
+export class JudgedRun {
+  readonly simulation: Simulation;
+  /** Null without properties and programs. */
+  readonly watched: WatchedRun | null;
+  readonly #seed: number;
+  readonly #options: JudgeOptions;
+  readonly #found: Findings;
+  readonly #faults: FaultCounter;
+
+  constructor(
+    origin: RunOrigin,
+    options: JudgeOptions,
+    create: typeof createSimulation,
+    found: Findings = new Findings(origin, options),
+  ) {
+    const { properties = origin.scenario.programs && [] } = options;
+    this.watched =
+      properties === undefined ? null : new WatchedRun(origin, properties, found, create);
+    this.simulation = this.watched?.simulation ?? create(origin, found);
+    this.#seed = origin.seed;
+    this.#options = options;
+    this.#found = found;
+    this.#faults = new FaultCounter(origin, this.simulation);
+    found.onEnd = () => this.simulation.stop();
+  }
+
+  /** The time to advance to, at most a second ahead; null if the verdict needs no more. */
+  get nextStop(): Micros | null {
+    const { at } = this.simulation;
+    if (this.watched?.judges.some(({ isDone }) => isDone)) return null;
+    const end = this.#options.until ?? Number.POSITIVE_INFINITY;
+    return at < end && this.#violated === null
+      ? Math.min(at + strideOf(this.simulation.scenario, at, SECOND), end)
+      : null;
+  }
+
+  get #violated(): Broken | null {
+    const broken = this.watched?.monitor.broken ?? null;
+    return broken !== null && isProperty(broken) ? broken : null;
+  }
+
+  /** Ends the run. */
+  verdict(hashed: boolean): RunVerdict {
+    const { simulation, watched } = this;
+    const { until = null, tracedWord } = this.#options;
+    const found = this.#found;
+    const property = this.#violated;
+    if (property !== null) found.blame(property);
+    const summary = until === null && property === null ? simulation.finish(hashed) : null;
+    if (simulation.at >= simulation.endsAt) found.programs.finish(simulation.at);
+    const findings = found.summary();
+    const { unseenUnits } = simulation.expectations;
+    const standIns = new Set(
+      simulation.hosts
+        .flatMap((host) => host.standIns ?? [])
+        .flatMap((one) => standInWords(one)?.text ?? []),
+    );
+    const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
+    return {
+      seed: this.#seed,
+      failed: summary === null ? findings.broken.length > 0 : summary.verdict === "violated",
+      events: simulation.events,
+      at: simulation.at,
+      ...findings,
+      ...(lastWord === null ? {} : { lastWord }),
+      ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
+      ...(found.points.length === 0 ? {} : { points: found.points }),
+      ...(found.strikes.length === 0 ? {} : { strikes: found.strikes }),
+      reached: summary?.reached ?? [],
+      ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
+      ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),
+      ...(watched === null ? {} : { coverage: watched.monitor.coverage }),
+      tested: {
+        runs: 1,
+        faults: this.#faults.counts,
+        programs: found.programs.counts,
+        properties: watched?.monitor.tested ?? [],
+        histories: countHistory(simulation, found.isHistoryDecided),
+        ...Object.assign({}, ...(watched?.judges ?? []).map(({ tested }) => tested)),
+      },
+      crash: null,
+      hash: summary?.hash ?? "",
+    };
+  }
+}
+
+function isEnd(ends: RunEnd, broken: string): boolean {
+  switch (ends) {
+    case "complete":
+      return false;
+    case "failure":
+      return true;
+    case "damage":
+      return !isEarlyWarning(broken);
+    default:
+      return ends.includes(broken);
+  }
+}
+
+/** Whether a run with a smaller plan fails for one of the original reasons. */
+export function sameFailure(candidate: RunVerdict, original: RunVerdict): boolean {
+  if (original.crash !== null) return candidate.crash !== null;
+  return candidate.broken.some((name) => original.broken.includes(name));
+}
+
+/** Returns the verdict on a run that ended without one. */
+export function verdictOfCrash(seed: number, crash: string): RunVerdict {
+  return verdictOf(seed, brokenByCrash(crash, 0));
+}
+
+/** Returns the verdict on a run of which only this is known: what broke first, if anything did. */
+export function verdictOf(seed: number, first: Broken | null): RunVerdict {
+  const isCrash = first?.kind === "crash";
+  return {
+    seed,
+    failed: first !== null,
+    events: 0,
+    at: first?.at ?? 0,
+    broken: first === null || isCrash ? [] : [labelOf(first)],
+    ...(first === null ? {} : { first }),
+    measured: [],
+    undecided: false,
+    reached: [],
+    crash: isCrash ? first.detail : null,
+    hash: "",
+  };
+}
+
+/** Collects what a run finds. */
+class Findings implements RunObserver {
+  readonly skipsHosts: boolean;
+  readonly programs: ProgramCounter;
+  readonly points: NumberedPoint[] = [];
+  readonly strikes: Strike[] = [];
+  /** Null until the history of the clients is checked. */
+  isHistoryDecided: boolean | null = null;
+  /** Called for a violation or a failed expectation that ends the run. */
+  onEnd: () => void = () => {};
+  readonly #ends: RunEnd;
+  #broken: Broken[] = [];
+  readonly #measured: Measurement[] = [];
+  readonly #expected: ReadonlySet<string>;
+
+  constructor(
+    { scenario: { expect, programs }, seed }: RunOrigin,
+    { ends = "complete", tracedWord }: JudgeOptions,
+  ) {
+    // The start of a program is a fact of its host.
+    this.skipsHosts = programs === undefined;
+    this.programs = new ProgramCounter(seed, tracedWord);
+    this.#ends = ends;
+    this.#expected = new Set(
+      expect.flatMap((e) => (e.kind === "invariant" && e.is === "violated" ? [e.name] : [])),
+    );
+  }
+
+  record(record: LogRecord): void {
+    this.programs.record(record);
+    if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
+    if (record.kind === "program.struck") {
+      const { fault, point } = fieldsOf(record.data);
+      this.strikes.push({ fault: Number(fault), point: String(point), at: record.at });
+    }
+    if (record.kind === "history.checked" || record.kind.startsWith("expectation.")) {
+      // Only the simulator records these kinds, with this data.
+      const data = record.data as { measured?: Measurement; linearizable?: string };
+      if (data.linearizable !== undefined) this.isHistoryDecided = data.linearizable !== "unknown";
+      if (data.measured !== undefined) this.#measured.push(data.measured);
+    }
+    const broken = brokenIn(record, this.#expected);
+    if (broken === null || this.#broken.some(({ name }) => name === broken.name)) return;
+    this.#broken.push(broken);
+    if (isEnd(this.#ends, broken.name)) this.onEnd();
+  }
+
+  communicated(host: string, unit: string): void {
+    this.programs.communicated(host, unit);
+  }
+
+  reachedPoint(host: string, unit: string, point: string): void {
+    this.programs.reachedPoint(host, unit, point);
+  }
+
+  /** Makes a violated property the only finding. Others came later in the same second, or it would not have been evaluated. */
+  blame(property: Broken): void {
+    this.#broken = [property];
+  }
+
+  summary(): Pick<RunVerdict, "broken" | "first" | "measured" | "undecided"> {
+    const first = this.#broken.find(({ name }) => isEnd(this.#ends, name)) ?? this.#broken[0];
+    return {
+      broken: this.#broken.map(labelOf),
+      ...(first === undefined ? {} : { first }),
+      measured: this.#measured.sort((left, right) => left.line - right.line),
+      undecided: this.isHistoryDecided === false,
+    };
+  }
+}

@@ -1,0 +1,268 @@
+import type { HostState } from "../../../core/host/index.js";
+import {
+  type LogHeader,
+  type LogRecord,
+  type Micros,
+  nameMatches,
+  SECOND,
+} from "../../../core/kernel/index.js";
+import {
+  Claims,
+  type ClusterView,
+  fieldsOf,
+  LiveView,
+  listOf,
+  type Now,
+  type NowOptions,
+  nowOf,
+  textOf,
+} from "../../../core/view/index.js";
+import { NO_ETCD } from "../../simulation/index.js";
+import { InputCounter } from "../counts/count-inputs.js";
+import type { TestedProperty } from "../counts/tested.js";
+import { type Broken, brokenIn } from "../properties/broken.js";
+import { evaluate, type Property, PropertyMistake } from "../properties/property.js";
+import type { RunJudge } from "./run-judge.js";
+import { StoredKeys } from "./stored-keys.js";
+
+/** What properties have seen in a run. Plain data, because it leaves the thread of the run. */
+export interface Coverage {
+  /** Positions of the properties of kind `sometimes` that were true. */
+  readonly reached: readonly number[];
+  /** The units that properties asked for, and whether any host had loaded them. */
+  readonly units: readonly (readonly [name: string, isLoaded: boolean])[];
+  /** The words that programs have said. */
+  readonly words: readonly string[];
+  /** See `PropertyMonitor.started`. */
+  readonly started: boolean;
+}
+
+/** A property that has not been decided yet. */
+interface Open {
+  readonly property: Property;
+  /** Since when an exception lasts; null if none does. */
+  exceptionSince: Micros | null;
+  readonly inputs: InputCounter;
+  /** Whether it has had the wanted answer. */
+  isSatisfied: boolean;
+}
+
+/**
+ * Checks properties while records come in, from a run or from a log. Properties are evaluated after the last record of
+ * each time at which there is one, and at every full second.
+ */
+export class PropertyMonitor {
+  /** The first violation. Nothing is evaluated after it. */
+  broken: Broken | null = null;
+  /** Properties of kind `sometimes` that were true. */
+  readonly reached = new Set<Property>();
+  /** The units that properties asked for, and whether any host had loaded them. */
+  readonly units = new Map<string, boolean>();
+
+  readonly #view: LiveView;
+  readonly #claims: Claims;
+  readonly #open: readonly Open[];
+  readonly #judges: readonly RunJudge[];
+  readonly #keys: StoredKeys | null;
+  readonly #lacksEtcd: boolean;
+  readonly #expected: ReadonlySet<string>;
+  #changed = true;
+  #at: Micros = 0;
+  /** Count of the changes of keys at the last evaluation; -1 if no property reads them. */
+  #keysRead = -1;
+  /** The inputs of the property that is being evaluated. */
+  #inputs: InputCounter | null = null;
+  #watchesFields = true;
+  readonly #onInput: NonNullable<NowOptions["onInput"]> = (kind, name, size) =>
+    this.#inputs?.note(kind, name, size);
+
+  /** @param hosts - the hosts of a run, from which keys are read; null for a log */
+  constructor(
+    header: LogHeader,
+    properties: readonly Property[],
+    hosts: readonly HostState[] | null = null,
+    judges: readonly RunJudge[] = [],
+  ) {
+    this.#judges = judges;
+    this.#view = new LiveView(header);
+    this.#claims = new Claims((node) => this.#view.names.ofNode(node));
+    this.#open = properties.map((property) => ({
+      property,
+      exceptionSince: null,
+      inputs: new InputCounter(),
+      isSatisfied: false,
+    }));
+    this.#keys = hosts === null ? null : new StoredKeys(hosts);
+    this.#lacksEtcd = fieldsOf(fieldsOf(header.origin).scenario).withoutEtcd === true;
+    this.#expected = expectedViolations(header);
+  }
+
+  /** The state of the cluster after the last record. */
+  get view(): ClusterView {
+    return this.#view.latest;
+  }
+
+  /** Whether any host has had a leader of etcd or a machine of fleet, a program, or a unit that a property asks for. */
+  get started(): boolean {
+    const { elections, hosts } = this.view;
+    return (
+      elections > 0 ||
+      this.#claims.hasStarted ||
+      hosts.some((host) => host.registered) ||
+      [...this.units.values()].includes(true)
+    );
+  }
+
+  /** The words that programs have said. */
+  get words(): readonly string[] {
+    return this.#claims.words;
+  }
+
+  /** What the properties have seen so far. */
+  get coverage(): Coverage {
+    const reached = this.#open.flatMap(({ property }, i) => (this.reached.has(property) ? i : []));
+    const { words, started } = this;
+    return { reached, units: [...this.units], words, started };
+  }
+
+  /** What each property has had to judge so far. */
+  get tested(): readonly TestedProperty[] {
+    return this.#open.map((open) => {
+      const { inputs, hasJudged } = open.inputs.summary();
+      return {
+        kind: open.property.kind,
+        name: open.property.name,
+        judged: Number(hasJudged),
+        satisfied: Number(open.isSatisfied),
+        pending: Number(open.exceptionSince !== null),
+        inputs,
+      };
+    });
+  }
+
+  /** Takes the next record. */
+  record(record: LogRecord): void {
+    this.#view.append(record);
+    this.#claims.append(record);
+    if (this.broken === null) for (const judge of this.#judges) judge.record(record);
+    this.#changed = true;
+    this.broken ??= brokenIn(record, this.#expected);
+  }
+
+  /** Takes the next record of a log, whose time tells that all records of earlier times have come. */
+  follow(record: LogRecord): void {
+    while (record.at > this.#at) {
+      this.settle(this.#at);
+      this.#at = Math.min(record.at, nextSecond(this.#at));
+    }
+    this.record(record);
+  }
+
+  /** Evaluates the properties if anything has changed, or at a full second. All records up to `at` must have come. */
+  settle(at: Micros): void {
+    const keysChanged = this.#keysRead >= 0 && this.#keys?.changes !== this.#keysRead;
+    if (this.broken !== null || !(this.#changed || keysChanged || at % SECOND === 0)) return;
+    this.#changed = false;
+    this.#evaluate(at, false);
+  }
+
+  /** Evaluates what must be true at the end. */
+  finish(at: Micros): void {
+    if (this.broken === null) this.#evaluate(at, true);
+  }
+
+  #now(at: Micros): Now {
+    const keys = this.#keys;
+    return nowOf(this.view, {
+      at,
+      claims: this.#claims,
+      onInput: this.#onInput,
+      watchesFields: this.#watchesFields,
+      onUnit: (unit) => {
+        if (!this.units.has(unit)) this.units.set(unit, false);
+      },
+      ...(keys === null
+        ? {}
+        : {
+            keys: () => {
+              this.#noteRead("now.keys", keys);
+              return keys.read();
+            },
+            stored: (prefix) => {
+              this.#noteRead("now.stored", keys);
+              return keys.under(prefix);
+            },
+          }),
+    });
+  }
+
+  #noteRead(input: string, keys: StoredKeys): void {
+    if (this.#lacksEtcd) throw new PropertyMistake(`${input} reads keys, but ${NO_ETCD}`);
+    this.#keysRead = keys.changes;
+  }
+
+  #evaluate(at: Micros, ends: boolean): void {
+    let now = this.#now(at);
+    for (const open of this.#open) {
+      const { kind, name, within } = open.property;
+      if (kind === "eventually" ? !ends : this.reached.has(open.property)) continue;
+      this.#inputs = open.inputs;
+      open.inputs.at = at;
+      let answer = evaluate(open.property, now, ends);
+      if (
+        this.#watchesFields &&
+        typeof answer === "string" &&
+        answer.startsWith("DataCloneError")
+      ) {
+        // Counting must not fail a property that clones `now.programs`.
+        this.#watchesFields = false;
+        now = this.#now(at);
+        answer = evaluate(open.property, now, ends);
+      }
+      open.isSatisfied ||= answer === (kind !== "never");
+      if (kind === "sometimes") {
+        if (answer === true) this.reached.add(open.property);
+      } else if (answer === (kind !== "never")) open.exceptionSince = null;
+      else {
+        open.exceptionSince ??= at;
+        if (at - open.exceptionSince < within) continue;
+        this.broken =
+          typeof answer === "object"
+            ? {
+                kind,
+                name,
+                detail: answer.message,
+                at,
+                claims: answer.claims.map(({ seq }) => seq),
+              }
+            : { kind, name, detail: typeof answer === "string" ? answer : "", at };
+        return;
+      }
+    }
+    for (const judge of this.#judges) this.broken ??= judge.brokenAt(at, ends);
+    this.#findUnits();
+  }
+
+  /** Notes which of the units that properties asked for exist. */
+  #findUnits(): void {
+    for (const [unit, found] of this.units) {
+      if (found) continue;
+      const exists = this.view.hosts.some(
+        ({ units }) => units.has(unit) || [...units.keys()].some((name) => nameMatches(unit, name)),
+      );
+      if (exists) this.units.set(unit, true);
+    }
+  }
+}
+
+/** Invariants that the scenario of a log expects to be violated. */
+function expectedViolations({ origin }: LogHeader): ReadonlySet<string> {
+  const expected = listOf(fieldsOf(fieldsOf(origin).scenario), "expect").map(fieldsOf);
+  const violated = expected.filter(({ kind, is }) => kind === "invariant" && is === "violated");
+  return new Set(violated.map((each) => textOf(each, "name")));
+}
+
+/** The first full second after a time. */
+export function nextSecond(at: Micros): Micros {
+  return (Math.floor(at / SECOND) + 1) * SECOND;
+}

@@ -1,0 +1,44 @@
+import type { LogRecord, Micros } from "../../../core/kernel/index.js";
+import { formatTime } from "../../../core/view/index.js";
+import type { Scenario } from "../../scenario/index.js";
+import { ProgramCounter } from "../counts/count-programs.js";
+import { howEnded } from "../counts/tested.js";
+import type { Broken } from "../properties/broken.js";
+import type { RunJudge } from "./run-judge.js";
+
+export const NONE_STAYS_DOWN = "no program stays down";
+
+/** Fails a run at whose end a copy still fails at each start. Properties miss that, because they see only living copies. */
+export class StaysDown implements RunJudge {
+  readonly #programs = new ProgramCounter(0);
+  readonly #endings: LogRecord[] = [];
+
+  constructor(private readonly scenario: Scenario) {}
+
+  record(record: LogRecord): void {
+    this.#programs.record(record);
+    if (record.kind === "program.ended") this.#endings.push(record);
+  }
+
+  brokenAt(at: Micros, ends: boolean): Broken | null {
+    if (!ends) return null;
+    this.#programs.finish(at);
+    const { allowUntested = [], workload } = this.scenario;
+    for (const { name, said, requests, crashLoops = [] } of this.#programs.counts) {
+      for (const { host, since, ending, isTotal, needsNoFault } of crashLoops) {
+        if (allowUntested.includes(name) || allowUntested.includes(host)) continue;
+        // A standby, or a wrong setup. The check reports both with what it has left untested.
+        if (workload === undefined && needsNoFault && (!isTotal || said + requests === 0)) continue;
+        const first = this.#endings.filter((each) => each.host === host && each.at === since);
+        return {
+          kind: "eventually",
+          name: NONE_STAYS_DOWN,
+          detail: `${name} stayed down on ${host}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}`,
+          at,
+          claims: first.map(({ seq }) => seq),
+        };
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,118 @@
+import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { follows, runsGoTests } from "../../scenario/index.js";
+import {
+  type RunObserver,
+  type Simulation,
+  type SimulationOptions,
+  strideOf,
+} from "../../simulation/index.js";
+import { brokenByCrash } from "../properties/broken.js";
+import { type Property, PropertyMistake } from "../properties/property.js";
+import { createSimulation, type RunOrigin, runHeader } from "../run.js";
+import { Assertions } from "./assertions.js";
+import { Audits } from "./audits.js";
+import { Crashes } from "./crashes.js";
+import { GoTests } from "./go-tests.js";
+import { nextSecond, PropertyMonitor } from "./property-monitor.js";
+import { Rollouts, UntestedGates } from "./rollouts.js";
+import type { RunJudge } from "./run-judge.js";
+import { RuntimeErrors } from "./runtime-errors.js";
+import { StaysDown } from "./stays-down.js";
+
+/** If several fail at once, the first is reported. */
+function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
+  if (scenario.programs === undefined) return [];
+  if (runsGoTests(scenario)) return [new GoTests()];
+  const audits = scenario.workload ? new Audits() : null;
+  return [
+    new Assertions(),
+    new RuntimeErrors(scenario.allowUntested ?? []),
+    ...(follows(scenario, "crashes-fail") ? [new Crashes(scenario.allowUntested ?? [])] : []),
+    new StaysDown(scenario),
+    ...(scenario.rehearsal ? [new Rollouts(scenario.rehearsal, seed, audits)] : []),
+    ...(audits ? [audits] : []),
+    new UntestedGates(),
+  ];
+}
+
+/** A run whose properties are checked while it proceeds. Advance it here, not with the simulation's own method. */
+export class WatchedRun {
+  readonly simulation: Simulation;
+  readonly monitor: PropertyMonitor;
+  /** @internal */
+  readonly judges: readonly RunJudge[];
+
+  constructor(
+    origin: RunOrigin & Pick<SimulationOptions, "acts">,
+    properties: readonly Property[],
+    observer?: RunObserver,
+    create: typeof createSimulation = createSimulation,
+  ) {
+    // A warm-up logs the state that it left while the simulation is created, before the monitor can have its hosts.
+    const opening: LogRecord[] = [];
+    this.simulation = create(origin, {
+      ...observer,
+      skipsHosts: false,
+      communicated: (host, unit) => observer?.communicated?.(host, unit),
+      reachedPoint: (host, unit, point) => observer?.reachedPoint?.(host, unit, point),
+      record: (record) => {
+        observer?.record(record);
+        if (this.monitor === undefined) opening.push(record);
+        else this.monitor.record(record);
+      },
+    });
+    const { hosts } = this.simulation;
+    this.judges = judgesOf(origin);
+    this.monitor = new PropertyMonitor(runHeader(origin), properties, hosts, this.judges);
+    for (const record of opening) this.monitor.record(record);
+  }
+
+  /**
+   * Runs until `until`, and evaluates the properties after each event that changed something. Returns whether the run
+   * continues after that.
+   */
+  advance(until: Micros): boolean {
+    const { simulation } = this;
+    const end = Math.min(until, simulation.endsAt);
+    for (;;) {
+      const next = Math.min(
+        end,
+        simulation.nextAt,
+        runsGoTests(simulation.scenario) ? end : nextSecond(simulation.at),
+      );
+      const more = simulation.advance(next);
+      this.settle(next);
+      if (!more || next >= end) return more;
+    }
+  }
+
+  /** Evaluates the properties. Call it once after the last event of each time, and at each full second. */
+  settle(at: Micros): void {
+    const { simulation, monitor } = this;
+    monitor.settle(at);
+    if (simulation.at >= simulation.endsAt) monitor.finish(simulation.at);
+  }
+}
+
+/** Runs a scenario until its end, the first violation, or about the time `until`. */
+export function runWatched(
+  origin: RunOrigin & Pick<SimulationOptions, "acts">,
+  properties: readonly Property[],
+  until: Micros = Number.POSITIVE_INFINITY,
+): PropertyMonitor {
+  const run = new WatchedRun(origin, properties);
+  const { simulation, monitor } = run;
+  try {
+    while (
+      run.advance(simulation.at + strideOf(origin.scenario, simulation.at, SECOND)) &&
+      monitor.broken === null
+    ) {
+      if (simulation.at > until) return monitor;
+    }
+    if (monitor.broken === null) simulation.finish(false);
+  } catch (error) {
+    if (error instanceof PropertyMistake) throw error;
+    monitor.broken = brokenByCrash(error, simulation.at);
+  }
+  return monitor;
+}

@@ -1,0 +1,71 @@
+/** What the phases of a check share. */
+
+import type { ProgramDoubts } from "../counts/tested.js";
+import type { RunVerdict } from "../judges/judge.js";
+import type { Runner, Subject } from "../runners/runner.js";
+import type { EarlierFailure } from "./earlier.js";
+import type { Remedy } from "./remedies.js";
+import type { SeedLoop, SeedOptions, SeedResult } from "./seeds.js";
+import type { ShrinkLimits, ShrunkFailure } from "./shrink.js";
+import type { Sweep, SweepResult } from "./sweep.js";
+import type { Tally } from "./tally.js";
+
+/** Where the runs of a check are executed. */
+export interface Runners {
+  /** Runs each seed once. */
+  readonly seeds: Runner;
+  /** Runs a failure again, with fewer faults. Null if runs do not repeat. */
+  readonly again: Runner | null;
+}
+
+/** Options of `runCheck`. */
+export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
+  /** Whether to see that programs run and repeat: in the first seed, and in one that fails. */
+  readonly triesPrograms?: boolean;
+  /** Whether the file calls of programs are swept after the first seeds, with as many runs or half of the time. */
+  readonly sweeps?: boolean;
+  /** Runs of the only subject that precede its seeds. */
+  readonly earlier?: readonly EarlierFailure[];
+  /** Called with a failure that repeats, before it is shrunk. */
+  readonly onFailure?: ((verdict: RunVerdict) => void) | undefined;
+  readonly onSweep?: ((sweep: Sweep) => void) | undefined;
+}
+
+/** What a check found out about one subject. */
+export interface CheckRow {
+  readonly tally: Tally;
+  /** The failure with the lowest seed, with its faults shrunk; null if no seed failed, or if there are doubts. */
+  readonly failure: ShrunkFailure | null;
+  /** Why the runs say nothing about the scenario's programs; null if they do. */
+  readonly doubts: ProgramDoubts | null;
+  /** Absent if nothing was to be swept. If only the sweep has failed, `failure` is its first. */
+  readonly sweep?: Sweep;
+  /** With `keepGoing`: the sweep's first failure of each kind of fault, unless that is `failure`. */
+  readonly further?: readonly ShrunkFailure[];
+  /** The more careful policies that were tried after a rehearsal had failed. Absent if there is none. */
+  readonly remedies?: readonly Remedy[];
+}
+
+/** A check that is under way. */
+export interface Check extends Runners {
+  readonly subjects: Iterable<Subject>;
+  readonly limits: CheckLimits;
+  /** Whether it may make runs beside its seeds, such as those of the sweep. */
+  readonly isSearch: boolean;
+  readonly beganMs: number;
+  readonly swept: Map<Tally, SweepResult>;
+  /** Null before the first seed. */
+  loop: SeedLoop | null;
+  /** What the seeds have found so far. */
+  found: SeedResult;
+  /** Real time until the last seed had ended, in ms. */
+  tookMs: number;
+  /** One for each tally, once the seeds are over. */
+  rows: CheckRow[];
+}
+
+/**
+ * One part of a check. It asks a runner for runs, and so knows nothing of threads or queues. It returns nothing to let the next phase
+ * go on, `ended` if the rows are final, or the subject with which the check must begin again.
+ */
+export type Phase = (check: Check) => Promise<undefined | "ended" | Subject>;

@@ -1,0 +1,124 @@
+import { programNames } from "../../../core/host/index.js";
+import {
+  createHash,
+  hashHex,
+  hashText,
+  type LogRecord,
+  SECOND,
+} from "../../../core/kernel/index.js";
+import { describe, fieldsOf, formatTime, printable, textOf } from "../../../core/view/index.js";
+import { imageOfProgram, NO_FAULTS, runsGoTests } from "../../scenario/index.js";
+import { strideOf } from "../../simulation/index.js";
+import type { ProgramDoubts } from "../counts/tested.js";
+import { createSimulation, type RunOrigin } from "../run.js";
+import { factsFromThread, type KeptFacts } from "./whole-run.js";
+
+function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
+  const known = factsFromThread(origin, onProgress).facts;
+  if (known !== undefined) return known;
+  const facts: LogRecord[] = [];
+  const record = (each: LogRecord) => void (each.type === "fact" && facts.push(each));
+  const simulation = createSimulation(origin, { record });
+  while (simulation.advance(simulation.at + strideOf(origin.scenario, simulation.at, SECOND)))
+    onProgress();
+  return facts;
+}
+
+function lineOf(fact: LogRecord | undefined): string {
+  if (fact === undefined) return "nothing more";
+  const { at, host, kind, data } = fact;
+  return `${formatTime(at)}  ${host}  ${kind} ${describe(kind, data)}`;
+}
+
+const key = (fact?: LogRecord): string =>
+  JSON.stringify([fact?.at, fact?.host, fact?.kind, fact?.data]);
+
+/** Equal for two runs between which `tryPrograms` would find no difference. */
+export function hashOfFacts(facts: readonly LogRecord[]): string {
+  const hash = createHash();
+  for (const fact of facts) hashText(hash, key(fact));
+  return hashHex(hash);
+}
+
+function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): string | null {
+  const longer = first.length < second.length ? second : first;
+  const index = longer.findIndex((_, i) => key(first[i]) !== key(second[i]));
+  if (index < 0) return null;
+  return [
+    `The program is not deterministic: two runs of seed ${seed} differ, first in this fact.`,
+    `  first run:   ${lineOf(first[index])}`,
+    `  second run:  ${lineOf(second[index])}`,
+    "Look for a value that outlives a process: in a shared package such as etcd3, in an ES module that is loaded by require(), or in a real file.",
+    "Keys and primes that node:crypto generates don't follow the seed either. Load fixed ones from a file.",
+  ].join("\n");
+}
+
+function differenceInCalls(seed: number, call: string): string {
+  return [
+    `The program is not deterministic: two runs of seed ${seed} differ, first in this system call.`,
+    `  ${printable(call)}`,
+    "Look for the instructions rdrand and rdseed, which nothing can trap, or for a real file that has changed.",
+    "With ORRERY_NATIVE_TRACE=FILE and --workers 1, that file gets all calls of both runs.",
+  ].join("\n");
+}
+
+/** Returns the error that ended a process of the module last, if none of its processes said anything or exited well. */
+function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
+  const units = new Set<string>();
+  let error: string | null = null;
+  for (const { kind, data } of facts) {
+    const fields = fieldsOf(data);
+    const unit = textOf(fields, "unit");
+    if (kind === "program.started" && fields.module === module) units.add(unit);
+    if (!units.has(unit)) continue;
+    if (kind === "program.said" || (kind === "program.ended" && fields.code === 0)) return null;
+    if (kind === "program.ended" && fields.reason === "error") error = textOf(fields, "error");
+  }
+  return error;
+}
+
+/**
+ * Runs one seed twice, to see that the scenario's programs run at all, and that they repeat. Returns null if they do.
+ *
+ * @param onProgress - called after each simulated second
+ * @param first - the first run, if the caller has made it
+ */
+export function tryPrograms(
+  origin: RunOrigin,
+  onProgress = () => {},
+  first?: KeptFacts,
+): ProgramDoubts | null {
+  const { programs } = origin.scenario;
+  if (programs === undefined) return null;
+  const known = first ?? factsFromThread(origin, onProgress);
+  const facts = known.facts ?? factsOf(origin, onProgress);
+  // Where a spin is noticed depends on the machine, and the run has no verdict anyway.
+  if (facts.some(({ kind }) => kind === "program.spun")) return null;
+  // The repeat is not judged, because a property may remember the first run. So it goes on after a failure.
+  const repeat = factsFromThread(origin, onProgress, known);
+  const again = (repeat.facts ?? factsOf(origin, onProgress)).filter(
+    ({ at }, i) => i < facts.length || at < (first?.endedAt ?? Infinity),
+  );
+  const difference =
+    repeat.differentCall === undefined
+      ? differenceOf(origin.seed, facts, again)
+      : differenceInCalls(origin.seed, repeat.differentCall);
+  // Servers and tests make no claims, and have judges of their own.
+  const untried =
+    origin.scenario.workload === undefined && !runsGoTests(origin.scenario) ? programs : [];
+  const untested = programNames(untried.map(({ module }) => module)).flatMap((module) => {
+    const starts = ({ kind, data }: LogRecord) =>
+      kind === "program.started" && fieldsOf(data).module === module;
+    if (facts.some(starts) && onlyCrash(facts, module) === null) return [];
+    const calm = factsOf({ ...origin, plan: NO_FAULTS }, onProgress);
+    if (!calm.some(starts)) {
+      const image = imageOfProgram(origin.scenario, module);
+      if (image !== undefined)
+        return `no unit ran ${image}; start it with docker run, podman run or a quadlet`;
+      return `no unit ran ${module}; start one with ExecStart=/usr/bin/node /opt/${module}`;
+    }
+    const error = onlyCrash(calm, module);
+    return error === null ? [] : `${module} crashes even without faults: ${printable(error)}`;
+  });
+  return difference === null && untested.length === 0 ? null : { difference, untested };
+}

@@ -10,6 +10,20 @@ const isTyped = (words: readonly string[], { long, short }: Option): boolean =>
     (word) => word.split("=")[0] === long || (short !== undefined && word.startsWith(short)),
   );
 
+/** What `--options` has given to a command. */
+export interface OptionsFileFlags {
+  readonly options?: string;
+  /** The words that the file has added. */
+  readonly wordsOfFile?: readonly string[];
+}
+
+/** These describe a search or its result. `run` skips them, so that one file serves both commands. */
+const OF_SEARCH = new Set(
+  "seeds for first-seed from workers keep-going no-shrink failures queue out overwrite json junit".split(
+    " ",
+  ),
+);
+
 /** Returns the words that the file of `--options` adds before those of a command line. Ends the program if it is invalid. */
 export function wordsOfOptionsFile(command: Command, words: readonly string[]): string[] {
   const place = words.findLastIndex(
@@ -65,6 +79,7 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
         "only options",
         "Name scenarios on the command line, beside --options.",
       );
+    if (command.name() === "run" && OF_SEARCH.has(name)) return [];
     const option =
       command.options.find(({ long }) => long === `--${name}` && name !== "options") ??
       wrong(`the key ${key}`, "the name of a long option");
@@ -99,6 +114,34 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
       return [`--${name}`, located(text, option, dirname(file))];
     });
   });
+}
+
+/** Puts `--options FILE` in place of those options of a printed command that came from the file. */
+export function withOptionsFile(
+  words: readonly string[],
+  { options, wordsOfFile = [] }: OptionsFileFlags,
+): readonly string[] {
+  if (options === undefined) return words;
+  const ofFile = byOption(wordsOfFile);
+  // A typed option replaces that of the file, except that variables add up.
+  const isOfFile = ([word = "", value]: readonly string[]): boolean =>
+    ofFile.some(
+      ([name, own]) => name === word.split("=")[0] && (name !== "--env" || own === value),
+    );
+  const left = byOption(words).filter((group) => !isOfFile(group));
+  const scenario = words[0]?.startsWith("--") ? [] : left.splice(0, 1).flat();
+  return [...scenario, "--options", options, ...left.flat()];
+}
+
+/** Groups each option with its value. */
+function byOption(words: readonly string[]): string[][] {
+  const groups: string[][] = [];
+  for (const word of words) {
+    const last = groups.at(-1);
+    if (last === undefined || word.startsWith("--")) groups.push([word]);
+    else last.push(word);
+  }
+  return groups;
 }
 
 /** Paths count from the file. */

@@ -80,8 +80,8 @@ export interface ScenarioFlags extends RulesChoice {
   /** More names for the `allow_untested` of the scenario. */
   readonly allowUntested?: readonly string[];
   readonly quietTime?: QuietTimeMode;
-  readonly fileSystem?: FileSystemChoice;
-  readonly spinAt?: readonly string[];
+  readonly fileSystem?: FileSystemChoice | undefined;
+  readonly spinAt?: readonly string[] | undefined;
   readonly invariants?: InvariantMode | undefined;
   readonly counterfactual?: true;
   readonly variant?: string;
@@ -256,6 +256,8 @@ function badFlag(flag: string, found: string, expected: string, names: readonly 
 export interface PlanFlags {
   readonly faults?: string;
   readonly faultPlan?: string;
+  /** The kept failure from which that plan comes. */
+  readonly failure?: string;
 }
 
 /** The fault plan of a run: the one drawn from the seed, a part of it, or the one in `--fault-plan`. */
@@ -265,7 +267,7 @@ export function choosePlan(
   flags: PlanFlags & { readonly program?: readonly string[] },
 ): FaultPlan {
   if (flags.faultPlan !== undefined) {
-    return accept(parseFaultPlan(flags.faultPlan, "--fault-plan", scenario));
+    return accept(parseFaultPlan(flags.faultPlan, flags.failure ?? "--fault-plan", scenario));
   }
   const drawn = drawFaultPlan(scenario, seed);
   if (flags.faults === undefined) {
@@ -299,11 +301,12 @@ export function modeWords(
   scenario: Scenario,
   mode = defaultInvariants(scenario),
 ): readonly string[] {
-  return [
-    ...(mode === defaultInvariants(scenario) ? [] : ["--invariants", mode]),
-    ...wordsOfChoices(choicesOf(scenario)),
-  ];
+  return [...invariantWords(scenario, mode), ...wordsOfChoices(choicesOf(scenario))];
 }
+
+/** Only those for the mode. */
+export const invariantWords = (scenario: Scenario, mode = defaultInvariants(scenario)): string[] =>
+  mode === defaultInvariants(scenario) ? [] : ["--invariants", mode];
 
 /** Collects the values of an option that can be repeated; each may be a comma-separated list. */
 export function collect(value: string, before: readonly string[] = []): string[] {

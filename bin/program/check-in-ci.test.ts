@@ -26,7 +26,7 @@ test("a failure is reported in JUnit, runs first in the next check, and passes a
   expect(await check(options)).toMatchObject({ code: 1, out: expect.stringContaining("kept as") });
   expect(suite().testcase.failure.message).toContain(`${MARKUP}0`);
   expect((await check(options, "--first-seed", "900")).out).toMatch(
-    /--seed [123] .* still fails.* 1 seed checked/s,
+    /--failure \S*seed-[123]-.* still fails.* 1 seed checked/s,
   );
   expect(readdirSync(at("old"))).toHaveLength(1);
   expect(await check(`${options}env: { FIX: 1.10 }`, "-n", "2")).toMatchObject({

@@ -1,48 +1,17 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { z } from "zod";
 import type { SubjectReport } from "../../../adapters/check/report/index.js";
 import { printable } from "../../../core/view/index.js";
-import {
-  type EarlierFailure,
-  type Repetition,
-  type RunVerdict,
-  repetitionOf,
-} from "../../../sim/campaign/index.js";
+import { type EarlierFailure, type RunVerdict, repetitionOf } from "../../../sim/campaign/index.js";
 import { writeFaultPlan } from "../../../sim/faults/index.js";
-import {
-  parseFaultPlan,
-  readChoices,
-  readText,
-  type Scenario,
-} from "../../../sim/scenario/index.js";
-import { accept, refuse, SEED_MAX } from "../../flags/scenario.js";
+import { parseFaultPlan, type Scenario } from "../../../sim/scenario/index.js";
+import { keptFailureText, readKeptFailure } from "../../flags/kept-failure.js";
+import { refuse } from "../../flags/scenario.js";
 import { statusOf } from "../../output/index.js";
 import { saveInFolders } from "./out.js";
 
 const NAME = /^seed-.*\.json$/;
-
-/** The other fields are the choices. */
-const storedSchema = z.looseObject({
-  orrery: z.literal("failure"),
-  version: z.literal(1),
-  seed: z.int().min(0).max(SEED_MAX),
-  faults: z.string(),
-});
-
-function refuseFile(file: string, found: string, expected: string, advice: string): never {
-  return refuse([
-    {
-      code: "E_FLAG",
-      severity: "error",
-      position: { file, line: 1, column: 1 },
-      found,
-      expected,
-      advice,
-    },
-  ]);
-}
 
 /** The folder of `--failures`, with a small file for each failure that a check has found. */
 export class FailureFolder {
@@ -55,14 +24,21 @@ export class FailureFolder {
   read(scenario: Scenario): EarlierFailure[] {
     const { folder } = this;
     if (!existsSync(folder)) return [];
-    if (!statusOf(folder)?.isDirectory())
-      refuseFile(folder, "a file", "a folder for --failures", "Choose another name.");
+    if (!statusOf(folder)?.isDirectory()) {
+      const position = { file: folder, line: 1, column: 1 };
+      const [found, expected, advice] = [
+        "a file",
+        "a folder for --failures",
+        "Choose another name.",
+      ];
+      refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+    }
     return readdirSync(folder)
       .filter((name) => NAME.test(name))
       .sort()
       .flatMap((name) => {
         const path = join(folder, name);
-        const { faults, ...kept } = readFailure(path);
+        const { faults, ...kept } = readKeptFailure(path);
         const plan = parseFaultPlan(faults, path, scenario);
         if (plan.ok)
           return {
@@ -77,8 +53,12 @@ export class FailureFolder {
       });
   }
 
-  /** Stores a new failure, and adds to the report what became of the earlier ones. */
-  keep(row: SubjectReport): SubjectReport {
+  /**
+   * Stores a new failure, and adds to the report what became of the earlier ones.
+   *
+   * @param commandFor - returns a shorter reproduction that names the failure's file, or null
+   */
+  keep(row: SubjectReport, commandFor: (path: string) => string | null): SubjectReport {
     const lines: string[] = [];
     const warnings = [...this.#unfit];
     for (const [path, { failed, doubts, tested }] of this.#verdicts) {
@@ -88,45 +68,32 @@ export class FailureFolder {
         warnings.push(`a fault of ${path} did not strike, so its pass proves no fix`);
       else lines.push(`${path} passes now`);
     }
-    if (![...this.#verdicts.values()].some(({ failed }) => failed)) lines.push(...this.#store(row));
+    const [failing] = [...this.#verdicts].find(([, { failed }]) => failed) ?? [];
+    const path = failing ?? this.#store(row);
+    if (failing === undefined && path !== null)
+      lines.push(`kept as ${path}, which later checks run first`);
+    const reproduce = (path && commandFor(path)) ?? row.reproduce;
     return {
       ...row,
+      reproduce,
+      findings: row.findings.map((each) =>
+        reproduce !== null && each.reproduce === row.reproduce ? { ...each, reproduce } : each,
+      ),
       files: [...row.files, ...lines.map(printable)],
       warnings: [...row.warnings, ...warnings.map(printable)],
     };
   }
 
-  #store({ failure, tally }: SubjectReport): string[] {
-    if (failure === null) return [];
+  /** Returns the path of the file; null if there is no failure, or it cannot be saved. */
+  #store({ failure, tally }: SubjectReport): string | null {
+    if (failure === null) return null;
     const { scenario } = tally.subject;
     const { seed, plan, ...choices } = repetitionOf(scenario, failure);
-    const faults = writeFaultPlan(scenario, plan);
-    const stored = { orrery: "failure", version: 1, seed, faults, ...choices };
-    const content = `${JSON.stringify(stored, null, 2)}\n`;
+    const content = keptFailureText({ seed, faults: writeFaultPlan(scenario, plan), ...choices });
     const path = join(
       this.folder,
       `seed-${seed}-${createHash("sha256").update(content).digest("hex").slice(0, 8)}.json`,
     );
-    return existsSync(path) || saveInFolders([{ path, kind: "file", content }])
-      ? [`kept as ${path}, which later checks run first`]
-      : [];
-  }
-}
-
-/** A repetition whose plan is still a text, because only its scenario knows the hosts. */
-type KeptFailure = Omit<Repetition, "plan"> & { readonly faults: string };
-
-function readFailure(path: string): KeptFailure {
-  const text = accept(readText(path));
-  try {
-    const { seed, faults, ...fields } = storedSchema.parse(JSON.parse(text.trim()));
-    return { seed, faults, ...readChoices(Object(fields), "stored") };
-  } catch {
-    return refuseFile(
-      path,
-      "a damaged file, or one of a later version",
-      "a failure as --failures has written it",
-      "Restore it, or delete it.",
-    );
+    return existsSync(path) || saveInFolders([{ path, kind: "file", content }]) ? path : null;
   }
 }

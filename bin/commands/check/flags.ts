@@ -1,9 +1,10 @@
 import type { InvariantMode } from "../../../core/checks/cluster/index.js";
+import type { OptionsFileFlags } from "../../flags/options-file.js";
 import { hasPrograms, type ProgramFlags, whyNotForProgram } from "../../flags/program-options.js";
 import type { ScenarioFlags } from "../../flags/scenario.js";
 
 /** Options of `orrery check`. */
-export interface CheckFlags extends ScenarioFlags, ProgramFlags {
+export interface CheckFlags extends ScenarioFlags, ProgramFlags, OptionsFileFlags {
   /** Real time, in µs. */
   readonly for?: number;
   readonly seeds?: number;
@@ -15,7 +16,6 @@ export interface CheckFlags extends ScenarioFlags, ProgramFlags {
   readonly shrink: boolean;
   readonly json?: true;
   readonly junit?: string;
-  readonly options?: string;
   readonly failures?: string;
   /** A shell command, of which copies run in real time. */
   readonly exec?: string;

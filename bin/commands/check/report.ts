@@ -20,8 +20,9 @@ import {
   scenarioOfFailure,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
+import { withOptionsFile } from "../../flags/options-file.js";
 import { hasPrograms } from "../../flags/program-options.js";
-import { loadCode, modeWords } from "../../flags/scenario.js";
+import { invariantWords, loadCode, modeWords } from "../../flags/scenario.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
 import type { CheckFlags } from "./flags.js";
@@ -188,18 +189,29 @@ function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): Fail
 function reproduction(
   { scenario, invariants, words }: NamedSubject,
   { verdict, drawn, shrunk, fileSystems, auditAt }: ShrunkFailure,
-  { exec }: CheckFlags,
+  flags: CheckFlags,
 ): string {
+  const { exec } = flags;
   const seed = String(verdict.seed);
   if (exec !== undefined)
     return commandLine("check", ...words, "--exec", exec, "--first-seed", seed);
   const faults = faultOption(scenario, drawn, shrunk.plan);
-  return commandLine(
-    "run",
-    ...words,
-    "--seed",
-    seed,
-    ...faults,
-    ...modeWords(scenarioOfFailure(scenario, { fileSystems, auditAt }), invariants),
-  );
+  const mode = modeWords(scenarioOfFailure(scenario, { fileSystems, auditAt }), invariants);
+  // The file may name all packages, and `run` takes only one.
+  const own = flags.goTest === undefined ? withOptionsFile(words, flags) : words;
+  // With `--options`, a run has the newest rules unless it names others.
+  const lacksRules = own !== words && scenario.programRules && !mode.includes("--rules");
+  const rules = lacksRules ? ["--rules", String(scenario.programRules)] : [];
+  return commandLine("run", ...own, "--seed", seed, ...faults, ...rules, ...mode);
+}
+
+/** The shorter command for a failure that is kept in a file; null unless the check has an options file too. */
+export function keptReproduction(
+  { scenario, invariants, words }: NamedSubject,
+  path: string,
+  flags: CheckFlags,
+): string | null {
+  if (flags.options === undefined) return null;
+  const mode = invariantWords(scenario, invariants);
+  return commandLine("run", ...withOptionsFile(words, flags), "--failure", path, ...mode);
 }

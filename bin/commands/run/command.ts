@@ -50,6 +50,16 @@ export function runCommand(): Command {
       "the built-in client stops writing then, and the run ends sooner by as much; a check prints it",
       timeOfRun,
     )
+    .option(
+      "--options <file>",
+      "read options from the YAML file of a check, and skip those of its search and its result",
+    )
+    .addOption(
+      new Option(
+        "--failure <file>",
+        "repeat a failure that 'check --failures' has kept, with its seed, faults and rules",
+      ).conflicts(["seed", "faults", "faultPlan", "auditAt"]),
+    )
     .addOption(invariantsOption());
   addProgramOptions(command, ["counterfactual"]).addOption(propertiesOption());
   warnIfRepeated(command, ["variant", "faults", "fault-plan"]);
@@ -60,6 +70,7 @@ export function runCommand(): Command {
 Examples:
   orrery run
   orrery run first-light --seed 42 --out run.orlog && orrery replay run.orlog
+  orrery run --options orrery.yaml --failure failures/seed-1-5f0c2a7e.json
   orrery run etcd-855-update-cascade --counterfactual
   orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
     )

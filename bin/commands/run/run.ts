@@ -24,7 +24,12 @@ import {
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
-import { type Scenario, WORTH_SLEEPING } from "../../../sim/scenario/index.js";
+import {
+  NEWEST_RULES,
+  type Scenario,
+  UNNAMED_RULES,
+  WORTH_SLEEPING,
+} from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
 import { EngineError, latestEndOf, strideOf } from "../../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
@@ -38,6 +43,8 @@ import {
   reportTail,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
+import { readKeptFailure } from "../../flags/kept-failure.js";
+import type { OptionsFileFlags } from "../../flags/options-file.js";
 import { hasPrograms, type ProgramFlags } from "../../flags/program-options.js";
 import { openWithProperties, propertyLines } from "../../flags/properties.js";
 import { noteOnRules, withRuleDefaults } from "../../flags/rules.js";
@@ -59,9 +66,14 @@ import { prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
 
 /** The options of `orrery run`. */
-export interface RunFlags extends ScenarioFlags, PlanFlags, DataFlags, ProgramFlags {
+export interface RunFlags
+  extends ScenarioFlags,
+    PlanFlags,
+    DataFlags,
+    ProgramFlags,
+    OptionsFileFlags {
   readonly seed: number;
-  readonly auditAt?: Micros;
+  readonly auditAt?: Micros | undefined;
   readonly out?: string;
   readonly overwrite?: true;
   readonly quiet?: true;
@@ -76,13 +88,22 @@ export async function run(
   command: Command,
 ): Promise<void> {
   try {
-    await runAndReport(path, flags, command);
+    await runAndReport(path, withFiles(flags), command);
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;
     console.error("No verdict, because Orrery itself failed:");
     for (const line of error.message.split("\n")) console.error(`  ${printable(line)}`);
     process.exit(EXIT.violated);
   }
+}
+
+/** Adds what `--options` and `--failure` imply. No command of 0.5.0 had them, so they need not keep its rules. */
+function withFiles(flags: RunFlags): RunFlags {
+  if (flags.failure === undefined)
+    return flags.options === undefined ? flags : { rules: NEWEST_RULES, ...flags };
+  const { faults: faultPlan, ...kept } = readKeptFailure(flags.failure);
+  const fileSystem = flags.fileSystem ?? kept.fileSystem;
+  return { ...flags, rules: UNNAMED_RULES, ...kept, faultPlan, fileSystem };
 }
 
 async function runAndReport(

@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import { allocateYoung } from "../../../sim/campaign/index.js";
 import { readDurationFlag } from "../../flags/live.js";
 import { addProgramOptions } from "../../flags/program-options.js";
@@ -18,6 +18,7 @@ import { declareOutputs } from "../../output/index.js";
 import { type CheckFlags, whyRefused } from "./flags.js";
 import { FAILURE_FILES } from "./out.js";
 import { check } from "./run.js";
+import { CommandWithShortHelp } from "./short-help.js";
 
 const timeFlag = (text: string) => readDurationFlag("--for", text);
 
@@ -54,7 +55,7 @@ export function checkCommand(): Command {
   const workers = new Option("-w, --workers <n>", "number of threads")
     .argParser(wholeNumber(1, 256))
     .default(availableParallelism(), "one per CPU");
-  const command = new Command("check")
+  const command = new CommandWithShortHelp("check")
     .description(
       "run your servers, programs, Go tests or scenarios with many seeds and faults, and say what broke first: in words, with the few faults that cause it, and the command that reproduces it. A pass says what was tested",
     )

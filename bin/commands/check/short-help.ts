@@ -1,0 +1,42 @@
+import { Command, type HelpContext } from "commander";
+
+const SHORT_HELP = `Usage: orrery check [options] [scenarios...]
+
+Runs your servers with many seeds and faults, and says what broke and why.
+
+What to check:
+  --procfile <file>    each line of a Procfile, on a host of its own
+  --compose <file>     each container of a Compose file, on a host of its own
+  --program <file>     three copies of a program, beside etcd
+  --go-test <package>  Go tests, with seeded goroutines and simulated time
+  scenarios            files that describe a cluster; 'orrery run' lists samples
+  --options <file>     read options from a YAML file
+
+What must hold:
+  --ports <list>       where the built-in client writes, such as 8001,8002
+  --write <request>    how it stores a value: HTTP, or a Redis command
+  --read <request>     how it reads the value back
+  --client <file>      or a module that does both, for SQL or other protocols
+  --properties <file>  a module with properties of your own
+
+How long, and what to keep:
+  --for <time>         search for so long, such as 2m (default: 100 seeds)
+  -o, --out <folder>   write the log and the hosts' files of a failure
+  --failures <folder>  keep each failure, and run those first next time
+
+Examples:
+  orrery check --procfile sample:server --ports 5000 \\
+    --write 'PUT /{key} {value}' --read 'GET /{key}'
+  orrery check --options orrery.yaml --for 5m --out failure
+  orrery check first-light --seeds 10
+
+'orrery check --help' lists all options.
+`;
+
+/** Answers `-h` with one screen, and `--help` with all options. */
+export class CommandWithShortHelp extends Command {
+  override outputHelp(context?: HelpContext | ((text: string) => string)): void {
+    if (this.args.includes("-h")) this.configureOutput().writeOut?.(SHORT_HELP);
+    else super.outputHelp(context as HelpContext | undefined);
+  }
+}

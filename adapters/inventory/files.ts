@@ -2,7 +2,7 @@ import { closeSync, openSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import type { Doubt } from "../../core/operate/capacity/index.js";
-import { unreadable } from "../../sim/scenario/index.js";
+import { errorIn, unreadable } from "../../sim/scenario/index.js";
 import {
   FileTooLarge,
   InputError,
@@ -175,6 +175,5 @@ function fail(
   expected: string,
   advice: string,
 ): never {
-  const position = { file, line: 1, column: 1 };
-  throw new InputError({ code, severity: "error", position, found, expected, advice });
+  throw new InputError(errorIn(file, found, expected, advice, code));
 }

@@ -6,8 +6,8 @@ import {
   type Scenario,
   WATCHED_GO_TESTS,
 } from "../../sim/scenario/index.js";
-import { type ProgramFlags, testsOf } from "./program-options.js";
-import { accept, refuse, type ScenarioFlags, withFlags } from "./scenario.js";
+import { type Options, pairsOf } from "./options.js";
+import { accept, refuseIn, withFlags } from "./scenario.js";
 
 /** Longer than any test sleeps. The time after the last test costs nothing. */
 const DURATION = "365d";
@@ -22,26 +22,17 @@ export async function testedPackages(pattern: string): Promise<string[]> {
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;
     const { found, expected, advice } = error;
-    refuse([
-      {
-        code: "E_PROGRAM",
-        severity: "error",
-        position: { file: pattern, line: 1, column: 1 },
-        found,
-        expected,
-        advice,
-      },
-    ]);
+    refuseIn(pattern, found, expected, advice, "E_PROGRAM");
   }
 }
 
 /** One host without faults, which runs the tests of a package. @param more - further arguments */
 export function scenarioOfTests(
   folder: string,
-  flags: ScenarioFlags & ProgramFlags,
+  flags: Options,
   more: readonly string[] = [],
 ): Scenario {
-  const { args = [], environment } = testsOf(flags);
+  const { args = [], env } = flags;
   const path = join(folder, flags.switches === "all" ? WATCHED_GO_TESTS : GO_TESTS);
   accept(readProgram(path));
   const { scenario } = cluster({ etcd: false, faults: "none", duration: DURATION }).program(
@@ -57,7 +48,7 @@ export function scenarioOfTests(
         ),
         ...more,
       ],
-      environment: { HOME: "/tmp", ...environment },
+      environment: { HOME: "/tmp", ...pairsOf(env) },
     },
   );
   return withFlags(

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { Repetition } from "../../sim/campaign/index.js";
 import { readChoices, readText } from "../../sim/scenario/index.js";
-import { accept, refuse, SEED_MAX } from "./scenario.js";
+import { accept, refuseIn, SEED_MAX } from "./scenario.js";
 
 /** A repetition whose plan is a text, because only its scenario knows the hosts. */
 export type KeptFailure = Omit<Repetition, "plan"> & { readonly faults: string };
@@ -25,10 +25,9 @@ export function readKeptFailure(file: string): KeptFailure {
     const { seed, faults, ...fields } = schema.parse(JSON.parse(text.trim()));
     return { seed, faults, ...readChoices(Object(fields), "stored") };
   } catch {
-    const position = { file, line: 1, column: 1 };
     const found = "a damaged file, or one of a later version";
     const expected = "a failure as --failures has written it";
     const advice = "Restore it, or delete it.";
-    return refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+    return refuseIn(file, found, expected, advice);
   }
 }

@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import type { Credentials, TlsFiles } from "../../adapters/clients/etcd/index.js";
 import { FileTooLarge, readInput } from "../../adapters/files/input/index.js";
 import type { Diagnostic, Micros, Parsed } from "../../core/kernel/index.js";
-import { readDuration } from "../../sim/scenario/index.js";
+import { errorIn, readDuration } from "../../sim/scenario/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 
 /** An invalid option or file of the user. {@link guarded} prints its message and ends the command with 2. */
@@ -34,8 +34,7 @@ export function refuse(
   expected: string,
   advice: string,
 ): never {
-  const position = { file: flag, line: 1, column: 1 };
-  throw new FlagError({ code, severity: "error", position, found, expected, advice });
+  throw new FlagError(errorIn(flag, found, expected, advice, code));
 }
 
 /** Reads `URL[,URL]…`, each without a path. @throws FlagError */
@@ -175,11 +174,6 @@ export async function guarded(work: () => Promise<number>): Promise<void> {
     console.error(error.message);
     process.exitCode = 2;
   }
-}
-
-/** Collects the values of an option that can be repeated. */
-export function collect(value: string, before: readonly string[]): string[] {
-  return [...before, value];
 }
 
 /** @throws FlagError */

@@ -3,26 +3,23 @@ import { dirname, isAbsolute, join } from "node:path";
 import type { Command, Option } from "commander";
 import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { readText } from "../../sim/scenario/index.js";
+import { longOf } from "./option-table.js";
+import type { Options } from "./options.js";
 import { accept, refuse } from "./scenario.js";
+import { RESULT, SEARCH } from "./search-options.js";
 
 const isTyped = (words: readonly string[], { long, short }: Option): boolean =>
   words.some(
     (word) => word.split("=")[0] === long || (short !== undefined && word.startsWith(short)),
   );
 
-/** What `--options` has given to a command. */
-export interface OptionsFileFlags {
-  readonly options?: string;
-  /** The words that the file has added. */
-  readonly wordsOfFile?: readonly string[];
-}
-
-/** These describe a search or its result. `run` skips them, so that one file serves both commands. */
-const OF_SEARCH = new Set(
-  "seeds for first-seed from workers keep-going no-shrink failures queue out overwrite json junit".split(
-    " ",
-  ),
-);
+/** These describe a search or its result. */
+const OF_SEARCH = [
+  ...Object.values({ ...SEARCH, ...RESULT }).map(longOf),
+  "--first-seed",
+  "--from",
+  "--overwrite",
+];
 
 /** Returns the words that the file of `--options` adds before those of a command line. Ends the program if it is invalid. */
 export function wordsOfOptionsFile(command: Command, words: readonly string[]): string[] {
@@ -79,7 +76,7 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
         "only options",
         "Name scenarios on the command line, beside --options.",
       );
-    if (command.name() === "run" && OF_SEARCH.has(name)) return [];
+    if (command.name() === "run" && OF_SEARCH.includes(`--${name}`)) return [];
     const option =
       command.options.find(({ long }) => long === `--${name}` && name !== "options") ??
       wrong(`the key ${key}`, "the name of a long option");
@@ -100,9 +97,7 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
         : (isSeq(value) ? value.items : [value]).map(textOf);
     return (option.flags.endsWith("<list>") ? [texts.join()] : texts).flatMap((text) => {
       try {
-        // Only a parser that sets nothing else can be tried ahead.
-        if (/<(?:list|request)>|seeds?\b|workers/.test(option.flags) || option.argChoices)
-          option.parseArg?.(text, undefined);
+        option.parseArg?.(text, undefined);
       } catch (error) {
         refuseAt(
           key.range[0],
@@ -119,9 +114,9 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
 /** Puts `--options FILE` in place of those options of a printed command that came from the file. */
 export function withOptionsFile(
   words: readonly string[],
-  { options, wordsOfFile = [] }: OptionsFileFlags,
+  { optionsFile, wordsOfFile = [] }: Options,
 ): readonly string[] {
-  if (options === undefined) return words;
+  if (optionsFile === undefined) return words;
   const ofFile = byOption(wordsOfFile);
   // A typed option replaces that of the file, except that variables add up.
   const isOfFile = ([word = "", value]: readonly string[]): boolean =>
@@ -130,7 +125,7 @@ export function withOptionsFile(
     );
   const left = byOption(words).filter((group) => !isOfFile(group));
   const scenario = words[0]?.startsWith("--") ? [] : left.splice(0, 1).flat();
-  return [...scenario, "--options", options, ...left.flat()];
+  return [...scenario, "--options", optionsFile, ...left.flat()];
 }
 
 /** Groups each option with its value. */

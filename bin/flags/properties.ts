@@ -1,8 +1,7 @@
 import { Console } from "node:console";
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { Option } from "commander";
-import { ownBudget } from "../../adapters/check/cluster/index.js";
+import { ownBudget, type Settings } from "../../adapters/check/cluster/index.js";
 import { sentenceOf } from "../../adapters/check/report/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { isFields, printable } from "../../core/view/index.js";
@@ -27,18 +26,9 @@ import {
   type Scenario,
 } from "../../sim/scenario/index.js";
 import { EXIT } from "../terminal/exit.js";
-import { openSubject } from "./program.js";
-import { hasPrograms, type ProgramFlags } from "./program-options.js";
-import { append } from "./repeated.js";
-import { accept, refuse, type ScenarioFlags } from "./scenario.js";
-
-/** The option `--properties` of `run` and `check`. */
-export function propertiesOption(): Option {
-  return new Option(
-    "--properties <file>",
-    `also check the properties that this JavaScript module exports, or one of ${PROPERTY_NAMES}; can be repeated`,
-  ).argParser(append);
-}
+import { inputOf } from "./inputs.js";
+import { hasClient, type Options } from "./options.js";
+import { accept, refuseIn } from "./scenario.js";
 
 interface LoadedModule extends PropertyModule {
   readonly faults: unknown;
@@ -107,38 +97,33 @@ export function refuseMistake(error: unknown): never {
 /** Opens a scenario or program with its properties. */
 export async function openWithProperties(
   path: string | undefined,
-  flags: ScenarioFlags &
-    ProgramFlags & { readonly properties?: readonly string[]; readonly json?: boolean },
+  flags: Options,
 ): Promise<{ readonly scenario: Scenario; readonly properties: PropertySet | undefined }> {
-  if (flags.properties === undefined)
-    return { scenario: await openSubject(path, flags), properties: undefined };
+  const input = inputOf(flags);
+  const open = (faults: Settings | "default" = "default") => input.open(path, flags, faults);
+  if (flags.properties === undefined) return { scenario: await open(), properties: undefined };
   // What the module prints must not end up in the JSON.
   if (flags.json === true) globalThis.console = new Console(process.stderr);
   const modules: LoadedModule[] = [];
   // The built-in client judges by itself, so a module may bring only faults.
-  const hasClient = (flags.write ?? flags.client) !== undefined;
   const files = new Map(flags.properties.map((file) => [resolve(file), file]));
   for (const file of files.values())
-    modules.push(await loadProperties(file, files.size > 1 || hasClient));
+    modules.push(await loadProperties(file, files.size > 1 || hasClient(flags)));
   const properties = joinProperties(modules);
-  if (properties.list.length === 0 && !hasClient)
+  if (properties.list.length === 0 && !hasClient(flags))
     badModule([...files.values()].join(", "), "only faults");
   const withFaults = modules.filter(({ faults }) => faults !== undefined);
-  if (!hasPrograms(flags)) return { scenario: await openSubject(path, flags), properties };
-  if (withFaults.length === 0)
-    return { scenario: withCalmEnd(await openSubject(path, flags), modules), properties };
+  if (!input.hasPrograms) return { scenario: await open(), properties };
+  if (withFaults.length === 0) return { scenario: withCalmEnd(await open(), modules), properties };
   try {
-    const scenario = await openSubject(path, flags, ownBudget(joinFaults(withFaults)));
+    const scenario = await open(ownBudget(joinFaults(withFaults)));
     return { scenario: withCalmEnd(scenario, modules), properties };
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     const file = withFaults.map(({ module }) => module.module).join(", ");
-    const position = { file, line: 1, column: 1 };
     const expected = "an export `faults` with the keys of a budget";
     const advice = `${error.message} For example: export const faults = { pause: { count: 1, for: "10s" } };`;
-    refuse([
-      { code: "E_FLAG", severity: "error", position, found: "other faults", expected, advice },
-    ]);
+    refuseIn(file, "other faults", expected, advice);
   }
 }
 
@@ -175,9 +160,8 @@ const EXAMPLE =
   'For example: export const always = { "etcd has a quorum": (now) => now.quorum() };';
 
 function badModule(path: string, found: string, advice = EXAMPLE): never {
-  const position = { file: path, line: 1, column: 1 };
   const expected = `a JavaScript module that exports ${PROPERTY_KINDS.join(", ")}, or some of them`;
-  refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+  refuseIn(path, found, expected, advice);
 }
 
 /** The section `properties` of the report of one run. */

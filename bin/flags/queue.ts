@@ -2,6 +2,7 @@ import { QueueDatabase } from "../../adapters/check/queue/index.js";
 import { DatabaseError } from "../../adapters/clients/postgres/index.js";
 import { thisProgram } from "../../adapters/files/orlog/index.js";
 import { printable } from "../../core/view/index.js";
+import { errorIn } from "../../sim/scenario/index.js";
 import { FlagError } from "./live.js";
 
 /** Opens a queue, and reports its outages. @throws DatabaseError */
@@ -18,6 +19,5 @@ export function sayOfQueue(message: string): void {
 export function flagError(flag: string, error: unknown): unknown {
   if (!(error instanceof DatabaseError)) return error;
   const { code, found, expected, advice } = error;
-  const position = { file: flag, line: 1, column: 1 };
-  return new FlagError({ code, severity: "error", position, found, expected, advice });
+  return new FlagError(errorIn(flag, found, expected, advice, code));
 }

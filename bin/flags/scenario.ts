@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, Option } from "commander";
 import {
   badValue,
   INVARIANT_MODES,
@@ -14,17 +14,16 @@ import {
   BUGS,
   choicesOf,
   counterfactual,
+  errorIn,
   type FaultPlan,
-  type FileSystemChoice,
   follows,
   loadScenario,
   NO_FAULTS,
   parseFaultPlan,
   QUIET_TIMES,
-  type QuietTimeMode,
-  type RulesChoice,
   SAFEGUARDS,
   type Scenario,
+  SPINS_MAX,
   variantOf,
   withRules,
   wordsOfChoices,
@@ -35,13 +34,29 @@ import { findScenario } from "../input/scenarios.js";
 import { declareOutputs, keepInput } from "../output/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { EXIT } from "../terminal/exit.js";
+import {
+  addOptions,
+  collect,
+  listed,
+  oneOf,
+  single,
+  toggle,
+  type Values,
+  wholeNumber,
+} from "./option-table.js";
+import type { CHOICES } from "./subject-options.js";
 
-export { EXIT, SEED_MAX };
+export { collect, EXIT, SEED_MAX, wholeNumber };
 
 /** Prints the diagnostics and ends the program with the exit code for invalid input. */
 export function refuse(diagnostics: readonly Diagnostic[]): never {
   for (const diagnostic of diagnostics) console.error(diagnosticText(diagnostic));
   process.exit(EXIT.badInput);
+}
+
+/** {@link refuse} with one error about a whole file, or about an option. */
+export function refuseIn(...error: Parameters<typeof errorIn>): never {
+  refuse([errorIn(...error)]);
 }
 
 /** Returns the value and prints its warnings. Without a value, calls {@link refuse}. */
@@ -61,56 +76,42 @@ export function orRefuse<T>(read: () => T): T {
   }
 }
 
-/** Parses an option's value as a whole number from `low` to `high`. */
-export function wholeNumber(low: number, high: number): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < low || value > high) {
-      throw new InvalidArgumentError(`expected a whole number from ${low} to ${high}.`);
-    }
-    return value;
-  };
-}
+/** The options that choose among the forms of a scenario. */
+export const VARIANTS = {
+  counterfactual: toggle("--counterfactual", "run the scenario with its safeguards enabled"),
+  variant: single("--variant <name>", "run this variant of the scenario", String),
+};
 
-/** Values of the options that {@link scenarioOptions} adds. */
-export interface ScenarioFlags extends RulesChoice {
-  readonly safeguard?: readonly string[];
-  readonly bug?: readonly string[];
-  readonly skipInvariant?: readonly string[];
+/** The options that change a scenario before it runs. */
+export const CHANGES = {
+  safeguard: listed("--safeguard <name[=value]>", "enable a safeguard (disable it with name=off)"),
+  bug: listed("--bug <name>", "enable a deliberate bug, which 'orrery bugs' lists"),
+  skipInvariant: listed("--skip-invariant <name>", "do not check this invariant"),
+  quietTime: oneOf(
+    "--quiet-time <mode>",
+    "instead of the scenario's quiet_time: skip lets etcd and fleet sleep while nothing happens, unless they are served; audit reports what that would miss",
+    QUIET_TIMES,
+  ),
+};
+
+/** What changes a scenario. Only `run` and `check` have more than {@link scenarioOptions} adds. */
+export interface ScenarioFlags extends Values<typeof VARIANTS & typeof CHANGES & typeof CHOICES> {
   /** More names for the `allow_untested` of the scenario. */
-  readonly allowUntested?: readonly string[];
-  readonly quietTime?: QuietTimeMode;
-  readonly fileSystem?: FileSystemChoice | undefined;
-  readonly spinAt?: readonly string[] | undefined;
+  readonly allowUntested?: readonly string[] | undefined;
   readonly invariants?: InvariantMode | undefined;
-  readonly counterfactual?: true;
-  readonly variant?: string;
 }
 
 /** The argument of commands that take a scenario. */
 export const SCENARIO_ARGUMENT = "scenario file, or the name of one that comes with Orrery";
 
-/** Adds the options that change a scenario before it runs. */
+/** Adds the options of both tables. */
 export function scenarioOptions(command: Command): Command {
-  return command
-    .option("--counterfactual", "run the scenario with its safeguards enabled")
-    .addOption(
-      new Option("--variant <name>", "run this variant of the scenario").conflicts(
-        "counterfactual",
-      ),
-    )
-    .option("--safeguard <name[=value]>", "enable a safeguard (disable it with name=off)", collect)
-    .option("--bug <name>", "enable a deliberate bug, which 'orrery bugs' lists", collect)
-    .option("--skip-invariant <name>", "do not check this invariant", collect)
-    .addOption(
-      new Option(
-        "--quiet-time <mode>",
-        "instead of the scenario's quiet_time: skip lets etcd and fleet sleep while nothing happens, unless they are served; audit reports what that would miss",
-      ).choices(QUIET_TIMES),
-    )
-    .addHelpText("after", ({ command: self }) => {
-      return `\n${catalogueHelp(self, "Safeguards:", SAFEGUARDS)}`;
-    });
+  addOptions(command, { ...VARIANTS, ...CHANGES });
+  command.options.find(({ long }) => long === "--variant")?.conflicts("counterfactual");
+  return command.addHelpText(
+    "after",
+    () => `\n${catalogueHelp(command, "Safeguards:", SAFEGUARDS)}`,
+  );
 }
 
 /** Formats names and meanings as commander formats options. */
@@ -165,17 +166,18 @@ export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
 export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   const scenario = withRules(variantFor(given, flags), flags);
   if (flags.date !== undefined && flags.date !== scenario.date) {
-    const position = { file: "--date", line: 1, column: 1 };
     const found = `the scenario ${scenario.name}`;
     const expected = "one with programs, and without updates or time zones";
     const advice = "Give the scenario the key date instead.";
-    refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+    refuseIn("--date", found, expected, advice);
   }
   const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));
   let { safeguards } = scenario;
   for (const text of flags.safeguard ?? [])
     safeguards = { ...safeguards, ...accept(readSafeguard(text)) };
-  const skipped = flags.skipInvariant ?? [];
+  const { skipInvariant: skipped = [], spinAt = [] } = flags;
+  if (spinAt.length > SPINS_MAX)
+    badFlag("--spin-at", `${spinAt.length} places`, `up to ${SPINS_MAX}`, []);
   // Plugins may add names, which are checked when they are loaded.
   if (scenario.plugins === undefined) {
     for (const name of skipped) known(Object.fromEntries(MEANINGS), "--skip-invariant", name);
@@ -264,7 +266,7 @@ export interface PlanFlags {
 export function choosePlan(
   scenario: Scenario,
   seed: number,
-  flags: PlanFlags & { readonly program?: readonly string[] },
+  flags: PlanFlags & { readonly programs?: readonly object[] | undefined },
 ): FaultPlan {
   if (flags.faultPlan !== undefined) {
     return accept(parseFaultPlan(flags.faultPlan, flags.failure ?? "--fault-plan", scenario));
@@ -274,7 +276,7 @@ export function choosePlan(
     // A saved command must repeat its run, although the default faults of programs have grown.
     const { faults } = scenario;
     const hasDefaults =
-      flags.program !== undefined && faults.kind === "budget" && faults.budget.optional === true;
+      flags.programs !== undefined && faults.kind === "budget" && faults.budget.optional === true;
     const isSaved = hasDefaults && !follows(scenario, "runs-as-in-a-search");
     return isSaved ? drawFaultPlan(withoutExtras(scenario), seed) : drawn;
   }
@@ -307,8 +309,3 @@ export function modeWords(
 /** Only those for the mode. */
 export const invariantWords = (scenario: Scenario, mode = defaultInvariants(scenario)): string[] =>
   mode === defaultInvariants(scenario) ? [] : ["--invariants", mode];
-
-/** Collects the values of an option that can be repeated; each may be a comma-separated list. */
-export function collect(value: string, before: readonly string[] = []): string[] {
-  return [...before, ...value.split(",").filter((part) => part !== "")];
-}

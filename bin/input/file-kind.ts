@@ -1,6 +1,7 @@
 import { startOfFile } from "../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
 import { kindOf, type LintKind } from "../../sim/lint/index.js";
+import { errorIn } from "../../sim/scenario/index.js";
 import { commandLine } from "../terminal/invocation.js";
 
 /** What a user may give in the place of another file. */
@@ -25,14 +26,13 @@ export function wrongKind(path: string, expected: "log" | "scenario"): Diagnosti
   const kind = fileKind(path);
   if (kind === null || kind === expected) return null;
   const [found, verb, command] = KINDS[kind];
-  return {
-    code: expected === "log" ? "E_LOG_HEADER" : "E_FLAG",
-    severity: "error",
-    position: { file: path, line: 1, column: 1 },
+  return errorIn(
+    path,
     found,
-    expected: KINDS[expected][0],
-    advice: `${verb} it with: ${commandLine(command, path)}`,
-  };
+    KINDS[expected][0],
+    `${verb} it with: ${commandLine(command, path)}`,
+    expected === "log" ? "E_LOG_HEADER" : "E_FLAG",
+  );
 }
 
 /** The kind of a file by its content; null if it is none that Orrery reads. */

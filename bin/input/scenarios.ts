@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Parsed } from "../../core/kernel/index.js";
-import { nearest } from "../../sim/scenario/index.js";
+import { failedIn, nearest } from "../../sim/scenario/index.js";
 import { PACKAGE_FOLDER } from "../terminal/package.js";
 
 const FOLDER = join(PACKAGE_FOLDER, "scenarios");
@@ -49,22 +49,15 @@ export function findScenario(
   const packaged = packagedScenario(argument);
   if (packaged !== null) return found(packaged);
   const similar = similarNames(argument.replaceAll("\\", "/"), scenarioNames());
-  return {
-    ok: false,
-    diagnostics: [
-      {
-        code: "E_FILE_UNREADABLE",
-        severity: "error",
-        position: { file: argument, line: 1, column: 1 },
-        found: kind === "folder" ? "a folder" : "no such file",
-        expected,
-        advice:
-          similar.length === 0
-            ? "Check the path, or run `orrery run` to list the scenarios."
-            : `Did you mean ${similar.join(" or ")}?`,
-      },
-    ],
-  };
+  return failedIn(
+    argument,
+    kind === "folder" ? "a folder" : "no such file",
+    expected,
+    similar.length === 0
+      ? "Check the path, or run `orrery run` to list the scenarios."
+      : `Did you mean ${similar.join(" or ")}?`,
+    "E_FILE_UNREADABLE",
+  );
 }
 
 /** For commands that run a scenario only if they get no logs. */

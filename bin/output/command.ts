@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Command, Option } from "commander";
 import { checkNoWriter, followLinks, startOfFile } from "../../adapters/files/orlog/index.js";
 import type { Diagnostic } from "../../core/kernel/index.js";
+import { errorIn } from "../../sim/scenario/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { EXIT } from "../terminal/exit.js";
 import { isSameFile, isStream, standardStream, statusOf, writeFiles } from "./file.js";
@@ -185,6 +186,5 @@ function outputProblem(
   advice: string,
   expected = "a file that can be written",
 ): Diagnostic {
-  const position = { file, line: 1, column: 1 };
-  return { code: "E_LOG_WRITE", severity: "error", position, found, expected, advice };
+  return errorIn(file, found, expected, advice, "E_LOG_WRITE");
 }

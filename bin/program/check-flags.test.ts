@@ -4,7 +4,6 @@ import { type AddressInfo, createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { checkCommand } from "../commands/check/check.js";
-import type { Mode } from "../commands/check/flags.js";
 import { orrery as inNewProcess, scratch } from "../testing/program.js";
 import { orrery } from "../testing/reused.js";
 
@@ -59,6 +58,7 @@ const MODES: Readonly<Record<Mode, readonly string[]>> = {
   exec: [plain, "--exec", "echo say late; sleep 60", "--properties", properties],
 };
 
+type Mode = "scenario" | "suite" | "properties" | "program" | "exec";
 type Json = ReturnType<typeof JSON.parse>;
 
 /** What a check has left behind. */
@@ -84,16 +84,14 @@ const NEEDS_PROGRAM = {
   exec: "needs '--program <file>'",
 };
 
-const NEEDS_ROLLOUT = Object.fromEntries(
-  [...Object.keys(NEEDS_PROGRAM), "program"].map((mode) => [mode, "needs '--rollout <policy>'"]),
-);
+const NEEDS_ROLLOUT = { ...NEEDS_PROGRAM, program: "needs '--rollout <policy>'" };
 
 const OF_CLIENT = {
-  scenario: "need '--procfile <file>'",
-  suite: "need '--procfile <file>'",
-  properties: "need '--procfile <file>'",
+  scenario: "or '--procfile <file>'",
+  suite: "or '--procfile <file>'",
+  properties: "or '--procfile <file>'",
   program: "needs three options",
-  exec: "need '--procfile <file>'",
+  exec: "or '--procfile <file>'",
 };
 
 const FLAGS: Readonly<Record<string, Flag>> = {
@@ -118,12 +116,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     words: [at("out")],
     works: ({ json }) => expect(json.log).toBe(at("out/failure.orlog")),
   },
-  "--reads": {
-    words: ["one"],
-    refused: Object.fromEntries(
-      Object.keys(MODES).map((mode) => [mode, "needs the built-in client"]),
-    ),
-  },
+  "--reads": { words: ["one"], refused: OF_CLIENT },
   "--options": { words: [file("options.yaml", "seeds: 1")] },
   "--junit": {
     words: [at("junit.xml")],
@@ -219,9 +212,9 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     refused: { exec: "in place of simulated servers" },
   },
   "--compose": { words: ["compose.yaml"], refused: { exec: "in place of simulated servers" } },
-  "--image": { words: ["a=a.tar"], refused: { program: "need '--compose <file>'" } },
-  "--without": { words: ["a"], refused: { program: "need '--compose <file>'" } },
-  "--go-test": { words: ["."], refused: { scenario: "and no scenario", suite: "and no scenario" } },
+  "--image": { words: ["a=a.tar"], refused: { program: "needs '--compose <file>'" } },
+  "--without": { words: ["a"], refused: { program: "needs '--compose <file>'" } },
+  "--go-test": { words: ["."], refused: { scenario: "or a scenario", suite: "or a scenario" } },
   "--ports": { words: ["80"], refused: OF_CLIENT },
   "--write": { words: ["PUT /{key} {value}"], refused: OF_CLIENT },
   "--read": { words: ["GET /{key}"], refused: OF_CLIENT },

@@ -46,7 +46,7 @@ test.each([
 test("a scenario and typed variables stay in the command", () => {
   const wordsOfFile = "--env A=1 --no-etcd --arg -v".split(" ");
   const words = "my.yaml --env A=1 --env B=2 --arg=-v --no-etcd --bug x".split(" ");
-  expect(withOptionsFile(words, { options: "o.yaml", wordsOfFile }).join(" ")).toBe(
+  expect(withOptionsFile(words, { optionsFile: "o.yaml", wordsOfFile }).join(" ")).toBe(
     "my.yaml --options o.yaml --env B=2 --bug x",
   );
 });

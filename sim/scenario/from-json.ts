@@ -1,6 +1,7 @@
 import type { z } from "zod";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { type Action, holdsNodes } from "./actions/index.js";
+import { errorIn } from "./file-error.js";
 import { type Scenario, serviceNodes } from "./scenario.js";
 import { faultPlanJson, scenarioJson } from "./schema/stored.js";
 import type { Fault, FaultPlan } from "./spec/fault-plan.js";
@@ -90,13 +91,12 @@ function refuse(file: string, what: string, issues: readonly z.core.$ZodIssue[])
 }
 
 function refuseWith(file: string, found: string): Parsed<never> {
-  const diagnostic: Diagnostic = {
-    code: "E_LOG_HEADER",
-    severity: "error",
-    position: { file, line: 1, column: 1 },
+  const diagnostic: Diagnostic = errorIn(
+    file,
     found,
-    expected: "a scenario as Orrery writes it to logs",
-    advice: "The log is from another version, or was edited. Run the scenario again.",
-  };
+    "a scenario as Orrery writes it to logs",
+    "The log is from another version, or was edited. Run the scenario again.",
+    "E_LOG_HEADER",
+  );
   return { ok: false, diagnostics: [diagnostic] };
 }

@@ -1,4 +1,5 @@
 import type { Diagnostic, NodeIndex, Parsed } from "../../core/kernel/index.js";
+import { failedIn } from "./file-error.js";
 import { type PlacedUnit, unitsOfCloudConfig, warnOfImages } from "./resolve/check-programs.js";
 import { checkUnitFile } from "./resolve/check-texts.js";
 import { resolveClient } from "./resolve/client.js";
@@ -575,9 +576,5 @@ function refuse(
   expected: string,
   advice: string,
 ): Parsed<never> {
-  const position = { file, line: 1, column: 1 };
-  return {
-    ok: false,
-    diagnostics: [{ code, severity: "error", position, found, expected, advice }],
-  };
+  return failedIn(file, found, expected, advice, code);
 }

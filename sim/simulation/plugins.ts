@@ -10,6 +10,7 @@ import {
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import { FACT_DESCRIPTIONS, FACT_KINDS } from "../../core/view/index.js";
 import {
+  errorIn,
   loadDotenvs,
   nearest,
   type PluginSpec,
@@ -214,14 +215,7 @@ function problemOfAll(scenario: Scenario): Diagnostic | null {
 }
 
 function refusal(file: string, found: string, expected: string, advice: string): Diagnostic {
-  return {
-    code: "E_PLUGIN",
-    severity: "error",
-    position: { file, line: 1, column: 1 },
-    found,
-    expected,
-    advice,
-  };
+  return errorIn(file, found, expected, advice, "E_PLUGIN");
 }
 
 /** Returns the plugins of a scenario, in its order. Throws a PluginError if one is not loaded. */

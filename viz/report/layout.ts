@@ -6,6 +6,8 @@ export const ROWS_MAX = 24;
 
 /** Options of `formatReport`. */
 export interface TextOptions {
+  /** Leaves the OS and the slot out of the table of hosts. */
+  readonly hidesOs?: boolean;
   /** Whether to use the colours of a terminal. */
   readonly colour: boolean;
   /** Formats a time of the log, given in µs. Default: as the time since it began. */

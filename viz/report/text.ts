@@ -43,7 +43,7 @@ export function formatReport(report: Report, options: TextOptions): string {
     ...expectations(report, tone),
     ...leaders(report, tone, time),
     ...units(report, tone, time),
-    ...hosts(report, tone),
+    ...hosts(report, tone, options),
     ...faults(report, tone, time),
     ...events("operator", "action", report.operations, tone, time),
     ...events("daemons", "fact", report.daemons ?? [], tone, time),
@@ -268,7 +268,7 @@ function units(report: Report, tone: Toner, time: Time): string[] {
   return ["", tone("units", "bold"), ...table(columns, rows, tone)];
 }
 
-function hosts(report: Report, tone: Toner): string[] {
+function hosts(report: Report, tone: Toner, { hidesOs }: TextOptions): string[] {
   if (report.hosts.length === 0) return [];
   const versions = report.versions.map(({ version, hosts: n }) => `${n} on ${version}`).join(", ");
   const restarts = `${counted(report.reboots, "reboot")}, ${counted(report.crashes, "crash", "crashes")}`;
@@ -292,8 +292,10 @@ function hosts(report: Report, tone: Toner): string[] {
     right("boots"),
     right("down"),
   ];
-  const head = [printable(versions), restarts].filter((part) => part !== "").join("; ");
-  return ["", ...paragraph(`${tone("hosts", "bold")}  ${head}`, 2), ...table(columns, rows, tone)];
+  const head = [hidesOs ? "" : printable(versions), restarts].filter(Boolean).join("; ");
+  const shown = <Cell>(row: Cell[]): Cell[] => (hidesOs ? row.toSpliced(3, 2) : row);
+  const lines = table(shown(columns), rows.map(shown), tone);
+  return ["", ...paragraph(`${tone("hosts", "bold")}  ${head}`, 2), ...lines];
 }
 
 function faults(report: Report, tone: Toner, time: Time): string[] {

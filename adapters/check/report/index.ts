@@ -6,6 +6,7 @@
  *     CheckResult, findings, gapsIn     ──▶ reportLines, reportJson
  */
 
+export { writesSentence } from "./answer.js";
 export { saveDisks } from "./disks.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";

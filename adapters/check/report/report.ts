@@ -16,11 +16,12 @@ import {
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
+import { passSentence } from "./answer.js";
 import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
 import type { Finding } from "./finding.js";
 import { testLines } from "./go-tests.js";
-import { rehearsalLines, remedyLines, rolloutAnswer } from "./rollouts.js";
+import { rehearsalLines, remedyLines } from "./rollouts.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -172,8 +173,9 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
   const runs = sum(report, ({ runs }) => runs);
   const done =
     seeds === null || isSuite(report) ? counted(runs, "run") : `${runs} of ${seeds} seeds`;
+  const swept = rows.reduce((total, { sweep }) => total + (sweep?.runs ?? 0), 0);
   return [
-    ...(outcomeOf(report) === "passed" ? rows.flatMap(({ tally }) => rolloutAnswer(tally)) : []),
+    ...(outcomeOf(report) === "passed" ? [passSentence(testedIn(report), swept), ""] : []),
     ...paragraphs,
     ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
     ...(isSuite(report) ? suiteTotals(report) : rows.flatMap((row) => totals(row, report))),

@@ -11,7 +11,7 @@ export interface TestedFailure {
   readonly names: readonly string[];
   /** What broke, in words. */
   readonly sentence: string;
-  readonly variant: { readonly counterfactual?: true; readonly variant?: string };
+  readonly variant: Partial<{ counterfactual: boolean | undefined; variant: string | undefined }>;
   /** Whether options have changed the scenario's safeguards. */
   readonly isSafer: boolean;
 }

@@ -1,6 +1,12 @@
 import type { Parsed } from "../../../core/kernel/index.js";
 import { FACT_KINDS, type Fields, fieldsOf, listOf, textOf } from "../../../core/view/index.js";
-import { decodeText, nearest, type Path, SourceDocument } from "../../../sim/scenario/index.js";
+import {
+  decodeText,
+  failedIn,
+  nearest,
+  type Path,
+  SourceDocument,
+} from "../../../sim/scenario/index.js";
 import { FileTooLarge, readInput } from "../../files/input/index.js";
 import type { Message, Program } from "./program.js";
 
@@ -20,14 +26,13 @@ function textIn(file: string): Parsed<string> {
   } catch (error) {
     const found =
       error instanceof FileTooLarge ? "a file that is too large" : "no file that can be read";
-    const [position, expected] = [{ file, line: 1, column: 1 }, "a table of messages in YAML"];
-    const advice = "Check the path.";
-    return {
-      ok: false,
-      diagnostics: [
-        { code: "E_FILE_UNREADABLE", severity: "error", position, found, expected, advice },
-      ],
-    };
+    return failedIn(
+      file,
+      found,
+      "a table of messages in YAML",
+      "Check the path.",
+      "E_FILE_UNREADABLE",
+    );
   }
 }
 

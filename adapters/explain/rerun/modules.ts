@@ -1,7 +1,12 @@
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { ImageError, type ImageSource, imageIdOf } from "../../../sim/images/index.js";
-import { type PluginSpec, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
+import {
+  failedIn,
+  type PluginSpec,
+  pluginSpecOf,
+  readProgram,
+} from "../../../sim/scenario/index.js";
 
 /**
  * Finds the file of a plugin or a program of a log's run, by its hash. A log may come from anyone, so it can only name modules in
@@ -40,11 +45,7 @@ export function locateModule(
         ];
   const expected =
     spec.module === "" ? "a module" : `the run's module ${spec.module}, with SHA-256 ${spec.hash}`;
-  const position = { file: log, line: 1, column: 1 };
-  return {
-    ok: false,
-    diagnostics: [{ code: "E_PLUGIN", severity: "error", position, found, expected, advice }],
-  };
+  return failedIn(log, found, expected, advice, "E_PLUGIN");
 }
 
 /** An image of the local engine counts as installed, so the user must name it. */
@@ -72,11 +73,7 @@ function locateImage(
   }
   const expected = `the run's image ${image}, with the ID sha256:${hash}`;
   const advice = `If you trust the log, name that image: orrery verify LOG --plugin ${file === undefined ? image : "FILE"}`;
-  const position = { file: log, line: 1, column: 1 };
-  return {
-    ok: false,
-    diagnostics: [{ code: "E_PLUGIN", severity: "error", position, found, expected, advice }],
-  };
+  return failedIn(log, found, expected, advice, "E_PLUGIN");
 }
 
 function hashOf(path: string): string | null {

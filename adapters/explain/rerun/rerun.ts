@@ -1,7 +1,7 @@
 import type { LogRecord, Micros, NodeIndex, Parsed } from "../../../core/kernel/index.js";
 import type { TraceEvent } from "../../../core/models/raft/index.js";
 import { createSimulation, type RunOrigin } from "../../../sim/campaign/index.js";
-import { faultPlanFromJson, scenarioFromJson } from "../../../sim/scenario/index.js";
+import { errorIn, faultPlanFromJson, scenarioFromJson } from "../../../sim/scenario/index.js";
 import {
   interventionFromJson,
   latestEndOf,
@@ -188,7 +188,6 @@ function invalid(diagnostic: ReturnType<typeof notARun>): Parsed<never> {
 }
 
 function notARun(path: string, found: string, expected: string) {
-  const position = { file: path, line: 1, column: 1 };
   const advice = "Another program wrote this log.";
-  return { code: "E_LOG_HEADER", severity: "error", position, found, expected, advice } as const;
+  return errorIn(path, found, expected, advice, "E_LOG_HEADER");
 }

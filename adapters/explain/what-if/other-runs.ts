@@ -1,5 +1,6 @@
 import type { Parsed } from "../../../core/kernel/index.js";
 import type { RunOrigin } from "../../../sim/campaign/index.js";
+import { failedIn } from "../../../sim/scenario/index.js";
 import { isImported, type Problem } from "../../../viz/analysis/incident/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { originOf } from "../rerun/index.js";
@@ -41,11 +42,7 @@ export function runOthers(
     const advice = isImported(timeline)
       ? "`orrery explain --what-if` rebuilds an outage from real logs."
       : "What real clients and hosts did can't be repeated.";
-    const position = { file: path, line: 1, column: 1 };
-    return {
-      ok: false,
-      diagnostics: [{ code: "E_FLAG", severity: "error", position, found, expected, advice }],
-    };
+    return failedIn(path, found, expected, advice);
   }
   const read = originOf(timeline, path);
   if (!read.ok) return read;

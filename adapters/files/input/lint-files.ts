@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Diagnostic } from "../../../core/kernel/index.js";
-import { unreadable } from "../../../sim/scenario/index.js";
+import { errorIn, unreadable } from "../../../sim/scenario/index.js";
 
 /** Maximum depth of nested folders. */
 const DEPTH_MAX = 32;
@@ -64,12 +64,11 @@ function list(folder: string) {
 const isSkipped = (name: string): boolean => name === "node_modules" || name === ".git";
 
 function tooMany(path: string): Diagnostic {
-  return {
-    code: "E_FILE_TOO_LARGE",
-    severity: "error",
-    position: { file: path, line: 1, column: 1 },
-    found: `more than ${FILES_MAX} files`,
-    expected: "fewer",
-    advice: "The other files were not checked. Name smaller folders.",
-  };
+  return errorIn(
+    path,
+    `more than ${FILES_MAX} files`,
+    "fewer",
+    "The other files were not checked. Name smaller folders.",
+    "E_FILE_TOO_LARGE",
+  );
 }

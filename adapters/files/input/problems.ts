@@ -1,5 +1,5 @@
 import { type Diagnostic, formatDiagnostic } from "../../../core/kernel/index.js";
-import { nearest } from "../../../sim/scenario/index.js";
+import { errorIn, nearest } from "../../../sim/scenario/index.js";
 
 /** A file or an option of the user is invalid. Code that can't return a `Parsed`, such as a generator, throws this. */
 export class InputError extends Error {
@@ -18,6 +18,5 @@ export function badValue(
   const meant = nearest(found, names);
   const known = names.length === 0 ? "See --help." : `Known: ${names.join(", ")}.`;
   const advice = meant === null ? known : `Did you mean ${meant}?`;
-  const position = { file: flag, line: 1, column: 1 };
-  return { code: "E_FLAG", severity: "error", position, found: `"${found}"`, expected, advice };
+  return errorIn(flag, `"${found}"`, expected, advice);
 }

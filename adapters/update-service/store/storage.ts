@@ -5,6 +5,7 @@ import {
   type Micros,
   type Parsed,
 } from "../../../core/kernel/index.js";
+import { errorIn } from "../../../sim/scenario/index.js";
 import type { FilePlace, LogReader, LogWriter } from "../../files/orlog/index.js";
 import type { TokenStore } from "../../protocols/web/index.js";
 
@@ -21,8 +22,7 @@ export class DataProblem extends Error {
     expected: string,
     advice: string,
   ): DataProblem {
-    const position = { file, line: 1, column: 1 };
-    return new this({ code, severity: "error", position, found, expected, advice });
+    return new this(errorIn(file, found, expected, advice, code));
   }
 }
 

@@ -7,7 +7,7 @@ import { type EarlierFailure, type RunVerdict, repetitionOf } from "../../../sim
 import { writeFaultPlan } from "../../../sim/faults/index.js";
 import { parseFaultPlan, type Scenario } from "../../../sim/scenario/index.js";
 import { keptFailureText, readKeptFailure } from "../../flags/kept-failure.js";
-import { refuse } from "../../flags/scenario.js";
+import { refuseIn } from "../../flags/scenario.js";
 import { statusOf } from "../../output/index.js";
 import { saveInFolders } from "./out.js";
 
@@ -24,15 +24,8 @@ export class FailureFolder {
   read(scenario: Scenario): EarlierFailure[] {
     const { folder } = this;
     if (!existsSync(folder)) return [];
-    if (!statusOf(folder)?.isDirectory()) {
-      const position = { file: folder, line: 1, column: 1 };
-      const [found, expected, advice] = [
-        "a file",
-        "a folder for --failures",
-        "Choose another name.",
-      ];
-      refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
-    }
+    if (!statusOf(folder)?.isDirectory())
+      refuseIn(folder, "a file", "a folder for --failures", "Choose another name.");
     return readdirSync(folder)
       .filter((name) => NAME.test(name))
       .sort()

@@ -11,17 +11,12 @@ import {
 } from "../../../sim/campaign/index.js";
 import { loadPlugins } from "../../../sim/simulation/index.js";
 import { scenarioOfTests, testedPackages } from "../../flags/go-tests.js";
-import { wordsOfPrograms } from "../../flags/program-options.js";
+import { type Options, wordsOfPrograms } from "../../flags/options.js";
 import { accept } from "../../flags/scenario.js";
-import type { CheckFlags } from "./flags.js";
 import type { NamedSubject } from "./subjects.js";
 
 /** @param skipped - tests that are left out */
-function subjectOf(
-  folder: string,
-  flags: CheckFlags,
-  skipped: readonly string[] = [],
-): NamedSubject {
+function subjectOf(folder: string, flags: Options, skipped: readonly string[] = []): NamedSubject {
   const skips = skipped.map((name) => `-test.skip=^${name}$`);
   const words = [
     ...wordsOfPrograms({ ...flags, goTest: folder }),
@@ -40,7 +35,7 @@ function subjectOf(
 /** Checks the packages of `--go-test`, one after the other. @param subjects - gets one for each row of the result */
 export async function checkGoTests(
   runners: Runners,
-  flags: CheckFlags,
+  flags: Options,
   limits: CheckLimits,
   subjects: NamedSubject[],
 ): Promise<CheckResult> {
@@ -80,7 +75,7 @@ export async function checkGoTests(
 async function checkPackage(
   runners: Runners,
   folder: string,
-  flags: CheckFlags,
+  flags: Options,
   limits: CheckLimits,
   subjects: NamedSubject[],
 ): Promise<CheckRow> {

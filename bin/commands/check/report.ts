@@ -20,12 +20,12 @@ import {
   scenarioOfFailure,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
+import { inputOf } from "../../flags/inputs.js";
+import type { Options } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";
-import { hasPrograms } from "../../flags/program-options.js";
 import { invariantWords, loadCode, modeWords } from "../../flags/scenario.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
-import type { CheckFlags } from "./flags.js";
 import { writeFailure, writeLogOnly } from "./out.js";
 import type { OpenRunners } from "./runners.js";
 import { sourceOf } from "./source.js";
@@ -33,7 +33,7 @@ import type { NamedSubject } from "./subjects.js";
 
 /** What the work on a subject's report needs. */
 export interface Reporting {
-  readonly flags: CheckFlags;
+  readonly flags: Options;
   /** The folder for the files of this subject; undefined for none. */
   readonly out: string | undefined;
   readonly runners: OpenRunners;
@@ -86,7 +86,7 @@ export async function reportOn(
     return { ...row, name, ...NO_FAILURE, ...NO_FILES, untested, warnings: [] };
   // A scenario file has no place for properties, and `--program` has no such file.
   const hasFile =
-    flags.properties === undefined && !hasPrograms(flags) && !isProperty(failure.first);
+    flags.properties === undefined && !inputOf(flags).hasPrograms && !isProperty(failure.first);
   const source =
     out !== undefined && hasFile ? sourceOf(words[0] ?? "", variant, scenario) : undefined;
   const onProgress = (title: string) => screen.show({ title });
@@ -94,7 +94,7 @@ export async function reportOn(
     runners.again === null
       ? NOTHING_MORE
       : await investigate(runners.again, subject, failure, {
-          shrink: flags.shrink,
+          shrink: flags.shrink !== false,
           source,
           timeMs,
           signal,
@@ -189,7 +189,7 @@ function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): Fail
 function reproduction(
   { scenario, invariants, words }: NamedSubject,
   { verdict, drawn, shrunk, fileSystems, auditAt }: ShrunkFailure,
-  flags: CheckFlags,
+  flags: Options,
 ): string {
   const { exec } = flags;
   const seed = String(verdict.seed);
@@ -209,9 +209,9 @@ function reproduction(
 export function keptReproduction(
   { scenario, invariants, words }: NamedSubject,
   path: string,
-  flags: CheckFlags,
+  flags: Options,
 ): string | null {
-  if (flags.options === undefined) return null;
+  if (flags.optionsFile === undefined) return null;
   const mode = invariantWords(scenario, invariants);
   return commandLine("run", ...withOptionsFile(words, flags), "--failure", path, ...mode);
 }

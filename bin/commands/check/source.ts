@@ -26,17 +26,10 @@ export interface ScenarioFile extends ScenarioSource {
 export function sourceOf(
   argument: string,
   flags: Pick<ScenarioFlags, "counterfactual" | "variant">,
-  {
-    safeguards,
-    bugs,
-    skipInvariants,
-    quietTime,
-    fileSystem,
-    spins,
-    programRules: rules,
-    date,
-  }: Scenario,
+  opened: Scenario,
 ): ScenarioFile {
+  const { safeguards, bugs, skipInvariants, quietTime, fileSystem, spins, date } = opened;
+  const changes = { safeguards, bugs, skipInvariants, quietTime, fileSystem, spins };
   const file = accept(findScenario(argument));
   const included = new Map<string, Uint8Array>();
   const readFile = readBeside(file);
@@ -54,17 +47,7 @@ export function sourceOf(
         },
       });
       const chosen = parsed.ok ? choose(parsed.value, flags) : null;
-      return chosen === null
-        ? null
-        : {
-            ...withRules(chosen, { rules, date }),
-            safeguards,
-            bugs,
-            skipInvariants,
-            quietTime,
-            fileSystem,
-            spins,
-          };
+      return chosen && { ...withRules(chosen, { rules: opened.programRules, date }), ...changes };
     },
   };
 }

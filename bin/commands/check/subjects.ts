@@ -4,24 +4,21 @@ import {
   suiteInvariants,
 } from "../../../sim/campaign/index.js";
 import { counterfactual, type Scenario, variantOf } from "../../../sim/scenario/index.js";
+import { INPUTS, inputOf, SERVED } from "../../flags/inputs.js";
+import { wordsOf } from "../../flags/option-table.js";
+import { type Options, withoutSecrets, wordsOfPrograms } from "../../flags/options.js";
 import { refusePrograms } from "../../flags/program.js";
-import {
-  hasPrograms,
-  procfileOf,
-  programsOf,
-  wordsOfPrograms,
-} from "../../flags/program-options.js";
 import { openWithProperties } from "../../flags/properties.js";
 import {
+  CHANGES,
   excusedPrograms,
   loadCode,
   readScenario,
   type ScenarioFlags,
+  VARIANTS,
 } from "../../flags/scenario.js";
-import { withoutSecrets } from "../../flags/server-options.js";
 import { asTyped } from "../../input/samples.js";
 import { scenarioNames, scenarioSize } from "../../input/scenarios.js";
-import { type CheckFlags, modeOf } from "./flags.js";
 
 /** A subject as the command line names it. */
 export interface NamedSubject extends Subject {
@@ -33,35 +30,31 @@ export interface NamedSubject extends Subject {
   readonly variant: Pick<ScenarioFlags, "counterfactual" | "variant">;
 }
 
-/** The cluster of `--exec` without a scenario. */
-const SERVED = "serve-three";
-
 /** Opens what is to be checked. Ends the program if it can't. The scenarios of the package are opened only when their turn comes. */
 export async function openSubjects(
   paths: readonly string[],
-  flags: CheckFlags,
+  flags: Options,
 ): Promise<Iterable<NamedSubject>> {
-  const mode = modeOf(paths, flags);
-  if (mode === "suite")
+  const input = inputOf(flags, paths);
+  if (input === INPUTS.suite)
     return paths.length === 0 ? openPackagedSuite(flags) : openSuite(paths, flags);
   const { exec, properties: modules = [] } = flags;
   const [path = exec === undefined ? undefined : SERVED] = paths;
   const { scenario, properties } = await openWithProperties(path, flags);
   if (exec !== undefined) refusePrograms(scenario, path ?? SERVED);
   const words = [
-    ...(hasPrograms(flags) ? wordsOfPrograms(withoutSecrets(flags, scenario)) : [path ?? ""]),
+    ...(input.hasPrograms ? wordsOfPrograms(withoutSecrets(flags, scenario)) : [path ?? ""]),
     ...modules.flatMap((module) => ["--properties", module]),
-    ...choiceOf(flags),
-    ...changesOf(flags),
+    ...wordsOf({ ...VARIANTS, ...CHANGES }, flags),
     ...excusedPrograms(scenario, flags).flatMap((name) => ["--allow-untested", name]),
   ];
   const invariants =
     exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
-  const versions = [procfileOf(flags) ?? programsOf(flags)]
-    .flat()
-    .map(({ file, upgradeTo }) =>
+  const file = flags.procfile ?? flags.compose;
+  const versions = (file === undefined ? (flags.programs ?? []) : [{ ...flags, file }]).map(
+    ({ file, upgradeTo }) =>
       upgradeTo === undefined ? asTyped(file) : `${asTyped(file)} to ${asTyped(upgradeTo)}`,
-    );
+  );
   const name = exec ?? (versions.join(" and ") || scenario.name);
   return [{ scenario, invariants, properties, name, words, variant: flags }];
 }
@@ -93,43 +86,20 @@ async function openSuite(
  * choose one of them leave the others out.
  */
 function openEntries(path: string, flags: ScenarioFlags): readonly NamedSubject[] {
-  const common = [path, ...changesOf(flags)];
+  const common = [path, ...wordsOf(CHANGES, flags)];
   const scenario = readScenario(path, flags);
   const subjectOf = (chosen: Scenario | null, variant: NamedSubject["variant"]): NamedSubject[] => {
     if (chosen === null) return [];
-    const words = [...common, ...choiceOf(variant)];
+    const words = [...common, ...wordsOf(VARIANTS, variant)];
     const { invariants = suiteInvariants(chosen) } = flags;
     return [{ scenario: chosen, invariants, name: words.join(" "), words, variant }];
   };
-  if (choiceOf(flags).length > 0) return subjectOf(scenario, flags);
+  if (wordsOf(VARIANTS, flags).length > 0) return subjectOf(scenario, flags);
   return [
     ...subjectOf(scenario, {}),
     ...subjectOf(counterfactual(scenario), { counterfactual: true }),
     ...Object.keys(scenario.variants).flatMap((variant) =>
       subjectOf(variantOf(scenario, variant), { variant }),
     ),
-  ];
-}
-
-/** The options that choose a variant. */
-function choiceOf({ counterfactual: other, variant }: ScenarioFlags): readonly string[] {
-  return [
-    ...(other === true ? ["--counterfactual"] : []),
-    ...(variant === undefined ? [] : ["--variant", variant]),
-  ];
-}
-
-/** The options that change a scenario. */
-function changesOf({
-  safeguard = [],
-  bug = [],
-  skipInvariant = [],
-  quietTime,
-}: ScenarioFlags): readonly string[] {
-  return [
-    ...safeguard.flatMap((name) => ["--safeguard", name]),
-    ...bug.flatMap((name) => ["--bug", name]),
-    ...skipInvariant.flatMap((name) => ["--skip-invariant", name]),
-    ...(quietTime === undefined ? [] : ["--quiet-time", quietTime]),
   ];
 }

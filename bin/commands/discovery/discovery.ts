@@ -19,9 +19,10 @@ import {
   type RegistryStimulus,
 } from "../../../core/models/discovery/index.js";
 import { counted, printable } from "../../../core/view/index.js";
-import { collect, guarded, readCountFlag, refuse } from "../../flags/live.js";
+import { guarded, readCountFlag, refuse } from "../../flags/live.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
 import { RenamedOption } from "../../flags/renamed.js";
+import { append } from "../../flags/repeated.js";
 import { declareOutputs } from "../../output/index.js";
 
 interface DiscoveryFlags {
@@ -52,10 +53,10 @@ export function discoveryCommand(): Command {
     .option(
       "--cors <origin>",
       "let web pages of this origin use the service ('*': any)",
-      collect,
+      append,
       [],
     )
-    .option("--host-whitelist <name>", "accept requests to this host name as well", collect, [])
+    .option("--host-whitelist <name>", "accept requests to this host name as well", append, [])
     .addHelpText(
       "after",
       `

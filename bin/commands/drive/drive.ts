@@ -18,7 +18,6 @@ import {
 } from "../../../core/models/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
-  collect,
   guarded,
   LOGIN_HELP,
   loginOption,
@@ -33,6 +32,7 @@ import {
   type UserFlag,
 } from "../../flags/live.js";
 import { openSegments, type Rotation } from "../../flags/recording.js";
+import { append } from "../../flags/repeated.js";
 import { readSsh, type SshFlags, sshOptions } from "../../flags/ssh.js";
 import { declareOutputs } from "../../output/index.js";
 import { readHosts, readMetadata } from "./flags.js";
@@ -66,7 +66,7 @@ export function driveCommand(): Command {
     .option(
       "--host <host>",
       "a host or an alias of ssh, as [NAME=][ssh://][USER@]HOST[:PORT]; can be repeated",
-      collect,
+      append,
       [],
     )
     .option("--dry-run", "print what would be done and why, but change nothing (default)")
@@ -76,7 +76,7 @@ export function driveCommand(): Command {
     .option("--log-files <count>", "keep this many files of the log, and delete older ones", "10")
     .option("--for <duration>", "stop after this time (default: 15s, or at ^C with --apply)")
     .option("--json", "print changes as lines of JSON")
-    .option("--metadata <key=value>", "fleet metadata of all hosts; can be repeated", collect, [])
+    .option("--metadata <key=value>", "fleet metadata of all hosts; can be repeated", append, [])
     .option("--ttl <duration>", "how long a host counts as alive after its last heartbeat", "30s")
     .option("--unload-on-exit", "stop and remove the units on the hosts at the end")
     .addOption(

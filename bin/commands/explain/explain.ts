@@ -18,6 +18,7 @@ import {
   openScenario,
   type PlanFlags,
   planOptions,
+  refuseIn,
   type ScenarioFlags,
   SEED_MAX,
   scenarioOptions,
@@ -41,7 +42,7 @@ import {
 import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
 import { askedIn, cutOf, momentOf, printTime } from "./moment.js";
-import { hostNamed, parsePlace, some, wrongArgument } from "./place.js";
+import { hostNamed, parsePlace, some } from "./place.js";
 import { printHost, printSteps, printStory } from "./print.js";
 import { type Tester, testerOf, timeOption } from "./test-causes.js";
 
@@ -138,12 +139,7 @@ async function explain(
   const isWhole = seq === null && target === undefined;
   if (options.saveScenario !== undefined && !(isImported(timeline) && isWhole)) {
     const found = isWhole ? "a run or a recording" : "a host, a unit or a record";
-    wrongArgument(
-      path,
-      found,
-      "real logs as a whole, for --save-scenario",
-      "Leave out the option.",
-    );
+    refuseIn(path, found, "real logs as a whole, for --save-scenario", "Leave out the option.");
   }
   const flags = { ...options, ...(cut !== null && { cutShort: cut }), ...(moment && { moment }) };
   if (cut !== null && flags.json !== true) console.log(`${cut}\n`);
@@ -192,7 +188,7 @@ function explainUnit(timeline: Timeline, target: string, flags: AnswerFlags, tes
   if (story === null) {
     const names = unitNames(timeline);
     const advice = names.length === 0 ? "No unit is in the log." : `Units are ${some(names)}.`;
-    wrongArgument(target, `no unit ${unit}`, "unit/NAME with the name of a unit", advice);
+    refuseIn(target, `no unit ${unit}`, "unit/NAME with the name of a unit", advice);
   } else if (flags.json === true) printAnswer(story, flags);
   else printStory(timeline, story);
 }
@@ -201,7 +197,7 @@ function explainRecord(timeline: Timeline, path: string, seq: number, flags: Ans
   const index = timeline.store.indexOfSeq(seq);
   if (index < 0) {
     const advice = "A run stores facts, but not the events between them.";
-    wrongArgument(path, `no record with the number ${seq}`, "a number of `orrery log`", advice);
+    refuseIn(path, `no record with the number ${seq}`, "a number of `orrery log`", advice);
   }
   const chain = chainOf(timeline, index);
   if (flags.json === true) {

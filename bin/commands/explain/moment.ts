@@ -17,7 +17,8 @@ import {
   type TimesMeant,
   timesMeant,
 } from "../../../viz/analysis/timeline/index.js";
-import { type Place, wrongArgument } from "./place.js";
+import { refuseIn } from "../../flags/scenario.js";
+import type { Place } from "./place.js";
 
 /** The time in real logs that an answer is about. */
 export interface Moment {
@@ -55,16 +56,16 @@ function timesIn(header: LogHeader | null, { path, at, time }: Place): TimesMean
   const found = time ? `the time ${printable(time)}` : "no time after the @";
   const elapsed: TimesMeant | null = at === null ? null : { times: [at], unit: null };
   if (header === null || !(header.origin.program === "import" || isServiceLog(header)))
-    return elapsed ?? wrongArgument(path, found, "a time such as 12.5s, 10m or 1:30:00", "");
+    return elapsed ?? refuseIn(path, found, "a time such as 12.5s, 10m or 1:30:00", "");
   const expected = `a time in the log, such as 10m or ${clockOf(header).date(0).slice(0, 10)}T23:59`;
   const meant = timesMeant(header, time ?? "", endOf(header) + LATE_MAX);
   if ("reason" in meant) {
     // 45:00 is no time of day, but is 45 minutes.
     if (elapsed !== null && /^\d\d:/.test(time ?? "")) return elapsed;
-    return wrongArgument(path, found, expected, printable(meant.reason));
+    return refuseIn(path, found, expected, printable(meant.reason));
   }
   if (lastInstantOf(meant) >= 0) return meant;
-  return wrongArgument(path, found, expected, `The log begins later, at ${fullTime(header, 0)}.`);
+  return refuseIn(path, found, expected, `The log begins later, at ${fullTime(header, 0)}.`);
 }
 
 /** Tells an import the day that is asked about, if it has a year. */

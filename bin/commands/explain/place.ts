@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { parseTime } from "../../../core/view/index.js";
-import { refuse } from "../../flags/scenario.js";
+import { refuseIn } from "../../flags/scenario.js";
 
 /** What is explained, and when. */
 export interface Place {
@@ -40,19 +40,9 @@ export function hostNamed(target: string, names: readonly string[]): string {
   const name = target.replace(/^host\//, "");
   if (names.includes(name)) return name;
   const advice = `The hosts are ${some(names)}.`;
-  return wrongArgument(target, `no host ${name}`, "host/NAME or unit/NAME", advice);
+  return refuseIn(target, `no host ${name}`, "host/NAME or unit/NAME", advice);
 }
 
 export function some(names: readonly string[]): string {
   return `${names.slice(0, 10).join(", ")}${names.length > 10 ? ", …" : ""}`;
-}
-
-export function wrongArgument(
-  file: string,
-  found: string,
-  expected: string,
-  advice: string,
-): never {
-  const position = { file, line: 1, column: 1 };
-  return refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
 }

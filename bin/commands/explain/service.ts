@@ -6,7 +6,8 @@ import {
   type Timeline,
 } from "../../../viz/analysis/timeline/index.js";
 import { serviceLines, serviceReport } from "../../../viz/report/index.js";
-import { hostNamed, some, wrongArgument } from "./place.js";
+import { refuseIn } from "../../flags/scenario.js";
+import { hostNamed, some } from "./place.js";
 import { printStory } from "./print.js";
 
 /** Entries of each list. The report has more. */
@@ -42,14 +43,13 @@ export function servedHostNamed(history: ServiceHistory, target: string): string
   const named = all.filter((host) => host.name === name);
   const present = named.filter(({ isGone }) => !isGone).map(({ id }) => id);
   if (present.length > 1)
-    wrongArgument(
+    refuseIn(
       target,
       `${present.length} hosts with this alias`,
       "one host",
       `Use one of their ids: ${some(present)}.`,
     );
-  if (all.length === 0)
-    wrongArgument(target, `no host ${name}`, "host/NAME", "No host is in the log.");
+  if (all.length === 0) refuseIn(target, `no host ${name}`, "host/NAME", "No host is in the log.");
   return (
     present[0] ??
     named.at(-1)?.id ??

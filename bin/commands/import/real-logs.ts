@@ -8,8 +8,8 @@ import type {
   Skipped,
 } from "../../../adapters/explain/import/index.js";
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
-import type { Diagnostic } from "../../../core/kernel/index.js";
 import { counted, offsetOfZone, printable } from "../../../core/view/index.js";
+import { errorIn } from "../../../sim/scenario/index.js";
 import { accept, collect, refuse } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
@@ -129,7 +129,7 @@ async function read(
   if (missing.length > 0) {
     refuse(
       missing.map((path) =>
-        problem("E_FILE_UNREADABLE", path, "no such file", "a file or a folder", "Check the path."),
+        errorIn(path, "no such file", "a file or a folder", "Check the path.", "E_FILE_UNREADABLE"),
       ),
     );
   }
@@ -161,7 +161,7 @@ async function read(
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;
     const advice = "Unpack the logs of the incident, and give only these.";
-    return refuse([problem("E_FILE_TOO_LARGE", error.file, error.found, error.expected, advice)]);
+    return refuse([errorIn(error.file, error.found, error.expected, advice, "E_FILE_TOO_LARGE")]);
   }
 }
 
@@ -198,12 +198,12 @@ async function checked(
     const expected =
       "a log of Orrery, or real logs such as journals, syslog files and the logs of pods";
     refuse([
-      problem(
-        "E_IMPORT_EMPTY",
+      errorIn(
         paths[0] === "-" ? "stdin" : (paths[0] ?? ""),
         found,
         expected,
         COLLECT,
+        "E_IMPORT_EMPTY",
       ),
     ]);
   }
@@ -225,23 +225,6 @@ function printSkipped(skipped: readonly Skipped[]): void {
   }
   if (skipped.length > NAMED_MAX)
     console.error(`skipped ${counted(skipped.length - NAMED_MAX, "more file")}`);
-}
-
-function problem(
-  code: Diagnostic["code"],
-  file: string,
-  found: string,
-  expected: string,
-  advice: string,
-): Diagnostic {
-  return {
-    code,
-    severity: "error",
-    position: { file, line: 1, column: 1 },
-    found,
-    expected,
-    advice,
-  };
 }
 
 /** The path by which another command can open the same logs; none if there are several, or if it must not be shown. */

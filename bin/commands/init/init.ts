@@ -9,7 +9,7 @@ import {
 } from "../../../adapters/files/starter/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
-import { refuse, wholeNumber } from "../../flags/scenario.js";
+import { refuseIn, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, isStream, saveOutput } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
@@ -91,16 +91,12 @@ function answersFor(flags: InitFlags): Answers {
   const { hosts = Math.max(3, flags.members ?? 3) } = flags;
   const { members = Math.min(hosts, 3) } = flags;
   if (members > hosts) {
-    refuse([
-      {
-        code: "E_FLAG",
-        severity: "error",
-        position: { file: "--members", line: 1, column: 1 },
-        found: String(members),
-        expected: `at most the number of hosts, ${hosts}`,
-        advice: "Increase --host-count.",
-      },
-    ]);
+    refuseIn(
+      "--members",
+      String(members),
+      `at most the number of hosts, ${hosts}`,
+      "Increase --host-count.",
+    );
   }
   return { os, hosts, members, unit: unit === "none" ? null : unit, update, fault };
 }

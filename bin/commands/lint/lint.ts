@@ -12,7 +12,7 @@ import {
   type LintKind,
   lintText,
 } from "../../../sim/lint/index.js";
-import { readText } from "../../../sim/scenario/index.js";
+import { errorIn, readText } from "../../../sim/scenario/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { fileOrScenario } from "../../input/scenarios.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
@@ -145,12 +145,10 @@ function lintFile({ path, asked }: LintFile, flags: LintFlags): Outcome {
 }
 
 function unknownKind(file: string, found: string): Diagnostic {
-  return {
-    code: "E_FLAG",
-    severity: "error",
-    position: { file, line: 1, column: 1 },
+  return errorIn(
+    file,
     found,
-    expected: "a cloud-config, a Butane or Ignition config, a unit file or a scenario",
-    advice: `Set the kind with --as ${LINT_KINDS.join(" or --as ")}.`,
-  };
+    "a cloud-config, a Butane or Ignition config, a unit file or a scenario",
+    `Set the kind with --as ${LINT_KINDS.join(" or --as ")}.`,
+  );
 }

@@ -1,5 +1,5 @@
 import { runWithin } from "../../../viz/analysis/timeline/index.js";
-import { refuse } from "../../flags/scenario.js";
+import { refuseIn } from "../../flags/scenario.js";
 
 /** Lines tested at a time. */
 const BATCH = 1_000;
@@ -48,9 +48,8 @@ export class Grep {
 }
 
 function refuseSlow({ source }: RegExp): never {
-  const position = { file: "--grep", line: 1, column: 1 };
   const found = `a pattern that takes more than ${LIMIT_MS / 1_000} s on one record, ${JSON.stringify(source)}`;
   const expected = "a pattern without nested repetition such as (.*)*";
   const advice = "Simplify the pattern, or use --kind and --host.";
-  refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+  refuseIn("--grep", found, expected, advice);
 }

@@ -20,7 +20,7 @@ import {
 import { noteSentence, registerHistoryOf } from "../../../viz/analysis/incident/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { append } from "../../flags/repeated.js";
-import { EXIT, refuse, wholeNumber } from "../../flags/scenario.js";
+import { EXIT, refuseIn, wholeNumber } from "../../flags/scenario.js";
 import { loadCodeOf, rerunLog } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
@@ -251,11 +251,10 @@ async function drawHistory(reader: LogReader, path: string, file: string): Promi
         kind: "picture",
         content: (await pictures()).registersPicture(operations),
       });
-    const position = { file: path, line: 1, column: 1 };
     const found = "a log without clients of etcd";
     const expected = "a run whose scenario has `clients:`";
     const advice = "Use --svg to draw the hosts.";
-    refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+    refuseIn(path, found, expected, advice);
   }
   const notes = reader.status?.kind === "ended" ? [] : ["The log is cut short."];
   const { clientsPicture } = await pictures();

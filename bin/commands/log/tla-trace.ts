@@ -4,7 +4,8 @@ import { clusterIdOf } from "../../../core/checks/cluster/index.js";
 import { type Diagnostic, globMatches, type Micros } from "../../../core/kernel/index.js";
 import { type TraceEvent, traceJson } from "../../../core/models/raft/index.js";
 import { formatTime } from "../../../core/view/index.js";
-import { EXIT, refuse } from "../../flags/scenario.js";
+import { errorIn } from "../../../sim/scenario/index.js";
+import { EXIT, refuseIn } from "../../flags/scenario.js";
 import { rerunLog } from "../../input/log-code.js";
 import { saveOutput } from "../../output/index.js";
 
@@ -34,11 +35,10 @@ export function writeTlaTrace(
   filter: TraceFilter,
 ): void {
   if (reader.header.kind !== "run") {
-    const position = { file: path, line: 1, column: 1 };
     const found = "a recording";
     const expected = "the log of a run, which can be executed again";
     const advice = "Members of a real cluster have to write their own trace.";
-    refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+    refuseIn(path, found, expected, advice);
   }
   let traced: Traced = { clusters: new Map(), preVotes: false, events: 0, until: null };
   const content = (write: Write): Diagnostic | null => {
@@ -96,15 +96,12 @@ function trace(reader: LogReader, path: string, write: Write, filter: TraceFilte
 
 function notOneCluster(path: string, { clusters }: Traced): Diagnostic {
   const hosts = [...clusters.values()].join(", ");
-  return {
-    code: "E_FLAG",
-    severity: "error",
-    position: { file: path, line: 1, column: 1 },
-    found:
-      clusters.size === 0 ? "no etcd member" : `members of ${clusters.size} clusters (${hosts})`,
-    expected: "members of one cluster",
-    advice: "Choose them with --host.",
-  };
+  return errorIn(
+    path,
+    clusters.size === 0 ? "no etcd member" : `members of ${clusters.size} clusters (${hosts})`,
+    "members of one cluster",
+    "Choose them with --host.",
+  );
 }
 
 /** Writes events to a file, numbered in order. */

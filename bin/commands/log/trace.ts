@@ -7,7 +7,7 @@ import { fieldsOf, formatTime, printable, type TraceNote } from "../../../core/v
 import { evidenceFromThread, type Probe } from "../../../sim/campaign/index.js";
 import { verdictIn, withEvents } from "../../../viz/analysis/incident/index.js";
 import { facts } from "../../../viz/analysis/timeline/index.js";
-import { accept, EXIT, refuse } from "../../flags/scenario.js";
+import { accept, EXIT, refuseIn } from "../../flags/scenario.js";
 import { loadCodeOf } from "../../input/log-code.js";
 import { readTimeline } from "../../input/open-timeline.js";
 
@@ -60,16 +60,12 @@ export async function traceOfLog(
     probes,
   });
   if (evidence === null)
-    return refuse([
-      {
-        code: "E_FLAG",
-        severity: "error",
-        position: { file: path, line: 1, column: 1 },
-        found: "a run that has no programs, or one that never waits",
-        expected: "a run of programs",
-        advice: "Use --stimuli for the messages of simulated hosts.",
-      },
-    ]);
+    return refuseIn(
+      path,
+      "a run that has no programs, or one that never waits",
+      "a run of programs",
+      "Use --stimuli for the messages of simulated hosts.",
+    );
   const logged = [...facts(timeline, COMPARED)].filter(({ at }) => at < until);
   const again = evidence.records.filter(({ kind, at }) => COMPARED.includes(kind) && at < until);
   const index = (logged.length > again.length ? logged : again).findIndex(

@@ -1,16 +1,15 @@
 import { formatTime, printable } from "../../../core/view/index.js";
 import type { Cause, Timeline } from "../../../viz/analysis/timeline/index.js";
-import { refuse } from "../../flags/scenario.js";
+import { refuseIn } from "../../flags/scenario.js";
 
 /** Prints the chain of events that led to a record, and the faults at that time. */
 export function explainRecord(timeline: Timeline, path: string, seq: number): void {
   const index = timeline.store.indexOfSeq(seq);
   if (index < 0) {
-    const position = { file: path, line: 1, column: 1 };
     const found = `no record with the sequence number ${seq}`;
     const expected = "the number in the second column of `orrery log`";
     const advice = "A run stores facts, but not the stimuli between them.";
-    refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+    refuseIn(path, found, expected, advice);
   }
   const { causes, missing } = timeline.causes.of(index);
   const { store } = timeline;

@@ -26,7 +26,6 @@ import {
 import { printable } from "../../../core/view/index.js";
 import { HOSTS_OPTION } from "../../flags/hosts.js";
 import {
-  collect,
   guarded,
   LOGIN_HELP,
   loginOption,
@@ -42,6 +41,7 @@ import {
 } from "../../flags/live.js";
 import { lookOptions } from "../../flags/look.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
+import { append } from "../../flags/repeated.js";
 import { declareOutputs } from "../../output/index.js";
 import { stopRequests } from "../../terminal/stop-requests.js";
 import { type ObservedHosts, type ObserveHostsFlags, observeHosts } from "./hosts.js";
@@ -85,7 +85,7 @@ export function observeCommand(): Command {
     .option(
       "--secret <prefix>",
       "record only a hash of the values of these keys; can be repeated",
-      collect,
+      append,
       [],
     )
     .addOption(loginOption());

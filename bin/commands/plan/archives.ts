@@ -8,7 +8,7 @@ import {
 import { readStart } from "../../../adapters/files/input/index.js";
 import type { Archives } from "../../../adapters/inventory/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
-import { refuse } from "../../flags/scenario.js";
+import { refuseIn } from "../../flags/scenario.js";
 
 /** The files are held in memory, because only all their names tell which of them a plan needs. */
 const BYTES_MAX = 1e9;
@@ -77,6 +77,5 @@ function refuseArchive(
   expected: string,
 ): never {
   const advice = "Check that the copy is complete, or unpack it and name the folder.";
-  const position = { file, line: 1, column: 1 };
-  return refuse([{ code, severity: "error", position, found, expected, advice }]);
+  return refuseIn(file, found, expected, advice, code);
 }

@@ -24,7 +24,7 @@ import {
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
 import { drainPage, drainText, fitted } from "../../../viz/plan/index.js";
-import { EXIT, refuse } from "../../flags/scenario.js";
+import { EXIT, refuseIn } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";
 import { withProgress } from "../../terminal/progress.js";
@@ -90,7 +90,7 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
   if (kubernetes === undefined) {
     const found = `${hosts.length} hosts without objects of Kubernetes`;
     const advice = "Save the output of: kubectl get nodes,pods,pdb,pv,pvc -A -o json";
-    refuseFlag("inventory", found, "nodes with their pods and budgets", advice);
+    refuseIn("inventory", found, "nodes with their pods and budgets", advice);
   }
   const budgets = kubernetes.budgets.map(({ name }) => name);
   const released = (flags.released ?? []).map((name): { name: string; after: Micros } => {
@@ -181,11 +181,11 @@ function inContext(forecast: DrainForecast, flags: DrainFlags): DrainForecast {
 function verifier(paths: readonly string[], { connection = [], context }: DrainFlags): Kubectl {
   if (context === undefined) {
     const advice = "Pass --context NAME in place of the files. See kubectl config get-contexts.";
-    refuseFlag("--verify", "no --context", "a cluster whose API server can be asked", advice);
+    refuseIn("--verify", "no --context", "a cluster whose API server can be asked", advice);
   }
   if (paths.length > 0) {
     const advice = "The server doesn't know their changes. Leave out the files or --verify.";
-    refuseFlag("--verify", "files beside --context", "only the cluster", advice);
+    refuseIn("--verify", "files beside --context", "only the cluster", advice);
   }
   const kubectl = kubectlFor(context);
   return (words, input) => kubectl([...connection, ...words], input);
@@ -200,7 +200,7 @@ function chosenNodes(
   const chosen = [...named].filter((id) => selects(selector, nodes[id]?.labels ?? {}));
   if (chosen.length > 0) return chosen;
   const advice = "See kubectl get nodes --show-labels.";
-  return refuseFlag("--selector", "labels that no node has", "labels of some nodes", advice);
+  return refuseIn("--selector", "labels that no node has", "labels of some nodes", advice);
 }
 
 /** The numbers of the names that match. Ends the program if there is none. */
@@ -209,10 +209,5 @@ function matching(flag: string, pattern: string, names: readonly string[]): numb
   if (found.length > 0) return found;
   const meant = nearest(pattern, names);
   const advice = meant === null ? "Correct the name." : `Did you mean ${meant}?`;
-  return refuseFlag(flag, JSON.stringify(pattern), "a name from the inventory", advice);
-}
-
-function refuseFlag(file: string, found: string, expected: string, advice: string): never {
-  const position = { file, line: 1, column: 1 };
-  return refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+  return refuseIn(flag, JSON.stringify(pattern), "a name from the inventory", advice);
 }

@@ -9,7 +9,7 @@ import {
 } from "../../../adapters/inventory/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { type ReadingFlags, readingOf, readingOptions } from "../../flags/inventory.js";
-import { accept, orRefuse, refuse } from "../../flags/scenario.js";
+import { accept, orRefuse, refuseIn } from "../../flags/scenario.js";
 import { keepInput } from "../../output/index.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 import { packageVersion } from "../../terminal/package.js";
@@ -133,6 +133,5 @@ function* shown(files: ReturnType<typeof filesOf>): ReturnType<typeof filesOf> {
 }
 
 export function refuseFlag(found: string, expected: string, advice: string): never {
-  const position = { file: "orrery plan", line: 1, column: 1 };
-  return refuse([{ code: "E_FLAG", severity: "error", position, found, expected, advice }]);
+  return refuseIn("orrery plan", found, expected, advice);
 }

@@ -11,6 +11,7 @@ import { CONTROLLER_NAMES } from "../../../core/models/drain-controller/index.js
 import { UTC_TABLE } from "../../../core/models/update/index.js";
 import { HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
 import {
+  errorIn,
   type PlanSetting,
   parsePolicyFile,
   readText,
@@ -88,14 +89,12 @@ function openPolicy(
   const manifest = readControllerManifest(text, path);
   if (manifest === null) return { name, policy: accept(parsePolicyFile(text, path, setting)) };
   if (setting.isDriven) {
-    const diagnostic: Diagnostic = {
-      code: "E_FLAG",
-      severity: "error",
-      position: { file: path, line: 1, column: 1 },
-      found: "a controller's manifest",
-      expected: "a policy file, which --driver needs",
-      advice: "Plan the controller without --driver.",
-    };
+    const diagnostic: Diagnostic = errorIn(
+      path,
+      "a controller's manifest",
+      "a policy file, which --driver needs",
+      "Plan the controller without --driver.",
+    );
     accept({ ok: false, diagnostics: [diagnostic] });
   }
   const found = accept(manifest);

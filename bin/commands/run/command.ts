@@ -1,11 +1,9 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Micros } from "../../../core/kernel/index.js";
 import { readDuration } from "../../../sim/scenario/index.js";
-import { addProgramOptions, whyNotForProgram } from "../../flags/program-options.js";
-import { propertiesOption, refuseMistake } from "../../flags/properties.js";
+import { addSubjectOptions } from "../../flags/options.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
-  collect,
   invariantsOption,
   logOptions,
   planOptions,
@@ -15,7 +13,6 @@ import {
   wholeNumber,
 } from "../../flags/scenario.js";
 import { formatOption } from "../../terminal/data.js";
-import type { RunFlags } from "./run.js";
 
 function timeOfRun(text: string): Micros {
   const time = readDuration(text);
@@ -41,18 +38,9 @@ export function runCommand(): Command {
       ]),
     )
     .option(
-      "--allow-untested <name>",
-      "this program may stay down or have runtime errors; can be repeated",
-      collect,
-    )
-    .option(
       "--audit-at <time>",
       "the built-in client stops writing then, and the run ends sooner by as much; a check prints it",
       timeOfRun,
-    )
-    .option(
-      "--options <file>",
-      "read options from the YAML file of a check, and skip those of its search and its result",
     )
     .addOption(
       new Option(
@@ -61,7 +49,7 @@ export function runCommand(): Command {
       ).conflicts(["seed", "faults", "faultPlan", "auditAt"]),
     )
     .addOption(invariantsOption());
-  addProgramOptions(command, ["counterfactual"]).addOption(propertiesOption());
+  addSubjectOptions(command);
   warnIfRepeated(command, ["variant", "faults", "fault-plan"]);
   return planOptions(scenarioOptions(logOptions(command)))
     .addHelpText(
@@ -74,13 +62,9 @@ Examples:
   orrery run etcd-855-update-cascade --counterfactual
   orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
     )
-    .action(async (path: string | undefined, flags: RunFlags) => {
-      const refusal = whyNotForProgram(flags);
-      if (refusal !== null) command.error(`error: ${refusal}`);
-      if (flags.goTest?.endsWith("..."))
-        command.error("error: run takes the tests of one package; orrery check takes ./...");
+    .action(async (path: string | undefined) => {
       // Loaded late, so that the script which prints the help can leave the simulator out.
       const { run } = await import("./run.js");
-      await run(path, flags, command).catch(refuseMistake);
+      await run(path, command);
     });
 }

@@ -8,6 +8,7 @@ import {
   storyLines,
   testGaps,
   testLines,
+  writesSentence,
 } from "../../../adapters/check/report/index.js";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder, type LogRecord, type Micros } from "../../../core/kernel/index.js";
@@ -43,19 +44,13 @@ import {
   reportTail,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
+import { inputOf } from "../../flags/inputs.js";
 import { readKeptFailure } from "../../flags/kept-failure.js";
-import type { OptionsFileFlags } from "../../flags/options-file.js";
-import { hasPrograms, type ProgramFlags } from "../../flags/program-options.js";
-import { openWithProperties, propertyLines } from "../../flags/properties.js";
+import type { Options } from "../../flags/options.js";
+import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
+import { checkedOptions } from "../../flags/refusals.js";
 import { noteOnRules, withRuleDefaults } from "../../flags/rules.js";
-import {
-  accept,
-  choosePlan,
-  EXIT,
-  openScenario,
-  type PlanFlags,
-  type ScenarioFlags,
-} from "../../flags/scenario.js";
+import { accept, choosePlan, EXIT, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { indexLog } from "../../input/open-timeline.js";
 import { scenarioNames, scenarioSummary } from "../../input/scenarios.js";
 import { failAfterResult, isStream } from "../../output/index.js";
@@ -66,15 +61,9 @@ import { prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
 
 /** The options of `orrery run`. */
-export interface RunFlags
-  extends ScenarioFlags,
-    PlanFlags,
-    DataFlags,
-    ProgramFlags,
-    OptionsFileFlags {
+interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
   readonly seed: number;
   readonly auditAt?: Micros | undefined;
-  readonly out?: string;
   readonly overwrite?: true;
   readonly quiet?: true;
   readonly verbose?: true;
@@ -82,15 +71,14 @@ export interface RunFlags
 }
 
 /** The action of `orrery run`. */
-export async function run(
-  path: string | undefined,
-  flags: RunFlags,
-  command: Command,
-): Promise<void> {
+export async function run(path: string | undefined, command: Command): Promise<void> {
+  const flags = checkedOptions<RunFlags>(command);
+  if (flags.goTest?.endsWith("..."))
+    command.error("error: run takes the tests of one package; orrery check takes ./...");
   try {
     await runAndReport(path, withFiles(flags), command);
   } catch (error) {
-    if (!(error instanceof EngineError)) throw error;
+    if (!(error instanceof EngineError)) refuseMistake(error);
     console.error("No verdict, because Orrery itself failed:");
     for (const line of error.message.split("\n")) console.error(`  ${printable(line)}`);
     process.exit(EXIT.violated);
@@ -100,7 +88,7 @@ export async function run(
 /** Adds what `--options` and `--failure` imply. No command of 0.5.0 had them, so they need not keep its rules. */
 function withFiles(flags: RunFlags): RunFlags {
   if (flags.failure === undefined)
-    return flags.options === undefined ? flags : { rules: NEWEST_RULES, ...flags };
+    return flags.optionsFile === undefined ? flags : { rules: NEWEST_RULES, ...flags };
   const { faults: faultPlan, ...kept } = readKeptFailure(flags.failure);
   const fileSystem = flags.fileSystem ?? kept.fileSystem;
   return { ...flags, rules: UNNAMED_RULES, ...kept, faultPlan, fileSystem };
@@ -112,7 +100,7 @@ async function runAndReport(
   command: Command,
 ): Promise<void> {
   const flags = withRuleDefaults(typed, false);
-  if (path === undefined && !hasPrograms(flags)) return listScenarios(command);
+  if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
   keepHeapSmall();
   const { scenario: whole, properties: loaded } = await openWithProperties(path, flags);
   const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
@@ -186,7 +174,11 @@ async function runAndReport(
         ...(isSaved && flags.out !== undefined && { path: flags.out }),
       }),
     );
-  else report(timeline, summary, isSaved ? flags : unsaved, wall, sum, command);
+  else {
+    const [writes] = watched?.judges.flatMap(({ tested }) => tested?.workload ?? []) ?? [];
+    if (writes && broken === null && !flags.json) console.log(`${writesSentence(writes)}\n`);
+    report(timeline, summary, isSaved ? flags : unsaved, wall, sum, command);
+  }
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path ?? "", flags);
   }
@@ -345,7 +337,9 @@ function report(
   const isBrief = flags.brief ?? (process.stdout.isTTY === true && flags.verbose !== true);
   if (flags.json === true) printData(value, flags);
   else if (!isBrief) {
-    process.stdout.write(formatReport(value, { colour }));
+    const hidesOs =
+      (flags.procfile ?? flags.compose ?? flags.ports) !== undefined && !flags.rollout;
+    process.stdout.write(formatReport(value, { colour, hidesOs }));
   } else {
     const [worst = null, ...others] = problemsIn(timeline);
     const story = storyOf(timeline, worst);

@@ -5,6 +5,7 @@ import { startOfFile } from "../../../adapters/files/orlog/index.js";
 import type { Diagnostic, Micros } from "../../../core/kernel/index.js";
 import { parseTime } from "../../../core/view/index.js";
 import {
+  errorIn,
   parseScenario,
   parseStatusFile,
   readDuration,
@@ -152,14 +153,6 @@ function readStatus(path: string, { at }: FromFlags): Found {
 }
 
 function reject(file: string, found: string, advice: string, expected = EXPECTED): never {
-  const position = { file, line: 1, column: 1 };
-  const problem: Diagnostic = {
-    code: "E_FLAG",
-    severity: "error",
-    position,
-    found,
-    expected,
-    advice,
-  };
+  const problem: Diagnostic = errorIn(file, found, expected, advice);
   return refuse([problem]);
 }

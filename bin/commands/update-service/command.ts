@@ -1,7 +1,8 @@
 import { Command, Option } from "commander";
 import { DAY } from "../../../core/kernel/index.js";
 import { DEFAULT_SETTINGS } from "../../../core/operate/update-server/index.js";
-import { collect, guarded } from "../../flags/live.js";
+import { guarded } from "../../flags/live.js";
+import { append } from "../../flags/repeated.js";
 import { copyCommand } from "./copy.js";
 import { importCommand } from "./import.js";
 import { readOptions, type ServiceFlags } from "./options.js";
@@ -42,17 +43,12 @@ export function updateServiceCommand(): Command {
     )
     .option("--tls-cert <file>", "serve over TLS with this certificate (PEM)")
     .option("--tls-key <file>", "key of --tls-cert (PEM)")
-    .option(
-      "--proxy <network>",
-      "trust the headers of a reverse proxy at this address",
-      collect,
-      [],
-    )
+    .option("--proxy <network>", "trust the headers of a reverse proxy at this address", append, [])
     .option("--proxy-user-header <name>", "header in which the proxy names the user")
     .option(
       "--proxy-admin <user>",
       "a user of the proxy who is an admin, and no viewer",
-      collect,
+      append,
       [],
     )
     .option("--upstream <url>", "look for new releases at this Omaha server")
@@ -69,7 +65,7 @@ export function updateServiceCommand(): Command {
     .option(
       "--upstream-extra <file>",
       "also copy this file beside a payload, such as oem-qemu.gz",
-      collect,
+      append,
       [],
     )
     .addOption(
@@ -90,7 +86,7 @@ export function updateServiceCommand(): Command {
       "--ready-timeout <duration>",
       "an updated node and its own pods must be ready after this time, and a reboot over after twice that (default: 10m)",
     )
-    .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", collect, [])
+    .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", append, [])
     .option("--keep-pod <uid>", "the service's own pod, which no drain evicts")
     .option("--etcd-cacert <file>", "certificate authority of the etcd of reboot groups (PEM)")
     .option("--etcd-cert <file>", "client certificate for that etcd (PEM)")

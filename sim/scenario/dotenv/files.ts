@@ -2,6 +2,7 @@ import { scryptSync } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
+import { failedIn } from "../file-error.js";
 import type { Scenario } from "../scenario.js";
 import { readComposeDotenv } from "./compose.js";
 import { readDotenv, type Variables } from "./read.js";
@@ -100,16 +101,12 @@ function readNames(path: string, spec: DotenvSpec, first?: DotenvSpec): LoadedDo
 
 function refusal(spec: DotenvSpec, other: string | undefined): Parsed<never> {
   const { module, names } = spec;
-  const position = { file: other ?? module, line: 1, column: 1 };
   const found = other === undefined ? "no such file" : "other values";
   const expected = `the run's values of ${names.join(", ")}`;
   const advice = isSecretFile(spec)
     ? `Logs have only the name of a secret. Put the run's file at ${module}.`
     : "Logs and queues have only the names. Put the run's .env here, or beside the log.";
-  return {
-    ok: false,
-    diagnostics: [{ code: "E_PROGRAM", severity: "error", position, found, expected, advice }],
-  };
+  return failedIn(other ?? module, found, expected, advice, "E_PROGRAM");
 }
 
 /** @throws Error if this thread has not read it */

@@ -1,7 +1,8 @@
 /** The requests of a workload may have values of `.env`. Scenarios and printed commands have references, and the client reveals them. */
 import type { Secrets } from "./secrets.js";
 
-const KEYS = ["write", "read", "delete", "update", "setup", "headers"] as const;
+/** Any other text of a workload may have a secret. */
+const NO_REQUESTS = ["host", "client", "reads"];
 
 /** What makes a text a request stays readable: its method and first slash, or the name of a header, and its placeholders. */
 const SYNTAX = /(^[\w-]+:|^\S+ *\/?|\{(?:key|value)\})/;
@@ -14,7 +15,7 @@ export const concealRequest = (text: string, { hide }: Secrets): string =>
     .join("");
 
 /** Changes each request and header of a workload. Values of a wrong type are left to its schema. */
-export function mapRequests<Requests extends Partial<Record<(typeof KEYS)[number], unknown>>>(
+export function mapRequests<Requests extends object>(
   workload: Requests,
   change: (text: string) => string,
 ): Requests {
@@ -22,6 +23,6 @@ export function mapRequests<Requests extends Partial<Record<(typeof KEYS)[number
     if (Array.isArray(value)) return value.map(changed);
     return typeof value === "string" ? change(value) : value;
   };
-  const given = KEYS.filter((key) => workload[key] !== undefined);
-  return { ...workload, ...Object.fromEntries(given.map((key) => [key, changed(workload[key])])) };
+  const given = Object.entries(workload).filter(([key]) => !NO_REQUESTS.includes(key));
+  return { ...workload, ...Object.fromEntries(given.map(([key, each]) => [key, changed(each)])) };
 }

@@ -1,41 +1,97 @@
 import type { PluginSpec, Workload } from "../scenario.js";
 import type { RawScenario } from "../schema/schema.js";
+import { workloadSchema } from "../schema/servers.js";
 import type { SourceDocument } from "../yaml/document.js";
 
 /** A request without a path is a command of Redis. */
-export const isHttp = (request: string): boolean => /^\w+ +\//.test(request);
+const isHttp = (request: string): boolean => /^\w+ +\//.test(request);
+
+/** What is wrong with one option of the client. */
+interface ClientMistake {
+  readonly key: string;
+  readonly needs: string;
+  /** Whether a release took it in a scenario and in the library. There it is only a warning. */
+  readonly wasAccepted: boolean;
+}
+
+/**
+ * Checks the options of the client, for a command, a scenario and the library alike.
+ *
+ * @param spell - writes the name of an option as the caller does
+ */
+export function clientMistake(given: object, spell: (key: string) => string): ClientMistake | null {
+  const parsed = workloadSchema.partial().safeParse(given);
+  const [issue] = parsed.error?.issues ?? [];
+  if (issue !== undefined)
+    return { key: String(issue.path[0]), needs: issue.message, wasAccepted: false };
+  const {
+    client,
+    write = "",
+    read = "",
+    setup = [],
+    headers = [],
+    registers,
+    ...others
+  } = parsed.data ?? {};
+  const hasRequests = write || read || others.update || others.delete || setup[0] || headers[0];
+  const isRedis = "but a request without a path is a Redis command";
+  const rules: readonly (readonly [
+    isBroken: unknown,
+    key: string,
+    needs: string,
+    wasAccepted?: true,
+  ])[] = [
+    [
+      client && hasRequests,
+      "client",
+      "no requests or headers beside it, because it makes all requests",
+    ],
+    [!client && !write, "write", `a request, unless there is ${spell("client")}`],
+    [!client && !read, "read", `a request, unless there is ${spell("client")}`],
+    [
+      setup.some((step) => isHttp(step) !== isHttp(write)),
+      "setup",
+      `the protocol of the write, ${isRedis}`,
+    ],
+    [
+      read.includes("{key}") && !write.includes("{key}"),
+      "write",
+      `{key}, because ${spell("read")} has it`,
+      true,
+    ],
+    [
+      registers && !client && !read.includes("{key}"),
+      "read",
+      "{key}, for the property linearizable",
+      true,
+    ],
+    [others.reads && !registers, "reads", "the property linearizable", true],
+    [headers[0] && ![write, read].some(isHttp), "headers", `HTTP, ${isRedis}`, true],
+  ];
+  const [, key, needs = "", wasAccepted = false] = rules.find(([isBroken]) => isBroken) ?? [];
+  return key === undefined ? null : { key, needs, wasAccepted };
+}
 
 /** The built-in client, with either requests or a module. Undefined after a reported mistake. */
 export function resolveClient(
   source: SourceDocument,
-  { client, ...workload }: NonNullable<RawScenario["workload"]>,
+  given: NonNullable<RawScenario["workload"]>,
   readModule: (name: string) => PluginSpec | undefined,
 ): Workload | undefined {
-  const { write, read, update, setup = [], headers } = workload;
-  const refuse = (found: string, expected: string, advice: string): undefined => {
-    source.report(["workload"], "E_SCENARIO_VALUE", found, expected, advice);
-  };
-  if (client !== undefined) {
-    if ((write ?? read ?? update ?? workload.delete ?? setup[0] ?? headers[0]) !== undefined)
-      return refuse("a client and requests", "one of them", "Let the module make all requests.");
-    return {
-      ...workload,
-      write: "write {key} {value}",
-      read: "read {key}",
-      client: readModule(client),
-    };
+  const { client, write = "write {key} {value}", read = "read {key}" } = given;
+  const mistake = clientMistake(given, (key) => `\`${key}\``);
+  if (mistake !== null) {
+    const { key, needs, wasAccepted } = mistake;
+    const found = key in given ? `an unfit \`${key}\`` : `no ${key}`;
+    source[wasAccepted ? "warn" : "report"](
+      ["workload"],
+      "E_SCENARIO_VALUE",
+      found,
+      needs,
+      "Correct the workload.",
+    );
+    if (!wasAccepted) return undefined;
   }
-  if (write === undefined || read === undefined)
-    return refuse(
-      `no ${write ? "read" : "write"}`,
-      "`write` and `read`, or `client`",
-      "Add the key.",
-    );
-  if (setup.some((step) => isHttp(step) !== isHttp(write)))
-    return refuse(
-      "a setup in another protocol",
-      "that of the write",
-      "A request without a path is a Redis command.",
-    );
-  return { ...workload, write, read };
+  const { client: _, ...workload } = given;
+  return { ...workload, write, read, ...(client && { client: readModule(client) }) };
 }

@@ -1,0 +1,31 @@
+import { counted, formatDuration, printable } from "../../../core/view/index.js";
+import { type Tested, whenRebooted } from "../../../sim/campaign/index.js";
+
+/**
+ * Says in one sentence what held under how many faults, for runs in which nothing has failed.
+ *
+ * @param otherRuns - runs beside the seeds, which have one fault each
+ */
+export function passSentence(tested: Tested, otherRuns = 0): string {
+  const { runs, faults, workload, properties, rollouts, tests } = tested;
+  if (tests !== undefined) return `No test failed in ${counted(runs, "run")}.`;
+  const struck = faults.reduce((sum, each) => sum + each.struck, otherRuns);
+  const judged = properties.some(({ kind }) => kind !== "sometimes") ? "property" : "invariant";
+  const held = workload ? "No confirmed write was lost" : `No ${judged} was violated`;
+  if (rollouts === undefined)
+    return `${held} in ${counted(runs + otherRuns, "run")} with ${counted(struck, "fault")}.`;
+  const { done, outage } = rollouts;
+  const gap = outage
+    ? ` Writes failed for at most ${formatDuration(outage.time)}, ${whenRebooted(outage.hosts)} (seed ${outage.seed}).`
+    : "";
+  const kept = workload ? held : "No property was violated";
+  return printable(`${kept} in ${counted(workload?.audited ?? done, "rollout")}.${gap}`);
+}
+
+/** What became of the client's writes in one run that has not failed. */
+export function writesSentence({ confirmed, audited }: NonNullable<Tested["workload"]>): string {
+  const writes = counted(confirmed, "confirmed write");
+  return audited > 0
+    ? `No write was lost: the client read back ${writes}.`
+    : `It is not known whether writes are kept: the client had ${writes}, and could not read all back.`;
+}

@@ -1,0 +1,128 @@
+/** The one value that `run` and `check` make of their flags and their options file, and its words in a printed command. */
+import type { Command } from "commander";
+import type { ProgramOptions } from "../../adapters/check/cluster/index.js";
+import { concealRequest, mapRequests, type Scenario, secretsOf } from "../../sim/scenario/index.js";
+import {
+  addOptions,
+  longOf,
+  pick,
+  single,
+  type Table,
+  type Values,
+  wordsOf,
+} from "./option-table.js";
+import { warnReplaced } from "./repeated.js";
+import type { ScenarioFlags } from "./scenario.js";
+import { EXEC, RESULT, SEARCH } from "./search-options.js";
+import {
+  CHOICES,
+  CLIENT,
+  HOW_TO_RUN,
+  JUDGES,
+  OF_PROGRAM,
+  PROGRAM,
+  ROLLOUT,
+  SOURCES,
+} from "./subject-options.js";
+
+/** All rows, by the names of their values. */
+export const ROWS = {
+  ...SOURCES,
+  programs: PROGRAM,
+  ...OF_PROGRAM,
+  ...HOW_TO_RUN,
+  ...CLIENT,
+  ...JUDGES,
+  ...ROLLOUT,
+  ...CHOICES,
+  exec: EXEC,
+  ...SEARCH,
+  ...RESULT,
+};
+
+export type OptionName = keyof typeof ROWS;
+
+type OfProgram = Values<typeof OF_PROGRAM>;
+
+/** An option that was not given is absent. Those of `OF_PROGRAM` are the source's, because each program has its own. */
+export interface Options extends Omit<Values<typeof ROWS>, "programs">, ScenarioFlags {
+  readonly programs?: readonly (OfProgram & { readonly file: string })[] | undefined;
+  /** The first seed of a check. */
+  readonly from?: number;
+  readonly optionsFile?: string | undefined;
+  /** The words that this file has added. */
+  readonly wordsOfFile?: readonly string[];
+}
+
+/** An option of `OF_PROGRAM` as it was typed, after so many programs. */
+type Typed = readonly [name: keyof OfProgram, text: string, programsBefore: number];
+
+const optionsFile = single(
+  "--options <file>",
+  "read options from this YAML file, whose keys are their long names",
+  String,
+);
+
+/** Adds what both commands take. @param sources - further ones of this command */
+export function addSubjectOptions(command: Command, sources: Table = {}): Command {
+  addOptions(command, { ...SOURCES, programs: PROGRAM, ...sources, optionsFile }, "What to check:");
+  addOptions(command, { ...CLIENT, ...JUDGES }, "What must hold:");
+  addOptions(command, { ...OF_PROGRAM, ...HOW_TO_RUN, ...CHOICES }, "How a program runs:");
+  for (const [name, row] of Object.entries(OF_PROGRAM))
+    command.on(`option:${longOf(row).slice(2)}`, (text = "") => {
+      const { typed = [], programs = [] } = command.opts();
+      command.setOptionValue("typed", [...typed, [name, text, programs.length]]);
+    });
+  return addOptions(command, ROLLOUT, "An OS rollout:");
+}
+
+/** Returns the options that a command was given, beside those that only it has. */
+export function readOptions<Own>(command: Command): Options & Own {
+  const { typed = [], programs: files = [], ...flags } = command.opts();
+  const isUnset = (name: string): boolean =>
+    name in OF_PROGRAM || (name in ROWS && command.getOptionValueSource(name) === "default");
+  const options = Object.fromEntries(Object.entries(flags).filter(([name]) => !isUnset(name)));
+  const programs: Record<string, unknown>[] = files.map((file: string) => ({ file }));
+  const hasSource = Object.keys(pick(SOURCES, options)).length > 0;
+  for (const [name, text, programsBefore] of typed as readonly Typed[]) {
+    // A Procfile takes the options of an upgrade wherever they stand.
+    const isOfSource = hasSource && (programsBefore === 0 || /upgradeTo|rollback/.test(name));
+    const owner = (isOfSource ? options : programs[Math.max(programsBefore - 1, 0)]) ?? options;
+    const row: Table[string] = OF_PROGRAM[name];
+    const [before, value] = [owner[name], row.read(text, owner[name])];
+    if (before !== undefined && !row.repeats)
+      warnReplaced(longOf(row).slice(2), `${before}`, `${value}`);
+    owner[name] = value;
+  }
+  return (programs.length === 0 ? options : { ...options, programs }) as Options & Own;
+}
+
+/** The words that give another command the same programs and the same client. */
+export const wordsOfPrograms = (options: Options): string[] => [
+  ...wordsOf({ ...SOURCES, ...OF_PROGRAM }, options),
+  ...(options.programs ?? []).flatMap((own) =>
+    wordsOf({ file: PROGRAM, ...OF_PROGRAM }, { ...own, file: [own.file] }),
+  ),
+  ...wordsOf({ ...HOW_TO_RUN, ...CLIENT, ...ROLLOUT }, options),
+];
+
+/** The options with references in place of the values of `.env`, as the scenario has its requests. */
+export const withoutSecrets = (options: Options, scenario: Scenario): Options => ({
+  ...options,
+  ...mapRequests(pick(CLIENT, options), (text) => concealRequest(text, secretsOf(scenario))),
+});
+
+/** Splits texts such as `NAME=VALUE`. */
+export const pairsOf = (texts: readonly string[] = []): Record<string, string> =>
+  Object.fromEntries(texts.map((text) => text.split(/=(.*)/s, 2)));
+
+/** The options of a program or a source, as `cluster()` takes them. */
+export function programOptionsOf(own: OfProgram): ProgramOptions & { readonly upgradeTo?: string } {
+  const { env, ...others } = pick(OF_PROGRAM, own);
+  return { args: [], serves: [], ...Object(others), environment: pairsOf(env) };
+}
+
+export const hasClient = ({ write, client }: Options): boolean => (write ?? client) !== undefined;
+
+export const wantsRegisters = ({ properties = [] }: Options): boolean =>
+  properties.some((name) => /^linearizable(?::call,return)?$/.test(name));

@@ -1,16 +1,13 @@
+import { isDatabase } from "../../../sim/scenario/index.js";
 import { type Command, stepsOf } from "./commands.js";
 import { textAt } from "./folders.js";
 
-/** A migration needs these to be up, so they cannot wait for it. On Heroku they would be add-ons. */
-const DATABASE =
-  /(?:^|[/\s])(?:postgres|mysqld|mariadbd|mongod|(?:redis|valkey|nats|rabbitmq)-server|memcached|etcd|cockroach|minio)(?:\s|$)/;
-const NAME_OF_DATABASE = /^(?:db|database|postgres|mysql|mongo|redis|cache)-?\d*$/;
-
 type Line = Command & { readonly host: string };
 
-function isDatabase({ host, file, args }: Line): boolean {
+/** A migration needs these lines to be up, so they cannot wait for it. On Heroku they would be add-ons. */
+function runsDatabase({ host, file, args }: Line): boolean {
   const script = /\/(?:ba)?sh$/.test(file) ? args.join(" ") : "";
-  return NAME_OF_DATABASE.test(host) || DATABASE.test(`${file} ${script}`);
+  return isDatabase(host, `${file} ${script}`);
 }
 
 /** Up to 0.4.0 `release` was a name like any other. */
@@ -28,7 +25,7 @@ export function withRelease<T extends Line>(lines: T[], ports: readonly number[]
   if (release === undefined || others.length === 0 || isServer(release, ports)) return lines;
   const first = stepsOf(release).map((step) => ({ ...step, once: true }));
   return others.map((line) =>
-    isDatabase(line) && !others.every(isDatabase)
+    runsDatabase(line) && !others.every(runsDatabase)
       ? line
       : { ...line, steps: [...first, ...(line.steps ?? [])] },
   );

@@ -36,15 +36,21 @@ export const settingsSchema = z.object({
 });
 export type ImageSettings = z.infer<typeof settingsSchema>;
 
-const configSchema = z.object({
+const platformSchema = z.object({
   os: z.string().default("unknown"),
   architecture: z.string().default("unknown"),
+  variant: text,
+});
+type Platform = z.infer<typeof platformSchema>;
+
+const configSchema = platformSchema.extend({
   config: settingsSchema.nullish(),
   rootfs: z.object({ diff_ids: texts }).optional(),
 });
 const savedSchema = z.array(z.object({ Config: z.string(), RepoTags: texts, Layers: texts }));
 const descriptor = z.object({
   digest: z.string(),
+  platform: platformSchema.nullish(),
   annotations: z.record(z.string(), z.string()).nullish(),
 });
 const ociSchema = z.object({
@@ -53,13 +59,24 @@ const ociSchema = z.object({
   layers: z.array(descriptor).nullish(),
 });
 
-/** An image, by the names of its parts. */
-type Listed = z.infer<typeof savedSchema>[number];
+/** One platform of an image, by the names of its parts. */
+interface Listed {
+  /** Null if only an index tells of it, because it is for another platform or was not pulled. */
+  readonly config: string | null;
+  readonly layers: readonly string[];
+  readonly names: readonly string[];
+  /** Those of its manifest, and of the indexes above that. */
+  readonly digests: readonly string[];
+  /** Null if only its configuration says it. */
+  readonly platform: Platform | null;
+}
 
 export interface Manifest {
   /** The SHA-256 of its configuration, in hex. */
   readonly id: string;
   readonly settings: ImageSettings;
+  /** Its name in the archive, if that is not the one that was asked for. */
+  readonly otherName: string | null;
   readonly layers: readonly { readonly part: Part; readonly diffId: string }[];
 }
 
@@ -83,61 +100,135 @@ function jsonOf<Value>(archive: Archive, name: string, schema: z.ZodType<Value>)
   );
 }
 
-function listedIn(archive: Archive): Listed[] {
-  if (archive("manifest.json")) return jsonOf(archive, "manifest.json", savedSchema);
-  if (!archive("index.json")) throw new ImageError(NO_MANIFEST);
+const isOurs = ({ os, architecture }: Platform): boolean =>
+  os === "linux" && /^(?:amd64|x86[_-]64)$/.test(architecture);
+
+const savedIn = (archive: Archive): Listed[] =>
+  jsonOf(archive, "manifest.json", savedSchema).map(({ Config, RepoTags, Layers }) => ({
+    config: Config,
+    layers: Layers ?? [],
+    names: RepoTags ?? [],
+    digests: [],
+    platform: null,
+  }));
+
+function indexedIn(archive: Archive): Listed[] {
   const blobOf = ({ digest }: { digest: string }): string => `blobs/${digest.replace(":", "/")}`;
-  const queue: { name: string; tags: string[] }[] = [{ name: "index.json", tags: [] }];
+  const top: Listed = { config: null, layers: [], names: [], digests: [], platform: null };
+  const queue = [{ part: "index.json", above: top }];
   const listed: Listed[] = [];
-  for (const { name, tags } of queue) {
+  for (const { part, above } of queue) {
     if (queue.length > MANIFESTS_MAX) throw beyondLimit(`${MANIFESTS_MAX} manifests`);
-    const { manifests, config, layers } = jsonOf(archive, name, ociSchema);
+    const { manifests, config, layers } = jsonOf(archive, part, ociSchema);
     if (config)
-      listed.push({ Config: blobOf(config), RepoTags: tags, Layers: layers?.map(blobOf) });
+      listed.push({ ...above, config: blobOf(config), layers: layers?.map(blobOf) ?? [] });
     // An index also names the platforms that were not pulled.
     for (const inner of manifests?.filter((each) => archive(blobOf(each))) ?? []) {
-      const own = NAME_KEYS.flatMap((key) => inner.annotations?.[key] ?? []);
-      queue.push({ name: blobOf(inner), tags: [...tags, ...own] });
+      const names = [...above.names, ...NAME_KEYS.flatMap((key) => inner.annotations?.[key] ?? [])];
+      const platform = inner.platform ?? null;
+      const entry = { ...top, names, digests: [...above.digests, inner.digest], platform };
+      // containerd leaves out the parts of a platform that it has only partly.
+      if (platform === null || isOurs(platform)) queue.push({ part: blobOf(inner), above: entry });
+      else listed.push(entry);
     }
   }
   return listed;
 }
 
+/** With containerd's store, `manifest.json` names only the platform of the machine that saved the archive. */
+function listedIn(archive: Archive): Listed[] {
+  if (!archive("manifest.json")) {
+    if (!archive("index.json")) throw new ImageError(NO_MANIFEST);
+    return indexedIn(archive);
+  }
+  const saved = savedIn(archive);
+  try {
+    return archive("index.json") ? [...saved, ...indexedIn(archive)] : saved;
+  } catch {
+    // Docker's classic store loads such an archive, because it never reads the index.
+    return saved;
+  }
+}
+
 const shortName = (name: string): string =>
   name.replace(/^(?:docker\.io\/|localhost\/)?(?:library\/)?/, "").replace(/:latest$/, "");
 
+/** The entries that fit a name best. A digest decides, but an archive of the classic store has only tags. */
+function namedIn(all: readonly Listed[], reference: string): Listed[] {
+  const [tagged = "", digest] = reference.split("@");
+  const withTag = /:[^/]*$/.test(tagged) ? tagged : `${tagged}:latest`;
+  const matches: ((listed: Listed) => boolean)[] = [
+    ({ digests, names }) =>
+      digest !== undefined &&
+      (digests.includes(digest) || names.some((name) => name.endsWith(`@${digest}`))),
+    ({ names }) => names.some((name) => shortName(name) === shortName(tagged)),
+    // The name in an OCI layout is often only the tag.
+    ({ names }) => names.length > 0 && names.every((name) => withTag.endsWith(`:${name}`)),
+  ];
+  return matches.map((fits) => all.filter(fits)).find((found) => found.length > 0) ?? [];
+}
+
+type Candidate = Listed & { readonly platform: Platform };
+
+function withPlatform(archive: Archive, listed: Listed): Candidate[] {
+  const { config, platform } = listed;
+  if (config === null || !archive(config)) return platform ? [{ ...listed, platform }] : [];
+  const own = jsonOf(archive, config, platformSchema);
+  return [{ ...listed, platform: { ...own, variant: platform?.variant ?? own.variant } }];
+}
+
+/** Lower is better. Every CPU runs the plain variant, so it comes before v2 and v3, and a whole image comes before both. */
+function rankOf(archive: Archive, { config, layers, platform }: Candidate): number {
+  const isWhole = [config, ...layers].every((part) => part !== null && archive(part));
+  return (Number(platform.variant?.slice(1)) || 1) + (isWhole ? 0 : 100);
+}
+
+/** The entries for our platform, the best first. Equal ones keep their order, as in containerd. @throws ImageError if there is none */
+function rankedOf(archive: Archive, listed: readonly Listed[]): Candidate[] {
+  const candidates = listed.flatMap((each) => withPlatform(archive, each));
+  const ours = candidates.filter(({ platform }) => isOurs(platform));
+  if (ours.length > 0) return ours.sort((a, b) => rankOf(archive, a) - rankOf(archive, b));
+  for (const { config } of listed) if (config !== null) needed(archive, config);
+  const { os, architecture } = candidates[0]?.platform ?? {};
+  throw new ImageError(
+    `an image for ${JSON.stringify(os ? `${os}/${architecture}` : "no platform")}`,
+    `one for ${PLATFORM}`,
+    `Pull or build it with --platform ${PLATFORM}.`,
+  );
+}
+
+/** Whether two entries are the same image, or variants of one. */
+function areOfOneImage(a: Candidate, b: Candidate): boolean {
+  if (a.config === b.config) return true;
+  if (a.digests[0] !== undefined && a.digests[0] === b.digests[0]) return true;
+  const [first, second] = [a, b].map(({ names }) => shortName(names[0] ?? ""));
+  return first === second && (first !== "" || a.platform.variant !== b.platform.variant);
+}
+
 /** @param name - only matters if the archive has several images */
 export function manifestOf(archive: Archive, name: string): Manifest {
-  const all = listedIn(archive).map((listed) => {
-    const { os, architecture, ...others } = jsonOf(archive, listed.Config, configSchema);
-    return { ...listed, ...others, platform: `${os}/${architecture}` };
-  });
-  const isNamed = (tag: string): boolean =>
-    shortName(tag) === shortName(name) || name.endsWith(`:${tag}`);
-  const named = all.filter(({ RepoTags }) => RepoTags?.some(isNamed));
-  const candidates = named.length > 0 ? named : all;
-  const [image, ...others] = candidates.filter(({ platform }) => platform === PLATFORM);
-  if (image === undefined)
+  const all = listedIn(archive);
+  const named = namedIn(all, name);
+  const [image, ...others] = rankedOf(archive, named.length > 0 ? named : all);
+  if (image?.config == null) throw new Error("an entry of our platform has a configuration");
+  if (named.length === 0 && !others.every((other) => areOfOneImage(image, other)))
     throw new ImageError(
-      `an image for ${JSON.stringify(candidates[0]?.platform ?? "no platform")}`,
-      `one for ${PLATFORM}`,
-      `Pull or build it with --platform ${PLATFORM}.`,
-    );
-  if (others.some(({ Config }) => Config !== image.Config))
-    throw new ImageError(
-      `several images in one archive, ${JSON.stringify(all.flatMap(({ RepoTags }) => RepoTags ?? []))}`,
+      `several images in one archive, ${JSON.stringify([...new Set(all.flatMap(({ names }) => names.map(shortName)))])}`,
       `one that is named ${name}`,
       "Name one of them, or save it alone.",
     );
-  const [names, diffIds] = [image.Layers ?? [], image.rootfs?.diff_ids ?? []];
-  if (names.length > IMAGE_LIMITS.layers) throw beyondLimit(`${IMAGE_LIMITS.layers} layers`);
-  if (names.length !== diffIds.length)
+  const { config, rootfs } = jsonOf(archive, image.config, configSchema);
+  const [parts, diffIds] = [image.layers, rootfs?.diff_ids ?? []];
+  if (parts.length > IMAGE_LIMITS.layers) throw beyondLimit(`${IMAGE_LIMITS.layers} layers`);
+  if (parts.length !== diffIds.length)
     throw new ImageError(
-      `${names.length} layers in an image whose configuration has ${diffIds.length}`,
+      `${parts.length} layers in an image whose configuration has ${diffIds.length}`,
     );
+  const [ownName] = named.length > 0 ? [] : image.names;
   return {
-    id: sha256(bytesOf(archive, image.Config)),
-    settings: image.config ?? {},
-    layers: names.map((layer, i) => ({ part: needed(archive, layer), diffId: String(diffIds[i]) })),
+    id: sha256(bytesOf(archive, image.config)),
+    settings: config ?? {},
+    otherName: ownName === undefined ? null : shortName(ownName),
+    layers: parts.map((layer, i) => ({ part: needed(archive, layer), diffId: String(diffIds[i]) })),
   };
 }

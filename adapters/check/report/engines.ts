@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { printable } from "../../../core/view/index.js";
+import { otherNameOf } from "../../../sim/images/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 
 /** Names the file of each native program, because a command in the PATH may not be the one that the user means. */
@@ -8,7 +9,9 @@ export function engineLines({ programs = [], spins = [] }: Scenario): string[] {
   const files = programs.flatMap(({ module, hash, engine, reason, container }) => {
     if (container !== undefined) {
       const { name, image, file: source = "the local Docker or Podman" } = container;
-      return printable(`${name} ran the image ${image} (${hash.slice(0, 12)}) from ${source}`);
+      const other = otherNameOf(container, hash);
+      const place = other === null ? source : `${source}, where its name is ${other}`;
+      return printable(`${name} ran the image ${image} (${hash.slice(0, 12)}) from ${place}`);
     }
     const file = module.startsWith("../") ? resolve(module) : module;
     return engine === undefined

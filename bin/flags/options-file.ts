@@ -83,6 +83,11 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
     const textOf = (node: unknown): string =>
       (isScalar(node) && String(node.value)) ||
       wrong(`no plain value for ${name}`, "a text, or a list of texts");
+    // A variable may be empty, but no option.
+    const variableOf = (node: unknown): string =>
+      name === "env" && (node === null || (isScalar(node) && (node.value ?? "") === ""))
+        ? ""
+        : textOf(node);
     if (name !== "env" && isTyped(words, option)) return [];
     if (!option.required) {
       if (/^(?:true|yes)$/i.test(textOf(value))) return `--${name}`;
@@ -93,7 +98,7 @@ export function wordsOfOptionsFile(command: Command, words: readonly string[]): 
     const separator = /<name([=:])/.exec(option.flags)?.[1];
     const texts =
       isMap(value) && separator
-        ? value.items.map((pair) => `${pair.key}${separator}${textOf(pair.value)}`)
+        ? value.items.map((pair) => `${pair.key}${separator}${variableOf(pair.value)}`)
         : (isSeq(value) ? value.items : [value]).map(textOf);
     return (option.flags.endsWith("<list>") ? [texts.join()] : texts).flatMap((text) => {
       try {

@@ -29,7 +29,7 @@ test("a failure is reported in JUnit, runs first in the next check, and passes a
     /--failure \S*seed-[123]-.* still fails.* 1 seed checked/s,
   );
   expect(readdirSync(at("old"))).toHaveLength(1);
-  expect(await check(`${options}env: { FIX: 1.10 }`, "-n", "2")).toMatchObject({
+  expect(await check(`${options}env: { FIX: 1.10, EMPTY: "", BARE }`, "-n", "2")).toMatchObject({
     code: 0,
     out: expect.stringMatching(/passes now.* 2 seeds checked/s),
   });

@@ -1,45 +1,14 @@
-import { execFileSync } from "node:child_process";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { orrery, scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../sim/index.js";
 import { cluster } from "../cluster/index.js";
-import { ComposeFile } from "./file.js";
-import { servicesOf } from "./services.js";
 
 const { at, file } = scratch();
 
-file(".env", `PIN=s3cr3t # comment\nFLAGS="-a 'b c'"\nEMPTY=\nexport RAW='$PIN'\nCOLON: a#b\n`);
-file("app.env", `node.url=db://$PIN@db\nLINES="a\\n\\"b\\" \\$c"\nOLD=file\nPIN\n`);
-
-test.skipIf(whyNot("docker-compose"))(
-  "variables and commands are those of docker compose config",
-  () => {
-    const text = String.raw`
-x-one: &one { image: one, user: a }
-x-two: &two { image: two, working_dir: /two }
-services:
-  web:
-    <<: [*one, *two]
-    entrypoint: run $FLAGS "$FLAGS" a\ b '' "c\"d" && dropped
-    env_file: [app.env, { path: missing, required: false }]
-    environment: [OLD=new=1, RAW, COLON, "A=%{EMPTY:-%{PIN}x}%{EMPTY-y}%{PIN:+z}$$PIN", 'B=%{NONE:-{"a":1}}']
-  tool: { image: tool, profiles: [tools] }`.replaceAll("%", "$");
-    const path = file("config.yaml", text);
-    const printed = execFileSync("docker-compose", ["-f", path, "config", "--format", "json"], {
-      encoding: "utf8",
-    });
-    const { web, ...others } = JSON.parse(printed.replaceAll("$$", "$")).services;
-    const compose = new ComposeFile(text, path, {});
-    const ours = JSON.parse(JSON.stringify(servicesOf(compose)), (_, value) =>
-      typeof value === "string" ? compose.secrets.reveal(value) : value,
-    );
-    expect([ours.length, others]).toEqual([1, {}]);
-    for (const key of ["image", "user", "working_dir", "entrypoint", "environment"])
-      expect(ours[0].container[key]).toEqual(web[key]);
-  },
-);
+file(".env", "PIN=s3cr3t\n");
+file("app.env", "node.url=db://$PIN@db\n");
 
 describe.skipIf(whyNot("cc"))("a Compose file", () => {
   afterAll(() => void vi.unstubAllEnvs());

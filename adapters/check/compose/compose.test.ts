@@ -1,10 +1,11 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of Compose
+import { mkdirSync } from "node:fs";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
 import { buildImage } from "../../../sim/images/testing.js";
 import { cluster } from "../cluster/index.js";
-import { readCompose } from "./index.js";
+import { type ComposeOptions, readCompose } from "./index.js";
 
 const { at, file } = scratch();
 const images = { app: at("app.tar") };
@@ -12,6 +13,8 @@ const images = { app: at("app.tar") };
 afterAll(() => void vi.unstubAllEnvs());
 beforeAll(async () => {
   vi.stubEnv("XDG_CACHE_HOME", at("cache"));
+  vi.stubEnv("OF_SHELL", "2");
+  file("unset.env", "A=${NOWHERE}\nPASSWORD=pa$sw0rd");
   const settings = { Healthcheck: { Test: ["CMD", "true"], Interval: 7e9 } };
   await buildImage(images.app, { name: "app", layers: [{ "/a": "" }], settings });
 });
@@ -25,7 +28,13 @@ test.each([
   ["env_file: missing", /:4:.*error.*no file missing/],
   ["depends_on: [web]", /:4:.*error.*cycle/],
   ["depends_on: [db]", /:4:.*error.*dependency on db/],
-  ["volumes: [data:/data]\n    scale: 2", /:4:.*error.*shares with its replicas/],
+  ["network_mode: host", /:4:5: error.*key network_mode.*--without web/],
+  ["volumes: [/dev/sda:/disk]", /:4:.*error.*mount of \/dev\/sda/],
+  ["volumes: [./src:/src]\n    scale: 2", /:4:.*warning.*several containers/],
+  ["user: ${OF_SHELL:-1}", /:4:.*warning.*OF_SHELL, which your shell sets.*--env OF_SHELL/],
+  ["environment: [OF_SHELL]", /:4:.*warning.*OF_SHELL, which your shell sets/],
+  ["env_file: unset.env", /unset.env:1:.*warning.*unset variable NOWHERE/],
+  ["env_file: unset.env", /unset.env:2:.*warning.*unset variable in line 2/],
   ["scale: 999999999", /error.*1 to 50/],
 ])("%j is reported with its line", (line, message) => {
   const text = `services:\n  web:\n    image: app\n    ${line}\nvolumes: { data: }`;
@@ -52,4 +61,106 @@ test("the faults begin after the health checks, and the client takes the ports i
     workload: { ports: [81, 82] },
     procfile: { hosts: ["db", "web-1", "web-2"] },
   });
+});
+
+function messagesOf(path: string, options: ComposeOptions = { images }): string {
+  const read = readCompose(path, options);
+  return (read.ok ? read.warnings : read.diagnostics).map(formatDiagnostic).join("\n");
+}
+
+/** Calls a function on a machine without Docker. */
+function withoutDocker<Value>(call: () => Value): Value {
+  const { PATH } = process.env;
+  vi.stubEnv("PATH", at("nowhere"));
+  try {
+    return call();
+  } finally {
+    vi.stubEnv("PATH", PATH);
+  }
+}
+
+const WEB = "services: { web: { image: app, restart: always } }";
+
+test.each([
+  ["beside", "compose.override.yaml", WEB, "compose.override.yaml"],
+  ["listed", ".env", "COMPOSE_FILE=compose.yaml:more.yaml", "more.yaml"],
+])("a file that Compose would merge is named, and not read: %s", (folder, name, text, named) => {
+  mkdirSync(at(folder));
+  file(`${folder}/${name}`, text);
+  expect(messagesOf(file(`${folder}/compose.yaml`, WEB))).toMatch(
+    new RegExp(`warning.*${named}, which docker compose up would read`),
+  );
+  expect(messagesOf(file(`${folder}/other.yaml`, WEB))).toBe("");
+});
+
+test("overrides are refused without Compose, and their syntax errors have their own line", () => {
+  const read = (text: string): string =>
+    withoutDocker(() =>
+      messagesOf(file("compose.yaml", WEB), { images, overrides: [file("more.yaml", text)] }),
+    );
+  expect(read(WEB)).toMatch(/error.*no Docker Compose.*Install it/);
+  expect(read("services:\n\tweb:")).toMatch(/more.yaml:2:.*a tab/);
+});
+
+test("a missing image gets the commands that make its archive", () => {
+  const text = "name: shop\nservices: { web: { build: . }, db: { image: postgres:17 } }";
+  const messages = withoutDocker(() => messagesOf(file("compose.yaml", text), {}));
+  expect(messages).toMatch(
+    /--image web=web.tar .*docker compose -f \S+ build web && docker save -o web.tar shop-web/,
+  );
+  expect(messages).toMatch(
+    /--image db=db.tar .*docker pull --platform linux\/amd64 postgres:17 && docker save -o db.tar postgres:17/,
+  );
+});
+
+/** @param services - all get the same archive */
+function containersOf(services: Record<string, object>, options: ComposeOptions = {}) {
+  const read = readCompose(
+    file("compose.yaml", JSON.stringify({ services, volumes: { data: {} } })),
+    {
+      images: Object.fromEntries(Object.keys(services).map((name) => [name, images.app])),
+      ...options,
+    },
+  );
+  if (!read.ok) throw new Error(read.diagnostics.map(formatDiagnostic).join("\n"));
+  return read.value.containers.flatMap(({ program }) => program.container ?? []);
+}
+
+const db = { image: "postgres", ports: ["5432:5432"] };
+const api = { build: "api", depends_on: ["db"] };
+const proxy = { image: "nginx:1", ports: ["80:80"] };
+
+test.each<[string, Record<string, object>, number[] | undefined, string[]]>([
+  ["the front", { db, api: { ...api, ports: ["80:3000"], scale: 2 } }, undefined, ["api", "api"]],
+  ["the given port", { db, api: { ...api, ports: ["80:3000"] } }, [5432], ["db"]],
+  ["a port that is not published", { db, api }, [3000], ["api"]],
+  [
+    "the API behind a proxy",
+    { db, page: { build: "page" }, api, proxy: { ...proxy, depends_on: ["page", "api"] } },
+    undefined,
+    ["api"],
+  ],
+  ["a service that only the proxy's settings name", { db, api, proxy }, [80], ["api"]],
+])("prepare runs in %s", (_, services, ports, hosts) => {
+  const prepared = containersOf(services, { prepare: "migrate", ports }).filter(
+    ({ prepare }) => prepare === "migrate",
+  );
+  expect(prepared.map(({ name }) => name)).toEqual(hosts);
+});
+
+test("a volume is shared with readers and replicas, but not with a job that has ended", () => {
+  const volumes = ["data:/data"];
+  const depends_on = { job: { condition: "service_completed_successfully" } };
+  const othersOf = (services: Record<string, object>): unknown[] =>
+    containersOf(services).map((each) => Object(each.volumes?.[0]).shared_with);
+  const [job, web] = [
+    { image: "a", volumes },
+    { image: "a", volumes, depends_on },
+  ];
+  expect(othersOf({ job, web })).toEqual(["web", undefined]);
+  expect(othersOf({ web: { ...job, scale: 2 } })).toEqual(["its replicas", "its replicas"]);
+  expect(othersOf({ job, reader: { image: "a", volumes: ["data:/d:ro"] } })).toEqual([
+    "reader",
+    undefined,
+  ]);
 });

@@ -1,22 +1,18 @@
 import { statSync } from "node:fs";
 import { homedir } from "node:os";
-import { dirname, isAbsolute, relative, resolve } from "node:path";
+import { basename, dirname, isAbsolute, relative, resolve } from "node:path";
 import type * as z from "zod";
-import type { Parsed } from "../../../core/kernel/index.js";
+import type { Diagnostic, Parsed, Position } from "../../../core/kernel/index.js";
 import {
   type DotenvSpec,
   InterpolationError,
   interpolate,
-  keepDotenv,
-  loadedDotenv,
   type Path,
-  readComposeDotenv,
-  referenceTo,
-  Secrets,
-  SourceDocument,
+  type Secrets,
 } from "../../../sim/scenario/index.js";
-
-type Variables = Readonly<Record<string, string>>;
+import { EnvFiles, type Surroundings, type Variables } from "./env-files.js";
+import { filesOfProject } from "./overrides.js";
+import { Sources } from "./sources.js";
 
 /** How a Compose file is read. */
 export interface ComposeOptions {
@@ -26,36 +22,20 @@ export interface ComposeOptions {
   readonly without?: readonly string[] | undefined;
   /** Variables for the file, which replace those of `.env`. Of the shell's it gets only `HOME` and `PWD`. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
+  /** Further files, from the working directory, that `docker compose config` merges into it. Docker Compose must be installed. */
+  readonly overrides?: readonly string[] | undefined;
+  /** A shell command, such as a migration. It runs in the container that the client writes to, before its server, until it has succeeded. */
+  readonly prepare?: string | undefined;
+  /** The ports of the client, which choose the container for `prepare`. Default: those of the services in front. */
+  readonly ports?: readonly number[] | undefined;
 }
 
-/** Only processes read these keys of a service, so they can have references in place of secrets. */
-const CONCEALED = /^(?:environment|command|entrypoint|healthcheck\.test)\b/;
-/** In these maps a key is a name, even if it begins with `x-`. */
-const OF_NAMES: readonly unknown[] = [
-  "services",
-  "environment",
-  "depends_on",
-  "volumes",
-  "secrets",
-  "configs",
-];
-
-/** Applies YAML's merge key, drops extensions, and turns scalars into texts. */
-function plain(value: unknown, parent?: string): unknown {
-  if (value === null) return null;
-  if (typeof value !== "object") return String(value);
-  if (Array.isArray(value)) return value.map((item) => plain(item));
-  const { "<<": bases = [], ...own } = value as Record<string, unknown>;
-  return Object.fromEntries([
-    ...[bases]
-      .flat()
-      .reverse()
-      .flatMap((base) => Object.entries(plain(base, parent) ?? {})),
-    ...Object.entries(own)
-      .filter(([key]) => !key.startsWith("x-") || OF_NAMES.includes(parent))
-      .map(([key, item]) => [key, plain(item, key)]),
-  ]);
-}
+/** Only processes read these keys of a service or a config, so they can have references in place of secrets. */
+const CONCEALED = /^(?:environment|command|entrypoint|healthcheck\.test|content)\b/;
+/** Variables that Compose reads although no file uses them. */
+const SETTINGS = ["COMPOSE_PROFILES", "COMPOSE_PROJECT_NAME", "COMPOSE_ENV_FILES"];
+const UNSET_ADVICE = "Set it in .env or with --env, or write $$ for a dollar sign.";
+const PROBLEMS_MAX = 50;
 
 /** A Compose file with its variables, and the problems that were found in it. */
 export class ComposeFile {
@@ -64,33 +44,62 @@ export class ComposeFile {
   readonly content: unknown;
   readonly variables: Variables = {};
   /** The same, with references in place of the values of `.env`. */
-  readonly references: Variables;
-  readonly dotenvs: DotenvSpec[] = [];
-  readonly #source: SourceDocument;
-  readonly #warned = new Set<string>();
+  readonly references: Variables = {};
+  readonly projectName: string;
+  readonly #sources: Sources;
+  readonly #envFiles: EnvFiles;
+  /** The variables that come from neither `.env` nor `--env`. */
+  readonly #implied: Variables;
+  readonly #problems: Diagnostic[];
+  /** By what was found, because each finding is told only at its first place. */
+  readonly #warnings = new Map<string, Diagnostic>();
 
   constructor(
     text: string,
-    path: string,
+    readonly path: string,
     readonly options: ComposeOptions,
   ) {
+    const { environment = {}, overrides = [] } = options;
     this.folder = resolve(dirname(path));
-    this.#source = new SourceDocument(text, path);
-    const values = this.#source.values();
-    this.content = values === undefined ? undefined : plain(values);
-    const references = this.hasFile(".env") ? this.readVariables(".env", "DOTENV") : {};
-    const own = this.dotenvs[0] && loadedDotenv(this.dotenvs[0]).values;
+    this.#sources = new Sources(text, path, overrides);
+    this.#problems = [...this.#sources.problems];
+    this.content = this.#sources.content;
+    this.#envFiles = new EnvFiles(environment);
     const ofShell = { PWD: this.folder, HOME: homedir() };
-    this.variables = { ...ofShell, ...own, ...options.environment };
-    this.references = { ...ofShell, ...references, ...options.environment };
+    const dotenv = relative(".", this.pathOf(".env"));
+    const read = this.hasFile(".env")
+      ? this.#envFiles.read(dotenv, { earlier: ofShell }, "DOTENV")
+      : undefined;
+    this.variables = { ...ofShell, ...this.#envFiles.ofProject, ...environment };
+    this.projectName = this.#nameOfProject();
+    this.#implied = { ...ofShell, COMPOSE_PROJECT_NAME: this.projectName };
+    this.variables = { ...this.#implied, ...this.variables };
+    this.references = { ...this.#implied, ...read?.references, ...environment };
+    if (read !== undefined) this.#report(dotenv, read);
+    for (const name of SETTINGS) this.noteUse(name, []);
+    this.#warnOfOtherFiles();
+  }
+
+  get dotenvs(): readonly DotenvSpec[] {
+    return this.#envFiles.specs;
   }
 
   get secrets(): Secrets {
-    return new Secrets(this.dotenvs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })));
+    return this.#envFiles.secrets;
   }
 
   get hasProblems(): boolean {
-    return this.#source.problems.length > 0;
+    return this.#problems.length > 0;
+  }
+
+  get isMerged(): boolean {
+    return this.#sources.isMerged;
+  }
+
+  /** The files that `docker compose up` would read in this shell. */
+  get filesOfProject(): string[] {
+    const { ofProject } = this.#envFiles;
+    return filesOfProject(this.path, { ...ofProject, ...process.env, ...this.options.environment });
   }
 
   /** A path of the file, as seen from the working directory. */
@@ -105,25 +114,25 @@ export class ComposeFile {
     return statSync(this.pathOf(given), { throwIfNoEntry: false })?.isFile() === true;
   }
 
-  /** Returns references to the values of a file. @param prefix - has no digits, because those count words */
-  readVariables(given: string, prefix = `ENVFILE${"X".repeat(this.dotenvs.length)}`): Variables {
+  /** Returns references to the values of an `env_file`. */
+  readVariables(given: string, { outer, ...others }: Surroundings = {}): Variables {
     const path = relative(".", this.pathOf(given));
-    let spec = this.dotenvs.find(({ module }) => module === path);
-    if (spec === undefined) {
-      const { environment = {} } = this.options;
-      const [first] = this.dotenvs;
-      const outer = first?.prefix === "DOTENV" ? loadedDotenv(first).values : {};
-      const read = readComposeDotenv(path, { ...outer, ...environment });
-      if (!read.ok) this.#source.problems.push(...read.diagnostics);
-      spec = { ...keepDotenv(path, prefix, read.ok ? read.value : {}), compose: environment };
-      this.dotenvs.push(spec);
-    }
-    const { prefix: own } = spec;
-    return Object.fromEntries(
-      Object.entries(loadedDotenv(spec).values).map(([name, value]) => [
-        name,
-        value && referenceTo(own, name),
-      ]),
+    const read = this.#envFiles.read(path, { outer: { ...outer, ...this.#implied }, ...others });
+    this.#report(path, read);
+    return read.references;
+  }
+
+  /** Warns if Compose would take a variable from the shell. Orrery does not, because a saved command must repeat elsewhere. */
+  noteUse(name: string, place: Path | Position): void {
+    const value = Object.hasOwn(process.env, name) ? process.env[name] : undefined;
+    const own = this.variables[name];
+    if (value === undefined || value === own || own === this.folder) return;
+    if (Object.hasOwn(this.options.environment ?? {}, name)) return;
+    this.warn(
+      place,
+      `the variable ${name}, which your shell sets`,
+      "one of .env or --env",
+      `Compose would use the shell's value, and Orrery does not. To use it, add: --env ${name}="$${name}"`,
     );
   }
 
@@ -137,15 +146,16 @@ export class ComposeFile {
           Object.entries(value).map(([key, item]) => [key, this.expand(item, [...path, key])]),
         )
       );
-    const advice = "Set it in .env or with --env, or write $$ for a dollar sign.";
     try {
       const variables = CONCEALED.test(path.slice(2).join(".")) ? this.references : this.variables;
-      return interpolate(value, variables, (name) =>
-        this.warn(path, `the unset variable ${name}`, "a value", `It is empty. ${advice}`),
-      );
+      return interpolate(value, variables, (name, isMissing) => {
+        this.noteUse(name, path);
+        if (isMissing)
+          this.warn(path, `the unset variable ${name}`, "a value", `It is empty. ${UNSET_ADVICE}`);
+      });
     } catch (error) {
       if (!(error instanceof InterpolationError)) throw error;
-      this.refuse(path, error.message, "a variable with a value", advice);
+      this.refuse(path, error.message, "a variable with a value", UNSET_ADVICE);
       return value;
     }
   }
@@ -176,13 +186,24 @@ export class ComposeFile {
   }
 
   refuse(path: Path, found: string, expected: string, advice: string): void {
-    this.#source.report(path, "E_PROGRAM", found, expected, advice, "key");
+    const position = this.#sources.position(path, "key");
+    if (this.#problems.length < PROBLEMS_MAX)
+      this.#problems.push({
+        code: "E_PROGRAM",
+        severity: "error",
+        position,
+        found,
+        expected,
+        advice,
+      });
   }
 
   /** Warns only at the first place of each finding. */
-  warn(path: Path, found: string, expected: string, advice: string): void {
-    if (!this.#warned.has(found)) this.#source.warn(path, "E_PROGRAM", found, expected, advice);
-    this.#warned.add(found);
+  warn(place: Path | Position, found: string, expected: string, advice: string): void {
+    if (this.#warnings.has(found)) return;
+    const position = "line" in place ? place : this.#sources.position(place, "value");
+    const finding = { position, found, expected, advice };
+    this.#warnings.set(found, { code: "E_PROGRAM", severity: "warning", ...finding });
   }
 
   untested(path: Path, what = `the key ${String(path.at(-1))}`): void {
@@ -195,7 +216,47 @@ export class ComposeFile {
   }
 
   result<Value>(value: Value): Parsed<Value> {
-    const { problems, warnings } = this.#source;
-    return this.hasProblems ? { ok: false, diagnostics: problems } : { ok: true, value, warnings };
+    return this.hasProblems
+      ? { ok: false, diagnostics: this.#problems }
+      : { ok: true, value, warnings: [...this.#warnings.values()] };
+  }
+
+  #nameOfProject(): string {
+    const given =
+      this.variables.COMPOSE_PROJECT_NAME ||
+      this.expand(Object(this.content).name, ["name"]) ||
+      basename(this.folder);
+    return String(given)
+      .toLowerCase()
+      .replace(/[^\w-]/g, "")
+      .replace(/^[_-]+/, "");
+  }
+
+  #report(file: string, { uses, problems }: ReturnType<EnvFiles["read"]>): void {
+    // Several services may name one file.
+    if (!this.#problems.some(({ position }) => position.file === file))
+      this.#problems.push(...problems);
+    for (const { name, line, isMissing } of uses) {
+      const position = { file, line, column: 1 };
+      this.noteUse(name, position);
+      // What follows a dollar sign in a password is a part of that password.
+      const what = /^[A-Z][A-Z_]*$/.test(name) ? name : `in line ${line} of ${file}`;
+      const advice =
+        "It is empty. Set it earlier or with --env, or put the value in single quotes.";
+      if (isMissing) this.warn(position, `the unset variable ${what}`, "a value", advice);
+    }
+  }
+
+  /** A saved command must repeat, so files that it does not name are not read. */
+  #warnOfOtherFiles(): void {
+    const read = [this.path, ...(this.options.overrides ?? [])].map((each) => relative(".", each));
+    const others = this.filesOfProject.filter((each) => !read.includes(each));
+    if (others.length > 0)
+      this.warn(
+        [],
+        `${others.join(" and ")}, which docker compose up would read`,
+        "only the files that are named",
+        `The run is without that. To merge the files as Compose does, run: orrery check ${dirname(this.path)}`,
+      );
   }
 }

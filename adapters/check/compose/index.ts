@@ -1,3 +1,4 @@
 /** Reads a Compose file. Each key is applied, named as untested, or refused with its line. */
 export type { ComposeOptions } from "./file.js";
 export { type ComposeProject, readCompose } from "./project.js";
+export { surveyCompose } from "./survey.js";

@@ -41,12 +41,22 @@ const map = <Value extends z.ZodType>(
     z.record(text, value, "a map or a list of texts"),
   );
 
-const UNITS_MS: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1e3, m: 6e4, h: 36e5 };
+const UNITS_MS: Readonly<Record<string, number>> = {
+  ns: 1e-6,
+  us: 0.001,
+  µs: 0.001,
+  ms: 1,
+  s: 1e3,
+  m: 6e4,
+  h: 36e5,
+  d: 864e5,
+  w: 6048e5,
+};
 const durationMs = text
-  .regex(/^(?:0|(?:\d{1,9}(?:\.\d+)?(?:us|ms|s|m|h))+)$/, "a duration such as 1m30s")
+  .regex(/^(?:0|(?:(?:\d{1,9}(?:\.\d*)?|\.\d+)(?:[nuµm]s|[smhdw]))+)$/, "a duration such as 1m30s")
   .transform((given) =>
     Math.ceil(
-      [...given.matchAll(/([\d.]+)([a-z]+)/g)].reduce(
+      [...given.matchAll(/([\d.]+)([a-zµ]+)/g)].reduce(
         (sum, [, number, unit = ""]) => sum + Number(number) * (UNITS_MS[unit] ?? 0),
         0,
       ),
@@ -83,19 +93,26 @@ const mount = short(
     const [source = "", target, options = ""] = given.split(":");
     if (target === undefined) return { type: "volume", target: source };
     const type = /^[./~]/.test(source) ? "bind" : "volume";
-    return { type, source, target, read_only: `${options.split(",").includes("ro")}` };
+    const has = (option: string): string => `${options.split(",").includes(option)}`;
+    return { type, source, target, read_only: has("ro"), volume: { nocopy: has("nocopy") } };
   },
-  keys({ source: text.min(1, "a name or a path"), read_only: flag, volume: keys({}) }, [
-    "bind",
-    "consistency",
-    "tmpfs",
-  ]).extend({
+  keys(
+    { source: text.min(1, "a name or a path"), read_only: flag, volume: keys({ nocopy: flag }) },
+    ["bind", "consistency", "tmpfs"],
+  ).extend({
     type: z.enum(["volume", "bind", "tmpfs"], "volume, bind or tmpfs"),
     target: absolute,
   }),
 );
 
-/** Compose too ignores the owner and the mode of one that is a file. */
+/** YAML has turned an unquoted 0440 into a decimal number by now. */
+const mode = text
+  .regex(/^(?:0o?[0-7]{0,4}|[1-9]\d{0,3})$/, "a mode such as 0440")
+  .transform((given) => Number(given.replace(/^0(?=\d)/, "0o")) & 0o7777);
+
+/** Those of a secret or a config that is no file. Compose too ignores those of a file. */
+export const attributesSchema = z.object({ uid: count, gid: count, mode }).partial();
+
 const grants = list(
   short(
     (source) => ({ source }),
@@ -115,11 +132,19 @@ export const serviceSchema = keys(
     entrypoint: words,
     command: words,
     user: text,
+    group_add: list(text.min(1, "a group")),
+    privileged: flag,
+    network_mode: text,
     working_dir: text.regex(/^\//, "an absolute path"),
     environment: map(text.nullish(), (item) => item.split(/=(.*)/s, 2)),
     env_file: short(
       (path) => [path],
-      list(short((path) => ({ path }), keys({ required: flag }).extend({ path: text }))),
+      list(
+        short(
+          (path) => ({ path }),
+          keys({ required: flag, format: z.literal("raw", "raw") }).extend({ path: text }),
+        ),
+      ),
     ),
     ports: list(port),
     depends_on: map(
@@ -173,7 +198,13 @@ export const serviceSchema = keys(
 );
 export type ServiceKeys = z.infer<typeof serviceSchema>;
 
-export const grantSchema = keys({}, ["name", "labels"]).extend({ file: text });
+export const grantSchema = keys({ file: text, environment: text, content: text }, [
+  "name",
+  "labels",
+]).refine(
+  ({ file, environment, content }) => (file ?? environment ?? content) !== undefined,
+  "one with file, environment or content",
+);
 const section = z.record(text, z.unknown(), "a map").nullable();
 export const projectSchema = keys(
   { name: text, volumes: section, secrets: section, configs: section },

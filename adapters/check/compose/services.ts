@@ -1,6 +1,6 @@
-import { basename } from "node:path";
-import type { ContainerSpec, Path } from "../../../sim/scenario/index.js";
+import type { ContainerSpec, Path, ServiceSpec } from "../../../sim/scenario/index.js";
 import type { ComposeFile } from "./file.js";
+import { grantsOf } from "./grants.js";
 import {
   type ProjectKeys,
   projectSchema,
@@ -9,7 +9,8 @@ import {
   UNTESTED,
   UNTESTED_OF_DEPLOY,
 } from "./keys.js";
-import { checkSharing, mountsOf } from "./mounts.js";
+import { mountsOf } from "./mounts.js";
+import { reachable } from "./roles.js";
 
 /** A service that runs. Its commands and variables have references in place of secrets. */
 export interface Service {
@@ -20,6 +21,35 @@ export interface Service {
   readonly args: readonly string[];
   /** With its links. It may name services that are left out. */
   readonly dependencies: NonNullable<ServiceKeys["depends_on"]>;
+}
+
+/** All that a service waits for, also through others. */
+export function dependenciesOf(service: Service, all: readonly Service[]): Service[] {
+  const direct = ({ dependencies }: Service): Service[] =>
+    all.filter(({ name }) => Object.hasOwn(dependencies, name));
+  return [...reachable(direct(service), direct)];
+}
+
+/** Whether another service waits for its completion. */
+export const isJob = ({ name }: Service, all: readonly Service[]): boolean =>
+  all.some(
+    ({ dependencies }) => dependencies[name]?.condition === "service_completed_successfully",
+  );
+
+/** Docker's policy. */
+export const policyOf = ({ keys }: Service): string =>
+  keys.deploy?.restart_policy?.condition ?? keys.restart ?? "no";
+
+export const restartOf = (service: Service): ServiceSpec["restart"] =>
+  /^(?:always|unless-stopped|any)$/.test(policyOf(service)) ? "always" : "on-failure";
+
+/** The services without a profile, and those of `COMPOSE_PROFILES`. */
+export function activeNamesOf(file: ComposeFile, services: ProjectKeys["services"]): string[] {
+  const profiles = (file.variables.COMPOSE_PROFILES ?? "").split(/\s*,\s*/);
+  return Object.keys(services).filter((name) => {
+    const own = [file.expand(Object(services[name]).profiles, ["services", name]) ?? []].flat();
+    return own.length === 0 || profiles.some((each) => each === "*" || own.includes(each));
+  });
 }
 
 /** Reads the services of the active profiles. It needs no image. */
@@ -36,13 +66,7 @@ export function servicesOf(file: ComposeFile): Service[] {
       names.join(" or "),
       "Correct the name.",
     );
-  const profiles = (file.variables.COMPOSE_PROFILES ?? "").split(/\s*,\s*/);
-  const active = names.filter((name) => {
-    const own = [
-      file.expand(Object(project.services[name]).profiles, ["services", name]) ?? [],
-    ].flat();
-    return own.length === 0 || profiles.some((each) => each === "*" || own.includes(each));
-  });
+  const active = activeNamesOf(file, project.services);
   const services = active
     .filter((name) => !without.includes(name))
     .flatMap((name) => serviceOf(file, project, name) ?? [])
@@ -59,7 +83,10 @@ export function servicesOf(file: ComposeFile): Service[] {
   const networks = services.map(({ keys }) => Object.keys(keys.networks ?? { default: null }));
   if (networks.some((own) => networks.some((other) => !own.some((name) => other.includes(name)))))
     file.untested(["networks"], "a separation of networks");
-  checkSharing(file, services);
+  // On Docker's own bridge, names lead nowhere.
+  const bridged = services.find(({ keys }) => keys.network_mode !== undefined);
+  if (bridged !== undefined && services.length > 1)
+    file.untested(["services", bridged.name, "network_mode"], "a network without names");
   return services;
 }
 
@@ -71,25 +98,38 @@ function serviceOf(file: ComposeFile, project: ProjectKeys, name: string): Servi
     file.refuse(path, "an invalid name", "up to 50 letters, digits and _.-", "Rename the service.");
   if ((keys.image ?? keys.build) === undefined)
     file.refuse(path, `no image for ${name}`, "the key image or build", "Add one.");
+  const refuseKey = (key: "privileged" | "network_mode", expected: string): void =>
+    file.refuse(
+      [...path, key],
+      `the key ${key} with another value than ${expected}`,
+      "one that Orrery can simulate",
+      `Remove it, or leave the service out with --without ${name}.`,
+    );
+  if (keys.privileged) refuseKey("privileged", "false");
+  if (!/^(?:bridge|default)$/.test(keys.network_mode ?? "bridge"))
+    refuseKey("network_mode", "bridge");
   for (const key of UNTESTED) if (key in keys) file.untested([...path, key]);
   for (const key of UNTESTED_OF_DEPLOY)
     if (key in (keys.deploy ?? {})) file.untested([...path, "deploy", key]);
   if (keys.restart?.includes(":") || keys.deploy?.restart_policy?.max_attempts)
     file.untested([...path, "restart"], "a limit of restarts");
-  const { user, working_dir, stop_signal, init, hostname, healthcheck: health } = keys;
+  const { user, group_add, working_dir, stop_signal, init, hostname, healthcheck: health } = keys;
+  const { mounts, files } = grantsOf(file, project, name, keys);
   const container = {
-    image: keys.image ?? `${projectNameOf(file, project)}-${name}`,
+    image: keys.image ?? `${file.projectName}-${name}`,
     ...(keys.entrypoint != null && {
       entrypoint: wordsOf(file, keys.entrypoint, [...path, "entrypoint"]),
     }),
     ...(user && { user }),
+    ...(group_add && { group_add }),
     ...(working_dir && { working_dir }),
     ...(stop_signal && { stop_signal }),
     ...(init && { init }),
     ...(hostname && { hostname }),
     ...(health && { healthcheck: healthcheckOf(health) }),
     environment: environmentOf(file, keys, path),
-    volumes: mountsOf(file, project, name, keys),
+    volumes: [...mountsOf(file, project, name, keys), ...mounts],
+    ...(files.length > 0 && { files }),
   };
   const links = Object.fromEntries((keys.links ?? []).map((link) => [link.split(":")[0], {}]));
   return {
@@ -100,15 +140,6 @@ function serviceOf(file: ComposeFile, project: ProjectKeys, name: string): Servi
     args: wordsOf(file, keys.command ?? [], [...path, "command"]),
     dependencies: { ...links, ...keys.depends_on },
   };
-}
-
-function projectNameOf(file: ComposeFile, { name }: ProjectKeys): string {
-  const given =
-    file.variables.COMPOSE_PROJECT_NAME || file.expand(name, ["name"]) || basename(file.folder);
-  return String(given)
-    .toLowerCase()
-    .replace(/[^\w-]/g, "")
-    .replace(/^[_-]+/, "");
 }
 
 const healthcheckOf = (
@@ -122,19 +153,27 @@ const healthcheckOf = (
   retries: keys.retries ?? 0,
 });
 
+/** A value of an `env_file` may use the project's variables, else those of `environment`, else the lines and files before it. */
 function environmentOf(file: ComposeFile, keys: ServiceKeys, path: Path): Record<string, string> {
-  const ofFiles = (keys.env_file ?? []).flatMap(({ path: given, required = true }, i) => {
-    if (file.hasFile(given)) return Object.entries(file.readVariables(given));
-    if (required)
+  const outer = Object.fromEntries(
+    Object.entries(keys.environment ?? {}).flatMap(([name, value]) =>
+      value == null ? [] : [[name, value]],
+    ),
+  );
+  const variables = new Map<string, string>();
+  for (const [i, { path: given, required = true, format }] of (keys.env_file ?? []).entries()) {
+    if (file.hasFile(given)) {
+      const around = { outer, earlier: Object.fromEntries(variables), isRaw: format === "raw" };
+      for (const entry of Object.entries(file.readVariables(given, around)))
+        variables.set(...entry);
+    } else if (required)
       file.refuse(
         [...path, "env_file", i],
         `no file ${given}`,
         "a file of variables",
         "Create it. Many projects have an example to copy.",
       );
-    return [];
-  });
-  const variables = new Map(ofFiles);
+  }
   for (const [name, given] of Object.entries(keys.environment ?? {})) {
     if (/^$|\s|\$\{/.test(name))
       file.refuse(
@@ -143,6 +182,7 @@ function environmentOf(file: ComposeFile, keys: ServiceKeys, path: Path): Record
         "a name without blanks or values of .env",
         "Write NAME=VALUE.",
       );
+    if (given == null) file.noteUse(name, [...path, "environment"]);
     const value = given ?? file.references[name];
     if (typeof value === "string") variables.set(name, value);
     else variables.delete(name);

@@ -47,7 +47,7 @@ export function startMsOf(file: ComposeFile, services: readonly Service[]): numb
         if (condition === "service_healthy") return startOf(other) + healthyAfter(other);
         return startOf(other) + (condition === "service_completed_successfully" ? SETUP_MS : 0);
       });
-    const start = Math.max(0, ...ends);
+    const start = Math.max(0, ...ends) + (service.container.prepare === undefined ? 0 : SETUP_MS);
     starts.set(service, start);
     return start;
   };

@@ -71,6 +71,7 @@ function dockerSteps(container: ContainerSpec, disk: KeptDisk, secrets: Secrets)
   // Withheld files are mounted, so that no secret gets into the kept folder.
   const withheld = volumes.flatMap((mount) => {
     if (mount.type !== "bind") return [];
+    if (resolve(mount.source) === "/dev/null") return ["-v", `/dev/null:${mount.target}`];
     const folder = join("/", keptPath(disk.root, resolve(mount.source)));
     return disk.withheld.flatMap(({ path, source }) => {
       const inner = relative(folder, join("/", path));
@@ -79,6 +80,7 @@ function dockerSteps(container: ContainerSpec, disk: KeptDisk, secrets: Secrets)
         : ["-v", `${source}:${join(mount.target, inner)}:ro`];
     });
   });
+  const texts = container.files ?? [];
   const words = [
     ...withheld,
     ...Object.entries(disk.environment).flatMap((entry) =>
@@ -86,6 +88,7 @@ function dockerSteps(container: ContainerSpec, disk: KeptDisk, secrets: Secrets)
     ),
     ...Object.entries(container.environment ?? {}).flatMap((entry) => ["-e", entry.join("=")]),
     ...(user ? ["-u", user] : []),
+    ...(container.group_add ?? []).flatMap((group) => ["--group-add", group]),
     ...(directory ? ["-w", directory] : []),
     ...(entrypoint ? ["--entrypoint", entrypoint[0] ?? ""] : []),
     image,
@@ -103,7 +106,12 @@ function dockerSteps(container: ContainerSpec, disk: KeptDisk, secrets: Secrets)
   const layers = keptPath(disk.root, `${CONTAINER_FOLDERS.layers}/${name}`);
   return [
     ...(file ? [command("docker", "load", "-i", resolve(file))] : []),
-    `id=$(docker create -P ${words.map((word) => quoted(word, secrets)).join(" ")})`,
+    // These texts may be secrets, so they too stay out of the kept folder.
+    ...texts.map(
+      ({ content, mode = 0o444 }, i) =>
+        `text${i}=$(mktemp) && printf %s ${quoted(content, secrets)} >"$text${i}" && chmod ${(mode | 0o444).toString(8)} "$text${i}"`,
+    ),
+    `id=$(docker create -P ${texts.map(({ target }, i) => `-v "$text${i}":${literal(target)}:ro `).join("")}${words.map((word) => quoted(word, secrets)).join(" ")})`,
     // Folders would replace the owners and modes of the image, and Docker provides those three files itself.
     `(cd ${literal(layers)}/* && find . ! -type d | grep -Ev '^./etc/(hosts|hostname|resolv.conf)$' | tar -cT -) | docker cp - "$id":/`,
     ...volumes.flatMap((mount) => {

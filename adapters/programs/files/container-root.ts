@@ -9,6 +9,7 @@ import type { UnpackedImage } from "../../../sim/images/index.js";
 import type { ContainerSpec } from "../../../sim/scenario/index.js";
 import { outside } from "../runtime/index.js";
 import { Errno } from "./errors.js";
+import { FileData } from "./file-data.js";
 import type { FileNode } from "./file-node.js";
 import { LINKS_MAX, type Overlay } from "./overlay.js";
 
@@ -28,6 +29,10 @@ interface ContainerMount {
   readonly source: Placed;
   readonly type: MountSpec["type"] | "layer";
   readonly isReadOnly: boolean;
+  /** Whether it is a mount of /dev/null. Its source then only holds the place. */
+  readonly isNull?: boolean;
+  /** Of a volume that containers on other hosts have too. */
+  readonly shared?: { readonly volume: string; readonly others: string };
 }
 
 /** The engine makes these up, but a listing must show them. */
@@ -62,6 +67,11 @@ export class ContainerRoot {
     const mounts: MountSpec[] = [{ type: "tmpfs", target: "/dev/shm" }, ...(spec.volumes ?? [])];
     const depthOf = ({ target }: MountSpec): number => posix.resolve(target).split("/").length;
     for (const mount of mounts.sort((a, b) => depthOf(a) - depthOf(b))) this.#mount(mount);
+    for (const { target, content, mode = 0o444, uid = 0, gid = 0 } of spec.files ?? []) {
+      const data = new FileData(Buffer.from(content));
+      const file = Object.assign(this.#create(S_IFREG | mode), { data, uid, gid });
+      this.#attach({ target, source: this.#inMemory(file), type: "tmpfs", isReadOnly: true });
+    }
     this.directory =
       this.#provide("container", spec.working_dir ?? image.settings.WorkingDir ?? "/").path || "/";
   }
@@ -109,18 +119,42 @@ export class ContainerRoot {
     return { files, folder: [...sizes].sort(([, a], [, b]) => b - a)[0]?.[0] ?? "" };
   }
 
+  /** Whether the command `prepare` has succeeded. The mark is outside the layer, so that it outlives the container. */
+  get isPrepared(): boolean {
+    const marks = this.#provide("disk", CONTAINER_FOLDERS.prepared);
+    return this.overlay.child(marks.node, this.spec.name) !== null;
+  }
+
+  markPrepared(): void {
+    this.#provide("disk", `${CONTAINER_FOLDERS.prepared}/${this.spec.name}`);
+  }
+
   #mount(mount: MountSpec): void {
-    const source = this.#sourceOf(mount);
-    const point = this.#provide("container", mount.target, () =>
-      this.#create((source.node.isDirectory ? S_IFDIR : S_IFREG) | 0o755),
-    );
-    if (point.node.isDirectory !== source.node.isDirectory) throw new Errno("ENOTDIR");
-    this.mounts.push({
-      target: point.path,
-      source,
-      type: mount.type,
+    const { type, target } = mount;
+    if (type === "bind" && outside(() => posix.resolve(mount.source)) === "/dev/null") {
+      // A device can be written on a read-only mount too.
+      const source = this.#inMemory(this.#create(S_IFREG | 0o666));
+      this.#attach({ target, source, type, isReadOnly: false, isNull: true });
+      return;
+    }
+    this.#attach({
+      target,
+      source: this.#sourceOf(mount),
+      type,
       isReadOnly: mount.read_only === true,
+      ...(type === "volume" &&
+        mount.shared_with && { shared: { volume: mount.source, others: mount.shared_with } }),
     });
+  }
+
+  /** @param mount - its target may have links */
+  #attach(mount: ContainerMount): void {
+    const { isDirectory } = mount.source.node;
+    const point = this.#provide("container", mount.target, () =>
+      this.#create((isDirectory ? S_IFDIR : S_IFREG) | 0o755),
+    );
+    if (point.node.isDirectory !== isDirectory) throw new Errno("ENOTDIR");
+    this.mounts.push({ ...mount, target: point.path });
   }
 
   #sourceOf(mount: MountSpec): Placed {
@@ -136,11 +170,16 @@ export class ContainerRoot {
       return this.#provide(
         "disk",
         path,
-        origin && (() => this.overlay.ofImage({ ...origin, path })),
+        origin && !mount.nocopy ? () => this.overlay.ofImage({ ...origin, path }) : undefined,
       );
     }
+    return this.#inMemory(this.#create(S_IFDIR | 0o1777));
+  }
+
+  /** Gives the source of the next mount a place that each start replaces, and that `--out` does not keep. */
+  #inMemory(node: FileNode): Placed {
     const above = this.#provide("disk", `${CONTAINER_FOLDERS.memory}/${this.name}`);
-    const [name, node] = [`${this.mounts.length}`, this.#create(S_IFDIR | 0o1777)];
+    const name = `${this.mounts.length}`;
     this.overlay.attach(above.node, name, node);
     return { node, path: `${above.path}/${name}` };
   }

@@ -5,6 +5,8 @@ export const CONTAINER_FOLDERS = {
   layers: "/orrery-containers/layers",
   volumes: "/orrery-containers/volumes",
   memory: "/orrery-containers/tmpfs",
+  /** An empty folder for each container whose command `prepare` has succeeded. */
+  prepared: "/orrery-containers/prepared",
   /** The paths of the simulated host that its units mount. */
   host: "/orrery-containers/host",
 } as const;

@@ -19,23 +19,22 @@ function closingBrace(text: string, start: number): number {
   return -1;
 }
 
-/** @param onUnset - gets each variable without a value or a default @throws InterpolationError */
-export function interpolate(
-  text: string,
-  variables: Variables,
-  onUnset?: (name: string) => void,
-): string {
+/** Gets each variable that a text uses. @param isMissing - it has no value and no default, and so is empty */
+type OnUse = (name: string, isMissing: boolean) => void;
+
+/** @throws InterpolationError */
+export function interpolate(text: string, variables: Variables, onUse?: OnUse): string {
   const expand = (expression: string): string => {
     const [, name, colon, operator, rest = ""] =
       /^([A-Za-z_]\w*)(?:(:?)([-+?])(.*))?$/s.exec(expression) ?? [];
     if (name === undefined) throw new InterpolationError("a malformed variable");
     const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
     const isSet = value !== undefined && !(colon && value === "");
-    if (operator === "+") return isSet ? interpolate(rest, variables, onUnset) : "";
+    onUse?.(name, !isSet && operator === undefined);
+    if (operator === "+") return isSet ? interpolate(rest, variables, onUse) : "";
     if (isSet) return value;
     if (operator === "?") throw new InterpolationError(`no value for the required ${name}`);
-    if (operator === undefined) onUnset?.(name);
-    return interpolate(rest, variables, onUnset);
+    return interpolate(rest, variables, onUse);
   };
   const signs = /\$([${]|[A-Za-z_]\w*)/g;
   let [result, done] = ["", 0];
@@ -57,25 +56,55 @@ const ENTRY =
   /^[ \t]*(?:#[^\n]*|(?:export[ \t]+)?(?<name>[\w.-]+)[ \t]*(?:[=:][ \t]*(?:'(?<single>(?:\\.|[^'\\])*)'[^\n]*|"(?<double>(?:\\.|[^"\\])*)"[^\n]*|(?![ \t"'])(?<plain>[^\n]*)))?)?(?:\n|$)/s;
 const ESCAPES: Variables = { n: "\n", r: "\r", t: "\t", $: "$$", '"': '"', "\\": "\\" };
 
-/** Reads `.env` or an `env_file`. @param outer - what its values may refer to, before its own lines */
-export function readComposeDotenv(path: string, outer: Variables): Parsed<Variables> {
+/** With `format: raw`, as for `docker run --env-file`, a value is the rest of its line. */
+const RAW_ENTRY = /^[ \t]*(?:#[^\n]*|(?<name>[^\s=]+)(?:=(?<raw>[^\n]*))?)?(?:\n|$)/;
+
+/** The variables that the values of a file may refer to, and its syntax. */
+export interface DotenvScope {
+  /** These win over the file's own lines. */
+  readonly outer: Variables;
+  /** The file's own lines replace these. */
+  readonly earlier?: Variables | undefined;
+  readonly isRaw?: boolean | undefined;
+}
+
+/** A variable that a line of a file refers to. */
+export interface VariableUse {
+  readonly name: string;
+  readonly line: number;
+  readonly isMissing: boolean;
+  /** Whether an earlier line of the same file gave the value. */
+  readonly isOwn: boolean;
+}
+
+/** Reads `.env` or an `env_file`. */
+export function readComposeDotenv(
+  path: string,
+  { outer, earlier, isRaw }: DotenvScope,
+  onUse?: (use: VariableUse) => void,
+): Parsed<Variables> {
   const text = readText(path, "a file of variables");
   if (!text.ok) return text;
   const own = new Map<string, string>();
-  const known: Record<string, string> = Object.assign(Object.create(null), outer);
+  const known: Record<string, string> = Object.assign(Object.create(null), earlier, outer);
   let line = 1;
+  const use: OnUse = (name, isMissing) =>
+    onUse?.({ name, line, isMissing, isOwn: own.has(name) && !Object.hasOwn(outer, name) });
   try {
-    for (let rest = text.value.replace(/\r\n?/g, "\n"); rest !== ""; ) {
-      const entry = ENTRY.exec(rest);
+    for (let rest = text.value.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n"); rest !== ""; ) {
+      const entry = (isRaw ? RAW_ENTRY : ENTRY).exec(rest);
       if (entry === null) throw new InterpolationError("a malformed name or an open quote");
-      const { name, single, double, plain } = entry.groups ?? {};
+      const { name, single, double, plain, raw } = entry.groups ?? {};
       const template =
         double?.replace(/\\(.)/g, (all, letter) => ESCAPES[letter] ?? all) ??
         plain?.replace(/ #.*/, "").trimEnd();
-      const value =
+      const written =
         template === undefined
-          ? (single?.replaceAll("\\'", "'") ?? known[name ?? ""])
-          : interpolate(template, known);
+          ? (raw ?? single?.replaceAll("\\'", "'"))
+          : interpolate(template, known, use);
+      // A name alone takes the value from outside.
+      if (name !== undefined && written === undefined) use(name, false);
+      const value = written ?? known[name ?? ""];
       if (name !== undefined && value !== undefined) {
         own.set(name, value);
         if (!Object.hasOwn(outer, name)) known[name] = value;

@@ -4,7 +4,7 @@ import { relative, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { failedIn } from "../file-error.js";
 import type { Scenario } from "../scenario.js";
-import { readComposeDotenv } from "./compose.js";
+import { type DotenvScope, readComposeDotenv } from "./compose.js";
 import { readDotenv, type Variables } from "./read.js";
 import { Secrets } from "./secrets.js";
 
@@ -78,7 +78,7 @@ export function loadDotenvs(
   for (const spec of specs.filter((each) => !loaded.has(keyOf(each)))) {
     const paths = [spec.module, ...elsewhere(spec)].filter((path) => existsSync(path));
     const file = paths
-      .map((path) => readNames(path, spec, specs[0]))
+      .map((path) => readNames(path, spec, specs.slice(0, specs.indexOf(spec))))
       .find(({ values }) => hashOf(values) === spec.hash);
     if (file === undefined) return refusal(spec, paths[0]);
     loaded.set(keyOf(spec), file);
@@ -86,13 +86,31 @@ export function loadDotenvs(
   return { ok: true, value: specs.map((spec) => loadedDotenv(spec).path), warnings: [] };
 }
 
-/** @param first - of the scenario. If that is `.env`, an `env_file` may use its values */
-function readNames(path: string, spec: DotenvSpec, first?: DotenvSpec): LoadedDotenv {
+/**
+ * What the values of a file in the syntax of Compose may use. Its description has that, with references in place of secrets. So a log
+ * of 0.5.0, in which a file could use only `.env` and `--env`, keeps its reading.
+ *
+ * @param before - the files that are read before it. If the first is `.env`, it may use those values too
+ */
+export function scopeOf(
+  { compose, earlier, is_raw: isRaw }: Pick<DotenvSpec, "compose" | "earlier" | "is_raw">,
+  before: readonly DotenvSpec[],
+): DotenvScope {
+  const known = new Secrets(
+    before.map((spec) => ({ prefix: spec.prefix, values: loadedDotenv(spec).values })),
+  );
+  const revealed = (variables: Variables = {}): Variables =>
+    Object.fromEntries(Object.entries(variables).map(([name, text]) => [name, known.reveal(text)]));
+  const [first] = before;
+  const ofDotenv = first?.prefix === "DOTENV" ? loadedDotenv(first).values : {};
+  return { outer: { ...ofDotenv, ...revealed(compose) }, earlier: revealed(earlier), isRaw };
+}
+
+function readNames(path: string, spec: DotenvSpec, before: readonly DotenvSpec[]): LoadedDotenv {
   const { names, compose } = spec;
   if (isSecretFile(spec))
     return { path: resolve(path), values: { [names.join()]: contentOf(path) } };
-  const outer = first?.prefix === "DOTENV" ? loaded.get(keyOf(first))?.values : {};
-  const read = compose ? readComposeDotenv(path, { ...outer, ...compose }) : readDotenv(path);
+  const read = compose ? readComposeDotenv(path, scopeOf(spec, before)) : readDotenv(path);
   const entries = Object.entries(read.ok ? read.value : {}).filter(([name]) =>
     names.includes(name),
   );

@@ -13,6 +13,10 @@ const mountSchema = z.discriminatedUnion("type", [
   z.strictObject({
     type: z.literal("volume").describe("A folder of the host that begins with the image's files"),
     source: name.describe("The name of the volume"),
+    nocopy: z.boolean().optional().describe("Whether it begins empty instead"),
+    shared_with: text
+      .optional()
+      .describe("Who else has it, on another host. A write then ends the run without a verdict"),
     ...place,
   }),
   z.strictObject({
@@ -27,6 +31,14 @@ const mountSchema = z.discriminatedUnion("type", [
 ]);
 
 const setting = z.int().min(0).optional();
+const textFileSchema = z.strictObject({
+  target: place.target,
+  content: z.string().describe("Its text"),
+  mode: z.int().min(0).max(0o7777).optional().describe("Its permissions. Default: 0444"),
+  uid: setting.describe("Its owner. Default: root"),
+  gid: setting.describe("Its group. Default: root"),
+});
+
 const healthcheckSchema = z.strictObject({
   test: z.array(z.string()).optional().describe("CMD and words, CMD-SHELL and a line, or NONE"),
   interval_ms: setting.describe("The time between two tests"),
@@ -51,6 +63,7 @@ export const containerSchema = z.strictObject({
     .optional()
     .describe("Replaces the image's entry point, and drops its command"),
   user: text.optional().describe("USER or USER:GROUP, by name or number. Default: the image's"),
+  group_add: z.array(text).optional().describe("Further groups of that user, by name or number"),
   working_dir: path.optional().describe("Where it starts. Default: the image's"),
   stop_signal: text.optional().describe("What it gets in place of SIGTERM. Default: the image's"),
   init: z
@@ -64,6 +77,12 @@ export const containerSchema = z.strictObject({
     .describe("Variables in addition to the image's"),
   healthcheck: healthcheckSchema.optional().describe("Changes the image's health check"),
   volumes: z.array(mountSchema).max(100).optional().describe("Its mounts"),
+  files: z.array(textFileSchema).max(100).optional().describe("Texts that it can read as files"),
+  prepare: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("A line for its sh that runs before each start, until it has succeeded on that host"),
 });
 
 /** In a resolved scenario, the paths of real files are seen from the working directory. */

@@ -3,6 +3,7 @@ import {
   isAlias,
   isCollection,
   isMap,
+  isNode,
   isPair,
   isScalar,
   isSeq,
@@ -27,6 +28,9 @@ export const PROBLEMS_MAX = 50;
 /** Keys and list indexes from the top of the document. */
 export type Path = readonly PropertyKey[];
 
+/** Returns the value of a node that another program reads in its own way, and undefined for any other node. */
+type Dialect = (node: Node) => unknown;
+
 /** A YAML text as plain values, with the position of each value in the text. */
 export class SourceDocument {
   readonly problems: Diagnostic[] = [];
@@ -47,11 +51,11 @@ export class SourceDocument {
   }
 
   /** Returns the document as plain values, or undefined if there were problems. */
-  values(): unknown {
+  values(dialect?: Dialect): unknown {
     if (this.#document === null || this.problems.length > 0) return undefined;
     this.#checkShape(this.#document.contents);
     if (this.problems.length > 0) return undefined;
-    return this.#valueOf(this.#document.contents);
+    return this.#valueOf(this.#document.contents, dialect);
   }
 
   /**
@@ -236,12 +240,17 @@ export class SourceDocument {
   }
 
   /** Returns the plain value of a node that `#checkShape` has accepted. */
-  #valueOf(written: unknown): unknown {
+  #valueOf(written: unknown, dialect?: Dialect): unknown {
     const node = this.#follow(written);
+    const own = dialect && isNode(node) ? dialect(node) : undefined;
+    if (own !== undefined) return own;
     if (isScalar(node)) return node.value;
-    if (isSeq(node)) return node.items.map((item) => this.#valueOf(item));
+    if (isSeq(node)) return node.items.map((item) => this.#valueOf(item, dialect));
     if (!isMap(node)) return null;
-    const entries = node.items.map(({ key, value }) => [keyText(key), this.#valueOf(value)]);
+    const entries = node.items.map(({ key, value }) => [
+      keyText(key),
+      this.#valueOf(value, dialect),
+    ]);
     return Object.fromEntries(entries);
   }
 

@@ -14,7 +14,7 @@ export {
   withUser,
 } from "./credentials.js";
 export { closeDescriptor, described, describedAs, descriptorOf, install } from "./descriptors.js";
-export { childInfo, endThread, killThreads } from "./exit.js";
+export { childInfo, endThread, exitCodeIn, killThreads, signalIn } from "./exit.js";
 export {
   ANY_BITS,
   FUTEX_WORD,

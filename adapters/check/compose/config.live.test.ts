@@ -230,6 +230,19 @@ describe.skipIf(whyNot("docker-compose"))("Orrery reads as docker compose config
     );
   });
 
+  test("a merge that resolves include warns of the variables that it leaves out", () => {
+    const { folder, path, text } = write("included", {
+      "compose.yaml": web("user: a", "include: [part.yaml]"),
+      "part.yaml": "services: { db: { image: db } }",
+      "more.yaml": web("user: b"),
+    });
+    const file = new ComposeFile(text, path, { overrides: [join(folder, "more.yaml")] });
+    expect(servicesOf(file).map(({ name }) => name)).toEqual(["db", "web"]);
+    expect(file.result(null)).toMatchObject({
+      warnings: [{ found: "the .env of an included project", position: { line: 5 } }],
+    });
+  });
+
   test("a key that an override adds is refused with its line in that file", () => {
     const { folder, path, text } = write("refused", {
       "compose.yaml": web("user: a"),

@@ -78,6 +78,7 @@ export class ComposeFile {
     if (read !== undefined) this.#report(dotenv, read);
     for (const name of SETTINGS) this.noteUse(name, []);
     this.#warnOfOtherFiles();
+    if (this.#sources.hasIncluded) this.untested(["include"], "the .env of an included project");
   }
 
   get dotenvs(): readonly DotenvSpec[] {

@@ -42,6 +42,11 @@ export class Sources {
     return this.#sources.length > 1;
   }
 
+  /** Whether the merge has resolved an `include`, whose files would have their own `.env`. */
+  get hasIncluded(): boolean {
+    return this.isMerged && this.#sources.some(({ content }) => depthIn(content, ["include"]) > 0);
+  }
+
   /** In the last file that has most of the path. A merge reorders lists, so their items are then not told apart. */
   position(path: Path, at: "value" | "key"): Position {
     const index = this.isMerged ? path.findIndex((key) => typeof key === "number") : -1;

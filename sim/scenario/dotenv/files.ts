@@ -71,7 +71,7 @@ function contentOf(path: string): string {
 
 /** Reads the values of a scenario again, and returns the paths of their files. @param elsewhere - more paths to try */
 export function loadDotenvs(
-  { procfile }: Scenario,
+  { procfile }: Pick<Scenario, "procfile">,
   elsewhere: (spec: DotenvSpec) => readonly string[] = () => [],
 ): Parsed<string[]> {
   const specs = procfile?.dotenv ?? [];

@@ -17,6 +17,10 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       },
     ],
     [
+      "compose",
+      { path: "samples/compose", about: "a Compose project of Node and Redis, with a bug" },
+    ],
+    [
       "sentinel",
       {
         path: "samples/sentinel-client.mjs",

@@ -3,6 +3,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import type { Command, Option } from "commander";
 import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { readText } from "../../sim/scenario/index.js";
+import { projectFolder } from "../input/scenarios.js";
 import { longOf } from "./option-table.js";
 import type { Options } from "./options.js";
 import { accept, refuse } from "./scenario.js";
@@ -21,8 +22,32 @@ const OF_SEARCH = [
   "--overwrite",
 ];
 
+/** What `check FOLDER` reads without `--options`. */
+export const OPTIONS_FILE = "orrery.yaml";
+
+/** Returns the words that an options file adds before those of a command line, be it named or that of a project's folder. */
+export function savedWords(command: Command, words: readonly string[]): string[] {
+  const takesValue = (word = ""): boolean =>
+    command.options.some(
+      ({ long, short, required }) => required && (word === long || word === short),
+    );
+  const folder = projectFolder(
+    words.filter((word, i) => i > 0 && !word.startsWith("-") && !takesValue(words[i - 1])),
+  );
+  const file = join(folder ?? "", OPTIONS_FILE);
+  const isImplied =
+    command.name() === "check" &&
+    folder !== undefined &&
+    existsSync(file) &&
+    !words.some((word) => /^--options\b/.test(word));
+  const implied = isImplied ? ["--options", file] : [];
+  const saved = wordsOfOptionsFile(command, [...words, ...implied]);
+  if (saved.length > 0) command.setOptionValue("wordsOfFile", saved);
+  return [...implied, ...saved];
+}
+
 /** Returns the words that the file of `--options` adds before those of a command line. Ends the program if it is invalid. */
-export function wordsOfOptionsFile(command: Command, words: readonly string[]): string[] {
+function wordsOfOptionsFile(command: Command, words: readonly string[]): string[] {
   const place = words.findLastIndex(
     (word, i) => /^--options(?:=|$)/.test(word) && words[i - 1] !== "--arg",
   );

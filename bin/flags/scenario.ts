@@ -25,6 +25,7 @@ import {
   type Scenario,
   SPINS_MAX,
   variantOf,
+  withMaxWrites,
   withRules,
   wordsOfChoices,
 } from "../../sim/scenario/index.js";
@@ -164,7 +165,7 @@ export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
 
 /** Applies the options to a scenario. Ends the program if one is invalid. */
 export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
-  const scenario = withRules(variantFor(given, flags), flags);
+  const scenario = withMaxWrites(withRules(variantFor(given, flags), flags), flags.maxWrites);
   if (flags.date !== undefined && flags.date !== scenario.date) {
     const found = `the scenario ${scenario.name}`;
     const expected = "one with programs, and without updates or time zones";

@@ -6,6 +6,10 @@ import { PACKAGE_FOLDER } from "../terminal/package.js";
 export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly about: string }> =
   new Map([
     [
+      "notes",
+      { path: "samples/notes", about: "a project in Node with a database, and with a bug" },
+    ],
+    [
       "server",
       { path: "samples/server/Procfile", about: "the Procfile of a store in Node, with a bug" },
     ],

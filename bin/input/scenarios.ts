@@ -33,6 +33,12 @@ export function scenarioSize(name: string): number {
   return statSync(join(FOLDER, `${name}${SUFFIX}`)).size;
 }
 
+/** The folder of a project, if that is the only argument. The name of a scenario keeps its meaning beside a folder of that name. */
+export function projectFolder([path, other]: readonly string[]): string | undefined {
+  const isFolder = path !== undefined && other === undefined && kindOf(path) === "folder";
+  return isFolder && packagedScenario(path) === null ? path : undefined;
+}
+
 /**
  * The scenario file that a command-line argument means: an existing file of that path, else the scenario of that name
  * that comes with the package. Every command that takes a scenario uses it.

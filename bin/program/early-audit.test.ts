@@ -16,9 +16,10 @@ const orrery = (command: string, ...words: string[]) =>
     folder,
     command,
     "--procfile",
-    file("Lazy", "db: node server.mjs"),
+    // Two equal servers get no drill, which would find the loss before the seeds.
+    file("Lazy", "a: node server.mjs\nb: node server.mjs"),
     "--ports",
-    "5000",
+    "5000,5100",
     "--write",
     HTTP.write,
     "--read",
@@ -28,7 +29,7 @@ const orrery = (command: string, ...words: string[]) =>
 
 test("a failure is announced, and its short run repeats from its command, its log and its file", async () => {
   const { out, err } = await orrery("check", "--out", "out", "--failures", "kept");
-  expect(err).toMatch(/^seed 1 fails: the write .* was lost\n/);
+  expect(err).toMatch(/^seed \d+ fails: the write .* was lost\n/m);
   const [, plan = "", rest = ""] = /--fault-plan '(.*)' (.*--audit-at \d+s)\n/.exec(out) ?? [];
   const proof = /^ +0:00:.*"GET .*/m.exec(out)?.[0];
   expect((await orrery("run", "--fault-plan", plan, ...rest.split(" "))).out).toContain(proof);

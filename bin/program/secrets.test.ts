@@ -18,13 +18,14 @@ const BASIC = Buffer.from("me:planted-setup").toString("base64");
 
 /** It wants the header and the login, and keeps its values only in memory. */
 const SERVER = `
-import { readFileSync, writeFileSync } from "node:fs";
+import { fsyncSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 const { PRINTED, REPLIED, DATABASE_URL, ESCAPED, API_KEY, PASSWORD } = process.env;
 const { password } = new URL(DATABASE_URL);
 for (const name of ["settings.json", "plain.json", "secrets/token"]) readFileSync(name);
 writeFileSync("started", "yes");
+for (const name of ["started", "."]) fsyncSync(openSync(name, "r"));
 console.log(PRINTED, password, decodeURIComponent(password), encodeURIComponent(ESCAPED), JSON.stringify(ESCAPED));
 console.log(PRINTED.padStart(2007, "."));
 const values = new Map();

@@ -18,6 +18,8 @@ export type Terminal = Pick<NodeJS.WriteStream, "isTTY" | "columns" | "rows"> & 
 
 /** The progress of a command, below its output. It leaves standard input, signals and the cursor's visibility alone. */
 export interface LiveScreen {
+  /** Whether anybody sees the rows of a view. */
+  readonly isDrawn: boolean;
   /** Replaces the view. Call it as often as you like; a function is called only for a frame that is drawn. */
   show(view: LiveView | (() => LiveView)): void;
   /** Runs a function that prints whole lines, which then stay above the screen. */
@@ -29,6 +31,7 @@ export interface LiveScreen {
 }
 
 const NO_SCREEN: LiveScreen = {
+  isDrawn: false,
   show() {},
   above: (print) => print(),
   async load() {},
@@ -64,6 +67,7 @@ export function minuteScreen(): LiveScreen {
 const drawTitle: Drawing = ({ title }, { columns }) => [printable(title).slice(0, columns)];
 
 class TerminalScreen implements LiveScreen {
+  readonly isDrawn = true;
   readonly #terminal: Terminal;
   readonly #openedMs = performance.now();
   #dueMs = this.#openedMs + QUIET_MS;

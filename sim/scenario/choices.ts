@@ -14,6 +14,7 @@ export interface Choices extends RulesChoice {
   /** When the built-in client stops writing. */
   readonly auditAt?: Micros | undefined;
   readonly spinAt?: readonly string[] | undefined;
+  readonly maxWrites?: number | undefined;
 }
 
 interface Kind {
@@ -34,6 +35,7 @@ const KINDS: Readonly<Record<keyof Choices, Kind>> = {
     text: { read: readDate, write: dateText },
   },
   fileSystem: { schema: z.enum(FILE_SYSTEM_CHOICES), expected: FILE_SYSTEM_CHOICES.join(", ") },
+  maxWrites: { schema: z.int().min(1), expected: "a whole number from 1" },
   auditAt: {
     schema: micros,
     expected: 'a time such as "18s"',
@@ -67,11 +69,24 @@ export function readChoices(fields: Fields, form: "written" | "stored"): Choices
   return Object.fromEntries(entries);
 }
 
+/** Limits the writes of the built-in client, if the scenario has it. */
+export function withMaxWrites(scenario: Scenario, maxWrites: number | undefined): Scenario {
+  const { workload } = scenario;
+  return workload && maxWrites ? { ...scenario, workload: { ...workload, maxWrites } } : scenario;
+}
+
 /** Those that a scenario has. A date that cannot change belongs to the scenario itself. */
 export function choicesOf(scenario: Scenario): Choices {
   const { programRules: rules, fileSystem, workload, spins: spinAt } = scenario;
   const date = takesAnyDate(scenario) ? scenario.date : undefined;
-  return { rules, date, fileSystem, auditAt: workload?.auditAt, spinAt };
+  return {
+    rules,
+    date,
+    fileSystem,
+    auditAt: workload?.auditAt,
+    spinAt,
+    maxWrites: workload?.maxWrites,
+  };
 }
 
 /** The choices as a test writes them. Rules that a single run has anyway are left out. */

@@ -6,8 +6,14 @@ import { type Aim, type Fault, faultRow, isAimed } from "../scenario/index.js";
 /**
  * Returns the fault with the host, and the unit, that it affects if it begins now. Returns null if no host
  * matches its aim.
+ *
+ * @param spared - hosts to which a fault at a call does not move
  */
-export function takeAim(fault: Fault, hosts: readonly HostState[]): Fault | null {
+export function takeAim(
+  fault: Fault,
+  hosts: readonly HostState[],
+  spared: readonly NodeIndex[] = [],
+): Fault | null {
   const { aim } = fault;
   if (aim !== undefined) {
     const target = memberOf(hosts, aim);
@@ -16,7 +22,9 @@ export function takeAim(fault: Fault, hosts: readonly HostState[]): Fault | null
   if (!isAimed(fault) || !("host" in fault)) return fault;
   // Any host that fits, the drawn one first.
   for (let i = 0; i < hosts.length; i++) {
-    const there = found({ ...fault, host: (fault.host + i) % hosts.length }, hosts);
+    const host = (fault.host + i) % hosts.length;
+    const there =
+      i > 0 && "visit" in fault && spared.includes(host) ? null : found({ ...fault, host }, hosts);
     if (there !== null) return there;
   }
   return null;

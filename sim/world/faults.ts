@@ -3,6 +3,7 @@ import type { Micros, NodeIndex } from "../../core/kernel/index.js";
 import {
   type Defect,
   defectsOf,
+  dependenciesOf,
   eachLink,
   type Fault,
   faultRow,
@@ -40,9 +41,19 @@ export class FaultInjector {
     return this.#waiting.size > 0;
   }
 
+  #takeAim(fault: Fault): Fault | null {
+    const { hosts, scenario } = this.#world;
+    const spared = scenario.hosts.filter(({ name }) => dependenciesOf(scenario).includes(name));
+    return takeAim(
+      fault,
+      hosts,
+      spared.map(({ index }) => index),
+    );
+  }
+
   /** Calls `begin` with the hosts that the fault affects, as soon as they match its aim. */
   aim(fault: Fault, begin: (fault: Fault) => void): void {
-    const aimed = takeAim(fault, this.#world.hosts);
+    const aimed = this.#takeAim(fault);
     if (aimed !== null) {
       begin(aimed);
       return;
@@ -57,7 +68,7 @@ export class FaultInjector {
   /** Begins the faults for which there is a host now. Call it after a step of a host. */
   aimAgain(): void {
     for (const [id, { fault, begin }] of this.#waiting) {
-      const aimed = takeAim(fault, this.#world.hosts);
+      const aimed = this.#takeAim(fault);
       if (aimed === null) continue;
       this.#waiting.delete(id);
       // Not at once, because a step of a host is still under way.

@@ -69,6 +69,8 @@ export interface Seeds {
   readonly fileSystem?: FileSystemChoice | undefined;
   /** With `seed` and `faults`: when the built-in client stops writing, such as `18s`. */
   readonly auditAt?: string | undefined;
+  /** The most writes of the built-in client in a run. A search finds that out, if the read has pages or the server a rate limit. */
+  readonly maxWrites?: number | undefined;
   /** As `--spin-at`. */
   readonly spinAt?: readonly string[] | undefined;
 }
@@ -149,6 +151,7 @@ export async function checkProperties(
     // A test must fail with the same message on any machine.
     shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
     triesPrograms: true,
+    hasOneSubject: true,
     sweeps: seed === undefined && faults === undefined,
     signal,
     onVerdict: (_subject, _verdict, { runs }) => onRun(runs),

@@ -1,12 +1,12 @@
 import type { Parsed } from "../../../core/kernel/index.js";
 import {
+  jobsOf,
   readDuration,
   readText,
   type Scenario,
   withRehearsal,
 } from "../../../sim/scenario/index.js";
 import { groupOf, type Program, pathOf } from "./programs.js";
-import { jobsOf } from "./servers.js";
 
 /** How an OS rollout is rehearsed. */
 export interface RolloutOptions {

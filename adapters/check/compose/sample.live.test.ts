@@ -8,9 +8,7 @@ import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 
 const { folder, at } = scratch();
 
-const RUN = `orrery run -q --rules 3 --compose compose/compose.yaml --image web=web.tar --image db=db.tar \
-  --write 'POST /notes {"text":"{value}"}' --read 'GET /notes/{id}' \
-  --fault-plan '[{at: 25s, for: 1s, kind: crash, host: db}]' --audit-at 30s`;
+const CHECK = "orrery check compose --image web=web.tar --image db=db.tar --seeds 1 --workers 1";
 
 describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
   beforeAll(async () => {
@@ -31,14 +29,20 @@ describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
   });
   afterAll(() => void vi.unstubAllEnvs());
 
-  test("takes no more writes after its database has lost power", async () => {
-    expect(await shellIn(folder, RUN)).toMatchObject({
-      code: 1,
-      out: expect.stringContaining("the connection is closed"),
-    });
-  });
+  test("takes no more writes after its database is killed, and only then", async () => {
+    const { code, out } = await shellIn(folder, CHECK);
+    expect([code, out]).toEqual([
+      1,
+      expect.stringMatching(/^FAIL +db is killed .*the connection is closed/),
+    ]);
+    expect(out).toMatch(/^ok +web loses power/m);
+    expect(out).toMatch(
+      /compose: compose.yaml\n +image:\n +- web=..\/web.tar.*ports: 3000\n +write: POST \/notes/s,
+    );
+  }, 300_000);
 
-  test("survives that with RECONNECT", async () => {
-    expect(await shellIn(folder, `${RUN} --env RECONNECT=1`)).toMatchObject({ code: 0 });
-  });
+  test("survives all drills with RECONNECT", async () => {
+    const { code, out } = await shellIn(folder, `${CHECK} --env RECONNECT=1`);
+    expect([code, out]).toEqual([0, expect.stringMatching(/^ok +containers are replaced/m)]);
+  }, 300_000);
 });

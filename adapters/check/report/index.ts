@@ -8,6 +8,7 @@
 
 export { writesSentence } from "./answer.js";
 export { saveDisks } from "./disks.js";
+export { drillCells, drillLines, drillReport } from "./drills.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { annotationOf, withoutCommands } from "./github.js";

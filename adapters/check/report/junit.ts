@@ -1,4 +1,5 @@
 import { printable } from "../../../core/view/index.js";
+import type { DrillReport } from "./drills.js";
 import { type CheckReport, outcomeOf, reportLines, type SubjectReport } from "./report.js";
 import { storyLines } from "./story.js";
 
@@ -73,13 +74,29 @@ function casesOf(
   ];
 }
 
+const DRILL_RESULTS = {
+  passed: undefined,
+  failed: "failure",
+  unknown: "skipped",
+  "not-run": "skipped",
+} as const;
+
+function caseOfDrill({ name, outcome, text, reproduce }: DrillReport): Case {
+  const result = DRILL_RESULTS[outcome];
+  const lines = reproduce === undefined ? [] : ["reproduce:", `  ${reproduce}`];
+  return {
+    name: `drill: ${name}`,
+    ...(result && { result, message: text || "it has not run", lines }),
+  };
+}
+
 /** The report in JUnit's XML: a suite for each subject, and a test for each property or test of Go. */
 export function junitXml(report: CheckReport): string {
   return xmlOf(
     report.rows.map((row) => ({
       name: row.name,
       ms: row.tally.spentMs,
-      cases: casesOf(row, report),
+      cases: [...casesOf(row, report), ...(row.drilled ?? []).map(caseOfDrill)],
     })),
   );
 }

@@ -11,12 +11,14 @@ import {
 } from "../../../sim/campaign/index.js";
 import {
   choicesOf,
+  dependenciesOf,
   fieldsOfChoices,
   fileSystemChoiceOf,
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import { passSentence } from "./answer.js";
+import { type DrillReport, drillLines } from "./drills.js";
 import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
 import type { Finding } from "./finding.js";
@@ -46,7 +48,9 @@ export interface SubjectReport extends CheckRow, Gaps {
   /** What the text calls it. */
   readonly name: string;
   /** Damage comes first, then the early warning of it. Each has the command that runs it again. */
-  readonly findings: readonly (Finding & { readonly reproduce: string })[];
+  readonly findings: readonly (Finding & { readonly reproduce: string; readonly drill?: string })[];
+  /** Absent without drills. */
+  readonly drilled?: readonly DrillReport[];
   /** The command that runs `failure` again; null without one. */
   readonly reproduce: string | null;
   /** Runs in which damage was looked for after an early warning. */
@@ -76,6 +80,10 @@ export interface CheckReport extends CheckResult {
   /** Seeds of each subject that were asked for; null if only the time was limited. */
   readonly seeds: number | null;
   readonly realTime: RealTimeTotals | null;
+  /** Present if the check was given a folder, and has requests. */
+  readonly project?:
+    | { readonly optionsFile: string | undefined; readonly hadUsualTime: boolean }
+    | undefined;
 }
 
 /** So many seeds must be enough to reach the situations that a scenario names. */
@@ -129,6 +137,8 @@ export function reportJson(report: CheckReport): object {
     reached: isSuite(report) ? suite.reached : Object.fromEntries(reachedIn(report)),
     unreached: unreachedIn(report),
     tested: testedIn(report),
+    drills: main?.drilled,
+    optionsFile: report.project?.optionsFile,
     sweep: main?.sweep,
     remedies: main?.remedies,
     fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
@@ -174,8 +184,16 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
   const done =
     seeds === null || isSuite(report) ? counted(runs, "run") : `${runs} of ${seeds} seeds`;
   const swept = rows.reduce((total, { sweep }) => total + (sweep?.runs ?? 0), 0);
+  const { drills = [], drilled = [] } = rows[0] ?? {};
+  const tested = drills
+    .flatMap(({ verdict }) => verdict?.tested ?? [])
+    .reduce(addTested, testedIn(report));
+  const table = drillLines(drilled);
+  // The story of a lone drill says all that its row would.
+  const hasTable = table.length > (outcomeOf(report) === "passed" ? 0 : 1);
   return [
-    ...(outcomeOf(report) === "passed" ? [passSentence(testedIn(report), swept), ""] : []),
+    ...(outcomeOf(report) === "passed" ? [passSentence(tested, swept), ""] : []),
+    ...(hasTable ? [...table, ""] : []),
     ...paragraphs,
     ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
     ...(isSuite(report) ? suiteTotals(report) : rows.flatMap((row) => totals(row, report))),
@@ -194,13 +212,35 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
         ...(failed.length > 1 ? [`failed seeds${of}: ${list(failed, listedMax)}`] : []),
       ];
     }),
+    ...projectLines(report),
   ];
 }
 
-function failureLines({ findings, searched }: SubjectReport, { realTime }: CheckReport): string[] {
+/** What the owner of a project can do next. */
+function projectLines(report: CheckReport): string[] {
+  const { optionsFile, hadUsualTime } = report.project ?? {};
+  const lines = optionsFile
+    ?.trimEnd()
+    .split("\n")
+    .map((line) => printable(`  ${line}`));
+  const heading =
+    "Only these requests were tested. To keep or change them, save this as orrery.yaml in the project's folder:";
+  return [
+    ...(lines === undefined ? [] : ["", heading, ...lines]),
+    ...(hadUsualTime && outcomeOf(report) === "passed"
+      ? ["", "This check had two minutes. To search for longer, add --for 30m."]
+      : []),
+  ];
+}
+
+function failureLines(
+  { findings, searched, drilled = [] }: SubjectReport,
+  { realTime }: CheckReport,
+): string[] {
   const [main, ...others] = findings;
   if (main === undefined) return [];
   return [
+    ...(main.drill !== undefined && drilled.length > 1 ? [printable(`When ${main.drill}:`)] : []),
     ...storyLines(main),
     "",
     realTime === null
@@ -211,10 +251,10 @@ function failureLines({ findings, searched }: SubjectReport, { realTime }: Check
       ? [`early warning: users notice nothing yet, and no damage followed in ${searched} runs`]
       : []),
     ...others.flatMap((other) =>
-      other.swept
+      other.swept || other.drill
         ? [
             "",
-            "The sweep also found:",
+            other.drill ? printable(`When ${other.drill}:`) : "The sweep also found:",
             ...storyLines(other),
             "",
             "reproduce:",
@@ -279,6 +319,9 @@ function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckRep
       ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]
       : uncaughtLines(tally.tested)),
     ...(sweep === undefined ? [] : sweepLines(sweep)),
+    ...(failure === null ? dependenciesOf(tally.subject.scenario) : []).map(
+      (host) => `${host} is a dependency, so it got no faults at its calls, and no sweep`,
+    ),
     ...tally.measures.map(({ line, kind, least, median, most }) => {
       const [low, middle, high] = [least, median, most].map((value) => showValue(kind, value));
       const values =
@@ -292,7 +335,7 @@ function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckRep
   ];
   const failed =
     failure !== null && tally.firstFailed === null
-      ? "then the sweep failed"
+      ? `${failure.drill ? "but a drill" : "then the sweep"} failed`
       : failedText(report, tally.failedSeeds.length);
   return [
     `${name}: ${counted(tally.runs, "seed")} checked, ${failed}, ${work}`,

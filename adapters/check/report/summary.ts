@@ -25,6 +25,10 @@ export interface Summary {
 export const lostValueOf = ({ detail }: Pick<Broken, "detail">): string | undefined =>
   /(vq\d{6}).*, was lost$/s.exec(detail)?.[1];
 
+/** With its defaults, SQLite may lose the last commits with the power, as its manual says. */
+const SQLITE_JOURNAL = /\S-(?:journal|wal)\b|sqlite3Pager/;
+const SQLITE_ADVICE = ". If this is SQLite, set PRAGMA synchronous=EXTRA on each connection";
+
 /** A fault at a call matters only when it strikes. */
 const WAITING = /^a fault watched /;
 
@@ -40,7 +44,10 @@ export function summaryOf(
   const stale = staleRead(timeline, trace);
   if (stale !== null) return { what: stale.what, why: stale.why, steps: stale.rows, versions };
   const life = lifeOfValue(timeline, trace) ?? lostPeer(timeline, trace);
-  if (life !== null) return { what, why: life.why, steps: life.rows, versions };
+  if (life !== null) {
+    const advice = SQLITE_JOURNAL.test(life.why) ? SQLITE_ADVICE : "";
+    return { what, why: life.why + advice, steps: life.rows, versions };
+  }
   const steps = moments
     .filter(({ text }) => !WAITING.test(text))
     .map(({ at, text }) => ({ at, text: withoutUnits(text) }));

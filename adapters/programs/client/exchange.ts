@@ -28,6 +28,8 @@ export interface Exchange extends Reply, Entry {
   /** The one that replied, after all redirects. */
   readonly server: Server;
   readonly at: Micros;
+  /** That of the last request, after all redirects. */
+  readonly path?: string | undefined;
   /** The host that a module has chosen in place of `server`. */
   readonly servedBy?: string | undefined;
   /** Absent for writes and reads. A delete has the value that must be gone. */

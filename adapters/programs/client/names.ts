@@ -23,7 +23,10 @@ function fieldIn(body: string, name: string): string | undefined {
   try {
     // Numbers are read as text, because an id of 64 bits would be rounded.
     const quote = (token: string): string => (token.startsWith('"') ? token : `"${token}"`);
-    queue.push(["", JSON.parse(body.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, quote))]);
+    queue.push([
+      ".reply",
+      JSON.parse(body.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, quote)),
+    ]);
   } catch {
     return undefined;
   }

@@ -1,7 +1,8 @@
 import type { Command } from "commander";
 import { allocateYoung } from "../../../sim/campaign/index.js";
+import { inputOf } from "../../flags/inputs.js";
 import { addOptions } from "../../flags/option-table.js";
-import { addSubjectOptions } from "../../flags/options.js";
+import { addSubjectOptions, readOptions } from "../../flags/options.js";
 import { refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
 import { RenamedOption } from "../../flags/renamed.js";
@@ -14,8 +15,11 @@ import {
   wholeNumber,
 } from "../../flags/scenario.js";
 import { EXEC, RESULT, SEARCH } from "../../flags/search-options.js";
+import { projectFolder } from "../../input/scenarios.js";
 import { declareOutputs } from "../../output/index.js";
+import { commandLine } from "../../terminal/invocation.js";
 import { FAILURE_FILES } from "./out.js";
+import { looksLikeProject, withProject } from "./project.js";
 import { check } from "./run.js";
 import { CommandWithShortHelp } from "./short-help.js";
 
@@ -27,7 +31,7 @@ export function checkCommand(): Command {
     )
     .argument(
       "[scenarios...]",
-      `${SCENARIO_ARGUMENT} (default: all that come with Orrery, for 2 minutes)`,
+      `the folder of a project, or a ${SCENARIO_ARGUMENT} (default: all that come with Orrery, for 2 minutes)`,
     );
   addSubjectOptions(command, { exec: EXEC });
   addOptions(command.optionsGroup("The search:"), SEARCH).addOption(
@@ -51,6 +55,8 @@ export function checkCommand(): Command {
       "after",
       `
 Examples:
+  orrery check .
+  orrery check . --prepare 'python3 manage.py migrate' --for 30m
   orrery check --procfile Procfile --ports 8001,8002 --write 'PUT /{key} {value}' --read 'GET /{key}'
   orrery check --options orrery.yaml --junit orrery.xml
   orrery check --go-test ./...
@@ -65,6 +71,17 @@ Examples:
     )
     .action(async (paths: readonly string[]) => {
       allocateYoung();
-      await check(paths, checkedOptions(command, paths)).catch(refuseMistake);
+      const typed = readOptions(command);
+      const folder = (typed.goTest ?? typed.exec) === undefined ? projectFolder(paths) : undefined;
+      if (folder === undefined) {
+        if (paths.length === 0 && !inputOf(typed).option && looksLikeProject("."))
+          console.error(
+            `hint: this checks the scenarios that come with Orrery. For the project in this folder, run: ${commandLine("check", ".")}`,
+          );
+        return check(paths, checkedOptions(command, typed, paths)).catch(refuseMistake);
+      }
+      await check([], checkedOptions(command, withProject(folder, typed), [], true), folder).catch(
+        refuseMistake,
+      );
     });
 }

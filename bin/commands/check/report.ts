@@ -1,4 +1,5 @@
 import {
+  drillReport,
   type FailedRun,
   findingOf,
   gapsIn,
@@ -53,6 +54,18 @@ const NO_FILES = { written: null, log: null, files: [] } as const;
 
 /** Finds out more about the failure of a subject, if it has one, and writes its files. */
 export async function reportOn(
+  subject: NamedSubject,
+  row: CheckRow,
+  reporting: Reporting,
+): Promise<SubjectReport> {
+  const drilled = row.drills?.map((drill) => ({
+    ...drillReport(drill),
+    ...(drill.failure && { reproduce: reproduction(subject, drill.failure, reporting.flags) }),
+  }));
+  return { ...(await reportOnFailure(subject, row, reporting)), ...(drilled && { drilled }) };
+}
+
+async function reportOnFailure(
   subject: NamedSubject,
   row: CheckRow,
   reporting: Reporting,
@@ -126,8 +139,12 @@ export async function reportOn(
     };
   };
   const evidence = signal.aborted ? undefined : await evidenceFrom(runners, runOf(failure));
+  const evidences = new Map([[failure, evidence]]);
+  for (const each of signal.aborted ? [] : (row.further ?? []))
+    evidences.set(each, await evidenceFrom(runners, runOf(each)));
   const told = (each: ShrunkFailure) => ({
-    ...findingOf({ ...runOf(each), evidence: each === failure ? evidence : undefined }),
+    ...findingOf({ ...runOf(each), evidence: evidences.get(each) }),
+    ...(each.drill && { drill: each.drill }),
     reproduce: reproduction(subject, each, flags),
   });
   const reproduce = reproduction(subject, failure, flags);

@@ -1,16 +1,18 @@
 import { Command, type HelpContext } from "commander";
 
-const SHORT_HELP = `Usage: orrery check [options] [scenarios...]
+const SHORT_HELP = `Usage: orrery check [options] [folder | scenarios...]
 
 Runs your servers with many seeds and faults, and says what broke and why.
 
 What to check:
+  folder               a project; the check finds its start file and requests
   --procfile <file>    each line of a Procfile, on a host of its own
   --compose <file>     each container of a Compose file, on a host of its own
   --program <file>     three copies of a program, beside etcd
   --go-test <package>  Go tests, with seeded goroutines and simulated time
   scenarios            files that describe a cluster; 'orrery run' lists samples
   --options <file>     read options from a YAML file
+  --prepare <command>  run this once before the server, such as a migration
 
 What must hold:
   --ports <list>       where the built-in client writes, such as 8001,8002
@@ -25,10 +27,10 @@ How long, and what to keep:
   --failures <folder>  keep each failure, and run those first next time
 
 Examples:
+  orrery check .
   orrery check --procfile sample:server --ports 5000 \\
     --write 'PUT /{key} {value}' --read 'GET /{key}'
   orrery check --options orrery.yaml --for 5m --out failure
-  orrery check first-light --seeds 10
 
 'orrery check --help' lists all options.
 `;

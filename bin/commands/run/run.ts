@@ -46,7 +46,7 @@ import {
 import { wantsColour } from "../../../viz/tui/index.js";
 import { inputOf } from "../../flags/inputs.js";
 import { readKeptFailure } from "../../flags/kept-failure.js";
-import type { Options } from "../../flags/options.js";
+import { type Options, readOptions } from "../../flags/options.js";
 import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
 import { noteOnRules, withRuleDefaults } from "../../flags/rules.js";
@@ -72,7 +72,7 @@ interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
 
 /** The action of `orrery run`. */
 export async function run(path: string | undefined, command: Command): Promise<void> {
-  const flags = checkedOptions<RunFlags>(command);
+  const flags = checkedOptions(command, readOptions<RunFlags>(command));
   if (flags.goTest?.endsWith("..."))
     command.error("error: run takes the tests of one package; orrery check takes ./...");
   try {

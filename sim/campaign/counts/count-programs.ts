@@ -85,6 +85,10 @@ export class ProgramCounter {
     if (process === undefined) return;
     const { program, lastLine, hasWorked } = process;
     switch (kind) {
+      case "program.started":
+        if (/^(?:ba)?sh$/.test(program.name))
+          program.shellHosts = addCalls(program.shellHosts, [host]);
+        return;
       case "program.said":
         program.said++;
         process.hasWorked = true;

@@ -125,6 +125,8 @@ export interface TestedProgram {
   readonly addons?: readonly string[];
   readonly fileAddons?: readonly string[];
   readonly stoppedAddons?: readonly string[];
+  /** Of a shell: the hosts on which it has started. */
+  readonly shellHosts?: readonly string[];
   /** The real files that a line of a Procfile has opened for writing. Absent if there is none. */
   readonly realFiles?: readonly string[];
   /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
@@ -361,6 +363,7 @@ const NAME_LISTS = [
   "fileAddons",
   "stoppedAddons",
   "realFiles",
+  "shellHosts",
 ] as const;
 
 function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {

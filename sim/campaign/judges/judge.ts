@@ -12,6 +12,7 @@ import type { ProgramDoubts, Tested } from "../counts/tested.js";
 import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "../properties/broken.js";
 import { type Property, PropertyMistake } from "../properties/property.js";
 import { createSimulation, type RunOrigin } from "../run.js";
+import type { AuditResult } from "./audits.js";
 import type { Evidence, NumberedPoint } from "./evidence.js";
 import type { Coverage } from "./property-monitor.js";
 import { WatchedRun } from "./watched-run.js";
@@ -55,6 +56,8 @@ export interface RunVerdict {
   readonly points?: readonly NumberedPoint[];
   /** @internal When faults have struck calls of programs. */
   readonly strikes?: readonly Strike[];
+  /** @internal What the built-in client has found in a first run or a short one. */
+  readonly audit?: AuditResult;
   /** Simulated time at the end of the run, in µs. */
   readonly at: Micros;
   /** Stack trace if the simulator itself crashed. */
@@ -183,6 +186,7 @@ export class JudgedRun {
     if (simulation.at >= simulation.endsAt) found.programs.finish(simulation.at);
     const findings = found.summary();
     const { unseenUnits } = simulation.expectations;
+    const { workload } = simulation.scenario;
     const standIns = new Set(
       simulation.hosts
         .flatMap((host) => host.standIns ?? [])
@@ -199,6 +203,7 @@ export class JudgedRun {
       ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
       ...(found.points.length === 0 ? {} : { points: found.points }),
       ...(found.strikes.length === 0 ? {} : { strikes: found.strikes }),
+      ...(found.audit && (workload?.isFirstRun || workload?.auditAt) && { audit: found.audit }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
       ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),
@@ -265,6 +270,7 @@ class Findings implements RunObserver {
   readonly programs: ProgramCounter;
   readonly points: NumberedPoint[] = [];
   readonly strikes: Strike[] = [];
+  audit: AuditResult | null = null;
   /** Null until the history of the clients is checked. */
   isHistoryDecided: boolean | null = null;
   /** Called for a violation or a failed expectation that ends the run. */
@@ -290,6 +296,7 @@ class Findings implements RunObserver {
   record(record: LogRecord): void {
     this.programs.record(record);
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
+    if (record.kind === "program.audited") this.audit = record.data as AuditResult;
     if (record.kind === "program.struck") {
       const { fault, point } = fieldsOf(record.data);
       this.strikes.push({ fault: Number(fault), point: String(point), at: record.at });

@@ -1,6 +1,6 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { formatTime } from "../../../core/view/index.js";
-import type { Scenario } from "../../scenario/index.js";
+import { dependenciesOf, type Scenario } from "../../scenario/index.js";
 import { ProgramCounter } from "../counts/count-programs.js";
 import { howEnded } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
@@ -24,16 +24,18 @@ export class StaysDown implements RunJudge {
     if (!ends) return null;
     this.#programs.finish(at);
     const { allowUntested = [], workload } = this.scenario;
-    for (const { name, said, requests, crashLoops = [] } of this.#programs.counts) {
+    for (const { name, shellHosts, said, requests, crashLoops = [] } of this.#programs.counts) {
       for (const { host, since, ending, isTotal, needsNoFault } of crashLoops) {
         if (allowUntested.includes(name) || allowUntested.includes(host)) continue;
+        // The client reports that, and leaves the run undecided.
+        if (dependenciesOf(this.scenario).includes(host)) continue;
         // A standby, or a wrong setup. The check reports both with what it has left untested.
         if (workload === undefined && needsNoFault && (!isTotal || said + requests === 0)) continue;
         const first = this.#endings.filter((each) => each.host === host && each.at === since);
         return {
           kind: "eventually",
           name: NONE_STAYS_DOWN,
-          detail: `${name} stayed down on ${host}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}`,
+          detail: `${shellHosts ? "the server" : name} stayed down on ${host}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}`,
           at,
           claims: first.map(({ seq }) => seq),
         };

@@ -1,4 +1,5 @@
 /** Sees whether a failed seed repeats, because shrinking one that does not would blame arbitrary faults. */
+import { follows } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, Subject } from "../runners/runner.js";
 import type { CheckLimits } from "./state.js";
@@ -11,7 +12,12 @@ export async function differenceIn(
   { from = 1, triesPrograms, keepGoing, signal }: CheckLimits,
 ): Promise<string | null> {
   if (triesPrograms !== true || subject.scenario.programs === undefined) return null;
-  if (seed === from || crash !== null || signal?.aborted === true) return null;
+  if (
+    (seed === from && !follows(subject.scenario, "drills")) ||
+    crash !== null ||
+    signal?.aborted === true
+  )
+    return null;
   const task = { ...subject, seed, plan: null, ends: "failure" } as const;
   // One run shows that the failure repeats. Only naming a difference takes two more.
   if (factsHash !== undefined) {

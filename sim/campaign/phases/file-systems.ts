@@ -1,5 +1,6 @@
 /** Lets a search try both file systems, and finds out on which of them a failure happens. */
 import {
+  dependenciesOf,
   FILE_SYSTEMS,
   fileSystemChoiceOf,
   fileSystemOf,
@@ -47,7 +48,9 @@ export async function withFileSystems(
     ) ||
     scenario.timeline.some(({ action }) => action.kind !== "upgrade-program") ||
     scenario.update !== null;
-  if (own === undefined || !mayLosePower || !changesFiles(tested)) return failure;
+  // The file calls of dependencies are not counted.
+  const hasFiles = changesFiles(tested) || dependenciesOf(scenario).length > 0;
+  if (own === undefined || !mayLosePower || !hasFiles) return failure;
   const failing = [own];
   for (const fileSystem of FILE_SYSTEMS.filter((each) => each !== own)) {
     const task = { ...subject, scenario: { ...scenario, fileSystem }, seed: verdict.seed, plan };

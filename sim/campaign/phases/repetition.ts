@@ -4,6 +4,7 @@ import {
   choicesOf,
   type FaultPlan,
   type Scenario,
+  withMaxWrites,
   withRules,
   withSpins,
 } from "../../scenario/index.js";
@@ -26,6 +27,9 @@ export function repetitionOf(checked: Scenario, failure: ShrunkFailure): Repetit
 /** The scenario of a run with these choices. It keeps its own where they have none. */
 export function withChoices(given: Scenario, choices: Choices): Scenario {
   const { fileSystem, auditAt, spinAt = [] } = choices;
-  const scenario = { ...withRules(given, choices), ...(fileSystem && { fileSystem }) };
+  const scenario = {
+    ...withMaxWrites(withRules(given, choices), choices.maxWrites),
+    ...(fileSystem && { fileSystem }),
+  };
   return withAuditAt(withSpins(scenario, spinAt) ?? scenario, auditAt);
 }

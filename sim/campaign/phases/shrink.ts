@@ -38,6 +38,8 @@ export interface ShrunkFailure {
   readonly fileSystems?: readonly FileSystem[] | undefined;
   /** When the client of the smaller run stops writing, as with `--audit-at`. Absent if that run has the whole length. */
   readonly auditAt?: Micros | undefined;
+  /** The name of its drill. */
+  readonly drill?: string;
 }
 
 /** How a failure is shrunk. */
@@ -87,6 +89,11 @@ export function singleFaultFailure(
     shrunkPlan(plan, plan, 0, false),
     verdict.first,
   );
+}
+
+/** A failure whose client stops writing early. */
+export function withShortRun(failure: ShrunkFailure, auditAt: Micros): ShrunkFailure {
+  return { ...failure, auditAt, flags: `${failure.flags} --audit-at ${writeDuration(auditAt)}` };
 }
 
 /** Shrinks the fault plan of a failed run. The result does not depend on the size of the runner, unless the time runs out. */
@@ -144,7 +151,7 @@ export async function shrinkFailure(
       shrunkPlan(drawn, plan, guesses, true),
       short.verdict.first,
     );
-    return { ...failure, auditAt, flags: `${failure.flags} --audit-at ${writeDuration(auditAt)}` };
+    return withShortRun(failure, auditAt);
   }
   const begun = hasPrograms && isEarly ? upTo(drawn, failedAt) : drawn;
   const runs = () => verdicts.size - 1;

@@ -1,9 +1,12 @@
 /** What the phases of a check share. */
 
 import type { ProgramDoubts } from "../counts/tested.js";
+import type { AuditResult } from "../judges/audits.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, Subject } from "../runners/runner.js";
+import type { Drill } from "./drills.js";
 import type { EarlierFailure } from "./earlier.js";
+import type { Exploration } from "./first-run.js";
 import type { Remedy } from "./remedies.js";
 import type { SeedLoop, SeedOptions, SeedResult } from "./seeds.js";
 import type { ShrinkLimits, ShrunkFailure } from "./shrink.js";
@@ -24,10 +27,18 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly triesPrograms?: boolean;
   /** Whether the file calls of programs are swept after the first seeds, with as many runs or half of the time. */
   readonly sweeps?: boolean;
+  /** Whether there is only one subject. The others are opened while the first ones run. */
+  readonly hasOneSubject?: boolean;
   /** Runs of the only subject that precede its seeds. */
   readonly earlier?: readonly EarlierFailure[];
   /** Called with a failure that repeats, before it is shrunk. */
   readonly onFailure?: ((verdict: RunVerdict) => void) | undefined;
+  /** Whether it has drills although it has only one seed. */
+  readonly alwaysDrills?: boolean | undefined;
+  readonly exploration?: Exploration | undefined;
+  readonly onFirstRun?: ((audit: AuditResult) => void) | undefined;
+  /** Called before the first drill, and after each. */
+  readonly onDrills?: ((drills: readonly Drill[]) => void) | undefined;
   readonly onSweep?: ((sweep: Sweep) => void) | undefined;
 }
 
@@ -38,9 +49,13 @@ export interface CheckRow {
   readonly failure: ShrunkFailure | null;
   /** Why the runs say nothing about the scenario's programs; null if they do. */
   readonly doubts: ProgramDoubts | null;
+  /** The run without faults, which precedes those with the built-in client. */
+  readonly firstRun?: RunVerdict | undefined;
+  /** Absent if there are none. If one has failed, `failure` is the first such, and no seed has run without `keepGoing`. */
+  readonly drills?: readonly Drill[];
   /** Absent if nothing was to be swept. If only the sweep has failed, `failure` is its first. */
   readonly sweep?: Sweep;
-  /** With `keepGoing`: the sweep's first failure of each kind of fault, unless that is `failure`. */
+  /** The first failed drill of each property, and with `keepGoing` the sweep's first failure of each kind of fault, except `failure`. */
   readonly further?: readonly ShrunkFailure[];
   /** The more careful policies that were tried after a rehearsal had failed. Absent if there is none. */
   readonly remedies?: readonly Remedy[];
@@ -48,11 +63,14 @@ export interface CheckRow {
 
 /** A check that is under way. */
 export interface Check extends Runners {
-  readonly subjects: Iterable<Subject>;
+  subjects: Iterable<Subject>;
   readonly limits: CheckLimits;
   /** Whether it may make runs beside its seeds, such as those of the sweep. */
   readonly isSearch: boolean;
   readonly beganMs: number;
+  /** Of the only subject, if it has the built-in client. */
+  firstRun: { readonly subject: Subject; readonly verdict: RunVerdict } | null;
+  drills: readonly Drill[];
   readonly swept: Map<Tally, SweepResult>;
   /** Null before the first seed. */
   loop: SeedLoop | null;

@@ -1,11 +1,13 @@
 /** The phases of a check. Each is short, and leaves its mechanism to a file beside this one. */
 
+import { withMaxWrites } from "../../scenario/index.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
 import { differenceIn } from "./confirm.js";
+import { drillsOf, runDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
 import { withFitterEngine } from "./engines.js";
 import { onBothFileSystems, withFileSystems } from "./file-systems.js";
-import { withFirstRun } from "./first-run.js";
+import { explore, withFirstRun } from "./first-run.js";
 import { tryRemedies } from "./remedies.js";
 import { SeedLoop } from "./seeds.js";
 import {
@@ -13,14 +15,17 @@ import {
   shrinkFailure,
   singleFaultFailure,
   unshrunkFailure,
+  withShortRun,
 } from "./shrink.js";
 import type { Check, CheckLimits, CheckRow, Phase } from "./state.js";
 import { needsSweep, runSweep, type SweepResult } from "./sweep.js";
-import type { Tally } from "./tally.js";
+import { Tally } from "./tally.js";
 
 /** In their order. */
 export const PHASES: readonly Phase[] = [
   repeatEarlierFailures,
+  runWithoutFaults,
+  drill,
   runFirstSeeds,
   sweepEarly,
   runOtherSeeds,
@@ -28,6 +33,7 @@ export const PHASES: readonly Phase[] = [
   shrinkFailures,
   tryOtherPolicies,
   sweepLate,
+  addDrills,
   compareFileSystems,
 ];
 
@@ -49,21 +55,114 @@ async function repeatEarlierFailures(check: Check): Promise<"ended" | undefined>
   return "ended";
 }
 
-/** A run without faults precedes the first seed of a workload. */
+/** Otherwise a wrong port or path would be blamed on a fault. In a suite, this run precedes the first seed of each workload. */
+async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
+  const { seeds, again, limits, isSearch } = check;
+  if (isSearch) check.subjects = onBothFileSystems(check.subjects);
+  if (!limits.hasOneSubject) return undefined;
+  check.subjects = [...check.subjects];
+  const [subject] = check.subjects;
+  if (subject?.scenario.workload === undefined) return undefined;
+  const verdict = await unlessAborted(
+    explore(again ?? seeds, { ...subject, seed: limits.from ?? 1 }, limits),
+    limits,
+  );
+  if (verdict === undefined) return undefined;
+  if (limits.exploration?.beginsAgain(verdict, subject.scenario)) return "ended";
+  if (verdict.audit !== undefined) limits.onFirstRun?.(verdict.audit);
+  // What this run has found out about the read holds for the same servers with fewer writes too.
+  const scenario = withMaxWrites(subject.scenario, verdict.audit?.room?.maxWrites);
+  check.firstRun = { subject: { ...subject, scenario }, verdict };
+  check.subjects = [check.firstRun.subject];
+  return undefined;
+}
+
+/** After an interruption, the seeds end the check. */
+const unlessAborted = <T>(work: Promise<T>, { signal }: CheckLimits): Promise<T | undefined> =>
+  work.catch((error) => (signal?.aborted ? undefined : Promise.reject(error)));
+
+async function drill(check: Check): Promise<"ended" | Subject | undefined> {
+  const { again, limits, firstRun } = check;
+  const audit = firstRun?.verdict.failed === false ? firstRun.verdict.audit : undefined;
+  if (!(check.isSearch || limits.alwaysDrills) || !again || !firstRun || !audit) return undefined;
+  const { subject } = firstRun;
+  const drills = drillsOf(subject.scenario, audit);
+  if (drills.length === 0) return undefined;
+  await unlessAborted(runDrills(again, subject, drills, limits), limits);
+  check.drills = drills;
+  const verdicts = drills.flatMap(({ verdict }) => verdict ?? []);
+  const [room] = verdicts.flatMap((each) => each.audit?.room ?? []);
+  if (room !== undefined && subject.scenario.workload?.maxWrites === undefined) {
+    limits.onFirstRun?.({ ...audit, room });
+    return { ...subject, scenario: withMaxWrites(subject.scenario, room.maxWrites) };
+  }
+  const decisive =
+    verdicts.find(({ failed }) => failed && !limits.keepGoing) ??
+    verdicts.find(({ doubts }) => doubts);
+  if (decisive === undefined) return undefined;
+  // As with a kept failure, the run that decides the check counts as its only one.
+  const tally = new Tally(subject);
+  tally.add(decisive);
+  check.tookMs = Date.now() - check.beganMs;
+  check.found = {
+    tallies: [tally],
+    failed: decisive.failed ? 0 : -1,
+    failedAfterMs: decisive.failed ? check.tookMs : null,
+  };
+  const fitter = await findFitterEngine(check);
+  if (fitter !== undefined) return fitter;
+  check.rows = [{ tally, failure: null, doubts: tally.doubts }];
+  await addDrills(check);
+  await compareFileSystems(check);
+  return "ended";
+}
+
+/** The first failed drill of each property is told in full. Drills need no shrinking. */
+async function addDrills({ rows, drills, firstRun }: Check): Promise<undefined> {
+  const [row] = rows;
+  if (row === undefined || firstRun === null) return;
+  const told = new Map<string | undefined, ShrunkFailure>();
+  for (const each of row.doubts === null ? drills : []) {
+    const { name, plan, auditAt, verdict } = each;
+    if (verdict?.failed !== true) continue;
+    each.failure = {
+      ...withShortRun(singleFaultFailure(firstRun.subject, verdict, plan), auditAt),
+      drill: name,
+    };
+    if (!told.has(verdict.first?.name)) told.set(verdict.first?.name, each.failure);
+  }
+  const [failure = null, ...further] = [
+    row.failure ?? [],
+    [...told.values()],
+    row.further ?? [],
+  ].flat();
+  rows[0] = {
+    ...row,
+    firstRun: firstRun.verdict,
+    failure,
+    ...(drills.length > 0 && { drills, further }),
+  };
+}
+
 async function runFirstSeeds(check: Check): Promise<undefined> {
-  const { seeds, again, subjects, limits, isSearch } = check;
-  const { from = 1, triesPrograms = false } = limits;
+  const { seeds, again, subjects, limits, firstRun, drills } = check;
+  const { from = 1, triesPrograms = false, timeMs } = limits;
+  // A drill has shown that the programs repeat, at a fraction of the cost.
   const isTried = ({ scenario, seed }: RunTask) =>
-    triesPrograms && scenario.programs !== undefined && seed === from;
-  const run = withFirstRun(seeds, again ?? seeds);
+    triesPrograms && scenario.programs !== undefined && seed === from && drills.length === 0;
+  const made = new Map(
+    firstRun ? [[firstRun.subject.scenario, Promise.resolve(firstRun.verdict)]] : [],
+  );
+  const run = withFirstRun(seeds, again ?? seeds, made);
   const trying: Runner = {
     size: seeds.size,
     startsCold: seeds.startsCold === true,
     run: (task, signal) =>
       run({ ...task, triesPrograms: isTried(task), hashesFailure: triesPrograms }, signal),
   };
-  check.loop = new SeedLoop(trying, isSearch ? onBothFileSystems(subjects) : subjects, {
+  check.loop = new SeedLoop(trying, subjects, {
     ...limits,
+    timeMs: timeMs && Math.max(1, check.beganMs + timeMs - Date.now()),
     sharesTime: (tally) => awaitsSweep(check, tally),
   });
   check.found = await check.loop.run(sweepsEarly(check) ? SEEDS_BEFORE_SWEEP : undefined);

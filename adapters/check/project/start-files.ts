@@ -1,0 +1,39 @@
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { readText } from "../../../sim/scenario/index.js";
+import { defaultLineOf, START_FILES } from "../procfile/index.js";
+
+/** In Compose's own order. */
+const COMPOSE_FILES: readonly string[] = [
+  "compose.yaml",
+  "compose.yml",
+  "docker-compose.yaml",
+  "docker-compose.yml",
+];
+
+export const composeFileIn = (folder: string): string | undefined =>
+  COMPOSE_FILES.map((name) => join(folder, name)).find((path) => existsSync(path));
+
+/** A file such as `package.json`, which `--procfile` takes in place of a Procfile. */
+export const startFileIn = (folder: string): string | undefined =>
+  [...START_FILES, "public/index.php"]
+    .map((name) => join(folder, name))
+    .find((path) => defaultLineOf(path) !== undefined);
+
+/** How frameworks make their tables, by the file that marks each. */
+const MIGRATIONS: readonly (readonly [file: string, command: string])[] = [
+  ["manage.py", "python3 manage.py migrate --noinput"],
+  ["db/migrate", "ruby bin/rails db:migrate"],
+];
+
+/** The usual command that makes the project's tables; undefined if there is none, or if its own start may do that. */
+export function migrationFor(procfile: string): string | undefined {
+  const read = readText(procfile);
+  const isOwn =
+    defaultLineOf(procfile) === undefined &&
+    read.ok &&
+    /^release\s*:|migrate|\.sh\b/m.test(read.value);
+  return isOwn
+    ? undefined
+    : MIGRATIONS.find(([file]) => existsSync(join(dirname(procfile), file)))?.[1];
+}

@@ -1,0 +1,163 @@
+/** The sources of proposals, the most exact first. Each asks the server only when its turn has come. */
+import type { Hints } from "../../../../sim/scenario/index.js";
+import type { Exchange } from "../exchange.js";
+import { readPage } from "./html.js";
+import { API_PATHS, proposalsOfApi } from "./openapi.js";
+import { fieldsOf, type Proposal } from "./proposal.js";
+import { statusOf } from "./trials.js";
+
+type Ask = (request: string) => Promise<Exchange>;
+
+/** A request there could end the session, or undo what the other guesses need. */
+export const HARMFUL =
+  /log-?_?out|sign-?_?out|delete|destroy|remove|reset|forgot|password|profile|setting|preference|shutdown|clear/i;
+/** Pages that probably have a form. */
+const PROMISING = /new|create|add|write|submit|post|regist|sign|log-?in|join/i;
+const PAGES_MAX = 40;
+/** What small services call their one text, if no source names it. */
+const USUAL_FIELDS: readonly string[] = [
+  "title",
+  "name",
+  "text",
+  "body",
+  "content",
+  "description",
+  "message",
+];
+
+async function* ofApis(ask: Ask, { apis, paths }: Hints): AsyncGenerator<Proposal> {
+  for (const api of apis) yield* proposalsOfApi(api, "the project's OpenAPI document");
+  const hinted = paths
+    .filter((path) => /(?:openapi|swagger|api-docs)[\w.]*$/.test(path))
+    .slice(0, 4);
+  for (const path of new Set([...hinted, ...API_PATHS])) {
+    const { text } = await ask(`GET ${path}`);
+    if (!/^200 \s*\{.*"paths"/s.test(text)) continue;
+    try {
+      yield* proposalsOfApi(JSON.parse(text.slice(4)), path);
+      return;
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error;
+    }
+  }
+}
+
+async function* ofForms(ask: Ask, hints: Hints): AsyncGenerator<Proposal> {
+  const isPage = (path: string): boolean =>
+    !HARMFUL.test(path) && !/\{|\.(?!html?|php)\w{2,4}(?:\?|$)/.test(path);
+  const waiting = ["/"];
+  const seen = new Set<string>();
+  const forms = new Set<string>();
+  for (
+    let path = waiting.shift();
+    path !== undefined && seen.size < PAGES_MAX;
+    path = waiting.shift()
+  ) {
+    if (seen.has(path)) continue;
+    seen.add(path);
+    const reply = await ask(`GET ${path}`);
+    const page =
+      reply.outcome === "ok"
+        ? readPage(reply.text.slice(4), reply.path ?? path)
+        : { links: [], forms: [] };
+    const hinted =
+      seen.size === 1
+        ? hints.paths.filter((each) => PROMISING.test(each)).slice(0, PAGES_MAX / 4)
+        : [];
+    waiting.push(...[...page.links, ...hinted].filter(isPage));
+    waiting.sort((a, b) => Number(PROMISING.test(b)) - Number(PROMISING.test(a)));
+    for (const form of page.forms) {
+      const key = `${form.path.replace(/\?.*/, "")} ${Object.keys(form.fields)}`;
+      if (!forms.has(key)) yield form;
+      forms.add(key);
+    }
+  }
+}
+
+/** The bodies for a route of which only the path is known. */
+function bodiesFor(path: string, names: readonly string[]): Proposal[] {
+  const base = {
+    origin: "the source code",
+    method: "POST",
+    path,
+    encoding: "json",
+    isLoose: true,
+  } as const;
+  const fields = fieldsOf(names);
+  const texts = Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => `${value}`.includes("{value}")),
+  );
+  const noun = /(\w+?)s?\/?$/.exec(
+    path.replace(/\/(?:log|sign)-?(?:in|up)\/?$|\/register\/?$/, ""),
+  )?.[1];
+  return [
+    { ...base, fields },
+    ...(Object.keys(texts).length < names.length ? [{ ...base, fields: texts }] : []),
+    ...(noun === undefined ? [] : [{ ...base, fields, wrapper: noun }]),
+    { ...base, fields, encoding: "form" },
+  ];
+}
+
+export const ACCOUNT =
+  /regist|sign-?_?(?:up|in)|log-?_?in|\bjoin|\/(?:tokens?|sessions?|auth\w*)\/?$/i;
+const ACCOUNT_FIELDS: readonly string[] = ["name", "username", "email", "password"];
+
+/** The id of another entry mostly leads nowhere in an empty database. */
+const isOwn = (name: string): boolean => !/_id$|[a-z]Id$/.test(name);
+
+export async function* looseProposals(
+  ask: Ask,
+  { paths, fields, fieldsNear }: Hints,
+): AsyncGenerator<Proposal> {
+  const probe = async (path: string): Promise<string> => {
+    const reply = await ask(`POST ${path} {}`);
+    return [404, 405, 501].includes(statusOf(reply))
+      ? ""
+      : reply.text.replaceAll(path, "").replace(/\d+/g, "");
+  };
+  // Some servers give one reply to all paths that they do not know.
+  const unknown = ["", await probe("/no-such-route")];
+  for (const path of paths.filter((each) => !each.includes("{") && !HARMFUL.test(each))) {
+    if (unknown.includes(await probe(path))) continue;
+    const isOfUsers = ACCOUNT.test(path) || /\/(?:users?|accounts?)\/?$/.test(path);
+    if (isOfUsers) yield* bodiesFor(path, ACCOUNT_FIELDS);
+    if (ACCOUNT.test(path)) continue;
+    const words = path.toLowerCase().match(/[a-z]{3,}/g) ?? [];
+    const near =
+      words
+        .map(
+          (word) => Object.entries(fieldsNear).find(([key]) => key === word.replace(/s$/, ""))?.[1],
+        )
+        .findLast((names) => names?.length) ?? [];
+    // A server may fail at a field that it does not expect, without naming it.
+    const usual = USUAL_FIELDS.filter(
+      (name) => fields.length === 0 || [...near, ...fields].includes(name),
+    );
+    const lists = new Map(
+      [near.filter(isOwn), near, fields.filter(isOwn), usual].map((names) => [`${names}`, names]),
+    );
+    for (const names of lists.values())
+      if (names.length > 0)
+        yield* bodiesFor(path, names).map((each) => ({ ...each, spare: [...near, ...fields] }));
+    yield { origin: "the source code", method: "POST", path, encoding: "text", fields: {} };
+  }
+  const keyed = paths
+    .filter((each) => /^[^{]*\{\}\/?$/.test(each) && !HARMFUL.test(each))
+    .slice(0, 10);
+  for (const path of new Set([...keyed, "/{}"].map((each) => each.replace("{}", "{key}"))))
+    for (const method of ["PUT", "POST"] as const)
+      yield {
+        origin: "a guess for stores with keys",
+        method,
+        path,
+        encoding: "text",
+        fields: {},
+        reads: [path],
+      };
+}
+
+/** These cost few requests, and know their fields. */
+export async function* exactProposals(ask: Ask, hints: Hints): AsyncGenerator<Proposal> {
+  yield* ofApis(ask, hints);
+  yield* ofForms(ask, hints);
+}

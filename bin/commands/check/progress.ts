@@ -1,0 +1,88 @@
+/** What a check shows while it works. All of it goes to standard error. */
+import {
+  drillCells,
+  drillLines,
+  drillReport,
+  withoutCommands,
+} from "../../../adapters/check/report/index.js";
+import { counted, printable } from "../../../core/view/index.js";
+import { type CheckLimits, type RunVerdict, runsFor } from "../../../sim/campaign/index.js";
+import { optimize } from "../../../sim/threads/index.js";
+import type { Input } from "../../flags/inputs.js";
+import type { LiveScreen } from "../../terminal/live-screen.js";
+import type { NamedSubject } from "./subjects.js";
+
+/** Prints a line that stays above the screen. */
+export const sayAbove = (screen: LiveScreen, line: string): void =>
+  screen.above(() => console.error(withoutCommands(printable(line))));
+
+export function announce({ seed, first }: RunVerdict): void {
+  const [what = ""] = (first?.detail || first?.name || "").split("\n");
+  console.error(withoutCommands(`seed ${seed} fails: ${printable(what)}`));
+  console.error("looking for fewer faults; Ctrl+C ends that and prints the report\n");
+}
+
+export function progress(
+  screen: LiveScreen,
+  subjects: readonly NamedSubject[],
+  isSuite: boolean,
+  { seeds, timeMs }: Input["limits"],
+): Pick<CheckLimits, "onFirstRun" | "onDrills" | "onVerdict" | "onSmaller" | "onSweep"> {
+  const startedMs = Date.now();
+  const failures: string[][] = [];
+  let drilled: string[][] = [];
+  let runs = 0;
+  screen.show({ title: "waiting for the first run" });
+  return {
+    onFirstRun({ outcome, serving, room }) {
+      if (room !== undefined)
+        sayAbove(screen, `${room.reason}, so a run makes at most ${room.maxWrites} writes`);
+      else if (outcome === "ready" && serving !== undefined)
+        sayAbove(
+          screen,
+          `the servers are up, and a write to ${serving.join(" and ")} was read back`,
+        );
+    },
+    onDrills(drills) {
+      const reports = drills.map(drillReport);
+      const lines = drillLines(reports);
+      if (!screen.isDrawn) for (const line of lines.slice(-1)) sayAbove(screen, line);
+      drilled = reports.map(drillCells);
+      const title =
+        lines.length < drills.length
+          ? `drill: ${drills[lines.length]?.name}`
+          : "the drills are done";
+      screen.show({ title, done: lines.length, total: drills.length, rows: drilled });
+    },
+    onVerdict(index, { seed, failed, broken }, tally) {
+      // A check begins again after it has changed an engine or found a spin.
+      runs = subjects.length === 1 ? tally.runs : runs + 1;
+      if (!failed || runs > 1) optimize("usual");
+      const name = subjects[index]?.name ?? "";
+      if (failed)
+        failures.push([`seed ${seed}`, ...(isSuite ? [name] : []), broken[0] ?? "crashed"]);
+      const pastMs = Math.max(Date.now() - startedMs, 1);
+      const rate = `${((1000 * runs) / pastMs).toFixed(1)} a second`;
+      screen.show({
+        title: `${counted(runs, "seed")}, ${failures.length} failed, ${rate}${isSuite ? `, last ${name}` : ""}`,
+        done: timeMs === undefined ? runs : Math.min(pastMs, timeMs),
+        total: timeMs ?? (seeds ?? 0) * subjects.length,
+        rows: [...drilled, ...failures],
+      });
+    },
+    onSweep(sweep) {
+      const { runs: done, points } = sweep;
+      const total = Math.min(runsFor(sweep), seeds ?? Infinity);
+      screen.show({
+        title: `sweeping ${counted(points.length, "file call")}: ${counted(done, "run")}`,
+        done,
+        total,
+        rows: drilled,
+      });
+    },
+    onSmaller({ faults }, tried) {
+      const title = `shrinking: ${counted(faults.length, "fault")} left after ${counted(tried, "run")}`;
+      screen.show({ title, rows: failures });
+    },
+  };
+}

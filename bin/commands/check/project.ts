@@ -1,0 +1,135 @@
+/** `orrery check FOLDER`: the options that the owner of a project would have typed. */
+
+import { existsSync } from "node:fs";
+import { dirname, isAbsolute, join, relative } from "node:path";
+import { stringify } from "yaml";
+import { readCompose, surveyCompose } from "../../../adapters/check/compose/index.js";
+import { isInstalled, namedDatabases } from "../../../adapters/check/procfile/index.js";
+import {
+  composeFileIn,
+  migrationFor,
+  startFileIn,
+  urlsInSettings,
+} from "../../../adapters/check/project/index.js";
+import { printable } from "../../../core/view/index.js";
+import type { Scenario } from "../../../sim/scenario/index.js";
+import { longOf, wordsOf } from "../../flags/option-table.js";
+import { type Options, pairsOf, ROWS, withoutSecrets } from "../../flags/options.js";
+import { OPTIONS_FILE } from "../../flags/options-file.js";
+import { refuseIn } from "../../flags/scenario.js";
+import { CLIENT, HOW_TO_RUN, JUDGES, OF_PROGRAM, SOURCES } from "../../flags/subject-options.js";
+import { shellLine } from "../../terminal/invocation.js";
+
+const say = (line: string): void => console.error(printable(line));
+
+export const looksLikeProject = (folder: string): boolean =>
+  composeFileIn(folder) !== undefined ||
+  ["Procfile", OPTIONS_FILE].some((name) => existsSync(join(folder, name)));
+
+/** Adds the file that says how the project starts, unless the user has named one. Ends the program if there is none. */
+export function withProject(folder: string, options: Options): Options {
+  if ((options.procfile ?? options.compose) !== undefined) return options;
+  const [procfile, compose, startFile] = [
+    join(folder, "Procfile"),
+    composeFileIn(folder),
+    startFileIn(folder),
+  ];
+  if (existsSync(procfile)) return withProcfile(procfile, options);
+  const composed =
+    compose === undefined ? null : withCompose(compose, options, startFile !== undefined);
+  if (composed !== null) return composed;
+  if (startFile !== undefined) return withProcfile(startFile, options);
+  if (options.programs !== undefined) return options;
+  const expected = "a Procfile, a Compose file, or a file such as package.json or manage.py";
+  const advice =
+    "Write the command that starts your service into a Procfile, as in: web: node server.js";
+  return refuseIn(folder, "a folder that does not say how its service starts", expected, advice);
+}
+
+/** Adds the usual migration, and the databases that the project's settings name. Both spare a start in vain. */
+function withProcfile(procfile: string, options: Options): Options {
+  const databases =
+    options.databases ??
+    namedDatabases(
+      procfile,
+      { environment: pairsOf(options.env), prepare: options.prepare },
+      urlsInSettings(dirname(procfile)),
+    ).filter(isInstalled);
+  const { prepare = migrationFor(procfile) } = options;
+  return {
+    ...options,
+    procfile,
+    ...(prepare && { prepare }),
+    ...(databases.length > 0 && { databases }),
+  };
+}
+
+/** Null if the project is better started without its containers. */
+function withCompose(compose: string, options: Options, hasStartFile: boolean): Options | null {
+  const environment = pairsOf(options.env);
+  const { hasApplication, unrelated, overrides } = surveyCompose(compose, { environment });
+  if (!hasApplication && hasStartFile) return null;
+  const { without = unrelated, overrides: merged = overrides } = options;
+  const chosen = {
+    ...options,
+    compose,
+    ...(without.length > 0 && { without }),
+    ...(merged.length > 0 && { overrides: merged }),
+  };
+  const read =
+    hasStartFile && options.images === undefined
+      ? readCompose(compose, { environment, without, overrides: merged })
+      : null;
+  if (read?.ok === false) {
+    say(
+      `${compose} cannot run here, so the service starts without containers: found ${read.diagnostics[0]?.found}. For the details, give --compose ${compose}`,
+    );
+    return null;
+  }
+  if (options.without === undefined && without.length > 0)
+    say(`leaving out ${without.join(", ")}, which the service does not need`);
+  return chosen;
+}
+
+/** The text of an `orrery.yaml` in the folder, with which a check needs to find nothing out. */
+export function optionsFileText(folder: string, given: Options, scenario: Scenario): string {
+  const options: Readonly<Record<string, unknown>> = { ...withoutSecrets(given, scenario) };
+  const fromFolder = (path: string): string =>
+    isAbsolute(path) && relative(folder, path).startsWith("..")
+      ? path
+      : relative(folder, path) || ".";
+  const maxWrites = scenario.workload?.maxWrites;
+  const entries = Object.entries({
+    ...SOURCES,
+    ...OF_PROGRAM,
+    ...HOW_TO_RUN,
+    ...CLIENT,
+    ...JUDGES,
+  }).flatMap(([name, row]) => {
+    const value = options[name];
+    if (value === undefined) return [];
+    const located = (text: unknown): unknown => {
+      const [, prefix = "", path = ""] =
+        (row.flags.endsWith("=file>") ? /^(.*?=)(.*)/s : /^()(.*)/s).exec(String(text)) ?? [];
+      return row.flags.endsWith("file>") && existsSync(path) ? prefix + fromFolder(path) : text;
+    };
+    const written =
+      typeof value === "boolean"
+        ? true
+        : Array.isArray(value)
+          ? value.map(located)
+          : located(value);
+    return [
+      [longOf(row).slice(2), Array.isArray(written) && written.length === 1 ? written[0] : written],
+    ];
+  });
+  const room = maxWrites === undefined ? {} : { [longOf(ROWS.maxWrites).slice(2)]: maxWrites };
+  return stringify({ ...Object.fromEntries(entries), ...room }, { lineWidth: 0 });
+}
+
+/** Says at once what the check is about to start. */
+export function firstLineOf(options: Options): string {
+  const { databases, prepare } = HOW_TO_RUN;
+  const added = shellLine(...wordsOf({ databases, prepare }, options));
+  return `found ${options.procfile ?? options.compose ?? "the programs"}; starting it${added && ` with ${added}`}`;
+}

@@ -1,0 +1,144 @@
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { scratch } from "../testing/program.js";
+import { shellIn } from "../testing/secrets.js";
+
+const { folder, at } = scratch();
+const SHOP = new URL("../../adapters/programs/client/testing/shop.mjs", import.meta.url);
+const WITH_DATABASE = { Procfile: "web: node shop.mjs\ndb: node shop.mjs", ".env": "DB=1" };
+let projects = 0;
+
+/** Checks a new project from outside its folder. */
+async function check(
+  words: string,
+  files: Record<string, string> = { Procfile: "web: node shop.mjs" },
+) {
+  const name = `project${++projects}`;
+  mkdirSync(at(name));
+  if (Object.keys(files).length > 0) cpSync(SHOP, join(at(name), "shop.mjs"));
+  for (const [file, text] of Object.entries(files)) writeFileSync(join(at(name), file), text);
+  const before = readdirSync(at(name));
+  const ended = await shellIn(folder, `orrery check ${name} --seeds 1 --workers 1 ${words}`);
+  expect(readdirSync(at(name))).toEqual(before);
+  return { ...ended, name };
+}
+
+async function repeat(out: string) {
+  const [, words = ""] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
+  return shellIn(folder, `orrery ${words} -q`);
+}
+
+test("a healthy service passes, and the printed options file leaves nothing to find", async () => {
+  const { code, out, err, name } = await check("", {
+    "package.json": '{"scripts":{"start":"node shop.mjs"}}',
+  });
+  expect(err).toMatch(
+    /^found \S*package.json.*\nwriting with POST \/api\/plants.*\nthe servers are up.*\nok +web loses power/,
+  );
+  expect([code, out]).toEqual([0, expect.stringMatching(/^No confirmed write was lost in 2 runs/)]);
+  const saved = out.slice(out.indexOf("  procfile:")).replace(/^ {2}/gm, "");
+  expect(saved).toBe(
+    'procfile: package.json\nports: 5000\nwrite: POST /api/plants {"species":"{value}","height":1}\nread: GET /api/plants\n',
+  );
+  writeFileSync(join(at(name), "orrery.yaml"), saved);
+  const again = await shellIn(folder, `orrery check ${name} -n 1 -w 1 --env LAZY=1`);
+  expect([again.code, again.err]).toEqual([1, expect.not.stringContaining("writing with")]);
+  expect((await repeat(again.out)).out).toContain("was lost");
+});
+
+test("one check tells a lost write and a connection that is never opened again", async () => {
+  const { code, out, name } = await check(
+    "--env LAZY=1 --env BUG=never-reconnects --junit j.xml",
+    WITH_DATABASE,
+  );
+  expect(code).toBe(1);
+  expect(out).toMatch(
+    /^FAIL +db is killed +no write .*web printed "Error: the connection is closed"$/m,
+  );
+  expect(out).toMatch(/^ok +web loses power +writes again after \d\.\d s$/m);
+  expect(out).toMatch(
+    /When db is killed:\nno new write.*When db loses power:\nthe write .* was lost/s,
+  );
+  expect(readFileSync(at("j.xml"), "utf8").match(/name="drill: /g)).toHaveLength(4);
+  expect(await repeat(out)).toMatchObject({ code: 1, out: expect.stringMatching(/^no new write/) });
+  expect(out).toContain(`--procfile ${name}/Procfile`);
+});
+
+test("a server that dies with its database passes with its error, and the database is no subject", async () => {
+  const { code, out } = await check("--env BUG=dies --json", WITH_DATABASE);
+  const { drills, tested } = JSON.parse(out);
+  expect([code, drills.map(({ outcome }: { outcome: string }) => outcome)]).toEqual([
+    0,
+    Array(4).fill("passed"),
+  ]);
+  expect(drills[0].text).toMatch(/but web ended by itself, with SyntaxError/);
+  expect(JSON.stringify(tested.programs[0].points)).not.toContain("entries.log");
+});
+
+test("a database that does not start again leaves its drills undecided", async () => {
+  const { out } = await check("--env BUG=db-stays-down", WITH_DATABASE);
+  expect(out).toMatch(
+    /^\? +db is killed +the dependency db did not start again .*a stale lock file/m,
+  );
+  expect(out).not.toContain("FAIL");
+});
+
+test.each([
+  [
+    "a token in another scheme",
+    "token",
+    /read: GET \/api\/articles\/\{slug\}.*header: "Authorization: Token \{token\}"/s,
+  ],
+  [
+    "forms with a sign-up and a login",
+    "form",
+    /write: POST \/wishes _csrf=\{_csrf\}&wish%5Btext%5D=\{value\}.*POST \/join.*POST \/enter/s,
+  ],
+])("the requests are found behind %s", async (_, style, options) => {
+  const { code, out } = await check(`--env STYLE=${style} --env LAZY=1`);
+  expect([code, out]).toEqual([1, expect.stringMatching(options)]);
+  expect(out).toMatch(/^the write .* was lost/);
+});
+
+test.each([
+  ["a list with pages", "PAGE=12", /shows only 12 entries/],
+  ["a rate limit", "LIMIT=5", /took only 5 writes/],
+])("with %s a durable service passes, and a lazy one fails", async (_, variable, reason) => {
+  expect(await check(`--env ${variable}`)).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(reason),
+  });
+  const { code, out } = await check(`--env ${variable} --env LAZY=1`);
+  expect([code, out]).toEqual([1, expect.stringMatching(/was lost.*--max-writes \d+/s)]);
+  expect((await repeat(out)).code).toBe(1);
+});
+
+test("--prepare runs before the server, and one that always fails is told with its error", async () => {
+  const files = {
+    Procfile: "web: node needs.mjs",
+    "needs.mjs":
+      'import fs from "node:fs";\nfs.readFileSync("tables");\nawait import("./shop.mjs");',
+    "make.mjs": 'import fs from "node:fs";\nfs.writeFileSync("tables", "", { flag: "wx" });',
+    "broken.mjs": 'throw new Error("no such table: plants");',
+  };
+  expect((await check("--prepare 'node make.mjs'", files)).code).toBe(0);
+  const { code, out } = await check("--prepare 'node broken.mjs' --json", files);
+  const { untested, tested } = JSON.parse(out);
+  expect([code, untested.join("\n")]).toEqual([
+    1,
+    expect.stringMatching(/does not get past broken.mjs.*no such table: plants/s),
+  ]);
+  expect(tested.programs[0].started).toBeLessThanOrEqual(4);
+});
+
+test("a service that stores nothing has no verdict, and an empty folder is refused", async () => {
+  expect(await check("--env STYLE=nothing")).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/No write was found that can be read back.*the best guess: "P/s),
+  });
+  expect(await check("", {})).toMatchObject({
+    code: 2,
+    err: expect.stringContaining("does not say how its service starts"),
+  });
+});

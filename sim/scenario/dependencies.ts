@@ -1,0 +1,34 @@
+/** A dependency is a host whose code the user does not own, such as the database behind an application. */
+import type { Scenario } from "./scenario.js";
+
+export const dependenciesOf = ({ procfile }: Pick<Scenario, "procfile">): readonly string[] =>
+  procfile?.dependencies ?? [];
+
+/** These look for mistakes in a program's own code. The sweep takes its hosts from them too. */
+const AT_CALLS: readonly string[] = ["kill-at-call", "crash-at-call"];
+
+/** Keeps the default faults at calls away from the dependencies. A user's own budget stays as it is. */
+export function sparingDependencies(scenario: Scenario): Scenario {
+  const { faults, hosts } = scenario;
+  const spared = dependenciesOf(scenario);
+  if (spared.length === 0 || faults.kind !== "budget" || !faults.budget.optional) return scenario;
+  const isOwn = (index: number): boolean => !spared.includes(hosts[index]?.name ?? "");
+  const allowances = faults.budget.allowances.map((each) =>
+    AT_CALLS.includes(each.kind) ? { ...each, hosts: each.hosts.filter(isOwn) } : each,
+  );
+  return { ...scenario, faults: { ...faults, budget: { ...faults.budget, allowances } } };
+}
+
+/** The scenario as 0.5.0 had it, for which all hosts were the subject, and each run made its own first start. */
+export function withoutDependencies(scenario: Scenario): Scenario {
+  if (!scenario.procfile?.dependencies && !scenario.procfile?.migrates) return scenario;
+  const { dependencies: _, migrates: _migrates, ...procfile } = scenario.procfile;
+  return { ...scenario, procfile };
+}
+
+/** The hosts of the containers whose completion another one waits for. */
+export const jobsOf = (procfile: Scenario["procfile"]): string[] =>
+  (procfile?.services ?? [])
+    .flatMap(({ needs }) => needs)
+    .filter(({ condition }) => condition === "service_completed_successfully")
+    .map(({ host }) => host);

@@ -1,0 +1,35 @@
+/** What a first run may find out for a check, so that its user need not give it. No file or log has these values. */
+
+/** What the files of a project suggest. No language is parsed for them, because each guess is tried. */
+export interface Hints {
+  /** Routes, in which each parameter is `{}`. */
+  readonly paths: readonly string[];
+  /** Names that a body may have, the likeliest first. */
+  readonly fields: readonly string[];
+  /** The same for the files whose paths have a word, by that word in lower case and without a final s. */
+  readonly fieldsNear: Readonly<Record<string, readonly string[]>>;
+  /** Users that the service may have from its first start on. */
+  readonly accounts: readonly { readonly user: string; readonly password: string }[];
+  /** OpenAPI documents. */
+  readonly apis: readonly unknown[];
+}
+
+/** Asks the first run for requests. The workload's own ports and requests are only placeholders then. */
+export interface Discovery {
+  readonly hints: Hints;
+  /** What the user has given. */
+  readonly ports?: readonly number[] | undefined;
+  readonly write?: string | undefined;
+  readonly read?: string | undefined;
+}
+
+/** A write that was read back, in the keys of a workload. */
+export interface FoundRequests {
+  readonly ports: readonly number[];
+  readonly write: string;
+  readonly read: string;
+  readonly setup: readonly string[];
+  readonly headers: readonly string[];
+  /** Where the guess came from, such as `the form at /notes/new`. */
+  readonly origin: string;
+}

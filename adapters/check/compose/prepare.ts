@@ -2,7 +2,7 @@
 import type { ComposeFile } from "./file.js";
 import { frontPortsOf, portsOf } from "./ports.js";
 import { type Role, roleOf } from "./roles.js";
-import { dependenciesOf, isJob, type Service } from "./services.js";
+import { isJob, type Service, servicesBehind } from "./services.js";
 
 const isBuilt = ({ keys }: Service): boolean => keys.build !== undefined;
 const roleOfService = (service: Service): Role =>
@@ -29,7 +29,7 @@ function behindProxy(front: Service, all: readonly Service[]): Service[] {
   if (roleOfService(front) !== "proxy") return [front];
   const isServer = (service: Service): boolean =>
     roleOfService(service) === "own" && !isJob(service, all);
-  const behind = dependenciesOf(front, all).filter(isServer);
+  const behind = servicesBehind(front, all).filter(isServer);
   const built = all.filter((service) => isServer(service) && isBuilt(service));
   return firstFilled(behind.filter(isBuilt), behind, built, [front]);
 }

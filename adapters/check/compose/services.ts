@@ -24,7 +24,7 @@ export interface Service {
 }
 
 /** All that a service waits for, also through others. */
-export function dependenciesOf(service: Service, all: readonly Service[]): Service[] {
+export function servicesBehind(service: Service, all: readonly Service[]): Service[] {
   const direct = ({ dependencies }: Service): Service[] =>
     all.filter(({ name }) => Object.hasOwn(dependencies, name));
   return [...reachable(direct(service), direct)];

@@ -1,18 +1,11 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readText } from "../../../sim/scenario/index.js";
+import { DEFAULT_NAMES } from "../compose/index.js";
 import { defaultLineOf, START_FILES } from "../procfile/index.js";
 
-/** In Compose's own order. */
-const COMPOSE_FILES: readonly string[] = [
-  "compose.yaml",
-  "compose.yml",
-  "docker-compose.yaml",
-  "docker-compose.yml",
-];
-
 export const composeFileIn = (folder: string): string | undefined =>
-  COMPOSE_FILES.map((name) => join(folder, name)).find((path) => existsSync(path));
+  DEFAULT_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
 
 /** A file such as `package.json`, which `--procfile` takes in place of a Procfile. */
 export const startFileIn = (folder: string): string | undefined =>

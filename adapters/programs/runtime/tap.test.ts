@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { cluster } from "../../check/cluster/index.js";
-import { patternOf } from "./gist.js";
+import { patternOf } from "./value-pattern.js";
 
 const { at } = scratch();
 

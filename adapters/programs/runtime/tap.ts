@@ -1,7 +1,8 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { TraceNote } from "../../../core/view/index.js";
+import { gistOf } from "../statements/index.js";
 import { type Site, tellingFrames } from "./frames.js";
-import { gistOf, patternOf } from "./gist.js";
+import { patternOf } from "./value-pattern.js";
 
 type Note = { -readonly [Key in keyof TraceNote]: TraceNote[Key] };
 

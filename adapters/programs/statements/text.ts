@@ -1,0 +1,84 @@
+/** Makes texts and shapes of what the protocols have in common. */
+import { isUtf8 } from "node:buffer";
+import type { Mask } from "./protocol.js";
+
+/** So much of a value is read. It is far more than is shown, so that `mask` sees a whole secret. */
+export const READ_BYTES = 4_096;
+export const HIDDEN = "***";
+const LINE_MAX = 200;
+/** A longer value would push the other values out of the line. */
+const VALUE_MAX = 80;
+const HEX_BYTES = 16;
+
+export function shortened(text: string, most: number = VALUE_MAX): string {
+  return text.length > most ? `${text.slice(0, most - 1).replace(/[\ud800-\udbff]$/, "")}…` : text;
+}
+
+export function oneLine(text: string): string {
+  const line = text
+    .slice(0, READ_BYTES)
+    .replace(/\s+/g, " ")
+    .replace(/[\p{C}\ufffd]+/gu, "·");
+  return shortened(line.trim(), LINE_MAX);
+}
+
+export const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/** Judges only the start, whose last character may be cut. */
+export function isText(bytes: Buffer): boolean {
+  const start = bytes.subarray(0, VALUE_MAX);
+  const cuts = start.length < bytes.length ? [0, 1, 2, 3] : [0];
+  return (
+    start.every((byte) => byte >= 32 || (byte >= 9 && byte <= 13)) &&
+    cuts.some((cut) => isUtf8(start.subarray(0, start.length - cut)))
+  );
+}
+
+/** A value as masked, short text. Binary values keep their words, unless they are short enough for hex. */
+export function valueText(bytes: Buffer, mask: Mask): string {
+  if (bytes.length <= HEX_BYTES && !isText(bytes) && !/\w{4}/.test(bytes.toString("latin1")))
+    return `0x${bytes.toString("hex")}`;
+  return shortened(withoutPasswords(mask(bytes.toString("utf8", 0, READ_BYTES))));
+}
+
+const SECRET_NAME = "(?:pass(?:word|wd|code|phrase)?\\d?|pwd|secret|token|api[_-]?key)";
+const SECRET_IN_JSON = new RegExp(`(${SECRET_NAME}"\\s*:\\s*")(?:[^"\\\\]|\\\\.)*`, "gi");
+const SECRET_IN_FORM = new RegExp(`(${SECRET_NAME}(?:\\]|%5D)?=)[^&\\s"']+`, "gi");
+const SECRET_IN_URL = /(:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/g;
+
+/** Hides the passwords that `mask` cannot know, by the names of their fields. */
+export const withoutPasswords = (text: string): string =>
+  text
+    .replace(SECRET_IN_JSON, `$1${HIDDEN}`)
+    .replace(SECRET_IN_FORM, `$1${HIDDEN}`)
+    .replace(SECRET_IN_URL, `$1${HIDDEN}`);
+
+/** A name in camel case has fewer capitals than a random token. */
+function isGenerated(word: string): boolean {
+  if (/\d|^[a-f]{8,}$/.test(word)) return true;
+  const capitals = word.replace(/[^A-Z]/g, "").length;
+  return word.length >= 8 && /[a-z]/.test(word) && capitals * 4 > word.length;
+}
+
+/** A key, a path or a name with `#` for each id in it. */
+export const withoutIds = (name: string): string =>
+  name
+    .slice(0, READ_BYTES)
+    .replace(/[\w%+=@-]+/g, (word) => (isGenerated(word) ? "#" : word))
+    .replace(/#(?:\.#)+/g, "#");
+
+const HTTP =
+  /^(?:([A-Z]+ \S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3})[^\r]*)\r\n(?:[^\r]+\r\n)*(?:\r\n)?/;
+const CHUNK_MARKS = /^[\da-f]+\r\n|\r\n(?:0\r\n\r\n)?$/g;
+const RESP_LENGTHS = /[*$]\d+\r\n/g;
+
+/** Bytes that are not decoded on one line, without the framing of HTTP and Redis. Headers are left out, because they hold tokens. */
+export function gistOf(bytes: Buffer, mask: Mask): string {
+  const text = mask(bytes.toString("utf8", 0, READ_BYTES));
+  const [head = "", request, status] = HTTP.exec(text) ?? [];
+  const body = text
+    .slice(head.length)
+    .replace(/^[*$]\d/.test(text) ? RESP_LENGTHS : CHUNK_MARKS, "");
+  return oneLine(`${request ?? status ?? ""} ${body}`);
+}

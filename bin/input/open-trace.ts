@@ -17,6 +17,8 @@ const noteSchema = z.object({
   peer: z.string().exactOptional(),
   arrivedAt: z.int().exactOptional(),
   value: z.enum(["carries", "answers"]).exactOptional(),
+  statement: z.string().exactOptional(),
+  answer: z.string().exactOptional(),
   holding: z.enum(["gone", "written", "durable"]).exactOptional(),
 });
 

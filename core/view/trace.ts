@@ -26,6 +26,9 @@ export interface TraceNote {
   readonly arrivedAt?: Micros;
   /** The message has the followed value, or is the first reply to one that has. */
   readonly value?: "carries" | "answers";
+  /** Of a message that carries the value to a database: the statement that has it, and the database's answer. */
+  readonly statement?: string;
+  readonly answer?: string;
   /** Present if it has changed which files of its host have that value, or whether that is durable. */
   readonly holding?: Holding;
   readonly files?: readonly string[];

@@ -80,7 +80,8 @@ export const KINDS = {
       ];
       return {
         prepare: `rm -rf ${DATA} && mkdir ${DATA} && ${piped(statements)} ${own} --bootstrap --skip-grant-tables`,
-        serve: `${own} --port=${port} --socket=/tmp/mysql.sock --skip-grant-tables`,
+        // Since 11.4, MariaDB offers TLS without being asked, and TLS hides the statements.
+        serve: `${own} --port=${port} --socket=/tmp/mysql.sock --skip-grant-tables --skip-ssl`,
       };
     },
   },

@@ -60,3 +60,30 @@ test.each([
   expect(trace).toContain('"value":"answers"');
   expect(trace).not.toContain("s3cr3t");
 });
+
+test("a value that is lost behind a database shows its statement and the answer, and no login", async () => {
+  const frame = `const frame = (type, text) => { const bytes = Buffer.from(type + "    " + text); bytes.writeInt32BE(text.length + 4, type.length); return bytes; };`;
+  // It speaks the protocol of PostgreSQL, and stores nothing.
+  writeFileSync(
+    at("forgetful.cjs"),
+    `${frame} require("net").createServer((socket) => socket.on("error", () => {}).on("data", (bytes) => {
+      if (bytes.includes("INSERT")) socket.end(Buffer.concat([frame("Z", "I"), frame("C", "INSERT 0 1\\0"), frame("Z", "I")]));
+    })).listen(5432);`,
+  );
+  const insert = `await new Promise((done) => {
+    const socket = require("net").connect(5432, "db").on("error", done).on("close", done).resume();
+    socket.write(Buffer.concat([frame("", "\\0\\x03\\0\\0\\0"), frame("p", "hunter2\\0"), frame("Q", "INSERT INTO notes VALUES ('" + value + "')\\0")]));
+  });`;
+  writeFileSync(at("web.cjs"), server(frame, insert));
+  writeFileSync(at("Procfile"), "web: node web.cjs\ndb: node forgetful.cjs");
+  const plan = [{ at: "10s", for: "1s", kind: "crash", host: "web" } as const];
+  const { message } = await cluster({ etcd: false, duration: "50s", faults: { plan } })
+    .procfile(at("Procfile"))
+    .workload({ ports: [5000], write: "PUT /{key} {value}", read: "GET /{key}" })
+    .check({ seed: 1, faults: "0", out: at("behind") })
+    .catch((error) => error);
+  expect(message).toMatch(/web sent it to db: INSERT INTO notes VALUES \('\w+'\) → INSERT 1\n/);
+  const trace = readFileSync(at("behind/trace.jsonl"), "utf8");
+  expect(trace).toContain('"text":"INSERT 1"');
+  expect(trace).not.toContain("hunter2");
+});

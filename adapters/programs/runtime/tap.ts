@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { TraceNote } from "../../../core/view/index.js";
-import { gistOf } from "../statements/index.js";
+import { Conversation, gistOf, oneLine, type Statement } from "../statements/index.js";
 import { type Site, tellingFrames } from "./frames.js";
 import { patternOf } from "./value-pattern.js";
 
@@ -16,11 +16,24 @@ const LAST_MOMENTS: Micros = 100_000;
 export const OVERLAP_BYTES = 64;
 /** V8's strings have a limit. */
 const SEARCHED_BYTES = 16 << 20;
+/** The text of a login, a preparation or a part of a message, whose bytes may have a password. */
+const NO_STATEMENT = "(no statement)";
 
 interface Sender {
   readonly host: string;
   readonly unit: string;
   siteOfCall(): Site;
+}
+
+/** Of a connection, or of a datagram, which has no client. */
+interface SendingEnd {
+  readonly isClient?: boolean;
+}
+
+interface Connection {
+  readonly conversation: Conversation;
+  /** The latest request with the followed value. Its statement may be whole only in a later write. */
+  carrier?: { readonly note: Note; statement?: Statement };
 }
 
 /** Listens to a run that is repeated for a report. It draws nothing, schedules nothing and records no fact, so the run stays the same. */
@@ -35,6 +48,8 @@ export class Tap {
   /** By the sending end. */
   readonly #latest = new WeakMap<object, { readonly note: Note; readonly tail: Buffer }>();
   readonly #unanswered = new WeakSet<object>();
+  /** By the client's end. */
+  readonly #connections = new WeakMap<object, Connection>();
   readonly #forms = new Map<string, number>();
 
   /** @param followed - the value whose way is traced */
@@ -75,7 +90,7 @@ export class Tap {
     sender: Sender,
     peer: string,
     message: unknown,
-    [own, other]: readonly [object, object | null],
+    [own, other]: readonly [SendingEnd, object | null],
   ): void {
     const bytes = bytesOf(message);
     if (bytes === null) return;
@@ -91,13 +106,19 @@ export class Tap {
         : carries
           ? "carries"
           : undefined;
-    const text = gistOf(bytes, this.mask);
     // Programs often write the head and the body of one message apart.
     const isRest = before?.note.at === this.run.at && before.note.cause === this.cause;
     const note = isRest
       ? before.note
-      : this.add({ kind: "message", host: sender.host, peer, text, ...(value && { value }) });
-    if (isRest) note.text = gistOf(Buffer.from(`${note.text} ${text}`), String);
+      : this.add({ kind: "message", host: sender.host, peer, text: "", ...(value && { value }) });
+    const client = own.isClient ? own : other;
+    if (client === null || !(message instanceof Uint8Array))
+      append(note, " ", gistOf(bytes, this.mask));
+    else
+      this.#describe(note, bytes, this.#connectionOf(client), {
+        isRequest: client === own,
+        carries,
+      });
     if (value !== undefined) note.value ??= value;
     const isLast = this.run.at >= this.run.inspectedUntil - LAST_MOMENTS;
     if (!isRest && sender.unit !== "" && (value === "answers" || isLast || this.#isRare(note)))
@@ -111,6 +132,48 @@ export class Tap {
     const note = this.#ofMessage.get(Object(message));
     if (note !== undefined) note.arrivedAt ??= this.run.at;
     this.cause = note !== undefined && this.notes[note.id] === note ? note.id : undefined;
+  }
+
+  #connectionOf(client: object): Connection {
+    const connection = this.#connections.get(client) ?? {
+      conversation: new Conversation(this.mask),
+    };
+    this.#connections.set(client, connection);
+    return connection;
+  }
+
+  /** Adds one write to the text of its note. The note that carries the value to a database also gets its statement and the answer. */
+  #describe(
+    note: Note,
+    bytes: Buffer,
+    connection: Connection,
+    { isRequest, carries }: { readonly isRequest: boolean; readonly carries: boolean },
+  ): void {
+    const { conversation } = connection;
+    const statements = isRequest ? conversation.sent(bytes) : [];
+    const answers = isRequest ? [] : conversation.replied(bytes);
+    const { protocol = "unknown" } = conversation;
+    // Bodies of HTTP and replies of Redis are text, and say more than an answer such as "200" or "3 items".
+    const isDatabase = protocol !== "unknown" && protocol !== "http";
+    if (!isDatabase || (protocol === "redis" && !isRequest))
+      append(note, " ", gistOf(bytes, this.mask));
+    else {
+      for (const { text } of [...statements, ...answers]) append(note, "; ", text);
+      note.text ||= NO_STATEMENT;
+    }
+    if (!isDatabase) return;
+    if (isRequest && carries && note.statement === undefined) connection.carrier = { note };
+    const { carrier } = connection;
+    if (carrier === undefined) return;
+    const statement =
+      statements.find(({ text }) => this.#pattern?.test(text)) ??
+      statements.find(({ mayWrite }) => mayWrite);
+    if (statement !== undefined && carrier.statement === undefined) {
+      carrier.statement = statement;
+      carrier.note.statement = statement.text;
+    }
+    const answer = answers.find((each) => each.statement === carrier.statement);
+    if (answer !== undefined) carrier.note.answer = answer.text;
   }
 
   #spans(tail: Buffer, bytes: Buffer): boolean {
@@ -127,6 +190,11 @@ export class Tap {
     this.#forms.set(key, count + 1);
     return count < STACKS_MAX;
   }
+}
+
+function append(note: Note, separator: string, text: string): void {
+  const isFirst = note.text === "" || note.text === NO_STATEMENT;
+  note.text = isFirst ? text : oneLine(note.text + separator + text);
 }
 
 /** Of bytes, or of a frame of gRPC that has a path or a payload. */

@@ -1,3 +1,3 @@
 export { Conversation } from "./conversation.js";
 export type { Answer, Statement } from "./protocol.js";
-export { gistOf } from "./text.js";
+export { gistOf, oneLine } from "./text.js";

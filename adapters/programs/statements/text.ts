@@ -14,6 +14,7 @@ export function shortened(text: string, most: number = VALUE_MAX): string {
   return text.length > most ? `${text.slice(0, most - 1).replace(/[\ud800-\udbff]$/, "")}…` : text;
 }
 
+/** Without control characters, and at most 200 characters. */
 export function oneLine(text: string): string {
   const line = text
     .slice(0, READ_BYTES)

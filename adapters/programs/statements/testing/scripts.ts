@@ -1,5 +1,5 @@
 /** Valid conversations, with the lines that `transcriptOf` must give for them. */
-import { Conversation } from "../index.js";
+import { type Answer, Conversation } from "../index.js";
 
 export type Write = readonly ["client" | "server", Buffer];
 type Part = string | Buffer;
@@ -31,7 +31,7 @@ export function transcriptOf(
       ? conversation.sent(bytes).map(({ text, mayWrite }) => `${mayWrite ? "!" : "?"} ${text}`)
       : conversation
           .replied(bytes)
-          .map(({ statement, text }) => `${statement.text.split(" ", 1)} → ${text}`),
+          .map(({ statement, text }: Answer) => `${statement.text.split(" ", 1)} → ${text}`),
   );
 }
 

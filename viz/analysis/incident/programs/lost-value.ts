@@ -274,9 +274,11 @@ class Life {
     const reply = notes.findLast(
       ({ value, peer, at }) => value === "answers" && peer === write.host && at <= write.at,
     );
-    const unstored = this.#arrivals.filter(
-      ({ host, peer }) =>
-        host !== write.host && lastStates(notes).every((each) => each.host !== peer),
+    // The rows about files show where else it has arrived, but not by which statement.
+    const forwarded = this.#arrivals.filter(
+      ({ host, peer, statement }) =>
+        host !== write.host &&
+        (statement !== undefined || lastStates(notes).every((each) => each.host !== peer)),
     );
     const from = faults.length === 0 ? write.at : Math.min(...faults.map(({ at }) => at));
     const lines = tellingLines(this.#facts, from, this.#until + START);
@@ -291,9 +293,7 @@ class Life {
       .filter(({ holding }) => holding === "gone")
       .slice(-HOSTS_MAX);
     return [
-      ...unstored
-        .slice(0, HOSTS_MAX)
-        .map(({ at, host, peer }) => ({ at, text: `${host} sent it to ${peer}` })),
+      ...forwarded.slice(0, HOSTS_MAX).map(forwardingRow),
       ...this.#storing,
       ...this.#damage,
       {
@@ -314,4 +314,10 @@ class Life {
       { at: audit.at, text: plainSentence(timeline, audit) },
     ];
   }
+}
+
+function forwardingRow({ at, host, peer, statement, answer }: TraceNote): Row {
+  const how = statement === undefined ? "" : `: ${shortened(statement, 120)}`;
+  const outcome = answer === undefined ? "" : ` → ${shortened(answer)}`;
+  return { at, text: `${host} sent it to ${peer}${how}${outcome}` };
 }

@@ -155,7 +155,7 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/protocols": ["etcd web", "discovery fleet"],
   "adapters/serve": ["cluster", "page fleetctl"],
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
-  "adapters/check": ["report procfile queue", "compose project", "cluster exec"],
+  "adapters/check": ["report procfile queue", "compose", "project cluster exec"],
   "adapters/programs": [
     "statements",
     "runtime",

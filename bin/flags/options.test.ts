@@ -41,6 +41,10 @@ const VALUES: Record<string, fc.Arbitrary<unknown>> = {
   ...Object.fromEntries(["write", "read", "delete", "update"].map((key) => [key, request])),
   client: name.map((file) => `${file}.mjs`),
   setup: some(request),
+  steps: some(request),
+  views: some(request),
+  ignore: some(name),
+  trial: fc.constantFrom("7", "1-7", "start:2"),
   headers: some(fc.string().map((value) => `a:${value}`)),
   ...Object.fromEntries(
     ["allowUntested", "safeguard", "bug", "skipInvariant"].map((key) => [key, some(name)]),

@@ -122,7 +122,8 @@ export function programOptionsOf(own: OfProgram): ProgramOptions & { readonly up
   return { args: [], serves: [], ...Object(others), environment: pairsOf(env) };
 }
 
-export const hasClient = ({ write, client }: Options): boolean => (write ?? client) !== undefined;
+export const hasClient = ({ write, client, steps }: Options): boolean =>
+  (write ?? client ?? steps) !== undefined;
 
 export const wantsRegisters = ({ properties = [] }: Options): boolean =>
   properties.some((name) => /^linearizable(?::call,return)?$/.test(name));

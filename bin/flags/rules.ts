@@ -11,8 +11,15 @@ import {
 import { hasClient, type Options, wantsRegisters } from "./options.js";
 
 /** No saved command of 0.5.0 has one of these. */
-const hasNewOption = ({ databases, prepare, overrides, maxWrites }: Options): boolean =>
-  (databases ?? prepare ?? overrides ?? maxWrites) !== undefined;
+const hasNewOption = ({
+  databases,
+  prepare,
+  overrides,
+  maxWrites,
+  steps,
+  trial,
+}: Options): boolean =>
+  (databases ?? prepare ?? overrides ?? maxWrites ?? steps ?? trial) !== undefined;
 
 /** Fills in the rules, and the options whose defaults depend on them. */
 export function withRuleDefaults<Given extends Options>(options: Given, isSearch: boolean): Given {

@@ -17,6 +17,7 @@ import {
   errorIn,
   type FaultPlan,
   follows,
+  hasTrials,
   loadScenario,
   NO_FAULTS,
   parseFaultPlan,
@@ -27,6 +28,7 @@ import {
   variantOf,
   withMaxWrites,
   withRules,
+  withTrial,
   wordsOfChoices,
 } from "../../sim/scenario/index.js";
 import { defaultInvariants, loadPlugins, loadTrials } from "../../sim/simulation/index.js";
@@ -165,7 +167,17 @@ export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
 
 /** Applies the options to a scenario. Ends the program if one is invalid. */
 export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
-  const scenario = withMaxWrites(withRules(variantFor(given, flags), flags), flags.maxWrites);
+  const scenario = withTrial(
+    withMaxWrites(withRules(variantFor(given, flags), flags), flags.maxWrites),
+    flags.trial,
+  );
+  if (flags.trial !== undefined && (!hasTrials(scenario) || scenario.workload?.client))
+    refuseIn(
+      "--trial",
+      "no steps",
+      "--step and --view, or --write and --read",
+      "Copy the whole command from the report.",
+    );
   if (flags.date !== undefined && flags.date !== scenario.date) {
     const found = `the scenario ${scenario.name}`;
     const expected = "one with programs, and without updates or time zones";

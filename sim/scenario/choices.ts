@@ -1,10 +1,12 @@
 /** What a check may choose by itself. Each way to repeat a run names these, so a new one is a field and a row here. */
+
 import * as z from "zod";
 import { DAY, type Micros } from "../../core/kernel/index.js";
 import { FILE_SYSTEM_CHOICES, type FileSystemChoice } from "./file-systems.js";
 import { PROGRAM_RULES, type RulesChoice, takesAnyDate, UNNAMED_RULES } from "./program-rules.js";
 import type { Scenario } from "./scenario.js";
 import { SPIN_PLACE, SPINS_MAX } from "./spins.js";
+import { TRIAL, TRIAL_EXPECTED } from "./trials.js";
 import { readDate } from "./values/date.js";
 import { readDuration, writeDuration } from "./values/quantity.js";
 
@@ -15,6 +17,8 @@ export interface Choices extends RulesChoice {
   readonly auditAt?: Micros | undefined;
   readonly spinAt?: readonly string[] | undefined;
   readonly maxWrites?: number | undefined;
+  /** The run has these trials of requests, in place of faults. */
+  readonly trial?: string | undefined;
 }
 
 interface Kind {
@@ -36,6 +40,7 @@ const KINDS: Readonly<Record<keyof Choices, Kind>> = {
   },
   fileSystem: { schema: z.enum(FILE_SYSTEM_CHOICES), expected: FILE_SYSTEM_CHOICES.join(", ") },
   maxWrites: { schema: z.int().min(1), expected: "a whole number from 1" },
+  trial: { schema: z.coerce.string().regex(TRIAL), expected: TRIAL_EXPECTED },
   auditAt: {
     schema: micros,
     expected: 'a time such as "18s"',
@@ -86,6 +91,7 @@ export function choicesOf(scenario: Scenario): Choices {
     auditAt: workload?.auditAt,
     spinAt,
     maxWrites: workload?.maxWrites,
+    trial: workload?.trial,
   };
 }
 

@@ -36,6 +36,7 @@ import {
 import { checkLimits } from "./schema/limits.js";
 import { type RawSafeguards, type RawScenario, scenarioSchema } from "./schema/schema.js";
 import { electionDefaults, NO_SAFEGUARDS, type Safeguards } from "./spec/catalogue.js";
+import { withTrial } from "./trials.js";
 import { type Path, SourceDocument } from "./yaml/document.js";
 import { Includes, type ReadFile } from "./yaml/include.js";
 import { reportIssues } from "./yaml/issues.js";
@@ -101,7 +102,11 @@ export function parseScenario(written: string, options: ParseOptions): Parsed<Sc
   const problems = withoutRepeats(source.problems, own.problems);
   const hints = withoutRepeats(warnings, own.warnings);
   if (problems.length > 0) return { ok: false, diagnostics: inOrder([...problems, ...hints]) };
-  return { ok: true, value: { ...plain, ...variants }, warnings: inOrder(hints) };
+  return {
+    ok: true,
+    value: withTrial({ ...plain, ...variants }, plain.workload?.trial),
+    warnings: inOrder(hints),
+  };
 }
 
 function resolve(

@@ -15,6 +15,7 @@ import {
   type Tally,
   type Tested,
   THIS_THREAD,
+  type TrialsResult,
   withChoices,
   withFileSystems,
 } from "../../../sim/campaign/index.js";
@@ -71,6 +72,8 @@ export interface Seeds {
   readonly auditAt?: string | undefined;
   /** The most writes of the built-in client in a run. A search finds that out, if the read has pages or the server a rate limit. */
   readonly maxWrites?: number | undefined;
+  /** Only this trial of the workload's steps, as a failure prints it. */
+  readonly trial?: string | number | undefined;
   /** As `--spin-at`. */
   readonly spinAt?: readonly string[] | undefined;
 }
@@ -107,6 +110,8 @@ export interface PropertyReport {
   readonly warnings: readonly string[];
   /** The file points that were struck after the seeds. Absent if there was no sweep. */
   readonly sweep?: Sweep;
+  /** Present if the workload has steps. */
+  readonly trials?: TrialsResult;
   /** The more careful policies that were tried after a rollout had failed. */
   readonly remedies?: readonly Remedy[];
   /** Where two runs of one seed differ, if a program is not deterministic. No other seed is run then. */
@@ -213,6 +218,7 @@ export async function reportOn(row: CheckRow, extent: Extent): Promise<PropertyR
     failure: null,
     reached: sometimesOf(tally),
     tested: tally.tested,
+    ...(row.trials?.result && { trials: row.trials.result }),
     ...(row.sweep && { sweep: row.sweep }),
     ...(row.remedies && { remedies: row.remedies }),
     untested: gaps.untested,

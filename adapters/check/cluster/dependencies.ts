@@ -60,7 +60,15 @@ export function candidatesOfCompose(containers: ComposeProject["containers"]): C
 export function dependenciesAmong(
   candidates: readonly Candidate[],
   hosts: readonly string[],
-  { ports, write = "" }: { readonly ports: readonly number[]; readonly write?: string },
+  {
+    ports,
+    steps = [],
+    write = steps[0] ?? "",
+  }: {
+    readonly ports: readonly number[];
+    readonly steps?: readonly string[];
+    readonly write?: string;
+  },
 ): string[] {
   // A client that speaks no HTTP mostly talks to the database itself.
   const speaksHttp = /^\w+ +\//.test(write);

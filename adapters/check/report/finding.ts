@@ -9,6 +9,7 @@ import {
   formatTime,
   nowOf,
   numberOf,
+  printable,
   textOf,
 } from "../../../core/view/index.js";
 import {
@@ -133,6 +134,10 @@ export function findingOf(run: FailedRun): Finding {
   if (first.kind === "crash") {
     const sentence = crashSentence(first.detail);
     return { kind: "crash", sentence, moments: [], ...about, begun: null, state: [] };
+  }
+  if (first.trial !== undefined) {
+    const sentence = printable(`${first.trial.what}: ${first.trial.cause}`);
+    return { kind: "damage", sentence, moments: [], ...about, begun: [], state: [] };
   }
   const { records, waits = [], trace = [] } = evidence ?? evidenceOf(origin, first) ?? {};
   const log = recording ?? (records && { header: headerOf(origin, first), records });

@@ -35,6 +35,7 @@ export { lostValueOf } from "./summary.js";
 export { testText } from "./test-file.js";
 export { testedLines, uncaughtLines } from "./tested.js";
 export { saveTrace } from "./trace-files.js";
+export { trialRunLines } from "./trials.js";
 export {
   type Extent,
   gapsIn,

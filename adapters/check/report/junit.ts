@@ -90,13 +90,24 @@ function caseOfDrill({ name, outcome, text, reproduce }: DrillReport): Case {
   };
 }
 
+/** A failed trial is the failure of the check, and has its case already. */
+function caseOfTrials({ trials }: SubjectReport): Case[] {
+  if (trials === undefined || trials.verdict.failed) return [];
+  const message = trials.limit ?? (trials.result ? undefined : "they have not run");
+  return [{ name: "trials of requests", ...(message && { result: "skipped", message }) }];
+}
+
 /** The report in JUnit's XML: a suite for each subject, and a test for each property or test of Go. */
 export function junitXml(report: CheckReport): string {
   return xmlOf(
     report.rows.map((row) => ({
       name: row.name,
       ms: row.tally.spentMs,
-      cases: [...casesOf(row, report), ...(row.drilled ?? []).map(caseOfDrill)],
+      cases: [
+        ...casesOf(row, report),
+        ...(row.drilled ?? []).map(caseOfDrill),
+        ...caseOfTrials(row),
+      ],
     })),
   );
 }

@@ -14,6 +14,7 @@ import {
   dependenciesOf,
   fieldsOfChoices,
   fileSystemChoiceOf,
+  hasTrials,
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
@@ -27,6 +28,7 @@ import { rehearsalLines, remedyLines } from "./rollouts.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
+import { trialLines, trialsSentence } from "./trials.js";
 import { type Gaps, gapsOf, sometimesOf } from "./untested.js";
 
 /** What was written to the folder of `--out`. Paths begin with the folder. */
@@ -138,6 +140,7 @@ export function reportJson(report: CheckReport): object {
     unreached: unreachedIn(report),
     tested: testedIn(report),
     drills: main?.drilled,
+    trials: main?.trials && { ...main.trials.result, limit: main.trials.limit },
     optionsFile: report.project?.optionsFile,
     sweep: main?.sweep,
     remedies: main?.remedies,
@@ -182,17 +185,25 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
   });
   const runs = sum(report, ({ runs }) => runs);
   const done =
-    seeds === null || isSuite(report) ? counted(runs, "run") : `${runs} of ${seeds} seeds`;
+    seeds === null || isSuite(report) || rows.some(({ tally }) => hasTrials(tally.subject.scenario))
+      ? counted(runs, "run")
+      : `${runs} of ${seeds} seeds`;
   const swept = rows.reduce((total, { sweep }) => total + (sweep?.runs ?? 0), 0);
-  const { drills = [], drilled = [] } = rows[0] ?? {};
+  const { drills = [], drilled = [], trials, tally } = rows[0] ?? {};
+  const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
+  const tried = trials?.limit === undefined ? trials?.result : undefined;
   const tested = drills
     .flatMap(({ verdict }) => verdict?.tested ?? [])
     .reduce(addTested, testedIn(report));
+  const answer = [
+    ...(isOfTrials ? [] : [passSentence(tested, swept)]),
+    ...(tried ? [trialsSentence(tried)] : []),
+  ];
   const table = drillLines(drilled);
   // The story of a lone drill says all that its row would.
   const hasTable = table.length > (outcomeOf(report) === "passed" ? 0 : 1);
   return [
-    ...(outcomeOf(report) === "passed" ? [passSentence(tested, swept), ""] : []),
+    ...(outcomeOf(report) === "passed" ? [...answer, ""] : []),
     ...(hasTable ? [...table, ""] : []),
     ...paragraphs,
     ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
@@ -297,7 +308,10 @@ function failedText(report: CheckReport, failures: number): string {
   return outcome === "failed" || outcome === "passed" ? `${failures} failed` : "no verdict";
 }
 
-function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckReport): string[] {
+function totals(
+  { name, tally, sweep, failure, trials }: SubjectReport,
+  report: CheckReport,
+): string[] {
   if (tally.doubts?.difference === null && tally.tested.workload !== undefined)
     return engineLines(tally.subject.scenario);
   if (tally.tested.tests !== undefined)
@@ -306,6 +320,20 @@ function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckRep
       ...testLines(tally.tested).map((line) => `  ${line}`),
     ];
   const { tookMs, realTime } = report;
+  if (hasTrials(tally.subject.scenario)) {
+    const { trials: count = 0, start, failures = [] } = trials?.result ?? {};
+    const done = trials?.result
+      ? `${counted(count + (start?.kills ?? 0), "trial")} in ${seconds(tookMs * 1000)}, `
+      : "";
+    const details = [
+      ...engineLines(tally.subject.scenario),
+      ...trialLines({ result: trials?.result }),
+    ];
+    return [
+      `${name}: ${done}${failedText(report, failures.length || Number(failure !== null))}`,
+      ...details.map((line) => `  ${line}`),
+    ].map(printable);
+  }
   const { sometimes = [], skipInvariants } = tally.subject.scenario;
   const situations: ReadonlyMap<string, number> = tally.situations;
   const work =
@@ -315,6 +343,7 @@ function totals({ name, tally, sweep, failure }: SubjectReport, report: CheckRep
   const details = [
     ...engineLines(tally.subject.scenario),
     ...rehearsalLines(tally),
+    ...(trials ? trialLines(trials) : []),
     ...((tally.firstFailed ?? failure) === null
       ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]
       : uncaughtLines(tally.tested)),

@@ -8,6 +8,7 @@ import { sentenceOf } from "./moments.js";
 import { settingsText } from "./settings.js";
 import type { Summary } from "./summary.js";
 import { limited } from "./tested.js";
+import { trialStory } from "./trials.js";
 
 /** A run in real time may have many faults, of which the last ones matter most. */
 const FAULTS_MAX = 12;
@@ -16,6 +17,7 @@ const WAITING_HOSTS_MAX = 3;
 /** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
 export function storyLines(finding: Finding): string[] {
   const { summary, first, settings, state, isOrrerysFault, refused, waits = [] } = finding;
+  if (first.trial !== undefined) return trialStory(first.trial);
   if (finding.output !== undefined)
     return [
       `"${first.name}" was false in seed ${finding.seed}:`,

@@ -15,7 +15,10 @@ const NO_TABLE = /no such table|relation \S+ does not exist|Table \S+ doesn't ex
 export function lacksDatabase({ workload, process }: Client, lives: Lives): boolean {
   const lacksAccount =
     lives.refusal !== "" && process.run.simulation.scenario.procfile?.supplied !== undefined;
-  return lacksAccount || lives.vainPorts.some((port) => workload.suppliablePorts?.includes(port));
+  return (
+    lacksAccount ||
+    (lives.vainPorts.some((port) => workload.suppliablePorts?.includes(port)) && !lives.mayOpenPort)
+  );
 }
 
 /** Whether waiting is of no use. */

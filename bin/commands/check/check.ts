@@ -58,6 +58,7 @@ Examples:
   orrery check .
   orrery check . --prepare 'python3 manage.py migrate' --for 30m
   orrery check --procfile Procfile --ports 8001,8002 --write 'PUT /{key} {value}' --read 'GET /{key}'
+  orrery check --procfile Procfile --ports 5000 --step 'POST /orders/{key} {value}' --view 'GET /payments/{key}'
   orrery check --options orrery.yaml --junit orrery.xml
   orrery check --go-test ./...
   orrery check --program worker.js --properties mine.mjs --seeds 100

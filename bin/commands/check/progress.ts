@@ -27,7 +27,10 @@ export function progress(
   subjects: readonly NamedSubject[],
   isSuite: boolean,
   { seeds, timeMs }: Input["limits"],
-): Pick<CheckLimits, "onFirstRun" | "onDrills" | "onVerdict" | "onSmaller" | "onSweep"> {
+): Pick<
+  CheckLimits,
+  "onFirstRun" | "onDrills" | "onTrials" | "onVerdict" | "onSmaller" | "onSweep"
+> {
   const startedMs = Date.now();
   const failures: string[][] = [];
   let drilled: string[][] = [];
@@ -53,6 +56,14 @@ export function progress(
           ? `drill: ${drills[lines.length]?.name}`
           : "the drills are done";
       screen.show({ title, done: lines.length, total: drills.length, rows: drilled });
+    },
+    onTrials(title) {
+      if (!screen.isDrawn) sayAbove(screen, title);
+      screen.show({
+        title: "waiting for the trials",
+        ...(screen.isDrawn && { title }),
+        rows: drilled,
+      });
     },
     onVerdict(index, { seed, failed, broken }, tally) {
       // A check begins again after it has changed an engine or found a spin.

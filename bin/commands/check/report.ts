@@ -191,7 +191,7 @@ async function evidenceFrom(
   { again }: Reporting["runners"],
   { scenario, seed, invariants, plan, first }: FailedRun,
 ): Promise<FailedRun["evidence"]> {
-  if (scenario.programs === undefined || !isProperty(first)) return undefined;
+  if (scenario.programs === undefined || !isProperty(first) || first.trial) return undefined;
   const task = { scenario, seed, invariants, plan, ends: "complete", until: first.at } as const;
   return (await again?.run({ ...task, wantsRecords: true, followed: lostValueOf(first) }))
     ?.evidence;

@@ -19,6 +19,8 @@ What must hold:
   --write <request>    how it stores a value: HTTP, or a Redis command
   --read <request>     how it reads the value back
   --client <file>      or a module that does both, for SQL or other protocols
+  --step <request>     a request whose statements are interrupted in turn
+  --view <request>     shows its result, which must be as without faults
   --properties <file>  a module with properties of your own
 
 How long, and what to keep:

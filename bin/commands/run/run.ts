@@ -8,12 +8,14 @@ import {
   storyLines,
   testGaps,
   testLines,
+  trialRunLines,
   writesSentence,
 } from "../../../adapters/check/report/index.js";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { LogEncoder, type LogRecord, type Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
+  type AuditResult,
   type Broken,
   createSimulation,
   keepHeapSmall,
@@ -26,6 +28,7 @@ import {
 import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import {
+  hasTrials,
   NEWEST_RULES,
   type Scenario,
   UNNAMED_RULES,
@@ -35,7 +38,7 @@ import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
 import { EngineError, latestEndOf, strideOf } from "../../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
-import { Timeline } from "../../../viz/analysis/timeline/index.js";
+import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
 import {
   formatFirstScreen,
   formatReport,
@@ -159,6 +162,10 @@ async function runAndReport(
   if (unfit !== undefined && watched?.monitor.broken) watched.monitor.broken = unfit;
   const broken = scenario.workload === undefined ? null : (watched?.monitor.broken ?? null);
   const sum = log.sum();
+  const [audit] = hasTrials(scenario) ? facts(timeline, ["program.audited"]) : [];
+  // Only the client records this kind.
+  const trials = audit?.data as AuditResult | undefined;
+  if (trials?.limit !== undefined) process.exitCode = EXIT.violated;
   // The report would blame the program for being down after Orrery has ended it.
   if (limit !== undefined && flags.json !== true)
     console.log(`No verdict, because ${printable(limit.detail)}`);
@@ -174,9 +181,16 @@ async function runAndReport(
         ...(isSaved && flags.out !== undefined && { path: flags.out }),
       }),
     );
-  else {
+  else if (trials !== undefined && flags.json !== true && flags.verbose !== true) {
+    const tail =
+      isSaved && flags.out !== undefined
+        ? reportTail(reportOf(timeline, { commandLine, path: flags.out }))
+        : [];
+    console.log([...trialRunLines(trials), ...tail].join("\n"));
+  } else {
     const [writes] = watched?.judges.flatMap(({ tested }) => tested?.workload ?? []) ?? [];
-    if (writes && broken === null && !flags.json) console.log(`${writesSentence(writes)}\n`);
+    if (writes && broken === null && !trials && !flags.json)
+      console.log(`${writesSentence(writes)}\n`);
     report(timeline, summary, isSaved ? flags : unsaved, wall, sum, command);
   }
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {

@@ -61,6 +61,18 @@ export const PROGRAM_NETWORK = {
     about: "The built-in client has looked for its confirmed writes",
     sentence: ({ text }) => text("evidence") || text("detail"),
   },
+  "program.trial": {
+    about:
+      "In a `trial` of requests, the built-in client sent a request, got its reply, or did a fault",
+    sentence: ({ text }) => `trial ${text("trial")}: ${text("text")}`,
+    isMinor: ({ data }) => data.isFault !== true,
+  },
+  "program.statement": {
+    about: "In a trial of requests, a `peer` executed a statement of a program",
+    sentence: ({ host, text }) =>
+      `${text("peer")} executed "${text("text")}" for ${host}${text("answer") && `: ${text("answer")}`}`,
+    isMinor: () => true,
+  },
   "program.overtime": {
     about: "The built-in client lengthens the run, because `servers` have not caught up yet",
     sentence: ({ data }) =>

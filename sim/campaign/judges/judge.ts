@@ -203,7 +203,8 @@ export class JudgedRun {
       ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
       ...(found.points.length === 0 ? {} : { points: found.points }),
       ...(found.strikes.length === 0 ? {} : { strikes: found.strikes }),
-      ...(found.audit && (workload?.isFirstRun || workload?.auditAt) && { audit: found.audit }),
+      ...(found.audit &&
+        (workload?.isFirstRun || workload?.auditAt || workload?.trial) && { audit: found.audit }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
       ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),

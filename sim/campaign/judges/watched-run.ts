@@ -28,7 +28,8 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
     new Assertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
     ...(follows(scenario, "crashes-fail") ? [new Crashes(scenario.allowUntested ?? [])] : []),
-    new StaysDown(scenario),
+    // The client judges a start that it has killed, and may only warn of it.
+    ...(scenario.workload?.trial?.startsWith("start") ? [] : [new StaysDown(scenario)]),
     ...(scenario.rehearsal ? [new Rollouts(scenario.rehearsal, seed, audits)] : []),
     ...(audits ? [audits] : []),
     new UntestedGates(),

@@ -7,6 +7,7 @@ import {
   withMaxWrites,
   withRules,
   withSpins,
+  withTrial,
 } from "../../scenario/index.js";
 import { withAuditAt } from "./early-audit.js";
 import { scenarioOfFailure } from "./file-systems.js";
@@ -26,9 +27,9 @@ export function repetitionOf(checked: Scenario, failure: ShrunkFailure): Repetit
 
 /** The scenario of a run with these choices. It keeps its own where they have none. */
 export function withChoices(given: Scenario, choices: Choices): Scenario {
-  const { fileSystem, auditAt, spinAt = [] } = choices;
+  const { fileSystem, auditAt, spinAt = [], trial } = choices;
   const scenario = {
-    ...withMaxWrites(withRules(given, choices), choices.maxWrites),
+    ...withTrial(withMaxWrites(withRules(given, choices), choices.maxWrites), trial),
     ...(fileSystem && { fileSystem }),
   };
   return withAuditAt(withSpins(scenario, spinAt) ?? scenario, auditAt);

@@ -3,6 +3,7 @@
 import type { ProgramDoubts } from "../counts/tested.js";
 import type { AuditResult } from "../judges/audits.js";
 import type { RunVerdict } from "../judges/judge.js";
+import type { TrialsResult } from "../properties/trial-results.js";
 import type { Runner, Subject } from "../runners/runner.js";
 import type { Drill } from "./drills.js";
 import type { EarlierFailure } from "./earlier.js";
@@ -39,7 +40,20 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly onFirstRun?: ((audit: AuditResult) => void) | undefined;
   /** Called before the first drill, and after each. */
   readonly onDrills?: ((drills: readonly Drill[]) => void) | undefined;
+  /** Called before each run of trials, with what it does. */
+  readonly onTrials?: ((doing: string) => void) | undefined;
   readonly onSweep?: ((sweep: Sweep) => void) | undefined;
+}
+
+/** What the trials of a check have found. */
+export interface Trials {
+  /** The run that decides, and the subject that repeats it. */
+  readonly verdict: RunVerdict;
+  readonly subject: Subject;
+  /** Of all runs together; absent if the servers have not worked. */
+  readonly result?: TrialsResult | undefined;
+  /** Why the trials say nothing, although the servers work. */
+  readonly limit?: string | undefined;
 }
 
 /** What a check found out about one subject. */
@@ -53,6 +67,8 @@ export interface CheckRow {
   readonly firstRun?: RunVerdict | undefined;
   /** Absent if there are none. If one has failed, `failure` is the first such, and no seed has run without `keepGoing`. */
   readonly drills?: readonly Drill[];
+  /** Absent if none were due. If they decide the check, the tally has only their run. */
+  readonly trials?: Trials;
   /** Absent if nothing was to be swept. If only the sweep has failed, `failure` is its first. */
   readonly sweep?: Sweep;
   /** The first failed drill of each property, and with `keepGoing` the sweep's first failure of each kind of fault, except `failure`. */
@@ -71,6 +87,7 @@ export interface Check extends Runners {
   /** Of the only subject, if it has the built-in client. */
   firstRun: { readonly subject: Subject; readonly verdict: RunVerdict } | null;
   drills: readonly Drill[];
+  trials: Trials | null;
   readonly swept: Map<Tally, SweepResult>;
   /** Null before the first seed. */
   loop: SeedLoop | null;

@@ -1,6 +1,7 @@
 /** The phases of a check. Each is short, and leaves its mechanism to a file beside this one. */
 
-import { withMaxWrites } from "../../scenario/index.js";
+import { hasTrials, NO_FAULTS, withMaxWrites } from "../../scenario/index.js";
+import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
 import { differenceIn } from "./confirm.js";
 import { drillsOf, runDrills } from "./drills.js";
@@ -20,12 +21,14 @@ import {
 import type { Check, CheckLimits, CheckRow, Phase } from "./state.js";
 import { needsSweep, runSweep, type SweepResult } from "./sweep.js";
 import { Tally } from "./tally.js";
+import { runTrials, wantsTrials, withDoubts } from "./trials.js";
 
 /** In their order. */
 export const PHASES: readonly Phase[] = [
   repeatEarlierFailures,
   runWithoutFaults,
   drill,
+  tryRequests,
   runFirstSeeds,
   sweepEarly,
   runOtherSeeds,
@@ -34,6 +37,7 @@ export const PHASES: readonly Phase[] = [
   tryOtherPolicies,
   sweepLate,
   addDrills,
+  addTrials,
   compareFileSystems,
 ];
 
@@ -62,7 +66,8 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   if (!limits.hasOneSubject) return undefined;
   check.subjects = [...check.subjects];
   const [subject] = check.subjects;
-  if (subject?.scenario.workload === undefined) return undefined;
+  // A run of trials begins by seeing that the servers work.
+  if (subject?.scenario.workload === undefined || hasTrials(subject.scenario)) return undefined;
   const verdict = await unlessAborted(
     explore(again ?? seeds, { ...subject, seed: limits.from ?? 1 }, limits),
     limits,
@@ -100,21 +105,61 @@ async function drill(check: Check): Promise<"ended" | Subject | undefined> {
     verdicts.find(({ failed }) => failed && !limits.keepGoing) ??
     verdicts.find(({ doubts }) => doubts);
   if (decisive === undefined) return undefined;
-  // As with a kept failure, the run that decides the check counts as its only one.
-  const tally = new Tally(subject);
-  tally.add(decisive);
-  check.tookMs = Date.now() - check.beganMs;
-  check.found = {
-    tallies: [tally],
-    failed: decisive.failed ? 0 : -1,
-    failedAfterMs: decisive.failed ? check.tookMs : null,
-  };
+  const tally = decideBy(check, subject, decisive);
   const fitter = await findFitterEngine(check);
   if (fitter !== undefined) return fitter;
   check.rows = [{ tally, failure: null, doubts: tally.doubts }];
   await addDrills(check);
   await compareFileSystems(check);
   return "ended";
+}
+
+/** As with a kept failure, the run that decides the check counts as its only one. */
+function decideBy(check: Check, subject: Subject, verdict: RunVerdict): Tally {
+  const tally = new Tally(subject);
+  tally.add(verdict);
+  check.tookMs = Date.now() - check.beganMs;
+  check.found = {
+    tallies: [tally],
+    failed: verdict.failed ? 0 : -1,
+    failedAfterMs: verdict.failed ? check.tookMs : null,
+  };
+  return tally;
+}
+
+async function tryRequests(check: Check): Promise<"ended" | Subject | undefined> {
+  const { again, limits, firstRun, beganMs } = check;
+  const [given] = limits.hasOneSubject ? check.subjects : [];
+  if (!again || !given || firstRun?.verdict.failed || !wantsTrials(given.scenario, limits))
+    return undefined;
+  const trials = await unlessAborted(runTrials(again, given, limits, beganMs), limits);
+  const isAll = hasTrials(given.scenario);
+  if (trials === undefined) {
+    if (!isAll) return undefined;
+    check.rows = [{ tally: new Tally(given), failure: null, doubts: null }];
+    return "ended";
+  }
+  if (isAll && limits.exploration?.beginsAgain(trials.verdict, given.scenario)) return "ended";
+  const verdict = withDoubts(trials);
+  const isOpen = verdict.doubts !== undefined || trials.limit !== undefined;
+  check.trials = trials;
+  // Nobody has asked for the trials of a write that the check has found, so the seeds go on without them.
+  if (!isAll && !verdict.failed && !(isOpen && given.scenario.workload?.steps)) return undefined;
+  const tally = decideBy(check, trials.subject, verdict);
+  const fitter = await findFitterEngine(check);
+  if (fitter !== undefined) {
+    const { programs, spins } = fitter.scenario;
+    return { ...given, scenario: { ...given.scenario, programs, ...(spins && { spins }) } };
+  }
+  const failure = verdict.failed ? singleFaultFailure(trials.subject, verdict, NO_FAULTS) : null;
+  check.rows = [{ tally, failure, doubts: tally.doubts, firstRun: verdict }];
+  await addDrills(check);
+  await addTrials(check);
+  return "ended";
+}
+
+async function addTrials({ rows, trials }: Check): Promise<undefined> {
+  if (rows[0] !== undefined && trials !== null) rows[0] = { ...rows[0], trials };
 }
 
 /** The first failed drill of each property is told in full. Drills need no shrinking. */

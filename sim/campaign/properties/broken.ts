@@ -1,6 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { factFields } from "../../../core/view/index.js";
 import { PROPERTY_KINDS, type Property } from "./property.js";
+import type { TrialFinding } from "./trial-results.js";
 
 /** What a run violated first. */
 export interface Broken {
@@ -13,6 +14,8 @@ export interface Broken {
   readonly claims?: readonly number[];
   /** @internal The servers don't work without faults either. `detail` is then from a run without any. */
   readonly needsNoFault?: true;
+  /** Present if a trial of requests has failed. */
+  readonly trial?: TrialFinding;
 }
 
 /**

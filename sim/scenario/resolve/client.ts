@@ -31,9 +31,16 @@ export function clientMistake(given: object, spell: (key: string) => string): Cl
     setup = [],
     headers = [],
     registers,
+    steps = [],
+    views = [],
     ...others
   } = parsed.data ?? {};
-  const hasRequests = write || read || others.update || others.delete || setup[0] || headers[0];
+  const hasRequests =
+    write || read || others.update || others.delete || setup[0] || headers[0] || steps[0];
+  // With steps, the writes and reads of the seeds are optional.
+  const needsWrites =
+    !client && (!steps[0] || write || read || others.update || others.delete || registers);
+  const [first = ""] = [write || [], steps].flat();
   const isRedis = "but a request without a path is a Redis command";
   const rules: readonly (readonly [
     isBroken: unknown,
@@ -46,10 +53,12 @@ export function clientMistake(given: object, spell: (key: string) => string): Cl
       "client",
       "no requests or headers beside it, because it makes all requests",
     ],
-    [!client && !write, "write", `a request, unless there is ${spell("client")}`],
-    [!client && !read, "read", `a request, unless there is ${spell("client")}`],
+    [steps[0] && !views[0], "steps", `${spell("views")}, a request that shows their result`],
+    [views[0] && !steps[0], "views", `${spell("steps")}, a request that changes something`],
+    [needsWrites && !write, "write", `a request, unless there is ${spell("client")}`],
+    [needsWrites && !read, "read", `a request, unless there is ${spell("client")}`],
     [
-      setup.some((step) => isHttp(step) !== isHttp(write)),
+      setup.some((step) => isHttp(step) !== isHttp(first)),
       "setup",
       `the protocol of the write, ${isRedis}`,
     ],
@@ -66,7 +75,7 @@ export function clientMistake(given: object, spell: (key: string) => string): Cl
       true,
     ],
     [others.reads && !registers, "reads", "the property linearizable", true],
-    [headers[0] && ![write, read].some(isHttp), "headers", `HTTP, ${isRedis}`, true],
+    [headers[0] && ![first, read].some(isHttp), "headers", `HTTP, ${isRedis}`, true],
   ];
   const [, key, needs = "", wasAccepted = false] = rules.find(([isBroken]) => isBroken) ?? [];
   return key === undefined ? null : { key, needs, wasAccepted };
@@ -93,5 +102,12 @@ export function resolveClient(
     if (!wasAccepted) return undefined;
   }
   const { client: _, ...workload } = given;
-  return { ...workload, write, read, ...(client && { client: readModule(client) }) };
+  const hasOnlySteps = given.steps !== undefined && given.write === undefined;
+  return {
+    ...workload,
+    write,
+    read,
+    ...(hasOnlySteps && { trial: "all" }),
+    ...(client && { client: readModule(client) }),
+  };
 }

@@ -10,6 +10,7 @@ import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
 import { rebootsBehind } from "./reboots.js";
 import { stepsOf } from "./steps.js";
 import { tellingLines } from "./telling-lines.js";
+import { storyOfTrial } from "./trial.js";
 import { changeClauses, rolloutIn, versionsText } from "./versions.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
 
@@ -39,6 +40,8 @@ export function propertyProblems(timeline: Timeline): Problem[] {
 
 /** Tells how faults led to a violated property of programs. It says what happened in which order, and blames no line. */
 export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
+  const ofTrial = storyOfTrial(timeline, problem);
+  if (ofTrial !== null) return ofTrial;
   const verdict = verdictIn(timeline.header);
   const known = factsUpTo(timeline, problem.from);
   const claims = verdict === null ? [] : blamed(verdict, known);

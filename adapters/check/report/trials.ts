@@ -1,0 +1,127 @@
+/** What the trials of requests have found, in words. */
+import { counted, formatDuration, formatTime, printable } from "../../../core/view/index.js";
+import type {
+  AuditResult,
+  TrialFinding,
+  Trials,
+  TrialsResult,
+} from "../../../sim/campaign/index.js";
+import { limited } from "./tested.js";
+
+const indented = (line: string): string => `  ${line}`;
+
+const nameOfTrial = (trial: string): string =>
+  trial.startsWith("start") ? "the first start" : `trial ${trial}`;
+
+/** What is wrong, the fault, the statements in their order, and the view beside a right one. */
+export function trialStory({
+  trial,
+  what,
+  cause,
+  rows,
+  evidence,
+  ignore,
+  lasted,
+}: TrialFinding): string[] {
+  const options = ignore?.map(
+    (name) => `--ignore ${/^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`}`,
+  );
+  const paragraphs = [
+    [what, cause],
+    [
+      `In ${nameOfTrial(trial)}:`,
+      ...rows.map(({ at, text }) => indented(`${formatTime(at)}  ${text}`)),
+    ],
+    evidence.length === 0
+      ? []
+      : [
+          lasted === undefined
+            ? "Afterwards:"
+            : `Afterwards, and still ${formatDuration(lasted)} later:`,
+          ...evidence.map(indented),
+        ],
+    options === undefined ? [] : [`If that difference is meant, add ${options.join(" ")}`],
+  ];
+  return paragraphs
+    .flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines.map(printable)]))
+    .slice(1);
+}
+
+function pointsText({ statements, fileCalls }: TrialsResult): string {
+  const parts = [
+    statements > 0 && counted(statements, "statement"),
+    fileCalls > 0 && counted(fileCalls, "file call"),
+  ];
+  return parts.filter(Boolean).join(" and ");
+}
+
+/** For trials without a failure. */
+export function trialsSentence(result: TrialsResult): string {
+  const { trials, missed, start, warnings } = result;
+  const kills = start?.kills
+    ? `The service started after ${counted(start.kills, "kill")} during its first start.`
+    : "";
+  if (trials === 0) return kills || "The first start had no such write.";
+  const but =
+    warnings.length > 0 ? `, but see the ${warnings.length === 1 ? "warning" : "warnings"}` : "";
+  const hasStarted = warnings.every(({ trial }) => !trial.startsWith("start"));
+  return `No request ${warnings.length > 0 ? "failed a trial" : "ended otherwise than it does without faults"}: ${counted(trials - missed, "trial")} at ${pointsText(result)}${but}. ${hasStarted ? kills : ""}`.trimEnd();
+}
+
+/** The details under the totals. */
+export function trialLines({ result, limit }: Pick<Trials, "result" | "limit">): string[] {
+  if (limit !== undefined) return [`the requests got no trials, because ${limit}`];
+  if (result === undefined) return [];
+  const { missed, unrepeated, varying, failures } = result;
+  if (failures.length > 0)
+    return failures
+      .slice(1)
+      .map(({ trial, what, cause }) => `${nameOfTrial(trial)} failed too: ${what}; ${cause}`);
+  return [
+    ...(varying.length > 0
+      ? [`not compared, because they vary: ${limited(varying).join(", ")}`]
+      : []),
+    ...(missed > 0 ? [`${counted(missed, "trial")} did not reach the statement`] : []),
+    ...(unrepeated > 0
+      ? [`${counted(unrepeated, "difference")} did not repeat with a new key`]
+      : []),
+  ];
+}
+
+/** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */
+export function trialWarnings(
+  { warnings, gaps, left, trials, start }: TrialsResult,
+  areChosen: boolean,
+): string[] {
+  const findings = warnings
+    .filter(({ what }) => areChosen || !what.endsWith("SIGTERM"))
+    .map(({ trial, what, cause }) => `${what}: ${cause}. To see it, add --trial ${trial}`);
+  const shortfalls = [
+    ...(left > 0
+      ? [`${left} of ${left + trials} trials were not run; give more time with --for`]
+      : []),
+    ...(start?.left
+      ? [
+          start.kills === 0
+            ? "the first start was not killed; give more time with --for"
+            : `${counted(start.left, "further write")} of the first start got no kill`,
+        ]
+      : []),
+  ];
+  return [...findings, ...(areChosen ? [...gaps, ...shortfalls] : [])].map(printable);
+}
+
+/** The result of one run of trials that has not failed. Unlike a check, it tells each warning in full. */
+export function trialRunLines({ limit, trials }: AuditResult): string[] {
+  if (limit !== undefined || trials === undefined)
+    return [printable(`No verdict, because ${limit}`)];
+  return [
+    trialsSentence(trials),
+    ...trialLines({ result: trials }).map((line) => printable(indented(line))),
+    ...trials.gaps.map((gap) => printable(`warning: ${gap}`)),
+    ...trials.warnings.flatMap((each) => [
+      "",
+      ...trialStory({ ...each, what: `warning: ${each.what}` }),
+    ]),
+  ];
+}

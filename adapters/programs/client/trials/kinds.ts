@@ -1,0 +1,125 @@
+/** The kinds of trials, and the points at which each is tried. */
+import type { Learned, Usual } from "./learn.js";
+import type { Point } from "./wire.js";
+
+/** What is sent while a message is held back. */
+export type Rival = "nothing" | "twin" | "repeat" | "views";
+
+export type Fault = "reset" | "resets" | "silence" | "SIGTERM" | "SIGKILL";
+
+export interface Kind {
+  /** A race without a point sends both requests at the same moment. */
+  readonly rival?: Rival;
+  readonly fault?: Fault;
+  /** Whether its points are those of the views. The step is then their rival. */
+  readonly holdsView?: true;
+  points(usual: Usual, mayKill: (point: Point) => boolean): readonly (Point | null)[];
+}
+
+export interface Trial {
+  /** From 1, in the order of execution. */
+  readonly number: number;
+  readonly step: number;
+  readonly kind: Kind;
+  readonly point: Point | null;
+}
+
+/** A loop that sends one statement for each row is tried at its first rounds. */
+const VISITS_MAX = 2;
+/** Each costs a start of the application. Most bugs that they could find, a reset has found before. */
+const KILLS_MAX = 6;
+const VIEW_POINTS_MAX = 6;
+
+/** The calls that end a transaction of SQLite or replace a file say the most, then syncs, and then any write. */
+const FILE_CALLS: readonly RegExp[] = [/^(?:unlink|rename|f?truncate)/, /^f(?:data)?sync/, /./];
+
+const messages = ({ points }: Pick<Usual, "points">): Point[] =>
+  points.filter(({ kind, visit }) => kind !== "file call" && visit <= VISITS_MAX);
+const isWriteRequest = ({ kind, statement }: Point): boolean =>
+  kind === "request" && statement.mayWrite;
+const isWriteReply = ({ kind, statement }: Point): boolean =>
+  kind === "reply" && statement.mayWrite;
+
+/** Before a write, others still see the old state. Before the last reply, they see the new one, while the caller has yet to act on it. */
+const heldInRaces = (usual: Usual): Point[] =>
+  messages(usual).filter((point, i, all) => isWriteRequest(point) || i === all.length - 1);
+
+export function tellingFileCalls(points: readonly Point[]): Point[] {
+  const calls = points.filter(({ kind }) => kind === "file call");
+  const best = FILE_CALLS.find((pattern) =>
+    calls.some(({ statement }) => pattern.test(statement.text)),
+  );
+  return calls.filter(({ statement }) => best?.test(statement.text));
+}
+
+/** At most so many, evenly spread, with the last one. */
+const spread = <Each>(all: readonly Each[], most: number): Each[] =>
+  all.filter(
+    (_, i) => Math.floor(((i + 1) * most) / all.length) > Math.floor((i * most) / all.length),
+  );
+
+/** In their order. The ones that restart a process come last, because a check may lack the time for them. */
+const KINDS: readonly Kind[] = [
+  // Otherwise a rival would be blamed for what a mere delay does.
+  { rival: "nothing", points: (usual) => (usual.isLate ? heldInRaces(usual) : []) },
+  {
+    rival: "twin",
+    points: (usual) => (usual.serials.has("B") ? [...heldInRaces(usual), null] : []),
+  },
+  { rival: "repeat", points: (usual) => [...heldInRaces(usual), null] },
+  { rival: "views", points: heldInRaces },
+  // On a shared connection, a held write of the view would also hold the step that should overtake it.
+  {
+    rival: "repeat",
+    holdsView: true,
+    points: ({ viewPoints }) =>
+      spread(
+        messages({ points: viewPoints }).filter(({ kind }) => kind === "reply"),
+        VIEW_POINTS_MAX,
+      ),
+  },
+  {
+    fault: "reset",
+    points: (usual) =>
+      messages(usual).filter((each) => each.kind === "request" || isWriteReply(each)),
+  },
+  { fault: "resets", points: (usual) => messages(usual).filter(isWriteRequest).slice(0, 1) },
+  {
+    fault: "silence",
+    points: (usual) => messages(usual).filter((each) => each.isHttp && isWriteReply(each)),
+  },
+  {
+    fault: "SIGTERM",
+    points: (usual) =>
+      messages(usual)
+        .filter(({ kind }) => kind === "reply")
+        .filter(
+          ({ caller }, i, all) => all.findIndex((each) => each.caller.host === caller.host) === i,
+        ),
+  },
+  {
+    fault: "SIGKILL",
+    points: (usual, mayKill) => [
+      ...spread(
+        messages(usual).filter((each) => isWriteReply(each) && !each.isUncommitted),
+        KILLS_MAX,
+      ),
+      ...spread(tellingFileCalls(usual.points.filter(mayKill)), KILLS_MAX),
+    ],
+  },
+];
+
+export const restartsProcess = ({ fault }: Kind): boolean =>
+  fault === "SIGTERM" || fault === "SIGKILL";
+
+/** @param front - the hosts to which the client sends */
+export function planTrials({ usuals }: Learned, front: readonly string[]): Trial[] {
+  // A server that only answers stands for someone else's service, which keeps its data.
+  const callers = usuals.flatMap(messages).map(({ caller }) => caller.host);
+  const mayKill = ({ caller }: Point): boolean => [...front, ...callers].includes(caller.host);
+  return KINDS.flatMap((kind) =>
+    usuals.flatMap((usual, step) =>
+      kind.points(usual, mayKill).map((point) => ({ step, kind, point })),
+    ),
+  ).map((trial, i) => ({ ...trial, number: i + 1 }));
+}

@@ -1,0 +1,153 @@
+/** Runs the trials of a workload's steps, then the kills of its first start, and finds the shortest run that shows a failure. */
+import {
+  hasTrials,
+  NO_FAULTS,
+  rangeOfTrial,
+  type Scenario,
+  type Workload,
+  withTrial,
+} from "../../scenario/index.js";
+import { WORKS_WITHOUT_FAULTS } from "../judges/audits.js";
+import { type RunVerdict, verdictOf } from "../judges/judge.js";
+import type { Runner, Subject } from "../runners/runner.js";
+import { unlessLimited } from "./first-run.js";
+import type { CheckLimits, Trials } from "./state.js";
+
+/** From the beginning of a check. No trial that restarts a process begins after that, unless `--for` gives more time. */
+const USUAL_TIME_MS = 90_000;
+/** The trials get so long even if the drills have used up the time. */
+const LEAST_TIME_MS = 30_000;
+/** The last kill need not be the harmful one, but mostly it is one of the last. */
+const SINGLE_KILLS_MAX = 3;
+
+type Run = (trial: string, extras?: Partial<Workload>) => Promise<Trials>;
+
+/** The check of a folder tries the HTTP write that it has found, unless a page or a rate limit leaves no room for that. */
+export function wantsTrials(
+  { workload }: Scenario,
+  { sweeps, alwaysDrills }: CheckLimits,
+): boolean {
+  if (workload === undefined) return false;
+  const { trial, steps, write, maxWrites } = workload;
+  if (trial !== undefined || (steps !== undefined && sweeps === true)) return true;
+  return alwaysDrills === true && /^\w+ +\//.test(write) && maxWrites === undefined;
+}
+
+export async function runTrials(
+  runner: Runner,
+  given: Subject,
+  limits: CheckLimits,
+  beganMs: number,
+): Promise<Trials> {
+  const {
+    from: seed = 1,
+    timeMs = USUAL_TIME_MS,
+    keepGoing: keepsGoing,
+    signal,
+    exploration,
+  } = limits;
+  const deadlineMs = Math.max(beganMs + timeMs, Date.now() + Math.min(timeMs, LEAST_TIME_MS));
+  const run: Run = async (trial, extras) => {
+    const subject = { ...given, scenario: withTrial(given.scenario, trial) };
+    const { workload } = subject.scenario;
+    const scenario = { ...subject.scenario, workload: workload && { ...workload, ...extras } };
+    const verdict = await runner.run(
+      { ...subject, scenario, seed, plan: NO_FAULTS, ends: "failure" },
+      signal,
+    );
+    return {
+      subject,
+      verdict: unlessLimited(verdict, scenario),
+      result: verdict.audit?.trials,
+      limit: verdict.audit?.limit,
+    };
+  };
+  const { trial: chosen = "all", steps } = given.scenario.workload ?? {};
+  // A test must have the same result on any machine.
+  const isTimed = chosen === "all" && limits.shrinkMs !== Infinity;
+  const trialLimits = { keepsGoing, ...(isTimed && { deadlineMs }) };
+  const suppliablePorts = hasTrials(given.scenario) ? exploration?.suppliablePorts : undefined;
+  const skipsHealing = chosen === "all" && !keepsGoing;
+  limits.onTrials?.("striking each statement of the requests");
+  let all = await run(chosen, { trialLimits: { ...trialLimits, skipsHealing }, suppliablePorts });
+  if (chosen !== "all") return all;
+  if (all.verdict.first?.trial !== undefined) {
+    const alone = (await withoutFaults(all, run, limits)) ?? (await failingAlone(all, run, limits));
+    if (alone !== null) return alone;
+    limits.onTrials?.("striking each statement again, and waiting longer");
+    if (skipsHealing) all = await run(chosen, { trialLimits });
+  }
+  if (all.verdict.failed) return upToFailure(all);
+  const mayMigrate =
+    all.result?.writesAtStart ?? (steps === undefined && given.scenario.procfile?.migrates);
+  if (all.result === undefined || all.limit !== undefined || !mayMigrate) return all;
+  if (isTimed && Date.now() > deadlineMs)
+    return { ...all, result: { ...all.result, start: { kills: 0, left: 1 } } };
+  limits.onTrials?.("killing the first start");
+  const start = await run("start", { trialLimits });
+  const told = (await failingAlone(start, run, limits)) ?? upToFailure(start);
+  const { failures = [], warnings = [] } = told.result ?? {};
+  const result = {
+    ...all.result,
+    start: start.result?.start,
+    failures,
+    warnings: [...all.result.warnings, ...warnings],
+  };
+  return { ...(told.verdict.failed || told.verdict.doubts ? told : all), result };
+}
+
+/** Null unless a service that has not recovered does the same after as many requests without any fault. */
+async function withoutFaults(
+  { result }: Trials,
+  run: Run,
+  { onTrials }: CheckLimits,
+): Promise<Trials | null> {
+  const [failure] = result?.failures ?? [];
+  if (result === undefined || failure?.executions === undefined) return null;
+  onTrials?.("sending as many requests without faults");
+  const calm = await run(failure.trial, { trialLimits: { calmExecutions: failure.executions } });
+  return calm.limit === undefined ? null : { ...calm, result: { ...result, failures: [] } };
+}
+
+/** Earlier trials leave data and leaks behind, so a single trial is printed only if it has failed alone. */
+async function failingAlone(
+  { result }: Trials,
+  run: Run,
+  { onTrials }: CheckLimits,
+): Promise<Trials | null> {
+  const [failure, ...further] = result?.failures ?? [];
+  if (result === undefined || failure === undefined) return null;
+  const { isOfStart, first, last } = rangeOfTrial(failure.trial);
+  const length = Math.min(SINGLE_KILLS_MAX, last - first + 1);
+  for (const trial of Array.from({ length }, (_, i) => `${isOfStart ? "start:" : ""}${last - i}`)) {
+    onTrials?.(`running trial ${trial} alone`);
+    const alone = await run(trial);
+    const [own] = alone.result?.failures ?? [];
+    if (own?.what === failure.what)
+      return { ...alone, result: { ...result, failures: [own, ...further] } };
+  }
+  return null;
+}
+
+/** Names the trials that have run, because a deadline may have ended them. */
+function upToFailure(whole: Trials): Trials {
+  const { subject, result } = whole;
+  const [failure] = result?.failures ?? [];
+  if (result === undefined || failure === undefined) return whole;
+  const trial = result.last === undefined ? failure.trial : `1-${result.last}`;
+  return { ...whole, subject: { ...subject, scenario: withTrial(subject.scenario, trial) } };
+}
+
+/** Trials in which the servers have not worked, or that say nothing, leave the check without a verdict. */
+export function withDoubts({ verdict }: Trials): RunVerdict {
+  const { seed, first, events, tested, audit } = verdict;
+  if (first?.name !== WORKS_WITHOUT_FAULTS && first?.name !== "program-loop") return verdict;
+  const doubts = { difference: null, untested: first.detail.split("\n") };
+  return {
+    ...verdictOf(seed, null),
+    events,
+    ...(tested && { tested }),
+    ...(audit && { audit }),
+    doubts,
+  };
+}

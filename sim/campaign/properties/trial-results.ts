@@ -1,0 +1,48 @@
+/** What a run of trials has found. It is plain JSON, because it is the data of a fact. */
+import type { Micros } from "../../../core/kernel/index.js";
+
+export interface TrialRow {
+  readonly at: Micros;
+  readonly text: string;
+}
+
+/** A trial that has ended as no execution without faults does. */
+export interface TrialFinding {
+  /** As `--trial` takes it. */
+  readonly trial: string;
+  readonly what: string;
+  /** The fault or the race, with its statement and the user's line. */
+  readonly cause: string;
+  /** The requests, the statements and the fault, in their order. */
+  readonly rows: readonly TrialRow[];
+  /** In lines: the wrong views beside right ones, or what the servers have printed. */
+  readonly evidence: readonly string[];
+  /** The fields without which the state would be right. Absent unless they are few. */
+  readonly ignore?: readonly string[];
+  /** For how long the state was seen to stay wrong. */
+  readonly lasted?: Micros;
+  /** Present if so many executions might have the same effect without any fault. */
+  readonly executions?: number;
+}
+
+export interface TrialsResult {
+  /** Those that have run, with the ones that missed their point, and the ones whose finding did not repeat with a new key. */
+  readonly trials: number;
+  readonly missed: number;
+  readonly unrepeated: number;
+  /** The number of the last one that has run, and how many have not. */
+  readonly last?: number | undefined;
+  readonly left: number;
+  /** Of one execution of all steps. */
+  readonly statements: number;
+  readonly fileCalls: number;
+  /** The fields of the views whose values were not compared. */
+  readonly varying: readonly string[];
+  /** What else a pass does not cover, in sentences. */
+  readonly gaps: readonly string[];
+  readonly failures: readonly TrialFinding[];
+  readonly warnings: readonly TrialFinding[];
+  readonly writesAtStart?: true;
+  /** The kills of the first start, and its writes that got none. */
+  readonly start?: { readonly kills: number; readonly left: number } | undefined;
+}

@@ -1,0 +1,66 @@
+/** A run of trials has no random faults. Its client executes the steps again and again, and strikes one of their statements each time. */
+
+import type { Scenario, Workload } from "./scenario.js";
+import { NO_FAULTS } from "./spec/fault-plan.js";
+
+/** All trials of the steps, one or a range of them; or the kills of the first start, in the same way. */
+export const TRIAL: RegExp = /^(?:all|start|(?:start:)?[1-9]\d{0,3}(?:-[1-9]\d{0,3})?)$/;
+export const TRIAL_EXPECTED = "a trial as a report prints it, such as 7, 1-7 or start:2";
+
+export interface TrialRange {
+  readonly isOfStart: boolean;
+  readonly first: number;
+  readonly last: number;
+}
+
+export function rangeOfTrial(trial: string): TrialRange {
+  const [first, last = first] = trial.match(/\d+/g)?.map(Number) ?? [];
+  return { isOfStart: trial.startsWith("start"), first: first ?? 1, last: last ?? Infinity };
+}
+
+/** The requests of the trials. */
+export interface TrialRequests {
+  readonly steps: readonly string[];
+  readonly views: readonly string[];
+  readonly ignore: readonly string[];
+  /** The views of which only the status counts. */
+  readonly uncompared: readonly number[];
+  /** False if the write and the read stand in for steps and views. A difference is then only a warning. */
+  readonly areChosen: boolean;
+}
+
+export function trialRequestsOf({
+  steps,
+  views = [],
+  ignore = [],
+  write,
+  read,
+}: Workload): TrialRequests {
+  if (steps !== undefined) return { steps, views, ignore, uncompared: [], areChosen: true };
+  // One damaged entry often breaks the list of all. That list may have pages, so its content is not compared.
+  const list = /^POST (\/[^\s{]*)(?: |$)/.exec(write)?.[1];
+  const hasList = list !== undefined && read !== `GET ${list}`;
+  return {
+    steps: [write],
+    views: hasList ? [read, `GET ${list}`] : [read],
+    ignore,
+    uncompared: hasList ? [1] : [],
+    areChosen: false,
+  };
+}
+
+export const hasTrials = ({ workload }: Pick<Scenario, "workload">): boolean =>
+  workload?.trial !== undefined;
+
+/** Makes each run of a scenario a run of these trials, if it has the built-in client. */
+export function withTrial(scenario: Scenario, trial: string | undefined): Scenario {
+  const { workload, timeline } = scenario;
+  if (trial === undefined || workload === undefined) return scenario;
+  return {
+    ...scenario,
+    workload: { ...workload, trial },
+    faults: { kind: "plan", plan: NO_FAULTS },
+    timeline: timeline.filter(({ action }) => action.kind !== "upgrade-program"),
+    rehearsal: undefined,
+  };
+}

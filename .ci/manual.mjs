@@ -68,10 +68,9 @@ function shows(output, shown) {
 
 /** Pages with all their files and outputs, each with the PATH for its commands. */
 const WALKS = [
-  ...["test", "outage", "plan", "rollout", "service-rollout", "write-a-scenario"].map((name) => [
-    `tutorials/${name}`,
-    env.PATH,
-  ]),
+  ...["test", "shop", "outage", "plan", "rollout", "service-rollout", "write-a-scenario"].map(
+    (name) => [`tutorials/${name}`, env.PATH],
+  ),
   ["../README", env.PATH],
   ["guides/servers", env.PATH],
   // Each version of Go builds its standard library anew, so only the soak tries the oldest.

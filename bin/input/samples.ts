@@ -14,6 +14,10 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       { path: "samples/server/Procfile", about: "the Procfile of a store in Node, with a bug" },
     ],
     [
+      "shop",
+      { path: "samples/shop/Procfile", about: "the Procfile of a shop in Node, with two bugs" },
+    ],
+    [
       "replicas",
       {
         path: "samples/replicas/Procfile",

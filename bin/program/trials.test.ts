@@ -31,7 +31,10 @@ test.each([TRANSFER, NOTE, POST, PAGE, MAIL, FILE])(
   "a correct application passes %s",
   async (words) => {
     const { code, out } = await check(words);
-    expect([code, out]).toEqual([0, expect.stringMatching(/^No request .*: \d+ trials at \d/)]);
+    expect([code, out]).toEqual([
+      0,
+      expect.stringMatching(/^No trial failed: .* \d+ faults and races at \d/),
+    ]);
     expect(out).not.toMatch(/^warning/m);
   },
 );
@@ -40,7 +43,7 @@ test.each([
   [
     "loses-update",
     TRANSFER,
-    /^two overlapping .*\nweb was delayed .*balance \(savings\): \+5; without the fault: \+10/s,
+    /^two overlapping .*\nweb was delayed .*balance \(savings\): 5; without the fault: 10/s,
   ],
   [
     "splits",
@@ -50,7 +53,7 @@ test.each([
   [
     "retries",
     NOTE,
-    /^"POST \/notes" was confirmed, but took effect twice.*total: \+2; without the fault: \+1/s,
+    /^"POST \/notes" was confirmed, but took effect twice.*total: changed by \+2; without the fault: changed by \+1/s,
   ],
   [
     "leaks",

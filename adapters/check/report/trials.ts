@@ -65,7 +65,7 @@ export function trialsSentence(result: TrialsResult): string {
   const but =
     warnings.length > 0 ? `, but see the ${warnings.length === 1 ? "warning" : "warnings"}` : "";
   const hasStarted = warnings.every(({ trial }) => !trial.startsWith("start"));
-  return `No request ${warnings.length > 0 ? "failed a trial" : "ended otherwise than it does without faults"}: ${counted(trials - missed, "trial")} at ${pointsText(result)}${but}. ${hasStarted ? kills : ""}`.trimEnd();
+  return `No trial failed: the requests survived ${counted(trials - missed, "fault or race", "faults and races")} at ${pointsText(result)}${but}. ${hasStarted ? kills : ""}`.trimEnd();
 }
 
 /** The details under the totals. */
@@ -93,9 +93,9 @@ export function trialWarnings(
   { warnings, gaps, left, trials, start }: TrialsResult,
   areChosen: boolean,
 ): string[] {
-  const findings = warnings
-    .filter(({ what }) => areChosen || !what.endsWith("SIGTERM"))
-    .map(({ trial, what, cause }) => `${what}: ${cause}. To see it, add --trial ${trial}`);
+  const findings = warnings.map(
+    ({ trial, what, cause }) => `${what}: ${cause}. To see it, add --trial ${trial}`,
+  );
   const shortfalls = [
     ...(left > 0
       ? [`${left} of ${left + trials} trials were not run; give more time with --for`]

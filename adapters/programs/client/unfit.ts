@@ -8,8 +8,17 @@ import { type Lives, SETTLED } from "./lives.js";
 /** Servers have so long to form their cluster. */
 export const PATIENCE: Micros = 30 * SECOND;
 
-/** As SQLite, PostgreSQL and MySQL say it. */
-const NO_TABLE = /no such table|relation \S+ does not exist|Table \S+ doesn't exist/;
+/** By the words in which SQLite, PostgreSQL, MySQL and their drivers tell of a mistake. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [
+    /no such table|(?<!of )relation \S+ does not exist|Table '(?!mysql\.)\S+ doesn't exist/,
+    "A table is missing. Give the command that makes the tables with --prepare.",
+  ],
+  [
+    /\[2002\] No such file|server through socket|on socket "\S+PGSQL/,
+    "The service looks for its database at a Unix socket, which reaches no other host. Let it use 127.0.0.1.",
+  ],
+];
 
 /** Whether the check must add a database or an account first. */
 export function lacksDatabase({ workload, process }: Client, lives: Lives): boolean {
@@ -36,10 +45,9 @@ export function unfit(
   const { vainPorts, refusal, evidence } = lives;
   const isNew = follows(client.process.run.simulation.scenario, "drills");
   const lines = [problem, ...exchanges, ...evidence];
-  const advice =
-    isNew && lines.some((line) => NO_TABLE.test(line))
-      ? ["A table is missing. Give the command that makes the tables with --prepare."]
-      : [];
+  const advice = ADVICE.flatMap(([sign, text]) =>
+    isNew && lines.some((line) => sign.test(line)) ? text : [],
+  );
   const detail = [...lines, ...advice].join("\n");
   return {
     outcome: "unfit",

@@ -1,6 +1,7 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import { LastWords } from "../../../sim/campaign/index.js";
+import { hasTrials } from "../../../sim/scenario/index.js";
 import { type Ending, print, type SimulatedProcess } from "../runtime/index.js";
 
 const EQUAL_FAILURES_MIN = 3;
@@ -36,9 +37,12 @@ export class FailedStarts {
         ? { reason: "exit", code: Number(fields.code) }
         : { reason: "signal", signal: textOf(fields, "signal") };
     const key = JSON.stringify([ending, this.#words.last.replace(/\d+/g, "")]);
+    const { plan, scenario } = run.simulation;
+    // The kills of trials are in no plan.
+    const isStruck = hasTrials(scenario) && fields.signal === "SIGKILL";
     const isCalm =
-      this.#count >= EQUAL_FAILURES_MIN ||
-      run.simulation.plan.faults.every(({ at }) => at > run.at);
+      !isStruck &&
+      (this.#count >= EQUAL_FAILURES_MIN || plan.faults.every(({ at }) => at > run.at));
     if (!isCalm || fields.code === 0 || took > START_MAX || key !== (this.#failure?.key ?? key))
       this.excuse();
     this.#failure = { key, ending, took };

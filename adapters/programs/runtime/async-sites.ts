@@ -4,9 +4,10 @@
  */
 
 import { createHook, executionAsyncResource } from "node:async_hooks";
+import { dirname } from "node:path";
 import { NO_SITE, type Site } from "./frames.js";
 import type { Process } from "./interfaces.js";
-import { deepError, firstPlace, framesOf, isUsers } from "./place.js";
+import { deepError, firstPlace, framesOf, isUsers, type Line } from "./place.js";
 import { SimulatedProcess } from "./process.js";
 import { outside, turn } from "./turn.js";
 
@@ -14,9 +15,13 @@ let sites = new WeakMap<object, Site>();
 
 /** Only the lines outside of packages; undefined if the stack has none. */
 function usersSite({ path }: SimulatedProcess): Site | undefined {
+  // A program may itself lie in a package, as the samples do.
+  const isOwn = ([file]: Line): boolean => isUsers(file.replace(dirname(path), ""));
   // Formatting a stack may read source maps.
   const frames = outside(() =>
-    framesOf(deepError("")).flatMap((line) => (isUsers(line[0]) && firstPlace([line], path)) || []),
+    framesOf(deepError(""))
+      .filter(isOwn)
+      .flatMap((line) => firstPlace([line], path) || []),
   );
   return frames[0] === undefined ? undefined : { place: frames[0], frames };
 }

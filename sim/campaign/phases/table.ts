@@ -132,7 +132,10 @@ async function tryRequests(check: Check): Promise<"ended" | Subject | undefined>
   const [given] = limits.hasOneSubject ? check.subjects : [];
   if (!again || !given || firstRun?.verdict.failed || !wantsTrials(given.scenario, limits))
     return undefined;
-  const trials = await unlessAborted(runTrials(again, given, limits, beganMs), limits);
+  const time = { beganMs, runMs: (Date.now() - beganMs) / (check.drills.length + 1) };
+  const trials = limits.signal?.aborted
+    ? undefined
+    : await unlessAborted(runTrials(again, given, limits, time), limits);
   const isAll = hasTrials(given.scenario);
   if (trials === undefined) {
     if (!isAll) return undefined;

@@ -33,11 +33,12 @@ export function wantsTrials(
   return alwaysDrills === true && /^\w+ +\//.test(write) && maxWrites === undefined;
 }
 
+/** `runMs` is about the real time that one start of the servers has taken. */
 export async function runTrials(
   runner: Runner,
   given: Subject,
   limits: CheckLimits,
-  beganMs: number,
+  { beganMs, runMs }: { readonly beganMs: number; readonly runMs: number },
 ): Promise<Trials> {
   const {
     from: seed = 1,
@@ -66,6 +67,12 @@ export async function runTrials(
   // A test must have the same result on any machine.
   const isTimed = chosen === "all" && limits.shrinkMs !== Infinity;
   const trialLimits = { keepsGoing, ...(isTimed && { deadlineMs }) };
+  if (steps === undefined && isTimed && Date.now() + runMs > deadlineMs)
+    return {
+      subject: given,
+      verdict: verdictOf(seed, null),
+      limit: "the check had no time left; give more with --for",
+    };
   const suppliablePorts = hasTrials(given.scenario) ? exploration?.suppliablePorts : undefined;
   const skipsHealing = chosen === "all" && !keepsGoing;
   limits.onTrials?.("striking each statement of the requests");

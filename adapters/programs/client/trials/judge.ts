@@ -79,6 +79,8 @@ export class Judge {
       ? this.#judgeOne(trial.step, execution, own)
       : this.#judgeRace(trial, execution, own, other));
     if (problem !== null || trial.kind.fault !== "SIGTERM" || own?.isConfirmed) return problem;
+    // Most servers do that, so it would bury the warnings of a check that nobody has asked for.
+    if (!this.driver.requests.areChosen) return null;
     return { what: "a request under way is dropped at SIGTERM", isWarning: true };
   }
 
@@ -108,12 +110,13 @@ export class Judge {
         replies: [...replies.slice(0, step), ...replies.slice(step).reverse()],
       });
     };
-    if (fitting.length === 0)
-      return {
-        what: `${name} were both confirmed, although the second is refused if it comes after the first`,
-        found: await look(),
-        allowed,
-      };
+    if (fitting.length === 0) {
+      const found = await look();
+      const what = `${name} were both confirmed, although the second is refused if it comes after the first`;
+      // With one effect, that is harmless for a second "like", but not for a second order. Only another view could tell.
+      const isUnclear = twin === "A" && this.learned.comparer.isAmong(found, allowed);
+      return { what, found, allowed, ...(isUnclear && { isWarning: true }) };
+    }
     const what = `${name} got ${statusOf(own)} and ${statusOf(other)}, with a result that no order of them gives`;
     const problem = await this.#wrongState(what, look, allowed);
     return problem &&

@@ -91,6 +91,8 @@ class Learner {
   async learn(): Promise<Learned> {
     const { driver, watch } = this;
     const { client, wire, requests } = driver;
+    // What the start and the login have stored says nothing about the steps.
+    wire.mayExpire = false;
     await client.sleep(watch);
     wire.isIdle = true;
     await client.sleep(watch);

@@ -46,7 +46,8 @@ function quoted({ statement: { text } }: Point): string {
 
 /** The user's line is often in a wrapper of the driver, so its caller is named too, if possible in another file. */
 function placeOf({ site }: Point): string {
-  if (!site?.place) return "";
+  // Of PHP or Ruby, only the functions of the interpreter are known.
+  if (site === undefined || !/:\d+$/.test(site.place)) return "";
   const { place, frames } = site;
   const fileOf = (frame: string): string => frame.replace(/:\d+$/, "");
   // The frames of packages begin with a folder.
@@ -54,7 +55,7 @@ function placeOf({ site }: Point): string {
     .slice(frames.indexOf(place) + 1)
     .filter((frame) => frame !== place && (place.includes("/") || !frame.includes("/")));
   const caller = callers.find((frame) => fileOf(frame) !== fileOf(place)) ?? callers[0];
-  return ` (${place}${caller ? ` < ${caller}` : ""})`;
+  return ` (${place}${caller ? `, called from ${caller}` : ""})`;
 }
 
 /** Such as `after db had executed "COMMIT" (app.py:14)`. */

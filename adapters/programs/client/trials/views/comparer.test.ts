@@ -43,7 +43,7 @@ test("ids, times, totals and the items of other executions make no difference, b
   const comparer = taught(notes);
   expect(comparer.isAmong(notes(30), [notes(20)])).toBe(true);
   expect(lines(comparer, notes(30, 2), notes(20))).toEqual([
-    "  total: +2; without the fault: +1",
+    "  total: changed by +2; without the fault: changed by +1",
     '  latest.text: "vq003001" twice; without the fault: once',
     "  latest.attempts: 2; without the fault: 1",
   ]);

@@ -63,7 +63,11 @@ export class Comparer {
           expected: other.get(name)?.amount ?? 0,
         };
         return Math.abs(amounts.found - amounts.expected) > TOLERANCE
-          ? { ...change, ...amounts }
+          ? {
+              ...change,
+              ...amounts,
+              isRelative: change.isRelative || other.get(name)?.isRelative === true,
+            }
           : [];
       });
     });
@@ -111,11 +115,12 @@ export class Comparer {
       const differences = this.differences(state, each);
       const plain = differences.filter((field) => !isOfItem(field));
       const paths = (plain.length > 0 ? plain : differences).map(({ path }) => path.split("."));
-      const shared = (paths[0] ?? []).filter((name) => paths.every((path) => path.includes(name)));
-      return [
-        ...shared.reverse().map((name) => [name]),
-        [...new Set(paths.flatMap((path) => path.slice(-1)))],
+      const ends = (parts: number): string[] => [
+        ...new Set(paths.map((path) => path.slice(-parts).join("."))),
       ];
+      const shared = (paths[0] ?? []).filter((name) => paths.every((path) => path.includes(name)));
+      // The narrowest first, because it hides the least.
+      return [ends(1), ends(2), ...shared.reverse().map((name) => [name])];
     });
     const helps = (names: readonly string[]): boolean => {
       if (names.length > IGNORED_MAX || names.includes("")) return false;

@@ -22,12 +22,21 @@ const TIERS: readonly RegExp[] = [
 export const shortPath = ({ path }: Pick<Field, "path">): string =>
   path.split(".").slice(-PATH_PARTS_MAX).join(".") || "the reply";
 
+/** Names a field that is not compared. Of a text, that is often only one number. */
+export function varyingName(field: Field): string {
+  const [, template = "#"] = /^number \d+ (.*)$/s.exec(field.aspect) ?? [];
+  return template === "#"
+    ? shortPath(field)
+    : `a number in "${shortened(template.replace(/\{[kv]\d\d\}/g, "…"), TOKEN_LENGTH_MAX / 2)}"`;
+}
+
 const timesOf = (count: number): string =>
   ["not at all", "once", "twice"][count] ?? `${count} times`;
 
 function amountText({ aspect, token, isRelative }: Difference, amount: number): string {
   const rounded = Number(amount.toFixed(6));
-  if (aspect.includes("number")) return `${isRelative && rounded >= 0 ? "+" : ""}${rounded}`;
+  if (aspect.includes("number"))
+    return isRelative ? `changed by ${rounded > 0 ? "+" : ""}${rounded}` : String(rounded);
   if (amount === 0) return "";
   if (aspect === "present")
     return `${isRelative && amount > 0 ? "+" : ""}${counted(amount, "value")}`;
@@ -64,7 +73,7 @@ function fieldLines(all: readonly Difference[], execution: number): string[] {
     withWords(fieldLine(name, differences), execution),
   );
   const more = lines.length - FIELDS_MAX;
-  return more > 0 ? [...lines.slice(0, FIELDS_MAX), `  and ${more} more`] : lines;
+  return more > 1 ? [...lines.slice(0, FIELDS_MAX), `  and ${more} more`] : lines;
 }
 
 /**

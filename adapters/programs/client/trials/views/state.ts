@@ -32,7 +32,7 @@ export interface Field {
 export interface Change extends Field {
   readonly token: string;
   amount: number;
-  /** Whether the view had it before. */
+  /** Whether the view had some of it before. */
   isRelative: boolean;
 }
 
@@ -80,7 +80,7 @@ export function changesOf(
     const change = changes.get(name) ?? { ...field, token, amount: 0, isRelative: false };
     changes.set(name, change);
     change.amount += sign * amount;
-    change.isRelative ||= sign < 0;
+    change.isRelative ||= sign < 0 && amount !== 0;
   };
   const visit = ({ leaves, items }: Item, label: string | null, sign: number): void => {
     for (const leaf of leaves) {

@@ -94,6 +94,10 @@ const OF_CLIENT = {
   exec: "or '--procfile <file>'",
 };
 
+const NEEDS_PORTS = { ...OF_CLIENT, program: "needs '--ports" };
+
+const NEEDS_STEPS = Object.fromEntries(Object.keys(MODES).map((mode) => [mode, "found no steps"]));
+
 const FLAGS: Readonly<Record<string, Flag>> = {
   "--seeds": { words: ["2"], works: ({ json }) => expect(json.failedSeeds).toHaveLength(2) },
   "--first-seed": { words: ["7"], works: ({ json }) => expect(json.violated.seed).toBe(7) },
@@ -224,7 +228,11 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--read": { words: ["GET /{key}"], refused: OF_CLIENT },
   "--delete": { words: ["DELETE /{key}"], refused: OF_CLIENT },
   "--update": { words: ["PUT /{key} {value}"], refused: OF_CLIENT },
-  "--client": { words: ["client.mjs"], refused: { ...OF_CLIENT, program: "needs '--ports" } },
+  "--client": { words: ["client.mjs"], refused: NEEDS_PORTS },
+  "--step": { words: ["POST /{key}"], refused: NEEDS_PORTS },
+  "--view": { words: ["GET /{key}"], refused: NEEDS_PORTS },
+  "--ignore": { words: ["id"], refused: OF_CLIENT },
+  "--trial": { words: ["start:2"], refused: NEEDS_STEPS },
   "--setup": { words: ["POST /login"], refused: OF_CLIENT },
   "--header": { words: ["a:b"], refused: OF_CLIENT },
   "--no-etcd": { words: [], refused: NEEDS_PROGRAM },

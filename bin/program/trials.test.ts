@@ -15,7 +15,8 @@ const FILE = "--step 'POST /files/{key} {value}' --view 'GET /files/{key}'";
 
 function orrery(command: string, words: string) {
   cpSync(LEDGER, at("ledger.mjs"));
-  const names = words.includes("/mails") ? ["web", "db", "worker"] : ["web", "db"];
+  const third = words.includes("/mails") ? ["worker"] : words.includes("/calls") ? ["other"] : [];
+  const names = ["web", "db", ...third];
   writeFileSync(at("Procfile"), names.map((name) => `${name}: node ledger.mjs\n`).join(""));
   return shellIn(folder, `orrery ${command} --procfile Procfile --ports 5000 ${words}`);
 }
@@ -66,6 +67,11 @@ test.each([
     "migrates",
     NOTE,
     /first start, after db had executed "SADD tables notes".*exists already.*--trial start:1$/ms,
+  ],
+  [
+    "no-timeout",
+    "--step 'POST /calls {value}' --view 'GET /notes'",
+    /\nweb got no reply after other had executed "POST \/"/,
   ],
   ["breaks-list", `${POST} --view 'GET /posts'`, /GET \/posts got "500 \{\}"/],
 ])("the mistake %s is found, and its reproduction tells the same", async (bug, words, pattern) => {

@@ -41,6 +41,18 @@ describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
     );
   }, 300_000);
 
+  test("has trials of requests, and their report has the statements of its containers", async () => {
+    const files = "--compose compose/compose.yaml --image web=web.tar --image db=db.tar";
+    const requests = `--step 'POST /notes {"text":"{value}"}' --view 'GET /notes/{id}'`;
+    const { code, out } = await shellIn(folder, `orrery check ${files} ${requests} --workers 1`);
+    expect([code, out]).toEqual([
+      1,
+      expect.stringMatching(
+        /^the service does not recover.*\nweb lost its connection before "SET /,
+      ),
+    ]);
+  }, 300_000);
+
   test("survives all drills with RECONNECT", async () => {
     const { code, out } = await shellIn(folder, `${CHECK} --env RECONNECT=1`);
     expect([code, out]).toEqual([0, expect.stringMatching(/^ok +containers are replaced/m)]);

@@ -79,6 +79,7 @@ function file(name, content) {
 }
 
 const memory = [];
+let queue = Promise.resolve();
 const ROUTES = {
   async "POST /transfers"(key) {
     if (BUG === "loses-update") {
@@ -140,6 +141,11 @@ const ROUTES = {
     content: filed(key),
     size: BUG === "two-files" ? filed(`${key}.size`) : filed(key)?.length,
   }),
+  "POST /calls": (_, note) =>
+    (queue = queue
+      .catch(() => {})
+      .then(() => fetch("http://localhost:5200", { method: "POST" }))
+      .then(() => db("RPUSH", "notes", JSON.stringify({ note })))),
   "POST /memory": (_, value) => memory.push(value),
   "GET /memory": () => memory,
 };
@@ -171,6 +177,7 @@ async function serveWeb() {
 }
 
 if (PS.startsWith("db")) serveDatabase();
+else if (PS.startsWith("other")) http.createServer((_, response) => response.end()).listen(5200);
 else if (PS.startsWith("worker"))
   for (;;)
     await work()

@@ -2,14 +2,15 @@
  * Kills each start of the servers after its first write that no earlier start has made. So one run covers a whole migration, and shows
  * whether the next start can go on from each of its states.
  */
+
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import type { TrialFinding } from "../../../../sim/campaign/index.js";
-import { dependenciesOf, startTimeOf, type TrialRange } from "../../../../sim/scenario/index.js";
+import { startTimeOf, type TrialRange } from "../../../../sim/scenario/index.js";
 import type { Lives } from "../lives.js";
 import { PATIENCE as START_PATIENCE } from "../unfit.js";
 import type { Driver } from "./driver.js";
-import { PATIENCE } from "./judge.js";
 import { type Obstacle, obstacleWithin } from "./ready.js";
+import { PATIENCE } from "./retries.js";
 import { Story } from "./story.js";
 import { killAt, momentOf } from "./strike.js";
 import type { Point } from "./wire.js";
@@ -104,20 +105,12 @@ export async function killFirstStarts(
   const obstacle = await obstacleWithin(driver, lives, PATIENCE);
   if (obstacle === null) return counts;
   if (struck.count === 0) return { ...counts, obstacle };
-  const dependencies = dependenciesOf(client.process.run.simulation.scenario);
-  const isOfDependency = (line: string): boolean =>
-    dependencies.some((host) => line.startsWith(`${host} last printed`));
   const failure = {
     trial: struck.count === 1 ? `start:${struck.number}` : `start:${first}-${struck.number}`,
     what: `the service does not work after a kill during its first start: ${obstacle.problem.replace(/;.*/, "")}`,
     cause: struck.cause,
     rows: story.rows,
-    evidence: [
-      ...obstacle.exchanges.slice(-1),
-      ...lives.evidence.filter(
-        (line) => !/^open ports|printed nothing$/.test(line) && !isOfDependency(line),
-      ),
-    ].slice(0, EVIDENCE_LINES_MAX),
+    evidence: [...obstacle.exchanges.slice(-1), ...lives.ownEvidence].slice(0, EVIDENCE_LINES_MAX),
   };
   return { ...counts, failure };
 }

@@ -1,5 +1,6 @@
 /** Decides whether a trial has ended as some execution without faults does, one request at a time. */
-import { MINUTE, type Micros } from "../../../../core/kernel/index.js";
+
+import type { Micros } from "../../../../core/kernel/index.js";
 import type { Driver, Execution, Sent } from "./driver.js";
 import type { Trial } from "./kinds.js";
 import {
@@ -10,6 +11,7 @@ import {
   stateAfter,
   type Usual,
 } from "./learn.js";
+import { hasTimedOut, PATIENCE, Retries } from "./retries.js";
 import type { Strike } from "./strike.js";
 import type { State } from "./views/index.js";
 
@@ -28,9 +30,6 @@ export interface Problem {
   /** Looks again, much later. */
   readonly hasHealed?: () => Promise<boolean>;
 }
-
-/** Caches expire and workers retry, so a state may be wrong for so long. */
-export const PATIENCE: Micros = 2 * MINUTE;
 
 const isServerError = (status: string): boolean => /^5|^no reply/.test(status);
 const statusOf = (sent: Sent | null): string => /^\d{3}/.exec(sent?.text ?? "")?.[0] ?? "no reply";
@@ -126,6 +125,8 @@ export class Judge {
   }
 
   async #judgeOne(step: number, execution: Execution, own: Sent | null): Promise<Problem | null> {
+    // The server may still be at work on a request that the client has given up.
+    if (hasTimedOut(own)) await this.driver.client.sleep(PATIENCE / 2);
     const problem = await (own?.isConfirmed
       ? this.#judgeConfirmed(step, execution)
       : this.#judgeFailed(step, execution));
@@ -179,18 +180,9 @@ export class Judge {
       this.skipped.set(view, (this.skipped.get(view) ?? 0) + 1);
     if (half !== null && comparer.admitsFailure(half.found, once)) return "done";
     if (half === null && !comparer.isAmong(left, [none])) return null;
-    let retry: Sent | null = null;
-    const sendAgain = async (): Promise<boolean> => {
-      if (!retry?.isConfirmed) retry = await driver.send(execution, step);
-      driver.logInAgainAfter(retry);
-      return retry?.isConfirmed === true;
-    };
-    driver.story?.say("the client tries again");
+    const retries = new Retries(driver, execution, step);
     // A refusal of the retry, as in "exists already", is right if the first try had its effect after all.
-    await driver.eventually(
-      async () => (await sendAgain()) || (unread.length > 0 && /^4/.test(statusOf(retry))),
-      PATIENCE,
-    );
+    await retries.untilConfirmed(unread.length > 0);
     await driver.client.sleep(driver.delays[step] ?? 0);
     const name = driver.nameOf(step);
     const what = `${name} failed${half ? " and was left half done" : ""}, and a retry does not give the usual result`;
@@ -198,7 +190,7 @@ export class Judge {
     if (problem !== null)
       return {
         ...problem,
-        hasHealed: async () => [await sendAgain(), await problem.hasHealed()][1] === true,
+        hasHealed: () => retries.next().then(problem.hasHealed),
       };
     if (half !== null)
       return {

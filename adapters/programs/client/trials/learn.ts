@@ -186,7 +186,7 @@ class Learner {
       common(each.points, points).map(({ at }) => at - each.repliedAt),
     );
     const lag = Math.max(...lags, await this.#delayOfViews(step, second.state));
-    const isLate = lag > MOMENT / 2;
+    const isLate = lag > 0;
     driver.delays[step] = isLate ? Math.min(this.watch, 2 * lag + 2 * SECOND) : MOMENT;
     const hasTwin = driver.requests.steps[step]?.includes("{value}");
     const [serials, hastySerials] = [new Map<Order, Serial>(), new Map<Order, Serial>()];

@@ -1,11 +1,13 @@
 /** Runs the trials one after the other, and keeps only the findings that repeat and that last. */
+
 import { HOUR, MINUTE, type Micros } from "../../../../core/kernel/index.js";
 import { formatDuration } from "../../../../core/view/index.js";
 import type { TrialFinding } from "../../../../sim/campaign/index.js";
 import type { Driver, Execution } from "./driver.js";
-import { Judge, PATIENCE, type Problem } from "./judge.js";
+import { Judge, type Problem } from "./judge.js";
 import type { Trial } from "./kinds.js";
 import { type Learned, showsEffect } from "./learn.js";
+import { PATIENCE } from "./retries.js";
 import { Story } from "./story.js";
 import { strike } from "./strike.js";
 import { differenceLines, type State } from "./views/index.js";
@@ -81,7 +83,10 @@ export class Series {
   async #examine(attempt: Attempt, problem: Problem, waits: boolean): Promise<Examined> {
     const { client } = this.driver;
     const finding = this.#findingOf(attempt, problem);
-    const isDue = waits && this.#mayFail(problem) && !client.workload.trialLimits?.skipsHealing;
+    // Old data may be acceptable for a while, but not a service that is down, or that waits for one reply, for minutes.
+    const mayHeal = problem.isOutage !== true && attempt.trial.kind.fault !== "silence";
+    const isDue =
+      waits && mayHeal && this.#mayFail(problem) && !client.workload.trialLimits?.skipsHealing;
     const hasHealed = isDue && (await this.#heals(problem));
     const lasted = client.now - attempt.endedAt;
     if (hasHealed)

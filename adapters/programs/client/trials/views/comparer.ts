@@ -11,7 +11,7 @@ export interface Difference extends Omit<Change, "amount"> {
 const TOLERANCE = 1e-6;
 /** Such as `payment_failed` or `Cancelled`. */
 const ADMISSION =
-  /(?:^|[^a-z])(?:fail(?:ed|ure)?|error(?:ed)?|cancell?ed|declined|rejected|refund(?:ed)?|aborted|void(?:ed)?|expired|rolled.back|compensated)(?![a-z])/i;
+  /(?:^|[^a-z])(?:fail|error|cancel|declin|reject|refund|abort|void|expired|rolled.back|compensat)/i;
 /** A longer text is prose, in which such a word proves nothing. */
 const ADMISSION_LENGTH_MAX = 60;
 const IGNORED_MAX = 3;
@@ -97,7 +97,7 @@ export class Comparer {
       aspect.endsWith("text") &&
       found > expected &&
       token.length <= ADMISSION_LENGTH_MAX &&
-      ADMISSION.test(token);
+      ADMISSION.test(token.replace(/(?<=[a-z])(?=[A-Z])/g, " "));
     return differences.some(isAdmission) && differences.every(({ aspect }) => aspect !== "error");
   }
 

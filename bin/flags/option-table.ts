@@ -10,8 +10,8 @@ export interface Row<Value> {
   readonly repeats?: true;
   /** Adds one occurrence of the option to those before it. @throws InvalidArgumentError */
   read(text: string, before?: Value): Value;
-  /** The inverse of `read`, if `String` is not. */
-  write?(value: Value): string;
+  /** The inverse of `read`, if `String` is not. A list has one text for each occurrence. */
+  write?(value: Value): string | readonly string[];
 }
 
 export type Table = Readonly<Record<string, Row<unknown>>>;
@@ -106,7 +106,7 @@ export function wordsOf<Rows extends Table>(table: Rows, values: Values<Rows>): 
     const [value, flag] = [values[name], longOf(row)];
     if (value === undefined) return [];
     if (typeof value === "boolean") return value === row.read("") ? [flag] : [];
-    const texts = row.write ? [row.write(value)] : [value].flat().map(String);
+    const texts = row.write ? [row.write(value)].flat() : [value].flat().map(String);
     // As a word of its own, a value such as --version would be taken for our option.
     return texts.flatMap((text) => (text.startsWith("-") ? [`${flag}=${text}`] : [flag, text]));
   });

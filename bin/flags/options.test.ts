@@ -49,7 +49,7 @@ const VALUES: Record<string, fc.Arbitrary<unknown>> = {
   ...Object.fromEntries(
     ["allowUntested", "safeguard", "bug", "skipInvariant"].map((key) => [key, some(name)]),
   ),
-  outage: fc.constantFrom("5s", "1m30s"),
+  limits: fc.constantFrom({ outage: "5s" }, { failures: 0 }, { outage: "1m30s", failures: 7 }),
   rules: fc.constantFrom(2, 3),
   date: days,
   spinAt: some(fc.nat().map((address) => `a@0x${address.toString(16)}`)),

@@ -122,8 +122,18 @@ export function programOptionsOf(own: OfProgram): ProgramOptions & { readonly up
   return { args: [], serves: [], ...Object(others), environment: pairsOf(env) };
 }
 
-export const hasClient = ({ write, client, steps }: Options): boolean =>
-  (write ?? client ?? steps) !== undefined;
+/** Whether the hosts are updated in place of faults. */
+export const isRehearsal = ({ rollout }: Options): boolean => rollout !== undefined;
+
+/** Whether the client only asks if its request succeeds. A read with a key or a value lacks its write. */
+export function onlyReads(options: Options): boolean {
+  const { read, write, client, steps } = options;
+  const isPlain = read !== undefined && !/\{(?:key|value)\}/.test(read);
+  return isRehearsal(options) && isPlain && (write ?? client ?? steps) === undefined;
+}
+
+export const hasClient = (options: Options): boolean =>
+  (options.write ?? options.client ?? options.steps) !== undefined || onlyReads(options);
 
 export const wantsRegisters = ({ properties = [] }: Options): boolean =>
   properties.some((name) => /^linearizable(?::call,return)?$/.test(name));

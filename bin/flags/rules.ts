@@ -8,18 +8,15 @@ import {
   type Scenario,
   UNNAMED_RULES,
 } from "../../sim/scenario/index.js";
-import { hasClient, type Options, wantsRegisters } from "./options.js";
+import { hasClient, type Options, onlyReads, wantsRegisters } from "./options.js";
 
 /** No saved command of 0.5.0 has one of these. */
-const hasNewOption = ({
-  databases,
-  prepare,
-  overrides,
-  maxWrites,
-  steps,
-  trial,
-}: Options): boolean =>
-  (databases ?? prepare ?? overrides ?? maxWrites ?? steps ?? trial) !== undefined;
+function hasNewOption(options: Options): boolean {
+  const { databases, prepare, overrides, maxWrites, steps, trial, limits } = options;
+  const given =
+    databases ?? prepare ?? overrides ?? maxWrites ?? steps ?? trial ?? limits?.failures;
+  return given !== undefined || onlyReads(options);
+}
 
 /** Fills in the rules, and the options whose defaults depend on them. */
 export function withRuleDefaults<Given extends Options>(options: Given, isSearch: boolean): Given {

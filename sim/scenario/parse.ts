@@ -48,6 +48,8 @@ export interface ParseOptions {
   readonly file: string;
   /** The module of `workload.client`, if the caller has read it. It may then be in any folder. */
   readonly client?: PluginSpec | undefined;
+  /** The caller will add a rollout, in which the client needs no write. @internal */
+  readonly isRehearsal?: boolean;
   /** Reads included files. Without it, a scenario that includes files is refused. */
   readonly readFile?: ReadFile;
   /** Names of all invariants. Without them, any name is accepted. */
@@ -218,6 +220,7 @@ function resolve(
       raw,
       hosts,
       (name) => options.client ?? clientSpecOf(name, includes, options.file),
+      options.isRehearsal === true,
     ),
     ...resolveLocalhost(source, raw, hosts),
     ...(raw.quiet_time === undefined ? {} : { quietTime: raw.quiet_time }),
@@ -249,6 +252,7 @@ function resolveServers(
   { procfile, workload }: RawScenario,
   hosts: Scenario["hosts"],
   readModule: (name: string) => PluginSpec | undefined,
+  isRehearsal: boolean,
 ): Pick<Scenario, "procfile" | "workload"> {
   for (const [key, names = []] of Object.entries({
     procfile: procfile?.hosts,
@@ -259,7 +263,7 @@ function resolveServers(
   }
   return {
     ...(procfile && { procfile }),
-    ...(workload && { workload: resolveClient(source, workload, readModule) }),
+    ...(workload && { workload: resolveClient(source, workload, readModule, isRehearsal) }),
   };
 }
 

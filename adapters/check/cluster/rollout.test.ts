@@ -93,3 +93,51 @@ test.runIf(IS_FULL && process.platform === "linux" && process.arch === "x64")(
     );
   },
 );
+
+/** Each front passes requests to `back`. With CACHE it does without. */
+const PROXY = `import { createServer, get } from "node:http";
+const { PORT, CACHE } = process.env;
+createServer((_, reply) => {
+  if (PORT === "5200") return reply.end("no error here");
+  get({ port: 5200, agent: false, signal: AbortSignal.timeout(200) }, (got) => got.pipe(reply))
+    .on("error", () => (CACHE ? reply.end("from the cache") : reply.writeHead(502).end()));
+}).listen(PORT);`;
+
+function stateless(ports: number[], environment = {}, read = "GET /") {
+  file("proxy.mjs", PROXY);
+  const lines = ["front1", "front2", "back"].map((host) => `${host}: node proxy.mjs`);
+  return cluster()
+    .procfile(file("Procfile", lines.join("\n")), { environment })
+    .workload({ ports, read })
+    .rollout(file("policy.yaml", "reboot: { max_reboots: 1, wait: 2s }"), { failures: 0 });
+}
+
+test("failed requests are blamed on the reboot that was under way", async () => {
+  await expect(stateless([5000, 5100]).check(ONE)).rejects.toThrow(
+    /rebooting back failed \d\d requests, of which the first got "502"/,
+  );
+});
+
+test.runIf(IS_FULL)(
+  "a server that takes no connection fails no request while another serves",
+  async () => {
+    const { rollouts, workload } = await stateless([5000, 5100], { CACHE: "1" }).check(ONE);
+    expect(rollouts?.requests?.failed).toBe(0);
+    expect(rollouts?.requests?.sent).toBeGreaterThan(200);
+    expect(workload).toMatchObject({ onlyReads: true, confirmed: 0, audited: 0 });
+  },
+);
+
+test.runIf(IS_FULL)("the only server fails requests while it takes no connection", async () => {
+  await expect(stateless([5000], { CACHE: "1" }).check(ONE)).rejects.toThrow(
+    /rebooting front1 failed/,
+  );
+});
+
+test("a read needs its write if it has a key, or if there is no rollout", () => {
+  expect(() => stateless([5000], {}, "GET /{key}").scenario).toThrow(/without \{key\}/);
+  const plain = cluster()
+    .procfile(at("Procfile"))
+    .workload({ ports: [5000], read: "GET /" });
+  expect(() => plain.scenario).toThrow(/no write/);
+});

@@ -12,6 +12,8 @@ import { groupOf, type Program, pathOf } from "./programs.js";
 export interface RolloutOptions {
   /** The check fails if no write is confirmed for longer than this, such as `5s`. */
   readonly outage?: string | undefined;
+  /** The check fails if more requests of the client than this fail in one rollout. */
+  readonly failures?: number | undefined;
 }
 
 export interface Rollout extends RolloutOptions {
@@ -22,13 +24,17 @@ export interface Rollout extends RolloutOptions {
 export function rehearsed(
   scenario: Scenario,
   programs: readonly Program[],
-  { policy, outage }: Rollout,
+  { policy, outage, failures }: Rollout,
 ): Parsed<Scenario> {
   const outageMax = outage === undefined ? undefined : readDuration(outage);
   if (outageMax === null)
     throw new TypeError(`rollout: outage is ${outage}; expected a time such as 5s`);
   if (outage !== undefined && scenario.workload === undefined)
     throw new TypeError("rollout: an outage is measured by the client; add a workload()");
+  if (failures !== undefined && !(Number.isSafeInteger(failures) && failures >= 0))
+    throw new TypeError(`rollout: failures is ${failures}; expected a whole number such as 0`);
+  if (failures !== undefined && scenario.workload === undefined)
+    throw new TypeError("rollout: failures are counted by the client; add a workload()");
   if (programs.length === 0)
     throw new TypeError("rollout: there is no server; add a procfile() or a program()");
   // A job has ended by then, and would pass no gate.
@@ -41,6 +47,12 @@ export function rehearsed(
   const file = pathOf(policy);
   const text = readText(file, "a policy file");
   return text.ok
-    ? withRehearsal(scenario, { file, text: text.value, units: new Map(units), outageMax })
+    ? withRehearsal(scenario, {
+        file,
+        text: text.value,
+        units: new Map(units),
+        outageMax,
+        failuresMax: failures,
+      })
     : text;
 }

@@ -1,5 +1,6 @@
 import { counted, formatDuration, printable } from "../../../core/view/index.js";
 import { type Tested, whenRebooted } from "../../../sim/campaign/index.js";
+import { failedShare } from "./rollouts.js";
 
 /**
  * Says in one sentence what held under how many faults, for runs in which nothing has failed.
@@ -14,12 +15,15 @@ export function passSentence(tested: Tested, otherRuns = 0): string {
   const held = workload ? "No confirmed write was lost" : `No ${judged} was violated`;
   if (rollouts === undefined)
     return `${held} in ${counted(runs + otherRuns, "run")} with ${counted(struck, "fault")}.`;
-  const { done, outage } = rollouts;
+  const { done, outage, requests } = rollouts;
+  if (workload?.onlyReads && requests)
+    return `${failedShare(requests)} in ${counted(done, "rollout")}.`;
   const gap = outage
-    ? ` Writes failed for at most ${formatDuration(outage.time)}, ${whenRebooted(outage.hosts)} (seed ${outage.seed}).`
+    ? ` Writes failed for at ${outage.isOpen ? "least" : "most"} ${formatDuration(outage.time)}, ${whenRebooted(outage.hosts)} (seed ${outage.seed}).`
     : "";
+  const failed = requests?.failed ? ` ${failedShare(requests)}.` : "";
   const kept = workload ? held : "No property was violated";
-  return printable(`${kept} in ${counted(workload?.audited ?? done, "rollout")}.${gap}`);
+  return printable(`${kept} in ${counted(workload?.audited ?? done, "rollout")}.${gap}${failed}`);
 }
 
 /** What became of the client's writes in one run that has not failed. */

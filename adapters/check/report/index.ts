@@ -27,7 +27,7 @@ export {
   USUAL_SEEDS,
   type WrittenFailure,
 } from "./report.js";
-export { ROLLOUT_SEEDS, remedyLines } from "./rollouts.js";
+export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
 export { RunNotes } from "./run-notes.js";
 export { settingsOf } from "./settings.js";
 export { storyLines } from "./story.js";

@@ -4,6 +4,7 @@ import { type Property, WatchedRun } from "../../../adapters/check/cluster/index
 import {
   findingOf,
   RunNotes,
+  requestLines,
   serverZeros,
   storyLines,
   testGaps,
@@ -23,6 +24,7 @@ import {
   NOTHING_TESTED,
   type RunOrigin,
   runHeader,
+  type TestedRequests,
   withAuditAt,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
@@ -165,6 +167,8 @@ async function runAndReport(
   const [audit] = hasTrials(scenario) ? facts(timeline, ["program.audited"]) : [];
   // Only the client records this kind.
   const trials = audit?.data as AuditResult | undefined;
+  const [requests] =
+    watched?.judges.flatMap(({ tested }) => tested?.rollouts?.requests ?? []) ?? [];
   if (trials?.limit !== undefined) process.exitCode = EXIT.violated;
   // The report would blame the program for being down after Orrery has ended it.
   if (limit !== undefined && flags.json !== true)
@@ -180,6 +184,7 @@ async function runAndReport(
         ...(sum !== null && { sum }),
         ...(isSaved && flags.out !== undefined && { path: flags.out }),
       }),
+      requests,
     );
   else if (trials !== undefined && flags.json !== true && flags.verbose !== true) {
     const tail =
@@ -189,9 +194,10 @@ async function runAndReport(
     console.log([...trialRunLines(trials), ...tail].join("\n"));
   } else {
     const [writes] = watched?.judges.flatMap(({ tested }) => tested?.workload ?? []) ?? [];
-    if (writes && broken === null && !trials && !flags.json)
+    if (writes && !writes.onlyReads && broken === null && !trials && !flags.json)
       console.log(`${writesSentence(writes)}\n`);
-    report(timeline, summary, isSaved ? flags : unsaved, wall, sum, command);
+    if (requests && !flags.json) console.log(`${requestLines(requests).join("\n")}\n`);
+    report(timeline, summary, isSaved ? flags : unsaved, { wall, sum, requests }, command);
   }
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path ?? "", flags);
@@ -262,7 +268,12 @@ function reportTests({ monitor, judges }: WatchedRun): void {
 }
 
 /** The same story as `check` tells. The tables of hosts need `--verbose`. */
-function reportServers(origin: RunOrigin, first: Broken, report: Report): void {
+function reportServers(
+  origin: RunOrigin,
+  first: Broken,
+  report: Report,
+  requests?: TestedRequests,
+): void {
   if (first.needsNoFault) {
     const [cause = "", ...evidence] = first.detail.split("\n").map(printable);
     console.log([cause, ...evidence.map((line) => `  ${line}`), ...reportTail(report)].join("\n"));
@@ -278,7 +289,13 @@ function reportServers(origin: RunOrigin, first: Broken, report: Report): void {
     minimal: false,
     units: [],
   });
-  console.log([...storyLines(finding), ...reportTail(report)].join("\n"));
+  console.log(
+    [
+      ...storyLines(finding),
+      ...(requests ? ["", ...requestLines(requests)] : []),
+      ...reportTail(report),
+    ].join("\n"),
+  );
 }
 
 function warnOfIdleServers({ judges }: WatchedRun, { allowUntested = [] }: Scenario): void {
@@ -330,12 +347,20 @@ const SLICE_MS = 50;
 /** Simulated time between two looks at the real clock, in µs. */
 const STEP = 250_000;
 
+/** What a run has found out beside its log. */
+interface Measured {
+  /** The real time that it took, in µs. */
+  readonly wall: number;
+  /** The checksum of its log. */
+  readonly sum: string | null;
+  readonly requests: TestedRequests | undefined;
+}
+
 function report(
   timeline: Timeline,
   summary: RunSummary,
   flags: RunFlags,
-  wall: number,
-  sum: string | null,
+  { wall, sum, requests }: Measured,
   command: Command,
 ): void {
   const { events } = summary;
@@ -349,7 +374,7 @@ function report(
   const value = reportOf(timeline, context);
   const colour = wantsColour(process.stdout);
   const isBrief = flags.brief ?? (process.stdout.isTTY === true && flags.verbose !== true);
-  if (flags.json === true) printData(value, flags);
+  if (flags.json === true) printData({ ...value, ...(requests && { requests }) }, flags);
   else if (!isBrief) {
     const hidesOs =
       (flags.procfile ?? flags.compose ?? flags.ports) !== undefined && !flags.rollout;

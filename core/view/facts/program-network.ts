@@ -53,8 +53,14 @@ export const PROGRAM_NETWORK = {
       `${host} gave up its ${text("method")} ${text("path")} to ${text("server")} after ${formatDuration(number("waited"))}`,
   },
   "program.confirmed": {
-    about: "A server confirmed a write of the built-in client",
-    sentence: ({ text }) => `${text("server")} confirmed "${text("request")}"`,
+    about: "A server confirmed a write of the built-in client, or served one that only reads",
+    sentence: ({ text, data }) =>
+      `${text("server")} ${data.isRead === true ? "served" : "confirmed"} "${text("request")}"`,
+    isMinor: () => true,
+  },
+  "program.unserved": {
+    about: "A request of the built-in client failed in a rehearsed rollout",
+    sentence: ({ text }) => `"${text("request")}" at ${text("server")} got ${text("got")}`,
     isMinor: () => true,
   },
   "program.audited": {

@@ -30,6 +30,8 @@ interface TestedTime {
   readonly time: Micros;
   readonly hosts: readonly string[];
   readonly seed: number;
+  /** Present if an outage had not ended when its run did. */
+  readonly isOpen?: true;
 }
 
 /** The rollouts of a rehearsal. */
@@ -43,6 +45,33 @@ export interface TestedRollouts {
   readonly stop: TestedTime | null;
   /** Of each host, the first stop that ended with SIGKILL. */
   readonly killed: readonly TestedTime[];
+  /** Absent without the built-in client, and under rules that do not count failed requests. */
+  readonly requests?: TestedRequests;
+}
+
+/** The requests that the built-in client has sent from the start of each rollout on. */
+export interface TestedRequests {
+  readonly sent: number;
+  readonly failed: number;
+  /** The first of the runs in which the most have failed. Its largest group comes first. */
+  readonly worst: {
+    readonly seed: number;
+    readonly sent: number;
+    readonly failed: number;
+    readonly groups: readonly FailureGroup[];
+  };
+}
+
+/** The requests that failed in one step of a rollout, for one reason. */
+export interface FailureGroup {
+  /** Null before the first step. */
+  readonly step: "draining" | "rebooting" | null;
+  readonly hosts: readonly string[];
+  readonly failed: number;
+  /** A clause that follows "because"; null if the cause is not known. */
+  readonly cause: string | null;
+  /** What the first of them got, in quotes. */
+  readonly got: string;
 }
 
 /** A test of Go, and the runs in which it passed and failed. */
@@ -56,6 +85,8 @@ export interface TestedTest {
 
 /** The writes of the built-in client. */
 interface TestedWorkload {
+  /** Present if it has made no writes. Then nothing is confirmed or audited. */
+  readonly onlyReads?: true;
   readonly confirmed: number;
   /** Runs that had confirmed writes, and in which all were read back. */
   readonly audited: number;
@@ -272,8 +303,19 @@ function addRollouts(one: TestedRollouts | undefined, other: TestedRollouts): Te
       ({ hosts }) => hosts.join(),
       (first) => first,
     ),
+    ...(other.requests && { requests: addRequests(one.requests, other.requests) }),
   };
 }
+
+function addRequests(one: TestedRequests | undefined, other: TestedRequests): TestedRequests {
+  if (one === undefined) return other;
+  const { worst } = other.worst.failed > one.worst.failed ? other : one;
+  return { ...sum(one, other, ["sent", "failed"]), worst };
+}
+
+/** Whether the client has judged all runs. Without writes there is nothing to audit. */
+export const isAudited = ({ runs, workload }: Tested): boolean =>
+  workload === undefined || workload.onlyReads === true || workload.audited === runs;
 
 /** Joins two values of `workload`. */
 export function addWorkloads(

@@ -1,9 +1,11 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import type { RolloutEnded } from "../../../core/operate/rollout/index.js";
 import { fieldsOf, formatDuration, listNames, textOf } from "../../../core/view/index.js";
-import type { RehearsalSpec } from "../../scenario/index.js";
+import { AFTERMATH, countsRequests, type Scenario } from "../../scenario/index.js";
 import type { Tested, TestedRollouts } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
+import { FailedRequests } from "./failed-requests.js";
+import { failureCauses } from "./failure-causes.js";
 import type { RunJudge } from "./run-judge.js";
 
 export const ROLLOUT_IS_DONE = "the rollout updates all hosts";
@@ -12,27 +14,43 @@ export const ROLLOUT_IS_DONE = "the rollout updates all hosts";
 export const whenRebooted = (hosts: readonly string[]): string =>
   hosts.length === 0 ? "before any host rebooted" : `when ${listNames(hosts)} rebooted`;
 
+type Gap = readonly [from: LogRecord, to: LogRecord];
+
+const lengthOf = (gap: Gap | null): Micros => (gap === null ? 0 : gap[1].at - gap[0].at);
+
 /** Judges a rehearsed rollout by how it ends, and by what the built-in client has seen of it. */
 export class Rollouts implements RunJudge {
   #hasStarted = false;
   #hadFault = false;
   #ended: LogRecord | null = null;
   #lastWrite: LogRecord | null = null;
+  #latest: LogRecord | null = null;
+  /** Whether the client has found the service down at its end. */
+  #endsDown = false;
   /** The longest time between two confirmed writes. */
-  #gap: readonly [from: LogRecord, to: LogRecord] | null = null;
+  #closedGap: Gap | null = null;
+  readonly #requests: FailedRequests | null;
   readonly #reboots: { readonly begun: LogRecord; upAt: Micros }[] = [];
   #stop: TestedRollouts["stop"] = null;
   readonly #killed: TestedRollouts["killed"][number][] = [];
 
   constructor(
-    private readonly spec: RehearsalSpec,
+    private readonly scenario: Scenario,
     private readonly seed: number,
     /** A loss is worse than an outage. A halt goes before both, because the unwell host may only seem to have lost its writes. */
     private readonly audits: RunJudge | null,
-  ) {}
+  ) {
+    this.#requests = countsRequests(scenario) ? new FailedRequests(seed, failureCauses()) : null;
+  }
 
   record(record: LogRecord): void {
     const { kind, host, at } = record;
+    this.#latest = record;
+    this.#requests?.record(record);
+    if (kind === "program.audited")
+      this.#endsDown = ["unavailable", "unserved"].includes(
+        textOf(fieldsOf(record.data), "outcome"),
+      );
     if (kind === "rollout.started") this.#hasStarted = true;
     if (kind === "fault.begin") this.#hadFault = true;
     if (kind === "rollout.ended") this.#ended = record;
@@ -48,8 +66,17 @@ export class Rollouts implements RunJudge {
   #confirmed(write: LogRecord): void {
     const last = this.#lastWrite;
     this.#lastWrite = write;
-    if (this.#hasStarted && last !== null && write.at - last.at > (this.#outage?.time ?? 0))
-      this.#gap = [last, write];
+    if (this.#hasStarted && last !== null && write.at - last.at > lengthOf(this.#closedGap))
+      this.#closedGap = [last, write];
+  }
+
+  /** The client stops after a success in the aftermath of the rollout. Without one, the time since the last success is an outage too. */
+  get #gap(): Gap | null {
+    const [last, latest] = [this.#lastWrite, this.#latest];
+    if (!this.#hasStarted || last === null || latest === null) return this.#closedGap;
+    const hasReturned = last.at >= (this.#ended?.at ?? Infinity) + AFTERMATH && !this.#endsDown;
+    const open: Gap = [last, latest];
+    return !hasReturned && lengthOf(open) > lengthOf(this.#closedGap) ? open : this.#closedGap;
   }
 
   #stopped({ host, data }: LogRecord, time: Micros): void {
@@ -60,17 +87,24 @@ export class Rollouts implements RunJudge {
 
   /** Those that were under way during the gap, or else the last one before it. */
   get #rebootsOfGap(): LogRecord[] {
-    if (this.#gap === null) return [];
-    const [from, to] = this.#gap;
+    const gap = this.#gap;
+    if (gap === null) return [];
+    const [from, to] = gap;
     const earlier = this.#reboots.filter(({ begun }) => begun.at < to.at);
     const during = earlier.filter(({ upAt }) => upAt > from.at);
     return (during.length > 0 ? during : earlier.slice(-1)).map(({ begun }) => begun);
   }
 
   get #outage(): TestedRollouts["outage"] {
-    if (this.#gap === null) return null;
+    const gap = this.#gap;
+    if (gap === null) return null;
     const hosts = [...new Set(this.#rebootsOfGap.map(({ host }) => host))];
-    return { time: this.#gap[1].at - this.#gap[0].at, hosts, seed: this.seed };
+    return {
+      time: lengthOf(gap),
+      hosts,
+      seed: this.seed,
+      ...(gap !== this.#closedGap && { isOpen: true }),
+    };
   }
 
   /** Only the driver records it. */
@@ -90,6 +124,7 @@ export class Rollouts implements RunJudge {
         leastOutage: outage,
         stop: this.#stop,
         killed: this.#killed,
+        ...(this.#requests && { requests: this.#requests.tested }),
       },
     };
   }
@@ -97,7 +132,7 @@ export class Rollouts implements RunJudge {
   brokenAt(at: Micros, ends: boolean): Broken | null {
     if (!ends) return null;
     const [ending, outage] = [this.#ending, this.#outage];
-    const { outageMax = Infinity } = this.spec;
+    const { outageMax = Infinity, failuresMax = Infinity } = this.scenario.rehearsal ?? {};
     const broken = (
       name: string,
       detail: string,
@@ -118,10 +153,13 @@ export class Rollouts implements RunJudge {
         this.#ended,
       ]);
     }
-    if (outage === null || outage.time <= outageMax || this.audits?.brokenAt(at, ends)) return null;
+    if (this.audits?.brokenAt(at, ends)) return null;
+    if (outage === null || outage.time <= outageMax)
+      return this.#requests?.brokenAt(at, failuresMax) ?? null;
+    const what = this.scenario.workload?.onlyReads ? "requests" : "writes";
     const limit = formatDuration(outageMax);
-    const detail = `writes failed for ${formatDuration(outage.time)}, longer than the allowed ${limit}`;
-    return broken(`writes fail for at most ${limit}`, detail, [
+    const detail = `${what} failed for ${outage.isOpen ? "at least " : ""}${formatDuration(outage.time)}, longer than the allowed ${limit}`;
+    return broken(`${what} fail for at most ${limit}`, detail, [
       ...this.#rebootsOfGap,
       ...(this.#gap ?? []),
     ]);

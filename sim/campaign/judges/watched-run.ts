@@ -23,14 +23,14 @@ import { StaysDown } from "./stays-down.js";
 function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   if (scenario.programs === undefined) return [];
   if (runsGoTests(scenario)) return [new GoTests()];
-  const audits = scenario.workload ? new Audits() : null;
+  const audits = scenario.workload ? new Audits(scenario.workload.onlyReads === true) : null;
   return [
     new Assertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
     ...(follows(scenario, "crashes-fail") ? [new Crashes(scenario.allowUntested ?? [])] : []),
     // The client judges a start that it has killed, and may only warn of it.
     ...(scenario.workload?.trial?.startsWith("start") ? [] : [new StaysDown(scenario)]),
-    ...(scenario.rehearsal ? [new Rollouts(scenario.rehearsal, seed, audits)] : []),
+    ...(scenario.rehearsal ? [new Rollouts(scenario, seed, audits)] : []),
     ...(audits ? [audits] : []),
     new UntestedGates(),
   ];

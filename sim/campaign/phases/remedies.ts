@@ -2,6 +2,7 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import type { DriverPolicy } from "../../../core/operate/rollout/index.js";
 import { OWN_PORTS } from "../../scenario/index.js";
+import { isAudited } from "../counts/tested.js";
 import { ROLLOUT_IS_DONE } from "../judges/rollouts.js";
 import type { Runner, Subject } from "../runners/runner.js";
 import { runSeeds } from "./seeds.js";
@@ -53,7 +54,7 @@ export async function tryRemedies(
     ).tallies;
     if (tally === undefined || signal?.aborted) break;
     const { runs, firstFailed, tested } = tally;
-    const isJudged = (tested.workload?.audited ?? runs) === runs && tested.rollouts?.done !== 0;
+    const isJudged = isAudited(tested) && tested.rollouts?.done !== 0;
     const doubt = isJudged ? null : "there was no verdict";
     const failure =
       firstFailed === null

@@ -18,8 +18,13 @@ interface ClientMistake {
  * Checks the options of the client, for a command, a scenario and the library alike.
  *
  * @param spell - writes the name of an option as the caller does
+ * @param isRehearsal - whether a read without a write is enough
  */
-export function clientMistake(given: object, spell: (key: string) => string): ClientMistake | null {
+export function clientMistake(
+  given: object,
+  spell: (key: string) => string,
+  isRehearsal = false,
+): ClientMistake | null {
   const parsed = workloadSchema.partial().safeParse(given);
   const [issue] = parsed.error?.issues ?? [];
   if (issue !== undefined)
@@ -38,9 +43,13 @@ export function clientMistake(given: object, spell: (key: string) => string): Cl
   const hasRequests =
     write || read || others.update || others.delete || setup[0] || headers[0] || steps[0];
   // With steps, the writes and reads of the seeds are optional.
+  const onlyReads =
+    isRehearsal && read && !(write || steps[0] || others.update || others.delete || registers);
   const needsWrites =
-    !client && (!steps[0] || write || read || others.update || others.delete || registers);
-  const [first = ""] = [write || [], steps].flat();
+    !client &&
+    !onlyReads &&
+    (!steps[0] || write || read || others.update || others.delete || registers);
+  const [first = ""] = [write || [], steps, read].flat();
   const isRedis = "but a request without a path is a Redis command";
   const rules: readonly (readonly [
     isBroken: unknown,
@@ -61,6 +70,11 @@ export function clientMistake(given: object, spell: (key: string) => string): Cl
       setup.some((step) => isHttp(step) !== isHttp(first)),
       "setup",
       `the protocol of the write, ${isRedis}`,
+    ],
+    [
+      onlyReads && /\{(?:key|value)\}/.test(read),
+      "read",
+      `${spell("write")}, or a request without {key} and {value}`,
     ],
     [
       read.includes("{key}") && !write.includes("{key}"),
@@ -86,9 +100,10 @@ export function resolveClient(
   source: SourceDocument,
   given: NonNullable<RawScenario["workload"]>,
   readModule: (name: string) => PluginSpec | undefined,
+  isRehearsal: boolean,
 ): Workload | undefined {
   const { client, write = "write {key} {value}", read = "read {key}" } = given;
-  const mistake = clientMistake(given, (key) => `\`${key}\``);
+  const mistake = clientMistake(given, (key) => `\`${key}\``, isRehearsal);
   if (mistake !== null) {
     const { key, needs, wasAccepted } = mistake;
     const found = key in given ? `an unfit \`${key}\`` : `no ${key}`;
@@ -103,10 +118,12 @@ export function resolveClient(
   }
   const { client: _, ...workload } = given;
   const hasOnlySteps = given.steps !== undefined && given.write === undefined;
+  const onlyReads = (given.write ?? given.steps ?? client) === undefined;
   return {
     ...workload,
     write,
     read,
+    ...(onlyReads && { onlyReads }),
     ...(hasOnlySteps && { trial: "all" }),
     ...(client && { client: readModule(client) }),
   };

@@ -1,0 +1,158 @@
+/** Counts the requests that failed in a rehearsed rollout, by the step of the rollout that was under way. */
+import type { LogRecord, Micros } from "../../../core/kernel/index.js";
+import { counted, fieldsOf, listNames, textOf } from "../../../core/view/index.js";
+import type { FailureGroup, TestedRequests } from "../counts/tested.js";
+import type { Broken } from "../properties/broken.js";
+
+/** The data of the fact `program.unserved`. */
+export interface Unserved {
+  readonly request: string;
+  /** The host that was asked. */
+  readonly server: string;
+  readonly sent: Micros;
+  /** The beginning of the reply or of the error, in quotes. */
+  readonly got: string;
+  /** Present if the client gave up waiting, so that the fact is seconds later than the harm. */
+  readonly isTimeout?: true;
+}
+
+export interface FailedRequest extends Unserved {
+  /** When it went wrong: the time of the reply, or `sent` if there was none. */
+  readonly at: Micros;
+  readonly seq: number;
+}
+
+/** Explains failed requests by other facts of their run. It has seen all facts before it is asked. */
+export interface FailureCause {
+  record(record: LogRecord): void;
+  /** A clause that follows "because", or null. Requests with the same step and the same clause form one group. */
+  causeOf(failure: FailedRequest): string | null;
+}
+
+/** The update of one host, from the first action that can harm its service until the driver has judged it. */
+interface Step {
+  readonly begun: LogRecord;
+  endedAt: Micros;
+}
+
+/** `draining node-2 failed 5 requests, because …` */
+export function groupSentence({ step, hosts, failed, cause, got }: FailureGroup): string {
+  const requests = counted(failed, "request");
+  const what =
+    step === null
+      ? `${requests} failed before the rollout stopped anything`
+      : `${step} ${listNames(hosts)} failed ${requests}`;
+  return cause === null
+    ? `${what}, ${failed === 1 ? "which" : "of which the first"} got ${got}`
+    : `${what}, because ${cause}`;
+}
+
+export class FailedRequests {
+  readonly #steps: Step[] = [];
+  readonly #failures: FailedRequest[] = [];
+  /** The client numbers the requests that count. One that a server has failed may still be confirmed by the next. */
+  readonly #turns = new Set<unknown>();
+
+  /** @param causes - the first that explains a request is taken */
+  constructor(
+    private readonly seed: number,
+    private readonly causes: readonly FailureCause[],
+  ) {}
+
+  record(record: LogRecord): void {
+    const { kind, host, at, seq, data } = record;
+    for (const cause of this.causes) cause.record(record);
+    if (kind === "program.confirmed" || kind === "program.unserved") {
+      const { turn } = fieldsOf(data);
+      if (turn !== undefined) this.#turns.add(turn);
+    }
+    if (kind === "program.unserved") {
+      // Only the client records this kind.
+      const unserved = data as Unserved;
+      this.#failures.push({ ...unserved, at: unserved.isTimeout ? unserved.sent : at, seq });
+    }
+    if (!kind.startsWith("rollout.")) return;
+    const open = this.#steps.find(({ begun, endedAt }) => begun.host === host && endedAt > at);
+    if (open === undefined && beginsStep(record))
+      this.#steps.push({ begun: record, endedAt: Infinity });
+    if (open !== undefined && endsStep(record)) open.endedAt = at;
+  }
+
+  /** Those that were under way at a time, or else the last one before it. */
+  #stepsAt(at: Micros): LogRecord[] {
+    const earlier = this.#steps.filter(({ begun }) => begun.at <= at);
+    const during = earlier.filter(({ endedAt }) => endedAt > at);
+    return (during.length > 0 ? during : earlier.slice(-1)).map(({ begun }) => begun);
+  }
+
+  #causeOf(failure: FailedRequest): string | null {
+    for (const each of this.causes) {
+      const cause = each.causeOf(failure);
+      if (cause !== null) return cause;
+    }
+    return null;
+  }
+
+  /** The largest comes first. Each has the records that show it. */
+  #groups(): { group: FailureGroup; readonly claims: readonly number[] }[] {
+    const groups = new Map<string, { group: FailureGroup; readonly claims: readonly number[] }>();
+    for (const failure of this.#failures) {
+      const steps = this.#stepsAt(failure.at);
+      const hosts = steps.map(({ host }) => host);
+      const cause = this.#causeOf(failure);
+      const key = JSON.stringify([hosts, cause]);
+      const found = groups.get(key) ?? {
+        group: { step: nameOf(steps), hosts, failed: 0, cause, got: failure.got },
+        claims: [...steps.map(({ seq }) => seq), failure.seq],
+      };
+      found.group = { ...found.group, failed: found.group.failed + 1 };
+      groups.set(key, found);
+    }
+    return [...groups.values()].sort((a, b) => b.group.failed - a.group.failed);
+  }
+
+  get tested(): TestedRequests {
+    const counts = { sent: this.#turns.size, failed: this.#failures.length };
+    const groups = this.#groups().map(({ group }) => group);
+    return { ...counts, worst: { seed: this.seed, ...counts, groups } };
+  }
+
+  /** Null unless more requests have failed than allowed. */
+  brokenAt(at: Micros, failuresMax: number): Broken | null {
+    const failed = this.#failures.length;
+    if (failed <= failuresMax) return null;
+    const [largest] = this.#groups();
+    if (largest === undefined) throw new Error("failed requests are in no group");
+    const total = largest.group.failed === failed ? "" : `; ${failed} failed in the whole rollout`;
+    return {
+      kind: "eventually",
+      name: nameOfLimit(failuresMax),
+      detail: `${groupSentence(largest.group)}${total}`,
+      at,
+      claims: largest.claims,
+    };
+  }
+}
+
+function nameOfLimit(failuresMax: number): string {
+  if (failuresMax === 0) return "no request fails";
+  return failuresMax === 1 ? "at most 1 request fails" : `at most ${failuresMax} requests fail`;
+}
+
+/** The driver cordons a node before it runs the hook `before`, and both precede the reboot. */
+function beginsStep({ kind, data }: LogRecord): boolean {
+  const fields = fieldsOf(data);
+  if (kind === "rollout.node") return textOf(fields, "step") === "cordoned";
+  if (kind === "rollout.hook") return textOf(fields, "when") === "before";
+  return kind === "rollout.step" && textOf(fields, "step") === "reboot";
+}
+
+function endsStep({ kind, data }: LogRecord): boolean {
+  if (kind === "rollout.node") return textOf(fieldsOf(data), "step") === "timed-out";
+  return kind === "rollout.updated" || kind === "rollout.failed" || kind === "rollout.returned";
+}
+
+function nameOf([first]: readonly LogRecord[]): FailureGroup["step"] {
+  if (first === undefined) return null;
+  return first.kind === "rollout.node" ? "draining" : "rebooting";
+}

@@ -38,6 +38,8 @@ interface ContainerMount {
 /** The engine makes these up, but a listing must show them. */
 const MADE_UP = { folders: ["/dev", "/proc", "/sys"], inEtc: ["hosts", "hostname", "resolv.conf"] };
 
+const SHARED_MEMORY = "/dev/shm";
+
 /** It lasts for one start. What an earlier start has left on the disk is used again. */
 export class ContainerRoot {
   /** A later one hides an earlier one. */
@@ -64,7 +66,7 @@ export class ContainerRoot {
     for (const file of MADE_UP.inEtc)
       if (overlay.child(etc, file) === null)
         overlay.attach(etc, file, this.#create(S_IFREG | 0o644));
-    const mounts: MountSpec[] = [{ type: "tmpfs", target: "/dev/shm" }, ...(spec.volumes ?? [])];
+    const mounts: MountSpec[] = [{ type: "tmpfs", target: SHARED_MEMORY }, ...(spec.volumes ?? [])];
     const depthOf = ({ target }: MountSpec): number => posix.resolve(target).split("/").length;
     for (const mount of mounts.sort((a, b) => depthOf(a) - depthOf(b))) this.#mount(mount);
     for (const { target, content, mode = 0o444, uid = 0, gid = 0 } of spec.files ?? []) {
@@ -95,6 +97,18 @@ export class ContainerRoot {
   pathOnDisk(path: string): string {
     const { source, target } = this.mountOf(path);
     return source.path + path.slice(target.length);
+  }
+
+  /** Gives it the /dev/shm of an IPC namespace, which other containers may have too. A mount of the user still hides that. */
+  joinSharedMemory(namespace: string, isNew: boolean): void {
+    const above = this.#provide("disk", `${CONTAINER_FOLDERS.memory}/ipc`);
+    const name = encodeURIComponent(namespace);
+    if (isNew) this.overlay.attach(above.node, name, this.#create(S_IFDIR | 0o1777));
+    const source = this.#provide("disk", `${above.path}/${name}`);
+    const index = this.mounts.findIndex(({ target }) => target === SHARED_MEMORY);
+    // An image can have a link there.
+    if (index < 0) return;
+    this.mounts[index] = { target: SHARED_MEMORY, source, type: "tmpfs", isReadOnly: false };
   }
 
   /** Removes its layer and its anonymous volumes. Returns how many written files they had, and the folder with the most data. */

@@ -20,13 +20,15 @@ export class OpenFile {
   replacesData = false;
   /** After a short write, the next one fails. */
   isFull = false;
+  /** Whether it was passed to another process, so that the end of its owner does not close it. */
+  outlastsOwner = false;
   #position = 0;
   /** Reads the real file until the host has a copy. */
   readonly #realFd: number = -1;
 
   /** @param path - the name under which it was opened */
   constructor(
-    readonly owner: Process,
+    public owner: Process,
     readonly path: string,
     readonly node: FileNode,
     readonly flags: number,

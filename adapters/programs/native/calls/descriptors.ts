@@ -69,6 +69,7 @@ const EVENT_COUNT_MAX = 2n ** 64n - 2n;
 
 /** See eventfd(2). */
 class EventCounter extends Description {
+  override readonly isOfHost = true;
   constructor(
     private count: bigint,
     private readonly isSemaphore: boolean,

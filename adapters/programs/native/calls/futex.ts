@@ -8,7 +8,6 @@ import {
   type Result,
   type Sleeper,
   sleepersAt,
-  sleepersOf,
   type Thread,
   type Wait,
   wakeFutex,
@@ -33,7 +32,7 @@ const FUTEX = {
 function sleep(sleeper: Sleeper, expected: number, deadline: number): Result {
   const { kernel, memory } = sleeper.thread;
   if (memory.int(sleeper.at) !== expected) return -E.EAGAIN;
-  const sleepers = sleepersOf(kernel).add(sleeper);
+  const sleepers = kernel.host.sleepers.add(sleeper);
   return {
     attempt: () => (sleepers.has(sleeper) ? null : 0),
     deadline,
@@ -46,7 +45,7 @@ function sleep(sleeper: Sleeper, expected: number, deadline: number): Result {
 /** A futex with priority inheritance holds the id of its owner. Priorities mean nothing here, so the waiters compete for it. */
 function lock(sleeper: Sleeper, deadline: number, timeout: number): Wait {
   const { thread, at } = sleeper;
-  const sleepers = sleepersOf(thread.kernel);
+  const sleepers = thread.kernel.host.sleepers;
   const attempt = (): number | null => {
     const word = thread.memory.int(at);
     const owner = word & FUTEX_WORD.TID_MASK;

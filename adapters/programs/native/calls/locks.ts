@@ -1,6 +1,14 @@
 import { LOCK } from "../../linux/index.js";
 import { fail, ints, shorts, wordAt, words } from "../abi/index.js";
-import { described, describedAs, type Result, Task, type Thread } from "../kernel/index.js";
+import {
+  described,
+  describedAs,
+  type Kernel,
+  pidSeenBy,
+  type Result,
+  Task,
+  type Thread,
+} from "../kernel/index.js";
 import { DiskFile, type Lock } from "../vfs/index.js";
 
 const F_LOCK = { READ: 0, WRITE: 1, UNLOCK: 2 } as const;
@@ -32,7 +40,7 @@ export function lockRange(
   command: "get" | "set" | "wait",
   kind: "posix" | "ofd",
 ): Result {
-  const { memory, task } = thread;
+  const { kernel, memory, task } = thread;
   const file = describedAs(thread, fd, DiskFile);
   const bytes = memory.read(at, FLOCK_BYTES);
   const [type, whence, length] = [bytes.readUInt16LE(), bytes.readUInt16LE(2), wordAt(bytes, 16)];
@@ -47,18 +55,19 @@ export function lockRange(
     from,
     to: to > from ? to : Infinity,
   };
-  if (command === "get") return memory.write(at, describeLock(file.locks.conflictWith(lock)));
+  if (command === "get")
+    return memory.write(at, describeLock(kernel, file.locks.conflictWith(lock)));
   if (type === F_LOCK.UNLOCK) return file.locks.unlock(lock);
   if (!(lock.isExclusive ? file.isWritable : file.isReadable)) fail("EBADF");
   return file.locks.take(lock, command === "wait");
 }
 
-function describeLock(lock: Lock | undefined): Buffer {
+function describeLock(kernel: Kernel, lock: Lock | undefined): Buffer {
   if (lock === undefined) return shorts(F_LOCK.UNLOCK);
   const { isExclusive, from, to, holder } = lock;
   return Buffer.concat([
     ints(isExclusive ? F_LOCK.WRITE : F_LOCK.READ, 0),
     words(from, to === Infinity ? 0 : to - from),
-    ints(holder instanceof Task ? holder.pid : -1),
+    ints(holder instanceof Task ? pidSeenBy(kernel, holder) : -1),
   ]);
 }

@@ -2,21 +2,11 @@
 
 import { unless } from "../../files/index.js";
 import { ints, PAGE_BYTES } from "../abi/index.js";
-import { attached, type Kernel, type Thread } from "./state.js";
+import { attached, type Sleeper, type Thread } from "./state.js";
 
 export const ANY_BITS = -1;
 export const FUTEX_WORD = { WAITERS: 1 << 31, OWNER_DIED: 1 << 30, TID_MASK: 0x3fff_ffff } as const;
 const ROBUST_LIST_LIMIT = 2048;
-
-export interface Sleeper {
-  readonly thread: Thread;
-  readonly bits: number;
-  readonly isShared: boolean;
-  at: number;
-}
-
-/** The oldest first. A sleeper that is no longer here was woken. */
-export const sleepersOf = attached((_: Kernel) => new Set<Sleeper>());
 
 /** Names a word of shared memory, wherever a process has mapped it; null for private memory. */
 function keyOf({ memory }: Thread, at: number): string | null {
@@ -28,11 +18,12 @@ const keyOfSleeper = attached(({ thread, at }: Sleeper) => keyOf(thread, at) ?? 
 
 export function sleepersAt(thread: Thread, at: number, isShared: boolean): Sleeper[] {
   let key: string | null | undefined;
-  return [...sleepersOf(thread.kernel)].filter((each) => {
+  return [...thread.kernel.host.sleepers].filter((each) => {
     if (each.thread.task === thread.task && each.at === at) return true;
     // A key is costly, and most words already differ in their place within a page.
     if (
       !isShared ||
+      each.thread.isOver ||
       !each.isShared ||
       (each.at - at) % PAGE_BYTES !== 0 ||
       keyOfSleeper(each) === ""
@@ -55,17 +46,21 @@ export function wakeFutex(
     .filter((each) => each.bits & bits)
     .slice(0, count);
   for (const each of woken) {
-    sleepersOf(thread.kernel).delete(each);
+    thread.kernel.host.sleepers.delete(each);
     each.thread.wake();
   }
   return woken.length;
 }
 
+/** An empty list points at its own head. */
+export const holdsRobustMutex = ({ memory, robustList: head }: Thread): boolean =>
+  head !== 0 && unless(() => memory.word(head) !== head) === true;
+
 /** Forgets the wait of a thread that ends, and marks its robust mutexes, as Linux's `exit_robust_list` does. */
 export function releaseFutexes(thread: Thread): void {
   const { kernel, memory, robustList: head } = thread;
-  for (const each of sleepersOf(kernel))
-    if (each.thread === thread) sleepersOf(kernel).delete(each);
+  const { sleepers } = kernel.host;
+  for (const each of sleepers) if (each.thread === thread) sleepers.delete(each);
   if (head === 0) return;
   const next = (at: number): number => 2 * Math.floor(memory.word(at) / 2);
   unless(() => {

@@ -18,9 +18,8 @@ export { childInfo, endThread, exitCodeIn, killThreads, signalIn } from "./exit.
 export {
   ANY_BITS,
   FUTEX_WORD,
-  type Sleeper,
+  holdsRobustMutex,
   sleepersAt,
-  sleepersOf,
   wakeFutex,
 } from "./futexes.js";
 export { checkMemory, gigabytes, LIMITS, limitOf } from "./limits.js";
@@ -44,14 +43,19 @@ export {
 export {
   attached,
   Description,
+  type HostKernel,
   type Image,
   INIT_PID,
   type Kernel,
   memoriesOf,
   type Named,
+  type Namespaces,
   NO_RETURN,
   type PendingSignal,
+  pidSeenBy,
   type Result,
+  type Segment,
+  type Sleeper,
   Task,
   Thread,
   threadsOf,

@@ -1,8 +1,9 @@
-import { basename } from "node:path";
+import { basename, resolve } from "node:path";
 import { type FileNode, unless } from "../../files/index.js";
+import { outside } from "../../runtime/index.js";
 import { AF, AT, cString, E, fail, ints, MAY, NO_BYTES, POLL, SOCK, shorts } from "../abi/index.js";
-import { attached, type Kernel, type Task, type Thread } from "../kernel/index.js";
-import { addName, checkAccess, freeLocation, lookUp } from "../vfs/index.js";
+import { type Description, pidSeenBy, type Task, type Thread } from "../kernel/index.js";
+import { addName, checkAccess, freeLocation, locate, lookUp } from "../vfs/index.js";
 import { familyOf } from "./addresses.js";
 import { type Message, Socket } from "./socket.js";
 
@@ -12,11 +13,15 @@ const UNNAMED = shorts(AF.UNIX);
 /** Every libc asks these, and does without them. */
 const ROUTINE = /nscd|systemd|^\/dev\/log$/;
 
-/** By their files, or by their abstract names. */
-const namedOf = attached((_: Kernel) => new Map<FileNode | string, UnixSocket>());
-
-const idsOf = ({ pid, credentials: { uid, gid } }: Task): Buffer =>
-  ints(pid, uid.effective, gid.effective);
+declare module "../kernel/index.js" {
+  interface HostKernel {
+    readonly socketFiles: Map<FileNode, UnixSocket>;
+  }
+  interface Namespaces {
+    /** Those of the network namespace, by their names. */
+    readonly abstractSockets: Map<string, UnixSocket>;
+  }
+}
 
 /** An abstract name begins with a zero byte. */
 function pathIn(address: Buffer): string {
@@ -26,8 +31,55 @@ function pathIn(address: Buffer): string {
     : address.toString("utf8", 2).replace(/\0.*/s, "");
 }
 
-/** See unix(7). It only reaches processes of its own line, because each line is a host. */
+/** Undefined if the file is there, but nothing is bound to it. */
+function socketAt(thread: Thread, path: string): UnixSocket | undefined {
+  const { kernel } = thread;
+  const node = unless(() => lookUp(thread, AT.FDCWD, path).node, "ENOENT");
+  if (node === undefined) {
+    if (!ROUTINE.test(path))
+      kernel.lacks(`the socket ${basename(path)} (other lines are reached by TCP)`);
+    note(thread, path, "missed");
+    return fail("ENOENT");
+  }
+  checkAccess(thread, node, MAY.WRITE);
+  return kernel.host.socketFiles.get(node);
+}
+
+function note(thread: Thread, path: string, use: "bound" | "missed"): void {
+  const { kernel } = thread;
+  if (kernel.host.isShared && !ROUTINE.test(path))
+    kernel.usedSocket(addressInLog(thread, path), use);
+}
+
+function passToOtherLine({ kernel }: Thread, rights: readonly Description[]): void {
+  if (!rights.every(({ isOfHost }) => isOfHost))
+    kernel.refuse(
+      "passing a descriptor to another container or unit, other than one of a file, a pipe, a Unix socket, an eventfd or inotify",
+      "EINVAL",
+    );
+  for (const description of rights) description.leaveLine();
+}
+
+/** A path as the log has it. It is relative within the project, whose place depends on the machine. */
+function addressInLog(thread: Thread, path: string): string {
+  if (path.startsWith("\0")) return `@${path.slice(1)}`;
+  const { kernel, task } = thread;
+  const whole =
+    unless(() => locate(thread, AT.FDCWD, path, true).path) ?? resolve(task.directory.path, path);
+  const folder = kernel.owner.run.simulation.scenario.procfile?.folders[0] ?? ".";
+  const project = `${outside(() => resolve(folder))}/`;
+  if (kernel.container === null && whole.startsWith(project)) return whole.slice(project.length);
+  // The link is not followed above if the folder of the socket is missing.
+  return whole.replace(/^\/var\/run\//, "/run/");
+}
+
+/** See unix(7). A path reaches all lines of the host that see its file, and an abstract name those of one network namespace. */
 export class UnixSocket extends Socket {
+  override readonly isOfHost = true;
+  /** Whether a line other than its own may have it. */
+  #hasLeftLine = false;
+  /** Frees its name. */
+  #unbind = (): void => {};
   #name = UNNAMED;
   #peer: UnixSocket | null = null;
   #listener: Task | null = null;
@@ -50,27 +102,49 @@ export class UnixSocket extends Socket {
   /** @param task - the process that has this socket */
   pair(other: UnixSocket, task: Task, otherTask: Task): void {
     this.#peer = other;
-    this.peerIds = idsOf(otherTask);
+    this.peerIds = this.#idsOf(otherTask);
     other.#peer = this;
-    other.peerIds = idsOf(task);
+    other.peerIds = other.#idsOf(task);
+  }
+
+  #idsOf(task: Task): Buffer {
+    const { uid, gid } = task.credentials;
+    return ints(pidSeenBy(this.kernel, task), uid.effective, gid.effective);
+  }
+
+  override leaveLine(): void {
+    this.#hasLeftLine = true;
   }
 
   bind(address: Buffer, thread: Thread): void {
-    const named = namedOf(this.kernel);
-    const path = pathIn(address) || `\0${this.kernel.newId().toString(16).padStart(5, "0")}`;
+    const { kernel } = thread;
+    const { abstractSockets } = this.kernel.namespaces;
+    const given = pathIn(address);
+    const path = given || this.#freeName();
     if (this.#name !== UNNAMED) fail("EINVAL");
     if (path.startsWith("\0")) {
-      if (named.has(path)) fail("EADDRINUSE");
-      named.set(path, this);
+      if (abstractSockets.has(path)) fail("EADDRINUSE");
+      abstractSockets.set(path, this);
+      this.#unbind = () => abstractSockets.delete(path);
       this.#name = Buffer.concat([UNNAMED, Buffer.from(path, "latin1")]);
-      return;
+    } else {
+      const location =
+        unless(() => freeLocation(thread, AT.FDCWD, path), "EEXIST") ?? fail("EADDRINUSE");
+      const node = kernel.disk.overlay.create(this.mode & ~thread.task.umask);
+      addName(thread, "bind", location, node);
+      kernel.host.socketFiles.set(node, this);
+      this.#unbind = () => kernel.host.socketFiles.delete(node);
+      this.#name = Buffer.concat([UNNAMED, cString(path)]);
     }
-    const location =
-      unless(() => freeLocation(thread, AT.FDCWD, path), "EEXIST") ?? fail("EADDRINUSE");
-    const node = this.kernel.disk.overlay.create(this.mode & ~thread.task.umask);
-    addName(thread, "bind", location, node);
-    named.set(node, this);
-    this.#name = Buffer.concat([UNNAMED, cString(path)]);
+    if (given !== "") note(thread, path, "bound");
+  }
+
+  /** Each container counts by itself, so another one may have the next name. */
+  #freeName(): string {
+    for (;;) {
+      const name = `\0${this.kernel.newId().toString(16).padStart(5, "0")}`;
+      if (!this.kernel.namespaces.abstractSockets.has(name)) return name;
+    }
   }
 
   override listen({ task }: Thread): void {
@@ -82,14 +156,12 @@ export class UnixSocket extends Socket {
 
   #find(address: Buffer, thread: Thread): UnixSocket {
     const path = pathIn(address);
-    const key = path.startsWith("\0")
-      ? path
-      : unless(() => lookUp(thread, AT.FDCWD, path).node, "ENOENT");
-    if (key === undefined && !ROUTINE.test(path))
-      this.kernel.lacks(`the socket ${basename(path)} (other lines are reached by TCP)`);
-    if (typeof key === "object") checkAccess(thread, key, MAY.WRITE);
-    const found = namedOf(this.kernel).get(key ?? fail("ENOENT")) ?? fail("ECONNREFUSED");
-    return found.type === this.type ? found : fail("EPROTOTYPE");
+    const found = path.startsWith("\0")
+      ? this.kernel.namespaces.abstractSockets.get(path)
+      : socketAt(thread, path);
+    if (found !== undefined) return found.type === this.type ? found : fail("EPROTOTYPE");
+    note(thread, path, "missed");
+    return fail("ECONNREFUSED");
   }
 
   connect(address: Buffer, thread: Thread): void {
@@ -100,7 +172,8 @@ export class UnixSocket extends Socket {
     }
     if (this.#peer !== null) fail("EISCONN");
     if (server.backlog === null || server.#listener === null) fail("ECONNREFUSED");
-    const accepted = new UnixSocket(this.kernel, this.family, this.type);
+    const accepted = new UnixSocket(server.kernel, this.family, this.type);
+    accepted.#hasLeftLine = server.#hasLeftLine;
     accepted.#name = server.#name;
     this.pair(accepted, thread.task, server.#listener);
     server.backlog.push(accepted);
@@ -116,6 +189,8 @@ export class UnixSocket extends Socket {
     if (this.type !== SOCK.STREAM && bytes.length > SOCKET_BUFFER_BYTES) fail("EMSGSIZE");
     if (this.type === SOCK.STREAM && bytes.length === 0) return 0;
     if (!this.#hasRoomAt(peer)) return null;
+    if (thread !== undefined && (peer.kernel !== thread.kernel || peer.#hasLeftLine))
+      passToOtherLine(thread, rights);
     const taken = bytes.subarray(0, SOCKET_BUFFER_BYTES);
     for (const description of rights) description.references++;
     peer.#queue.push({
@@ -213,7 +288,6 @@ export class UnixSocket extends Socket {
     this.#queuedBytes = 0;
     this.shutdown(true, true);
     for (const sender of this.#blocked) sender.changed();
-    for (const [key, each] of namedOf(this.kernel))
-      if (each === this) namedOf(this.kernel).delete(key);
+    this.#unbind();
   }
 }

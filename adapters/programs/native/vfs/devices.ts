@@ -5,6 +5,7 @@ import { Description } from "../kernel/index.js";
 
 /** A device such as /dev/null, which drops what it gets. */
 export class Device extends Description {
+  override readonly isOfHost = true;
   override mode = S.IFCHR | 0o666;
 
   constructor(private readonly source: (size: number) => Buffer = () => NO_BYTES) {

@@ -3,7 +3,7 @@
 export { changeDisk, subjectOfFile, syncFiles, withinCopyLimit } from "./changes.js";
 export { Device, Output } from "./devices.js";
 export { IN, Inotify, notify } from "./inotify.js";
-export type { Lock } from "./locks.js";
+export type { FileLocks, Lock } from "./locks.js";
 export {
   isOfMachine,
   KERNEL_RELEASE,
@@ -13,7 +13,7 @@ export {
   pathOnDisk,
 } from "./machine.js";
 export { DiskFile, MadeUpFile, MEMFD_PREFIX, presentPath, Seekable } from "./open-files.js";
-export { pageCacheOf } from "./page-cache.js";
+export { PageCache } from "./page-cache.js";
 export {
   addName,
   baseOf,

@@ -1,8 +1,14 @@
 import { basename, dirname } from "node:path";
 import { type FileNode, unless } from "../../files/index.js";
 import { aligned, fail, ints, POLL, struct } from "../abi/index.js";
-import { attached, Description, type Kernel, type Named } from "../kernel/index.js";
+import { Description, type Kernel, type Named } from "../kernel/index.js";
 import { pathOnDisk } from "./machine.js";
+
+declare module "../kernel/index.js" {
+  interface HostKernel {
+    readonly inotifies: Set<Inotify>;
+  }
+}
 
 export const IN = {
   MODIFY: 0x2,
@@ -22,17 +28,17 @@ export const IN = {
 } as const;
 
 const EVENT_BYTES = 16;
-const instancesOf = attached((_: Kernel) => new Set<Inotify>());
 
 /** See inotify(7). */
 export class Inotify extends Description {
+  override readonly isOfHost = true;
   readonly #watches = new Map<FileNode, { readonly id: number; readonly mask: number }>();
   readonly #events: Buffer[] = [];
   #lastId = 0;
 
   constructor(private readonly kernel: Kernel) {
     super();
-    instancesOf(kernel).add(this);
+    kernel.host.inotifies.add(this);
   }
 
   watch(node: FileNode, mask: number): number {
@@ -82,13 +88,13 @@ export class Inotify extends Description {
   }
 
   protected override close(): void {
-    instancesOf(this.kernel).delete(this);
+    this.kernel.host.inotifies.delete(this);
   }
 }
 
 /** Reports a change to those who watch the file or its folder. */
 export function notify(kernel: Kernel, { node, path }: Named, event: number): void {
-  for (const instance of instancesOf(kernel)) {
+  for (const instance of kernel.host.inotifies) {
     const folder = unless(() => kernel.disk.overlay.find(pathOnDisk(kernel, dirname(path))).node);
     const cookie = event & (IN.MOVED_FROM | IN.MOVED_TO) ? node.ino : 0;
     if (folder !== undefined && event !== IN.DELETE_SELF)

@@ -1,13 +1,12 @@
 import type { FileNode } from "../../files/index.js";
 import { E } from "../abi/index.js";
-import {
-  attached,
-  type Description,
-  type Kernel,
-  type Task,
-  type Wait,
-  WaitQueue,
-} from "../kernel/index.js";
+import { type Description, type Task, type Wait, WaitQueue } from "../kernel/index.js";
+
+declare module "../kernel/index.js" {
+  interface HostKernel {
+    readonly locks: WeakMap<FileNode, FileLocks>;
+  }
+}
 
 /** An advisory lock on the bytes from `from` up to `to`. See fcntl_locking(2) and flock(2). */
 export interface Lock {
@@ -63,6 +62,3 @@ export class FileLocks extends WaitQueue {
     this.changed();
   }
 }
-
-/** The end of a line drops all its locks. */
-export const locksOf = attached((_: Kernel) => attached((_: FileNode) => new FileLocks()));

@@ -1,5 +1,12 @@
+import type { FileNode } from "../../files/index.js";
 import { fail, NO_BYTES, POLL, S } from "../abi/index.js";
 import { Description } from "../kernel/index.js";
+
+declare module "../kernel/index.js" {
+  interface HostKernel {
+    readonly fifos: WeakMap<FileNode, Pipe>;
+  }
+}
 
 /** See pipe(7). */
 export const PIPE_BYTES = 64 << 10;
@@ -27,6 +34,7 @@ export class Pipe {
 }
 
 export class PipeEnd extends Description {
+  override readonly isOfHost = true;
   override mode = S.IFIFO | 0o600;
 
   constructor(

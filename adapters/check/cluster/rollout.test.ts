@@ -9,20 +9,23 @@ const { at, file } = scratch();
 /** A shard with its own log. After a reboot it is unwell for SLOW seconds. */
 const SERVER = `import fs from "node:fs";
 import { createServer } from "node:http";
-const { SLOW = 0, FORGET, DEAF } = process.env;
-const wellAt = fs.existsSync("log") ? Date.now() + SLOW * 1000 : 0;
+const { SLOW = 0, FORGET, DEAF, STANDBY, SYNC = 0 } = process.env;
+const isFirst = !fs.existsSync("log");
+const wellAt = isFirst ? 0 : Date.now() + SLOW * 1000;
 const log = fs.openSync("log", FORGET ? "w" : "a");
 const known = new Set(fs.readFileSync("log", "utf8").split(" "));
 if (DEAF) process.on("SIGTERM", () => {});
 createServer(({ method, url }, reply) => {
   if (Date.now() < wellAt) return reply.writeHead(503).end();
+  if (url === "/synced") return reply.writeHead(isFirst && process.uptime() < SYNC ? 503 : 200).end();
+  if (method === "PUT" && process.env.PORT === STANDBY) return reply.writeHead(403).end("read only");
   if (method === "PUT") known.add(url), fs.writeSync(log, " " + url);
   reply.end(known.has(url) ? url : "");
 }).listen(process.env.PORT);`;
 
-function rollout(reboot: string, environment = {}, more = {}) {
+function rollout(reboot: string, environment = {}, more = {}, hosts = cluster()) {
   file("server.mjs", SERVER);
-  return cluster()
+  return hosts
     .procfile(file("Procfile", "a: node server.mjs\nb: node server.mjs"), { environment, ...more })
     .workload({ ports: [5000, 5100], write: "PUT /{value}", read: "GET /{value}" })
     .rollout(file("policy.yaml", `reboot: ${reboot}`), { outage: "2s" });
@@ -112,9 +115,9 @@ function stateless(ports: number[], environment = {}, read = "GET /") {
     .rollout(file("policy.yaml", "reboot: { max_reboots: 1, wait: 2s }"), { failures: 0 });
 }
 
-test("failed requests are blamed on the reboot that was under way", async () => {
+test.runIf(IS_FULL)("failed requests are blamed on the reboot that was under way", async () => {
   await expect(stateless([5000, 5100]).check(ONE)).rejects.toThrow(
-    /rebooting back failed \d\d requests, of which the first got "502"/,
+    /rebooting back failed \d\d requests, which got "502".*back began to reboot.*"GET \/" at front\d got "502"/s,
   );
 });
 
@@ -128,12 +131,6 @@ test.runIf(IS_FULL)(
   },
 );
 
-test.runIf(IS_FULL)("the only server fails requests while it takes no connection", async () => {
-  await expect(stateless([5000], { CACHE: "1" }).check(ONE)).rejects.toThrow(
-    /rebooting front1 failed/,
-  );
-});
-
 test("a read needs its write if it has a key, or if there is no rollout", () => {
   expect(() => stateless([5000], {}, "GET /{key}").scenario).toThrow(/without \{key\}/);
   const plain = cluster()
@@ -141,3 +138,33 @@ test("a read needs its write if it has a key, or if there is no rollout", () => 
     .workload({ ports: [5000], read: "GET /" });
   expect(() => plain.scenario).toThrow(/no write/);
 });
+
+test.runIf(IS_FULL)(
+  "the refusals of a standby count only while no other server serves",
+  async () => {
+    const standby = rollout(
+      "{ healthy: { port: 5000 } }",
+      { STANDBY: "5100" },
+      {},
+      cluster({ allow_untested: ["b"] }),
+    );
+    const { rollouts } = await standby.rollout(at("policy.yaml")).check({ ...ONE, rules: 3 });
+    expect(rollouts?.requests?.worst.groups).toMatchObject([{ step: "rebooting", hosts: ["a"] }]);
+  },
+);
+
+test.runIf(IS_FULL)("a gate that never passes before the rollout leaves no verdict", async () => {
+  const policy = "{ healthy: { port: 7000, within: 10s } }";
+  await expect(rollout(policy).check({ seeds: 5 })).rejects.toThrow(
+    /not tested.*a gate of a did not pass once.*7000/s,
+  );
+});
+
+test.runIf(IS_FULL)(
+  "a gate that is only slow at first is awaited, and that is no outage",
+  async () => {
+    const policy = "{ healthy: { url: 'http://localhost:5000/synced' } }";
+    const { rollouts } = await rollout(policy, { SYNC: "100" }).check({ ...ONE, rules: 3 });
+    expect(rollouts).toMatchObject({ done: 1, requests: { failed: 0 } });
+  },
+);

@@ -1,6 +1,7 @@
 import { printable } from "../../../core/view/index.js";
 import type { DrillReport } from "./drills.js";
 import { type CheckReport, outcomeOf, reportLines, type SubjectReport } from "./report.js";
+import { requestLines } from "./rollouts.js";
 import { storyLines } from "./story.js";
 
 interface Case {
@@ -9,6 +10,8 @@ interface Case {
   readonly result?: "failure" | "error" | "skipped";
   readonly message?: string;
   readonly lines?: readonly string[];
+  /** What it has measured, whatever its result. */
+  readonly output?: readonly string[];
 }
 
 interface Suite {
@@ -97,6 +100,13 @@ function caseOfTrials({ trials }: SubjectReport): Case[] {
   return [{ name: "trials of requests", ...(message && { result: "skipped", message }) }];
 }
 
+/** The first case gets the count of failed requests, because that is a verdict only with a limit. */
+function withRequests([first, ...others]: readonly Case[], { tally }: SubjectReport): Case[] {
+  if (first === undefined) return [];
+  const requests = tally.tested.rollouts?.requests;
+  return [requests ? { ...first, output: requestLines(requests) } : first, ...others];
+}
+
 /** The report in JUnit's XML: a suite for each subject, and a test for each property or test of Go. */
 export function junitXml(report: CheckReport): string {
   return xmlOf(
@@ -104,7 +114,7 @@ export function junitXml(report: CheckReport): string {
       name: row.name,
       ms: row.tally.spentMs,
       cases: [
-        ...casesOf(row, report),
+        ...withRequests(casesOf(row, report), row),
         ...(row.drilled ?? []).map(caseOfDrill),
         ...caseOfTrials(row),
       ],
@@ -124,12 +134,13 @@ function xmlOf(all: readonly Suite[]): string {
     const suite = escaped(title);
     return [
       `  <testsuite name="${suite}" tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}" time="${ms / 1000}">`,
-      ...cases.map(({ name, result, message = "", lines = [] }) => {
+      ...cases.map(({ name, result, message = "", lines = [], output }) => {
         const body =
           result === undefined
             ? ""
             : `<${result} message="${escaped(message)}">${lines.map(escaped).join("\n")}</${result}>`;
-        return `    <testcase classname="${suite}" name="${escaped(name)}">${body}</testcase>`;
+        const printed = output ? `<system-out>${output.map(escaped).join("\n")}</system-out>` : "";
+        return `    <testcase classname="${suite}" name="${escaped(name)}">${body}${printed}</testcase>`;
       }),
       "  </testsuite>",
     ];

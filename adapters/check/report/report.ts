@@ -289,6 +289,11 @@ function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
       `No verdict, because seed ${doubts.unrepeatedSeed} failed on a worker, but passes on this machine:`,
       ...untested.map((line) => `  ${line}`),
     ];
+  if (doubts?.gatedSeed !== undefined)
+    return [
+      `No verdict, because the rollout of seed ${doubts.gatedSeed} did not begin:`,
+      ...untested.map((line) => `  ${line}`),
+    ];
   if (doubts?.limitedSeed !== undefined)
     return [
       doubts.isCrash

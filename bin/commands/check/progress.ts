@@ -37,13 +37,15 @@ export function progress(
   let runs = 0;
   screen.show({ title: "waiting for the first run" });
   return {
-    onFirstRun({ outcome, serving, room }) {
+    onFirstRun({ outcome, serving, room, onlyReads }) {
       if (room !== undefined)
         sayAbove(screen, `${room.reason}, so a run makes at most ${room.maxWrites} writes`);
       else if (outcome === "ready" && serving !== undefined)
         sayAbove(
           screen,
-          `the servers are up, and a write to ${serving.join(" and ")} was read back`,
+          onlyReads
+            ? `the servers are up, and ${serving.join(" and ")} served the request`
+            : `the servers are up, and a write to ${serving.join(" and ")} was read back`,
         );
     },
     onDrills(drills) {

@@ -57,6 +57,10 @@ export const SIMULATOR = {
     ...plain("A user's program answered a gate, or a hook on its host has ended"),
     isMinor: () => true,
   },
+  "gate.never-passed": {
+    about: "A rehearsal waits for a gate that has not passed yet, or gives up before its rollout",
+    sentence: ({ host, text }) => `a gate of ${host} had never passed: ${text("problem")}`,
+  },
   "gate.asked": {
     ...plain("A gate or a hook began on a host with a user's program"),
     isMinor: () => true,

@@ -70,8 +70,9 @@ export interface FailureGroup {
   readonly failed: number;
   /** A clause that follows "because"; null if the cause is not known. */
   readonly cause: string | null;
-  /** What the first of them got, in quotes. */
+  /** The most common reply or error, in quotes, and how many of them got it. */
   readonly got: string;
+  readonly gotBy: number;
 }
 
 /** A test of Go, and the runs in which it passed and failed. */
@@ -481,6 +482,8 @@ export interface ProgramDoubts {
   readonly limitedSeed?: number;
   /** An exception of Orrery itself has ended that seed. `untested` has its stack. */
   readonly isCrash?: true;
+  /** The seed whose rollout did not begin, because a gate never passed. */
+  readonly gatedSeed?: number;
   /** The seed that has failed on a worker of a queue, but not on this machine. */
   readonly unrepeatedSeed?: number;
   /** Programs that never run, or only crash. */

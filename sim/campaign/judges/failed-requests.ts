@@ -32,20 +32,23 @@ export interface FailureCause {
 /** The update of one host, from the first action that can harm its service until the driver has judged it. */
 interface Step {
   readonly begun: LogRecord;
+  reboot?: LogRecord;
   endedAt: Micros;
 }
 
 /** `draining node-2 failed 5 requests, because …` */
-export function groupSentence({ step, hosts, failed, cause, got }: FailureGroup): string {
+export function groupSentence({ step, hosts, failed, cause, got, gotBy }: FailureGroup): string {
   const requests = counted(failed, "request");
   const what =
     step === null
       ? `${requests} failed before the rollout stopped anything`
       : `${step} ${listNames(hosts)} failed ${requests}`;
-  return cause === null
-    ? `${what}, ${failed === 1 ? "which" : "of which the first"} got ${got}`
-    : `${what}, because ${cause}`;
+  if (cause !== null) return `${what}, because ${cause}`;
+  return `${what}, ${gotBy === failed ? "which" : `of which ${gotBy}`} got ${got}`;
 }
+
+/** A reply without its ids and addresses. Its first word stays, because that is the status. */
+const wordingOf = (reply: string): string => reply.replace(/(?<=\s)\S*\d\S*/g, "#");
 
 export class FailedRequests {
   readonly #steps: Step[] = [];
@@ -71,18 +74,19 @@ export class FailedRequests {
       const unserved = data as Unserved;
       this.#failures.push({ ...unserved, at: unserved.isTimeout ? unserved.sent : at, seq });
     }
-    if (!kind.startsWith("rollout.")) return;
+    if (!kind.startsWith("rollout.") && kind !== "host.rebooting") return;
     const open = this.#steps.find(({ begun, endedAt }) => begun.host === host && endedAt > at);
     if (open === undefined && beginsStep(record))
       this.#steps.push({ begun: record, endedAt: Infinity });
+    if (open !== undefined && kind === "host.rebooting") open.reboot ??= record;
     if (open !== undefined && endsStep(record)) open.endedAt = at;
   }
 
   /** Those that were under way at a time, or else the last one before it. */
-  #stepsAt(at: Micros): LogRecord[] {
+  #stepsAt(at: Micros): Step[] {
     const earlier = this.#steps.filter(({ begun }) => begun.at <= at);
     const during = earlier.filter(({ endedAt }) => endedAt > at);
-    return (during.length > 0 ? during : earlier.slice(-1)).map(({ begun }) => begun);
+    return during.length > 0 ? during : earlier.slice(-1);
   }
 
   #causeOf(failure: FailedRequest): string | null {
@@ -94,21 +98,27 @@ export class FailedRequests {
   }
 
   /** The largest comes first. Each has the records that show it. */
-  #groups(): { group: FailureGroup; readonly claims: readonly number[] }[] {
-    const groups = new Map<string, { group: FailureGroup; readonly claims: readonly number[] }>();
-    for (const failure of this.#failures) {
+  #groups(): { readonly group: FailureGroup; readonly claims: readonly number[] }[] {
+    const placed = this.#failures.map((failure) => {
       const steps = this.#stepsAt(failure.at);
-      const hosts = steps.map(({ host }) => host);
-      const cause = this.#causeOf(failure);
-      const key = JSON.stringify([hosts, cause]);
-      const found = groups.get(key) ?? {
-        group: { step: nameOf(steps), hosts, failed: 0, cause, got: failure.got },
-        claims: [...steps.map(({ seq }) => seq), failure.seq],
+      const hosts = steps.map(({ begun }) => begun.host);
+      return { failure, steps, hosts, cause: this.#causeOf(failure) };
+    });
+    return largestFirst(placed, ({ hosts, cause }) => JSON.stringify([hosts, cause])).map((all) => {
+      const [alike = all] = largestFirst(all, ({ failure }) => wordingOf(failure.got));
+      const [{ failure, steps, hosts, cause }] = alike;
+      return {
+        group: {
+          step: nameOf(steps),
+          hosts,
+          failed: all.length,
+          cause,
+          got: failure.got,
+          gotBy: alike.length,
+        },
+        claims: [...steps.map((step) => shownRecordOf(step).seq), failure.seq],
       };
-      found.group = { ...found.group, failed: found.group.failed + 1 };
-      groups.set(key, found);
-    }
-    return [...groups.values()].sort((a, b) => b.group.failed - a.group.failed);
+    });
   }
 
   get tested(): TestedRequests {
@@ -134,6 +144,21 @@ export class FailedRequests {
   }
 }
 
+/** Groups the items that have the same key. */
+function largestFirst<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => string,
+): [Item, ...Item[]][] {
+  const groups = new Map<string, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return [...groups.values()].sort((a, b) => b.length - a.length);
+}
+
 function nameOfLimit(failuresMax: number): string {
   if (failuresMax === 0) return "no request fails";
   return failuresMax === 1 ? "at most 1 request fails" : `at most ${failuresMax} requests fail`;
@@ -152,7 +177,13 @@ function endsStep({ kind, data }: LogRecord): boolean {
   return kind === "rollout.updated" || kind === "rollout.failed" || kind === "rollout.returned";
 }
 
-function nameOf([first]: readonly LogRecord[]): FailureGroup["step"] {
+const isDrain = ({ begun }: Step): boolean => begun.kind === "rollout.node";
+
+/** The record from which a report tells the step. */
+const shownRecordOf = (step: Step): LogRecord =>
+  isDrain(step) ? step.begun : (step.reboot ?? step.begun);
+
+function nameOf([first]: readonly Step[]): FailureGroup["step"] {
   if (first === undefined) return null;
-  return first.kind === "rollout.node" ? "draining" : "rebooting";
+  return isDrain(first) ? "draining" : "rebooting";
 }

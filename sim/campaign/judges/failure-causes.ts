@@ -22,6 +22,8 @@ class InjectedFaults implements FailureCause {
 
   causeOf({ at }: FailedRequest): string | null {
     const fault = [...this.#faults.values()].find(({ from, until }) => from <= at && at <= until);
-    return fault === undefined ? null : `the fault ${fault.kind} was also under way`;
+    return fault === undefined
+      ? null
+      : `the fault ${fault.kind} or the rollout disturbed the service`;
   }
 }

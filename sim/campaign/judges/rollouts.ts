@@ -9,6 +9,7 @@ import { failureCauses } from "./failure-causes.js";
 import type { RunJudge } from "./run-judge.js";
 
 export const ROLLOUT_IS_DONE = "the rollout updates all hosts";
+export const GATES_PASS = "the gates pass before the rollout";
 
 /** `when e1 rebooted` */
 export const whenRebooted = (hosts: readonly string[]): string =>
@@ -24,6 +25,8 @@ export class Rollouts implements RunJudge {
   #hadFault = false;
   #ended: LogRecord | null = null;
   #lastWrite: LogRecord | null = null;
+  /** The last word on a gate that had never passed. */
+  #closedGate: LogRecord | null = null;
   #latest: LogRecord | null = null;
   /** Whether the client has found the service down at its end. */
   #endsDown = false;
@@ -51,7 +54,12 @@ export class Rollouts implements RunJudge {
       this.#endsDown = ["unavailable", "unserved"].includes(
         textOf(fieldsOf(record.data), "outcome"),
       );
-    if (kind === "rollout.started") this.#hasStarted = true;
+    if (kind === "gate.never-passed") this.#closedGate = record;
+    if (kind === "rollout.started") {
+      this.#hasStarted = true;
+      // The client has hardly written while a slow gate was awaited, and that is no outage.
+      if (this.#closedGate !== null && this.#lastWrite !== null) this.#lastWrite = record;
+    }
     if (kind === "fault.begin") this.#hadFault = true;
     if (kind === "rollout.ended") this.#ended = record;
     if (kind === "host.rebooting") this.#reboots.push({ begun: record, upAt: Infinity });
@@ -144,6 +152,9 @@ export class Rollouts implements RunJudge {
       at,
       claims: shown.flatMap((each) => each?.seq ?? []),
     });
+    const gate = this.#closedGate;
+    if (gate !== null && fieldsOf(gate.data).isFinal === true)
+      return { ...broken(GATES_PASS, closedGateText(gate), []), needsNoFault: true };
     // After a fault, a halt is what the driver is for.
     if (ending !== undefined && ending.outcome !== "done" && !this.#hadFault) {
       const { outcome, host, done, hosts, detail } = ending;
@@ -164,6 +175,14 @@ export class Rollouts implements RunJudge {
       ...(this.#gap ?? []),
     ]);
   }
+}
+
+function closedGateText({ host, at, data }: LogRecord): string {
+  return [
+    `Even before the rollout, a gate of ${host} did not pass once in ${formatDuration(at)}.`,
+    textOf(fieldsOf(data), "problem"),
+    "Correct reboot.healthy in the policy. If the gate is not for all hosts, give it under reboot.groups.",
+  ].join("\n");
 }
 
 /** Collects the gates and hooks that could not be simulated. */

@@ -52,7 +52,8 @@ export async function withFitterEngine({
   const { programs = [], workload } = scenario;
   const spins = tested.programs.flatMap((program) => program.spins ?? []);
   if (spins.length > 0) return withSpins(scenario, spins);
-  if (doubts?.difference !== null || workload === undefined) return null;
+  if (doubts?.difference !== null || doubts.gatedSeed !== undefined || workload === undefined)
+    return null;
   const names = programNames(programs.map(({ module }) => module));
   for (const [index, program] of programs.entries()) {
     if (program.engine !== undefined) continue;

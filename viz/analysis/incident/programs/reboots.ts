@@ -19,7 +19,7 @@ export function rebootsBehind(timeline: Timeline, blamed: readonly LoggedFact[])
   const all: LoggedFact[] = [...factsOf(timeline, ["host.rebooting"])];
   const upAfter = ({ host, index }: LoggedFact): Micros =>
     [...factsOf(timeline, ["host.up"], index, { host })][0]?.at ?? timeline.duration;
-  const named = blamed.filter(({ kind }) => kind === "host.rebooting");
+  const named = blamed.filter(({ kind }) => kind === "host.rebooting" || kind === "rollout.node");
   const main = mainReboot(all, blamed);
   const told =
     named.length > 0 || main === undefined
@@ -30,7 +30,7 @@ export function rebootsBehind(timeline: Timeline, blamed: readonly LoggedFact[])
   return {
     clauses: told.map((fact) => ({
       who: fact.host,
-      text: `rebooted at ${formatTime(fact.at).trim()}`,
+      text: `${fact.kind === "rollout.node" ? "was cordoned" : "rebooted"} at ${formatTime(fact.at).trim()}`,
       facts: [fact],
     })),
     from: first.at,
@@ -48,6 +48,8 @@ function mainReboot(
   [first]: readonly LoggedFact[],
 ): LoggedFact | undefined {
   if (first === undefined) return all.at(-1);
+  // A failed request is blamed together with its reboot, so this one came before all.
+  if (first.kind === "program.unserved") return undefined;
   if (first.kind === "rollout.ended") return all.find(({ host }) => host === first.data.host);
   const next = all.find(
     ({ host, at }) => host === textOf(first.data, "server") && at >= Number(first.data.sent),

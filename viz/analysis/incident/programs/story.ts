@@ -24,7 +24,14 @@ const KINDS = [
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");
 
-const OF_ROLLOUTS = ["host.rebooting", "rollout.updated", "rollout.failed", "rollout.ended"];
+const OF_ROLLOUTS = [
+  "host.rebooting",
+  "rollout.updated",
+  "rollout.failed",
+  "rollout.ended",
+  "rollout.node",
+  "program.unserved",
+];
 
 /** The user's property that the run of a log violated. */
 export function propertyProblems(timeline: Timeline): Problem[] {

@@ -123,7 +123,8 @@ export function programOptionsOf(own: OfProgram): ProgramOptions & { readonly up
 }
 
 /** Whether the hosts are updated in place of faults. */
-export const isRehearsal = ({ rollout }: Options): boolean => rollout !== undefined;
+export const isRehearsal = ({ rollout, manifests }: Options): boolean =>
+  (rollout ?? manifests) !== undefined;
 
 /** Whether the client only asks if its request succeeds. A read with a key or a value lacks its write. */
 export function onlyReads(options: Options): boolean {

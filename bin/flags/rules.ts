@@ -12,9 +12,16 @@ import { hasClient, type Options, onlyReads, wantsRegisters } from "./options.js
 
 /** No saved command of 0.5.0 has one of these. */
 function hasNewOption(options: Options): boolean {
-  const { databases, prepare, overrides, maxWrites, steps, trial, limits } = options;
+  const { databases, prepare, overrides, maxWrites, steps, trial, limits, manifests } = options;
   const given =
-    databases ?? prepare ?? overrides ?? maxWrites ?? steps ?? trial ?? limits?.failures;
+    databases ??
+    prepare ??
+    overrides ??
+    maxWrites ??
+    steps ??
+    trial ??
+    manifests ??
+    limits?.failures;
   return given !== undefined || onlyReads(options);
 }
 

@@ -216,6 +216,11 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     refused: { exec: "in place of simulated servers" },
   },
   "--compose": { words: ["compose.yaml"], refused: { exec: "in place of simulated servers" } },
+  "--manifests": {
+    words: ["app.yaml"],
+    refused: { exec: "in place of simulated servers", program: "runs only pods" },
+  },
+  "--service": { words: ["web"], refused: { program: "needs '--manifests <file>'" } },
   "--image": { words: ["a=a.tar"], refused: { program: "needs '--compose <file>'" } },
   "--override": { words: ["a.yaml"], refused: { program: "needs '--compose <file>'" } },
   "--database": { words: ["redis"], refused: { program: "needs '--procfile <file>'" } },

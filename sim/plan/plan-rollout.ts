@@ -12,8 +12,11 @@ import type { PlannedRollout, RolloutRequest } from "./request.js";
 import type { PlannedDrains, PlannedSpan, PlannedTimes, RolloutPlan } from "./rollout-plan.js";
 import { osOfRelease } from "./versions.js";
 
+/** A plan sends no requests, so it has no use for the delay of endpoints. */
+type PlannedTime = Exclude<keyof PolicyTimes, "endpoints">;
+
 /** How long things take if nobody says otherwise. */
-export const TIMES: Readonly<Record<keyof PolicyTimes, PlannedSpan>> = {
+export const TIMES: Readonly<Record<PlannedTime, PlannedSpan>> = {
   download: [MINUTE, 3 * MINUTE],
   install: [20 * SECOND, MINUTE],
   drain: [0, 0],
@@ -141,7 +144,7 @@ function measuredOf({ inventory, measured, policy, times }: RolloutRequest): Mea
   };
 }
 
-function spanOf(request: RolloutRequest, key: keyof PolicyTimes): PlannedSpan {
+function spanOf(request: RolloutRequest, key: PlannedTime): PlannedSpan {
   const { install, reboot, drain } = measuredOf(request) ?? {};
   // A measured installation includes its download.
   const measured: PolicyTimes = {
@@ -155,7 +158,7 @@ function spanOf(request: RolloutRequest, key: keyof PolicyTimes): PlannedSpan {
 }
 
 function timesOf(request: RolloutRequest): PlannedTimes {
-  const span = (key: keyof PolicyTimes): PlannedSpan => spanOf(request, key);
+  const span = (key: PlannedTime): PlannedSpan => spanOf(request, key);
   const { settle, strategy } = request.policy.reboot;
   const steps = measuredOf(request)?.steps;
   return {

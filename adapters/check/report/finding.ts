@@ -33,6 +33,7 @@ import { pluginsOf, REFUSED } from "../../../sim/simulation/index.js";
 import { versionLines } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type Explanation, explanationOf } from "./moments.js";
+import { podSummary } from "./pods.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";
 import { lostValueOf, type Summary, summaryOf } from "./summary.js";
@@ -148,7 +149,12 @@ export function findingOf(run: FailedRun): Finding {
     explanationOf(replay, first, units, recording ? null : () => wholeLog(origin));
   const summary =
     scenario.workload !== undefined && isProperty(first)
-      ? summaryOf(timeline, first, explanation, trace)
+      ? (scenario.pods && first.claims ? podSummary : summaryOf)(
+          timeline,
+          first,
+          explanation,
+          trace,
+        )
       : undefined;
   return {
     kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",

@@ -15,6 +15,7 @@ export { annotationOf, withoutCommands } from "./github.js";
 export { testGaps, testLines } from "./go-tests.js";
 export { junitXml, unfinishedXml } from "./junit.js";
 export { sentenceOf } from "./moments.js";
+export { podLines } from "./pods.js";
 export { CONTENDERS } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";
 export {

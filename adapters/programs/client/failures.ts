@@ -57,6 +57,7 @@ export class Failures {
       sent,
       got: client.quote(failure, QUOTED_MAX),
       ...(failure.text === SILENCE.text && { isTimeout: true }),
+      ...client.pods?.causes.whyFailed(sent),
     };
     client.record("program.unserved", { ...unserved, turn: number });
   }

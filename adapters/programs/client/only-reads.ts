@@ -1,7 +1,6 @@
 /** A client without writes only asks whether requests succeed, because a stateless service has nothing to read back. */
 import { SECOND } from "../../../core/kernel/index.js";
 import type { AuditResult } from "../../../sim/campaign/index.js";
-import { startTimeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "./client.js";
 import type { Exchange } from "./exchange.js";
 import { reportsFailure } from "./forms.js";
@@ -18,7 +17,7 @@ export function isServed(read: Exchange): boolean {
 
 /** The first run of such a client. Each server must serve the request, or the rollout would get the blame for it. */
 export async function firstReads(client: Client, lives: Lives): Promise<AuditResult> {
-  const deadline = startTimeOf(client.process.run.simulation.scenario) + PATIENCE;
+  const deadline = client.startTime + PATIENCE;
   await settle(client, lives);
   for (; ; await client.sleep(SECOND)) {
     const reads = await Promise.all(

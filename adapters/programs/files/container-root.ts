@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import { ANONYMOUS_VOLUME, CONTAINER_FOLDERS } from "../../../sim/campaign/index.js";
 import type { UnpackedImage } from "../../../sim/images/index.js";
 import type { ContainerSpec } from "../../../sim/scenario/index.js";
-import { outside } from "../runtime/index.js";
+import { kept, outside } from "../runtime/index.js";
 import { Errno } from "./errors.js";
 import { FileData } from "./file-data.js";
 import type { FileNode } from "./file-node.js";
@@ -59,7 +59,7 @@ export class ContainerRoot {
     const source = this.#provide("disk", layer, () =>
       overlay.ofImage({ image, entry: image.root, path: layer }),
     );
-    this.mounts = [{ target: "", source, type: "layer", isReadOnly: false }];
+    this.mounts = [{ target: "", source, type: "layer", isReadOnly: spec.read_only === true }];
     for (const path of [...MADE_UP.folders, ...Object.keys(image.settings.Volumes ?? {})])
       this.#provide("container", path);
     const etc = this.#provide("container", "/etc").node;
@@ -67,6 +67,14 @@ export class ContainerRoot {
       if (overlay.child(etc, file) === null)
         overlay.attach(etc, file, this.#create(S_IFREG | 0o644));
     const mounts: MountSpec[] = [{ type: "tmpfs", target: SHARED_MEMORY }, ...(spec.volumes ?? [])];
+    // The volumes that an image declares can be written, even if its other files cannot.
+    for (const [i, target] of Object.keys(
+      (spec.read_only && image.settings.Volumes) || {},
+    ).entries()) {
+      const source = `${ANONYMOUS_VOLUME}${name.replaceAll("/", "-")}-${i}`;
+      if (mounts.every((each) => posix.resolve(each.target) !== posix.resolve(target)))
+        mounts.push({ type: "volume", source, target });
+    }
     const depthOf = ({ target }: MountSpec): number => posix.resolve(target).split("/").length;
     for (const mount of mounts.sort((a, b) => depthOf(a) - depthOf(b))) this.#mount(mount);
     for (const { target, content, mode = 0o444, uid = 0, gid = 0 } of spec.files ?? []) {
@@ -111,26 +119,42 @@ export class ContainerRoot {
     this.mounts[index] = { target: SHARED_MEMORY, source, type: "tmpfs", isReadOnly: false };
   }
 
+  /** Its layer and its anonymous volumes. */
+  get #ownMounts(): ContainerMount[] {
+    const anonymous = `${CONTAINER_FOLDERS.volumes}/${ANONYMOUS_VOLUME}`;
+    return this.mounts.filter(
+      ({ type, source }) => type === "layer" || source.path.startsWith(anonymous),
+    );
+  }
+
+  /** The data of the files that it has written and that go with it, by folder. */
+  writtenFiles(): Map<string, Buffer[]> {
+    const volumes = Object.keys(this.image.settings.Volumes ?? {});
+    const written = new Map<string, Buffer[]>();
+    for (const { source, target } of this.#ownMounts) {
+      for (const [path, { data }] of this.overlay.tree(target || "/", source.node)) {
+        if (!data?.size) continue;
+        const volume = target || volumes.find((each) => path.startsWith(posix.join(each, "/")));
+        kept(written, volume ?? posix.dirname(path), () => []).push(data.read());
+      }
+    }
+    return written;
+  }
+
   /** Removes its layer and its anonymous volumes. Returns how many written files they had, and the folder with the most data. */
   remove(): { readonly files: number; readonly folder: string } {
     const { overlay } = this;
-    const anonymous = `${CONTAINER_FOLDERS.volumes}/${ANONYMOUS_VOLUME}`;
-    const volumes = Object.keys(this.image.settings.Volumes ?? {});
-    const sizes = new Map<string, number>();
-    let files = 0;
-    for (const { type, source, target } of this.mounts) {
-      if (type !== "layer" && !source.path.startsWith(anonymous)) continue;
-      for (const [path, { data }] of overlay.tree(target || "/", source.node)) {
-        if (!data?.size) continue;
-        const volume = target || volumes.find((each) => path.startsWith(posix.join(each, "/")));
-        const folder = volume ?? posix.dirname(path);
-        sizes.set(folder, (sizes.get(folder) ?? 0) + data.size);
-        files++;
-      }
+    const written = [...this.writtenFiles()];
+    for (const { source } of this.#ownMounts) {
       const { parent, name } = overlay.locate(source.path);
       overlay.attach(parent, name, null);
     }
-    return { files, folder: [...sizes].sort(([, a], [, b]) => b - a)[0]?.[0] ?? "" };
+    const sizeOf = (files: readonly Buffer[]): number =>
+      files.reduce((sum, { length }) => sum + length, 0);
+    return {
+      files: written.reduce((sum, [, files]) => sum + files.length, 0),
+      folder: written.sort(([, a], [, b]) => sizeOf(b) - sizeOf(a))[0]?.[0] ?? "",
+    };
   }
 
   /** Whether the command `prepare` has succeeded. The mark is outside the layer, so that it outlives the container. */

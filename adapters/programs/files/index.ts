@@ -12,7 +12,7 @@ export type { Range } from "./dirty-pages.js";
 export type { Disk } from "./disk.js";
 export { Disks } from "./disks.js";
 export { Errno, unless } from "./errors.js";
-export type { FileData } from "./file-data.js";
+export { FileData } from "./file-data.js";
 export { FileNode } from "./file-node.js";
 export { labelOf, launchSettingsOf, provideHostFiles } from "./host-mounts.js";
 export { rename, rmdir, unlink } from "./names.js";

@@ -3,8 +3,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { orrery, scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
-import { loadScenario } from "../../../sim/scenario/index.js";
-import { plainHost } from "../../check/cluster/programs.js";
+import { loadScenario, plainHost } from "../../../sim/scenario/index.js";
 import { runLives } from "./testing/run.js";
 
 const { at, file } = scratch();

@@ -14,7 +14,8 @@ interface NamespaceNames {
   readonly outlastsProcesses: boolean;
 }
 
-export function namespacesOf({ container }: Process): NamespaceNames {
+export function namespacesOf({ container, pod }: Process): NamespaceNames {
+  if (pod !== undefined) return { network: pod.address, ipc: pod.address, outlastsProcesses: true };
   if (container === undefined) return { network: OF_HOST, ipc: OF_HOST, outlastsProcesses: true };
   const { engine, network } = container.launch;
   const name = `${engine}-${network?.joins || container.name}`;

@@ -4,6 +4,6 @@
  */
 
 export { acceptedStream, type ByteStream, connectStream } from "./byte-stream.js";
-export { LOOPBACK, ProgramNetwork } from "./network.js";
+export { type ClusterNetwork, LOOPBACK, ProgramNetwork } from "./network.js";
 export { network } from "./part.js";
-export type { Address, Delivery, End, Receiver } from "./tcp.js";
+export type { Address, Delivery, End, Receiver, TcpError } from "./tcp.js";

@@ -61,7 +61,12 @@ class DatagramSocket extends EventEmitter {
     const network = ProgramNetwork.of(this.#owner);
     const isAny = !address || address === ANY || isBroadcast(address) || isMulticast(address);
     const ip = isAny ? ANY : network.resolve(this.#owner, address, 0).ip;
-    const local = { node: this.#owner.node, ip, port: Number(port ?? 0) || network.freePort() };
+    const local = {
+      node: this.#owner.node,
+      ip,
+      port: Number(port ?? 0) || network.freePort(),
+      ...(this.#owner.pod && { inside: this.#owner.address }),
+    };
     const callback = callbackIn(given);
     if (callback !== undefined) this.once("listening", callback);
     if (this.#socketsAt(local).some((other) => !(other.#sharesPort && this.#sharesPort))) {
@@ -182,15 +187,22 @@ class DatagramSocket extends EventEmitter {
     return ProgramNetwork.of(this.#owner).resolve(this.#owner, name, Number(port));
   }
 
-  #socketsAt({ node, port }: Pick<Address, "node" | "port">): DatagramSocket[] {
+  /** Only pods have ports of their own for UDP. */
+  #socketsAt({ node, port, inside }: Omit<Address, "ip">): DatagramSocket[] {
     const all = bound.get(this.#owner.run) ?? new Set<DatagramSocket>();
     for (const socket of all) if (!socket.#owner.isAlive) all.delete(socket);
-    return [...all].filter((each) => each.#local?.node === node && each.#local.port === port);
+    return [...all].filter(
+      (each) =>
+        each.#local?.node === node &&
+        each.#local.port === port &&
+        (!each.#owner.pod || each.#local.inside === inside),
+    );
   }
 
-  #transmit(bytes: Buffer, to: Address): void {
+  #transmit(bytes: Buffer, given: Address): void {
     const owner = this.#owner;
     if (!owner.survives("send", "datagram")) return;
+    const to = ProgramNetwork.of(owner).cluster?.route(owner, given, "UDP") ?? given;
     const { run } = owner;
     const ip = to.ip === LOOPBACK ? LOOPBACK : owner.address;
     const port = this.#local?.port ?? 0;
@@ -205,9 +217,7 @@ class DatagramSocket extends EventEmitter {
         : run.delay(owner.node, node, bytes.length + HEADER_BYTES);
       if (delay < 0) continue;
       run.schedule(run.at + delay, () => {
-        const takers = this.#socketsAt({ node, port: to.port }).filter((each) =>
-          each.#takes(to.ip, ip),
-        );
+        const takers = this.#socketsAt({ ...to, node }).filter((each) => each.#takes(to.ip, ip));
         // Of several sockets on one port, Linux gives a unicast to the last.
         for (const taker of to.node < 0 ? takers : takers.slice(-1)) {
           for (const process of [owner, taker.#owner]) run.communicated(process);

@@ -1,5 +1,5 @@
-import type { ShellCommand } from "./interfaces.js";
-import { type Ending, SimulatedProcess } from "./process.js";
+import type { Ending, ShellCommand } from "./interfaces.js";
+import { SimulatedProcess } from "./process.js";
 
 /** A command that an operator runs on a host. It belongs to no unit, no fault strikes its calls, and its facts reach only its caller. */
 export class ShellProcess extends SimulatedProcess {

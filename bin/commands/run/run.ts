@@ -3,6 +3,7 @@ import { type Command, Help } from "commander";
 import { type Property, WatchedRun } from "../../../adapters/check/cluster/index.js";
 import {
   findingOf,
+  podLines,
   RunNotes,
   requestLines,
   serverZeros,
@@ -204,6 +205,10 @@ async function runAndReport(
   }
   if (watched !== null && properties !== null && limit === undefined)
     reportProperties(properties, watched, flags);
+  const [pods] = watched?.judges.flatMap(({ tested }) => tested?.pods ?? []) ?? [];
+  if (limit === undefined && !broken?.needsNoFault)
+    for (const line of podLines(scenario, { ...(pods && { pods }) }))
+      console.error(`note: ${line}`);
   if (watched !== null) warnOfIdleServers(watched, scenario);
   for (const line of notes?.lines(watched?.monitor.broken != null) ?? []) console.error(line);
   const note = noteOnRules(typed, scenario);

@@ -7,6 +7,7 @@ import { ETCD } from "./etcd.js";
 import { ETCD_HEALTH } from "./etcd-health.js";
 import { FLEET } from "./fleet.js";
 import { HOST } from "./host.js";
+import { KUBELET } from "./kubelet.js";
 import { KUBERNETES } from "./kubernetes.js";
 import { PROGRAM_NETWORK } from "./program-network.js";
 import { PROGRAMS } from "./programs.js";
@@ -22,6 +23,7 @@ import { UPDATE_SERVER } from "./update-server.js";
 export type FactKind =
   | Exclude<MachineFactKind, keyof typeof UPDATE_SERVER>
   | keyof typeof ETCD_HEALTH
+  | keyof typeof KUBELET
   | keyof typeof PROGRAMS
   | keyof typeof PROGRAM_NETWORK
   | keyof typeof SIMULATOR
@@ -43,6 +45,7 @@ const FACTS: Readonly<Record<FactKind, Row>> = {
   ...AGENTS,
   ...ROLLOUT,
   ...KUBERNETES,
+  ...KUBELET,
   ...PROGRAMS,
   ...PROGRAM_NETWORK,
   ...SIMULATOR,

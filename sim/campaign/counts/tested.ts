@@ -23,7 +23,24 @@ export interface Tested {
   readonly rollouts?: TestedRollouts;
   /** The gates and hooks of a policy that could not be simulated, each with the reason. Absent if there is none. */
   readonly untestedGates?: readonly string[];
+  /** Absent without manifests. */
+  readonly pods?: TestedPods;
 }
+
+/** A change of a workload that may help. */
+export type PodFix = { readonly workload: string } & (
+  | { readonly kind: "preStop" | "startupProbe" }
+  | { readonly kind: "readinessProbe"; readonly port: number }
+);
+
+export interface TestedPods {
+  /** What has gone wrong with containers during the rollouts, such as a SIGKILL or a hook that failed. Each is a sentence. */
+  readonly harms: readonly string[];
+  readonly fixes: readonly PodFix[];
+}
+
+/** Harms are the same if they differ only in what they quote. */
+export const harmKeyOf = (text: string): string => text.replace(/".*/s, "");
 
 /** How long something took, the hosts that rebooted then, and the seed. */
 interface TestedTime {
@@ -283,6 +300,17 @@ export function addTested(earlier: Tested, later: Tested): Tested {
     }),
     ...(later.workload && { workload: addWorkloads(earlier.workload, later.workload) }),
     ...(later.rollouts && { rollouts: addRollouts(earlier.rollouts, later.rollouts) }),
+    ...(later.pods && {
+      pods: {
+        harms: merge(earlier.pods?.harms ?? [], later.pods.harms, harmKeyOf, (first) => first),
+        fixes: merge(
+          earlier.pods?.fixes ?? [],
+          later.pods.fixes,
+          (fix) => JSON.stringify(fix),
+          (first) => first,
+        ),
+      },
+    }),
     ...(later.untestedGates && {
       untestedGates: addCalls(earlier.untestedGates, later.untestedGates),
     }),

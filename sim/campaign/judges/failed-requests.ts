@@ -1,7 +1,7 @@
 /** Counts the requests that failed in a rehearsed rollout, by the step of the rollout that was under way. */
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { counted, fieldsOf, listNames, textOf } from "../../../core/view/index.js";
-import type { FailureGroup, TestedRequests } from "../counts/tested.js";
+import type { FailureGroup, PodFix, TestedRequests } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 
 /** The data of the fact `program.unserved`. */
@@ -14,6 +14,9 @@ export interface Unserved {
   readonly got: string;
   /** Present if the client gave up waiting, so that the fact is seconds later than the harm. */
   readonly isTimeout?: true;
+  /** With pods: what proxies and kubelets have seen of its cause, and the change that may help. */
+  readonly cause?: string;
+  readonly fix?: PodFix;
 }
 
 export interface FailedRequest extends Unserved {
@@ -90,6 +93,7 @@ export class FailedRequests {
   }
 
   #causeOf(failure: FailedRequest): string | null {
+    if (failure.cause !== undefined) return failure.cause;
     for (const each of this.causes) {
       const cause = each.causeOf(failure);
       if (cause !== null) return cause;

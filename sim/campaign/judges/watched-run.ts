@@ -13,6 +13,7 @@ import { Assertions } from "./assertions.js";
 import { Audits } from "./audits.js";
 import { Crashes } from "./crashes.js";
 import { GoTests } from "./go-tests.js";
+import { PodsJudge } from "./pods.js";
 import { nextSecond, PropertyMonitor } from "./property-monitor.js";
 import { Rollouts, UntestedGates } from "./rollouts.js";
 import type { RunJudge } from "./run-judge.js";
@@ -29,7 +30,9 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
     new RuntimeErrors(scenario.allowUntested ?? []),
     ...(follows(scenario, "crashes-fail") ? [new Crashes(scenario.allowUntested ?? [])] : []),
     // The client judges a start that it has killed, and may only warn of it.
-    ...(scenario.workload?.trial?.startsWith("start") ? [] : [new StaysDown(scenario)]),
+    ...(scenario.workload?.trial?.startsWith("start")
+      ? []
+      : [scenario.pods ? new PodsJudge() : new StaysDown(scenario)]),
     ...(scenario.rehearsal ? [new Rollouts(scenario, seed, audits)] : []),
     ...(audits ? [audits] : []),
     new UntestedGates(),

@@ -259,7 +259,8 @@ async function rowOf(again: Runner | null, tally: Tally, limits: CheckLimits): P
 
 async function tryOtherPolicies({ again, limits, isSearch, rows }: Check): Promise<undefined> {
   for (const [i, row] of rows.entries()) {
-    if (!isSearch || again === null || row.failure === null) continue;
+    if (!(isSearch || row.tally.subject.scenario.pods) || again === null || row.failure === null)
+      continue;
     const remedies = await tryRemedies(again, row.tally.subject, row.failure, limits.signal);
     if (remedies.length > 0) rows[i] = { ...row, remedies };
   }

@@ -14,6 +14,8 @@ export interface Broken {
   readonly claims?: readonly number[];
   /** @internal The servers don't work without faults either. `detail` is then from a run without any. */
   readonly needsNoFault?: true;
+  /** What kubelets have seen of its cause. */
+  readonly cause?: string;
   /** Present if a trial of requests has failed. */
   readonly trial?: TrialFinding;
 }

@@ -5,6 +5,7 @@ import type { Parsed } from "../../../core/kernel/index.js";
 import { failedIn } from "../file-error.js";
 import type { Scenario } from "../scenario.js";
 import { type DotenvScope, readComposeDotenv } from "./compose.js";
+import { KUBERNETES_SECRET, secretsInFile } from "./manifests.js";
 import { readDotenv, type Variables } from "./read.js";
 import { Secrets } from "./secrets.js";
 
@@ -69,12 +70,19 @@ function contentOf(path: string): string {
   }
 }
 
+/** The files whose values a scenario refers to. */
+export const dotenvsOf = ({
+  procfile,
+  pods,
+}: Pick<Scenario, "procfile" | "pods">): readonly DotenvSpec[] =>
+  procfile?.dotenv ?? pods?.dotenv ?? NO_FILES;
+
 /** Reads the values of a scenario again, and returns the paths of their files. @param elsewhere - more paths to try */
 export function loadDotenvs(
-  { procfile }: Pick<Scenario, "procfile">,
+  scenario: Pick<Scenario, "procfile" | "pods">,
   elsewhere: (spec: DotenvSpec) => readonly string[] = () => [],
 ): Parsed<string[]> {
-  const specs = procfile?.dotenv ?? [];
+  const specs = dotenvsOf(scenario);
   for (const spec of specs.filter((each) => !loaded.has(keyOf(each)))) {
     const paths = [spec.module, ...elsewhere(spec)].filter((path) => existsSync(path));
     const file = paths
@@ -110,6 +118,8 @@ function readNames(path: string, spec: DotenvSpec, before: readonly DotenvSpec[]
   const { names, compose } = spec;
   if (isSecretFile(spec))
     return { path: resolve(path), values: { [names.join()]: contentOf(path) } };
+  if (spec.prefix === KUBERNETES_SECRET)
+    return { path: resolve(path), values: secretsInFile(path) };
   const read = compose ? readComposeDotenv(path, scopeOf(spec, before)) : readDotenv(path);
   const entries = Object.entries(read.ok ? read.value : {}).filter(([name]) =>
     names.includes(name),
@@ -121,9 +131,10 @@ function refusal(spec: DotenvSpec, other: string | undefined): Parsed<never> {
   const { module, names } = spec;
   const found = other === undefined ? "no such file" : "other values";
   const expected = `the run's values of ${names.join(", ")}`;
-  const advice = isSecretFile(spec)
-    ? `Logs have only the name of a secret. Put the run's file at ${module}.`
-    : "Logs and queues have only the names. Put the run's .env here, or beside the log.";
+  const advice =
+    isSecretFile(spec) || spec.prefix === KUBERNETES_SECRET
+      ? `Logs have only the name of a secret. Put the run's file at ${module}.`
+      : "Logs and queues have only the names. Put the run's .env here, or beside the log.";
   return failedIn(other ?? module, found, expected, advice, "E_PROGRAM");
 }
 
@@ -135,8 +146,8 @@ export function loadedDotenv(spec: DotenvSpec): LoadedDotenv {
 }
 
 /** The values behind the references of a scenario. Logs up to 0.4.0 have no references. @throws as `loadedDotenv` */
-export function secretsOf({ procfile }: Pick<Scenario, "procfile">): Secrets {
-  const specs = procfile?.dotenv ?? NO_FILES;
+export function secretsOf(scenario: Pick<Scenario, "procfile" | "pods">): Secrets {
+  const specs = dotenvsOf(scenario);
   const all = secrets.get(specs) ?? sharedSecrets(specs);
   secrets.set(specs, all);
   return all;

@@ -542,6 +542,15 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
       ...POD_TIME,
     },
     {
+      key: "times.endpoints",
+      means:
+        "until each node knows of a change of a Service's pods, in [a check of manifests](manifests.md#times)",
+      usual: "`100ms..1500ms`",
+      plan: [ignored("a plan sends no requests")],
+      predicted: [ignored("a plan sends no requests")],
+      rollout: [NO_PODS],
+    },
+    {
       key: "reboot.method",
       means: "the [way to reboot](plans.md#ways-to-reboot): `reboot`, `kexec` or `soft-reboot`",
       usual: "`reboot`",

@@ -113,6 +113,7 @@ export const policySchema = keys({
     pod_start: durationSpan.optional(),
     pod_stop: durationSpan.optional(),
     warm_up: durationSpan.optional(),
+    endpoints: durationSpan.optional(),
   }).prefault({}),
   fails: keys({ rollback: share.optional(), no_boot: share.optional() }).optional(),
 });
@@ -160,4 +161,6 @@ export interface PolicyTimes {
   readonly pod_stop?: { readonly low: Micros; readonly high: Micros } | undefined;
   /** What an application needs after the boot, unless it is restored from a checkpoint. */
   readonly warm_up?: { readonly low: Micros; readonly high: Micros } | undefined;
+  /** Until each node knows of a change of the pods of a Service. */
+  readonly endpoints?: { readonly low: Micros; readonly high: Micros } | undefined;
 }

@@ -70,6 +70,10 @@ export const containerSchema = z.strictObject({
     .boolean()
     .optional()
     .describe("Whether an init is process 1, which reaps orphans and passes signals on"),
+  read_only: z
+    .boolean()
+    .optional()
+    .describe("Whether changes outside of its mounts fail with EROFS"),
   hostname: text.max(64).optional().describe("Default: the name of its host"),
   environment: z
     .record(z.string(), z.string())

@@ -356,7 +356,7 @@ const HIDDEN_CAUSES: readonly (readonly [pattern: RegExp, found: string, advice:
 ];
 
 /** Looks for such a cause from the beginning of the text to the line of the error, which may come later. */
-function hiddenCause(text: string, errorLine: number): HiddenCause | null {
+export function hiddenCause(text: string, errorLine: number): HiddenCause | null {
   let offset = 0;
   for (const line of text.split("\n", Math.max(errorLine, 1))) {
     for (const [pattern, found, advice] of HIDDEN_CAUSES) {

@@ -1,0 +1,184 @@
+import { mkdirSync } from "node:fs";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { stringify } from "yaml";
+import { scratch } from "../../../bin/testing/program.js";
+import { buildImage } from "../../../sim/images/testing.js";
+import { secretsOf } from "../../../sim/scenario/index.js";
+import { type ManifestOptions, readManifests } from "./read.js";
+import { scenarioOfManifests } from "./scenario.js";
+
+const { at, file } = scratch();
+
+beforeAll(async () => {
+  vi.stubEnv("XDG_CACHE_HOME", at("cache"));
+  await buildImage(at("app.tar"), { layers: [{ "/app": "" }], name: "app:1" });
+});
+afterAll(() => void vi.unstubAllEnvs());
+
+const object = (kind: string, name: string, rest: object, apiVersion = "v1") => ({
+  apiVersion,
+  kind,
+  metadata: { name },
+  ...rest,
+});
+const deployment = (container = {}, pod = {}, spec = {}, name = "web", kind = "Deployment") => {
+  const containers = [{ name: "main", image: "app:1", ...container }];
+  const template = { metadata: { labels: { app: name } }, spec: { containers, ...pod } };
+  return object(kind, name, { spec: { template, ...spec } }, "apps/v1");
+};
+const service = (name = "web", spec = {}) =>
+  object("Service", name, { spec: { selector: { app: name }, ports: [{ port: 80 }], ...spec } });
+const textOf = (objects: readonly object[]) => objects.map((each) => stringify(each)).join("---\n");
+
+const read = (given: string | readonly object[], options: ManifestOptions = {}) =>
+  readManifests([file("app.yaml", typeof given === "string" ? given : textOf(given))], {
+    images: { "app:1": at("app.tar") },
+    ...options,
+  });
+function accepted(...given: Parameters<typeof read>) {
+  const result = read(...given);
+  if (!result.ok) throw new Error(JSON.stringify(result.diagnostics));
+  return result.value;
+}
+function refusal(...given: Parameters<typeof read>): string {
+  const result = read(...given);
+  const [first] = result.ok ? [] : result.diagnostics;
+  return `${first?.position.line}: ${first?.found}; ${first?.expected}; ${first?.advice}`;
+}
+
+test("a Deployment and its Service become pods on three nodes, with the API's defaults", () => {
+  const { nodes, pods, snapshot } = accepted([
+    deployment({ readinessProbe: { httpGet: { port: 80 } } }, {}, { replicas: 2 }),
+    service(),
+  ]);
+  expect([nodes.length, snapshot.pods.map(({ name }) => name)]).toEqual([
+    3,
+    ["default/web-0", "default/web-1"],
+  ]);
+  expect(pods).toMatchObject({ servers: [{ host: "web", port: 80 }], untested: [] });
+  expect(pods.workloads[0]?.containers[0]?.readinessProbe).toMatchObject({
+    place: "app.yaml:14",
+    periodSeconds: 10,
+    failureThreshold: 3,
+    action: { kind: "http", path: "/" },
+  });
+});
+
+test("anti-affinity gets the nodes that it needs", () => {
+  const rule = {
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels: { app: "web" } },
+  };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [rule] } };
+  expect(accepted([deployment({}, { affinity }, { replicas: 5 }), service()]).nodes).toHaveLength(
+    5,
+  );
+  expect(refusal([deployment({}, { affinity }, { replicas: 13 }), service()])).toMatch(
+    /^1: no node for default\/web-12/,
+  );
+});
+
+test("YAML is read as kubectl reads it, also with a byte-order mark, CRLF, a doubled key and empty documents", () => {
+  const volumes = [{ name: "config", configMap: { name: "config", defaultMode: "MODE" } }];
+  const map =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: config }\ndata: { at: 0, at: 12:30, day: 2027-01-01 }\n";
+  const text = `\uFEFF---\n# Source: empty\n---\n${textOf([deployment({}, { volumes }), service()])}---\n${map}`;
+  const [volume] =
+    accepted(text.replace("MODE", "0755").replaceAll("\n", "\r\n")).pods.workloads[0]?.volumes ??
+    [];
+  expect(volume).toMatchObject({
+    files: [
+      { path: "at", mode: 0o755, value: { text: "12:30" } },
+      { path: "day", mode: 0o755, value: { text: "2027-01-01" } },
+    ],
+  });
+});
+
+test("the value of a Secret is in no scenario, but its processes can get it", () => {
+  const secret = object("Secret", "login", { data: { password: btoa("correct-horse") } });
+  const manifests = accepted([
+    deployment({ envFrom: [{ secretRef: { name: "login" } }] }),
+    service(),
+    secret,
+  ]);
+  const workload = { read: "GET /", headers: ["Authorization: correct-horse"] };
+  const scenario = scenarioOfManifests(manifests, { name: "app", faults: "default", workload });
+  expect([scenario.ok, /correct-horse|Y29ycmVjdC/.test(JSON.stringify(scenario))]).toEqual([
+    true,
+    false,
+  ]);
+  const variables = JSON.stringify(manifests.pods.workloads[0]?.containers[0]?.env);
+  expect(secretsOf({ pods: manifests.pods }).reveal(variables)).toContain("correct-horse");
+});
+
+test("what the run lacks is named with its line, but not if it is empty", () => {
+  const container = {
+    resources: { limits: { memory: "1Gi" } },
+    securityContext: { capabilities: {} },
+    livenessProbe: { grpc: { port: 9 } },
+  };
+  const others = [
+    object("Ingress", "front", {}, "networking.k8s.io/v1"),
+    object("Role", "reader", {}),
+    object("Service", "fn", {}, "serving.knative.dev/v1"),
+  ];
+  expect(
+    accepted([...others, deployment(container, { hostNetwork: false }), service()]).pods.untested,
+  ).toEqual([
+    "Ingress front (app.yaml:1)",
+    "Service.serving.knative.dev fn (app.yaml:11)",
+    "limits (app.yaml:30)",
+    "the reply to a probe or hook over gRPC, which only connects (app.yaml:35)",
+  ]);
+});
+
+test("the client takes the Service in front, and the members of a headless one", () => {
+  const web = deployment({ env: [{ name: "API", value: "http://api" }] });
+  const api = deployment({}, {}, { replicas: 2, serviceName: "api" }, "api", "StatefulSet");
+  const hosts = (objects: object[], options = {}) =>
+    accepted(objects, options).pods.servers.map(({ host }) => host);
+  expect(hosts([api, service("api"), web, service()])).toEqual(["web"]);
+  expect(hosts([api, service("api"), web, service()], { service: "api" })).toEqual(["api"]);
+  expect(hosts([api, service("api", { clusterIP: "None" })])).toEqual(["api-0.api", "api-1.api"]);
+});
+
+test.each([
+  [
+    { readynessProbe: { tcpSocket: { port: 1 } } },
+    {},
+    /^14: the key readynessProbe.*Did you mean readinessProbe/,
+  ],
+  [{}, { hostNetwork: true }, /^14: the key hostNetwork.*--without web/],
+  [{ env: [{ name: "PORT", value: 80 }] }, {}, /^16: a number as value.*quotes/],
+  [
+    { envFrom: [{ secretRef: { name: "login" } }] },
+    {},
+    /^15: no Secret login.*kubectl create secret generic login/,
+  ],
+  [{ volumeMounts: [{ name: "data", mountPath: "/data" }] }, {}, /^15: the volume data/],
+  [{ livenessProbe: { tcpSocket: { port: "http" } } }, {}, /^16: the port http/],
+  [{}, { securityContext: { runAsNonRoot: true } }, /^15: runAsNonRoot, and the user root/],
+  [{ name: "../up" }, {}, /^12: the name \.\.\/up/],
+])("a mistake gets its line: %j %j", (container, pod, expected) => {
+  expect(refusal([deployment(container, pod), service()])).toMatch(expected);
+});
+
+test("a missing image gets the command that saves it, and a wrong port the ports of the Services", () => {
+  const images = { web: at("missing.tar") };
+  expect(refusal([deployment(), service()], { images })).toMatch(
+    /^13: .*docker save -o app.tar app:1$/,
+  );
+  expect(refusal([deployment(), service()], { ports: [8080] })).toMatch(/the port 8080; web:80;/);
+});
+
+test("an empty file, a template and the folder of a chart are refused with what to do", () => {
+  expect(refusal("")).toMatch(/0 pods.*Deployment/);
+  expect(
+    refusal(
+      'kind: Pod\nmetadata:\n  labels:\n    {{- include "labels" . | nindent 4 }}\n  name: a\n',
+    ),
+  ).toMatch(/^4: a template.*helm template/);
+  mkdirSync(at("chart"));
+  file("chart/Chart.yaml", "name: chart");
+  expect(JSON.stringify(readManifests([at("chart")]))).toContain("helm template");
+});

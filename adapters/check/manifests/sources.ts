@@ -1,0 +1,85 @@
+/** The files of `--manifests`, and the objects in them. */
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Parsed } from "../../../core/kernel/index.js";
+import { cacheFolder, sha256 } from "../../../sim/cache/index.js";
+import {
+  type DotenvSpec,
+  failedIn,
+  KUBERNETES_SECRET,
+  keepDotenv,
+  parseObjects,
+  readText,
+  secretsAmong,
+  type WrittenObject,
+} from "../../../sim/scenario/index.js";
+
+/** A file of a folder that kubectl would apply. */
+const MANIFEST = /^(?!kustomization\.).*\.(?:ya?ml|json)$/i;
+
+let keptInput: string | undefined;
+
+/** Standard input can be read only once, so a printed command names this copy. It may have Secrets, so only its owner can read it. */
+export function keepStandardInput(): string {
+  if (keptInput !== undefined) return keptInput;
+  const bytes = readFileSync(0);
+  keptInput = join(cacheFolder("manifests", "input"), `stdin-${sha256(bytes).slice(0, 8)}.yaml`);
+  writeFileSync(keptInput, bytes, { mode: 0o600 });
+  return keptInput;
+}
+
+export interface Sources {
+  readonly files: readonly string[];
+  readonly objects: readonly WrittenObject[];
+  readonly dotenv: readonly DotenvSpec[];
+}
+
+/** As `kubectl apply -f` without `-R`, it takes only the files directly in a folder. */
+function filesOf(path: string): Parsed<string[]> {
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory())
+    return { ok: true, value: [path], warnings: [] };
+  const names = readdirSync(path).sort();
+  const renderer = names.includes("Chart.yaml")
+    ? "helm template"
+    : names.some((name) => /^kustomization\.ya?ml$/.test(name)) && "kubectl kustomize";
+  if (renderer)
+    return failedIn(
+      path,
+      "a folder that must be rendered",
+      "plain manifests",
+      `Run: ${renderer} ${path} | orrery check --manifests -`,
+      "E_PROGRAM",
+    );
+  const files = names.filter((name) => MANIFEST.test(name)).map((name) => join(path, name));
+  if (files.length > 0) return { ok: true, value: files, warnings: [] };
+  return failedIn(
+    path,
+    "no file of YAML or JSON",
+    "manifests",
+    "Give --manifests for each folder that has some.",
+    "E_PROGRAM",
+  );
+}
+
+export function readSources(paths: readonly string[]): Parsed<Sources> {
+  const sources = {
+    files: [] as string[],
+    objects: [] as WrittenObject[],
+    dotenv: [] as DotenvSpec[],
+  };
+  for (const path of paths) {
+    const files = filesOf(path);
+    if (!files.ok) return files;
+    for (const file of files.value.filter((each) => !sources.files.includes(each))) {
+      const text = readText(file, "manifests");
+      const objects = text.ok ? parseObjects(text.value, file) : text;
+      if (!objects.ok) return objects;
+      const secrets = secretsAmong(objects.value);
+      sources.files.push(file);
+      sources.objects.push(...objects.value);
+      if (Object.keys(secrets).length > 0)
+        sources.dotenv.push(keepDotenv(file, KUBERNETES_SECRET, secrets));
+    }
+  }
+  return { ok: true, value: sources, warnings: [] };
+}

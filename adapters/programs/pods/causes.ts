@@ -1,0 +1,256 @@
+/** Keeps what kubelets and proxies have seen, to say why a request failed, a write was lost, or a pod is not ready. */
+
+import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
+import type { ActionName, KubeletEvent, PodState } from "../../../core/models/kubelet/index.js";
+import { counted } from "../../../core/view/index.js";
+import { LastWords, type PodFix } from "../../../sim/campaign/index.js";
+import {
+  type PodContainer,
+  type PodService,
+  type PodsSpec,
+  type PodVolume,
+  secretsOf,
+  selectsPod,
+} from "../../../sim/scenario/index.js";
+import { kept, type Process, type ProgramRun } from "../runtime/index.js";
+import { NO_OUTPUT } from "./actions.js";
+import { Sandbox } from "./sandbox.js";
+
+/** Longer than the client waits for a reply. */
+const REMEMBERED: Micros = 30 * SECOND;
+/** The client dials at once, but it may try another server first. */
+const DIALS_WITHIN: Micros = 100 * MILLISECOND;
+const QUOTED_MAX = 160;
+/** The values of the client's writes. */
+const VALUE = /vq\d{6}/g;
+
+const TITLES: Readonly<Record<ActionName, string>> = {
+  startupProbe: "startup probe",
+  livenessProbe: "liveness probe",
+  readinessProbe: "readiness probe",
+  postStart: "postStart hook",
+  preStop: "preStop hook",
+};
+
+/** A connection, and where it was routed. */
+export interface Dial {
+  readonly at: Micros;
+  readonly process: Process;
+  readonly service: PodService | undefined;
+  readonly sandbox: Sandbox | undefined;
+  readonly port: number;
+}
+
+/** What follows "because", and the change of the manifests that may help. */
+export interface Cause {
+  readonly cause: string;
+  readonly fix?: PodFix;
+}
+
+/** What has happened to one container of a sandbox. */
+interface History {
+  /** Its latest failure, and the latest failed probe. */
+  harm?: Cause;
+  probe?: string;
+  /** A connection that its pod could not make. */
+  miss?: string;
+}
+
+export class Causes {
+  /** `dialledAt` is that of the client's own connections. */
+  #misses: (Cause & { readonly at: Micros; readonly dialledAt?: Micros })[] = [];
+  readonly #histories = new Map<string, History>();
+  readonly #words = new Map<string, LastWords>();
+  /** By value, the latest removal of a file that had it. */
+  readonly #removals = new Map<string, string>();
+  readonly #kills: { readonly at: Micros; readonly cause: string }[] = [];
+
+  constructor(
+    private readonly run: ProgramRun,
+    private readonly spec: PodsSpec,
+  ) {}
+
+  #historyOf({ address }: Sandbox, container: string): History {
+    return kept(this.#histories, `${address} ${container}`, () => ({}));
+  }
+
+  #quoted(text: string): string {
+    // Masked first, because a part of a secret would not be recognised.
+    const line = secretsOf(this.run.simulation.scenario).mask(text).replace(/\s+/g, " ").trim();
+    return `"${line.length > QUOTED_MAX ? `${line.slice(0, QUOTED_MAX)}…` : line}"`;
+  }
+
+  #addMiss(miss: Cause & { readonly dialledAt?: Micros }): void {
+    const { at } = this.run;
+    if ((this.#misses[0]?.at ?? at) < at - 2 * REMEMBERED)
+      this.#misses = this.#misses.filter((each) => each.at >= at - REMEMBERED);
+    this.#misses.push({ ...miss, at });
+  }
+
+  printed(unit: string, text: string): void {
+    kept(this.#words, unit, () => new LastWords()).add(text);
+  }
+
+  /** @param how - `unreachable`: the Service had no endpoint, or the pod is gone */
+  missed(dial: Dial, how: "unreachable" | "refused" | "broken"): void {
+    const { pod, unit } = dial.process;
+    const miss = this.#causeOf(dial, how);
+    this.#addMiss(pod ? miss : { ...miss, dialledAt: dial.at });
+    if (pod instanceof Sandbox) this.#historyOf(pod, unit.replace(/.*\//, "")).miss = miss.cause;
+  }
+
+  #causeOf({ process: { pod }, service, sandbox, port }: Dial, how: string): Cause {
+    if (sandbox === undefined) return { cause: this.#whyNoEndpoint(service as PodService, port) };
+    const { workload } = sandbox;
+    const { name } = workload;
+    if (service === undefined && pod instanceof Sandbox && !sandbox.isOpen)
+      return {
+        cause: `${pod.workload.name} still dials the former address of ${sandbox.name}, which that pod no longer has`,
+      };
+    if (service === undefined || service.publishesNotReady)
+      return {
+        cause: `${name} ${sandbox.isTerminating ? "was stopping" : "did not answer"} on port ${port}`,
+      };
+    if (sandbox.isTerminating) {
+      const what = how === "broken" ? "drops connections" : "stops listening";
+      const cause = `${name} ${what} at SIGTERM while it is still an endpoint (${workload.place})`;
+      return { cause, fix: { kind: "preStop", workload: name } };
+    }
+    if (!sandbox.isOpen) return { cause: `${name} is still an endpoint while its node is down` };
+    const harm = workload.containers.flatMap(
+      (each) => this.#historyOf(sandbox, each.name).harm ?? [],
+    )[0];
+    if (harm !== undefined) return harm;
+    const cause = `${name} counts as ready while it does not listen on port ${port} (${workload.place})`;
+    return { cause, fix: { kind: "readinessProbe", workload: name, port } };
+  }
+
+  #whyNoEndpoint(service: PodService, port: number): string {
+    const subject = `the Service ${service.name}`;
+    if (service.ports.every((each) => each.port !== port)) return `${subject} has no port ${port}`;
+    const [only, second] = this.spec.workloads.filter((workload) => selectsPod(service, workload));
+    const isSingle = only?.pods.length === 1 && second === undefined;
+    return `${subject} had no ready pod${isSingle ? `, and ${only.name} has only one replica (${only.place})` : ""}`;
+  }
+
+  /** Notes the end of a container, which takes the requests with it that it has not answered. */
+  ended(sandbox: Sandbox, { unit }: Process): void {
+    const { name, place } = sandbox.workload;
+    const harm = this.#historyOf(sandbox, unit.replace(/.*\//, "")).harm;
+    if (harm !== undefined) this.#addMiss(harm);
+    else if (sandbox.isTerminating)
+      this.#addMiss({
+        cause: `${name} ends at SIGTERM before it has answered, while it is still an endpoint (${place})`,
+        fix: { kind: "preStop", workload: name },
+      });
+  }
+
+  struck({ pod, host, unit }: Process, fault: number): void {
+    if (!(pod instanceof Sandbox)) return;
+    const container = unit.replace(/.*\//, "");
+    const cause = `a fault killed ${container} of ${pod.workload.name}`;
+    this.#historyOf(pod, container).harm = { cause };
+    this.#kills.push({ at: this.run.at, cause });
+    this.run.record(host, "kubelet.event", { pod: pod.name, reason: "struck", text: cause, fault });
+  }
+
+  event(sandbox: Sandbox, container: PodContainer, event: KubeletEvent): void {
+    const history = this.#historyOf(sandbox, container.name);
+    const { reason } = event;
+    const text = this.#textOf(sandbox, container, event);
+    const { name: workload } = sandbox.workload;
+    // The fault has been told.
+    if (reason === "exited" && this.#kills.at(-1)?.at === this.run.at) return;
+    if (reason === "probe-failed") history.probe = text;
+    else if (reason === "killed" && event.action === "livenessProbe" && !container.startupProbe)
+      history.harm = { cause: text, fix: { kind: "startupProbe", workload } };
+    else if (reason === "killed" || reason === "exited") history.harm = { cause: text };
+    if (reason === "grace-expired") this.#kills.push({ at: this.run.at, cause: text });
+    this.run.record(this.run.simulation.name(sandbox.node), "kubelet.event", {
+      pod: sandbox.name,
+      reason,
+      text,
+    });
+  }
+
+  #textOf({ name: pod, workload }: Sandbox, container: PodContainer, event: KubeletEvent): string {
+    const name =
+      workload.containers.length === 1 ? workload.name : `${container.name} in ${workload.name}`;
+    if (event.reason === "grace-expired")
+      return `${name} did not end at SIGTERM, and got SIGKILL after its grace period of ${event.seconds} s (${container.place})`;
+    if (event.reason === "exited") {
+      const last = this.#words.get(`${pod}/${container.name}`)?.last;
+      return `${name} exited with status ${event.code}${last ? ` after ${this.#quoted(last)}` : ""}`;
+    }
+    const action = `the ${TITLES[event.action]} of ${name} (${container[event.action]?.place})`;
+    return `${action} ${event.reason === "killed" ? "killed it" : "failed"}${event.problem === NO_OUTPUT ? "" : `: ${this.#quoted(event.problem)}`}`;
+  }
+
+  removedVolumes({ workload }: Sandbox, removed: ReadonlyMap<PodVolume, readonly Buffer[]>): void {
+    for (const [{ name, place }, contents] of removed)
+      this.removedFiles(
+        contents,
+        `${workload.name} kept it in the emptyDir ${name} (${place}), which was removed with its pod`,
+      );
+  }
+
+  removedFiles(contents: readonly Buffer[], cause: string): void {
+    for (const bytes of contents)
+      if (bytes.includes("vq"))
+        for (const [value] of bytes.toString("latin1").matchAll(VALUE))
+          this.#removals.set(value, cause);
+  }
+
+  /** @param sent - when the client sent the request, which has just failed */
+  whyFailed(sent: Micros): Cause | undefined {
+    const misses = this.#misses.filter(({ at }) => at >= sent);
+    const found =
+      misses.find(({ dialledAt = -1 }) => dialledAt >= sent && dialledAt < sent + DIALS_WITHIN) ??
+      misses.find(({ dialledAt }) => dialledAt === undefined);
+    return found && { cause: found.cause, ...(found.fix && { fix: found.fix }) };
+  }
+
+  missesSince(time: Micros): string[] {
+    return [...new Set(this.#misses.flatMap(({ at, cause }) => (at >= time ? cause : [])))];
+  }
+
+  lastLinesOf({ name, workload }: Sandbox): string[] {
+    return workload.containers.flatMap((container) => {
+      const last = this.#words.get(`${name}/${container.name}`)?.last;
+      return last ? `${name}/${container.name} printed ${this.#quoted(last)}` : [];
+    });
+  }
+
+  /** Undefined unless a removed file had the value, or a container got SIGKILL after the write. */
+  whyLost(value: string, confirmedAt: Micros): string | undefined {
+    return this.#removals.get(value) ?? this.#kills.find(({ at }) => at >= confirmedAt)?.cause;
+  }
+
+  whyUnready(sandbox: Sandbox, { containers }: PodState): string {
+    for (const [i, { name, role }] of sandbox.workload.containers.entries()) {
+      const { isReady = false, phase, exitCode, starts = 0 } = containers[i] ?? {};
+      const hasCompleted = phase === "exited" && exitCode === 0;
+      const mustEnd = role === "init" || (role === "main" && sandbox.workload.kind === "Job");
+      if (mustEnd ? hasCompleted : isReady) continue;
+      const { harm, probe, miss } = this.#historyOf(sandbox, name);
+      const last = this.#words.get(`${sandbox.name}/${name}`)?.last;
+      const own =
+        (phase === "running" && starts === 1 ? undefined : harm?.cause) ??
+        probe ??
+        `its container ${name} has not ${mustEnd ? "ended" : "started"}`;
+      return [
+        `${own}${starts > 1 ? `, in ${counted(starts, "start")}` : ""}`,
+        ...(miss === undefined ? [] : [miss]),
+        ...(last && !own.includes(this.#quoted(last))
+          ? [`its last line is ${this.#quoted(last)}`]
+          : []),
+      ].join("; ");
+    }
+    return "its node has not reported it";
+  }
+
+  /** The changes that may help the containers that have been killed. */
+  get fixes(): PodFix[] {
+    return [...this.#histories.values()].flatMap(({ harm }) => harm?.fix ?? []);
+  }
+}

@@ -1,0 +1,189 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { type Play, play, type Script } from "./testing.js";
+
+const probe = (given = {}) => ({
+  initialDelaySeconds: 0,
+  periodSeconds: 10,
+  timeoutSeconds: 1,
+  successThreshold: 1,
+  failureThreshold: 3,
+  ...given,
+});
+const main = (name: string, more: Partial<Script> = {}): Script => ({
+  name,
+  role: "main",
+  ...more,
+});
+const story = (given: Play, wanted = /./) =>
+  play(given)
+    .filter(([, words]) => wanted.test(words))
+    .map((line) => line.join(" "));
+
+test("a pod without probes is ready when the kubelet next lists its containers", () => {
+  expect(story({ containers: [main("web")], deletedAt: 5 })).toEqual([
+    "0 web starts",
+    "0.5 ready",
+    "5 web SIGTERM",
+    "5 gone",
+  ]);
+});
+
+test("an init container must succeed, and a sidecar must have started, before the next one starts", () => {
+  const containers: Script[] = [
+    { name: "init", role: "init", exitsAfter: 2 },
+    { name: "proxy", role: "sidecar", startupProbe: probe({ periodSeconds: 4 }) },
+    main("web"),
+  ];
+  expect(story({ containers, until: 9 })).toEqual([
+    "0 init starts",
+    "2.5 proxy starts",
+    "4 proxy startupProbe",
+    "4 web starts",
+    "4.5 ready",
+  ]);
+});
+
+test("ticks within the initial delay are skipped, so a probe may come almost a period later", () => {
+  const containers = [main("web", { readinessProbe: probe({ initialDelaySeconds: 11 }) })];
+  expect(story({ containers, until: 25 })).toEqual([
+    "0 web starts",
+    "20 web readinessProbe",
+    "20 ready",
+  ]);
+});
+
+test("a liveness probe kills after three failures in a row, and a startup probe holds it back", () => {
+  const slow = main("db", {
+    livenessProbe: probe({ periodSeconds: 2 }),
+    fails: (_, age) => age < 12,
+  });
+  expect(story({ containers: [slow], until: 25 }, /starts|killed/)).toEqual([
+    "0 db starts",
+    "6 db killed",
+    "6 db starts",
+    "12 db killed",
+    "22 db starts",
+  ]);
+  const guarded = { ...slow, startupProbe: probe({ failureThreshold: 30 }) };
+  expect(story({ containers: [guarded] }, /starts|killed/)).toEqual(["0 db starts"]);
+});
+
+test("the waits between restarts double up to five minutes, and ten good minutes reset them", () => {
+  const starts = (exitsAfter: number, until: number) =>
+    play({ containers: [main("web", { exitsAfter, exitCode: 1 })], until })
+      .filter(([, words]) => words === "web starts")
+      .map(([at]) => at);
+  expect(starts(1, 950)).toEqual([0, 1.5, 12.5, 33.5, 74.5, 155.5, 316.5, 617.5, 918.5]);
+  expect(starts(700, 2200)).toEqual([0, 700.5, 1401.5, 2102.5]);
+});
+
+test("the hook and the signal share the grace period, but the signal gets two seconds", () => {
+  const ending = (hookTakes: number) =>
+    story(
+      {
+        containers: [main("web", { preStop: {}, hookTakes, stopsAfter: 99 })],
+        terminationGracePeriodSeconds: 10,
+        deletedAt: 20,
+      },
+      /SIG|hook/,
+    );
+  expect(ending(4)).toEqual(["24 web SIGTERM", "30 web SIGKILL"]);
+  expect(ending(60)).toEqual(["30 web hook-failed", "30 web SIGTERM", "32 web SIGKILL"]);
+});
+
+test("sidecars run their hooks at once, but get the signal last and in reverse order", () => {
+  const containers: Script[] = [
+    { name: "first", role: "sidecar", preStop: {} },
+    { name: "second", role: "sidecar", stopsAfter: 1 },
+    main("web", { stopsAfter: 3 }),
+  ];
+  expect(story({ containers, deletedAt: 10 }, /SIG|preStop|gone/)).toEqual([
+    "10 first preStop",
+    "10 web SIGTERM",
+    "13 second SIGTERM",
+    "14 first SIGTERM",
+    "14 gone",
+  ]);
+});
+
+test("after a deletion only the readiness probe goes on", () => {
+  const web = main("web", { livenessProbe: probe(), readinessProbe: probe(), stopsAfter: 20 });
+  expect(story({ containers: [web], deletedAt: 15 }, /Probe/).slice(-3)).toEqual([
+    "10 web readinessProbe",
+    "20 web readinessProbe",
+    "30 web readinessProbe",
+  ]);
+});
+
+test("a postStart hook delays the next container, and its failure kills its own", () => {
+  const containers = [main("a", { postStart: {}, hookTakes: 3 }), main("b")];
+  expect(story({ containers }, /starts/)).toEqual(["0 a starts", "3 b starts"]);
+  const failing = [main("a", { postStart: {}, hookTakes: 1, fails: () => true })];
+  expect(story({ containers: failing, until: 3 }, /starts|SIG/)).toEqual([
+    "0 a starts",
+    "1 a SIGTERM",
+    "1 a starts",
+    "2 a SIGTERM",
+  ]);
+});
+
+test("the pod of a Job ends with its container, and its sidecar is stopped", () => {
+  const containers: Script[] = [{ name: "proxy", role: "sidecar" }, main("job", { exitsAfter: 4 })];
+  expect(story({ containers, restartPolicy: "OnFailure" }).slice(-3)).toEqual([
+    "5.5 proxy SIGTERM",
+    "5.5 unready",
+    "5.5 ended",
+  ]);
+});
+
+const seconds = fc.integer({ min: 0, max: 40 });
+const anyProbe = fc.option(
+  fc
+    .record({ periodSeconds: fc.integer({ min: 1, max: 9 }), initialDelaySeconds: seconds })
+    .map(probe),
+  { nil: undefined },
+);
+const anyHook = fc.constantFrom({}, undefined);
+const anyScript = (role: Script["role"]) =>
+  fc
+    .record({
+      startupProbe: anyProbe,
+      livenessProbe: anyProbe,
+      readinessProbe: anyProbe,
+      postStart: anyHook,
+      preStop: anyHook,
+      hookTakes: seconds,
+      stopsAfter: seconds,
+      exitsAfter: fc.integer({ min: 1, max: 200 }),
+      exitCode: fc.constantFrom(0, 1),
+      failsUntil: seconds,
+    })
+    .map((script) => ({
+      ...script,
+      role,
+      fails: (_: unknown, age: number) => age < script.failsUntil,
+    }));
+
+// A stop that waits for a sidecar or a hook without a limit would hang a drain.
+test("whatever its containers do, a deleted pod starts nothing, and is gone within its grace period and 3 s", () => {
+  const pods = fc.record({
+    first: fc.array(fc.oneof(anyScript("init"), anyScript("sidecar")), { maxLength: 3 }),
+    others: fc.array(anyScript("main"), { minLength: 1, maxLength: 3 }),
+    restartPolicy: fc.constantFrom("Always", "OnFailure", "Never"),
+    terminationGracePeriodSeconds: seconds,
+    deletedAt: fc.integer({ min: 0, max: 150 }),
+  });
+  fc.assert(
+    fc.property(pods, ({ first, others, ...given }) => {
+      const containers = [...first, ...others].map((each, i) => ({ ...each, name: `c${i}` }));
+      const lines = play({ ...given, containers, until: 400 });
+      const [goneAt, last] = lines.at(-1) ?? [];
+      expect(last).toBe("gone");
+      expect(goneAt).toBeLessThanOrEqual(given.deletedAt + given.terminationGracePeriodSeconds + 3);
+      expect(lines.filter(([at, words]) => at > given.deletedAt && /starts/.test(words))).toEqual(
+        [],
+      );
+    }),
+  );
+});

@@ -1,0 +1,135 @@
+import type { Micros } from "../../kernel/index.js";
+import { nextProbe, probe, skipTicks, takeResult } from "./probes.js";
+import { hasEnded, startContainers, syncAtRelist } from "./starts.js";
+import {
+  isAlive,
+  type KubeletEffect,
+  type KubeletStimulus,
+  type Member,
+  membersOf,
+  NEVER,
+  type PodRules,
+  type PodState,
+  type PodStatus,
+  type Step,
+} from "./state.js";
+import { beginStop, continueStop, endHook } from "./stop.js";
+
+/** Changes the state in place, and returns what the caller must do. */
+export function stepPod(
+  rules: PodRules,
+  pod: PodState,
+  stimulus: KubeletStimulus,
+  now: Micros,
+): KubeletEffect[] {
+  if (pod.status === "gone") return [];
+  const step: Step = { rules, pod, now, effects: [] };
+  const members = membersOf(step);
+  for (const member of members) skipTicks(step, member);
+  take(step, members, stimulus);
+  if (pod.syncAt <= now) sync(step, members);
+  for (const member of members) {
+    continueStop(step, member);
+    probe(step, member);
+  }
+  const status = statusOf(pod, members);
+  if (status !== pod.status) step.effects.push({ kind: "status", status });
+  pod.status = status;
+  return step.effects;
+}
+
+/** When the machine needs the stimulus `time`; Infinity if it only waits for others. */
+export function nextDue(rules: PodRules, pod: PodState): Micros {
+  if (pod.status === "gone") return NEVER;
+  const members = membersOf({ rules, pod });
+  return Math.min(
+    pod.syncAt,
+    ...members.map((member) => Math.min(nextProbe(member), member.state.stop?.dueAt ?? NEVER)),
+  );
+}
+
+function take(step: Step, members: readonly Member[], stimulus: KubeletStimulus): void {
+  const { pod, now } = step;
+  if (stimulus.kind === "time") return;
+  if (stimulus.kind === "sandbox-ready") {
+    pod.hasSandbox = true;
+    pod.syncAt = now;
+    return;
+  }
+  if (stimulus.kind === "deleted") {
+    pod.isDeleted = true;
+    terminate(step, members);
+    return;
+  }
+  const member = members[stimulus.container];
+  if (member === undefined) throw new Error(`the pod has no container ${stimulus.container}`);
+  if (!isAlive(member)) return;
+  if (stimulus.kind === "exited") {
+    exited(step, member, stimulus.code);
+    return;
+  }
+  const { action, problem, start } = stimulus;
+  if (start !== member.state.starts) return;
+  if (action === "preStop") endHook(step, member, problem);
+  else if (action === "postStart") endPostStart(step, member, problem);
+  else takeResult(step, member, action, problem);
+}
+
+function terminate(step: Step, members: readonly Member[]): void {
+  step.pod.isTerminating = true;
+  for (const member of members) beginStop(step, member);
+}
+
+function exited(step: Step, { index: container, rules, state }: Member, code: number): void {
+  const wasStopped = state.stop !== null;
+  state.phase = "exited";
+  state.exitCode = code;
+  state.changedAt = step.now;
+  state.isNoticed = false;
+  state.stop = null;
+  // The call that stops a container returns when it has ended.
+  if (wasStopped) step.pod.syncAt = step.now;
+  else syncAtRelist(step);
+  const isMeantToEnd =
+    rules.role === "init" || (rules.role === "main" && step.rules.restartPolicy !== "Always");
+  if (!wasStopped && (code !== 0 || !isMeantToEnd))
+    step.effects.push({ kind: "event", container, event: { reason: "exited", code } });
+}
+
+function endPostStart(step: Step, member: Member, problem: string): void {
+  member.state.phase = "running";
+  step.pod.syncAt = step.now;
+  if (problem === "" || member.state.stop !== null) return;
+  const event = { reason: "killed", action: "postStart", problem } as const;
+  step.effects.push({ kind: "event", container: member.index, event });
+  beginStop(step, member);
+}
+
+/** `SyncPod`: brings the status up to date, and starts what should run. */
+function sync(step: Step, members: readonly Member[]): void {
+  const { pod } = step;
+  pod.syncAt = NEVER;
+  // The sync that waits for a hook, or for the end of a container, is still under way. Another one follows it.
+  const isBusy = members.some(({ state }) => state.phase === "post-start" || state.stop !== null);
+  if (isBusy && !pod.isTerminating) return;
+  for (const member of members) notice(member);
+  if (pod.isTerminating || !pod.hasSandbox) return;
+  if (hasEnded(step)) terminate(step, members);
+  else startContainers(step);
+}
+
+/** `UpdatePodStatus` in prober/prober_manager.go, which also probes a container that is not ready at once. */
+function notice({ rules, state }: Member): void {
+  const isRunning = state.phase === "running";
+  state.isNoticed = true;
+  state.hasStarted = isRunning && (state.hasStarted || rules.startupProbe === undefined);
+  state.isReady = state.hasStarted && (state.isReady || rules.readinessProbe === undefined);
+  const readiness = state.probers.readinessProbe;
+  if (readiness !== undefined && state.hasStarted && !state.isReady) readiness.isTriggered = true;
+}
+
+function statusOf(pod: PodState, members: readonly Member[]): PodStatus {
+  if (pod.isTerminating && !members.some(isAlive)) return pod.isDeleted ? "gone" : "ended";
+  const areReady = members.every(({ rules, state }) => rules.role === "init" || state.isReady);
+  return areReady ? "ready" : "unready";
+}

@@ -1,0 +1,57 @@
+import type { LogRecord, Micros } from "../../../core/kernel/index.js";
+import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { harmKeyOf, type PodFix, type Tested } from "../counts/tested.js";
+import type { Broken } from "../properties/broken.js";
+import type { AuditResult } from "./audits.js";
+import type { Unserved } from "./failed-requests.js";
+import type { RunJudge } from "./run-judge.js";
+
+const PODS_ARE_READY = "all pods are ready again";
+
+/** Fails a run at whose end a pod is not ready. That goes before a halt of the rollout, which is only its consequence. */
+export class PodsJudge implements RunJudge {
+  /** By their words without numbers and quotes, so that each is told once. */
+  readonly #harms = new Map<string, string>();
+  readonly #fixes = new Map<string, PodFix>();
+  /** The latest event of each pod. */
+  readonly #events = new Map<string, number>();
+  #unready: LogRecord | null = null;
+  #hasStarted = false;
+
+  record(record: LogRecord): void {
+    const { kind, seq, data } = record;
+    if (kind === "rollout.started") this.#hasStarted = true;
+    // Containers often fail at the first start, until those that they need are up.
+    if (kind === "kubelet.event" && this.#hasStarted) this.#noteEvent(record, seq);
+    // Only the client records these kinds.
+    if (kind === "program.unserved") this.#noteFixes([(data as Unserved).fix ?? []].flat());
+    if (kind !== "program.audited" || (data as AuditResult).outcome !== "unready") return;
+    this.#unready = record;
+    this.#noteFixes((data as AuditResult).fixes ?? []);
+  }
+
+  #noteEvent({ data }: LogRecord, seq: number): void {
+    const fields = fieldsOf(data);
+    const text = textOf(fields, "text");
+    this.#events.set(textOf(fields, "pod"), seq);
+    if (fields.reason !== "probe-failed" && fields.reason !== "struck")
+      this.#harms.set(harmKeyOf(text), text);
+  }
+
+  #noteFixes(fixes: readonly PodFix[]): void {
+    for (const fix of fixes) this.#fixes.set(JSON.stringify(fix), fix);
+  }
+
+  get tested(): Partial<Tested> {
+    return { pods: { harms: [...this.#harms.values()], fixes: [...this.#fixes.values()] } };
+  }
+
+  brokenAt(at: Micros, ends: boolean): Broken | null {
+    if (!ends || this.#unready === null) return null;
+    const [detail = "", ...others] = textOf(fieldsOf(this.#unready.data), "detail").split("\n");
+    const event = this.#events.get(detail.replace(/ .*/s, "")) ?? [];
+    const claims = [event, this.#unready.seq].flat();
+    const cause = others.length > 0 && { cause: `Also, ${others.join("; ")}` };
+    return { kind: "eventually", name: PODS_ARE_READY, detail, at, claims, ...cause };
+  }
+}

@@ -68,7 +68,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     };
     const prepare = shell(
       "prepare",
-      'echo "$GREETING" $(id -G) $(cat /etc/app/*) $DB_SERVICE_PORT; (echo >/x) || echo >/data/x',
+      'echo "$GREETING" $(id -G) $(cat /etc/app/*) $DB_SERVICE_PORT; (echo >/x) || echo >/data/x >/dev/null >/dev/termination-log',
       {
         env,
         securityContext: { readOnlyRootFilesystem: true },

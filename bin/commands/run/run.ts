@@ -382,7 +382,8 @@ function report(
   if (flags.json === true) printData({ ...value, ...(requests && { requests }) }, flags);
   else if (!isBrief) {
     const hidesOs =
-      (flags.procfile ?? flags.compose ?? flags.ports) !== undefined && !flags.rollout;
+      (flags.procfile ?? flags.compose ?? flags.manifests ?? flags.ports) !== undefined &&
+      !flags.rollout;
     process.stdout.write(formatReport(value, { colour, hidesOs }));
   } else {
     const [worst = null, ...others] = problemsIn(timeline);

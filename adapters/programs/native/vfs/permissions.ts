@@ -26,7 +26,10 @@ export const actsAsOwner = ({ kernel, task: { credentials } }: Thread, node: Fil
   ownerOf(kernel, node).uid === credentials.uid.effective || isCapable(credentials, CAP.FOWNER);
 
 export function checkMountWritable({ kernel }: Thread, path: string): void {
-  if (kernel.container?.mountOf(path).isReadOnly) fail("EROFS");
+  const mount = kernel.container?.mountOf(path);
+  // These are mounts of their own, so /dev/null can be written although the root is read-only.
+  const isMadeUp = mount?.type === "layer" && /^\/(?:dev|proc|sys)(?:\/|$)/.test(path);
+  if (mount?.isReadOnly && !isMadeUp) fail("EROFS");
 }
 
 /** Gives a new node its owner, as Linux's `inode_init_owner` does. */

@@ -52,6 +52,8 @@ const NODES_SHOWN = 20;
 const LINES_SHOWN = 4;
 const WORKLOADS_SHOWN = 8;
 
+const NOT_RUN: Row = ["not run", "the pods; for their requests, use check --manifests"];
+
 /** Writes the answer of `orrery plan drain` for the terminal. */
 export function drainText(given: DrainForecast, input: InputRemarks): string {
   const forecast = withoutGaps(given, input);
@@ -82,6 +84,7 @@ export function drainText(given: DrainForecast, input: InputRemarks): string {
       ...others,
       ...longestRows(drains),
       ...assumptionRows(forecast, input, LINES_SHOWN),
+      ...(forecast.pods > 0 ? [NOT_RUN] : []),
     ]),
   ].join("\n");
 }

@@ -84,7 +84,8 @@ function lossesOf(timeline: Timeline, problem: Problem): ReportLoss[] {
     case "lease":
       return loss(timeline, kind, name, spans);
     default: {
-      const ofFleet = kind === "unit" && problem.asks?.[0]?.hosts.length === 0;
+      const [ask] = problem.asks ?? [];
+      const ofFleet = kind === "unit" && ask?.hosts.length === 0 && ask.why !== "workload";
       if (ofFleet) return names.flatMap((unit) => fleetLoss(timeline, unit, problem));
       const what = kind === "unit" ? kind : "other";
       return loss(timeline, what, name, spans).map((one) => ({

@@ -30,7 +30,6 @@ export function podLines({ pods }: Scenario, tested: Pick<Tested, "pods">): stri
 /** Those of the rollout, the pods and their containers. */
 function isTelling({ kind, data }: LoggedFact): boolean {
   if (kind === "rollout.node") return data.step === "cordoned";
-  if (kind === "kubernetes.pod") return data.event === "evicted" || data.event === "deleted";
   return /^(?:kubelet\.|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
     kind,
   );
@@ -55,10 +54,7 @@ export function podSummary(
   // The pod that the cause names matters more than its neighbours.
   const about = between.filter(({ data }) => {
     const { pod, unit } = data;
-    const workload = String(pod ?? unit ?? "").replace(
-      /^(?:the replacement of )?[^/]*\/(?=.*-\d+$)|-\d+[a-z]*(?:\/.*)?$/g,
-      "",
-    );
+    const workload = String(pod ?? unit ?? "").replace(/-\d+[a-z]*(?:\/.*)?$|\/.*/, "");
     return `${detail} ${cause}`.includes(workload);
   });
   const steps = [...new Set([...about.slice(0, STEPS_MAX), ...shown])]

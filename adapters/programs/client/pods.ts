@@ -15,11 +15,13 @@ export const unready = (pods: Pods): AuditResult => ({
   fixes: pods.causes.fixes,
 });
 
-/** Returns null when all pods have been ready for a while. A container without a probe counts as ready until it crashes. */
+/** Returns null when all pods have been ready for a while, and all nodes know it. A container without a probe counts as ready until it crashes. */
 export async function awaitPods(client: Client, pods: Pods): Promise<AuditResult | null> {
-  const { faults } = client.process.run.simulation.plan;
+  const { scenario, plan } = client.process.run.simulation;
+  const { faults } = plan;
+  const settled = Math.max(SETTLED, scenario.pods?.endpointsDelay?.high ?? 0);
   const faultsEnd = Math.max(0, ...faults.map(({ at, duration }) => at + duration));
-  for (let unreadyAt = 0; client.now < unreadyAt + SETTLED; await client.sleep(SECOND / 2)) {
+  for (let unreadyAt = 0; client.now < unreadyAt + settled; await client.sleep(SECOND / 2)) {
     if (pods.areReady) continue;
     unreadyAt = client.now;
     if (client.now < faultsEnd + (pods.isHopeless ? 0 : PODS_PATIENCE)) continue;

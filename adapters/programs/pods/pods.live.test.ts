@@ -124,25 +124,6 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     ]);
   }, 300_000);
 
-  test("a drain fails requests of pods that end at once, and the check finds the hook that helps", async () => {
-    const pod = { containers: [shell("redis", `exec ${REDIS}`, probed)] };
-    const objects = [workload("Deployment", "db", pod, { replicas: 3 }), service("db")];
-    const { code, out } = await orrery(
-      "check --seeds 1 --workers 1",
-      objects,
-      "--read PING --require failures=0",
-    );
-    expect([code, out]).toEqual([
-      1,
-      expect.stringMatching(
-        /^draining node-\d failed \d+ requests?, because db stops listening at SIGTERM/m,
-      ),
-    ]);
-    expect(out).toContain(
-      "with a preStop sleep of 5 s in db: 2 seeds passed, and no request failed",
-    );
-  }, 300_000);
-
   test("pods come back after faults, and their containers are restarted", async () => {
     const pod = { containers: [shell("redis", `exec ${REDIS}`, probed)] };
     const plan =

@@ -15,6 +15,11 @@ export const KUBELET = {
     sentence: ({ host, text }: Reader) =>
       `${text("pod")} on ${host} ${lookUp(STATUSES, text("status")) ?? text("status")}`,
   },
+  "kubelet.stopping": {
+    about: "A kubelet began to stop a `pod` that was evicted or deleted",
+    line: ({ text }: Reader) => text("pod"),
+    sentence: ({ host, text }: Reader) => `${text("pod")} on ${host} was told to stop`,
+  },
   "kubelet.event": {
     about: "A probe or a hook of a `pod` failed, or one of its containers exited or was killed",
     line: ({ text }: Reader) => `${text("pod")}: ${text("text")}`,

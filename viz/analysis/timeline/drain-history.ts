@@ -1,5 +1,13 @@
 import type { LogHeader } from "../../../core/kernel/index.js";
-import { fieldsOf, listOf, lookUp, numberOf, printable, textOf } from "../../../core/view/index.js";
+import {
+  counted,
+  fieldsOf,
+  listOf,
+  lookUp,
+  numberOf,
+  printable,
+  textOf,
+} from "../../../core/view/index.js";
 import type { LoggedFact } from "./facts.js";
 import { foldOf, type Severity, type State, States } from "./states.js";
 
@@ -84,6 +92,38 @@ const FOLDS: Readonly<Record<string, Fold>> = {
   "kubernetes.api-up": ({ workloads }, fact) => workloads.set("the API", fact, ""),
 };
 
+const OF_STATUS: Readonly<Record<string, readonly [text: string, Severity]>> = {
+  ready: ["is ready on", "good"],
+  unready: ["is not ready on", "bad"],
+  ended: ["has ended on", "plain"],
+};
+
+/** With kubelets, pods have their real names, and all are known from their start. These replace the rows of the same kinds. */
+const WITH_KUBELETS: Readonly<Record<string, Fold>> = {
+  "kubernetes.pod": (history, fact, text) => history.placed(fact, text("pod")),
+  "rollout.node evicted": (history, fact, text) => history.placed(fact, text("pod")),
+  "program.started": ({ pods }, fact, text) => {
+    const pod = text("unit").replace(/\/.*/, "");
+    if (pods.of(pod)?.severity !== "bad") pods.set(pod, fact, `starts on ${fact.host}`, "warn");
+  },
+  "kubelet.status": ({ pods }, fact, text) => {
+    const [words = "", severity] = lookUp(OF_STATUS, text("status")) ?? [];
+    if (words === "" || !pods.of(text("pod"))?.text.startsWith("stops"))
+      pods.set(text("pod"), fact, words && `${words} ${fact.host}`, severity);
+  },
+  "kubelet.stopping": ({ pods }, fact, text) =>
+    pods.set(text("pod"), fact, `stops on ${fact.host}`, "warn"),
+  "kubelet.event": ({ pods }, fact, text) => {
+    if (text("reason") !== "probe-failed")
+      pods.set(text("pod"), fact, `on ${fact.host}: ${text("text")}`, "bad");
+  },
+  "program.unserved": (history, fact, text) => {
+    const why = text("cause") ? `because ${text("cause")}` : `with ${text("got")}`;
+    const count = counted(++history.failedRequests, "failed request");
+    history.workloads.set("the client", fact, `has had ${count}, the latest ${why}`, "bad");
+  },
+};
+
 /** Nodes, pods and the controller's lock over time. A log has a pod only once something has happened to it. */
 class DrainHistory {
   readonly nodes = new States();
@@ -93,6 +133,8 @@ class DrainHistory {
   readonly locks = new States();
   /** The budgets of a scenario, with their limits in words. */
   readonly budgets: readonly (readonly [name: string, limit: string])[];
+  failedRequests = 0;
+  readonly #folds: typeof FOLDS;
   readonly #nodes = new Map<string, Node>();
   /** The pod that blocks each node. A log doesn't repeat it for each attempt. */
   readonly #blockers = new Map<string, string>();
@@ -102,12 +144,13 @@ class DrainHistory {
 
   constructor(header: LogHeader) {
     this.budgets = budgetsIn(header);
+    this.#folds = fieldsOf(header.origin.scenario).pods ? { ...FOLDS, ...WITH_KUBELETS } : FOLDS;
   }
 
   add(logged: LoggedFact): void {
     const fact = { ...logged, host: logged.host || textOf(logged.data, "host") };
     const event = eventOf(fact);
-    lookUp(FOLDS, event)?.(this, fact, (field) => textOf(fact.data, field));
+    lookUp(this.#folds, event)?.(this, fact, (field) => textOf(fact.data, field));
     const change = lookUp(OF_NODE, event);
     if (change?.stage === "drained") this.unblock(fact);
     if (change !== null) this.#change(fact, change);
@@ -125,6 +168,12 @@ class DrainHistory {
     this.#blockers.delete(fact.host);
     this.pods.set(pod, fact, "");
     if (this.#nodes.get(fact.host)?.stage === "blocked") this.#change(fact, { stage: "drains" });
+  }
+
+  /** Ends what the control plane has said of a pod, because its kubelet says the rest. */
+  placed(fact: LoggedFact, pod: string): void {
+    if (this.#blockers.get(fact.host) === pod) this.unblock(fact);
+    this.pods.set(pod, fact, "");
   }
 
   move(fact: LoggedFact, pod: string, event: string): void {
@@ -172,6 +221,8 @@ function budgetsIn({ origin }: LogHeader): DrainHistory["budgets"] {
     });
 }
 
-const KINDS = Object.keys({ ...OF_NODE, ...FOLDS }).map((event) => event.replace(/ .*/, ""));
+const KINDS = Object.keys({ ...OF_NODE, ...FOLDS, ...WITH_KUBELETS }).map((event) =>
+  event.replace(/ .*/, ""),
+);
 
 export const drainHistoryOf = foldOf(KINDS, ({ header }) => new DrainHistory(header));

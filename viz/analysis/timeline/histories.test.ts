@@ -9,11 +9,11 @@ import {
   Timeline,
 } from "./index.js";
 
-function growingLog() {
+function growingLog(scenario?: object) {
   const timeline = new Timeline({
     orrery: LOG_VERSION,
     kind: "run",
-    origin: { hosts: ["a", "b"] },
+    origin: { hosts: ["a", "b"], ...(scenario && { scenario }) },
   });
   const add = (host: string, kind: string, data = {}) => {
     const seq = timeline.length;
@@ -76,5 +76,25 @@ test("claims end with their process and stay text, and a transaction that fails 
   expect([copies, claims, keys].flatMap((states) => texts(states))).toEqual([
     "a not running",
     'key lock was last set to "a" by a, with a lease',
+  ]);
+});
+
+test("with kubelets, pods have their real names and their readiness, beside the failed requests", () => {
+  const { timeline, add } = growingLog({ pods: {} });
+  add("a", "program.started", { unit: "web-0a/web" });
+  add("a", "kubelet.status", { pod: "web-0a", status: "ready" });
+  add("a", "kubernetes.pod", { pod: "default/web-0", event: "evicted" });
+  add("a", "kubelet.stopping", { pod: "web-0a" });
+  add("b", "program.started", { unit: "web-0b/web" });
+  add("b", "program.unserved", { cause: "web stops listening" });
+  add("a", "kubelet.status", { pod: "web-0a", status: "gone" });
+  const { pods, workloads } = drainHistoryOf(timeline);
+  expect([texts(pods, 1), texts(pods, 4), texts(pods)]).toEqual([
+    ["web-0a is ready on a"],
+    ["web-0a stops on a", "web-0b starts on b"],
+    ["web-0b starts on b"],
+  ]);
+  expect(texts(workloads)).toEqual([
+    "the client has had 1 failed request, the latest because web stops listening",
   ]);
 });

@@ -27,5 +27,7 @@ export const subjectsOf = cached((timeline: Timeline): ReadonlySet<Subject> => {
   if (hasUpdater || hasUpdate) subjects.add("updates");
   if (latest.hosts.some(({ etcd }) => etcd !== null)) subjects.add("etcd");
   if (chronicle.locks.length > 0) subjects.add("lock");
+  // A node has many containers, which the rows of the pods show.
+  if (store.kinds.includes("kubelet.status")) subjects.delete("programs");
   return subjects;
 });

@@ -93,6 +93,8 @@ const KIND_STYLE: Readonly<Record<string, Style>> = {
   "host.down": "bad",
   "kubernetes.drain-blocked": "bad",
   "kubernetes.workload-down": "bad",
+  "kubelet.event": "warn",
+  "program.unserved": "bad",
   "rollout.failed": "bad",
   "host.rebooting": "warn",
   "host.powering-off": "warn",

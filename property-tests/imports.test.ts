@@ -155,7 +155,12 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/protocols": ["etcd web", "discovery fleet"],
   "adapters/serve": ["cluster", "page fleetctl"],
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
-  "adapters/check": ["report procfile queue", "compose", "project cluster exec", "manifests"],
+  "adapters/check": [
+    "report procfile queue",
+    "compose",
+    "project cluster exec",
+    "manifests butane",
+  ],
   "adapters/programs": [
     "statements",
     "runtime",

@@ -21,6 +21,7 @@ function hasNewOption(options: Options): boolean {
     steps ??
     trial ??
     manifests ??
+    options.butane ??
     limits?.failures;
   return given !== undefined || onlyReads(options);
 }

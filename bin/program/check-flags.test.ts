@@ -220,6 +220,10 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     words: ["app.yaml"],
     refused: { exec: "in place of simulated servers", program: "runs only pods" },
   },
+  "--butane": {
+    words: ["node.bu"],
+    refused: { exec: "in place of simulated servers", program: "runs only its own units" },
+  },
   "--service": { words: ["web"], refused: { program: "needs '--manifests <file>'" } },
   "--image": { words: ["a=a.tar"], refused: { program: "needs '--compose <file>'" } },
   "--override": { words: ["a.yaml"], refused: { program: "needs '--compose <file>'" } },

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
-import { loadScenario } from "../../../sim/scenario/index.js";
+import { loadScenario, type ProgramRules, withRules } from "../../../sim/scenario/index.js";
 import { compile, runLives } from "./testing/run.js";
 
 const { at, file } = scratch();
@@ -21,6 +21,7 @@ async function printedBy(
   script: string,
   count: number,
   others: object = {},
+  rules?: ProgramRules,
 ): Promise<string[]> {
   const ofType = (type: string) => Object.entries(units).filter(([name]) => name.endsWith(type));
   const files = [
@@ -47,7 +48,7 @@ async function printedBy(
   };
   const parsed = loadScenario(file("scenario.yaml", JSON.stringify({ ...scenario, ...others })));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
-  const { lives, violations } = await runLives(parsed.value, 1, count);
+  const { lives, violations } = await runLives(withRules(parsed.value, { rules }), 1, count);
   expect(violations).toEqual([]);
   return lives.map(({ printed }) => printed);
 }
@@ -123,5 +124,19 @@ describe.skipIf(whyNot("cc"))("a container of a unit", () => {
       "box/82",
       "a/80",
     ]);
+  });
+
+  test("loses its name when it stops, which is no call outside of the simulation", async () => {
+    const script = `test $1 && exec sleep 3
+      for turn in 1 2; do (: </dev/tcp/a/80) 2>&1 | { read line; echo $line; }; sleep 4; done`;
+    const units = {
+      "a.container": "ContainerName=a\nNetwork=app\nExec=first",
+      "b.container": "Network=app\n[Service]\nExecStartPre=/bin/sleep 1",
+      // The run goes on until the last process ends.
+      "c.container": "Exec=last\n[Service]\nExecStartPre=/bin/sleep 8",
+    };
+    const [, printed] = await printedBy(units, script, 3, {}, 3);
+    expect(printed).toMatch(/refused\n.*not known\n$/);
+    expect(printed).not.toContain("Orrery");
   });
 });

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { allocateYoung } from "../../../sim/campaign/index.js";
+import { withConfig } from "../../flags/butane.js";
 import { inputOf } from "../../flags/inputs.js";
 import { addOptions } from "../../flags/option-table.js";
 import { addSubjectOptions, readOptions } from "../../flags/options.js";
@@ -31,7 +32,7 @@ export function checkCommand(): Command {
     )
     .argument(
       "[scenarios...]",
-      `the folder of a project, or a ${SCENARIO_ARGUMENT} (default: all that come with Orrery, for 2 minutes)`,
+      `the folder of a project, a Butane config, or a ${SCENARIO_ARGUMENT} (default: all that come with Orrery, for 2 minutes)`,
     );
   addSubjectOptions(command, { exec: EXEC });
   addOptions(command.optionsGroup("The search:"), SEARCH).addOption(
@@ -59,6 +60,7 @@ Examples:
   orrery check . --prepare 'python3 manage.py migrate' --for 30m
   orrery check --procfile Procfile --ports 8001,8002 --write 'PUT /{key} {value}' --read 'GET /{key}'
   orrery check --procfile Procfile --ports 5000 --step 'POST /orders/{key} {value}' --view 'GET /payments/{key}'
+  orrery check node.bu --image app:1=app.tar --ports 8080 --read 'GET /' --rollout policy.yaml
   orrery check --options orrery.yaml --junit orrery.xml
   orrery check --go-test ./...
   orrery check --program worker.js --properties mine.mjs --seeds 100
@@ -70,9 +72,9 @@ Examples:
   orrery check vote-twice --bug raft-vote-not-persisted --out failure
   orrery check etcd-863-replace-without-remove --counterfactual --keep-going`,
     )
-    .action(async (paths: readonly string[]) => {
+    .action(async (given: readonly string[]) => {
       allocateYoung();
-      const typed = readOptions(command);
+      const [paths, typed] = withConfig(given, readOptions(command));
       const folder = (typed.goTest ?? typed.exec) === undefined ? projectFolder(paths) : undefined;
       if (folder === undefined) {
         if (paths.length === 0 && !inputOf(typed).option && looksLikeProject("."))

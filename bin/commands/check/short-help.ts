@@ -9,6 +9,7 @@ What to check:
   --procfile <file>    each line of a Procfile, on a host of its own
   --compose <file>     each container of a Compose file, on a host of its own
   --manifests <file>   Kubernetes pods, while each node is drained and rebooted
+  node.bu              a Butane config: three hosts with its containers
   --program <file>     three copies of a program, beside etcd
   --go-test <package>  Go tests, with seeded goroutines and simulated time
   scenarios            files that describe a cluster; 'orrery run' lists samples

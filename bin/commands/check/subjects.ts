@@ -50,7 +50,7 @@ export async function openSubjects(
   ];
   const invariants =
     exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
-  const file = flags.procfile ?? flags.compose;
+  const file = flags.procfile ?? flags.compose ?? flags.butane;
   const versions = (file === undefined ? (flags.programs ?? []) : [{ ...flags, file }]).map(
     ({ file, upgradeTo }) =>
       upgradeTo === undefined ? asTyped(file) : `${asTyped(file)} to ${asTyped(upgradeTo)}`,

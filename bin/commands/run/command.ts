@@ -62,9 +62,9 @@ Examples:
   orrery run etcd-855-update-cascade --counterfactual
   orrery run first-light --seed 3 --faults 1,2 --bug raft-vote-not-persisted`,
     )
-    .action(async (path: string | undefined) => {
+    .action(async () => {
       // Loaded late, so that the script which prints the help can leave the simulator out.
       const { run } = await import("./run.js");
-      await run(path, command);
+      await run(command);
     });
 }

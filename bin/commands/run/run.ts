@@ -50,6 +50,7 @@ import {
   reportTail,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
+import { withConfig } from "../../flags/butane.js";
 import { inputOf } from "../../flags/inputs.js";
 import { readKeptFailure } from "../../flags/kept-failure.js";
 import { type Options, readOptions } from "../../flags/options.js";
@@ -77,12 +78,13 @@ interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
 }
 
 /** The action of `orrery run`. */
-export async function run(path: string | undefined, command: Command): Promise<void> {
-  const flags = checkedOptions(command, readOptions<RunFlags>(command));
+export async function run(command: Command): Promise<void> {
+  const [paths, typed] = withConfig(command.args, readOptions<RunFlags>(command));
+  const flags = checkedOptions(command, typed, typed.butane === undefined ? undefined : paths);
   if (flags.goTest?.endsWith("..."))
     command.error("error: run takes the tests of one package; orrery check takes ./...");
   try {
-    await runAndReport(path, withFiles(flags), command);
+    await runAndReport(paths[0], withFiles(flags), command);
   } catch (error) {
     if (!(error instanceof EngineError)) refuseMistake(error);
     console.error("No verdict, because Orrery itself failed:");

@@ -1,5 +1,5 @@
-import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { readDuration, writeDuration } from "../../../sim/scenario/index.js";
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import { readDuration, writeDuration } from "./values/quantity.js";
 
 /** etcd has a leader and the programs are at work by then. */
 const BEGIN: Micros = 8 * SECOND;

@@ -1,0 +1,47 @@
+import { scenarioOfConfig } from "../../adapters/check/butane/index.js";
+import type { Settings } from "../../adapters/check/cluster/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
+import { fileKind } from "../input/file-kind.js";
+import { keepInput, statusOf } from "../output/index.js";
+import { pick } from "./option-table.js";
+import { hasClient, type Options, pairsOf, wantsRegisters } from "./options.js";
+import { accept, loadCode, withFlags } from "./scenario.js";
+import { CLIENT } from "./subject-options.js";
+
+/** Moves a config that is the only argument of a command to `--butane`. Returns the arguments that are left. */
+export function withConfig<Given extends Options>(
+  paths: readonly string[],
+  options: Given,
+): [paths: readonly string[], options: Given] {
+  const [path, other] = paths;
+  if (path === undefined || (other ?? options.butane) !== undefined) return [paths, options];
+  const isFile = statusOf(path)?.isFile() === true;
+  const kind = isFile ? fileKind(path) : null;
+  return kind === "butane" || kind === "ignition"
+    ? [[], { ...options, butane: path }]
+    : [paths, options];
+}
+
+/** Opens `--butane`. Ends the program if it can't. */
+export function openConfig(flags: Options, faults: Settings | "default"): Promise<Scenario> {
+  const { butane: path = "", without, copies, rollout, client } = flags;
+  const images = pairsOf(flags.images);
+  for (const input of [path, Object.values(images), rollout ?? [], client ?? []].flat())
+    keepInput(input);
+  const isOrderly = rollout !== undefined && faults === "default" && !flags.withFaults;
+  const workload = {
+    headers: [],
+    ...Object(pick(CLIENT, flags)),
+    registers: wantsRegisters(flags),
+  };
+  const scenario = scenarioOfConfig(path, {
+    images,
+    without,
+    copies,
+    policy: rollout,
+    ...flags.limits,
+    workload: hasClient(flags) ? workload : undefined,
+    faults: isOrderly ? "none" : faults,
+  });
+  return loadCode(withFlags(accept(scenario), flags), flags.invariants);
+}

@@ -2,6 +2,7 @@
 
 import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { ActionName, KubeletEvent, PodState } from "../../../core/models/kubelet/index.js";
+import { selects } from "../../../core/models/kubernetes/index.js";
 import { counted } from "../../../core/view/index.js";
 import { LastWords, type PodFix } from "../../../sim/campaign/index.js";
 import {
@@ -18,8 +19,8 @@ import { Sandbox } from "./sandbox.js";
 
 /** Longer than the client waits for a reply. */
 const REMEMBERED: Micros = 30 * SECOND;
-/** The client dials at once, but it may try another server first. */
-const DIALS_WITHIN: Micros = 100 * MILLISECOND;
+/** The client dials within this time, also if it tries another server first, and notices within it that a connection is closed. */
+const AT_ONCE: Micros = 100 * MILLISECOND;
 const QUOTED_MAX = 160;
 /** The values of the client's writes. */
 const VALUE = /vq\d{6}/g;
@@ -47,18 +48,29 @@ export interface Cause {
   readonly fix?: PodFix;
 }
 
+/** Something that may have failed a request. */
+interface Miss extends Cause {
+  /** Present for a connection of the client itself. */
+  readonly dialledAt?: Micros;
+  /** The end of a container closes its connections at once, so it explains no later failure. */
+  readonly isEnd?: true;
+}
+
 /** What has happened to one container of a sandbox. */
 interface History {
   /** Its latest failure, and the latest failed probe. */
   harm?: Cause;
   probe?: string;
+  /** When a fault last killed it. */
+  struckAt?: Micros;
+  /** Why its preStop hook has failed. */
+  hook?: string;
   /** A connection that its pod could not make. */
   miss?: string;
 }
 
 export class Causes {
-  /** `dialledAt` is that of the client's own connections. */
-  #misses: (Cause & { readonly at: Micros; readonly dialledAt?: Micros })[] = [];
+  #misses: (Miss & { readonly at: Micros })[] = [];
   readonly #histories = new Map<string, History>();
   readonly #words = new Map<string, LastWords>();
   /** By value, the latest removal of a file that had it. */
@@ -80,7 +92,7 @@ export class Causes {
     return `"${line.length > QUOTED_MAX ? `${line.slice(0, QUOTED_MAX)}…` : line}"`;
   }
 
-  #addMiss(miss: Cause & { readonly dialledAt?: Micros }): void {
+  #addMiss(miss: Miss): void {
     const { at } = this.run;
     if ((this.#misses[0]?.at ?? at) < at - 2 * REMEMBERED)
       this.#misses = this.#misses.filter((each) => each.at >= at - REMEMBERED);
@@ -99,7 +111,7 @@ export class Causes {
     if (pod instanceof Sandbox) this.#historyOf(pod, unit.replace(/.*\//, "")).miss = miss.cause;
   }
 
-  #causeOf({ process: { pod }, service, sandbox, port }: Dial, how: string): Cause {
+  #causeOf({ process: { pod, unit }, service, sandbox, port }: Dial, how: string): Cause {
     if (sandbox === undefined) return { cause: this.#whyNoEndpoint(service as PodService, port) };
     const { workload } = sandbox;
     const { name } = workload;
@@ -107,14 +119,20 @@ export class Causes {
       return {
         cause: `${pod.workload.name} still dials the former address of ${sandbox.name}, which that pod no longer has`,
       };
+    if (pod === sandbox && sandbox.isTerminating) {
+      const caller = unit.replace(/.*\//, "");
+      return this.#stopsEarly(
+        sandbox,
+        `the container on port ${port} of ${name} ends at SIGTERM while ${caller} in the same pod still needs it`,
+      );
+    }
     if (service === undefined || service.publishesNotReady)
       return {
         cause: `${name} ${sandbox.isTerminating ? "was stopping" : "did not answer"} on port ${port}`,
       };
     if (sandbox.isTerminating) {
       const what = how === "broken" ? "drops connections" : "stops listening";
-      const cause = `${name} ${what} at SIGTERM while it is still an endpoint (${workload.place})`;
-      return { cause, fix: { kind: "preStop", workload: name } };
+      return this.#stopsEarly(sandbox, `${name} ${what} at SIGTERM while it is still an endpoint`);
     }
     if (!sandbox.isOpen) return { cause: `${name} is still an endpoint while its node is down` };
     const harm = workload.containers.flatMap(
@@ -125,32 +143,58 @@ export class Causes {
     return { cause, fix: { kind: "readinessProbe", workload: name, port } };
   }
 
+  /** A sleep would help, also in place of a hook that has failed. */
+  #stopsEarly(sandbox: Sandbox, what: string): Cause {
+    const { name: workload, place, containers } = sandbox.workload;
+    const [hook] = containers.flatMap(({ name }) => this.#historyOf(sandbox, name).hook ?? []);
+    if (hook === undefined)
+      return { cause: `${what} (${place})`, fix: { kind: "preStop", workload } };
+    return {
+      cause: `${what}, and ${hook}`,
+      fix: { kind: "preStop", workload, replacesHook: true },
+    };
+  }
+
   #whyNoEndpoint(service: PodService, port: number): string {
     const subject = `the Service ${service.name}`;
     if (service.ports.every((each) => each.port !== port)) return `${subject} has no port ${port}`;
     const [only, second] = this.spec.workloads.filter((workload) => selectsPod(service, workload));
-    const isSingle = only?.pods.length === 1 && second === undefined;
-    return `${subject} had no ready pod${isSingle ? `, and ${only.name} has only one replica (${only.place})` : ""}`;
+    if (only === undefined || second !== undefined) return `${subject} had no ready pod`;
+    const hasBudget = this.run.simulation.scenario.kubernetes?.cluster.budgets.some(
+      ({ namespace, selector }) => namespace === only.namespace && selects(selector, only.labels),
+    );
+    const lack = only.pods.length === 1 ? "only one replica" : !hasBudget && "no disruption budget";
+    return `${subject} had no ready pod${lack ? `, and ${only.name} has ${lack} (${only.place})` : ""}`;
   }
 
   /** Notes the end of a container, which takes the requests with it that it has not answered. */
   ended(sandbox: Sandbox, { unit }: Process): void {
-    const { name, place } = sandbox.workload;
     const harm = this.#historyOf(sandbox, unit.replace(/.*\//, "")).harm;
-    if (harm !== undefined) this.#addMiss(harm);
-    else if (sandbox.isTerminating)
-      this.#addMiss({
-        cause: `${name} ends at SIGTERM before it has answered, while it is still an endpoint (${place})`,
-        fix: { kind: "preStop", workload: name },
-      });
+    const what = `${sandbox.workload.name} ends at SIGTERM before it has answered, while it is still an endpoint`;
+    const miss = harm ?? (sandbox.isTerminating && this.#stopsEarly(sandbox, what));
+    if (miss) this.#addMiss({ ...miss, isEnd: true });
+  }
+
+  /** Only a container that keeps data can lose some by a kill. */
+  #noteKill(
+    { workload: { containers, volumes } }: Sandbox,
+    container: string,
+    cause: string,
+  ): void {
+    const lasting = volumes.flatMap(({ kind, name }) =>
+      kind === "claim" || kind === "hostPath" ? name : [],
+    );
+    const mounts = containers.find(({ name }) => name === container)?.mounts ?? [];
+    if (mounts.some(({ volume, isReadOnly }) => !isReadOnly && lasting.includes(volume)))
+      this.#kills.push({ at: this.run.at, cause });
   }
 
   struck({ pod, host, unit }: Process, fault: number): void {
     if (!(pod instanceof Sandbox)) return;
     const container = unit.replace(/.*\//, "");
     const cause = `a fault killed ${container} of ${pod.workload.name}`;
-    this.#historyOf(pod, container).harm = { cause };
-    this.#kills.push({ at: this.run.at, cause });
+    Object.assign(this.#historyOf(pod, container), { harm: { cause }, struckAt: this.run.at });
+    this.#noteKill(pod, container, cause);
     this.run.record(host, "kubelet.event", { pod: pod.name, reason: "struck", text: cause, fault });
   }
 
@@ -160,12 +204,13 @@ export class Causes {
     const text = this.#textOf(sandbox, container, event);
     const { name: workload } = sandbox.workload;
     // The fault has been told.
-    if (reason === "exited" && this.#kills.at(-1)?.at === this.run.at) return;
+    if (reason === "exited" && history.struckAt === this.run.at) return;
     if (reason === "probe-failed") history.probe = text;
     else if (reason === "killed" && event.action === "livenessProbe" && !container.startupProbe)
       history.harm = { cause: text, fix: { kind: "startupProbe", workload } };
     else if (reason === "killed" || reason === "exited") history.harm = { cause: text };
-    if (reason === "grace-expired") this.#kills.push({ at: this.run.at, cause: text });
+    if (reason === "hook-failed") history.hook = text;
+    if (reason === "grace-expired") this.#noteKill(sandbox, container.name, text);
     this.run.record(this.run.simulation.name(sandbox.node), "kubelet.event", {
       pod: sandbox.name,
       reason,
@@ -186,12 +231,20 @@ export class Causes {
     return `${action} ${event.reason === "killed" ? "killed it" : "failed"}${event.problem === NO_OUTPUT ? "" : `: ${this.#quoted(event.problem)}`}`;
   }
 
-  removedVolumes({ workload }: Sandbox, removed: ReadonlyMap<PodVolume, readonly Buffer[]>): void {
-    for (const [{ name, place }, contents] of removed)
+  removedVolumes(
+    { workload, node }: Sandbox,
+    removed: ReadonlyMap<PodVolume, readonly Buffer[]>,
+  ): void {
+    for (const [{ kind, name, place }, contents] of removed) {
+      const fate =
+        kind === "emptyDir"
+          ? "was removed with its pod"
+          : `stayed on ${this.run.simulation.name(node)} when its pod left`;
       this.removedFiles(
         contents,
-        `${workload.name} kept it in the emptyDir ${name} (${place}), which was removed with its pod`,
+        `${workload.name} kept it in the ${kind} ${name} (${place}), which ${fate}`,
       );
+    }
   }
 
   removedFiles(contents: readonly Buffer[], cause: string): void {
@@ -203,9 +256,11 @@ export class Causes {
 
   /** @param sent - when the client sent the request, which has just failed */
   whyFailed(sent: Micros): Cause | undefined {
-    const misses = this.#misses.filter(({ at }) => at >= sent);
+    const misses = this.#misses.filter(
+      ({ at, isEnd }) => at >= sent && !(isEnd && at < this.run.at - AT_ONCE),
+    );
     const found =
-      misses.find(({ dialledAt = -1 }) => dialledAt >= sent && dialledAt < sent + DIALS_WITHIN) ??
+      misses.find(({ dialledAt = -1 }) => dialledAt >= sent && dialledAt < sent + AT_ONCE) ??
       misses.find(({ dialledAt }) => dialledAt === undefined);
     return found && { cause: found.cause, ...(found.fix && { fix: found.fix }) };
   }

@@ -124,6 +124,19 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     ]);
   }, 300_000);
 
+  test("a hook that fails is a part of the cause", async () => {
+    const lifecycle = { preStop: { exec: { command: ["snooze", "5"] } } };
+    const pod = { containers: [shell("redis", `exec ${REDIS}`, { ...probed, lifecycle })] };
+    const objects = [workload("Deployment", "db", pod, { replicas: 3 }), service("db")];
+    const { code, out } = await orrery("run -q", objects, "--read PING --require failures=0");
+    expect([code, out]).toEqual([
+      1,
+      expect.stringMatching(
+        /^draining .* still an endpoint, and the preStop hook of db .* no executable snooze/,
+      ),
+    ]);
+  }, 300_000);
+
   test("pods come back after faults, and their containers are restarted", async () => {
     const pod = { containers: [shell("redis", `exec ${REDIS}`, probed)] };
     const plan =

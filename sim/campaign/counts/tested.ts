@@ -29,7 +29,8 @@ export interface Tested {
 
 /** A change of a workload that may help. */
 export type PodFix = { readonly workload: string } & (
-  | { readonly kind: "preStop" | "startupProbe" }
+  | { readonly kind: "preStop"; readonly replacesHook?: true }
+  | { readonly kind: "startupProbe" }
   | { readonly kind: "readinessProbe"; readonly port: number }
 );
 

@@ -25,9 +25,12 @@ export class PodsJudge implements RunJudge {
     if (kind === "kubelet.event" && this.#hasStarted) this.#noteEvent(record, seq);
     // Only the client records these kinds.
     if (kind === "program.unserved") this.#noteFixes([(data as Unserved).fix ?? []].flat());
-    if (kind !== "program.audited" || (data as AuditResult).outcome !== "unready") return;
-    this.#unready = record;
-    this.#noteFixes((data as AuditResult).fixes ?? []);
+    if (kind !== "program.audited") return;
+    const { outcome, fixes = [] } = data as AuditResult;
+    if (outcome === "unready") this.#unready = record;
+    // What helps a failed request does not help a worse failure.
+    if (outcome === "unready" || outcome === "lost") this.#fixes.clear();
+    this.#noteFixes(fixes);
   }
 
   #noteEvent({ data }: LogRecord, seq: number): void {

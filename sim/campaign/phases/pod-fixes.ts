@@ -40,11 +40,13 @@ function changeOf(
   switch (fix.kind) {
     case "preStop": {
       const seconds = Math.max(SLEEP_SECONDS_MIN, Math.ceil(endpointsDelay.high / SECOND) + 2);
-      // A hook that does more than wait must stay.
+      // A hook that does more than wait must stay, unless it fails.
       const changed = withMains(workload, ({ preStop, place }) => {
         const { action } = preStop ?? {};
         const isTooShort =
-          action === undefined || (action.kind === "sleep" && action.seconds < seconds);
+          action === undefined ||
+          fix.replacesHook === true ||
+          (action.kind === "sleep" && action.seconds < seconds);
         return isTooShort && { preStop: { place, action: { kind: "sleep", seconds } } };
       });
       const words = `a preStop sleep of ${seconds} s in ${workload.name}`;

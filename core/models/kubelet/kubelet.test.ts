@@ -39,17 +39,23 @@ test("an init container must succeed, and a sidecar must have started, before th
     "0 init starts",
     "2.5 proxy starts",
     "4 proxy startupProbe",
-    "4 web starts",
-    "4.5 ready",
+    "4.5 web starts",
+    "5.5 ready",
   ]);
 });
 
 test("ticks within the initial delay are skipped, so a probe may come almost a period later", () => {
-  const containers = [main("web", { readinessProbe: probe({ initialDelaySeconds: 11 }) })];
-  expect(story({ containers, until: 25 })).toEqual([
-    "0 web starts",
-    "20 web readinessProbe",
-    "20 ready",
+  const containers = [main("web", { livenessProbe: probe({ initialDelaySeconds: 11 }) })];
+  expect(story({ containers, until: 25 }, /Probe/)).toEqual(["20 web livenessProbe"]);
+});
+
+test("a new container is probed for readiness twice at once, and its period counts from then", () => {
+  const containers = [main("web", { readinessProbe: probe(), fails: (_, age) => age < 5 })];
+  expect(story({ containers, until: 15 }, /Probe|ready/)).toEqual([
+    "0.5 web readinessProbe",
+    "1.5 web readinessProbe",
+    "11.5 web readinessProbe",
+    "11.5 ready",
   ]);
 });
 
@@ -58,23 +64,33 @@ test("a liveness probe kills after three failures in a row, and a startup probe 
     livenessProbe: probe({ periodSeconds: 2 }),
     fails: (_, age) => age < 12,
   });
-  expect(story({ containers: [slow], until: 25 }, /starts|killed/)).toEqual([
+  expect(story({ containers: [slow], until: 35 }, /starts|killed|ready/)).toEqual([
     "0 db starts",
+    "0.5 ready",
     "6 db killed",
     "6 db starts",
     "12 db killed",
-    "22 db starts",
+    "12 db starts",
+    "18 db killed",
+    "18.5 unready",
+    "30.5 db starts",
+    "31.5 ready",
   ]);
   const guarded = { ...slow, startupProbe: probe({ failureThreshold: 30 }) };
   expect(story({ containers: [guarded] }, /starts|killed/)).toEqual(["0 db starts"]);
 });
 
-test("the waits between restarts double up to five minutes, and ten good minutes reset them", () => {
+test("a container that a probe kills does not wait if it has lived for longer than its back-off", () => {
+  const containers = [main("db", { livenessProbe: probe(), fails: () => true })];
+  expect(story({ containers, until: 175 }, /starts/).map(parseFloat)).toEqual([0, 30, 60, 90, 120]);
+});
+
+test("the waits between restarts double up to five minutes, end at the next retry, and ten good minutes reset them", () => {
   const starts = (exitsAfter: number, until: number) =>
     play({ containers: [main("web", { exitsAfter, exitCode: 1 })], until })
       .filter(([, words]) => words === "web starts")
       .map(([at]) => at);
-  expect(starts(1, 950)).toEqual([0, 1.5, 12.5, 33.5, 74.5, 155.5, 316.5, 617.5, 918.5]);
+  expect(starts(1, 950)).toEqual([0, 1.5, 14.5, 39.5, 88.5, 173.5, 342.5, 643.5, 944.5]);
   expect(starts(700, 2200)).toEqual([0, 700.5, 1401.5, 2102.5]);
 });
 
@@ -110,9 +126,9 @@ test("sidecars run their hooks at once, but get the signal last and in reverse o
 test("after a deletion only the readiness probe goes on", () => {
   const web = main("web", { livenessProbe: probe(), readinessProbe: probe(), stopsAfter: 20 });
   expect(story({ containers: [web], deletedAt: 15 }, /Probe/).slice(-3)).toEqual([
-    "10 web readinessProbe",
-    "20 web readinessProbe",
-    "30 web readinessProbe",
+    "10.5 web readinessProbe",
+    "20.5 web readinessProbe",
+    "30.5 web readinessProbe",
   ]);
 });
 
@@ -123,8 +139,30 @@ test("a postStart hook delays the next container, and its failure kills its own"
   expect(story({ containers: failing, until: 3 }, /starts|SIG/)).toEqual([
     "0 a starts",
     "1 a SIGTERM",
-    "1 a starts",
-    "2 a SIGTERM",
+    "1.5 a starts",
+    "2.5 a SIGTERM",
+  ]);
+});
+
+test("a deletion waits for a postStart hook, and for the starts that were due with it", () => {
+  const containers = [main("a", { postStart: {}, hookTakes: 6 }), main("b")];
+  expect(story({ containers, deletedAt: 1 }, /starts|SIG/)).toEqual([
+    "0 a starts",
+    "6 b starts",
+    "6.5 a SIGTERM",
+    "6.5 b SIGTERM",
+  ]);
+});
+
+test("no container is restarted while a probe's kill waits for another one", () => {
+  const livenessProbe = probe({ periodSeconds: 5, failureThreshold: 1 });
+  const containers = [
+    main("slow", { livenessProbe, fails: () => true, stopsAfter: 6 }),
+    main("crashing", { exitsAfter: 6 }),
+  ];
+  expect(story({ containers, until: 12 }, /starts/).slice(2)).toEqual([
+    "11 slow starts",
+    "11.5 crashing starts",
   ]);
 });
 
@@ -166,7 +204,7 @@ const anyScript = (role: Script["role"]) =>
     }));
 
 // A stop that waits for a sidecar or a hook without a limit would hang a drain.
-test("whatever its containers do, a deleted pod starts nothing, and is gone within its grace period and 3 s", () => {
+test("whatever its containers do, a deleted pod only completes its sync, and is then gone within its grace period and 3 s", () => {
   const pods = fc.record({
     first: fc.array(fc.oneof(anyScript("init"), anyScript("sidecar")), { maxLength: 3 }),
     others: fc.array(anyScript("main"), { minLength: 1, maxLength: 3 }),
@@ -177,13 +215,18 @@ test("whatever its containers do, a deleted pod starts nothing, and is gone with
   fc.assert(
     fc.property(pods, ({ first, others, ...given }) => {
       const containers = [...first, ...others].map((each, i) => ({ ...each, name: `c${i}` }));
-      const lines = play({ ...given, containers, until: 400 });
+      const lines = play({ ...given, containers, until: 2_000 });
       const [goneAt, last] = lines.at(-1) ?? [];
       expect(last).toBe("gone");
-      expect(goneAt).toBeLessThanOrEqual(given.deletedAt + given.terminationGracePeriodSeconds + 3);
-      expect(lines.filter(([at, words]) => at > given.deletedAt && /starts/.test(words))).toEqual(
-        [],
-      );
+      // A sync can kill a container, start it, wait for its hook, and kill it for that hook's failure.
+      const stop = given.terminationGracePeriodSeconds + 3;
+      const late = lines.filter(([at]) => at > given.deletedAt).map(([, words]) => words);
+      const sync = containers.map(({ postStart, livenessProbe, startupProbe, hookTakes }) => {
+        return (postStart ? hookTakes + stop : 0) + ((livenessProbe ?? startupProbe) ? stop : 0);
+      });
+      expect(goneAt).toBeLessThanOrEqual(sync.reduce((a, b) => a + b, given.deletedAt + 1 + stop));
+      const starts = late.filter((words) => /starts/.test(words));
+      expect(starts).toEqual([...new Set(starts)]);
     }),
   );
 });

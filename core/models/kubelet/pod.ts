@@ -1,6 +1,5 @@
 import type { Micros } from "../../kernel/index.js";
-import { nextProbe, probe, skipTicks, takeResult } from "./probes.js";
-import { hasEnded, startContainers, syncAtRelist } from "./starts.js";
+import { beginTicks, nextProbe, probe, skipTicks, takeResult } from "./probes.js";
 import {
   isAlive,
   type KubeletEffect,
@@ -8,12 +7,15 @@ import {
   type Member,
   membersOf,
   NEVER,
+  nextRelist,
   type PodRules,
   type PodState,
   type PodStatus,
   type Step,
+  wantSync,
 } from "./state.js";
 import { beginStop, continueStop, endHook } from "./stop.js";
+import { nextSync, sync } from "./sync.js";
 
 /** Changes the state in place, and returns what the caller must do. */
 export function stepPod(
@@ -27,7 +29,7 @@ export function stepPod(
   const members = membersOf(step);
   for (const member of members) skipTicks(step, member);
   take(step, members, stimulus);
-  if (pod.syncAt <= now) sync(step, members);
+  sync(step, members);
   for (const member of members) {
     continueStop(step, member);
     probe(step, member);
@@ -43,7 +45,7 @@ export function nextDue(rules: PodRules, pod: PodState): Micros {
   if (pod.status === "gone") return NEVER;
   const members = membersOf({ rules, pod });
   return Math.min(
-    pod.syncAt,
+    nextSync(pod),
     ...members.map((member) => Math.min(nextProbe(member), member.state.stop?.dueAt ?? NEVER)),
   );
 }
@@ -53,12 +55,13 @@ function take(step: Step, members: readonly Member[], stimulus: KubeletStimulus)
   if (stimulus.kind === "time") return;
   if (stimulus.kind === "sandbox-ready") {
     pod.hasSandbox = true;
-    pod.syncAt = now;
+    for (const member of members) beginTicks(step, member);
+    wantSync(step, now);
     return;
   }
   if (stimulus.kind === "deleted") {
     pod.isDeleted = true;
-    terminate(step, members);
+    wantSync(step, now);
     return;
   }
   const member = members[stimulus.container];
@@ -75,21 +78,15 @@ function take(step: Step, members: readonly Member[], stimulus: KubeletStimulus)
   else takeResult(step, member, action, problem);
 }
 
-function terminate(step: Step, members: readonly Member[]): void {
-  step.pod.isTerminating = true;
-  for (const member of members) beginStop(step, member);
-}
-
 function exited(step: Step, { index: container, rules, state }: Member, code: number): void {
   const wasStopped = state.stop !== null;
   state.phase = "exited";
   state.exitCode = code;
-  state.changedAt = step.now;
+  state.exitedAt = step.now;
   state.isNoticed = false;
   state.stop = null;
-  // The call that stops a container returns when it has ended.
-  if (wasStopped) step.pod.syncAt = step.now;
-  else syncAtRelist(step);
+  state.failure = null;
+  wantSync(step, nextRelist(step));
   const isMeantToEnd =
     rules.role === "init" || (rules.role === "main" && step.rules.restartPolicy !== "Always");
   if (!wasStopped && (code !== 0 || !isMeantToEnd))
@@ -98,34 +95,10 @@ function exited(step: Step, { index: container, rules, state }: Member, code: nu
 
 function endPostStart(step: Step, member: Member, problem: string): void {
   member.state.phase = "running";
-  step.pod.syncAt = step.now;
-  if (problem === "" || member.state.stop !== null) return;
+  if (problem === "") return;
   const event = { reason: "killed", action: "postStart", problem } as const;
   step.effects.push({ kind: "event", container: member.index, event });
   beginStop(step, member);
-}
-
-/** `SyncPod`: brings the status up to date, and starts what should run. */
-function sync(step: Step, members: readonly Member[]): void {
-  const { pod } = step;
-  pod.syncAt = NEVER;
-  // The sync that waits for a hook, or for the end of a container, is still under way. Another one follows it.
-  const isBusy = members.some(({ state }) => state.phase === "post-start" || state.stop !== null);
-  if (isBusy && !pod.isTerminating) return;
-  for (const member of members) notice(member);
-  if (pod.isTerminating || !pod.hasSandbox) return;
-  if (hasEnded(step)) terminate(step, members);
-  else startContainers(step);
-}
-
-/** `UpdatePodStatus` in prober/prober_manager.go, which also probes a container that is not ready at once. */
-function notice({ rules, state }: Member): void {
-  const isRunning = state.phase === "running";
-  state.isNoticed = true;
-  state.hasStarted = isRunning && (state.hasStarted || rules.startupProbe === undefined);
-  state.isReady = state.hasStarted && (state.isReady || rules.readinessProbe === undefined);
-  const readiness = state.probers.readinessProbe;
-  if (readiness !== undefined && state.hasStarted && !state.isReady) readiness.isTriggered = true;
 }
 
 function statusOf(pod: PodState, members: readonly Member[]): PodStatus {

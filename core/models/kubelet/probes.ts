@@ -8,13 +8,13 @@ import {
   type ProbeRules,
   type Prober,
   type Step,
+  wantSync,
 } from "./state.js";
-import { beginStop } from "./stop.js";
 
 /** A startup probe holds the others back. While a container stops, only its readiness is probed. */
 function isActive({ state }: Member, name: ProbeName): boolean {
   if (state.phase !== "running" || !state.isNoticed) return false;
-  if (name !== "readinessProbe" && state.stop !== null) return false;
+  if (name !== "readinessProbe" && (state.stop !== null || state.failure !== null)) return false;
   return state.hasStarted === (name !== "startupProbe");
 }
 
@@ -39,10 +39,18 @@ export function nextProbe(member: Member): Micros {
   return next;
 }
 
+/** The workers begin when the pod's volumes are mounted. */
+export function beginTicks({ now }: Step, member: Member): void {
+  for (const [, prober] of probersOf(member)) prober.tickAt = now;
+}
+
 /** Drops the ticks that have passed while a probe was held back. Call it before anything that can release one. */
 export function skipTicks({ now }: Step, member: Member): void {
-  for (const [name, prober, probe] of probersOf(member))
-    if (!isActive(member, name)) prober.tickAt = tickFrom(prober, probe, now);
+  for (const [name, prober, probe] of probersOf(member)) {
+    if (isActive(member, name)) continue;
+    if (prober.tickAt < now && member.state.isNoticed) prober.hasSeen = true;
+    prober.tickAt = tickFrom(prober, probe, now);
+  }
 }
 
 /** Begins the probes that are due. A tick that comes during a probe is kept, as by Go's ticker. */
@@ -52,9 +60,15 @@ export function probe(step: Step, member: Member): void {
   for (const [action, prober, rules] of probersOf(member)) {
     if (!isActive(member, action) || prober.isBusy) continue;
     if (prober.tickAt > now && !prober.isTriggered) continue;
+    if (prober.isTriggered) prober.tickAt = now;
     prober.tickAt = tickFrom(prober, rules, now + 1);
     prober.isTriggered = false;
-    if (now - state.changedAt < rules.initialDelaySeconds * SECOND) continue;
+    // The worker announces a new container as unready. That causes a sync, which triggers the probe once more.
+    if (action === "readinessProbe" && !prober.hasSeen) wantSync(step, now);
+    prober.hasSeen = true;
+    // The pod's status has the start only in whole seconds.
+    const age = now - (state.startedAt - (state.startedAt % SECOND));
+    if (age < rules.initialDelaySeconds * SECOND) continue;
     prober.isBusy = true;
     const limit = rules.timeoutSeconds * SECOND;
     step.effects.push({ kind: "act", container: index, start: state.starts, action, limit });
@@ -64,7 +78,13 @@ export function probe(step: Step, member: Member): void {
 /** A new process begins without the results of the one before. */
 export function resetProbes(member: Member): void {
   for (const [, prober] of probersOf(member))
-    Object.assign(prober, { isTriggered: false, isBusy: false, lastResult: null, resultRun: 0 });
+    Object.assign(prober, {
+      isTriggered: false,
+      hasSeen: false,
+      isBusy: false,
+      lastResult: null,
+      resultRun: 0,
+    });
 }
 
 /** A result counts only after so many equal ones in a row. */
@@ -85,13 +105,13 @@ export function takeResult(step: Step, member: Member, action: ProbeName, proble
     });
   if (prober.resultRun < (hasPassed ? rules.successThreshold : rules.failureThreshold)) return;
   if (action === "readinessProbe") {
-    if (state.isReady !== hasPassed) step.pod.syncAt = step.now;
+    if (state.isReady !== hasPassed) wantSync(step, step.now);
     state.isReady = hasPassed;
   } else if (!hasPassed) {
-    step.effects.push({ kind: "event", container, event: { reason: "killed", action, problem } });
-    beginStop(step, member, rules.terminationGracePeriodSeconds);
+    state.failure = { action, problem };
+    wantSync(step, step.now);
   } else if (action === "startupProbe") {
     state.hasStarted = true;
-    step.pod.syncAt = step.now;
+    wantSync(step, step.now);
   }
 }

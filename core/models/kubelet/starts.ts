@@ -1,17 +1,18 @@
 /** Which containers start: `computePodActions` and `doBackOff` in kuberuntime/kuberuntime_manager.go. */
 import { type Micros, SECOND } from "../../kernel/index.js";
 import { resetProbes } from "./probes.js";
-import { isAlive, type Member, membersOf, type Step } from "./state.js";
+import {
+  isAlive,
+  type Member,
+  membersOf,
+  nextRelist,
+  type Step,
+  type Task,
+  wantSync,
+} from "./state.js";
 
-/** The first restart is immediate. Then the wait doubles, until the container has run for long enough. */
+/** The first restart is immediate. Then the wait doubles, until the last restart is long enough ago. */
 const BACK_OFF = { first: 10 * SECOND, max: 300 * SECOND, resetAfter: 600 * SECOND } as const;
-
-const RELIST_PERIOD: Micros = SECOND;
-
-export function syncAtRelist({ pod, now }: Step): void {
-  const sinceRelist = (now + RELIST_PERIOD - pod.relistOffset) % RELIST_PERIOD;
-  pod.syncAt = Math.min(pod.syncAt, now - sinceRelist + RELIST_PERIOD);
-}
 
 /** Whether it has exited, and stays so. */
 function isDone({ rules: { restartPolicy } }: Step, { rules: { role }, state }: Member): boolean {
@@ -29,35 +30,43 @@ export function hasEnded(step: Step): boolean {
   return members.some(hasFailed) || mains.every((member) => isDone(step, member));
 }
 
-/** Starts the containers whose turn it is, one after the other. */
-export function startContainers(step: Step): void {
+/** The kills, and then the starts of the containers whose turn it is. */
+export function tasksOf(step: Step): Task[] {
   const members = membersOf(step);
+  const tasks = members
+    .filter(({ state }) => state.failure !== null)
+    .map(({ index }): Task => ({ kind: "kill", container: index }));
   const isInitialized = members.some(
     ({ rules, state }) => rules.role === "main" && state.starts > 0,
   );
   for (const member of members) {
-    const { rules, state } = member;
-    if (!isAlive(member) && !isDone(step, member) && !isBackingOff(step, member))
-      start(step, member);
-    // The kubelet waits for the hook before it does anything else for the pod.
-    if (state.phase === "post-start") return;
-    const isPassed = rules.role === "init" ? isDone(step, member) : state.hasStarted;
-    if (rules.role !== "main" && !isInitialized && !isPassed) return;
+    const { index, rules, state } = member;
+    const mayRestart = rules.role === "sidecar" || step.rules.restartPolicy !== "Never";
+    const isDue = isAlive(member) ? state.failure !== null && mayRestart : !isDone(step, member);
+    if (isDue) tasks.push({ kind: "start", container: index, exitedAt: state.exitedAt });
+    const isPassed = rules.role === "init" ? isDone(step, member) : state.hasStarted && !isDue;
+    if (rules.role !== "main" && !isInitialized && !isPassed) break;
   }
+  return tasks;
 }
 
-/** If it is not, the wait before the next restart grows. */
-function isBackingOff(step: Step, { state }: Member): boolean {
-  if (state.phase !== "exited") return false;
-  if (state.changedAt - state.backOffAt > BACK_OFF.resetAfter) state.backOff = 0;
-  const dueAt = state.changedAt + state.backOff;
-  if (dueAt > step.now) {
-    step.pod.syncAt = Math.min(step.pod.syncAt, dueAt);
-    return true;
+/**
+ * After a kill by a probe, `exitedAt` is the exit before that one. So such a container starts again at once,
+ * unless its last process has lived for less than the back-off.
+ */
+export function startUnlessBackingOff(step: Step, member: Member, exitedAt: Micros | null): void {
+  const { state } = member;
+  if (exitedAt !== null) {
+    if (step.now - state.backOffAt > BACK_OFF.resetAfter) state.backOff = 0;
+    // Nothing wakes the kubelet at the end of a back-off.
+    if (step.now < exitedAt + state.backOff) {
+      wantSync(step, step.now + step.pod.retryPeriod);
+      return;
+    }
+    state.backOff = Math.min(Math.max(2 * state.backOff, BACK_OFF.first), BACK_OFF.max);
+    state.backOffAt = step.now;
   }
-  state.backOff = Math.min(Math.max(2 * state.backOff, BACK_OFF.first), BACK_OFF.max);
-  state.backOffAt = step.now;
-  return false;
+  start(step, member);
 }
 
 function start(step: Step, member: Member): void {
@@ -65,7 +74,7 @@ function start(step: Step, member: Member): void {
   const hasHook = rules.postStart !== undefined;
   state.phase = hasHook ? "post-start" : "running";
   state.starts++;
-  state.changedAt = step.now;
+  state.startedAt = step.now;
   state.isNoticed = false;
   resetProbes(member);
   step.effects.push({ kind: "start", container });
@@ -77,5 +86,5 @@ function start(step: Step, member: Member): void {
       action: "postStart",
       limit: null,
     });
-  syncAtRelist(step);
+  wantSync(step, nextRelist(step));
 }

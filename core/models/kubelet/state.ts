@@ -1,4 +1,4 @@
-import type { Micros } from "../../kernel/index.js";
+import { type Micros, SECOND } from "../../kernel/index.js";
 
 export const PROBES = ["startupProbe", "livenessProbe", "readinessProbe"] as const;
 export type ProbeName = (typeof PROBES)[number];
@@ -73,11 +73,13 @@ export type KubeletEffect =
   | { readonly kind: "status"; readonly status: PodStatus }
   | { readonly kind: "event"; readonly container: number; readonly event: KubeletEvent };
 
-/** The worker of one probe. Its ticks belong to the pod, so a restart of the container does not move them. */
+/** The worker of one probe. It belongs to the pod, so a restart of the container does not move its ticks. */
 export interface Prober {
   tickAt: Micros;
-  /** Whether it probes as soon as it is free, without waiting for a tick. */
+  /** Whether it probes as soon as it is free, and counts its period from then on. */
   isTriggered: boolean;
+  /** Whether it has looked at the container since that started. */
+  hasSeen: boolean;
   isBusy: boolean;
   lastResult: boolean | null;
   /** How many results in a row were equal to the last one. */
@@ -98,14 +100,17 @@ export interface ContainerState {
   /** In `post-start` its process runs already. */
   phase: "waiting" | "post-start" | "running" | "exited";
   starts: number;
-  /** When it started, or when it exited. */
-  changedAt: Micros;
+  startedAt: Micros;
+  /** The latest exit. It stays while the next process runs. */
+  exitedAt: Micros | null;
   exitCode: number;
   /** Whether the pod's status has the present phase. */
   isNoticed: boolean;
   /** Whether it has passed its startup probe, or has none. */
   hasStarted: boolean;
   isReady: boolean;
+  /** The probe that has failed too often. The next sync kills the container. */
+  failure: { readonly action: ProbeName; readonly problem: string } | null;
   stop: Stop | null;
   /** The wait before its next restart, and when that was last raised. */
   backOff: Micros;
@@ -113,15 +118,30 @@ export interface ContainerState {
   readonly probers: Partial<Record<ProbeName, Prober>>;
 }
 
-export interface PodState {
-  readonly containers: readonly ContainerState[];
+/** What a sync has decided to do. A start has the exit that the sync knew of, which decides on its back-off. */
+export type Task =
+  | { readonly kind: "kill"; readonly container: number }
+  | { readonly kind: "start"; readonly container: number; readonly exitedAt: Micros | null };
+
+/** The times that a real kubelet leaves to chance. */
+export interface Chance {
   /** The kubelet lists its containers once a second, at this offset. Only then does it notice that one has started or ended. */
   readonly relistOffset: Micros;
+  /** After how long a sync that has met a back-off is tried again: 10 to 15 s. */
+  readonly retryPeriod: Micros;
+}
+
+export interface PodState extends Chance {
+  readonly containers: readonly ContainerState[];
   hasSandbox: boolean;
   isDeleted: boolean;
   /** Whether its containers are being stopped for good. */
   isTerminating: boolean;
+  /** When a sync is wanted, and when one can begin at the earliest. */
   syncAt: Micros;
+  syncFrom: Micros;
+  /** What is left of the sync that is under way, or null if none is. */
+  tasks: Task[] | null;
   status: PodStatus;
 }
 
@@ -152,11 +172,20 @@ export const membersOf = ({ rules, pod }: Pick<Step, "rules" | "pod">): Member[]
 export const isAlive = ({ state }: Member): boolean =>
   state.phase === "running" || state.phase === "post-start";
 
-/** @param now - when the kubelet learns of the pod. Its probes tick from then on */
-export function createPod(rules: PodRules, now: Micros, relistOffset: Micros): PodState {
+export function wantSync({ pod }: Step, at: Micros): void {
+  pod.syncAt = Math.min(pod.syncAt, at);
+}
+
+const RELIST_PERIOD: Micros = SECOND;
+
+export const nextRelist = ({ pod, now }: Step): Micros =>
+  now + RELIST_PERIOD - ((now + RELIST_PERIOD - pod.relistOffset) % RELIST_PERIOD);
+
+export function createPod(rules: PodRules, chance: Chance): PodState {
   const prober = (): Prober => ({
-    tickAt: now,
+    tickAt: 0,
     isTriggered: false,
+    hasSeen: false,
     isBusy: false,
     lastResult: null,
     resultRun: 0,
@@ -165,23 +194,27 @@ export function createPod(rules: PodRules, now: Micros, relistOffset: Micros): P
     containers: rules.containers.map((container) => ({
       phase: "waiting",
       starts: 0,
-      changedAt: now,
+      startedAt: 0,
+      exitedAt: null,
       exitCode: 0,
       isNoticed: true,
       hasStarted: false,
       isReady: false,
+      failure: null,
       stop: null,
       backOff: 0,
-      backOffAt: now,
+      backOffAt: 0,
       probers: Object.fromEntries(
         PROBES.filter((name) => container[name]).map((name) => [name, prober()]),
       ),
     })),
-    relistOffset,
+    ...chance,
     hasSandbox: false,
     isDeleted: false,
     isTerminating: false,
     syncAt: NEVER,
+    syncFrom: 0,
+    tasks: null,
     status: "unready",
   };
 }

@@ -30,10 +30,10 @@ export interface Play extends Partial<Omit<PodRules, "containers">> {
   readonly until?: number;
 }
 
-/** Returns what the kubelet does, as `[seconds, words]`. It lists its containers at each half second. */
+/** Returns what the kubelet does, as `[seconds, words]`. It lists its containers at each half second, and looks at a back-off every 12 s. */
 export function play({ deletedAt, until = 100, ...given }: Play): [number, string][] {
   const rules = { restartPolicy: "Always", terminationGracePeriodSeconds: 30, ...given } as const;
-  const pod = createPod(rules, 0, SECOND / 2);
+  const pod = createPod(rules, { relistOffset: SECOND / 2, retryPeriod: 12 * SECOND });
   const lines: [number, string][] = [];
   let agenda: { at: Micros; stimulus: KubeletStimulus }[] = [];
   let now = 0;
@@ -55,7 +55,7 @@ export function play({ deletedAt, until = 100, ...given }: Play): [number, strin
       return `${script.name} ${effect.signal}`;
     }
     const { action, start } = effect;
-    const age = (now - (pod.containers[container]?.changedAt ?? 0)) / SECOND;
+    const age = (now - (pod.containers[container]?.startedAt ?? 0)) / SECOND;
     const problem = script.fails?.(action, age) ? "failed" : "";
     const takes = action.endsWith("Probe") ? 0 : (script.hookTakes ?? 0);
     after(takes, { kind: "acted", container, start, action, problem });

@@ -18,6 +18,7 @@ type Needs =
   | "c++"
   | "rustc"
   | "python3"
+  | "busybox"
   | "databases";
 
 /**
@@ -37,7 +38,7 @@ function missing(needs: Needs): string | null {
   if (needs === "kubernetes") return whyNoKubernetes();
   if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
   if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
-  if (["cc", "c++", "rustc", "python3"].includes(needs)) return whyNoNative(needs);
+  if (["cc", "c++", "rustc", "python3", "busybox"].includes(needs)) return whyNoNative(needs);
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (needs === "tmux" || needs === "docker-compose")
     return hasProgram(needs) ? null : `${needs} is not installed`;

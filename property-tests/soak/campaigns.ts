@@ -40,6 +40,11 @@ function needs(...programs: readonly string[]): () => string | null {
   };
 }
 
+const whyNoKubelets = (): string | null =>
+  process.getuid?.() === 0
+    ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
+    : "namespaces need root";
+
 /** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `servers`, `zoo`, `lab`, `vm` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
@@ -98,10 +103,12 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   },
   kubelets: {
     command: "property-tests/kubelets/lab/run.sh node --import tsx property-tests/kubelets/main.ts",
-    whyNot: () =>
-      process.getuid?.() === 0
-        ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
-        : "namespaces need root",
+    whyNot: whyNoKubelets,
+  },
+  "kubelet-rules": {
+    command:
+      "property-tests/kubelets/lab/run.sh node --import tsx property-tests/kubelets/rules/main.ts --seed $SEED",
+    whyNot: whyNoKubelets,
   },
   "go-omaha": {
     command: `ORRERY_GO_OMAHA=${GO_OMAHA} ${live("serve-omaha")}`,

@@ -53,6 +53,7 @@ END
 
 containerd --config /run/containerd.toml >>/var/log/containerd.log 2>&1 &
 until ctr -n k8s.io images import "$KIT/box.tar"; do sleep 1; done
-kubelet --config /run/kubelet.yaml --kubeconfig "$KUBECONFIG" --node-ip "$address" >>/var/log/kubelet.log 2>&1 &
+# On several cores, the first readiness probe of a container races with its status, and may lose a whole period.
+GOMAXPROCS=1 kubelet --config /run/kubelet.yaml --kubeconfig "$KUBECONFIG" --node-ip "$address" >>/var/log/kubelet.log 2>&1 &
 touch "$disk/on"
 while [ -e "$disk/on" ]; do sleep 1; done

@@ -128,7 +128,10 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     const lifecycle = { preStop: { exec: { command: ["snooze", "5"] } } };
     const pod = { containers: [shell("redis", `exec ${REDIS}`, { ...probed, lifecycle })] };
     const objects = [workload("Deployment", "db", pod, { replicas: 3 }), service("db")];
-    const { code, out } = await orrery("run -q", objects, "--read PING --require failures=0");
+    // With the default times a run can be lucky, and send no request to the stopped pod.
+    file("slow.yaml", "reboot: { max_reboots: 1, drain: {} }\ntimes: { endpoints: 3s..4s }\n");
+    const flags = "--read PING --require failures=0 --rollout slow.yaml";
+    const { code, out } = await orrery("run -q", objects, flags);
     expect([code, out]).toEqual([
       1,
       expect.stringMatching(

@@ -5,5 +5,12 @@
 export { type Healthcheck, healthcheckOf } from "./healthcheck.js";
 export { type ImageEntry, openImage, readCached, type UnpackedImage } from "./image.js";
 export { CacheError, ImageError } from "./refusals.js";
-export { describeImage, type ImageSource, imageIdOf, otherNameOf, shortNameOf } from "./sources.js";
+export {
+  adviceOnMissing,
+  describeImage,
+  type ImageSource,
+  imageIdOf,
+  otherNameOf,
+  shortNameOf,
+} from "./sources.js";
 export { unpackImage } from "./unpack.js";

@@ -1,10 +1,14 @@
 /** Gives each container of a config its image: a file of `--image`, or that of the local engine. */
 import { existsSync } from "node:fs";
-import { posix } from "node:path";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { shortImageName } from "../../../core/models/container/index.js";
-import { quoteWord } from "../../../core/models/shell/index.js";
-import { CacheError, ImageError, type ImageSource, imageIdOf } from "../../../sim/images/index.js";
+import {
+  adviceOnMissing,
+  CacheError,
+  ImageError,
+  type ImageSource,
+  imageIdOf,
+} from "../../../sim/images/index.js";
 import type { Start } from "./containers.js";
 
 export interface FoundImage extends ImageSource {
@@ -70,10 +74,8 @@ export function findImages(
 }
 
 function adviceOn(image: string, unit?: string): string {
-  const file = `${posix.basename(image).replace(/[:@].*/, "")}.tar`;
-  const name = quoteWord(image);
   const other = unit === undefined ? "" : `. Or leave the unit out with --without ${stemOf(unit)}`;
-  return `Orrery pulls and builds nothing. Add --image ${quoteWord(`${image}=${file}`)} after you have run: docker pull --platform linux/amd64 ${name} && docker save -o ${file} ${name}${other}`;
+  return adviceOnMissing(image) + other;
 }
 
 function remarkOnComputed({ unit, word }: Extract<Start, { kind: "computed" }>): Remark {

@@ -1,6 +1,11 @@
 import { existsSync } from "node:fs";
-import { quoteWord } from "../../../core/models/shell/index.js";
-import { CacheError, describeImage, ImageError, shortNameOf } from "../../../sim/images/index.js";
+import {
+  adviceOnMissing,
+  CacheError,
+  describeImage,
+  ImageError,
+  shortNameOf,
+} from "../../../sim/images/index.js";
 import { containerProgramOf, type PluginSpec } from "../../../sim/scenario/index.js";
 import type { Item } from "./item.js";
 
@@ -65,9 +70,7 @@ export class Images {
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;
       const isMissing = !(error instanceof CacheError) && (file === undefined || !existsSync(file));
-      const [word, archive] = [quoteWord(image), `${container.name}.tar`];
-      const advice = `Orrery pulls nothing. Add --image ${quoteWord(`${image}=${archive}`)} after you have run: docker pull --platform linux/amd64 ${word} && docker save -o ${archive} ${word}`;
-      item.refuse(error.found, error.expected, isMissing ? advice : error.advice);
+      item.refuse(error.found, error.expected, isMissing ? adviceOnMissing(image) : error.advice);
       this.programs.push(containerProgramOf(container, ""));
       return { program, user: undefined };
     }

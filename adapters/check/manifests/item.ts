@@ -150,7 +150,11 @@ export class Item {
     const { value } = this;
     if (typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= max)
       return value;
-    if (!this.isMissing || usual === undefined) this.#mistake(`a whole number from 0 to ${max}`);
+    if (!this.isMissing || usual === undefined)
+      this.#mistake(
+        `a whole number from 0 to ${max}`,
+        typeof value === "string" ? "Write it without quotes." : undefined,
+      );
     return usual ?? 0;
   }
 

@@ -163,6 +163,19 @@ test.each([
   expect(refusal([deployment(container, pod), service()])).toMatch(expected);
 });
 
+test("a misspelt kind is refused, but a kind of Kubernetes that is not simulated is only untested", () => {
+  expect(refusal([deployment({}, {}, {}, "db", "Statefulset"), deployment(), service()])).toMatch(
+    /^2: .*Did you mean StatefulSet/,
+  );
+  const kinds =
+    "CronJob Node Endpoints PodTemplate PersistentVolume ServiceAccount PodSecurityPolicy ControllerRevision".split(
+      " ",
+    );
+  expect(
+    read([...kinds.map((kind) => object(kind, "other", {})), deployment(), service()]).ok,
+  ).toBe(true);
+});
+
 test("a missing image gets the command that saves it, and a wrong port the ports of the Services", () => {
   const images = { web: at("missing.tar") };
   expect(refusal([deployment(), service()], { images })).toMatch(

@@ -8,8 +8,7 @@ import {
   failedIn,
   KUBERNETES_SECRET,
   keepDotenv,
-  parseObjects,
-  readText,
+  readObjects,
   secretsAmong,
   type WrittenObject,
 } from "../../../sim/scenario/index.js";
@@ -71,8 +70,7 @@ export function readSources(paths: readonly string[]): Parsed<Sources> {
     const files = filesOf(path);
     if (!files.ok) return files;
     for (const file of files.value.filter((each) => !sources.files.includes(each))) {
-      const text = readText(file, "manifests");
-      const objects = text.ok ? parseObjects(text.value, file) : text;
+      const objects = readObjects(file);
       if (!objects.ok) return objects;
       const secrets = secretsAmong(objects.value);
       sources.files.push(file);

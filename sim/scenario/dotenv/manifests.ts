@@ -1,7 +1,6 @@
 /** The values of Kubernetes' Secrets. Like those of `.env`, they stay out of scenarios and logs, and are read from their file again. */
 import { isUtf8 } from "node:buffer";
-import { readText } from "../load.js";
-import { parseObjects } from "../yaml/objects.js";
+import { readObjects } from "../objects.js";
 import type { Variables } from "./read.js";
 
 /** The prefix of the references to them. */
@@ -42,7 +41,6 @@ export const secretsAmong = (objects: readonly { readonly value: unknown }[]): V
 
 /** Empty if the file cannot be read, which the comparison of hashes then reports. */
 export function secretsInFile(path: string): Variables {
-  const text = readText(path, "manifests");
-  const objects = text.ok ? parseObjects(text.value, path) : text;
+  const objects = readObjects(path);
   return objects.ok ? secretsAmong(objects.value) : {};
 }

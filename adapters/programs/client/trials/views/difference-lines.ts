@@ -63,8 +63,21 @@ function fieldLine(name: string, differences: readonly Difference[]): string {
   return `  ${name}: ${found}; without the fault: ${isRepeated ? "once" : expected}`;
 }
 
+/** Whether it is a number in a text that only one side has. The other side would seem to have a 0 there. */
+const isInOtherText = ({ aspect, path, token }: Difference, all: readonly Difference[]): boolean =>
+  aspect.startsWith("number") &&
+  all.some(
+    (each) =>
+      each.aspect.endsWith("text") &&
+      each.path === path &&
+      each.token === token &&
+      each.found * each.expected === 0,
+  );
+
 function fieldLines(all: readonly Difference[], execution: number): string[] {
-  const telling = all.filter(({ token }) => !/^\((?:time|id)\)$/.test(token));
+  const telling = all.filter(
+    (each) => !/^\((?:time|id)\)$/.test(each.token) && !isInOtherText(each, all),
+  );
   const tier = TIERS.find((each) => telling.some(({ aspect }) => each.test(aspect)));
   const fields = new Map<string, Difference[]>();
   for (const each of tier ? telling.filter(({ aspect }) => tier.test(aspect)) : all)

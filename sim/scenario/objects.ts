@@ -1,4 +1,5 @@
 /** Files with objects of Kubernetes, as kubectl reads them. */
+
 import {
   type Document,
   isMap,
@@ -9,12 +10,15 @@ import {
   type Node,
   parseAllDocuments,
 } from "yaml";
-import type { Diagnostic, Parsed, Position } from "../../../core/kernel/index.js";
-import { lineBeyondDepth } from "../../../core/models/cloudconfig/index.js";
-import { excerpt, hiddenCause, type Path } from "./document.js";
+import type { Diagnostic, Parsed, Position } from "../../core/kernel/index.js";
+import { lineBeyondDepth } from "../../core/models/cloudconfig/index.js";
+import { readText } from "./load.js";
+import { excerpt, hiddenCause, type Path } from "./yaml/document.js";
 
 /** The parser is recursive. The schemas of custom resources are the deepest. */
 const DEPTH_MAX = 200;
+/** A rendered chart may have megabytes of such schemas. */
+const BYTES_MAX = 16 * 2 ** 20;
 const ALIASES_MAX = 10_000;
 
 /** One object, with the position of each of its keys. */
@@ -51,7 +55,7 @@ function offsetOf(document: Document, path: Path): number {
 }
 
 /** The items of a `List` count as objects, and empty documents are skipped. JSON is YAML too. */
-export function parseObjects(text: string, file: string): Parsed<WrittenObject[]> {
+function parseObjects(text: string, file: string): Parsed<WrittenObject[]> {
   const lineCounter = new LineCounter();
   const at = (offset: number): Position => {
     const { line, col } = lineCounter.linePos(offset);
@@ -116,4 +120,9 @@ export function parseObjects(text: string, file: string): Parsed<WrittenObject[]
         });
   }
   return { ok: true, value: objects, warnings: [] };
+}
+
+export function readObjects(path: string): Parsed<WrittenObject[]> {
+  const text = readText(path, "manifests", BYTES_MAX);
+  return text.ok ? parseObjects(text.value.replace(/\r(?!\n)/g, "\n"), path) : text;
 }

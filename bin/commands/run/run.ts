@@ -134,12 +134,15 @@ async function runAndReport(
   const timeline = new Timeline(header);
   const notes =
     scenario.programs === undefined || flags.goTest !== undefined ? null : new RunNotes(scenario);
+  // The story of pods needs only facts, which spares it a second run with stacks.
+  const records: LogRecord[] | undefined = scenario.pods && [];
   const observer: RunObserver = {
     causes: flags.out !== undefined,
     record(record) {
       log.write(record);
       timeline.append(record);
       notes?.record(record);
+      records?.push(record);
     },
   };
   const watched =
@@ -187,7 +190,7 @@ async function runAndReport(
         ...(sum !== null && { sum }),
         ...(isSaved && flags.out !== undefined && { path: flags.out }),
       }),
-      requests,
+      { requests, records },
     );
   else if (trials !== undefined && flags.json !== true && flags.verbose !== true) {
     const tail =
@@ -279,7 +282,7 @@ function reportServers(
   origin: RunOrigin,
   first: Broken,
   report: Report,
-  requests?: TestedRequests,
+  { requests, records }: Pick<Measured, "requests"> & { readonly records: LogRecord[] | undefined },
 ): void {
   if (first.needsNoFault) {
     const [cause = "", ...evidence] = first.detail.split("\n").map(printable);
@@ -295,6 +298,7 @@ function reportServers(
     faultsDrawn: plan.faults.length,
     minimal: false,
     units: [],
+    ...(records && { evidence: { records, disks: [], trace: [], waits: [] } }),
   });
   console.log(
     [

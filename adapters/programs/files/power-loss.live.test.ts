@@ -22,6 +22,11 @@ const FILES = ["a", "b", "new", "d/c", "d/new"];
 const SEEDS_MAX = 20_000;
 /** Of the step `wait`, in which a write in flight ends. */
 const WAIT_MS = 200;
+/**
+ * One try may keep more than it must, because the kernel can commit by itself at any time. A write that races with a sync
+ * of its page is kept in about half of all tries. The tries end at the first loss.
+ */
+const TRIES_FOR_A_LOSS = 60;
 
 const file = fc.constantFrom(...FILES, "a", "new");
 const size = fc.constantFrom(10, 3_000, 6_000);
@@ -191,18 +196,20 @@ describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (
   ])("the model can lose something just if the kernel does: %s", (text) => {
     const steps = text.split(", ");
     let written = "";
-    // The kernel may commit by itself at any time, so one try may keep more than it must.
-    const kept = [1, 2, 3].map(() =>
-      realOutcome((folder) => {
-        play(real, folder, steps);
-        written = contents(real, folder);
-      }),
-    );
+    const kept: string[] = [];
+    const tryOnce = () =>
+      kept.push(
+        realOutcome((folder) => {
+          play(real, folder, steps);
+          written = contents(real, folder);
+        }),
+      );
+    const loses = (outcomes: string[]) => outcomes.some((each) => each !== written);
+    tryOnce();
     const possible = Array.from({ length: 50 }, (_, seed) => simulated(type, steps, seed));
-    expect(
-      possible.some((each) => each !== written),
-      `${kept}`,
-    ).toBe(kept.some((each) => each !== written));
+    const triesMax = loses(possible) ? TRIES_FOR_A_LOSS : 3;
+    while (kept.length < triesMax && !loses(kept)) tryOnce();
+    expect(loses(possible), `${kept}`).toBe(loses(kept));
   });
 
   test("a sync that is retried succeeds, and the data is lost", () => {

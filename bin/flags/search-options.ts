@@ -19,6 +19,10 @@ export const SEARCH = {
     wholeNumber(1, 10_000_000),
   ),
   for: time,
+  wholeSweep: toggle(
+    "--whole-sweep",
+    "try each fault at each file call, even with --for or fewer than 100 seeds",
+  ),
   workers: single(
     "-w, --workers <n>",
     "number of threads (default: one per CPU)",

@@ -102,6 +102,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--seeds": { words: ["2"], works: ({ json }) => expect(json.failedSeeds).toHaveLength(2) },
   "--first-seed": { words: ["7"], works: ({ json }) => expect(json.violated.seed).toBe(7) },
   "--keep-going": { words: [], works: ({ json }) => expect(json.failedSeeds).toEqual([7, 8]) },
+  "--whole-sweep": { words: [] },
   "--workers": {
     words: ["2"],
     refused: { exec: "one seed at a time" },

@@ -1,4 +1,5 @@
 import type { FaultPlan } from "./spec/fault-plan.js";
+import { isSwept } from "./swept-faults.js";
 
 /** Those whose rules the disks of programs can follow. */
 export const FILE_SYSTEMS = ["ext4", "xfs"] as const;
@@ -15,5 +16,5 @@ export function fileSystemOf(
   plan: FaultPlan,
 ): FileSystem | undefined {
   if (choice !== "both") return choice;
-  return seed % 2 === 0 || plan.faults.some((fault) => "point" in fault) ? "xfs" : "ext4";
+  return seed % 2 === 0 || plan.faults.some(isSwept) ? "xfs" : "ext4";
 }

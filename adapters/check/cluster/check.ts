@@ -56,6 +56,8 @@ export interface Seeds {
   readonly from?: number;
   /** Number of seeds, 100. */
   readonly seeds?: number;
+  /** Whether the sweep goes to its end even with fewer than 100 seeds. */
+  readonly wholeSweep?: boolean | undefined;
   /** Check this seed only. In `cluster().check`, the default faults at calls then need `faults`, such as `all`. */
   readonly seed?: number;
   /** With `seed`: only these faults of its plan (`1,4`, `none` or `all`), a plan as in a scenario file, or one of `faultPlans`. */
@@ -158,6 +160,7 @@ export async function checkProperties(
     triesPrograms: true,
     hasOneSubject: true,
     sweeps: seed === undefined && faults === undefined,
+    wholeSweep: options.wholeSweep,
     signal,
     onVerdict: (_subject, _verdict, { runs }) => onRun(runs),
   });

@@ -1,16 +1,16 @@
 import { counted, formatDuration, printable } from "../../../core/view/index.js";
-import { type Tested, whenRebooted } from "../../../sim/campaign/index.js";
+import { type Sweep, type Tested, whenRebooted } from "../../../sim/campaign/index.js";
 import { failedShare } from "./rollouts.js";
 
 /**
  * Says in one sentence what held under how many faults, for runs in which nothing has failed.
- *
- * @param otherRuns - runs beside the seeds, which have one fault each
  */
-export function passSentence(tested: Tested, otherRuns = 0): string {
+export function passSentence(tested: Tested, sweeps: readonly Sweep[] = []): string {
   const { runs, faults, workload, properties, rollouts, tests } = tested;
   if (tests !== undefined) return `No test failed in ${counted(runs, "run")}.`;
-  const struck = faults.reduce((sum, each) => sum + each.struck, otherRuns);
+  const otherRuns = sweeps.reduce((sum, each) => sum + each.runs, 0);
+  const swept = sweeps.reduce((sum, each) => sum + each.faults, 0);
+  const struck = faults.reduce((sum, each) => sum + each.struck, swept);
   const judged = properties.some(({ kind }) => kind !== "sometimes") ? "property" : "invariant";
   const held = workload ? "No confirmed write was lost" : `No ${judged} was violated`;
   if (rollouts === undefined)

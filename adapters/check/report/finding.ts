@@ -26,6 +26,7 @@ import { writeFault } from "../../../sim/faults/index.js";
 import {
   type FaultPlan,
   type FileSystem,
+  isSwept,
   runsGoTests,
   type Scenario,
 } from "../../../sim/scenario/index.js";
@@ -129,8 +130,7 @@ export function findingOf(run: FailedRun): Finding {
     minimal: minimal && recording === undefined,
     ...(replaced ? { replaced } : {}),
     ...(fileSystems && { fileSystems }),
-    ...(plan.faults.length === 1 &&
-      plan.faults.every((fault) => "point" in fault) && { swept: true as const }),
+    ...(plan.faults.length === 1 && plan.faults.every(isSwept) && { swept: true as const }),
   };
   if (first.kind === "crash") {
     const sentence = crashSentence(first.detail);

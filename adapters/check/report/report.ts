@@ -188,7 +188,7 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
     seeds === null || isSuite(report) || rows.some(({ tally }) => hasTrials(tally.subject.scenario))
       ? counted(runs, "run")
       : `${runs} of ${seeds} seeds`;
-  const swept = rows.reduce((total, { sweep }) => total + (sweep?.runs ?? 0), 0);
+  const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);
   const { drills = [], drilled = [], trials, tally } = rows[0] ?? {};
   const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
   const tried = trials?.limit === undefined ? trials?.result : undefined;
@@ -196,7 +196,7 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
     .flatMap(({ verdict }) => verdict?.tested ?? [])
     .reduce(addTested, testedIn(report));
   const answer = [
-    ...(isOfTrials ? [] : [passSentence(tested, swept)]),
+    ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
     ...(tried ? [trialsSentence(tried)] : []),
   ];
   const table = drillLines(drilled);

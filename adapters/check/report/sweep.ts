@@ -1,7 +1,7 @@
 import { counted, printable } from "../../../core/view/index.js";
 import {
+  faultsFor,
   kindsFor,
-  runsFor,
   SWEPT_KINDS,
   type Sweep,
   type SweptKind,
@@ -18,7 +18,7 @@ const WORDS: Readonly<Record<SweptKind, string>> = {
 
 /** Says how much of the sweep was done, and where it has failed. */
 export function sweepLines(sweep: Sweep): string[] {
-  const { points, unvisited, runs } = sweep;
+  const { points, unvisited, faults } = sweep;
   const unknown =
     unvisited.length === 0 ? [] : [`the file calls of ${unvisited.join(", ")} were not swept`];
   if (points.length === 0)
@@ -30,7 +30,7 @@ export function sweepLines(sweep: Sweep): string[] {
   const hasFailed = points.some(({ failed }) => failed.length > 0);
   if (isDone)
     return [`swept ${calls}: each survived a power loss, an error and a kill`, ...unknown];
-  const needed = runsFor(sweep);
+  const needed = faultsFor(sweep);
   const kinds = SWEPT_KINDS.flatMap((kind) => {
     const passes = points.filter(({ passed }) => passed.includes(kind)).length;
     const failures = points.filter(({ failed }) => failed.some((each) => each.kind === kind));
@@ -44,12 +44,9 @@ export function sweepLines(sweep: Sweep): string[] {
       ...limited(places).map((line) => `    ${line}`),
     ];
   });
-  const advice =
-    runs < needed && !hasFailed
-      ? `; all need --seeds ${needed}${unvisited.length > 0 ? " or more" : ""}`
-      : "";
+  const advice = faults < needed && !hasFailed ? "; --whole-sweep tries all" : "";
   return [
-    `the sweep tried ${runs} of ${needed} faults at ${calls}${advice}`,
+    `the sweep tried ${faults} of ${needed} faults at ${calls}${advice}`,
     ...kinds,
     ...unknown,
   ].map(printable);

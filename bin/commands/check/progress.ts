@@ -6,7 +6,7 @@ import {
   withoutCommands,
 } from "../../../adapters/check/report/index.js";
 import { counted, printable } from "../../../core/view/index.js";
-import { type CheckLimits, type RunVerdict, runsFor } from "../../../sim/campaign/index.js";
+import { type CheckLimits, faultsFor, type RunVerdict } from "../../../sim/campaign/index.js";
 import { optimize } from "../../../sim/threads/index.js";
 import type { Input } from "../../flags/inputs.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
@@ -84,10 +84,10 @@ export function progress(
       });
     },
     onSweep(sweep) {
-      const { runs: done, points } = sweep;
-      const total = Math.min(runsFor(sweep), seeds ?? Infinity);
+      const { faults: done, points } = sweep;
+      const total = faultsFor(sweep);
       screen.show({
-        title: `sweeping ${counted(points.length, "file call")}: ${counted(done, "run")}`,
+        title: `sweeping ${counted(points.length, "file call")}: ${done} of ${total} faults`,
         done,
         total,
         rows: drilled,

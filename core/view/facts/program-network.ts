@@ -79,6 +79,10 @@ export const PROGRAM_NETWORK = {
       `${text("peer")} executed "${text("text")}" for ${host}${text("answer") && `: ${text("answer")}`}`,
     isMinor: () => true,
   },
+  "program.restarting": {
+    about: "A batch of the sweep kills `server`, because its next point is one of the start",
+    sentence: ({ text }) => `${text("server")} has recovered, and is killed for the next fault`,
+  },
   "program.overtime": {
     about: "The built-in client lengthens the run, because `servers` have not caught up yet",
     sentence: ({ data }) =>

@@ -60,6 +60,8 @@ export interface NumberedPoint {
   readonly point: string;
   readonly isAcrossPages: boolean;
   readonly frames: readonly string[];
+  /** How the `points` of a batch name it. Only the runs of a search have that. */
+  readonly inBatch?: string;
 }
 
 /** An expression whose value the trace gets whenever a Node program reaches a line. */

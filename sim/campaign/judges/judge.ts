@@ -69,6 +69,8 @@ export interface RunVerdict {
 export interface Strike {
   readonly point: string;
   readonly fault: number;
+  /** The entry of a batch's `points`. */
+  readonly inBatch?: string;
   readonly at: Micros;
 }
 
@@ -299,8 +301,13 @@ class Findings implements RunObserver {
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
     if (record.kind === "program.audited") this.audit = record.data as AuditResult;
     if (record.kind === "program.struck") {
-      const { fault, point } = fieldsOf(record.data);
-      this.strikes.push({ fault: Number(fault), point: String(point), at: record.at });
+      const { fault, point, inBatch } = fieldsOf(record.data);
+      this.strikes.push({
+        fault: Number(fault),
+        point: String(point),
+        at: record.at,
+        ...(typeof inBatch === "string" && { inBatch }),
+      });
     }
     if (record.kind === "history.checked" || record.kind.startsWith("expectation.")) {
       // Only the simulator records these kinds, with this data.

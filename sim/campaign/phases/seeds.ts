@@ -35,6 +35,8 @@ export interface SeedResult {
 /** Most bugs of programs show in the first seeds, before a second thread would be warm. So the first is alone until one of these limits. */
 const ALONE = { runs: 5, cpuMicros: 20_000_000, lookMs: 50 } as const;
 
+const NO_PAUSE = (_: Subject): number => Number.POSITIVE_INFINITY;
+
 /** A subject whose seeds are running. */
 interface Track extends Turns {
   readonly index: number;
@@ -75,8 +77,8 @@ export class SeedLoop {
   readonly #from: number;
   readonly #lastSeed: number;
   #opening: Promise<void> | undefined;
-  /** The first seed of programs that waits for the next call of `run`. */
-  #heldSeed = Number.POSITIVE_INFINITY;
+  /** How many seeds of a subject with programs run before the next call of `run`. */
+  #pausesAfter = NO_PAUSE;
   #isOpen = false;
   #isStopped = false;
   #failed = -1;
@@ -96,8 +98,8 @@ export class SeedLoop {
   }
 
   /** Begins, or goes on after a pause. @param pausesAfter - it returns once each subject with programs has had so many seeds */
-  async run(pausesAfter = Number.POSITIVE_INFINITY): Promise<SeedResult> {
-    this.#heldSeed = this.#from + pausesAfter;
+  async run(pausesAfter = NO_PAUSE): Promise<SeedResult> {
+    this.#pausesAfter = pausesAfter;
     this.#opening ??= this.#open(this.#subjects);
     const lanes = Array.from({ length: this.#runner.size }, (_, i) => this.#runLane(i === 0));
     try {
@@ -159,7 +161,10 @@ export class SeedLoop {
   }
 
   #isHeld({ tally, nextSeed }: Track): boolean {
-    return tally.subject.scenario.programs !== undefined && nextSeed >= this.#heldSeed;
+    const { subject } = tally;
+    return (
+      subject.scenario.programs !== undefined && nextSeed >= this.#from + this.#pausesAfter(subject)
+    );
   }
 
   get #isPaused(): boolean {

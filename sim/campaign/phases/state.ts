@@ -5,13 +5,13 @@ import type { AuditResult } from "../judges/audits.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { TrialsResult } from "../properties/trial-results.js";
 import type { Runner, Subject } from "../runners/runner.js";
+import type { Sweep, SweepResult } from "../sweep/index.js";
 import type { Drill } from "./drills.js";
 import type { EarlierFailure } from "./earlier.js";
 import type { Exploration } from "./first-run.js";
 import type { Remedy } from "./remedies.js";
 import type { SeedLoop, SeedOptions, SeedResult } from "./seeds.js";
 import type { ShrinkLimits, ShrunkFailure } from "./shrink.js";
-import type { Sweep, SweepResult } from "./sweep.js";
 import type { Tally } from "./tally.js";
 
 /** Where the runs of a check are executed. */
@@ -26,8 +26,12 @@ export interface Runners {
 export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   /** Whether to see that programs run and repeat: in the first seed, and in one that fails. */
   readonly triesPrograms?: boolean;
-  /** Whether the file calls of programs are swept after the first seeds, with as many runs or half of the time. */
+  /** Whether the file calls of programs are swept. A short check gives that as many runs as it has seeds, or half of its time. */
   readonly sweeps?: boolean;
+  /** Whether even a short check sweeps to the end. */
+  readonly wholeSweep?: boolean | undefined;
+  /** @internal The most faults of the sweep in one run. With 1, a test of batches sees what fails alone. */
+  readonly batchSize?: number | undefined;
   /** Whether there is only one subject. The others are opened while the first ones run. */
   readonly hasOneSubject?: boolean;
   /** Runs of the only subject that precede its seeds. */

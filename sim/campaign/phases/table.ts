@@ -3,6 +3,7 @@
 import { hasTrials, NO_FAULTS, withMaxWrites } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
+import { mayBatch, needsSweep, runSweep, type SweepResult } from "../sweep/index.js";
 import { differenceIn } from "./confirm.js";
 import { drillsOf, runDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
@@ -19,7 +20,6 @@ import {
   withShortRun,
 } from "./shrink.js";
 import type { Check, CheckLimits, CheckRow, Phase } from "./state.js";
-import { needsSweep, runSweep, type SweepResult } from "./sweep.js";
 import { Tally } from "./tally.js";
 import { runTrials, wantsTrials, withDoubts } from "./trials.js";
 
@@ -41,8 +41,10 @@ export const PHASES: readonly Phase[] = [
   compareFileSystems,
 ];
 
-/** Most bugs that seeds find show in the first few. The others are found sooner by the sweep. */
-const SEEDS_BEFORE_SWEEP = 5;
+/** Most bugs that seeds find show in the first few, and the others are found sooner by the sweep. In batches, it is cheaper than those. */
+const SEEDS_BEFORE_SWEEP = { usual: 5, withBatches: 1 } as const;
+/** A check with fewer seeds than the default was asked to be short. */
+const SEEDS_FOR_WHOLE_SWEEP = 100;
 
 async function repeatEarlierFailures(check: Check): Promise<"ended" | undefined> {
   const { again, subjects, limits } = check;
@@ -213,7 +215,7 @@ async function runFirstSeeds(check: Check): Promise<undefined> {
     timeMs: timeMs && Math.max(1, check.beganMs + timeMs - Date.now()),
     sharesTime: (tally) => awaitsSweep(check, tally),
   });
-  check.found = await check.loop.run(sweepsEarly(check) ? SEEDS_BEFORE_SWEEP : undefined);
+  check.found = await check.loop.run(sweepsEarly(check) ? seedsBeforeSweep : undefined);
 }
 
 /** The workers of a queue go on with the seeds in any case. */
@@ -221,10 +223,13 @@ function sweepsEarly({ seeds, again, limits, isSearch }: Check): boolean {
   return isSearch && limits.keepGoing !== true && seeds === again;
 }
 
+const seedsBeforeSweep = (subject: Subject): number =>
+  SEEDS_BEFORE_SWEEP[mayBatch(subject) ? "withBatches" : "usual"];
+
 async function sweepEarly(check: Check): Promise<undefined> {
   if (!sweepsEarly(check)) return;
   for (const tally of check.found.tallies)
-    if (tally.runs >= SEEDS_BEFORE_SWEEP) await sweep(check, tally);
+    if (tally.runs >= seedsBeforeSweep(tally.subject)) await sweep(check, tally);
 }
 
 async function runOtherSeeds(check: Check): Promise<undefined> {
@@ -285,8 +290,9 @@ function awaitsSweep({ isSearch, swept }: Check, tally: Tally): boolean {
 async function sweep(check: Check, tally: Tally): Promise<void> {
   const { again, limits, beganMs, swept } = check;
   if (again === null || isDecided(check) || !awaitsSweep(check, tally)) return;
-  const { from: seed = 1, seeds: runsMax = Infinity, timeMs = Infinity } = limits;
-  const deadlineMs = Math.min(beganMs + timeMs, Date.now() + timeMs / 2);
+  const { from: seed = 1, seeds = Infinity, timeMs = Infinity, wholeSweep } = limits;
+  const runsMax = wholeSweep || seeds >= SEEDS_FOR_WHOLE_SWEEP ? Infinity : seeds;
+  const deadlineMs = wholeSweep ? Infinity : Math.min(beganMs + timeMs, Date.now() + timeMs / 2);
   swept.set(tally, await runSweep(again, tally, { ...limits, seed, runsMax, deadlineMs }));
 }
 
@@ -296,7 +302,10 @@ function withSweep(row: CheckRow, result: SweepResult | undefined): CheckRow {
   const kinds = failures.map(({ plan }) => plan.faults[0]?.kind);
   const told = failures
     .filter((_, i) => kinds.indexOf(kinds[i]) === i)
-    .map(({ plan, verdict }) => singleFaultFailure(row.tally.subject, verdict, plan));
+    .map(({ plan, verdict, auditAt }) => {
+      const failure = singleFaultFailure(row.tally.subject, verdict, plan);
+      return auditAt === undefined ? failure : withShortRun(failure, auditAt);
+    });
   const [failure = null, ...further] = [row.failure ?? [], told].flat();
   return { ...row, sweep, failure, further, ...(crash && failure === null && { doubts: crash }) };
 }

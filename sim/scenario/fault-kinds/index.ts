@@ -16,5 +16,12 @@
  */
 
 export { isFileCall } from "./at-call.js";
+export {
+  type BatchPoint,
+  idPrefixOf,
+  pointIdOf,
+  readBatchPoint,
+  writeBatchPoint,
+} from "./batch-points.js";
 export type { FaultRow } from "./define.js";
 export { FAULT_ROWS, type FaultKind, faultRow, parametersOf } from "./table.js";

@@ -1,0 +1,123 @@
+import { afterAll, expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
+import { type CheckLimits, faultsFor, Pool, runCheck } from "../../../sim/campaign/index.js";
+import { cluster } from "./index.js";
+
+const { file } = scratch();
+
+/** Appends to a log, and rewrites it a moment after every 10th write of a process. */
+const SERVER = `import fs from "node:fs";
+import http from "node:http";
+const { BUG } = process.env;
+function save(name, text, flag) {
+  const fd = fs.openSync(name, flag);
+  fs.writeFileSync(fd, text);
+  fs.fsyncSync(fd);
+  fs.closeSync(fd);
+}
+const syncFolder = () => fs.fsyncSync(fs.openSync(".", "r"));
+const old = fs.existsSync("log") ? fs.readFileSync("log", "utf8") : "";
+const store = new Map([...old.matchAll(/<(\\w+) (\\w+)>/g)].map(([, key, value]) => [key, value]));
+const record = ([key, value]) => \`<\${key} \${value}>\`;
+function rewrite() {
+  const text = [...store].map(record).join("");
+  if (BUG === "in-place") return save("log", text, "w");
+  save("new", text, BUG === "leftover" ? "wx" : "w");
+  fs.renameSync("new", "log");
+  syncFolder();
+}
+if (BUG === "second-leftover" && fs.existsSync("new")) {
+  if (fs.existsSync("spare")) throw new Error("no room for another leftover");
+  fs.renameSync("new", "spare");
+}
+save("log", "", "a");
+if (old === "") syncFolder();
+let [writes, isStuck] = [0, false];
+function tryToRewrite() {
+  try {
+    rewrite();
+  } catch (error) {
+    if (BUG !== "stuck" && error.code !== "EEXIST") throw error;
+    isStuck = true;
+  }
+}
+http.createServer((request, reply) => {
+  let value = "";
+  request.on("data", (part) => (value += part)).on("end", () => {
+    const key = request.url.slice(1);
+    if (request.method === "GET") return reply.writeHead(store.has(key) ? 200 : 404).end(store.get(key));
+    if (isStuck) return reply.writeHead(500).end();
+    save("log", record([key, value]), "a");
+    store.set(key, value);
+    reply.end("ok");
+    if (++writes % 10 === 0) setTimeout(tryToRewrite, 30);
+  });
+}).listen(8000);`;
+
+function server(BUG: string) {
+  file("app.mjs", SERVER);
+  return cluster({ etcd: false })
+    .procfile(file("Procfile", `db: BUG=${BUG} node app.mjs\n`))
+    .workload({ ports: [8000], write: "PUT /{key} {value}", read: "GET /{key}" });
+}
+
+const pool = new Pool(1);
+afterAll(() => pool.close());
+
+/** The seeds run the correct server, so that the sweep decides. */
+async function rowOf(bug: string, limits: CheckLimits = {}, size = 1) {
+  const first = await pool.run({
+    scenario: server("").scenario,
+    seed: 1,
+    plan: null,
+    ends: "failure",
+  });
+  const runners = {
+    seeds: { size: 1, run: async ({ seed }: { seed: number }) => ({ ...first, seed }) },
+    again: { size, run: pool.run.bind(pool) },
+  };
+  const options = { seeds: 100, sweeps: true, ...limits };
+  const [row] = (await runCheck(runners, [{ scenario: server(bug).scenario }], options)).rows;
+  if (row?.sweep === undefined) throw new Error("nothing was swept");
+  return { ...row, sweep: row.sweep };
+}
+
+const failingIn = ({ sweep }: Awaited<ReturnType<typeof rowOf>>) =>
+  sweep.points.flatMap(({ point, failed }) => failed.map(({ kind }) => `${kind} ${point}`));
+
+test("a correct server survives the whole sweep in few runs, even in a short check that asks for it", async () => {
+  const { sweep, failure } = await rowOf("", { seeds: 2, wholeSweep: true });
+  expect(failure).toBeNull();
+  expect(sweep.points.flatMap(({ passed }) => passed)).toHaveLength(faultsFor(sweep));
+  expect(sweep.faults).toBe(faultsFor(sweep));
+  expect(sweep.runs).toBeLessThan(sweep.faults / 3);
+});
+
+// A restart would heal `stuck`, and `leftover` does harm only at the next rewrite.
+test.each([
+  ["in-place", "crash-at-call write log"],
+  ["stuck", "fail-at-call open new"],
+  ["leftover", "crash-at-call write new"],
+])("a batch leads to the one fault that shows the mistake %s: %s", async (bug, fault) => {
+  const row = await rowOf(bug);
+  expect(failingIn(row)).toEqual([fault]);
+  expect(row.failure?.flags).toMatch(/point: \d+/);
+});
+
+test("faults that do harm only together are reported with the two points that it takes, and repeat", async () => {
+  const { sweep, failure } = await rowOf("second-leftover");
+  expect(sweep.points.flatMap(({ failed }) => failed)).toEqual([]);
+  const [, faults = "", auditAt] =
+    /--fault-plan '(.*)' --audit-at (\S+)/.exec(failure?.flags ?? "") ?? [];
+  expect(faults).toMatch(/points: \[\w+@\ds, \w+@\ds\]/);
+  await expect(
+    server("second-leftover").check({ seed: 1, faults, auditAt, fileSystem: "xfs" }),
+  ).rejects.toThrow(/no room for another leftover/);
+});
+
+test("a short check has as many runs of the sweep as seeds, with any number of threads", async () => {
+  const { sweep } = await rowOf("", { seeds: 2 });
+  expect(sweep.runs).toBe(2);
+  expect(sweep.faults).toBeLessThan(faultsFor(sweep));
+  expect((await rowOf("", { seeds: 2 }, 3)).sweep).toEqual(sweep);
+});

@@ -1,0 +1,3 @@
+export { mayBatch } from "./group.js";
+export { faultsFor, kindsFor, SWEPT_KINDS, type Sweep, type SweptKind } from "./points.js";
+export { needsSweep, runSweep, type SweepResult } from "./sweep.js";

@@ -121,3 +121,15 @@ test("a short check has as many runs of the sweep as seeds, with any number of t
   expect(sweep.faults).toBeLessThan(faultsFor(sweep));
   expect((await rowOf("", { seeds: 2 }, 3)).sweep).toEqual(sweep);
 });
+
+test("the seeds of a search end once their writes are read back, but each tenth goes on", async () => {
+  const { scenario } = server("");
+  const ends: number[] = [];
+  await runCheck({ seeds: pool, again: null }, [{ scenario }], {
+    from: 10,
+    seeds: 3,
+    sweeps: true,
+    onVerdict: (_, { at, tested }) => ends.push(tested?.workload?.audited ? at : Number.NaN),
+  });
+  expect(ends.map((at) => Math.sign(at - scenario.duration))).toEqual([-1, 0, -1]);
+});

@@ -30,7 +30,13 @@ export function resized(buffer: Buffer, size: number): Buffer {
   // V8 collects all garbage after each 64 MB of ordinary buffers, even if they are never touched.
   const isSparse = size > 16 * Math.max(filled(buffer).length, 1 << 19);
   const copy = isSparse ? Buffer.from(new SharedArrayBuffer(size)) : Buffer.alloc(size);
-  return withHole(copy, filled(buffer).copy(copy));
+  const source = filled(buffer).subarray(0, size);
+  // ZooKeeper allocates its log by writing a zero at 64 MB. Comparing takes a fraction of the time of copying to new pages.
+  for (let at = 0; at < source.length; at += ZEROS.length) {
+    const part = source.subarray(at, at + ZEROS.length);
+    if (!part.equals(ZEROS)) part.copy(copy, at);
+  }
+  return withHole(copy, source.length);
 }
 
 export function areEqual(one: Buffer, other: Buffer): boolean {

@@ -4,7 +4,7 @@ import { programCommandOf } from "../../../core/host/index.js";
 import { outside } from "../runtime/index.js";
 import { CONTAINER_EXIT, execInContainer, StartFailure } from "./container.js";
 import { exitCodeIn, guarded, install, type Line, signalIn } from "./kernel/index.js";
-import { DEFAULTS, tryToStart } from "./start.js";
+import { defaultsOf, tryToStart } from "./start.js";
 import { Device, Output } from "./vfs/index.js";
 
 /** As a shell reports the end of a command by a signal. */
@@ -46,6 +46,9 @@ export function afterPreparing(line: Line, startServer: () => void): void {
   const [first = "", ...args] = command.trim().split(/\s+/);
   owner.note("program.step", { module: basename(first), args });
   const argv = ["sh", "-c", command];
-  if (typeof guarded(() => execInContainer(thread, root, argv, DEFAULTS)) === "number")
+  if (
+    typeof guarded(() => execInContainer(thread, root, argv, defaultsOf(thread.kernel.owner))) ===
+    "number"
+  )
     throw new StartFailure("the image's sh cannot be executed", CONTAINER_EXIT.notExecutable);
 }

@@ -45,6 +45,19 @@ export function endingWhenKept(subject: Subject): Subject {
   return { ...subject, scenario: { ...scenario, workload: { ...workload, endsWhenKept: true } } };
 }
 
+/** Runners know a scenario by its identity. */
+const ofSeeds = new WeakMap<Scenario, Scenario>();
+
+/** The same for the seeds of a search. */
+export function asSeed<Task extends Subject>(task: Task): Task {
+  const { scenario } = task;
+  if (scenario.workload === undefined || endingWhenKept(task) === task) return task;
+  const workload = { ...scenario.workload, endsWhenKept: "as-seed" } as const;
+  const known = ofSeeds.get(scenario) ?? { ...scenario, workload };
+  ofSeeds.set(scenario, known);
+  return { ...task, scenario: known };
+}
+
 /** A short run with one fault, without which it passes. */
 interface ShortFailure {
   readonly plan: FaultPlan;

@@ -7,6 +7,7 @@ import { mayBatch, needsSweep, runSweep, type SweepResult } from "../sweep/index
 import { differenceIn } from "./confirm.js";
 import { drillsOf, runDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
+import { asSeed } from "./early-audit.js";
 import { withFitterEngine } from "./engines.js";
 import { onBothFileSystems, withFileSystems } from "./file-systems.js";
 import { explore, withFirstRun } from "./first-run.js";
@@ -203,7 +204,11 @@ async function runFirstSeeds(check: Check): Promise<undefined> {
   const made = new Map(
     firstRun ? [[firstRun.subject.scenario, Promise.resolve(firstRun.verdict)]] : [],
   );
-  const run = withFirstRun(seeds, again ?? seeds, made);
+  const shortened: Runner = {
+    size: seeds.size,
+    run: (task, signal) => seeds.run(seedOf(check, task), signal),
+  };
+  const run = withFirstRun(shortened, again ?? seeds, made);
   const trying: Runner = {
     size: seeds.size,
     startsCold: seeds.startsCold === true,
@@ -217,6 +222,10 @@ async function runFirstSeeds(check: Check): Promise<undefined> {
   });
   check.found = await check.loop.run(sweepsEarly(check) ? seedsBeforeSweep : undefined);
 }
+
+/** Only a search ends its seeds early. */
+const seedOf = <Task extends Subject>({ isSearch }: Check, task: Task): Task =>
+  isSearch ? asSeed(task) : task;
 
 /** The workers of a queue go on with the seeds in any case. */
 function sweepsEarly({ seeds, again, limits, isSearch }: Check): boolean {
@@ -244,18 +253,19 @@ async function findFitterEngine({ found }: Check): Promise<Subject | undefined> 
   return scenario === null ? undefined : { ...only.subject, scenario };
 }
 
-async function shrinkFailures({ again, limits, found, rows }: Check): Promise<undefined> {
-  for (const tally of found.tallies) rows.push(await rowOf(again, tally, limits));
+async function shrinkFailures(check: Check): Promise<undefined> {
+  for (const tally of check.found.tallies) check.rows.push(await rowOf(check, tally));
 }
 
-async function rowOf(again: Runner | null, tally: Tally, limits: CheckLimits): Promise<CheckRow> {
+async function rowOf(check: Check, tally: Tally): Promise<CheckRow> {
+  const { again, limits } = check;
   const { subject, firstFailed: verdict, doubts } = tally;
   // What a program does wrong, such as I/O, says more than the crash that follows.
   const isCause = doubts?.difference === null && verdict?.first?.kind === "invariant";
   if (verdict === null || (doubts !== null && !isCause)) return { tally, failure: null, doubts };
   if (again === null) return { tally, failure: unshrunkFailure(subject, verdict), doubts: null };
   // One after the other, so that no further thread has to start.
-  const difference = await differenceIn(again, subject, verdict, limits);
+  const difference = await differenceIn(again, seedOf(check, subject), verdict, limits);
   if (difference === null) limits.onFailure?.(verdict);
   return difference === null
     ? { tally, failure: await shrinkFailure(again, subject, verdict, limits), doubts: null }

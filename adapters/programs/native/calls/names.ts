@@ -18,10 +18,12 @@ import {
   changeDisk,
   checkAccess,
   checkChangeable,
+  compiledPythonOf,
   entriesOf,
   freeLocation,
   IN,
   isOfMachine,
+  isOfPython,
   type Location,
   locate,
   lookUp,
@@ -39,7 +41,9 @@ const DIRENT_BYTES = 19;
 
 function mkdirat(thread: Thread, folder: number, at: number, mode: number): void {
   const { kernel, memory, task } = thread;
-  const location = freeLocation(thread, folder, memory.text(at));
+  const path = memory.text(at);
+  if (isOfPython(folder, path) && compiledPythonOf(thread)?.hasFolder(thread, path)) return;
+  const location = freeLocation(thread, folder, path);
   addName(
     thread,
     "mkdir",
@@ -116,7 +120,13 @@ function renameat(
   const { kernel, memory } = thread;
   const { disk, owner } = kernel;
   checkFlags(thread, "renameat2", flags, RENAME.NOREPLACE | RENAME.EXCHANGE);
-  const from = locate(thread, fromFolder, memory.text(fromAt), false);
+  const fromPath = memory.text(fromAt);
+  if (
+    isOfPython(fromFolder, fromPath) &&
+    compiledPythonOf(thread)?.rename(thread, fromPath, memory.text(toAt))
+  )
+    return;
+  const from = locate(thread, fromFolder, fromPath, false);
   const to = locate(thread, toFolder, memory.text(toAt), false);
   const { node } = from;
   if (mountOf(thread.kernel, from.path) !== mountOf(thread.kernel, to.path)) fail("EXDEV");

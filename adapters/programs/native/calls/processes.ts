@@ -1,5 +1,6 @@
 /** Threads and processes are real, but a program only sees the ids of the simulation. */
 
+import { follows } from "../../../../sim/scenario/index.js";
 import { unless } from "../../files/index.js";
 import { AT, CLONE, E, fail, ints } from "../abi/index.js";
 import {
@@ -23,7 +24,7 @@ import {
   type Wait,
   wakeFutex,
 } from "../kernel/index.js";
-import { cloneReal, SIGINFO_BYTES } from "../trace/index.js";
+import { answerThreadIdInside, cloneReal, SIGINFO_BYTES } from "../trace/index.js";
 import { execveat } from "./exec.js";
 import { isNamedBy } from "./signals.js";
 
@@ -159,6 +160,18 @@ function setsid({ task }: Thread): number {
   return task.pid;
 }
 
+/** Other programs ask a few times for each thread. */
+const OFTEN = 200;
+
+const askedOf = attached((_: Task["image"]) => ({ count: 0 }));
+
+function gettid({ id, kernel, task, real }: Thread): number {
+  const isOften = ++askedOf(task.image).count % OFTEN === 0;
+  if (isOften && follows(kernel.owner.run.simulation.scenario, "quick-starts"))
+    unless(() => answerThreadIdInside(real));
+  return id;
+}
+
 export const PROCESS_CALLS: Calls = {
   clone: partial(
     "illll",
@@ -175,7 +188,7 @@ export const PROCESS_CALLS: Calls = {
   exit_group: full("i", exitGroup),
   wait4: full("ilil", wait4),
   waitid: full("iili", waitid),
-  gettid: full("", ({ id }) => id),
+  gettid: full("", gettid),
   getpid: partial(
     "",
     ({ task }) => task.pid,

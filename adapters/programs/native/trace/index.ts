@@ -10,4 +10,5 @@ export { type Area, Memory } from "./memory.js";
 export { MemoryFile } from "./memory-file.js";
 export { SharedPages } from "./shared-pages.js";
 export { whyNotTraceable } from "./support.js";
+export { answerThreadIdInside } from "./thread-id.js";
 export { ARGUMENTS, isBreakpoint, R, SIGINFO_BYTES, Tracee } from "./tracee.js";

@@ -43,6 +43,11 @@ export class SharedPages {
     this.#bytes.writeInt32LE(count, SHARED.readings);
   }
 
+  /** What `gettid` returns where it needs no stop. */
+  set threadId(id: number) {
+    this.#bytes.writeInt32LE(id, SHARED.threadId);
+  }
+
   /** Puts bytes where an injected call finds them, and returns their address there. */
   put(bytes: Buffer, offset = 0): number {
     if (SHARED.room + offset + bytes.length > SHARED.bytes) fail("E2BIG");

@@ -37,7 +37,7 @@ export const SEARCH = {
   ),
   queue: single(
     "--queue <url>",
-    "let the workers of this queue run the seeds (orrery worker)",
+    "share the runs with the workers of this queue (orrery worker)",
     String,
   ),
 };

@@ -1,18 +1,21 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { cluster } from "../../adapters/check/cluster/index.js";
 import {
   type CampaignSpec,
+  OverflowRunner,
   QueueCampaign,
   QueueDatabase,
   QueueRunner,
   type QueueTask,
   QueueWorker,
 } from "../../adapters/check/queue/index.js";
+import { scratch } from "../../bin/testing/program.js";
 import { type RunVerdict, THIS_THREAD, verdictOfCrash } from "../../sim/campaign/index.js";
+import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 import { whyNot } from "./needs.js";
 import { startPooler, startRelay } from "./postgres-front.js";
 import { PostgresServer } from "./postgres-server.js";
@@ -273,6 +276,72 @@ test.skipIf(whyNot("databases") !== null).each([
   },
 );
 
+describe.skipIf(whyNot("databases"))("a Compose file", () => {
+  const { at, file } = scratch();
+  const compose = (sync: string) =>
+    `services:
+  db:
+    image: redis
+    ports: ["6379:6379"]
+    volumes: [data:/data, ./redis.conf:/redis.conf]
+    command: [/redis.conf, --appendfsync, ${sync}]
+volumes: { data: }`;
+
+  /** Each machine has the project in a folder of its own. */
+  function project(folder: string, sync: string): string {
+    mkdirSync(at(folder), { recursive: true });
+    file(`${folder}/compose.yaml`, compose(sync));
+    file(`${folder}/redis.conf`, "appendonly yes\nprotected-mode no\ndir /data\n");
+    const options = `compose: compose.yaml
+image: redis=../redis.tar
+write: SET {key} {value}
+read: GET {key}
+date: 2027-01-16`;
+    return file(`${folder}/orrery.yaml`, options);
+  }
+
+  beforeAll(async () => {
+    vi.stubEnv("XDG_CACHE_HOME", at("cache"));
+    const layers = [layerOfMachine("redis-server"), { "/data": { mode: 0o777 } }];
+    await buildImage(at("redis.tar"), {
+      name: "redis",
+      layers,
+      settings: { Entrypoint: ["redis-server"] },
+    });
+  });
+  afterAll(() => void vi.unstubAllEnvs());
+
+  test("gets the verdict of a local check, although one worker is killed and one has other settings", async () => {
+    const check = [
+      "check",
+      "--options",
+      project("check", "always"),
+      "--seeds",
+      "4",
+      "--whole-sweep",
+    ];
+    check.push("--workers", "1", "--json");
+    const start = (folder: string, sync: string) =>
+      new Orrery("worker", server.url(), "--options", project(folder, sync), "-w", "1");
+    const [killed, wrong] = [start("killed", "always"), start("wrong", "everysec")];
+    for (const worker of [killed, wrong]) await worker.waitForMessage("waiting for seeds");
+    const queued = new Orrery(...check, "--queue", server.url());
+    await wrong.waitForMessage("compose.yaml has other units than the options file of this worker");
+    await wrong.end("SIGINT");
+    await killed.waitForMessage("checking seeds of compose.yaml");
+    await killed.end("SIGKILL");
+    const other = start("other", "always");
+    expect(await queued.exit(), queued.output + queued.errorOutput).toBe(0);
+    await other.end("SIGINT");
+    expect(other.output).toMatch(/seeds checked here/);
+    expect(queued.errorOutput).not.toContain("gave back");
+    const alone = new Orrery(...check);
+    expect(await alone.exit()).toBe(0);
+    expect(JSON.parse(queued.output)).toEqual(JSON.parse(alone.output));
+    expect(JSON.parse(queued.output).sweep.faults).toBeGreaterThan(8);
+  });
+});
+
 /** Runs a small campaign. */
 async function multiply(url: string, name: string): Promise<Product[]> {
   const campaign = await QueueCampaign.start<Product>(
@@ -412,3 +481,41 @@ live("a check that begins again with another scenario gets the verdicts on that 
     expect(verdict).toMatchObject({ seed: 1, hash: name });
   }
 });
+
+live(
+  "runs beside the seeds go to a worker while this machine is busy, and come back from one that cannot run them",
+  async () => {
+    const verdictBy = (hash: string) => ({
+      ...verdictOfCrash(1, ""),
+      crash: null,
+      failed: false,
+      hash,
+    });
+    const worker = await QueueWorker.start<QueueTask>(await connect(), {
+      threads: 2,
+      judge: async ({ name }, { from, onVerdict }) => {
+        if (name === "lacking") throw new Error("no such file");
+        onVerdict(from, verdictBy("worker"));
+      },
+      onSaved: () => {},
+      onFailed: () => {},
+    });
+    open.push(worker);
+    let free = () => {};
+    const busy = new Promise<void>((resume) => {
+      free = resume;
+    });
+    const local = { size: 1, run: () => busy.then(() => verdictBy("local")) };
+    const runner = new OverflowRunner(await connect(), local, () => {});
+    open.push({ close: async () => runner.close() });
+    await until(10, "the threads of the worker", () => runner.size >= 3);
+    const run = async (name: string) => {
+      const scenario = { ...cluster({ hosts: 1 }).scenario, name };
+      return (await runner.run({ scenario, seed: 1, plan: null, ends: "failure" })).hash;
+    };
+    const [first, lacking] = [run("first"), run("lacking")];
+    expect(await run("third")).toBe("worker");
+    free();
+    expect([await first, await lacking]).toEqual(["local", "local"]);
+  },
+);

@@ -35,7 +35,7 @@ export {
   handOverProgramThread,
   programThread,
 } from "./program-thread.js";
-export { pathsOf } from "./programs.js";
+export { pathsOf, programFilesOf } from "./programs.js";
 export {
   type Intervention,
   interventionFromJson,

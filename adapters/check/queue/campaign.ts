@@ -37,6 +37,7 @@ export class QueueCampaign<Verdict> {
   readonly #pending = new Map<number, Chunk>();
   /** Judged seeds that are not read yet, by the first one. */
   readonly #judged: Map<number, Range>;
+  #isHandedOut = false;
   #seedMs: number | null = null;
   #reviewed = Date.now();
 
@@ -137,7 +138,24 @@ export class QueueCampaign<Verdict> {
       this.#id,
       this.#turn,
     );
-    await this.#database.release(this.#queue);
+  }
+
+  /** Removes the only chunk from the queue, unless a worker has it or has judged it. Returns whether it is out of the queue. */
+  async takeBack(): Promise<boolean> {
+    const [chunk] = this.#pending.values();
+    if (chunk === undefined || !this.#isHandedOut) return false;
+    const job = await this.#database.once(() => this.#queue.getJob(jobId(chunk)));
+    // The engine refuses to remove a job that a worker has locked.
+    if (job !== undefined)
+      return this.#database
+        .once(() => job.remove())
+        .then(
+          () => true,
+          () => false,
+        );
+    // A worker that lacks a file gives the chunk up, and saves no verdict.
+    await this.#collect();
+    return this.#pending.size > 0;
   }
 
   /** Number of machines that take chunks of this build. */
@@ -160,6 +178,7 @@ export class QueueCampaign<Verdict> {
       added.push(chunk);
     }
     await this.#add(added);
+    this.#isHandedOut = true;
   }
 
   /** The next seeds that nobody has judged; null if all are handed out. */

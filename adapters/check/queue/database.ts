@@ -36,6 +36,12 @@ CREATE TABLE IF NOT EXISTS ${SCHEMA}.verdict (
   took_ms real NOT NULL,
   verdict json NOT NULL,
   PRIMARY KEY (campaign, seed)
+);
+CREATE TABLE IF NOT EXISTS ${SCHEMA}.worker (
+  id text PRIMARY KEY,
+  queue text NOT NULL,
+  threads integer NOT NULL,
+  seen_at timestamptz NOT NULL DEFAULT now()
 );`;
 
 const CONNECT_MS = 10_000;
@@ -64,6 +70,7 @@ export class QueueDatabase {
   readonly connection: EngineConnection;
   readonly #pool: PgPool;
   readonly #sockets = new Set<Socket>();
+  #queue: Promise<EngineQueue> | undefined;
   #lost = false;
   #closed = false;
 
@@ -101,7 +108,7 @@ export class QueueDatabase {
     try {
       await database.#reach();
       // The engine creates the schema.
-      await database.release(await database.queue());
+      await database.release(await database.#connectQueue());
       await database.persist(() => database.#pool.query(TABLES));
       return database;
     } catch (error) {
@@ -110,8 +117,13 @@ export class QueueDatabase {
     }
   }
 
-  /** Connects the producer's side of the engine's queue. */
+  /** The producer's side of the engine's queue. All campaigns share its connections. */
   queue(): Promise<EngineQueue> {
+    this.#queue ??= this.#connectQueue();
+    return this.#queue;
+  }
+
+  #connectQueue(): Promise<EngineQueue> {
     const { Queue, createPostgresBackend } = this.packages.bullmq;
     const { connection } = this;
     return this.connect(() => new Queue(this.queueName, { connection }, createPostgresBackend));
@@ -185,6 +197,10 @@ export class QueueDatabase {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
+    await this.#queue?.then(
+      (queue) => this.release(queue),
+      () => {},
+    );
     await this.#briefly(this.#pool.end());
     this.#cut();
   }

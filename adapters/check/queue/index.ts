@@ -1,5 +1,5 @@
 /**
- * Hands out the seeds of campaigns to many machines, through a queue on PostgreSQL.
+ * Hands out the runs of checks to many machines, through a queue on PostgreSQL.
  *
  *     const database = await QueueDatabase.open({ url, program, onConnection: console.error });
  *     const campaign = await QueueCampaign.start(database, { name, task, from: 1, seeds: 10_000 });
@@ -12,7 +12,9 @@
 export { type CampaignSpec, QueueCampaign } from "./campaign.js";
 export { Crew } from "./crew.js";
 export { QueueDatabase } from "./database.js";
-export { QueueRunner, type QueueTask } from "./runner.js";
+export { OverflowRunner } from "./overflow.js";
+export { QueueRunner } from "./runner.js";
+export type { QueueTask } from "./task.js";
 export {
   type ForeignCampaign,
   QueueWorker,

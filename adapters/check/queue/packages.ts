@@ -25,6 +25,7 @@ export interface EngineJob {
   moveToCompleted(result: null, token: string, fetchNext: false): Promise<unknown>;
   moveToFailed(error: Error, token: string): Promise<unknown>;
   moveToWait(token: string): Promise<unknown>;
+  remove(): Promise<unknown>;
 }
 
 /** A job that is added to the queue. */

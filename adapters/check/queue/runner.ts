@@ -1,22 +1,10 @@
-import type { InvariantMode } from "../../../core/checks/cluster/index.js";
-import type { RunEnd, Runner, RunTask, RunVerdict } from "../../../sim/campaign/index.js";
-import type { PluginSpec, Scenario } from "../../../sim/scenario/index.js";
+import type { Runner, RunTask, RunVerdict } from "../../../sim/campaign/index.js";
+import type { Scenario } from "../../../sim/scenario/index.js";
 import { describeProgram } from "../../files/orlog/index.js";
-import { buildsOf } from "./builds.js";
 import { type CampaignSpec, QueueCampaign } from "./campaign.js";
+import { confirmFailure } from "./confirm.js";
 import type { QueueDatabase } from "./database.js";
-
-/** What workers need for every seed of a campaign. */
-export interface QueueTask {
-  /** A scenario as JSON. */
-  readonly scenario: unknown;
-  readonly invariants: InvariantMode | undefined;
-  readonly ends: RunEnd;
-  /** Names the modules of properties. Like programs, they do not travel through the queue. */
-  readonly properties?: readonly PluginSpec[] | undefined;
-  /** The builds of its Go programs, which a worker must have too. */
-  readonly builds?: readonly string[];
-}
+import { queueTaskOf } from "./task.js";
 
 /** Options of a `QueueRunner`. */
 export interface QueueRunnerOptions extends Pick<CampaignSpec, "from" | "seeds"> {
@@ -25,11 +13,6 @@ export interface QueueRunnerOptions extends Pick<CampaignSpec, "from" | "seeds">
   readonly signal: AbortSignal;
   /** Called with what the user should know, such as that there are no workers. */
   readonly onNotice: (notice: string) => void;
-}
-
-/** Whether a scenario runs real images, which only the machine of the check has opened. */
-export function hasContainers({ programs = [] }: Scenario): boolean {
-  return programs.some(({ container }) => container !== undefined);
 }
 
 /** After so long without a worker, the user is told to start one. */
@@ -65,11 +48,9 @@ export class QueueRunner implements Runner {
       await this.#campaign?.close(true);
       this.#campaign = null;
       this.#scenario = task.scenario;
-      this.#verdicts = hasContainers(task.scenario) ? null : await this.#start(task);
-      if (this.#verdicts === null)
-        onNotice("workers do not run containers; running all seeds here");
+      this.#verdicts = null;
     }
-    if (this.#verdicts === null) return local.run(task, signal);
+    this.#verdicts ??= await this.#start(task);
     for (;;) {
       const next = await this.#verdicts.next();
       if (next.done === true) throw signal?.reason ?? new RangeError(`no seed ${task.seed}`);
@@ -92,43 +73,19 @@ export class QueueRunner implements Runner {
     await this.#database.close();
   }
 
-  /**
-   * A worker's failure counts only if this machine repeats it, because programs also read the libraries and files of their machine.
-   * Without programs the build decides everything, so one repeated failure is enough.
-   */
+  /** Without programs the build decides everything, so one repeated failure is enough. */
   async #confirmed(remote: RunVerdict, task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
     const hasPrograms = task.scenario.programs !== undefined;
     if (!remote.failed || (this.#hasRepeatedFailure && !hasPrograms)) return remote;
-    const { local } = this.#options;
-    const own = await local.run(task, signal);
-    if (own.failed) {
-      this.#hasRepeatedFailure = true;
-      return own;
-    }
-    // A program that is not deterministic would explain it without any difference between the machines.
-    const tried = hasPrograms ? await local.run({ ...task, triesPrograms: true }, signal) : own;
-    if (tried.doubts?.difference != null) return tried;
-    const untested = [
-      `The worker reported: ${remote.first?.detail || remote.broken.join(", ")}`,
-      "Give all machines the same programs, libraries and files, or check without --queue.",
-    ];
-    return { ...own, doubts: { difference: null, untested, unrepeatedSeed: task.seed } };
+    const own = await confirmFailure(this.#options.local, task, remote, signal);
+    this.#hasRepeatedFailure ||= own.failed;
+    return own;
   }
 
-  async #start({
-    scenario,
-    invariants,
-    ends,
-    properties,
-  }: RunTask): Promise<AsyncIterator<RunVerdict, void>> {
+  async #start(first: RunTask): Promise<AsyncIterator<RunVerdict, void>> {
     const { from, seeds, signal, onNotice } = this.#options;
-    const task: QueueTask = {
-      scenario,
-      invariants,
-      ends,
-      properties: properties?.modules ?? undefined,
-      builds: await buildsOf(scenario),
-    };
+    const { scenario } = first;
+    const task = await queueTaskOf(first);
     const spec = { name: scenario.name, task, from, seeds };
     const campaign = await QueueCampaign.start<RunVerdict>(this.#database, spec);
     this.#campaign = campaign;

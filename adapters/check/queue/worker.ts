@@ -5,6 +5,7 @@ import { DatabaseError, messageOf } from "../../clients/postgres/index.js";
 import { type Chunk, chunkOf, type Range } from "./chunk.js";
 import type { QueueDatabase } from "./database.js";
 import type { EngineJob, EngineWorker } from "./packages.js";
+import { announceWorker } from "./presence.js";
 
 /** A campaign as workers see it. */
 export interface CampaignTask<Task> {
@@ -25,6 +26,8 @@ export interface SeedRange {
 
 /** Options of `QueueWorker`. */
 export interface QueueWorkerOptions<Task> {
+  /** How many seeds it can judge at once, 1. It takes further chunks while its chunks have fewer. */
+  readonly threads?: number;
   /** Judges consecutive seeds. Those that it leaves out return to the queue. */
   readonly judge: (campaign: CampaignTask<Task>, range: SeedRange) => Promise<void>;
   /** Called with the number of seeds that were judged here and saved. */
@@ -49,6 +52,7 @@ const STALLED_CHECK_MS = 1_500;
 const FINISH_MS = 10_000;
 /** How long a worker leaves the seeds that it has returned to others. */
 const YIELD_MS = 1_000;
+const ANNOUNCE_MS = 3_000;
 
 /** Takes chunks of all campaigns of this build, and saves the verdicts. `Task` is the task of these campaigns. */
 export class QueueWorker<Task> {
@@ -62,7 +66,9 @@ export class QueueWorker<Task> {
   /** Resolves when the worker takes no more chunks. */
   readonly #ended: Promise<void>;
   #failure: Error | null = null;
-  #active = false;
+  /** The chunks at work, with their numbers of seeds. */
+  readonly #active = new Map<Promise<void>, number>();
+  readonly #presence: NodeJS.Timeout;
   #idleSince = Date.now();
 
   private constructor(
@@ -78,9 +84,18 @@ export class QueueWorker<Task> {
         void sleep(FINISH_MS, null, { ref: false }).then(resolve);
       });
     });
-    this.#ended = this.#takeChunks().catch((error: Error) => {
-      this.#failure = error;
-    });
+    this.#ended = this.#takeChunks().catch((error: Error) => this.#fail(error));
+    const id = randomUUID();
+    let isAnnouncing = false;
+    const announce = async (): Promise<void> => {
+      if (isAnnouncing) return;
+      isAnnouncing = true;
+      // A lost database shows in the requests for chunks.
+      await announceWorker(database, id, options.threads ?? 1).catch(() => {});
+      isAnnouncing = false;
+    };
+    this.#presence = setInterval(announce, ANNOUNCE_MS);
+    void announce();
   }
 
   /** Connects, and begins to take chunks. @throws DatabaseError */
@@ -112,7 +127,7 @@ export class QueueWorker<Task> {
 
   /** How long the worker has had nothing to do; 0 while it works. */
   get idleMs(): number {
-    return this.#active ? 0 : Date.now() - this.#idleSince;
+    return this.#active.size > 0 ? 0 : Date.now() - this.#idleSince;
   }
 
   /** Active campaigns whose results would differ here, because they belong to another version. */
@@ -129,14 +144,21 @@ export class QueueWorker<Task> {
   /** Takes no more chunks, and finishes the runs in progress or returns them to the queue. */
   async close(): Promise<void> {
     this.#closing.abort();
+    clearInterval(this.#presence);
     await this.#ended;
+    await Promise.all(this.#active.keys());
     await this.#database.release(this.#engine);
   }
 
   /** The engine's own loop would repeat a failed request at once and forever. */
   async #takeChunks(): Promise<void> {
     const { signal } = this.#closing;
-    while (!signal.aborted) {
+    const { threads = 1 } = this.#options;
+    while (!signal.aborted && this.#failure === null) {
+      if ([...this.#active.values()].reduce((sum, seeds) => sum + seeds, 0) >= threads) {
+        await Promise.race(this.#active.keys());
+        continue;
+      }
       const token = randomUUID();
       // The engine also returns nothing if it cannot connect.
       const next = this.#database.persist(
@@ -144,8 +166,16 @@ export class QueueWorker<Task> {
         (job) => job !== undefined,
       );
       const job = await this.#unlessClosed(next);
-      if (job !== undefined) await this.#work(job, token);
+      if (job === undefined) continue;
+      const work: Promise<void> = this.#work(job, token)
+        .catch((error: Error) => this.#fail(error))
+        .finally(() => this.#active.delete(work));
+      this.#active.set(work, chunkOf(job.data)?.seeds ?? 1);
     }
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error;
   }
 
   /** Ends a wait when the worker closes. */
@@ -163,7 +193,6 @@ export class QueueWorker<Task> {
     const attempt = (request: () => Promise<unknown>) =>
       this.#database.once(request).catch(() => {});
     const renewal = setInterval(() => attempt(() => job.extendLock(token, LOCK_MS)), LOCK_MS / 2);
-    this.#active = true;
     try {
       const chunk = chunkOf(job.data);
       if (chunk === null || (await this.#judge(chunk))) {
@@ -178,7 +207,6 @@ export class QueueWorker<Task> {
       await attempt(() => job.moveToFailed(new Error(messageOf(error)), token));
     } finally {
       clearInterval(renewal);
-      this.#active = false;
       this.#idleSince = Date.now();
     }
   }
@@ -224,7 +252,7 @@ export class QueueWorker<Task> {
   }
 
   /** The campaign of a chunk; null if the chunk is void. */
-  async #campaignOf({ campaign: id, turn }: Chunk): Promise<CampaignTask<Task> | null> {
+  async #campaignOf({ campaign: id, turn, seeds }: Chunk): Promise<CampaignTask<Task> | null> {
     const known = this.#campaigns.get(id);
     const [row] = await this.#database.query<{ name: string; task: Task }>(
       `SELECT name, CASE WHEN $3 THEN task END AS task
@@ -238,7 +266,8 @@ export class QueueWorker<Task> {
       return null;
     }
     const campaign = known ?? { id, ...row };
-    this.#campaigns.set(id, campaign);
+    // A single run never comes again.
+    if (seeds > 1) this.#campaigns.set(id, campaign);
     return campaign;
   }
 

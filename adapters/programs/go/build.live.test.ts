@@ -107,6 +107,7 @@ describe.skipIf(whyNot("go") !== null)("a build", () => {
       threads: 1,
       programs: scenario.programs ?? [],
       properties: [],
+      scenarios: [],
       onGivenBack() {},
     });
     const judge = (builds: string[]) =>

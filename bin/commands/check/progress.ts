@@ -1,4 +1,5 @@
 /** What a check shows while it works. All of it goes to standard error. */
+
 import {
   drillCells,
   drillLines,
@@ -10,6 +11,7 @@ import { type CheckLimits, faultsFor, type RunVerdict } from "../../../sim/campa
 import { optimize } from "../../../sim/threads/index.js";
 import type { Input } from "../../flags/inputs.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
+import { Estimate, timeLeft } from "./estimate.js";
 import type { NamedSubject } from "./subjects.js";
 
 /** Prints a line that stays above the screen. */
@@ -22,11 +24,13 @@ export function announce({ seed, first }: RunVerdict): void {
   console.error("looking for fewer faults; Ctrl+C ends that and prints the report\n");
 }
 
+/** @param isWhole - whether the sweep goes to its end */
 export function progress(
   screen: LiveScreen,
   subjects: readonly NamedSubject[],
   isSuite: boolean,
   { seeds, timeMs }: Input["limits"],
+  isWhole: boolean,
 ): Pick<
   CheckLimits,
   "onFirstRun" | "onDrills" | "onTrials" | "onVerdict" | "onSmaller" | "onSweep"
@@ -35,6 +39,7 @@ export function progress(
   const failures: string[][] = [];
   let drilled: string[][] = [];
   let runs = 0;
+  const [ofSeeds, ofSweep] = [new Estimate(), new Estimate()];
   screen.show({ title: "waiting for the first run" });
   return {
     onFirstRun({ outcome, serving, room, onlyReads }) {
@@ -76,8 +81,12 @@ export function progress(
         failures.push([`seed ${seed}`, ...(isSuite ? [name] : []), broken[0] ?? "crashed"]);
       const pastMs = Math.max(Date.now() - startedMs, 1);
       const rate = `${((1000 * runs) / pastMs).toFixed(1)} a second`;
+      const leftMs =
+        timeMs === undefined
+          ? ofSeeds.leftMs(runs, (seeds ?? 0) * subjects.length)
+          : timeMs - pastMs;
       screen.show({
-        title: `${counted(runs, "seed")}, ${failures.length} failed, ${rate}${isSuite ? `, last ${name}` : ""}`,
+        title: `${counted(runs, "seed")}, ${failures.length} failed, ${rate}${isSuite ? `, last ${name}` : ""}${timeLeft(leftMs)}`,
         done: timeMs === undefined ? runs : Math.min(pastMs, timeMs),
         total: timeMs ?? (seeds ?? 0) * subjects.length,
         rows: [...drilled, ...failures],
@@ -86,8 +95,11 @@ export function progress(
     onSweep(sweep) {
       const { faults: done, points } = sweep;
       const total = faultsFor(sweep);
+      // The seeds pause meanwhile.
+      ofSeeds.restart();
+      const leftMs = isWhole ? ofSweep.leftMs(done, total) : null;
       screen.show({
-        title: `sweeping ${counted(points.length, "file call")}: ${done} of ${total} faults`,
+        title: `sweeping ${counted(points.length, "file call")}: ${done} of ${total} faults${timeLeft(leftMs)}`,
         done,
         total,
         rows: drilled,

@@ -16,6 +16,7 @@ import { printableLines } from "../../../adapters/terminal/index.js";
 import { printable } from "../../../core/view/index.js";
 import { allocateYoung, namedProperty } from "../../../sim/campaign/index.js";
 import { isGoProgram, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
+import { programFilesOf } from "../../../sim/simulation/index.js";
 import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
 import { loadProperties } from "../../flags/properties.js";
 import { flagError, openQueue } from "../../flags/queue.js";
@@ -28,6 +29,7 @@ const QUEUE_VARIABLE = "ORRERY_QUEUE";
 interface WorkerFlags {
   readonly workers: number;
   readonly untilIdle?: string;
+  readonly options?: readonly string[];
   readonly procfile?: readonly string[];
   readonly program?: readonly string[];
   readonly properties?: readonly string[];
@@ -36,7 +38,7 @@ interface WorkerFlags {
 /** `orrery worker URL`: judges seeds for `orrery check --queue URL`. */
 export function workerCommand(): Command {
   return new Command("worker")
-    .description("run seeds for all `orrery check --queue` commands that use the same queue")
+    .description("execute runs for all `orrery check --queue` commands that use the same queue")
     .argument("[url]", `URL of the queue's PostgreSQL database (default: $${QUEUE_VARIABLE})`)
     .addOption(
       new Option("-w, --workers <n>", "number of threads")
@@ -44,6 +46,11 @@ export function workerCommand(): Command {
         .default(availableParallelism(), "one per CPU"),
     )
     .option("--until-idle <time>", "exit after this time without work (default: at ^C or SIGTERM)")
+    .option(
+      "--options <file>",
+      "the options file of a check, with its programs, images and properties (repeatable)",
+      (file: string, before: readonly string[] = []) => [...before, file],
+    )
     .option(
       "--program <file>",
       "a program that scenarios may run; no code comes from the queue (repeatable)",
@@ -75,6 +82,7 @@ Exit codes:
 
 Examples:
   orrery worker postgres://orrery:secret@db.example.com/orrery
+  orrery worker postgres://orrery:secret@db.example.com/orrery --options orrery.yaml
   ${QUEUE_VARIABLE}=postgres://orrery:secret@db.example.com/orrery orrery worker --until-idle 5m`,
     )
     .action(async (url: string | undefined, flags: WorkerFlags) => {
@@ -92,6 +100,7 @@ async function work(
   {
     workers: threads,
     untilIdle,
+    options: optionsFiles = [],
     procfile = [],
     program = [],
     properties: modules = [],
@@ -104,15 +113,21 @@ async function work(
   const idleMaxMs =
     untilIdle === undefined ? Infinity : readDurationFlag("--until-idle", untilIdle) / 1_000;
   const lines = procfile.flatMap((path) => accept(readCheckouts(path, { program: program[0] })));
-  const programs = [...program, ...lines.flatMap(commandsOf).map(({ file }) => file)].map((path) =>
+  const opened = [];
+  for (const file of optionsFiles)
+    opened.push(await (await import("./options-file.js")).openOptionsFile(file));
+  const scenarios = opened.flatMap(({ subjects }) => subjects.map(({ scenario }) => scenario));
+  const named = [...program, ...lines.flatMap(commandsOf).map(({ file }) => file)].map((path) =>
     pluginSpecOf(isGoProgram(path) ? resolve(path) : path, accept(readProgram(path))),
   );
-  const properties = await Promise.all(
-    modules.map((path) => loadProperties(path, modules.length > 1)),
-  );
+  const programs = [...named, ...scenarios.flatMap(programFilesOf)];
+  const properties = await Promise.all([
+    ...modules.map((path) => loadProperties(path, modules.length > 1)),
+    ...opened.flatMap((each) => each.properties.map((path) => loadProperties(path, true))),
+  ]);
   const onGivenBack = (seed: number, name: string, reason: string) =>
     console.error(printable(`gave back seed ${seed} of ${name}: ${reason.split("\n", 1)}`));
-  const crew = new Crew({ threads, programs, properties, onGivenBack });
+  const crew = new Crew({ threads, programs, properties, scenarios, onGivenBack });
   const stop = new AbortController();
   const { signal } = stop;
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => stop.abort());
@@ -143,9 +158,10 @@ async function serve(
 ): Promise<void> {
   const { signal } = database.options;
   const worker = await QueueWorker.start<QueueTask>(database, {
+    threads,
     judge: (campaign, range) => crew.judge(campaign, range),
     onSaved: ({ name }, seeds) => report.saved(printable(name), seeds),
-    onFailed: (reason) => console.error(printableLines(reason)),
+    onFailed: (reason) => report.failed(reason),
   });
   console.error(`waiting for seeds with ${threads} threads of ${describeProgram(thisProgram())}`);
   try {
@@ -163,11 +179,18 @@ async function serve(
 /** Tells the user which campaigns the worker helps, and which it refuses. */
 class Report {
   readonly #seeds = new Map<string, number>();
+  readonly #reasons = new Set<string>();
   readonly #refused = new Set<string>();
 
   saved(name: string, seeds: number): void {
     if (!this.#seeds.has(name)) console.error(`checking seeds of ${name}`);
     this.#seeds.set(name, (this.#seeds.get(name) ?? 0) + seeds);
+  }
+
+  /** A check offers its runs again and again. */
+  failed(reason: string): void {
+    if (!this.#reasons.has(reason)) console.error(printableLines(reason));
+    this.#reasons.add(reason);
   }
 
   refused(campaigns: readonly ForeignCampaign[]): void {

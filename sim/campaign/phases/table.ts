@@ -3,7 +3,7 @@
 import { hasTrials, NO_FAULTS, withMaxWrites } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
-import { mayBatch, needsSweep, runSweep, type SweepResult } from "../sweep/index.js";
+import { mayBatch, needsSweep, runSweep, type SweepResult, sweepRunsMax } from "../sweep/index.js";
 import { differenceIn } from "./confirm.js";
 import { drillsOf, runDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
@@ -44,8 +44,6 @@ export const PHASES: readonly Phase[] = [
 
 /** Most bugs that seeds find show in the first few, and the others are found sooner by the sweep. In batches, it is cheaper than those. */
 const SEEDS_BEFORE_SWEEP = { usual: 5, withBatches: 1 } as const;
-/** A check with fewer seeds than the default was asked to be short. */
-const SEEDS_FOR_WHOLE_SWEEP = 100;
 
 async function repeatEarlierFailures(check: Check): Promise<"ended" | undefined> {
   const { again, subjects, limits } = check;
@@ -227,9 +225,8 @@ async function runFirstSeeds(check: Check): Promise<undefined> {
 const seedOf = <Task extends Subject>({ isSearch }: Check, task: Task): Task =>
   isSearch ? asSeed(task) : task;
 
-/** The workers of a queue go on with the seeds in any case. */
-function sweepsEarly({ seeds, again, limits, isSearch }: Check): boolean {
-  return isSearch && limits.keepGoing !== true && seeds === again;
+function sweepsEarly({ again, limits, isSearch }: Check): boolean {
+  return isSearch && limits.keepGoing !== true && again !== null;
 }
 
 const seedsBeforeSweep = (subject: Subject): number =>
@@ -300,8 +297,8 @@ function awaitsSweep({ isSearch, swept }: Check, tally: Tally): boolean {
 async function sweep(check: Check, tally: Tally): Promise<void> {
   const { again, limits, beganMs, swept } = check;
   if (again === null || isDecided(check) || !awaitsSweep(check, tally)) return;
-  const { from: seed = 1, seeds = Infinity, timeMs = Infinity, wholeSweep } = limits;
-  const runsMax = wholeSweep || seeds >= SEEDS_FOR_WHOLE_SWEEP ? Infinity : seeds;
+  const { from: seed = 1, timeMs = Infinity, wholeSweep } = limits;
+  const runsMax = sweepRunsMax(limits);
   const deadlineMs = wholeSweep ? Infinity : Math.min(beganMs + timeMs, Date.now() + timeMs / 2);
   swept.set(tally, await runSweep(again, tally, { ...limits, seed, runsMax, deadlineMs }));
 }

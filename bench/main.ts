@@ -16,6 +16,7 @@ import { benchService } from "./service.js";
 import { benchNebraska } from "./service-nebraska.js";
 import { benchDay, benchPrograms, benchSimulation } from "./simulation.js";
 import { benchStatus } from "./status.js";
+import { benchSweep } from "./sweep.js";
 import { benchWatch } from "./watch.js";
 
 /** `npm run bench [-- NAME …]`: runs the benchmarks, and names the machine. */
@@ -32,6 +33,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   quiet: benchQuiet,
   programs: benchPrograms,
   native: benchNative,
+  sweep: benchSweep,
   plan: benchPlan,
   dump: benchDump,
   replay: benchReplay,

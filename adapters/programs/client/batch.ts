@@ -34,6 +34,7 @@ export class BatchDriver {
   readonly #batch: Batch;
   /** When each strike was noticed. */
   readonly #struckAt: Micros[] = [];
+  #isRecovering = false;
   #hasRecovered = true;
   /** Of the struck server, since the latest strike. */
   #starts = 0;
@@ -61,6 +62,8 @@ export class BatchDriver {
     const usual = await writeUntil(
       client,
       () => (client.workload.batchLimits && this.#endedAt) ?? end,
+      // Each write must be read back from each server, and only those that lead a process to its next point are worth that.
+      () => client.now >= this.fault.at && (this.#isRecovering || this.#process === undefined),
     );
     return [...usual, ...this.#writes].sort((a, b) => a.at - b.at);
   }
@@ -87,7 +90,9 @@ export class BatchDriver {
     await client.sleep(fault.at + LOOK - client.now);
     while (this.#hasRecovered && (await this.#awaitStrike())) {
       this.#struckAt.push(client.now);
+      this.#isRecovering = true;
       this.#hasRecovered = await this.#awaitRecovery(usual);
+      this.#isRecovering = false;
       if (this.#hasRecovered) this.#prepareStrike();
     }
     batch.open.clear();

@@ -49,8 +49,11 @@ interface SweepLimits extends ShrinkLimits {
 /** A fault with this number strikes nothing, so its run lists all points. */
 const BEYOND_ALL = 99_999;
 
-/** A larger batch would save little, and would take longer to explain if it fails. It must not depend on the number of workers. */
-const BATCH_SIZE = 16;
+/**
+ * The most points of a batch, which must not depend on the number of workers. A larger one would save little, and take longer to explain
+ * if it fails. In a short check, a batch should cost no more than a few seeds.
+ */
+const BATCH_SIZE = { usual: 24, short: 8 } as const;
 
 export function needsSweep({ subject, tested }: Tally): boolean {
   return changesFiles(tested) && targetsOf(subject.scenario).length > 0;
@@ -160,7 +163,8 @@ class Sweeper implements SweepResult {
   }
 
   #groupsOf(target: Target, all: readonly Aimed[]): Group[] {
-    const size = mayBatch(this.subject) ? (this.limits.batchSize ?? BATCH_SIZE) : 1;
+    const { runsMax, batchSize = BATCH_SIZE[runsMax < Infinity ? "short" : "usual"] } = this.limits;
+    const size = mayBatch(this.subject) ? batchSize : 1;
     return SWEPT_KINDS.flatMap((kind) => {
       const points = all.filter(({ point }) => kindsFor(point).includes(kind));
       // One fault either lets its calls fail, or not.

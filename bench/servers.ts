@@ -1,0 +1,76 @@
+/** The real servers of the benchmarks `native` and `sweep`. */
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { buildSync } from "esbuild";
+import { postgresFolder } from "../property-tests/live/postgres-server.js";
+
+export const ROOT: string = fileURLToPath(new URL("..", import.meta.url));
+const STORE = `/usr/bin/python3 ${ROOT}adapters/programs/native/testing/sql-store.py`;
+const HTTP = { ports: [5000], write: "PUT /{key} {value}", read: "GET /{key}" };
+const MEMBERS = [1, 2, 3];
+
+function etcdLine(member: number): string {
+  const url = (of: number, port: number): string => `http://127.0.0.1:${of}${port}`;
+  const [client, peer] = [url(member, 2379), url(member, 2380)];
+  const all = MEMBERS.map((each) => `e${each}=${url(each, 2380)}`);
+  return `e${member}: etcd --name e${member} --listen-client-urls ${client} --advertise-client-urls ${client} --listen-peer-urls ${peer} --initial-advertise-peer-urls ${peer} --initial-cluster ${all}`;
+}
+
+export const SERVERS = {
+  Redis: {
+    lines: "db: redis-server --appendonly yes --appendfsync always",
+    workload: { ports: [6379], write: "SET {key} {value}", read: "GET {key}" },
+    seeds: 20,
+  },
+  "Python with SQLite": { lines: `db: ${STORE} sqlite EXTRA`, workload: HTTP, seeds: 10 },
+  "three etcd members": {
+    lines: MEMBERS.map(etcdLine).join("\n"),
+    workload: {
+      ports: [12379, 22379, 32379],
+      write: 'POST /v3/kv/put {"key":"{key}","value":"{value}"}',
+      read: 'POST /v3/kv/range {"key":"{key}"}',
+    },
+    seeds: 3,
+  },
+  "PostgreSQL behind Python": {
+    lines: `web: ${STORE} postgres\ndb: ${postgresFolder()}/postgres -D pg -k ''`,
+    workload: HTTP,
+    seeds: 5,
+  },
+};
+
+/** Bundles a script of this folder, because the child process of a loader would slow the stops of some builds. Returns its path. */
+export function bundled(name: string): string {
+  const outfile = join(ROOT, `dist/bench/${name}.js`);
+  const entryPoints = [join(ROOT, `bench/${name}.ts`)];
+  buildSync({
+    entryPoints,
+    outfile,
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    packages: "external",
+  });
+  return outfile;
+}
+
+/** Calls `task` with the path for a Procfile, beside which PostgreSQL has its folder. */
+export async function withProcfile(
+  task: (procfile: string) => Promise<void> | void,
+): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "orrery-native-"));
+  try {
+    chmodSync(folder, 0o777);
+    // initdb refuses root.
+    const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+    const options = { cwd: folder, stdio: "ignore", ...user } as const;
+    execFileSync(`${postgresFolder()}/initdb`, ["--no-sync", "-U", "app", "pg"], options);
+    if (user.uid !== undefined) execFileSync("chown", ["-R", "0:0", folder]);
+    await task(join(folder, "Procfile"));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -95,7 +95,7 @@ test("a correct server survives the whole sweep in few runs, even in a short che
 
 // A restart would heal `stuck`, and `leftover` does harm only at the next rewrite.
 test.each([
-  ["in-place", "crash-at-call write log"],
+  ["in-place", "crash-at-call fsync log"],
   ["stuck", "fail-at-call open new"],
   ["leftover", "crash-at-call write new"],
 ])("a batch leads to the one fault that shows the mistake %s: %s", async (bug, fault) => {

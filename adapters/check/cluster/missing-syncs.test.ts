@@ -29,7 +29,8 @@ const SYNCS_GROUPS = `function commit() {
   if (isSyncing || waiting.length === 0) return;
   isSyncing = true;
   const before = waiting.length;
-  fs.fdatasync(log, () => {
+  fs.fdatasync(log, (error) => {
+    if (error) throw error;
     for (const reply of waiting.splice(0, isFixed ? before : waiting.length)) reply.end();
     isSyncing = false;
     commit();

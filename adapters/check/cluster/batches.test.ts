@@ -133,3 +133,9 @@ test("the seeds of a search end once their writes are read back, but each tenth 
   });
   expect(ends.map((at) => Math.sign(at - scenario.duration))).toEqual([-1, 0, -1]);
 });
+
+test("a batch that has failed is followed up, even after the last run of a short check", async () => {
+  const row = await rowOf("leftover", { seeds: 2, batchSize: 7 });
+  expect(row.sweep.runs).toBeGreaterThan(2);
+  expect(failingIn(row)).toHaveLength(1);
+});

@@ -1,6 +1,6 @@
 /** Decides when the client may write, if it cannot simply write all the time. */
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { follows } from "../../../sim/scenario/index.js";
+import { type Fault, follows, isBatch } from "../../../sim/scenario/index.js";
 import type { Client } from "./client.js";
 import type { Exchange } from "./exchange.js";
 
@@ -17,7 +17,7 @@ export class Pace {
   /** Writes that have taken effect, or may have. */
   #used = 0;
   #failingSince: Micros | null = null;
-  readonly #faults: readonly { readonly at: Micros; readonly duration: Micros }[];
+  readonly #faults: readonly Fault[];
 
   constructor(private readonly client: Client) {
     this.#faults = client.process.run.simulation.plan.faults;
@@ -52,6 +52,8 @@ export class Pace {
     const { now, workload, process } = this.client;
     const isShort =
       workload.auditAt !== undefined && follows(process.run.simulation.scenario, "drills");
+    // A batch skips the writes of its outages, and needs the next one right after them.
+    if (this.#faults.some(isBatch)) return usual;
     if (!isShort || now - (this.#failingSince ?? now) < OUTAGE.after) return usual;
     const calmFrom = Math.max(0, ...this.#faults.map(({ at, duration }) => at + duration));
     return Math.max(usual, Math.min(OUTAGE.pause, calmFrom - now));

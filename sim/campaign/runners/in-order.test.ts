@@ -26,17 +26,18 @@ test("steps come in the order of their jobs, and no more jobs run than there are
   await fc.assert(property);
 });
 
-test("a reader that leaves aborts the jobs, and one lane begins no further work", async () => {
+test("a reader that leaves aborts the jobs, and they begin no further work", async () => {
   const work: string[] = [];
-  const signals: AbortSignal[] = [];
+  const signals: (AbortSignal | undefined)[] = [];
   const job: Job<number> = async function* (signal) {
     signals.push(signal);
     for (const step of [1, 2]) yield work.push(`step ${step}`);
   };
-  for await (const _ of inOrder([job, job], () => 1)) break;
+  for await (const _ of inOrder([job, job, job], () => 2)) break;
   await setImmediate();
   await setImmediate();
-  expect([work, signals.map(({ aborted }) => aborted)]).toEqual([["step 1"], [true]]);
+  expect(work).toEqual(["step 1", "step 1"]);
+  expect(signals.map((signal) => signal?.aborted)).toEqual([true, true]);
 });
 
 test("the error of a job comes after the steps before it", async () => {

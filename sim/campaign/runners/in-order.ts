@@ -1,5 +1,5 @@
 /** Work that takes several runs, one after the other, and reports each. It ends soon after its signal aborts. */
-export type Job<Step> = (signal: AbortSignal) => AsyncIterable<Step>;
+export type Job<Step> = (signal: AbortSignal | undefined) => AsyncIterable<Step>;
 
 /**
  * Carries out jobs side by side, and yields their steps as if they had run in turn. So the number of lanes changes no result. Leaving
@@ -22,7 +22,8 @@ export async function* inOrder<Step>(
     const state: (typeof begun)[number] = { steps: [], isOver: false };
     begun.push(state);
     try {
-      for await (const step of job(stop.signal)) {
+      // One lane has no run to abandon. And with a signal, a run in the caller's thread would pause for those of other checks.
+      for await (const step of job(lanes() > 1 ? stop.signal : signal)) {
         state.steps.push(step);
         wake();
         // The reader may have had enough, and a run that has begun would keep its thread busy.

@@ -32,6 +32,8 @@ export interface SweepStep {
   /** The points on which it decides. None for a batch that has not passed, and for one that fails only as a whole. */
   readonly decided: readonly SweptPoint[];
   readonly outcome: "passed" | "failed" | "open";
+  /** Whether a batch has gone wrong, and the next step must decide that even if the sweep has no time left. */
+  readonly isPending?: boolean;
   /** Of a batch that has failed: when its client stops writing. */
   readonly auditAt?: Micros;
   /** Looks for fewer of its points that still fail. */
@@ -134,12 +136,17 @@ export class GroupRuns {
     const screened = await this.#screen(group, run);
     const { plan, verdict, struck, suspects, isClean } = screened;
     const decided = struck.filter((each) => !suspects.includes(each)).map(({ point }) => point);
-    yield { kind: group.kind, plan, verdict, decided, outcome: isClean ? "passed" : "open" };
-    let isExplained = suspects.length === 0;
+    // An audit that could not decide is no sign of a bug.
+    const isAlarming =
+      (verdict.audit?.outcome !== "unknown" || verdict.failed) && verdict.doubts === undefined;
+    let isExplained = isClean && suspects.length === 0;
+    const isPending = (): boolean => isAlarming && !isExplained;
+    const outcome = isClean ? "passed" : "open";
+    yield { kind: group.kind, plan, verdict, decided, outcome, isPending: isPending() };
     for (const each of suspects) {
       const step = await this.#alone(group, each, run);
       isExplained ||= step.outcome === "failed";
-      yield step;
+      yield { ...step, isPending: isPending() };
     }
     if (!isExplained) yield await this.#asWhole(group, screened, run);
     return struck;

@@ -91,10 +91,18 @@ class Sweeper implements SweepResult {
     this.sweep = { seed: limits.seed, runs: 0, faults: 0, points: [], unvisited };
   }
 
+  get #isDecided(): boolean {
+    return this.crash !== null || (this.failures.length > 0 && this.limits.keepGoing !== true);
+  }
+
   get #isOver(): boolean {
-    const { runsMax, deadlineMs, keepGoing } = this.limits;
-    const isDecided = this.crash !== null || (this.failures.length > 0 && keepGoing !== true);
-    return isDecided || this.sweep.runs >= runsMax || Date.now() >= deadlineMs;
+    const { runsMax, deadlineMs, signal } = this.limits;
+    return (
+      this.#isDecided ||
+      this.sweep.runs >= runsMax ||
+      Date.now() >= deadlineMs ||
+      signal?.aborted === true
+    );
   }
 
   async run(): Promise<void> {
@@ -123,7 +131,7 @@ class Sweeper implements SweepResult {
       for await (const step of inOrder(jobs, lanes, signal)) {
         this.#count(step);
         onSweep?.(sweep);
-        if (this.#isOver) return;
+        if (this.#isOver && (this.#isDecided || step.isPending !== true)) return;
       }
     }
   }

@@ -1,6 +1,13 @@
 import { afterAll, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { type CheckLimits, faultsFor, Pool, runCheck } from "../../../sim/campaign/index.js";
+import {
+  type CheckLimits,
+  faultsFor,
+  Pool,
+  type Runner,
+  runCheck,
+} from "../../../sim/campaign/index.js";
+import { isBatch } from "../../../sim/scenario/index.js";
 import { cluster } from "./index.js";
 
 const { file } = scratch();
@@ -138,4 +145,24 @@ test("a batch that has failed is followed up, even after the last run of a short
   const row = await rowOf("leftover", { seeds: 2, batchSize: 7 });
   expect(row.sweep.runs).toBeGreaterThan(2);
   expect(failingIn(row)).toHaveLength(1);
+});
+
+test("a check that begins again after a spin goes on with its sweep", async () => {
+  const { scenario } = server("");
+  const batches: string[] = [];
+  const run: Runner["run"] = async (task) => {
+    batches.push(
+      ...(task.plan?.faults.filter(isBatch).map(({ kind, points }) => `${kind} ${points}`) ?? []),
+    );
+    const verdict = await pool.run(task);
+    if (task.seed !== 2 || task.scenario.spins !== undefined || !verdict.tested) return verdict;
+    const programs = verdict.tested.programs.map((each) => ({ ...each, spins: ["app@0x10"] }));
+    return { ...verdict, tested: { ...verdict.tested, programs } };
+  };
+  const runners = { seeds: { size: 1, run }, again: { size: 1, run } };
+  const [row] = (await runCheck(runners, [{ scenario }], { seeds: 2, sweeps: true, batchSize: 2 }))
+    .rows;
+  expect(row?.tally.subject.scenario.spins).toEqual(["app@0x10"]);
+  expect(new Set(batches).size).toBe(4);
+  expect(row?.sweep).toMatchObject({ runs: 4, faults: 8 });
 });

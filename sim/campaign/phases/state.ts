@@ -93,6 +93,8 @@ export interface Check extends Runners {
   drills: readonly Drill[];
   trials: Trials | null;
   readonly swept: Map<Tally, SweepResult>;
+  /** The sweep from before it began again with the place of a spin. */
+  readonly sweptBefore?: SweepResult | undefined;
   /** Null before the first seed. */
   loop: SeedLoop | null;
   /** What the seeds have found so far. */

@@ -295,12 +295,12 @@ function awaitsSweep({ isSearch, swept }: Check, tally: Tally): boolean {
 }
 
 async function sweep(check: Check, tally: Tally): Promise<void> {
-  const { again, limits, beganMs, swept } = check;
+  const { again, limits, beganMs, swept, sweptBefore: before } = check;
   if (again === null || isDecided(check) || !awaitsSweep(check, tally)) return;
   const { from: seed = 1, timeMs = Infinity, wholeSweep } = limits;
-  const runsMax = sweepRunsMax(limits);
+  const runsMax = sweepRunsMax(limits) + (before?.sweep.runs ?? 0);
   const deadlineMs = wholeSweep ? Infinity : Math.min(beganMs + timeMs, Date.now() + timeMs / 2);
-  swept.set(tally, await runSweep(again, tally, { ...limits, seed, runsMax, deadlineMs }));
+  swept.set(tally, await runSweep(again, tally, { ...limits, seed, runsMax, deadlineMs, before }));
 }
 
 function withSweep(row: CheckRow, result: SweepResult | undefined): CheckRow {

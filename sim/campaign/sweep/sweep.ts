@@ -3,7 +3,7 @@
  * compaction. All runs have one seed, so they are equal up to their first strikes, and number the points alike.
  */
 
-import type { FaultPlan } from "../../scenario/index.js";
+import { type FaultPlan, readBatchPoint } from "../../scenario/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import type { NumberedPoint } from "../judges/evidence.js";
 import type { RunVerdict } from "../judges/judge.js";
@@ -22,7 +22,7 @@ import {
   type RunPlan,
   type SweepStep,
 } from "./group.js";
-import { kindsFor, SWEPT_KINDS, type Sweep, syncsFile } from "./points.js";
+import { kindsFor, SWEPT_KINDS, type Sweep, type SweptKind, syncsFile } from "./points.js";
 import { type Target, targetsOf } from "./targets.js";
 
 /** A run of the sweep that has failed. */
@@ -33,6 +33,8 @@ export interface SweepResult {
   readonly failures: readonly SweepFailure[];
   /** Of the run in which Orrery itself has failed, which ends the sweep. */
   readonly crash: ProgramDoubts | null;
+  /** The faults that each point has passed, by a name that another sweep of these programs gives it too. */
+  readonly passed: ReadonlyMap<string, readonly SweptKind[]>;
 }
 
 interface SweepLimits extends ShrinkLimits {
@@ -41,6 +43,8 @@ interface SweepLimits extends ShrinkLimits {
   readonly deadlineMs: number;
   /** The most points of a batch. */
   readonly batchSize?: number | undefined;
+  /** From before the check began again. What has passed then is not tried again. */
+  readonly before?: SweepResult | undefined;
   readonly keepGoing?: boolean | undefined;
   readonly onFailure?: ((verdict: RunVerdict) => void) | undefined;
   readonly onSweep?: ((sweep: Sweep) => void) | undefined;
@@ -79,6 +83,7 @@ class Sweeper implements SweepResult {
   readonly sweep: Sweep;
   readonly failures: SweepFailure[] = [];
   crash: ProgramDoubts | null = null;
+  readonly passed: Map<string, SweptKind[]>;
   readonly #targets: readonly Target[];
 
   constructor(
@@ -88,7 +93,9 @@ class Sweeper implements SweepResult {
   ) {
     this.#targets = targetsOf(subject.scenario);
     const unvisited = this.#targets.map(({ host }) => host);
-    this.sweep = { seed: limits.seed, runs: 0, faults: 0, points: [], unvisited };
+    const { seed, before } = limits;
+    this.sweep = { seed, runs: before?.sweep.runs ?? 0, faults: 0, points: [], unvisited };
+    this.passed = new Map([...(before?.passed ?? [])].map(([name, kinds]) => [name, [...kinds]]));
   }
 
   get #isDecided(): boolean {
@@ -162,10 +169,13 @@ class Sweeper implements SweepResult {
     const known = new Set(sweep.points.map(keyOf));
     const added = (listed.points ?? [])
       .filter((point) => !known.has(keyOf(point)))
-      .map(({ inBatch, ...point }) => ({
-        inBatch,
-        point: { ...point, host, passed: [], failed: [] },
-      }));
+      .map(({ inBatch, ...point }) => {
+        const name = `${host} ${inBatch ? readBatchPoint(inBatch).id : `${point.number} ${keyOf(point)}`}`;
+        const passed = this.passed.get(name) ?? [];
+        this.passed.set(name, passed);
+        sweep.faults += passed.length;
+        return { inBatch, point: { ...point, host, passed, failed: [] } };
+      });
     sweep.points.push(...added.map(({ point }) => point));
     return added;
   }
@@ -174,7 +184,9 @@ class Sweeper implements SweepResult {
     const { runsMax, batchSize = BATCH_SIZE[runsMax < Infinity ? "short" : "usual"] } = this.limits;
     const size = mayBatch(this.subject) ? batchSize : 1;
     return SWEPT_KINDS.flatMap((kind) => {
-      const points = all.filter(({ point }) => kindsFor(point).includes(kind));
+      const points = all.filter(
+        ({ point }) => kindsFor(point).includes(kind) && !point.passed.includes(kind),
+      );
       // One fault either lets its calls fail, or not.
       const fails = ({ point }: Aimed): boolean =>
         size > 1 && kind === "crash-after-call" && syncsFile(point.point);

@@ -40,7 +40,7 @@ const store = (name: string, shows: RegExp): FoundBug =>
 
 const server = (name: string, shows: RegExp | null, more: Partial<FoundBug> = {}): FoundBug => ({
   folder: `servers/${name}`,
-  words: "--options orrery.yml",
+  words: `--options orrery.yml${shows === null ? " --whole-sweep" : ""}`,
   seeds: shows === null ? 5 : 100,
   shows,
   ...more,
@@ -104,5 +104,6 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
   sentinel: server("sentinel", /write is lost.*FULLRESYNC/, { debian: "redis-server" }),
   mariadb: server("mariadb", null, { debian: "mariadb-server" }),
   minio: server("minio", null, { conda: "minio-server=2025.01.20.14.49.07" }),
-  mongodb: server("mongodb", null, { conda: "mongodb=8.3.7" }),
+  // Its whole sweep takes an hour.
+  mongodb: server("mongodb", null, { conda: "mongodb=8.3.7", words: "--options orrery.yml" }),
 };

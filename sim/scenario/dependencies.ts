@@ -1,16 +1,13 @@
 /** A dependency is a host whose code the user does not own, such as the database behind an application. */
 import type { Scenario } from "./scenario.js";
 
-export const dependenciesOf = ({ procfile }: Pick<Scenario, "procfile">): readonly string[] =>
-  procfile?.dependencies ?? [];
-
 /** These look for mistakes in a program's own code. The sweep takes its hosts from them too. */
 const AT_CALLS: readonly string[] = ["kill-at-call", "crash-at-call"];
 
 /** Keeps the default faults at calls away from the dependencies. A user's own budget stays as it is. */
 export function sparingDependencies(scenario: Scenario): Scenario {
   const { faults, hosts } = scenario;
-  const spared = dependenciesOf(scenario);
+  const spared = scenario.procfile?.dependencies ?? [];
   if (spared.length === 0 || faults.kind !== "budget" || !faults.budget.optional) return scenario;
   const isOwn = (index: number): boolean => !spared.includes(hosts[index]?.name ?? "");
   const allowances = faults.budget.allowances.map((each) =>

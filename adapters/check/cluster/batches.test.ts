@@ -1,3 +1,4 @@
+import { chmodSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import {
@@ -7,10 +8,10 @@ import {
   type Runner,
   runCheck,
 } from "../../../sim/campaign/index.js";
-import { isBatch } from "../../../sim/scenario/index.js";
+import { dependenciesOf, isBatch, withRules } from "../../../sim/scenario/index.js";
 import { cluster } from "./index.js";
 
-const { file } = scratch();
+const { at, file } = scratch();
 
 /** Appends to a log, and rewrites it a moment after every 10th write of a process. */
 const SERVER = `import fs from "node:fs";
@@ -136,9 +137,9 @@ test("the seeds of a search end once their writes are read back, but each tenth 
     from: 10,
     seeds: 3,
     sweeps: true,
-    onVerdict: (_, { at, tested }) => ends.push(tested?.workload?.audited ? at : Number.NaN),
+    onVerdict: (_, { at: end, tested }) => ends.push(tested?.workload?.audited ? end : Number.NaN),
   });
-  expect(ends.map((at) => Math.sign(at - scenario.duration))).toEqual([-1, 0, -1]);
+  expect(ends.map((end) => Math.sign(end - scenario.duration))).toEqual([-1, 0, -1]);
 });
 
 test("a batch that has failed is followed up, even after the last run of a short check", async () => {
@@ -165,4 +166,15 @@ test("a check that begins again after a spin goes on with its sweep", async () =
   expect(row?.tally.subject.scenario.spins).toEqual(["app@0x10"]);
   expect(new Set(batches).size).toBe(4);
   expect(row?.sweep).toMatchObject({ runs: 4, faults: 8 });
+});
+
+test("the scenario of a cluster has a dependency only under the rules that spare it", () => {
+  file("app.mjs", SERVER);
+  file("redis-server", "#!/bin/sh\n");
+  chmodSync(at("redis-server"), 0o755);
+  const { scenario } = cluster({ etcd: false })
+    .procfile(file("Procfile.two", "web: node app.mjs\ndb: ./redis-server\n"))
+    .workload({ ports: [8000], write: "PUT /{key} {value}", read: "GET /{key}" });
+  expect(dependenciesOf(scenario)).toEqual([]);
+  expect(dependenciesOf(withRules(scenario, { rules: 3 }))).toEqual(["db"]);
 });

@@ -49,7 +49,7 @@ function tryToRewrite() {
     isStuck = true;
   }
 }
-http.createServer((request, reply) => {
+const server = http.createServer((request, reply) => {
   let value = "";
   request.on("data", (part) => (value += part)).on("end", () => {
     const key = request.url.slice(1);
@@ -60,7 +60,8 @@ http.createServer((request, reply) => {
     reply.end("ok");
     if (++writes % 10 === 0) setTimeout(tryToRewrite, 30);
   });
-}).listen(8000);`;
+});
+setTimeout(() => server.listen(8000), BUG === "slow" ? 4000 : 0);`;
 
 function server(BUG: string) {
   file("app.mjs", SERVER);
@@ -177,4 +178,9 @@ test("the scenario of a cluster has a dependency only under the rules that spare
     .workload({ ports: [8000], write: "PUT /{key} {value}", read: "GET /{key}" });
   expect(dependenciesOf(scenario)).toEqual([]);
   expect(dependenciesOf(withRules(scenario, { rules: 3 }))).toEqual(["db"]);
+});
+
+test("a server that takes seconds to recover still gets many strikes in a batch", async () => {
+  const { sweep } = await rowOf("slow", { seeds: 2, batchSize: 3 });
+  expect(sweep.faults).toBeGreaterThan(4);
 });

@@ -34,6 +34,8 @@ export class BatchDriver {
   readonly #batch: Batch;
   /** When each strike was noticed. */
   readonly #struckAt: Micros[] = [];
+  /** It lives for a moment after its restart was asked for, and its age says nothing about the next one. */
+  #restarted: Process | null = null;
   #isRecovering = false;
   #hasRecovered = true;
   /** Of the struck server, since the latest strike. */
@@ -118,7 +120,8 @@ export class BatchDriver {
     const since = client.now;
     for (; struck.length === this.#struckAt.length; await client.sleep(LOOK)) {
       // A process that never starts, or keeps restarting, gets no older.
-      const age = Math.max(this.#process?.uptime ?? 0, client.now - since - RECOVERY_MAX);
+      const uptime = this.#process === this.#restarted ? 0 : (this.#process?.uptime ?? 0);
+      const age = Math.max(uptime, client.now - since - RECOVERY_MAX);
       for (const point of open.values()) if (age > deadlineOf(point.age)) open.delete(point.id);
       if (open.size === 0 || !this.#isActive) return false;
     }
@@ -151,7 +154,8 @@ export class BatchDriver {
     const process = this.#process;
     if (next === undefined || process === undefined) return;
     const isPast = next.age <= process.uptime || batch.hasVisited(process, next.id);
-    batch.arm(isPast ? process : null);
+    this.#restarted = isPast ? process : null;
+    batch.arm(this.#restarted);
     if (isPast) client.record("program.restarting", { fault: fault.id, server: process.host });
   }
 

@@ -4,7 +4,11 @@ import {
   readBatchPoint,
   writeBatchPoint,
 } from "../../../sim/scenario/index.js";
-import type { Process } from "./interfaces.js";
+
+/** A batch only tells processes apart. */
+interface Process {
+  readonly host: string;
+}
 
 /**
  * The state of a fault that strikes several points in turn, each in another process. After a strike it waits until the built-in

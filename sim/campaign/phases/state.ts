@@ -5,13 +5,13 @@ import type { AuditResult } from "../judges/audits.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { TrialsResult } from "../properties/trial-results.js";
 import type { Runner, Subject } from "../runners/runner.js";
-import type { Sweep, SweepResult } from "../sweep/index.js";
 import type { Drill } from "./drills.js";
 import type { EarlierFailure } from "./earlier.js";
 import type { Exploration } from "./first-run.js";
 import type { Remedy } from "./remedies.js";
 import type { SeedLoop, SeedOptions, SeedResult } from "./seeds.js";
 import type { ShrinkLimits, ShrunkFailure } from "./shrink.js";
+import type { Sweep, SweepResult } from "./sweep/index.js";
 import type { Tally } from "./tally.js";
 
 /** Where the runs of a check are executed. */

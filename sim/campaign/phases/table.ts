@@ -3,7 +3,6 @@
 import { hasTrials, NO_FAULTS, withMaxWrites } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
-import { mayBatch, needsSweep, runSweep, type SweepResult, sweepRunsMax } from "../sweep/index.js";
 import { differenceIn } from "./confirm.js";
 import { drillsOf, runDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
@@ -21,6 +20,7 @@ import {
   withShortRun,
 } from "./shrink.js";
 import type { Check, CheckLimits, CheckRow, Phase } from "./state.js";
+import { mayBatch, needsSweep, runSweep, type SweepResult, sweepRunsMax } from "./sweep/index.js";
 import { Tally } from "./tally.js";
 import { runTrials, wantsTrials, withDoubts } from "./trials.js";
 

@@ -3,17 +3,17 @@
  * compaction. All runs have one seed, so they are equal up to their first strikes, and number the points alike.
  */
 
-import { type FaultPlan, readBatchPoint } from "../../scenario/index.js";
-import type { ProgramDoubts } from "../counts/tested.js";
-import type { NumberedPoint } from "../judges/evidence.js";
-import type { RunVerdict } from "../judges/judge.js";
-import { endingWhenKept } from "../phases/early-audit.js";
-import { changesFiles } from "../phases/file-systems.js";
-import { unlessLimited } from "../phases/first-run.js";
-import type { ShrinkLimits } from "../phases/shrink.js";
-import type { Tally } from "../phases/tally.js";
-import { inOrder, type Job } from "../runners/in-order.js";
-import type { Runner, Subject } from "../runners/runner.js";
+import { type FaultPlan, readBatchPoint } from "../../../scenario/index.js";
+import type { ProgramDoubts } from "../../counts/tested.js";
+import type { NumberedPoint } from "../../judges/evidence.js";
+import type { RunVerdict } from "../../judges/judge.js";
+import { inOrder, type Job } from "../../runners/in-order.js";
+import type { Runner, Subject } from "../../runners/runner.js";
+import { endingWhenKept } from "../early-audit.js";
+import { changesFiles } from "../file-systems.js";
+import { unlessLimited } from "../first-run.js";
+import type { ShrinkLimits } from "../shrink.js";
+import type { Tally } from "../tally.js";
 import {
   type Aimed,
   type Group,

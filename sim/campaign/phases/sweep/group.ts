@@ -3,11 +3,11 @@
  * Only its pass counts at once. Otherwise its points get runs of their own, because one fault is easier to understand. If each
  * passes alone, the batch is repeated as an ordinary run, because its faults may do harm only together.
  */
-import { MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { type FaultPlan, readBatchPoint } from "../../scenario/index.js";
-import { type RunVerdict, sameFailure } from "../judges/judge.js";
-import { endingWhenKept, withAuditAt } from "../phases/early-audit.js";
-import type { Subject } from "../runners/runner.js";
+import { MINUTE, type Micros, SECOND } from "../../../../core/kernel/index.js";
+import { type FaultPlan, readBatchPoint } from "../../../scenario/index.js";
+import { type RunVerdict, sameFailure } from "../../judges/judge.js";
+import type { Subject } from "../../runners/runner.js";
+import { endingWhenKept, withAuditAt } from "../early-audit.js";
 import { type SweptKind, type SweptPoint, syncsFile } from "./points.js";
 import type { Target } from "./targets.js";
 

@@ -1,6 +1,6 @@
 /** The hosts that a sweep strikes, and the plans of its runs. */
-import type { Micros } from "../../../core/kernel/index.js";
-import { type FaultPlan, faultPlan, type Scenario } from "../../scenario/index.js";
+import type { Micros } from "../../../../core/kernel/index.js";
+import { type FaultPlan, faultPlan, type Scenario } from "../../../scenario/index.js";
 import type { SweptKind } from "./points.js";
 
 /** One point by its number, or those of a batch. */

@@ -1,6 +1,6 @@
 /** The points and the faults of a sweep. */
-import type { NumberedPoint } from "../judges/evidence.js";
-import type { Broken } from "../properties/broken.js";
+import type { NumberedPoint } from "../../judges/evidence.js";
+import type { Broken } from "../../properties/broken.js";
 
 /** The most harmful first, because a short check may not try all. */
 export const SWEPT_KINDS = [

@@ -352,7 +352,7 @@ function totals(
     ...((tally.firstFailed ?? failure) === null
       ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]
       : uncaughtLines(tally.tested)),
-    ...(sweep === undefined ? [] : sweepLines(sweep)),
+    ...(sweep === undefined ? [] : sweepLines(sweep, failure !== null)),
     ...(failure === null ? dependenciesOf(tally.subject.scenario) : []).map(
       (host) => `${host} is a dependency, so it got no faults at its calls, and no sweep`,
     ),

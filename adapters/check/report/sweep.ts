@@ -16,8 +16,8 @@ const WORDS: Readonly<Record<SweptKind, string>> = {
   "kill-at-call": "a kill",
 };
 
-/** Says how much of the sweep was done, and where it has failed. */
-export function sweepLines(sweep: Sweep): string[] {
+/** Says how much of the sweep was done, and where it has failed. @param hasFailed - whether the check has, which then needs no further sweep */
+export function sweepLines(sweep: Sweep, hasFailed: boolean): string[] {
   const { points, unvisited, faults } = sweep;
   const unknown =
     unvisited.length === 0 ? [] : [`the file calls of ${unvisited.join(", ")} were not swept`];
@@ -27,7 +27,6 @@ export function sweepLines(sweep: Sweep): string[] {
       : ["nothing was swept, because no file changed after a restart"];
   const calls = counted(points.length, "file call");
   const isDone = points.every((point) => point.passed.length === kindsFor(point).length);
-  const hasFailed = points.some(({ failed }) => failed.length > 0);
   if (isDone)
     return [`swept ${calls}: each survived a power loss, an error and a kill`, ...unknown];
   const needed = faultsFor(sweep);

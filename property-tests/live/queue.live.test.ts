@@ -311,6 +311,23 @@ date: 2027-01-16`;
   });
   afterAll(() => void vi.unstubAllEnvs());
 
+  test("is checked without any worker, as it was by 0.5.0", async () => {
+    const options = project("check", "always");
+    const check = new Orrery(
+      "check",
+      "--options",
+      options,
+      "--seeds",
+      "2",
+      "-w",
+      "1",
+      "--queue",
+      server.url(),
+    );
+    expect(await check.exit(), check.output + check.errorOutput).toBe(0);
+    expect(check.errorOutput).toContain("no worker runs these containers");
+  });
+
   test("gets the verdict of a local check, although one worker is killed and one has other settings", async () => {
     const check = [
       "check",

@@ -163,10 +163,15 @@ export class QueueCampaign<Verdict> {
     return this.#database.persist(() => this.#queue.getWorkersCount());
   }
 
+  /** Number of chunks that workers of this build have at present, of any campaign. */
+  activeChunks(): Promise<number> {
+    return this.#database.persist(() => this.#queue.getActiveCount());
+  }
+
   /** Adds chunks to the queue as long as workers need them. */
   async #handOut(): Promise<void> {
     if (this.#nextGap() === null) return;
-    const active = await this.#database.persist(() => this.#queue.getActiveCount());
+    const active = await this.activeChunks();
     const added: Chunk[] = [];
     while (this.#pending.size < chunksAhead(active)) {
       const gap = this.#nextGap();

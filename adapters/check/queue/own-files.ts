@@ -22,6 +22,9 @@ export interface OwnFiles {
   readonly scenarios: readonly Scenario[];
 }
 
+export const hasContainers = ({ programs = [] }: Scenario): boolean =>
+  programs.some(({ container }) => container !== undefined);
+
 const isSame = (own: PluginSpec, { module, hash }: PluginSpec): boolean =>
   own.hash === hash && basename(own.module) === basename(module);
 
@@ -42,8 +45,7 @@ export function subjectOf(name: string, task: QueueTask, own: OwnFiles): Subject
       `${name} runs ${basename(module)} with SHA-256 ${hash}; give this worker that file with ${option}, or the check's --options`,
     );
   };
-  const hasContainers = given.programs?.some(({ container }) => container !== undefined);
-  const read = hasContainers ? withOwnContainers(name, given, own.scenarios) : given;
+  const read = hasContainers(given) ? withOwnContainers(name, given, own.scenarios) : given;
   const names = namesOf(read.programs);
   const programs = read.programs?.map((spec, i) => {
     if (spec.container !== undefined) return spec;
@@ -96,7 +98,11 @@ const PARTS: Readonly<Record<string, (scenario: Scenario) => unknown>> = {
         each.type === "bind" ? { ...each, source: "" } : each,
       ),
     })),
-  units: ({ hosts }) => hosts.map(({ cloudConfig, ignition }) => [cloudConfig, ignition]),
+  // The options file of a worker may lack the requests, and with them the host of the client.
+  units: ({ hosts, workload }) =>
+    hosts
+      .filter(({ name }) => name !== workload?.host)
+      .map(({ cloudConfig, ignition }) => [cloudConfig, ignition]),
   "volumes of pods": ({ pods }) =>
     pods?.workloads.map(({ volumes }) => volumes.map((each) => ({ ...each, place: "" }))),
   "env files": ({ procfile }) => procfile?.dotenv?.map((each) => ({ ...each, module: "" })),

@@ -1,9 +1,11 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Runner, RunTask, RunVerdict } from "../../../sim/campaign/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { describeProgram } from "../../files/orlog/index.js";
 import { type CampaignSpec, QueueCampaign } from "./campaign.js";
 import { confirmFailure } from "./confirm.js";
 import type { QueueDatabase } from "./database.js";
+import { hasContainers } from "./own-files.js";
 import { queueTaskOf } from "./task.js";
 
 /** Options of a `QueueRunner`. */
@@ -17,6 +19,8 @@ export interface QueueRunnerOptions extends Pick<CampaignSpec, "from" | "seeds">
 
 /** After so long without a worker, the user is told to start one. */
 const HINT_MS = 3_000;
+/** Up to 0.5.0 a check ran containers itself, so a saved command may have no worker that can. It waits so long for one. */
+const UNATTENDED_SECONDS_MAX = 20;
 
 /**
  * Lets the workers of a queue run the seeds of one subject. The first task starts a campaign with all seeds. Tasks must
@@ -30,6 +34,7 @@ export class QueueRunner implements Runner {
   #campaign: QueueCampaign<RunVerdict> | null = null;
   #verdicts: AsyncIterator<RunVerdict, void> | null = null;
   #scenario: Scenario | null = null;
+  #runsHere = false;
   #hasRepeatedFailure = false;
   #hint: NodeJS.Timeout | undefined;
 
@@ -49,10 +54,21 @@ export class QueueRunner implements Runner {
       this.#campaign = null;
       this.#scenario = task.scenario;
       this.#verdicts = null;
+      this.#runsHere = false;
     }
+    if (this.#runsHere) return local.run(task, signal);
     this.#verdicts ??= await this.#start(task);
     for (;;) {
-      const next = await this.#verdicts.next();
+      const coming = this.#verdicts.next();
+      if (hasContainers(task.scenario) && (await this.#isUnattended(coming))) {
+        onNotice(
+          "no worker runs these containers; running the seeds here. Give the workers --options FILE",
+        );
+        this.#runsHere = true;
+        await this.#campaign?.close(true);
+        return local.run(task, signal);
+      }
+      const next = await coming;
       if (next.done === true) throw signal?.reason ?? new RangeError(`no seed ${task.seed}`);
       const { seed, crash } = next.value;
       if (seed < task.seed) continue;
@@ -71,6 +87,20 @@ export class QueueRunner implements Runner {
     await this.#campaign?.close(!signal.aborted).catch((error: Error) => onNotice(error.message));
     if (signal.aborted) onNotice("run the same command again to continue");
     await this.#database.close();
+  }
+
+  /** Waits until a verdict comes, or until no worker has been at work for too long. */
+  async #isUnattended(coming: Promise<unknown>): Promise<boolean> {
+    const settled = coming.then(
+      () => true,
+      () => true,
+    );
+    for (let seconds = 0; seconds < UNATTENDED_SECONDS_MAX; ) {
+      if (await Promise.race([settled, sleep(1_000, false)])) return false;
+      seconds =
+        (await this.#campaign?.activeChunks()) === 0 ? seconds + 1 : Math.max(0, seconds - 1);
+    }
+    return true;
   }
 
   /** Without programs the build decides everything, so one repeated failure is enough. */

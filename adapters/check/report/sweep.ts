@@ -16,7 +16,7 @@ const WORDS: Readonly<Record<SweptKind, string>> = {
   "kill-at-call": "a kill",
 };
 
-/** Says how much of the sweep was done, and where it has failed. @param hasFailed - whether the check has, which then needs no further sweep */
+/** Says how much of the sweep was done, and where it has failed. @param hasFailed - whether the check has failed, and so needs no advice to sweep more */
 export function sweepLines(sweep: Sweep, hasFailed: boolean): string[] {
   const { points, unvisited, faults } = sweep;
   const unknown =

@@ -21,13 +21,13 @@ export async function openOptionsFile(
   // The orrery.yaml of a project may leave its start file and its requests to the check.
   const given = inputOf(read).hasPrograms ? read : withProject(dirname(file), read);
   const options = withRuleDefaults(checkedOptions(command, given, [], true), true);
-  const hasClient = ![
+  const hasRequests = ![
     options.write ?? options.client,
     options.ports ?? options.compose ?? options.manifests,
   ].includes(undefined);
   const { write: _write, steps: _steps, ...withoutClient } = options;
   return {
-    subjects: [...(await openSubjects([], hasClient ? options : withoutClient))],
+    subjects: [...(await openSubjects([], hasRequests ? options : withoutClient))],
     properties: options.properties ?? [],
   };
 }

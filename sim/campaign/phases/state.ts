@@ -30,7 +30,7 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly sweeps?: boolean;
   /** Whether even a short check sweeps to the end. */
   readonly wholeSweep?: boolean | undefined;
-  /** @internal The most faults of the sweep in one run. With 1, a test of batches sees what fails alone. */
+  /** @internal The most faults of the sweep in one run. The benchmark compares with 1. */
   readonly batchSize?: number | undefined;
   /** Whether there is only one subject. The others are opened while the first ones run. */
   readonly hasOneSubject?: boolean;

@@ -160,7 +160,7 @@ function setsid({ task }: Thread): number {
   return task.pid;
 }
 
-/** Other programs ask a few times for each thread. */
+/** Only a program that calls `gettid` this often is patched. Most call it a few times for each thread. */
 const OFTEN = 200;
 
 const askedOf = attached((_: Task["image"]) => ({ count: 0 }));

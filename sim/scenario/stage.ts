@@ -36,6 +36,8 @@ export interface Stage {
     };
     /** Resets the connections of a host to etcd's members, and those to its own member. */
     reset(host: NodeIndex): void;
+    /** Lets users' programs send at once what waits for a retransmission on a link. Null in a run without programs. */
+    readonly resendPrograms: ((from: NodeIndex, to: NodeIndex) => void) | null;
     /** Lets `interceptor` decide on the requests of users' programs from and to a host. Returns the function that ends this. */
     intercept(host: NodeIndex, interceptor: Interceptor): () => void;
   };

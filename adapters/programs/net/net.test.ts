@@ -33,6 +33,28 @@ describe("a connection", () => {
     expect(run.said("echo")).toEqual([COUNTED]);
   });
 
+  test("goes on at once after a partition that holds its packets", async () => {
+    const held = { kind: "partition", between, at: "6s50ms", for: "7s", hold: true };
+    const run = await sockets("count", held);
+    expect(run.times("got").find((seconds) => seconds > 6.1)).toBeCloseTo(13.05, 1);
+    expect(run.said("echo")).toEqual([COUNTED]);
+  });
+
+  test.each([
+    [2, true],
+    [3, false],
+  ] as const)("under rules %i, what is on its way passes a new cut: %s", async (rules, passes) => {
+    // Several packets are on their way, and the first cut is over before the later ones would arrive.
+    const faults = [
+      { kind: "link", between, at: "6s", for: "12s", delay: "700ms" },
+      { kind: "partition", between, at: "7s", for: "150ms" },
+      { kind: "partition", between, at: "10s", for: "2s", hold: true },
+    ];
+    const run = await runCase("sockets.mjs", "count", faults, "40s", rules);
+    expect(run.times("got").some((seconds) => seconds > 10 && seconds < 12)).toBe(passes);
+    expect(run.said("echo")).toEqual([COUNTED]);
+  });
+
   test("is closed when the peer's process is killed", async () => {
     const run = await sockets(
       "idle",

@@ -45,6 +45,23 @@ export function option(key: string, about: string): Parameter<boolean, number> {
   return { ...flag(key, about, aboutBudget), simpler: (isOn) => (isOn ? [false] : []) };
 }
 
+/** An option that a released kind has gained. It is absent unless it is given, and draws nothing, so that stored plans and seeds stay as they are. */
+export function lateOption(
+  key: string,
+  about: string,
+): Parameter<boolean | undefined, boolean | undefined> {
+  const given = z.boolean().optional();
+  return {
+    key,
+    plan: given.describe(about),
+    budget: given.describe(about),
+    json: given,
+    rangeJson: given,
+    draw: (_, isOn) => isOn,
+    write: (isOn) => (isOn ? "true" : null),
+  };
+}
+
 /** A share in parts per million. */
 export function share(
   key: string,

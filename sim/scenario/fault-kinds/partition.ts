@@ -1,5 +1,7 @@
 import { nextBelow, permutation } from "../../../core/kernel/index.js";
+import { eachLink } from "../resolve/sides.js";
 import { defineFault } from "./define.js";
+import { lateOption } from "./parameters.js";
 import { drawSides, links } from "./targets.js";
 
 /** No packets pass from the first set to the second; unless `oneWay`, none pass back either. */
@@ -18,12 +20,23 @@ export const partition = defineFault({
       .sort((left, right) => left - right);
     return drawSides(choice, cut);
   }),
+  parameters: {
+    hold: lateOption(
+      "hold",
+      "Whether what programs have sent arrives as soon as the fault ends, and not after the backoff of TCP",
+    ),
+  },
   aims: true,
   mayLast: true,
   silences: true,
   downUntil: (_, __, end) => end,
-  begin({ from, to, oneWay }, world) {
+  begin({ from, to, oneWay, hold }, world) {
     world.cut(from, to, oneWay, 1);
-    return () => world.cut(from, to, oneWay, -1);
+    return () => {
+      world.cut(from, to, oneWay, -1);
+      // A cut of one direction stalls the other too, because its acknowledgements are lost.
+      if (hold)
+        eachLink({ from, to, oneWay: false }, (a, b) => world.connections.resendPrograms?.(a, b));
+    };
   },
 });

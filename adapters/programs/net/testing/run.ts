@@ -1,4 +1,5 @@
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../../sim/index.js";
+import { type ProgramRules, withRules } from "../../../../sim/scenario/index.js";
 import { programOf } from "../../../check/cluster/programs.js";
 import { type Settings, scenarioOf } from "../../../check/cluster/scenario-file.js";
 
@@ -16,13 +17,15 @@ export async function runCase(
   name: string,
   faults: Settings[] = [],
   duration = "40s",
+  rules?: ProgramRules,
 ) {
   const options = { copies: 2, args: [name], restart: "no" } as const;
   const programs = [programOf("app.service", new URL(file, import.meta.url), options)];
-  const { scenario } = scenarioOf(
+  const { scenario: given } = scenarioOf(
     { hosts: 1, duration, faults: faults.length === 0 ? "none" : { plan: faults } },
     { units: [], timeline: [], programs },
   );
+  const scenario = withRules(given, { rules });
   await loadPlugins(scenario);
   const facts: Fact[] = [];
   const simulation = new Simulation({

@@ -1,4 +1,5 @@
 import { benchCommands } from "./commands.js";
+import { benchConsensus } from "./consensus/score.js";
 import { benchDump } from "./dump.js";
 import { benchFleet } from "./fleet.js";
 import { benchImport } from "./import.js";
@@ -42,9 +43,14 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   nebraska: benchNebraska,
   status: benchStatus,
   linearizability: benchLinearizability,
+  consensus: () => benchConsensus(words.slice(names.length)),
 };
 
-const names = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));
+/** This one can take half an hour, so it runs only if it is named. The words after its name are its own. */
+const LONG = "consensus";
+
+const words = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));
+const names = words.includes(LONG) ? words.slice(0, words.indexOf(LONG) + 1) : words;
 const unknown = names.filter((name) => BENCHES[name] === undefined);
 if (unknown.length > 0) {
   console.error(
@@ -54,5 +60,5 @@ if (unknown.length > 0) {
 }
 console.log(machine());
 for (const [name, bench] of Object.entries(BENCHES)) {
-  if (names.length === 0 || names.includes(name)) await bench();
+  if (names.length === 0 ? name !== LONG : names.includes(name)) await bench();
 }

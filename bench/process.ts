@@ -38,15 +38,18 @@ export function measure(home: string, ...words: readonly string[]): Measured | n
   });
   if (status === 127) return null;
   if (status !== 0) throw new Error(`${words[0]} failed: ${stderr}`);
-  // The last line of `times` has the user and system time of the shell's children.
-  const times = [...stderr.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
-  const seconds = times.reduce(
-    (sum, [, minutes, rest]) => sum + Number(minutes) * 60 + Number(rest),
-    0,
-  );
   return {
-    seconds,
+    seconds: childSeconds(stderr),
     megabytes: Math.round((Number(/peak (\d+)/.exec(stderr)?.[1]) * 1024) / 1e6),
     out: stdout,
   };
+}
+
+/** Adds the user and system time of a shell's children, which are on the last line that `times` prints. */
+export function childSeconds(output: string): number {
+  const times = [...output.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
+  return times.reduce(
+    (sum, [, minutes, seconds]) => sum + Number(minutes) * 60 + Number(seconds),
+    0,
+  );
 }

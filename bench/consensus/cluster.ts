@@ -1,0 +1,38 @@
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Store } from "./mistakes.js";
+
+/** A store as Orrery runs it. */
+export interface Cluster {
+  readonly store: Store;
+  /** The value of `BUG`. The stores ignore names that they don't know, such as `none` and `read-none`. */
+  readonly bug: string;
+  /** Only views.mjs can have five. */
+  readonly members: 3 | 5;
+}
+
+/** Calls `task` with a temporary folder that holds the cluster, and with the flags that `run` and `check` need there. */
+export function withCluster<T>(
+  { store, bug, members }: Cluster,
+  task: (folder: string, flags: readonly string[]) => T,
+): T {
+  const folder = mkdtempSync(join(tmpdir(), "orrery-consensus-"));
+  try {
+    const program = `${store}.mjs`;
+    copyFileSync(new URL(program, import.meta.url), join(folder, program));
+    const lines = [..."abcde".slice(0, members)].map(
+      (host, i) => `${host}: node ${program} ${i + 1}\n`,
+    );
+    writeFileSync(join(folder, "Procfile"), lines.join(""));
+    const reads = bug.startsWith("read-")
+      ? ["--read", "LGET {key}", "--properties", "linearizable"]
+      : ["--read", "GET {key}"];
+    return task(folder, [
+      ...["--procfile", "Procfile", "--env", `BUG=${bug}`, "--env", `MEMBERS=${members}`],
+      ...["--ports", `6001-${6000 + members}`, "--write", "SET {key} {value}", ...reads],
+    ]);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

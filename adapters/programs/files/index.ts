@@ -23,6 +23,7 @@ export { endOfPage } from "./pages.js";
 export { files } from "./part.js";
 export { performNow, promised } from "./perform.js";
 export { isScratch } from "./scratch.js";
+export { isOfSdk } from "./sdk-device.js";
 export type { SharedMapping } from "./shared-mapping.js";
 export { filled } from "./sparse.js";
 export { syncBeginsAt } from "./stalls.js";

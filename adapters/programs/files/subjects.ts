@@ -4,6 +4,7 @@ import { pathOf } from "./arguments.js";
 import { changes, writtenBy } from "./calls.js";
 import { Disks } from "./disks.js";
 import { endOfPage } from "./pages.js";
+import { isOfSdk } from "./sdk-device.js";
 
 /**
  * Names the files that a system call changes or syncs, without their folders, which depend on the machine. Returns null for
@@ -22,6 +23,7 @@ export function subjectOf(owner: Process, call: string, given: readonly unknown[
     const paths = given
       .slice(0, /^(?:rename|link|symlink)$/.test(call) ? 2 : 1)
       .map((path) => resolve(pathOf(path)));
+    if (paths.every((path) => isOfSdk(owner, path))) return null;
     return paths.map((path) => (path === resolve() ? "." : basename(path))).join(" to ");
   } catch {
     // The call itself rejects these arguments, with the right error.

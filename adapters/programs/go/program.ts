@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { BUILT, type GoProgram } from "../../../sim/go/index.js";
-import { outside } from "../runtime/index.js";
+import { outside, SDK_FILE_VARIABLE } from "../runtime/index.js";
 import { type Imports, type Instance, Instances } from "./instances.js";
 
 /** A view of the program's memory, until that grows. */
@@ -24,12 +24,9 @@ export interface LoadedProgram extends GoProgram {
   /** @param globals - all that the program can reach through `syscall/js`. Run it before the next one is created */
   createRuntime(globals: object): GoRuntime;
   readonly instances: Instances;
-  /** The variables that it gets unless the user sets them. */
-  readonly defaults: Readonly<Record<string, string>>;
+  /** Whether it contains the SDK of Antithesis. */
+  readonly hasSdk: boolean;
 }
-
-/** Makes the SDK of Antithesis print its assertions. Other programs go without it, because a variable changes their runs. */
-const ASSERTIONS = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 
 /** Go's functions are large, and optimizing one pays only after many more calls than V8 assumes. */
 const TIERING = "--wasm-tiering-budget=200000000";
@@ -55,7 +52,7 @@ export function loadProgram(manifest: string): LoadedProgram {
     ...JSON.parse(String(read(BUILT.manifest))),
     createRuntime: (globals) => create(globals),
     instances: new Instances(code),
-    defaults: code.includes(ASSERTIONS) ? { [ASSERTIONS]: "/dev/stdout" } : {},
+    hasSdk: code.includes(SDK_FILE_VARIABLE),
   };
   loaded.set(manifest, program);
   return program;

@@ -1,6 +1,7 @@
 import { Console } from "node:console";
 import { Writable } from "node:stream";
 import { secretsOf } from "../../../sim/scenario/index.js";
+import { SdkOutput } from "./assertions.js";
 import { replace, type SimulatedProcess } from "./process.js";
 
 type Stream = "out" | "err";
@@ -45,6 +46,7 @@ export function print(process: SimulatedProcess, stream: Stream, text: string): 
       )
     ) {
       process.printLine({ stream, text: hide(line).slice(0, LINE_MAX) });
+      SdkOutput.takePrinted(process, line);
     }
   }
 }

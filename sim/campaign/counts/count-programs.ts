@@ -95,6 +95,9 @@ export class ProgramCounter {
         this.#noteWork(program);
         this.#noteClaim(textOf(fields, "what"), { at, host, unit: textOf(fields, "unit") });
         return;
+      case "program.asserted":
+        if (fields.outcome !== "declared") program.hasAsserted = true;
+        return;
       case "program.wrote":
       case "program.read":
       case "program.watching":

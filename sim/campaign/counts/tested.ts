@@ -25,7 +25,32 @@ export interface Tested {
   readonly untestedGates?: readonly string[];
   /** Absent without manifests. */
   readonly pods?: TestedPods;
+  /** Those that programs have reported as the SDKs of Antithesis do. Absent if there is none. */
+  readonly assertions?: readonly TestedAssertion[];
+  /** The beginning of the first such report that could not be read. Absent if there is none. */
+  readonly unreadAssertion?: string;
 }
+
+export type AssertionType =
+  "Always" | "AlwaysOrUnreachable" | "Sometimes" | "Reachable" | "Unreachable";
+
+/** `declared` means that it exists, and was not reached. Only a `Sometimes` can be `false` without being `violated`. */
+export type AssertionOutcome = "declared" | "true" | "false" | "violated";
+
+/** All assertions with one type and message. */
+export interface TestedAssertion {
+  readonly type: AssertionType;
+  readonly message: string;
+  /** Of the first, such as `store.py:24`; "" if that is not known. */
+  readonly place: string;
+  /** Runs in which a program has reached it. */
+  readonly reached: number;
+  /** Runs in which it was true at least once. */
+  readonly satisfied: number;
+}
+
+/** Programs may compute their messages, so that each run has new ones. */
+const ASSERTIONS_MAX = 10_000;
 
 /** A change of a workload that may help. */
 export type PodFix = { readonly workload: string } & (
@@ -157,6 +182,8 @@ export interface TestedProgram {
   readonly upgrades?: number;
   /** Times that it returned there after another program. Absent if 0. */
   readonly rollbacks?: number;
+  /** Present if it has reached an assertion of the SDKs of Antithesis. */
+  readonly hasAsserted?: true;
   /** Present if its default export was not called, because it has several parameters. */
   readonly hasUncalledExport?: true;
   /** Present if the real machine has kept ASLR on for it. */
@@ -311,6 +338,17 @@ export function addTested(earlier: Tested, later: Tested): Tested {
           (first) => first,
         ),
       },
+    }),
+    ...(later.assertions && {
+      assertions: merge(
+        earlier.assertions ?? [],
+        later.assertions,
+        ({ type, message }) => `${type} ${message}`,
+        (a, b) => sum(a, b, ["reached", "satisfied"]),
+      ).slice(0, ASSERTIONS_MAX),
+    }),
+    ...(later.unreadAssertion && {
+      unreadAssertion: earlier.unreadAssertion ?? later.unreadAssertion,
     }),
     ...(later.untestedGates && {
       untestedGates: addCalls(earlier.untestedGates, later.untestedGates),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
-import { Assertions } from "./assertions.js";
+import { PrintedAssertions } from "./assertions.js";
 
 test.each([
   ["Always", { condition: false }, true],
@@ -10,13 +10,13 @@ test.each([
   ["Always", { condition: false, hit: false }, false],
   ["Sometimes", { condition: false }, false],
 ])(
-  "an assertion %s fails a run only if it was reached and is violated (%#)",
+  "under rules 2, a printed %s fails a run only if it was reached and is violated (%#)",
   (display_type, more, fails) => {
     const location = { file: "main.go", begin_line: 7 };
     const text = JSON.stringify({
       antithesis_assert: { location, display_type, message: "once", hit: true, ...more },
     }).slice(0, 2_000);
-    const judge = new Assertions();
+    const judge = new PrintedAssertions();
     judge.record({ kind: "program.printed", host: "a", seq: 1, data: { text } } as LogRecord);
     expect(judge.brokenAt(0)?.detail).toBe(
       fails ? `assert.${display_type} "once" failed on a at main.go:7` : undefined,

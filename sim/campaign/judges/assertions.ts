@@ -1,7 +1,45 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { type Fields, fieldsOf, textOf } from "../../../core/view/index.js";
+import type { AssertionType, Tested, TestedAssertion } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 import type { RunJudge } from "./run-judge.js";
+
+/** Fails a run at a violated assertion of the SDKs of Antithesis, and counts the others. One run says nothing about a `Sometimes`. */
+export class Assertions implements RunJudge {
+  #first: Omit<Broken, "at"> | null = null;
+  readonly #all = new Map<string, TestedAssertion>();
+  #unread: string | null = null;
+
+  get tested(): Partial<Tested> {
+    return {
+      ...(this.#all.size > 0 && { assertions: [...this.#all.values()] }),
+      ...(this.#unread !== null && { unreadAssertion: this.#unread }),
+    };
+  }
+
+  record({ kind, host, seq, data }: LogRecord): void {
+    if (kind === "program.unread-assertion") this.#unread ??= textOf(fieldsOf(data), "text");
+    if (kind !== "program.asserted") return;
+    const fields = fieldsOf(data);
+    const type = textOf(fields, "type") as AssertionType;
+    const [message, place] = [textOf(fields, "message"), textOf(fields, "place")];
+    const key = `${type} ${message}`;
+    const known = this.#all.get(key) ?? { type, message, place, reached: 0, satisfied: 0 };
+    this.#all.set(key, {
+      ...known,
+      ...(fields.outcome !== "declared" && { reached: 1 }),
+      ...(fields.outcome === "true" && { satisfied: 1 }),
+    });
+    if (fields.outcome !== "violated") return;
+    const details = textOf(fields, "details");
+    const detail = `${type} "${message}" failed on ${host}${place && ` at ${place}`}${details && ` with ${details}`}`;
+    this.#first ??= { kind: "always", name: message, detail, claims: [seq] };
+  }
+
+  brokenAt(at: Micros): Broken | null {
+    return this.#first && { ...this.#first, at };
+  }
+}
 
 const PREFIX = '{"antithesis_assert":';
 
@@ -17,8 +55,8 @@ function assertionIn(line: string): Fields {
   return {};
 }
 
-/** Fails a run at a false `Always` or a reached `Unreachable` of the SDK of Antithesis. One run says nothing about a `Sometimes`. */
-export class Assertions implements RunJudge {
+/** The judge of rules 2 and before, which knows only the lines that Go's SDK prints. */
+export class PrintedAssertions implements RunJudge {
   #first: Omit<Broken, "at"> | null = null;
 
   record({ kind, host, seq, data }: LogRecord): void {

@@ -9,7 +9,7 @@ import {
 import { brokenByCrash } from "../properties/broken.js";
 import { type Property, PropertyMistake } from "../properties/property.js";
 import { createSimulation, type RunOrigin, runHeader } from "../run.js";
-import { Assertions } from "./assertions.js";
+import { Assertions, PrintedAssertions } from "./assertions.js";
 import { Audits } from "./audits.js";
 import { Crashes } from "./crashes.js";
 import { GoTests } from "./go-tests.js";
@@ -26,7 +26,7 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   if (runsGoTests(scenario)) return [new GoTests()];
   const audits = scenario.workload ? new Audits(scenario.workload.onlyReads === true) : null;
   return [
-    new Assertions(),
+    follows(scenario, "sdk-assertions") ? new Assertions() : new PrintedAssertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
     ...(follows(scenario, "crashes-fail") ? [new Crashes(scenario.allowUntested ?? [])] : []),
     // The client judges a start that it has killed, and may only warn of it.

@@ -72,6 +72,8 @@ function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
     if (kind === "program.started" && fields.module === module) units.add(unit);
     if (!units.has(unit)) continue;
     if (kind === "program.said" || (kind === "program.ended" && fields.code === 0)) return null;
+    // Many programs throw after a false assertion, which is the better verdict.
+    if (kind === "program.asserted" && fields.outcome === "violated") return null;
     if (kind === "program.ended" && fields.reason === "error") error = textOf(fields, "error");
   }
   return error;

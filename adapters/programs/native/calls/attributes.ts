@@ -1,6 +1,7 @@
 /** The calls that read and set the attributes of files. */
 
-import type { FileNode } from "../../files/index.js";
+import { type FileNode, isOfSdk } from "../../files/index.js";
+import { SDK_DEVICE } from "../../runtime/index.js";
 import {
   AT,
   aligned,
@@ -40,6 +41,7 @@ import {
   mountOf,
   notify,
   ownerOf,
+  SdkDevice,
   Seekable,
   subjectOfFile,
 } from "../vfs/index.js";
@@ -60,6 +62,7 @@ const anonymousOf = attached((kernel: Kernel) =>
 
 function fileOfOpen(thread: Thread, description: Description): Named {
   if (description instanceof Seekable) return description;
+  if (description instanceof SdkDevice) return lookUp(thread, AT.FDCWD, SDK_DEVICE);
   const file = anonymousOf(thread.kernel)(description);
   // A pipe or socket belongs to the first user who asks, which is milder than Linux.
   if (file.node.nlink === 0) initOwner(thread, file.node);
@@ -160,13 +163,19 @@ function setAttribute(
   notify(kernel, file, IN.ATTRIB);
 }
 
+/** Any user may set the attributes of the device for assertions, to no effect. C++'s SDK calls `fchmod`, and scripts call `touch`. */
+const ignoresAttributes = ({ kernel }: Thread, path: string): boolean =>
+  isOfSdk(kernel.owner, path);
+
 function chmod(thread: Thread, file: Named, mode: number): void {
+  if (ignoresAttributes(thread, file.path)) return;
   if (!actsAsOwner(thread, file.node)) fail("EPERM");
   setAttribute(thread, "chmod", file, (node) => node.chmod(mode & S.IALLUGO));
 }
 
 /** As Linux's `chown_ok` and `chgrp_ok`. It is no point for faults, because entry points call it for every file. */
 function chown(thread: Thread, { node, path }: Named, givenUid: number, givenGid: number): void {
+  if (ignoresAttributes(thread, path)) return;
   const { credentials } = thread.task;
   const old = ownerOf(thread.kernel, node);
   checkMountWritable(thread, path);
@@ -186,6 +195,7 @@ function chown(thread: Thread, { node, path }: Named, givenUid: number, givenGid
 }
 
 function setTimes(thread: Thread, file: Named, at: number, unitNs: number): void {
+  if (ignoresAttributes(thread, file.path)) return;
   const given = at === 0 ? words(0, UTIME.NOW, 0, UTIME.NOW) : thread.memory.read(at, 32);
   if (!actsAsOwner(thread, file.node)) {
     if (wordAt(given, 8) !== UTIME.NOW || wordAt(given, 24) !== UTIME.NOW) fail("EPERM");

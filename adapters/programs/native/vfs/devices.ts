@@ -1,5 +1,5 @@
 import { StringDecoder } from "node:string_decoder";
-import { print, type SimulatedProcess } from "../../runtime/index.js";
+import { print, SdkOutput, type SimulatedProcess } from "../../runtime/index.js";
 import { NO_BYTES, O, POLL, S } from "../abi/index.js";
 import { Description } from "../kernel/index.js";
 
@@ -17,6 +17,19 @@ export class Device extends Description {
   }
 
   override write(bytes: Buffer): number {
+    return bytes.length;
+  }
+}
+
+/** The device for assertions. SDKs take it for a file, so it also accepts the calls that truncate and sync one. */
+export class SdkDevice extends Device {
+  /** @param owner - null for another file that a program creates in the device's folder, which drops what it gets */
+  constructor(private readonly owner: SimulatedProcess | null) {
+    super();
+  }
+
+  override write(bytes: Buffer): number {
+    if (this.owner !== null) SdkOutput.of(this.owner).write(bytes);
     return bytes.length;
   }
 }

@@ -2,7 +2,7 @@
 
 export { changeDisk, subjectOfFile, syncFiles, withinCopyLimit } from "./changes.js";
 export { compiledPythonOf, isOfPython } from "./compiled-python.js";
-export { Device, Output } from "./devices.js";
+export { Device, Output, SdkDevice } from "./devices.js";
 export { IN, Inotify, notify } from "./inotify.js";
 export type { FileLocks, Lock } from "./locks.js";
 export {

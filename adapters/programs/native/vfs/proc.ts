@@ -2,10 +2,11 @@
 
 import { basename, dirname } from "node:path/posix";
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
-import { FileNode } from "../../files/index.js";
-import { kept } from "../../runtime/index.js";
+import { FileNode, isOfSdk } from "../../files/index.js";
+import { kept, SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
 import { type Description, type Ids, limitOf, type Thread } from "../kernel/index.js";
+import { SdkDevice } from "./devices.js";
 import { type Entry, MACHINE_FILES, mountsOf } from "./machine.js";
 import { presentPath, Seekable } from "./open-files.js";
 import { initOwner } from "./permissions.js";
@@ -118,6 +119,16 @@ for (const file of Object.keys(MACHINE_FILES))
   for (let path = file; path !== "/"; path = dirname(path))
     kept(FOLDERS, dirname(path), () => new Set()).add(basename(path));
 
+/** Linux leaves the major number 60 to local use. */
+const SDK_DEVICE_NUMBER = 60 << 8;
+
+/** These are not among the other files of the machine, because runs under earlier rules must not find them in /dev. */
+function entryOfSdk({ kernel }: Thread, path: string): Entry | undefined {
+  if (path === SDK_FOLDER) return { names: [basename(SDK_DEVICE)] };
+  if (path !== SDK_DEVICE) return undefined;
+  return { device: SDK_DEVICE_NUMBER, open: () => new SdkDevice(kernel.owner) };
+}
+
 function entryAt(thread: Thread, path: string): Entry | undefined {
   const [, pid, tid = pid, name = ""] =
     /^\/proc\/(\d+)(?:\/task\/(\d+))?(?:\/(.*))?$/.exec(path) ?? [];
@@ -127,6 +138,7 @@ function entryAt(thread: Thread, path: string): Entry | undefined {
       task?.status === null ? task.threads.find(({ id }) => id === Number(tid)) : undefined;
     return subject && entryOfProcess(subject, name);
   }
+  if (isOfSdk(thread.kernel.owner, path)) return entryOfSdk(thread, path);
   const entry = MACHINE_FILES[path];
   if (entry !== undefined) return typeof entry === "function" ? entry(thread) : entry;
   const names = FOLDERS.get(path);
@@ -164,7 +176,7 @@ export class MachineNode extends FileNode {
       this.mode = S.IFREG | 0o644;
       this.content = Buffer.from(entry.setting);
     } else if ("names" in entry) {
-      this.mode = S.IFDIR | 0o555;
+      this.mode = S.IFDIR | (path === SDK_FOLDER ? 0o777 : 0o555);
       this.names = entry.names;
     } else if ("link" in entry) {
       this.mode = S.IFLNK | 0o777;

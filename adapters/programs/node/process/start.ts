@@ -1,6 +1,6 @@
 import { UNCALLED_EXPORT } from "../../../../sim/simulation/index.js";
 import type { Part, SimulatedProcess } from "../../runtime/index.js";
-import { say, turn } from "../../runtime/index.js";
+import { say, turn, withSdkVariables } from "../../runtime/index.js";
 import { evaluate, Modules } from "./modules.js";
 
 type Entry = (context: object) => unknown;
@@ -30,6 +30,7 @@ function mainOf(process: SimulatedProcess, exports: object): Entry | undefined {
 
 /** Loads the program of a process, and schedules its first turn: its modules run, and then `main` if it has one. */
 async function start(process: SimulatedProcess): Promise<void> {
+  process.env = withSdkVariables(process, process.env);
   const module = await new Modules(process.path, process).link();
   process.enter(() => {
     evaluate(module)

@@ -241,6 +241,7 @@ function adopt(log) {
 
 function startServing() {
   isServing = true;
+  suspicious.clear();
   noteAck(self, state.log.length);
 }
 

@@ -13,10 +13,10 @@ export interface Cluster {
 }
 
 /** Calls `task` with a temporary folder that holds the cluster, and with the flags that `run` and `check` need there. */
-export function withCluster<T>(
+export async function withCluster<T>(
   { store, bug, members }: Cluster,
-  task: (folder: string, flags: readonly string[]) => T,
-): T {
+  task: (folder: string, flags: readonly string[]) => T | Promise<T>,
+): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), "orrery-consensus-"));
   try {
     const program = `${store}.mjs`;
@@ -28,7 +28,7 @@ export function withCluster<T>(
     const reads = bug.startsWith("read-")
       ? ["--read", "LGET {key}", "--properties", "linearizable"]
       : ["--read", "GET {key}"];
-    return task(folder, [
+    return await task(folder, [
       ...["--procfile", "Procfile", "--env", `BUG=${bug}`, "--env", `MEMBERS=${members}`],
       ...["--ports", `6001-${6000 + members}`, "--write", "SET {key} {value}", ...reads],
     ]);

@@ -35,11 +35,11 @@ interface Outcome {
  *
  * @param words - `tuned`, `aside`, `correct` or names of mistakes; by default `tuned` and `correct`
  */
-export function benchConsensus(words: readonly string[]): void {
+export async function benchConsensus(words: readonly string[]): Promise<void> {
   const wanted = words.length > 0 ? words : ["tuned", "correct"];
   const mistakes = new Set(wanted.filter((word) => word !== "correct").flatMap(mistakesOf));
-  if (mistakes.size > 0) scoreMistakes([...mistakes]);
-  if (wanted.includes("correct")) checkCorrectStores();
+  if (mistakes.size > 0) await scoreMistakes([...mistakes]);
+  if (wanted.includes("correct")) await checkCorrectStores();
 }
 
 function mistakesOf(word: string): Mistake[] {
@@ -51,11 +51,11 @@ function mistakesOf(word: string): Mistake[] {
   return process.exit(2);
 }
 
-function scoreMistakes(mistakes: readonly Mistake[]): void {
+async function scoreMistakes(mistakes: readonly Mistake[]): Promise<void> {
   console.log(`consensus: mistakes that a check finds in ${SEEDS} seeds and ${CPU_SECONDS} CPU s`);
   let found = 0;
   for (const { store, name } of mistakes) {
-    const { verdict, text } = check(store, name, SEEDS, CPU_SECONDS);
+    const { verdict, text } = await check(store, name, SEEDS, CPU_SECONDS);
     if (verdict === "violated") found++;
     print(`${store} ${name}`, `${verdict === "violated" ? "found" : "missed"}: ${text}`);
   }
@@ -63,27 +63,27 @@ function scoreMistakes(mistakes: readonly Mistake[]): void {
 }
 
 /** A search that blames a correct store would find every mistake, so its score would mean nothing. */
-function checkCorrectStores(): void {
+async function checkCorrectStores(): Promise<void> {
   console.log(`consensus: the correct stores in ${CLEAN_SEEDS} seeds`);
   for (const store of ["raft", "views"] as const) {
     for (const bug of ["none", "read-none"]) {
-      const { verdict, text } = check(store, bug, CLEAN_SEEDS, "unlimited");
+      const { verdict, text } = await check(store, bug, CLEAN_SEEDS, "unlimited");
       if (verdict !== "passed") process.exitCode = 1;
       print(bug === "none" ? store : `${store} with linearizable reads`, text);
     }
   }
 }
 
-function check(
+async function check(
   store: Cluster["store"],
   bug: string,
   seeds: string,
   cpuSeconds: number | "unlimited",
-): Outcome {
+): Promise<Outcome> {
   const members = store === "views" ? VIEWS_MEMBERS : 3;
   const script = `(ulimit -t ${cpuSeconds}; exec "$@"); status=$?; times >&2; exit $status`;
   const search = ["--seeds", seeds, "--workers", "1", "--no-shrink", "--json"];
-  const { status, stdout, stderr } = withCluster({ store, bug, members }, (cwd, flags) =>
+  const { status, stdout, stderr } = await withCluster({ store, bug, members }, (cwd, flags) =>
     spawnSync("sh", ["-c", script, "sh", process.execPath, PROGRAM, "check", ...flags, ...search], {
       cwd,
       encoding: "utf8",

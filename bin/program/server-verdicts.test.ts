@@ -28,6 +28,16 @@ test("a replica that serves old data for good fails the run, and its log repeats
 });
 
 test.each([
+  ["drops", 1, /^the write .* which first confirmed .* was lost/],
+  ["merges", 0, /^No write was lost/],
+])("a deposed leader that %s its writes when it catches up gives %i", async (trait, code, text) => {
+  cpSync(new URL("deposed.mjs", REPLICA), at("deposed.mjs"));
+  const lines = ["first", "second"].map((name) => `${name}: node deposed.mjs ${trait}`);
+  const result = await run(lines, "5000,5100", "--faults", "none", "--rules", "3");
+  expect([result.code, result.out]).toEqual([code, expect.stringMatching(text)]);
+});
+
+test.each([
   ["catches up late", "120", ["--rules", "3"]],
   ["refuses reads", "9999 refuses", ["--rules", "3"]],
   ["never followed", "9999 spare", ["--rules", "3"]],

@@ -14,6 +14,9 @@ const PAUSE: Micros = 2 * SECOND;
 /** The longest round of the overtime: a write and two reads that get no reply. */
 const ROUND_MAX: Micros = 3 * TIMEOUT_MS * 1_000 + PAUSE;
 
+/** For the second audit, in which a write must stay away for several seconds. */
+const AUDIT_TIME: Micros = 20 * SECOND;
+
 /** A server that has shown none of the new writes of other hosts. */
 export interface Laggard {
   readonly server: Server;
@@ -21,6 +24,8 @@ export interface Laggard {
   readonly missed: readonly Exchange[];
   /** Its latest reply to a read of one. */
   readonly reply: Exchange;
+  /** Whether it has confirmed writes, which no other server had to show because it is not up to date. */
+  readonly isOnlyWitness: boolean;
 }
 
 /** Whether a reader would take this reply for the truth. A server that refuses reads misleads nobody. */
@@ -55,25 +60,43 @@ export class Replicas {
     return shows(await this.client.read(server, write), write.value);
   }
 
-  /** Lengthens the run until the replicas among the laggards have caught up, and blames those that never do. */
-  async awaitLaggards(laggards: readonly Laggard[], result: AuditResult): Promise<AuditResult> {
+  /**
+   * Lengthens the run until the replicas among the laggards have caught up, and blames those that never do.
+   *
+   * @param auditAgain - is called if a laggard was the only witness of its writes. A deposed leader has them until it follows the new one
+   */
+  async awaitLaggards(
+    laggards: readonly Laggard[],
+    result: AuditResult,
+    auditAgain: (deadline: Micros) => Promise<AuditResult>,
+  ): Promise<AuditResult> {
     const { client } = this;
     const { scenario, activeFaults, faultsUntil } = client.process.run.simulation;
     const { allowUntested = [] } = scenario;
     const suspects = laggards.filter(
-      ({ server, reply }) =>
-        this.#since.has(server) && isAnswer(reply) && !allowUntested.includes(server.host),
+      ({ server, reply, isOnlyWitness }) =>
+        (this.#since.has(server) || isOnlyWitness) &&
+        isAnswer(reply) &&
+        !allowUntested.includes(server.host),
     );
     if (suspects.length === 0 || activeFaults.size > 0) return result;
     const hosts = hostsOf(suspects.map(({ server }) => server));
     client.record("program.overtime", { servers: hosts });
-    const end = latestEndOf(scenario) - SECOND;
+    const needsAudit = suspects.some(({ isOnlyWitness }) => isOnlyWitness);
+    const end = latestEndOf(scenario) - SECOND - (needsAudit ? AUDIT_TIME : 0);
     const proofs = await Promise.all(suspects.map((suspect) => this.#outwait(suspect, end)));
-    const stale = proofs.filter((proof) => proof !== null);
+    const stale = proofs
+      .filter((proof) => proof !== null)
+      .filter(({ server }) => this.#since.has(server));
     const [first] = stale;
     if (first === undefined) {
+      const again = needsAudit ? await auditAgain(client.now + AUDIT_TIME) : null;
+      if (again?.outcome === "lost") return again;
+      const back = hostsOf(
+        suspects.filter((_, i) => proofs[i] === null).map(({ server }) => server),
+      );
       const { idle = [], ...rest } = result;
-      const others = idle.filter(({ host }) => !hosts.includes(host));
+      const others = idle.filter(({ host }) => !back.includes(host));
       return { ...rest, ...(others.length > 0 && { idle: others }) };
     }
     const servers = hostsOf(stale.map(({ server }) => server));

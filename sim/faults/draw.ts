@@ -19,6 +19,7 @@ import {
   settle,
 } from "../scenario/index.js";
 import { FaultLimiter } from "./limits.js";
+import { movingOutageOf } from "./peers.js";
 import { amongServers, isolationsInTurn } from "./split-servers.js";
 
 /** Attempts to draw a fault within the limits, before it is left out. */
@@ -38,6 +39,8 @@ export function drawFaultPlan(written: Scenario, seed: number): FaultPlan {
   if (scenario.faults.kind === "plan") return scenario.faults.plan;
   const { budget } = scenario.faults;
   if (budget.until <= budget.from) return NO_FAULTS;
+  const moving = movingOutageOf(scenario, budget, seed);
+  if (moving !== null) return faultPlan([moving]);
   const turns = isolationsInTurn(scenario, budget, seed);
   if (turns.length > 0) return faultPlan(turns);
   const limiter = new FaultLimiter(scenario, budget);

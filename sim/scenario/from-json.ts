@@ -61,7 +61,8 @@ function incoherence(scenario: Scenario): string | null {
     return "a fault on an unknown node";
   }
   if (faults.kind === "budget") {
-    const targets = faults.budget.allowances.flatMap((allowance) => allowance.hosts);
+    const { allowances, peers = [] } = faults.budget;
+    const targets = [...allowances.flatMap((allowance) => allowance.hosts), ...peers];
     if (targets.some((host) => host >= hosts.length)) return "a fault budget for an unknown host";
   }
   return null;
@@ -75,6 +76,7 @@ function knows(scenario: Scenario, nodes: readonly number[]): boolean {
 
 function nodesOf(fault: Fault): readonly number[] {
   if ("host" in fault) return [fault.host];
+  if ("hosts" in fault) return fault.hosts;
   return "from" in fault ? [...fault.from, ...fault.to] : [];
 }
 

@@ -4,6 +4,7 @@ import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { PolicyChange } from "./policy/rollout-policy.js";
 import type { Safeguards } from "./spec/catalogue.js";
 import type { HostSpec } from "./spec/host.js";
+import type { Span } from "./values/span.js";
 
 /** The parts of a `Scenario` that faults and actions read. They cannot import it, because it contains them. */
 export interface Setup {
@@ -49,6 +50,12 @@ export interface Stage {
     step(at: Micros, by: Micros): void;
     addDrift(at: Micros, ppm: number): void;
   }[];
+  readonly activity: {
+    /** Calls `listener` with each message and each sync of users' programs. Returns the function that ends this. */
+    listen(listener: (activity: Activity) => void): () => void;
+  };
+  /** Begins a fault that the plan does not list, and records it like any other. Returns the function that ends it. */
+  makeFault(fault: MadeFault, longest: Micros): () => void;
   readonly invariants: InvariantMonitor;
   readonly services: ServicePort;
   readonly operator: OperatorPort;
@@ -86,6 +93,42 @@ export interface Stage {
   /** Cuts (`by` 1) or restores (`by` -1) the links from one set of nodes to another. */
   cut(from: readonly NodeIndex[], to: readonly NodeIndex[], oneWay: boolean, by: 1 | -1): void;
 }
+
+/** What a program does beside its facts. Logs do not have it. */
+export type Activity = { readonly node: NodeIndex; readonly unit: string } & (
+  | { readonly kind: "message"; readonly to: NodeIndex; readonly bytes: number }
+  /** A sync begins. */
+  | { readonly kind: "sync" }
+);
+
+/** The ordinary faults that another fault can make. `Fault` has the same fields, but it is defined by the faults themselves. */
+export type MadeFault =
+  | {
+      readonly kind: "partition";
+      readonly from: readonly NodeIndex[];
+      readonly to: readonly NodeIndex[];
+      readonly oneWay: boolean;
+      readonly hold?: true;
+    }
+  | {
+      readonly kind: "link";
+      readonly from: readonly NodeIndex[];
+      readonly to: readonly NodeIndex[];
+      readonly oneWay: boolean;
+      readonly lossPpm: number;
+      readonly duplicatePpm: number;
+      readonly delay: Span;
+    }
+  | { readonly kind: "pause" | "reset-connections"; readonly host: NodeIndex }
+  | { readonly kind: "kill-process" | "stop-unit"; readonly host: NodeIndex; readonly unit: string }
+  | {
+      readonly kind: "crash";
+      readonly host: NodeIndex;
+      readonly loseUnsyncedPpm: number;
+      readonly loseDisk: false;
+      readonly loseAll: true;
+    }
+  | { readonly kind: "slow-disk"; readonly host: NodeIndex; readonly delay: Span };
 
 /** Operations on the services, for operators and faults. */
 export interface ServicePort {

@@ -1,5 +1,5 @@
 import type { Micros } from "../../core/kernel/index.js";
-import type { Fault } from "../scenario/index.js";
+import type { Fault, MadeFault } from "../scenario/index.js";
 import type { FaultInjector, World } from "../world/index.js";
 
 /** Begins and ends the faults of a run at their times, and records that. */
@@ -14,6 +14,8 @@ export class FaultSchedule {
   readonly #changed: () => void;
   /** Streams between members that are stalled. */
   #stalls = 0;
+  /** Above the IDs of all faults so far. */
+  #nextId = 0;
 
   /** @param changed - called when a fault has begun or ended */
   constructor(world: World, injector: FaultInjector, changed: () => void) {
@@ -23,8 +25,16 @@ export class FaultSchedule {
   }
 
   add(fault: Fault): void {
+    this.#nextId = Math.max(this.#nextId, fault.id + 1);
     this.#world.schedule(fault.at, () => this.#injector.aim(fault, (aimed) => this.#begin(aimed)));
     this.#world.schedule(fault.at + fault.duration, () => this.end(fault.id));
+  }
+
+  /** Begins a fault now. Its maker ends it, so the record only has the longest time that it may last. */
+  make(made: MadeFault, longest: Micros): () => void {
+    const id = this.#nextId++;
+    this.#begin({ id, at: this.#world.at, duration: longest, ...made });
+    return () => this.end(id);
   }
 
   #begin(fault: Fault): void {

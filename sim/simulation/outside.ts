@@ -83,6 +83,10 @@ export class Outside {
       observer?.reachedPoint?.(act.host, act.unit, act.point);
       return;
     }
+    if (act.kind === "activity") {
+      world.activity.report(act.activity);
+      return;
+    }
     journal.endAction();
     switch (act.kind) {
       case "send":

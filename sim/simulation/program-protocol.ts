@@ -1,7 +1,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { Packet } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
-import type { FaultPlan, PluginSpec, Scenario } from "../scenario/index.js";
+import type { Activity, FaultPlan, PluginSpec, Scenario } from "../scenario/index.js";
 
 /** The invariants that only the runtime of programs can see violated. */
 export type ProgramInvariant = "program-io" | "program-loop" | "program-limit";
@@ -20,6 +20,8 @@ export type ProgramAct =
   | { readonly kind: "communicated"; readonly host: string; readonly unit: string }
   /** A process has reached a point of I/O for the first time. It is no fact either. */
   | { readonly kind: "point"; readonly host: string; readonly unit: string; readonly point: string }
+  /** Only while a fault waits for it. */
+  | { readonly kind: "activity"; readonly activity: Activity }
   | { readonly kind: "fact"; readonly host: string; readonly fact: string; readonly data: unknown }
   | {
       readonly kind: "exit";

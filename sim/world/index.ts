@@ -13,6 +13,7 @@
 
 export type { LinkDisturbance } from "../scenario/index.js";
 export { drawSpan } from "../scenario/index.js";
+export { ActivityFeed } from "./activity.js";
 export { Clock } from "./clock.js";
 export { createClocks, syncClocks } from "./clocks.js";
 export { Connections } from "./connections.js";

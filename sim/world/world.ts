@@ -1,4 +1,5 @@
 import type { Scenario, Stage } from "../scenario/index.js";
+import type { ActivityFeed } from "./activity.js";
 import type { Clock } from "./clock.js";
 import type { Disks } from "./disks.js";
 import type { Network } from "./network.js";
@@ -8,5 +9,6 @@ export interface World extends Stage {
   readonly scenario: Scenario;
   readonly network: Network;
   readonly disks: Disks;
+  readonly activity: ActivityFeed;
   readonly clocks: readonly Clock[];
 }

@@ -33,6 +33,7 @@ import {
 import { pluginsOf, REFUSED } from "../../../sim/simulation/index.js";
 import { versionLines } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
+import { allAtOnceIn } from "./all-at-once.js";
 import { type Explanation, explanationOf } from "./moments.js";
 import { podSummary } from "./pods.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
@@ -89,6 +90,8 @@ export interface Finding
   readonly waits?: Evidence["waits"];
   /** The calls that had got an error because they are not simulated, with their places. Absent if there is none. */
   readonly refused?: readonly string[];
+  /** Present if a moving outage has stopped most of the servers together: what happened, and how to leave such faults out. */
+  readonly allAtOnce?: string;
   /** Present if servers have failed the built-in client. */
   readonly summary?: Summary;
   /** The state of the cluster at that time, in lines. */
@@ -163,6 +166,7 @@ export function findingOf(run: FailedRun): Finding {
     ...about,
     begun: begunFaults(timeline),
     ...refusedIn(timeline),
+    ...allAtOnceIn(timeline, scenario),
     ...(runsGoTests(scenario) && isProperty(first) && { output: first.detail.split("\n") }),
     ...(mayHang(first) && waits.some(({ lines }) => lines.length > 0) && { waits }),
     state: [
@@ -207,8 +211,13 @@ export function meaningOf(name: string, scenario: Scenario): string {
 
 /** From the log, because an aimed fault finds its host only when it begins. */
 function begunFaults(timeline: Timeline): Finding["begun"] {
+  const ends = new Map([...facts(timeline, ["fault.end"])].map(({ data, at }) => [data.id, at]));
   return [...facts(timeline, ["fault.begin"])].map((fact) => {
-    const duration = formatDuration(numberOf(fact.fields.fault, "duration"));
+    const { fault } = fact.fields;
+    const planned = numberOf(fault, "duration");
+    // A moving outage ends its faults before their time.
+    const ended = (ends.get(fact.data.id) ?? Infinity) - numberOf(fault, "at");
+    const duration = formatDuration(Math.min(planned, ended));
     return { at: fact.at, text: `${factSentence(fact, timeline.names)}, for ${duration}` };
   });
 }

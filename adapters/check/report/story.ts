@@ -16,7 +16,16 @@ const WAITING_HOSTS_MAX = 3;
 
 /** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
 export function storyLines(finding: Finding): string[] {
-  const { summary, first, settings, state, isOrrerysFault, refused, waits = [] } = finding;
+  const {
+    summary,
+    first,
+    settings,
+    state,
+    isOrrerysFault,
+    refused,
+    allAtOnce,
+    waits = [],
+  } = finding;
   if (first.trial !== undefined) return trialStory(first.trial);
   if (finding.output !== undefined)
     return [
@@ -30,6 +39,7 @@ export function storyLines(finding: Finding): string[] {
           `These calls are not simulated and got an error, which may have caused the failure: ${limited(refused).join("; ")}`,
         ],
     ...(summary === undefined ? longForm(finding) : shortForm(finding, summary)),
+    allAtOnce === undefined ? [] : [allAtOnce],
     ...waits
       .slice(0, WAITING_HOSTS_MAX)
       .map(({ host, lines }) =>

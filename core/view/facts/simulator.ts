@@ -53,6 +53,11 @@ export const SIMULATOR = {
     isMinor: ({ data }) => fieldsOf(data.fault).kind === "crash",
   },
   "fault.end": { about: "A fault ended", line: ({ text }) => `#${text("id")}` },
+  "fault.moved": {
+    about: "A moving outage has made its next move",
+    line: ({ text }) => `#${text("id")} move ${text("move")}`,
+    isMinor: () => true,
+  },
   "gate.answered": {
     ...plain("A user's program answered a gate, or a hook on its host has ended"),
     isMinor: () => true,

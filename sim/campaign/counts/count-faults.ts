@@ -8,9 +8,12 @@ import type { TestedFault } from "./tested.js";
 
 /** Counts the faults of one run that find their target. A kill of a unit that doesn't run begins, but tests nothing. */
 export class FaultCounter {
+  /** How often a moving outage has moved. */
+  moves = 0;
   readonly #origin: RunOrigin;
   readonly #simulation: Simulation;
   readonly #struck: Fault[] = [];
+  readonly #made = new Map<number, Fault>();
   /** Faults that have begun and not struck yet, by ID. */
   readonly #waiting = new Map<number, { readonly fault: Fault; readonly since: Micros }>();
   /** The units that the scenario declares, or that a host has had. */
@@ -24,6 +27,11 @@ export class FaultCounter {
     simulation.listen((host, kind, data) => this.#observe(host, kind, data));
   }
 
+  /** The faults that a moving outage has made. Those that have ended have their real duration. */
+  get made(): Fault[] {
+    return [...this.#made.values()];
+  }
+
   get counts(): readonly TestedFault[] {
     const { scenario, plan } = this.#simulation;
     const count = (faults: readonly Fault[], kind: string): number =>
@@ -35,11 +43,12 @@ export class FaultCounter {
         if (allowance.count.high > 0) want(allowance.kind, drawn);
       }
     } else for (const { kind } of plan.faults) want(kind, 1);
+    for (const { kind } of this.made) want(kind, 1);
     this.#noteUnits();
     return [...wanted].map(([kind, wanted]) => ({
       kind,
       wanted,
-      planned: count(plan.faults, kind),
+      planned: count([...plan.faults, ...this.made], kind),
       struck: count(this.#struck, kind),
       ...this.#unknownUnits(kind),
     }));
@@ -59,12 +68,17 @@ export class FaultCounter {
   }
 
   #observe(who: string, kind: string, data: unknown): void {
+    if (kind === "fault.moved") this.moves++;
     if (kind === "fault.begin") {
       // Only the simulator records this kind, and it does so before the fault has any effect.
       const { fault } = data as { readonly fault: Fault };
       if ("unit" in fault) this.#noteUnits();
       this.#waiting.set(fault.id, { fault, since: this.#simulation.at });
+      if (!this.#simulation.plan.faults.some(({ id }) => id === fault.id))
+        this.#made.set(fault.id, fault);
     }
+    const made = kind === "fault.end" && this.#made.get(Number(fieldsOf(data).id));
+    if (made) this.#made.set(made.id, { ...made, duration: this.#simulation.at - made.at });
     if (this.#waiting.size === 0) return;
     for (const [id, { fault, since }] of this.#waiting) {
       const hasStruck = this.#strikes(fault, since, who, kind, data);
@@ -75,6 +89,7 @@ export class FaultCounter {
 
   #strikes(fault: Fault, since: Micros, who: string, kind: string, data: unknown): boolean {
     const host = "host" in fault ? this.#simulation.hosts[fault.host] : undefined;
+    if (fault.kind === "moving-outage") return kind === "fault.moved";
     if (host === undefined) return true;
     const { hasTarget, isEffect } = faultRow(fault);
     if (isEffect === undefined) return host.power !== "off" && (hasTarget?.(fault, host) ?? true);

@@ -7,6 +7,8 @@ export interface Tested {
   readonly runs: number;
   /** Each kind that the plan or the budget asks for, also if none struck. */
   readonly faults: readonly TestedFault[];
+  /** The runs with a moving outage, and how often it has moved in them. Absent if it never has. */
+  readonly moves?: { readonly runs: number; readonly count: number };
   /** Each of the user's programs that has started. */
   readonly programs: readonly TestedProgram[];
   /** Each of the user's properties, in order. */
@@ -303,6 +305,9 @@ export function addTested(earlier: Tested, later: Tested): Tested {
     ...earlier,
     runs: earlier.runs + later.runs,
     faults: merge(earlier.faults, later.faults, ({ kind }) => kind, addFaults),
+    ...(later.moves && {
+      moves: earlier.moves ? sum(earlier.moves, later.moves, ["runs", "count"]) : later.moves,
+    }),
     programs: merge(earlier.programs, later.programs, ({ name }) => name, addPrograms),
     // By position, because two properties may have the same name.
     properties: merge(earlier.properties, later.properties, (_, i) => i, addProperties),

@@ -2,6 +2,7 @@ import { isEarlyWarning, type SituationName } from "../../../core/checks/selfche
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, standInWords } from "../../../core/view/index.js";
 import type { ClaimSite } from "../../faults/index.js";
+import type { Fault } from "../../scenario/index.js";
 import type { RunObserver, Simulation } from "../../simulation/index.js";
 import { strideOf } from "../../simulation/index.js";
 import type { Measurement } from "../../verdict/index.js";
@@ -56,6 +57,8 @@ export interface RunVerdict {
   readonly points?: readonly NumberedPoint[];
   /** @internal When faults have struck calls of programs. */
   readonly strikes?: readonly Strike[];
+  /** @internal The faults that a moving outage has made in a run that failed. */
+  readonly made?: readonly Fault[];
   /** @internal What the built-in client has found in a first run or a short one. */
   readonly audit?: AuditResult;
   /** Simulated time at the end of the run, in µs. */
@@ -195,9 +198,11 @@ export class JudgedRun {
         .flatMap((one) => standInWords(one)?.text ?? []),
     );
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
+    const failed = summary === null ? findings.broken.length > 0 : summary.verdict === "violated";
+    const { made, moves } = this.#faults;
     return {
       seed: this.#seed,
-      failed: summary === null ? findings.broken.length > 0 : summary.verdict === "violated",
+      failed,
       events: simulation.events,
       at: simulation.at,
       ...findings,
@@ -205,6 +210,7 @@ export class JudgedRun {
       ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
       ...(found.points.length === 0 ? {} : { points: found.points }),
       ...(found.strikes.length === 0 ? {} : { strikes: found.strikes }),
+      ...(failed && made.length > 0 && { made }),
       ...(found.audit &&
         (workload?.isFirstRun || workload?.auditAt || workload?.trial) && { audit: found.audit }),
       reached: summary?.reached ?? [],
@@ -214,6 +220,7 @@ export class JudgedRun {
       tested: {
         runs: 1,
         faults: this.#faults.counts,
+        ...(moves > 0 && { moves: { runs: 1, count: moves } }),
         programs: found.programs.counts,
         properties: watched?.monitor.tested ?? [],
         histories: countHistory(simulation, found.isHistoryDecided),

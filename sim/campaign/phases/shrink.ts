@@ -23,6 +23,7 @@ import { type RunVerdict, sameFailure } from "../judges/judge.js";
 import type { Broken } from "../properties/broken.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
 import { endingWhenKept, findShortFailure } from "./early-audit.js";
+import { recordMoves } from "./moves.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
 export interface ShrunkFailure {
@@ -153,10 +154,12 @@ export async function shrinkFailure(
     );
     return withShortRun(failure, auditAt);
   }
-  const begun = hasPrograms && isEarly ? upTo(drawn, failedAt) : drawn;
   const runs = () => verdicts.size - 1;
+  const isSpent = () => isOver() || runs() >= runsMax;
+  const recorded = await recordMoves(drawn, verdict, run, isSpent);
+  const recordedAt = verdicts.get(keyOf(recorded))?.first?.at ?? failedAt;
+  const begun = hasPrograms && isEarly ? upTo(recorded, recordedAt) : recorded;
   if (isEarly && begun.faults.length > 1) {
-    const isSpent = () => isOver() || runs() >= runsMax;
     const simple = await findSimplePlan(scenario, verdict, latest, run, isSpent);
     if (simple !== null) {
       onSmaller?.(simple, runs());
@@ -185,7 +188,8 @@ export async function shrinkFailure(
   const endedAt = verdicts.get(keyOf(found.plan))?.at ?? failedAt;
   const plan = isEarly && found.runs > 0 ? upTo(found.plan, endedAt) : found.plan;
   const last = verdicts.get(keyOf(plan)) ?? (signal?.aborted === true ? verdict : await run(plan));
-  const shrunk = shrunkPlan(drawn, plan, guesses + missed + found.runs, found.minimal);
+  const before = recorded === drawn ? drawn : faultPlan(verdict.made ?? []);
+  const shrunk = shrunkPlan(before, plan, guesses + missed + found.runs, found.minimal);
   return failureOf(scenario, verdict, drawn, shrunk, last.first ?? verdict.first);
 }
 

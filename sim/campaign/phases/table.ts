@@ -1,5 +1,6 @@
 /** The phases of a check. Each is short, and leaves its mechanism to a file beside this one. */
 
+import { withPeers } from "../../faults/index.js";
 import { hasTrials, NO_FAULTS, withMaxWrites } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
@@ -77,7 +78,8 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   if (limits.exploration?.beginsAgain(verdict, subject.scenario)) return "ended";
   if (verdict.audit !== undefined) limits.onFirstRun?.(verdict.audit);
   // What this run has found out about the read holds for the same servers with fewer writes too.
-  const scenario = withMaxWrites(subject.scenario, verdict.audit?.room?.maxWrites);
+  const limited = withMaxWrites(subject.scenario, verdict.audit?.room?.maxWrites);
+  const scenario = withPeers(limited, verdict.audit?.peers);
   check.firstRun = { subject: { ...subject, scenario }, verdict };
   check.subjects = [check.firstRun.subject];
   return undefined;

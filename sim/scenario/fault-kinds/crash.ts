@@ -1,5 +1,5 @@
 import { defineFault } from "./define.js";
-import { flag, share } from "./parameters.js";
+import { flag, lateOption, share } from "./parameters.js";
 import { HOST } from "./targets.js";
 
 /** A share of 100 %. */
@@ -28,6 +28,10 @@ export const crash = defineFault({
       field: "loseDiskPpm",
       simpler: (lost: boolean) => (lost ? [false] : []),
     },
+    loseAll: lateOption(
+      "lose_all",
+      "Whether the files of programs lose all that is not durable, and not a part that chance decides",
+    ),
   },
   shrinks: ["loseDisk", "loseUnsyncedPpm"],
   aims: true,

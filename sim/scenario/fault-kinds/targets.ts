@@ -2,7 +2,7 @@ import type { z } from "zod";
 import { chance, type Generator, type NodeIndex, pick } from "../../../core/kernel/index.js";
 import type { Names } from "../resolve/names.js";
 import { ONE_WAY, resolveSides, type Sides, sideKeys } from "../resolve/sides.js";
-import { text } from "../schema/fields.js";
+import { hosts, text } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import type { Setup } from "../stage.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
@@ -53,6 +53,18 @@ export const HOST: Target<{ readonly host: NodeIndex }> = {
   }),
   draw: ({ generator, hosts }) => ({ host: pick(generator, hosts) }),
   write: ({ host }, name) => [`host: ${name(host)}`],
+};
+
+/** Several hosts. A budget gives the fault all those that it allows. */
+export const HOSTS: Target<{ readonly hosts: readonly NodeIndex[] }> = {
+  keys: { hosts: hosts.describe("Hosts among which the fault moves") },
+  json: { hosts: json.nodes },
+  parameters: {},
+  resolve: (_, path, raw: { hosts: string[] }, names) => ({
+    hosts: names.hostList([...path, "hosts"], raw.hosts),
+  }),
+  draw: (choice) => ({ hosts: choice.hosts }),
+  write: (where, name) => [`hosts: [${where.hosts.map(name).join(", ")}]`],
 };
 
 const oneWay = flag("one_way", ONE_WAY, "Probability that a fault affects one direction only");

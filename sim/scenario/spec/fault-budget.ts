@@ -56,6 +56,8 @@ export interface FaultBudget {
   readonly swarm?: true | undefined;
   /** The budget is for any cluster, so a check may pass although some of its kinds never strike. */
   readonly optional?: true | undefined;
+  /** The servers that a check has found to replicate. Most seeds have an outage that moves among them, in place of the allowances. */
+  readonly peers?: readonly number[] | undefined;
   /** Probability that a crash, pause, killed process or partition lasts until the run is over. Default: 0. */
   readonly lastingPpm?: number | undefined;
 }

@@ -12,6 +12,7 @@ export function newProcess(
   const run = {
     at: 0,
     generator: (name: string) => createGenerator(seed, name),
+    reportActivity() {},
     simulation: { hosts: [], scenario: { fileSystem, programRules }, activeFaults: new Map() },
   };
   const owner = {

@@ -1,7 +1,8 @@
-/** Makes writes and reads by calling the user's module, which brings its own driver. */
+/** Makes writes, reads and commands by calling the user's module, which brings its own driver. */
 import { connect } from "node:net";
 import { pathToFileURL } from "node:url";
 import { inspect } from "node:util";
+import { follows } from "../../../sim/scenario/index.js";
 import { Modules } from "../node/process/index.js";
 import type { SimulatedProcess } from "../runtime/index.js";
 import type { ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
@@ -9,8 +10,11 @@ import { type Reply, SILENCE, TIMEOUT_MS } from "./protocols.js";
 
 type Operation = "write" | "read" | ChangeKind;
 
+const COMMANDS = ["operate", "restore"] as const;
+export type Command = (typeof COMMANDS)[number];
+
 export class ClientModule {
-  #exports: Partial<Record<Operation, (call: object) => unknown>> = {};
+  #exports: Partial<Record<Operation | Command, (call: object) => unknown>> = {};
 
   constructor(private readonly client: Sender) {}
 
@@ -21,18 +25,62 @@ export class ClientModule {
     const url = pathToFileURL(process.path).href;
     const loading = async (): Promise<Reply> => {
       const exports = Object((await new Modules(process.path, process).import(url, url)).namespace);
-      this.#exports = exports.default?.write === undefined ? exports : exports.default;
+      const main = this.client.workload.onlyOperates ? "operate" : "write";
+      this.#exports = exports.default?.[main] === undefined ? exports : exports.default;
       return { outcome: "ok", text: "" };
     };
     const { outcome, text } = await inTime(loading().catch(failureOf));
     if (outcome !== "ok") return `did not load (${text}); connect only inside of its functions`;
-    return this.has("write") && this.has("read")
-      ? null
-      : "must export the functions write and read";
+    return this.#problemOfCommands() ?? this.#problemOfRequests();
   }
 
-  has(operation: Operation): boolean {
+  #problemOfCommands(): string | null {
+    if (!this.#hasOperator)
+      return this.client.workload.onlyOperates ? "is only called under --rules 3" : null;
+    const unfit = COMMANDS.find((name) => this.#exports[name] !== undefined && !this.has(name));
+    return unfit === undefined ? null : `exports ${unfit}, which is not a function`;
+  }
+
+  #problemOfRequests(): string | null {
+    if (this.client.workload.onlyOperates)
+      return this.operates && !this.has("write") && !this.has("read")
+        ? null
+        : "must export the function operate, and neither write nor read, because the client has requests";
+    if (this.has("write") && this.has("read")) return null;
+    return `must export the functions write and read${this.operates ? ", unless you add --write and --read" : ""}`;
+  }
+
+  get #hasOperator(): boolean {
+    return follows(this.client.process.run.simulation.scenario, "operator-commands");
+  }
+
+  /** Whether it has commands of an operator, and the rules let them run. */
+  get operates(): boolean {
+    return this.#hasOperator && this.has("operate");
+  }
+
+  has(operation: Operation | Command): boolean {
     return typeof this.#exports[operation] === "function";
+  }
+
+  /** The text of a success is the string that the function has returned, if any. */
+  async command(command: Command, server: Server, fields: object): Promise<Reply> {
+    const controller = new AbortController();
+    const calling = async (): Promise<Reply> => {
+      const returned = await this.#exports[command]?.({
+        ...addressOf(server),
+        servers: this.client.servers.map(addressOf),
+        // A helper that `write` shares with it may call this.
+        servedBy: () => {},
+        signal: controller.signal,
+        ...fields,
+      });
+      return { outcome: "ok", text: typeof returned === "string" ? returned : "" };
+    };
+    const reply = await inTime(calling().catch(failureOf));
+    if (reply !== SILENCE) return reply;
+    controller.abort();
+    return { ...reply, text: `no result within ${TIMEOUT_MS / 1000} s` };
   }
 
   async call(operation: Operation, server: Server, entry: Entry): Promise<Exchange> {

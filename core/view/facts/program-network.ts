@@ -88,6 +88,18 @@ export const PROGRAM_NETWORK = {
     sentence: ({ data }) =>
       `the run goes on, to let ${printable(listOf(data, "servers").join(" and "))} catch up`,
   },
+  "program.operated": {
+    about: "A call of the client module's `operate` or `restore` has ended. It began at `sent`",
+    sentence: ({ text, data }) => {
+      const call = `the operator's call ${text("number")}${data.command === "restore" ? " (restore)" : ""} at ${text("server")}`;
+      return `${call} ${data.isOk === true ? "succeeded" : "failed"}${text("text") && `: ${text("text")}`}`;
+    },
+  },
+  "program.member": {
+    about: "The client's module said that it removes the member `server`, or has added it again",
+    sentence: ({ text, data }) =>
+      `the operator ${data.isRemoved === true ? "began to remove" : "added"} ${text("server")}`,
+  },
   "program.health": {
     about: "The `status` of a container with a health check became starting, healthy or unhealthy",
     sentence: ({ host, text }) =>

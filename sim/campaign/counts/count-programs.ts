@@ -8,6 +8,7 @@ import {
 } from "../../../core/view/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import { IO_AT_LOAD, REFUSED, UNCALLED_EXPORT } from "../../simulation/index.js";
+import { Excuses } from "../judges/excuses.js";
 import { CrashLoops } from "./crash-loops.js";
 import {
   addCalls,
@@ -39,6 +40,7 @@ export class ProgramCounter {
     { readonly program: Counts; lastLine: string; hasWorked: boolean }
   >();
   readonly #loops = new CrashLoops();
+  readonly #excuses = new Excuses();
   /** How many faults had ended when each program first worked. */
   readonly #endedBeforeWork = new Map<Counts, number>();
   readonly #faults = { begun: 0, ended: 0 };
@@ -58,19 +60,23 @@ export class ProgramCounter {
     // A fault that lasts may explain any failure.
     if (this.#faults.begun > this.#faults.ended) return;
     for (const program of this.#programs.values()) {
-      const loops = this.#loops.of(program.name, this.#lastFaultEnd, at);
+      const loops = this.#loops
+        .of(program.name, this.#lastFaultEnd, at)
+        .filter(({ host }) => !this.#excuses.has(host));
       if (loops.length > 0) program.crashLoops = addCrashLoops([], loops);
     }
   }
 
   /** Takes the next record. */
-  record({ kind, at, host, data }: LogRecord): void {
+  record(record: LogRecord): void {
+    const { kind, at, host, data } = record;
     if (kind === "fault.begin") this.#faults.begun++;
     if (kind === "fault.end") {
       this.#faults.ended++;
       this.#lastFaultEnd = at;
     }
     if (!kind.startsWith("program.")) return;
+    this.#excuses.record(record);
     const fields = fieldsOf(data);
     const key = `${host} ${textOf(fields, "unit")}`;
     if (kind === "program.started") {

@@ -144,6 +144,25 @@ interface TestedWorkload {
   readonly limit?: string;
   /** The servers that took no part in some run. Absent if there is none. */
   readonly idle?: readonly TestedIdleServer[];
+  /** Absent unless its module's `operate` was called. */
+  readonly commands?: TestedCommands;
+}
+
+/** The calls of `operate`. */
+export interface TestedCommands {
+  readonly calls: number;
+  readonly succeeded: number;
+  /** Of the first call that has failed; "" if none has. */
+  readonly error: string;
+}
+
+/** Joins two values of `commands`. */
+export function addCommands(
+  one: TestedCommands | undefined,
+  other: TestedCommands,
+): TestedCommands {
+  if (one === undefined) return other;
+  return { ...sum(one, other, ["calls", "succeeded"]), error: one.error || other.error };
 }
 
 interface TestedIdleServer {
@@ -400,6 +419,7 @@ export function addWorkloads(
     ...other,
     ...sum(one, other, ["confirmed", "audited"]),
     silent: addCalls(one.silent, other.silent),
+    ...(other.commands && { commands: addCommands(one.commands, other.commands) }),
     ...(other.idle && {
       idle: merge(
         one.idle ?? [],

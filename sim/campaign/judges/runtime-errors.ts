@@ -1,6 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { Broken } from "../properties/broken.js";
+import { Excuses } from "./excuses.js";
 import type { RunJudge } from "./run-judge.js";
 
 /** How the panics of Go's runtime and of its packages sync and reflect begin. Only some say "runtime error". */
@@ -28,6 +29,7 @@ const RECOVERED = new RegExp(`http2?: panic serving \\S+ ((?:${RAISED}).*)`);
 export class RuntimeErrors implements RunJudge {
   /** The program of each host and unit. */
   readonly #programs = new Map<string, string>();
+  readonly #excuses = new Excuses();
   #first: { readonly record: LogRecord; readonly text: string } | null = null;
   /** What that host has printed since. */
   #stack = "";
@@ -37,6 +39,7 @@ export class RuntimeErrors implements RunJudge {
 
   record(record: LogRecord): void {
     const { kind, host, data } = record;
+    this.#excuses.record(record);
     if (kind !== "program.started" && kind !== "program.ended" && kind !== "program.printed")
       return;
     const fields = fieldsOf(data);
@@ -44,6 +47,7 @@ export class RuntimeErrors implements RunJudge {
     if (kind === "program.started") this.#programs.set(key, textOf(fields, "module"));
     if (this.#first?.record.host === host) this.#stack += `${textOf(fields, "text")}\n`;
     if (this.#first !== null || this.allowed.includes(this.#programs.get(key) ?? "")) return;
+    if (this.#excuses.has(host)) return;
     const error = textOf(fields, "error");
     if (GO_FATAL.test(error)) this.#first = { record, text: `ended with ${error}` };
     const recovered = RECOVERED.exec(textOf(fields, "text"))?.[1];

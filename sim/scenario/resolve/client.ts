@@ -58,10 +58,11 @@ export function clientMistake(
     wasAccepted?: true,
   ])[] = [
     [
-      client && hasRequests,
+      client && hasRequests && !(write && read),
       "client",
-      "no requests or headers beside it, because it makes all requests",
+      `no requests or headers beside it, because it makes all requests; a module that only exports operate needs both ${spell("write")} and ${spell("read")}`,
     ],
+    [client && steps[0], "client", `no ${spell("steps")} beside it, because trials call no module`],
     [steps[0] && !views[0], "steps", `${spell("views")}, a request that shows their result`],
     [views[0] && !steps[0], "views", `${spell("steps")}, a request that changes something`],
     [needsWrites && !write, "write", `a request, unless there is ${spell("client")}`],
@@ -83,7 +84,7 @@ export function clientMistake(
       true,
     ],
     [
-      registers && !client && !read.includes("{key}"),
+      registers && (!client || read) && !read.includes("{key}"),
       "read",
       "{key}, for the property linearizable",
       true,
@@ -126,5 +127,6 @@ export function resolveClient(
     ...(onlyReads && { onlyReads }),
     ...(hasOnlySteps && { trial: "all" }),
     ...(client && { client: readModule(client) }),
+    ...(client && given.write !== undefined && { onlyOperates: true }),
   };
 }

@@ -8,6 +8,7 @@ import { shortened } from "./clause.js";
 import { tellingLines } from "./telling-lines.js";
 import {
   causesOf,
+  commandRows,
   faultRows,
   noteText,
   plainSentence,
@@ -301,6 +302,7 @@ class Life {
         text: `${textOf(write.data, "server")} confirmed it${shortSite(reply ?? {})}`,
       },
       ...faults,
+      ...commandRows(timeline, write.at, this.#until),
       ...(start ? [{ at: start.at, text: plainSentence(timeline, start) }] : []),
       ...lines.map(printedRow),
       ...[...new Set([...votes, ...this.#messages])].map(rowOf),

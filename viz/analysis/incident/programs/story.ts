@@ -4,6 +4,7 @@ import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline
 import { disturbances } from "../disturbances.js";
 import type { Problem, Story } from "../problems/problem.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
+import { commandsBetween } from "./commands.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
 import { faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
 import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
@@ -98,6 +99,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...losses.filter(({ at }) => at === losses.at(-1)?.at && at >= from),
     ...facts.filter(({ kind }) => kind === "program.file-inherited").slice(0, 1),
     ...facts.filter(({ kind, data }) => kind === "program.removed" && data.files !== 0),
+    ...commandsBetween(timeline, Math.min(from, claims[0]?.at ?? from), until),
     ...(lastWork === undefined ? [] : [lastWork]),
   ];
   const evidence = faults.map(({ fact }) => ({ seq: fact.seq }));

@@ -5,6 +5,7 @@ import { factSentence, siteOf, type TraceNote, textOf } from "../../../../core/v
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import { joinClauses, shortened } from "./clause.js";
+import { commandsBetween } from "./commands.js";
 import { faultClauses, victimsOf } from "./faults.js";
 
 const EVENTS = [
@@ -29,6 +30,12 @@ export const faultRows = (timeline: Timeline): (Row & { readonly host: string })
       text: withoutUnits(joinClauses(faultClauses(timeline, one))),
     }))
     .filter(({ text }) => text !== "");
+
+export const commandRows = (timeline: Timeline, from: Micros, until: Micros): Row[] =>
+  commandsBetween(timeline, from, until).map((fact) => ({
+    at: fact.at,
+    text: plainSentence(timeline, fact),
+  }));
 
 export const printedRow = ({ at, host, data }: LoggedFact): Row => ({
   at,

@@ -1,0 +1,19 @@
+import type { LogRecord } from "../../../core/kernel/index.js";
+import { fieldsOf, textOf } from "../../../core/view/index.js";
+
+/** Follows the hosts of one run whose servers may crash or stay down. */
+export class Excuses {
+  /** The members that the operator has removed, and not added again. */
+  readonly removed: Set<string> = new Set();
+
+  record({ kind, data }: LogRecord): void {
+    if (kind !== "program.member") return;
+    const fields = fieldsOf(data);
+    if (fields.isRemoved === true) this.removed.add(textOf(fields, "server"));
+    else this.removed.delete(textOf(fields, "server"));
+  }
+
+  has(host: string): boolean {
+    return this.removed.has(host);
+  }
+}

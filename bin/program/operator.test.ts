@@ -99,7 +99,17 @@ test("calls that never return prove nothing, come one at a time, and give a warn
     ["restore", true],
   ]);
   expect(all.filter(({ data }, i) => data.sent < (all[i - 1]?.at ?? 0))).toEqual([]);
-  const { code, out, err } = await orrery("check", ...flags, "--seeds", "1", "--rules", "3");
+  const server = ["--procfile", "sample:server", "--env", "SYNC=1", "--ports", "5000", ...REQUESTS];
+  const { code, out, err } = await orrery(
+    "check",
+    ...server,
+    "--client",
+    at("client.mjs"),
+    "--seeds",
+    "1",
+    "--rules",
+    "3",
+  );
   expect([code, out]).toEqual([0, expect.stringMatching(/\d+ calls of operate; 0 succeeded/)]);
   expect(out + err).toMatch(/no call of operate succeeded.*no result within 5 s/);
 });

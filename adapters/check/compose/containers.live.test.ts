@@ -55,6 +55,24 @@ describe.skipIf(whyNot("cc"))("in a container of Compose", () => {
   });
   afterAll(() => void vi.unstubAllEnvs());
 
+  test("damage-file cuts a file of one container, and that outlasts a power loss", async () => {
+    const script = "test -e /data/log || echo 0123456789 >/data/log; echo $$(cat /data/log).";
+    const services = ["a", "b", "c"].map((name) => service(name, script)).join("");
+    const lines = await run(`services:\n${services}`, {}, [
+      {
+        at: "10s",
+        for: "1s",
+        kind: "damage-file",
+        host: "a",
+        damage: "truncate",
+        file: "data/log",
+      },
+      { at: "15s", for: "1s", kind: "crash", host: "a" },
+    ]);
+    const cut = expect.stringMatching(/^\d{0,9}\.$/);
+    expect(lines).toEqual([...Array(3).fill("0123456789."), cut, lines[3]]);
+  });
+
   test("texts are files, /dev/null is the device, and groups and nocopy apply", async () => {
     const script =
       "id -G; ls /data; echo a >/etc/masked; cat /etc/masked; test -c /etc/masked && cat /run/secrets/pin; echo; /hello";

@@ -96,6 +96,15 @@ export class DiskTap {
     if (change.holding) this.tap.add({ kind: "event", host: this.host, text, ...change });
   }
 
+  /** Call it after a fault has damaged a file. */
+  damaged(node: FileNode): void {
+    const isLost = (this.#copies.get(node)?.offset ?? -1) < 0;
+    const left = this.#holders.filter((each) => each !== node || !isLost);
+    const change = this.#hold(left, this.#holding === "durable");
+    const text = `the damage of ${this.#names.get(node)?.name} on ${this.host} destroyed it`;
+    if (change.holding) this.tap.add({ kind: "event", host: this.host, text, ...change });
+  }
+
   /** @param kept - the files that have survived, by path */
   wentDown(kept: ReadonlyMap<string, FileNode>): void {
     const [lost] = [...this.#copies].filter(([{ nlink }, { offset }]) => nlink > 0 && offset >= 0);

@@ -142,6 +142,14 @@ export const PROGRAM_NETWORK = {
       `${host}'s connection to ${text("peer")} ${lookUp(DISCONNECTED, text("why")) ?? "failed"}`,
     isMinor: () => true,
   },
+  "program.file-damaged": {
+    about:
+      "The fault `damage-file` has flipped a `bit` at an `offset` of a program's file, or cut the file off there",
+    sentence: ({ host, text, data }) =>
+      data.damage === "flip"
+        ? `bit ${text("bit")} was flipped at offset ${text("offset")} of ${text("file")} (${text("size")} bytes) on ${host}`
+        : `${text("file")} (${text("size")} bytes) on ${host} was truncated at offset ${text("offset")}`,
+  },
   "program.file-emptied": {
     about: "A program ended after it had emptied a file, and before it wrote the new contents",
     sentence: ({ host, text }) => `${host} had emptied ${text("file")} and not yet written it`,

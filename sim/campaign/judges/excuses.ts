@@ -5,8 +5,11 @@ import { fieldsOf, textOf } from "../../../core/view/index.js";
 export class Excuses {
   /** The members that the operator has removed, and not added again. */
   readonly removed: Set<string> = new Set();
+  /** Those of which a fault has damaged a file. */
+  readonly damaged: Set<string> = new Set();
 
-  record({ kind, data }: LogRecord): void {
+  record({ kind, host, data }: LogRecord): void {
+    if (kind === "program.file-damaged") this.damaged.add(host);
     if (kind !== "program.member") return;
     const fields = fieldsOf(data);
     if (fields.isRemoved === true) this.removed.add(textOf(fields, "server"));
@@ -14,6 +17,6 @@ export class Excuses {
   }
 
   has(host: string): boolean {
-    return this.removed.has(host);
+    return this.removed.has(host) || this.damaged.has(host);
   }
 }

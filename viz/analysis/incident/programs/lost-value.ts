@@ -9,6 +9,7 @@ import { tellingLines } from "./telling-lines.js";
 import {
   causesOf,
   commandRows,
+  damageRows,
   faultRows,
   noteText,
   plainSentence,
@@ -302,6 +303,7 @@ class Life {
         text: `${textOf(write.data, "server")} confirmed it${shortSite(reply ?? {})}`,
       },
       ...faults,
+      ...damageRows(timeline),
       ...commandRows(timeline, write.at, this.#until),
       ...(start ? [{ at: start.at, text: plainSentence(timeline, start) }] : []),
       ...lines.map(printedRow),

@@ -3,7 +3,7 @@ import type { Micros } from "../../../../core/kernel/index.js";
 import { fieldsOf, formatDuration, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { tellingLines } from "./telling-lines.js";
-import { commandRows, faultRows, printedRow, type Row, shortSite } from "./trace.js";
+import { commandRows, damageRows, faultRows, printedRow, type Row, shortSite } from "./trace.js";
 import { verdictIn } from "./violation.js";
 
 /** A write or a read of a shared key. */
@@ -99,6 +99,7 @@ export function staleRead(
   );
   const rows = [
     ...faults,
+    ...damageRows(timeline),
     ...commandRows(timeline, timeOf(newer), timeOf(read)),
     ...printed.map(printedRow),
     ...[older ?? [], newer].flat().map((each) => ({ at: timeOf(each), text: deedOf(each) })),

@@ -1,5 +1,11 @@
 import type { Micros } from "../../../../core/kernel/index.js";
-import { formatDuration, numberOf, printable, textOf } from "../../../../core/view/index.js";
+import {
+  factSentence,
+  formatDuration,
+  numberOf,
+  printable,
+  textOf,
+} from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import type { Problem, Story } from "../problems/problem.js";
@@ -20,7 +26,7 @@ const KINDS = [
   ..."watching disconnected request abandoned interrupted struck stalled confirmed audited".split(
     " ",
   ),
-  ..."file-emptied file-failed file-inherited file-lost removed crashed".split(" "),
+  ..."file-damaged file-emptied file-failed file-inherited file-lost removed crashed".split(" "),
 ]
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");
@@ -84,6 +90,9 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   const effects = firstEffect(problem.names.length > 0 ? scenes.slice(0, 2) : scenes);
   const clauses = [
     ...faults.flatMap((one) => faultClauses(timeline, one)),
+    ...known
+      .filter(({ kind }) => kind === "program.file-damaged")
+      .map((fact) => ({ who: "", text: factSentence(fact, timeline.names), facts: [fact] })),
     ...(reboots?.clauses ?? []),
     ...killsAfterWrites(faults, facts),
     ...strikeClauses(timeline, faults, facts),

@@ -14,6 +14,7 @@ const EVENTS = [
   "program.started",
   "program.ended",
   "program.struck",
+  "program.file-damaged",
 ];
 
 /** A line of a story. */
@@ -30,6 +31,13 @@ export const faultRows = (timeline: Timeline): (Row & { readonly host: string })
       text: withoutUnits(joinClauses(faultClauses(timeline, one))),
     }))
     .filter(({ text }) => text !== "");
+
+/** A run has few damaged files, and each may explain any failure. */
+export const damageRows = (timeline: Timeline): Row[] =>
+  [...factsOf(timeline, ["program.file-damaged"])].map((fact) => ({
+    at: fact.at,
+    text: plainSentence(timeline, fact),
+  }));
 
 export const commandRows = (timeline: Timeline, from: Micros, until: Micros): Row[] =>
   commandsBetween(timeline, from, until).map((fact) => ({

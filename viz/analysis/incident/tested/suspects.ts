@@ -39,6 +39,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   crash: "power-loss",
   "crash-after-call": "power-loss",
   "crash-at-call": "power-loss",
+  "damage-file": "data-corrupt",
   "damaged-log": "data-corrupt",
   "disk-error": "disk-error",
   "disk-full": "disk-full",

@@ -7,7 +7,7 @@ const STOPS: readonly string[] = ["crash", "kill-process", "stop-unit"];
 
 /**
  * Some stores only promise to survive the loss of a minority. Their owners must learn that a failure had more, and how to test what
- * they do promise. Of several such moments, this names the first after the lost write, or else the last.
+ * they do promise. Of several such moments, this names the first after a lost write, and for other failures the last.
  */
 export function allAtOnceIn(timeline: Timeline, { faults }: Scenario): { allAtOnce?: string } {
   const peers = (faults.kind === "budget" && faults.budget.peers) || [];
@@ -25,7 +25,7 @@ export function allAtOnceIn(timeline: Timeline, { faults }: Scenario): { allAtOn
   const lost = [...facts(timeline, ["program.confirmed"])].find(
     ({ data }) => data.request === audit?.data.request,
   );
-  const moment = together.find(({ at }) => lost !== undefined && at >= lost.at) ?? together.at(-1);
+  const moment = lost ? together.find(({ at }) => at >= lost.at) : together.at(-1);
   if (moment === undefined) return {};
   const who = moment.hosts.length === peers.length ? "all servers" : listNames(moment.hosts);
   const what = moment.isPower ? "lost power" : "were stopped";

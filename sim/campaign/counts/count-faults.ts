@@ -1,6 +1,6 @@
 import { type Micros, nameMatches } from "../../../core/kernel/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
-import { requestedGlobs, wantedFaults } from "../../faults/index.js";
+import { hasMovingOutage, requestedGlobs, wantedFaults } from "../../faults/index.js";
 import { type Fault, faultRow } from "../../scenario/index.js";
 import type { Simulation } from "../../simulation/index.js";
 import type { RunOrigin } from "../run.js";
@@ -39,8 +39,10 @@ export class FaultCounter {
     const wanted = new Map<string, number>();
     const want = (kind: string, more: number) => wanted.set(kind, (wanted.get(kind) ?? 0) + more);
     if (this.#origin.plan === undefined && scenario.faults.kind === "budget") {
-      for (const [allowance, drawn] of wantedFaults(scenario.faults.budget, this.#origin.seed)) {
-        if (allowance.count.high > 0) want(allowance.kind, drawn);
+      const { budget } = scenario.faults;
+      const isReplaced = budget.peers !== undefined && hasMovingOutage(plan);
+      for (const [allowance, drawn] of wantedFaults(budget, this.#origin.seed)) {
+        if (allowance.count.high > 0) want(allowance.kind, isReplaced ? 0 : drawn);
       }
     } else for (const { kind } of plan.faults) want(kind, 1);
     for (const { kind } of this.made) want(kind, 1);

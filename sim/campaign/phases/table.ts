@@ -43,8 +43,11 @@ export const PHASES: readonly Phase[] = [
   compareFileSystems,
 ];
 
-/** Most bugs that seeds find show in the first few, and the others are found sooner by the sweep. In batches, it is cheaper than those. */
-const SEEDS_BEFORE_SWEEP = { usual: 5, withBatches: 1 } as const;
+/**
+ * Most bugs that seeds find show in the first few, and the others are found sooner by the sweep. In batches, it is cheaper than those.
+ * The bugs of replication need many seeds, and no single fault of the sweep finds them.
+ */
+const SEEDS_BEFORE_SWEEP = { usual: 5, withBatches: 1, withPeers: 100 } as const;
 
 async function repeatEarlierFailures(check: Check): Promise<"ended" | undefined> {
   const { again, subjects, limits } = check;
@@ -231,8 +234,11 @@ function sweepsEarly({ again, limits, isSearch }: Check): boolean {
   return isSearch && limits.keepGoing !== true && again !== null;
 }
 
-const seedsBeforeSweep = (subject: Subject): number =>
-  SEEDS_BEFORE_SWEEP[mayBatch(subject) ? "withBatches" : "usual"];
+function seedsBeforeSweep(subject: Subject): number {
+  const { faults } = subject.scenario;
+  const hasPeers = faults.kind === "budget" && faults.budget.peers !== undefined;
+  return SEEDS_BEFORE_SWEEP[mayBatch(subject) ? "withBatches" : hasPeers ? "withPeers" : "usual"];
+}
 
 async function sweepEarly(check: Check): Promise<undefined> {
   if (!sweepsEarly(check)) return;

@@ -8,10 +8,10 @@ import { cluster } from "../../check/cluster/index.js";
 const { at, file } = scratch();
 
 /** How many turns of the client have reached `first` while it was paused for 4 s. The writes of a burst are one turn. */
-async function turnsInPause(lines: string[], rules: 2 | 3): Promise<number> {
+async function turnsInPause(lines: string[], rules: 2 | 3, paused = ["first"]): Promise<number> {
   cpSync(new URL("testing/store.mjs", import.meta.url), at("store.mjs"));
   file("Procfile", lines.join("\n"));
-  const plan = [{ at: "10s", for: "4s", kind: "pause", host: "first" }];
+  const plan = paused.map((host) => ({ at: "10s", for: "4s", kind: "pause", host }));
   const given = cluster({ etcd: false, duration: "50s", faults: { plan } })
     .procfile(at("Procfile"))
     .workload({ ports: [5000, 5100], write: "PUT /{key} {value}", read: "GET /{key}" });
@@ -30,10 +30,16 @@ async function turnsInPause(lines: string[], rules: 2 | 3): Promise<number> {
 
 const [ONE, TWO] = [["first: node store.mjs"], ["first: node store.mjs", "second: node store.mjs"]];
 
-test("among several servers, the client goes on while a request waits, up to a limit", async () => {
+test("among several servers, the client goes on while a request waits", async () => {
   const turns = await turnsInPause(TWO, 3);
   expect(turns).toBeGreaterThan(3);
-  expect(turns).toBeLessThanOrEqual(8);
+  expect(turns).toBeLessThan(12);
+});
+
+test("it hurries while no write is confirmed, up to a limit", async () => {
+  const turns = await turnsInPause(TWO, 3, ["first", "second"]);
+  expect(turns).toBeGreaterThanOrEqual(12);
+  expect(turns).toBeLessThanOrEqual(16);
 });
 
 test("it waits for a single server, and under rules 2", async () => {

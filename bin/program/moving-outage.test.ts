@@ -62,3 +62,14 @@ test("servers that exchange no data keep the usual faults", async () => {
   expect(out).toContain('"faults"');
   expect(out).not.toContain('"moves"');
 });
+
+test("an outage of the user's own budget spares the client, and one host is too few", async () => {
+  file("faults.mjs", 'export const faults = { "moving-outage": { count: 1, for: "5s" } };');
+  const flags = [...flagsOf(PEERS), "-q", "--rules", "3", "--out", at("c.orlog")];
+  expect((await orrery("run", ...flags, "--properties", at("faults.mjs"))).code).toBe(0);
+  const { out } = await orrery("log", at("c.orlog"), "--kind", "fault.begin", "--json");
+  expect(JSON.parse(out.split("\n")[0] ?? "").data.fault.hosts).toHaveLength(3);
+  const plan = "[{at: 8s, for: 5s, kind: moving-outage, hosts: [a]}]";
+  const alone = await orrery("run", ...flags, "--overwrite", "--fault-plan", plan);
+  expect([alone.code, alone.err]).toEqual([2, expect.stringContaining("at least two")]);
+});

@@ -120,7 +120,8 @@ function drawWithin(
     const fault: Fault = { id, at, duration, ...(aim === null ? {} : { aim }), ...kind };
     // A single host without services cannot be isolated from anything.
     const idle = "from" in fault && (fault.from.length === 0 || fault.to.length === 0);
-    if (!idle && limiter.admit(fault)) return fault;
+    const cannotMove = "hosts" in fault && fault.hosts.length < 2;
+    if (!idle && !cannotMove && limiter.admit(fault)) return fault;
   }
   return null;
 }

@@ -18,6 +18,7 @@ export interface Setup {
   readonly update: { readonly node: NodeIndex } | null;
   readonly containers?: { readonly node: NodeIndex } | undefined;
   readonly clients: readonly { readonly node: NodeIndex }[];
+  readonly workload?: { readonly host: string } | undefined;
 }
 
 /** A run, as faults and actions see it. The simulator's `World` extends it. */

@@ -55,15 +55,27 @@ export const HOST: Target<{ readonly host: NodeIndex }> = {
   write: ({ host }, name) => [`host: ${name(host)}`],
 };
 
-/** Several hosts. A budget gives the fault all those that it allows. */
+/** At least two hosts. A budget gives the fault all those that it allows, except that of the built-in client. */
 export const HOSTS: Target<{ readonly hosts: readonly NodeIndex[] }> = {
   keys: { hosts: hosts.describe("Hosts among which the fault moves") },
   json: { hosts: json.nodes },
   parameters: {},
-  resolve: (_, path, raw: { hosts: string[] }, names) => ({
-    hosts: names.hostList([...path, "hosts"], raw.hosts),
+  resolve(source, path, raw: { hosts: string[] }, names) {
+    const at = [...path, "hosts"];
+    const found = names.hostList(at, raw.hosts);
+    if (found.length === 1)
+      source.report(
+        at,
+        "E_SCENARIO_VALUE",
+        "one host",
+        "at least two",
+        "Name all servers that replicate.",
+      );
+    return { hosts: found };
+  },
+  draw: ({ scenario, hosts: allowed }) => ({
+    hosts: allowed.filter((node) => scenario.hosts[node]?.name !== scenario.workload?.host),
   }),
-  draw: (choice) => ({ hosts: choice.hosts }),
   write: (where, name) => [`hosts: [${where.hosts.map(name).join(", ")}]`],
 };
 

@@ -1,0 +1,3 @@
+procfile: Procfile
+ports: 4222
+client: client.mjs

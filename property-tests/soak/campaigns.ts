@@ -45,7 +45,7 @@ const whyNoKubelets = (): string | null =>
     ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
     : "namespaces need root";
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `servers`, `zoo`, `lab`, `vm` and `kubelets`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -76,6 +76,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   },
   "found-bugs": { command: "npm run --silent found-bugs -- npm go", whyNot: needs("go") },
   servers: { command: "npm run --silent found-bugs -- servers", whyNot: needs("go", "micromamba") },
+  consensus: { command: "CLEAN=100 npm run --silent bench -- consensus correct" },
   raft: { command: oracle("raft --scripts 300"), whyNot: needs("go") },
   "raft-trace": { command: oracle("raft-trace --scripts 300"), whyNot: needs("go") },
   gpt: { command: oracle("gpt --edits 1000"), whyNot: needs("cgpt", "sgdisk") },

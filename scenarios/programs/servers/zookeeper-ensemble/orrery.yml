@@ -1,0 +1,3 @@
+procfile: Procfile
+ports: 2181
+client: client.mjs

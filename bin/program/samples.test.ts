@@ -36,3 +36,11 @@ test("copying the samples keeps a file that exists", async () => {
   expect(readFileSync(at("policy.yaml"), "utf8")).toBe("mine");
   expect(readFileSync(at("outage/etcd-3.log"), "utf8")).toContain("no space left");
 });
+
+test("an options file may name a sample as its client", async () => {
+  file("orrery.yml", "procfile: sample:server\nports: 5000\nclient: sample:sentinel\n");
+  const words = ["run", "-q", "--options", at("orrery.yml"), "--faults", "none"];
+  const { code, out } = await orrery(...words, "--out", at("client.orlog"));
+  // The server speaks no Redis, so the module has run and got no write through.
+  expect([code, out]).toEqual([1, expect.stringMatching(/Even without faults, no write/)]);
+});

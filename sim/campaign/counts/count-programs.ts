@@ -8,8 +8,8 @@ import {
 } from "../../../core/view/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import { IO_AT_LOAD, REFUSED, UNCALLED_EXPORT } from "../../simulation/index.js";
-import { Excuses } from "../judges/excuses.js";
 import { CrashLoops } from "./crash-loops.js";
+import { Excuses } from "./excuses.js";
 import {
   addCalls,
   addCrashLoops,

@@ -1,7 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
+import { Excuses } from "../counts/excuses.js";
 import type { Broken } from "../properties/broken.js";
-import { Excuses } from "./excuses.js";
 import type { RunJudge } from "./run-judge.js";
 
 /** How the panics of Go's runtime and of its packages sync and reflect begin. Only some say "runtime error". */

@@ -17,19 +17,24 @@ function newFolder() {
   return path;
 }
 
+function onLinux(program: string): string {
+  const printed = execFileSync("sh", ["-c", 'ulimit -c 0; exec "$0"', program], {
+    ...USER,
+    cwd: newFolder(),
+    encoding: "utf8",
+    timeout: 60_000,
+  });
+  expect(printed.split("\n").length).toBeGreaterThan(15);
+  return printed;
+}
+
 describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () => {
   test.each(["files", "memory", "waits", "signals", "processes", "processes -static", "sockets"])(
     "%s",
     async (words) => {
       const [name = "", ...options] = words.split(" ");
       const program = compile(name, folder, ...options);
-      const real = execFileSync("sh", ["-c", 'ulimit -c 0; exec "$0"', program], {
-        ...USER,
-        cwd: newFolder(),
-        encoding: "utf8",
-        timeout: 60_000,
-      });
-      expect(real.split("\n").length).toBeGreaterThan(15);
+      const real = onLinux(program);
       for (const seed of [1, 2, 3]) {
         const [life] = (await runLine(newFolder(), program, { seed })).lives;
         expect(life?.printed).toBe(real);
@@ -37,4 +42,14 @@ describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () =
       }
     },
   );
+
+  test("with invalid arguments, and a warning names each unknown flag", async () => {
+    const program = compile("arguments", folder);
+    const printed = (await runLine(newFolder(), program)).lives[0]?.printed ?? "";
+    const warning = /^Orrery returned an error .*: (\w+ with the flags 0x\w+) .*\n/gm;
+    expect(printed.replace(warning, "")).toBe(onLinux(program));
+    const named = [...printed.matchAll(warning)].map(([, what]) => what);
+    expect(named).toContain("msync with the flags 0x100000");
+    expect(named).toContain("dup3 with the flags 0x800");
+  });
 });

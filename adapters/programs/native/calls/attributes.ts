@@ -45,6 +45,17 @@ import {
   Seekable,
   subjectOfFile,
 } from "../vfs/index.js";
+import {
+  ADDRESS,
+  FILE,
+  FILE_OR_PATH,
+  FOLDER,
+  flagsOf,
+  INT,
+  MODE,
+  optional,
+  PATH,
+} from "./kinds.js";
 import { TIMEVAL_NS } from "./timespec.js";
 
 const STRUCT_BYTES = { stat: 144, statx: 256, statfs: 120 } as const;
@@ -73,8 +84,8 @@ function fileOfOpen(thread: Thread, description: Description): Named {
 const ofDescriptor = (thread: Thread, fd: number): Named =>
   fd === AT.FDCWD ? thread.task.directory : fileOfOpen(thread, described(thread, fd));
 
-function ofPath(thread: Thread, folder: number, at: number, flags = 0): Named {
-  const path = at === 0 && flags & AT.EMPTY_PATH ? "" : thread.memory.text(at);
+function ofPath(thread: Thread, folder: number, given: string | undefined, flags = 0): Named {
+  const path = given ?? (flags & AT.EMPTY_PATH ? "" : fail("EFAULT"));
   if (path === "" && flags & AT.EMPTY_PATH) return ofDescriptor(thread, folder);
   const follows = !(flags & AT.SYMLINK_NOFOLLOW);
   const found = lookUp(thread, folder, path, follows);
@@ -83,8 +94,8 @@ function ofPath(thread: Thread, folder: number, at: number, flags = 0): Named {
     : found;
 }
 
-const ofName = (thread: Thread, at: number, flags = 0): Named =>
-  ofPath(thread, AT.FDCWD, at, flags);
+const ofName = (thread: Thread, path: string, flags = 0): Named =>
+  ofPath(thread, AT.FDCWD, path, flags);
 
 const stamp = (ms: number): Buffer =>
   words(Math.floor(ms / 1000), Math.floor((ms % 1000) * 1000) * 1000);
@@ -106,13 +117,13 @@ function stat({ kernel, memory }: Thread, { node, path }: Named, at: number): vo
 function statx(
   thread: Thread,
   folder: number,
-  pathAt: number,
+  given: string | undefined,
   flags: number,
   _: number,
   at: number,
 ): void {
   const { kernel } = thread;
-  const { node, path } = ofPath(thread, folder, pathAt, flags);
+  const { node, path } = ofPath(thread, folder, given, flags);
   const { ino, nlink, mode, size, times } = node;
   const { uid, gid } = ownerOf(kernel, node);
   const fields = [
@@ -141,8 +152,8 @@ function statfs({ kernel, memory }: Thread, { path }: Named, at: number): void {
   );
 }
 
-function faccessat(thread: Thread, folder: number, at: number, wanted: number, flags = 0): void {
-  const { node, path } = ofPath(thread, folder, at, flags);
+function faccessat(thread: Thread, folder: number, given: string, wanted: number, flags = 0): void {
+  const { node, path } = ofPath(thread, folder, given, flags);
   checkAccess(thread, node, wanted);
   if (wanted & MAY.WRITE) checkMountWritable(thread, path);
 }
@@ -220,69 +231,98 @@ function umask({ task }: Thread, mask: number): number {
 const DURABLE = "The change is durable at once, which is milder";
 const HALF_FREE = "The disk is always half full";
 
+const { SYMLINK_NOFOLLOW, EMPTY_PATH } = AT;
+const OF_PATH = { SYMLINK_NOFOLLOW, EMPTY_PATH } as const;
+const PATH_FLAGS = flagsOf("AT_", OF_PATH);
+/** The last three only matter for automounts and network file systems. */
+const STAT_FLAGS = flagsOf("AT_", {
+  ...OF_PATH,
+  NO_AUTOMOUNT: 0x800,
+  STATX_FORCE_SYNC: 0x2000,
+  STATX_DONT_SYNC: 0x4000,
+});
+const ACCESS = flagsOf("", { R_OK: MAY.READ, W_OK: MAY.WRITE, X_OK: MAY.EXEC });
+const ACCESS_FLAGS = flagsOf("AT_", { ...OF_PATH, EACCESS: 0x200 });
+
 export const ATTRIBUTE_CALLS: Calls = {
-  stat: full("ll", (thread, path, at) => stat(thread, ofName(thread, path), at)),
-  lstat: full("ll", (thread, path, at) =>
+  stat: full([PATH, ADDRESS], (thread, path, at) => stat(thread, ofName(thread, path), at)),
+  lstat: full([PATH, ADDRESS], (thread, path, at) =>
     stat(thread, ofName(thread, path, AT.SYMLINK_NOFOLLOW), at),
   ),
-  fstat: full("il", (thread, fd, at) => stat(thread, ofDescriptor(thread, fd), at)),
-  newfstatat: full("illi", (thread, folder, path, at, flags) =>
-    stat(thread, ofPath(thread, folder, path, flags), at),
+  fstat: full([FILE_OR_PATH, ADDRESS], (thread, file, at) =>
+    stat(thread, fileOfOpen(thread, file), at),
   ),
-  statx: full("iliil", statx),
-  statfs: partial("ll", (thread, path, at) => statfs(thread, ofName(thread, path), at), HALF_FREE),
-  fstatfs: partial(
-    "il",
-    (thread, fd, at) => statfs(thread, ofDescriptor(thread, fd), at),
+  newfstatat: full(
+    [FOLDER, optional(PATH), ADDRESS, STAT_FLAGS],
+    (thread, folder, path, at, flags) => stat(thread, ofPath(thread, folder, path, flags), at),
+  ),
+  statx: full([FOLDER, optional(PATH), STAT_FLAGS, INT, ADDRESS], statx),
+  statfs: partial(
+    [PATH, ADDRESS],
+    (thread, path, at) => statfs(thread, ofName(thread, path), at),
     HALF_FREE,
   ),
-  access: full("li", (thread, at, wanted) => faccessat(thread, AT.FDCWD, at, wanted)),
-  faccessat: full("ili", faccessat),
-  faccessat2: full("ilii", faccessat),
-  chmod: partial("li", (thread, at, mode) => chmod(thread, ofName(thread, at), mode), DURABLE),
+  fstatfs: partial(
+    [FILE_OR_PATH, ADDRESS],
+    (thread, file, at) => statfs(thread, fileOfOpen(thread, file), at),
+    HALF_FREE,
+  ),
+  access: full([PATH, ACCESS], (thread, path, wanted) => faccessat(thread, AT.FDCWD, path, wanted)),
+  faccessat: full([FOLDER, PATH, ACCESS], faccessat),
+  faccessat2: full([FOLDER, PATH, ACCESS, ACCESS_FLAGS], faccessat),
+  chmod: partial(
+    [PATH, MODE],
+    (thread, path, mode) => chmod(thread, ofName(thread, path), mode),
+    DURABLE,
+  ),
   fchmod: partial(
-    "ii",
-    (thread, fd, mode) => chmod(thread, ofDescriptor(thread, fd), mode),
+    [FILE, MODE],
+    (thread, file, mode) => chmod(thread, fileOfOpen(thread, file), mode),
     DURABLE,
   ),
   fchmodat: partial(
-    "ili",
-    (thread, folder, at, mode) => chmod(thread, ofPath(thread, folder, at), mode),
+    [FOLDER, PATH, MODE],
+    (thread, folder, path, mode) => chmod(thread, ofPath(thread, folder, path), mode),
     DURABLE,
   ),
   chown: partial(
-    "lii",
-    (thread, at, uid, gid) => chown(thread, ofName(thread, at), uid, gid),
+    [PATH, INT, INT],
+    (thread, path, uid, gid) => chown(thread, ofName(thread, path), uid, gid),
     DURABLE,
   ),
   lchown: partial(
-    "lii",
-    (thread, at, uid, gid) => chown(thread, ofName(thread, at, AT.SYMLINK_NOFOLLOW), uid, gid),
+    [PATH, INT, INT],
+    (thread, path, uid, gid) => chown(thread, ofName(thread, path, AT.SYMLINK_NOFOLLOW), uid, gid),
     DURABLE,
   ),
   fchown: partial(
-    "iii",
-    (thread, fd, uid, gid) => chown(thread, ofDescriptor(thread, fd), uid, gid),
+    [FILE, INT, INT],
+    (thread, file, uid, gid) => chown(thread, fileOfOpen(thread, file), uid, gid),
     DURABLE,
   ),
   fchownat: partial(
-    "iliii",
-    (thread, folder, at, uid, gid, flags) =>
-      chown(thread, ofPath(thread, folder, at, flags), uid, gid),
+    [FOLDER, PATH, INT, INT, PATH_FLAGS],
+    (thread, folder, path, uid, gid, flags) =>
+      chown(thread, ofPath(thread, folder, path, flags), uid, gid),
     DURABLE,
   ),
   utimes: partial(
-    "ll",
+    [PATH, ADDRESS],
     (thread, path, at) => setTimes(thread, ofName(thread, path), at, TIMEVAL_NS),
     DURABLE,
   ),
   utimensat: partial(
-    "illi",
+    [FOLDER, optional(PATH), ADDRESS, PATH_FLAGS],
     (thread, folder, path, at, flags) =>
-      setTimes(thread, ofPath(thread, folder, path, path === 0 ? AT.EMPTY_PATH : flags), at, 1),
+      setTimes(
+        thread,
+        ofPath(thread, folder, path, path === undefined ? AT.EMPTY_PATH : flags),
+        at,
+        1,
+      ),
     DURABLE,
   ),
-  umask: full("i", umask),
+  umask: full([MODE], umask),
   ...absent(
     "getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr",
     "EOPNOTSUPP",

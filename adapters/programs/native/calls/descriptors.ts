@@ -13,7 +13,6 @@ import {
 } from "../abi/index.js";
 import {
   type Calls,
-  checkFlags,
   closeDescriptor,
   Description,
   described,
@@ -29,6 +28,7 @@ import {
 } from "../kernel/index.js";
 import { describeInterface, Socket } from "../sockets/index.js";
 import { Output, PIPE_BYTES, Pipe, PipeEnd } from "../vfs/index.js";
+import { ADDRESS, FD, FILE, flagsOf, INT, LONG, OF_NEW_DESCRIPTOR, UNSIGNED } from "./kinds.js";
 import { flock, lockRange } from "./locks.js";
 
 const F = {
@@ -63,7 +63,8 @@ const NOT_HERE = {
   DFS_IOCTL_ATOMIC_WRITE_SET: 0x40049502,
 };
 const SETTABLE = O.APPEND | O.NONBLOCK | O.ASYNC | O.DIRECT | O.NOATIME;
-const CLOSE_RANGE_CLOEXEC = 4;
+/** No process shares its descriptors here, so `UNSHARE` has nothing to do. */
+const CLOSE_RANGE = { UNSHARE: 2, CLOEXEC: 4 } as const;
 const EFD_SEMAPHORE = 1;
 const EVENT_COUNT_MAX = 2n ** 64n - 2n;
 
@@ -100,10 +101,9 @@ class EventCounter extends Description {
 }
 
 const eventfd = (thread: Thread, count: number, flags = 0): number =>
-  install(thread, new EventCounter(BigInt(count >>> 0), (flags & EFD_SEMAPHORE) !== 0), flags);
+  install(thread, new EventCounter(BigInt(count), (flags & EFD_SEMAPHORE) !== 0), flags);
 
 function pipe(thread: Thread, at: number, flags = 0): void {
-  checkFlags(thread, "pipe2", flags, O.NONBLOCK | O.CLOEXEC);
   const buffer = new Pipe();
   thread.memory.write(
     at,
@@ -123,9 +123,10 @@ function dup2(thread: Thread, from: number, to: number, flags = 0): number {
 }
 
 function closeRange({ task }: Thread, from: number, to: number, flags: number): void {
+  if (from > to) fail("EINVAL");
   for (const [fd, descriptor] of task.descriptors) {
-    if (fd < from >>> 0 || fd > to >>> 0) continue;
-    if (flags & CLOSE_RANGE_CLOEXEC) descriptor.closesOnExec = true;
+    if (fd < from || fd > to) continue;
+    if (flags & CLOSE_RANGE.CLOEXEC) descriptor.closesOnExec = true;
     else closeDescriptor(task, fd);
   }
 }
@@ -205,8 +206,7 @@ const IOCTL: Commands = {
   [FIO.NCLEX]: (thread, fd) => setCloseOnExec(thread, fd, false),
 };
 
-function ioctl(thread: Thread, fd: number, signed: number, at: number): Result {
-  const request = signed >>> 0;
+function ioctl(thread: Thread, fd: number, request: number, at: number): Result {
   if (described(thread, fd) instanceof Socket && describeInterface(thread, request, at)) return 0;
   if (Object.values(NOT_HERE).includes(request)) return -E.ENOTTY;
   return (IOCTL[request] ?? thread.kernel.refuse(`ioctl 0x${request.toString(16)}`, "ENOTTY"))(
@@ -217,25 +217,28 @@ function ioctl(thread: Thread, fd: number, signed: number, at: number): Result {
 }
 
 export const DESCRIPTOR_CALLS: Calls = {
-  close: full("i", ({ task }, fd) => closeDescriptor(task, fd)),
-  close_range: full("iii", closeRange),
-  dup: full("i", (thread, fd) => duplicate(thread, fd, 0)),
-  dup2: full("ii", dup2),
-  dup3: full("iii", (thread, from, to, flags) =>
+  close: full([FD], ({ task }, fd) => closeDescriptor(task, fd)),
+  close_range: full([UNSIGNED, UNSIGNED, flagsOf("CLOSE_RANGE_", CLOSE_RANGE)], closeRange),
+  dup: full([FD], (thread, fd) => duplicate(thread, fd, 0)),
+  dup2: full([FD, INT], dup2),
+  dup3: full([FD, INT, flagsOf("O_", { CLOEXEC: O.CLOEXEC })], (thread, from, to, flags) =>
     from === to ? fail("EINVAL") : dup2(thread, from, to, flags),
   ),
-  pipe: full("l", pipe),
-  pipe2: full("li", pipe),
-  eventfd: full("i", eventfd),
-  eventfd2: full("ii", eventfd),
-  flock: full("ii", flock),
+  pipe: full([ADDRESS], pipe),
+  pipe2: full([ADDRESS, flagsOf("O_", OF_NEW_DESCRIPTOR)], pipe),
+  eventfd: full([UNSIGNED], eventfd),
+  eventfd2: full(
+    [UNSIGNED, flagsOf("EFD_", { ...OF_NEW_DESCRIPTOR, SEMAPHORE: EFD_SEMAPHORE })],
+    eventfd,
+  ),
+  flock: full([FILE, INT], flock),
   fcntl: partial(
-    "iil",
+    [FD, INT, LONG],
     fcntl,
     "Leases and seals are refused. A deadlock of locks waits for ever, which is harsher than EDEADLK",
   ),
   ioctl: partial(
-    "iil",
+    [FD, UNSIGNED, ADDRESS],
     ioctl,
     "Only `FIO…` and the questions about interfaces. Nothing is a terminal",
   ),

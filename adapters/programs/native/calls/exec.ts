@@ -150,11 +150,10 @@ function textsAt({ memory }: Thread, at: number): string[] {
 export function execveat(
   thread: Thread,
   folder: number,
-  pathAt: number,
+  given: string,
   argvAt: number,
   environmentAt: number,
 ): Result {
-  const given = thread.memory.text(pathAt);
   const path =
     folder === AT.FDCWD || given.startsWith("/")
       ? given

@@ -12,6 +12,7 @@ import {
   type Wait,
   wakeFutex,
 } from "../kernel/index.js";
+import { ADDRESS, INT, LONG } from "./kinds.js";
 import { CLOCK, deadlineAt, momentAt } from "./timespec.js";
 
 const FUTEX = {
@@ -118,11 +119,15 @@ function futex(
 }
 
 export const FUTEX_CALLS: Calls = {
-  futex: partial("liilli", futex, "`FUTEX_WAKE_OP` and the requeues with priority are refused"),
-  set_robust_list: full("l", (thread, at) => {
+  futex: partial(
+    [ADDRESS, INT, INT, LONG, ADDRESS, INT],
+    futex,
+    "`FUTEX_WAKE_OP` and the requeues with priority are refused",
+  ),
+  set_robust_list: full([ADDRESS], (thread, at) => {
     thread.robustList = at;
   }),
-  set_tid_address: full("l", (thread, at) => {
+  set_tid_address: full([ADDRESS], (thread, at) => {
     thread.clearedAtExit = at;
     return thread.id;
   }),

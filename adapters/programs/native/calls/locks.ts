@@ -1,7 +1,7 @@
 import { LOCK } from "../../linux/index.js";
 import { fail, ints, shorts, wordAt, words } from "../abi/index.js";
 import {
-  described,
+  type Description,
   describedAs,
   type Kernel,
   pidSeenBy,
@@ -15,8 +15,7 @@ const F_LOCK = { READ: 0, WRITE: 1, UNLOCK: 2 } as const;
 const LOCK_SH = 1;
 const FLOCK_BYTES = 32;
 
-export function flock(thread: Thread, fd: number, how: number): Result {
-  const file = described(thread, fd);
+export function flock(_: Thread, file: Description, how: number): Result {
   const operation = how & ~LOCK.dontWait;
   if (![LOCK_SH, LOCK.exclusive, LOCK.unlock].includes(operation)) fail("EINVAL");
   if (!(file instanceof DiskFile)) return 0;

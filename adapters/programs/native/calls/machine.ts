@@ -13,6 +13,7 @@ import {
 import { KERNEL_RELEASE, MEMORY_KB } from "../vfs/index.js";
 import { scatter, sizeOf } from "./buffers.js";
 import { THREAD_NAME_MAX } from "./exec.js";
+import { ADDRESS, checkedInt, flagsOf, INT, LONG, oneOf } from "./kinds.js";
 import { RUSAGE_BYTES, taskOf } from "./processes.js";
 import { USER_CALLS, USER_OPTIONS } from "./users.js";
 
@@ -61,7 +62,6 @@ function prctl(thread: Thread, option: number, argument: number): number {
 function prlimit(thread: Thread, pid: number, resource: number, at: number, oldAt: number): void {
   const { memory } = thread;
   const task = taskOf(thread, pid);
-  if (resource < 0 || resource >= RLIMIT.COUNT) fail("EINVAL");
   const old = limitOf(task, resource);
   if (at !== 0) {
     const limitAt = (address: number): number =>
@@ -100,33 +100,43 @@ const putEach =
 const getrandom = (thread: Thread, at: number, size: number): number =>
   scatter(thread, [[at, size]], thread.kernel.random(sizeOf([[at, size]])));
 
+const RESOURCE = checkedInt((resource) =>
+  resource < 0 || resource >= RLIMIT.COUNT ? fail("EINVAL") : resource,
+);
+/** The random numbers are always ready, so no flag has an effect. */
+const RANDOM_FLAGS = flagsOf("GRND_", { NONBLOCK: 1, RANDOM: 2, INSECURE: 4 });
+
 const ONLY_DESCRIPTORS = "Only the limit of descriptors is enforced, which is milder";
 const NO_USAGE = "No use of resources is counted";
 
 export const MACHINE_CALLS: Calls = {
   ...USER_CALLS,
-  uname: full("l", uname),
-  sysinfo: full("l", sysinfo),
-  getrandom: full("ll", getrandom),
-  getcpu: full("ll", putEach(0)),
-  sched_getaffinity: full("iil", (thread, _, size, at) => scatter(thread, [[at, size]], words(1))),
-  sched_getparam: full("il", ({ memory }, _, at) => memory.write(at, ints(0))),
-  getpriority: full("", () => NICE_ZERO),
-  getrlimit: full("il", (thread, resource, at) => prlimit(thread, 0, resource, 0, at)),
+  uname: full([ADDRESS], uname),
+  sysinfo: full([ADDRESS], sysinfo),
+  getrandom: full([ADDRESS, LONG, RANDOM_FLAGS], getrandom),
+  getcpu: full([ADDRESS, ADDRESS], putEach(0)),
+  sched_getaffinity: full([INT, INT, ADDRESS], (thread, _, size, at) =>
+    scatter(thread, [[at, size]], words(1)),
+  ),
+  sched_getparam: full([INT, ADDRESS], ({ memory }, _, at) => memory.write(at, ints(0))),
+  getpriority: full([], () => NICE_ZERO),
+  getrlimit: full([RESOURCE, ADDRESS], (thread, resource, at) =>
+    prlimit(thread, 0, resource, 0, at),
+  ),
   setrlimit: partial(
-    "il",
+    [RESOURCE, ADDRESS],
     (thread, resource, at) => prlimit(thread, 0, resource, at, 0),
     ONLY_DESCRIPTORS,
   ),
-  prlimit64: partial("iill", prlimit, ONLY_DESCRIPTORS),
+  prlimit64: partial([INT, RESOURCE, ADDRESS, ADDRESS], prlimit, ONLY_DESCRIPTORS),
   getrusage: partial(
-    "il",
+    [oneOf("RUSAGE_", { CHILDREN: -1, SELF: 0, THREAD: 1 }), ADDRESS],
     ({ memory }, _, at) => memory.write(at, Buffer.alloc(RUSAGE_BYTES)),
     NO_USAGE,
   ),
-  times: partial("l", times, NO_USAGE),
+  times: partial([ADDRESS], times, NO_USAGE),
   prctl: partial(
-    "il",
+    [INT, LONG],
     prctl,
     "Names, capabilities, the signal at a parent's death, and subreapers",
   ),

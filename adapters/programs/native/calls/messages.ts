@@ -4,7 +4,6 @@ import { aligned, fail, ints, NO_BYTES, O, POLL, SOCK, wordAt, words } from "../
 import {
   blocking,
   type Calls,
-  checkFlags,
   type Description,
   described,
   install,
@@ -13,10 +12,11 @@ import {
   type Thread,
   type Wait,
 } from "../kernel/index.js";
-import type { Message } from "../sockets/index.js";
+import type { Message, Socket } from "../sockets/index.js";
 import { type Buffers, buffersAt, gather, scatter, sizeOf } from "./buffers.js";
+import { ADDRESS, flagsOf, INT, LONG, UNSIGNED } from "./kinds.js";
 import { writeAll } from "./read-write.js";
-import { LEVEL, socketOf } from "./socket-options.js";
+import { LEVEL, SOCKET } from "./socket-options.js";
 import { addressAt, putAddress } from "./sockets.js";
 
 const MSG = {
@@ -34,7 +34,7 @@ const MSG = {
   WAITFORONE: 0x10000,
   CMSG_CLOEXEC: 0x4000_0000,
 } as const;
-const KNOWN = Object.values(MSG).reduce<number>((all, flag) => all | flag, 0);
+const [SEND_FLAGS, RECV_FLAGS] = [flagsOf("MSG_", MSG, "send"), flagsOf("MSG_", MSG, "recv")];
 /** Offsets in a `msghdr`, and in the `mmsghdr` around it. */
 const HEADER = {
   name: 0,
@@ -50,9 +50,7 @@ const CMSG_BYTES = 16;
 const CONTROL_BYTES_MAX = 20_480;
 const SCM_RIGHTS = 1;
 
-function send(thread: Thread, fd: number, message: Message, flags: number): Wait {
-  const socket = socketOf(thread, fd);
-  checkFlags(thread, "send", flags, KNOWN);
+function send(thread: Thread, socket: Socket, message: Message, flags: number): Wait {
   const step = (done: number): number | null =>
     socket.send(done === 0 ? message : { bytes: message.bytes.subarray(done) }, thread);
   return writeAll(thread, socket, message.bytes.length, step, {
@@ -63,13 +61,11 @@ function send(thread: Thread, fd: number, message: Message, flags: number): Wait
 
 function receive(
   thread: Thread,
-  fd: number,
+  socket: Socket,
   buffers: Buffers,
   flags: number,
   report: (message: Message, isCut: boolean) => void,
 ): Wait {
-  const socket = socketOf(thread, fd);
-  checkFlags(thread, "recv", flags, KNOWN);
   if (flags & MSG.ERRQUEUE) fail("EAGAIN");
   const [size, peeks] = [sizeOf(buffers), (flags & MSG.PEEK) !== 0];
   const wantsAll = flags & MSG.WAITALL && socket.type === SOCK.STREAM;
@@ -97,7 +93,7 @@ const optionalAddress = (thread: Thread, at: number, size: number): Buffer | und
 
 function sendto(
   thread: Thread,
-  fd: number,
+  socket: Socket,
   at: number,
   size: number,
   flags: number,
@@ -106,7 +102,7 @@ function sendto(
 ): Wait {
   return send(
     thread,
-    fd,
+    socket,
     { bytes: gather(thread, [[at, size]]), address: optionalAddress(thread, nameAt, nameSize) },
     flags,
   );
@@ -114,14 +110,14 @@ function sendto(
 
 function recvfrom(
   thread: Thread,
-  fd: number,
+  socket: Socket,
   at: number,
   size: number,
   flags: number,
   nameAt: number,
   sizeAt: number,
 ): Wait {
-  return receive(thread, fd, [[at, size]], flags, ({ address, rights = [] }) => {
+  return receive(thread, socket, [[at, size]], flags, ({ address, rights = [] }) => {
     for (const description of rights) description.release();
     putAddress(thread, nameAt, sizeAt, address);
   });
@@ -148,7 +144,7 @@ function rightsAt(thread: Thread, controlAt: number, size: number): Description[
 const buffersIn = (thread: Thread, header: Buffer): Buffers =>
   buffersAt(thread, wordAt(header, HEADER.buffers), wordAt(header, HEADER.count));
 
-function sendmsg(thread: Thread, fd: number, at: number, flags: number): Wait {
+function sendmsg(thread: Thread, socket: Socket, at: number, flags: number): Wait {
   const header = thread.memory.read(at, HEADER.moved);
   const message = {
     bytes: gather(thread, buffersIn(thread, header)),
@@ -159,16 +155,16 @@ function sendmsg(thread: Thread, fd: number, at: number, flags: number): Wait {
     ),
     rights: rightsAt(thread, wordAt(header, HEADER.control), wordAt(header, HEADER.controlSize)),
   };
-  return send(thread, fd, message, flags);
+  return send(thread, socket, message, flags);
 }
 
-function recvmsg(thread: Thread, fd: number, at: number, flags: number): Wait {
+function recvmsg(thread: Thread, socket: Socket, at: number, flags: number): Wait {
   const { memory } = thread;
   const header = memory.read(at, HEADER.moved);
   const room = wordAt(header, HEADER.controlSize);
   return receive(
     thread,
-    fd,
+    socket,
     buffersIn(thread, header),
     flags,
     ({ address, rights = [] }, isCut) => {
@@ -197,9 +193,9 @@ function recvmsg(thread: Thread, fd: number, at: number, flags: number): Wait {
 /** Makes `sendmmsg` or `recvmmsg` of the call for one message. */
 const ofFirstMessage =
   (single: typeof sendmsg) =>
-  (thread: Thread, fd: number, at: number, count: number, flags: number): Result => {
+  (thread: Thread, socket: Socket, at: number, count: number, flags: number): Result => {
     if (count === 0) return 0;
-    const wait = single(thread, fd, at, flags);
+    const wait = single(thread, socket, at, flags);
     const attempt = (): number | null => {
       const moved = wait.attempt?.() ?? (wait.progress?.() || null);
       if (moved === null || moved < 0) return moved;
@@ -212,10 +208,18 @@ const ofFirstMessage =
 const NOTE = "Urgent data is refused, and so is all control data but descriptors";
 
 export const MESSAGE_CALLS: Calls = {
-  sendto: partial("illili", sendto, NOTE),
-  recvfrom: partial("illill", recvfrom, NOTE),
-  sendmsg: partial("ili", sendmsg, NOTE),
-  recvmsg: partial("ili", recvmsg, NOTE),
-  sendmmsg: partial("ilii", ofFirstMessage(sendmsg), "One message at a time"),
-  recvmmsg: partial("ilii", ofFirstMessage(recvmsg), "One message at a time"),
+  sendto: partial([SOCKET, ADDRESS, LONG, SEND_FLAGS, ADDRESS, INT], sendto, NOTE),
+  recvfrom: partial([SOCKET, ADDRESS, LONG, RECV_FLAGS, ADDRESS, ADDRESS], recvfrom, NOTE),
+  sendmsg: partial([SOCKET, ADDRESS, SEND_FLAGS], sendmsg, NOTE),
+  recvmsg: partial([SOCKET, ADDRESS, RECV_FLAGS], recvmsg, NOTE),
+  sendmmsg: partial(
+    [SOCKET, ADDRESS, UNSIGNED, SEND_FLAGS],
+    ofFirstMessage(sendmsg),
+    "One message at a time",
+  ),
+  recvmmsg: partial(
+    [SOCKET, ADDRESS, UNSIGNED, RECV_FLAGS],
+    ofFirstMessage(recvmsg),
+    "One message at a time",
+  ),
 };

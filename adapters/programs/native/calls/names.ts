@@ -4,8 +4,6 @@ import { rename, rmdir, unless, unlink } from "../../files/index.js";
 import { AT, aligned, cString, fail, MAY, S, shorts, struct, words } from "../abi/index.js";
 import {
   type Calls,
-  checkFlags,
-  describedAs,
   full,
   type Kernel,
   type Named,
@@ -34,14 +32,14 @@ import {
   Seekable,
 } from "../vfs/index.js";
 import { scatter } from "./buffers.js";
+import { ADDRESS, FD, FOLDER, fileOf, flagsOf, INT, LONG, MODE, PATH, UNSIGNED } from "./kinds.js";
 
 const RENAME = { NOREPLACE: 1, EXCHANGE: 2 } as const;
 /** Of a `linux_dirent64`, before its name. */
 const DIRENT_BYTES = 19;
 
-function mkdirat(thread: Thread, folder: number, at: number, mode: number): void {
-  const { kernel, memory, task } = thread;
-  const path = memory.text(at);
+function mkdirat(thread: Thread, folder: number, path: string, mode: number): void {
+  const { kernel, task } = thread;
   if (isOfPython(folder, path) && compiledPythonOf(thread)?.hasFolder(thread, path)) return;
   const location = freeLocation(thread, folder, path);
   addName(
@@ -52,11 +50,11 @@ function mkdirat(thread: Thread, folder: number, at: number, mode: number): void
   );
 }
 
-function mknodat(thread: Thread, folder: number, at: number, mode: number): void {
-  const { kernel, memory, task } = thread;
+function mknodat(thread: Thread, folder: number, path: string, mode: number): void {
+  const { kernel, task } = thread;
   const type = mode & S.IFMT || S.IFREG;
   if (type !== S.IFREG && type !== S.IFIFO && type !== S.IFSOCK) fail("EPERM");
-  const location = freeLocation(thread, folder, memory.text(at));
+  const location = freeLocation(thread, folder, path);
   addName(
     thread,
     "mknod",
@@ -65,28 +63,23 @@ function mknodat(thread: Thread, folder: number, at: number, mode: number): void
   );
 }
 
-function symlinkat(thread: Thread, targetAt: number, folder: number, at: number): void {
-  const { kernel, memory } = thread;
+function symlinkat(thread: Thread, target: string, folder: number, path: string): void {
+  const { kernel } = thread;
   const node = kernel.disk.overlay.create(S.IFLNK | 0o777);
-  node.target = memory.text(targetAt) || fail("ENOENT");
-  addName(thread, "symlink", freeLocation(thread, folder, memory.text(at)), node);
+  node.target = target || fail("ENOENT");
+  addName(thread, "symlink", freeLocation(thread, folder, path), node);
 }
 
 function linkat(
   thread: Thread,
   fromFolder: number,
-  fromAt: number,
+  fromPath: string,
   toFolder: number,
-  toAt: number,
+  toPath: string,
   flags = 0,
 ): void {
-  const from = lookUp(
-    thread,
-    fromFolder,
-    thread.memory.text(fromAt),
-    (flags & AT.SYMLINK_FOLLOW) !== 0,
-  );
-  const to = freeLocation(thread, toFolder, thread.memory.text(toAt));
+  const from = lookUp(thread, fromFolder, fromPath, (flags & AT.SYMLINK_FOLLOW) !== 0);
+  const to = freeLocation(thread, toFolder, toPath);
   if (
     isOfMachine(thread.kernel, from.path) ||
     mountOf(thread.kernel, from.path) !== mountOf(thread.kernel, to.path)
@@ -96,9 +89,9 @@ function linkat(
   addName(thread, "link", to, from.node);
 }
 
-function unlinkat(thread: Thread, folder: number, at: number, flags = 0): void {
-  const { kernel, memory } = thread;
-  const location = locate(thread, folder, memory.text(at), false);
+function unlinkat(thread: Thread, folder: number, given: string, flags = 0): void {
+  const { kernel } = thread;
+  const location = locate(thread, folder, given, false);
   const { node, path, spelled } = location;
   if (node === null) fail("ENOENT");
   checkChangeable(thread, location);
@@ -112,22 +105,21 @@ function unlinkat(thread: Thread, folder: number, at: number, flags = 0): void {
 function renameat(
   thread: Thread,
   fromFolder: number,
-  fromAt: number,
+  fromPath: string,
   toFolder: number,
-  toAt: number,
+  toPath: string,
   flags = 0,
 ): void {
-  const { kernel, memory } = thread;
+  const { kernel } = thread;
   const { disk, owner } = kernel;
-  checkFlags(thread, "renameat2", flags, RENAME.NOREPLACE | RENAME.EXCHANGE);
-  const fromPath = memory.text(fromAt);
+  if (flags & RENAME.NOREPLACE && flags & RENAME.EXCHANGE) fail("EINVAL");
   if (
     isOfPython(fromFolder, fromPath) &&
-    compiledPythonOf(thread)?.rename(thread, fromPath, memory.text(toAt))
+    compiledPythonOf(thread)?.rename(thread, fromPath, toPath)
   )
     return;
   const from = locate(thread, fromFolder, fromPath, false);
-  const to = locate(thread, toFolder, memory.text(toAt), false);
+  const to = locate(thread, toFolder, toPath, false);
   const { node } = from;
   if (mountOf(thread.kernel, from.path) !== mountOf(thread.kernel, to.path)) fail("EXDEV");
   if (node === null || (flags & RENAME.EXCHANGE && to.node === null)) fail("ENOENT");
@@ -164,11 +156,10 @@ function exchange(kernel: Kernel, one: Location, other: Location): void {
 function readlinkat(
   thread: Thread,
   folder: number,
-  pathAt: number,
+  path: string,
   at: number,
   size: number,
 ): number {
-  const path = thread.memory.text(pathAt);
   const { node } =
     path === "" && folder !== AT.FDCWD
       ? baseOf(thread, folder)
@@ -177,8 +168,10 @@ function readlinkat(
   return scatter(thread, [[at, size]], Buffer.from(node.target));
 }
 
+const OPEN_FOLDER = fileOf(Seekable, "ENOTDIR");
+
 function getdents64(thread: Thread, fd: number, at: number, size: number): number {
-  const folder = describedAs(thread, fd, Seekable, "ENOTDIR");
+  const folder = OPEN_FOLDER.take(fd, thread, "getdents64");
   if (!folder.node.isDirectory) fail("ENOTDIR");
   if (folder.position === 0)
     folder.listing = [
@@ -221,27 +214,33 @@ function getcwd(thread: Thread, at: number, size: number): number {
   return bytes.length > size ? fail("ERANGE") : scatter(thread, [[at, size]], bytes);
 }
 
+const LINK_FLAGS = flagsOf("AT_", { SYMLINK_FOLLOW: AT.SYMLINK_FOLLOW, EMPTY_PATH: AT.EMPTY_PATH });
+
 export const NAME_CALLS: Calls = {
-  mkdir: full("li", (thread, at, mode) => mkdirat(thread, AT.FDCWD, at, mode)),
-  mkdirat: full("ili", mkdirat),
-  mknod: full("li", (thread, at, mode) => mknodat(thread, AT.FDCWD, at, mode)),
-  mknodat: full("ili", mknodat),
-  symlink: full("ll", (thread, target, at) => symlinkat(thread, target, AT.FDCWD, at)),
-  symlinkat: full("lil", symlinkat),
-  link: full("ll", (thread, from, to) => linkat(thread, AT.FDCWD, from, AT.FDCWD, to)),
-  linkat: full("ilili", linkat),
-  unlink: full("l", (thread, at) => unlinkat(thread, AT.FDCWD, at)),
-  rmdir: full("l", (thread, at) => unlinkat(thread, AT.FDCWD, at, AT.REMOVEDIR)),
-  unlinkat: full("ili", unlinkat),
-  rename: full("ll", (thread, from, to) => renameat(thread, AT.FDCWD, from, AT.FDCWD, to)),
-  renameat: full("ilil", renameat),
-  renameat2: full("ilili", renameat),
-  readlink: full("lli", (thread, path, at, size) => readlinkat(thread, AT.FDCWD, path, at, size)),
-  readlinkat: full("illi", readlinkat),
-  getdents64: partial("ili", getdents64, "Names are sorted, which is milder. They must be UTF-8"),
-  chdir: full("l", (thread, at) =>
-    enterFolder(thread, lookUp(thread, AT.FDCWD, thread.memory.text(at))),
+  mkdir: full([PATH, MODE], (thread, path, mode) => mkdirat(thread, AT.FDCWD, path, mode)),
+  mkdirat: full([FOLDER, PATH, MODE], mkdirat),
+  mknod: full([PATH, MODE], (thread, path, mode) => mknodat(thread, AT.FDCWD, path, mode)),
+  mknodat: full([FOLDER, PATH, MODE], mknodat),
+  symlink: full([PATH, PATH], (thread, target, path) => symlinkat(thread, target, AT.FDCWD, path)),
+  symlinkat: full([PATH, FOLDER, PATH], symlinkat),
+  link: full([PATH, PATH], (thread, from, to) => linkat(thread, AT.FDCWD, from, AT.FDCWD, to)),
+  linkat: full([FOLDER, PATH, FOLDER, PATH, LINK_FLAGS], linkat),
+  unlink: full([PATH], (thread, path) => unlinkat(thread, AT.FDCWD, path)),
+  rmdir: full([PATH], (thread, path) => unlinkat(thread, AT.FDCWD, path, AT.REMOVEDIR)),
+  unlinkat: full([FOLDER, PATH, flagsOf("AT_", { REMOVEDIR: AT.REMOVEDIR })], unlinkat),
+  rename: full([PATH, PATH], (thread, from, to) => renameat(thread, AT.FDCWD, from, AT.FDCWD, to)),
+  renameat: full([FOLDER, PATH, FOLDER, PATH], renameat),
+  renameat2: full([FOLDER, PATH, FOLDER, PATH, flagsOf("RENAME_", RENAME)], renameat),
+  readlink: full([PATH, ADDRESS, INT], (thread, path, at, size) =>
+    readlinkat(thread, AT.FDCWD, path, at, size),
   ),
-  fchdir: full("i", (thread, fd) => enterFolder(thread, baseOf(thread, fd))),
-  getcwd: full("ll", getcwd),
+  readlinkat: full([FOLDER, PATH, ADDRESS, INT], readlinkat),
+  getdents64: partial(
+    [FD, ADDRESS, UNSIGNED],
+    getdents64,
+    "Names are sorted, which is milder. They must be UTF-8",
+  ),
+  chdir: full([PATH], (thread, path) => enterFolder(thread, lookUp(thread, AT.FDCWD, path))),
+  fchdir: full([FD], (thread, fd) => enterFolder(thread, baseOf(thread, fd))),
+  getcwd: full([ADDRESS, LONG], getcwd),
 };

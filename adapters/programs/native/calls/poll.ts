@@ -1,19 +1,28 @@
 import { unless } from "../../files/index.js";
-import { aligned, fail, ints, POLL, RLIMIT } from "../abi/index.js";
+import { aligned, fail, ints, O, POLL, RLIMIT } from "../abi/index.js";
 import {
   type Calls,
   Description,
   described,
-  describedAs,
   full,
   install,
   limitOf,
-  maskAt,
   partial,
   type Thread,
   type Wait,
 } from "../kernel/index.js";
 import { Device, Seekable } from "../vfs/index.js";
+import {
+  ADDRESS,
+  FD,
+  fileOf,
+  flagsOf,
+  INT,
+  oneOf,
+  optional,
+  SIGNAL_SET,
+  UNSIGNED,
+} from "./kinds.js";
 import { afterMs, deadlineAt, TIMEVAL_NS, timeLeft } from "./timespec.js";
 
 const POLLFD = { bytes: 8, events: 4, revents: 6 } as const;
@@ -28,9 +37,6 @@ function eventsOf(description: Description): number {
   const events = description.poll();
   return events | (events & POLL.IN ? POLL.RDNORM : 0) | (events & POLL.OUT ? POLL.WRNORM : 0);
 }
-
-const optionalMask = (thread: Thread, at: number): bigint | undefined =>
-  at === 0 ? undefined : maskAt(thread, at);
 
 function poll(thread: Thread, at: number, count: number, deadline: number, mask?: bigint): Wait {
   const { memory, task } = thread;
@@ -176,17 +182,10 @@ class Epoll extends Description {
   }
 }
 
-function epollCtl(
-  thread: Thread,
-  epollFd: number,
-  operation: number,
-  fd: number,
-  at: number,
-): void {
-  const [epoll, description] = [describedAs(thread, epollFd, Epoll), described(thread, fd)];
+function epollCtl(thread: Thread, epoll: Epoll, operation: number, fd: number, at: number): void {
+  const description = described(thread, fd);
   if (description instanceof Seekable || description instanceof Device) fail("EPERM");
-  if (description === epoll || operation < EPOLL_CTL.ADD || operation > EPOLL_CTL.MOD)
-    fail("EINVAL");
+  if (description === epoll) fail("EINVAL");
   if (description instanceof Epoll && description.contains(epoll)) fail("ELOOP");
   const known = epoll.find(fd, description);
   if (operation !== EPOLL_CTL.ADD) epoll.remove(known ?? fail("ENOENT"));
@@ -197,13 +196,12 @@ function epollCtl(
 
 function epollWait(
   thread: Thread,
-  fd: number,
+  epoll: Epoll,
   at: number,
   max: number,
   deadline: number,
   mask?: bigint,
 ): Wait {
-  const epoll = describedAs(thread, fd, Epoll);
   if (max <= 0) fail("EINVAL");
   const attempt = (): number | null => {
     const events = epoll.take(max);
@@ -213,38 +211,49 @@ function epollWait(
   return { attempt, queues: [epoll], deadline, mask };
 }
 
+const EPOLL_FILE = fileOf(Epoll);
+const MASK = optional(SIGNAL_SET);
+
 export const POLL_CALLS: Calls = {
-  poll: full("lii", (thread, at, count, ms) => poll(thread, at, count, afterMs(thread, ms))),
-  ppoll: full("lill", (thread, at, count, time, mask) =>
-    poll(thread, at, count, deadlineAt(thread, time), optionalMask(thread, mask)),
+  poll: full([ADDRESS, UNSIGNED, INT], (thread, at, count, ms) =>
+    poll(thread, at, count, afterMs(thread, ms)),
   ),
-  select: full("illll", (thread, count, reads, writes, others, time) =>
-    select(thread, count, [reads, writes, others], time, TIMEVAL_NS),
+  ppoll: full([ADDRESS, UNSIGNED, ADDRESS, MASK], (thread, at, count, time, mask) =>
+    poll(thread, at, count, deadlineAt(thread, time), mask),
   ),
-  pselect6: full("illlll", (thread, count, reads, writes, others, time, mask) =>
-    select(
-      thread,
-      count,
-      [reads, writes, others],
-      time,
-      1,
-      optionalMask(thread, mask && thread.memory.word(mask)),
-    ),
+  select: full(
+    [INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS],
+    (thread, count, reads, writes, others, time) =>
+      select(thread, count, [reads, writes, others], time, TIMEVAL_NS),
   ),
-  epoll_create: full("", (thread) => install(thread, new Epoll())),
-  epoll_create1: full("i", (thread, flags) => install(thread, new Epoll(), flags)),
+  pselect6: full(
+    [INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS],
+    (thread, count, reads, writes, others, time, pairAt) => {
+      // The last argument points at the address of the mask and its size.
+      const mask = MASK.take(pairAt && thread.memory.word(pairAt), thread, "pselect6");
+      return select(thread, count, [reads, writes, others], time, 1, mask);
+    },
+  ),
+  epoll_create: full([INT], (thread, size) =>
+    size > 0 ? install(thread, new Epoll()) : fail("EINVAL"),
+  ),
+  epoll_create1: full([flagsOf("EPOLL_", { CLOEXEC: O.CLOEXEC })], (thread, flags) =>
+    install(thread, new Epoll(), flags),
+  ),
   epoll_ctl: partial(
-    "iiil",
+    [EPOLL_FILE, oneOf("EPOLL_CTL_", EPOLL_CTL), FD, ADDRESS],
     epollCtl,
     "Any change of a descriptor is an edge, which is milder for a program that misses one",
   ),
-  epoll_wait: full("ilii", (thread, fd, at, max, ms) =>
-    epollWait(thread, fd, at, max, afterMs(thread, ms)),
+  epoll_wait: full([EPOLL_FILE, ADDRESS, INT, INT], (thread, epoll, at, max, ms) =>
+    epollWait(thread, epoll, at, max, afterMs(thread, ms)),
   ),
-  epoll_pwait: full("iliil", (thread, fd, at, max, ms, mask) =>
-    epollWait(thread, fd, at, max, afterMs(thread, ms), optionalMask(thread, mask)),
+  epoll_pwait: full([EPOLL_FILE, ADDRESS, INT, INT, MASK], (thread, epoll, at, max, ms, mask) =>
+    epollWait(thread, epoll, at, max, afterMs(thread, ms), mask),
   ),
-  epoll_pwait2: full("ilill", (thread, fd, at, max, time, mask) =>
-    epollWait(thread, fd, at, max, deadlineAt(thread, time), optionalMask(thread, mask)),
+  epoll_pwait2: full(
+    [EPOLL_FILE, ADDRESS, INT, ADDRESS, MASK],
+    (thread, epoll, at, max, time, mask) =>
+      epollWait(thread, epoll, at, max, deadlineAt(thread, time), mask),
   ),
 };

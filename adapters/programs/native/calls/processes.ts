@@ -7,7 +7,6 @@ import {
   absent,
   attached,
   type Calls,
-  checkFlags,
   checkMemory,
   childInfo,
   endThread,
@@ -26,9 +25,19 @@ import {
 } from "../kernel/index.js";
 import { answerThreadIdInside, cloneReal, SIGINFO_BYTES } from "../trace/index.js";
 import { execveat } from "./exec.js";
+import { ADDRESS, anyFlags, checkFlags, FOLDER, flagsOf, INT, PATH } from "./kinds.js";
 import { isNamedBy } from "./signals.js";
 
-const W = { NOHANG: 1, NOWAIT: 0x100_0000 } as const;
+/** No process is ever stopped or continued here, and all children end with SIGCHLD. So only a few of these have an effect. */
+const OF_WAIT4 = {
+  NOHANG: 1,
+  UNTRACED: 2,
+  CONTINUED: 8,
+  NOTHREAD: 0x2000_0000,
+  ALL: 0x4000_0000,
+  CLONE: 1 << 31,
+} as const;
+const W = { ...OF_WAIT4, EXITED: 4, NOWAIT: 0x100_0000 } as const;
 const ID_TYPE = { ALL: 0, PID: 1, PGID: 2 } as const;
 export const RUSAGE_BYTES = 144;
 
@@ -119,7 +128,7 @@ function waitFor(
     );
     if (children.length === 0) return -E.ECHILD;
     for (const child of children) {
-      if (child.status === null) continue;
+      if (child.status === null || !(options & W.EXITED)) continue;
       if (!(options & W.NOWAIT)) kernel.tasks.delete(child.pid);
       return report(child, child.status);
     }
@@ -129,7 +138,7 @@ function waitFor(
 }
 
 function wait4(thread: Thread, pid: number, at: number, options: number, usageAt: number): Wait {
-  return waitFor(thread, pid, options, (child, status) => {
+  return waitFor(thread, pid, options | W.EXITED, (child, status) => {
     thread.memory.offer(at, ints(status));
     thread.memory.offer(usageAt, Buffer.alloc(RUSAGE_BYTES));
     return child.pid;
@@ -138,6 +147,7 @@ function wait4(thread: Thread, pid: number, at: number, options: number, usageAt
 
 function waitid(thread: Thread, type: number, id: number, at: number, options: number): Wait {
   const pid = { [ID_TYPE.ALL]: -1, [ID_TYPE.PID]: id, [ID_TYPE.PGID]: -id }[type] ?? fail("EINVAL");
+  if (!(options & (W.EXITED | W.UNTRACED | W.CONTINUED))) fail("EINVAL");
   thread.memory.offer(at, Buffer.alloc(SIGINFO_BYTES));
   return waitFor(thread, pid, options, (child, status) => {
     thread.memory.offer(at, childInfo(child, status));
@@ -174,32 +184,32 @@ function gettid({ id, kernel, task, real }: Thread): number {
 
 export const PROCESS_CALLS: Calls = {
   clone: partial(
-    "illll",
+    [anyFlags("CLONE_", CLONE), ADDRESS, ADDRESS, ADDRESS, ADDRESS],
     clone,
     "Namespaces are refused, and so are processes that share their descriptors",
   ),
-  fork: full("", (thread) => clone(thread, 0)),
-  vfork: full("", (thread) => clone(thread, CLONE.VM | CLONE.VFORK)),
-  execve: full("lll", (thread, path, argv, environment) =>
+  fork: full([], (thread) => clone(thread, 0)),
+  vfork: full([], (thread) => clone(thread, CLONE.VM | CLONE.VFORK)),
+  execve: full([PATH, ADDRESS, ADDRESS], (thread, path, argv, environment) =>
     execveat(thread, AT.FDCWD, path, argv, environment),
   ),
-  execveat: full("illl", execveat),
-  exit: full("i", exit),
-  exit_group: full("i", exitGroup),
-  wait4: full("ilil", wait4),
-  waitid: full("iili", waitid),
-  gettid: full("", gettid),
+  execveat: full([FOLDER, PATH, ADDRESS, ADDRESS], execveat),
+  exit: full([INT], exit),
+  exit_group: full([INT], exitGroup),
+  wait4: full([INT, ADDRESS, flagsOf("W", OF_WAIT4), ADDRESS], wait4),
+  waitid: full([INT, INT, ADDRESS, flagsOf("W", W)], waitid),
+  gettid: full([], gettid),
   getpid: partial(
-    "",
+    [],
     ({ task }) => task.pid,
     "Outside of containers no id is used twice, which is milder for a stale pid file",
   ),
-  getppid: full("", ({ task }) => task.parentPid),
-  getpgrp: full("", ({ task }) => task.group),
-  getpgid: full("i", (thread, pid) => taskOf(thread, pid).group),
-  getsid: full("i", (thread, pid) => taskOf(thread, pid).session),
-  setpgid: full("ii", setpgid),
-  setsid: full("", setsid),
+  getppid: full([], ({ task }) => task.parentPid),
+  getpgrp: full([], ({ task }) => task.group),
+  getpgid: full([INT], (thread, pid) => taskOf(thread, pid).group),
+  getsid: full([INT], (thread, pid) => taskOf(thread, pid).session),
+  setpgid: full([INT, INT], setpgid),
+  setsid: full([], setsid),
   ...absent("clone3 pidfd_open", "ENOSYS", "Programs then use an older call", "routine"),
   ...absent("rseq", "ENOSYS", "Programs do without it", "routine"),
 };

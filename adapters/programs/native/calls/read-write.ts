@@ -4,8 +4,6 @@ import {
   blocking,
   type Calls,
   type Description,
-  described,
-  describedAs,
   full,
   guarded,
   partial,
@@ -17,17 +15,22 @@ import {
 } from "../kernel/index.js";
 import { Device, DiskFile, Seekable } from "../vfs/index.js";
 import { type Buffers, buffersAt, gather, scatter, sizeOf } from "./buffers.js";
+import {
+  ADDRESS,
+  anyFlags,
+  FILE,
+  INT,
+  LONG,
+  oneOf,
+  READABLE,
+  UNSIGNED,
+  WRITABLE,
+} from "./kinds.js";
 
 const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, APPEND: 0x10 } as const;
 const SENDFILE_BYTES = 1 << 20;
 
-function opened(thread: Thread, fd: number, side: "isReadable" | "isWritable"): Description {
-  const description = described(thread, fd);
-  return description[side] ? description : fail("EBADF");
-}
-
-function read(thread: Thread, fd: number, buffers: Buffers): Result {
-  const description = opened(thread, fd, "isReadable");
+function read(thread: Thread, description: Description, buffers: Buffers): Result {
   const size = sizeOf(buffers);
   if (size === 0) return 0;
   return blocking(thread, description, "read", () => {
@@ -63,8 +66,7 @@ export function writeAll(
   return { ...blocking(thread, description, "write", attempt, mayWait), progress: () => done };
 }
 
-function write(thread: Thread, fd: number, buffers: Buffers): Result {
-  const description = opened(thread, fd, "isWritable");
+function write(thread: Thread, description: Description, buffers: Buffers): Result {
   const bytes = gather(thread, buffers);
   if (description instanceof DiskFile)
     return description.afterWrite(thread, description.writeAt(thread, bytes, null));
@@ -73,10 +75,9 @@ function write(thread: Thread, fd: number, buffers: Buffers): Result {
   );
 }
 
-function pread(thread: Thread, fd: number, buffers: Buffers, position: number): Result {
-  const file = opened(thread, fd, "isReadable");
+function pread(thread: Thread, file: Description, buffers: Buffers, position: number): Result {
   if (position < 0) fail("EINVAL");
-  if (file instanceof Device) return read(thread, fd, buffers);
+  if (file instanceof Device) return read(thread, file, buffers);
   return file instanceof Seekable
     ? scatter(thread, buffers, file.readAt(sizeOf(buffers), position))
     : fail("ESPIPE");
@@ -85,16 +86,15 @@ function pread(thread: Thread, fd: number, buffers: Buffers, position: number): 
 /** @param flags - of `open`, for this call alone */
 function pwrite(
   thread: Thread,
-  fd: number,
+  file: Description,
   buffers: Buffers,
   position: number | null,
   flags = 0,
 ): Result {
-  const file = opened(thread, fd, "isWritable");
   if (position !== null && position < 0) fail("EINVAL");
   if (!(file instanceof DiskFile))
     return position === null || file instanceof Device
-      ? write(thread, fd, buffers)
+      ? write(thread, file, buffers)
       : fail("ESPIPE");
   const written = file.writeAt(thread, gather(thread, buffers), position, file.flags | flags);
   return file.afterWrite(thread, written, file.flags | flags);
@@ -102,7 +102,7 @@ function pwrite(
 
 function preadv2(
   thread: Thread,
-  fd: number,
+  file: Description,
   at: number,
   count: number,
   position: number,
@@ -111,12 +111,12 @@ function preadv2(
 ): Result {
   if (flags & ~RWF.HIPRI) fail("EOPNOTSUPP");
   const buffers = buffersAt(thread, at, count);
-  return position === -1 ? read(thread, fd, buffers) : pread(thread, fd, buffers, position);
+  return position === -1 ? read(thread, file, buffers) : pread(thread, file, buffers, position);
 }
 
 function pwritev2(
   thread: Thread,
-  fd: number,
+  file: Description,
   at: number,
   count: number,
   position: number,
@@ -130,7 +130,7 @@ function pwritev2(
     (flags & RWF.APPEND ? O.APPEND : 0);
   return pwrite(
     thread,
-    fd,
+    file,
     buffersAt(thread, at, count),
     position === -1 ? null : position,
     asOpen,
@@ -139,13 +139,12 @@ function pwritev2(
 
 function sendfile(
   thread: Thread,
-  toFd: number,
-  fromFd: number,
+  to: Description,
+  from: Description,
   offsetAt: number,
   size: number,
 ): Result {
   const { memory } = thread;
-  const [to, from] = [opened(thread, toFd, "isWritable"), opened(thread, fromFd, "isReadable")];
   if (!(from instanceof Seekable) || to.flags & O.APPEND) fail("EINVAL");
   const start = offsetAt === 0 ? from.position : memory.word(offsetAt);
   if (start < 0 || size < 0) fail("EINVAL");
@@ -165,9 +164,9 @@ function sendfile(
   });
 }
 
-function lseek(thread: Thread, fd: number, offset: number, whence: number): number {
-  if (described(thread, fd) instanceof Device) return 0;
-  const file = describedAs(thread, fd, Seekable, "ESPIPE");
+function lseek(_: Thread, file: Description, offset: number, whence: number): number {
+  if (file instanceof Device) return 0;
+  if (!(file instanceof Seekable)) fail("ESPIPE");
   const { size } = file.node;
   const position = {
     [SEEK.SET]: offset,
@@ -183,26 +182,34 @@ function lseek(thread: Thread, fd: number, offset: number, whence: number): numb
 }
 
 export const READ_WRITE_CALLS: Calls = {
-  read: full("ill", (thread, fd, at, size) => read(thread, fd, [[at, size]])),
-  readv: full("ili", (thread, fd, at, count) => read(thread, fd, buffersAt(thread, at, count))),
-  pread64: full("illl", (thread, fd, at, size, position) =>
-    pread(thread, fd, [[at, size]], position),
+  read: full([READABLE, ADDRESS, LONG], (thread, file, at, size) =>
+    read(thread, file, [[at, size]]),
   ),
-  preadv: full("ilil", (thread, fd, at, count, position) =>
-    pread(thread, fd, buffersAt(thread, at, count), position),
+  readv: full([READABLE, ADDRESS, UNSIGNED], (thread, file, at, count) =>
+    read(thread, file, buffersAt(thread, at, count)),
   ),
-  preadv2: full("ililii", preadv2),
-  write: full("ill", (thread, fd, at, size) => write(thread, fd, [[at, size]])),
-  writev: full("ili", (thread, fd, at, count) => write(thread, fd, buffersAt(thread, at, count))),
-  pwrite64: full("illl", (thread, fd, at, size, position) =>
-    pwrite(thread, fd, [[at, size]], position),
+  pread64: full([READABLE, ADDRESS, LONG, LONG], (thread, file, at, size, position) =>
+    pread(thread, file, [[at, size]], position),
   ),
-  pwritev: full("ilil", (thread, fd, at, count, position) =>
-    pwrite(thread, fd, buffersAt(thread, at, count), position),
+  preadv: full([READABLE, ADDRESS, UNSIGNED, LONG], (thread, file, at, count, position) =>
+    pread(thread, file, buffersAt(thread, at, count), position),
   ),
-  pwritev2: full("ililii", pwritev2),
-  sendfile: full("iill", sendfile),
-  lseek: partial("ili", lseek, "No file shows holes"),
+  preadv2: full([READABLE, ADDRESS, UNSIGNED, LONG, INT, anyFlags("RWF_", RWF)], preadv2),
+  write: full([WRITABLE, ADDRESS, LONG], (thread, file, at, size) =>
+    write(thread, file, [[at, size]]),
+  ),
+  writev: full([WRITABLE, ADDRESS, UNSIGNED], (thread, file, at, count) =>
+    write(thread, file, buffersAt(thread, at, count)),
+  ),
+  pwrite64: full([WRITABLE, ADDRESS, LONG, LONG], (thread, file, at, size, position) =>
+    pwrite(thread, file, [[at, size]], position),
+  ),
+  pwritev: full([WRITABLE, ADDRESS, UNSIGNED, LONG], (thread, file, at, count, position) =>
+    pwrite(thread, file, buffersAt(thread, at, count), position),
+  ),
+  pwritev2: full([WRITABLE, ADDRESS, UNSIGNED, LONG, INT, anyFlags("RWF_", RWF)], pwritev2),
+  sendfile: full([WRITABLE, READABLE, ADDRESS, LONG], sendfile),
+  lseek: partial([FILE, LONG, oneOf("SEEK_", SEEK)], lseek, "No file shows holes"),
   ...absent("copy_file_range", "ENOSYS", "Programs then read and write", "routine"),
   ...absent("splice", "EINVAL", "Programs then read and write"),
   ...absent(

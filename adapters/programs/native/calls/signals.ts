@@ -10,11 +10,9 @@ import {
   install,
   isIgnored,
   leaveHandler,
-  maskAt,
   type PendingSignal,
   partial,
   pendingFor,
-  SIGNAL_MAX,
   sendSignal,
   setMask,
   signalInfo,
@@ -26,13 +24,22 @@ import {
   type Wait,
 } from "../kernel/index.js";
 import { SIGINFO_BYTES } from "../trace/index.js";
+import {
+  ADDRESS,
+  flagsOf,
+  INT,
+  OF_NEW_DESCRIPTOR,
+  optional,
+  SET_BYTES,
+  SIGNAL,
+  SIGNAL_SET,
+} from "./kinds.js";
 import { deadlineAt } from "./timespec.js";
 
 const HOW = { BLOCK: 0, UNBLOCK: 1, SETMASK: 2 } as const;
 
 function rtSigaction({ memory, task }: Thread, signal: number, at: number, oldAt: number): void {
-  if (signal < 1 || signal > SIGNAL_MAX || (at !== 0 && bitOf(signal) & UNBLOCKABLE))
-    fail("EINVAL");
+  if (signal === 0 || (at !== 0 && bitOf(signal) & UNBLOCKABLE)) fail("EINVAL");
   const old = actionOf(task, signal);
   if (at !== 0) {
     const bytes = memory.read(at, 32);
@@ -51,10 +58,9 @@ function rtSigaction({ memory, task }: Thread, signal: number, at: number, oldAt
   );
 }
 
-function rtSigprocmask(thread: Thread, how: number, at: number, oldAt: number): void {
+function rtSigprocmask(thread: Thread, how: number, set: bigint | undefined, oldAt: number): void {
   const old = thread.mask;
-  if (at !== 0) {
-    const set = maskAt(thread, at);
+  if (set !== undefined) {
     setMask(
       thread,
       { [HOW.BLOCK]: old | set, [HOW.UNBLOCK]: old & ~set, [HOW.SETMASK]: set }[how] ??
@@ -67,8 +73,7 @@ function rtSigprocmask(thread: Thread, how: number, at: number, oldAt: number): 
 const setOf = (pending: readonly PendingSignal[]): bigint =>
   pending.reduce((set, { signal }) => set | bitOf(signal), 0n);
 
-function rtSigtimedwait(thread: Thread, setAt: number, infoAt: number, timeAt: number): Wait {
-  const wanted = maskAt(thread, setAt);
+function rtSigtimedwait(thread: Thread, wanted: bigint, infoAt: number, timeAt: number): Wait {
   const attempt = (): number | null => {
     const taken = takeSignal(thread, wanted);
     if (taken !== undefined) thread.memory.offer(infoAt, taken.info);
@@ -114,9 +119,9 @@ class SignalFile extends Description {
   }
 }
 
-function signalfd(thread: Thread, fd: number, at: number, _: number, flags: number): number {
+function signalfd(thread: Thread, fd: number, wanted: bigint, _: number, flags: number): number {
   const file = fd === -1 ? new SignalFile(thread.task) : describedAs(thread, fd, SignalFile);
-  file.wanted = maskAt(thread, at);
+  file.wanted = wanted;
   file.changed();
   return fd === -1 ? install(thread, file, flags) : fd;
 }
@@ -130,7 +135,6 @@ export function isNamedBy(pid: number, caller: Task, task: Task): boolean {
 }
 
 function signalAll(targets: readonly (Task | Thread)[], info: Buffer): void {
-  if (info.readUInt32LE() > SIGNAL_MAX) fail("EINVAL");
   if (targets.length === 0) fail("ESRCH");
   for (const target of targets) sendSignal(target, info);
 }
@@ -156,29 +160,35 @@ const queued = ({ memory }: Thread, signal: number, at: number): Buffer =>
   struct(SIGINFO_BYTES, ints(signal), memory.read(at + 4, 28));
 
 export const SIGNAL_CALLS: Calls = {
-  rt_sigaction: full("ill", rtSigaction),
-  rt_sigprocmask: full("ill", rtSigprocmask),
-  rt_sigreturn: full("", leaveHandler),
-  rt_sigpending: full("l", (thread, at) =>
+  rt_sigaction: full([SIGNAL, ADDRESS, ADDRESS, SET_BYTES], rtSigaction),
+  rt_sigprocmask: full([INT, optional(SIGNAL_SET), ADDRESS, SET_BYTES], rtSigprocmask),
+  rt_sigreturn: full([], leaveHandler),
+  rt_sigpending: full([ADDRESS], (thread, at) =>
     thread.memory.write(at, bigWord(setOf(pendingFor(thread)) & thread.mask)),
   ),
-  rt_sigsuspend: full("l", (thread, at) => ({ mask: maskAt(thread, at) })),
-  rt_sigtimedwait: full("lll", rtSigtimedwait),
-  pause: full("", () => ({})),
-  signalfd4: partial("illi", signalfd, "It only gets ready for the process that has made it"),
+  rt_sigsuspend: full([SIGNAL_SET, SET_BYTES], (_, mask) => ({ mask })),
+  rt_sigtimedwait: full([SIGNAL_SET, ADDRESS, ADDRESS, SET_BYTES], rtSigtimedwait),
+  pause: full([], () => ({})),
+  signalfd4: partial(
+    [INT, SIGNAL_SET, SET_BYTES, flagsOf("SFD_", OF_NEW_DESCRIPTOR)],
+    signalfd,
+    "It only gets ready for the process that has made it",
+  ),
   kill: partial(
-    "ii",
+    [INT, SIGNAL],
     (thread, pid, signal) => kill(thread, pid, sentBy(thread, signal, SI.USER)),
     "A signal arrives at a system call. One that stops a process is refused. Any user may send one, which is milder",
   ),
-  tkill: full("ii", (thread, id, signal) => tkill(thread, id, sentBy(thread, signal, SI.TKILL))),
-  tgkill: full("iii", (thread, _, id, signal) =>
+  tkill: full([INT, SIGNAL], (thread, id, signal) =>
     tkill(thread, id, sentBy(thread, signal, SI.TKILL)),
   ),
-  rt_sigqueueinfo: full("iil", (thread, pid, signal, at) =>
+  tgkill: full([INT, INT, SIGNAL], (thread, _, id, signal) =>
+    tkill(thread, id, sentBy(thread, signal, SI.TKILL)),
+  ),
+  rt_sigqueueinfo: full([INT, SIGNAL, ADDRESS], (thread, pid, signal, at) =>
     kill(thread, pid, queued(thread, signal, at)),
   ),
-  rt_tgsigqueueinfo: full("iiil", (thread, _, id, signal, at) =>
+  rt_tgsigqueueinfo: full([INT, INT, SIGNAL, ADDRESS], (thread, _, id, signal, at) =>
     tkill(thread, id, queued(thread, signal, at)),
   ),
 };

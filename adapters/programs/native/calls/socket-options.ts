@@ -1,7 +1,8 @@
 import { AF, fail, ints, NO_BYTES, struct, words } from "../abi/index.js";
-import { describedAs, type Thread } from "../kernel/index.js";
+import type { Kind, Thread } from "../kernel/index.js";
 import { SOCKET_BUFFER_BYTES, Socket, TcpSocket, UdpSocket } from "../sockets/index.js";
 import { scatter } from "./buffers.js";
+import { fileOf } from "./kinds.js";
 import { spanAt, TIMEVAL_NS } from "./timespec.js";
 
 export const LEVEL = { IP: 0, SOCKET: 1, TCP: 6, UDP: 17, IPV6: 41 } as const;
@@ -80,8 +81,7 @@ const VALUES: Readonly<Record<string, (socket: Socket) => Buffer>> = {
   IP_OPTIONS: () => NO_BYTES,
 };
 
-export const socketOf = (thread: Thread, fd: number): Socket =>
-  describedAs(thread, fd, Socket, "ENOTSOCK");
+export const SOCKET: Kind<Socket> = fileOf(Socket, "ENOTSOCK");
 
 function nameOf({ kernel }: Thread, { family }: Socket, level: number, option: number): string {
   if (family === AF.UNIX && level !== LEVEL.SOCKET) fail("EOPNOTSUPP");
@@ -92,13 +92,12 @@ function nameOf({ kernel }: Thread, { family }: Socket, level: number, option: n
 
 export function setsockopt(
   thread: Thread,
-  fd: number,
+  socket: Socket,
   level: number,
   option: number,
   at: number,
   size: number,
 ): void {
-  const socket = socketOf(thread, fd);
   const name = nameOf(thread, socket, level, option);
   const value = thread.memory.read(at, Math.min(size, VALUE_BYTES_MAX));
   if (name === "SO_LINGER" && size < 8) fail("EINVAL");
@@ -111,13 +110,12 @@ export function setsockopt(
 
 export function getsockopt(
   thread: Thread,
-  fd: number,
+  socket: Socket,
   level: number,
   option: number,
   at: number,
   sizeAt: number,
 ): void {
-  const socket = socketOf(thread, fd);
   const name = nameOf(thread, socket, level, option);
   const value = socket.options.get(name) ?? VALUES[name]?.(socket) ?? ints(0);
   thread.memory.write(

@@ -5,12 +5,14 @@ import {
   full,
   install,
   type Kernel,
+  type Kind,
   partial,
   type Thread,
   type Wait,
 } from "../kernel/index.js";
 import { NetlinkSocket, type Socket, TcpSocket, UdpSocket, UnixSocket } from "../sockets/index.js";
-import { getsockopt, LEVEL, setsockopt, socketOf } from "./socket-options.js";
+import { ADDRESS, flagsOf, INT, OF_NEW_DESCRIPTOR, oneOf } from "./kinds.js";
+import { getsockopt, LEVEL, SOCKET, setsockopt } from "./socket-options.js";
 
 const SHUT = { RD: 0, WR: 1, RDWR: 2 } as const;
 const NETLINK_ROUTE = 0;
@@ -58,8 +60,7 @@ function socketpair(thread: Thread, family: number, type: number, _: number, at:
   memory.write(at, ints(install(thread, one, type), install(thread, other, type)));
 }
 
-function accept(thread: Thread, fd: number, at: number, sizeAt: number, flags = 0): Wait {
-  const socket = socketOf(thread, fd);
+function accept(thread: Thread, socket: Socket, at: number, sizeAt: number, flags = 0): Wait {
   return blocking(thread, socket, "read", () => {
     const next = (socket.backlog ?? fail("EINVAL")).shift();
     if (next === undefined) return null;
@@ -68,48 +69,53 @@ function accept(thread: Thread, fd: number, at: number, sizeAt: number, flags = 
   });
 }
 
-function shutdown(thread: Thread, fd: number, how: number): void {
-  if (how < SHUT.RD || how > SHUT.RDWR) fail("EINVAL");
-  socketOf(thread, fd).shutdown(how !== SHUT.WR, how !== SHUT.RD);
-}
+/** The low bits are the type, and the others are flags. */
+const TYPE = flagsOf("SOCK_", { ...OF_NEW_DESCRIPTOR, TYPE_MASK: SOCK.TYPE_MASK });
+const TYPE_AND_FLAGS: Kind<number> = {
+  ...TYPE,
+  show: (type, thread) =>
+    `${oneOf("SOCK_", SOCK).show(type & SOCK.TYPE_MASK, thread)}|${TYPE.show(type & ~SOCK.TYPE_MASK, thread)}`,
+};
 
 const OPTIONS_NOTE =
   "Keepalive, linger, time-outs, reuse and `IPV6_V6ONLY` are obeyed. The others are only stored, and listed if they could matter";
 
 export const SOCKET_CALLS: Calls = {
   socket: partial(
-    "iii",
+    [INT, TYPE_AND_FLAGS, INT],
     (thread, family, type, protocol) =>
       install(thread, createSocket(thread.kernel, family, type & SOCK.TYPE_MASK, protocol), type),
     "TCP, UDP, Unix, and netlink's lists of interfaces. `::1` and `127.0.0.1` reach each other, which is milder",
   ),
-  socketpair: full("iiil", socketpair),
+  socketpair: full([INT, TYPE_AND_FLAGS, INT, ADDRESS], socketpair),
   bind: partial(
-    "ili",
-    (thread, fd, at, size) => socketOf(thread, fd).bind(addressAt(thread, at, size), thread),
+    [SOCKET, ADDRESS, INT],
+    (thread, socket, at, size) => socket.bind(addressAt(thread, at, size), thread),
     "No port is privileged or in TIME_WAIT, which is milder",
   ),
   listen: partial(
-    "i",
-    (thread, fd) => socketOf(thread, fd).listen(thread),
+    [SOCKET, INT],
+    (thread, socket) => socket.listen(thread),
     "The backlog has no limit, which is milder",
   ),
-  accept: full("ill", accept),
-  accept4: full("illi", accept),
+  accept: full([SOCKET, ADDRESS, ADDRESS], accept),
+  accept4: full([SOCKET, ADDRESS, ADDRESS, flagsOf("SOCK_", OF_NEW_DESCRIPTOR)], accept),
   connect: partial(
-    "ili",
-    (thread, fd, at, size) => socketOf(thread, fd).connect(addressAt(thread, at, size), thread),
+    [SOCKET, ADDRESS, INT],
+    (thread, socket, at, size) => socket.connect(addressAt(thread, at, size), thread),
     "TCP chooses its own local port. UDP never gets ECONNREFUSED",
   ),
-  shutdown: full("ii", shutdown),
-  getsockname: full("ill", (thread, fd, at, sizeAt) =>
-    putAddress(thread, at, sizeAt, socketOf(thread, fd).name),
+  shutdown: full([SOCKET, oneOf("SHUT_", SHUT)], (_, socket, how) =>
+    socket.shutdown(how !== SHUT.WR, how !== SHUT.RD),
+  ),
+  getsockname: full([SOCKET, ADDRESS, ADDRESS], (thread, socket, at, sizeAt) =>
+    putAddress(thread, at, sizeAt, socket.name),
   ),
   getpeername: partial(
-    "ill",
-    (thread, fd, at, sizeAt) => putAddress(thread, at, sizeAt, socketOf(thread, fd).peerName),
+    [SOCKET, ADDRESS, ADDRESS],
+    (thread, socket, at, sizeAt) => putAddress(thread, at, sizeAt, socket.peerName),
     "It still works after a reset, which is milder",
   ),
-  setsockopt: partial("iiili", setsockopt, OPTIONS_NOTE),
-  getsockopt: partial("iiill", getsockopt, OPTIONS_NOTE),
+  setsockopt: partial([SOCKET, INT, INT, ADDRESS, INT], setsockopt, OPTIONS_NOTE),
+  getsockopt: partial([SOCKET, INT, INT, ADDRESS, ADDRESS], getsockopt, OPTIONS_NOTE),
 };

@@ -3,17 +3,13 @@ import { callNumber } from "../abi/index.js";
 import { PASSED_CALLS } from "../trace/filter.js";
 import { MACHINE_FILES } from "../vfs/machine.js";
 import { PROCESS_FILES } from "../vfs/proc.js";
-import { ALL_CALLS, CALLS_BY_SUBJECT } from "./table.js";
+import { CALLS_BY_SUBJECT } from "./table.js";
 
 const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(" ");
 
-test("each row names a call of Linux once, and reads the arguments that its function takes", () => {
+test("each row names a call of Linux once", () => {
   const names = [...PASSED_CALLS, ...Object.values(CALLS_BY_SUBJECT).flatMap(Object.keys)];
   expect(new Set(names.map(callNumber)).size).toBe(names.length);
-  const short = Object.entries(ALL_CALLS).filter(
-    ([, { serve, parameters }]) => serve.length - 1 > parameters.length,
-  );
-  expect(short).toEqual([]);
 });
 
 test("the manual lists the calls and the made-up files; --update writes it", async () => {
@@ -28,6 +24,7 @@ test("the manual lists the calls and the made-up files; --update writes it", asy
   await expect(`# System calls
 
 This page is written from the tables that serve [native programs](native.md). A call that is not listed fails with ENOSYS and gives a warning.
+A flag that a call does not know gives EINVAL and a warning, unless Linux ignores unknown flags there.
 An *absent* call fails as on a Linux without that feature. A *milder* difference can hide a bug, and a *harsher* one can show a failure that Linux would not have.
 
 | subject | calls | support | difference |

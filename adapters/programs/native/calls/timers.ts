@@ -3,7 +3,6 @@ import {
   attached,
   type Calls,
   Description,
-  describedAs,
   full,
   ignored,
   install,
@@ -16,7 +15,18 @@ import {
   Timer,
 } from "../kernel/index.js";
 import {
+  ADDRESS,
+  anyFlags,
+  fileOf,
+  flagsOf,
+  INT,
+  OF_NEW_DESCRIPTOR,
+  oneOf,
+  UNSIGNED,
+} from "./kinds.js";
+import {
   CLOCK,
+  CLOCK_ID,
   isOfCpu,
   momentAt,
   spanAt,
@@ -25,7 +35,7 @@ import {
   timespec,
 } from "./timespec.js";
 
-const ITIMER_REAL = 0;
+const ITIMER = { REAL: 0, VIRTUAL: 1, PROF: 2 } as const;
 const SIGEV = { SIGNAL: 0, NONE: 1, THREAD_ID: 4 } as const;
 /** Offsets in a `sigevent`, which begins with its value, and in an `itimerspec`, which begins with its interval. */
 const EVENT = { signal: 8, notify: 12, thread: 16, bytes: 20 } as const;
@@ -67,14 +77,14 @@ const alarmsOf = attached((kernel: Kernel) =>
 );
 
 const intervalTimer = ({ kernel, task }: Thread, which: number): ClockTimer =>
-  which === ITIMER_REAL
+  which === ITIMER.REAL
     ? { timer: alarmsOf(kernel)(task), clock: CLOCK.MONOTONIC }
     : { timer: new Timer(kernel, () => false), clock: CLOCK.PROCESS_CPUTIME };
 
 function alarm(thread: Thread, seconds: number): number {
-  const { timer } = intervalTimer(thread, ITIMER_REAL);
+  const { timer } = intervalTimer(thread, ITIMER.REAL);
   const left = Math.ceil(timer.leftNs / 1e9);
-  timer.set(seconds === 0 ? null : thread.kernel.now + (seconds >>> 0) * 1e9);
+  timer.set(seconds === 0 ? null : thread.kernel.now + seconds * 1e9);
   return left;
 }
 
@@ -150,43 +160,46 @@ class TimerFile extends Description implements ClockTimer {
 
 function timerfdSettime(
   thread: Thread,
-  fd: number,
+  file: TimerFile,
   flags: number,
   at: number,
   oldAt: number,
 ): void {
-  const file = describedAs(thread, fd, TimerFile);
   setTimer(thread, file, flags, at, oldAt);
   file.expirations = 0;
 }
 
+const WHICH = oneOf("ITIMER_", ITIMER);
+const TIMERFD_FLAGS = flagsOf("TFD_", { TIMER_ABSTIME, TIMER_CANCEL_ON_SET: 2 });
+
 const NO_CPU = "A timer of CPU time never expires";
 
 export const TIMER_CALLS: Calls = {
-  alarm: full("i", alarm),
+  alarm: full([UNSIGNED], alarm),
   setitimer: partial(
-    "ill",
+    [WHICH, ADDRESS, ADDRESS],
     (thread, which, at, oldAt) =>
       setTimer(thread, intervalTimer(thread, which), 0, at, oldAt, TIMEVAL_NS),
     NO_CPU,
   ),
-  getitimer: full("il", (thread, which, at) =>
+  getitimer: full([WHICH, ADDRESS], (thread, which, at) =>
     thread.memory.write(at, settingOf(intervalTimer(thread, which), TIMEVAL_NS)),
   ),
-  timer_create: partial("ill", timerCreate, NO_CPU),
-  timer_settime: full("iill", (thread, id, flags, at, oldAt) =>
-    setTimer(thread, timerOf(thread, id), flags, at, oldAt),
+  timer_create: partial([CLOCK_ID, ADDRESS, ADDRESS], timerCreate, NO_CPU),
+  timer_settime: full(
+    [INT, anyFlags("", { TIMER_ABSTIME }), ADDRESS, ADDRESS],
+    (thread, id, flags, at, oldAt) => setTimer(thread, timerOf(thread, id), flags, at, oldAt),
   ),
-  timer_gettime: full("il", (thread, id, at) =>
+  timer_gettime: full([INT, ADDRESS], (thread, id, at) =>
     thread.memory.write(at, settingOf(timerOf(thread, id))),
   ),
-  timer_delete: full("i", timerDelete),
-  timerfd_create: full("ii", (thread, clock, flags) =>
+  timer_delete: full([INT], timerDelete),
+  timerfd_create: full([CLOCK_ID, flagsOf("TFD_", OF_NEW_DESCRIPTOR)], (thread, clock, flags) =>
     install(thread, new TimerFile(thread.kernel, clock), flags),
   ),
-  timerfd_settime: full("iill", timerfdSettime),
-  timerfd_gettime: full("il", (thread, fd, at) =>
-    thread.memory.write(at, settingOf(describedAs(thread, fd, TimerFile))),
+  timerfd_settime: full([fileOf(TimerFile), TIMERFD_FLAGS, ADDRESS, ADDRESS], timerfdSettime),
+  timerfd_gettime: full([fileOf(TimerFile), ADDRESS], (thread, file, at) =>
+    thread.memory.write(at, settingOf(file)),
   ),
   ...ignored("timer_getoverrun", "Always 0"),
 };

@@ -1,5 +1,6 @@
 import { fail, words } from "../abi/index.js";
-import type { Kernel, Thread } from "../kernel/index.js";
+import type { Kernel, Kind, Thread } from "../kernel/index.js";
+import { checkedInt } from "./kinds.js";
 
 export const CLOCK = {
   REALTIME: 0,
@@ -10,6 +11,10 @@ export const CLOCK = {
   REALTIME_ALARM: 8,
   TAI: 11,
 } as const;
+/** A negative id is the CPU clock of a process or thread. */
+export const CLOCK_ID: Kind<number> = checkedInt((clock) =>
+  clock > CLOCK.TAI ? fail("EINVAL") : clock,
+);
 export const TIMER_ABSTIME = 1;
 /** The unit of the second field of a `timeval`. That of a `timespec` is 1. */
 export const TIMEVAL_NS = 1_000;

@@ -12,6 +12,7 @@ import {
   type Thread,
   withUser,
 } from "../kernel/index.js";
+import { ADDRESS, INT } from "./kinds.js";
 
 type Kind = "uid" | "gid";
 
@@ -59,27 +60,27 @@ function setIds(thread: Thread, kind: Kind, given: Ids): void {
 function callsOn(kind: Kind): Calls {
   const idsOf = ({ task }: Thread): Ids => task.credentials[kind];
   return {
-    [`get${kind}`]: full("", (thread) => idsOf(thread).real),
-    [`gete${kind}`]: full("", (thread) => idsOf(thread).effective),
-    [`getres${kind}`]: full("lll", (thread, realAt, effectiveAt, savedAt) => {
+    [`get${kind}`]: full([], (thread) => idsOf(thread).real),
+    [`gete${kind}`]: full([], (thread) => idsOf(thread).effective),
+    [`getres${kind}`]: full([ADDRESS, ADDRESS, ADDRESS], (thread, realAt, effectiveAt, savedAt) => {
       const { real, effective, saved } = idsOf(thread);
       thread.memory.write(realAt, ints(real));
       thread.memory.write(effectiveAt, ints(effective));
       thread.memory.write(savedAt, ints(saved));
     }),
-    [`set${kind}`]: full("i", (thread, id) =>
+    [`set${kind}`]: full([INT], (thread, id) =>
       setIds(thread, kind, { ...sameIds(maySetAny(thread, kind) ? id : UNCHANGED), effective: id }),
     ),
-    [`setre${kind}`]: full("ii", (thread, real, given) => {
+    [`setre${kind}`]: full([INT, INT], (thread, real, given) => {
       const old = idsOf(thread);
       const effective = given === UNCHANGED ? old.effective : given;
       const saves = real !== UNCHANGED || (given !== UNCHANGED && given !== old.real);
       setIds(thread, kind, { real, effective, saved: saves ? effective : UNCHANGED });
     }),
-    [`setres${kind}`]: full("iii", (thread, real, effective, saved) =>
+    [`setres${kind}`]: full([INT, INT, INT], (thread, real, effective, saved) =>
       setIds(thread, kind, { real, effective, saved }),
     ),
-    [`setfs${kind}`]: partial("", (thread) => idsOf(thread).effective, "No effect"),
+    [`setfs${kind}`]: partial([], (thread) => idsOf(thread).effective, "No effect"),
   };
 }
 
@@ -142,8 +143,8 @@ export const USER_OPTIONS: Readonly<Record<number, (thread: Thread, argument: nu
 export const USER_CALLS: Calls = {
   ...callsOn("uid"),
   ...callsOn("gid"),
-  getgroups: full("il", getgroups),
-  setgroups: full("il", setgroups),
-  capget: full("ll", capget),
-  capset: full("ll", capset),
+  getgroups: full([INT, ADDRESS], getgroups),
+  setgroups: full([INT, ADDRESS], setgroups),
+  capget: full([ADDRESS, ADDRESS], capget),
+  capset: full([ADDRESS, ADDRESS], capset),
 };

@@ -1,6 +1,8 @@
 import fs from "node:fs";
+import { getSystemErrorName } from "node:util";
 import { type CallHashes, outside } from "../../runtime/index.js";
 import { R } from "../trace/index.js";
+import type { Kind } from "./call.js";
 import type { Thread } from "./state.js";
 
 /** A file that gets a line for each call. */
@@ -19,12 +21,8 @@ export class CallTrace {
   constructor(private readonly hashes: CallHashes | null) {}
 
   add(argument: string | Buffer): void {
-    if (FILE)
-      this.#shown.push(
-        JSON.stringify(
-          typeof argument === "string" ? argument : argument.toString("latin1", 0, QUOTED_BYTES),
-        ),
-      );
+    if (FILE && typeof argument !== "string")
+      this.#shown.push(JSON.stringify(argument.toString("latin1", 0, QUOTED_BYTES)));
     if (this.hashes === null) return;
     const bytes = typeof argument === "string" ? Buffer.from(argument) : argument;
     let hash = this.#hash;
@@ -32,14 +30,22 @@ export class CallTrace {
     this.#hash = hash;
   }
 
+  /** Call it before a call is served, while the memory that its arguments point at still exists. */
+  begins(
+    thread: Thread,
+    name: string,
+    parameters: readonly Kind<unknown>[],
+    given: readonly number[],
+  ): void {
+    if (!FILE) return;
+    const shown = parameters.map((kind, i) => kind.show(given[i] as number, thread));
+    this.#shown = [`${name}(${shown.join(", ")})`];
+  }
+
   /** Call it after the first step of a call, which has read its data. */
   began(thread: Thread, name: string, given: readonly number[]): void {
     const { id, kernel } = thread;
-    if (FILE)
-      write(
-        thread,
-        `${name}(${given.map((value) => value.toString(16)).join(", ")}) ${this.#shown.splice(0).join(" ")}`,
-      );
+    if (FILE) write(thread, this.#shown.splice(0).join(" "));
     if (this.hashes === null) return;
     for (const value of [id, kernel.now, thread.real.get(R.rip), ...given])
       this.#hash = Math.imul(this.#hash ^ value, FNV.prime);
@@ -47,7 +53,9 @@ export class CallTrace {
   }
 
   returned(thread: Thread, result: number | string): void {
-    if (FILE) write(thread, `  = ${result}`);
+    if (!FILE) return;
+    const isError = typeof result === "number" && result < 0;
+    write(thread, `  = ${isError ? getSystemErrorName(result) : result}`);
   }
 }
 

@@ -4,14 +4,28 @@ import { E, type ErrorName } from "../abi/index.js";
 import type { FixedAnswers } from "../trace/index.js";
 import type { Result, Thread } from "./state.js";
 
-type Serve = (thread: Thread, ...given: number[]) => Result;
+/** What one argument of a call is, such as a descriptor or a path. `calls/kinds.ts` has the kinds. */
+export interface Kind<Value> {
+  /** How much of the register counts. The upper half of an `int` is arbitrary. */
+  readonly width: "int" | "long";
+  /** Turns the register into what the call works with. It fails the call if the argument is invalid. */
+  take(register: number, thread: Thread, call: string): Value;
+  /** The argument in a trace, as strace would print it. */
+  show(register: number, thread: Thread): string;
+}
+
+type Kinds = readonly Kind<unknown>[];
+type ValuesOf<Given extends Kinds> = {
+  [Index in keyof Given]: Given[Index] extends Kind<infer Value> ? Value : never;
+};
+type Serve<Given extends Kinds> = (thread: Thread, ...values: ValuesOf<Given>) => Result;
 
 export interface Call {
   /** `absent`: it fails as on a Linux without that feature, which programs expect. A call without a row gives a warning. */
   readonly support: "full" | "partial" | "absent";
-  /** A letter for each argument: `i` is an int, and `l` a long or an address. The other bits of the registers are arbitrary. */
-  readonly parameters: string;
-  readonly serve: Serve;
+  readonly parameters: Kinds;
+  /** Gets a value for each parameter. `full` and `partial` have checked that their types fit. */
+  serve(thread: Thread, ...values: readonly unknown[]): Result;
   /** How it differs from Linux, and whether that is milder or harsher. */
   readonly note: string;
   /** Its errno or 0, if that is all that it does. The filter then answers without a stop. */
@@ -21,24 +35,21 @@ export interface Call {
 /** By name. */
 export type Calls = Readonly<Record<string, Call>>;
 
-export const full = (parameters: string, serve: Serve): Call => ({
-  support: "full",
-  parameters,
-  serve,
-  note: "",
-});
+export const partial = <const Given extends Kinds>(
+  parameters: Given,
+  serve: Serve<Given>,
+  note: string,
+): Call => ({ support: "partial", parameters, serve: serve as Call["serve"], note });
 
-export const partial = (parameters: string, serve: Serve, note: string): Call => ({
-  support: "partial",
-  parameters,
-  serve,
-  note,
+export const full = <const Given extends Kinds>(parameters: Given, serve: Serve<Given>): Call => ({
+  ...partial(parameters, serve, ""),
+  support: "full",
 });
 
 /** Calls that succeed and do nothing. */
 export const ignored = (names: string, note: string): Calls =>
   Object.fromEntries(
-    names.split(" ").map((name) => [name, { ...partial("", () => 0, note), fixedErrno: 0 }]),
+    names.split(" ").map((name) => [name, { ...partial([], () => 0, note), fixedErrno: 0 }]),
   );
 
 /** @param use - `routine` if every libc tries it, so that it can explain no failure */
@@ -50,7 +61,7 @@ export function absent(
 ): Calls {
   const rowOf = (name: string): Call => ({
     support: "absent",
-    parameters: "",
+    parameters: [],
     note: `${code}. ${note}`,
     ...(use === "routine" && { fixedErrno: E[code] }),
     serve({ kernel }) {
@@ -66,8 +77,15 @@ export const fixedAnswersOf = (calls: Calls): FixedAnswers =>
     fixedErrno === undefined ? [] : [[name, fixedErrno] as const],
   );
 
-/** Refuses the flags that a call does not know. */
-export function checkFlags({ kernel }: Thread, call: string, flags: number, known: number): void {
-  if (flags & ~known)
-    kernel.refuse(`${call} with the flags 0x${((flags & ~known) >>> 0).toString(16)}`, "EINVAL");
+/** Checks the arguments of a call from left to right, and serves it. */
+export function dispatch(
+  thread: Thread,
+  name: string,
+  { parameters, serve }: Call,
+  registers: readonly number[],
+): Result {
+  return serve(
+    thread,
+    ...parameters.map((kind, i) => kind.take(registers[i] as number, thread, name)),
+  );
 }

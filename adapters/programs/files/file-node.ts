@@ -30,6 +30,8 @@ export class FileNode {
   nlink = 0;
   /** In ms since 1970. */
   times: Record<"atime" | "mtime" | "ctime" | "birthtime", number>;
+  /** The times that a native program has set, in ns, which a number of ms cannot hold. Each is valid until its time changes. */
+  exactTimes?: { readonly atime?: bigint; readonly mtime?: bigint };
   /** The real file that has its data or its other entries. */
   real: { readonly path: string; readonly size: number; readonly origin?: ImageOrigin } | null =
     null;

@@ -29,19 +29,27 @@ function onLinux(program: string): string {
 }
 
 describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () => {
-  test.each(["files", "memory", "waits", "signals", "processes", "processes -static", "sockets"])(
-    "%s",
-    async (words) => {
-      const [name = "", ...options] = words.split(" ");
-      const program = compile(name, folder, ...options);
-      const real = onLinux(program);
-      for (const seed of [1, 2, 3]) {
-        const [life] = (await runLine(newFolder(), program, { seed })).lives;
-        expect(life?.printed).toBe(real);
-        expect(life?.ending).toMatchObject({ code: 0 });
-      }
-    },
-  );
+  test.each([
+    "files",
+    "attributes",
+    "transfers",
+    "scheduling",
+    "memory",
+    "waits",
+    "signals",
+    "processes",
+    "processes -static",
+    "sockets",
+  ])("%s", async (words) => {
+    const [name = "", ...options] = words.split(" ");
+    const program = compile(name, folder, ...options);
+    const real = onLinux(program);
+    for (const seed of [1, 2, 3]) {
+      const [life] = (await runLine(newFolder(), program, { seed })).lives;
+      expect(life?.printed).toBe(real);
+      expect(life?.ending).toMatchObject({ code: 0 });
+    }
+  });
 
   test("with invalid arguments, and a warning names each unknown flag", async () => {
     const program = compile("arguments", folder);

@@ -1,5 +1,7 @@
 /** The fields of C structures. A word has 64 bits and a sign, and is exact up to 2^53, which covers addresses and sizes. */
 
+import { bytesOfName } from "./names.js";
+
 /** The methods of `Buffer` check their arguments, which takes longer than the access. */
 function setInt(bytes: Buffer, at: number, value: number): void {
   if (at + 4 > bytes.length) throw new RangeError(`no room for a field at ${at}`);
@@ -38,7 +40,7 @@ export function shorts(...values: readonly number[]): Buffer {
 /** A word of which all bits count, such as a set of signals. */
 export const bigWord = (value: bigint): Buffer => Buffer.from(BigUint64Array.of(value).buffer);
 
-export const cString = (text: string): Buffer => Buffer.from(`${text}\0`);
+export const cString = (text: string): Buffer => bytesOfName(`${text}\0`);
 
 /** The fields in a row, cut or filled with zeros to a size. */
 export const struct = (size: number, ...fields: readonly Buffer[]): Buffer =>

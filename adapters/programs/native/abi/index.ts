@@ -32,3 +32,4 @@ export {
   SIG,
   SOCK,
 } from "./flags.js";
+export { bytesOfName, textOfName } from "./names.js";

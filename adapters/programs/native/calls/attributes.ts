@@ -97,19 +97,33 @@ function ofPath(thread: Thread, folder: number, given: string | undefined, flags
 const ofName = (thread: Thread, path: string, flags = 0): Named =>
   ofPath(thread, AT.FDCWD, path, flags);
 
-const stamp = (ms: number): Buffer =>
-  words(Math.floor(ms / 1000), Math.floor((ms % 1000) * 1000) * 1000);
+const NS = { perSecond: 1_000_000_000n, perMs: 1e6 } as const;
+const msOf = (ns: bigint): number => Number(ns) / NS.perMs;
+
+/** A time of a file as a `timespec`. */
+function stampOf({ times, exactTimes }: FileNode, name: keyof FileNode["times"]): Buffer {
+  const ms = times[name];
+  const exact = name === "atime" || name === "mtime" ? exactTimes?.[name] : undefined;
+  if (exact === undefined || msOf(exact) !== ms) {
+    const seconds = Math.floor(ms / 1000);
+    return words(seconds, Math.floor((ms - seconds * 1000) * 1000) * 1000);
+  }
+  // Before 1970 the seconds are negative, and the fraction is not.
+  const fraction = ((exact % NS.perSecond) + NS.perSecond) % NS.perSecond;
+  return words(Number((exact - fraction) / NS.perSecond), Number(fraction));
+}
+
 const sectorsOf = ({ size }: FileNode): number => aligned(size, PAGE_BYTES) / 512;
 const deviceOf = (node: FileNode): number => (node instanceof MachineNode ? node.device : 0);
 
 function stat({ kernel, memory }: Thread, { node, path }: Named, at: number): void {
-  const { ino, nlink, mode, size, times } = node;
+  const { ino, nlink, mode, size } = node;
   const { uid, gid } = ownerOf(kernel, node);
   const fields = [
     words(mountOf(kernel, path).device, ino, nlink),
     ints(mode, uid, gid, 0),
     words(deviceOf(node), size, PAGE_BYTES, sectorsOf(node)),
-    ...[times.atime, times.mtime, times.ctime].map(stamp),
+    ...(["atime", "mtime", "ctime"] as const).map((name) => stampOf(node, name)),
   ];
   memory.write(at, struct(STRUCT_BYTES.stat, ...fields));
 }
@@ -124,12 +138,12 @@ function statx(
 ): void {
   const { kernel } = thread;
   const { node, path } = ofPath(thread, folder, given, flags);
-  const { ino, nlink, mode, size, times } = node;
+  const { ino, nlink, mode, size } = node;
   const { uid, gid } = ownerOf(kernel, node);
   const fields = [
     ints(STATX_BASIC_STATS, PAGE_BYTES, 0, 0, nlink, uid, gid, mode),
     words(ino, size, sectorsOf(node), 0),
-    ...[times.atime, times.birthtime, times.ctime, times.mtime].map(stamp),
+    ...(["atime", "birthtime", "ctime", "mtime"] as const).map((name) => stampOf(node, name)),
     ...[deviceOf(node), mountOf(kernel, path).device].map((device) =>
       ints(device >> 8, device & 0xff),
     ),
@@ -205,19 +219,32 @@ function chown(thread: Thread, { node, path }: Named, givenUid: number, givenGid
   if (!node.isDirectory) node.mode &= ~(S.ISUID | S.ISGID);
 }
 
+/** One of the two times of utimensat(2), in ns since 1970. */
+function timeIn(given: Buffer, at: number, unitNs: number): bigint | keyof typeof UTIME {
+  const fraction = wordAt(given, at + 8);
+  if (unitNs === 1 && fraction === UTIME.NOW) return "NOW";
+  if (unitNs === 1 && fraction === UTIME.OMIT) return "OMIT";
+  if (fraction < 0 || fraction * unitNs >= NS.perSecond) fail("EINVAL");
+  return given.readBigInt64LE(at) * NS.perSecond + BigInt(fraction * unitNs);
+}
+
 function setTimes(thread: Thread, file: Named, at: number, unitNs: number): void {
   if (ignoresAttributes(thread, file.path)) return;
-  const given = at === 0 ? words(0, UTIME.NOW, 0, UTIME.NOW) : thread.memory.read(at, 32);
+  const given = at === 0 ? null : thread.memory.read(at, 32);
+  const atime = given === null ? "NOW" : timeIn(given, 0, unitNs);
+  const mtime = given === null ? "NOW" : timeIn(given, 16, unitNs);
   if (!actsAsOwner(thread, file.node)) {
-    if (wordAt(given, 8) !== UTIME.NOW || wordAt(given, 24) !== UTIME.NOW) fail("EPERM");
+    if (atime !== "NOW" || mtime !== "NOW") fail("EPERM");
     checkAccess(thread, file.node, MAY.WRITE);
   }
-  setAttribute(thread, "utimes", file, ({ times }) => {
-    for (const [i, name] of (["atime", "mtime"] as const).entries()) {
-      const fraction = wordAt(given, 16 * i + 8);
-      if (fraction === UTIME.NOW) times[name] = thread.kernel.owner.wallMs;
-      else if (fraction !== UTIME.OMIT)
-        times[name] = wordAt(given, 16 * i) * 1000 + (fraction * unitNs) / 1e6;
+  setAttribute(thread, "utimes", file, (node) => {
+    for (const [name, time] of [
+      ["atime", atime],
+      ["mtime", mtime],
+    ] as const) {
+      if (time === "OMIT") continue;
+      node.times[name] = time === "NOW" ? thread.kernel.owner.wallMs : msOf(time);
+      if (time !== "NOW") node.exactTimes = { ...node.exactTimes, [name]: time };
     }
   });
 }

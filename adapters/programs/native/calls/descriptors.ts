@@ -1,16 +1,4 @@
-import {
-  aligned,
-  bigWord,
-  E,
-  fail,
-  ints,
-  O,
-  PAGE_BYTES,
-  POLL,
-  RLIMIT,
-  SI,
-  SIG,
-} from "../abi/index.js";
+import { bigWord, E, fail, ints, O, PAGE_BYTES, POLL, RLIMIT, SI, SIG } from "../abi/index.js";
 import {
   type Calls,
   closeDescriptor,
@@ -41,6 +29,7 @@ const F = {
   SETLK: 6,
   SETLKW: 7,
   SETOWN: 8,
+  GETOWN: 9,
   OFD_GETLK: 36,
   OFD_SETLK: 37,
   OFD_SETLKW: 38,
@@ -65,6 +54,8 @@ const NOT_HERE = {
 const SETTABLE = O.APPEND | O.NONBLOCK | O.ASYNC | O.DIRECT | O.NOATIME;
 /** No process shares its descriptors here, so `UNSHARE` has nothing to do. */
 const CLOSE_RANGE = { UNSHARE: 2, CLOEXEC: 4 } as const;
+/** The default of /proc/sys/fs/pipe-max-size. */
+const PIPE_BYTES_MAX = 1 << 20;
 const EFD_SEMAPHORE = 1;
 const EVENT_COUNT_MAX = 2n ** 64n - 2n;
 
@@ -93,6 +84,7 @@ class EventCounter extends Description {
 
   override write(bytes: Buffer): number | null {
     const added = bytes.length === 8 ? bytes.readBigUInt64LE() : fail("EINVAL");
+    if (added > EVENT_COUNT_MAX) fail("EINVAL");
     if (this.count + added > EVENT_COUNT_MAX) return null;
     this.count += added;
     this.changed();
@@ -156,16 +148,30 @@ function setSignalOwner(thread: Thread, fd: number, pid: number): void {
   description.signalOwner = pid | 0;
 }
 
-/** A pipe never shrinks here. */
-function growPipe(thread: Thread, fd: number, size: number): number {
+function pipeSizeOf(thread: Thread, fd: number): number {
   const end = described(thread, fd);
-  if (!(end instanceof PipeEnd)) return end instanceof Output ? PIPE_BYTES : fail("EBADF");
-  end.pipe.capacity = Math.max(end.pipe.capacity, aligned(size | 0, PAGE_BYTES));
-  return end.pipe.capacity;
+  if (end instanceof PipeEnd) return end.pipe.capacity;
+  return end instanceof Output ? PIPE_BYTES : fail("EBADF");
 }
 
-const duplicate = (thread: Thread, fd: number, lowest: number, flags = 0): number =>
-  (lowest | 0) < 0 ? fail("EINVAL") : install(thread, described(thread, fd), flags, lowest | 0);
+/** As Linux's `pipe_set_size`. */
+function resizePipe(thread: Thread, fd: number, size: number): number {
+  const end = described(thread, fd);
+  if (!(end instanceof PipeEnd)) return pipeSizeOf(thread, fd);
+  if ((size | 0) < 0) fail("EINVAL");
+  const capacity = 2 ** Math.ceil(Math.log2(Math.max(size | 0, PAGE_BYTES)));
+  if (capacity > PIPE_BYTES_MAX) fail("EPERM");
+  if (capacity < end.unreadBytes) fail("EBUSY");
+  end.pipe.capacity = capacity;
+  end.pipe.changed();
+  return capacity;
+}
+
+function duplicate(thread: Thread, fd: number, given: number, flags = 0): number {
+  const lowest = given >>> 0;
+  if (lowest > 0 && lowest >= limitOf(thread.task, RLIMIT.NOFILE)[0]) fail("EINVAL");
+  return install(thread, described(thread, fd), flags, lowest);
+}
 
 type Commands = Readonly<Record<number, (thread: Thread, fd: number, argument: number) => Result>>;
 
@@ -183,8 +189,9 @@ const FCNTL: Commands = {
   [F.OFD_SETLK]: (thread, fd, at) => lockRange(thread, fd, at, "set", "ofd"),
   [F.OFD_SETLKW]: (thread, fd, at) => lockRange(thread, fd, at, "wait", "ofd"),
   [F.SETOWN]: setSignalOwner,
-  [F.SETPIPE_SZ]: growPipe,
-  [F.GETPIPE_SZ]: (thread, fd) => growPipe(thread, fd, 0),
+  [F.GETOWN]: (thread, fd) => described(thread, fd).signalOwner,
+  [F.SETPIPE_SZ]: resizePipe,
+  [F.GETPIPE_SZ]: pipeSizeOf,
   [F.SET_RW_HINT]: () => 0,
 };
 
@@ -235,7 +242,7 @@ export const DESCRIPTOR_CALLS: Calls = {
   fcntl: partial(
     [FD, INT, LONG],
     fcntl,
-    "Leases and seals are refused. A deadlock of locks waits for ever, which is harsher than EDEADLK",
+    "Leases, seals and `F_NOTIFY` are refused. A deadlock of locks waits for ever, which is harsher than EDEADLK",
   ),
   ioctl: partial(
     [FD, UNSIGNED, ADDRESS],

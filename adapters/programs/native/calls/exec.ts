@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { OpenFile } from "../../files/index.js";
-import { AT, CLONE, fail, MAY, O } from "../abi/index.js";
+import { AT, bytesOfName, CLONE, fail, MAY, O } from "../abi/index.js";
 import {
   afterExec,
   closeDescriptor,
@@ -30,7 +30,7 @@ const INTERPRETERS_MAX = 4;
 export const THREAD_NAME_MAX = 15;
 
 /** A text as an `Image` has it. */
-export const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
+export const asBytes = (text: string): string => bytesOfName(text).toString("latin1");
 
 export const readerOf =
   ({ owner, disk }: Kernel, { node, path }: Named) =>
@@ -132,6 +132,7 @@ function load(
   const leader = new Thread(kernel, task, task.pid, real);
   leader.name = basename(name).slice(0, THREAD_NAME_MAX);
   leader.mask = thread.mask;
+  leader.scheduling = thread.scheduling;
   leader.pending = thread.pending;
   for (const [fd, { closesOnExec }] of task.descriptors)
     if (closesOnExec) closeDescriptor(task, fd);
@@ -143,7 +144,7 @@ function load(
 function textsAt({ memory }: Thread, at: number): string[] {
   const texts: string[] = [];
   for (let next = at && memory.word(at); next !== 0; next = memory.word(at + 8 * texts.length))
-    texts.push(memory.text(next, "latin1"));
+    texts.push(memory.bytesOfText(next).toString("latin1"));
   return texts;
 }
 
@@ -153,7 +154,15 @@ export function execveat(
   given: string,
   argvAt: number,
   environmentAt: number,
+  flags = 0,
 ): Result {
+  if (given === "" && !(flags & AT.EMPTY_PATH)) fail("ENOENT");
+  if (
+    flags & AT.SYMLINK_NOFOLLOW &&
+    given !== "" &&
+    lookUp(thread, folder, given, false).node.isLink
+  )
+    fail("ELOOP");
   const path =
     folder === AT.FDCWD || given.startsWith("/")
       ? given

@@ -2,4 +2,4 @@
 
 export { asBytes, exec, readerOf } from "./exec.js";
 export { enterFolder } from "./names.js";
-export { ALL_CALLS } from "./table.js";
+export { callsOf } from "./table.js";

@@ -1,20 +1,15 @@
 /** The calls about the machine, the user and the settings of a process. */
 
+import { follows } from "../../../../sim/scenario/index.js";
 import { cString, E, fail, ints, RLIMIT, struct, words } from "../abi/index.js";
-import {
-  type Calls,
-  full,
-  ignored,
-  limitOf,
-  partial,
-  SIGNAL_MAX,
-  type Thread,
-} from "../kernel/index.js";
-import { KERNEL_RELEASE, MEMORY_KB } from "../vfs/index.js";
+import { type Calls, full, limitOf, partial, SIGNAL_MAX, type Thread } from "../kernel/index.js";
+import { KERNEL_RELEASE, MEMORY_KB, RESIDENT_KB } from "../vfs/index.js";
 import { scatter, sizeOf } from "./buffers.js";
+import { cpuTimeOf } from "./clocks.js";
 import { THREAD_NAME_MAX } from "./exec.js";
 import { ADDRESS, checkedInt, flagsOf, INT, LONG, oneOf } from "./kinds.js";
 import { RUSAGE_BYTES, taskOf } from "./processes.js";
+import { TIMEVAL_NS, timespec } from "./timespec.js";
 import { USER_CALLS, USER_OPTIONS } from "./users.js";
 
 const PR = {
@@ -40,8 +35,7 @@ const PR_PROBED = {
 };
 const UTS_FIELD_BYTES = 65;
 const TICK_NS = 1e7;
-/** The system call returns 20 minus the nice value. */
-const NICE_ZERO = 20;
+const RUSAGE = { CHILDREN: -1, SELF: 0, THREAD: 1 } as const;
 
 function prctl(thread: Thread, option: number, argument: number): number {
   const { kernel, task, memory } = thread;
@@ -85,9 +79,20 @@ function sysinfo({ kernel, memory }: Thread, at: number): void {
   memory.write(at, Buffer.concat([uptimeAndLoads, sizes, words(kernel.tasks.size, 0, 0, 1)]));
 }
 
-function times({ kernel, memory }: Thread, at: number): number {
-  memory.offer(at, words(0, 0, 0, 0));
-  return Math.floor(kernel.now / TICK_NS);
+/** All CPU time counts as the user's. Under rules 2 none is counted. */
+function usedNs({ kernel }: Thread): number {
+  return follows(kernel.owner.run.simulation.scenario, "more-calls") ? cpuTimeOf(kernel) : 0;
+}
+
+function times(thread: Thread, at: number): number {
+  thread.memory.offer(at, words(Math.floor(usedNs(thread) / TICK_NS), 0, 0, 0));
+  return Math.floor(thread.kernel.now / TICK_NS);
+}
+
+function getrusage(thread: Thread, who: number, at: number): void {
+  const ns = who === RUSAGE.CHILDREN ? 0 : usedNs(thread);
+  const fields = ns === 0 ? [] : [timespec(ns, TIMEVAL_NS), timespec(0), words(RESIDENT_KB)];
+  thread.memory.write(at, struct(RUSAGE_BYTES, ...fields));
 }
 
 /** Writes one number to each of the addresses. */
@@ -106,8 +111,8 @@ const RESOURCE = checkedInt((resource) =>
 /** The random numbers are always ready, so no flag has an effect. */
 const RANDOM_FLAGS = flagsOf("GRND_", { NONBLOCK: 1, RANDOM: 2, INSECURE: 4 });
 
-const ONLY_DESCRIPTORS = "Only the limit of descriptors is enforced, which is milder";
-const NO_USAGE = "No use of resources is counted";
+const FEW_LIMITS = "Only the limits of descriptors and processes are enforced, which is milder";
+const NO_USAGE = "Only the CPU time of `clock_gettime` is counted, and none of children";
 
 export const MACHINE_CALLS: Calls = {
   ...USER_CALLS,
@@ -115,37 +120,20 @@ export const MACHINE_CALLS: Calls = {
   sysinfo: full([ADDRESS], sysinfo),
   getrandom: full([ADDRESS, LONG, RANDOM_FLAGS], getrandom),
   getcpu: full([ADDRESS, ADDRESS], putEach(0)),
-  sched_getaffinity: full([INT, INT, ADDRESS], (thread, _, size, at) =>
-    scatter(thread, [[at, size]], words(1)),
-  ),
-  sched_getparam: full([INT, ADDRESS], ({ memory }, _, at) => memory.write(at, ints(0))),
-  getpriority: full([], () => NICE_ZERO),
   getrlimit: full([RESOURCE, ADDRESS], (thread, resource, at) =>
     prlimit(thread, 0, resource, 0, at),
   ),
   setrlimit: partial(
     [RESOURCE, ADDRESS],
     (thread, resource, at) => prlimit(thread, 0, resource, at, 0),
-    ONLY_DESCRIPTORS,
+    FEW_LIMITS,
   ),
-  prlimit64: partial([INT, RESOURCE, ADDRESS, ADDRESS], prlimit, ONLY_DESCRIPTORS),
-  getrusage: partial(
-    [oneOf("RUSAGE_", { CHILDREN: -1, SELF: 0, THREAD: 1 }), ADDRESS],
-    ({ memory }, _, at) => memory.write(at, Buffer.alloc(RUSAGE_BYTES)),
-    NO_USAGE,
-  ),
+  prlimit64: partial([INT, RESOURCE, ADDRESS, ADDRESS], prlimit, FEW_LIMITS),
+  getrusage: partial([oneOf("RUSAGE_", RUSAGE), ADDRESS], getrusage, NO_USAGE),
   times: partial([ADDRESS], times, NO_USAGE),
   prctl: partial(
     [INT, LONG],
     prctl,
     "Names, capabilities, the signal at a parent's death, and subreapers",
-  ),
-  ...ignored(
-    "setpriority sched_setaffinity sched_setparam sched_setscheduler ioprio_set",
-    "No effect",
-  ),
-  ...ignored(
-    "sched_getscheduler sched_get_priority_min sched_get_priority_max ioprio_get",
-    "Always 0",
   ),
 };

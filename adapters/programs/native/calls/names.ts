@@ -1,7 +1,18 @@
 /** The calls on the names in folders. */
 import { basename } from "node:path";
 import { rename, rmdir, unless, unlink } from "../../files/index.js";
-import { AT, aligned, cString, fail, MAY, S, shorts, struct, words } from "../abi/index.js";
+import {
+  AT,
+  aligned,
+  bytesOfName,
+  cString,
+  fail,
+  MAY,
+  S,
+  shorts,
+  struct,
+  words,
+} from "../abi/index.js";
 import {
   type Calls,
   full,
@@ -78,7 +89,10 @@ function linkat(
   toPath: string,
   flags = 0,
 ): void {
-  const from = lookUp(thread, fromFolder, fromPath, (flags & AT.SYMLINK_FOLLOW) !== 0);
+  const from =
+    fromPath === "" && flags & AT.EMPTY_PATH
+      ? baseOf(thread, fromFolder)
+      : lookUp(thread, fromFolder, fromPath, (flags & AT.SYMLINK_FOLLOW) !== 0);
   const to = freeLocation(thread, toFolder, toPath);
   if (
     isOfMachine(thread.kernel, from.path) ||
@@ -86,6 +100,7 @@ function linkat(
   )
     fail("EXDEV");
   if (from.node.isDirectory) fail("EPERM");
+  if (from.node.nlink === 0) fail("ENOENT");
   addName(thread, "link", to, from.node);
 }
 
@@ -165,7 +180,7 @@ function readlinkat(
       ? baseOf(thread, folder)
       : lookUp(thread, folder, path, false);
   if (!node.isLink || size <= 0) fail("EINVAL");
-  return scatter(thread, [[at, size]], Buffer.from(node.target));
+  return scatter(thread, [[at, size]], bytesOfName(node.target));
 }
 
 const OPEN_FOLDER = fileOf(Seekable, "ENOTDIR");
@@ -182,18 +197,13 @@ function getdents64(thread: Thread, fd: number, at: number, size: number): numbe
   const records: Buffer[] = [];
   let room = size;
   for (const [name, { ino, mode }] of folder.listing.slice(folder.position)) {
-    const length = aligned(DIRENT_BYTES + Buffer.byteLength(name) + 1, 8);
+    const bytes = bytesOfName(name);
+    const length = aligned(DIRENT_BYTES + bytes.length + 1, 8);
     room -= length;
     if (room < 0) break;
     folder.position++;
     records.push(
-      struct(
-        length,
-        words(ino, folder.position),
-        shorts(length),
-        Buffer.of(mode >> 12),
-        Buffer.from(name),
-      ),
+      struct(length, words(ino, folder.position), shorts(length), Buffer.of(mode >> 12), bytes),
     );
   }
   return room < 0 && records.length === 0
@@ -238,7 +248,7 @@ export const NAME_CALLS: Calls = {
   getdents64: partial(
     [FD, ADDRESS, UNSIGNED],
     getdents64,
-    "Names are sorted, which is milder. They must be UTF-8",
+    "Names are sorted, which is milder. A real file is missing if its name is not UTF-8",
   ),
   chdir: full([PATH], (thread, path) => enterFolder(thread, lookUp(thread, AT.FDCWD, path))),
   fchdir: full([FD], (thread, fd) => enterFolder(thread, baseOf(thread, fd))),

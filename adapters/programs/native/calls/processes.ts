@@ -2,7 +2,7 @@
 
 import { follows } from "../../../../sim/scenario/index.js";
 import { unless } from "../../files/index.js";
-import { AT, CLONE, E, fail, ints } from "../abi/index.js";
+import { AT, CLONE, E, fail, ints, RLIMIT } from "../abi/index.js";
 import {
   absent,
   attached,
@@ -13,6 +13,7 @@ import {
   full,
   type Kernel,
   LIMITS,
+  limitOf,
   memoriesOf,
   NO_RETURN,
   partial,
@@ -81,6 +82,9 @@ function clone(
   const { kernel, task } = thread;
   const isThread = (flags & CLONE.THREAD) !== 0;
   checkFlags(thread, "clone", flags, isThread ? OF_ALL | OF_THREADS : OF_ALL);
+  // Linux counts the threads of the user on the whole host, and exempts root: see getrlimit(2).
+  const [allowed] = limitOf(task, RLIMIT.NPROC);
+  if (task.credentials.uid.real !== 0 && threadsOf(kernel).length >= allowed) fail("EAGAIN");
   checkRoom(kernel, isThread);
   const real = cloneReal(thread.real, flags, stack, tls);
   if (typeof real === "number")
@@ -89,6 +93,7 @@ function clone(
   const child = new Thread(kernel, isThread ? task : new Task(id, task, task.directory), id, real);
   kernel.tasks.set(child.task.pid, child.task);
   child.mask = thread.mask;
+  child.scheduling = thread.scheduling;
   child.name = thread.name;
   child.wake();
   if (flags & CLONE.PARENT_SETTID) thread.memory.offer(parentIdAt, ints(id));
@@ -158,9 +163,17 @@ function waitid(thread: Thread, type: number, id: number, at: number, options: n
 export const taskOf = ({ kernel, task }: Thread, pid: number): Task =>
   pid === 0 ? task : (kernel.tasks.get(pid) ?? fail("ESRCH"));
 
-function setpgid(thread: Thread, pid: number, group: number): void {
+/** See setpgid(2). */
+function setpgid(thread: Thread, pid: number, given: number): void {
+  if (given < 0) fail("EINVAL");
   const task = taskOf(thread, pid);
-  task.group = group || task.pid;
+  if (task !== thread.task && task.parent !== thread.task) fail("ESRCH");
+  const group = given || task.pid;
+  const isInSession = (each: Task): boolean =>
+    each.group === group && each.session === thread.task.session;
+  if (task.session !== thread.task.session) fail("EPERM");
+  if (group !== task.pid && ![...thread.kernel.tasks.values()].some(isInSession)) fail("EPERM");
+  task.group = group;
 }
 
 function setsid({ task }: Thread): number {
@@ -193,7 +206,16 @@ export const PROCESS_CALLS: Calls = {
   execve: full([PATH, ADDRESS, ADDRESS], (thread, path, argv, environment) =>
     execveat(thread, AT.FDCWD, path, argv, environment),
   ),
-  execveat: full([FOLDER, PATH, ADDRESS, ADDRESS], execveat),
+  execveat: full(
+    [
+      FOLDER,
+      PATH,
+      ADDRESS,
+      ADDRESS,
+      flagsOf("AT_", { EMPTY_PATH: AT.EMPTY_PATH, SYMLINK_NOFOLLOW: AT.SYMLINK_NOFOLLOW }),
+    ],
+    execveat,
+  ),
   exit: full([INT], exit),
   exit_group: full([INT], exitGroup),
   wait4: full([INT, ADDRESS, flagsOf("W", OF_WAIT4), ADDRESS], wait4),
@@ -208,7 +230,11 @@ export const PROCESS_CALLS: Calls = {
   getpgrp: full([], ({ task }) => task.group),
   getpgid: full([INT], (thread, pid) => taskOf(thread, pid).group),
   getsid: full([INT], (thread, pid) => taskOf(thread, pid).session),
-  setpgid: full([INT, INT], setpgid),
+  setpgid: partial(
+    [INT, INT],
+    setpgid,
+    "It also accepts the leader of a session, and a child after its exec, which is milder",
+  ),
   setsid: full([], setsid),
   ...absent("clone3 pidfd_open", "ENOSYS", "Programs then use an older call", "routine"),
   ...absent("rseq", "ENOSYS", "Programs do without it", "routine"),

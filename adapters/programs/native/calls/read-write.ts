@@ -1,4 +1,4 @@
-import { E, fail, O, SEEK, SI, SIG, words } from "../abi/index.js";
+import { E, fail, O, SEEK, SI, SIG } from "../abi/index.js";
 import {
   absent,
   blocking,
@@ -28,7 +28,6 @@ import {
 } from "./kinds.js";
 
 const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, APPEND: 0x10 } as const;
-const SENDFILE_BYTES = 1 << 20;
 
 function read(thread: Thread, description: Description, buffers: Buffers): Result {
   const size = sizeOf(buffers);
@@ -137,33 +136,6 @@ function pwritev2(
   );
 }
 
-function sendfile(
-  thread: Thread,
-  to: Description,
-  from: Description,
-  offsetAt: number,
-  size: number,
-): Result {
-  const { memory } = thread;
-  if (!(from instanceof Seekable) || to.flags & O.APPEND) fail("EINVAL");
-  const start = offsetAt === 0 ? from.position : memory.word(offsetAt);
-  if (start < 0 || size < 0) fail("EINVAL");
-  const advance = (count: number): void => {
-    if (offsetAt === 0) from.position = start + count;
-    else memory.write(offsetAt, words(start + count));
-  };
-  if (to instanceof DiskFile) {
-    const written = to.writeAt(thread, from.readAt(size, start), null);
-    advance(written.count);
-    return to.afterWrite(thread, written);
-  }
-  return writeAll(thread, to, size, (done) => {
-    const count = to.write(from.readAt(Math.min(size - done, SENDFILE_BYTES), start + done));
-    advance(done + (count ?? 0));
-    return count;
-  });
-}
-
 function lseek(_: Thread, file: Description, offset: number, whence: number): number {
   if (file instanceof Device) return 0;
   if (!(file instanceof Seekable)) fail("ESPIPE");
@@ -208,10 +180,7 @@ export const READ_WRITE_CALLS: Calls = {
     pwrite(thread, file, buffersAt(thread, at, count), position),
   ),
   pwritev2: full([WRITABLE, ADDRESS, UNSIGNED, LONG, INT, anyFlags("RWF_", RWF)], pwritev2),
-  sendfile: full([WRITABLE, READABLE, ADDRESS, LONG], sendfile),
   lseek: partial([FILE, LONG, oneOf("SEEK_", SEEK)], lseek, "No file shows holes"),
-  ...absent("copy_file_range", "ENOSYS", "Programs then read and write", "routine"),
-  ...absent("splice", "EINVAL", "Programs then read and write"),
   ...absent(
     "io_setup io_uring_setup",
     "ENOSYS",

@@ -148,11 +148,14 @@ function kill({ kernel, task }: Thread, pid: number, info: Buffer): void {
   );
 }
 
-const tkill = ({ kernel }: Thread, id: number, info: Buffer): void =>
+/** @param pid - of the process that must have the thread; null for any */
+function tkill({ kernel }: Thread, pid: number | null, id: number, info: Buffer): void {
+  if (id <= 0 || (pid !== null && pid <= 0)) fail("EINVAL");
   signalAll(
-    threadsOf(kernel).filter((each) => each.id === id),
+    threadsOf(kernel).filter((each) => each.id === id && (pid ?? each.task.pid) === each.task.pid),
     info,
   );
+}
 
 const sentBy = ({ task }: Thread, signal: number, code: number): Buffer =>
   signalInfo(signal, code, task);
@@ -180,15 +183,15 @@ export const SIGNAL_CALLS: Calls = {
     "A signal arrives at a system call. One that stops a process is refused. Any user may send one, which is milder",
   ),
   tkill: full([INT, SIGNAL], (thread, id, signal) =>
-    tkill(thread, id, sentBy(thread, signal, SI.TKILL)),
+    tkill(thread, null, id, sentBy(thread, signal, SI.TKILL)),
   ),
-  tgkill: full([INT, INT, SIGNAL], (thread, _, id, signal) =>
-    tkill(thread, id, sentBy(thread, signal, SI.TKILL)),
+  tgkill: full([INT, INT, SIGNAL], (thread, pid, id, signal) =>
+    tkill(thread, pid, id, sentBy(thread, signal, SI.TKILL)),
   ),
   rt_sigqueueinfo: full([INT, SIGNAL, ADDRESS], (thread, pid, signal, at) =>
     kill(thread, pid, queued(thread, signal, at)),
   ),
-  rt_tgsigqueueinfo: full([INT, INT, SIGNAL, ADDRESS], (thread, _, id, signal, at) =>
-    tkill(thread, id, queued(thread, signal, at)),
+  rt_tgsigqueueinfo: full([INT, INT, SIGNAL, ADDRESS], (thread, pid, id, signal, at) =>
+    tkill(thread, pid, id, queued(thread, signal, at)),
   ),
 };

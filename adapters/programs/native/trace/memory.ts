@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { outside } from "../../runtime/index.js";
-import { callNumber, fail, PAGE_BYTES, setWord, wordAt } from "../abi/index.js";
+import { callNumber, fail, PAGE_BYTES, setWord, textOfName, wordAt } from "../abi/index.js";
 import { realCall, SCRATCH_BYTES, scratch } from "./libc.js";
 
 const [READ, WRITE] = [callNumber("process_vm_readv"), callNumber("process_vm_writev")];
@@ -58,7 +58,12 @@ export class Memory {
     return this.read(at, 4).readInt32LE();
   }
 
-  text(at: number, encoding: BufferEncoding = "utf8"): string {
+  text(at: number): string {
+    return textOfName(this.bytesOfText(at));
+  }
+
+  /** Without the zero at its end. */
+  bytesOfText(at: number): Buffer {
     const pieces: Buffer[] = [];
     for (let from = at; ; ) {
       const piece = this.read(
@@ -67,7 +72,7 @@ export class Memory {
       );
       const end = piece.indexOf(0);
       pieces.push(end < 0 ? piece : piece.subarray(0, end));
-      if (end >= 0) return Buffer.concat(pieces).toString(encoding);
+      if (end >= 0) return Buffer.concat(pieces);
       from += piece.length;
     }
   }

@@ -27,4 +27,4 @@ export {
 } from "./paths.js";
 export { actsAsOwner, checkAccess, checkMountWritable, initOwner, ownerOf } from "./permissions.js";
 export { PIPE_BYTES, Pipe, PipeEnd } from "./pipe.js";
-export { MachineNode } from "./proc.js";
+export { MachineNode, RESIDENT_KB } from "./proc.js";

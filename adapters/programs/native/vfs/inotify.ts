@@ -1,6 +1,6 @@
 import { basename, dirname } from "node:path";
 import { type FileNode, unless } from "../../files/index.js";
-import { aligned, fail, ints, POLL, struct } from "../abi/index.js";
+import { aligned, bytesOfName, fail, ints, POLL, struct } from "../abi/index.js";
 import { Description, type Kernel, type Named } from "../kernel/index.js";
 import { pathOnDisk } from "./machine.js";
 
@@ -57,10 +57,10 @@ export class Inotify extends Description {
   report(node: FileNode, event: number, name = "", cookie = 0): void {
     const watch = this.#watches.get(node);
     if (watch === undefined) return;
-    const size = name === "" ? 0 : aligned(Buffer.byteLength(name) + 1, EVENT_BYTES);
+    const size = name === "" ? 0 : aligned(bytesOfName(name).length + 1, EVENT_BYTES);
     const isWanted = watch.mask & event & ~IN.ISDIR;
     if (isWanted)
-      this.#add(struct(EVENT_BYTES + size, ints(watch.id, event, cookie, size), Buffer.from(name)));
+      this.#add(struct(EVENT_BYTES + size, ints(watch.id, event, cookie, size), bytesOfName(name)));
     if (event & IN.DELETE_SELF || (isWanted && watch.mask & IN.ONESHOT)) this.unwatch(watch.id);
   }
 

@@ -2,10 +2,18 @@
 
 import { basename, dirname } from "node:path/posix";
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
+import { follows } from "../../../../sim/scenario/index.js";
 import { FileNode, isOfSdk } from "../../files/index.js";
 import { kept, SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
-import { type Description, type Ids, limitOf, type Thread } from "../kernel/index.js";
+import {
+  bitOf,
+  type Description,
+  type Ids,
+  limitOf,
+  SIG_IGN,
+  type Thread,
+} from "../kernel/index.js";
 import { SdkDevice } from "./devices.js";
 import { type Entry, MACHINE_FILES, mountsOf } from "./machine.js";
 import { presentPath, Seekable } from "./open-files.js";
@@ -13,7 +21,7 @@ import { initOwner } from "./permissions.js";
 
 /** The real use of memory differs from run to run. */
 const RESIDENT_PAGES = 4096;
-const RESIDENT_KB = (RESIDENT_PAGES * PAGE_BYTES) / 1024;
+export const RESIDENT_KB: number = (RESIDENT_PAGES * PAGE_BYTES) / 1024;
 const STAT_FIELDS = 52;
 
 const listOf = (texts: readonly string[]): Buffer =>
@@ -37,7 +45,24 @@ function stat({ id, name, task }: Thread): string {
   return `${ids}${zeros(7, 19)} ${task.threads.length}${zeros(21, 22)} ${memory}${zeros(25, STAT_FIELDS)}\n`;
 }
 
-function status({ id, name, task }: Thread): string {
+/** The sets of signals in `status`. */
+function signalFields({ task, mask, pending }: Thread): Record<string, string> {
+  const shown = (set: bigint): string => set.toString(16).padStart(16, "0");
+  const setOf = (signals: readonly number[]): string =>
+    shown(signals.reduce((set, signal) => set | bitOf(signal), 0n));
+  const withHandler = (fits: (handler: number) => boolean): string =>
+    setOf([...task.actions].flatMap(([signal, { handler }]) => (fits(handler) ? signal : [])));
+  return {
+    SigPnd: setOf(pending.map(({ signal }) => signal)),
+    ShdPnd: setOf(task.pending.map(({ signal }) => signal)),
+    SigBlk: shown(mask),
+    SigIgn: withHandler((handler) => handler === SIG_IGN),
+    SigCgt: withHandler((handler) => handler > SIG_IGN),
+  };
+}
+
+function status(thread: Thread): string {
+  const { id, name, task, kernel } = thread;
   const { uid, gid, groups, inheritable, permitted, effective, bounding } = task.credentials;
   const listed = (ids: Ids): string =>
     [ids.real, ids.effective, ids.saved, ids.effective].join("\t");
@@ -57,6 +82,7 @@ function status({ id, name, task }: Thread): string {
     VmHWM: size,
     VmRSS: size,
     Threads: task.threads.length,
+    ...(follows(kernel.owner.run.simulation.scenario, "more-calls") && signalFields(thread)),
     CapInh: setOf(inheritable),
     CapPrm: setOf(permitted),
     CapEff: setOf(effective),

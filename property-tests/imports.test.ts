@@ -170,7 +170,7 @@ const ORDER: Record<string, readonly string[]> = {
     "pods",
     "client gates",
   ],
-  "adapters/programs/native": ["abi", "trace", "kernel", "vfs stacks", "sockets", "calls"],
+  "adapters/programs/native": ["cpu", "abi", "trace", "kernel", "vfs stacks", "sockets", "calls"],
   "adapters/explain": ["import rerun rebuild compare service-log", "what-if replay"],
   viz: ["analysis live status", "pictures", "page", "report plan dashboard", "tui"],
   "viz/analysis": ["timeline", "explain violation", "incident", "compare rebuild"],

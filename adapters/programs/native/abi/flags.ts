@@ -1,5 +1,6 @@
 /** The constants that several subjects need. `O.CREAT` is Linux's `O_CREAT`, and so on. */
 import { constants } from "node:os";
+import { CPU } from "../cpu/index.js";
 
 export const SIG = constants.signals;
 export const PAGE_BYTES = 4096;
@@ -18,10 +19,7 @@ export const O = {
   DSYNC: 0x1000,
   SYNC: 0x10_1000,
   ASYNC: 0x2000,
-  DIRECT: 0x4000,
-  LARGEFILE: 0x8000,
-  DIRECTORY: 0x10000,
-  NOFOLLOW: 0x20000,
+  ...CPU.abi.openFlags,
   NOATIME: 0x40000,
   CLOEXEC: 0x80000,
   PATH: 0x200000,

@@ -1,4 +1,4 @@
-/** The numbers and the layout of data of linux/amd64. */
+/** The numbers and the layout of data of Linux on this CPU. */
 
 export {
   aligned,
@@ -12,7 +12,7 @@ export {
   wordAt,
   words,
 } from "./bytes.js";
-export { CALL_NAMES, callNumber } from "./call-numbers.js";
+export { CALL_NAMES, callNumber, hasCall } from "./call-numbers.js";
 export { E, type ErrorName, fail, resultOfError } from "./errors.js";
 export {
   AF,

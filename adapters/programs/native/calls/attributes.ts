@@ -14,6 +14,7 @@ import {
   wordAt,
   words,
 } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import {
   absent,
   attached,
@@ -58,7 +59,8 @@ import {
 } from "./kinds.js";
 import { TIMEVAL_NS } from "./timespec.js";
 
-const STRUCT_BYTES = { stat: 144, statx: 256, statfs: 120 } as const;
+const STRUCT_BYTES = { statx: 256, statfs: 120 } as const;
+const ST_SIZE_AT = 48;
 const STATX_BASIC_STATS = 0x7ff;
 const UTIME = { NOW: 2 ** 30 - 1, OMIT: 2 ** 30 - 2 } as const;
 /** About 100 GB, of which half is free. */
@@ -119,13 +121,15 @@ const deviceOf = (node: FileNode): number => (node instanceof MachineNode ? node
 function stat({ kernel, memory }: Thread, { node, path }: Named, at: number): void {
   const { ino, nlink, mode, size } = node;
   const { uid, gid } = ownerOf(kernel, node);
-  const fields = [
-    words(mountOf(kernel, path).device, ino, nlink),
-    ints(mode, uid, gid, 0),
-    words(deviceOf(node), size, PAGE_BYTES, sectorsOf(node)),
-    ...(["atime", "mtime", "ctime"] as const).map((name) => stampOf(node, name)),
-  ];
-  memory.write(at, struct(STRUCT_BYTES.stat, ...fields));
+  const layout = CPU.abi.stat;
+  const bytes = struct(layout.bytes, words(mountOf(kernel, path).device, ino));
+  ints(nlink).copy(bytes, layout.nlink);
+  ints(mode).copy(bytes, layout.mode);
+  ints(uid, gid).copy(bytes, layout.ids);
+  words(deviceOf(node)).copy(bytes, layout.rdev);
+  const stamps = (["atime", "mtime", "ctime"] as const).map((name) => stampOf(node, name));
+  Buffer.concat([words(size, PAGE_BYTES, sectorsOf(node)), ...stamps]).copy(bytes, ST_SIZE_AT);
+  memory.write(at, bytes);
 }
 
 function statx(

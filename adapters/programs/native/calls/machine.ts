@@ -2,6 +2,7 @@
 
 import { follows } from "../../../../sim/scenario/index.js";
 import { cString, E, fail, ints, RLIMIT, struct, words } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import { type Calls, full, limitOf, partial, SIGNAL_MAX, type Thread } from "../kernel/index.js";
 import { KERNEL_RELEASE, MEMORY_KB, RESIDENT_KB } from "../vfs/index.js";
 import { scatter, sizeOf } from "./buffers.js";
@@ -69,7 +70,7 @@ function prlimit(thread: Thread, pid: number, resource: number, at: number, oldA
 }
 
 function uname({ kernel, memory }: Thread, at: number): void {
-  const fields = ["Linux", kernel.hostname, KERNEL_RELEASE, "#1 SMP", "x86_64", "(none)"];
+  const fields = ["Linux", kernel.hostname, KERNEL_RELEASE, "#1 SMP", CPU.abi.machine, "(none)"];
   memory.write(at, Buffer.concat(fields.map((field) => struct(UTS_FIELD_BYTES, cString(field)))));
 }
 

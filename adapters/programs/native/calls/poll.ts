@@ -1,5 +1,6 @@
 import { unless } from "../../files/index.js";
-import { aligned, fail, ints, O, POLL, RLIMIT } from "../abi/index.js";
+import { aligned, fail, ints, O, POLL, RLIMIT, struct } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import {
   type Calls,
   Description,
@@ -27,7 +28,7 @@ import { afterMs, deadlineAt, TIMEVAL_NS, timeLeft } from "./timespec.js";
 
 const POLLFD = { bytes: 8, events: 4, revents: 6 } as const;
 const EPOLL_CTL = { ADD: 1, DEL: 2, MOD: 3 } as const;
-const EPOLL = { ONESHOT: 1 << 30, ET: 1 << 31, eventBytes: 12 } as const;
+const EPOLL = { ONESHOT: 1 << 30, ET: 1 << 31, dataAt: CPU.abi.epollDataAt } as const;
 /** These are reported without being asked for. */
 const ALWAYS = POLL.ERR | POLL.HUP;
 /** What puts a descriptor into each set of `select`. */
@@ -144,7 +145,7 @@ class Epoll extends Description {
       description,
       watcher,
       events: event.readInt32LE() | ALWAYS,
-      data: event.subarray(4),
+      data: event.subarray(EPOLL.dataAt),
     };
     this.#interests.add(interest);
     description.watchers.add(watcher);
@@ -170,7 +171,7 @@ class Epoll extends Description {
       const ready = eventsOf(interest.description) & interest.events;
       this.#candidates.delete(interest);
       if (ready === 0) continue;
-      found.push(Buffer.concat([ints(ready), interest.data]));
+      found.push(Buffer.concat([struct(EPOLL.dataAt, ints(ready)), interest.data]));
       if (interest.events & EPOLL.ONESHOT) interest.events = 0;
       else if (!(interest.events & EPOLL.ET)) this.#candidates.add(interest);
     }
@@ -191,7 +192,7 @@ function epollCtl(thread: Thread, epoll: Epoll, operation: number, fd: number, a
   if (operation !== EPOLL_CTL.ADD) epoll.remove(known ?? fail("ENOENT"));
   else if (known !== undefined) fail("EEXIST");
   if (operation !== EPOLL_CTL.DEL)
-    epoll.add(fd, description, thread.memory.read(at, EPOLL.eventBytes));
+    epoll.add(fd, description, thread.memory.read(at, EPOLL.dataAt + 8));
 }
 
 function epollWait(

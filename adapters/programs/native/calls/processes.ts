@@ -3,6 +3,7 @@
 import { follows } from "../../../../sim/scenario/index.js";
 import { unless } from "../../files/index.js";
 import { AT, CLONE, E, fail, ints, RLIMIT } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import {
   absent,
   attached,
@@ -198,7 +199,10 @@ function gettid({ id, kernel, task, real }: Thread): number {
 export const PROCESS_CALLS: Calls = {
   clone: partial(
     [anyFlags("CLONE_", CLONE), ADDRESS, ADDRESS, ADDRESS, ADDRESS],
-    clone,
+    (thread, flags, stack, parentIdAt, fourth, fifth) =>
+      CPU.abi.hasTlsFirst
+        ? clone(thread, flags, stack, parentIdAt, fifth, fourth)
+        : clone(thread, flags, stack, parentIdAt, fourth, fifth),
     "Namespaces are refused, and so are processes that share their descriptors",
   ),
   fork: full([], (thread) => clone(thread, 0)),

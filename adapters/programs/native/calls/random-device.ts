@@ -5,9 +5,9 @@
 
 import { outside } from "../../runtime/index.js";
 import { PROT } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import type { Thread } from "../kernel/index.js";
 import { offsetOfFunction } from "../stacks/index.js";
-import { RANDOM_INT } from "../trace/index.js";
 
 const LIBRARY = /\/libstdc\+\+[^/]*\.so[\d.]*$/;
 /** `std::random_device::_M_getval()`. */
@@ -25,10 +25,11 @@ interface Mapped {
 /** Call it after a private mapping of a real file. */
 export function seedRandomDevice(thread: Thread, mapped: Mapped): void {
   const { path, realPath, at, size, offset, protection } = mapped;
-  if (!(protection & PROT.EXEC) || !LIBRARY.test(path)) return;
+  const { randomInt } = CPU.code;
+  if (randomInt === null || !(protection & PROT.EXEC) || !LIBRARY.test(path)) return;
   const found = outside(() => offsetOfFunction(thread, realPath, DRAW));
-  if (found === null || found < offset || found + RANDOM_INT.length > offset + size) return;
+  if (found === null || found < offset || found + randomInt.length > offset + size) return;
   thread.real.inject("mprotect", at, size, PROT.READ | PROT.WRITE);
-  thread.memory.write(at + found - offset, RANDOM_INT);
+  thread.memory.write(at + found - offset, randomInt);
   thread.real.inject("mprotect", at, size, protection);
 }

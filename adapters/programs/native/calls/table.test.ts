@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { callNumber } from "../abi/index.js";
+import { CPUS } from "../cpu/index.js";
 import { PASSED_CALLS } from "../trace/filter.js";
 import { MACHINE_FILES } from "../vfs/machine.js";
 import { PROCESS_FILES } from "../vfs/proc.js";
@@ -9,7 +9,9 @@ const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).
 
 test("each row names a call of Linux once", () => {
   const names = [...PASSED_CALLS, ...Object.values(CALLS_BY_SUBJECT).flatMap(Object.keys)];
-  expect(new Set(names.map(callNumber)).size).toBe(names.length);
+  const known = new Set(Object.values(CPUS).flatMap(({ abi }) => [...abi.calls.values()]));
+  expect(names.filter((name) => !known.has(name))).toEqual([]);
+  expect(new Set(names).size).toBe(names.length);
 });
 
 test("the manual lists the calls and the made-up files; --update writes it", async () => {

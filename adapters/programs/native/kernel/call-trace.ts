@@ -47,7 +47,7 @@ export class CallTrace {
     const { id, kernel } = thread;
     if (FILE) write(thread, this.#shown.splice(0).join(" "));
     if (this.hashes === null) return;
-    for (const value of [id, kernel.now, thread.real.get(R.rip), ...given])
+    for (const value of [id, kernel.now, thread.real.get(R.pc), ...given])
       this.#hash = Math.imul(this.#hash ^ value, FNV.prime);
     this.hashes.add(this.#hash, kernel.owner, name);
   }

@@ -1,6 +1,6 @@
 /** The rows of the table of system calls. The manual is written from them. */
 
-import { E, type ErrorName } from "../abi/index.js";
+import { E, type ErrorName, hasCall } from "../abi/index.js";
 import type { FixedAnswers } from "../trace/index.js";
 import type { Result, Thread } from "./state.js";
 
@@ -74,7 +74,7 @@ export function absent(
 
 export const fixedAnswersOf = (calls: Calls): FixedAnswers =>
   Object.entries(calls).flatMap(([name, { fixedErrno }]) =>
-    fixedErrno === undefined ? [] : [[name, fixedErrno] as const],
+    fixedErrno === undefined || !hasCall(name) ? [] : [[name, fixedErrno] as const],
   );
 
 /** Checks the arguments of a call from left to right, and serves it. */

@@ -1,6 +1,7 @@
 /** Masks and pending signals exist only here. Linux builds the frame of a handler, at a moment that we choose. See signal(7). */
 
 import { bigWord, ints, NO_BYTES, SA, SIG, struct, words } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import { R, SIGINFO_BYTES } from "../trace/index.js";
 import { noteFault, noteReturn, noteSent } from "./crashes.js";
 import {
@@ -15,8 +16,6 @@ import {
 export const [SIG_DFL, SIG_IGN] = [0, 1];
 export const SIGNAL_MAX = 64;
 const SIGRTMIN = 32;
-/** Of `uc_sigmask` in a `ucontext_t`. */
-const SAVED_MASK_AT = 296;
 
 const HARMLESS: readonly number[] = [SIG.SIGCHLD, SIG.SIGURG, SIG.SIGWINCH, SIG.SIGCONT];
 const STOPPING: readonly number[] = [SIG.SIGSTOP, SIG.SIGTSTP, SIG.SIGTTIN, SIG.SIGTTOU];
@@ -163,7 +162,10 @@ function enterHandler(thread: Thread, { signal, info }: PendingSignal): void {
     kernel.endTask(task, SIG.SIGSEGV);
     return;
   }
-  memory.write(real.get(R.rdx) + SAVED_MASK_AT, bigWord(thread.savedMask ?? thread.mask));
+  memory.write(
+    real.get(R.sp) + CPU.abi.savedMask.atEntry,
+    bigWord(thread.savedMask ?? thread.mask),
+  );
   thread.savedMask = null;
   setMask(thread, thread.mask | action.mask | (action.flags & SA.NODEFER ? 0n : bitOf(signal)));
   if (action.flags & SA.RESETHAND) task.actions.delete(signal);
@@ -172,7 +174,7 @@ function enterHandler(thread: Thread, { signal, info }: PendingSignal): void {
 /** Takes the mask from the frame, and lets the real call restore the registers. */
 export function leaveHandler(thread: Thread): typeof NO_RETURN {
   const { real, memory } = thread;
-  const at = real.get(R.rsp) + SAVED_MASK_AT;
+  const at = real.get(R.sp) + CPU.abi.savedMask.atReturn;
   setMask(thread, maskAt(thread, at));
   memory.write(at, words(0));
   noteReturn(thread);

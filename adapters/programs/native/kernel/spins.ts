@@ -7,6 +7,7 @@ import { basename } from "node:path";
 import { unless } from "../../files/index.js";
 import { kept } from "../../runtime/index.js";
 import { SIG } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import { isBreakpoint, R, type Tracee } from "../trace/index.js";
 import type { Thread } from "./state.js";
 
@@ -19,9 +20,7 @@ const STACK_SPAN = 1 << 16;
 /** A CPU has so many. */
 const BREAKPOINTS_MAX = 4;
 
-const PAUSE = Buffer.from("f390", "hex");
-/** `int3` and `nop`, which are as long as `pause`. */
-const TRAP = Buffer.from("cc90", "hex");
+const { pauses: PAUSES, trap: TRAP } = CPU.code;
 
 const prefixOf = ({ task }: Thread): string => `${basename(task.image.path)}@`;
 
@@ -36,32 +35,41 @@ function addressesFor(thread: Thread): number[] {
 const hasCode = (real: Tracee, at: number, code: Buffer): boolean =>
   unless(() => real.memory.read(at, code.length))?.equals(code) === true;
 
+const hasPause = (real: Tracee, at: number): boolean =>
+  PAUSES.some((pause) => hasCode(real, at, pause));
+
 /** Linux clears the breakpoints of the CPU at a clone and an exec. A `pause` needs none, because a trap can take its place. */
 export function armSpins(thread: Thread): void {
   const { task, kernel, real } = thread;
   if (thread.armedFor === task.image) return;
   thread.armedFor = task.image;
   const addresses = addressesFor(thread);
-  for (const at of addresses.filter((each) => hasCode(real, each, PAUSE)))
-    real.poke(at, Buffer.concat([TRAP, real.memory.read(at + TRAP.length, 8 - TRAP.length)]));
-  const others = addresses.filter((at) => !hasCode(real, at, TRAP)).slice(0, BREAKPOINTS_MAX);
+  for (const at of addresses.filter((each) => hasPause(real, each))) real.writeCode(at, TRAP.code);
+  const others = addresses.filter((at) => !hasCode(real, at, TRAP.code)).slice(0, BREAKPOINTS_MAX);
   if (others.length > 0 && !real.breakAt(others))
     kernel.giveUp(
       "spins without a system call, and this machine has refused a breakpoint in that loop",
     );
 }
 
-/** Whether a fault of a thread is only one more pass of a known loop. */
+/** Whether a fault of a thread is only one more pass of a known loop. The thread can then go on. */
 export function passesSpin(thread: Thread, info: Buffer): boolean {
-  if (isBreakpoint(info)) return true;
-  const trapAt = thread.real.get(R.rip) - 1;
-  return info.readInt32LE() === SIG.SIGTRAP && addressesFor(thread).includes(trapAt);
+  const { real } = thread;
+  if (isBreakpoint(info)) {
+    real.passBreakpoint();
+    return true;
+  }
+  const trapAt = real.get(R.pc) - TRAP.stopsAt;
+  if (info.readInt32LE() !== SIG.SIGTRAP || !addressesFor(thread).includes(trapAt)) return false;
+  real.set(R.pc, trapAt + TRAP.resumesAt);
+  return true;
 }
 
 /** Whether a tick has caught a thread at `pause`, which only loops that wait use. It is so slow that most of their ticks do. */
 export function isPausing({ real }: Thread): boolean {
-  const around = unless(() => real.memory.read(real.get(R.rip) - PAUSE.length, 2 * PAUSE.length));
-  return around?.includes(PAUSE) === true;
+  const { length } = TRAP.code;
+  const around = unless(() => real.memory.read(real.get(R.pc) - length, 2 * length));
+  return PAUSES.some((pause) => around?.includes(pause));
 }
 
 /** Steps through the loop of a thread, which cannot run on afterwards. Returns a value for `--spin-at`, or null. */
@@ -81,7 +89,7 @@ function headOfLoop(real: Tracee): number | null {
   const stackPointers: number[] = [];
   for (let step = 0; step < STEPS; step++) {
     if (!real.step()) return null;
-    const [ip, sp] = [real.get(R.rip), real.get(R.rsp)];
+    const [ip, sp] = [real.get(R.pc), real.get(R.sp)];
     kept(seen, `${ip} ${sp}`, () => ({ ip, sp, visits: 0 })).visits++;
     stackPointers.push(sp);
   }
@@ -90,6 +98,6 @@ function headOfLoop(real: Tracee): number | null {
     .filter(({ sp, visits }) => visits >= VISITS_MIN && Math.abs(sp - usual) < STACK_SPAN)
     .sort((a, b) => b.sp - a.sp || a.ip - b.ip);
   const [head] = loop;
-  const pause = loop.find(({ ip, sp }) => sp === head?.sp && hasCode(real, ip, PAUSE));
+  const pause = loop.find(({ ip, sp }) => sp === head?.sp && hasPause(real, ip));
   return (pause ?? head)?.ip ?? null;
 }

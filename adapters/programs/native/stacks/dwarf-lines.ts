@@ -65,6 +65,8 @@ export class LineTable {
   /** Absolute, or seen from `folder`. */
   readonly paths: readonly string[];
   readonly #program: Reader;
+  /** The unit of most steps of the address. */
+  readonly #instructionBytes: number;
   readonly #lineBase: number;
   readonly #lineRange: number;
   /** Of each standard opcode, from 1. All higher ones are "special". */
@@ -77,9 +79,11 @@ export class LineTable {
     const section = elf.section(".debug_line").at(offset);
     this.#program = section.take(section.u32());
     const version = this.#program.u16();
-    // The fields that are skipped have only one sensible value on amd64, or mark statements for debuggers.
+    // The fields that are skipped have only one sensible value on our CPUs, or mark statements for debuggers.
     if (version >= 5) this.#program.skip(2);
-    const header = this.#program.take(this.#program.u32()).skip(version >= 4 ? 3 : 2);
+    const header = this.#program.take(this.#program.u32());
+    this.#instructionBytes = header.u8();
+    header.skip(version >= 4 ? 2 : 1);
     this.#lineBase = header.signed(1);
     this.#lineRange = header.u8();
     this.#operandCounts = header.bytes(header.u8() - 1);
@@ -115,7 +119,7 @@ export class LineTable {
   *#rows(code: Reader): Generator<Row> {
     const firstSpecial = this.#operandCounts.length + 1;
     const stepOf = (opcode: number): number =>
-      Math.floor((opcode - firstSpecial) / this.#lineRange);
+      Math.floor((opcode - firstSpecial) / this.#lineRange) * this.#instructionBytes;
     let [address, file, line] = [0, 1, 1];
     let open: Omit<Row, "to"> | null = null;
     for (let isOver = false; !isOver; ) {
@@ -128,7 +132,7 @@ export class LineTable {
         const extended = operands.u8();
         if (extended === LNE.set_address) address = operands.u64();
         isOver = extended === LNE.end_sequence;
-      } else if (opcode === LNS.advance_pc) address += code.uleb();
+      } else if (opcode === LNS.advance_pc) address += code.uleb() * this.#instructionBytes;
       else if (opcode === LNS.advance_line) line += code.sleb();
       else if (opcode === LNS.set_file) file = code.uleb();
       else if (opcode === LNS.const_add_pc) address += stepOf(OPCODE_MAX);

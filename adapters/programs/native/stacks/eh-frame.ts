@@ -1,22 +1,28 @@
 /** How to find the caller of a function. See "Exception Frames" in the Linux Standard Base, and DWARF 5, section 6.4. */
 
+import { CPU } from "../cpu/index.js";
 import type { Elf } from "./elf.js";
 import { covers, lastAtMost, type Range, Ranges, triedOnce } from "./lookup.js";
 import type { Reader } from "./reader.js";
 
-/** DWARF's numbers on amd64. */
-export const REGISTER = { rbp: 6, rsp: 7 } as const;
-
-/** The caller's rsp, the "CFA", is a register plus `offset`. The return address is just below it. */
+/** The caller's stack pointer, the "CFA", is a register plus `offset`. The other two are places, seen from the CFA. */
 export interface Rule {
   readonly register: number;
   readonly offset: number;
-  /** Where the caller's rbp is, seen from the CFA; null if it is still in the register. */
-  readonly savedRbp: number | null;
+  /** Null if the caller's frame pointer is still in its register. */
+  readonly savedFramePointer: number | null;
+  /** Null if the return address is still in the link register. */
+  readonly savedReturn: number | null;
 }
 
-export const FRAME_POINTER: Rule = { register: REGISTER.rbp, offset: 16, savedRbp: -16 };
-const NO_CALLER: Rule = { register: -1, offset: 0, savedRbp: null };
+/** The frame pointer points at that of the caller, and the return address follows. */
+export const FRAME_POINTER: Rule = {
+  register: CPU.abi.dwarf.framePointer,
+  offset: 16,
+  savedFramePointer: -16,
+  savedReturn: -8,
+};
+const NO_CALLER: Rule = { register: -1, offset: 0, savedFramePointer: null, savedReturn: null };
 
 /** `DW_CFA_*`. The last three have an operand in their low bits. */
 const CFA = {
@@ -24,12 +30,15 @@ const CFA = {
   advance_loc1: 2,
   advance_loc2: 3,
   advance_loc4: 4,
+  offset_extended: 5,
+  restore_extended: 6,
   remember_state: 10,
   restore_state: 11,
   def_cfa: 12,
   def_cfa_register: 13,
   def_cfa_offset: 14,
   offset_extended_sf: 17,
+  AARCH64_negate_ra_state: 0x2d,
   GNU_args_size: 0x2e,
   advance_loc: 0x40,
   offset: 0x80,
@@ -47,6 +56,7 @@ const LENGTH_BYTES = 4;
 interface Common {
   readonly codeFactor: number;
   readonly dataFactor: number;
+  readonly returnRegister: number;
   readonly encoding: number;
   readonly isAugmented: boolean;
   readonly program: Reader;
@@ -66,7 +76,7 @@ function readPointer(reader: Reader, encoding: number): number {
 function readCommon(reader: Reader): Common {
   const record = reader.take(reader.u32());
   const [_id, _version, augmentation] = [record.u32(), record.u8(), record.text()];
-  const [codeFactor, dataFactor, _returnRegister] = [record.uleb(), record.sleb(), record.uleb()];
+  const [codeFactor, dataFactor, returnRegister] = [record.uleb(), record.sleb(), record.uleb()];
   const isAugmented = augmentation.startsWith("z");
   const fields = record.take(isAugmented ? record.uleb() : 0);
   let encoding: number = PE.absptr;
@@ -75,20 +85,24 @@ function readCommon(reader: Reader): Common {
     if (letter === "P") readPointer(fields, fields.u8());
     if (letter === "L") fields.u8();
   }
-  return { codeFactor, dataFactor, encoding, isAugmented, program: record };
+  return { codeFactor, dataFactor, returnRegister, encoding, isAugmented, program: record };
 }
 
-/** Only rsp and rbp are followed, because compilers base frames on no other register. */
+/** Only the stack pointer and the frame pointer are followed, because compilers base frames on no other register. */
 function ruleIn({ from, common, program }: Entry, address: number): Rule {
   let [rule, location] = [{ ...NO_CALLER }, from];
   const remembered: Rule[] = [];
   const save = (register: number, slot: number | null): void => {
-    if (register === REGISTER.rbp) rule.savedRbp = slot && slot * common.dataFactor;
+    const place = slot && slot * common.dataFactor;
+    if (register === CPU.abi.dwarf.framePointer) rule.savedFramePointer = place;
+    if (register === common.returnRegister) rule.savedReturn = place;
   };
   for (const code of [common.program, program].map((each) => each.at(each.offset)))
     while (code.hasMore && location <= address) {
       const byte = code.u8();
       switch (byte & ~OPERAND_MASK || byte) {
+        // No return address is signed, because pointer authentication is off.
+        case CFA.AARCH64_negate_ra_state:
         case CFA.nop:
           break;
         case CFA.advance_loc:
@@ -101,6 +115,12 @@ function ruleIn({ from, common, program }: Entry, address: number): Rule {
           break;
         case CFA.offset:
           save(byte & OPERAND_MASK, code.uleb());
+          break;
+        case CFA.offset_extended:
+          save(code.uleb(), code.uleb());
+          break;
+        case CFA.restore_extended:
+          save(code.uleb(), null);
           break;
         case CFA.offset_extended_sf:
           save(code.uleb(), code.sleb());

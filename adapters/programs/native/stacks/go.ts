@@ -1,6 +1,7 @@
 /** The lines of Go 1.18 and later, from the runtime's own tables, which stripping keeps. The names are those of its `symtab.go`. */
 
 import { ints, words } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import type { Elf } from "./elf.js";
 import { type Frame, lineFrame } from "./frame.js";
 import { lastAtMost, tried } from "./lookup.js";
@@ -22,8 +23,10 @@ const FUNC = { entryOff: 0, nameOff: 4, pcfile: 20, pcln: 24, npcdata: 28, cuOff
 const PCDATA_INL_TREE_INDEX = 2;
 const FUNCDATA_INL_TREE = 3;
 const OFFSET_BYTES = 4;
-/** What follows the magic number on amd64: padding, and the sizes of an instruction and a pointer. */
-const AMD64 = 0x08010000;
+/** The unit of the steps of a pc. */
+const PC_QUANTUM = CPU.code.alignment;
+/** What follows the magic number: padding, that unit, and the size of a pointer. */
+const SIZES = (8 << 24) | (PC_QUANTUM << 16);
 const INLINED_MAX = 32;
 
 /** Since Go 1.20, and before. `gofunc` is in `moduledata`, and `call` is an `inlinedCall`. */
@@ -70,7 +73,7 @@ export class GoTable {
     const section = SECTIONS.find((name) => elf.has(name));
     if (section === undefined || !elf.has(".noptrdata")) return null;
     for (const layout of LAYOUTS) {
-      const [offset] = elf.section(section).find(ints(layout.magic, AMD64));
+      const [offset] = elf.section(section).find(ints(layout.magic, SIZES));
       if (offset !== undefined)
         return new GoTable(elf, layout, elf.addressOfSection(section) + offset);
     }
@@ -134,7 +137,7 @@ export class GoTable {
     let value = -1;
     if (table === 0) return value;
     const steps = this.#part(HEADER.pctab, table);
-    for (let end = 0; end <= pc; end += steps.uleb()) {
+    for (let end = 0; end <= pc; end += steps.uleb() * PC_QUANTUM) {
       const step = steps.uleb();
       if (step === 0 && end > 0) throw new RangeError("an address is outside of its function");
       value += step & 1 ? ~(step >>> 1) : step >>> 1;

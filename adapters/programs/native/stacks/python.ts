@@ -1,9 +1,9 @@
 /** The frames of CPython, read from its memory. A build with another layout fails the checks of the thread's id or the code's type. */
 
 import { posix } from "node:path";
-import { wordAt } from "../abi/index.js";
+import { PAGE_BYTES, wordAt } from "../abi/index.js";
 import { attached, type Thread } from "../kernel/index.js";
-import { type Memory, R } from "../trace/index.js";
+import type { Memory } from "../trace/index.js";
 import type { Binary } from "./binary.js";
 import { type Frame, lineFrame, seenFrom } from "./frame.js";
 import { tried } from "./lookup.js";
@@ -43,12 +43,14 @@ const interpreterIn = attached(({ elf, name }: Binary) => {
 const follow = (memory: Memory, start: number, pointers: readonly number[]): number =>
   pointers.reduce((at, offset) => memory.word(at + offset), start);
 
-/** The thread has given up the GIL for its call, so it is found by its `pthread_t`, which is the base of fs. 0 if it has no frame. */
+/** The thread has given up the GIL for its call, so it is found by its `pthread_t`, which is at the thread pointer or just below it. 0 if it has no frame. */
 function innermostFrame({ memory, real }: Thread, layout: Layout, runtime: number): number {
+  const { threadPointer } = real;
   let state = follow(memory, runtime, layout.firstThread);
   for (let i = 0; i < MAX.threads && state !== 0; i++) {
     // A thread that is being started has the id of its parent, but no frame.
-    const isOwn = memory.word(state + layout.thread.id) === real.get(R.fs);
+    const distance = threadPointer - memory.word(state + layout.thread.id);
+    const isOwn = distance >= 0 && distance < PAGE_BYTES;
     const frame = isOwn ? follow(memory, state, layout.thread.frame) : 0;
     if (frame !== 0) return frame;
     state = memory.word(state + THREAD_NEXT);

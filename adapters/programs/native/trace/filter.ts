@@ -1,5 +1,6 @@
-import { callNumber, E, ints, MAP } from "../abi/index.js";
-import { STUB, SYSCALL_BYTES } from "./machine-code.js";
+import { callNumber, E, hasCall, ints, MAP } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
+import { STUB } from "./images.js";
 
 /** These only change the memory or the registers of the caller, so Linux serves them without a stop. So does an anonymous `mmap`. */
 export const PASSED_CALLS: readonly string[] = [
@@ -15,7 +16,6 @@ export const PASSED_CALLS: readonly string[] = [
 /** See seccomp(2). */
 const BPF = { LOAD: 0x20, JEQ: 0x15, JSET: 0x45, RET: 0x06 } as const;
 const FIELD = { nr: 0, arch: 4, ipLow: 8, ipHigh: 12, fourthArgument: 40 } as const;
-const AUDIT_ARCH_X86_64 = 0xc000003e;
 const SECCOMP_RET_ERRNO = 0x50000;
 const VERDICTS = {
   allow: 0x7fff0000,
@@ -34,13 +34,13 @@ export type FixedAnswers = readonly (readonly [call: string, errno: number])[];
 export function seccompFilter(answers: FixedAnswers): Buffer {
   const tests: Step[] = [
     [BPF.LOAD, FIELD.arch],
-    [BPF.JEQ, AUDIT_ARCH_X86_64, 0, "deny"],
+    [BPF.JEQ, CPU.abi.auditArch, 0, "deny"],
     [BPF.LOAD, FIELD.ipLow],
-    [BPF.JEQ, STUB + SYSCALL_BYTES, 0, 2],
+    [BPF.JEQ, STUB + CPU.code.callBytes, 0, 2],
     [BPF.LOAD, FIELD.ipHigh],
     [BPF.JEQ, 0, "allow"],
     [BPF.LOAD, FIELD.nr],
-    ...PASSED_CALLS.map((name): Step => [BPF.JEQ, callNumber(name), "allow"]),
+    ...PASSED_CALLS.filter(hasCall).map((name): Step => [BPF.JEQ, callNumber(name), "allow"]),
     ...answers.flatMap(([name, errno]): Step[] => [
       [BPF.JEQ, callNumber(name), 0, 1],
       [BPF.RET, SECCOMP_RET_ERRNO | errno],

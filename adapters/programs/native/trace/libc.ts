@@ -12,6 +12,7 @@ import {
   wordAt,
   words,
 } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 
 type Foreign = (...given: unknown[]) => number;
 
@@ -23,7 +24,6 @@ interface Koffi {
   errno(): number;
 }
 
-export const KOFFI = "@koromix/koffi-linux-x64";
 export const SCRATCH_BYTES = 1 << 20;
 
 const POSIX_SPAWN = { SETSIGDEF: 0x04, SETSIGMASK: 0x08, SETSID: 0x80 } as const;
@@ -41,7 +41,7 @@ export const scratch: { at: number; bytes: Buffer } = { at: 0, bytes: NO_BYTES }
 /** Call it before all else in this folder. */
 export function loadLibc(): void {
   if (scratch.at !== 0) return;
-  koffi = createRequire(import.meta.url)(KOFFI);
+  koffi = createRequire(import.meta.url)(CPU.koffi);
   const libc = koffi.load(null);
   syscall = libc.func("long syscall(long, long, long, long, long, long, long)");
   posixSpawn = libc.func("int posix_spawn(void *, const char *, void *, void *, void *, void *)");

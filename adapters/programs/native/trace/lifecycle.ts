@@ -1,10 +1,11 @@
 /** How real processes and threads begin. */
 
 import { AT, CLONE, cString, MAP, O, PAGE_BYTES, PROT, RLIMIT, SIG, words } from "../abi/index.js";
+import { CPU, SHARED } from "../cpu/index.js";
 import { type FixedAnswers, seccompFilter } from "./filter.js";
+import { BOOT_STUB, bootImage, STUB } from "./images.js";
 import { spawn, succeeded } from "./libc.js";
 import { type ElfHeaders, mapPrivate, mapProgram } from "./loader.js";
-import { BOOT_STUB, bootImage, MAP_AND_STOP, SHARED, STUB } from "./machine-code.js";
 import { MemoryFile } from "./memory-file.js";
 import type { SharedPages } from "./shared-pages.js";
 import { R, Tracee } from "./tracee.js";
@@ -29,7 +30,6 @@ const MAP_SHARED_PAGES = [
 const ADDR_NO_RANDOMIZE = 0x40000;
 const PR = { SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38 } as const;
 const SECCOMP_SET_MODE_FILTER = 1;
-const ARCH_SET_CPUID = 0x1012;
 const ITIMER_PROF = 2;
 const AUXV = {
   PHDR: 3,
@@ -55,9 +55,9 @@ export function bootReal(
   const step = (name: string, ...given: number[]): number =>
     succeeded(name, real.inject(name, ...given));
   step("close_range", 0, 0x7fffffff);
-  const pathAt = real.get(R.rsp) - PAGE_BYTES;
+  const pathAt = real.get(R.sp) - PAGE_BYTES;
   real.memory.write(pathAt, cString(pages.file.path));
-  step("open", pathAt, O.RDWR);
+  step("openat", AT.FDCWD, pathAt, O.RDWR);
   step("mmap", ...MAP_SHARED_PAGES);
   const hasFixedAddresses = real.inject("personality", ADDR_NO_RANDOMIZE) >= 0;
   // The limit of the stack decides where mappings begin. A lower limit of the user's stays.
@@ -103,19 +103,19 @@ export function cloneReal(
   const kinship = isThread
     ? CLONE.THREAD | CLONE.SIGHAND | CLONE.FILES | CLONE.FS
     : CLONE.PARENT | SIG.SIGCHLD;
+  const realFlags = kinship | (flags & (CLONE.VM | CLONE.SETTLS));
   const stop = parent.beginCall("clone", [
-    kinship | (flags & (CLONE.VM | CLONE.SETTLS)),
+    realFlags,
     stack,
     0,
-    0,
-    tls,
+    ...(CPU.abi.hasTlsFirst ? [tls, 0] : [0, tls]),
   ]);
   if (stop !== "clone") return parent.resultAt(stop);
   const tid = parent.resultAt(parent.proceed());
   const child = new Tracee(tid, isThread ? parent.pid : tid, parent.pages);
   parent.registers.copy(child.registers);
-  if (flags & CLONE.SETTLS) child.set(R.fs, tls);
-  if (stack !== 0) child.set(R.rsp, stack);
+  if (flags & CLONE.SETTLS && R.threadPointer !== null) child.set(R.threadPointer, tls);
+  if (stack !== 0) child.set(R.sp, stack);
   child.answer(0);
   if (!isThread) startTicks(child);
   return child;
@@ -149,8 +149,7 @@ export function execReal(real: Tracee, launch: Launch): Buffer | number {
       ? replaceProgram(real, AT.FDCWD, file, launch)
       : real.withFile(file, O.RDONLY, (fd) => replaceProgram(real, fd, "", launch));
   if (result < 0) return result;
-  // Not all CPUs can trap `cpuid`.
-  real.inject("arch_prctl", ARCH_SET_CPUID, 0);
+  CPU.afterExec(real);
   return rewriteAuxiliaryVector(real, launch);
 }
 
@@ -180,12 +179,12 @@ function replaceProgram(
   if (stop !== "exec") return real.resultAt(stop);
   real.loadRegisters();
   // The stub is gone with the shared pages, so the call that maps them borrows the entry point.
-  const entry = real.get(R.rip);
-  const original = real.memory.read(entry, MAP_AND_STOP.length);
-  real.poke(entry, MAP_AND_STOP);
+  const entry = real.get(R.pc);
+  const original = real.memory.read(entry, CPU.code.mapAndStop.length);
+  real.writeCode(entry, CPU.code.mapAndStop);
   real.beginCall("mmap", MAP_SHARED_PAGES, entry);
   real.proceed();
-  real.poke(entry, original);
+  real.writeCode(entry, original);
   real.answer(0);
   return 0;
 }
@@ -196,7 +195,7 @@ function rewriteAuxiliaryVector(
   { environment, random, ids, alias, interpreted }: Launch,
 ): Buffer {
   const { memory } = real;
-  const stack = real.get(R.rsp);
+  const stack = real.get(R.sp);
   const start = stack + 8 * (memory.word(stack) + environment.length + 3);
   const places = new Map<number, number>();
   let end = start;
@@ -209,6 +208,10 @@ function rewriteAuxiliaryVector(
     memory.offer(places.get(type) ?? 0, words(value));
   set(AUXV.SYSINFO_EHDR, SHARED.at);
   memory.write(get(AUXV.RANDOM), random);
+  for (const [type, shown] of CPU.shownFeatures) {
+    const at = places.get(type);
+    if (at !== undefined) set(type, memory.int(at) & shown);
+  }
   for (const [i, id] of ids.entries()) set(AUXV.UID + i, id);
   if (alias !== null) {
     set(AUXV.EXECFN, mapPrivate(real, 0, cString(alias).length, PROT.READ | PROT.WRITE));

@@ -1,5 +1,6 @@
 /** The part of Linux's `load_elf_binary` that we do ourselves, because Linux would take a program's loader from the real files. See elf(5). */
 import { aligned, fail, MAP, O, PAGE_BYTES, PROT, wordAt } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import type { Tracee } from "./tracee.js";
 
 const EHDR = {
@@ -14,7 +15,7 @@ const EHDR = {
 const PHDR = { type: 0, flags: 4, offset: 8, vaddr: 16, filesz: 32, memsz: 40, BYTES: 56 } as const;
 const PT = { LOAD: 1, INTERP: 3 } as const;
 const PF = { X: 1, W: 2, R: 4 } as const;
-const [ELFCLASS64, EM_X86_64, ET_EXEC] = [2, 62, 2];
+const [ELFCLASS64, ET_EXEC] = [2, 2];
 
 interface Segment {
   readonly type: number;
@@ -35,14 +36,14 @@ export interface ElfHeaders {
   readonly loads: readonly Segment[];
 }
 
-/** Fails the call with ENOEXEC unless it is a program for amd64. */
+/** Fails the call with ENOEXEC unless it is a program for this CPU. */
 export function elfHeadersOf(read: (size: number, at: number) => Buffer): ElfHeaders {
   const exactly = (size: number, at: number): Buffer => {
     const bytes = size >= 0 && at >= 0 && Number.isSafeInteger(at) ? read(size, at) : null;
     return bytes?.length === size ? bytes : fail("ENOEXEC");
   };
   const head = exactly(EHDR.BYTES, 0);
-  if (head[EHDR.class] !== ELFCLASS64 || head.readUInt16LE(EHDR.machine) !== EM_X86_64)
+  if (head[EHDR.class] !== ELFCLASS64 || head.readUInt16LE(EHDR.machine) !== CPU.abi.elfMachine)
     fail("ENOEXEC");
   const [tableOffset, count] = [wordAt(head, EHDR.phoff), head.readUInt16LE(EHDR.phnum)];
   const table = exactly(count * PHDR.BYTES, tableOffset);

@@ -1,5 +1,6 @@
 import { fail, NO_BYTES, setWord, wordAt } from "../abi/index.js";
-import { SHARED, vdsoImage } from "./machine-code.js";
+import { SHARED } from "../cpu/index.js";
+import { vdsoImage } from "./images.js";
 import { MemoryFile } from "./memory-file.js";
 
 const VDSO = vdsoImage();

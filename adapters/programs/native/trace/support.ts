@@ -1,5 +1,6 @@
 import { outside } from "../../runtime/index.js";
-import { KOFFI, loadLibc } from "./libc.js";
+import { CPU, CPUS } from "../cpu/index.js";
+import { loadLibc } from "./libc.js";
 import { bootReal } from "./lifecycle.js";
 import { SharedPages } from "./shared-pages.js";
 import { Tracee } from "./tracee.js";
@@ -13,12 +14,12 @@ export function whyNotTraceable(): string | null {
 }
 
 function tryTracing(): string | null {
-  if (process.platform !== "linux" || process.arch !== "x64")
+  if (process.platform !== "linux" || !(process.arch in CPUS))
     return `this machine is ${process.platform} on ${process.arch}`;
   try {
     loadLibc();
   } catch {
-    return `the optional package ${KOFFI} cannot be loaded`;
+    return `the optional package ${CPU.koffi} cannot be loaded`;
   }
   try {
     const pages = new SharedPages();

@@ -1,11 +1,14 @@
 import {
   chmodSync,
+  closeSync,
   existsSync,
+  ftruncateSync,
   mkdirSync,
+  openSync,
   rmSync,
   symlinkSync,
-  truncateSync,
   writeFileSync,
+  writeSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { counted, formatTime, printable } from "../../../core/view/index.js";
@@ -41,8 +44,15 @@ function writeDisk(folder: string, { directory, files, links }: KeptDisk): void 
     const target = join(folder, path);
     mkdirSync(content === null ? target : dirname(target), { recursive: true });
     if (content === null) continue;
-    writeFileSync(target, content);
-    truncateSync(target, size);
+    const fd = openSync(target, "w");
+    try {
+      for (const { at, bytes } of content)
+        for (let done = 0; done < bytes.length; )
+          done += writeSync(fd, bytes, done, bytes.length - done, at + done);
+      ftruncateSync(fd, size);
+    } finally {
+      closeSync(fd);
+    }
   }
   for (const { path, mode } of files) chmodSync(join(folder, path), mode);
   for (const { path, target } of links) {

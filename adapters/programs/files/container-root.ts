@@ -8,6 +8,7 @@ import { ANONYMOUS_VOLUME, CONTAINER_FOLDERS } from "../../../sim/campaign/index
 import type { UnpackedImage } from "../../../sim/images/index.js";
 import type { ContainerSpec } from "../../../sim/scenario/index.js";
 import { kept, outside } from "../runtime/index.js";
+import type { Content } from "./content.js";
 import { Errno } from "./errors.js";
 import { FileData } from "./file-data.js";
 import type { FileNode } from "./file-node.js";
@@ -128,14 +129,14 @@ export class ContainerRoot {
   }
 
   /** The data of the files that it has written and that go with it, by folder. */
-  writtenFiles(): Map<string, Buffer[]> {
+  writtenFiles(): Map<string, Content[]> {
     const volumes = Object.keys(this.image.settings.Volumes ?? {});
-    const written = new Map<string, Buffer[]>();
+    const written = new Map<string, Content[]>();
     for (const { source, target } of this.#ownMounts) {
       for (const [path, { data }] of this.overlay.tree(target || "/", source.node)) {
         if (!data?.size) continue;
         const volume = target || volumes.find((each) => path.startsWith(posix.join(each, "/")));
-        kept(written, volume ?? posix.dirname(path), () => []).push(data.read());
+        kept(written, volume ?? posix.dirname(path), () => []).push(data.latest);
       }
     }
     return written;
@@ -149,8 +150,8 @@ export class ContainerRoot {
       const { parent, name } = overlay.locate(source.path);
       overlay.attach(parent, name, null);
     }
-    const sizeOf = (files: readonly Buffer[]): number =>
-      files.reduce((sum, { length }) => sum + length, 0);
+    const sizeOf = (files: readonly Content[]): number =>
+      files.reduce((sum, { size }) => sum + size, 0);
     return {
       files: written.reduce((sum, [, files]) => sum + files.length, 0),
       folder: written.sort(([, a], [, b]) => sizeOf(b) - sizeOf(a))[0]?.[0] ?? "",

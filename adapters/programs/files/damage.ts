@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import {
   createGenerator,
+  type Generator,
   type NodeIndex,
   nameMatches,
   nextBelow,
@@ -9,18 +10,20 @@ import {
 } from "../../../core/kernel/index.js";
 import type { Fault } from "../../../sim/scenario/index.js";
 import { outside, type ProgramRun } from "../runtime/index.js";
+import type { Content } from "./content.js";
 import type { Disk } from "./disk.js";
 import type { FileNode } from "./file-node.js";
+import { PAGE_BYTES } from "./pages.js";
 import { isWorthTelling } from "./scratch.js";
-import { filled } from "./sparse.js";
 
 type DamageFault = Extract<Fault, { readonly kind: "damage-file" }>;
 
 interface DataFile {
   readonly path: string;
   readonly node: FileNode;
-  /** Without the zeros at its end, which are mostly room for later data. */
-  readonly content: Buffer;
+  readonly content: Content;
+  /** Its size without the zeros at its end, which are mostly room for later data. */
+  readonly usedBytes: number;
 }
 
 export class Damages {
@@ -60,10 +63,9 @@ export class Damages {
 
     // Neither the ID nor the time takes part, because shrinking changes them.
     const random = createGenerator(fault.draw, "damage");
-    const { path, node, content } = pick(random, files);
-    let offset = nextBelow(random, content.length);
+    const { path, node, content, usedBytes } = pick(random, files);
     // Most zeros are unused parts of pages.
-    while (content[offset] === 0) offset++;
+    const offset = nextNonZero(content, drawOffset(content, usedBytes, random));
     const bit = fault.damage === "flip" ? nextBelow(random, 8) : null;
     // The folder of a file would make the log depend on the machine.
     const place = { file: basename(path), size: node.size, offset, ...(bit !== null && { bit }) };
@@ -81,10 +83,33 @@ export class Damages {
 function dataFilesOf(disk: Disk, glob: string): DataFile[] {
   return disk.writtenFiles().flatMap(([path, node]) => {
     if (node.data === null || !isData(path) || !matches(glob, path)) return [];
-    const bytes = filled(node.data.view);
-    const content = bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
-    return content.length === 0 ? [] : { path, node, content };
+    const content = node.data.latest;
+    const usedBytes = endOfNonZero(content);
+    return usedBytes === 0 ? [] : { path, node, content, usedBytes };
   });
+}
+
+/** One draw reaches only 4 GB. A larger file is mostly holes, so each of its pages gets the same chance. */
+function drawOffset(content: Content, usedBytes: number, random: Generator): number {
+  if (usedBytes <= 2 ** 32) return nextBelow(random, usedBytes);
+  const page = pick(random, [...content.offsets([0, usedBytes])]);
+  return page + nextBelow(random, Math.min(PAGE_BYTES, usedBytes - page));
+}
+
+function endOfNonZero(content: Content): number {
+  for (const at of [...content.offsets()].reverse()) {
+    const index = content.page(at).findLastIndex((byte) => byte !== 0);
+    if (index >= 0) return at + index + 1;
+  }
+  return 0;
+}
+
+function nextNonZero(content: Content, from: number): number {
+  for (const at of content.offsets([from, Infinity])) {
+    const index = content.page(at).findIndex((byte, i) => byte !== 0 && at + i >= from);
+    if (index >= 0) return at + index;
+  }
+  throw new Error(`The file to damage has only zeros from offset ${from} on`);
 }
 
 const isData = (path: string): boolean => isWorthTelling(path) && !path.includes("/__pycache__/");

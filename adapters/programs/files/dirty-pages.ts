@@ -1,15 +1,5 @@
-import { PAGE_BYTES } from "./pages.js";
-
-/** Offsets in a file. `to` is the first one outside. */
-export type Range = readonly [from: number, to: number];
-
-export const WHOLE_FILE: Range = [0, Infinity];
-
-/** A page as one write has left it. Writes are numbered in their order. */
-interface Version {
-  readonly write: number;
-  readonly content: Buffer;
-}
+import type { Content } from "./content.js";
+import { assertDisk, PAGE_BYTES, type Range, startOfPage } from "./pages.js";
 
 /**
  * What one sync sends to the disk: the dirty pages of its range, as they were at its start. Linux tags them first, so that a steady
@@ -19,54 +9,45 @@ interface Version {
 export interface Writeback {
   /** Of whole pages. */
   readonly range: Range;
-  /** Of the file at the start. */
-  readonly size: number;
+  /** The file at the start. */
+  readonly content: Content;
   /** The number of the last write before the start. */
   readonly lastWrite: number;
-  /** By offset, the pages that were written again since. All others need no copy. */
-  readonly saved: Map<number, Version>;
+  /** By offset, the number of the write that has left each page. A page leaves when another writeback has brought it to the disk. */
+  readonly pages: Map<number, number>;
 }
 
-const pageOf = (at: number): number => at - (at % PAGE_BYTES);
+/** Where the last page of a writeback ends. */
+export function endOf({ pages, content }: Writeback): number {
+  let end = 0;
+  for (const at of pages.keys()) end = Math.max(end, at + PAGE_BYTES);
+  return Math.min(end, content.size);
+}
 
-/** The pages of one file that the disk lacks, and the writebacks that are under way. */
+/** The pages of one file that the disk lacks, and the writebacks that are under way. Writes are numbered in their order. */
 export class DirtyPages {
   /** By offset, the number of the last write to each. */
   readonly #writes = new Map<number, number>();
   readonly #underWay = new Set<Writeback>();
   #lastWrite = 0;
 
-  constructor(private readonly file: { readonly view: Buffer; readonly size: number }) {}
-
-  get offsets(): Iterable<number> {
-    return this.#writes.keys();
-  }
-
-  /** Call it before the bytes of a range change. */
-  beforeWrite(from: number, to: number): void {
+  wrote(from: number, to: number): void {
     this.#lastWrite++;
-    for (let at = pageOf(from); at < to; at += PAGE_BYTES) {
-      for (const writeback of this.#underWay) {
-        const version = this.#unchanged(writeback, at);
-        if (version !== null)
-          writeback.saved.set(at, { ...version, content: Buffer.from(version.content) });
-      }
+    for (let at = startOfPage(from); at < to; at += PAGE_BYTES)
       this.#writes.set(at, this.#lastWrite);
-    }
   }
 
   /** Writebacks must have ended, as Linux waits for them in `truncate_inode_pages_range`. */
   truncated(size: number): void {
+    assertDisk(this.#underWay.size === 0, "no sync under way at a truncation");
     for (const at of this.#writes.keys()) if (at >= size) this.#writes.delete(at);
   }
 
-  begin([from, to]: Range): Writeback {
-    const writeback: Writeback = {
-      range: [pageOf(from), to],
-      size: this.file.size,
-      lastWrite: this.#lastWrite,
-      saved: new Map(),
-    };
+  begin(latest: Content, [from, to]: Range): Writeback {
+    assertDisk(from >= 0 && from <= to, "a sync whose range does not end before it begins");
+    const range = [startOfPage(from), to] as const;
+    const pages = this.#within(range[0], Math.min(to, latest.size));
+    const writeback = { range, content: latest.copy(), lastWrite: this.#lastWrite, pages };
     this.#underWay.add(writeback);
     return writeback;
   }
@@ -84,21 +65,15 @@ export class DirtyPages {
     return true;
   }
 
-  /** Ends a writeback. Returns its pages by offset, which are valid until the next write. */
-  end(writeback: Writeback): Map<number, Buffer> {
-    const versions = new Map(writeback.saved);
-    for (const at of this.#offsetsIn(writeback)) {
-      const version = this.#unchanged(writeback, at);
-      if (version === null) continue;
-      versions.set(at, version);
-      this.#writes.delete(at);
+  /** The pages of a writeback have reached the disk. */
+  end(writeback: Writeback): void {
+    assertDisk(this.#underWay.delete(writeback), "the end of a sync that is under way");
+    for (const [at, write] of writeback.pages) {
+      if (this.#writes.get(at) === write) this.#writes.delete(at);
+      // An older writeback that ends later must not bring its page back.
+      for (const { pages } of this.#underWay)
+        if ((pages.get(at) ?? Infinity) <= write) pages.delete(at);
     }
-    this.cancel(writeback);
-    // An older writeback that ends later must not bring its page back.
-    for (const { saved } of this.#underWay)
-      for (const [at, { write }] of saved)
-        if (write <= (versions.get(at)?.write ?? -1)) saved.delete(at);
-    return new Map([...versions].map(([at, { content }]) => [at, content]));
   }
 
   cancel(writeback: Writeback): void {
@@ -107,22 +82,21 @@ export class DirtyPages {
 
   /** The disk has got all pages. */
   clear(): void {
+    assertDisk(this.#underWay.size === 0, "no older sync under way when a whole file is written");
     this.#writes.clear();
-    this.#underWay.clear();
   }
 
   /** A database may have thousands of dirty pages, and sync one at a time. */
-  *#offsetsIn({ range: [from, to], size }: Writeback): Iterable<number> {
-    const end = Math.min(to, size);
-    if (end - from > this.#writes.size * PAGE_BYTES) yield* [...this.#writes.keys()];
-    else for (let at = from; at < end; at += PAGE_BYTES) yield at;
-  }
-
-  /** The page, if the writeback has it and nothing has changed it since. */
-  #unchanged(writeback: Writeback, at: number): Version | null {
-    const write = this.#writes.get(at);
-    if (write === undefined || !this.cleans(writeback, at)) return null;
-    const end = Math.min(at + PAGE_BYTES, writeback.size);
-    return { write, content: this.file.view.subarray(at, end) };
+  #within(from: number, to: number): Map<number, number> {
+    const found = new Map<number, number>();
+    if (to - from > this.#writes.size * PAGE_BYTES) {
+      for (const [at, write] of this.#writes) if (at >= from && at < to) found.set(at, write);
+      return found;
+    }
+    for (let at = from; at < to; at += PAGE_BYTES) {
+      const write = this.#writes.get(at);
+      if (write !== undefined) found.set(at, write);
+    }
+    return found;
   }
 }

@@ -1,12 +1,12 @@
 import { basename } from "node:path";
 import type { Holding, TraceNote } from "../../../core/view/index.js";
 import { NO_SITE, OVERLAP_BYTES, type Site, type Tap, tellingFrames } from "../runtime/index.js";
-import type { Range } from "./dirty-pages.js";
+import type { Content } from "./content.js";
 import type { FileData } from "./file-data.js";
 import type { FileNode } from "./file-node.js";
 import type { Overlay } from "./overlay.js";
+import type { Range } from "./pages.js";
 import { isScratch } from "./scratch.js";
-import { filled } from "./sparse.js";
 
 /** A file that has got the followed value. */
 interface Copy {
@@ -119,7 +119,7 @@ export class DiskTap {
           {
             site: copy.site,
             isSynced: copy.isSynced,
-            offset: this.tap.find(filled(node.data.durable)),
+            offset: this.#find(node.data.durable),
           },
         ] as const,
       ];
@@ -164,19 +164,30 @@ export class DiskTap {
     return isSame ? {} : { holding, files };
   }
 
-  #changed(node: FileNode, { view }: FileData, from: number, to: number): void {
+  #changed(node: FileNode, { latest }: FileData, from: number, to: number): void {
     if (!this.tap.hasValue) return;
     const copy = this.#copies.get(node);
     if (copy !== undefined && copy.offset >= 0) {
-      if (!this.#isAt(view, copy.offset)) copy.offset = this.tap.find(filled(view));
+      if (!this.#isAt(latest, copy.offset)) copy.offset = this.#find(latest);
       return;
     }
     const start = Math.max(0, from - OVERLAP_BYTES);
-    const index = this.tap.find(view.subarray(start, to + OVERLAP_BYTES));
+    const index = this.tap.find(latest.bytes(start, to + OVERLAP_BYTES));
     if (index >= 0) this.#copies.set(node, { offset: start + index, site: null, isSynced: false });
   }
 
-  #isAt(bytes: Buffer, offset: number): boolean {
-    return this.tap.find(bytes.subarray(offset, offset + OVERLAP_BYTES)) === 0;
+  /** Where the value begins; -1 if it is not there. Some of its forms begin or end with zeros, which may be in a hole. */
+  #find(content: Content): number {
+    for (const [from, to] of content.extents()) {
+      const start = Math.max(0, from - OVERLAP_BYTES);
+      const end = Math.min(to + OVERLAP_BYTES, content.filledBytes);
+      const index = this.tap.find(content.bytes(start, end));
+      if (index >= 0) return start + index;
+    }
+    return -1;
+  }
+
+  #isAt(content: Content, offset: number): boolean {
+    return offset >= 0 && this.tap.find(content.bytes(offset, offset + OVERLAP_BYTES)) === 0;
   }
 }

@@ -8,6 +8,7 @@ import { Disks } from "./disks.js";
 import { PAGE_BYTES } from "./pages.js";
 import { performNow } from "./perform.js";
 import { newProcess } from "./testing/process.js";
+import { mappingOf } from "./testing/sync-steps.js";
 
 const { at, folder } = scratch();
 const { O_CREAT, O_DSYNC, O_RDWR } = fs.constants;
@@ -18,7 +19,7 @@ function opened(rules: 2 | 3 = 3) {
   const file = disk.open(owner, at("log"), O_RDWR | O_CREAT, 0o666);
   const write = (text: string, position: number) => disk.write(file, Buffer.from(text), position);
   const durable = () =>
-    String(file.inode?.durable)
+    String(file.inode?.durable.bytes())
       .replace(/\0{1,4096}/g, "_")
       .replace(/_+/g, "_");
   return { owner, disk, file, write, durable };
@@ -75,7 +76,7 @@ test("a mapping that was synced once loses a later store far behind its data", (
   const { disk, file, durable } = opened();
   const memory = Buffer.alloc(20 << 20);
   disk.truncate(file, memory.length);
-  disk.mapped.add({ file, offset: 0, bytes: () => memory });
+  disk.mapped.add(mappingOf(file, memory));
   memory.write("early", 18 << 20);
   disk.endSync(disk.beginSync(file, "fsync"));
   memory.write("late", 19 << 20);
@@ -138,9 +139,9 @@ test("the disk has each page as the latest sync of it has found it, however sync
           sync,
           [...dirty].filter(([page]) => pagesOf(...range).includes(page)),
         );
-        open.push({ sync, content: file.inode?.read() ?? Buffer.alloc(0) });
+        open.push({ sync, content: file.inode?.latest.bytes() ?? Buffer.alloc(0) });
       }
-      expect(file.inode?.durable.equals(expected)).toBe(true);
+      expect(file.inode?.durable.bytes().equals(expected)).toBe(true);
     }
   });
   fc.assert(holds, { numRuns: runs(1_000) });

@@ -1,94 +1,81 @@
-import fc from "fast-check";
+import fs from "node:fs";
 import { expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
 import { createGenerator } from "../../../core/kernel/index.js";
-import { runs } from "../../../core/kernel/testing/sample.js";
+import { CERTAIN_PPM } from "./disk.js";
+import { Disks } from "./disks.js";
 import { FileData } from "./file-data.js";
 import { rulesOf } from "./file-systems.js";
 import { Journal } from "./journal.js";
-import { areEqual } from "./sparse.js";
+import { PAGE_BYTES } from "./pages.js";
+import { newProcess } from "./testing/process.js";
 
-/** Copies the whole file at each change. */
-class PlainData {
-  get view() {
-    return this.read();
-  }
-  get size() {
-    return this.view.length;
-  }
-  durable: Buffer = Buffer.alloc(0);
-  #content = Buffer.alloc(0);
-  read = (): Buffer => Buffer.from(this.#content);
+const { at } = scratch();
+const GB = 2 ** 30;
 
-  truncate(size: number): void {
-    this.#content = Buffer.concat([this.#content], size);
-  }
-
-  write(bytes: Buffer, at: number): void {
-    if (bytes.length === 0) return;
-    this.truncate(Math.max(this.#content.length, at + bytes.length));
-    bytes.copy(this.#content, at);
-  }
+function opened(seed = 1) {
+  const owner = newProcess(seed, "ext4", 3);
+  const disk = Disks.of(owner);
+  const open = () => disk.open(owner, at("db"), fs.constants.O_RDWR | fs.constants.O_CREAT, 0o666);
+  const file = open();
+  const sync = () => disk.endSync(disk.beginSync(file, "fsync"));
+  return { disk, file, open, sync };
 }
 
-const open = (isPlain: boolean) => ({
-  journal: new Journal(rulesOf("ext4")),
-  inode: isPlain ? new PlainData() : new FileData(),
-});
-
-const call = fc.record({
-  name: fc.constantFrom("write", "write", "write", "sync", "sync", "truncate"),
-  at: fc.nat(20_000),
-  size: fc.nat(6_000),
-});
-
-test("copying only what was written keeps the same data as copying whole files", () => {
-  const agree = fc.property(fc.array(call, { size: "medium" }), fc.nat(), (calls, seed) => {
-    const [whole, ranges] = [open(true), open(false)];
-    for (const [i, { name, at, size }] of calls.entries()) {
-      for (const { journal, inode } of [whole, ranges]) {
-        if (name === "sync") journal.sync(inode);
-        else if (name === "write") {
-          inode.write(Buffer.alloc(size, i + 1), at);
-          journal.wrote(0, inode);
-        } else {
-          inode.truncate(at);
-          journal.truncated(0, inode);
-        }
-      }
-      expect(ranges.inode.read().equals(whole.inode.read())).toBe(true);
-      expect(ranges.inode.durable.equals(whole.inode.durable)).toBe(true);
-    }
-    for (const { journal } of [whole, ranges])
-      journal.losePower("drawn", createGenerator(seed, "test"), createGenerator(seed, "test"));
-    const [kept, latest] = [ranges.inode.durable, ranges.inode.read()];
-    expect(kept.equals(whole.inode.durable)).toBe(true);
-    expect(areEqual(kept, latest)).toBe(kept.equals(latest));
-  });
-  fc.assert(agree, { numRuns: runs(300) });
-});
-
-test("a sync of a preallocated log allocates nothing, and a write that is lost whole tears nothing", () => {
-  const { journal, inode } = open(false);
+test("a write that is lost whole tears nothing", () => {
+  const [journal, inode] = [new Journal(rulesOf("ext4")), new FileData()];
   inode.truncate(1 << 20);
-  let entries = 0;
-  const append = () => {
-    inode.write(Buffer.from("entry"), 5 * entries++);
-    journal.wrote(0, inode);
-  };
-  const memories = [1, 2, 3].map(() => {
-    append();
-    journal.sync(inode);
-    return inode.durable.buffer;
-  });
-  expect(new Set(memories).size).toBe(1);
+  const outcomes = new Set<boolean>();
   for (let seed = 0; seed < 20; seed++) {
-    append();
-    const before = Buffer.from(inode.durable);
-    const changed = journal.losePower(
-      "drawn",
-      createGenerator(seed, "test"),
-      createGenerator(seed, "test"),
-    );
-    expect(changed.has(inode)).toBe(!inode.durable.equals(before));
+    inode.write(Buffer.from("entry"), 5 * seed);
+    journal.wrote(0, inode);
+    if (seed === 0) journal.sync(inode);
+    const before = inode.durable.bytes();
+    const random = createGenerator(seed, "test");
+    const isChanged = journal.losePower("drawn", random, random).has(inode);
+    expect(isChanged).toBe(!inode.durable.bytes().equals(before));
+    outcomes.add(isChanged);
   }
+  expect(outcomes.size).toBe(2);
+});
+
+test("a file of 100 GB keeps its synced page in a power loss, and may lose a later one", () => {
+  const outcomes = Array.from({ length: 12 }, (_, seed) => {
+    const { disk, file, open, sync } = opened(seed);
+    disk.truncate(file, 100 * GB);
+    disk.write(file, Buffer.from("synced"), 90 * GB);
+    sync();
+    disk.write(file, Buffer.from("late"), 90 * GB + 6);
+    expect(disk.bytesInUse()).toBe(2 * PAGE_BYTES);
+    disk.shutDown(CERTAIN_PPM);
+    const bytes = Buffer.alloc(10);
+    open().read(bytes, 90 * GB);
+    return String(bytes).replaceAll("\0", "");
+  });
+  expect([...new Set(outcomes)].sort()).toEqual(["synced", "syncedlate"]);
+});
+
+test("no file is larger than on ext4", () => {
+  const { disk, file } = opened();
+  expect(() => disk.truncate(file, 2 ** 44)).toThrow("EFBIG");
+  expect(() => disk.write(file, Buffer.of(1), 2 ** 44)).toThrow("EFBIG");
+});
+
+test("a hole that is punched becomes durable with a sync of its range", () => {
+  const { disk, file, sync } = opened();
+  disk.write(file, Buffer.alloc(3 * PAGE_BYTES, 1), 0);
+  sync();
+  disk.punch(file, [0, 2 * PAGE_BYTES]);
+  expect(file.inode?.durable.pageCount()).toBe(3);
+  disk.endSync(disk.beginSync(file, "fdatasync", [PAGE_BYTES, 2 * PAGE_BYTES]));
+  expect([...(file.inode?.durable.offsets() ?? [])]).toEqual([0, 2 * PAGE_BYTES]);
+});
+
+test("pages that are written again and again count once", () => {
+  const { disk, file, sync } = opened();
+  for (let round = 1; round <= 10; round++) {
+    disk.write(file, Buffer.alloc(4 * PAGE_BYTES, round), 0);
+    sync();
+  }
+  expect(disk.bytesInUse()).toBe(4 * PAGE_BYTES);
 });

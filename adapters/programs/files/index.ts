@@ -8,7 +8,7 @@
 
 export { inFirstCheckout } from "./checkouts.js";
 export { ContainerRoot } from "./container-root.js";
-export type { Range } from "./dirty-pages.js";
+export type { Content } from "./content.js";
 export type { Disk } from "./disk.js";
 export { Disks } from "./disks.js";
 export { Errno, unless } from "./errors.js";
@@ -19,11 +19,10 @@ export { rename, rmdir, unlink } from "./names.js";
 export { FILE_CALLS } from "./node-fs.js";
 export { OpenFile } from "./open-file.js";
 export { type Overlay, TooMuchCopied } from "./overlay.js";
-export { endOfPage } from "./pages.js";
+export { endOfPage, PAGE_BYTES, type Range } from "./pages.js";
 export { files } from "./part.js";
 export { performNow, promised } from "./perform.js";
 export { isScratch } from "./scratch.js";
 export { isOfSdk } from "./sdk-device.js";
 export type { SharedMapping } from "./shared-mapping.js";
-export { filled } from "./sparse.js";
 export { syncBeginsAt } from "./stalls.js";

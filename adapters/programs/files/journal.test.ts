@@ -1,30 +1,31 @@
 import { expect, test } from "vitest";
 import { createGenerator, SECOND } from "../../../core/kernel/index.js";
 import type { FileSystem } from "../../../sim/scenario/index.js";
+import { FileData } from "./file-data.js";
 import { rulesOf } from "./file-systems.js";
-import { type Inode, Journal } from "./journal.js";
+import { Journal } from "./journal.js";
 
 /** All that a file can hold after a power loss, when it held `old` and `change` was done to it `seconds` ago. */
 function outcomes(
   old: string,
   latest: string,
   seconds: number,
-  change: (journal: Journal, inode: Inode) => void = () => {},
+  change: (journal: Journal, inode: FileData) => void = () => {},
   fileSystem?: FileSystem,
 ) {
   const found = Array.from({ length: 200 }, (_, seed) => {
-    const inode = {
-      durable: Buffer.from(old),
-      read: () => Buffer.from(latest),
-      view: Buffer.from(latest),
-      size: latest.length,
-    };
+    const inode = new FileData(Buffer.from(old));
+    inode.truncate(0);
+    inode.write(Buffer.from(latest), 0);
     const journal = new Journal(rulesOf(fileSystem));
     journal.wrote(0, inode);
     change(journal, inode);
     journal.advance(seconds * SECOND);
     journal.losePower("drawn", createGenerator(seed, "test"), createGenerator(seed, "extra"));
-    return String(inode.durable).replace(/(.)\1{9,}/g, (run, char) => `${run.length}${char}`);
+    return String(inode.durable.bytes()).replace(
+      /(.)\1{9,}/g,
+      (run, char) => `${run.length}${char}`,
+    );
   });
   return [...new Set(found)].sort();
 }
@@ -49,9 +50,9 @@ test("the pages of an overwrite reach the disk in any order", () => {
 });
 
 test("a file that is emptied and written again is old, empty or new, and new after the commit", () => {
-  const rewrite = (journal: Journal, inode: Inode) => {
+  const rewrite = (journal: Journal, inode: FileData) => {
     journal.add(0, { kind: "truncate", inode, size: 0 });
-    journal.add(0, { kind: "allocate", inode, data: inode.read() });
+    journal.add(0, { kind: "allocate", inode, data: inode.latest.copy() });
   };
   expect(outcomes("old one", "new", 4, rewrite)).toEqual(["", "new", "old one"]);
   expect(outcomes("old one", "new", 5, rewrite)).toEqual(["new"]);

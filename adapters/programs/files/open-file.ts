@@ -54,7 +54,7 @@ export class OpenFile {
     if (isDirectory) throw fileError("EISDIR", "read");
     const at = position ?? this.#position;
     const count =
-      data?.view.subarray(at).copy(into) ??
+      data?.latest.read(into, at) ??
       outside(() => fs.readSync(this.#realFd, into, 0, into.length, isFile ? at : null));
     if (position === null) this.#position += count;
     return count;
@@ -71,15 +71,20 @@ export class OpenFile {
     }
   }
 
+  /** Where a write begins. With `O_APPEND`, Linux ignores the position: see pwrite(2). */
+  placeOf(position: number | null): number {
+    return this.flags & O_APPEND ? this.node.size : (position ?? this.#position);
+  }
+
   /** How many bytes of an append fit into the last page of the file; null if all do, or if it is no append. */
   roomFor({ length }: Buffer, position: number | null): number | null {
-    const at = this.flags & O_APPEND ? this.node.size : (position ?? this.#position);
+    const at = this.placeOf(position);
     return at >= this.node.size && at + length > endOfPage(at) ? endOfPage(at) - at : null;
   }
 
-  /** Only `Disk` may call it. With `O_APPEND`, Linux ignores the position: see pwrite(2). Returns where it has written. */
+  /** Only `Disk` may call it. Returns where it has written. */
   write(bytes: Buffer, position: number | null): number {
-    const at = this.flags & O_APPEND ? this.node.size : (position ?? this.#position);
+    const at = this.placeOf(position);
     if (bytes.length === 0) return at;
     this.inode?.write(bytes, at);
     this.node.touch();

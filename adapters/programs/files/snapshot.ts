@@ -5,7 +5,6 @@ import { loadedDotenv, type Scenario, secretsOf } from "../../../sim/scenario/in
 import type { FileNode } from "./file-node.js";
 import { wasOpened } from "./open-file.js";
 import { type Overlay, realContent } from "./overlay.js";
-import { filled } from "./sparse.js";
 
 const KEPT_MAX = { bytes: 256 << 20, files: 10_000 } as const;
 
@@ -79,12 +78,16 @@ export class Snapshot {
     if (node.isLink) this.#links.set(whole, resolve(dirname(whole), node.target));
     else if (node.isDirectory) this.#copy(whole, 0, () => ({ path, mode, size: 0, content: null }));
     else if (data !== null) {
-      const content = filled(data.view);
-      this.#copy(whole, content.length, () => ({
+      const { latest, size } = data;
+      const bytes = [...latest.extents()].reduce((sum, [from, to]) => sum + to - from, 0);
+      this.#copy(whole, bytes, () => ({
         path,
         mode,
-        size: data.size,
-        content: new Uint8Array(content),
+        size,
+        content: Array.from(latest.pieces(), ({ at, bytes }) => ({
+          at,
+          bytes: new Uint8Array(bytes),
+        })),
       }));
     } else if (node.real !== null) {
       const { path: source, size, origin } = node.real;
@@ -95,7 +98,7 @@ export class Snapshot {
       this.#copy(whole, size, () => {
         const content = realContent(node);
         if (origin !== undefined || !this.#mayHoldSecret(source, content))
-          return { path, mode, size, content: new Uint8Array(content) };
+          return { path, mode, size, content: [{ at: 0, bytes: new Uint8Array(content) }] };
         this.#withheld.push({ path, source, mayBeData: true });
         return null;
       });

@@ -39,7 +39,7 @@ export function crossesPages(
 ): boolean {
   const file = typeof fd === "number" ? Disks.of(owner).file(owner, fd, call) : undefined;
   if (!file?.inode) return false;
-  if (call.endsWith("sync")) return file.inode.size > endOfPage(file.inode.durable.length);
+  if (call.endsWith("sync")) return file.inode.size > endOfPage(file.inode.durable.size);
   try {
     return call.startsWith("write") && file.roomFor(...writtenBy(rest)) !== null;
   } catch {

@@ -1,8 +1,9 @@
 import fs from "node:fs";
 import {
   Disks,
-  filled,
+  FileData,
   OpenFile,
+  PAGE_BYTES,
   performNow,
   promised,
   type SharedMapping,
@@ -39,6 +40,7 @@ export class Mappings {
   add(fd: number, at: number, offset: number, length: number, access: Access): void {
     const file = Disks.of(this.owner).file(this.owner, fd, "mmap");
     if (file === undefined) throw failure("EBADF");
+    if (offset % PAGE_BYTES !== 0) throw failure("EINVAL");
     if (access === "shared" && !(file.flags & fs.constants.O_RDWR)) throw failure("EACCES");
     this.#map(file, at, offset, length, access);
   }
@@ -48,7 +50,7 @@ export class Mappings {
     const old = this.#all.get(from);
     if (old === undefined) throw failure("EFAULT");
     this.#map(old.file, at, old.offset, length, old.access);
-    if (old.access === "private") old.bytes().copy(this.memory(at, length));
+    if (old.access === "private") old.bytes([old.offset, old.end()]).copy(this.memory(at, length));
   }
 
   remove(at: number): void {
@@ -60,8 +62,9 @@ export class Mappings {
   async sync(from: number, length: number): Promise<void> {
     const { owner } = this;
     const [at = 0, mapping] =
-      [...this.#all].find(([start, each]) => from >= start && from < start + each.bytes().length) ??
-      [];
+      [...this.#all].find(
+        ([start, each]) => from >= start && from < start + each.end() - each.offset,
+      ) ?? [];
     if (mapping?.access !== "shared") return;
     const disk = Disks.of(owner);
     const { path, node, flags } = mapping.file;
@@ -77,30 +80,30 @@ export class Mappings {
     const { owner, memory } = this;
     const disk = Disks.of(owner);
     const data = file.inode;
-    const source = data ?? { view: performNow(owner, "readFile", [file.path]) as Buffer };
+    const { latest } = data ?? new FileData(performNow(owner, "readFile", [file.path]) as Buffer);
     const size = access === "read" ? Math.min(length, MAPPED_BYTES_MAX) : length;
     let usedBytes = access === "private" ? size : 0;
     const follow = (from: number, to: number): void => {
       if (!owner.isAlive) return void data?.watchers.delete(follow);
-      const { view } = source;
-      if (length > size && view.length - offset > size) {
+      if (length > size && latest.size - offset > size) {
         // The failed call keeps the program from reading beyond its memory.
         throw owner.refuse(`an mmap of a file of over ${MAPPED_BYTES_MAX >> 20} MB`, BEYOND_LIMIT);
       }
       const [start, end] = [Math.max(from - offset, 0), Math.min(to - offset, size)];
       if (start >= end) return;
       const target = memory(at + start, end - start);
-      target.fill(0, view.subarray(offset + start).copy(target));
+      target.fill(0, latest.read(target, offset + start));
       usedBytes = Math.max(usedBytes, end);
     };
     disk.mapped.collect(data);
-    follow(0, filled(source.view).length);
+    follow(0, latest.filledBytes);
     if (access !== "private") data?.watchers.add(follow);
     const mapping: Mapping = {
       file,
       offset,
       access,
-      bytes: () => memory(at, size),
+      end: () => offset + size,
+      bytes: ([from, to]) => memory(at + from - offset, to - from),
       release() {
         disk.mapped.remove((each) => each === mapping);
         data?.watchers.delete(follow);

@@ -38,7 +38,7 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     ["allocates", /limit of 4 GB of memory/],
     ["forks", /limit of 256 processes/],
     ["spins", /limit of 10 s of CPU time without a system call/],
-    ["grows", /limit of 2 GB for one file, with huge/],
+    ["grows", /limit of 2 GB of data in files/],
   ])("that %s without end is stopped, and the limit is named", async (mode, limit) => {
     expect((await runLine(folder, `./unruly ${mode}`)).violations).toEqual([
       expect.stringMatching(limit),
@@ -47,8 +47,8 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
   });
 
   test("beyond a limit gets no verdict and no blame", async () => {
-    const { out } = await orrery("check", "--program", at("unruly"), "--arg", "grows", "--no-etcd");
-    expect(out).toMatch(/No verdict.*limit of 2 GB/s);
+    const { out } = await orrery("check", "--program", at("unruly"), "--arg", "forks", "--no-etcd");
+    expect(out).toMatch(/No verdict.*limit of 256 processes/s);
     expect(out).not.toContain("reproduce");
   });
 

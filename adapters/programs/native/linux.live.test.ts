@@ -31,6 +31,7 @@ function onLinux(program: string): string {
 describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () => {
   test.each([
     "files",
+    "holes",
     "attributes",
     "transfers",
     "scheduling",
@@ -60,4 +61,12 @@ describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () =
     expect(named).toContain("msync with the flags 0x100000");
     expect(named).toContain("dup3 with the flags 0x800");
   });
+});
+
+test.skipIf(whyNot("cc"))("an unaligned write with O_DIRECT fails under rules 3", async () => {
+  const command = `${compile("holes", folder)} direct`;
+  const results = async (rules: 2 | 3) =>
+    (await runLine(newFolder(), command, { rules })).lives[0]?.printed.match(/(?<=\)(?::| =) ).*/g);
+  expect(await results(3)).toEqual(["Invalid argument", "Invalid argument", "512"]);
+  expect(await results(2)).toEqual(["100", "512", "512"]);
 });

@@ -13,7 +13,8 @@ import {
   secretsOf,
   selectsPod,
 } from "../../../sim/scenario/index.js";
-import { kept, type Process, type ProgramRun } from "../runtime/index.js";
+import type { Content } from "../files/index.js";
+import { kept, OVERLAP_BYTES, type Process, type ProgramRun } from "../runtime/index.js";
 import { NO_OUTPUT } from "./actions.js";
 import { Sandbox } from "./sandbox.js";
 
@@ -233,7 +234,7 @@ export class Causes {
 
   removedVolumes(
     { workload, node }: Sandbox,
-    removed: ReadonlyMap<PodVolume, readonly Buffer[]>,
+    removed: ReadonlyMap<PodVolume, readonly Content[]>,
   ): void {
     for (const [{ kind, name, place }, contents] of removed) {
       const fate =
@@ -247,11 +248,15 @@ export class Causes {
     }
   }
 
-  removedFiles(contents: readonly Buffer[], cause: string): void {
-    for (const bytes of contents)
-      if (bytes.includes("vq"))
-        for (const [value] of bytes.toString("latin1").matchAll(VALUE))
-          this.#removals.set(value, cause);
+  removedFiles(contents: readonly Content[], cause: string): void {
+    for (const content of contents)
+      for (const [from, to] of content.extents()) {
+        // A value may span two extents.
+        const bytes = content.bytes(from, to + OVERLAP_BYTES);
+        if (!bytes.includes("vq")) continue;
+        for (const { 0: value, index } of bytes.toString("latin1").matchAll(VALUE))
+          if (from + index < to) this.#removals.set(value, cause);
+      }
   }
 
   /** @param sent - when the client sent the request, which has just failed */

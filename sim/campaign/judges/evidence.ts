@@ -32,8 +32,8 @@ export interface KeptDisk {
     readonly size: number;
     /** Its permissions. */
     readonly mode: number;
-    /** Zeros follow up to `size`. Null for a folder. */
-    readonly content: Uint8Array | null;
+    /** Its parts by their offsets. The rest up to `size` is zeros. Null for a folder. */
+    readonly content: readonly { readonly at: number; readonly bytes: Uint8Array }[] | null;
   }[];
   /** Symbolic links from one kept path to another. */
   readonly links: readonly { readonly path: string; readonly target: string }[];

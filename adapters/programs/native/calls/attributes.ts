@@ -2,18 +2,7 @@
 
 import { type FileNode, isOfSdk } from "../../files/index.js";
 import { SDK_DEVICE } from "../../runtime/index.js";
-import {
-  AT,
-  aligned,
-  fail,
-  ints,
-  MAY,
-  PAGE_BYTES,
-  S,
-  struct,
-  wordAt,
-  words,
-} from "../abi/index.js";
+import { AT, fail, ints, MAY, PAGE_BYTES, S, struct, wordAt, words } from "../abi/index.js";
 import { CPU } from "../cpu/index.js";
 import {
   absent,
@@ -115,7 +104,6 @@ function stampOf({ times, exactTimes }: FileNode, name: keyof FileNode["times"])
   return words(Number((exact - fraction) / NS.perSecond), Number(fraction));
 }
 
-const sectorsOf = ({ size }: FileNode): number => aligned(size, PAGE_BYTES) / 512;
 const deviceOf = (node: FileNode): number => (node instanceof MachineNode ? node.device : 0);
 
 function stat({ kernel, memory }: Thread, { node, path }: Named, at: number): void {
@@ -128,7 +116,10 @@ function stat({ kernel, memory }: Thread, { node, path }: Named, at: number): vo
   ints(uid, gid).copy(bytes, layout.ids);
   words(deviceOf(node)).copy(bytes, layout.rdev);
   const stamps = (["atime", "mtime", "ctime"] as const).map((name) => stampOf(node, name));
-  Buffer.concat([words(size, PAGE_BYTES, sectorsOf(node)), ...stamps]).copy(bytes, ST_SIZE_AT);
+  Buffer.concat([words(size, PAGE_BYTES, node.sectors(kernel.disk.showsHoles)), ...stamps]).copy(
+    bytes,
+    ST_SIZE_AT,
+  );
   memory.write(at, bytes);
 }
 
@@ -146,7 +137,7 @@ function statx(
   const { uid, gid } = ownerOf(kernel, node);
   const fields = [
     ints(STATX_BASIC_STATS, PAGE_BYTES, 0, 0, nlink, uid, gid, mode),
-    words(ino, size, sectorsOf(node), 0),
+    words(ino, size, node.sectors(kernel.disk.showsHoles), 0),
     ...(["atime", "birthtime", "ctime", "mtime"] as const).map((name) => stampOf(node, name)),
     ...[deviceOf(node), mountOf(kernel, path).device].map((device) =>
       ints(device >> 8, device & 0xff),

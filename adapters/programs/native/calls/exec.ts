@@ -22,7 +22,7 @@ import {
   MemoryFile,
   Tracee,
 } from "../trace/index.js";
-import { checkAccess, lookUp, ownerOf } from "../vfs/index.js";
+import { checkAccess, inMemory, lookUp, ownerOf } from "../vfs/index.js";
 
 /** Linux's BINPRM_BUF_SIZE, its limit of nested interpreters, and TASK_COMM_LEN without the zero. */
 const HEAD_BYTES = 256;
@@ -61,7 +61,7 @@ function filesOf(
       kernel.container?.mappedNames.set(node.real.path, path);
       return node.real.path;
     }
-    const copy = new MemoryFile(node.data?.view);
+    const copy = node.data === null ? new MemoryFile() : inMemory(node.data.latest);
     copies.push(copy);
     return copy.path;
   };

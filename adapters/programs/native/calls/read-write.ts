@@ -147,10 +147,13 @@ function lseek(_: Thread, file: Description, offset: number, whence: number): nu
     [SEEK.DATA]: offset,
     [SEEK.HOLE]: size,
   }[whence];
+  if (whence >= SEEK.DATA && (offset < 0 || offset >= size)) fail("ENXIO");
   if (position === undefined || position < 0) fail("EINVAL");
-  if (whence >= SEEK.DATA && offset >= size) fail("ENXIO");
-  file.position = position;
-  return position;
+  const isSearch = whence >= SEEK.DATA && file instanceof DiskFile;
+  const found = isSearch ? file.next(whence === SEEK.DATA ? "data" : "hole", offset) : position;
+  if (whence === SEEK.DATA && found >= size) fail("ENXIO");
+  file.position = found;
+  return found;
 }
 
 export const READ_WRITE_CALLS: Calls = {
@@ -180,7 +183,11 @@ export const READ_WRITE_CALLS: Calls = {
     pwrite(thread, file, buffersAt(thread, at, count), position),
   ),
   pwritev2: full([WRITABLE, ADDRESS, UNSIGNED, LONG, INT, anyFlags("RWF_", RWF)], pwritev2),
-  lseek: partial([FILE, LONG, oneOf("SEEK_", SEEK)], lseek, "No file shows holes"),
+  lseek: partial(
+    [FILE, LONG, oneOf("SEEK_", SEEK)],
+    lseek,
+    "A real file and a memfd of over 2 GB show no holes",
+  ),
   ...absent(
     "io_setup io_uring_setup",
     "ENOSYS",

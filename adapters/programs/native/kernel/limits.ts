@@ -10,8 +10,8 @@ export const LIMITS = {
   /** These two count from the start of the line. */
   forks: 10_000,
   calls: 5_000_000,
-  fileBytes: 2 * 2 ** 30,
-  writtenBytes: 2 * 2 ** 30,
+  /** Of the pages in use on the disk of its host. Holes have none. */
+  diskBytes: 2 * 2 ** 30,
   copiedBytes: 2 ** 30,
   /** Of CPU time between two system calls. */
   computingMs: 10_000,

@@ -11,10 +11,11 @@ static void *later(void *_) {
 
 int main(int count, char **words) {
   pthread_t thread;
+  static char zeros[1 << 24];
 #define WHEN(name) if (strcmp(words[1], name) == 0)
   WHEN("allocates") for (;;) memset(malloc(1 << 26), 1, 1 << 26);
   WHEN("forks") for (;;) fork();
-  WHEN("grows") ftruncate(creat("huge", 0600), 1L << 40);
+  WHEN("grows") for (int file = creat("huge", 0600);;) write(file, zeros, sizeof zeros);
   WHEN("spins") {
     for (pthread_create(&thread, NULL, later, NULL); !ready;) continue;
     for (;; sleep(1)) write(1, "say ready\n", 10);

@@ -14,7 +14,7 @@ export {
   pathOnDisk,
 } from "./machine.js";
 export { DiskFile, MadeUpFile, MEMFD_PREFIX, presentPath, Seekable } from "./open-files.js";
-export { PageCache } from "./page-cache.js";
+export { inMemory, PageCache } from "./page-cache.js";
 export {
   addName,
   baseOf,

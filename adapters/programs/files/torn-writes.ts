@@ -1,0 +1,52 @@
+/** What a power loss leaves of a file whose pages the kernel had begun to write. Each takes the durable and the latest version. */
+import { type Generator, nextBelow } from "../../../core/kernel/index.js";
+import type { Content } from "./content.js";
+import { ODDS } from "./interim.js";
+import { endOfPage, PAGE_BYTES, startOfPage } from "./pages.js";
+
+/**
+ * Each page within the old size is old or new. The size grows only over pages that were written.
+ *
+ * @param denseBytes - up to here every page takes a draw, as stored logs expect. Beyond it only the changed pages do
+ */
+export function partlyWritten(
+  old: Content,
+  latest: Content,
+  random: Generator,
+  denseBytes: number,
+): Content {
+  const overwritten = startOfPage(old.size);
+  const appended = Math.max(1, Math.ceil((latest.size - overwritten) / PAGE_BYTES));
+  const size = Math.min(latest.size, overwritten + (1 + nextBelow(random, appended)) * PAGE_BYTES);
+  const data = latest.copy(size);
+  const dense = Math.min(overwritten, denseBytes);
+  let drawn = 0;
+  const skipTo = (end: number): void => {
+    for (; drawn < Math.min(end, dense); drawn += PAGE_BYTES) nextBelow(random, 2);
+  };
+  for (const at of old.differences(latest, [0, overwritten])) {
+    skipTo(at);
+    drawn += PAGE_BYTES;
+    if (nextBelow(random, 2) === 0) data.take(old, [at, at + PAGE_BYTES]);
+  }
+  skipTo(dense);
+  data.filledBytes = Math.min(size, Math.max(old.filledBytes, data.filledBytes));
+  return data;
+}
+
+/** Pages are overwritten in place, but a new size needs a commit. */
+export function seldomAtOldSize(old: Content, data: Content, random: Generator): Content {
+  if (data.size <= old.size) return data;
+  const inPlace = data.copy(old.size);
+  return !old.equals(inPlace) && nextBelow(random, ODDS) === 0 ? inPlace : data;
+}
+
+/** Only the page at the old end is new. Null if the file has not grown beyond that page. */
+export function cutAtPage(old: Content, latest: Content): Content | null {
+  const end = endOfPage(old.size);
+  if (latest.size <= end) return null;
+  const data = old.copy(end);
+  data.take(latest, [end - PAGE_BYTES, end]);
+  data.filledBytes = end;
+  return data;
+}

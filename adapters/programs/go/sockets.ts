@@ -1,3 +1,4 @@
+import { follows } from "../../../sim/scenario/index.js";
 import {
   DatagramSocket,
   type Endpoint,
@@ -75,8 +76,10 @@ export class Sockets {
     if (remote !== null && !isDatagram) {
       const to = network.dial(owner, remote.ip, remote.port);
       const id = ++this.#lastId;
+      const port =
+        (follows(owner.run.simulation.scenario, "exact-sockets") && given?.port) || undefined;
       const socket = new StreamSocket(
-        (receiver) => connectStream(owner, to, receiver),
+        (receiver) => connectStream(owner, to, receiver, { port }),
         this.#waker(id),
       );
       return this.#add(id, socket);

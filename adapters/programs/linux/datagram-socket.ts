@@ -11,7 +11,7 @@ interface Datagram {
   readonly from: Endpoint;
 }
 
-const PAYLOAD_BYTES_MAX = 65_507;
+export const PAYLOAD_BYTES_MAX = 65_507;
 /** About as many small datagrams fit into Linux's default buffer. */
 export const QUEUED_MAX = 256;
 
@@ -20,6 +20,8 @@ export class DatagramSocket {
   readonly #socket = dgram.createSocket("udp4");
   readonly #queue: Datagram[] = [];
   readonly #isConnected: boolean;
+  /** What closed ports have sent back, and no call has reported yet. */
+  readonly #refusals: Datagram[] = [];
   #status: number = -ERRNO.EAGAIN;
 
   /** @param remote - its peer; if it is not connected, that of the last read or the next write */
@@ -39,6 +41,10 @@ export class DatagramSocket {
       if (this.#queue.length < QUEUED_MAX) this.#queue.push({ bytes, from: { ip, port } });
       changed();
     });
+    socket.on("refused", (from: Endpoint, bytes: Buffer) => {
+      if (this.#refusals.length < QUEUED_MAX) this.#refusals.push({ bytes, from });
+      changed();
+    });
     socket.setBroadcast(true);
     socket.bind(local.port, local.ip, () => settle(0));
     if (remote !== null) socket.connect(remote.port, remote.ip);
@@ -52,7 +58,17 @@ export class DatagramSocket {
     return this.#queue.splice(0);
   }
 
+  takeRefusals(): Datagram[] {
+    return this.#refusals.splice(0);
+  }
+
+  /** Only a connected socket gets the error, and only once: see udp(7). */
+  #wasRefused(): boolean {
+    return this.#isConnected && this.takeRefusals().length > 0;
+  }
+
   read(into: Buffer): number {
+    if (this.#wasRefused()) return -ERRNO.ECONNREFUSED;
     const first = this.#queue.shift();
     if (first === undefined) return -ERRNO.EAGAIN;
     this.remote = first.from;
@@ -62,6 +78,7 @@ export class DatagramSocket {
   write(bytes: Buffer): number {
     if (bytes.length > PAYLOAD_BYTES_MAX) return -ERRNO.EMSGSIZE;
     if (this.remote === null) return -ERRNO.EDESTADDRREQ;
+    if (this.#wasRefused()) return -ERRNO.ECONNREFUSED;
     if (this.#isConnected) this.#socket.send(bytes);
     else this.#socket.send(bytes, this.remote.port, this.remote.ip);
     return bytes.length;

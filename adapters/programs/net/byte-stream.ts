@@ -3,6 +3,7 @@ import type { Process } from "../runtime/index.js";
 import { type Frame, methodOf, sendFrame } from "./grpc-frames.js";
 import { mayWrite } from "./grpc-member.js";
 import { H2c, PREFACE } from "./h2c.js";
+import { Immediate } from "./immediate.js";
 import { intercept } from "./intercept.js";
 import { ProgramNetwork } from "./network.js";
 import { clientWrites, serverWrites } from "./requests.js";
@@ -24,8 +25,20 @@ export function acceptedStream(end: End<Buffer>): ByteStream {
   };
 }
 
+interface Source {
+  /** The port that the client has bound. */
+  readonly port?: number | undefined;
+  /** Whether its receiver may be called within its own calls, if the connection stays in its process. */
+  readonly isReentrant?: boolean;
+}
+
 /** Opens a connection. If the client begins HTTP/2 with a member or a server of grpc-js, that is translated. */
-export function connectStream(owner: Process, to: Address, receiver: Receiver<Buffer>): ByteStream {
+export function connectStream(
+  owner: Process,
+  to: Address,
+  receiver: Receiver<Buffer>,
+  { port, isReentrant }: Source = {},
+): ByteStream {
   const network = ProgramNetwork.of(owner);
   /** What the client has written while it may still become the preface; null if that does not matter. */
   let opening: Buffer | null = null;
@@ -36,13 +49,19 @@ export function connectStream(owner: Process, to: Address, receiver: Receiver<Bu
     opening = Buffer.alloc(0);
     return eitherOf(bytes, frames);
   };
-  const end = network.connect<Buffer>(owner, to, find, {
+  const isImmediate =
+    isReentrant && to.node === owner.node && (network.listenerAt(to)?.owner ?? owner) === owner;
+  const translating: Receiver<Buffer> = {
     ...receiver,
     received(message: Buffer | Frame) {
       if (Buffer.isBuffer(message)) return receiver.received(message);
       h2c?.received(message);
       if (message.kind === "data" && message.isCreated) intercept(end, "watching", "Watch", false);
     },
+  };
+  const end = network.connect(owner, to, find, translating, {
+    port,
+    immediate: isImmediate ? new Immediate(owner) : undefined,
   });
   const write = (given: Buffer): void => {
     const bytes = opening === null ? given : Buffer.concat([opening, given]);

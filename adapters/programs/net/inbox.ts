@@ -15,6 +15,10 @@ export class Inbox {
     return this.#bytes === 0;
   }
 
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   add(chunk: Uint8Array): void {
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;
@@ -24,9 +28,10 @@ export class Inbox {
    * Takes the bytes of one read. It ignores how they were written, as TCP does.
    *
    * @param random - lets half of the reads end after some segments, as if the others were still on their way. Null on loopback
+   * @param room - how much the reader can take
    */
-  read(random: Generator | null): Buffer {
-    const most = Math.min(this.#bytes, READ_BYTES);
+  read(random: Generator | null, room = READ_BYTES): Buffer {
+    const most = Math.min(this.#bytes, READ_BYTES, room);
     const segments = Math.ceil(most / SEGMENT_BYTES);
     const isCut = random !== null && segments > 1 && nextBelow(random, 2) === 0;
     const size = isCut ? (1 + nextBelow(random, segments - 1)) * SEGMENT_BYTES : most;

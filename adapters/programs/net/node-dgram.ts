@@ -3,6 +3,7 @@ import { AsyncResource } from "node:async_hooks";
 import dgram from "node:dgram";
 import { EventEmitter } from "node:events";
 import type { Micros } from "../../../core/kernel/index.js";
+import { follows } from "../../../sim/scenario/index.js";
 import { NO_SITE, type Process, type ProgramRun, swap } from "../runtime/index.js";
 import { LOOPBACK, ProgramNetwork } from "./network.js";
 import { addressInfo, reference, systemError } from "./socket.js";
@@ -168,6 +169,10 @@ class DatagramSocket extends EventEmitter {
     return this;
   }
 
+  hasPort(port: number): boolean {
+    return this.#owner.isAlive && this.#local?.port === port;
+  }
+
   #assertOpen(): void {
     if (this.#isClosed) throw failure("ERR_SOCKET_DGRAM_NOT_RUNNING", "Not running");
   }
@@ -217,7 +222,9 @@ class DatagramSocket extends EventEmitter {
         : run.delay(owner.node, node, bytes.length + HEADER_BYTES);
       if (delay < 0) continue;
       run.schedule(run.at + delay, () => {
-        const takers = this.#socketsAt({ ...to, node }).filter((each) => each.#takes(to.ip, ip));
+        const sockets = this.#socketsAt({ ...to, node });
+        if (sockets.length === 0 && to.node >= 0) this.#refuse({ ...to, node }, given, bytes);
+        const takers = sockets.filter((each) => each.#takes(to.ip, ip));
         // Of several sockets on one port, Linux gives a unicast to the last.
         for (const taker of to.node < 0 ? takers : takers.slice(-1)) {
           for (const process of [owner, taker.#owner]) run.communicated(process);
@@ -243,6 +250,20 @@ class DatagramSocket extends EventEmitter {
     }
   }
 
+  /** A host answers for a closed port by ICMP. Only the sockets of Go and native programs listen for `refused`. */
+  #refuse(by: Address, dialled: Address, bytes: Buffer): void {
+    const owner = this.#owner;
+    const { run, node } = owner;
+    if (this.listenerCount("refused") === 0 || !follows(run.simulation.scenario, "exact-sockets"))
+      return;
+    if (run.simulation.hosts[by.node]?.power !== "up" || ProgramNetwork.of(owner).isGone(by))
+      return;
+    const delay = by.node === node ? LOOPBACK_DELAY : run.delay(by.node, node, HEADER_BYTES);
+    if (delay < 0) return;
+    const report = (): unknown => this.#isClosed || this.emit("refused", dialled, bytes);
+    run.schedule(run.at + delay, () => owner.enter(report, run.at, this.#context));
+  }
+
   /** Among the lines of a Procfile, a port of the loopback address leads to the host that has opened it. */
   #nodeOf(to: Address): number {
     const { procfile, hosts } = this.#owner.run.simulation.scenario;
@@ -257,6 +278,10 @@ class DatagramSocket extends EventEmitter {
     return this.#local?.ip === ANY || this.#local?.ip === to;
   }
 }
+
+/** Whether any host has this UDP port open. The loopback address may lead to each of them. */
+export const isDatagramPortOpen = (run: ProgramRun, port: number): boolean =>
+  [...(bound.get(run) ?? [])].some((socket) => socket.hasPort(port));
 
 /** Puts `dgram.createSocket` on the simulated network, which has only IPv4. */
 export function installDgram(): void {

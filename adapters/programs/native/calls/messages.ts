@@ -6,13 +6,14 @@ import {
   type Calls,
   type Description,
   described,
+  guarded,
   install,
   partial,
   type Result,
   type Thread,
   type Wait,
 } from "../kernel/index.js";
-import type { Message, Socket } from "../sockets/index.js";
+import type { Message, Returned, Socket } from "../sockets/index.js";
 import { type Buffers, buffersAt, gather, scatter, sizeOf } from "./buffers.js";
 import { ADDRESS, flagsOf, INT, LONG, UNSIGNED } from "./kinds.js";
 import { writeAll } from "./read-write.js";
@@ -46,6 +47,9 @@ const HEADER = {
   flags: 48,
   moved: 56,
 } as const;
+const MMSGHDR_BYTES = 64;
+/** UIO_MAXIOV. */
+const MESSAGES_MAX = 1_024;
 const CMSG_BYTES = 16;
 const CONTROL_BYTES_MAX = 20_480;
 const SCM_RIGHTS = 1;
@@ -64,9 +68,14 @@ function receive(
   socket: Socket,
   buffers: Buffers,
   flags: number,
-  report: (message: Message, isCut: boolean) => void,
+  report: (message: Message | Returned, isCut: boolean) => void,
 ): Wait {
-  if (flags & MSG.ERRQUEUE) fail("EAGAIN");
+  if (flags & MSG.ERRQUEUE) {
+    const returned = socket.takeReturned() ?? fail("EAGAIN");
+    const count = scatter(thread, buffers, returned.bytes);
+    report(returned, count < returned.bytes.length);
+    return { attempt: () => count };
+  }
   const [size, peeks] = [sizeOf(buffers), (flags & MSG.PEEK) !== 0];
   const wantsAll = flags & MSG.WAITALL && socket.type === SOCK.STREAM;
   let done = 0;
@@ -158,68 +167,69 @@ function sendmsg(thread: Thread, socket: Socket, at: number, flags: number): Wai
   return send(thread, socket, message, flags);
 }
 
+const controlOf = (level: number, type: number, data: Buffer): Buffer =>
+  Buffer.concat([words(CMSG_BYTES + data.length), ints(level, type), data]);
+
 function recvmsg(thread: Thread, socket: Socket, at: number, flags: number): Wait {
   const { memory } = thread;
   const header = memory.read(at, HEADER.moved);
   const room = wordAt(header, HEADER.controlSize);
-  return receive(
-    thread,
-    socket,
-    buffersIn(thread, header),
-    flags,
-    ({ address, rights = [] }, isCut) => {
-      putAddress(thread, wordAt(header, HEADER.name), at + HEADER.nameSize, address);
-      const fds = rights
-        .slice(0, Math.max(0, (room - CMSG_BYTES) >> 2))
-        .map((each) => install(thread, each, flags & MSG.CMSG_CLOEXEC ? O.CLOEXEC : 0));
-      for (const description of rights) description.release();
-      const control =
-        fds.length === 0
-          ? NO_BYTES
-          : Buffer.concat([
-              words(CMSG_BYTES + 4 * fds.length),
-              ints(LEVEL.SOCKET, SCM_RIGHTS, ...fds),
-            ]);
-      memory.write(wordAt(header, HEADER.control), control);
-      memory.write(at + HEADER.controlSize, words(Math.min(room, aligned(control.length, 8))));
-      memory.write(
-        at + HEADER.flags,
-        ints((isCut ? MSG.TRUNC : 0) | (fds.length < rights.length ? MSG.CTRUNC : 0)),
-      );
-    },
-  );
+  return receive(thread, socket, buffersIn(thread, header), flags, (message, isCut) => {
+    const { address, rights = [] } = message;
+    putAddress(thread, wordAt(header, HEADER.name), at + HEADER.nameSize, address);
+    const fds = rights
+      .slice(0, Math.max(0, (room - CMSG_BYTES) >> 2))
+      .map((each) => install(thread, each, flags & MSG.CMSG_CLOEXEC ? O.CLOEXEC : 0));
+    for (const description of rights) description.release();
+    let control = fds.length === 0 ? NO_BYTES : controlOf(LEVEL.SOCKET, SCM_RIGHTS, ints(...fds));
+    let lacksRoom = fds.length < rights.length;
+    if ("data" in message) {
+      lacksRoom = room < CMSG_BYTES + message.data.length;
+      if (room >= CMSG_BYTES)
+        control = controlOf(
+          message.level,
+          message.type,
+          message.data.subarray(0, room - CMSG_BYTES),
+        );
+    }
+    memory.write(wordAt(header, HEADER.control), control);
+    memory.write(at + HEADER.controlSize, words(Math.min(room, aligned(control.length, 8))));
+    const cuts = (isCut ? MSG.TRUNC : 0) | (lacksRoom ? MSG.CTRUNC : 0);
+    memory.write(at + HEADER.flags, ints(cuts | (flags & MSG.ERRQUEUE)));
+  });
 }
 
-/** Makes `sendmmsg` or `recvmmsg` of the call for one message. */
-const ofFirstMessage =
+/** Makes `sendmmsg` or `recvmmsg` of the call for one message. An error after the first message only ends the call. */
+const ofEachMessage =
   (single: typeof sendmsg) =>
   (thread: Thread, socket: Socket, at: number, count: number, flags: number): Result => {
     if (count === 0) return 0;
+    const most = socket.isExact && socket.type !== SOCK.STREAM ? Math.min(count, MESSAGES_MAX) : 1;
+    const movesAtOnce = (headerAt: number): boolean => {
+      const moved = single(thread, socket, headerAt, flags).attempt?.() ?? -1;
+      if (moved >= 0) thread.memory.write(headerAt + HEADER.moved, ints(moved));
+      return moved >= 0;
+    };
     const wait = single(thread, socket, at, flags);
     const attempt = (): number | null => {
       const moved = wait.attempt?.() ?? (wait.progress?.() || null);
       if (moved === null || moved < 0) return moved;
       thread.memory.write(at + HEADER.moved, ints(moved));
-      return 1;
+      let done = 1;
+      while (done < most && guarded(() => movesAtOnce(at + done * MMSGHDR_BYTES)) === true) done++;
+      return done;
     };
     return { ...wait, attempt, progress: () => 0 };
   };
 
-const NOTE = "Urgent data is refused, and so is all control data but descriptors";
+const BATCH_NOTE = "Only the first message is waited for, and a stream moves one at a time";
+const NOTE = "Urgent data is refused, and so is all control data but descriptors and errors of UDP";
 
 export const MESSAGE_CALLS: Calls = {
   sendto: partial([SOCKET, ADDRESS, LONG, SEND_FLAGS, ADDRESS, INT], sendto, NOTE),
   recvfrom: partial([SOCKET, ADDRESS, LONG, RECV_FLAGS, ADDRESS, ADDRESS], recvfrom, NOTE),
   sendmsg: partial([SOCKET, ADDRESS, SEND_FLAGS], sendmsg, NOTE),
   recvmsg: partial([SOCKET, ADDRESS, RECV_FLAGS], recvmsg, NOTE),
-  sendmmsg: partial(
-    [SOCKET, ADDRESS, UNSIGNED, SEND_FLAGS],
-    ofFirstMessage(sendmsg),
-    "One message at a time",
-  ),
-  recvmmsg: partial(
-    [SOCKET, ADDRESS, UNSIGNED, RECV_FLAGS],
-    ofFirstMessage(recvmsg),
-    "One message at a time",
-  ),
+  sendmmsg: partial([SOCKET, ADDRESS, UNSIGNED, SEND_FLAGS], ofEachMessage(sendmsg), BATCH_NOTE),
+  recvmmsg: partial([SOCKET, ADDRESS, UNSIGNED, RECV_FLAGS], ofEachMessage(recvmsg), BATCH_NOTE),
 };

@@ -6,9 +6,21 @@ import { fileOf } from "./kinds.js";
 import { spanAt, TIMEVAL_NS } from "./timespec.js";
 
 export const LEVEL = { IP: 0, SOCKET: 1, TCP: 6, UDP: 17, IPV6: 41 } as const;
-const TCP_STATE = { ESTABLISHED: 1, LISTEN: 10 } as const;
+const TCP_STATE = {
+  ESTABLISHED: 1,
+  SYN_SENT: 2,
+  FIN_WAIT2: 5,
+  CLOSE: 7,
+  CLOSE_WAIT: 8,
+  LISTEN: 10,
+} as const;
+const DEFAULT_TTL = 64;
 const TCP_INFO_BYTES = 104;
 const VALUE_BYTES_MAX = 256;
+/** net.core.wmem_max and rmem_max of Linux 7. */
+const BUFFER_BYTES_MAX = 4 << 20;
+/** The defaults of tcp_wmem and tcp_rmem. */
+const TCP_BUFFER_BYTES = { SO_SNDBUF: 16_384, SO_RCVBUF: 131_072 } as const;
 
 /** By level, the options that are obeyed, or that cannot matter on the simulated network. Any other is accepted, and listed. */
 export const SOCKET_OPTIONS: Readonly<Record<number, Readonly<Record<string, number>>>> = {
@@ -44,7 +56,7 @@ export const SOCKET_OPTIONS: Readonly<Record<number, Readonly<Record<string, num
     TCP_FASTOPEN: 23,
   },
   [LEVEL.IP]: { IP_TOS: 1, IP_TTL: 2, IP_OPTIONS: 4, IP_RECVERR: 11, IP_ADD_MEMBERSHIP: 35 },
-  [LEVEL.IPV6]: { IPV6_V6ONLY: 26, IPV6_TCLASS: 67 },
+  [LEVEL.IPV6]: { IPV6_RECVERR: 25, IPV6_V6ONLY: 26, IPV6_TCLASS: 67 },
 };
 
 const NAMES = new Map(
@@ -55,7 +67,50 @@ const NAMES = new Map(
 );
 
 /** These have a name only for that list. */
-const UNHEEDED = /^option |TCP_USER_TIMEOUT|IP_ADD_MEMBERSHIP/;
+const UNHEEDED = /^option |IP_ADD_MEMBERSHIP/;
+
+const within = (least: number, most: number) => (value: number) =>
+  value < least || value > most ? fail("EINVAL") : value;
+const onOrOff = (value: number): number => Number(value !== 0);
+const readOnly = (): never => fail("ENOPROTOOPT");
+/** Linux doubles the size, to leave room for its bookkeeping: see socket(7). */
+const doubled = (least: number) => (bytes: number) =>
+  Math.max(least, 2 * Math.min(bytes >>> 0, BUFFER_BYTES_MAX));
+
+/** What Linux stores for the `int` that a program sets, as in `sk_setsockopt` and `do_tcp_setsockopt`. */
+const STORED: Readonly<Record<string, (value: number) => number>> = {
+  SO_SNDBUF: doubled(4_608),
+  SO_RCVBUF: doubled(2_304),
+  SO_REUSEADDR: onOrOff,
+  SO_REUSEPORT: onOrOff,
+  SO_BROADCAST: onOrOff,
+  SO_KEEPALIVE: onOrOff,
+  SO_TYPE: readOnly,
+  SO_ERROR: readOnly,
+  SO_PEERCRED: readOnly,
+  SO_ACCEPTCONN: readOnly,
+  SO_PROTOCOL: readOnly,
+  SO_DOMAIN: readOnly,
+  TCP_NODELAY: onOrOff,
+  TCP_CORK: onOrOff,
+  TCP_KEEPIDLE: within(1, 32_767),
+  TCP_KEEPINTVL: within(1, 32_767),
+  TCP_KEEPCNT: within(1, 127),
+  TCP_INFO: readOnly,
+  TCP_USER_TIMEOUT: within(0, Infinity),
+  IP_TTL: (hops) => (hops === -1 ? DEFAULT_TTL : within(1, 255)(hops)),
+  IPV6_V6ONLY: onOrOff,
+};
+
+function defaultBuffer(socket: Socket, option: keyof typeof TCP_BUFFER_BYTES): Buffer {
+  const isTcp = socket instanceof TcpSocket && socket.isExact;
+  return ints(isTcp ? TCP_BUFFER_BYTES[option] : SOCKET_BUFFER_BYTES);
+}
+
+function tcpStateOf(socket: Socket): number {
+  if (socket instanceof TcpSocket && socket.isExact) return TCP_STATE[socket.phase];
+  return socket.backlog === null ? TCP_STATE.ESTABLISHED : TCP_STATE.LISTEN;
+}
 
 /** The values of the options that were not set, unless they are 0. */
 const VALUES: Readonly<Record<string, (socket: Socket) => Buffer>> = {
@@ -66,8 +121,8 @@ const VALUES: Readonly<Record<string, (socket: Socket) => Buffer>> = {
   SO_ERROR: (socket) => ints(socket.takeError()),
   SO_ACCEPTCONN: ({ backlog }) => ints(Number(backlog !== null)),
   SO_PEERCRED: ({ peerIds }) => peerIds,
-  SO_SNDBUF: () => ints(SOCKET_BUFFER_BYTES),
-  SO_RCVBUF: () => ints(SOCKET_BUFFER_BYTES),
+  SO_SNDBUF: (socket) => defaultBuffer(socket, "SO_SNDBUF"),
+  SO_RCVBUF: (socket) => defaultBuffer(socket, "SO_RCVBUF"),
   SO_LINGER: () => ints(0, 0),
   SO_RCVTIMEO: () => words(0, 0),
   SO_SNDTIMEO: () => words(0, 0),
@@ -75,19 +130,46 @@ const VALUES: Readonly<Record<string, (socket: Socket) => Buffer>> = {
   TCP_KEEPIDLE: () => ints(7200),
   TCP_KEEPINTVL: () => ints(75),
   TCP_KEEPCNT: () => ints(9),
-  TCP_INFO: ({ backlog }) =>
-    struct(TCP_INFO_BYTES, Buffer.of(backlog === null ? TCP_STATE.ESTABLISHED : TCP_STATE.LISTEN)),
-  IP_TTL: () => ints(64),
+  TCP_INFO: (socket) => struct(TCP_INFO_BYTES, Buffer.of(tcpStateOf(socket))),
+  IP_TTL: () => ints(DEFAULT_TTL),
   IP_OPTIONS: () => NO_BYTES,
 };
 
 export const SOCKET: Kind<Socket> = fileOf(Socket, "ENOTSOCK");
 
-function nameOf({ kernel }: Thread, { family }: Socket, level: number, option: number): string {
+function nameOf(
+  { kernel }: Thread,
+  { family, isExact }: Socket,
+  level: number,
+  option: number,
+): string {
   if (family === AF.UNIX && level !== LEVEL.SOCKET) fail("EOPNOTSUPP");
-  const name = NAMES.get(level)?.get(option) ?? `option ${option} of level ${level}`;
-  if (UNHEEDED.test(name)) kernel.lacks(`${name} of a socket`);
+  const known = NAMES.get(level)?.get(option);
+  // The logs of 0.5.0 list two more options, and one of them by its number.
+  const isNamed = known !== undefined && (isExact || known !== "IPV6_RECVERR");
+  const name = isNamed ? known : `option ${option} of level ${level}`;
+  if (UNHEEDED.test(name) || (name === "TCP_USER_TIMEOUT" && !isExact))
+    kernel.lacks(`${name} of a socket`);
   return name;
+}
+
+/** Whether a socket has the protocol of a level. */
+function hasLevel(socket: Socket, level: number): boolean {
+  if (level === LEVEL.TCP) return socket instanceof TcpSocket;
+  if (level === LEVEL.UDP) return socket instanceof UdpSocket;
+  return level !== LEVEL.IPV6 || socket.family === AF.INET6;
+}
+
+/** Checks a value, and returns it as `getsockopt` gives it. */
+function storedValue(socket: Socket, level: number, name: string, given: Buffer): Buffer {
+  const value = struct(Math.max(given.length, 4), given);
+  if (!socket.isExact) return value;
+  if (!hasLevel(socket, level)) fail("ENOPROTOOPT");
+  const stored = STORED[name];
+  if (stored === undefined) return value;
+  // The options of IP also take a single byte.
+  if (given.length < 4 && level !== LEVEL.IP) fail("EINVAL");
+  return ints(stored(value.readInt32LE()));
 }
 
 export function setsockopt(
@@ -104,7 +186,7 @@ export function setsockopt(
   if (name.endsWith("TIMEO"))
     socket.timeouts[name === "SO_RCVTIMEO" ? "read" : "write"] =
       spanAt(thread, at, TIMEVAL_NS) || Infinity;
-  socket.options.set(name, struct(Math.max(value.length, 4), value));
+  socket.options.set(name, storedValue(socket, level, name, value));
   socket.applyOptions();
 }
 
@@ -117,6 +199,8 @@ export function getsockopt(
   sizeAt: number,
 ): void {
   const name = nameOf(thread, socket, level, option);
+  if (socket.isExact && !hasLevel(socket, level))
+    fail(socket.family === AF.INET ? "EOPNOTSUPP" : "ENOPROTOOPT");
   const value = socket.options.get(name) ?? VALUES[name]?.(socket) ?? ints(0);
   thread.memory.write(
     sizeAt,

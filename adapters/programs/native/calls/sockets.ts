@@ -64,7 +64,7 @@ function accept(thread: Thread, socket: Socket, at: number, sizeAt: number, flag
   return blocking(thread, socket, "read", () => {
     const next = (socket.backlog ?? fail("EINVAL")).shift();
     if (next === undefined) return null;
-    putAddress(thread, at, sizeAt, next.peerName);
+    putAddress(thread, at, sizeAt, next.acceptedName);
     return install(thread, next, flags);
   });
 }
@@ -78,14 +78,14 @@ const TYPE_AND_FLAGS: Kind<number> = {
 };
 
 const OPTIONS_NOTE =
-  "Keepalive, linger, time-outs, reuse and `IPV6_V6ONLY` are obeyed. The others are only stored, and listed if they could matter";
+  "Keepalive, time-outs, `TCP_USER_TIMEOUT`, the sizes of buffers, reuse, `IP_RECVERR` and `IPV6_V6ONLY` are obeyed. `close` does not wait for a linger, which is milder. `TCP_INFO` has only the state. The others are only stored, and listed if they could matter";
 
 export const SOCKET_CALLS: Calls = {
   socket: partial(
     [INT, TYPE_AND_FLAGS, INT],
     (thread, family, type, protocol) =>
       install(thread, createSocket(thread.kernel, family, type & SOCK.TYPE_MASK, protocol), type),
-    "TCP, UDP, Unix, and netlink's lists of interfaces. `::1` and `127.0.0.1` reach each other, which is milder",
+    "TCP, UDP, Unix, and netlink's lists of interfaces. With TCP or between lines, `::1` and all of `127.0.0.0/8` reach each other, which is milder",
   ),
   socketpair: full([INT, TYPE_AND_FLAGS, INT, ADDRESS], socketpair),
   bind: partial(
@@ -103,7 +103,7 @@ export const SOCKET_CALLS: Calls = {
   connect: partial(
     [SOCKET, ADDRESS, INT],
     (thread, socket, at, size) => socket.connect(addressAt(thread, at, size), thread),
-    "TCP chooses its own local port. UDP never gets ECONNREFUSED",
+    "TCP keeps a bound port, but chooses its own address. Loopback takes no time within a line, as on Linux, but 30 µs between lines",
   ),
   shutdown: full([SOCKET, oneOf("SHUT_", SHUT)], (_, socket, how) =>
     socket.shutdown(how !== SHUT.WR, how !== SHUT.RD),
@@ -111,10 +111,8 @@ export const SOCKET_CALLS: Calls = {
   getsockname: full([SOCKET, ADDRESS, ADDRESS], (thread, socket, at, sizeAt) =>
     putAddress(thread, at, sizeAt, socket.name),
   ),
-  getpeername: partial(
-    [SOCKET, ADDRESS, ADDRESS],
-    (thread, socket, at, sizeAt) => putAddress(thread, at, sizeAt, socket.peerName),
-    "It still works after a reset, which is milder",
+  getpeername: full([SOCKET, ADDRESS, ADDRESS], (thread, socket, at, sizeAt) =>
+    putAddress(thread, at, sizeAt, socket.peerName),
   ),
   setsockopt: partial([SOCKET, INT, INT, ADDRESS, INT], setsockopt, OPTIONS_NOTE),
   getsockopt: partial([SOCKET, INT, INT, ADDRESS, ADDRESS], getsockopt, OPTIONS_NOTE),

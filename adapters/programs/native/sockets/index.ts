@@ -2,7 +2,7 @@
 
 export { describeInterface } from "./interfaces.js";
 export { NetlinkSocket } from "./netlink.js";
-export { type Message, Socket } from "./socket.js";
+export { type Message, type Returned, Socket } from "./socket.js";
 export { TcpSocket } from "./tcp.js";
 export { UdpSocket } from "./udp.js";
 export { SOCKET_BUFFER_BYTES, UnixSocket } from "./unix.js";

@@ -1,8 +1,11 @@
 import { ProgramNetwork } from "../../net/index.js";
 import { AF, fail } from "../abi/index.js";
 import { attached, type Kernel } from "../kernel/index.js";
-import { ANY, type InetAddress, parseAddress } from "./addresses.js";
+import { ANY, familyOf, type InetAddress, parseAddress } from "./addresses.js";
 import { Socket } from "./socket.js";
+
+/** SIN6_LEN_RFC2133. */
+const SOCKADDR_IN6_BYTES_MIN = 24;
 
 const boundOf = attached((_: Kernel) => new Set<InetSocket>());
 
@@ -17,15 +20,23 @@ export abstract class InetSocket extends Socket {
 
   bind(bytes: Buffer): void {
     const { owner } = this.kernel;
-    const address = parseAddress(bytes);
+    const address = this.parseOwn(bytes);
     if (this.bound !== null) fail("EINVAL");
     if (this.network.find(owner, address.ip)?.node !== owner.node) fail("EADDRNOTAVAIL");
+    if (this.isExact && this.isSet("IPV6_V6ONLY") && !address.isIpv6) fail("EINVAL");
     this.bound = { ...address, port: address.port || this.network.freePort() };
     if (this.hasRival) {
       this.bound = null;
       fail("EADDRINUSE");
     }
     boundOf(this.kernel).add(this);
+  }
+
+  /** Reads an address that must be of its own family. One of IPv4 is too short for a socket of IPv6. */
+  protected parseOwn(bytes: Buffer): InetAddress {
+    const address = parseAddress(bytes);
+    if (!this.isExact || familyOf(bytes) === this.family) return address;
+    return fail(bytes.length < SOCKADDR_IN6_BYTES_MIN ? "EINVAL" : "EAFNOSUPPORT");
   }
 
   /** Chooses a port, unless it has one. */

@@ -1,4 +1,5 @@
 import { getSystemErrorName } from "node:util";
+import { follows } from "../../../../sim/scenario/index.js";
 import { E, type ErrorName, fail, ints, S } from "../abi/index.js";
 import { Description, type Kernel, type Result, type Thread } from "../kernel/index.js";
 
@@ -11,6 +12,13 @@ export interface Message {
   readonly rights?: readonly Description[] | undefined;
 }
 
+/** A datagram that has come back, with the control data that says why. See IP_RECVERR in ip(7). */
+export interface Returned extends Message {
+  readonly level: number;
+  readonly type: number;
+  readonly data: Buffer;
+}
+
 /** A socket of any family. As for each description, null means "not now". */
 export abstract class Socket extends Description {
   override mode = S.IFSOCK | 0o777;
@@ -18,8 +26,7 @@ export abstract class Socket extends Description {
   options = new Map<string, Buffer>();
   /** The connections that wait for `accept`; null unless it listens. It has no limit, which is milder than Linux. */
   backlog: Socket[] | null = null;
-  /** The process at the other end, if that is on this host. */
-  /** A `struct ucred`. */
+  /** The `struct ucred` of the process at the other end, if that is on this host. */
   peerIds: Buffer = ints(0, -1, -1);
 
   constructor(
@@ -28,6 +35,16 @@ export abstract class Socket extends Description {
     readonly type: number,
   ) {
     super();
+  }
+
+  /** False under the rules of 0.5.0, whose logs must still verify. */
+  get isExact(): boolean {
+    return follows(this.kernel.owner.run.simulation.scenario, "exact-sockets");
+  }
+
+  /** What `accept` reports. Unlike `peerName`, it outlasts the connection. */
+  get acceptedName(): Buffer {
+    return this.peerName;
   }
 
   abstract get name(): Buffer;
@@ -52,11 +69,22 @@ export abstract class Socket extends Description {
     return 0;
   }
 
+  /** For MSG_ERRQUEUE. */
+  takeReturned(): Returned | null {
+    return null;
+  }
+
   /** Called after a change of `options`. */
   applyOptions(): void {}
 
   isSet(option: string): boolean {
     return (this.options.get(option)?.readInt32LE() ?? 0) !== 0;
+  }
+
+  /** Undefined unless the program has set it. */
+  protected bufferBytes(option: "SO_SNDBUF" | "SO_RCVBUF"): number | undefined {
+    const value = this.options.get(option);
+    return value !== undefined && this.isExact ? value.readInt32LE() : undefined;
   }
 
   override read(size: number): Buffer | null {

@@ -1,8 +1,8 @@
 import { type SocketOption, StreamSocket } from "../../linux/index.js";
 import { acceptedStream, type ByteStream, connectStream, type Receiver } from "../../net/index.js";
-import { E, fail, ints, POLL } from "../abi/index.js";
+import { AF, E, fail, ints, O, POLL } from "../abi/index.js";
 import { attached, blocking, type Kernel, type Result, type Thread } from "../kernel/index.js";
-import { ANY, formatAddress, isLoopback, parseAddress } from "./addresses.js";
+import { ANY, familyOf, formatAddress, isLoopback } from "./addresses.js";
 import { InetSocket } from "./inet-socket.js";
 import { countOf, type Message } from "./socket.js";
 
@@ -11,6 +11,13 @@ const KEEPALIVE: Readonly<Record<string, SocketOption>> = {
   TCP_KEEPIDLE: "idleSeconds",
   TCP_KEEPINTVL: "intervalSeconds",
   TCP_KEEPCNT: "probes",
+};
+
+/** The options that the rules of 0.5.0 only store. */
+const LIMITS: Readonly<Record<string, SocketOption>> = {
+  TCP_USER_TIMEOUT: "userTimeoutMs",
+  SO_SNDBUF: "sendBufferBytes",
+  SO_RCVBUF: "receiveBufferBytes",
 };
 
 /** The network knows one listener for each port, but a server may have one for each address, family or process. */
@@ -42,8 +49,23 @@ export class TcpSocket extends InetSocket {
     return formatAddress(this.family, this.#established.remote, this.#isIpv6);
   }
 
+  override get acceptedName(): Buffer {
+    return formatAddress(this.family, (this.#stream ?? fail("ENOTCONN")).remote, this.#isIpv6);
+  }
+
+  /** For TCP_INFO. */
+  get phase(): StreamSocket["phase"] | "LISTEN" {
+    return this.backlog === null ? (this.#stream?.phase ?? "CLOSE") : "LISTEN";
+  }
+
   get #established(): StreamSocket {
+    if (this.isExact && this.phase === "CLOSE") fail("ENOTCONN");
     return this.#stream?.ready() === 0 ? this.#stream : fail("ENOTCONN");
+  }
+
+  override bind(address: Buffer): void {
+    if (this.isExact && this.#stream !== null) fail("EINVAL");
+    super.bind(address);
   }
 
   override listen(): void {
@@ -99,20 +121,26 @@ export class TcpSocket extends InetSocket {
   }
 
   connect(address: Buffer, thread: Thread): Result {
-    const { kernel, network } = this;
-    const { ip, port, isIpv6 } = parseAddress(address);
+    const { kernel, network, isExact } = this;
+    if (isExact && familyOf(address) === AF.UNSPEC)
+      kernel.refuse("dissolving a TCP connection with AF_UNSPEC", "EAFNOSUPPORT");
+    const { ip, port, isIpv6 } = this.parseOwn(address);
     const isFirst = this.#stream === null;
     if (this.backlog !== null || !(isFirst || this.#isConnecting)) fail("EISCONN");
     if (network.find(kernel.owner, ip) === undefined)
       kernel.refuse(`the address ${ip}:${port}`, "ENETUNREACH");
+    if (isExact && !isIpv6 && this.isSet("IPV6_V6ONLY")) fail("ENETUNREACH");
     kernel.metPeer();
     this.#isIpv6 = isIpv6;
     this.#isConnecting = true;
+    const source = isExact ? { port: this.bound?.port, isReentrant: true } : {};
     const stream =
       this.#stream ??
       this.#open((receiver) =>
-        connectStream(kernel.owner, network.dial(kernel.owner, ip, port), receiver),
+        connectStream(kernel.owner, network.dial(kernel.owner, ip, port), receiver, source),
       );
+    // The first call of a socket that does not block never has the outcome, even on loopback.
+    if (isExact && isFirst && this.flags & O.NONBLOCK) return -E.EINPROGRESS;
     const attempt = (): number | null => {
       if (stream.ready() !== 0 && !stream.state.isBroken) return null;
       this.#isConnecting = false;
@@ -158,8 +186,9 @@ export class TcpSocket extends InetSocket {
 
   override shutdown(endsReads: boolean, endsWrites: boolean): void {
     if (this.backlog === null) {
-      if (endsReads) this.#established.set("closeRead", 1);
-      if (endsWrites) this.#established.set("closeWrite", 1);
+      const stream = this.#established;
+      if (endsReads) stream.set("closeRead", 1);
+      if (endsWrites) stream.set("closeWrite", 1);
     } else if (endsReads) this.#stopListening();
     this.changed();
   }
@@ -170,7 +199,7 @@ export class TcpSocket extends InetSocket {
 
   override applyOptions(): void {
     for (const [name, value] of this.options) {
-      const option = KEEPALIVE[name];
+      const option = KEEPALIVE[name] ?? (this.isExact ? LIMITS[name] : undefined);
       if (option !== undefined) this.#stream?.set(option, value.readInt32LE());
       if (name === "SO_LINGER")
         this.#stream?.set("linger", this.isSet(name) ? value.readInt32LE(4) : -1);

@@ -1,7 +1,20 @@
 import { basename, resolve } from "node:path";
 import { type FileNode, unless } from "../../files/index.js";
 import { outside } from "../../runtime/index.js";
-import { AF, AT, cString, E, fail, ints, MAY, NO_BYTES, POLL, SOCK, shorts } from "../abi/index.js";
+import {
+  AF,
+  AT,
+  cString,
+  E,
+  fail,
+  ints,
+  MAY,
+  NO_BYTES,
+  POLL,
+  SOCK,
+  shorts,
+  textOfName,
+} from "../abi/index.js";
 import { type Description, pidSeenBy, type Task, type Thread } from "../kernel/index.js";
 import { addName, checkAccess, freeLocation, locate, lookUp } from "../vfs/index.js";
 import { familyOf } from "./addresses.js";
@@ -9,6 +22,9 @@ import { type Message, Socket } from "./socket.js";
 
 /** Linux's net.core.wmem_default. */
 export const SOCKET_BUFFER_BYTES = 212_992;
+/** A datagram must be so much smaller than SO_SNDBUF: see unix(7). */
+const DATAGRAM_OVERHEAD_BYTES = 32;
+const SOCKADDR_UN_BYTES = 110;
 const UNNAMED = shorts(AF.UNIX);
 /** Every libc asks these, and does without them. */
 const ROUTINE = /nscd|systemd|^\/dev\/log$/;
@@ -25,10 +41,10 @@ declare module "../kernel/index.js" {
 
 /** An abstract name begins with a zero byte. */
 function pathIn(address: Buffer): string {
-  if (familyOf(address) !== AF.UNIX) fail("EINVAL");
+  if (familyOf(address) !== AF.UNIX || address.length > SOCKADDR_UN_BYTES) fail("EINVAL");
   return address[2] === 0
     ? address.toString("latin1", 2)
-    : address.toString("utf8", 2).replace(/\0.*/s, "");
+    : textOfName(address.subarray(2)).replace(/\0.*/s, "");
 }
 
 /** Undefined if the file is there, but nothing is bound to it. */
@@ -186,12 +202,15 @@ export class UnixSocket extends Socket {
     const peer = isAimed ? this.#find(address, thread) : (this.#peer ?? fail("ENOTCONN"));
     if (this.#endsWrites) fail("EPIPE");
     if (peer.#endsReads) fail("ECONNREFUSED");
-    if (this.type !== SOCK.STREAM && bytes.length > SOCKET_BUFFER_BYTES) fail("EMSGSIZE");
+    const limit = this.bufferBytes("SO_SNDBUF");
+    const most = limit === undefined ? SOCKET_BUFFER_BYTES : limit - DATAGRAM_OVERHEAD_BYTES;
+    if (this.type !== SOCK.STREAM && bytes.length > most) fail("EMSGSIZE");
     if (this.type === SOCK.STREAM && bytes.length === 0) return 0;
     if (!this.#hasRoomAt(peer)) return null;
     if (thread !== undefined && (peer.kernel !== thread.kernel || peer.#hasLeftLine))
       passToOtherLine(thread, rights);
-    const taken = bytes.subarray(0, SOCKET_BUFFER_BYTES);
+    const room = limit === undefined ? SOCKET_BUFFER_BYTES : limit - peer.#queuedBytes;
+    const taken = this.type === SOCK.STREAM ? bytes.subarray(0, room) : bytes;
     for (const description of rights) description.references++;
     peer.#queue.push({
       bytes: taken,
@@ -204,7 +223,7 @@ export class UnixSocket extends Socket {
   }
 
   #hasRoomAt(peer: UnixSocket): boolean {
-    if (peer.#queuedBytes < SOCKET_BUFFER_BYTES) return true;
+    if (peer.#queuedBytes < (this.bufferBytes("SO_SNDBUF") ?? SOCKET_BUFFER_BYTES)) return true;
     peer.#blocked.add(this);
     return false;
   }

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { hasProgram, whyNoLab, whyNoVm } from "../../adapters/lab/index.js";
+import { whyNoCpythonTests } from "../cpython/python.js";
 import { whyNoLoopDisks } from "../live/needs.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 
@@ -55,6 +56,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     command: `ORRERY_RUNS=1000 ORRERY_TEST_SEED=$SEED ${live("power-loss")}`,
     whyNot: whyNoLoopDisks,
   },
+  cpython: { command: "npm run --silent cpython -- --seed $SEED", whyNot: whyNoCpythonTests },
   scenarios: { command: check("--for 2m") },
   "first-light": { command: check("first-light --seeds 50") },
   histories: { command: check("etcd-histories --seeds 100") },

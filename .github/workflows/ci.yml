@@ -39,3 +39,21 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run real
+
+  # The native engine is experimental on arm64, so a failure here is a report and does not block.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 45
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq busybox-static
+      - run: npm ci --ignore-scripts --no-audit --no-fund
+      - run: npm run test:live -- adapters/programs/native

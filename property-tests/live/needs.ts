@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
+import { HAS_NATIVE_ENGINE } from "../../sim/images/index.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 import { postgresFolder } from "./postgres-server.js";
 
@@ -50,8 +51,7 @@ function missing(needs: Needs): string | null {
 }
 
 function whyNoNative(...programs: string[]): string | null {
-  if (process.platform !== "linux" || process.arch !== "x64")
-    return "native programs need Linux on amd64";
+  if (!HAS_NATIVE_ENGINE) return "native programs need Linux on amd64 or arm64";
   const lacking = programs.find((program) => !hasProgram(program));
   return lacking === undefined ? null : `${lacking} is not installed`;
 }

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { hasProgram, whyNoLab, whyNoVm } from "../../adapters/lab/index.js";
+import { whyNoArm64 } from "../arm64/needs.js";
 import { whyNoCpythonTests } from "../cpython/python.js";
 import { whyNoLoopDisks } from "../live/needs.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
@@ -46,7 +47,7 @@ const whyNoKubelets = (): string | null =>
     ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
     : "namespaces need root";
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm` and `kubelets`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -104,6 +105,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     command: `npm run --silent lab -- image 1 --vm && ORRERY_VM=1 ${isolated(live("live/vm.live --reporter verbose"), "-n --pid --mount-proc --kill-child")}`,
     whyNot: whyNoVm,
   },
+  arm64: { command: "npm run --silent arm64", whyNot: whyNoArm64 },
   kubelets: {
     command: "property-tests/kubelets/lab/run.sh node --import tsx property-tests/kubelets/main.ts",
     whyNot: whyNoKubelets,

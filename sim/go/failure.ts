@@ -80,7 +80,7 @@ export function failureOf(
   return new BuildError(
     `that the package ${path} ${withCgo ? "needs cgo" : "does not compile for the simulation"}`,
     "pure Go",
-    `${importers && `It is imported by ${importers}. `}On Linux with amd64, --native builds it as usual and runs that. Elsewhere, run your binary in real time with --exec.${quoted}`,
+    `${importers && `It is imported by ${importers}. `}On Linux, --native builds it as usual and runs that. Elsewhere, run your binary in real time with --exec.${quoted}`,
     mistakes,
   );
 }

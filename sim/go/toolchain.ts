@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { join, sep } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
+import { PLATFORM } from "../images/index.js";
 import { linkTo } from "./cache.js";
 
 /** The minor versions of Go 1 whose private functions the overlay is known to fit. */
@@ -11,7 +12,7 @@ const [OLDEST, NEWEST] = [23, 27];
 const SUPPORTED = `Go 1.${OLDEST} to 1.${NEWEST}`;
 
 /** The target of the native engine. Only it has cgo. */
-export const NATIVE = "linux/amd64/cgo";
+export const NATIVE: string = `${PLATFORM}/cgo`;
 
 export interface Mistake {
   readonly position: { readonly file: string; readonly line: number; readonly column: number };

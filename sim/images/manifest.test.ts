@@ -1,8 +1,10 @@
 /** The archives follow `ExportImage` in moby's daemon/containerd/image_exporter.go, and containerd's images/archive/exporter.go. */
+
 import { expect, test } from "vitest";
 import { sha256 } from "../cache/index.js";
 import type { Archive } from "./archive.js";
 import { manifestOf } from "./manifest.js";
+import { ARCHITECTURE } from "./platform.js";
 
 interface Descriptor {
   readonly digest: string;
@@ -54,32 +56,47 @@ function archiveOf(
   };
 }
 
-const [amd, arm, v3] = [build("amd", "amd64"), build("arm", "arm64"), build("v3", "amd64", "v3")];
-const second = build("second", "amd64");
-const [both, other] = [image("app:1", arm, amd), image("other:1", second)];
+const FOREIGN = ARCHITECTURE === "amd64" ? "arm64" : "amd64";
+const [own, foreign, v3] = [
+  build("own", ARCHITECTURE),
+  build("foreign", FOREIGN),
+  build("v3", ARCHITECTURE, "v3"),
+];
+const second = build("second", ARCHITECTURE);
+const [both, other] = [image("app:1", foreign, own), image("other:1", second)];
 
 test.each<[string, Archive, string, string]>([
-  ["an archive from a Mac", archiveOf([both], { "app:1": arm }), "app:1", "amd"],
-  ["the same under another name", archiveOf([both], { "app:1": arm }), "web", "amd"],
-  ["a foreign platform without its parts", archiveOf([both], undefined, [arm.config]), "a", "amd"],
-  ["the same in manifest.json", archiveOf([both], { "app:1": arm }, [arm.config]), "app:1", "amd"],
-  ["variants", archiveOf([image("app:1", v3, amd)]), "web", "amd"],
-  ["variants without a name", archiveOf([v3.entry, amd.entry]), "web", "amd"],
+  ["an archive from a Mac", archiveOf([both], { "app:1": foreign }), "app:1", "own"],
+  ["the same under another name", archiveOf([both], { "app:1": foreign }), "web", "own"],
+  [
+    "a foreign platform without its parts",
+    archiveOf([both], undefined, [foreign.config]),
+    "a",
+    "own",
+  ],
+  [
+    "the same in manifest.json",
+    archiveOf([both], { "app:1": foreign }, [foreign.config]),
+    "app:1",
+    "own",
+  ],
+  ["variants", archiveOf([image("app:1", v3, own)]), "web", "own"],
+  ["variants without a name", archiveOf([v3.entry, own.entry]), "web", "own"],
   [
     "a variant without layers",
-    archiveOf([image("app:1", amd, v3)], undefined, [amd.layer]),
+    archiveOf([image("app:1", own, v3)], undefined, [own.layer]),
     "a",
     "v3",
   ],
-  ["equal entries", archiveOf([image("app:1", second, amd)]), "app:1", "second"],
-  ["a tag and a digest", archiveOf([other, both]), `app:1@${both.digest}`, "amd"],
+  ["equal entries", archiveOf([image("app:1", second, own)]), "app:1", "second"],
+  ["a tag and a digest", archiveOf([other, both]), `app:1@${both.digest}`, "own"],
   ["a digest alone", archiveOf([both, other]), `other@${other.digest}`, "second"],
   ["a digest whose tag has moved", archiveOf([both, other]), `app:1@${other.digest}`, "second"],
   [
     "a digest in an archive of tags",
-    archiveOf([], { "other:1": second, "app:1": amd }),
+    archiveOf([], { "other:1": second, "app:1": own }),
     `app:1@${both.digest}`,
-    "amd",
+    "own",
   ],
 ])("the image is found: %s", (_, archive, name, label) => {
   expect(manifestOf(archive, name).settings.Cmd).toEqual([label]);
@@ -87,9 +104,9 @@ test.each<[string, Archive, string, string]>([
 
 test.each<[string, Archive, string]>([
   ["several images", archiveOf([both, other]), "web"],
-  ["linux/arm64", archiveOf([image("app:1", arm), other]), "app:1"],
-  ["linux/arm64", archiveOf([both], { "app:1": arm }, [amd.entry]), "app:1"],
-  ["without its part", archiveOf([both], undefined, [amd.layer]), "app:1"],
+  [`linux/${FOREIGN}`, archiveOf([image("app:1", foreign), other]), "app:1"],
+  [`linux/${FOREIGN}`, archiveOf([both], { "app:1": foreign }, [own.entry]), "app:1"],
+  ["without its part", archiveOf([both], undefined, [own.layer]), "app:1"],
 ])("a refusal says %s", (text, archive, name) => {
   expect(() => manifestOf(archive, name)).toThrow(text);
 });

@@ -2,9 +2,13 @@
 import * as z from "zod";
 import { sha256 } from "../cache/index.js";
 import { type Archive, NO_MANIFEST, type Part } from "./archive.js";
+import { ARCHITECTURE, PLATFORM } from "./platform.js";
 import { beyondLimit, IMAGE_LIMITS, ImageError } from "./refusals.js";
 
-const PLATFORM = "linux/amd64";
+/** Some builders write the name that `uname` has. */
+const OWN_ARCHITECTURE = { amd64: /^(?:amd64|x86[_-]64)$/, arm64: /^(?:arm64|aarch64)$/ }[
+  ARCHITECTURE
+];
 const MANIFESTS_MAX = 1_000;
 const NAME_KEYS = ["io.containerd.image.name", "org.opencontainers.image.ref.name"];
 
@@ -101,7 +105,7 @@ function jsonOf<Value>(archive: Archive, name: string, schema: z.ZodType<Value>)
 }
 
 const isOurs = ({ os, architecture }: Platform): boolean =>
-  os === "linux" && /^(?:amd64|x86[_-]64)$/.test(architecture);
+  os === "linux" && OWN_ARCHITECTURE.test(architecture);
 
 const savedIn = (archive: Archive): Listed[] =>
   jsonOf(archive, "manifest.json", savedSchema).map(({ Config, RepoTags, Layers }) => ({

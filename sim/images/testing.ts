@@ -1,4 +1,5 @@
 /** Builds images for tests from this machine's files, without root or an engine. */
+
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { buffer } from "node:stream/consumers";
@@ -6,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import tar from "tar-stream";
 import { sha256 } from "../cache/index.js";
 import type { ImageSettings } from "./manifest.js";
+import { ARCHITECTURE } from "./platform.js";
 
 interface TestFile {
   readonly content?: string | Buffer;
@@ -88,7 +90,7 @@ interface TestImage {
 
 /** Writes an archive, and returns the ID of its image. */
 export async function buildImage(file: string, image: TestImage): Promise<string> {
-  const { settings = {}, name = "test:1", architecture = "amd64", format = "docker" } = image;
+  const { settings = {}, name = "test:1", architecture = ARCHITECTURE, format = "docker" } = image;
   const parts: Layer = {};
   const digestOf = (content: string | Buffer): string => `sha256:${sha256(content)}`;
   const pathOf = ({ digest }: { digest: string }): string => `blobs/${digest.replace(":", "/")}`;

@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
+import { COMPARED_PROGRAMS } from "./testing/compared.js";
 import { compile, runLine } from "./testing/run.js";
 
 const { folder, at } = scratch();
@@ -29,19 +30,7 @@ function onLinux(program: string): string {
 }
 
 describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () => {
-  test.each([
-    "files",
-    "holes",
-    "attributes",
-    "transfers",
-    "scheduling",
-    "memory",
-    "waits",
-    "signals",
-    "processes",
-    "processes -static",
-    "sockets",
-  ])("%s", async (words) => {
+  test.each(COMPARED_PROGRAMS.filter((name) => name !== "arguments"))("%s", async (words) => {
     const [name = "", ...options] = words.split(" ");
     const program = compile(name, folder, ...options);
     const real = onLinux(program);

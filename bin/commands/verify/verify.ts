@@ -10,6 +10,7 @@ import { Rederiver } from "../../../adapters/live/index.js";
 import { rederiverFor, SERVICE_PROGRAM } from "../../../adapters/update-service/index.js";
 import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js";
 import { formatTime, printable } from "../../../core/view/index.js";
+import { ARCHITECTURE, HAS_NATIVE_ENGINE } from "../../../sim/images/index.js";
 import { collect, EXIT } from "../../flags/scenario.js";
 import { loadCodeOf, rerunLog } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
@@ -40,7 +41,8 @@ Exit codes:
   0  intact, and all records are the same
   1  intact, but a record differs
   2  damaged, or not a log
-  3  intact, but another version of Orrery wrote the log, and this one produces a different record
+  3  intact, but another version of Orrery wrote the log, and this one produces a different record;
+     or its native programs ran on another kind of CPU
 
 Examples:
   orrery verify run.orlog`,
@@ -57,6 +59,7 @@ const EXIT_CODES = {
   "not-executed": EXIT.held,
   differs: EXIT.violated,
   "other-version": EXIT.otherVersion,
+  "other-cpu": EXIT.otherVersion,
 } as const;
 
 /** What executing an intact log again has shown. */
@@ -70,9 +73,7 @@ interface Verified {
 async function verify(path: string, flags: VerifyFlags): Promise<void> {
   const reader = openLogFile(path);
   checkLog(path, reader.verify());
-  await loadCodeOf(reader.header, path, flags.plugin);
-  const result =
-    reader.header.kind === "run" ? await verifyRun(path, reader) : verifyRecording(reader);
+  const result = ofOtherCpu(path, reader) ?? (await executeAgain(path, reader, flags));
   process.exitCode = EXIT_CODES[result.verdict];
   if (flags.json === true) return printData({ format: 1, file: path, ...result }, flags);
   console.log(`${path}: ${result.summary}`);
@@ -81,6 +82,25 @@ async function verify(path: string, flags: VerifyFlags): Promise<void> {
     const text = typeof record === "string" ? record : JSON.stringify(record);
     console.log(`  ${`${form}:`.padEnd(10)}${printable(text)}`);
   }
+}
+
+/** Null unless the log has native programs of another CPU. Those are other executables, so their run cannot repeat here. */
+function ofOtherCpu(path: string, reader: LogReader): Verified | null {
+  const origin = reader.header.kind === "run" ? originOf(reader, path) : null;
+  const isNative = origin?.ok && origin.value.scenario.programs?.some(({ engine }) => engine);
+  if (!isNative || !HAS_NATIVE_ENGINE) return null;
+  let cpu = "amd64";
+  for (const { kind, data } of reader.records()) if (kind === "program.cpu") cpu = Object(data).name;
+  if (cpu === ARCHITECTURE) return null;
+  return {
+    verdict: "other-cpu",
+    summary: `intact, but its native programs ran on ${printable(String(cpu))}, and this machine is ${ARCHITECTURE}. Verify it on such a machine`,
+  };
+}
+
+async function executeAgain(path: string, reader: LogReader, flags: VerifyFlags): Promise<Verified> {
+  await loadCodeOf(reader.header, path, flags.plugin);
+  return reader.header.kind === "run" ? verifyRun(path, reader) : verifyRecording(reader);
 }
 
 async function verifyRun(path: string, reader: LogReader): Promise<Verified> {

@@ -125,6 +125,10 @@ export class ProgramCounter {
       case "program.randomized":
         program.hasRandomAddresses = true;
         return;
+      case "program.cpu":
+        if (fields.isExperimental === true) program.experimentalCpu = textOf(fields, "name");
+        if (fields.hasRealCounter === true) program.hasRealCounter = true;
+        return;
       case "program.spun":
         program.spins = addCalls(program.spins, [textOf(fields, "place")]);
         return;

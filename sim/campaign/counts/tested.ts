@@ -209,6 +209,10 @@ export interface TestedProgram {
   readonly hasUncalledExport?: true;
   /** Present if the real machine has kept ASLR on for it. */
   readonly hasRandomAddresses?: true;
+  /** The CPU on which it ran natively, if the engine is experimental there. */
+  readonly experimentalCpu?: string;
+  /** Present if it could read the real counter of the CPU. */
+  readonly hasRealCounter?: true;
   /** The calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
   readonly ioAtLoad?: readonly string[];
   /** The same for the calls from which a Go program got an error. */

@@ -125,6 +125,8 @@ export interface Cpu {
   readonly finishesByStep: boolean;
   /** Whether a thread that goes on from a breakpoint of the CPU stops there again at once. */
   readonly breaksAgain: boolean;
+  /** Whether an exec undoes PR_SET_TSC. */
+  readonly execEndsCounterTrap: boolean;
   readonly emulated: readonly Emulated[];
   /** By their type, the entries of the auxiliary vector that name features, with the bits that a program may see. */
   readonly shownFeatures: ReadonlyMap<number, number>;

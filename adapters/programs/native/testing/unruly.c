@@ -1,6 +1,14 @@
 // Does what its argument names. Never run it outside the simulation.
 #include "show.h"
 
+#ifdef __aarch64__
+#define PAUSE "isb"
+#define DRAW "mrs %0, s3_3_c2_c4_0"
+#else
+#define PAUSE "pause"
+#define DRAW "rdrand %0"
+#endif
+
 static volatile int ready;
 
 static void *later(void *_) {
@@ -21,7 +29,7 @@ int main(int count, char **words) {
     for (;; sleep(1)) write(1, "say ready\n", 10);
   }
   // More loops than the CPU has breakpoints, as in MySQL.
-#define AWAIT for (ready = 0, pthread_create(&thread, NULL, later, NULL); !ready;) __builtin_ia32_pause();
+#define AWAIT for (ready = 0, pthread_create(&thread, NULL, later, NULL); !ready;) __asm__ volatile(PAUSE);
   WHEN("pauses") {
     AWAIT AWAIT AWAIT AWAIT AWAIT AWAIT
     for (;; sleep(1)) write(1, "say ready\n", 10);
@@ -34,7 +42,7 @@ int main(int count, char **words) {
   WHEN("mounts") SHOW(syscall(SYS_mount, 0, 0, 0, 0, 0));
   WHEN("draws") {
     long number;
-    __asm__ volatile("rdrand %0" : "=r"(number));
+    __asm__ volatile(DRAW : "=r"(number));
     write(open("/dev/null", O_WRONLY), &number, 8);
     pause();
   }

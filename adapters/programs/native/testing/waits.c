@@ -1,4 +1,12 @@
 #include "show.h"
+
+#ifdef __aarch64__
+#define RAW_TIME time(NULL)
+#define COUNTER ({ unsigned long count; __asm__ volatile("mrs %0, cntvct_el0" : "=r"(count)); count; })
+#else
+#define RAW_TIME syscall(SYS_time, NULL)
+#define COUNTER __builtin_ia32_rdtsc()
+#endif
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/time.h>
@@ -76,9 +84,9 @@ static void clocks(void) {
   while (micros(CLOCK_MONOTONIC) - start < 50000) continue;
   struct timeval now;
   gettimeofday(&now, NULL);
-  SHOW(labs(now.tv_sec - time(NULL)) + labs(micros(CLOCK_REALTIME) / 1000000 - syscall(SYS_time, NULL)) < 9);
+  SHOW(labs(now.tv_sec - time(NULL)) + labs(micros(CLOCK_REALTIME) / 1000000 - RAW_TIME) < 9);
   SHOW(nanosleep(&(struct timespec){0, -1}, NULL));
-  SHOW(__builtin_ia32_rdtsc() > 0);
+  SHOW(COUNTER > 0);
 }
 
 int main(void) {

@@ -34,6 +34,8 @@ const SA_NOCLDSTOP = 1;
 let koffi: Koffi;
 let syscall: Foreign;
 let posixSpawn: Foreign;
+/** The size of a page on this machine. */
+export let realPageBytes = 0;
 
 /** Memory of the tracer at a known address, for the arguments of its own calls. */
 export const scratch: { at: number; bytes: Buffer } = { at: 0, bytes: NO_BYTES };
@@ -45,6 +47,7 @@ export function loadLibc(): void {
   const libc = koffi.load(null);
   syscall = libc.func("long syscall(long, long, long, long, long, long, long)");
   posixSpawn = libc.func("int posix_spawn(void *, const char *, void *, void *, void *, void *)");
+  realPageBytes = libc.func("int getpagesize()")();
   scratch.at = must(
     "mmap",
     0,

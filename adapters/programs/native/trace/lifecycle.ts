@@ -46,7 +46,7 @@ const AUXV = {
 export function bootReal(
   pages: SharedPages,
   answers: FixedAnswers = [],
-): { real: Tracee; hasFixedAddresses: boolean } {
+): { real: Tracee; hasFixedAddresses: boolean; hasRealCounter: boolean } {
   const program = new MemoryFile(bootImage());
   const pid = spawn(program.path);
   const real = new Tracee(pid, pid, pages);
@@ -69,7 +69,7 @@ export function bootReal(
   for (const [resource, limit] of limits)
     real.inject("setrlimit", resource, pages.put(words(limit, limit)));
   step("prctl", PR.SET_NO_NEW_PRIVS, 1);
-  step("prctl", PR.SET_TSC, PR.TSC_SIGSEGV);
+  const hasRealCounter = !trapCounter(real);
   const filter = seccompFilter(answers);
   step(
     "seccomp",
@@ -79,8 +79,12 @@ export function bootReal(
   );
   real.stub = STUB;
   startTicks(real);
-  return { real, hasFixedAddresses };
+  return { real, hasFixedAddresses, hasRealCounter };
 }
+
+/** Lets each reading of the CPU's counter fault. False on arm64 before Linux 6.12. */
+const trapCounter = (real: Tracee): boolean =>
+  real.inject("prctl", PR.SET_TSC, PR.TSC_SIGSEGV) === 0;
 
 /** Nothing else could end the tracer's wait for a thread that only computes. The timer survives an exec, but no fork. */
 function startTicks(real: Tracee): void {
@@ -149,6 +153,7 @@ export function execReal(real: Tracee, launch: Launch): Buffer | number {
       ? replaceProgram(real, AT.FDCWD, file, launch)
       : real.withFile(file, O.RDONLY, (fd) => replaceProgram(real, fd, "", launch));
   if (result < 0) return result;
+  if (CPU.execEndsCounterTrap) trapCounter(real);
   CPU.afterExec(real);
   return rewriteAuxiliaryVector(real, launch);
 }

@@ -1,6 +1,7 @@
 import { outside } from "../../runtime/index.js";
+import { PAGE_BYTES } from "../abi/index.js";
 import { CPU, CPUS } from "../cpu/index.js";
-import { loadLibc } from "./libc.js";
+import { loadLibc, realPageBytes } from "./libc.js";
 import { bootReal } from "./lifecycle.js";
 import { SharedPages } from "./shared-pages.js";
 import { Tracee } from "./tracee.js";
@@ -21,6 +22,8 @@ function tryTracing(): string | null {
   } catch {
     return `the optional package ${CPU.koffi} cannot be loaded`;
   }
+  if (realPageBytes !== PAGE_BYTES)
+    return `this Linux has pages of ${realPageBytes / 1024} kB, and not of 4 kB`;
   try {
     const pages = new SharedPages();
     Tracee.kill([bootReal(pages).real]);

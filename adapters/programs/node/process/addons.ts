@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { HAS_NATIVE_ENGINE } from "../../../../sim/images/index.js";
 import { follows } from "../../../../sim/scenario/index.js";
 import {
   kept,
@@ -14,7 +15,6 @@ import {
 /** Among the names of functions in its binary. A store syncs; others may only read a file or write a log. */
 const SYNCS = /(?:fsync|fdatasync|msync|sqlite3_open(?:_v2)?|rocksdb_open|mdb_env_open)\0/;
 const OPENS = /\0_?(?:f?open|openat|creat|uv_fs_open)(?:64)?\0|basic_(?:filebuf|o?fstream)/;
-const HAS_NATIVE_ENGINE = process.platform === "linux" && process.arch === "x64";
 
 const withFiles = new Map<string, boolean>();
 

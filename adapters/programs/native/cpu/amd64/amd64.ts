@@ -26,6 +26,7 @@ export const AMD64: Cpu = {
   registerSets: null,
   finishesByStep: false,
   breaksAgain: false,
+  execEndsCounterTrap: false,
   emulated: EMULATED,
   // Programs ask `cpuid`.
   shownFeatures: new Map(),

@@ -43,7 +43,8 @@ describe.skipIf(whyNot("cc"))("a container", () => {
     const tools = layerOfMachine(
       ..."dash cat chown cp id ln rm setpriv sleep stat sync".split(" "),
     );
-    const loader = process.arch === "arm64" ? "/lib/ld-linux-aarch64.so.1" : "/lib64/ld-linux-x86-64.so.2";
+    const loader =
+      process.arch === "arm64" ? "/lib/ld-linux-aarch64.so.1" : "/lib64/ld-linux-x86-64.so.2";
     const otherLoader = loader.replace("linux", "other");
     const own = {
       "/etc/passwd": "root:x:0:0::/root:\ndb:x:77:77::/home/db:\n",

@@ -90,7 +90,8 @@ function ofOtherCpu(path: string, reader: LogReader): Verified | null {
   const isNative = origin?.ok && origin.value.scenario.programs?.some(({ engine }) => engine);
   if (!isNative || !HAS_NATIVE_ENGINE) return null;
   let cpu = "amd64";
-  for (const { kind, data } of reader.records()) if (kind === "program.cpu") cpu = Object(data).name;
+  for (const { kind, data } of reader.records())
+    if (kind === "program.cpu") cpu = Object(data).name;
   if (cpu === ARCHITECTURE) return null;
   return {
     verdict: "other-cpu",
@@ -98,7 +99,11 @@ function ofOtherCpu(path: string, reader: LogReader): Verified | null {
   };
 }
 
-async function executeAgain(path: string, reader: LogReader, flags: VerifyFlags): Promise<Verified> {
+async function executeAgain(
+  path: string,
+  reader: LogReader,
+  flags: VerifyFlags,
+): Promise<Verified> {
   await loadCodeOf(reader.header, path, flags.plugin);
   return reader.header.kind === "run" ? verifyRun(path, reader) : verifyRecording(reader);
 }

@@ -1,7 +1,15 @@
 /** Priorities, policies and affinity: see sched(7). A thread reads back what it has set, but the seed alone says which thread runs. */
 
 import { fail, ints, words } from "../abi/index.js";
-import { type Calls, full, ignored, partial, type Thread, threadsOf } from "../kernel/index.js";
+import {
+  type Calls,
+  full,
+  ignored,
+  partial,
+  type Thread,
+  threadsOf,
+  uncounted,
+} from "../kernel/index.js";
 import { scatter } from "./buffers.js";
 import { ADDRESS, checkedInt, INT, oneOf, UNSIGNED } from "./kinds.js";
 import { timespec } from "./timespec.js";
@@ -9,7 +17,7 @@ import { timespec } from "./timespec.js";
 const PRIO = { PROCESS: 0, PGRP: 1, USER: 2 } as const;
 const NICE = { min: -20, max: 19 } as const;
 /** The system call returns this minus the nice value, so that no result is negative. */
-export const NICE_ZERO = 20;
+const NICE_ZERO = 20;
 
 const SCHED = { OTHER: 0, FIFO: 1, RR: 2, BATCH: 3, IDLE: 5 } as const;
 const SCHED_RESET_ON_FORK = 0x4000_0000;
@@ -73,28 +81,30 @@ const STORED = "The value is only stored. Any user may raise it, which is milder
 
 export const SCHEDULING_CALLS: Calls = {
   getpriority: full([WHICH, INT], getpriority),
-  setpriority: partial([WHICH, INT, INT], setpriority, STORED),
-  sched_getscheduler: full([THREAD], (_, { scheduling }) => scheduling.policy),
-  sched_setscheduler: partial([THREAD, INT, ADDRESS], setScheduler, STORED),
   sched_getparam: full([THREAD, ADDRESS], ({ memory }, { scheduling }, at) =>
     memory.write(at || fail("EINVAL"), ints(scheduling.priority)),
   ),
-  sched_setparam: partial(
-    [THREAD, ADDRESS],
-    (thread, subject, at) => setScheduler(thread, subject, subject.scheduling.policy, at),
-    STORED,
-  ),
-  sched_get_priority_min: full([INT], (_, policy) => prioritiesOf(policy).min),
-  sched_get_priority_max: full([INT], (_, policy) => prioritiesOf(policy).max),
   sched_rr_get_interval: full([THREAD, ADDRESS], ({ memory }, { scheduling }, at) =>
     memory.write(at, timespec(scheduling.policy === SCHED.RR ? RR_TIMESLICE_NS : 0)),
   ),
   sched_getaffinity: full([INT, UNSIGNED, ADDRESS], getAffinity),
-  sched_setaffinity: partial(
-    [INT, UNSIGNED, ADDRESS],
-    setAffinity,
-    "No effect. It accepts CPUs that do not exist, so that a config for a larger machine works",
-  ),
+  ...uncounted({
+    sched_getscheduler: full([THREAD], (_, { scheduling }) => scheduling.policy),
+    sched_get_priority_min: full([INT], (_, policy) => prioritiesOf(policy).min),
+    sched_get_priority_max: full([INT], (_, policy) => prioritiesOf(policy).max),
+    setpriority: partial([WHICH, INT, INT], setpriority, STORED),
+    sched_setscheduler: partial([THREAD, INT, ADDRESS], setScheduler, STORED),
+    sched_setparam: partial(
+      [THREAD, ADDRESS],
+      (thread, subject, at) => setScheduler(thread, subject, subject.scheduling.policy, at),
+      STORED,
+    ),
+    sched_setaffinity: partial(
+      [INT, UNSIGNED, ADDRESS],
+      setAffinity,
+      "No effect. It accepts CPUs that do not exist, so that a config for a larger machine works",
+    ),
+  }),
   ...ignored("ioprio_set", "No effect"),
   ...ignored("ioprio_get", "Always 0"),
 };

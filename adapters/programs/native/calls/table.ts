@@ -1,9 +1,8 @@
 import { follows, type Scenario } from "../../../../sim/scenario/index.js";
-import type { Calls } from "../kernel/index.js";
+import { absent, type Calls } from "../kernel/index.js";
 import { ATTRIBUTE_CALLS } from "./attributes.js";
 import { CLOCK_CALLS } from "./clocks.js";
 import { DESCRIPTOR_CALLS } from "./descriptors.js";
-import { CALLS_OF_RULES_2 } from "./earlier.js";
 import { FUTEX_CALLS } from "./futex.js";
 import { MACHINE_CALLS } from "./machine.js";
 import { MEMORY_CALLS } from "./memory.js";
@@ -32,7 +31,8 @@ export const CALLS_BY_SUBJECT: Readonly<Record<string, Calls>> = {
 };
 
 const NEWEST: Calls = Object.assign({}, ...Object.values(CALLS_BY_SUBJECT));
-const EARLIER: Calls = { ...NEWEST, ...CALLS_OF_RULES_2 };
+/** `cp`, `cat` and Go try this call first, so stored runs depend on its answer. */
+const EARLIER: Calls = { ...NEWEST, ...absent("copy_file_range", "ENOSYS", "", "routine") };
 
 export const callsOf = (scenario: Scenario): Calls =>
   follows(scenario, "more-calls") ? NEWEST : EARLIER;

@@ -1,5 +1,6 @@
 /** The calls that move data from one descriptor to another, without a buffer of the program. */
 
+import { follows } from "../../../../sim/scenario/index.js";
 import { E, fail, O, POLL, words } from "../abi/index.js";
 import {
   type Calls,
@@ -9,6 +10,7 @@ import {
   type Result,
   type Thread,
 } from "../kernel/index.js";
+import { Socket } from "../sockets/index.js";
 import { DiskFile, PipeEnd, Seekable } from "../vfs/index.js";
 import { ADDRESS, flagsOf, LONG, READABLE, WRITABLE } from "./kinds.js";
 import { writeAll } from "./read-write.js";
@@ -127,6 +129,13 @@ function splice(
   size: number,
   flags: number,
 ): Result {
+  const { kernel } = thread;
+  // Go tries this for each copy from a socket, so stored runs depend on its answer.
+  const hasSocket = from instanceof Socket || to instanceof Socket;
+  if (hasSocket && !follows(kernel.owner.run.simulation.scenario, "more-calls")) {
+    kernel.lacks("splice");
+    fail("EINVAL");
+  }
   if (size === 0) return 0;
   if ((fromAt !== 0 && !(from instanceof Seekable)) || (toAt !== 0 && !(to instanceof Seekable)))
     fail("ESPIPE");
@@ -142,7 +151,7 @@ function splice(
   return {
     ...writeAll(thread, to, 0, step),
     queues: [from, to],
-    deadline: waits ? thread.kernel.now + Math.min(from.timeouts.read, to.timeouts.write) : 0,
+    deadline: waits ? kernel.now + Math.min(from.timeouts.read, to.timeouts.write) : 0,
     timeout: -E.EAGAIN,
   };
 }

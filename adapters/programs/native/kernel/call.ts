@@ -30,6 +30,8 @@ export interface Call {
   readonly note: string;
   /** Its errno or 0, if that is all that it does. The filter then answers without a stop. */
   readonly fixedErrno?: number;
+  /** Whether it returns at once, and the scheduler takes no notice of it. */
+  readonly isUncounted?: true;
 }
 
 /** By name. */
@@ -45,6 +47,15 @@ export const full = <const Given extends Kinds>(parameters: Given, serve: Serve<
   ...partial(parameters, serve, ""),
   support: "full",
 });
+
+/**
+ * No thread switches at these calls, and they do not count towards a rest. So a call that the filter once answered can be served
+ * without a change of stored runs. None of them may wait.
+ */
+export const uncounted = (calls: Calls): Calls =>
+  Object.fromEntries(
+    Object.entries(calls).map(([name, call]) => [name, { ...call, isUncounted: true }]),
+  );
 
 /** Calls that succeed and do nothing. */
 export const ignored = (names: string, note: string): Calls =>

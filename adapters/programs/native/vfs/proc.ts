@@ -2,7 +2,6 @@
 
 import { basename, dirname } from "node:path/posix";
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
-import { follows } from "../../../../sim/scenario/index.js";
 import { FileNode, isOfSdk } from "../../files/index.js";
 import { kept, SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
@@ -62,7 +61,7 @@ function signalFields({ task, mask, pending }: Thread): Record<string, string> {
 }
 
 function status(thread: Thread): string {
-  const { id, name, task, kernel } = thread;
+  const { id, name, task } = thread;
   const { uid, gid, groups, inheritable, permitted, effective, bounding } = task.credentials;
   const listed = (ids: Ids): string =>
     [ids.real, ids.effective, ids.saved, ids.effective].join("\t");
@@ -82,7 +81,7 @@ function status(thread: Thread): string {
     VmHWM: size,
     VmRSS: size,
     Threads: task.threads.length,
-    ...(follows(kernel.owner.run.simulation.scenario, "more-calls") && signalFields(thread)),
+    ...signalFields(thread),
     CapInh: setOf(inheritable),
     CapPrm: setOf(permitted),
     CapEff: setOf(effective),

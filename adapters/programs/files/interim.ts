@@ -13,6 +13,11 @@ export class Interim {
   #inFlight: { readonly data: Content; readonly since: Micros } | null = null;
   readonly #sizes = new Set<number>();
 
+  /** Those that may have been committed without their data. */
+  get sizes(): ReadonlySet<number> {
+    return this.#sizes;
+  }
+
   *contents(): Iterable<Content> {
     yield* this.#states;
     if (this.#inFlight !== null) yield this.#inFlight.data;

@@ -91,7 +91,7 @@ function simulated(type: FileSystem, steps: readonly string[], seed: number) {
   return contents(perform, at("files"));
 }
 
-// These need a race with the kernel's writeback, so an image shows them seldom, and mostly on a busy machine.
+// An image shows these seldom. Most need a race with the kernel's writeback, and so a busy machine.
 test.each([
   ["ext4", "overwrite a 6000, rename a d/c", "a=20A b=5000b d/c=20c"],
   [
@@ -105,6 +105,8 @@ test.each([
     "a=6000_ b=5000b1000_ d/c=20c",
   ],
   ["ext4", "write a 6000, rename a b, fsync .", "b=6000_ d/c=20c"],
+  ["ext4", "overwrite b 6000, fsync d, dsync b 0", "a=20a b=10C4086A904b1000_ d/c=20c"],
+  ["ext4", "append a 3000, fsync d, write new 10, msync a 0", "a=10D10a3000A b=5000b d/c=20c"],
   ["xfs", "overwrite b 6000, truncate b 6000, write b 10", "a=20a b=4096b904A d/c=20c"],
   ["xfs", "write b 10, append d/new 10, fsync b", "a=20a b=10A d/c=20c"],
 ] as const)("on %s, the model can give what %s has left", (type, text, outcome) => {
@@ -178,6 +180,7 @@ describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (
     "unlink a, fsync b",
     "append a 10, write new 10, fsync new, unlink new, fsync a",
     "append a 6000, write new 10, fsync new, unlink new, fsync a",
+    "append a 10, fsync d, write new 10, overwrite a 10, fdatasync a",
     // As ZooKeeper does with its first snapshot and its log.
     "write a 10, wait, append b 10, fdatasync b",
     "write new 10, wait, append b 10, fdatasync b",

@@ -41,6 +41,6 @@ Apart from \`/dev/shm\`, nothing else exists in \`/dev\`, \`/proc\` and \`/sys\`
 
 ${listed(Object.keys(MACHINE_FILES))}
 
-In \`/proc/PID\`: ${listed(Object.keys(PROCESS_FILES))}
+In \`/proc/PID\`: ${listed(Object.keys(PROCESS_FILES))}, and on arm64 \`smaps\`
 `).toMatchFileSnapshot("../../../../docs/reference/system-calls.md");
 });

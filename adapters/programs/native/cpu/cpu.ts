@@ -127,6 +127,8 @@ export interface Cpu {
   readonly breaksAgain: boolean;
   /** Whether an exec undoes PR_SET_TSC. */
   readonly execEndsCounterTrap: boolean;
+  /** Whether common programs do not start without /proc/PID/smaps. Elsewhere they only read it for statistics. */
+  readonly needsSmaps: boolean;
   readonly emulated: readonly Emulated[];
   /** By their type, the entries of the auxiliary vector that name features, with the bits that a program may see. */
   readonly shownFeatures: ReadonlyMap<number, number>;

@@ -11,6 +11,8 @@ const boundOf = attached((_: Kernel) => new Set<InetSocket>());
 
 /** What TCP and UDP share: the rules of `bind` in ip(7) and ipv6(7). */
 export abstract class InetSocket extends Socket {
+  /** Whether the program has named the port of its `bind`. */
+  protected hasChosenPort = false;
   bound: InetAddress | null = null;
   protected readonly network: ProgramNetwork = ProgramNetwork.of(this.kernel.owner);
 
@@ -24,6 +26,7 @@ export abstract class InetSocket extends Socket {
     if (this.bound !== null) fail("EINVAL");
     if (this.network.find(owner, address.ip)?.node !== owner.node) fail("EADDRNOTAVAIL");
     if (this.isExact && this.isSet("IPV6_V6ONLY") && !address.isIpv6) fail("EINVAL");
+    this.hasChosenPort = address.port !== 0;
     this.bound = { ...address, port: address.port || this.network.freePort() };
     if (this.hasRival) {
       this.bound = null;

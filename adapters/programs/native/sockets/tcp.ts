@@ -133,7 +133,11 @@ export class TcpSocket extends InetSocket {
     kernel.metPeer();
     this.#isIpv6 = isIpv6;
     this.#isConnecting = true;
-    const source = isExact ? { port: this.bound?.port, isReentrant: true } : {};
+    // Under rules 2, a socket that was bound to any port gets another one here, which is in stored logs.
+    const source = {
+      port: isExact || this.hasChosenPort ? this.bound?.port : undefined,
+      isReentrant: isExact,
+    };
     const stream =
       this.#stream ??
       this.#open((receiver) =>

@@ -5,6 +5,7 @@ import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js"
 import { FileNode, isOfSdk } from "../../files/index.js";
 import { kept, SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
+import { CPU } from "../cpu/index.js";
 import {
   bitOf,
   type Description,
@@ -35,6 +36,18 @@ function maps({ kernel, memory }: Thread): string {
         `${hex(from)}-${hex(to)} ${permissions} ${hex(offset)} 00:00 0 ${name.startsWith("/memfd:") ? "" : (kernel.container?.mappedNames.get(name) ?? name)}\n`,
     )
     .join("");
+}
+
+/** The real counts differ from run to run, so each writable area has one dirty page. */
+function smaps(thread: Thread): string {
+  const withCounts = (line: string): string => {
+    const kb = /^\S+ .w/.test(line) ? PAGE_BYTES / 1024 : 0;
+    const counts = { Rss: kb, Pss: kb, Shared_Dirty: kb, Private_Dirty: 0 };
+    return `${line}${Object.entries(counts)
+      .map(([name, count]) => `\n${name}: ${count} kB`)
+      .join("")}`;
+  };
+  return maps(thread).replace(/.+/g, withCounts);
 }
 
 function stat({ id, name, task }: Thread): string {
@@ -128,6 +141,7 @@ export const PROCESS_FILES: Readonly<Record<string, (thread: Thread) => Entry>> 
 function entryOfProcess(thread: Thread, name: string): Entry | undefined {
   if (name === "") return { names: Object.keys(PROCESS_FILES) };
   if (Object.hasOwn(PROCESS_FILES, name)) return PROCESS_FILES[name]?.(thread);
+  if (name === "smaps" && CPU.needsSmaps) return smaps(thread);
   const opened = thread.task.descriptors.get(Number(/^fd\/(\d+)$/.exec(name)?.[1]))?.description;
   return (
     opened && {

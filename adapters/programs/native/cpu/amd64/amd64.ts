@@ -27,6 +27,7 @@ export const AMD64: Cpu = {
   finishesByStep: false,
   breaksAgain: false,
   execEndsCounterTrap: false,
+  needsSmaps: false,
   emulated: EMULATED,
   // Programs ask `cpuid`.
   shownFeatures: new Map(),

@@ -48,6 +48,8 @@ export const ARM64: Cpu = {
   finishesByStep: true,
   breaksAgain: true,
   execEndsCounterTrap: true,
+  // Redis and Valkey look there for a bug of Linux on arm64, which lost dirty pages at a fork.
+  needsSmaps: true,
   emulated: EMULATED,
   shownFeatures: new Map([
     [AT_HWCAP.first, HWCAP_SHOWN],

@@ -85,6 +85,8 @@ function build(work: string, kit: Kit): void {
   output("apt-get", [...apt, "download", image], ofKernel);
   unpackAll(ofKernel, ofKernel);
   renameSync(join(ofKernel, "boot", image.replace("linux-image", "vmlinuz")), kit.kernel);
+  const modules = join(ofKernel, "usr/lib/modules", image.replace("linux-image-", ""));
+  renameSync(join(modules, "kernel/drivers/block/loop.ko.xz"), join(root, "loop.ko.xz"));
   // The archive comes last and whole, because it marks the kit as complete.
   archive(root, join(work, "system.cpio"));
   renameSync(join(work, "system.cpio"), kit.system);

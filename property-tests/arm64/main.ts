@@ -1,6 +1,6 @@
 /**
  * Tests the native engine on Linux for arm64, under QEMU: `npm run arm64 -- [CHECK…]`. The checks are in `guest/checks.mjs`.
- * The guest has no disk and no network. Its files are an initial RAM disk, with packages of Debian and this checkout's build.
+ * The guest has no network. Its files are an initial RAM disk, with packages of Debian and this checkout's build.
  */
 
 import { spawn } from "node:child_process";

@@ -5,6 +5,7 @@ const PROGRAMS = {
   "qemu-system-aarch64": "qemu-system-arm",
   "aarch64-linux-gnu-gcc": "gcc-aarch64-linux-gnu",
   cpio: "cpio",
+  "mkfs.ext4": "e2fsprogs",
   "apt-get": "apt",
   go: "golang",
 };

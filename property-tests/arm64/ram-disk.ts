@@ -67,6 +67,8 @@ export function writeRamDisk(kit: Kit, folder: string): string {
   addPrograms(join(root, "tests"));
   copyFileSync(join(GUEST, "init"), join(root, "init"));
   for (const name of ["bin", "lib", "sbin"]) symlinkSync(`usr/${name}`, join(root, name));
+  // The simulated disk follows ext4, from which the files of a RAM disk differ in their holes.
+  output("mkfs.ext4", ["-q", "-b", "4096", join(root, "ext4.img"), "96M"]);
   archive(root, added);
   copyFileSync(kit.system, ramDisk);
   appendFileSync(ramDisk, readFileSync(added));

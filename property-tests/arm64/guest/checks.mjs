@@ -62,6 +62,7 @@ function loseWriteOfRedis() {
     ...["/orrery/dist/bin/orrery.js", "run", "--procfile", "Procfile", "--ports", "6379"],
     ...["--write", "SET {key} {value}", "--read", "GET {key}", "--seed", "1"],
     ...["--rules", "3", "--date", "2027-01-01"],
+    ...["--fault-plan", "[{ kind: crash, host: db, at: 10500ms, for: 2s, lose_all: true }]"],
   ];
   const hashes = [1, 2].map(() => {
     const { status, stdout, stderr } = spawnSync("node", words, { cwd, encoding: "utf8" });

@@ -142,5 +142,14 @@ describe.skipIf(whyNot("cc"))("a container", () => {
     expect(await orrery("verify", at("run.orlog"))).toMatchObject({ code: 0 });
     await buildImage(at("copy.tar"), { layers: [] });
     expect((await orrery("verify", at("run.orlog"))).err).toContain("copy.tar with the ID");
+
+    const other = process.arch === "x64" ? "arm64" : "x64";
+    const pretend = `Object.defineProperty(process,%22arch%22,{value:%22${other}%22})`;
+    vi.stubEnv("NODE_OPTIONS", `--import=data:text/javascript,${pretend}`);
+    const elsewhere = await orrery("verify", at("run.orlog"));
+    expect(elsewhere).toMatchObject({
+      code: 3,
+      out: expect.stringMatching(/programs ran on a\w+64/),
+    });
   });
 });

@@ -18,6 +18,11 @@ int main(void) {
   set_times(1, 1000000000);
   SHOW(write(file, "x", 1) < 0 ?: fstat(file, &st) ?: st.st_mtime > 1000000);
 
+  SHOW(symlink("file/", "slashed") ?: symlink("missing/", "dangling"));
+  SHOW(stat("slashed", &st));
+  SHOW(open("slashed", O_RDONLY));
+  SHOW(open("dangling", O_WRONLY | O_CREAT, 0644));
+
   SHOW(mkdir("names", 0755) ?: chdir("names"));
   SHOW(close(creat("caf\xe9-\xc3\xa9", 0644)));
   SHOW(access("caf\xff-\xc3\xa9", F_OK));

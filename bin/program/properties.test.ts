@@ -116,6 +116,8 @@ test("a fault that cannot strike is no pass, until the printed option allows it"
   const words = ["check", scenario, "--seeds", "2", "--workers", "1"];
   const { code, out } = await orrery(...words);
   expect([code, out]).toEqual([1, expect.stringMatching(/no crash fault can strike.*no verdict/s)]);
+  const section = join(built, "docs/troubleshooting.md#the-runs-tested-too-little");
+  expect(out.trimEnd().split("\n").at(-1)).toBe(`help: ${section}`);
   const option = /If this is meant, pass (.*)/.exec(out)?.[1] ?? "";
   const allowed = await orrery(...words, ...option.split(" "), "--json");
   expect([allowed.code, JSON.parse(allowed.out).warnings]).toEqual([0, []]);

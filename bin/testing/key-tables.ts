@@ -45,7 +45,7 @@ const LINKS: Readonly<Record<string, string>> = {
   file_system: "file-systems.md",
   localhost: "programs.md#network",
   quiet_time: "quiet-time.md",
-  allow_untested: "check.md#zero-is-no-pass",
+  allow_untested: "../troubleshooting.md#the-runs-tested-too-little",
   skip_invariants: "check.md#invariants-and-self-checks",
   sometimes: "../guides/finding-bugs.md#situations",
   expect: "#expectations",
@@ -59,7 +59,7 @@ const LINKS: Readonly<Record<string, string>> = {
   "hosts.package_updates": "updates.md#updates-without-a-reboot",
   "hosts.boot_setup": "updates.md#updates-without-a-reboot",
   "clients.explore": "faults.md#explored-apis",
-  "faults.budget.optional": "check.md#zero-is-no-pass",
+  "faults.budget.optional": "../troubleshooting.md#the-runs-tested-too-little",
 
   "timeline.rollout": "updates.md#rollouts-by-a-driver",
   "timeline.disturb-rollout": "updates.md#rollouts-by-a-driver",

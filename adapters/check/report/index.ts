@@ -37,6 +37,7 @@ export { testText } from "./test-file.js";
 export { testedLines, uncaughtLines } from "./tested.js";
 export { saveTrace } from "./trace-files.js";
 export { trialRunLines } from "./trials.js";
+export { troubleshootingOf } from "./troubleshooting.js";
 export {
   type Extent,
   gapsIn,

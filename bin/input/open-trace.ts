@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { z } from "zod";
 import { printable, TRACE_FILE, TRACE_KINDS, type TraceNote } from "../../core/view/index.js";
 import { withEvents } from "../../viz/analysis/incident/index.js";
-import type { Timeline } from "../../viz/analysis/timeline/index.js";
+import { facts, type Timeline } from "../../viz/analysis/timeline/index.js";
 import { statusOf } from "../output/index.js";
 
 const noteSchema = z.object({
@@ -20,6 +20,8 @@ const noteSchema = z.object({
   statement: z.string().exactOptional(),
   answer: z.string().exactOptional(),
   holding: z.enum(["gone", "written", "durable"]).exactOptional(),
+  files: z.array(z.string()).exactOptional(),
+  record: z.object({ seq: z.int(), data: z.record(z.string(), z.unknown()) }).exactOptional(),
 });
 
 /** The trace beside a log. It is empty if there is none, or if its faults and starts are those of another run. */
@@ -41,7 +43,8 @@ export function openTrace(log: string, timeline: Timeline): TraceNote[] {
     );
     return [];
   }
-  const known = new Set(withEvents(timeline, []).map(({ at, host }) => `${at} ${host}`));
+  const logged = [...withEvents(timeline, []), ...facts(timeline, ["program.file-lost"])];
+  const known = new Set(logged.map(({ at, host }) => `${at} ${host}`));
   const events = notes.filter(({ kind, holding }) => kind === "event" && holding === undefined);
   return events.length > 0 && events.every(({ at, host }) => known.has(`${at} ${host}`))
     ? notes

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { textOfLine } from "../../viz/tui/cells.js";
 import { frame } from "../../viz/tui/frame.js";
@@ -41,9 +41,9 @@ test("a lost value is followed, probed, and shown with its cause", async () => {
       fs.existsSync(name) ? reply.end(fs.readFileSync(name)) : reply.writeHead(404).end();
     }).listen(5000);`,
   );
-  expect((await run("--ports", "5000", "--faults", "none")).out).toMatch(
-    /was lost\ndb removed it by "unlink kq000005" at db.cjs:5/,
-  );
+  const told = (await run("--ports", "5000", "--faults", "none")).out;
+  expect(told).toMatch(/was lost\ndb removed it by "unlink kq000005" at db.cjs:5/);
+  expect((await orrery("explain", "run.orlog")).out).toContain("not known: which line lost it");
   expect((await orrery("explain", "run.orlog", "host/db")).out).toMatch(
     /^db has started its program once/,
   );
@@ -72,6 +72,20 @@ test("a lost value is followed, probed, and shown with its cause", async () => {
   const page = readFileSync(at("page.html"), "utf8");
   expect(page).toMatch(/id="(note-\d+)"[^<]*PUT .kq000009.*class="gone" href="#\1"/s);
   expect(page).not.toContain("<b>pruned");
+  expect(page).toMatch(/class="gone".*client → db: GET .kq000005/s);
+
+  mkdirSync(at("out"));
+  cpSync(at("run.orlog"), at("out/failure.orlog"));
+  cpSync(at("trace.jsonl"), at("out/trace.jsonl"));
+  const rowsOf = (text: string) =>
+    [...text.matchAll(/^ +(\d:\d\d:\S+) +(?:#\d+ [>! ] )?(.{1,60})/gm)].map((row) => row.slice(1));
+  const explained = (await orrery("explain", "out")).out;
+  expect(explained).toMatch(/ > db called unlink kq000005 at db.cjs:5/);
+  expect(rowsOf(explained)).toEqual(rowsOf(told));
+  const piped = (await orrery("replay", "out")).out;
+  expect(rowsOf(piped)).toEqual(rowsOf(told));
+  expect(piped).toContain("property  VIOLATED");
+  expect(piped).not.toMatch(/invariants held|etcd/);
 });
 
 test("the read of a deposed leader is told and drawn", async () => {

@@ -46,7 +46,8 @@ function drawn(line: Line, row: number): string {
 const opened = openLog(process.argv[2] ?? "");
 if (!opened.ok) throw new Error("Name the log of a run.");
 const timeline = Timeline.of(opened.value.header, opened.value.records());
-const trace = traceViewOf(openTrace(process.argv[2] ?? "", timeline), true);
+timeline.trace = openTrace(process.argv[2] ?? "", timeline);
+const trace = traceViewOf(timeline.trace, true);
 const player = new Player(timeline, { ...initialUi(), trace });
 player.dispatch({ kind: "worst-problem", stay: false });
 const size = `width="${(COLUMNS + 2) * CELL}" height="${(ROWS + 1) * LINE}"`;

@@ -15,6 +15,7 @@ const SERVICES = { discovery: "discovery", update: "update", containers: "regist
 export class HostNames {
   readonly #machines = new Map<string, string>();
   readonly #nodes: string[] = [];
+  readonly #hosts: string[] = [];
   readonly #looked = new Set<string>();
   readonly #withoutMember = new Set<string>();
 
@@ -24,6 +25,7 @@ export class HostNames {
     for (const host of headerHosts(header)) {
       const name = textOf(host, "name");
       names.#nodes.push(name);
+      names.#hosts.push(name);
       if (host.member === false) names.#withoutMember.add(name);
       names.learn(textOf(host, "machineId"), name);
     }
@@ -39,6 +41,11 @@ export class HostNames {
     for (const host of listOf(fieldsOf(fieldsOf(header.origin).before), "hosts").map(fieldsOf))
       names.learn(textOf(host, "id"), printable(textOf(host, "name")));
     return names;
+  }
+
+  /** The hosts that the header names, without clients and services. */
+  get hosts(): readonly string[] {
+    return this.#hosts;
   }
 
   /** Names of hosts by machine ID. */

@@ -1,4 +1,5 @@
 import type { Micros } from "../kernel/index.js";
+import type { Fields } from "./fields.js";
 
 /** Beside the log of a failure. */
 export const TRACE_FILE = "trace.jsonl";
@@ -32,4 +33,6 @@ export interface TraceNote {
   /** Present if it has changed which files of its host have that value, or whether that is durable. */
   readonly holding?: Holding;
   readonly files?: readonly string[];
+  /** Of an event: the number of its record, and its data with the stacks that only a tapped run has. */
+  readonly record?: { readonly seq: number; readonly data: Fields };
 }

@@ -200,6 +200,14 @@ export interface Report {
   readonly daemons?: readonly ReportEvent[];
   /** In a recording, those of the invariants that facts can decide. */
   readonly violations: readonly ReportEvent[];
+  /** The violated property of programs, with its story. Missing if the log names none. */
+  readonly failure?: {
+    readonly property: string;
+    readonly sentence: string;
+    readonly steps: readonly { readonly at: Micros; readonly text: string }[];
+  };
+  /** The run only has servers of the user's, and neither expects anything nor updates a host. Missing otherwise. */
+  readonly hasOnlyServers?: true;
   /** Invariants that were switched off; missing if none was. */
   readonly skippedInvariants?: readonly string[];
   /** Missing unless the scenario skips or audits quiet time. */

@@ -14,7 +14,14 @@ import {
   stagedSlot,
   textsOf,
 } from "../../core/view/index.js";
-import { completedUnits, neverScheduled, unobservedTime } from "../analysis/incident/index.js";
+import {
+  completedUnits,
+  neverScheduled,
+  problemsIn,
+  storyOf,
+  unobservedTime,
+  verdictIn,
+} from "../analysis/incident/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
   cutShort,
@@ -23,6 +30,7 @@ import {
   type Notice,
   ServiceHistory,
   type Span,
+  subjectsOf,
   type Timeline,
 } from "../analysis/timeline/index.js";
 import type {
@@ -103,6 +111,8 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     })),
     ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
     ...(history === null ? checksOf(timeline) : { violations: [] }),
+    ...failureOf(timeline),
+    ...(hasOnlyServers(timeline) && { hasOnlyServers: true }),
     ...quietOf(timeline),
     expectations: chronicle.expectations.map((notice) => ({
       ...event(notice),
@@ -111,6 +121,26 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
     replay: replayCommand(timeline, context),
     dropped: chronicle.dropped + daemons.dropped,
   };
+}
+
+function failureOf(timeline: Timeline): Pick<Report, "failure"> {
+  const verdict = verdictIn(timeline.header);
+  const problem = verdict && problemsIn(timeline).find(({ kind }) => kind === "property");
+  if (!problem) return {};
+  const { sentence, steps } = storyOf(timeline, problem);
+  const rows = steps.map(({ at, text }) => ({ at, text }));
+  return { failure: { property: verdict.name, sentence, steps: rows } };
+}
+
+function hasOnlyServers(timeline: Timeline): boolean {
+  const scenario = fieldsOf(timeline.header.origin.scenario);
+  const subjects = subjectsOf(timeline);
+  return (
+    (scenario.workload ?? scenario.procfile) !== undefined &&
+    listOf(scenario, "expect").length === 0 &&
+    !subjects.has("updates") &&
+    !subjects.has("etcd")
+  );
 }
 
 function checksOf(

@@ -37,6 +37,7 @@ export function formatReport(report: Report, options: TextOptions): string {
     ...(report.cutShort === undefined ? [] : [tone(report.cutShort, "warn"), ""]),
     ...summary(report, tone),
     ...verdicts(report, tone, time),
+    ...failure(report, time),
     ...problems(report, tone),
     ...notes(report, tone, time),
     ...violations(report, tone, time),
@@ -120,6 +121,31 @@ export function healthVerdict({ cluster: { state } }: Report, tone: Toner): stri
 
 /** Whether the run went as its scenario expected. */
 export function scenarioVerdict(report: Report, tone: Toner, width: number): string[] {
+  const { failure, hasOnlyServers, violations, expectations } = report;
+  const property =
+    failure === undefined
+      ? []
+      : [`${tone("property", "bold")}  ${tone("VIOLATED", "bad")}  ${printable(failure.property)}`];
+  // "All invariants held" is about the simulated hosts, and would pass for a verdict on the user's programs.
+  const isBesideThePoint =
+    (failure !== undefined || hasOnlyServers === true) &&
+    report.verdict === "held" &&
+    violations.length + expectations.length === 0;
+  return [...property, ...(isBesideThePoint ? [] : expectationVerdict(report, tone, width))];
+}
+
+/** The story of a violated property. */
+function failure({ failure }: Report, time: Time): string[] {
+  if (failure === undefined) return [];
+  const rows = failure.steps.map(({ at, text }) => `  ${time(at)}  ${printable(text)}`);
+  return [
+    "",
+    ...paragraph(printable(failure.sentence), 0),
+    ...rows.flatMap((row) => paragraph(row, 15)),
+  ];
+}
+
+function expectationVerdict(report: Report, tone: Toner, width: number): string[] {
   const failed = report.expectations.filter(({ met }) => !met).length;
   const all = report.expectations.length;
   const expected =
@@ -167,7 +193,7 @@ function lossText(
   }[what];
   if (what === "lease") return printable(times === 1 ? thing : `${thing} ${times} times`);
   if (times === 0) return printable(what === "unit" ? `${name}: never ran` : `${thing} yet`);
-  const total = times === 1 ? "" : `, ${times} times, at most ${formatDuration(longest)}`;
+  const total = times === 1 ? "" : ` in total (${times} times, at most ${formatDuration(longest)})`;
   const end = since === null ? "" : `; since ${time(since)}`;
   return printable(`${thing} for ${formatDuration(duration)}${total}${end}`);
 }
@@ -268,7 +294,8 @@ function units(report: Report, tone: Toner, time: Time): string[] {
   return ["", tone("units", "bold"), ...table(columns, rows, tone)];
 }
 
-function hosts(report: Report, tone: Toner, { hidesOs }: TextOptions): string[] {
+function hosts(report: Report, tone: Toner, options: TextOptions): string[] {
+  const hidesOs = options.hidesOs === true || report.hasOnlyServers === true;
   if (report.hosts.length === 0) return [];
   const versions = report.versions.map(({ version, hosts: n }) => `${n} on ${version}`).join(", ");
   const restarts = `${counted(report.reboots, "reboot")}, ${counted(report.crashes, "crash", "crashes")}`;
@@ -293,7 +320,10 @@ function hosts(report: Report, tone: Toner, { hidesOs }: TextOptions): string[] 
     right("down"),
   ];
   const head = [hidesOs ? "" : printable(versions), restarts].filter(Boolean).join("; ");
-  const shown = <Cell>(row: Cell[]): Cell[] => (hidesOs ? row.toSpliced(3, 2) : row);
+  const hasEtcd = report.hosts.some(({ role }) => role !== "none");
+  const [OS, SLOT, ETCD] = [3, 4, 5];
+  const hidden = [...(hidesOs ? [OS, SLOT] : []), ...(hasEtcd ? [] : [ETCD])];
+  const shown = <Cell>(row: Cell[]): Cell[] => row.filter((_, i) => !hidden.includes(i));
   const lines = table(shown(columns), rows.map(shown), tone);
   return ["", ...paragraph(`${tone("hosts", "bold")}  ${head}`, 2), ...lines];
 }

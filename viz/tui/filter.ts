@@ -1,4 +1,10 @@
-import { Indexes, isBookkeeping, type RecordStore, runWithin } from "../analysis/timeline/index.js";
+import {
+  Indexes,
+  isAboutIdleOs,
+  isBookkeeping,
+  type RecordStore,
+  runWithin,
+} from "../analysis/timeline/index.js";
 import { isEcho } from "./sources.js";
 
 interface Term {
@@ -46,6 +52,9 @@ export function parseFilter(
 export function quoted(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replace(/\s/g, "\\s");
 }
+
+/** The records that the list shows only with a filter. */
+const HIDDEN = [isBookkeeping, isEcho, isAboutIdleOs];
 
 const SCAN_AHEAD_MAX = 50_000;
 
@@ -120,7 +129,7 @@ export class Matches {
 
   /** True if a record matches. */
   test(index: number): boolean {
-    if (this.all) return !isBookkeeping(this.#store, index) && !isEcho(this.#store, index);
+    if (this.all) return !HIDDEN.some((hides) => hides(this.#store, index));
     if (index < this.#read) return this.#found.has(index);
     let matches = false;
     if (!this.#tooSlow)

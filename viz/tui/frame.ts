@@ -1,4 +1,3 @@
-import { printable } from "../../core/view/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { clockOf } from "../analysis/timeline/index.js";
 import { beside, type Line, lineOf, span, wrapText } from "./cells.js";
@@ -20,6 +19,8 @@ export const ROWS_MIN = 16;
 const WIDE_FROM = 150;
 /** The scrub bar has two rows, the list of keys one. */
 const FOOT_ROWS = 3;
+/** A heading, and the five hosts of a usual cluster. */
+const HOST_ROWS_MIN = 6;
 
 /**
  * The whole screen: `rows` lines of `columns` cells. Pure. The work depends on the size of the screen, not
@@ -41,11 +42,10 @@ export function frame(
     return [...padded(lines, columns, rows - 1), footLine(scene, columns)];
   }
   if (ui.trace?.isOpen) {
-    const title = lineOf([span(` ${printable(ui.problem?.text ?? "")}`, "bad")], columns);
-    const lines = ui.help
-      ? helpLines(ui, columns, rows - 2)
-      : traceLines(ui.trace, columns, rows - 2);
-    return [title, ...padded(lines, columns, rows - 2), footLine(scene, columns)];
+    const title = bannerLines(scene, columns, rows < 22 ? 2 : 5);
+    const room = rows - title.length - 1;
+    const lines = ui.help ? helpLines(ui, columns, room) : traceLines(ui.trace, columns, room);
+    return [...title, ...padded(lines, columns, room), footLine(scene, columns)];
   }
   const isWhy = ui.about === "why" && !ui.help;
   const top = headerLines(scene, columns);
@@ -118,8 +118,13 @@ function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
   const detailRows = ui.panel === "details" || ui.panel === "hosts" ? rows : 4;
   const isLow = rows < 18;
   const parts = [
-    { draw: hosts, min: 3, want: hostRows, weight: heavier("hosts", 3) },
-    { draw: others, min: 4, want: otherRows, weight: heavier("units", 2) },
+    {
+      draw: hosts,
+      min: rows < 14 ? 3 : HOST_ROWS_MIN,
+      want: hostRows,
+      weight: heavier("hosts", 3),
+    },
+    { draw: others, min: isLow ? 3 : 4, want: otherRows, weight: heavier("units", 2) },
     { draw: eventLines, min: ui.panel === "events" && !isLow ? 6 : 4, want: rows, weight: 0 },
     { draw: about, min: isLow ? 2 : 3, want: detailRows, weight: heavier("details", 1) },
   ];

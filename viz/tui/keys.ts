@@ -119,7 +119,8 @@ const TRACE_HELP: typeof KEY_HELP = [
   ["↑ ↓, PgUp PgDn", "select a row"],
   ["/", "only rows with a text"],
   ["u", "unfold or fold the rows that differ only in numbers"],
-  ["t, enter", "the events of the log; with enter at this moment"],
+  ["t, enter", "the events of the log at this moment"],
+  ["w", "why: the moments that led to the failure"],
   ["? q", "this help, quit"],
   ["●─► ●─×", "a message; one that was never read"],
   ["□ ✗ ≡ ! ?", "a file call, the removal, a printed line, a fault or start, a probe"],
@@ -203,7 +204,7 @@ function traceAction(input: string, key: KeyPress): Action | null {
   if (key.return === true) return inTrace({ kind: "to-record" });
   return key.ctrl === true
     ? null
-    : (("t/?q".includes(input) ? PLAIN : PLAIN_IN_TRACE)[input] ?? null);
+    : (("tw/?q".includes(input) ? PLAIN : PLAIN_IN_TRACE)[input] ?? null);
 }
 
 function specialAction(key: KeyPress): Action | null {

@@ -1,5 +1,4 @@
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
-import type { TraceNote } from "../../core/view/index.js";
 import { clockOf, Timeline } from "../analysis/timeline/index.js";
 import { formatReport, reportOf } from "../report/index.js";
 import type { LogFiles } from "./log-files.js";
@@ -66,8 +65,6 @@ export function openReplay(log: ReplayLog, options: ReplayOptions = {}): Promise
 interface OptionsWithFiles extends ReplayOptions {
   /** The files that the log was imported from, or why they cannot be opened. */
   readonly files?: LogFiles | string;
-  /** The replay then begins with its lanes, if they follow a value. */
-  readonly trace?: readonly TraceNote[];
 }
 
 /** As `openReplay`, and Enter opens the original files. */
@@ -75,8 +72,9 @@ export async function openReplayWithFiles(
   log: ReplayLog,
   options: OptionsWithFiles,
 ): Promise<ReplayResult> {
-  const { files, trace = [] } = options;
+  const { files } = options;
   const timeline = "timeline" in log ? log.timeline : Timeline.of(log.header, log.records);
+  const { trace } = timeline;
   const stdin = options.stdin ?? process.stdin;
   const stdout = options.stdout ?? process.stdout;
   const colour = options.colour ?? wantsColour(stdout);

@@ -60,6 +60,8 @@ export function renewProblem(ui: UiState, timeline: Timeline): UiState {
 
 /** Opens the story of the problem, or closes it. */
 export function toggleWhy(ui: UiState, timeline: Timeline): UiState {
+  if (ui.trace?.isOpen)
+    return toggleWhy({ ...ui, about: "record", trace: { ...ui.trace, isOpen: false } }, timeline);
   if (ui.about === "why") return { ...ui, about: "record", panel: "events", message: "" };
   const chosen = ui.problem === null ? chooseWorst(ui, timeline, true) : ui;
   if (chosen.problem === null) return { ...ui, message: noProblem(Findings.of(timeline)) };

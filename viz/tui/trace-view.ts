@@ -65,7 +65,8 @@ export function reduceTrace(ui: UiState, action: TraceAction, timeline: Timeline
     case "filter":
       return showing(laidOut({ ...view, word: action.word }, note));
     case "toggle":
-      return showing({ ...view, isOpen: !view.isOpen });
+      if (view.isOpen) return reduceTrace(ui, { kind: "to-record" }, timeline);
+      return showing({ ...view, isOpen: true });
     case "fold":
       return showing(laidOut({ ...view, folds: !view.folds }, note));
     case "opening":

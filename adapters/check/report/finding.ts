@@ -31,14 +31,13 @@ import {
   type Scenario,
 } from "../../../sim/scenario/index.js";
 import { pluginsOf, REFUSED } from "../../../sim/simulation/index.js";
-import { versionLines } from "../../../viz/analysis/incident/index.js";
+import { lostValueOf, versionLines } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { allAtOnceIn } from "./all-at-once.js";
 import { type Explanation, explanationOf } from "./moments.js";
-import { podSummary } from "./pods.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";
-import { lostValueOf, type Summary, summaryOf } from "./summary.js";
+import { type Summary, summaryOf } from "./summary.js";
 import { unwantedFact } from "./unwanted-fact.js";
 
 /** A run that failed, with the fewest faults that were found. */
@@ -147,17 +146,13 @@ export function findingOf(run: FailedRun): Finding {
   const log = recording ?? (records && { header: headerOf(origin, first), records });
   const replay = log ? Replay.ofRecording(log, first) : Replay.of(origin, first);
   const { timeline, claims } = replay;
+  timeline.trace = trace;
   const explanation =
     unwantedFact(timeline, first, scenario) ??
     explanationOf(replay, first, units, recording ? null : () => wholeLog(origin));
   const summary =
     scenario.workload !== undefined && isProperty(first)
-      ? (scenario.pods && first.claims ? podSummary : summaryOf)(
-          timeline,
-          first,
-          explanation,
-          trace,
-        )
+      ? summaryOf(timeline, explanation)
       : undefined;
   return {
     kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",

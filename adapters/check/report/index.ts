@@ -32,7 +32,6 @@ export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
 export { RunNotes } from "./run-notes.js";
 export { settingsOf } from "./settings.js";
 export { storyLines } from "./story.js";
-export { lostValueOf } from "./summary.js";
 export { testText } from "./test-file.js";
 export { testedLines, uncaughtLines } from "./tested.js";
 export { saveTrace } from "./trace-files.js";

@@ -62,7 +62,7 @@ export function explanationOf(
     return { sentence: sentenceOf(broken), moments: lastEvents(timeline, units) };
   }
   const { sentence, steps } = storyOf(timeline, problem);
-  return { sentence, moments: steps.filter(({ role }) => role !== "loss").map(momentOf) };
+  return { sentence, moments: steps.filter(({ text }) => text !== problem.text).map(momentOf) };
 }
 
 /** Drops all other fields, which would end up in JSON. */

@@ -3,7 +3,6 @@ import {
   type FailedRun,
   findingOf,
   gapsIn,
-  lostValueOf,
   machineWarnings,
   type SubjectReport,
   saveDisks,
@@ -21,6 +20,7 @@ import {
   scenarioOfFailure,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
+import { lostValueOf } from "../../../viz/analysis/incident/index.js";
 import { inputOf } from "../../flags/inputs.js";
 import type { Options } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";

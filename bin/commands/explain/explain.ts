@@ -24,10 +24,12 @@ import {
   scenarioOptions,
   wholeNumber,
 } from "../../flags/scenario.js";
+import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
+import { openTrace } from "../../input/open-trace.js";
 import { findInPlaceOfLogs } from "../../input/scenarios.js";
 import { declareOutputs, statusOf } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
@@ -56,7 +58,7 @@ export function explainCommand(): Command {
     .description("say why a cluster broke, or why one of its hosts or units is as it is")
     .argument(
       "[log]",
-      "a log, the data folder of an update service, a scenario to run, or real logs: files, folders, archives, - for standard input; FILE@TIME explains the state at that time, LOG#SEQ one record",
+      "a log, the folder of check --out, the data folder of an update service, a scenario to run, or real logs: files, folders, archives, - for standard input; FILE@TIME explains the state at that time, LOG#SEQ one record",
     )
     .argument(
       "[what...]",
@@ -102,7 +104,7 @@ async function explain(
   const target = more.at(-1) !== undefined && isTarget(first ?? "", more) ? more.at(-1) : undefined;
   const [address] = orStandardInput(first === undefined ? [] : [first], command);
   const place = parsePlace(address);
-  const { path, seq } = place;
+  const [path, seq] = [logInFolder(place.path), place.seq];
   const paths = [path, ...more.slice(0, target === undefined ? undefined : -1)];
   const service = await openServiceLog(paths, command, (place.time ?? seq) !== null);
   let whole: LogHeader | undefined;
@@ -233,6 +235,7 @@ function readLog(
 ): { readonly timeline: Timeline; readonly cut: string | null } {
   if (until === null) {
     const { timeline } = readTimeline(path);
+    timeline.trace = openTrace(path, timeline);
     return { timeline, cut: cutShort(timeline) };
   }
   const reader = openLogFile(path);

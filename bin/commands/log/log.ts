@@ -21,6 +21,7 @@ import { noteSentence, registerHistoryOf } from "../../../viz/analysis/incident/
 import { RenamedOption } from "../../flags/renamed.js";
 import { append } from "../../flags/repeated.js";
 import { EXIT, refuseIn, wholeNumber } from "../../flags/scenario.js";
+import { logInFolder } from "../../input/failure-folder.js";
 import { loadCodeOf, rerunLog } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
@@ -153,7 +154,8 @@ Examples:
   return declareOutputs(command, { svg: "picture", history: "picture", tlaTrace: "trace" });
 }
 
-async function log(path: string, flags: LogFlags, command: Command): Promise<void> {
+async function log(named: string, flags: LogFlags, command: Command): Promise<void> {
+  const path = logInFolder(named);
   const service = await openServiceLog([path], command, true);
   if (service !== null) {
     if (flags.why !== undefined)

@@ -9,6 +9,7 @@ import {
   openReplayWithFiles,
   parseAddress,
 } from "../../../viz/tui/index.js";
+import { logInFolder } from "../../input/failure-folder.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
@@ -29,7 +30,7 @@ export function replayCommand(): Command {
     .description("step through a log in the terminal; without a terminal, print its report")
     .argument(
       "[log...]",
-      "a log, the data folder of an update service, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
+      "a log, the folder of check --out, the data folder of an update service, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
     )
     .option("-f, --follow", "show new records while another command writes the log")
     .option("--screen-reader", "print plain lines instead of drawing a screen");
@@ -83,7 +84,8 @@ async function replay(
   command: Command,
 ): Promise<void> {
   const [address, ...others] = orStandardInput(given, command);
-  const { path, start } = parseAddress(address);
+  const { path: named, start } = parseAddress(address);
+  const path = logInFolder(named);
   const paths = [path, ...others];
   const shown = {
     commandLine,
@@ -121,6 +123,7 @@ async function replay(
   // Only a screen can show the part before the damage without passing it off as the whole.
   const hasScreen = process.stdin.isTTY === true && process.stdout.isTTY === true;
   if (!hasScreen) checkLog(path, status);
+  timeline.trace = openTrace(path, timeline);
   const follows = flags.follow === true && status?.kind === "truncated";
   const tail = follows ? logTail(openLogFile(path), status) : null;
   const notice = follows || status === null ? "" : NOTICES[status.kind];
@@ -130,7 +133,6 @@ async function replay(
       ...shown,
       path,
       notice,
-      trace: hasScreen ? openTrace(path, timeline) : [],
       notes: openNotes(paths),
       ...(tail === null ? {} : { tail }),
     },

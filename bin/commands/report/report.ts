@@ -18,6 +18,7 @@ import {
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
 import { accept, openScenario, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
+import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
 import { openLogFile } from "../../input/open-log.js";
 import { openNotes } from "../../input/open-notes.js";
@@ -65,7 +66,7 @@ export function reportCommand(): Command {
     )
     .argument(
       "[log...]",
-      "a log, the data folder of an update service, a scenario to run first, or real logs: files, folders, archives, - for standard input",
+      "a log, the folder of check --out, the data folder of an update service, a scenario to run first, or real logs: files, folders, archives, - for standard input",
     )
     .option("--html <file>", "write a page that explains the incident, to attach to a post-mortem")
     .option("--what-if", "show in the page what would have prevented it, by running it again")
@@ -95,9 +96,9 @@ async function report(
   if (flags.whatIf === true && flags.html === undefined) {
     command.error("error: option '--what-if' needs option '--html <file>'");
   }
-  const paths = orStandardInput(given, command);
-  const [path] = paths;
-  const { timeline, context } = await open(paths, flags, command);
+  const [named, ...others] = orStandardInput(given, command);
+  const path = logInFolder(named);
+  const { timeline, context } = await open([path, ...others], flags, command);
   // The tables have no causes.
   const tellsWhy = flags.markdown === true || (flags.html ?? flags.asciicast) !== undefined;
   const test = await testerOf(timeline, path, context.run === undefined, command);
@@ -107,7 +108,6 @@ async function report(
     const page = incidentPage(timeline, {
       ...context,
       tests,
-      trace: openTrace(path, timeline),
       ...(whatIf && { whatIf }),
     });
     saveOutput({ path: flags.html, kind: "page", content: page });
@@ -167,6 +167,7 @@ async function open(
 
 function readLog(path: string): Source {
   const { timeline, status } = readTimeline(path);
+  timeline.trace = openTrace(path, timeline);
   const reader = openLogFile(path);
   reader.close();
   const sum = status?.kind === "ended" ? { sum: status.place.sum } : {};

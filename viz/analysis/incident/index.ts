@@ -27,22 +27,22 @@ export { lengthOf } from "./problems/spanned.js";
 export { completedUnits, neverScheduled } from "./problems/units.js";
 export {
   conflictsOf,
+  failedReadIn,
+  failureSummary,
   foldedRows,
+  foldLabel,
   hostsOfTrace,
   type LaneRow,
   laneNames,
   laneSigns,
-  lifeOfValue,
-  lostPeer,
+  lostValueOf,
   noteSentence,
   openingOf,
   type RegisterOperation,
   registerHistoryOf,
-  staleRead,
   verdictIn,
   versionLines,
   withEvents,
-  withoutUnits,
   withVerdict,
 } from "./programs/index.js";
 export { askingAbout, beganThen, lastOnset } from "./real/asked-time.js";

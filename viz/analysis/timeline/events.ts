@@ -5,9 +5,10 @@ import {
   fieldsOf,
   isBuiltInKind,
   isServiceLog,
+  nodeNames,
   printable,
 } from "../../../core/view/index.js";
-import { factAt, lastFact, OBSERVED, phraseOf } from "./facts.js";
+import { factAt, type LoggedFact, lastFact, OBSERVED, phraseOf } from "./facts.js";
 import type { RecordStore } from "./store.js";
 import type { Timeline } from "./timeline.js";
 
@@ -15,6 +16,20 @@ import type { Timeline } from "./timeline.js";
 export function isBookkeeping(store: RecordStore, index: number): boolean {
   const type = store.type(index);
   return type !== "fact" && type !== "end" && !OBSERVED.includes(store.kind(index));
+}
+
+/** Whether a record is about the OS of a simulated host, in a run of servers that never updates one. */
+export function isAboutIdleOs(store: RecordStore, index: number): boolean {
+  if (
+    !/^(?:update\.|locksmith\.|systemd\.(?:job|reloaded)$|host\.cloud-config$)/.test(
+      store.kind(index),
+    )
+  )
+    return false;
+  const { kinds } = store;
+  return (
+    kinds.includes("program.audited") && !kinds.some((kind) => /^(?:rollout|service)\./.test(kind))
+  );
 }
 
 /** Says what a record means, and names its host. */
@@ -38,9 +53,19 @@ function wordsOf(timeline: Timeline, index: number): string {
     const details = names.inText(fieldsInWords(fieldsOf(store.data(index))));
     return `${printable(store.kind(index))}${details && ` (${details})`}`;
   }
+  // The fault has just said that the host lost power.
+  if (fact.kind === "host.down" && isCrashedByFault(timeline, fact))
+    return `${printable(fact.host)} went down`;
   // The end of a fault has only its number.
   const begin =
     fact.kind === "fault.end" &&
     lastFact(timeline, ["fault.begin"], index, ({ fields }) => fields.id === fact.fields.id);
   return begin ? `the fault ended in which ${phraseOf(timeline, begin)}` : phraseOf(timeline, fact);
+}
+
+function isCrashedByFault(timeline: Timeline, { at, host, index }: LoggedFact): boolean {
+  const begin = lastFact(timeline, ["fault.begin"], index, ({ fields: { fault } }) => {
+    return fault.kind === "crash" && nodeNames(timeline.names, fault, "host").includes(host);
+  });
+  return begin?.at === at;
 }

@@ -32,7 +32,7 @@ export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
 export { drainHistoryOf } from "./drain-history.js";
 export { driverHistoryOf } from "./driver-history.js";
-export { eventSentence, isBookkeeping } from "./events.js";
+export { eventSentence, isAboutIdleOs, isBookkeeping } from "./events.js";
 export {
   type ByKind,
   byKind,

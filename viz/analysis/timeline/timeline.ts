@@ -1,6 +1,6 @@
 import type { LogHeader, LogRecord, Micros } from "../../../core/kernel/index.js";
 import { raftIdOf } from "../../../core/models/etcd/index.js";
-import type { ClusterView, FoldRecord, HostNames } from "../../../core/view/index.js";
+import type { ClusterView, FoldRecord, HostNames, TraceNote } from "../../../core/view/index.js";
 import {
   applyRecord,
   Draft,
@@ -38,6 +38,8 @@ export class Timeline {
   readonly causes: CauseIndex;
   /** The kinds of facts of plugins, with their sentences. */
   readonly plugins: PluginFacts;
+  /** The messages and file calls of the same run, if they are known. With them, a story can name the lines of a program. */
+  trace: readonly TraceNote[] = [];
   readonly #history: History;
   readonly #keyframes: Keyframes;
   #reader: Draft;

@@ -67,7 +67,7 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   const hasProblem = incident.problems.length > 0;
   const sections: PageSection[] = [
     ...historySections(timeline),
-    ...traceSections(context.trace ?? []),
+    ...traceSections(context.trace ?? timeline.trace),
     ...(hasProblem ? [{ id: "story", title: "What led to it", body: storySection(told) }] : []),
     {
       id: "over-time",

@@ -1,6 +1,8 @@
 import { formatTime, type TraceNote } from "../../../core/view/index.js";
 import {
+  failedReadIn,
   foldedRows,
+  foldLabel,
   hostsOfTrace,
   laneNames,
   laneSigns,
@@ -13,9 +15,11 @@ import { type PageSection, plain, tag } from "../../page/index.js";
 import { registersPicture } from "../../pictures/index.js";
 
 const [ROWS_BEFORE, ROWS_AFTER] = [150, 4];
+/** The first messages with the value are shown however long before the removal they were sent. */
+const VALUE_ROWS = 12;
 const LANE = 8;
 
-/** A reversed column is scrolled to its end, so the list opens at the removal without a script. */
+/** A reversed column is scrolled to its end, so the list opens at the removal and the failed read without a script. */
 const STYLE = `<style>
 .trace { font: .8rem/1.3 ui-monospace, "DejaVu Sans Mono", monospace; white-space: pre; max-height: 26rem; overflow: auto; display: flex; flex-direction: column-reverse; }
 .trace a { display: block; color: inherit; text-decoration: none; scroll-margin-top: 12rem; }
@@ -26,20 +30,29 @@ const STYLE = `<style>
 .trace b { display: block; position: sticky; top: 0; background: var(--paper); }
 </style>`;
 
-/** The lanes up to the removal of the followed value. Each row links to its cause. */
+/** The lanes up to the removal of the followed value, and then the events and the failed read. Each row links to its cause. */
 export function traceSections(notes: readonly TraceNote[]): PageSection[] {
   const opening = openingOf(notes);
   if (opening === undefined) return [];
   const hosts = hostsOfTrace(notes);
   const all = foldedRows(notes, [opening]);
   const centre = all.findIndex(({ note }) => note === opening);
+  const afterwards = all.slice(centre + 1).filter(({ note }) => note.kind === "event");
+  const kept = new Set([
+    ...notes.filter(({ value }) => value).slice(0, VALUE_ROWS),
+    ...afterwards.slice(-ROWS_AFTER).map(({ note }) => note),
+    ...failedReadIn(notes),
+  ]);
   const rows = all.filter(
     ({ note }, i) =>
-      note.id === opening.cause || (i >= centre - ROWS_BEFORE && i <= centre + ROWS_AFTER),
+      kept.has(note) ||
+      note.id === opening.cause ||
+      (i >= centre - ROWS_BEFORE && i <= centre + ROWS_AFTER),
   );
-  const items = rows.map(({ note, folded }) => {
+  const items = rows.map((shown) => {
+    const { note } = shown;
     const link = rows.some((row) => row.note.id === note.cause) && { href: `#note-${note.cause}` };
-    const text = `${formatTime(note.at)} ${laneSigns(note, hosts, LANE)}${folded === 0 ? "" : `${folded + 1}× `}${noteSentence(note)}`;
+    const text = `${formatTime(note.at)} ${laneSigns(note, hosts, LANE)}${foldLabel(shown)}${noteSentence(note)}`;
     return tag(
       "a",
       { id: `note-${note.id}`, class: note.holding ?? note.kind, ...link },

@@ -164,7 +164,7 @@ export function clusterState(scene: Scene): Item[] {
     : [])
     add(state.name, state.text, state.severity);
   if (timeline.marks.faults.length > 0)
-    add("faults", String(view.faults.length), view.faults.length > 0 ? "warn" : "plain");
+    add("faults", faultsText(scene), view.faults.length > 0 ? "warn" : "plain");
   if (total > 0) {
     const count = view.violations === total ? String(total) : `${view.violations} of ${total}`;
     add("violations", count, view.violations > 0 ? "bad" : "plain");
@@ -179,6 +179,13 @@ export function clusterState(scene: Scene): Item[] {
     add("connection", connected ? `rev ${revision}` : "lost", connected ? "good" : "bad");
   }
   return items;
+}
+
+/** The faults that last. A property is often judged after all have ended, where a bare 0 would say that there were none. */
+function faultsText({ timeline, view, ui }: Scene): string {
+  const ended = timeline.chronicle.faults.filter(({ to }) => to !== null && to <= ui.clock).length;
+  const isTold = ui.problem?.kind === "property" && ended > 0;
+  return `${view.faults.length}${isTold ? ` now, ${ended} ended` : ""}`;
 }
 
 /** Who holds the reboot lock, be it locksmith's or a controller's; null if the log has none. */

@@ -84,17 +84,15 @@ export function hostTableLines(
   const all = table.rows(scene);
   const selected = all.findIndex(({ name }) => name === scene.view.hosts[scene.ui.host]?.name);
   const shown = shownOf(all, selected, scene, height - 1);
-  const columns = widened(
-    fitting(table.columns(scene, width), table.leastImportant, width),
-    shown,
-    scene,
-    width,
-  );
   const focused = scene.ui.panel === "hosts";
   const place = focused
     ? ` ${selected + 1} of ${all.length} `
     : ` ${all.length - shown.length} more `;
   const note = shown.length < all.length ? place : "";
+  // The note must not cut a heading.
+  const room = width - note.length;
+  const fitted = fitting(table.columns(scene, width), table.leastImportant, room);
+  const columns = widened(fitted, shown, scene, room);
   const title = headings(columns, width, focused, note);
   const rows = shown.map((host) => {
     const line = hostLine(host, columns, scene, width);

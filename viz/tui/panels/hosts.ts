@@ -199,7 +199,9 @@ function updateCell(host: HostView, roomy: boolean): readonly [string, Style] {
 /** Whether a host has the reboot lock, else what its locksmithd does. */
 function rebootCell(host: HostView, scene: Scene): readonly [string, Style] {
   const hasLock = scene.view.lock.holders.includes(host.name);
-  return hasLock ? ["has lock", "accent"] : [printable(host.locksmith) || "–", "dim"];
+  if (hasLock) return ["has lock", "accent"];
+  // locksmithd calls itself running while it has nothing to do.
+  return [host.locksmith === "running" ? "–" : printable(host.locksmith) || "–", "dim"];
 }
 
 function unitsCell(host: HostView): readonly [string, Style] {

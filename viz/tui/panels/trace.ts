@@ -1,5 +1,5 @@
 import { formatTime, printable, type TraceNote } from "../../../core/view/index.js";
-import { laneNames, laneSigns, noteSentence } from "../../analysis/incident/index.js";
+import { foldLabel, laneNames, laneSigns, noteSentence } from "../../analysis/incident/index.js";
 import { type Line, lineOf, restyle, type Style, span, wrapText } from "../cells.js";
 import type { TraceView } from "../ui-state.js";
 
@@ -30,13 +30,14 @@ export function traceLines(
   const room = height - DETAIL_ROWS - 2;
   // Causes lie above.
   const top = Math.max(0, Math.min(row - Math.floor(room * 0.8), rows.length - room));
-  const list = rows.slice(top, top + room).map(({ note, folded }) => {
+  const list = rows.slice(top, top + room).map((shown) => {
+    const { note } = shown;
     const mark = note === selected ? "›" : note.id === selected.cause ? "↳" : " ";
     const line = lineOf(
       [
         span(`${mark}${formatTime(note.at).slice(2)} `, "dim"),
         span(`${laneSigns(note, hosts, lane).slice(0, 1 - lane)} `, styleOf(note)),
-        span(folded === 0 ? "" : `${folded + 1}× `, "accent"),
+        span(foldLabel(shown), "accent"),
         span(printable(`${note.kind === "power-loss" ? "lost " : ""}${note.text}`), styleOf(note)),
       ],
       width,
@@ -58,8 +59,14 @@ export function traceLines(
     ),
     ...list,
     lineOf([span(rule.padEnd(width, "─"), "dim")], width),
-    ...wrapText(printable(noteSentence(selected)), width - 2)
-      .slice(0, DETAIL_ROWS)
-      .map((text) => lineOf([span(` ${text}`)], width)),
+    ...detailOf(selected, width - 2).map((text) => lineOf([span(` ${text}`)], width)),
   ];
+}
+
+/** Shortens the text of a note until its sentence fits, because the source line comes last. */
+function detailOf(note: TraceNote, width: number): string[] {
+  for (let most = DETAIL_ROWS * width; ; most -= 10) {
+    const lines = wrapText(printable(noteSentence(note, most)), width);
+    if (lines.length <= DETAIL_ROWS || most <= 30) return lines.slice(0, DETAIL_ROWS);
+  }
 }

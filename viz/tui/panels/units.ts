@@ -101,14 +101,17 @@ function unitCell(
   const place = where || (unit.machine === "" ? "unscheduled" : `→${unit.machine}`);
   const runs = unit.activeOn.length > 0;
   const total = downtimeAt(unit, at);
-  const down = unit.downSince === null ? "" : formatDuration(at - unit.downSince);
+  const downFor = unit.downSince === null ? null : at - unit.downSince;
+  const down = downFor === null ? "" : downFor === 0 ? "just now" : formatDuration(downFor);
   if (!whole) {
     const nameWidth = Math.min(longest, width - 12);
     const tail = toWidth(`${printable(place)} ${down}`, width - 4 - nameWidth);
     return [span(` ${sign} `, style), span(fitName(name, nameWidth)), span(` ${tail}`, style)];
   }
   const outages =
-    unit.outages === 0 ? "" : `${counted(unit.outages, "outage")} ${formatDuration(total)}`;
+    unit.outages === 0
+      ? ""
+      : `${counted(unit.outages, "outage")}${total === 0 ? "" : ` ${formatDuration(total)}`}`;
   return [
     span(` ${sign} `, style),
     span(fitName(name, Math.min(Math.max(20, longest), Math.max(20, width - 50)))),

@@ -29,15 +29,19 @@ export function whyLines(scene: Scene, width: number, height: number): Line[] {
   const chosen = steps.findIndex((line) => line.isChosen);
   const end = steps.findLastIndex((line) => line.isChosen) + 1;
   const room = height - 1;
-  // The sentence scrolls away only if the chosen moment has no room beside it.
-  const all = [...head, ...steps.map(({ line }) => line)];
-  const from = Math.max(0, Math.min(head.length + chosen, head.length + end - room));
-  return [title, ...all.slice(from, from + room)];
+  // The sentence stays, and loses its end only if the chosen moment has no room beside it.
+  const kept = head.slice(0, Math.max(0, room - (end - chosen)));
+  const rest = room - kept.length;
+  const first = steps.findIndex(({ isFirst }, i) => isFirst && (i >= end - rest || i === chosen));
+  const from = Math.max(0, first);
+  return [title, ...kept, ...steps.slice(from, from + rest).map(({ line }) => line)];
 }
 
 interface StepLine {
   readonly line: Line;
   readonly isChosen: boolean;
+  /** It begins a moment. */
+  readonly isFirst: boolean;
 }
 
 function stepLines(scene: Scene, width: number): StepLine[] {
@@ -60,7 +64,7 @@ function stepLines(scene: Scene, width: number): StepLine[] {
             ? [span(` ${sign} `, style), span(`${time} `, "dim")]
             : [span(" ".repeat(indent))];
         const line = lineOf([...start, span(text, step.role === "step" ? "plain" : style)], width);
-        return { line: isChosen ? restyle(line, "select") : line, isChosen };
+        return { line: isChosen ? restyle(line, "select") : line, isChosen, isFirst: row === 0 };
       },
     );
   });

@@ -43,9 +43,12 @@ export function forHowLong({ duration }: Timeline, spans: readonly Span[]): stri
   return total < 1_000 ? "" : ` for ${formatDuration(total)}`;
 }
 
-/** ` for 28.4 s, 3 times`. */
-export const extentOf = (timeline: Timeline, spans: readonly Span[]): string =>
-  `${forHowLong(timeline, spans)}${spans.length === 1 ? "" : `, ${spans.length} times`}`;
+/** ` for 28.4 s in total (3 times)`. */
+export function extentOf(timeline: Timeline, spans: readonly Span[]): string {
+  const length = forHowLong(timeline, spans);
+  if (spans.length === 1) return length;
+  return length === "" ? ` ${spans.length} times` : `${length} in total (${spans.length} times)`;
+}
 
 /** One problem for all times in which something was lost. Its questions are about the longest, or the last before an asked time, and by default about `names`. */
 export function spanned(

@@ -14,6 +14,7 @@ import { isFact, type LoggedFact } from "../../timeline/index.js";
 import { type Disturbance, disturbances } from "../disturbances.js";
 import { type Clause, type Deed, keyOf, quoted, type Scene, shortened, whoOf } from "./clause.js";
 import { complaintAbout } from "./complaints.js";
+import { lastWordsOf } from "./last-words.js";
 import { rolloutIn } from "./versions.js";
 
 /** Finds one way in which faults reach a program. Returns no clause if the facts do not show it. */
@@ -382,10 +383,7 @@ function crashClause({ facts }: Scene, end: LoggedFact<"program.ended">): Clause
   const who = whoOf(end);
   if (end.fields.reason === "error")
     return { who, text: `ended with ${shortened(end.fields.error, 100)}`, facts: [end] };
-  const last = facts.findLast(
-    (fact) => fact.index < end.index && whoOf(fact) === who && /printed|started/.test(fact.kind),
-  );
-  const line =
-    last?.kind === "program.printed" ? ` after "${shortened(textOf(last.data, "text"), 140)}"` : "";
+  const last = lastWordsOf(facts, end);
+  const line = last && ` after "${shortened(last, 140)}"`;
   return { who, text: `exited with ${numberOf(end.data, "code")}${line}`, facts: [end] };
 }

@@ -9,7 +9,9 @@
  */
 export { conflictsOf } from "./conflicts.js";
 export {
+  failedReadIn,
   foldedRows,
+  foldLabel,
   hostsOfTrace,
   type LaneRow,
   laneNames,
@@ -17,10 +19,9 @@ export {
   noteSentence,
   openingOf,
 } from "./lanes.js";
-export { lostPeer } from "./lost-peer.js";
-export { lifeOfValue } from "./lost-value.js";
-export { type RegisterOperation, registerHistoryOf, staleRead } from "./stale-read.js";
-export { propertyProblems, storyOfProperty } from "./story.js";
-export { withEvents, withoutUnits } from "./trace.js";
+export { type RegisterOperation, registerHistoryOf } from "./stale-read.js";
+export { propertyProblems } from "./story.js";
+export { failureSummary, storyOfProperty } from "./summary.js";
+export { withEvents } from "./trace.js";
 export { versionLines } from "./versions.js";
-export { verdictIn, withVerdict } from "./violation.js";
+export { lostValueOf, verdictIn, withVerdict } from "./violation.js";

@@ -2,7 +2,7 @@
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { listOf, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type Timeline } from "../../timeline/index.js";
-import { noteText, plainSentence, type Row, shortSite } from "./trace.js";
+import { asCause, asLoss, factRow, noteText, type Row, shortSite } from "./trace.js";
 
 /** A peer that has had longer may never have meant to reply. */
 const REPLY_WITHIN: Micros = 5 * SECOND;
@@ -32,8 +32,11 @@ export function lostPeer(
       why: `${end.host} lost power before it replied to ${last.host}${shortSite(last)}, which never asked again; does that call have a timeout?`,
       rows: [
         { at: last.at, text: noteText(last) },
-        { at: end.at, text: `${end.host} lost power, which closes no connection` },
-        { at: audit.at, text: plainSentence(timeline, audit) },
+        asCause({
+          ...factRow(timeline, end),
+          text: `${end.host} lost power, which closes no connection`,
+        }),
+        asLoss(factRow(timeline, audit)),
       ],
     };
   }

@@ -5,17 +5,23 @@ import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline
 
 import { shortened } from "./clause.js";
 
+import { withoutLeftovers } from "./last-words.js";
 import { tellingLines } from "./telling-lines.js";
 import {
+  asCause,
+  asLoss,
   causesOf,
   commandRows,
   damageRows,
+  factRow,
   faultRows,
   noteText,
   plainSentence,
   printedRow,
   type Row,
+  SHRUNK_FAULTS_MAX,
   shortSite,
+  tappedFacts,
 } from "./trace.js";
 import { changeText, rolloutIn } from "./versions.js";
 
@@ -65,15 +71,15 @@ class Life {
     private readonly write: LoggedFact,
     private readonly audit: LoggedFact,
   ) {
-    this.#facts = [
-      ...factsOf(timeline, [
+    this.#facts = withoutLeftovers(
+      tappedFacts(timeline, [
         "program.printed",
         "program.started",
         "program.ended",
         "program.struck",
         "host.rebooting",
       ]),
-    ];
+    );
     this.#removal = removalIn(notes);
     this.#remains = lastStates(notes).filter(({ holding }) => holding !== "gone");
     const arrived = notes.filter(
@@ -215,7 +221,7 @@ class Life {
   }
 
   /** Of many, those that are nearest to the removal, or else to the end of a process that had it, or else to the write. */
-  get #faults(): Row[] {
+  get #nearestFaults(): Row[] {
     const { timeline, write } = this;
     const all = [
       ...faultRows(timeline),
@@ -225,7 +231,7 @@ class Life {
           ({ kind, host }) =>
             kind === "host.rebooting" && this.#arrivals.some(({ peer }) => peer === host),
         ),
-      ].map((fact) => ({ at: fact.at, text: plainSentence(timeline, fact) })),
+      ].map((fact) => factRow(timeline, fact)),
     ].filter(({ at }) => at <= this.#until + (this.#removal?.kind === "file" ? START : 0));
     const ends = this.#ends;
     const centres = this.#removal ? [this.#removal] : ends.length > 0 ? ends : [write];
@@ -234,15 +240,55 @@ class Life {
     return all.sort((a, b) => distance(a) - distance(b)).slice(0, FAULTS_MAX);
   }
 
+  /** The nearest faults, and all others of a shrunk plan, because the loss needs each of them. */
+  get #faults(): Row[] {
+    const nearest = this.#nearestFaults;
+    const { timeline, audit } = this;
+    const strikes = this.#facts.filter(({ kind }) => kind === "program.struck");
+    const all = [...faultRows(timeline), ...strikes.map((fact) => factRow(timeline, fact))].filter(
+      ({ at }) => at <= audit.at,
+    );
+    const others =
+      all.length > SHRUNK_FAULTS_MAX
+        ? []
+        : all.filter(({ index }) => nearest.every((row) => row.index !== index));
+    const removal = this.#removal;
+    // A call that removes the value is the cause itself.
+    const blamed =
+      removal === undefined
+        ? nearest
+        : nearest
+            .filter(({ host }) => removal.kind !== "file" && host === removal.host)
+            .slice(0, 1);
+    return [...nearest.map((row) => (blamed.includes(row) ? asCause(row) : row)), ...others].sort(
+      (a, b) => (a.index ?? 0) - (b.index ?? 0),
+    );
+  }
+
+  /** The hosts whose lines may explain the loss. Another shard has neither got the value nor talked to a host that kept it. */
+  get #involved(): ReadonlySet<string> {
+    const reached = this.#arrivals.map(({ peer = "" }) => peer);
+    const stored = lastStates(this.notes).map(({ host }) => host);
+    // A proxy only passes it on.
+    const ends = reached.filter((host) => this.#arrivals.every((note) => note.host !== host));
+    const keepers = new Set(stored.length > 0 ? stored : ends);
+    const hosts = new Set([...reached, ...stored]);
+    hosts.add(String(listOf(this.audit.data, "servers").at(-1)));
+    for (const { host, peer } of this.notes) {
+      if (peer !== undefined && (keepers.has(host) || keepers.has(peer))) hosts.add(host).add(peer);
+    }
+    return hosts;
+  }
+
   /** A power loss may have kept the value, and damaged what the recovery reads with it. */
   get #damage(): Row[] {
-    return [...factsOf(this.timeline, ["program.file-lost"])]
+    return tappedFacts(this.timeline, ["program.file-lost"])
       .filter(
         ({ at, host }) => at > this.write.at && this.#remains.some((each) => each.host === host),
       )
       .slice(0, FAULTS_MAX)
       .map((fact) => ({
-        at: fact.at,
+        ...factRow(this.timeline, fact),
         text: `at a power loss, ${plainSentence(this.timeline, fact)}`,
       }));
   }
@@ -262,10 +308,14 @@ class Life {
           if (note === undefined) return [];
           const files = shortened(listNames(note.files ?? []));
           const site = note === written || /sync /.test(note.text) ? shortSite(note) : "";
-          return {
+          const row = {
             at: note.at,
+            host,
             text: `${host} ${note === written ? "wrote it to" : "had it durably in"} ${files}${site}`,
           };
+          const lacksSync =
+            this.#removal?.kind === "power-loss" && this.#removal.host === host && !durable;
+          return lacksSync ? asCause(row) : row;
         });
       });
   }
@@ -282,15 +332,24 @@ class Life {
         host !== write.host &&
         (statement !== undefined || lastStates(notes).every((each) => each.host !== peer)),
     );
-    const from = faults.length === 0 ? write.at : Math.min(...faults.map(({ at }) => at));
-    const lines = tellingLines(this.#facts, from, this.#until + START);
+    const [nearest, involved] = [this.#nearestFaults, this.#involved];
+    const from = nearest.length === 0 ? write.at : Math.min(...nearest.map(({ at }) => at));
+    const lines = tellingLines(
+      this.#facts.filter(({ host }) => involved.has(host)),
+      from,
+      this.#until + START,
+    );
     // What the remover's peer has said last, such as that it leads, often follows the faulty reply.
     const line = lines.findLast(({ host }) => host === this.#messages.at(-1)?.host);
     const said = notes.find(
       ({ kind, at, host }) => kind === "printed" && at === line?.at && host === line.host,
     );
     const votes = said === undefined ? [] : this.#causesOf(said, 2);
-    const rowOf = (note: TraceNote): Row => ({ at: note.at, text: noteText(note) });
+    const rowOf = (note: TraceNote): Row => ({
+      at: note.at,
+      host: note.host,
+      text: noteText(note),
+    });
     const removals = lastStates(notes)
       .filter(({ holding }) => holding === "gone")
       .slice(-HOSTS_MAX);
@@ -300,22 +359,21 @@ class Life {
       ...this.#damage,
       {
         at: reply?.at ?? write.at,
+        index: write.index,
         text: `${textOf(write.data, "server")} confirmed it${shortSite(reply ?? {})}`,
       },
       ...faults,
       ...damageRows(timeline),
       ...commandRows(timeline, write.at, this.#until),
-      ...(start ? [{ at: start.at, text: plainSentence(timeline, start) }] : []),
+      ...(start ? [factRow(timeline, start)] : []),
       ...lines.map(printedRow),
       ...[...new Set([...votes, ...this.#messages])].map(rowOf),
-      ...removals.map((note) => ({
-        at: note.at,
-        text:
-          note.kind === "file"
-            ? `${noteText(note)}, which removed it`
-            : `${note.host} no longer had it on its disk`,
-      })),
-      { at: audit.at, text: plainSentence(timeline, audit) },
+      ...removals.map((note) =>
+        note.kind === "file"
+          ? asCause({ ...rowOf(note), text: `${noteText(note)}, which removed it` })
+          : { ...rowOf(note), text: `${note.host} no longer had it on its disk` },
+      ),
+      asLoss(factRow(timeline, audit)),
     ];
   }
 }

@@ -2,8 +2,19 @@
 import type { Micros } from "../../../../core/kernel/index.js";
 import { fieldsOf, formatDuration, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import { withoutLeftovers } from "./last-words.js";
 import { tellingLines } from "./telling-lines.js";
-import { commandRows, damageRows, faultRows, printedRow, type Row, shortSite } from "./trace.js";
+import {
+  asCause,
+  asLoss,
+  commandRows,
+  damageRows,
+  faultRows,
+  printedRow,
+  type Row,
+  SHRUNK_FAULTS_MAX,
+  shortSite,
+} from "./trace.js";
 import { verdictIn } from "./violation.js";
 
 /** A write or a read of a shared key. */
@@ -89,11 +100,12 @@ export function staleRead(
   );
   const reply =
     request && notes.find(({ cause, peer }) => cause === request.id && peer === request.host);
-  const faults = faultRows(timeline)
-    .filter(({ at }) => at <= timeOf(read))
-    .slice(-FAULTS_MAX);
+  const begun = faultRows(timeline).filter(({ at }) => at <= timeOf(read));
+  const faults = (begun.length > SHRUNK_FAULTS_MAX ? begun.slice(-FAULTS_MAX) : begun).map(asCause);
   const printed = tellingLines(
-    [...factsOf(timeline, ["program.printed"])],
+    withoutLeftovers([
+      ...factsOf(timeline, ["program.printed", "program.struck", "program.ended"]),
+    ]),
     faults.at(-1)?.at ?? timeOf(newer),
     timeOf(read),
   );
@@ -103,10 +115,10 @@ export function staleRead(
     ...commandRows(timeline, timeOf(newer), timeOf(read)),
     ...printed.map(printedRow),
     ...[older ?? [], newer].flat().map((each) => ({ at: timeOf(each), text: deedOf(each) })),
-    {
+    asLoss({
       at: timeOf(read),
       text: `${deedOf(read)}${reply ? `${shortSite(reply)}, without waiting for another server` : ""}`,
-    },
+    }),
   ];
   return {
     what: `a stale read: ${deedOf(read)} for the key ${read.key}`,

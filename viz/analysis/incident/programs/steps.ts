@@ -23,6 +23,7 @@ const STEPS_MIN = 8;
 
 function momentOf(timeline: Timeline, fact: LoggedFact): StoryStep {
   const step = stepOf(timeline, fact);
+  if (fact.kind === "program.struck") return { ...step, role: "origin" };
   if (fact.kind !== "etcd.lease-expired") return step;
   const keys = shortened(fact.fields.keys.join(", ")) || "no key";
   const lease = `${fact.fields.lease} (${textOf(fact.data, "ttl")} s)`;

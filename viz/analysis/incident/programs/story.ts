@@ -12,12 +12,13 @@ import type { Problem, Story } from "../problems/problem.js";
 import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from "./clause.js";
 import { commandsBetween } from "./commands.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
-import { faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
+import { factsOfFault, faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
 import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
+import { withLastWords, withoutLeftovers } from "./last-words.js";
 import { rebootsBehind } from "./reboots.js";
 import { stepsOf } from "./steps.js";
 import { tellingLines } from "./telling-lines.js";
-import { storyOfTrial } from "./trial.js";
+import { SHRUNK_FAULTS_MAX, tappedFacts } from "./trace.js";
 import { changeClauses, rolloutIn, versionsText } from "./versions.js";
 import { type PropertyVerdict, verdictIn } from "./violation.js";
 
@@ -26,7 +27,7 @@ const KINDS = [
   ..."watching disconnected request abandoned interrupted struck stalled confirmed audited".split(
     " ",
   ),
-  ..."file-damaged file-emptied file-failed file-inherited file-lost removed crashed".split(" "),
+  ..."file-damaged file-emptied file-failed file-lost removed crashed".split(" "),
 ]
   .map((kind) => `program.${kind}`)
   .concat("etcd.lease-expired", "etcd.role", "operator.done");
@@ -49,13 +50,13 @@ export function propertyProblems(timeline: Timeline): Problem[] {
   const index = claims.at(-1)?.index ?? Math.max(0, timeline.seekTime(at));
   const names = [...new Set(claims.flatMap(suspectsOf))];
   const spans = [{ from: at, to: null }];
-  return [{ kind: "property", names, from: at, to: null, index, spans, text: headline(verdict) }];
+  const output = [...factsOf(timeline, ["program.started", "program.printed"])];
+  const text = headline({ ...verdict, detail: withLastWords(verdict.detail, output, claims) });
+  return [{ kind: "property", names, from: at, to: null, index, spans, text }];
 }
 
 /** Tells how faults led to a violated property of programs. It says what happened in which order, and blames no line. */
-export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
-  const ofTrial = storyOfTrial(timeline, problem);
-  if (ofTrial !== null) return ofTrial;
+export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
   const verdict = verdictIn(timeline.header);
   const known = factsUpTo(timeline, problem.from);
   const claims = verdict === null ? [] : blamed(verdict, known);
@@ -101,12 +102,13 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     ...(verdict?.claims?.length ? [] : claimClauses(facts, claims, effects.length > 0, from)),
   ];
   const shown = [
-    ...faults.map(({ fact }) => fact),
+    ...(hasClient && all.length <= SHRUNK_FAULTS_MAX ? all : faults).flatMap((one) =>
+      factsOfFault(one, known),
+    ),
     ...clauses.flatMap((one) => one.facts),
     ...claims,
     ...(hasClient ? tellingLines(known, from, until) : []),
     ...losses.filter(({ at }) => at === losses.at(-1)?.at && at >= from),
-    ...facts.filter(({ kind }) => kind === "program.file-inherited").slice(0, 1),
     ...facts.filter(({ kind, data }) => kind === "program.removed" && data.files !== 0),
     ...commandsBetween(timeline, Math.min(from, claims[0]?.at ?? from), until),
     ...(lastWork === undefined ? [] : [lastWork]),
@@ -121,7 +123,7 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
     steps: stepsOf(
       timeline,
       problem,
-      hasClient ? facts.filter((fact) => !isRoutineAnswer(fact)) : facts,
+      hasClient ? facts.filter((fact) => !isRoutine(fact)) : facts,
       shown,
       rollout.changes,
       lastWork?.at ?? from,
@@ -156,17 +158,18 @@ function storyOfStart(
   };
 }
 
-const isRoutineAnswer = ({ kind, data }: LoggedFact): boolean =>
-  kind === "program.request" && numberOf(data, "status") < 400;
+/** A good answer, or the end of a process with its host, which the fault or the reboot already tells. */
+const isRoutine = ({ kind, data }: LoggedFact): boolean =>
+  kind === "program.request" ? numberOf(data, "status") < 400 : data.reason === "host-down";
 
 function factsUpTo(timeline: Timeline, at: Micros): LoggedFact[] {
   const found: LoggedFact[] = [];
   const hasRollout = [...factsOf(timeline, ["rollout.started"])].length > 0;
-  for (const fact of factsOf(timeline, hasRollout ? [...KINDS, ...OF_ROLLOUTS] : KINDS)) {
+  for (const fact of tappedFacts(timeline, hasRollout ? [...KINDS, ...OF_ROLLOUTS] : KINDS)) {
     if (fact.at > at) break;
     if (fact.kind !== "etcd.role" || fact.fields.role === "leader") found.push(fact);
   }
-  return found;
+  return withoutLeftovers(found);
 }
 
 function headline({ kind, name, detail, claims = [], needsNoFault }: PropertyVerdict): string {

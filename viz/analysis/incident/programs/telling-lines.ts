@@ -1,13 +1,13 @@
 import type { Micros } from "../../../../core/kernel/index.js";
 import { textOf } from "../../../../core/view/index.js";
 import type { LoggedFact } from "../../timeline/index.js";
+import { COMPLAINT } from "./last-words.js";
 
 /** What servers say when another one takes the writes, and when they give up data. */
 const TOPICS: readonly RegExp[] = [
   /\b(?:tak(?:es?|ing)|took) over|switch.master|\bpromot(?:ed|ing) |\b(?:bec[ao]m\w+|elected|now|new|entering) (?:the |as )?(?:leader|primary|master)\b|^leader\b/i,
   /\bflushing old|full re?sync|truncat|roll(?:ing|ed)? ?back|discard|\bdropp(?:ed|ing)|overwrit|conflict|(?:install|restor|appl)\w+ .*snapshot/i,
 ];
-const COMPLAINT = /error|fail|corrupt|invalid|skip|ignor|panic|fatal/i;
 
 /** A line that a host prints more often is routine. */
 const RARE_MAX = 4;

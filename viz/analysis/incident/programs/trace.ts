@@ -4,9 +4,11 @@ import type { Micros } from "../../../../core/kernel/index.js";
 import { factSentence, siteOf, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
+import type { StoryStep } from "../problems/problem.js";
 import { joinClauses, shortened } from "./clause.js";
 import { commandsBetween } from "./commands.js";
 import { faultClauses, victimsOf } from "./faults.js";
+import { isKill } from "./last-words.js";
 
 const EVENTS = [
   "host.down",
@@ -15,18 +17,55 @@ const EVENTS = [
   "program.ended",
   "program.struck",
   "program.file-damaged",
+  "program.audited",
 ];
+
+/** A plan with more faults was not shrunk, so a story shows only the likeliest of them. */
+export const SHRUNK_FAULTS_MAX = 8;
 
 /** A line of a story. */
 export interface Row {
   readonly at: Micros;
   readonly text: string;
+  readonly host?: string;
+  /** Of its record in the log. A row from the trace has none. */
+  readonly index?: number;
+  /** Default: `step`. */
+  readonly role?: StoryStep["role"];
+}
+
+export const factRow = (timeline: Timeline, fact: LoggedFact): Row => ({
+  at: fact.at,
+  host: fact.host,
+  index: fact.index,
+  text: plainSentence(timeline, fact),
+});
+
+export const asCause = (row: Row): Row => ({ ...row, role: "origin" });
+export const asLoss = (row: Row): Row => ({ ...row, role: "loss" });
+
+/** What the tap has seen, in its order. A saved trace also has the events of the log, and may have probes. */
+export const tappedNotes = ({ trace }: Timeline): TraceNote[] =>
+  trace
+    .filter(({ kind, holding }) => kind !== "probe" && (kind !== "event" || holding !== undefined))
+    .sort((a, b) => a.id - b.id);
+
+/** The facts of some kinds, with the stacks that the trace has for them. */
+export function tappedFacts(timeline: Timeline, kinds: readonly string[]): LoggedFact[] {
+  const tapped = new Map(
+    timeline.trace.flatMap(({ record }) => (record ? [[record.seq, record.data] as const] : [])),
+  );
+  return [...factsOf(timeline, kinds)].map((fact) => {
+    const data = tapped.get(fact.seq);
+    return data === undefined ? fact : { ...fact, data };
+  });
 }
 
 export const faultRows = (timeline: Timeline): (Row & { readonly host: string })[] =>
   disturbances(timeline)
     .map((one) => ({
       at: one.from,
+      index: one.fact.index,
       host: victimsOf(one)[0] ?? "",
       text: withoutUnits(joinClauses(faultClauses(timeline, one))),
     }))
@@ -34,31 +73,42 @@ export const faultRows = (timeline: Timeline): (Row & { readonly host: string })
 
 /** A run has few damaged files, and each may explain any failure. */
 export const damageRows = (timeline: Timeline): Row[] =>
-  [...factsOf(timeline, ["program.file-damaged"])].map((fact) => ({
-    at: fact.at,
-    text: plainSentence(timeline, fact),
-  }));
+  [...factsOf(timeline, ["program.file-damaged"])].map((fact) => asCause(factRow(timeline, fact)));
 
 export const commandRows = (timeline: Timeline, from: Micros, until: Micros): Row[] =>
-  commandsBetween(timeline, from, until).map((fact) => ({
-    at: fact.at,
-    text: plainSentence(timeline, fact),
-  }));
+  commandsBetween(timeline, from, until).map((fact) => factRow(timeline, fact));
 
-export const printedRow = ({ at, host, data }: LoggedFact): Row => ({
+export const printedRow = ({ at, host, index, data }: LoggedFact): Row => ({
   at,
+  host,
+  index,
   text: `${host} printed: ${shortened(textOf(data, "text"), 140)}`,
 });
 
+const hasStacks = ({ data }: LoggedFact): boolean =>
+  ["frames", "calls", "next"].some((field) => field in data);
+
 /** A trace with the faults, starts and ends of its log. They get the ids after those of the tap. */
 export function withEvents(timeline: Timeline, notes: readonly TraceNote[]): TraceNote[] {
+  const faults = faultRows(timeline).map(({ at, host, text }) => ({ at, host, text }));
+  const facts = [...factsOf(timeline, [...EVENTS, "program.file-lost"])];
+  const strikes = facts.filter(({ kind }) => kind === "program.struck");
+  const struck = new Set([...faults, ...strikes].map(({ at, host }) => `${at} ${host}`));
+  // One power failure is a fault, the end of a host and the end of each of its processes.
+  const isEcho = ({ kind, at, host, data }: LoggedFact): boolean =>
+    data.reason === "host-down" ||
+    ((kind === "host.down" || (kind === "program.ended" && isKill(data))) &&
+      struck.has(`${at} ${host}`));
   const events = [
-    ...faultRows(timeline),
-    ...[...factsOf(timeline, EVENTS)].map((fact) => ({
-      at: fact.at,
-      host: fact.host,
-      text: plainSentence(timeline, fact),
-    })),
+    ...faults,
+    ...facts
+      .filter((fact) => !isEcho(fact) && (fact.kind !== "program.file-lost" || hasStacks(fact)))
+      .map((fact) => ({
+        at: fact.at,
+        host: fact.host,
+        text: plainSentence(timeline, fact),
+        ...(hasStacks(fact) && { record: { seq: fact.seq, data: fact.data } }),
+      })),
   ];
   const added = events.map(
     (event, i): TraceNote => ({ id: notes.length + i, kind: "event", ...event }),

@@ -19,7 +19,7 @@ export function storyOfTrial(timeline: Timeline, problem: Problem): Story | null
         seq,
         at,
         host: "",
-        text,
+        text: text.replace(/^! /, ""),
         role: text.startsWith("!") ? "origin" : "step",
         basis: "seen",
       };

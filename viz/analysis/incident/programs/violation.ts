@@ -10,6 +10,8 @@ export interface PropertyVerdict {
   readonly at: Micros;
   /** Numbers of the records with the claims that a ready-made property blames. */
   readonly claims?: readonly number[];
+  /** Why it broke, if the judge of the pods knows. */
+  readonly cause?: string;
   /** The servers don't work without faults either. `detail` then has the cause and the evidence of a run without any, in lines. */
   readonly needsNoFault?: true;
 }
@@ -30,6 +32,11 @@ export function verdictIn({ origin }: LogHeader): PropertyVerdict | null {
     detail: textOf(fields, "detail"),
     at: numberOf(fields, "at"),
     claims,
+    ...(textOf(fields, "cause") !== "" && { cause: textOf(fields, "cause") }),
     ...(fields.needsNoFault === true && { needsNoFault: true }),
   };
 }
+
+/** The value of the built-in client's lost write. */
+export const lostValueOf = ({ detail }: Pick<PropertyVerdict, "detail">): string | undefined =>
+  /(vq\d{6}).*, was lost$/s.exec(detail)?.[1];

@@ -22,6 +22,8 @@ function hasCoordinator(timeline: Timeline): boolean {
 }
 
 const RESTS: Readonly<Record<string, Rest>> = {
+  // Simulated hardware fails only because a fault says so.
+  "power-loss": () => "the scenario injected this fault; make the cluster survive a power loss",
   "reboot-by-update"(timeline, { hosts }) {
     if (!takeLock(timeline, hosts)) return hasCoordinator(timeline) ? "" : null;
     return quorumOutages(timeline).length === 0 || hasSafeguard(timeline, "quorumGate")

@@ -75,7 +75,10 @@ function problem(
   const bound = marked("orLater") ? "up to " : isLonger ? "at least " : "";
   const total = lengthOf({ spans }, timeline.duration);
   const length = `for ${bound}${formatDuration(total)}`;
-  const whole = `${text}${total < SECOND ? "" : ` ${length}`}${spans.length > 1 ? `, ${spans.length} times` : ""}`;
+  const count = `${spans.length} times`;
+  const [once, often] =
+    total < SECOND ? ["", ` ${count}`] : [` ${length}`, ` ${length} in total (${count})`];
+  const whole = `${text}${spans.length > 1 ? often : once}`;
   const ask = (times: readonly Span[]) => spanned(timeline, kind, names, text, times, ...asks);
   const [open] = ask(spans.filter(({ to }) => to === null));
   const [over] = ask(spans.filter(({ to }) => to !== null));

@@ -1,0 +1,58 @@
+/** Tells a failure of the pods of manifests. */
+import { factSentence, printable } from "../../../../core/view/index.js";
+import { factAt, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import type { Row } from "./trace.js";
+import type { PropertyVerdict } from "./violation.js";
+
+const STEPS_MAX = 12;
+
+/** Those of the rollout, the pods and their containers. */
+function isTelling({ kind, data }: LoggedFact): boolean {
+  if (kind === "rollout.node") return data.step === "cordoned";
+  return /^(?:kubelet\.|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
+    kind,
+  );
+}
+
+/**
+ * Tells what happened to pods between the records that show a failure. A failed request has the drain before it, and a lost write
+ * the first drain that follows it.
+ */
+export function podFailure(
+  timeline: Timeline,
+  { detail, cause = "", claims = [] }: PropertyVerdict,
+): { readonly what: string; readonly why: string; readonly rows: Row[] } {
+  const facts = Array.from({ length: timeline.length }, (_, i) => factAt(timeline, i));
+  const began = facts.find(({ kind }) => kind === "rollout.started")?.seq ?? 0;
+  const shown = facts.filter(({ seq }) => claims.includes(seq));
+  const [from = began, to = Infinity] = [
+    shown[0]?.kind.startsWith("rollout.") ? shown[0].seq : began,
+    shown.at(-1)?.seq,
+  ];
+  const between = facts.filter((fact) => fact.seq >= from && fact.seq < to && isTelling(fact));
+  // The pod that the cause names matters more than its neighbours.
+  const about = between.filter(({ data }) => {
+    const { pod, unit } = data;
+    const workload = String(pod ?? unit ?? "").replace(/-\d+[a-z]*(?:\/.*)?$|\/.*/, "");
+    return `${detail} ${cause}`.includes(workload);
+  });
+  const rows = [...new Set([...about.slice(0, STEPS_MAX), ...shown])]
+    .sort((a, b) => a.seq - b.seq)
+    .map((fact): Row => {
+      const { at, host, index, kind } = fact;
+      const isOrigin = kind === "fault.begin" || kind === "rollout.node";
+      const role = fact === shown.at(-1) ? "loss" : isOrigin ? "origin" : "step";
+      return { at, host, index, role, text: sentenceOf(timeline, fact) };
+    });
+  return { what: printable(detail), why: printable(cause), rows };
+}
+
+function sentenceOf({ names }: Timeline, { kind, host, data }: LoggedFact): string {
+  const { unit, code, signal, reason } = data;
+  if (kind === "program.started") return printable(`${unit} started on ${host}`);
+  if (kind === "program.ended")
+    return printable(
+      `${unit} ${code === undefined ? `was ended by ${signal ?? (reason === "host-down" ? "the end of its node" : "SIGKILL")}` : `exited with status ${code}`}`,
+    );
+  return factSentence({ kind, host, data }, names);
+}

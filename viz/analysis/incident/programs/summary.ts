@@ -1,0 +1,95 @@
+/** The one story of a violated property, which `check`, `run`, `explain`, `replay` and the page all tell. */
+import { printable } from "../../../../core/view/index.js";
+import { factAt, type Timeline } from "../../timeline/index.js";
+import type { Problem, Story, StoryStep } from "../problems/problem.js";
+import { scenarioOf } from "../settings.js";
+import { lostPeer } from "./lost-peer.js";
+import { lifeOfValue } from "./lost-value.js";
+import { podFailure } from "./pods.js";
+import { staleRead } from "./stale-read.js";
+import { propertyProblems, storyOfFacts } from "./story.js";
+import { type Row, tappedNotes, withoutUnits } from "./trace.js";
+import { storyOfTrial } from "./trial.js";
+import { lostValueOf, type PropertyVerdict, verdictIn } from "./violation.js";
+
+/** The failure of a server, for a reader who knows nothing of the simulated hosts. */
+export interface FailureSummary {
+  readonly what: string;
+  /** "" if nothing is known. */
+  readonly why: string;
+  readonly steps: readonly StoryStep[];
+}
+
+/** With its defaults, SQLite may lose the last commits with the power, as its manual says. */
+const SQLITE_JOURNAL = /\S-(?:journal|wal)\b|sqlite3Pager/;
+const SQLITE_ADVICE = ". If this is SQLite, set PRAGMA synchronous=EXTRA on each connection";
+
+const NO_TRACE =
+  "which line lost it: save the output of `orrery log LOG --trace --json` as trace.jsonl beside the log";
+
+/** Null unless servers have failed the built-in client. */
+export function failureSummary(timeline: Timeline): FailureSummary | null {
+  const verdict = clientVerdict(timeline);
+  const [problem] = propertyProblems(timeline);
+  if (verdict === null || problem === undefined) return null;
+  return summaryOf(timeline, verdict, storyOfFacts(timeline, problem));
+}
+
+/** Tells why a property of programs was violated. With the trace of the run, it names the lines. */
+export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
+  const ofTrial = storyOfTrial(timeline, problem);
+  if (ofTrial !== null) return ofTrial;
+  const story = storyOfFacts(timeline, problem);
+  const verdict = clientVerdict(timeline);
+  if (verdict === null) return story;
+  const { what, why, steps } = summaryOf(timeline, verdict, story);
+  const isLoss = ({ role }: StoryStep): boolean => role === "loss";
+  const lacksTrace =
+    timeline.trace.length === 0 && lostValueOf(verdict) !== undefined && !hasPods(timeline);
+  return {
+    ...story,
+    sentence: `${what}${why && `: ${why}`}`,
+    because: why || (story.because ?? ""),
+    steps: steps.some(isLoss) ? steps : [...steps, ...story.steps.filter(isLoss)],
+    notKnown: [...story.notKnown, ...(lacksTrace ? [NO_TRACE] : [])],
+  };
+}
+
+const clientVerdict = (timeline: Timeline): PropertyVerdict | null =>
+  scenarioOf(timeline).workload === undefined ? null : verdictIn(timeline.header);
+
+const hasPods = (timeline: Timeline): boolean => scenarioOf(timeline).pods !== undefined;
+
+/** @param story - from the facts alone. It is told if no explainer knows more */
+function summaryOf(timeline: Timeline, verdict: PropertyVerdict, story: Story): FailureSummary {
+  const notes = tappedNotes(timeline);
+  const stepsOf = (rows: readonly Row[]) => rows.map((row) => stepOfRow(timeline, row));
+  const told =
+    hasPods(timeline) && verdict.claims?.length
+      ? podFailure(timeline, verdict)
+      : staleRead(timeline, notes);
+  if (told !== null) return { what: told.what, why: told.why, steps: stepsOf(told.rows) };
+  const { sentence } = story;
+  const isHeadline = verdict.claims?.length && !verdict.needsNoFault;
+  const detail = (isHeadline ? story.problem?.text : undefined) ?? printable(verdict.detail);
+  const what = detail !== "" && sentence.startsWith(detail) ? detail : sentence;
+  const life = lifeOfValue(timeline, notes) ?? lostPeer(timeline, notes);
+  if (life !== null) {
+    const advice = SQLITE_JOURNAL.test(life.why) ? SQLITE_ADVICE : "";
+    return { what, why: life.why + advice, steps: stepsOf(life.rows) };
+  }
+  return {
+    what,
+    why: withoutUnits(sentence.slice(what.length).replace(/^: /, "")),
+    steps: story.steps
+      .filter(({ role }) => role !== "loss")
+      .map((step) => ({ ...step, text: withoutUnits(step.text) })),
+  };
+}
+
+/** A row from the trace gets the last record up to its time. */
+function stepOfRow(timeline: Timeline, row: Row): StoryStep {
+  const { at, text, host = "", role = "step" } = row;
+  const { index, seq } = factAt(timeline, row.index ?? Math.max(0, timeline.seekTime(at)));
+  return { index, seq, at, host, text, role, basis: "seen" };
+}

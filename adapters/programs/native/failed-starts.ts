@@ -4,6 +4,7 @@ import { LastWords } from "../../../sim/campaign/index.js";
 import { hasTrials } from "../../../sim/scenario/index.js";
 import { type Ending, print, type SimulatedProcess } from "../runtime/index.js";
 
+/** After so many starts that have failed alike, later starts repeat that failure instead of executing the program. */
 const EQUAL_FAILURES_MIN = 3;
 /** A program may be waiting for a time, so it still gets every so many starts. */
 const TRIED_EVERY = 15;

@@ -114,3 +114,28 @@ test("the read of a deposed leader is told and drawn", async () => {
   await orrery("log", "run.orlog", "--history", "key.svg");
   expect(readFileSync(at("key.svg"), "utf8")).toMatch(/red: \w: read/);
 });
+
+test("the story of a lost write has each of a few faults, and no line of another shard", async () => {
+  file(
+    "shards.cjs",
+    `const fs = require("fs"), me = process.env.PS.split(".")[0];
+    if (me === "other") setTimeout(() => console.log("error: cannot compact"), 7000);
+    require("http").createServer(async (request, reply) => {
+      const name = request.url.slice(1), body = await require("stream/consumers").text(request);
+      if (me === "proxy") {
+        const port = name.endsWith("9") ? 5200 : 5100, init = body ? { method: "PUT", body } : {};
+        const got = await fetch("http://localhost:" + port + request.url, init).catch(() => null);
+        return reply.writeHead(got?.status ?? 503).end(await got?.text().catch(() => ""));
+      }
+      if (body) fs.writeFileSync(name, body);
+      fs.existsSync(name) ? reply.end(fs.readFileSync(name)) : reply.writeHead(404).end();
+    }).listen(process.env.PORT);`,
+  );
+  file("Procfile", ["proxy", "db", "other"].map((name) => `${name}: node shards.cjs`).join("\n"));
+  const pauses = [5, 6, 7, 12].map((at) => `{at: ${at}s, for: 200ms, kind: pause, host: proxy}`);
+  const crash = "{at: 9s, for: 1s, kind: crash, host: db, lose_unsynced: 100%}";
+  const { out } = await run("--ports", "5000", "--fault-plan", `[${pauses}, ${crash}]`);
+  expect(out).toMatch(/was lost\ndb lost power, and had not synced/);
+  expect(out.match(/proxy was paused/g)).toHaveLength(4);
+  expect(out).not.toContain("cannot compact");
+});

@@ -6,8 +6,9 @@ import { thisProgram } from "../../adapters/files/orlog/index.js";
 import { bundleDashboard } from "../../viz/dashboard/index.js";
 import { bundleQuick } from "../quick/build.js";
 import { licencesOf, OPTIONAL_PARTS, packageOf, withCommonJs } from "./bundled-packages.js";
+import { pruneDeclarations } from "./declarations.js";
 import { enclose } from "./enclose.js";
-import { markInternal } from "./public-api.js";
+import { entryPoints, markInternal } from "./public-api.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -117,5 +118,11 @@ function publicFiles(): Record<string, string> {
 if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
   const dist = join(ROOT, "dist");
   bundle(dist);
-  if (process.argv.includes("--mark-internal")) markInternal(dist);
+  if (process.argv.includes("--mark-internal")) {
+    markInternal(dist);
+    pruneDeclarations(
+      dist,
+      entryPoints().map(([, path]) => join(dist, `${path}.d.ts`)),
+    );
+  }
 }

@@ -39,6 +39,7 @@ describe.skipIf(whyNot("databases"))("the guide on manifests", () => {
   test("a drain fails requests, and the check finds the hook that helps", async () => {
     file("app.yaml", manifests);
     await follow(failure, 1);
+    expect(readFileSync("README.md", "utf8")).toContain(failure);
   }, 400_000);
 
   test("with that hook none fails", async () => {

@@ -28,8 +28,12 @@ async function run(line, cwd) {
   return { text, code, works: works && (await visit)?.ok !== false };
 }
 
+let reportedAt = Date.now();
+
 function report(line, isRight, text) {
-  console.log(isRight ? `ok  ${line}` : `WRONG  ${line}\n${text}`);
+  const seconds = Math.round((Date.now() - reportedAt) / 1000);
+  reportedAt = Date.now();
+  console.log(isRight ? `ok  ${seconds} s  ${line}` : `WRONG  ${line}\n${text}`);
   if (!isRight) process.exitCode = 1;
 }
 
@@ -72,6 +76,8 @@ const WALKS = [
     (name) => [`tutorials/${name}`, env.PATH],
   ),
   ["../README", env.PATH],
+  ["concepts", env.PATH],
+  ["troubleshooting", env.PATH],
   ["guides/servers", env.PATH],
   // Each version of Go builds its standard library anew, so only the soak tries the oldest.
   ...(env.ORRERY_ALL_EXAMPLES === undefined

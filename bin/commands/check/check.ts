@@ -16,6 +16,7 @@ import {
   wholeNumber,
 } from "../../flags/scenario.js";
 import { EXEC, RESULT, SEARCH } from "../../flags/search-options.js";
+import { refuseStartFiles } from "../../flags/start-files.js";
 import { projectFolder } from "../../input/scenarios.js";
 import { declareOutputs } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
@@ -75,6 +76,7 @@ Examples:
     .action(async (given: readonly string[]) => {
       allocateYoung();
       const [paths, typed] = withConfig(given, readOptions(command));
+      refuseStartFiles(paths);
       const folder = (typed.goTest ?? typed.exec) === undefined ? projectFolder(paths) : undefined;
       if (folder === undefined) {
         if (paths.length === 0 && !inputOf(typed).option && looksLikeProject("."))

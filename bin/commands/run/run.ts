@@ -58,6 +58,7 @@ import { openWithProperties, propertyLines, refuseMistake } from "../../flags/pr
 import { checkedOptions } from "../../flags/refusals.js";
 import { noteOnRules, withRuleDefaults } from "../../flags/rules.js";
 import { accept, choosePlan, EXIT, openScenario, type PlanFlags } from "../../flags/scenario.js";
+import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
 import { scenarioNames, scenarioSummary } from "../../input/scenarios.js";
 import { failAfterResult, isStream } from "../../output/index.js";
@@ -80,6 +81,7 @@ interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
 /** The action of `orrery run`. */
 export async function run(command: Command): Promise<void> {
   const [paths, typed] = withConfig(command.args, readOptions<RunFlags>(command));
+  refuseStartFiles(paths);
   const flags = checkedOptions(command, typed, typed.butane === undefined ? undefined : paths);
   if (flags.goTest?.endsWith("..."))
     command.error("error: run takes the tests of one package; orrery check takes ./...");

@@ -166,3 +166,11 @@ test("an asked year replaces neither --year nor that of another file", async () 
   expect((await inProcess("explain", bare, "--year", "2024")).err).toContain("later, at 2024");
   expect((await inProcess("explain", bare, log)).err).toContain("later, at 2025");
 });
+
+test.each(["09:32", "@09:32"])(
+  "the time %s as its own word is told where it belongs",
+  async (time) => {
+    const { code, err } = await inProcess("explain", log, time);
+    expect([code, err]).toEqual([2, expect.stringContaining("as in logs/@09:32")]);
+  },
+);

@@ -39,7 +39,10 @@ function splitAtTime(
 export function hostNamed(target: string, names: readonly string[]): string {
   const name = target.replace(/^host\//, "");
   if (names.includes(name)) return name;
-  const advice = `The hosts are ${some(names)}.`;
+  const isTime = /^@|\d:\d\d/.test(target);
+  const advice = isTime
+    ? `To explain a moment, append its time to the path, as in logs/@${target.replace(/^@/, "")}`
+    : `The hosts are ${some(names)}.`;
   return refuseIn(target, `no host ${name}`, "host/NAME or unit/NAME", advice);
 }
 

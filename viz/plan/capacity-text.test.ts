@@ -38,7 +38,7 @@ test("a report begins with the answer, and gives the evidence and the mode", () 
   const question = { fit: { cpu: 500 }, lose: ["zone", "rack"], down: 1 } as const;
   const forecast = capacityForecast(cluster, { ...question, packing: "best-fit", seed: 1 });
   expect(capacityText(forecast)).toMatchInlineSnapshot(`
-    "6 more pods of cpu=500m fit, 2 on each of 3 hosts; 0 fit after the worst loss (zone x). Some pods have no place without one zone
+    "6 more pods of cpu=500m fit, 2 on each of 3 hosts; 0 fit after the worst loss (zone x). Some pods have no place after the loss of one zone
       limit       cpu on 3 hosts; nothing else does
       room        0 fit after the worst loss (zone x)
       lost zone   x: 1 of 3 pods without a place: not enough cpu (shop/web-6)
@@ -77,4 +77,10 @@ test("sizes are written exactly, in the unit that makes them short", () => {
     "cpu=1.25,memory=4Gi",
     "cpu=1.25,memory=1000001",
   ]);
+});
+
+test("a report on hosts without pods says how to add the pods", () => {
+  const question = { fit: null, down: null, lose: ["host"], packing: "best-fit", seed: 1 } as const;
+  const [title] = capacityText(capacityForecast({ ...cluster, pods: [] }, question)).split("\n");
+  expect(title).toContain("--workload");
 });

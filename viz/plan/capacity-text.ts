@@ -131,7 +131,8 @@ function firstAnswer(forecast: CapacityForecast): string {
   if (pods === 0) {
     const rest =
       fit === null
-        ? quorum || `nothing is known of what runs on its ${counted(hosts.length, "host")}`
+        ? quorum ||
+          `nothing is known of what runs on its ${counted(hosts.length, "host")}. Add a table of pods with --workload, or a dump that has the pods`
         : answer;
     return unknown([...doubts, ...ownDoubts(fit)]) || `The inventory has no pods: ${rest}`;
   }
@@ -232,8 +233,8 @@ function answerOf(forecast: CapacityForecast): string {
     const safe = known.filter((each) => !bad.includes(each));
     const any = (each: readonly DomainLosses[]): string =>
       each.map(({ domain }) => `any one ${domain}`).join(" or ");
-    if (bad.length === 0) return `All pods have a place without ${any(safe)}`;
-    return `Some pods have no place without ${bad.map(({ domain }) => `one ${domain}`).join(" or ")}`;
+    if (bad.length === 0) return `All pods have a place after the loss of ${any(safe)}`;
+    return `Some pods have no place after the loss of ${bad.map(({ domain }) => `one ${domain}`).join(" or ")}`;
   }
   if (rolling !== null) {
     const { members, most } = rolling;

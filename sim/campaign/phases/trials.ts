@@ -75,13 +75,13 @@ export async function runTrials(
     };
   const suppliablePorts = hasTrials(given.scenario) ? exploration?.suppliablePorts : undefined;
   const skipsHealing = chosen === "all" && !keepsGoing;
-  limits.onTrials?.("striking each statement of the requests");
+  limits.onTrials?.("interrupting each statement of the requests");
   let all = await run(chosen, { trialLimits: { ...trialLimits, skipsHealing }, suppliablePorts });
   if (chosen !== "all") return all;
   if (all.verdict.first?.trial !== undefined) {
     const alone = (await withoutFaults(all, run, limits)) ?? (await failingAlone(all, run, limits));
     if (alone !== null) return alone;
-    limits.onTrials?.("striking each statement again, and waiting longer");
+    limits.onTrials?.("interrupting each statement again, and waiting longer");
     if (skipsHealing) all = await run(chosen, { trialLimits });
   }
   if (all.verdict.failed) return upToFailure(all);

@@ -174,13 +174,14 @@ export class UdpSocket extends InetSocket {
       if (to.ip === BROADCAST && !this.isSet("SO_BROADCAST")) fail("EACCES");
       if (this.takeError() !== 0) fail("ECONNREFUSED");
       if (this.#endsWrites) fail("EPIPE");
-      if (this.#sendWithinLine(bytes, to)) return bytes.length;
     }
     if (to.ip === NAME_SERVER && to.port === DNS_PORT) {
       const answer = answerQuery(kernel, bytes);
       if (answer !== null) this.#take(answer, to);
       return bytes.length;
     }
+    // The name server has an address of loopback too, so it must come first.
+    if (this.isExact && this.#sendWithinLine(bytes, to)) return bytes.length;
     if (!isForMany(to.ip) && this.network.find(kernel.owner, to.ip) === undefined)
       kernel.refuse(`the address ${to.ip}:${to.port}`, "ENETUNREACH");
     kernel.metPeer();

@@ -2,8 +2,8 @@ import { posix } from "node:path";
 import { configDefaults, defineConfig } from "vitest/config";
 import { BaseSequencer, parseCLI, type TestSpecification } from "vitest/node";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
-import { LEFT_OUT, SLOW_TESTS } from "./bin/testing/levels.js";
-import { IS_FULL } from "./core/kernel/testing/sample.js";
+import { LEFT_OUT, SAMPLED_IN_CI, SLOW_TESTS } from "./bin/testing/levels.js";
+import { IS_CI, IS_FULL } from "./core/kernel/testing/sample.js";
 
 // Node reads these certificates at each start, and the tests start it hundreds of times. They talk only to loopback.
 delete process.env.NODE_EXTRA_CA_CERTS;
@@ -18,11 +18,9 @@ if (IS_QUICK) process.once("exit", () => console.error(LEFT_OUT));
 const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ? SLOW_TESTS : [])];
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 
-/** The models of fleet and the trials are frozen, so only a search with a seed of its own runs all their cases. */
-const FROZEN_TESTS =
-  IS_FULL && process.env.ORRERY_TEST_SEED === undefined
-    ? ["core/models/fleet/**/*.test.ts", "property-tests/{fleet-history,trials/all}.test.ts"]
-    : [];
+const SAMPLED = IS_CI ? SAMPLED_IN_CI : [];
+const AS_SAMPLE = { env: { ORRERY_TESTS: "sample" } };
+const isOfProgram = (pattern: string): boolean => pattern.startsWith("bin/program/");
 const SHARING = {
   isolate: false,
   setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
@@ -34,14 +32,19 @@ const SHARING = {
  *   must undo what it changes in its process.
  */
 const KINDS = {
-  program: { include: [PROGRAM_TESTS] },
+  program: { include: [PROGRAM_TESTS], exclude: [...EXCLUDED, ...SAMPLED] },
   shared: {
     include: ["{core,sim,adapters,viz,property-tests,bench,bin}/**/*.test.{ts,tsx}"],
-    exclude: [...EXCLUDED, PROGRAM_TESTS, ...FROZEN_TESTS],
+    exclude: [...EXCLUDED, PROGRAM_TESTS, ...SAMPLED],
     ...SHARING,
   },
-  ...(FROZEN_TESTS.length > 0 && {
-    frozen: { include: FROZEN_TESTS, env: { ORRERY_TESTS: "sample" }, ...SHARING },
+  ...(IS_CI && {
+    "program-sample": { include: SAMPLED.filter(isOfProgram), ...AS_SAMPLE },
+    "shared-sample": {
+      include: SAMPLED.filter((each) => !isOfProgram(each)),
+      ...AS_SAMPLE,
+      ...SHARING,
+    },
   }),
 };
 

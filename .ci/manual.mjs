@@ -70,21 +70,29 @@ function shows(output, shown) {
   });
 }
 
-/** Pages with all their files and outputs, each with the PATH for its commands. */
-const WALKS = [
-  ...["test", "shop", "outage", "plan", "rollout", "service-rollout", "write-a-scenario"].map(
-    (name) => [`tutorials/${name}`, env.PATH],
-  ),
-  ["../README", env.PATH],
-  ["concepts", env.PATH],
-  ["troubleshooting", env.PATH],
-  ["guides/servers", env.PATH],
-  // Each version of Go builds its standard library anew, so only the soak tries the oldest.
-  ...(env.ORRERY_ALL_EXAMPLES === undefined
-    ? []
-    : [["guides/go", env.ORRERY_OLD_GO + delimiter + env.PATH]]),
-  ["guides/go", env.PATH],
+/** Pages with all their files and outputs. */
+const QUICK_PAGES = [
+  ...["test", "outage", "plan", "rollout", "write-a-scenario"].map((name) => `tutorials/${name}`),
+  "../README",
+  "troubleshooting",
 ];
+/** Their checks take minutes, so only the soak follows them. */
+const LONG_PAGES = [
+  "tutorials/shop",
+  "tutorials/service-rollout",
+  "concepts",
+  "guides/servers",
+  "guides/go",
+];
+
+/** Each page with the PATH for its commands. */
+const WALKS =
+  env.ORRERY_ALL_EXAMPLES === undefined
+    ? QUICK_PAGES.map((path) => [path, env.PATH])
+    : [
+        ...[...QUICK_PAGES, ...LONG_PAGES].map((path) => [path, env.PATH]),
+        ["guides/go", env.ORRERY_OLD_GO + delimiter + env.PATH],
+      ];
 
 for (const [i, [path, PATH]] of WALKS.entries()) {
   const name = `${i}/${path}`;

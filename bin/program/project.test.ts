@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { scratch } from "../testing/program.js";
 import { shellIn } from "../testing/secrets.js";
 
@@ -84,27 +85,31 @@ test("a database that does not start again leaves its drills undecided", async (
   expect(out).not.toContain("FAIL");
 });
 
-test.each([
-  [
-    "a token in another scheme",
-    "token",
-    /read: GET \/api\/articles\/\{slug\}.*header: "Authorization: Token \{token\}"/s,
-  ],
-  [
-    "forms with a sign-up and a login",
-    "form",
-    /write: POST \/wishes _csrf=\{_csrf\}&wish%5Btext%5D=\{value\}.*POST \/join.*POST \/enter/s,
-  ],
-])("the requests are found behind %s", async (_, style, options) => {
+test.each(
+  thinnedInCi([
+    [
+      "a token in another scheme",
+      "token",
+      /read: GET \/api\/articles\/\{slug\}.*header: "Authorization: Token \{token\}"/s,
+    ],
+    [
+      "forms with a sign-up and a login",
+      "form",
+      /write: POST \/wishes _csrf=\{_csrf\}&wish%5Btext%5D=\{value\}.*POST \/join.*POST \/enter/s,
+    ],
+  ]),
+)("the requests are found behind %s", async (_, style, options) => {
   const { code, out } = await check(`--env STYLE=${style} --env LAZY=1`);
   expect([code, out]).toEqual([1, expect.stringMatching(options)]);
   expect(out).toMatch(/^the write .* was lost/);
 });
 
-test.each([
-  ["a list with pages", "PAGE=12", /shows only 12 entries/],
-  ["a rate limit", "LIMIT=5", /took only 5 writes/],
-])("with %s a durable service passes, and a lazy one fails", async (_, variable, reason) => {
+test.each(
+  thinnedInCi([
+    ["a list with pages", "PAGE=12", /shows only 12 entries/],
+    ["a rate limit", "LIMIT=5", /took only 5 writes/],
+  ]),
+)("with %s a durable service passes, and a lazy one fails", async (_, variable, reason) => {
   expect(await check(`--env ${variable}`)).toMatchObject({
     code: 0,
     err: expect.stringMatching(reason),

@@ -1,5 +1,6 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
+import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { orrery, scratch } from "../testing/program.js";
 
 const { at, file } = scratch();
@@ -37,13 +38,15 @@ test.each([
   expect([result.code, result.out]).toEqual([code, expect.stringMatching(text)]);
 });
 
-test.each([
-  ["catches up late", "120", ["--rules", "3"]],
-  ["refuses reads", "9999 refuses", ["--rules", "3"]],
-  ["never followed", "9999 spare", ["--rules", "3"]],
-  ["is allowed", "9999", ["--rules", "3", "--allow-untested", "second"]],
-  ["is in a saved command", "9999", []],
-])("a server that %s passes", async (_, traits, flags) => {
+test.each(
+  thinnedInCi([
+    ["catches up late", "120", ["--rules", "3"]],
+    ["refuses reads", "9999 refuses", ["--rules", "3"]],
+    ["never followed", "9999 spare", ["--rules", "3"]],
+    ["is allowed", "9999", ["--rules", "3", "--allow-untested", "second"]],
+    ["is in a saved command", "9999", []],
+  ]),
+)("a server that %s passes", async (_, traits, flags) => {
   expect((await withReplica(traits, ...flags)).code).toBe(0);
   expect((await orrery("verify", at("run.orlog"))).code).toBe(0);
 });

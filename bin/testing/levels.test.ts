@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import { SLOW_TESTS } from "./levels.js";
+import { SAMPLED_IN_CI, SLOW_TESTS } from "./levels.js";
 
-test("each slow test file exists", () => {
+test("each listed test file exists", () => {
   expect(SLOW_TESTS).toContain("bin/program/check.test.ts");
   const isMissing = (file: string) => !existsSync(new URL(`../../${file}`, import.meta.url));
-  expect(SLOW_TESTS.filter(isMissing)).toEqual([]);
+  const listed = [...SLOW_TESTS, ...SAMPLED_IN_CI.map((pattern) => pattern.replace(/\*.*/, ""))];
+  expect(listed.filter(isMissing)).toEqual([]);
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { assert, expect, test, vi } from "vitest";
 import { cluster, propertiesOf, runWatched } from "../../adapters/check/cluster/index.js";
+import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { runCheck, THIS_THREAD } from "../../sim/campaign/index.js";
 import { loadPlugins } from "../../sim/index.js";
 
@@ -8,7 +9,7 @@ vi.mock("orrery", () => import("../../adapters/check/cluster/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 
-test.each(["payment", "registration", "replaced-file", "torn-record"])(
+test.each(thinnedInCi(["payment", "registration", "replaced-file", "torn-record"]))(
   "the default faults find the mistake %s, and the same seed passes its correction",
   async (name) => {
     const properties = propertiesOf(await import(fileOf(`${name}/properties.mjs`).pathname));

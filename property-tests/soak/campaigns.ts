@@ -47,8 +47,14 @@ const whyNoKubelets = (): string | null =>
     ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
     : "namespaces need root";
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `live`, `manual`, `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
+  // CI leaves out the longest cases of these two.
+  tests: { command: "ORRERY_TESTS=full npm test --silent" },
+  live: {
+    command: `ORRERY_TESTS=full ${isolated(live("live/queue kubectl/plugin"))}`,
+    whyNot: () => whyNoKubernetes() ?? needs("redis-server", "unshare")(),
+  },
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
   determinism: { command: tests("property-tests/determinism") },

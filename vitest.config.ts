@@ -18,9 +18,7 @@ if (IS_QUICK) process.once("exit", () => console.error(LEFT_OUT));
 const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ? SLOW_TESTS : [])];
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 
-const SAMPLED = IS_CI ? SAMPLED_IN_CI : [];
-const AS_SAMPLE = { env: { ORRERY_TESTS: "sample" } };
-const isOfProgram = (pattern: string): boolean => pattern.startsWith("bin/program/");
+const SAMPLED = IS_CI ? [...SAMPLED_IN_CI] : [];
 const SHARING = {
   isolate: false,
   setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
@@ -32,19 +30,14 @@ const SHARING = {
  *   must undo what it changes in its process.
  */
 const KINDS = {
-  program: { include: [PROGRAM_TESTS], exclude: [...EXCLUDED, ...SAMPLED] },
+  program: { include: [PROGRAM_TESTS] },
   shared: {
     include: ["{core,sim,adapters,viz,property-tests,bench,bin}/**/*.test.{ts,tsx}"],
     exclude: [...EXCLUDED, PROGRAM_TESTS, ...SAMPLED],
     ...SHARING,
   },
   ...(IS_CI && {
-    "program-sample": { include: SAMPLED.filter(isOfProgram), ...AS_SAMPLE },
-    "shared-sample": {
-      include: SAMPLED.filter((each) => !isOfProgram(each)),
-      ...AS_SAMPLE,
-      ...SHARING,
-    },
+    sampled: { include: SAMPLED, env: { ORRERY_TESTS: "sample" }, ...SHARING },
   }),
 };
 

@@ -1,5 +1,5 @@
 import { isLoginError, NOT_JUDGED, NOT_RETURNED } from "../../../../core/operate/rollout/index.js";
-import { textOf } from "../../../../core/view/index.js";
+import { agreeing, printable, says, textOf } from "../../../../core/view/index.js";
 import {
   factAt,
   facts,
@@ -11,6 +11,8 @@ import {
 import { isRoutine } from "../rules/causes.js";
 import type { Rule } from "../rules/question.js";
 import { rootCause } from "../rules/root-cause.js";
+import { stateOf, unitDid } from "../rules/unit-reasons.js";
+import { lastOn } from "../rules/why-down.js";
 import type { Problem } from "./problem.js";
 
 const said = ({ data }: LoggedFact, field: string): string => textOf(data, field);
@@ -135,6 +137,34 @@ const ENDINGS: readonly (readonly [
   ["agent", /^/, "reboots-not-coordinated", "on HOST, DETAIL"],
 ];
 
+const endingOf = (fact: LoggedFact): (typeof ENDINGS)[number] | undefined =>
+  ENDINGS.find(
+    ([cause, detail]) => cause === said(fact, "cause") && detail.test(said(fact, "detail")),
+  );
+
+/** A unit that ran before an update, and not in the boot for which the driver then blamed the release. */
+export const byFailedRelease: Rule = (timeline, question) => {
+  const { host, name, index } = question;
+  const boot = lastOn(timeline, host, index, "host.up");
+  if (boot === null) return null;
+  const next = findFact(
+    facts(timeline, ["host.up", "rollout.failed"], boot.index + 1),
+    (fact) => (fact.kind === "host.up" ? fact.host : fact.fields.host) === host,
+  );
+  if (next?.kind !== "rollout.failed" || endingOf(next)?.[2] !== "bad-release") return null;
+  const version = said(boot, "version");
+  const ran = stateOf(
+    timeline,
+    host,
+    name,
+    boot.index - 1,
+    ({ fields }) => fields.active === "active",
+  );
+  if (ran === null || version === "" || version !== said(next, "version")) return null;
+  const text = says`${agreeing("does", "do")} not run on the release ${printable(version)}`;
+  return unitDid(question, text, "bad-release", boot, next);
+};
+
 const STORY = ["rollout.step", "rollout.booted", "rollout.failed", "rollout.returned"] as const;
 
 /** Says why the driver ended at a record. */
@@ -142,8 +172,7 @@ export const byEndOfRollout: Rule = (timeline, question) => {
   const { host, index } = question;
   const ended = factAt(timeline, index);
   const [cause, detail] = [said(ended, "cause"), said(ended, "detail")];
-  const row = ENDINGS.find((each) => each[0] === cause && each[1].test(detail));
-  const [, , kind = "rollout-blocked", words = "of HOST: DETAIL"] = row ?? [];
+  const [, , kind = "rollout-blocked", words = "of HOST: DETAIL"] = endingOf(ended) ?? [];
   const text = words.replace(/HOST|DETAIL/g, (word) =>
     word === "HOST" ? host || "the hosts" : detail,
   );

@@ -1,7 +1,7 @@
 import { notStartedAtBoot } from "../problems/containers.js";
 import { leaseExpired } from "../problems/leases.js";
 import { byRebootLoop } from "../problems/reboot-loops.js";
-import { byEndOfRollout } from "../problems/rollouts.js";
+import { byEndOfRollout, byFailedRelease } from "../problems/rollouts.js";
 import { overQuota } from "../problems/writes.js";
 import {
   APART_RULES,
@@ -82,7 +82,7 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
       byDependency,
       ...UNIT_RULES,
       byFailureOfUnit,
-      ...ofRuns([unseen, ...FLEET_UNIT, ...UNIT]),
+      ...ofRuns([unseen, ...FLEET_UNIT, ...UNIT, byFailedRelease]),
     ],
     missing: (hosts, unit) => `why ${unit} did not run: see \`journalctl -u ${unit}\` on ${hosts}`,
   },

@@ -112,7 +112,7 @@ function packageOf(call: Call, from: string, warn: Warn): string {
     );
   }
   if (second !== undefined) {
-    const advice = `Only ${relative(root, first)} runs. Give each server its own line.`;
+    const advice = `Only ${relative(root, first)} runs. Give each server its own Procfile entry.`;
     warn(new LineError("several workspaces", "one", advice));
   }
   return first;

@@ -11,7 +11,7 @@ export function engineLines({ programs = [], spins = [] }: Scenario): string[] {
       const { name, image, file: source = "the local Docker or Podman" } = container;
       const other = otherNameOf(container, hash);
       const place = other === null ? source : `${source}, where its name is ${other}`;
-      return printable(`${name} ran the image ${image} (${hash.slice(0, 12)}) from ${place}`);
+      return printable(`the image ${image} (${hash.slice(0, 12)}) ran as ${name}, from ${place}`);
     }
     const file = module.startsWith("../") ? resolve(module) : module;
     return engine === undefined

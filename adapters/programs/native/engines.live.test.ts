@@ -83,7 +83,7 @@ describe.skipIf(whyNot("cc") ?? whyNot("go"))("the engine of a line", () => {
   test("is not chosen for a name that no line has", async () => {
     expect(await orrery("check", "sleep 9", "--native", "db")).toMatchObject({
       code: 2,
-      text: expect.stringContaining("no line db"),
+      text: expect.stringContaining("no entry db"),
     });
   });
 

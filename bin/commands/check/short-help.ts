@@ -6,7 +6,7 @@ Runs your servers with many seeds and faults, and says what broke and why.
 
 What to check:
   folder               a project; the check finds its start file and requests
-  --procfile <file>    each line of a Procfile, on a host of its own
+  --procfile <file>    each entry of a Procfile, on a host of its own
   --compose <file>     each container of a Compose file, on a host of its own
   --manifests <file>   Kubernetes pods, while each node is drained and rebooted
   node.bu              a Butane config: three hosts with its containers

@@ -44,12 +44,13 @@ import {
 import { type AnswerFlags, printAnswer } from "./answer.js";
 import { explainCluster, jsonOfHost, type WhatIfFlags } from "./cluster.js";
 import { askedIn, cutOf, momentOf, printTime } from "./moment.js";
-import { hostNamed, parsePlace, some } from "./place.js";
+import { hostNamed, parsePlace, placeAt, some } from "./place.js";
 import { printHost, printSteps, printStory } from "./print.js";
 import { type Tester, testerOf, timeOption } from "./test-causes.js";
 
 interface ExplainFlags extends ScenarioFlags, PlanFlags, WhatIfFlags {
   readonly seed: number;
+  readonly at?: string;
 }
 
 /** `orrery explain LOG`: says why a cluster broke, and why a host, a unit or a record is as it is. */
@@ -65,6 +66,7 @@ export function explainCommand(): Command {
       "more real logs, then host/NAME or unit/NAME; without that, the worst problem and a list of all",
     )
     .option("-s, --seed <n>", "random seed for a scenario", wholeNumber(0, SEED_MAX), 1)
+    .option("--at <time>", "explain the state at this time, as FILE@TIME does")
     .option("--json", "print the explanation as JSON")
     .addOption(formatOption())
     .option(
@@ -103,7 +105,7 @@ async function explain(
 ): Promise<void> {
   const target = more.at(-1) !== undefined && isTarget(first ?? "", more) ? more.at(-1) : undefined;
   const [address] = orStandardInput(first === undefined ? [] : [first], command);
-  const place = parsePlace(address);
+  const place = placeAt(address, options.at);
   const [path, seq] = [logInFolder(place.path), place.seq];
   const paths = [path, ...more.slice(0, target === undefined ? undefined : -1)];
   const service = await openServiceLog(paths, command, (place.time ?? seq) !== null);
@@ -218,7 +220,7 @@ function refuseScenarioOptions(command: Command): void {
   const option = command.options.find((candidate) => {
     const name = candidate.attributeName();
     return (
-      !/^(?:json|format|whatIf|for|saveScenario|overwrite)$/.test(name) &&
+      !/^(?:json|format|at|whatIf|for|saveScenario|overwrite)$/.test(name) &&
       !REAL_LOG_FLAGS.some((flag) => flag === name) &&
       command.getOptionValueSource(name) === "cli"
     );

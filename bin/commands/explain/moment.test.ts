@@ -25,6 +25,13 @@ test("a time of day means the last day, and an old problem does not lead", async
   expect(out).toMatch(/earlier\n.*memory/);
 });
 
+test("--at means the same as @, but not beside it", async () => {
+  expect(await explain(log, "--at", "9:32")).toBe(await explain(`${log}@9:32`));
+  const both = await inProcess("explain", `${log}@9:32`, "--at", "9:40");
+  expect(both).toMatchObject({ code: 2, err: expect.stringContaining("a moment beside --at") });
+  expect(await inProcess("explain", log, "--at", "soon")).toMatchObject({ code: 2 });
+});
+
 test("rare lines are quoted without secrets, and steady or later ones are not", async () => {
   const [{ moment }] = JSON.parse(await explain(`${log}@09:32`, "--json"));
   expect(moment.unusual).toMatchObject([{ host: "billing-7", program: "guard", line: 24 }]);

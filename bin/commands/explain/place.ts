@@ -21,6 +21,15 @@ export function parsePlace(address: string): Place {
   return { ...split, at: parseTime(split.time), seq: null };
 }
 
+/** The place that an address names, at the time of `--at` if there is one. */
+export function placeAt(address: string, time: string | undefined): Place {
+  const place = parsePlace(address);
+  if (time === undefined) return place;
+  if (place.time !== null || place.seq !== null)
+    return refuseIn(address, "a moment beside --at", "one moment", "Leave out one of them.");
+  return { ...place, time: time.trim(), at: parseTime(time.trim()) };
+}
+
 /** Names of files and pasted times may both have an `@`. */
 function splitAtTime(
   address: string,

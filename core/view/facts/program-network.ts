@@ -160,7 +160,7 @@ export const PROGRAM_NETWORK = {
       `${host}'s ${text("call")} of ${text("file")} failed with ${text("code")}`,
   },
   "program.file-inherited": {
-    about: "A line of a Procfile began to change its copy of a real file",
+    about: "A Procfile entry began to change its copy of a real file",
     sentence: ({ host, text }) => `${host} began with the data of the real file ${text("file")}`,
   },
   "program.file-lost": {

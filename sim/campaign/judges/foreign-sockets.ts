@@ -26,7 +26,7 @@ export class ForeignSockets {
         .map(({ host }) => host);
       // A server may dial a socket of its own host too early.
       if (binders.length === 0 || binders.includes(host)) continue;
-      return `${host} dials the Unix socket ${address}, which is bound only on ${binders.join(" and ")}. A Unix socket reaches no other host, so use TCP, or start both programs in one line.`;
+      return `${host} dials the Unix socket ${address}, which is bound only on ${binders.join(" and ")}. A Unix socket reaches no other host, so use TCP, or start both programs in one Procfile entry.`;
     }
     return undefined;
   }

@@ -438,7 +438,7 @@ const rareFields = {
   procfile: procfileSchema
     .optional()
     .describe(
-      "Programs run as the lines of a Procfile do: a port of localhost leads to the host that opened it",
+      "Programs run as Procfile entries do: a port of localhost leads to the host that opened it",
     ),
   workload: workloadSchema
     .optional()

@@ -1,6 +1,7 @@
 import { fieldsOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
 import { describeFields, fieldsInWords } from "../words.js";
+import { otherSide } from "./faults.js";
 import { lookUp, type Reader, readerOf, type Words } from "./row.js";
 
 /** What an operator did to hosts, whose names follow. */
@@ -45,7 +46,7 @@ const ACTIONS: Readonly<Record<string, Words>> = {
     `aimed the fault ${text("fault")} at the driver's command ${text("command")}`,
   "move-leader": ({ text }) => `handed etcd's lead to ${text("to")}`,
   mark: ({ text }) => text("label"),
-  partition: ({ list }) => `cut off ${list("from")} from ${list("to")}`,
+  partition: ({ data, list, names }) => `cut off ${list("from")} from ${otherSide(data, names)}`,
   pin: ({ text }) => `pinned ${groupNamed(text("group"))} to ${text("version")}`,
   "power-on": ({ list }) => `switched ${list("hosts")} on`,
   publish: ({ text }) => `published ${text("version")} to the channel ${text("channel")}`,

@@ -31,6 +31,13 @@ test("a fact of an unknown kind prints its fields", () => {
   expect(describe("constructor", { pods: 3 })).toBe("pods=3");
 });
 
+test("an operator's partition counts no services among the hosts", () => {
+  const to = ["a2", "discovery", "omaha", "registry", "client"];
+  expect(sentence("operator.action", { do: "partition", from: ["a1"], to })).toBe(
+    "an operator cut off a1 from all other hosts",
+  );
+});
+
 test("a fault or an action of a new kind has a sentence without a row", () => {
   const fault = { id: 1, kind: "full-disk", at: 5, duration: 9, host: 1, free: 0 };
   expect(sentence("fault.begin", { id: 1, fault })).toBe(

@@ -19,9 +19,10 @@ const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ?
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 
 const SAMPLED = IS_CI ? [...SAMPLED_IN_CI] : [];
+const SETUP = ["property-tests/testing/seed.ts", "bin/testing/leave-to-soak.ts"];
 const SHARING = {
   isolate: false,
-  setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
+  setupFiles: [...SETUP, "property-tests/testing/trials.ts"],
 };
 
 /**
@@ -71,7 +72,7 @@ const COMMON = {
   globalSetup: ["bin/testing/build.ts"],
   server: { deps: { external: [BUILT_FILES] } },
   exclude: EXCLUDED,
-  setupFiles: ["property-tests/testing/seed.ts"],
+  setupFiles: SETUP,
   // Tests have no limits of their own, since a slow or busy machine is no reason to fail.
   testTimeout: HANGS_MS,
   hookTimeout: HANGS_MS,

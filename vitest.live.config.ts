@@ -10,6 +10,7 @@ export default defineConfig({
   test: {
     name: "live",
     globalSetup: ["bin/testing/build.ts"],
+    setupFiles: ["bin/testing/leave-to-soak.ts"],
     server: { deps: { external: [BUILT_FILES] } },
     include: ["{adapters,property-tests,bin}/**/*.live.test.ts"],
     environment: "node",

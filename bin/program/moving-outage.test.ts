@@ -1,6 +1,5 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
-import { IS_CI } from "../../core/kernel/testing/sample.js";
 import { orrery, scratch } from "../testing/program.js";
 
 const { at, file } = scratch();
@@ -76,16 +75,13 @@ test("an outage of the user's own budget spares the client, and one host is too 
 });
 
 // About a third of the outages bring this about, and independent faults did not in 100 seeds. The search takes minutes.
-test.each(IS_CI ? [] : [40])(
-  "a Raft store in which the longest log wins loses a write within %i seeds",
-  async (seeds) => {
-    cpSync(new URL("../../bench/consensus/raft.mjs", import.meta.url), at("raft.mjs"));
-    file("Procfile", [1, 2, 3].map((id) => `m${id}: node raft.mjs ${id}`).join("\n"));
-    const { code, out } = await orrery(
-      ...["check", "--procfile", at("Procfile"), "--env", "BUG=longest-log-wins"],
-      ...["--ports", "6001-6003", "--write", "SET {key} {value}", "--read", "GET {key}"],
-      ...["--workers", "1", "--seeds", `${seeds}`, "--no-shrink"],
-    );
-    expect([code, out]).toEqual([1, expect.stringMatching(/was lost.*kind: moving-outage/s)]);
-  },
-);
+test("a Raft store in which the longest log wins loses a write within 40 seeds", async () => {
+  cpSync(new URL("../../bench/consensus/raft.mjs", import.meta.url), at("raft.mjs"));
+  file("Procfile", [1, 2, 3].map((id) => `m${id}: node raft.mjs ${id}`).join("\n"));
+  const { code, out } = await orrery(
+    ...["check", "--procfile", at("Procfile"), "--env", "BUG=longest-log-wins"],
+    ...["--ports", "6001-6003", "--write", "SET {key} {value}", "--read", "GET {key}"],
+    ...["--workers", "1", "--seeds", "40", "--no-shrink"],
+  );
+  expect([code, out]).toEqual([1, expect.stringMatching(/was lost.*kind: moving-outage/s)]);
+});

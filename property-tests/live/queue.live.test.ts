@@ -14,7 +14,6 @@ import {
   QueueWorker,
 } from "../../adapters/check/queue/index.js";
 import { scratch } from "../../bin/testing/program.js";
-import { IS_CI, thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { type RunVerdict, THIS_THREAD, verdictOfCrash } from "../../sim/campaign/index.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 import { whyNot } from "./needs.js";
@@ -249,12 +248,10 @@ live("a program and its properties run on a worker that has them all", async () 
   expect(worker.output).toMatch(/wrong\.mjs: \d+ seeds checked here/);
 });
 
-test.skipIf(whyNot("databases") !== null).each(
-  thinnedInCi([
-    ["no", 1],
-    ["always", 0],
-  ]),
-)(
+test.skipIf(whyNot("databases") !== null).each([
+  ["no", 1],
+  ["always", 0],
+])(
   "Redis with appendfsync %s gets the same verdicts from two workers as alone",
   async (sync, code) => {
     const folder = mkdtempSync(join(tmpdir(), "orrery-"));
@@ -314,23 +311,22 @@ date: 2027-01-16`;
   });
   afterAll(() => void vi.unstubAllEnvs());
 
-  if (!IS_CI)
-    test("is checked without any worker, as it was by 0.5.0", async () => {
-      const options = project("check", "always");
-      const check = new Orrery(
-        "check",
-        "--options",
-        options,
-        "--seeds",
-        "2",
-        "-w",
-        "1",
-        "--queue",
-        server.url(),
-      );
-      expect(await check.exit(), check.output + check.errorOutput).toBe(0);
-      expect(check.errorOutput).toContain("no worker runs these containers");
-    });
+  test("is checked without any worker, as it was by 0.5.0", async () => {
+    const options = project("check", "always");
+    const check = new Orrery(
+      "check",
+      "--options",
+      options,
+      "--seeds",
+      "2",
+      "-w",
+      "1",
+      "--queue",
+      server.url(),
+    );
+    expect(await check.exit(), check.output + check.errorOutput).toBe(0);
+    expect(check.errorOutput).toContain("no worker runs these containers");
+  });
 
   test("gets the verdict of a local check, although one worker is killed and one has other settings", async () => {
     const check = [

@@ -52,8 +52,8 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   // CI leaves out the longest cases of these two.
   tests: { command: "ORRERY_TESTS=full npm test --silent" },
   live: {
-    command: `ORRERY_TESTS=full ${isolated(live("live/queue kubectl/plugin"))}`,
-    whyNot: () => whyNoKubernetes() ?? needs("redis-server", "unshare")(),
+    command: "ORRERY_TESTS=full .ci/run build build-tests live-1 live-2 live-lab live-go",
+    whyNot: () => whyNoLab() ?? whyNoKubernetes() ?? needs("go", "redis-server", "chromium")(),
   },
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
+import "../../../../property-tests/testing/seed.js";
 import { Binary } from "./binary.js";
 import { tried } from "./lookup.js";
 import { Reader } from "./reader.js";
@@ -94,7 +95,9 @@ describe.skipIf(whyNot("cc"))("C", () => {
       const binary = tried(() => new Binary("app", Reader.of(bytes)));
       for (let address = start; binary && address < start + size; address += 16) {
         expect(binary.ruleAt(address)).toHaveProperty("register");
-        for (const { text } of binary.framesAt(address)) expect(text).not.toContain(folder);
+        // A name whose final zero is damaged runs into the next string, which may be the folder.
+        for (const { text } of binary.framesAt(address))
+          expect(text.startsWith(folder)).toBe(false);
       }
     });
     fc.assert(survives, { numRuns: 300 });

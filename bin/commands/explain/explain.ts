@@ -10,6 +10,7 @@ import {
   problemOfUnit,
   storyOfUnit,
   unitNames,
+  verdictIn,
 } from "../../../viz/analysis/incident/index.js";
 import { cutShort, ServiceHistory, Timeline } from "../../../viz/analysis/timeline/index.js";
 import {
@@ -241,14 +242,22 @@ function readLog(
     return { timeline, cut: cutShort(timeline) };
   }
   const reader = openLogFile(path);
-  const timeline = new Timeline(asked(reader.header));
+  const timeline = new Timeline(knownAt(asked(reader.header), until));
   let hasLater = false;
   for (const record of reader.records()) {
     hasLater ||= record.at > until;
     if (!hasLater) timeline.append(record);
   }
   checkLog(path, reader.status);
+  if (verdictIn(timeline.header) !== null) timeline.trace = openTrace(path, timeline);
   return { timeline, cut: hasLater ? null : cutShort(timeline) };
+}
+
+/** A header has the violated property of the whole run, which an earlier moment must not show. */
+function knownAt(header: LogHeader, time: number): LogHeader {
+  if ((verdictIn(header)?.at ?? 0) <= time) return header;
+  const { violated: _later, ...origin } = header.origin;
+  return { ...header, origin };
 }
 
 async function runScenario(

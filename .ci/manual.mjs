@@ -122,9 +122,9 @@ const INPUTS = {
   logs: "outage",
 };
 
-/** Commands that need hosts, a server or a terminal, or that run for minutes. */
+/** Commands that need a project, hosts, a server or a terminal, or that run for minutes. */
 const NEEDS_MORE =
-  /^orrery (serve|ctl|update-service|worker)|--(hosts|context|etcd|queue|exec|follow) |--for \d+m/;
+  /^orrery (serve|ctl|update-service|worker|check \.( |$))|--(hosts|context|etcd|queue|exec|follow) |--for \d+m/;
 
 /** Whether a command reads a file that neither the guide nor a sample provides. */
 function lacksInput(line, cwd) {

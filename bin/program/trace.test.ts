@@ -81,7 +81,7 @@ test("a lost value is followed, probed, and shown with its cause", async () => {
     [...text.matchAll(/^ +(\d:\d\d:\S+) +(?:#\d+ [>! ] )?(.{1,60})/gm)].map((row) => row.slice(1));
   const explained = (await orrery("explain", "out")).out;
   expect((await orrery("explain", "out", "--at", "1h")).out).toBe(explained);
-  expect((await orrery("explain", "out", "--at", "1s")).out).not.toContain("was lost");
+  expect((await orrery("explain", "out", "--at", "1s")).out).toMatch(/^Nothing went wrong/);
   expect(explained).toMatch(/ > db called unlink kq000005 at db.cjs:5/);
   expect(rowsOf(explained)).toEqual(rowsOf(told));
   const piped = (await orrery("replay", "out")).out;

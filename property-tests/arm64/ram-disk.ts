@@ -51,6 +51,8 @@ function addPrograms(into: string): void {
     const source = join(CHECKOUT, "adapters/programs/native/testing", `${name}.c`);
     compile(source, `compared/${words.replaceAll(" ", "")}`, options);
   }
+  for (const name of ["addresses", "confine"])
+    compile(join(CHECKOUT, "adapters/programs/native/testing", `${name}.c`), name, []);
   compile("chance.c", "chance", []);
   compile("spins.c", "spins", ["-no-pie"]);
   compile("stack.c", "stack", ["-g", "-O2"]);

@@ -110,6 +110,17 @@ const CHECKS = {
       /^(?:drew \d+ at \d+\n){3}.*chroot at server\.go:28\n$/,
     );
   },
+  async addresses() {
+    assert.match(await twice("/tests/addresses word"), /^handler: returns to 0x.*\[stack\]$/ms);
+  },
+  /** As in a container on Apple silicon, where ASLR stays on. */
+  confined() {
+    const checks = ["addresses", "signals", "python", "go"];
+    const { status, stdout } = spawnSync("/tests/confine", ["node", process.argv[1], ...checks], {
+      encoding: "utf8",
+    });
+    assert.equal(status, 0, stdout);
+  },
   redis: loseWriteOfRedis,
 };
 

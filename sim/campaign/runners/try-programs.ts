@@ -30,6 +30,14 @@ function lineOf(fact: LogRecord | undefined): string {
   return `${formatTime(at)}  ${host}  ${kind} ${describe(kind, data)}`;
 }
 
+/** With the microseconds and all data, for two facts whose usual lines are the same. */
+function exactLineOf(fact: LogRecord | undefined): string {
+  if (fact === undefined) return lineOf(fact);
+  const { at, host, kind, data } = fact;
+  const micros = String(at % 1000).padStart(3, "0");
+  return `${formatTime(at)}${micros}  ${host}  ${kind} ${printable(JSON.stringify(data))}`;
+}
+
 const key = (fact?: LogRecord): string =>
   JSON.stringify([fact?.at, fact?.host, fact?.kind, fact?.data]);
 
@@ -40,14 +48,16 @@ export function hashOfFacts(facts: readonly LogRecord[]): string {
   return hashHex(hash);
 }
 
-function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): string | null {
+/** Says where two runs first differ. Null if they do not. */
+export function differenceOf(seed: number, first: LogRecord[], second: LogRecord[]): string | null {
   const longer = first.length < second.length ? second : first;
   const index = longer.findIndex((_, i) => key(first[i]) !== key(second[i]));
   if (index < 0) return null;
+  const show = lineOf(first[index]) === lineOf(second[index]) ? exactLineOf : lineOf;
   return [
     `The program is not deterministic: two runs of seed ${seed} differ, first in this fact.`,
-    `  first run:   ${lineOf(first[index])}`,
-    `  second run:  ${lineOf(second[index])}`,
+    `  first run:   ${show(first[index])}`,
+    `  second run:  ${show(second[index])}`,
     "Look for a value that outlives a process: in a shared package such as etcd3, in an ES module that is loaded by require(), or in a real file.",
     "Keys and primes that node:crypto generates don't follow the seed either. Load fixed ones from a file.",
   ].join("\n");

@@ -115,6 +115,7 @@ function load(
       alias: kernel.container !== null || node.data !== null ? name : null,
       random: kernel.random(16),
       ids: [uid.real, uid.effective, gid.real, gid.effective],
+      addresses: kernel.addresses,
     }),
   );
   for (const copy of copies) copy.close();

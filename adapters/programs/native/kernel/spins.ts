@@ -76,7 +76,7 @@ export function isPausing({ real }: Thread): boolean {
 export function placeOfSpin(thread: Thread): string | null {
   const address = headOfLoop(thread.real);
   // ASLR moves all code but that of an executable with a low, fixed address, so the next run would not find the loop there.
-  if (address === null || (!thread.kernel.hasFixedAddresses && address >= 2 ** 32)) return null;
+  if (address === null || (thread.kernel.addresses === "random" && address >= 2 ** 32)) return null;
   return `${prefixOf(thread)}0x${address.toString(16)}`;
 }
 

@@ -1,5 +1,6 @@
 /** Real processes under ptrace. */
 
+export type { Addresses } from "./addresses.js";
 export { releaseTracer } from "./affinity.js";
 export type { FixedAnswers } from "./filter.js";
 export { emulateInstruction } from "./instructions.js";

@@ -2,6 +2,8 @@
 
 import { AT, CLONE, cString, MAP, O, PAGE_BYTES, PROT, RLIMIT, SIG, words } from "../abi/index.js";
 import { CPU, SHARED } from "../cpu/index.js";
+import { type Addresses, chooseAddresses, fixAddresses } from "./addresses.js";
+import { AUXV, findAuxiliaryVector } from "./auxiliary-vector.js";
 import { type FixedAnswers, seccompFilter } from "./filter.js";
 import { BOOT_STUB, bootImage, STUB } from "./images.js";
 import { spawn, succeeded } from "./libc.js";
@@ -27,26 +29,15 @@ const MAP_SHARED_PAGES = [
   0,
 ];
 
-const ADDR_NO_RANDOMIZE = 0x40000;
 const PR = { SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38 } as const;
 const SECCOMP_SET_MODE_FILTER = 1;
 const ITIMER_PROF = 2;
-const AUXV = {
-  PHDR: 3,
-  PHNUM: 5,
-  BASE: 7,
-  ENTRY: 9,
-  UID: 11,
-  RANDOM: 25,
-  EXECFN: 31,
-  SYSINFO_EHDR: 33,
-} as const;
 
-/** A process that has the filter and waits for `execReal`. Docker's default profile keeps its addresses random. */
+/** A process that has the filter and waits for `execReal`. */
 export function bootReal(
   pages: SharedPages,
   answers: FixedAnswers = [],
-): { real: Tracee; hasFixedAddresses: boolean; hasRealCounter: boolean } {
+): { real: Tracee; addresses: Addresses; hasRealCounter: boolean } {
   const program = new MemoryFile(bootImage());
   const pid = spawn(program.path);
   const real = new Tracee(pid, pid, pages);
@@ -59,7 +50,7 @@ export function bootReal(
   real.memory.write(pathAt, cString(pages.file.path));
   step("openat", AT.FDCWD, pathAt, O.RDWR);
   step("mmap", ...MAP_SHARED_PAGES);
-  const hasFixedAddresses = real.inject("personality", ADDR_NO_RANDOMIZE) >= 0;
+  const addresses = chooseAddresses(real);
   // The limit of the stack decides where mappings begin. A lower limit of the user's stays.
   const limits = [
     [RLIMIT.STACK, STACK_BYTES],
@@ -79,7 +70,7 @@ export function bootReal(
   );
   real.stub = STUB;
   startTicks(real);
-  return { real, hasFixedAddresses, hasRealCounter };
+  return { real, addresses, hasRealCounter };
 }
 
 /** Lets each reading of the CPU's counter fault. False on arm64 before Linux 6.12. */
@@ -142,6 +133,8 @@ export interface Launch {
   readonly random: Buffer;
   /** The real and the effective user, and then the groups. */
   readonly ids: readonly number[];
+  /** As `bootReal` has returned it. */
+  readonly addresses: Addresses;
 }
 
 /** Replaces the program of a process with one thread. Returns its auxiliary vector, or a negative errno. */
@@ -153,6 +146,8 @@ export function execReal(real: Tracee, launch: Launch): Buffer | number {
       ? replaceProgram(real, AT.FDCWD, file, launch)
       : real.withFile(file, O.RDONLY, (fd) => replaceProgram(real, fd, "", launch));
   if (result < 0) return result;
+  if (launch.addresses === "fixed by us")
+    fixAddresses(real, findAuxiliaryVector(real, launch.environment.length));
   if (CPU.execEndsCounterTrap) trapCounter(real);
   CPU.afterExec(real);
   return rewriteAuxiliaryVector(real, launch);
@@ -194,20 +189,12 @@ function replaceProgram(
   return 0;
 }
 
-/** See getauxval(3). */
 function rewriteAuxiliaryVector(
   real: Tracee,
   { environment, random, ids, alias, interpreted }: Launch,
 ): Buffer {
   const { memory } = real;
-  const stack = real.get(R.sp);
-  const start = stack + 8 * (memory.word(stack) + environment.length + 3);
-  const places = new Map<number, number>();
-  let end = start;
-  for (let type = memory.word(end); type !== 0; type = memory.word(end)) {
-    places.set(type, end + 8);
-    end += 16;
-  }
+  const { from, to, places } = findAuxiliaryVector(real, environment.length);
   const get = (type: number): number => memory.word(places.get(type) ?? 0);
   const set = (type: number, value: number): void =>
     memory.offer(places.get(type) ?? 0, words(value));
@@ -230,5 +217,5 @@ function rewriteAuxiliaryVector(
     set(AUXV.PHDR, bias + headers.tableAt);
     set(AUXV.PHNUM, headers.count);
   }
-  return memory.read(start, end + 16 - start);
+  return memory.read(from, to - from);
 }

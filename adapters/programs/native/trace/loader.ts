@@ -76,7 +76,8 @@ export function elfHeadersOf(read: (size: number, at: number) => Buffer): ElfHea
 }
 
 const pageOf = (at: number): number => at - (at % PAGE_BYTES);
-const checked = (result: number): number => (result < 0 ? fail("ENOMEM") : result);
+/** Fails the present call if one that maps memory for it has failed. */
+export const checked = (result: number): number => (result < 0 ? fail("ENOMEM") : result);
 
 /** Maps private memory, anywhere if `at` is 0. */
 export function mapPrivate(

@@ -23,7 +23,8 @@ function confined(command: string, line: string, words: string[], limit = "true"
 function runOf(commands: string, limit?: string) {
   const line = `app: sh -c '${commands} && echo it has ended well; sleep 999'`;
   const words = ["--faults", "none", "--out", at("run.orlog"), "--overwrite"];
-  const { text } = confined("run", line, words, limit);
+  // With a date, two runs have one hash also around midnight.
+  const { text } = confined("run", line, [...words, "--date", "2027-01-01"], limit);
   const log = execFileSync(PROGRAM[0], [PROGRAM[1], "log", at("run.orlog")], { encoding: "utf8" });
   expect(log).toMatch(/program\.printed +it has ended well/);
   return { log, text };
@@ -55,7 +56,7 @@ describe.skipIf(whyNot("cc"))("under the seccomp profile of a container", () => 
     expect(text).not.toContain("may have caused");
   });
 
-  // Its allocator draws from an address when to read the clock, and the check compares all calls of two runs.
+  // Its timing varies with its addresses, and the check compares all calls of two runs.
   test.skipIf(whyNot("databases")).each([
     ["always", 0],
     ["no", 1],

@@ -1,6 +1,6 @@
 /**
  * Gives a program the same addresses in each run, also where Linux may not be asked to switch ASLR off, as under Docker's default
- * seccomp profile. Addresses decide more than the order of a set: jemalloc draws from one when to read the clock.
+ * seccomp profile. Addresses decide more than the order of a set: the timing of Redis varies with them.
  *
  * Just after an exec, only the stack and two registers point anywhere. So what Linux has mapped can still be moved:
  *
@@ -46,7 +46,7 @@ const ANONYMOUS = MAP.PRIVATE | MAP.ANONYMOUS;
 const SHARE = { program: 85 / 128, ceiling: 13 / 16 } as const;
 /** Linux keeps at least so much below the top free of mappings, and starts a stack with so much room. */
 const STACK = { gapBytes: 128 << 20, roomBytes: 128 << 10, alignment: 16 } as const;
-/** Linkers ask for no more. */
+/** The largest that linkers ask for by default. */
 const ALIGNMENT = 2 << 20;
 
 const POINTERS = [AUXV.PHDR, AUXV.BASE, AUXV.ENTRY, AUXV.PLATFORM, AUXV.RANDOM, AUXV.EXECFN];

@@ -27,6 +27,13 @@ const WAIT_MS = 200;
  * of its page is kept in about half of all tries. The tries end at the first loss.
  */
 const TRIES_FOR_A_LOSS = 60;
+/** The soak passes a fresh seed. */
+const IS_SOAK = process.env.ORRERY_TEST_SEED !== undefined;
+/**
+ * A `sync` of any process on this machine also syncs the image, and so adds a step that the model is not told of. That does not
+ * repeat, as a mistake of the model does. The soak looks for races too, and so believes each try.
+ */
+const TRIES_FOR_A_MISTAKE = IS_SOAK ? 1 : 2;
 
 const file = fc.constantFrom(...FILES, "a", "new");
 const size = fc.constantFrom(10, 3_000, 6_000);
@@ -107,6 +114,19 @@ test.each([
   ["ext4", "write a 6000, rename a b, fsync .", "b=6000_ d/c=20c"],
   ["ext4", "overwrite b 6000, fsync d, dsync b 0", "a=20a b=10C4086A904b1000_ d/c=20c"],
   ["ext4", "append a 3000, fsync d, write new 10, msync a 0", "a=10D10a3000A b=5000b d/c=20c"],
+  ["ext4", "overwrite a 6000, rename a b, write b 3000", "a=20A b=5000b d/c=20c"],
+  [
+    "ext4",
+    "append a 6000, fsync ., rename a b, overwrite b 3000, truncate b 3000",
+    "a=20a4076A b=5000b d/c=20c",
+  ],
+  [
+    "ext4",
+    "overwrite a 10, race a 4096, race a 0, store a 4096",
+    "a=10C10a4076_10B b=5000b d/c=20c",
+  ],
+  ["xfs", "race a 0, race a 0, truncate a 10", "a=10B10a b=5000b d/c=20c"],
+  ["xfs", "rename a b, overwrite b 10, dsync b 4096", "b=20a4076_10C d/c=20c"],
   ["xfs", "overwrite b 6000, truncate b 6000, write b 10", "a=20a b=4096b904A d/c=20c"],
   ["xfs", "write b 10, append d/new 10, fsync b", "a=20a b=10A d/c=20c"],
 ] as const)("on %s, the model can give what %s has left", (type, text, outcome) => {
@@ -145,13 +165,16 @@ describe.skipIf(whyNot("loop-disks") || whyNot("cc")).each(FILE_SYSTEMS)("%s", (
   function expectPossible(steps: readonly string[]) {
     // Races with writes in flight do not repeat, so only the soak has them.
     const paced: Perform = (name, ...given) => {
-      if (process.env.ORRERY_TEST_SEED === undefined) disk.settle();
+      if (!IS_SOAK) disk.settle();
       return real(name, ...given);
     };
-    const outcome = realOutcome((folder) => play(paced, folder, steps));
     const possible = new Set<string>();
-    for (let seed = 1; seed <= SEEDS_MAX && !possible.has(outcome); seed++)
-      possible.add(simulated(type, steps, seed));
+    let [outcome, seed] = ["", 1];
+    for (let tries = 0; tries < TRIES_FOR_A_MISTAKE && !possible.has(outcome); tries++) {
+      outcome = realOutcome((folder) => play(paced, folder, steps));
+      for (; seed <= SEEDS_MAX && !possible.has(outcome); seed++)
+        possible.add(simulated(type, steps, seed));
+    }
     expect([...possible]).toContain(outcome);
   }
 

@@ -41,6 +41,43 @@ export function seldomAtOldSize(old: Content, data: Content, random: Generator):
   return !old.equals(inPlace) && nextBelow(random, ODDS) === 0 ? inPlace : data;
 }
 
+/** `partlyWritten` always has the new last page. But if the size stays, the kernel may have written only earlier pages. */
+export function seldomWithOldEnd(old: Content, data: Content, random: Generator): Content {
+  if (data.size !== old.size) return data;
+  const mixed = data.copy();
+  mixed.take(old, [startOfPage(old.size), old.size]);
+  const isMixed = !mixed.equals(data) && !mixed.equals(old);
+  return isMixed && nextBelow(random, ODDS) === 0 ? mixed : data;
+}
+
+/**
+ * What a file can hold if its data was written, but no new block is committed. A rename on ext4 does that (`ext4_alloc_da_blocks`).
+ *
+ * @param sizes - those that may be committed, beside the old one
+ */
+export function inOldBlocks(old: Content, data: Content, sizes: Iterable<number>): Content[] {
+  const end = endOfPage(old.size - 1);
+  const larger = [...sizes].filter((size) => size > old.size).map((size) => Math.min(size, end));
+  return [...new Set([old.size, ...larger])]
+    .map((size) => data.copy(size))
+    .filter((state) => !state.equals(old));
+}
+
+/** The pages at these offsets are new, and the size is old. Null if that changes nothing. */
+export function withLatestPages(
+  old: Content,
+  latest: Content,
+  offsets: Iterable<number>,
+): Content | null {
+  const changed = [...offsets].flatMap((at) => [
+    ...old.differences(latest, [at, Math.min(at + PAGE_BYTES, old.size)]),
+  ]);
+  if (changed.length === 0) return null;
+  const data = old.copy();
+  for (const at of changed) data.take(latest, [at, at + PAGE_BYTES]);
+  return data;
+}
+
 /** Only the page at the old end is new. Null if the file has not grown beyond that page. */
 export function cutAtPage(old: Content, latest: Content): Content | null {
   const end = endOfPage(old.size);

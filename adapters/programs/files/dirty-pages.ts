@@ -46,7 +46,7 @@ export class DirtyPages {
   begin(latest: Content, [from, to]: Range): Writeback {
     assertDisk(from >= 0 && from <= to, "a sync whose range does not end before it begins");
     const range = [startOfPage(from), to] as const;
-    const pages = this.#within(range[0], Math.min(to, latest.size));
+    const pages = this.within([range[0], Math.min(to, latest.size)]);
     const writeback = { range, content: latest.copy(), lastWrite: this.#lastWrite, pages };
     this.#underWay.add(writeback);
     return writeback;
@@ -86,9 +86,10 @@ export class DirtyPages {
     this.#writes.clear();
   }
 
-  /** A database may have thousands of dirty pages, and sync one at a time. */
-  #within(from: number, to: number): Map<number, number> {
+  /** The last write to each dirty page of a range, which begins at a page. */
+  within([from, to]: Range): Map<number, number> {
     const found = new Map<number, number>();
+    // A database may have thousands of dirty pages, and sync one at a time.
     if (to - from > this.#writes.size * PAGE_BYTES) {
       for (const [at, write] of this.#writes) if (at >= from && at < to) found.set(at, write);
       return found;

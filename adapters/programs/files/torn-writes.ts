@@ -2,7 +2,7 @@
 import { type Generator, nextBelow } from "../../../core/kernel/index.js";
 import type { Content } from "./content.js";
 import { ODDS } from "./interim.js";
-import { endOfPage, PAGE_BYTES, startOfPage } from "./pages.js";
+import { endOfPage, PAGE_BYTES, type Range, startOfPage } from "./pages.js";
 
 /**
  * Each page within the old size is old or new. The size grows only over pages that were written.
@@ -59,7 +59,7 @@ export function inOldBlocks(old: Content, data: Content, sizes: Iterable<number>
   const end = endOfPage(old.size - 1);
   const larger = [...sizes].filter((size) => size > old.size).map((size) => Math.min(size, end));
   return [...new Set([old.size, ...larger])]
-    .map((size) => data.copy(size))
+    .map((size) => withRanges(old.copy(size), data, [[0, size]]))
     .filter((state) => !state.equals(old));
 }
 
@@ -72,9 +72,17 @@ export function withLatestPages(
   const changed = [...offsets].flatMap((at) => [
     ...old.differences(latest, [at, Math.min(at + PAGE_BYTES, old.size)]),
   ]);
-  if (changed.length === 0) return null;
+  const pages = changed.map((at): Range => [at, at + PAGE_BYTES]);
+  return pages.length === 0 ? null : withRanges(old, latest, pages);
+}
+
+/** These ranges are new, as far as both versions reach. */
+function withRanges(old: Content, latest: Content, ranges: readonly Range[]): Content {
   const data = old.copy();
-  for (const at of changed) data.take(latest, [at, at + PAGE_BYTES]);
+  for (const range of ranges) {
+    data.take(latest, range);
+    data.filledBytes = Math.max(data.filledBytes, Math.min(range[1], old.size, latest.filledBytes));
+  }
   return data;
 }
 

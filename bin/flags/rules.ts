@@ -4,14 +4,14 @@ import {
   follows,
   NEWEST_RULES,
   nextMidnight,
+  RULES_OF_0_6,
   rulesFor,
   type Scenario,
-  UNNAMED_RULES,
 } from "../../sim/scenario/index.js";
 import { hasClient, type Options, onlyReads, wantsRegisters } from "./options.js";
 
 /** No saved command of 0.5.0 has one of these. */
-function hasNewOption(options: Options): boolean {
+function needsVersion06(options: Options): boolean {
   const { databases, prepare, overrides, maxWrites, steps, trial, limits, manifests } = options;
   const given =
     databases ??
@@ -28,7 +28,8 @@ function hasNewOption(options: Options): boolean {
 
 /** Fills in the rules, and the options whose defaults depend on them. */
 export function withRuleDefaults<Given extends Options>(options: Given, isSearch: boolean): Given {
-  const rules = rulesFor(options, isSearch || hasNewOption(options));
+  const implied = !isSearch && needsVersion06(options) ? RULES_OF_0_6 : rulesFor(options, isSearch);
+  const rules = options.rules ?? implied;
   const isThorough = isSearch || follows({ programRules: rules }, "runs-as-in-a-search");
   return {
     ...(isThorough && wantsRegisters(options) && hasClient(options) && { reads: "everywhere" }),
@@ -40,10 +41,16 @@ export function withRuleDefaults<Given extends Options>(options: Given, isSearch
 
 /** What a command that names one run says on standard error, if it has got older rules or a day without asking for them. */
 export function noteOnRules(typed: Options, scenario: Scenario): string | null {
-  if (scenario.programs === undefined || typed.date !== undefined) return null;
-  if (typed.rules === undefined && !hasNewOption(typed))
-    return `note: one seed follows --rules ${UNNAMED_RULES}, so that saved commands repeat; --rules ${NEWEST_RULES} is closer to Linux`;
-  return scenario.date === nextMidnight()
-    ? `note: to repeat this run on another day, add --date ${fieldsOfChoices({ date: scenario.date }).date}`
-    : null;
+  const { programs, programRules, date } = scenario;
+  if (programs === undefined) return null;
+  const notes: string[] = [];
+  if (typed.rules === undefined && programRules !== NEWEST_RULES)
+    notes.push(
+      `note: one seed follows --rules ${programRules}, so that saved commands repeat; a search follows --rules ${NEWEST_RULES}`,
+    );
+  if (typed.date === undefined && date === nextMidnight())
+    notes.push(
+      `note: to repeat this run on another day, add --date ${fieldsOfChoices({ date }).date}`,
+    );
+  return notes.length === 0 ? null : notes.join("\n");
 }

@@ -3,7 +3,13 @@
 import * as z from "zod";
 import { DAY, type Micros } from "../../core/kernel/index.js";
 import { FILE_SYSTEM_CHOICES, type FileSystemChoice } from "./file-systems.js";
-import { PROGRAM_RULES, type RulesChoice, takesAnyDate, UNNAMED_RULES } from "./program-rules.js";
+import {
+  NEWEST_RULES,
+  PROGRAM_RULES,
+  type RulesChoice,
+  takesAnyDate,
+  UNNAMED_RULES,
+} from "./program-rules.js";
 import type { Scenario } from "./scenario.js";
 import { SPIN_PLACE, SPINS_MAX } from "./spins.js";
 import { TRIAL, TRIAL_EXPECTED } from "./trials.js";
@@ -32,7 +38,7 @@ interface Kind {
 const micros = z.int().min(0);
 
 const KINDS: Readonly<Record<keyof Choices, Kind>> = {
-  rules: { schema: z.literal(PROGRAM_RULES), expected: PROGRAM_RULES.join(" or ") },
+  rules: { schema: z.literal(PROGRAM_RULES), expected: `${UNNAMED_RULES} to ${NEWEST_RULES}` },
   date: {
     schema: micros,
     expected: 'a day such as "2027-01-15"',
@@ -97,7 +103,7 @@ export function choicesOf(scenario: Scenario): Choices {
 
 /** The choices as a test writes them. Rules that a single run has anyway are left out. */
 export function fieldsOfChoices(choices: Choices): Fields {
-  // A date alone would choose the newest rules.
+  // A date alone would choose later rules.
   const hasUsualRules = choices.rules === UNNAMED_RULES && choices.date === undefined;
   const entries = CHOICE_NAMES.flatMap((name) => {
     const value = choices[name];

@@ -36,7 +36,7 @@ export class ClientModule {
 
   #problemOfCommands(): string | null {
     if (!this.#hasOperator)
-      return this.client.workload.onlyOperates ? "is only called under --rules 3" : null;
+      return this.client.workload.onlyOperates ? "is only called under --rules 3 or later" : null;
     const unfit = COMMANDS.find((name) => this.#exports[name] !== undefined && !this.has(name));
     return unfit === undefined ? null : `exports ${unfit}, which is not a function`;
   }

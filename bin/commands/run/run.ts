@@ -32,7 +32,7 @@ import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import {
   hasTrials,
-  NEWEST_RULES,
+  RULES_OF_0_6,
   type Scenario,
   UNNAMED_RULES,
   WORTH_SLEEPING,
@@ -86,7 +86,7 @@ export async function run(command: Command): Promise<void> {
   if (flags.goTest?.endsWith("..."))
     command.error("error: run takes the tests of one package; orrery check takes ./...");
   try {
-    await runAndReport(paths[0], withFiles(flags), command);
+    await runAndReport(paths[0], withKeptFailure(flags), command);
   } catch (error) {
     if (!(error instanceof EngineError)) refuseMistake(error);
     console.error("No verdict, because Orrery itself failed:");
@@ -95,10 +95,9 @@ export async function run(command: Command): Promise<void> {
   }
 }
 
-/** Adds what `--options` and `--failure` imply. No command of 0.5.0 had them, so they need not keep its rules. */
-function withFiles(flags: RunFlags): RunFlags {
-  if (flags.failure === undefined)
-    return flags.optionsFile === undefined ? flags : { rules: NEWEST_RULES, ...flags };
+/** Adds what `--failure` implies. */
+function withKeptFailure(flags: RunFlags): RunFlags {
+  if (flags.failure === undefined) return flags;
   const { faults: faultPlan, ...kept } = readKeptFailure(flags.failure);
   const fileSystem = flags.fileSystem ?? kept.fileSystem;
   return { ...flags, rules: UNNAMED_RULES, ...kept, faultPlan, fileSystem };
@@ -109,7 +108,9 @@ async function runAndReport(
   typed: RunFlags,
   command: Command,
 ): Promise<void> {
-  const flags = withRuleDefaults(typed, false);
+  // `run` has taken an options file since 0.6.0.
+  const implied = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
+  const flags = withRuleDefaults({ ...implied, ...typed }, false);
   if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
   keepHeapSmall();
   const { scenario: whole, properties: loaded } = await openWithProperties(path, flags);

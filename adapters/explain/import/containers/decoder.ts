@@ -6,6 +6,7 @@ import { EventTable } from "./events.js";
 import { originAfter } from "./heading.js";
 import { type Label, Labels } from "./labels.js";
 import { readLogger } from "./logger.js";
+import { marginOf, Quotation, withoutMargin } from "./margin.js";
 import { readPrefix } from "./prefix.js";
 import { inZone, isoStamp, type Stamp } from "./stamp.js";
 
@@ -50,6 +51,9 @@ export class Decoder {
   #objects: Blocks | null = null;
   readonly #events = new EventTable();
   readonly #labels = new Labels();
+  /** The indentation of the whole file. */
+  #margin = "";
+  readonly #quotation = new Quotation();
   /** Whether there was nothing yet but empty lines and marks. */
   isEmpty = true;
   /** Whose lines these are. A line without a label belongs to the one before it. */
@@ -57,6 +61,7 @@ export class Decoder {
   #isHeaded = false;
   /** In Markdown, whether this is outside the fences of code. */
   #isProse: boolean | null;
+  #followsProse = false;
   /** The width at which a terminal seems to have broken the lines, and whether the last line reached it. */
   #width = -1;
   #isBroken = false;
@@ -105,9 +110,11 @@ export class Decoder {
   #readWindow(endsInLine: boolean = false): void {
     const raws = this.#window;
     this.#window = [];
-    const lines = raws.map((raw) =>
+    const indented = raws.map((raw) =>
       plain(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw),
     );
+    if (this.#line === 0) this.#margin = marginOf(indented);
+    const lines = indented.map((line) => withoutMargin(line, this.#margin));
     if (this.#objects === null) this.#labels.survey(lines);
     const split = (line: string): readonly [Label | null, string] =>
       this.#labels.split(line) ?? [null, line];
@@ -138,10 +145,12 @@ export class Decoder {
     return true;
   }
 
-  #read(label: Label | null, text: string): void {
+  #read(label: Label | null, line: string): void {
     const wasBroken = this.#isBroken;
-    this.#isBroken = text.length === this.#width;
+    this.#isBroken = line.length === this.#width;
     if (label !== null && label !== this.#label) this.#turnTo(label);
+    // Markdown's prose is dropped, so the message before it is still pending.
+    const text = this.#quotation.unindent(line, this.#followsProse ? null : this.#pending);
     const message = readPrefix(text) ?? this.#events.read(text);
     if (message === null) {
       // A comment precedes the lines.
@@ -153,7 +162,8 @@ export class Decoder {
       }
     }
     this.isEmpty = false;
-    if (message === null && this.#isProse === true && readLogger(text) === null) return;
+    this.#followsProse = message === null && this.#isProse === true && readLogger(text) === null;
+    if (this.#followsProse) return;
     const read = message ?? collected(text);
     if (label !== null || this.#label.origin !== "") complete(read, this.#label);
     this.#add(read);

@@ -4,9 +4,7 @@ import { BaseSequencer, parseCLI, type TestSpecification } from "vitest/node";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
 import { LEFT_OUT, SAMPLED_IN_CI, SLOW_TESTS } from "./bin/testing/levels.js";
 import { IS_CI, IS_FULL } from "./core/kernel/testing/sample.js";
-
-// Node reads these certificates at each start, and the tests start it hundreds of times. They talk only to loopback.
-delete process.env.NODE_EXTRA_CA_CERTS;
+import "./bin/testing/environment.js";
 
 /** Whether this is the quick level. Other tools read this file too, and their arguments are not Vitest's. */
 const IS_QUICK =

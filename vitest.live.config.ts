@@ -1,8 +1,6 @@
 import { defineConfig } from "vitest/config";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
-
-// As in vitest.config.ts.
-delete process.env.NODE_EXTRA_CA_CERTS;
+import "./bin/testing/environment.js";
 
 /** Tests against real servers and real hosts: one file at a time, as they share the machine. */
 export default defineConfig({

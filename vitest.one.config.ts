@@ -1,4 +1,5 @@
 import { configDefaults, defineConfig } from "vitest/config";
+import "./bin/testing/environment.js";
 
 /** Runs tests on the sources, without a build. That starts sooner, but long simulations take twice the time. */
 export default defineConfig({

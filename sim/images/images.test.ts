@@ -155,20 +155,19 @@ test.each([
   },
 );
 
-test.skipIf(process.platform === "win32")(
-  "the local engine saves an image once, and pulls none",
-  async () => {
-    await buildImage(file, { layers: [{ a: "1" }], settings: { Cmd: ["serve"] } });
-    const script = `#!/bin/sh
+// Docker with containerd's store takes an ID only as it has printed it.
+test.skipIf(process.platform === "win32").each([
+  ["docker", `sha256:${"a".repeat(64)}`, "docker: unknown; podman is not installed"],
+  ["podman", "b".repeat(64), "docker is not installed; podman: unknown"],
+])("%s saves an image once, and pulls none", async (engine, id, complaints) => {
+  await buildImage(file, { layers: [{ a: "1" }], settings: { Cmd: ["serve"] } });
+  const script = `#!/bin/sh
 echo $2 >>${folder}/calls
-case "$2 $5" in "inspect test:1") echo ${"a".repeat(64)} 9;; save*) /bin/cp ${file} $4;; *) echo unknown >&2; exit 1;; esac`;
-    fs.writeFileSync(join(folder, "podman"), script, { mode: 0o755 });
-    vi.stubEnv("PATH", folder);
-    for (const _ of [1, 2]) expect(await filesOf({ image: "test:1" })).toEqual({ "/a": "1" });
-    expect(describeImage({ image: "test:1" }).settings.Cmd).toEqual(["serve"]);
-    expect(() => imageIdOf({ image: "other" })).toThrow("docker is not installed; podman: unknown");
-    expect(fs.readFileSync(join(folder, "calls"), "utf8").replaceAll("inspect\n", "")).toBe(
-      "save\n",
-    );
-  },
-);
+case "$2 $5" in "inspect test:1") echo ${id} 9;; "save ${id}") /bin/cp ${file} $4;; *) echo unknown >&2; exit 1;; esac`;
+  fs.writeFileSync(join(folder, engine), script, { mode: 0o755 });
+  vi.stubEnv("PATH", folder);
+  for (const _ of [1, 2]) expect(await filesOf({ image: "test:1" })).toEqual({ "/a": "1" });
+  expect(describeImage({ image: "test:1" }).settings.Cmd).toEqual(["serve"]);
+  expect(() => imageIdOf({ image: "other" })).toThrow(complaints);
+  expect(fs.readFileSync(join(folder, "calls"), "utf8").replaceAll("inspect\n", "")).toBe("save\n");
+});

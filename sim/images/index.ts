@@ -11,6 +11,8 @@ export {
   describeImage,
   type ImageSource,
   imageIdOf,
+  NotInEngine,
+  needsArchive,
   otherNameOf,
   shortNameOf,
 } from "./sources.js";

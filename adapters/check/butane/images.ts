@@ -1,13 +1,12 @@
 /** Gives each container of a config its image: a file of `--image`, or that of the local engine. */
-import { existsSync } from "node:fs";
 import type { Diagnostic } from "../../../core/kernel/index.js";
 import { shortImageName } from "../../../core/models/container/index.js";
 import {
   adviceOnMissing,
-  CacheError,
   ImageError,
   type ImageSource,
   imageIdOf,
+  needsArchive,
 } from "../../../sim/images/index.js";
 import type { Start } from "./containers.js";
 
@@ -61,10 +60,8 @@ export function findImages(
       return [{ ...source, id: imageIdOf(source) }];
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;
-      const isMissing = source.file === undefined || !existsSync(source.file);
       const { found, expected } = error;
-      const advice =
-        isMissing && !(error instanceof CacheError) ? adviceOn(source.image, unit) : error.advice;
+      const advice = needsArchive(source, error) ? adviceOn(source.image, unit) : error.advice;
       const word = shortImageName(source.image).replace(/:latest$/, "");
       remarks.push({ severity: "error", found, expected, advice, word });
       return [];

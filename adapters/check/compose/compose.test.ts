@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of Compose
-import { mkdirSync } from "node:fs";
+import { chmodSync, mkdirSync } from "node:fs";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
@@ -68,10 +68,10 @@ function messagesOf(path: string, options: ComposeOptions = { images }): string 
   return (read.ok ? read.warnings : read.diagnostics).map(formatDiagnostic).join("\n");
 }
 
-/** Calls a function on a machine without Docker. */
-function withoutDocker<Value>(call: () => Value): Value {
+/** Calls a function on a machine without the real Docker. */
+function withoutDocker<Value>(call: () => Value, programs = at("nowhere")): Value {
   const { PATH } = process.env;
-  vi.stubEnv("PATH", at("nowhere"));
+  vi.stubEnv("PATH", programs);
   try {
     return call();
   } finally {
@@ -111,6 +111,16 @@ test("a missing image gets the commands that make its archive", () => {
   expect(messages).toMatch(
     /--image db=db.tar .*docker pull --platform linux\/amd64 postgres:17 && docker save -o db.tar postgres:17/,
   );
+});
+
+test("the images that a running engine lacks get one command, and need no archive", () => {
+  mkdirSync(at("engine"));
+  chmodSync(file("engine/docker", "#!/bin/sh\necho Error: No such image >&2; exit 1"), 0o755);
+  const text = "services: { web: { build: ., image: a }, job: { image: a }, db: { image: b } }";
+  const messages = withoutDocker(() => messagesOf(file("compose.yaml", text), {}), at("engine"));
+  expect(messages.match(/no image.*/g)).toEqual([
+    expect.stringMatching(/a or b in docker.*Run: docker compose .* build web && .* pull db$/),
+  ]);
 });
 
 /** @param services - all get the same archive */

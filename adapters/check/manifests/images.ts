@@ -1,9 +1,8 @@
-import { existsSync } from "node:fs";
 import {
   adviceOnMissing,
-  CacheError,
   describeImage,
   ImageError,
+  needsArchive,
   shortNameOf,
 } from "../../../sim/images/index.js";
 import { containerProgramOf, type PluginSpec } from "../../../sim/scenario/index.js";
@@ -69,8 +68,8 @@ export class Images {
       return { program, user: settings.User ?? "" };
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;
-      const isMissing = !(error instanceof CacheError) && (file === undefined || !existsSync(file));
-      item.refuse(error.found, error.expected, isMissing ? adviceOnMissing(image) : error.advice);
+      const advice = needsArchive(container, error) ? adviceOnMissing(image) : error.advice;
+      item.refuse(error.found, error.expected, advice);
       this.programs.push(containerProgramOf(container, ""));
       return { program, user: undefined };
     }

@@ -2,7 +2,7 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { Client } from "./client.js";
 import type { ChangeKind, Exchange } from "./exchange.js";
-import { Forms } from "./forms.js";
+import { circumstancesOf, Forms } from "./forms.js";
 import { shows } from "./protocols.js";
 
 const CHANGED_ONE_IN = 4;
@@ -41,7 +41,7 @@ export class Changes {
     if (change.outcome !== "ok") return;
     if (this.#forms[kind].confirms(change)) client.recordConfirmed(change, sent);
     if (client.reflects(await client.read(change.server, change), change))
-      this.#forms[kind].learn(change, "faults");
+      this.#forms[kind].learn(change, circumstancesOf(client, change));
   }
 
   /** The last confirmed request of each key. A delete that may or may not have happened leaves nothing to ask of its key. */

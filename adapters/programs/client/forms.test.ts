@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Forms, reportsAbsence } from "./forms.js";
+import { circumstancesOf, Forms, reportsAbsence } from "./forms.js";
 
 const ok = (text: string) => ({ outcome: "ok" as const, text });
 
@@ -33,6 +33,29 @@ test("a failed write that took effect is no model, unless the server always repl
   expect(forms.confirms(ok("200 0 errors"))).toBe(false);
   forms.learn(ok("200 0 errors"), "calm");
   expect(forms.confirms(ok("200 0 errors"))).toBe(true);
+});
+
+test.each(["calm", "before-faults"] as const)(
+  "a refusal in unknown words that took effect is no model beside a reply from %s",
+  (when) => {
+    const forms = new Forms();
+    forms.learn(ok('200 {"durable":false}'), "faults");
+    forms.learn(ok('200 {"durable":true}'), when);
+    expect(forms.confirms(ok('200 {"durable":false}'))).toBe(false);
+    expect(forms.confirms(ok('200 {"durable":true}'))).toBe(true);
+  },
+);
+
+test.each([
+  [4, 9, "before-faults"],
+  [4, 10, "faults"],
+  [4, 99, "faults"],
+  [3, 10, "before-faults"],
+])("under rules %i, with a fault at 10, a reply at %i counts as %s", (programRules, at, wanted) => {
+  const simulation = { scenario: { programRules }, plan: { faults: [{ at: 10, duration: 1 }] } };
+  expect(circumstancesOf({ process: { run: { simulation } } } as never, { at } as never)).toBe(
+    wanted,
+  );
 });
 
 test("an error in a read says that the key is absent only in those words", () => {

@@ -2,6 +2,8 @@
  * Tells a success from a refusal where both have the status 200, as in GraphQL and JSON-RPC. No protocol is assumed:
  * a reply confirms its write if it has the form of a reply whose write was read back.
  */
+import { follows } from "../../../sim/scenario/index.js";
+import type { Exchange, Sender } from "./exchange.js";
 import type { Reply } from "./protocols.js";
 
 /** A reply without what differs from write to write. */
@@ -24,12 +26,23 @@ const NUMBERED = "#";
 /** Deeper JSON is data, and could overflow the stack. */
 const DEPTH_MAX = 8;
 
+/** Of a write. Before the faults, the servers may still be forming their cluster, so only "calm" says that they work. */
+type Circumstances = "calm" | "before-faults" | "faults";
+
+/** Of a write of the ordinary traffic. A server may refuse writes long after a fault has ended, so only the first fault counts. */
+export function circumstancesOf({ process }: Sender, reply: Exchange): Circumstances {
+  const { scenario, plan } = process.run.simulation;
+  const isLate = plan.faults.some(({ at }) => at <= reply.at);
+  return isLate && follows(scenario, "learns-forms-without-faults") ? "faults" : "before-faults";
+}
+
 /** The forms of the replies to writes. */
 export class Forms {
   readonly #forms = new Map<Reply, Form>();
   /** In how many replies each word occurs. One that occurs once is taken for an id. */
   readonly #counts = new Map<string, number>();
-  readonly #successes = new Set<Form>();
+  /** The forms whose writes were read back, by whether those writes may have met a fault. */
+  readonly #successes = { calm: new Set<Form>(), faults: new Set<Form>() };
 
   /** @param replies - all that are known, so that ids can be told from words */
   constructor(replies: readonly Reply[] = []) {
@@ -37,20 +50,23 @@ export class Forms {
   }
 
   /**
-   * Notes that the write of a reply was read back. Under faults a write can fail and still take effect, so a reply that
-   * reports a failure becomes a model only without them.
+   * Notes that the write of a reply was read back. Under faults a write can be refused and still take effect. So the reply to such a
+   * write is a model only while there is no better one, and never if it reports a failure.
    */
-  learn(reply: Reply, when: "calm" | "faults"): void {
+  learn(reply: Reply, when: Circumstances): void {
     const form = this.#formOf(reply);
-    if (when === "calm" || !form.isFailure) this.#successes.add(form);
+    if (when === "calm" || !form.isFailure)
+      this.#successes[when === "faults" ? "faults" : "calm"].add(form);
   }
 
   /** Until a write was read back, this is true of each reply that reports no failure. */
   confirms(reply: Reply): boolean {
     if (reply.outcome !== "ok") return false;
     const form = this.#formOf(reply);
-    if (this.#successes.size === 0) return !form.isFailure;
-    for (const success of this.#successes) if (this.#fits(form, success)) return true;
+    const { calm, faults } = this.#successes;
+    const models = calm.size > 0 ? calm : faults;
+    if (models.size === 0) return !form.isFailure;
+    for (const success of models) if (this.#fits(form, success)) return true;
     return false;
   }
 

@@ -35,8 +35,9 @@ export class RunNotes {
     ]);
     const warnings = counts.flatMap((program) => [
       ...refusalsOf(program),
-      ...(program.fileAddons ?? []).map(
-        (addon) => `the addon ${addon} could use your real files; --native simulates them`,
+      ...(program.stoppedAddons ? [] : (program.fileAddons ?? [])).map(
+        (addon) =>
+          `the addon ${addon} could use your real files and servers; --native simulates them`,
       ),
     ]);
     return [

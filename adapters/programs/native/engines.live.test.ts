@@ -41,6 +41,36 @@ describe.skipIf(whyNot("cc") ?? whyNot("go"))("the engine of a line", () => {
   });
 
   test.each([
+    ["process.dlopen", 'process.dlopen({ exports: {} }, __dirname + "/addon.node")'],
+    ["a package that all processes share", 'require("long")'],
+  ])("is native in a single run that loads an addon through %s", async (_, code) => {
+    renameSync(compile("addon", folder, "-shared", "-fPIC"), at("addon.node"));
+    mkdirSync(at("node_modules/long"), { recursive: true });
+    file("node_modules/long/index.js", 'require("../../addon.node")');
+    file(
+      "early.cjs",
+      `try { ${code}; } catch {}
+      let all = "";
+      require("http").createServer((request, reply) => {
+        request.on("data", (bytes) => (all += bytes)).on("end", () => reply.end(all));
+      }).listen(5000);`,
+    );
+    const { text } = await orrery("run", "node early.cjs", "--faults", "none");
+    expect(text).toMatch(/No write was lost.*early.cjs ran natively, because its addon/s);
+    expect(existsSync(at("written-by-addon"))).toBe(false);
+  });
+
+  test("does not matter to the addon of a client, which is only stopped", async () => {
+    renameSync(compile("addon", folder, "-shared", "-fPIC"), at("addon.node"));
+    file("client.cjs", 'require("./addon.node"); exports.write = exports.read = () => {};');
+    file("Procfile", "web: sleep 99");
+    const words = "check --procfile Procfile --ports 5000 --client client.cjs".split(" ");
+    const { out } = await spawned(PROGRAM[0], [PROGRAM[1], ...words, ...ONE_SEED], folder).ended;
+    expect(out).toMatch(/No verdict.*addon.node, which could reach .* through fopen/s);
+    expect(existsSync(at("written-by-addon"))).toBe(false);
+  });
+
+  test.each([
     ["needs", "", /ran natively, because the package needs needs cgo/],
     [
       "stub",

@@ -1,8 +1,15 @@
 import { headerOf, type Property, runWatched } from "../../../adapters/check/cluster/index.js";
 import type { LogHeader } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
-import { afterFirstRun, type Broken, type RunOrigin } from "../../../sim/campaign/index.js";
-import { withSpins } from "../../../sim/scenario/index.js";
+import {
+  afterFirstRun,
+  type Broken,
+  judge,
+  type RunOrigin,
+  withNativeAddons,
+} from "../../../sim/campaign/index.js";
+import { drawFaultPlan } from "../../../sim/faults/index.js";
+import { type Scenario, withSpins } from "../../../sim/scenario/index.js";
 import { SharedActs } from "../../../sim/simulation/index.js";
 
 interface Prepared {
@@ -14,8 +21,11 @@ interface Prepared {
   readonly unfit?: Broken;
 }
 
-/** The header of a log names a violated property of programs, so their run is judged first. That also finds the loops in which they must yield. */
-export function prepare(origin: RunOrigin, properties: readonly Property[] | null): Prepared {
+/** The header of a log names a violated property of programs, so their run is judged first. That also finds the loops in which they must yield, and the addons that need the native engine. */
+export async function prepare(
+  origin: RunOrigin,
+  properties: readonly Property[] | null,
+): Promise<Prepared> {
   if (properties === null || origin.scenario.programs === undefined)
     return { origin, header: headerOf(origin, null) };
   const acts = new SharedActs();
@@ -23,7 +33,7 @@ export function prepare(origin: RunOrigin, properties: readonly Property[] | nul
   const spins = acts.taken.flatMap(([, , act]) =>
     act.kind === "fact" && act.fact === "program.spun" ? textOf(fieldsOf(act.data), "place") : [],
   );
-  const scenario = withSpins(origin.scenario, spins);
+  const scenario = withSpins(origin.scenario, spins) ?? (await afterStoppedAddon(origin, acts));
   if (scenario !== null) return prepare({ ...origin, scenario }, properties);
   const hasServed = acts.taken.some(
     ([, , act]) => act.kind === "fact" && act.fact === "program.confirmed",
@@ -35,4 +45,16 @@ export function prepare(origin: RunOrigin, properties: readonly Property[] | nul
     acts,
     ...(blamed?.needsNoFault && { unfit: blamed }),
   };
+}
+
+async function afterStoppedAddon(origin: RunOrigin, acts: SharedActs): Promise<Scenario | null> {
+  const isStopped = acts.taken.some(
+    ([, , act]) =>
+      act.kind === "fact" && act.fact === "program.addon" && fieldsOf(act.data).isStopped,
+  );
+  if (!isStopped) return null;
+  // A verdict says which program has asked for the addon.
+  const { scenario, seed, plan = drawFaultPlan(scenario, seed) } = origin;
+  const { tested } = judge({ ...origin, plan }, false, { ends: "failure" });
+  return withNativeAddons(scenario, tested?.programs ?? []);
 }

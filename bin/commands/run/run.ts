@@ -50,6 +50,7 @@ import {
   reportTail,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
+import { warnOfAllowedAddons } from "../../flags/addons.js";
 import { withConfig } from "../../flags/butane.js";
 import { inputOf } from "../../flags/inputs.js";
 import { readKeptFailure } from "../../flags/kept-failure.js";
@@ -112,6 +113,7 @@ async function runAndReport(
   const implied = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
   const flags = withRuleDefaults({ ...implied, ...typed }, false);
   if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
+  warnOfAllowedAddons(flags);
   keepHeapSmall();
   const { scenario: whole, properties: loaded } = await openWithProperties(path, flags);
   const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
@@ -127,7 +129,7 @@ async function runAndReport(
     );
   const progress = new Progress(flags.quiet !== true && flags.json !== true);
   const started = process.hrtime.bigint();
-  const { origin, header, acts, unfit } = prepare(
+  const { origin, header, acts, unfit } = await prepare(
     { scenario: withAuditAt(whole, auditAt), seed, plan, invariants },
     properties,
   );

@@ -223,7 +223,7 @@ export interface TestedProgram {
   readonly lacked?: readonly string[];
   /** The loops in which a native program has reached the limit of CPU time. Absent if there is none. */
   readonly spins?: readonly string[];
-  /** The addons of Node that it has loaded, those of them that make file calls, and those that a first run has kept from loading. */
+  /** The addons of Node that it has loaded, those of them that could reach real files or servers, and those that were kept from loading. */
   readonly addons?: readonly string[];
   readonly fileAddons?: readonly string[];
   readonly stoppedAddons?: readonly string[];

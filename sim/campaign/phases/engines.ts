@@ -5,11 +5,13 @@ import {
   isGoProgram,
   nativeEngineOf,
   type PluginSpec,
+  readProgram,
   runsGoTests,
   type Scenario,
   withSpins,
 } from "../../scenario/index.js";
 import { loadPlugins } from "../../simulation/index.js";
+import type { TestedProgram } from "../counts/tested.js";
 import type { Tally } from "./tally.js";
 
 /** @param reason - why Orrery has chosen that engine; absent if the user has */
@@ -43,7 +45,7 @@ export async function loadWithFittingEngines(given: Scenario): Promise<Parsed<Sc
   return loadPlugins(scenario);
 }
 
-/** After a first run that has failed, the scenario with one more native program, or after a spin with its place; null if that could not help. */
+/** After a stopped addon or a first run that has failed, the scenario with one more native program, or after a spin with its place; null if that could not help. */
 export async function withFitterEngine({
   subject: { scenario },
   doubts,
@@ -52,20 +54,53 @@ export async function withFitterEngine({
   const { programs = [], workload } = scenario;
   const spins = tested.programs.flatMap((program) => program.spins ?? []);
   if (spins.length > 0) return withSpins(scenario, spins);
+  const contained = await withNativeAddons(scenario, tested.programs);
+  if (contained !== null) return contained;
   if (doubts?.difference !== null || doubts.gatedSeed !== undefined || workload === undefined)
     return null;
-  const names = programNames(programs.map(({ module }) => module));
-  for (const [index, program] of programs.entries()) {
-    if (program.engine !== undefined) continue;
-    const [addon] = tested.programs.find(({ name }) => name === names[index])?.stoppedAddons ?? [];
-    const reason =
-      addon === undefined
-        ? await lackOfCgo(program)
-        : `its addon ${addon} makes file calls of its own`;
+  for (const program of programs) {
+    const reason = program.engine === undefined ? await lackOfCgo(program) : null;
     const moved = reason === null ? null : withNative(scenario, program, reason);
     if (moved !== null && (await loadPlugins(moved)).ok) return moved;
   }
   return null;
+}
+
+/** Moves the programs whose addons were stopped. Null if there are none, or if they cannot run natively. */
+export async function withNativeAddons(
+  given: Scenario,
+  tested: readonly TestedProgram[],
+): Promise<Scenario | null> {
+  const { programs = [] } = given;
+  const names = programNames(programs.map(({ module }) => module));
+  let scenario = given;
+  for (const { name, stoppedAddons: [addon] = [] } of tested) {
+    const server = programs[names.indexOf(name)];
+    if (addon === undefined || server === undefined) continue;
+    const reason = `its addon ${addon} could reach your real files and servers`;
+    for (const program of nodeProgramsOf(given, server))
+      scenario = withNative(scenario, program, reason);
+  }
+  return scenario !== given && (await loadPlugins(scenario)).ok ? scenario : null;
+}
+
+const isInNodeEngine = ({ engine, module }: PluginSpec): boolean =>
+  engine === undefined && !isGoProgram(module);
+
+/** A Node server takes the commands before it along. Before any other server, those commands have loaded the addon. */
+function nodeProgramsOf({ programs = [], procfile }: Scenario, server: PluginSpec): PluginSpec[] {
+  if (isInNodeEngine(server))
+    return procfile === undefined && mayExportMain(server) ? [] : [server];
+  const steps = (procfile?.starts ?? [])
+    .filter((start) => start.server === server.module)
+    .flatMap((start) => start.steps.map(({ command }) => command?.module));
+  return programs.filter((program) => steps.includes(program.module) && isInNodeEngine(program));
+}
+
+/** Only the Node engine calls the default export of a program. Natively, such a program would do nothing. */
+function mayExportMain({ module }: PluginSpec): boolean {
+  const text = readProgram(module);
+  return !text.ok || /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\s*=/.test(text.value);
 }
 
 /** Without cgo, a package such as go-sqlite3 builds as a stub that only returns errors. */

@@ -16,6 +16,8 @@ const SHT_NOBITS = 8;
 const SHF_COMPRESSED = 0x800;
 const ELFCOMPRESS_ZLIB = 1;
 const SHN_UNDEF = 0;
+const SYMBOL_BYTES = 24;
+const DT_NEEDED = 1;
 const STT = { OBJECT: 1, FUNC: 2, MASK: 15 } as const;
 /** A compressed section can only be read whole, and each worker keeps its own. */
 const INFLATED_BYTES_MAX = 128 << 20;
@@ -95,6 +97,23 @@ export class Elf {
     const segment = this.#segments.find((each) => covers(each, address));
     return segment ? address - segment.from + segment.offset : null;
   });
+
+  /** The symbols that the file takes from others. */
+  *imports(): Generator<string> {
+    for (const table = this.section(".dynsym"); table.hasMore; ) {
+      const symbol = table.take(SYMBOL_BYTES);
+      const [nameAt, _type, section] = [symbol.u32(), symbol.u16(), symbol.u16()];
+      if (section === SHN_UNDEF && nameAt !== 0) yield this.section(".dynstr").at(nameAt).text();
+    }
+  }
+
+  /** The libraries that are loaded with the file. */
+  *libraries(): Generator<string> {
+    for (const table = this.section(".dynamic"); table.hasMore; ) {
+      const [tag, value] = [table.u64(), table.u64()];
+      if (tag === DT_NEEDED) yield this.section(".dynstr").at(value).text();
+    }
+  }
 
   #addressOf(type: number, name: string): number | undefined {
     for (const { from, nameAt } of this.#symbols(type))

@@ -4,4 +4,6 @@
  */
 
 export { offsetOfFunction } from "./code-map.js";
+export { Elf } from "./elf.js";
+export { Reader } from "./reader.js";
 export { siteOf } from "./site.js";

@@ -1,57 +1,69 @@
-/** An addon calls the real kernel. No fault reaches its files, and each run would find those of the runs before. */
+/**
+ * An addon calls the real kernel, so it would change the user's files and databases. Unless it only computes, it is stopped before
+ * it loads, in every run and under any rules. The command then begins again with the native engine.
+ */
 
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { HAS_NATIVE_ENGINE } from "../../../../sim/images/index.js";
 import { follows } from "../../../../sim/scenario/index.js";
-import {
-  kept,
-  outside,
-  type Process,
-  replace,
-  type SimulatedProcess,
-} from "../../runtime/index.js";
+import { kept, outside, type Process, replace, turn } from "../../runtime/index.js";
+import { reachOf } from "./addon-reach.js";
 
-/** Among the names of functions in its binary. A store syncs; others may only read a file or write a log. */
-const SYNCS = /(?:fsync|fdatasync|msync|sqlite3_open(?:_v2)?|rocksdb_open|mdb_env_open)\0/;
-const OPENS = /\0_?(?:f?open|openat|creat|uv_fs_open)(?:64)?\0|basic_(?:filebuf|o?fstream)/;
+const reaches = new Map<string, string | null>();
 
-const withFiles = new Map<string, boolean>();
+/** The process for which Node's own loader is working, outside of that process's turn. */
+let requester: Process | null = null;
 
-function keepsFiles(path: string): boolean {
-  const names = outside(() => readFileSync(path, "latin1"));
-  return SYNCS.test(names) || (HAS_NATIVE_ENGINE && OPENS.test(names));
+/** Blames the present process for each addon that `load` loads, also through a shared package or a required ES module. */
+export function watchingAddons<T>(load: () => T): T {
+  const before = requester;
+  requester = turn.process ?? before;
+  try {
+    return load();
+  } finally {
+    requester = before;
+  }
 }
 
-/** Call it before an addon is loaded. @throws Error in the first run of a check, which then moves the line to the native engine */
-export function admitAddon({ run, host, unit, node }: Process, path: string): void {
-  const { scenario } = run.simulation;
-  if (!follows(scenario, "reports-addons")) return;
-  const { workload, procfile, allowUntested } = scenario;
+function nameOf(path: string): string {
   const owner = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1];
-  const file = owner === undefined ? basename(path) : `${basename(path)} of ${owner}`;
-  const hasFiles = kept(withFiles, path, () => keepsFiles(path));
-  const isStopped =
-    hasFiles &&
-    workload?.isFirstRun === true &&
-    procfile?.hosts.includes(host) === true &&
-    !allowUntested?.includes("addons");
-  run.record(host, "program.addon", { unit, file, hasFiles, ...(isStopped && { isStopped }) });
-  if (!isStopped) return;
-  const advice =
-    "Only the native engine, on Linux with amd64, can test it. Allow addons as untested to let it use your real files";
+  return owner === undefined ? basename(path) : `${basename(path)} of ${owner}`;
+}
+
+const reachAt = (path: string): string | null =>
+  kept(reaches, path, () => outside(() => reachOf(readFileSync(path))));
+
+function stopUnlessHarmless({ run, host, unit, node }: Process, path: string): void {
+  const reach = reachAt(path);
+  if (reach === null || run.simulation.scenario.allowUntested?.includes("addons")) return;
+  const file = nameOf(path);
+  run.record(host, "program.addon", { unit, file, hasFiles: true, isStopped: true });
   run.violate(
     "program-limit",
-    `${host} loads the addon ${file}, which makes file calls of its own. ${advice}`,
+    `${host} loads the addon ${file}, which could reach your real files and servers through ${reach}. It was stopped. ` +
+      "Only a native program on Linux (--native) can test it. Allow addons as untested to let it use your real machine",
     node,
   );
   throw new Error(`the addon ${file} is not simulated`);
 }
 
-/** Some packages, such as Prisma, load their addons without `require`. */
+/** Call it whenever a process asks for an addon, even for one that is loaded already. @throws Error if the addon is stopped */
+export function admitAddon(process: Process, path: string): void {
+  stopUnlessHarmless(process, path);
+  const { run, host, unit } = process;
+  if (!follows(run.simulation.scenario, "reports-addons")) return;
+  run.record(host, "program.addon", { unit, file: nameOf(path), hasFiles: reachAt(path) !== null });
+}
+
+/** Each way to load an addon ends in `process.dlopen`. Some packages, such as Prisma, call that themselves. */
 export function installAddons(): void {
   const { dlopen } = process;
-  replace(process, "dlopen", (owner: SimulatedProcess, ...given: Parameters<typeof dlopen>) => {
+  // Node's loader gets here only once in a thread, so a fact about a harmless addon would differ between runs.
+  process.dlopen = (...given) => {
+    if (requester !== null) stopUnlessHarmless(requester, given[1]);
+    dlopen(...given);
+  };
+  replace(process, "dlopen", (owner, ...given: Parameters<typeof dlopen>) => {
     admitAddon(owner, given[1]);
     dlopen(...given);
   });

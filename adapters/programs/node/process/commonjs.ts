@@ -17,7 +17,7 @@ import {
   watchBuiltIns,
   withSharedGlobals,
 } from "../../runtime/index.js";
-import { admitAddon } from "./addons.js";
+import { admitAddon, watchingAddons } from "./addons.js";
 import { isShared } from "./sharing.js";
 
 type Cache = Record<string, Module | undefined>;
@@ -72,7 +72,7 @@ function requiredBy<T>(process: Process | null, task: () => T): T {
   const before = requiring;
   requiring = process;
   try {
-    return outside(task);
+    return watchingAddons(() => outside(task));
   } finally {
     requiring = before;
   }

@@ -1,5 +1,5 @@
-import { syncBuiltinESMExports } from "node:module";
-import { installOutput } from "../../runtime/index.js";
+import Module, { syncBuiltinESMExports } from "node:module";
+import { installOutput, replace } from "../../runtime/index.js";
 import { installAddons } from "./addons.js";
 import { installCalendars } from "./calendars.js";
 import { installChance } from "./chance.js";
@@ -8,6 +8,9 @@ import { installStorages } from "./storages.js";
 import { installThreadPool } from "./thread-pool.js";
 import { installTime } from "./time.js";
 import { installWebAssembly } from "./webassembly.js";
+
+/** `module.constants.compileCacheStatus.DISABLED` */
+const CACHE_IS_DISABLED = 3;
 
 /** Makes time, chance, output and `process` those of the process whose turn it is. */
 export function installRuntime(): void {
@@ -18,6 +21,8 @@ export function installRuntime(): void {
   installWebAssembly();
   installProcess();
   installAddons();
+  // Node would create a real folder for the cache.
+  replace(Module, "enableCompileCache", () => ({ status: CACHE_IS_DISABLED }));
   installStorages();
   installThreadPool();
   syncBuiltinESMExports();

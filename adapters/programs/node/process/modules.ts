@@ -167,6 +167,9 @@ export class Modules {
     if (url === "node:process") return kept(this.#own, url, () => this.#processModule());
     if (url === this.#main) return kept(this.#own, url, () => this.#create(url));
     const path = url.startsWith("file:") ? fileURLToPath(url) : null;
+    // Node would load an addon at once, before a process could be asked whether it may.
+    if (path?.endsWith(".node"))
+      return kept(this.#own, url, async () => commonJs(url, ["default"], false));
     if (path === null || isShared(path)) return sharedModule(url);
     return kept(this.#own, url, () => (isUsers(path) ? this.#create(url) : this.#package(url)));
   }

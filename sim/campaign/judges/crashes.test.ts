@@ -6,10 +6,11 @@ type Fact = [kind: string, data: object];
 
 const START: Fact = ["program.started", { module: "app" }];
 const ABORT: Fact = ["program.crashed", { signal: "SIGABRT", executable: "worker" }];
+const ERROR: Fact = ["program.struck", { by: "fail-at-call" }];
 const printed = (...lines: string[]) => lines.map((text): Fact => ["program.printed", { text }]);
 
-function detailAfter(facts: Fact[], allowed: string[] = []) {
-  const judge = new Crashes(allowed);
+function detailAfter(facts: Fact[], allowed: string[] = [], findsCorruption = true) {
+  const judge = new Crashes(allowed, findsCorruption);
   for (const [kind, data] of [START, ...facts])
     judge.record({ kind, host: "app-1", at: 0, seq: 1, data } as LogRecord);
   return judge.brokenAt(0)?.detail;
@@ -29,13 +30,55 @@ test.each(["app", "app-1", "worker"])("a crash is allowed by the name %s", (name
 });
 
 test("an injected error excuses an abort, but not one of the next process", () => {
-  const error: Fact = ["program.struck", { by: "fail-at-call" }];
-  expect(detailAfter([error, ABORT])).toBeUndefined();
-  expect(detailAfter([error, ABORT, START, ABORT])).toBe("app-1 crashed with SIGABRT in worker");
+  expect(detailAfter([ERROR, ABORT])).toBeUndefined();
+  expect(detailAfter([ERROR, ABORT, START, ABORT])).toBe("app-1 crashed with SIGABRT in worker");
 });
 
 test("a native Go program fails with an error of its runtime, but not with a panic of its own", () => {
   const exit: Fact = ["program.ended", { code: 2 }];
   expect(detailAfter([...printed("panic: runtime error: nil"), exit])).toMatch(/error: nil$/);
   expect(detailAfter([...printed("panic: lease lost"), exit])).toBeUndefined();
+});
+
+test.each([
+  "free(): double free detected in tcache 2",
+  "saving...free(): invalid next size (fast)",
+  "double free or corruption (!prev)",
+  "munmap_chunk(): invalid pointer",
+  "corrupted size vs. prev_size while consolidating",
+  "corrupted double-linked list",
+  "malloc(): corrupted top size",
+  "Fatal glibc error: malloc.c:2599 (sysmalloc): assertion failed: (old_top == initial_top (av))",
+  "*** stack smashing detected ***: terminated",
+  "*** buffer overflow detected ***: terminated",
+  "<jemalloc>: size mismatch detected (true size 8 vs input size 64)",
+  "src/tcmalloc.cc:333] Attempt to free invalid pointer 0x10",
+  "mimalloc: error: double free detected of block 0x10 with size 8",
+  "==7==ERROR: AddressSanitizer: heap-use-after-free on address 0x10",
+  "a.c:3:9: runtime error: index 4 out of bounds for type 'int [4]'",
+])("only older rules let an injected error excuse the abort after %j", (line) => {
+  const facts = [ERROR, ...printed("fatal: cannot write", line, "Aborted"), ABORT];
+  expect(detailAfter(facts)).toBe(`app-1 crashed with SIGABRT in worker: ${line}`);
+  expect(detailAfter(facts, [], false)).toBeUndefined();
+});
+
+test.each([
+  "PANIC: the log is corrupted",
+  "corrupted double-linked list in index.db",
+  "aborting to avoid a double free or memory corruption",
+  "malloc(): out of memory",
+  "realloc(): Invalid argument",
+  "fatal: the input sanitizer cannot write",
+  "<jemalloc>: Error in malloc(): out of memory",
+  "mimalloc: error: unable to allocate memory (64 bytes)",
+  "==7==ERROR: AddressSanitizer: out of memory: allocator is trying to allocate 0x10 bytes",
+])("an injected error excuses the abort after %j", (line) => {
+  expect(detailAfter([ERROR, ...printed(line), ABORT])).toBeUndefined();
+});
+
+test("AddressSanitizer fails a run although it exits without a signal", () => {
+  const report = printed("==7==ERROR: AddressSanitizer: attempting double-free on 0x10");
+  const facts: Fact[] = [ERROR, ...report, ["program.ended", { code: 1 }]];
+  expect(detailAfter(facts)).toMatch(/exited with 1: .*double-free/);
+  expect(detailAfter(facts, [], false)).toBeUndefined();
 });

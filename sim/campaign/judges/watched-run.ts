@@ -28,7 +28,9 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   return [
     follows(scenario, "sdk-assertions") ? new Assertions() : new PrintedAssertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
-    ...(follows(scenario, "crashes-fail") ? [new Crashes(scenario.allowUntested ?? [])] : []),
+    ...(follows(scenario, "crashes-fail")
+      ? [new Crashes(scenario.allowUntested ?? [], follows(scenario, "corruption-is-never-meant"))]
+      : []),
     // The client judges a start that it has killed, and may only warn of it.
     ...(scenario.workload?.trial?.startsWith("start")
       ? []

@@ -7,6 +7,9 @@ import { NO_FAULTS } from "./spec/fault-plan.js";
 export const TRIAL: RegExp = /^(?:all|start|(?:start:)?[1-9]\d{0,3}(?:-[1-9]\d{0,3})?)$/;
 export const TRIAL_EXPECTED = "a trial as a report prints it, such as 7, 1-7 or start:2";
 
+/** The most kills of the first start in one run. */
+export const START_KILLS_MAX = 40;
+
 export interface TrialRange {
   readonly isOfStart: boolean;
   readonly first: number;
@@ -56,11 +59,29 @@ export const hasTrials = ({ workload }: Pick<Scenario, "workload">): boolean =>
 export function withTrial(scenario: Scenario, trial: string | undefined): Scenario {
   const { workload, timeline } = scenario;
   if (trial === undefined || workload === undefined) return scenario;
+  // Beside a write the seeds test the rest, and a single trial only repeats a failure.
+  const dropped = workload.trial === "all" && trial === "all" ? droppedFrom(scenario) : [];
+  const { dropped: _, ...requests } = workload;
   return {
     ...scenario,
-    workload: { ...workload, trial },
+    workload: { ...requests, trial, ...(dropped.length > 0 && { dropped }) },
     faults: { kind: "plan", plan: NO_FAULTS },
     timeline: timeline.filter(({ action }) => action.kind !== "upgrade-program"),
     rehearsal: undefined,
   };
+}
+
+/** What trials leave out of a scenario. Nobody has asked for the default faults, whose budget is optional. */
+function droppedFrom({
+  workload,
+  timeline,
+  faults,
+  rehearsal,
+}: Scenario): NonNullable<Workload["dropped"]> {
+  const dropped = new Set(workload?.dropped);
+  if (timeline.some(({ action }) => action.kind === "upgrade-program")) dropped.add("upgrades");
+  if (faults.kind === "plan" ? faults.plan.faults.length > 0 : !faults.budget.optional)
+    dropped.add("faults");
+  if (rehearsal !== undefined) dropped.add("rollout");
+  return [...dropped];
 }

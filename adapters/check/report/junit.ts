@@ -3,6 +3,7 @@ import type { DrillReport } from "./drills.js";
 import { type CheckReport, outcomeOf, reportLines, type SubjectReport } from "./report.js";
 import { requestLines } from "./rollouts.js";
 import { storyLines } from "./story.js";
+import { leftForTime } from "./trials.js";
 
 interface Case {
   readonly name: string;
@@ -96,7 +97,8 @@ function caseOfDrill({ name, outcome, text, reproduce }: DrillReport): Case {
 /** A failed trial is the failure of the check, and has its case already. */
 function caseOfTrials({ trials }: SubjectReport): Case[] {
   if (trials === undefined || trials.verdict.failed) return [];
-  const message = trials.limit ?? (trials.result ? undefined : "they have not run");
+  const message =
+    trials.limit ?? (trials.result ? leftForTime(trials.result) : "they have not run");
   return [{ name: "trials of requests", ...(message && { result: "skipped", message }) }];
 }
 

@@ -7,7 +7,7 @@ import {
   type TestedProperty,
   wordOf,
 } from "../../../sim/campaign/index.js";
-import { nearest, writeDuration } from "../../../sim/scenario/index.js";
+import { hasTrials, nearest, writeDuration } from "../../../sim/scenario/index.js";
 import { emptyInputs, inputText } from "./tested.js";
 import type { Zero } from "./zeros.js";
 
@@ -49,23 +49,27 @@ export function propertyZeros(tally: Tally): Zero[] {
   });
 }
 
+/** Chance can explain a zero in a single seed. All trials share one run, and no other run follows. */
+const isSearch = ({ runs, subject }: Tally): boolean => runs > 1 || hasTrials(subject.scenario);
+
 const unsaid: Rule = ({ holds }, _, { words }) => {
   const word = wordOf(holds);
   if (word === null || words.has(word)) return null;
   return { text: `waits for say("${word}"), but the programs said ${listed(words)}`, fails: true };
 };
 
-const neverHeld: Rule = ({ within }, { satisfied, pending }, { runs }) => {
+const neverHeld: Rule = ({ within }, { satisfied, pending }, tally) => {
   if (satisfied > 0 || pending === 0) return null;
-  return { text: `never held, but ${tooLong(within)}`, fails: runs > 1 };
+  return { text: `never held, but ${tooLong(within)}`, fails: isSearch(tally) };
 };
 
 const cannotFail: Rule = ({ within }, _, { subject }) =>
-  within > subject.scenario.duration
+  within > subject.scenario.duration && !hasTrials(subject.scenario)
     ? { text: `cannot fail, because ${tooLong(within)}`, fails: false }
     : null;
 
-const unjudged: Rule = (property, { judged, inputs }, { runs, words }) => {
+const unjudged: Rule = (property, { judged, inputs }, tally) => {
+  const { words } = tally;
   if (judged > 0) return null;
   if (inputs.length === 0) {
     return { text: "never looked at the cluster; check its conditions on the time", fails: false };
@@ -80,7 +84,7 @@ const unjudged: Rule = (property, { judged, inputs }, { runs, words }) => {
   const needsItems = empty.some(({ kind }) => kind === "ready-made") || allowsOne(property, empty);
   return {
     text: `had nothing to judge: it found no ${emptyInputs(inputs).join(", ")} ${when}; ${advice}`,
-    fails: runs > 1 && needsItems,
+    fails: isSearch(tally) && needsItems,
   };
 };
 

@@ -6,6 +6,7 @@ import type {
   Trials,
   TrialsResult,
 } from "../../../sim/campaign/index.js";
+import { START_KILLS_MAX } from "../../../sim/scenario/index.js";
 import { limited } from "./tested.js";
 
 const indented = (line: string): string => `  ${line}`;
@@ -55,6 +56,17 @@ function pointsText({ statements, fileCalls }: TrialsResult): string {
   return parts.filter(Boolean).join(" and ");
 }
 
+/** Says which trials and kills the deadline has left out. Undefined if it has left out none. */
+export function leftForTime({ left, trials, start }: TrialsResult): string | undefined {
+  const parts = left > 0 ? [`${left} of ${left + trials} trials were not run`] : [];
+  if (start?.left && start.kills < START_KILLS_MAX)
+    parts.push(start.kills === 0 ? "the first start was not killed" : unkilledText(start.left));
+  return parts.join(", and ") || undefined;
+}
+
+const unkilledText = (writes: number): string =>
+  `${counted(writes, "further write")} of the first start got no kill`;
+
 /** For trials without a failure. */
 export function trialsSentence(result: TrialsResult): string {
   const { trials, missed, start, warnings } = result;
@@ -65,7 +77,9 @@ export function trialsSentence(result: TrialsResult): string {
   const but =
     warnings.length > 0 ? `, but see the ${warnings.length === 1 ? "warning" : "warnings"}` : "";
   const hasStarted = warnings.every(({ trial }) => !trial.startsWith("start"));
-  return `No trial failed: the requests survived ${counted(trials - missed, "fault or race", "faults and races")} at ${pointsText(result)}${but}. ${hasStarted ? kills : ""}`.trimEnd();
+  const left = leftForTime(result);
+  const rest = left === undefined ? "" : `The time ran out, so ${left}. `;
+  return `No trial failed: the requests survived ${counted(trials - missed, "fault or race", "faults and races")} at ${pointsText(result)}${but}. ${rest}${hasStarted ? kills : ""}`.trimEnd();
 }
 
 /** The details under the totals. */
@@ -90,24 +104,15 @@ export function trialLines({ result, limit }: Pick<Trials, "result" | "limit">):
 
 /** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */
 export function trialWarnings(
-  { warnings, gaps, left, trials, start }: TrialsResult,
+  { warnings, gaps, start }: TrialsResult,
   areChosen: boolean,
 ): string[] {
   const findings = warnings.map(
     ({ trial, what, cause }) => `${what}: ${cause}. To see it, add --trial ${trial}`,
   );
-  const shortfalls = [
-    ...(left > 0
-      ? [`${left} of ${left + trials} trials were not run; give more time with --for`]
-      : []),
-    ...(start?.left
-      ? [
-          start.kills === 0
-            ? "the first start was not killed; give more time with --for"
-            : `${counted(start.left, "further write")} of the first start got no kill`,
-        ]
-      : []),
-  ];
+  // More time would not help here, so the check keeps its verdict.
+  const shortfalls =
+    start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];
   return [...findings, ...(areChosen ? [...gaps, ...shortfalls] : [])].map(printable);
 }
 

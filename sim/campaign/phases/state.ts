@@ -40,6 +40,8 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly onFailure?: ((verdict: RunVerdict) => void) | undefined;
   /** Whether it has drills although it has only one seed. */
   readonly alwaysDrills?: boolean | undefined;
+  /** Whether `timeMs` is a default, which does not end the trials that the user has chosen. */
+  readonly hasUsualTime?: boolean | undefined;
   readonly exploration?: Exploration | undefined;
   readonly onFirstRun?: ((audit: AuditResult) => void) | undefined;
   /** Called before the first drill, and after each. */
@@ -58,6 +60,8 @@ export interface Trials {
   readonly result?: TrialsResult | undefined;
   /** Why the trials say nothing, although the servers work. */
   readonly limit?: string | undefined;
+  /** Whether the whole sweep was asked for in a check that has only trials. */
+  readonly dropsSweep?: boolean | undefined;
 }
 
 /** What a check found out about one subject. */

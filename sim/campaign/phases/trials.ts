@@ -13,8 +13,8 @@ import type { Runner, Subject } from "../runners/runner.js";
 import { unlessLimited } from "./first-run.js";
 import type { CheckLimits, Trials } from "./state.js";
 
-/** From the beginning of a check. No trial that restarts a process begins after that, unless `--for` gives more time. */
-const USUAL_TIME_MS = 90_000;
+/** For the trials of a write that the check of a folder has found, if that check has only a number of seeds. */
+const FOUND_WRITE_TIME_MS = 90_000;
 /** The trials get so long even if the drills have used up the time. */
 const LEAST_TIME_MS = 30_000;
 /** The last kill need not be the harmful one, but mostly it is one of the last. */
@@ -33,6 +33,14 @@ export function wantsTrials(
   return alwaysDrills === true && /^\w+ +\//.test(write) && maxWrites === undefined;
 }
 
+/** The real time for the trials, from the beginning of the check. Only `--for` limits those that the user has chosen. */
+function timeMsOf({ workload }: Scenario, { timeMs, hasUsualTime }: CheckLimits): number {
+  const { trial, steps } = workload ?? {};
+  if (trial === undefined && steps === undefined) return timeMs ?? FOUND_WRITE_TIME_MS;
+  if (hasUsualTime || (trial !== undefined && trial !== "all")) return Infinity;
+  return timeMs ?? Infinity;
+}
+
 /** `runMs` is about the real time that one start of the servers has taken. */
 export async function runTrials(
   runner: Runner,
@@ -40,13 +48,8 @@ export async function runTrials(
   limits: CheckLimits,
   { beganMs, runMs }: { readonly beganMs: number; readonly runMs: number },
 ): Promise<Trials> {
-  const {
-    from: seed = 1,
-    timeMs = USUAL_TIME_MS,
-    keepGoing: keepsGoing,
-    signal,
-    exploration,
-  } = limits;
+  const { from: seed = 1, keepGoing: keepsGoing, signal, exploration } = limits;
+  const timeMs = timeMsOf(given.scenario, limits);
   const deadlineMs = Math.max(beganMs + timeMs, Date.now() + Math.min(timeMs, LEAST_TIME_MS));
   const run: Run = async (trial, extras) => {
     const subject = { ...given, scenario: withTrial(given.scenario, trial) };
@@ -61,11 +64,11 @@ export async function runTrials(
       verdict: unlessLimited(verdict, scenario),
       result: verdict.audit?.trials,
       limit: verdict.audit?.limit,
+      dropsSweep: limits.wholeSweep && given.scenario.workload?.trial === "all",
     };
   };
   const { trial: chosen = "all", steps } = given.scenario.workload ?? {};
-  // A test must have the same result on any machine.
-  const isTimed = chosen === "all" && limits.shrinkMs !== Infinity;
+  const isTimed = timeMs !== Infinity;
   const trialLimits = { keepsGoing, ...(isTimed && { deadlineMs }) };
   if (steps === undefined && isTimed && Date.now() + runMs > deadlineMs)
     return {
@@ -100,7 +103,8 @@ export async function runTrials(
     failures,
     warnings: [...all.result.warnings, ...warnings],
   };
-  return { ...(told.verdict.failed || told.verdict.doubts ? told : all), result };
+  const isOpen = told.verdict.doubts || (steps !== undefined && told.limit !== undefined);
+  return { ...(told.verdict.failed || isOpen ? told : all), result };
 }
 
 /** Null unless a service that has not recovered does the same after as many requests without any fault. */

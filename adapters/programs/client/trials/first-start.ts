@@ -5,7 +5,7 @@
 
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import type { TrialFinding } from "../../../../sim/campaign/index.js";
-import { startTimeOf, type TrialRange } from "../../../../sim/scenario/index.js";
+import { START_KILLS_MAX, startTimeOf, type TrialRange } from "../../../../sim/scenario/index.js";
 import type { Lives } from "../lives.js";
 import { PATIENCE as START_PATIENCE } from "../unfit.js";
 import type { Driver } from "./driver.js";
@@ -24,7 +24,6 @@ export interface StartKills {
   readonly obstacle?: Obstacle;
 }
 
-const KILLS_MAX = 40;
 /** A server may listen before it migrates, so the start is over only after so long without a new write. */
 const QUIET: Micros = 10 * SECOND;
 const EVIDENCE_LINES_MAX = 6;
@@ -77,7 +76,7 @@ export async function killFirstStarts(
     if (
       seen.size < first ||
       seen.size > last ||
-      struck.count >= KILLS_MAX ||
+      struck.count >= START_KILLS_MAX ||
       isCut ||
       (struck.count > 0 && isOverdue())
     )

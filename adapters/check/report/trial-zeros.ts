@@ -1,0 +1,37 @@
+/** What a check with steps was asked for, and has not done. */
+import type { CheckRow } from "../../../sim/campaign/index.js";
+import { hasTrials } from "../../../sim/scenario/index.js";
+import { leftForTime } from "./trials.js";
+import type { Zero } from "./zeros.js";
+
+/** By the name in `allow_untested`. */
+const DROPPED = {
+  upgrades: "no host was upgraded to the next version",
+  faults: "the given faults were not injected",
+  rollout: "the rollout did not run",
+  sweep: "no file call was swept",
+} as const;
+
+/** What only seeds test, in a check that has only steps. */
+export function droppedZeros({ tally, trials }: CheckRow): Zero[] {
+  const { dropped = [] } = tally.subject.scenario.workload ?? {};
+  return [...dropped, ...(trials?.dropsSweep ? (["sweep"] as const) : [])].map((name) => ({
+    name,
+    text: `${DROPPED[name]}, because steps alone get only trials; add a write and a read (--write, --read), so that seeds run too`,
+    fails: true,
+    isProven: true,
+  }));
+}
+
+/** The trials that the user has chosen, and that have not run. */
+export function trialZeros({ tally, trials }: CheckRow, isComplete: boolean): Zero[] {
+  const { scenario } = tally.subject;
+  if (scenario.workload?.steps === undefined && !hasTrials(scenario)) return [];
+  const zero = (text: string): Zero[] => [{ name: "trials", text, fails: true, isProven: true }];
+  if (trials === undefined) {
+    if (!isComplete || hasTrials(scenario)) return [];
+    return zero("the steps got no trials; check this scenario alone, and choose no seed or faults");
+  }
+  const left = trials.limit === undefined && trials.result && leftForTime(trials.result);
+  return left ? zero(`${left}; give more time with --for, or leave that option out`) : [];
+}

@@ -10,6 +10,8 @@ export interface Row<Value> {
   readonly repeats?: true;
   /** Adds one occurrence of the option to those before it. @throws InvalidArgumentError */
   read(text: string, before?: Value): Value;
+  /** What a refusal shows of a text that may have a secret. */
+  quote?(text: string): string;
   /** The inverse of `read`, if `String` is not. A list has one text for each occurrence. */
   write?(value: Value): string | readonly string[];
 }
@@ -83,10 +85,21 @@ export const longOf = ({ flags }: Row<unknown>): string => /--[\w-]+/.exec(flags
 
 /** @param heading - of these options in the help */
 export function addOptions(command: Command, table: Table, heading?: string): Command {
-  for (const [name, { flags, help, choices, read }] of Object.entries(table)) {
+  for (const [name, { flags, help, choices, read, quote }] of Object.entries(table)) {
     const option = Object.assign(new Option(flags, help), { attributeName: () => name });
     if (choices !== undefined) option.choices(choices);
-    else if (option.required) option.argParser(read);
+    else if (option.required)
+      option.argParser((text, before) => {
+        try {
+          return read(text, before);
+        } catch (error) {
+          if (quote === undefined || !(error instanceof InvalidArgumentError)) throw error;
+          // Commander's own message has the whole text.
+          return command.error(
+            `error: option '${flags}' argument '${quote(text)}' is invalid. ${error.message}`,
+          );
+        }
+      });
     command.addOption(heading === undefined ? option : option.helpGroup(heading));
   }
   return command;

@@ -4,10 +4,11 @@ import type { Command, Option } from "commander";
 import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { readText } from "../../sim/scenario/index.js";
 import { projectFolder } from "../input/scenarios.js";
-import { longOf } from "./option-table.js";
+import { longOf, type Row } from "./option-table.js";
 import type { Options } from "./options.js";
 import { accept, refuse } from "./scenario.js";
 import { RESULT, SEARCH } from "./search-options.js";
+import { HOW_TO_RUN } from "./subject-options.js";
 
 const isTyped = (words: readonly string[], { long, short }: Option): boolean =>
   words.some(
@@ -120,6 +121,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         ? []
         : wrong(`${name}: ${value}`, "true or false");
     }
+    const row = Object.values<Row<unknown>>(HOW_TO_RUN).find(({ flags }) => flags === option.flags);
     const separator = /<name([=:])/.exec(option.flags)?.[1];
     const texts =
       isMap(value) && separator
@@ -127,11 +129,13 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         : (isSeq(value) ? value.items : [value]).map(textOf);
     return (option.flags.endsWith("<list>") ? [texts.join()] : texts).flatMap((text) => {
       try {
-        option.parseArg?.(text, undefined);
+        // The parser of an option with secrets would end the program without the line of the file.
+        if (row?.quote) row.read(text);
+        else option.parseArg?.(text, undefined);
       } catch (error) {
         refuseAt(
           key.range[0],
-          `${name}: ${text}`,
+          `${name}: ${row?.quote?.(text) ?? text}`,
           `a value of ${option.flags}`,
           Object(error).message,
         );

@@ -195,3 +195,18 @@ test("an empty file, a template and the folder of a chart are refused with what 
   file("chart/Chart.yaml", "name: chart");
   expect(JSON.stringify(readManifests([at("chart")]))).toContain("helm template");
 });
+
+test("a subfolder with manifests is untested, unless it is given too", () => {
+  for (const name of ["more", "empty"]) mkdirSync(at(`nested/${name}`), { recursive: true });
+  file("nested/app.yaml", textOf([deployment(), service()]));
+  file("nested/more/map.yaml", textOf([object("ConfigMap", "map", {})]));
+  const untested = (...paths: string[]) => {
+    const result = readManifests(
+      paths.map((path) => at(path)),
+      { images: { "app:1": at("app.tar") } },
+    );
+    return result.ok && result.value.pods.untested;
+  };
+  expect(untested("nested")).toEqual([expect.stringContaining("nested/more")]);
+  expect(untested("nested", "nested/more")).toEqual([]);
+});

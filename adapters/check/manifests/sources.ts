@@ -1,8 +1,8 @@
 /** The files of `--manifests`, and the objects in them. */
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { type Dirent, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
-import { cacheFolder, sha256 } from "../../../sim/cache/index.js";
+import { cacheFolder, cacheRoot, sha256 } from "../../../sim/cache/index.js";
 import {
   type DotenvSpec,
   failedIn,
@@ -19,12 +19,19 @@ const MANIFEST = /^(?!kustomization\.).*\.(?:ya?ml|json)$/i;
 let keptInput: string | undefined;
 
 /** Standard input can be read only once, so a printed command names this copy. It may have Secrets, so only its owner can read it. */
-export function keepStandardInput(): string {
+export function keepStandardInput(refuse: (message: string) => never): string {
   if (keptInput !== undefined) return keptInput;
   const bytes = readFileSync(0);
-  keptInput = join(cacheFolder("manifests", "input"), `stdin-${sha256(bytes).slice(0, 8)}.yaml`);
-  writeFileSync(keptInput, bytes, { mode: 0o600 });
-  return keptInput;
+  try {
+    const path = join(cacheFolder("manifests", "input"), `stdin-${sha256(bytes).slice(0, 8)}.yaml`);
+    writeFileSync(path, bytes, { mode: 0o600 });
+    keptInput = path;
+    return path;
+  } catch (error) {
+    return refuse(
+      `Cannot keep a copy of standard input in the cache ${cacheRoot()} (${Object(error).code}). Set XDG_CACHE_HOME to a writable folder with free space, or pass a file.`,
+    );
+  }
 }
 
 export interface Sources {
@@ -58,6 +65,39 @@ function filesOf(path: string): Parsed<string[]> {
     "Give --manifests for each folder that has some.",
     "E_PROGRAM",
   );
+}
+
+/** The manifests at any depth below a folder. Hidden folders, packages, links and folders that cannot be listed have none. */
+function manifestsBelow(folder: string): string[] {
+  const own = entriesOf(folder).filter(
+    (entry) => !entry.isDirectory() && MANIFEST.test(entry.name),
+  );
+  return [
+    ...own.map(({ name }) => resolve(folder, name)),
+    ...subfoldersOf(folder).flatMap(manifestsBelow),
+  ];
+}
+
+function entriesOf(path: string): Dirent[] {
+  try {
+    return readdirSync(path, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+const subfoldersOf = (path: string): string[] =>
+  entriesOf(path)
+    .filter((entry) => entry.isDirectory() && !/^\.|^node_modules$/.test(entry.name))
+    .map(({ name }) => join(path, name))
+    .sort();
+
+/** The subfolders of these paths that have manifests beside the `files` that were read. */
+export function skippedFolders(paths: readonly string[], files: readonly string[]): string[] {
+  const read = new Set(files.map((file) => resolve(file)));
+  return paths
+    .flatMap(subfoldersOf)
+    .filter((folder) => manifestsBelow(folder).some((file) => !read.has(file)));
 }
 
 export function readSources(paths: readonly string[]): Parsed<Sources> {

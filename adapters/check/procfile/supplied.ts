@@ -6,7 +6,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { quoteWord } from "../../../core/models/shell/index.js";
-import { type Address, addressOf, urlOf } from "./database-url.js";
+import { type Address, addressOf, quotableOf, urlOf, withoutPassword } from "./database-url.js";
 import { executableAt } from "./executables.js";
 import { LineError, type Variables } from "./words.js";
 
@@ -157,7 +157,11 @@ const OF_DATABASE = /^(?:DB|DATABASE|PG|POSTGRES|MYSQL|MONGO|REDIS)\w*?_?/;
 export function suppliedFor(wanted: string, variables: Variables): Supplied {
   const kind = kindOf(wanted);
   if (kind === undefined)
-    throw new LineError(`the database ${wanted}`, DATABASE_KINDS.join(" or "), "Correct it.");
+    throw new LineError(
+      `the database ${quotableOf(wanted)}`,
+      DATABASE_KINDS.join(" or "),
+      "Correct it.",
+    );
   const row: Kind = KINDS[kind];
   const server = installed(row);
   if (server === undefined)
@@ -166,7 +170,7 @@ export function suppliedFor(wanted: string, variables: Variables): Supplied {
       `an installed server for the database ${kind}`,
       `Install it, as with: ${row.install}`,
     );
-  const addresses = urlsIn({ wanted, ...variables }).flatMap(
+  const addresses = urlsIn({ wanted: withoutPassword(wanted), ...variables }).flatMap(
     (url) => (kindOf(url) === kind && addressOf(url)) || [],
   );
   const part = <Key extends keyof Address>(key: Key): Address[Key] | undefined =>

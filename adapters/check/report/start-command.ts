@@ -7,7 +7,7 @@ import { CONTAINER_FOLDERS, type KeptDisk, keptPath } from "../../../sim/campaig
 import {
   type ContainerSpec,
   isGoProgram,
-  isSecretFile,
+  isOnlyMasked,
   loadedDotenv,
   type Scenario,
   type Secrets,
@@ -41,7 +41,7 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
     isGoProgram(path) ? command(binary) : command(...launcher, path),
     ...disk.args.map(written),
   ].join(" ");
-  const dotenvs = (scenario.procfile?.dotenv ?? []).filter((spec) => !isSecretFile(spec));
+  const dotenvs = (scenario.procfile?.dotenv ?? []).filter((spec) => !isOnlyMasked(spec));
   const reads = dotenvs.map((spec) => {
     const read = command("node", `../${DOTENV_READER}`, loadedDotenv(spec).path, spec.prefix);
     return `values=$(${read}) && eval "$values"`;

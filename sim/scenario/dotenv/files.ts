@@ -1,6 +1,6 @@
 import { scryptSync } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { failedIn } from "../file-error.js";
 import type { Scenario } from "../scenario.js";
@@ -8,6 +8,7 @@ import { type DotenvScope, readComposeDotenv } from "./compose.js";
 import { KUBERNETES_SECRET, secretsInFile } from "./manifests.js";
 import { readDotenv, type Variables } from "./read.js";
 import { Secrets } from "./secrets.js";
+import { secretsOfVariant, variantsIn } from "./variants.js";
 
 /** What a scenario knows of a `.env`. */
 export type DotenvSpec = NonNullable<NonNullable<Scenario["procfile"]>["dotenv"]>[number];
@@ -16,6 +17,8 @@ interface LoadedDotenv {
   /** Absolute. */
   readonly path: string;
   readonly values: Variables;
+  /** The run had other values. */
+  readonly isSubstitute?: true;
 }
 
 /** The files that this thread has read. */
@@ -26,6 +29,8 @@ const secrets = new WeakMap<object, Secrets>();
 
 /** The prefix of the references to the secrets of a Compose file. */
 const SECRET = "SECRET";
+/** How the prefix of a variant of `.env` begins, as in `ENV_LOCAL`. */
+const VARIANT = "ENV_";
 /** Docker's limit for a secret. */
 const SECRET_LENGTH_MAX = 512_000;
 
@@ -54,12 +59,34 @@ export function keepDotenv(path: string, prefix: string, values: Variables): Dot
   return spec;
 }
 
-/** Whether the whole file is one value. Programs read it themselves, so the value is only needed to mask it. */
-export const isSecretFile = ({ prefix }: DotenvSpec): boolean => prefix === SECRET;
+/** Whether the whole file is one value. */
+const isSecretFile = ({ prefix }: DotenvSpec): boolean => prefix === SECRET;
 
 /** `keepDotenv` for a file that is a secret as a whole. */
 export const keepSecretFile = (path: string, name: string): DotenvSpec =>
   keepDotenv(path, SECRET, { [name]: contentOf(path) });
+
+const isVariant = ({ prefix }: DotenvSpec): boolean => prefix.startsWith(VARIANT);
+
+/** Whether programs read the file themselves, so that its values are only needed to mask them. */
+export const isOnlyMasked = (spec: DotenvSpec): boolean => isSecretFile(spec) || isVariant(spec);
+
+/** `keepDotenv` for `.env.local` and the other variants of `.env` in these folders. */
+export function keepVariants(folders: readonly string[]): DotenvSpec[] {
+  const specs: DotenvSpec[] = [];
+  for (const folder of new Set(folders)) {
+    for (const name of variantsIn(folder)) {
+      const path = join(folder, name);
+      const values = secretsOfVariant(path);
+      if (Object.keys(values).length === 0) continue;
+      // A prefix has no digits, because those count words.
+      let prefix = VARIANT + name.toUpperCase().replace(/^\.ENV|[^A-Z]/g, "");
+      while (specs.some((spec) => spec.prefix === prefix)) prefix += "X";
+      specs.push(keepDotenv(path, prefix, values));
+    }
+  }
+  return specs;
+}
 
 /** Empty if it cannot be read, because then no program can read it either. */
 function contentOf(path: string): string {
@@ -83,15 +110,28 @@ export function loadDotenvs(
   elsewhere: (spec: DotenvSpec) => readonly string[] = () => [],
 ): Parsed<string[]> {
   const specs = dotenvsOf(scenario);
-  for (const spec of specs.filter((each) => !loaded.has(keyOf(each)))) {
+  for (const spec of specs) {
+    const known = loaded.get(keyOf(spec));
+    if (known !== undefined && (!known.isSubstitute || isOptional(spec, scenario))) continue;
     const paths = [spec.module, ...elsewhere(spec)].filter((path) => existsSync(path));
     const file = paths
       .map((path) => readNames(path, spec, specs.slice(0, specs.indexOf(spec))))
       .find(({ values }) => hashOf(values) === spec.hash);
-    if (file === undefined) return refusal(spec, paths[0]);
-    loaded.set(keyOf(spec), file);
+    if (file !== undefined) loaded.set(keyOf(spec), file);
+    else if (isOptional(spec, scenario)) loaded.set(keyOf(spec), substituteFor(spec, paths));
+    else return refusal(spec, paths[0]);
   }
   return { ok: true, value: specs.map((spec) => loadedDotenv(spec).path), warnings: [] };
+}
+
+/** A variant is seldom committed, so other machines lack it. Only a run whose requests refer to its values needs it. */
+const isOptional = (spec: DotenvSpec, scenario: object): boolean =>
+  isVariant(spec) && !JSON.stringify(scenario).includes(`\${${spec.prefix}_`);
+
+/** Programs read this machine's own variant, if it has one, so those values must be masked. */
+function substituteFor({ module }: DotenvSpec, paths: readonly string[]): LoadedDotenv {
+  const path = resolve(paths.findLast((each) => basename(each) === basename(module)) ?? module);
+  return { path, values: secretsOfVariant(path), isSubstitute: true };
 }
 
 /**
@@ -118,6 +158,7 @@ function readNames(path: string, spec: DotenvSpec, before: readonly DotenvSpec[]
   const { names, compose } = spec;
   if (isSecretFile(spec))
     return { path: resolve(path), values: { [names.join()]: contentOf(path) } };
+  if (isVariant(spec)) return { path: resolve(path), values: secretsOfVariant(path) };
   if (spec.prefix === KUBERNETES_SECRET)
     return { path: resolve(path), values: secretsInFile(path) };
   const read = compose ? readComposeDotenv(path, scopeOf(spec, before)) : readDotenv(path);
@@ -132,7 +173,7 @@ function refusal(spec: DotenvSpec, other: string | undefined): Parsed<never> {
   const found = other === undefined ? "no such file" : "other values";
   const expected = `the run's values of ${names.join(", ")}`;
   const advice =
-    isSecretFile(spec) || spec.prefix === KUBERNETES_SECRET
+    isOnlyMasked(spec) || spec.prefix === KUBERNETES_SECRET
       ? `Logs have only the name of a secret. Put the run's file at ${module}.`
       : "Logs and queues have only the names. Put the run's .env here, or beside the log.";
   return failedIn(other ?? module, found, expected, advice, "E_PROGRAM");

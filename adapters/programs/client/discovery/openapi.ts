@@ -15,27 +15,67 @@ type Node = Readonly<Record<string, unknown>>;
 
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
-/** Follows a reference, but only within the document. */
-function resolved(api: Node, node: unknown): Node {
-  const { $ref } = Object(node);
-  if (typeof $ref !== "string") return Object(node);
-  const keys = $ref.startsWith("#/") ? $ref.split("/").slice(1) : ["#"];
-  return Object(keys.reduce<unknown>((at, key) => Object(at)[key.replaceAll("~1", "/")], api));
+const isObject = (value: unknown): value is Node =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+/** Follows references, but only within the document. A cycle gives an empty node. */
+function resolved(api: Node, given: unknown): Node {
+  const seen = new Set<string>();
+  let node: Node = Object(given);
+  while (typeof node.$ref === "string") {
+    if (seen.has(node.$ref) || !node.$ref.startsWith("#/")) return {};
+    seen.add(node.$ref);
+    const keys = node.$ref.split("/").slice(1);
+    node = Object(keys.reduce<unknown>((at, key) => Object(at)[key.replaceAll("~1", "/")], api));
+  }
+  return node;
 }
 
+/** A schema with its `allOf` merged into it, because one part may require or restrict what another part defines. */
+function merged(api: Node, given: unknown, depth: number): Node {
+  const { allOf, ...own } = resolved(api, given);
+  if (allOf === undefined || depth > DEPTH_MAX) return own;
+  const parts = [...listOf(allOf).map((part) => merged(api, part, depth + 1)), own];
+  const properties = parts.map((part) => part.properties).filter(isObject);
+  return {
+    ...Object.assign({}, ...parts),
+    ...(properties.length > 0 && { properties: Object.assign({}, ...properties) }),
+    required: parts.flatMap((part) => listOf(part.required)),
+  };
+}
+
+/** The example of a text with a pattern, which would probably refuse the client's value. */
+function exampleOf({ pattern, example, examples }: Node): string | undefined {
+  const text = example ?? listOf(examples)[0];
+  return typeof pattern === "string" && typeof text === "string" ? text : undefined;
+}
+
+/** Swagger has a parameter for each field of a form. */
+const schemaOfForm = (fields: readonly Node[]): Node => ({
+  properties: Object.fromEntries(fields.map((field) => [field.name, field])),
+  required: fields.filter(({ required }) => required).map(({ name }) => name),
+});
+
 /** A value with the required fields, and with all texts, because one of them must carry the client's value. */
-function sampleFor(api: Node, given: unknown, name: string, depth: number): unknown {
-  const schema = resolved(api, given);
+function sampleFor(
+  api: Node,
+  given: unknown,
+  name: string,
+  depth: number,
+  usesExamples: boolean,
+): unknown {
+  const schema = merged(api, given, depth);
   if (depth > DEPTH_MAX) return undefined;
   const [choice] = listOf(schema.enum ?? [schema.const]);
   if (choice !== undefined) return choice;
-  const parts = listOf(schema.allOf).concat(listOf(schema.oneOf ?? schema.anyOf).slice(0, 1));
-  const samples = parts.map((part) => sampleFor(api, part, name, depth + 1));
+  const example = usesExamples ? exampleOf(schema) : undefined;
+  if (example !== undefined) return example;
+  const parts = listOf(schema.oneOf ?? schema.anyOf).slice(0, 1);
+  const samples = parts.map((part) => sampleFor(api, part, name, depth + 1, usesExamples));
   if (schema.properties === undefined && schema.type !== "object") {
-    if (samples.length > 0)
-      return samples.length === 1 ? samples[0] : Object.assign({}, ...samples);
+    if (samples.length > 0) return samples[0];
     if (schema.type === "array")
-      return schema.minItems ? [sampleFor(api, schema.items, name, depth + 1)] : [];
+      return schema.minItems ? [sampleFor(api, schema.items, name, depth + 1, usesExamples)] : [];
     const sample = sampleOf(name, `${schema.type} ${schema.format}`);
     if (/integer|number/.test(`${schema.type}`)) return Math.max(1, Number(schema.minimum) || 0);
     if (schema.type === "boolean") return true;
@@ -47,12 +87,14 @@ function sampleFor(api: Node, given: unknown, name: string, depth: number): unkn
       : sample;
   }
   const fields = Object.entries(Object(schema.properties)).flatMap(([key, each]) => {
-    const sample = resolved(api, each).readOnly ? undefined : sampleFor(api, each, key, depth + 1);
+    const sample = resolved(api, each).readOnly
+      ? undefined
+      : sampleFor(api, each, key, depth + 1, usesExamples);
     const isText =
       /^"\{value\}x*"$|^\{.*\{value\}/.test(JSON.stringify(sample) ?? "") && !/^_?id$/.test(key);
     return isText || listOf(schema.required).includes(key) ? [[key, sample]] : [];
   });
-  return Object.assign({}, ...samples, Object.fromEntries(fields));
+  return Object.assign({}, ...samples.filter(isObject), Object.fromEntries(fields));
 }
 
 function baseOf({ basePath, servers }: Node): string {
@@ -70,20 +112,25 @@ export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
   );
   const paths: [string, Node][] = Object.entries(Object(api.paths)).map(([path, item]) => [
     baseOf(api) + path,
-    Object(item),
+    resolved(api, item),
   ]);
-  return paths.flatMap(([path, { post, get }]): Proposal[] => {
+  return paths.flatMap(([path, { post, get, parameters: shared }]): Proposal[] => {
     if (post === undefined || !/^\/[^\s{]*$/.test(path)) return [];
-    const { requestBody, parameters } = Object(post);
+    const { requestBody, parameters: own } = Object(post);
+    const parameters = [...listOf(shared), ...listOf(own)].map((each) => resolved(api, each));
+    const form = parameters.filter((each) => each.in === "formData" && each.type !== "file");
     const content: Node = Object(resolved(api, requestBody).content);
     const type =
       Object.keys(content).find((each) => /json/.test(each)) ??
       Object.keys(content).find((each) => /form/.test(each));
-    const body = type
-      ? content[type]
-      : listOf(parameters).find((each) => Object(each).in === "body");
-    const fields = sampleFor(api, Object(body).schema ?? { type: "object" }, "", 0);
-    if (typeof fields !== "object" || fields === null || Array.isArray(fields)) return [];
+    const body = type ? content[type] : parameters.findLast((each) => each.in === "body");
+    const schema = Object(body).schema ?? schemaOfForm(form);
+    const withExamples = sampleFor(api, schema, "", 0, true);
+    // One text must carry the client's value, even if all have patterns.
+    const fields = JSON.stringify(withExamples)?.includes("{value}")
+      ? withExamples
+      : sampleFor(api, schema, "", 0, false);
+    if (!isObject(fields)) return [];
     const size = listOf(Object(get).parameters)
       .map((each) => resolved(api, each))
       .find(({ name }) => PAGE_SIZE.test(`${name}`));
@@ -95,7 +142,7 @@ export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
         origin,
         method: "POST",
         path,
-        encoding: type?.includes("form") ? "form" : "json",
+        encoding: type?.includes("form") || form.length > 0 ? "form" : "json",
         fields: { ...fields },
         reads,
       },

@@ -119,3 +119,37 @@ test("nothing that a server sends makes a source throw", () => {
     { numRuns: 2000 },
   );
 });
+
+const text = { type: "string" };
+const code = { ...text, pattern: "^[A-Z]+$", example: "AB" };
+const body = (schema: object) => ({ in: "body", schema });
+
+test.each([
+  [
+    "a part that only requires",
+    body({ allOf: [{ $ref: "#/note" }, { required: ["size"] }] }),
+    '{"text":"{value}","size":1}',
+  ],
+  ["a reference to a reference", body({ $ref: "#/alias" }), '{"text":"{value}"}'],
+  [
+    "a cycle of references",
+    body({ properties: { text: { $ref: "#/cycle" } } }),
+    '{"text":"{value}"}',
+  ],
+  ["a referenced field of a form", { $ref: "#/field" }, "text={value}"],
+  [
+    "an example for a pattern",
+    body({ properties: { text, code }, required: ["code"] }),
+    '{"text":"{value}","code":"AB"}',
+  ],
+  ["a pattern for its only text", body({ properties: { code } }), '{"code":"{value}"}'],
+])("an API with %s gives a write", (_, parameter, sent) => {
+  const api = {
+    paths: { "/a": { post: { parameters: [parameter] } } },
+    note: { properties: { text, size: { type: "integer" } } },
+    alias: { $ref: "#/note" },
+    cycle: { $ref: "#/cycle" },
+    field: { in: "formData", name: "text", ...text },
+  };
+  expect(proposalsOfApi(api, "").map(requestOf)).toEqual([`POST /a ${sent}`]);
+});

@@ -5,7 +5,7 @@
 export { type Healthcheck, healthcheckOf } from "./healthcheck.js";
 export { type ImageEntry, openImage, readCached, type UnpackedImage } from "./image.js";
 export { ARCHITECTURE, HAS_NATIVE_ENGINE, PLATFORM } from "./platform.js";
-export { CacheError, ImageError } from "./refusals.js";
+export { ImageError } from "./refusals.js";
 export {
   adviceOnMissing,
   describeImage,

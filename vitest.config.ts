@@ -4,6 +4,7 @@ import { BaseSequencer, parseCLI, type TestSpecification } from "vitest/node";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
 import { LEFT_OUT, SAMPLED_IN_CI, SLOW_TESTS } from "./bin/testing/levels.js";
 import { IS_CI, IS_FULL } from "./core/kernel/testing/sample.js";
+import { skipLateFiles } from "./property-tests/ci/vitest.js";
 import "./bin/testing/environment.js";
 
 /** Whether this is the quick level. Other tools read this file too, and their arguments are not Vitest's. */
@@ -17,7 +18,7 @@ const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ?
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 
 const SAMPLED = IS_CI ? [...SAMPLED_IN_CI] : [];
-const SETUP = ["property-tests/testing/seed.ts", "bin/testing/leave-to-soak.ts"];
+const SETUP = ["property-tests/testing/seed.ts"];
 const SHARING = {
   isolate: false,
   setupFiles: [...SETUP, "property-tests/testing/trials.ts"],
@@ -85,7 +86,7 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     // Projects that extended this configuration would ignore `--maxWorkers`.
     projects: Object.entries(KINDS).map(([name, kind]) => ({
-      plugins: [importBuilt(import.meta.dirname)],
+      plugins: [importBuilt(import.meta.dirname), skipLateFiles],
       test: { ...COMMON, name, ...kind },
     })),
   },

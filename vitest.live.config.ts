@@ -1,20 +1,39 @@
-import { defineConfig } from "vitest/config";
+import { configDefaults, defineConfig } from "vitest/config";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
+import { skipLateFiles } from "./property-tests/ci/vitest.js";
 import "./bin/testing/environment.js";
+
+/** These share a process, and with it the thread of the programs. So they start no real server, and change no variable. */
+const SHARING = [
+  "adapters/programs/go/go.live.test.ts",
+  "adapters/programs/native/{clocks,crashes,lines,linux,spins,starts}.live.test.ts",
+  "adapters/programs/native/{sockets,stacks}/*.live.test.ts",
+];
+
+const KINDS = {
+  live: {
+    include: ["{adapters,property-tests,bin}/**/*.live.test.ts"],
+    exclude: [...configDefaults.exclude, ...SHARING],
+  },
+  "live-shared": { include: SHARING, isolate: false },
+};
 
 /** Tests against real servers and real hosts: one file at a time, as they share the machine. */
 export default defineConfig({
-  plugins: [importBuilt(import.meta.dirname)],
   test: {
-    name: "live",
-    globalSetup: ["bin/testing/build.ts"],
-    setupFiles: ["bin/testing/leave-to-soak.ts"],
-    server: { deps: { external: [BUILT_FILES] } },
-    include: ["{adapters,property-tests,bin}/**/*.live.test.ts"],
-    environment: "node",
-    fileParallelism: false,
     maxWorkers: 1,
-    testTimeout: 1_800_000,
-    hookTimeout: 1_800_000,
+    projects: Object.entries(KINDS).map(([name, kind], groupOrder) => ({
+      plugins: [importBuilt(import.meta.dirname), skipLateFiles],
+      test: {
+        name,
+        globalSetup: ["bin/testing/build.ts"],
+        server: { deps: { external: [BUILT_FILES] } },
+        environment: "node",
+        sequence: { groupOrder: groupOrder + 1 },
+        testTimeout: 1_800_000,
+        hookTimeout: 1_800_000,
+        ...kind,
+      },
+    })),
   },
 });

@@ -1,4 +1,4 @@
-# One queue of steps that keeps all cores busy. `.ci/run` sources it.
+# One queue of steps that keeps all cores busy. `rounds.sh` says which steps run.
 
 names=()
 declare -A cores after commands groups
@@ -6,6 +6,10 @@ declare -A cores after commands groups
 declare -A running=() codes=() started=()
 # A step that takes so many seconds hangs. It is ended, so that its output is seen.
 HANGS=4200
+# In seconds of the run: when the last step may start, and when all steps are ended.
+NEVER=999999
+last_start=$NEVER
+last_end=$NEVER
 
 # Adds a step. It starts when a core is free and the steps in AFTER have ended, even if they have failed. Only after a failed
 # `build` it fails at once, because each test would wait for a program that doesn't exist until its time is up.
@@ -19,39 +23,27 @@ step() { # step NAME CORES AFTER,… COMMAND...
 # Gives several steps one name.
 group() { groups[$1]="${*:2}"; } # group NAME STEP...
 
-# Runs the named steps and groups, or all steps. Fails if one of them does.
-run_steps() { # run_steps [--list | NAME...]
-  local name wanted=
-  for name in "${names[@]}"; do
-    [[ " ${groups[*]} " == *" $name "* ]] || { echo "The step $name is in no group, so the workflow would miss it." >&2; return 2; }
-  done
-  if [ "${1:-}" = --list ]; then
-    for name in "${names[@]}"; do printf '%-16s %s\n' "$name" "${commands[$name]}"; done
-    for name in "${!groups[@]}"; do printf '\ngroup %s: %s\n' "$name" "${groups[$name]}"; done
-    return
-  fi
-  for name in "$@"; do
-    [ -v "cores[$name]" ] || [ -v "groups[$name]" ] ||
-      { echo "There is no step $name. The groups are: ${!groups[*]}. The steps are: ${names[*]}" >&2; return 2; }
-    wanted+=" ${groups[$name]:-$name} "
-  done
+# Runs these steps in the order of their table, and adds their results to $ORRERY_CI_RESULTS.
+run_steps() { # run_steps STEP...
+  local name
   chosen=()
   for name in "${names[@]}"; do
-    if [ $# -eq 0 ] || [[ $wanted == *" $name "* ]]; then chosen+=("$name"); fi
+    [[ " $* " == *" $name "* ]] || continue
+    chosen+=("$name")
+    unset "codes[$name]" "started[$name]"
   done
-  outputs=$(mktemp -d)
-  trap 'stop_steps; rm -rf "$outputs"' EXIT
-  trap 'exit 130' INT TERM HUP
-  while [ "${#codes[@]}" -lt "${#chosen[@]}" ]; do
-    start_steps
+  export ORRERY_CI_DEADLINE=$((EPOCHSECONDS - SECONDS + last_start))
+  start_steps
+  while [ "${#running[@]}" -gt 0 ]; do
     await_step
+    start_steps
   done
-  conclude
 }
 
 is_ready() { # is_ready NAME
   local other
-  [ ! -e "$outputs/$1" ] || return 1
+  [ ! -v "started[$1]" ] || return 1
+  ((SECONDS < last_start)) || [[ " ${groups[always]} " == *" $1 "* ]] || return 1
   for other in ${after[$1]}; do
     [[ " ${chosen[*]} " != *" $other "* ]] || [ -v "codes[$other]" ] || return 1
   done
@@ -91,18 +83,17 @@ await_step() {
     for id in "${!running[@]}"; do
       name=${running[$id]}
       if kill -0 "$id" 2>/dev/null; then
-        ((SECONDS - started[$name] >= HANGS)) || continue
+        ((SECONDS - started[$name] >= HANGS || SECONDS >= last_end)) || continue
         kill -KILL -- "-$id"
-        echo "$HANGS s, because it hangs" >"$outputs/$name.time"
+        echo "$((SECONDS - started[$name])) s, because its time is over" >"$outputs/$name.time"
       fi
       unset "running[$id]"
       wait "$id"
       codes[$name]=$?
-      echo "=== $name: ${commands[$name]}"
-      cat "$outputs/$name"
-      echo "--- $name $([ "${codes[$name]}" -eq 0 ] && echo passed || echo FAILED) after $(cat "$outputs/$name.time")"
+      report_step "$name"
       return
     done
+    while_waiting
     sleep 0.2
   done
 }
@@ -112,18 +103,16 @@ stop_steps() {
   for id in "${!running[@]}"; do kill -- "-$id" 2>/dev/null; done
 }
 
-# Ends with the output of what failed, where a reader of a long text looks first.
-conclude() {
-  local failed=0 name
-  if [ "${#chosen[@]}" -eq "${#names[@]}" ]; then
-    for name in "${chosen[@]}"; do printf '%-16s %s\n' "$name" "$(cat "$outputs/$name.time")"; done
-  fi
-  for name in "${chosen[@]}"; do
-    [ "${codes[$name]}" -ne 0 ] || continue
-    failed=$((failed + 1))
-    echo "=== $name FAILED:"
-    if grep -aq "FAIL" "$outputs/$name"; then grep -a -A 30 "FAIL" "$outputs/$name" | tail -n 120; else tail -n 60 "$outputs/$name"; fi
-  done
-  echo "$((${#chosen[@]} - failed)) passed, $failed failed"
-  [ "$failed" -eq 0 ]
+report_step() { # report_step NAME
+  local outcome=passed
+  [ "${codes[$1]}" -eq 0 ] || outcome=FAILED
+  echo "=== $1: ${commands[$1]}"
+  cat "$outputs/$1"
+  echo "--- $1 $outcome after $(cat "$outputs/$1.time")"
+  # A step with several jobs has reported each of them, and may have left some out.
+  [[ $outcome == passed && $(jobs_of "$1") == */* ]] || echo "$1 ${outcome,,} $((SECONDS - started[$1]))" >>"$ORRERY_CI_RESULTS"
+  [ $outcome = passed ] || {
+    echo "=== $1 FAILED:"
+    if grep -aq "FAIL" "$outputs/$1"; then grep -a -A 30 "FAIL" "$outputs/$1" | tail -n 120; else tail -n 60 "$outputs/$1"; fi
+  } >>"$outputs/failures"
 }

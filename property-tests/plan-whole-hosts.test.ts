@@ -73,4 +73,4 @@ test("a planned rollout takes as long as one of whole hosts", () => {
   const whole = median(seeds.map(simulated));
   const plan = median(Array.from({ length: 300 }, (_, i) => planned(i + 1)));
   expect(Math.abs(plan - whole) / whole).toBeLessThan(0.03);
-}, 120_000);
+});

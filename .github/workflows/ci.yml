@@ -24,6 +24,10 @@ jobs:
       - run: .ci/run ${{ matrix.group }}
 
   real:
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [real-tests, real-live, real-peers]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The comparisons expect the versions of Debian 12. The lab makes namespaces and mounts.
@@ -38,7 +42,7 @@ jobs:
           cache: false
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run real
+      - run: .ci/run ${{ matrix.group }}
 
   # The native engine is experimental on arm64, so a failure here is a report and does not block.
   arm64:

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { withCluster } from "./cluster.js";
 import { MISTAKES, type Mistake } from "./mistakes.js";
 import { RAFT_SCRIPTS } from "./raft-scripts.js";
@@ -56,7 +55,7 @@ async function harmsOf({ store, name }: Mistake, folder: string): Promise<string
 }
 
 // The titles name no mistake, so that a run of the tests does not reveal the half that is set aside.
-test.each(thinnedInCi(MISTAKES))(
+test.each(MISTAKES)(
   "mistake %$ does harm under a plan that the correct store passes",
   async (mistake) => {
     const { store, name } = mistake;

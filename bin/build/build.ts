@@ -36,8 +36,13 @@ const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as
  * They are in `folder` where `package.json` expects them in `dist`. `npm run build` writes their types too.
  *
  * @param packages - whether to bundle the `dependencies` too, which tests do to start the program faster
+ * @param more - further files to start, by their names in `folder`
  */
-export function bundle(folder: string, packages: "bundle" | "external" = "external"): void {
+export function bundle(
+  folder: string,
+  packages: "bundle" | "external" = "external",
+  more: Readonly<Record<string, string>> = {},
+): void {
   rmSync(join(folder, "chunks"), { recursive: true, force: true });
   const common: BuildOptions = {
     absWorkingDir: ROOT,
@@ -58,7 +63,7 @@ export function bundle(folder: string, packages: "bundle" | "external" = "extern
   const { metafile } = buildSync({
     ...common,
     metafile: true,
-    entryPoints: { ...STARTED, ...publicFiles() },
+    entryPoints: { ...STARTED, ...publicFiles(), ...more },
     outdir: folder,
     chunkNames: "chunks/[name]-[hash]",
     splitting: true,

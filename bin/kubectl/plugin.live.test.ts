@@ -3,7 +3,6 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { item } from "../../property-tests/oracles/kubernetes/api.js";
 import { prepare } from "../../property-tests/oracles/kubernetes/clusters.js";
@@ -216,9 +215,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
     });
 
     test.concurrent.each(
-      thinnedInCi(
-        DRAINS.map(([pods, flags, code, warning], i) => [pods, flags, code, warning, i] as const),
-      ),
+      DRAINS.map(([pods, flags, code, warning], i) => [pods, flags, code, warning, i] as const),
     )("the pods %j and the flags %j give exit %i", async (_, flags, code, warning, i) => {
       const words = `drain ${nodes[i]} ${flags}`;
       const predicted = await predict(words);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scratch } from "../testing/program.js";
-import { shellIn } from "../testing/secrets.js";
+import { shellIn } from "../testing/shell.js";
 
 const { folder, file } = scratch();
 

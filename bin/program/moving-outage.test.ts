@@ -1,6 +1,7 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
 import { orrery, scratch } from "../testing/program.js";
+import { warmOrrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
 const TESTING = new URL("../../adapters/programs/client/testing/", import.meta.url);
@@ -15,7 +16,7 @@ function flagsOf(peers: string[]): string[] {
 
 /** From the second seed on, so that each run has a moving outage. */
 const check = (peers: string[], ...flags: string[]) =>
-  orrery(
+  warmOrrery(
     "check",
     ...flagsOf(peers),
     "--workers",
@@ -33,8 +34,16 @@ test("a write that all servers lose with their power is found, and told as ordin
   expect(out).toMatch(/all servers lost power at once\. .* --allow-untested all-at-once/);
   const plan = /--fault-plan '(.*?)'/.exec(out)?.[1] ?? "";
   expect(plan.match(/kind: [\w-]+/g)).toEqual(["kind: crash", "kind: crash", "kind: crash"]);
-  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2", "--rules", "3"];
-  const again = await orrery("run", "-q", ...flags, "--fault-plan", plan, "--out", at("a.orlog"));
+  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2", "--rules", "4"];
+  const again = await warmOrrery(
+    "run",
+    "-q",
+    ...flags,
+    "--fault-plan",
+    plan,
+    "--out",
+    at("a.orlog"),
+  );
   expect([again.code, again.out]).toEqual([1, expect.stringContaining("was lost")]);
 });
 
@@ -42,8 +51,16 @@ test("without shrinking, the command names the outage, and its log repeats", asy
   const { out } = await check(PEERS, "--env", "LATE=1", "--no-shrink");
   const plan = /--fault-plan '(.*?)'/.exec(out)?.[1] ?? "";
   expect(plan).toBe("[{id: 0, at: 8s, for: 32s, kind: moving-outage, hosts: [a, b, c], draw: 2}]");
-  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2", "--rules", "3"];
-  const again = await orrery("run", "-q", ...flags, "--fault-plan", plan, "--out", at("b.orlog"));
+  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2", "--rules", "4"];
+  const again = await warmOrrery(
+    "run",
+    "-q",
+    ...flags,
+    "--fault-plan",
+    plan,
+    "--out",
+    at("b.orlog"),
+  );
   expect([again.code, again.out]).toEqual([1, expect.stringContaining("was lost")]);
   expect((await orrery("verify", at("b.orlog"))).code).toBe(0);
 });
@@ -65,12 +82,12 @@ test("servers that exchange no data keep the usual faults", async () => {
 
 test("an outage of the user's own budget spares the client, and one host is too few", async () => {
   file("faults.mjs", 'export const faults = { "moving-outage": { count: 1, for: "5s" } };');
-  const flags = [...flagsOf(PEERS), "-q", "--rules", "3", "--out", at("c.orlog")];
-  expect((await orrery("run", ...flags, "--properties", at("faults.mjs"))).code).toBe(0);
-  const { out } = await orrery("log", at("c.orlog"), "--kind", "fault.begin", "--json");
+  const flags = [...flagsOf(PEERS), "-q", "--rules", "4", "--out", at("c.orlog")];
+  expect((await warmOrrery("run", ...flags, "--properties", at("faults.mjs"))).code).toBe(0);
+  const { out } = await warmOrrery("log", at("c.orlog"), "--kind", "fault.begin", "--json");
   expect(JSON.parse(out.split("\n")[0] ?? "").data.fault.hosts).toHaveLength(3);
   const plan = "[{at: 8s, for: 5s, kind: moving-outage, hosts: [a]}]";
-  const alone = await orrery("run", ...flags, "--overwrite", "--fault-plan", plan);
+  const alone = await warmOrrery("run", ...flags, "--overwrite", "--fault-plan", plan);
   expect([alone.code, alone.err]).toEqual([2, expect.stringContaining("at least two")]);
 });
 
@@ -78,7 +95,7 @@ test("an outage of the user's own budget spares the client, and one host is too 
 test("a Raft store in which the longest log wins loses a write within 40 seeds", async () => {
   cpSync(new URL("../../bench/consensus/raft.mjs", import.meta.url), at("raft.mjs"));
   file("Procfile", [1, 2, 3].map((id) => `m${id}: node raft.mjs ${id}`).join("\n"));
-  const { code, out } = await orrery(
+  const { code, out } = await warmOrrery(
     ...["check", "--procfile", at("Procfile"), "--env", "BUG=longest-log-wins"],
     ...["--ports", "6001-6003", "--write", "SET {key} {value}", "--read", "GET {key}"],
     ...["--workers", "1", "--seeds", "40", "--no-shrink"],

@@ -1,6 +1,7 @@
 import { cpSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { orrery, scratch } from "../testing/program.js";
+import { warmOrrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
 const MIRROR = new URL("../../adapters/programs/client/testing/mirror.mjs", import.meta.url);
@@ -33,7 +34,7 @@ function flagsFor(trait: string, module: string | null, requests = REQUESTS): st
 }
 
 const run = (flags: string[], plan = killAll(), rules = "3") =>
-  orrery(
+  warmOrrery(
     "run",
     "-q",
     "--overwrite",

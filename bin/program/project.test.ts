@@ -1,9 +1,8 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { scratch } from "../testing/program.js";
-import { shellIn } from "../testing/secrets.js";
+import { shellIn, warmShellIn } from "../testing/shell.js";
 
 const { folder, at } = scratch();
 const SHOP = new URL("../../adapters/programs/client/testing/shop.mjs", import.meta.url);
@@ -20,14 +19,14 @@ async function check(
   if (Object.keys(files).length > 0) cpSync(SHOP, join(at(name), "shop.mjs"));
   for (const [file, text] of Object.entries(files)) writeFileSync(join(at(name), file), text);
   const before = readdirSync(at(name));
-  const ended = await shellIn(folder, `orrery check ${name} --seeds 1 --workers 1 ${words}`);
+  const ended = await warmShellIn(folder, `orrery check ${name} --seeds 1 --workers 1 ${words}`);
   expect(readdirSync(at(name))).toEqual(before);
   return { ...ended, name };
 }
 
-async function repeat(out: string) {
+async function repeat(out: string, shell = warmShellIn) {
   const [, words = ""] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
-  return shellIn(folder, `orrery ${words} -q`);
+  return shell(folder, `orrery ${words} -q`);
 }
 
 test("a healthy service passes, and the printed options file leaves nothing to find", async () => {
@@ -43,9 +42,9 @@ test("a healthy service passes, and the printed options file leaves nothing to f
     'procfile: package.json\nports: 5000\nwrite: POST /api/plants {"species":"{value}","height":1}\nread: GET /api/plants\n',
   );
   writeFileSync(join(at(name), "orrery.yaml"), saved);
-  const again = await shellIn(folder, `orrery check ${name} -n 1 -w 1 --env LAZY=1`);
+  const again = await warmShellIn(folder, `orrery check ${name} -n 1 -w 1 --env LAZY=1`);
   expect([again.code, again.err]).toEqual([1, expect.not.stringContaining("writing with")]);
-  expect((await repeat(again.out)).out).toContain("was lost");
+  expect((await repeat(again.out, shellIn)).out).toContain("was lost");
 });
 
 test("one check tells a lost write and a connection that is never opened again", async () => {
@@ -85,31 +84,27 @@ test("a database that does not start again leaves its drills undecided", async (
   expect(out).not.toContain("FAIL");
 });
 
-test.each(
-  thinnedInCi([
-    [
-      "a token in another scheme",
-      "token",
-      /read: GET \/api\/articles\/\{slug\}.*header: "Authorization: Token \{token\}"/s,
-    ],
-    [
-      "forms with a sign-up and a login",
-      "form",
-      /write: POST \/wishes _csrf=\{_csrf\}&wish%5Btext%5D=\{value\}.*POST \/join.*POST \/enter/s,
-    ],
-  ]),
-)("the requests are found behind %s", async (_, style, options) => {
+test.each([
+  [
+    "a token in another scheme",
+    "token",
+    /read: GET \/api\/articles\/\{slug\}.*header: "Authorization: Token \{token\}"/s,
+  ],
+  [
+    "forms with a sign-up and a login",
+    "form",
+    /write: POST \/wishes _csrf=\{_csrf\}&wish%5Btext%5D=\{value\}.*POST \/join.*POST \/enter/s,
+  ],
+])("the requests are found behind %s", async (_, style, options) => {
   const { code, out } = await check(`--env STYLE=${style} --env LAZY=1`);
   expect([code, out]).toEqual([1, expect.stringMatching(options)]);
   expect(out).toMatch(/^the write .* was lost/);
 });
 
-test.each(
-  thinnedInCi([
-    ["a list with pages", "PAGE=12", /shows only 12 entries/],
-    ["a rate limit", "LIMIT=5", /took only 5 writes/],
-  ]),
-)("with %s a durable service passes, and a lazy one fails", async (_, variable, reason) => {
+test.each([
+  ["a list with pages", "PAGE=12", /shows only 12 entries/],
+  ["a rate limit", "LIMIT=5", /took only 5 writes/],
+])("with %s a durable service passes, and a lazy one fails", async (_, variable, reason) => {
   expect(await check(`--env ${variable}`)).toMatchObject({
     code: 0,
     err: expect.stringMatching(reason),

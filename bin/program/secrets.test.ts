@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../testing/program.js";
-import { leaksIn, shellIn } from "../testing/secrets.js";
+import { leaksIn } from "../testing/secrets.js";
+import { shellIn } from "../testing/shell.js";
 
 const { folder, at, file } = scratch();
 

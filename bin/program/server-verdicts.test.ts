@@ -1,7 +1,7 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
-import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { orrery, scratch } from "../testing/program.js";
+import { warmOrrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
 const REPLICA = new URL("../../adapters/programs/client/testing/replica.mjs", import.meta.url);
@@ -12,7 +12,7 @@ function run(lines: string[], ports: string, ...flags: string[]) {
   cpSync(REPLICA, at("replica.mjs"));
   file("Procfile", lines.join("\n"));
   const words = ["--procfile", at("Procfile"), "--ports", ports, "--out", at("run.orlog")];
-  return orrery("run", "-q", "--overwrite", ...words, ...CLIENT, ...flags);
+  return warmOrrery("run", "-q", "--overwrite", ...words, ...CLIENT, ...flags);
 }
 
 const withReplica = (traits: string, ...flags: string[]) =>
@@ -38,17 +38,15 @@ test.each([
   expect([result.code, result.out]).toEqual([code, expect.stringMatching(text)]);
 });
 
-test.each(
-  thinnedInCi([
-    ["catches up late", "120", ["--rules", "3"]],
-    ["refuses reads", "9999 refuses", ["--rules", "3"]],
-    ["never followed", "9999 spare", ["--rules", "3"]],
-    ["is allowed", "9999", ["--rules", "3", "--allow-untested", "second"]],
-    ["is in a saved command", "9999", []],
-  ]),
-)("a server that %s passes", async (_, traits, flags) => {
+test.each([
+  ["catches up late", "120", ["--rules", "3"]],
+  ["refuses reads", "9999 refuses", ["--rules", "3"]],
+  ["never followed", "9999 spare", ["--rules", "3"]],
+  ["is allowed", "9999", ["--rules", "3", "--allow-untested", "second"]],
+  ["is in a saved command", "9999", []],
+])("a server that %s passes", async (_, traits, flags) => {
   expect((await withReplica(traits, ...flags)).code).toBe(0);
-  expect((await orrery("verify", at("run.orlog"))).code).toBe(0);
+  expect((await warmOrrery("verify", at("run.orlog"))).code).toBe(0);
 });
 
 test("process.abort fails a run with its line, except in a saved command", async () => {
@@ -66,5 +64,5 @@ test.each([
   file("broken.mjs", source);
   const { code, out } = await run(["first: node broken.mjs"], "5000");
   expect([code, out]).toEqual([1, expect.stringMatching(answer)]);
-  expect((await orrery("explain", at("run.orlog"))).out).toMatch(answer);
+  expect((await warmOrrery("explain", at("run.orlog"))).out).toMatch(answer);
 });

@@ -1,8 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { scratch } from "../testing/program.js";
-import { shellIn } from "../testing/secrets.js";
+import { shellIn, warmShellIn } from "../testing/shell.js";
 
 const { folder, at } = scratch();
 const LEDGER = new URL("../../adapters/programs/client/testing/ledger.mjs", import.meta.url);
@@ -19,17 +18,17 @@ function orrery(command: string, words: string) {
   const third = words.includes("/mails") ? ["worker"] : words.includes("/calls") ? ["other"] : [];
   const names = ["web", "db", ...third];
   writeFileSync(at("Procfile"), names.map((name) => `${name}: node ledger.mjs\n`).join(""));
-  return shellIn(folder, `orrery ${command} --procfile Procfile --ports 5000 ${words}`);
+  return warmShellIn(folder, `orrery ${command} --procfile Procfile --ports 5000 ${words}`);
 }
 
 const check = (words: string) => orrery("check --workers 1", words);
 
-function repeat(out: string, more = "") {
+function repeat(out: string, shell = warmShellIn) {
   const [, words = ""] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
-  return shellIn(folder, `orrery ${words} -q ${more}`);
+  return shell(folder, `orrery ${words} -q`);
 }
 
-test.each(thinnedInCi([TRANSFER, NOTE, POST, PAGE, MAIL, FILE]))(
+test.each([TRANSFER, NOTE, POST, PAGE, MAIL, FILE])(
   "a correct application passes %s",
   async (words) => {
     const { code, out } = await check(words);
@@ -41,46 +40,45 @@ test.each(thinnedInCi([TRANSFER, NOTE, POST, PAGE, MAIL, FILE]))(
   },
 );
 
-test.each(
-  thinnedInCi([
-    [
-      "loses-update",
-      TRANSFER,
-      /^two overlapping .*\nweb was delayed .*balance \(savings\): 5; without the fault: 10/s,
-    ],
-    [
-      "splits",
-      TRANSFER,
-      /left half done.*\nweb lost its connection after db had executed "INCRBY a:\w+ -5" \(ledger.mjs:\d+/,
-    ],
-    [
-      "retries",
-      NOTE,
-      /^"POST \/notes" was confirmed, but took effect twice.*total: changed by \+2; without the fault: changed by \+1/s,
-    ],
-    [
-      "leaks",
-      NOTE,
-      /^the service does not recover: a new "POST \/notes" fails\nweb lost its connection/,
-    ],
-    ["sends-twice", MAIL, /took effect twice\nworker lost its connection .* "RPUSH sent:/],
-    ["two-files", FILE, /left half done.*\nweb was killed just before "rename .*ledger.mjs:\d+/],
-    [
-      "migrates",
-      NOTE,
-      /first start, after db had executed "SADD tables notes".*exists already.*--trial start:1$/ms,
-    ],
-    [
-      "no-timeout",
-      "--step 'POST /calls {value}' --view 'GET /notes'",
-      /\nweb got no reply after other had executed "POST \/"/,
-    ],
-    ["breaks-list", `${POST} --view 'GET /posts'`, /GET \/posts got "500 \{\}"/],
-  ]),
-)("the mistake %s is found, and its reproduction tells the same", async (bug, words, pattern) => {
+test.each([
+  [
+    "loses-update",
+    TRANSFER,
+    /^two overlapping .*\nweb was delayed .*balance \(savings\): 5; without the fault: 10/s,
+  ],
+  [
+    "splits",
+    TRANSFER,
+    /left half done.*\nweb lost its connection after db had executed "INCRBY a:\w+ -5" \(ledger.mjs:\d+/,
+  ],
+  [
+    "retries",
+    NOTE,
+    /^"POST \/notes" was confirmed, but took effect twice.*total: changed by \+2; without the fault: changed by \+1/s,
+  ],
+  [
+    "leaks",
+    NOTE,
+    /^the service does not recover: a new "POST \/notes" fails\nweb lost its connection/,
+  ],
+  ["sends-twice", MAIL, /took effect twice\nworker lost its connection .* "RPUSH sent:/],
+  ["two-files", FILE, /left half done.*\nweb was killed just before "rename .*ledger.mjs:\d+/],
+  [
+    "migrates",
+    NOTE,
+    /first start, after db had executed "SADD tables notes".*exists already.*--trial start:1$/ms,
+  ],
+  [
+    "no-timeout",
+    "--step 'POST /calls {value}' --view 'GET /notes'",
+    /\nweb got no reply after other had executed "POST \/"/,
+  ],
+  ["breaks-list", `${POST} --view 'GET /posts'`, /GET \/posts got "500 \{\}"/],
+])("the mistake %s is found, and its reproduction tells the same", async (bug, words, pattern) => {
   const { code, out } = await check(`--env BUG=${bug} ${words}`);
   expect([code, out]).toEqual([1, expect.stringMatching(pattern)]);
-  const again = await repeat(out);
+  // One runs in a new process, to show that the warm one carries nothing over.
+  const again = await repeat(out, bug === "leaks" ? shellIn : warmShellIn);
   expect(again.code).toBe(1);
   expect(again.out).toContain(out.slice(0, out.indexOf("\nreproduce:")).trim());
 });
@@ -91,16 +89,14 @@ test("a field that differs by design is named with the option that helps", async
   expect([code, out]).toEqual([0, expect.stringContaining("they vary: notes.id, attempts")]);
 });
 
-test.each(
-  thinnedInCi([
-    [
-      "caches",
-      PAGE,
-      /^warning: "PUT \/pages\/\{key\}" was confirmed, but shows no effect, for up to 1\d m/m,
-    ],
-    ["drops", NOTE, /^warning: a request under way is dropped at SIGTERM/m],
-  ]),
-)("the design %s gets a warning, whose trial tells more", async (bug, words, pattern) => {
+test.each([
+  [
+    "caches",
+    PAGE,
+    /^warning: "PUT \/pages\/\{key\}" was confirmed, but shows no effect, for up to 1\d m/m,
+  ],
+  ["drops", NOTE, /^warning: a request under way is dropped at SIGTERM/m],
+])("the design %s gets a warning, whose trial tells more", async (bug, words, pattern) => {
   const { code, out } = await check(`--env BUG=${bug} ${words}`);
   expect([code, out]).toEqual([0, expect.stringMatching(pattern)]);
   const [option] = /--trial \d+/.exec(out) ?? [];
@@ -109,31 +105,27 @@ test.each(
   );
 });
 
-test.each(
-  thinnedInCi([
-    [
-      "--step 'POST /notes {value}' --view 'GET /accounts/x'",
-      'no view shows an effect of "POST /notes"',
-    ],
-    ["--step 'POST /memory {value}' --view 'GET /memory'", "nothing could be struck"],
-    ["--step 'POST /nothing' --view 'GET /notes'", 'the step "POST /nothing" was not confirmed'],
-    [`--env BUG=pages ${NOTE}`, "If a list has pages"],
-    [`${NOTE} --trial 999`, "there are only"],
-  ]),
-)("%s gets no verdict", async (words, reason) => {
+test.each([
+  [
+    "--step 'POST /notes {value}' --view 'GET /accounts/x'",
+    'no view shows an effect of "POST /notes"',
+  ],
+  ["--step 'POST /memory {value}' --view 'GET /memory'", "nothing could be struck"],
+  ["--step 'POST /nothing' --view 'GET /notes'", 'the step "POST /nothing" was not confirmed'],
+  [`--env BUG=pages ${NOTE}`, "If a list has pages"],
+  [`${NOTE} --trial 999`, "there are only"],
+])("%s gets no verdict", async (words, reason) => {
   const { code, out } = await check(words);
   expect([code, out]).toEqual([1, expect.stringContaining(reason)]);
   expect(out).toContain("o verdict");
 });
 
-test.each(
-  thinnedInCi([
-    ["--step 'POST /notes'", "needs '--view <request>'"],
-    ["--view 'GET /notes'", "needs '--step <request>'"],
-    [`${NOTE} --trial first`, "such as 7"],
-    [`${NOTE} --write 'PUT /{value}'`, "'--read <request>' needs a request"],
-  ]),
-)("%s is refused", async (words, reason) => {
+test.each([
+  ["--step 'POST /notes'", "needs '--view <request>'"],
+  ["--view 'GET /notes'", "needs '--step <request>'"],
+  [`${NOTE} --trial first`, "such as 7"],
+  [`${NOTE} --write 'PUT /{value}'`, "'--read <request>' needs a request"],
+])("%s is refused", async (words, reason) => {
   expect(await check(words)).toMatchObject({ code: 2, err: expect.stringContaining(reason) });
 });
 
@@ -144,10 +136,10 @@ test("a failed trial is in the JSON, the JUnit report, the log and the kept fail
   );
   expect(trials.failures).toEqual([findings[0].first.trial]);
   expect(readFileSync(at("j.xml"), "utf8")).toMatch(/<failure message=".*took effect twice/);
-  expect((await shellIn(folder, `orrery explain ${log}`)).out).toMatch(
+  expect((await warmShellIn(folder, `orrery explain ${log}`)).out).toMatch(
     /took\s+effect\s+twice.*RPUSH/s,
   );
-  expect((await shellIn(folder, `orrery verify ${log}`)).code).toBe(0);
+  expect((await warmShellIn(folder, `orrery verify ${log}`)).code).toBe(0);
   expect((await check(words)).out).toMatch(/^"POST \/notes" was confirmed.*still fails/s);
 });
 

@@ -2,7 +2,7 @@ import { cpSync, readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { withOptionsFile } from "../flags/options-file.js";
 import { scratch } from "../testing/program.js";
-import { shellIn } from "../testing/secrets.js";
+import { shellIn } from "../testing/shell.js";
 
 const { folder, at, file } = scratch();
 cpSync(new URL("../../samples/server/server.mjs", import.meta.url), at("server.mjs"));

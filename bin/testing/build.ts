@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { buildSync } from "esbuild";
 import type { TestProject } from "vitest/node";
 import { bundle } from "../build/build.js";
 import { builtFolder } from "./built.js";
@@ -47,8 +46,8 @@ export default async function setup(project: TestProject): Promise<() => void> {
     await buildModules(folder);
     project.onTestsRerun(() => compile(folder));
   }
-  if (project.name === "program" || project.name === "live") {
-    if (!isKept) buildProgram(folder);
+  if (project.name === "program" || project.name.startsWith("live")) {
+    if (!existsSync(join(folder, "dist"))) buildProgram(folder);
     project.onTestsRerun(() => buildProgram(folder));
     project.provide("built", folder);
     project.provide("program", join(folder, "dist", "bin", "orrery.js"));
@@ -74,8 +73,7 @@ async function buildModules(folder: string): Promise<void> {
 }
 
 function buildProgram(folder: string): void {
-  bundle(join(folder, "dist"), "bundle");
-  buildSync({ entryPoints: [join(ROOT, "bin/testing/reused-main.ts")], outdir: folder });
+  bundle(join(folder, "dist"), "bundle", { "bin/reused-main": "bin/testing/reused-main.ts" });
 }
 
 async function compile(folder: string): Promise<void> {

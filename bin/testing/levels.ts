@@ -9,17 +9,6 @@ export const SLOW_TESTS: readonly string[] = listed("slow-tests.txt");
 /** Patterns of the test files of which CI runs only a sample of the random cases. */
 export const SAMPLED_IN_CI: readonly string[] = listed("sampled-in-ci.txt");
 
-/** The tests that CI leaves to the soak: a file, and words that the names of these tests have. */
-export const SOAK_ONLY: readonly { readonly file: string; readonly words: string }[] = listed(
-  "soak-only.txt",
-).map((row) => {
-  const [, file = "", words = ""] = /^(\S+)\s*(.*)/.exec(row) ?? [];
-  return { file, words };
-});
-
-export const isSoakOnly = (testFile: string, name: string): boolean =>
-  SOAK_ONLY.some(({ file, words }) => file === testFile && name.includes(words));
-
 export const LEFT_OUT = `Left out: ${SLOW_TESTS.length} slow test files (bin/testing/slow-tests.txt), and nine in ten random cases.
   npm test -- PATH              runs all files there
   ORRERY_TESTS=full npm test    runs all files with all cases

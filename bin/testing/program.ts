@@ -38,9 +38,10 @@ export function orrery(...args: readonly string[]): Promise<Ended> {
 
 /** Those that run: of a test that failed, one may be left that would never end. */
 const running = new Set<ChildProcess>();
-afterAll(() => {
+function killRunning(): void {
   for (const child of running) child.kill("SIGKILL");
-});
+}
+afterAll(killRunning);
 
 /** Starts any command as {@link start} does. */
 export function spawned(command: string, args: readonly string[], cwd = ROOT): Started {
@@ -81,6 +82,8 @@ export interface Scratch {
 export function scratch(): Scratch {
   const folder = mkdtempSync(join(tmpdir(), "orrery-"));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  // Among files that share a process, the hook at the top of this module holds only for the first.
+  afterAll(killRunning);
   const at = (name: string): string => join(folder, name);
   return {
     folder,

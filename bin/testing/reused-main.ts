@@ -9,6 +9,7 @@ const usualConsole = console;
 /** Unwinds a command that calls `process.exit`. */
 const EXITED = Symbol("exited");
 
+let warmWorker: typeof import("./warm-worker.js") | undefined;
 let started = 0;
 let printed = { out: "", err: "" };
 let exitCode: number | null = null;
@@ -50,7 +51,9 @@ function crashed(error: unknown): void {
 
 process.on("uncaughtException", crashed);
 process.on("disconnect", () => exit(0));
-process.on("message", ({ args, cwd, env }: Request) => {
+process.on("message", async ({ args, cwd, env, isWarm }: Request) => {
+  if (isWarm) warmWorker ??= await import("./warm-worker.js");
+  warmWorker?.keepWarm(isWarm);
   printed = { out: "", err: "" };
   exitCode = null;
   process.exitCode = undefined;

@@ -15,6 +15,8 @@ export interface Request {
   readonly args: readonly string[];
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
+  /** Whether a check with one worker keeps the programs' thread for the next command. */
+  readonly isWarm: boolean;
 }
 
 /** Its result. A process that is not reusable ends itself. */
@@ -37,13 +39,28 @@ export function orrery(...args: readonly string[]): Promise<Ended> {
 
 /** Runs a command to its end, in another folder. */
 export function orreryIn(cwd: string, ...args: readonly string[]): Promise<Ended> {
-  const ended = last.then(() => ask({ args, cwd, env: { ...process.env, NO_COLOR: "1" } }));
+  return enqueue({ args, cwd, isWarm: false });
+}
+
+/**
+ * Also keeps the thread of the programs warm from check to check. That thread has no watchdog, and keeps its first environment. So
+ * tests of hangs, signals and secrets need a new process, and so does one reproduction in each file, to show that no state is carried over.
+ */
+export function warmOrreryIn(cwd: string, ...args: readonly string[]): Promise<Ended> {
+  return enqueue({ args, cwd, isWarm: true });
+}
+
+export const warmOrrery = (...args: readonly string[]): Promise<Ended> =>
+  warmOrreryIn(ROOT, ...args);
+
+function enqueue(request: Omit<Request, "env">): Promise<Ended> {
+  const ended = last.then(() => ask({ ...request, env: { ...process.env, NO_COLOR: "1" } }));
   last = ended.catch(() => {});
   return ended;
 }
 
 function ask(request: Request): Promise<Ended> {
-  child ??= fork(join(inject("built"), "reused-main.js"), [inject("program")], {
+  child ??= fork(join(inject("built"), "dist/bin/reused-main.js"), [inject("program")], {
     env: request.env,
     execArgv: [],
     stdio: ["ignore", "ignore", "inherit", "ipc"],

@@ -2,13 +2,6 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { openLog } from "../../adapters/files/orlog/index.js";
-import { quoteWord } from "../../core/models/shell/index.js";
-import { type Ended, PROGRAM, spawned } from "./program.js";
-
-/** Runs a line of sh in a folder, with `orrery` as the program. */
-export const shellIn = (folder: string, line: string): Promise<Ended> =>
-  spawned("sh", ["-c", `orrery() { ${PROGRAM.map(quoteWord).join(" ")} "$@"; }; ${line}`], folder)
-    .ended;
 
 /** Each file below a folder that has one of these words, with the word. A log counts with its decoded records. */
 export function leaksIn(folder: string, words: readonly string[]): string[] {

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { assert, expect, test, vi } from "vitest";
 import { cluster, propertiesOf, runWatched } from "../../adapters/check/cluster/index.js";
-import { thinnedInCi } from "../../core/kernel/testing/sample.js";
 import { runCheck, THIS_THREAD } from "../../sim/campaign/index.js";
 import { loadPlugins } from "../../sim/index.js";
 
@@ -9,7 +8,7 @@ vi.mock("orrery", () => import("../../adapters/check/cluster/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 
-test.each(thinnedInCi(["payment", "registration", "replaced-file", "torn-record"]))(
+test.each(["payment", "registration", "replaced-file", "torn-record"])(
   "the default faults find the mistake %s, and the same seed passes its correction",
   async (name) => {
     const properties = propertiesOf(await import(fileOf(`${name}/properties.mjs`).pathname));
@@ -24,7 +23,6 @@ test.each(thinnedInCi(["payment", "registration", "replaced-file", "torn-record"
     expect(properties.map((each) => each.name)).toContain(wrong(seed)?.name);
     expect(right(seed)).toBeNull();
   },
-  120_000,
 );
 
 test("the story of a torn record names the file, its last write and the error", async () => {
@@ -48,7 +46,7 @@ test("a version 2 whose file version 1 can't read fails at a rollback, and its c
     /rolled back from wrong.mjs to v1.mjs, and its v1.mjs ended with SyntaxError.*needs no fault.*ran v1.mjs, then wrong.mjs, then v1.mjs/s,
   );
   await upgrade("right.mjs").check({ seeds: 2 });
-}, 120_000);
+});
 
 test("one pause replaces the faults of the guide's failure, in two runs", async () => {
   const list = propertiesOf(await import(fileOf("lock/properties.mjs").pathname));
@@ -60,7 +58,7 @@ test("one pause replaces the faults of the guide's failure, in two runs", async 
   const { shrunk, first } = failure;
   expect(shrunk).toMatchObject({ runs: 2, replaced: true, plan: { faults: [{ kind: "pause" }] } });
   expect(runWatched({ scenario, seed: 3, plan: shrunk.plan }, list).broken).toEqual(first);
-}, 120_000);
+});
 
 test("the guide shows the shipped example", () => {
   const guide = readFileSync(new URL("../../docs/guides/programs.md", import.meta.url), "utf8");

@@ -47,14 +47,10 @@ const whyNoKubelets = (): string | null =>
     ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
     : "namespaces need root";
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `live`, `manual`, `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `manual`, `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
-  // CI leaves out the longest cases of these two.
+  // CI has only a sample of the random cases of some files.
   tests: { command: "ORRERY_TESTS=full npm test --silent" },
-  live: {
-    command: "ORRERY_TESTS=full .ci/run build build-tests live-1 live-2 live-lab live-go",
-    whyNot: () => whyNoLab() ?? whyNoKubernetes() ?? needs("go", "redis-server", "chromium")(),
-  },
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
   determinism: { command: tests("property-tests/determinism") },

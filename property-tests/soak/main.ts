@@ -1,12 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
+import { readRecord, writeRecord } from "../ci/records.js";
 import { integer, runCommand } from "../command-line.js";
 import { CAMPAIGNS } from "./campaigns.js";
 import { type Machine, type Soak, soak } from "./soak.js";
 
 const USAGE = `usage: npm run soak -- [--minutes N] [--only NAME,…] [--seed S]
 Runs each campaign once with fresh seeds, and prints the command that repeats it.
+It begins with the campaign that has not run for the longest time.
 
   --minutes N   repeat them with other seeds, and start none after this time
   --only NAME   run only these: ${Object.keys(CAMPAIGNS).join(", ")}
@@ -32,8 +34,10 @@ const machine: Machine = {
     const env = { ...process.env, SEED: String(seed) };
     return spawnSync("sh", ["-c", command], { env, stdio: "inherit" }).status === 0;
   },
-  nowMs: () => performance.now(),
+  nowMs: Date.now,
   print: console.log,
+  readRecord,
+  writeRecord,
 };
 
 process.exitCode = await runCommand(USAGE, options, async (chosen) =>

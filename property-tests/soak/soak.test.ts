@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { type Soak, soak } from "./soak.js";
 
 /** Soaks on a machine where each command takes a second, and `false` fails. */
-function soaked(campaigns: Soak["campaigns"], budgetMs: number | null) {
+function soaked(campaigns: Soak["campaigns"], budgetMs: number | null, records = new Map()) {
   const ran: string[] = [];
   const lines: string[] = [];
   const passed = soak(
@@ -11,6 +11,8 @@ function soaked(campaigns: Soak["campaigns"], budgetMs: number | null) {
       run: (command, seed) => ran.push(`${command} ${seed}`) > 0 && command !== "false",
       nowMs: () => ran.length * 1_000,
       print: (line) => lines.push(line),
+      readRecord: (job) => records.get(job),
+      writeRecord: (job, record) => records.set(job, record),
     },
   );
   return { passed, ran, summary: lines.filter((line) => !line.startsWith("===")) };
@@ -39,4 +41,13 @@ test("a campaign that has not run is named, and has not passed", () => {
     "1 passed, 0 failed",
   ]);
   expect(soaked([MISSING], 500).passed).toBe(false);
+});
+
+test("the next soak goes on where the last one stopped, and recalls its failure", () => {
+  const records = new Map();
+  expect(soaked([BAD, GOOD], 500, records).ran).toEqual(["false 7"]);
+  expect(soaked([BAD, GOOD], 500, records)).toMatchObject({
+    ran: ["true 7"],
+    summary: ["skipped bad: no time was left, and its last run FAILED", "1 passed, 0 failed"],
+  });
 });

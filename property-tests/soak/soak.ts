@@ -1,3 +1,4 @@
+import type { JobRecord } from "../ci/records.js";
 import type { Campaign } from "./campaigns.js";
 
 /** More than a campaign uses in one round. */
@@ -18,12 +19,17 @@ export interface Machine {
   run(command: string, seed: number): boolean;
   nowMs(): number;
   print(line: string): void;
+  readRecord(job: string): JobRecord | undefined;
+  writeRecord(job: string, record: JobRecord): void;
 }
 
-/** Runs campaigns in turn, and goes on after a failure. Returns whether some have run and all of those have passed. */
+/** Runs campaigns in turn, beginning with the one that has waited longest, and goes on after a failure. Returns whether some have run and all of those have passed. */
 export function soak({ campaigns, seed: first, budgetMs }: Soak, machine: Machine): boolean {
   const reasons = new Map(campaigns.map(([name, { whyNot }]) => [name, whyNot?.() ?? null]));
-  const possible = campaigns.filter(([name]) => reasons.get(name) === null);
+  const lastRunOf = (name: string): number => machine.readRecord(`soak/${name}`)?.endedAtMs ?? 0;
+  const possible = campaigns
+    .filter(([name]) => reasons.get(name) === null)
+    .sort(([a], [b]) => lastRunOf(a) - lastRunOf(b));
   const deadline = machine.nowMs() + (budgetMs ?? Number.POSITIVE_INFINITY);
   const repeats: string[] = [];
   let turns = 0;
@@ -35,9 +41,20 @@ export function soak({ campaigns, seed: first, budgetMs }: Soak, machine: Machin
     const seed = first + round * SEEDS_PER_ROUND;
     const repeat = `npm run soak -- --only ${name} --seed ${seed}`;
     machine.print(`=== ${repeat}`);
-    if (!machine.run(command, seed)) repeats.push(repeat);
+    const beganMs = machine.nowMs();
+    const hasFailed = !machine.run(command, seed);
+    if (hasFailed) repeats.push(repeat);
+    const endedAtMs = machine.nowMs();
+    machine.writeRecord(`soak/${name}`, {
+      hasFailed,
+      endedAtMs,
+      seconds: (endedAtMs - beganMs) / 1_000,
+    });
   }
-  for (const [name] of possible.slice(turns)) reasons.set(name, "no time was left");
+  for (const [name] of possible.slice(turns)) {
+    const before = machine.readRecord(`soak/${name}`)?.hasFailed ? ", and its last run FAILED" : "";
+    reasons.set(name, `no time was left${before}`);
+  }
   for (const [name, why] of reasons) if (why !== null) machine.print(`skipped ${name}: ${why}`);
   for (const repeat of repeats) machine.print(`FAILED: ${repeat}`);
   machine.print(`${turns - repeats.length} passed, ${repeats.length} failed`);

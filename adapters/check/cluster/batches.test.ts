@@ -1,7 +1,6 @@
 import { chmodSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { thinnedInCi } from "../../../core/kernel/testing/sample.js";
 import {
   type CheckLimits,
   faultsFor,
@@ -104,13 +103,11 @@ test("a correct server survives the whole sweep in few runs, even in a short che
 });
 
 // A restart would heal `stuck`, and `leftover` does harm only at the next rewrite.
-test.each(
-  thinnedInCi([
-    ["in-place", "crash-at-call fsync log"],
-    ["stuck", "fail-at-call open new"],
-    ["leftover", "crash-at-call write new"],
-  ]),
-)("a batch leads to the one fault that shows the mistake %s: %s", async (bug, fault) => {
+test.each([
+  ["in-place", "crash-at-call fsync log"],
+  ["stuck", "fail-at-call open new"],
+  ["leftover", "crash-at-call write new"],
+])("a batch leads to the one fault that shows the mistake %s: %s", async (bug, fault) => {
   const row = await rowOf(bug);
   expect(failingIn(row)).toEqual([fault]);
   expect(row.failure?.flags).toMatch(/point: \d+/);

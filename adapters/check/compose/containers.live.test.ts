@@ -1,7 +1,7 @@
 /** What the keys and options of a Compose file do in a running container. */
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { shellIn } from "../../../bin/testing/secrets.js";
+import { shellIn } from "../../../bin/testing/shell.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../sim/index.js";

@@ -4,7 +4,8 @@ import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { PROGRAM, scratch } from "../../../bin/testing/program.js";
-import { leaksIn, shellIn } from "../../../bin/testing/secrets.js";
+import { leaksIn } from "../../../bin/testing/secrets.js";
+import { shellIn } from "../../../bin/testing/shell.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 

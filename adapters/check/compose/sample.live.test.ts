@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { shellIn } from "../../../bin/testing/secrets.js";
+import { shellIn } from "../../../bin/testing/shell.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 
@@ -39,7 +39,7 @@ describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
     expect(out).toMatch(
       /compose: compose.yaml\n +image:\n +- web=..\/web.tar.*ports: 3000\n +write: POST \/notes/s,
     );
-  }, 300_000);
+  });
 
   test("has trials of requests, and their report has the statements of its containers", async () => {
     const files = "--compose compose/compose.yaml --image web=web.tar --image db=db.tar";
@@ -51,10 +51,10 @@ describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
         /^the service does not recover.*\nweb lost its connection before "SET /,
       ),
     ]);
-  }, 300_000);
+  });
 
   test("survives all drills with RECONNECT", async () => {
     const { code, out } = await shellIn(folder, `${CHECK} --env RECONNECT=1`);
     expect([code, out]).toEqual([0, expect.stringMatching(/^ok +containers are replaced/m)]);
-  }, 300_000);
+  });
 });

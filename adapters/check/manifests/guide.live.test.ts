@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { shellIn } from "../../../bin/testing/secrets.js";
+import { shellIn } from "../../../bin/testing/shell.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 
@@ -40,10 +40,10 @@ describe.skipIf(whyNot("databases"))("the guide on manifests", () => {
     file("app.yaml", manifests);
     await follow(failure, 1);
     expect(readFileSync("README.md", "utf8")).toContain(failure);
-  }, 400_000);
+  });
 
   test("with that hook none fails", async () => {
     file("app.yaml", manifests.replace("---\n", `${hook}---\n`));
     await follow(pass, 0);
-  }, 400_000);
+  });
 });

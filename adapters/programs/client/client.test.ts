@@ -1,7 +1,6 @@
 import { appendFileSync, cpSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { thinnedInCi } from "../../../core/kernel/testing/sample.js";
 import { type Cluster, cluster, linearizable } from "../../check/cluster/index.js";
 
 const { at } = scratch();
@@ -34,64 +33,56 @@ const outcomeOf = (subject: Cluster): Promise<string> =>
     ({ message }) => message,
   );
 
-test.each(
-  thinnedInCi([
-    [[""], HTTP, /^audited 1/],
-    [[""], REDIS, /^audited 1/],
-    [["", ""], PAIR, /^audited 1/],
-    [["", "lags"], PAIR, /^audited 1/],
-    [["", "redirects"], PAIR, /^audited 1/],
-    [["", "forwards"], PAIR, /^audited 1/],
-    [
-      ["forgets"],
-      HTTP,
-      /^the write "PUT .*", which etcd confirmed at .*, was lost\netcd removed it .* at store.mjs:12/,
-    ],
-    [["forgets"], REDIS, /^the write "SET .* was lost/],
-    [["forgets", ""], PAIR, /^the write .* which etcd confirmed/],
-    [["drops"], { ...DELETES, ...UPDATES }, /^audited 1$/],
-    [["logs-once"], DELETES, /^the delete "DELETE .* was undone/],
-    [["logs-once"], UPDATES, /^the update "PUT .* was lost/],
-    [[""], { ...HTTP, delete: "POST /{key}" }, /does not show the effect of the delete/],
-    [["locks"], { ...REDIS, setup: ["AUTH secret"] }, /^audited 1$/],
-    [["locks"], { ...REDIS, setup: ["AUTH other"] }, /WRONGPASS .in the setup/],
-    [["locks"], REDIS, /--setup 'AUTH/],
-    [["refuses"], HTTP, /^audited 1$/],
-    [["refuses forgets"], HTTP, /was lost.*although the write got "200 vq/s],
-    [["defers"], HTTP, /^audited 1 "PUT .* got "202"/],
-    [["limits"], HTTP, /^audited 0 the client hit a rate limit.*429/],
-    [["limits"], { ...HTTP, read: "GET /page" }, /without faults, the client hits a rate limit/],
-    [["hangs"], HTTP, /^no new write .*no reply within 5 s/],
-    [["hangs", ""], PAIR, /^etcd, which alone may have .* did not reply/],
-    [["deaf", ""], PAIR, /^a server did not listen again/],
-    [[""], { ...HTTP, ports: [5050] }, /no server listens on port 5050.*open ports: etcd:5000/s],
-    [
-      [""],
-      { ...HTTP, read: "GET /v1/{key}" },
-      /no write could be read back.*"GET .v1.* got "404"/s,
-    ],
-    [[""], { ...HTTP, read: "GET /page" }, /has no pages/],
-    [["", "strays"], PAIR, /second has not joined.*dialled port 5555/s],
-  ]),
-)("the servers %j with %j give %s", async (traits, workload, outcome) => {
+test.each([
+  [[""], HTTP, /^audited 1/],
+  [[""], REDIS, /^audited 1/],
+  [["", ""], PAIR, /^audited 1/],
+  [["", "lags"], PAIR, /^audited 1/],
+  [["", "redirects"], PAIR, /^audited 1/],
+  [["", "forwards"], PAIR, /^audited 1/],
+  [
+    ["forgets"],
+    HTTP,
+    /^the write "PUT .*", which etcd confirmed at .*, was lost\netcd removed it .* at store.mjs:12/,
+  ],
+  [["forgets"], REDIS, /^the write "SET .* was lost/],
+  [["forgets", ""], PAIR, /^the write .* which etcd confirmed/],
+  [["drops"], { ...DELETES, ...UPDATES }, /^audited 1$/],
+  [["logs-once"], DELETES, /^the delete "DELETE .* was undone/],
+  [["logs-once"], UPDATES, /^the update "PUT .* was lost/],
+  [[""], { ...HTTP, delete: "POST /{key}" }, /does not show the effect of the delete/],
+  [["locks"], { ...REDIS, setup: ["AUTH secret"] }, /^audited 1$/],
+  [["locks"], { ...REDIS, setup: ["AUTH other"] }, /WRONGPASS .in the setup/],
+  [["locks"], REDIS, /--setup 'AUTH/],
+  [["refuses"], HTTP, /^audited 1$/],
+  [["refuses forgets"], HTTP, /was lost.*although the write got "200 vq/s],
+  [["defers"], HTTP, /^audited 1 "PUT .* got "202"/],
+  [["limits"], HTTP, /^audited 0 the client hit a rate limit.*429/],
+  [["limits"], { ...HTTP, read: "GET /page" }, /without faults, the client hits a rate limit/],
+  [["hangs"], HTTP, /^no new write .*no reply within 5 s/],
+  [["hangs", ""], PAIR, /^etcd, which alone may have .* did not reply/],
+  [["deaf", ""], PAIR, /^a server did not listen again/],
+  [[""], { ...HTTP, ports: [5050] }, /no server listens on port 5050.*open ports: etcd:5000/s],
+  [[""], { ...HTTP, read: "GET /v1/{key}" }, /no write could be read back.*"GET .v1.* got "404"/s],
+  [[""], { ...HTTP, read: "GET /page" }, /has no pages/],
+  [["", "strays"], PAIR, /second has not joined.*dialled port 5555/s],
+])("the servers %j with %j give %s", async (traits, workload, outcome) => {
   expect(
     await outcomeOf(crashing("etcd").procfile(checkout("one", traits)).workload(workload)),
   ).toMatch(outcome);
 });
 
-test.each(
-  thinnedInCi([
-    ["", "node store.mjs joins", PAIR, { inFirstRun: true, runs: 0 }],
-    ["", "node store.mjs joins", HTTP, { inFirstRun: true, runs: 0 }],
-    ["full", "node store.mjs joins insists", PAIR, { inFirstRun: true, runs: 1 }],
-    ["", "sleep 4 && node store.mjs joins leaves", PAIR, { inFirstRun: false, runs: 1 }],
-    ["", "sleep 4 && node store.mjs joins", PAIR, null],
-    ["", "sleep 10 && node store.mjs joins", HTTP, null],
-    ["", "node store.mjs joins insists", PAIR, null],
-    ["", "node store.mjs redirects", PAIR, null],
-    ["", "node store.mjs", PAIR, null],
-  ]),
-)("beside a server %j, %j with %j is idle: %j", async (trait, command, requests, idle) => {
+test.each([
+  ["", "node store.mjs joins", PAIR, { inFirstRun: true, runs: 0 }],
+  ["", "node store.mjs joins", HTTP, { inFirstRun: true, runs: 0 }],
+  ["full", "node store.mjs joins insists", PAIR, { inFirstRun: true, runs: 1 }],
+  ["", "sleep 4 && node store.mjs joins leaves", PAIR, { inFirstRun: false, runs: 1 }],
+  ["", "sleep 4 && node store.mjs joins", PAIR, null],
+  ["", "sleep 10 && node store.mjs joins", HTTP, null],
+  ["", "node store.mjs joins insists", PAIR, null],
+  ["", "node store.mjs redirects", PAIR, null],
+  ["", "node store.mjs", PAIR, null],
+])("beside a server %j, %j with %j is idle: %j", async (trait, command, requests, idle) => {
   const procfile = checkout("one", [trait]);
   appendFileSync(procfile, `\nsecond: ${command}`);
   const subject = crashing("second").procfile(procfile).workload(requests);
@@ -145,24 +136,22 @@ const PAGES = {
   read: "GET {location}",
 };
 
-test.each(
-  thinnedInCi([
-    ["", TOKEN, /^audited 1$/],
-    ["", { ...TOKEN, write: "POST /{list} text={value}", read: "GET /{list}" }, /^audited 1$/],
-    ["", { ...TOKEN, delete: "DELETE /notes/{id}" }, /^audited 1$/],
-    ["pages", { ...PAGES, delete: "DELETE {location}" }, /^audited 1$/],
-    ["pages", PAGES, /^audited 1$/],
-    ["pages forgets", PAGES, /was lost.*the write got "303 .notes/s],
-    ["open forgets", BY_ID, /was lost/],
-    ["", BY_ID, /log in with --setup/],
-    [
-      "",
-      { ...TOKEN, headers: ["Authorization: {jwt}"] },
-      /setup has \{jwt\}.*"POST .signup" .* got "409/s,
-    ],
-    ["open", { ...BY_ID, read: "GET /notes/{slug}" }, /the write has no \{slug\}/],
-  ]),
-)("the notes %j with %j give %s", async (traits, workload, outcome) => {
+test.each([
+  ["", TOKEN, /^audited 1$/],
+  ["", { ...TOKEN, write: "POST /{list} text={value}", read: "GET /{list}" }, /^audited 1$/],
+  ["", { ...TOKEN, delete: "DELETE /notes/{id}" }, /^audited 1$/],
+  ["pages", { ...PAGES, delete: "DELETE {location}" }, /^audited 1$/],
+  ["pages", PAGES, /^audited 1$/],
+  ["pages forgets", PAGES, /was lost.*the write got "303 .notes/s],
+  ["open forgets", BY_ID, /was lost/],
+  ["", BY_ID, /log in with --setup/],
+  [
+    "",
+    { ...TOKEN, headers: ["Authorization: {jwt}"] },
+    /setup has \{jwt\}.*"POST .signup" .* got "409/s,
+  ],
+  ["open", { ...BY_ID, read: "GET /notes/{slug}" }, /the write has no \{slug\}/],
+])("the notes %j with %j give %s", async (traits, workload, outcome) => {
   cpSync(new URL("testing/notes.mjs", import.meta.url), at("notes/notes.mjs"));
   writeFileSync(at("notes/Procfile"), `web: node notes.mjs ${traits}`);
   expect(

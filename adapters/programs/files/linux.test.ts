@@ -136,5 +136,4 @@ test.runIf(process.platform === "linux")(
     });
     fc.assert(agree, { numRuns: runs(300) });
   },
-  300_000,
 );

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { scratch } from "../../../bin/testing/program.js";
-import { shellIn } from "../../../bin/testing/secrets.js";
+import { shellIn } from "../../../bin/testing/shell.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 
@@ -106,7 +106,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       /correct-horse/.test(log),
     ]).toEqual([true, true, false]);
     expect((await shellIn(folder, "orrery verify pods.orlog")).code).toBe(0);
-  }, 300_000);
+  });
 
   test("a write in an emptyDir is lost, and the report names the volume", async () => {
     const pod = {
@@ -122,7 +122,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       1,
       expect.stringMatching(/was lost\ndb kept it in the emptyDir data \(stdin-\w+.yaml:\d+\)/),
     ]);
-  }, 300_000);
+  });
 
   test("a hook that fails is a part of the cause", async () => {
     const lifecycle = { preStop: { exec: { command: ["snooze", "5"] } } };
@@ -138,7 +138,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
         /^draining .* still an endpoint, and the preStop hook of db .* no executable snooze/,
       ),
     ]);
-  }, 300_000);
+  });
 
   test("pods come back after faults, and their containers are restarted", async () => {
     const pod = { containers: [shell("redis", `exec ${REDIS}`, probed)] };
@@ -148,7 +148,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     const { code, out } = await orrery("run -q", objects, `--read PING --fault-plan '${plan}'`);
     expect([code, out]).toEqual([0, expect.stringContaining("because a fault killed redis of db")]);
     expect(out).toContain("db is still an endpoint while its node is down");
-  }, 300_000);
+  });
 
   test.each([
     [
@@ -159,20 +159,16 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       "echo >/data/x",
       /Even without faults, db-0 is not ready, because db exited with status 2 after ".*Permission denied"/,
     ],
-  ])(
-    "a pod that cannot run is no failure of the drain: %s",
-    async (script, expected) => {
-      const pod = {
-        securityContext: { runAsUser: 1001 },
-        containers: [shell("main", script, mounted)],
-      };
-      const { code, out } = await orrery(
-        "run -q",
-        [workload("StatefulSet", "db", pod, claims), service("db")],
-        "--read PING",
-      );
-      expect([code, out]).toEqual([1, expect.stringMatching(expected)]);
-    },
-    300_000,
-  );
+  ])("a pod that cannot run is no failure of the drain: %s", async (script, expected) => {
+    const pod = {
+      securityContext: { runAsUser: 1001 },
+      containers: [shell("main", script, mounted)],
+    };
+    const { code, out } = await orrery(
+      "run -q",
+      [workload("StatefulSet", "db", pod, claims), service("db")],
+      "--read PING",
+    );
+    expect([code, out]).toEqual([1, expect.stringMatching(expected)]);
+  });
 });

@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { thinnedInCi } from "../../../core/kernel/testing/sample.js";
 import { cluster } from "../../check/cluster/index.js";
 import { patternOf } from "./value-pattern.js";
 
@@ -30,22 +29,20 @@ require("http").createServer(async (request, reply) => {
 }).listen(5000);`;
 const SYNCED = "fs.writeSync(fd, value); fs.fsyncSync(fd);";
 
-test.each(
-  thinnedInCi([
-    [
-      "fs.ftruncateSync(fd);",
-      SYNCED,
-      /^db removed it by "\w*truncate log" at \S+:3, at its next start$/,
-    ],
-    ["", SYNCED, /^it is still in log on db, but db\S* does not return it$/],
-    [
-      "",
-      "fs.writeSync(fd, Buffer.from(value).reverse());",
-      /unless "write log" at \S+:7 has compressed/,
-    ],
-    ["", "", /^it reached db, and was never seen on a disk; db lost power$/],
-  ]),
-)("a start with %j and a write with %j give %s", async (start, write, why) => {
+test.each([
+  [
+    "fs.ftruncateSync(fd);",
+    SYNCED,
+    /^db removed it by "\w*truncate log" at \S+:3, at its next start$/,
+  ],
+  ["", SYNCED, /^it is still in log on db, but db\S* does not return it$/],
+  [
+    "",
+    "fs.writeSync(fd, Buffer.from(value).reverse());",
+    /unless "write log" at \S+:7 has compressed/,
+  ],
+  ["", "", /^it reached db, and was never seen on a disk; db lost power$/],
+])("a start with %j and a write with %j give %s", async (start, write, why) => {
   const name = `db-${start.length + write.length}.cjs`;
   writeFileSync(at(name), server(start, write));
   writeFileSync(at("Procfile"), `db: node ${name}`);

@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { scratch } from "../../testing/program.js";
-import { shellIn } from "../../testing/secrets.js";
+import { shellIn } from "../../testing/shell.js";
 
 const { folder, at, file } = scratch();
 cpSync(
@@ -23,7 +23,6 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
       expect([code, out.match(/^ok +(?:db|web) /gm)?.length]).toEqual([0, 4]);
       expect(out).toContain("db is a dependency");
     },
-    300_000,
   );
 
   test("a remote name leads to the supplied Redis, and the log of that run repeats", async () => {
@@ -47,5 +46,5 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
     expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
     const server = '--plugin "$(command -v redis-server)" --plugin /bin/sh';
     expect(await shellIn(folder, `orrery verify r.orlog ${server}`)).toMatchObject({ code: 0 });
-  }, 120_000);
+  });
 });

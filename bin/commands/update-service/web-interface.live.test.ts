@@ -18,7 +18,6 @@ import {
   memoryPort,
 } from "../../../adapters/update-service/testing/memory-port.js";
 import { HOUR } from "../../../core/kernel/index.js";
-import { thinnedInCi } from "../../../core/kernel/testing/sample.js";
 import { ERROR_CODE } from "../../../core/models/update/index.js";
 import {
   DEFAULT_SETTINGS,
@@ -179,7 +178,7 @@ async function useDialog(
 describe.skipIf(isSkipped).each(WIDTHS)("with the keyboard alone, at %i px", (width) => {
   beforeAll(() => ada.page.resize(width, width === 390));
 
-  test.each(thinnedInCi(DIALOG_USES))(
+  test.each(DIALOG_USES)(
     "the dialog $dialog opens, cancels, shows errors and submits: $opens",
     (use) => useDialog(use, width),
   );

@@ -1,6 +1,6 @@
 import { env } from "node:process";
 
-/** `npm test` runs a fixed sample of whatever has many cases, and `ORRERY_TESTS=full` runs them all. `ci` is `full` without the longest. */
+/** `npm test` runs a fixed sample of whatever has many cases, and `ORRERY_TESTS=full` runs them all. `ci` is `full`, except for the files of `sampled-in-ci.txt`. */
 const level = env.ORRERY_TESTS ?? "sample";
 if (!["sample", "ci", "full"].includes(level)) {
   throw new Error(`ORRERY_TESTS must be sample, ci or full, not ${level}`);
@@ -9,7 +9,7 @@ if (!["sample", "ci", "full"].includes(level)) {
 /** Whether all files run, and properties get all their random cases. */
 export const IS_FULL = level !== "sample";
 
-/** Whether the cases that take longest are left to the soak. */
+/** Whether the files with the most random cases get only the sample. */
 export const IS_CI = level === "ci";
 
 /** The sample has one case in so many. */
@@ -26,14 +26,4 @@ export function runs(full: number): number {
 /** The sample's share of some cases, spread over the list. It has at least one, unless the list is empty. */
 export function sampled<Item>(items: readonly Item[]): readonly Item[] {
   return IS_FULL ? items : items.filter((_, index) => index % ONE_IN === 0);
-}
-
-/** CI has time for one in so many rows of a long table. */
-const ROWS_IN_CI = 3;
-
-/** The rows of a table whose cases take seconds each. CI runs every third, and all other levels run them all. */
-export function thinnedInCi<Row extends unknown[] | [unknown] | object | string>(
-  rows: readonly Row[],
-): readonly Row[] {
-  return IS_CI ? rows.filter((_, index) => index % ROWS_IN_CI === 0) : rows;
 }

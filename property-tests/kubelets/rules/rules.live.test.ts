@@ -24,5 +24,4 @@ test.skipIf(whyNot("busybox"))(
     const seen = observeSimulated({ program: PROGRAM, image: at("box.tar"), folder, seed: 1 });
     expect(differences(real, timelinesOf(seen))).toEqual([]);
   },
-  300_000,
 );

@@ -1,6 +1,5 @@
 import { afterAll, expect, test } from "vitest";
 import { DAY, HOUR, MINUTE } from "../../../core/kernel/index.js";
-import { thinnedInCi } from "../../../core/kernel/testing/sample.js";
 import type { NebraskaPolicy } from "../../../core/models/update/index.js";
 import { FCOS_APP_ID } from "../../../core/operate/update-server/index.js";
 import { runCrowd } from "../../../core/operate/update-server/testing/fleet/crowd.js";
@@ -23,17 +22,14 @@ const instancesOf = ({ state }: VirtualStage) => [
   ...(state.service.applications.get(GROUP.appId)?.instances.values() ?? []),
 ];
 
-test.each(thinnedInCi(Object.entries(CASES)))(
-  "the forecast agrees with the machines: %s",
-  async (_, each) => {
-    const { actual, band } = await compareCase(forecaster, each, 60, 1);
-    // One rollout in ten ends outside a correct band, but not far.
-    const margin = (band.high - band.low) / 2;
-    expect(actual).toBeGreaterThanOrEqual(band.low - margin);
-    expect(actual).toBeLessThanOrEqual(band.high + margin);
-    if (band.middle > HOUR) expect(margin).toBeLessThan(band.middle / 6);
-  },
-);
+test.each(Object.entries(CASES))("the forecast agrees with the machines: %s", async (_, each) => {
+  const { actual, band } = await compareCase(forecaster, each, 60, 1);
+  // One rollout in ten ends outside a correct band, but not far.
+  const margin = (band.high - band.low) / 2;
+  expect(actual).toBeGreaterThanOrEqual(band.low - margin);
+  expect(actual).toBeLessThanOrEqual(band.high + margin);
+  if (band.middle > HOUR) expect(margin).toBeLessThan(band.middle / 6);
+});
 
 test("hosts that are parked behind a small limit take as long as the machines", async () => {
   const stage = await prepared(
@@ -86,15 +82,13 @@ test.each([
   expect(proposed?.band.running[100]?.middle).toBeNull();
 });
 
-test.each(
-  thinnedInCi([
-    {},
-    { maxUpdatesPerPeriod: 10 },
-    { soak: HOUR },
-    { ...UNLIMITED, slowStart: true },
-    { halt: { silent: 10 } },
-  ]),
-)("the forecast knows how far a release gets that kills hosts late, with %j", async (policy) => {
+test.each([
+  {},
+  { maxUpdatesPerPeriod: 10 },
+  { soak: HOUR },
+  { ...UNLIMITED, slowStart: true },
+  { halt: { silent: 10 } },
+])("the forecast knows how far a release gets that kills hosts late, with %j", async (policy) => {
   const crowd = { seed: 1, hosts: 200, publishedAt: 600, policy, kills: { share: 1, after: 30 } };
   const { state } = runCrowd(crowd, crowd.publishedAt);
   const assume = {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { circumstancesOf, Forms, reportsAbsence } from "./forms.js";
+import { circumstancesOf, Forms, reportsAbsence, reportsFailure } from "./forms.js";
 
 const ok = (text: string) => ({ outcome: "ok" as const, text });
 
@@ -61,4 +61,52 @@ test.each([
 test("an error in a read says that the key is absent only in those words", () => {
   const texts = ['200 {"result":null}', '200 {"error":"not found"}', '200 {"error":"no leader"}'];
   expect(texts.map(ok).map(reportsAbsence)).toEqual([true, true, false]);
+});
+
+test.each([
+  ['{"ok":false}', '{"ok":true}'],
+  ['{"acknowledged":0}', '{"acknowledged":1}'],
+  ['{"success":false}', '{"cached":false}'],
+  ['{"errors":[{}]}', '{"errors":[]}'],
+  ['{"error":"full"}', '{"error":null}'],
+  ['{"errno":5}', '{"errno":0}'],
+  ['{"status":"NOT_LEADER"}', '{"status":"NOTED"}'],
+  ['{"message":"try again"}', '{"title":"try again"}'],
+  ['[{"a":{"error_code":1}},{"b":1}]', '[{"a":{"error_rate":1}}]'],
+  ['[[[[[[[{"ok":false}]]]]]]]', '[[[[[[[[{"ok":false}]]]]]]]]'],
+  ["timed out", "in time"],
+  ["[error] full", "[info] terror"],
+])("%s reports a failure, and %s does not", (failure, success) => {
+  const replies = [failure, success].map((body) => ok(`200 ${body}`));
+  expect(replies.map(reportsFailure)).toEqual([true, false]);
+  expect(replies.map((reply) => new Forms().confirms(reply))).toEqual([false, true]);
+});
+
+test.each(["missing", "error", "busy", "closed", "silent"] as const)(
+  "a reply that is %s confirms nothing",
+  (outcome) => {
+    expect(new Forms().confirms({ outcome, text: "stored" })).toBe(false);
+  },
+);
+
+test.each([
+  ["200 saved abc", "200 saved xyz for later", false],
+  ["200 saved abc", "200 saved error", false],
+  ['200 {"id":1}', '200 {"id":"1"}', false],
+  ['200 {"id":1}', '202 {"id":1}', false],
+  ['200 {"k1":true}', '200 {"k2":true}', true],
+])("beside the model %j, %j confirms: %s", (model, text, confirms) => {
+  const forms = new Forms();
+  forms.learn(ok(model), "calm");
+  expect(forms.confirms(ok(text))).toBe(confirms);
+});
+
+test("a failure before the faults is no model, because the cluster may still be forming", () => {
+  const forms = new Forms();
+  forms.learn(ok("200 timeout"), "before-faults");
+  expect(forms.confirms(ok("200 timeout"))).toBe(false);
+});
+
+test("a missing key is absent in any words", () => {
+  expect(reportsAbsence({ outcome: "missing", text: "404 error" })).toBe(true);
 });

@@ -60,3 +60,59 @@ test("a file that is emptied and written again is old, empty or new, and new aft
   expect(outcomes("old one", "new", 29, rewrite, "xfs")).toEqual(["", "new", "old one"]);
   expect(outcomes("old one", "new", 30, rewrite, "xfs")).toEqual(["new"]);
 });
+
+/**
+ * A file is overwritten and renamed over another one, which sends its data to the disk. It is then overwritten again and synced.
+ * On ext4, that `fdatasync` needs no new block, so the rename stays uncommitted with its older data.
+ */
+function syncedAfterRename() {
+  const journal = new Journal(rulesOf("ext4"), {
+    denseBytes: Infinity,
+    overwritesKeepSize: true,
+    writesEarly: true,
+  });
+  const inode = new FileData(Buffer.alloc(3 * 4_096, "."));
+  const write = (text: string, position: number) => {
+    inode.write(Buffer.from(text), position);
+    journal.wrote(0, inode);
+  };
+  write("older", 0);
+  journal.add(0, { kind: "allocate", inode, data: inode.latest.copy() });
+  journal.logged(inode, true);
+  write("newer", 0);
+  journal.sync(inode, "fdatasync");
+  return { journal, inode, write, durable: () => String(inode.durable.bytes(0, 5)) };
+}
+
+test("the commit of a rename does not undo a later sync", () => {
+  const { journal, durable } = syncedAfterRename();
+  journal.advance(5 * SECOND);
+  expect(durable()).toBe("newer");
+});
+
+test("a power loss before the commit of a rename does not undo a later sync", () => {
+  for (let seed = 0; seed < 50; seed++) {
+    const { journal, durable } = syncedAfterRename();
+    journal.losePower("drawn", createGenerator(seed, "test"), createGenerator(seed, "extra"));
+    expect(durable()).toBe("newer");
+  }
+});
+
+test("a sync of another page does not bring back the data of a rename", () => {
+  const { journal, inode, write, durable } = syncedAfterRename();
+  write("synced", 4_096);
+  write("dirty", 8_192);
+  journal.endSync(journal.beginSync(inode, "fdatasync", [4_096, 8_192]));
+  expect(durable()).toBe("newer");
+});
+
+test("an older sync that ends last does not bring its page back", () => {
+  const { journal, inode, write, durable } = syncedAfterRename();
+  const syncs = ["first", "later"].map((text) => {
+    write(text, 0);
+    return journal.beginSync(inode, "fdatasync", [0, Infinity]);
+  });
+  write("dirty", 0);
+  for (const sync of syncs.reverse()) journal.endSync(sync);
+  expect(durable()).toBe("later");
+});

@@ -1,5 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { SECOND } from "../../kernel/index.js";
+import { createPod, type KubeletStimulus, nextDue, stepPod } from "./index.js";
 import { type Play, play, type Script } from "./testing.js";
 
 const probe = (given = {}) => ({
@@ -173,6 +175,134 @@ test("the pod of a Job ends with its container, and its sidecar is stopped", () 
     "5.5 unready",
     "5.5 ended",
   ]);
+});
+
+/** A container whose probe gives these results in turn, and then repeats the last. `+` is a success. */
+function probed(name: string, results: string, rules: object): Script {
+  let count = 0;
+  return main("web", {
+    [name]: probe(rules),
+    fails: () => (results[count++] ?? results.at(-1)) === "-",
+  });
+}
+
+test.each([
+  ["readinessProbe", "+", { successThreshold: 1 }, "ready after 1"],
+  ["readinessProbe", "+", { successThreshold: 3 }, "ready after 3"],
+  ["readinessProbe", "++-+", { successThreshold: 3 }, "ready after 6"],
+  ["readinessProbe", "+-", { failureThreshold: 2 }, "ready after 1, unready after 3"],
+  ["readinessProbe", "+--+--+", {}, "ready after 1"],
+  [
+    "readinessProbe",
+    "++---+",
+    { successThreshold: 2 },
+    "ready after 2, unready after 5, ready after 7",
+  ],
+  ["livenessProbe", "--+--+", {}, "ready after 0"],
+  ["livenessProbe", "--+---+", {}, "ready after 0, web killed after 6"],
+  ["livenessProbe", "-----+", {}, "ready after 0, web killed after 3"],
+  ["startupProbe", "--+-", {}, "ready after 3"],
+  ["startupProbe", "---+", {}, "web killed after 3, ready after 4"],
+])("a %s with the results %s and %j gives: %s", (name, results, rules, expected) => {
+  const changes: string[] = [];
+  let probes = 0;
+  for (const [, words] of play({ containers: [probed(name, results, rules)] })) {
+    if (words.endsWith("Probe")) probes++;
+    // The step that makes a pod unready has already begun the next probe.
+    if (words === "unready") changes.push(`unready after ${probes - 1}`);
+    else if (/ready|killed/.test(words)) changes.push(`${words} after ${probes}`);
+  }
+  expect(changes.join(", ")).toBe(expected);
+});
+
+test("only the first failure in a row is an event", () => {
+  expect(
+    story({ containers: [probed("livenessProbe", "+--+-+", {})] }, /failed/).map(parseFloat),
+  ).toEqual([20, 50]);
+});
+
+test("a tick at the end of the initial delay is not skipped", () => {
+  const containers = [probed("livenessProbe", "+", { initialDelaySeconds: 10 })];
+  expect(story({ containers, until: 15 }, /Probe/)).toEqual(["10 web livenessProbe"]);
+});
+
+test("a probe gets its timeout, does not overlap itself, and ignores the result for another process", () => {
+  const containers = [
+    main("web", { livenessProbe: probe({ timeoutSeconds: 15, failureThreshold: 1 }) }),
+  ];
+  const rules = { containers, restartPolicy: "Always", terminationGracePeriodSeconds: 30 } as const;
+  const pod = createPod(rules, { relistOffset: 0, retryPeriod: SECOND });
+  const at = (time: number, stimulus: KubeletStimulus = { kind: "time" }) =>
+    stepPod(rules, pod, stimulus, time * SECOND);
+  const acted = { kind: "acted", container: 0, action: "livenessProbe" } as const;
+  expect(at(0)).toEqual([]);
+  at(3, { kind: "sandbox-ready" });
+  at(4);
+  expect(nextDue(rules, pod)).toBe(13 * SECOND);
+  expect(at(13)).toMatchObject([{ kind: "act", limit: 15 * SECOND }]);
+  expect(nextDue(rules, pod)).toBe(Infinity);
+  expect(at(23, { ...acted, start: 0, problem: "failed" })).toEqual([]);
+  expect(at(24, { ...acted, start: 1, problem: "" })).toMatchObject([{ kind: "act" }]);
+});
+
+test("a probe's own grace period replaces that of the pod", () => {
+  const web = {
+    ...probed("livenessProbe", "---+", { terminationGracePeriodSeconds: 5 }),
+    stopsAfter: 99,
+  };
+  expect(story({ containers: [web] }, /SIG|grace/)).toEqual([
+    "30 web SIGTERM",
+    "35 web grace-expired",
+    "35 web SIGKILL",
+  ]);
+});
+
+test.each([
+  ["main", "Always", 0, "a starts, a exited, a starts"],
+  ["main", "OnFailure", 0, "a starts, ended"],
+  ["main", "OnFailure", 1, "a starts, a exited, a starts"],
+  ["main", "Never", 1, "a starts, a exited, ended"],
+  ["init", "Always", 1, "a starts, a exited, a starts"],
+  ["init", "Never", 0, "a starts, web starts"],
+  ["init", "Never", 1, "a starts, a exited, ended"],
+  ["sidecar", "Never", 0, "a starts, web starts, a exited, a starts"],
+] as const)(
+  "the role %s under the policy %s with the exit code %i gives: %s",
+  (role, restartPolicy, exitCode, expected) => {
+    const containers = [
+      { name: "a", role, exitsAfter: 5, exitCode },
+      ...(role === "main" ? [] : [main("web")]),
+    ];
+    const words = play({ containers, restartPolicy, until: 9 }).map(([, each]) => each);
+    expect(words.filter((each) => !/ready/.test(each)).join(", ")).toBe(expected);
+  },
+);
+
+test("under the policy Never, a container that a probe has killed stays down", () => {
+  const containers = [probed("livenessProbe", "-", {})];
+  expect(story({ containers, restartPolicy: "Never" }, /starts|ended/)).toEqual([
+    "0 web starts",
+    "30.5 ended",
+  ]);
+});
+
+test.each(["main", "sidecar"] as const)(
+  "a pod is not ready while one %s container is not",
+  (role) => {
+    expect(
+      story(
+        { containers: [{ ...probed("readinessProbe", "-", {}), role }, main("other")] },
+        /ready/,
+      ),
+    ).toEqual([]);
+  },
+);
+
+test("a grace period of zero skips the preStop hook", () => {
+  const containers = [main("web", { preStop: {} })];
+  expect(
+    story({ containers, deletedAt: 5, terminationGracePeriodSeconds: 0 }, /SIG|preStop/),
+  ).toEqual(["5 web SIGTERM"]);
 });
 
 const seconds = fc.integer({ min: 0, max: 40 });

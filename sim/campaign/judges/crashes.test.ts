@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../../../core/kernel/index.js";
+import { after } from "../testing/facts.js";
 import { Crashes } from "./crashes.js";
 
 type Fact = [kind: string, data: object];
@@ -81,4 +82,75 @@ test("AddressSanitizer fails a run although it exits without a signal", () => {
   const facts: Fact[] = [ERROR, ...report, ["program.ended", { code: 1 }]];
   expect(detailAfter(facts)).toMatch(/exited with 1: .*double-free/);
   expect(detailAfter(facts, [], false)).toBeUndefined();
+});
+
+const SEGFAULT: Fact = ["program.crashed", { signal: "SIGSEGV" }];
+const FILE_ERROR: Fact = ["program.file-failed", {}];
+const begins = (kind: string, id = 1): Fact => ["fault.begin", { fault: { kind, id } }];
+const ENDS: Fact = ["fault.end", { id: 1 }];
+const member = (isRemoved: boolean): Fact => ["program.member", { server: "app-1", isRemoved }];
+
+test.each<[string, boolean, Fact[]]>([
+  ["a silent SIGSEGV after an error", true, [ERROR, SEGFAULT]],
+  ["an announced SIGSEGV after an error", false, [ERROR, ...printed("fatal: no disk"), SEGFAULT]],
+  ["a trap after an error", false, [ERROR, ["program.crashed", { signal: "SIGILL" }]]],
+  [
+    "an abort after a strike without an error",
+    true,
+    [["program.struck", { by: "pause-at-call" }], ABORT],
+  ],
+  [
+    "an abort after a strike with an error",
+    false,
+    [["program.struck", { hasFailed: true }], ABORT],
+  ],
+  ["an abort after an error of the disk", false, [FILE_ERROR, ABORT]],
+  ["an abort on a full disk that has refused nothing", true, [begins("disk-full"), START, ABORT]],
+  [
+    "an abort of the next process on a failing disk",
+    false,
+    [begins("disk-error"), begins("disk-full", 2), FILE_ERROR, ENDS, START, ABORT],
+  ],
+  [
+    "an abort of the next process on a repaired disk",
+    true,
+    [begins("disk-error"), begins("partition", 2), FILE_ERROR, ENDS, START, ABORT],
+  ],
+  [
+    "an abort after an error of another unit",
+    true,
+    [["program.started", { unit: "b" }], ["program.file-failed", { unit: "b" }], ABORT],
+  ],
+  ["a crash after a file was damaged", false, [["program.file-damaged", {}], SEGFAULT]],
+  ["a crash of a removed member", false, [member(true), SEGFAULT]],
+  ["a crash of a member that is back", true, [member(true), member(false), SEGFAULT]],
+  [
+    "a plain exit with 1",
+    false,
+    [...printed("panic: runtime error: nil"), ["program.ended", { code: 1 }]],
+  ],
+])("%s fails a run: %s", (_, fails, facts) => {
+  expect(detailAfter(facts) !== undefined).toBe(fails);
+});
+
+test("the first crash is reported, without what is printed after it", () => {
+  expect(detailAfter([...printed("saving", " "), SEGFAULT, ...printed("restarting"), ABORT])).toBe(
+    'app-1 crashed with SIGSEGV; its last line was "saving"',
+  );
+});
+
+test.each([
+  [2, /SIGSEGV: fatal$/],
+  [2.1, /last line/],
+])("a line is the cause of a crash for 2 s: %d s", (age, detail) => {
+  const judge = after(new Crashes([], true), [
+    [0, "a", ...START],
+    [1, "a", "program.printed", { text: "fatal" }],
+    [1 + age, "a", ...SEGFAULT],
+  ]);
+  expect(judge.brokenAt(0)).toMatchObject({
+    kind: "always",
+    detail: expect.stringMatching(detail),
+    claims: [2],
+  });
 });

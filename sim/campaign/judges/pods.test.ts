@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { after, type Fact } from "../testing/facts.js";
+import { PodsJudge } from "./pods.js";
+
+const judged = (...facts: Fact[]) => after(new PodsJudge(), facts);
+const STARTED: Fact = [0, "", "rollout.started"];
+const event = (pod: string, reason: string, text = reason): Fact => [
+  0,
+  "n",
+  "kubelet.event",
+  { pod, reason, text },
+];
+const audited = (outcome: string, fields = {}): Fact => [
+  0,
+  "client",
+  "program.audited",
+  { outcome, ...fields },
+];
+
+test("a pod that is not ready fails a complete run, with its latest event", () => {
+  const events = [event("web", "exited"), event("web", "killed"), event("db", "killed")];
+  const judge = judged(
+    STARTED,
+    ...events,
+    audited("unready", { detail: "web is down\ndb is down" }),
+  );
+  expect(judge.brokenAt(9, false)).toBeNull();
+  expect(judge.brokenAt(9, true)).toEqual({
+    kind: "eventually",
+    name: "all pods are ready again",
+    detail: "web is down",
+    cause: "Also, db is down",
+    claims: [2, 4],
+    at: 9,
+  });
+  expect(judged(audited("unready")).brokenAt(9, true)).not.toHaveProperty("cause");
+});
+
+test.each(["kept", "lost", "unavailable"])("the outcome %s is left to other judges", (outcome) => {
+  expect(judged(audited(outcome)).brokenAt(9, true)).toBeNull();
+});
+
+test("each harm of the rollout is told once, without failed probes and injected faults", () => {
+  const kills = ['killed "a"', 'killed "b"'].map((text) => event("web", "killed", text));
+  const { tested } = judged(
+    event("web", "exited"),
+    STARTED,
+    event("web", "probe-failed"),
+    event("web", "struck"),
+    ...kills,
+  );
+  expect(tested.pods?.harms).toEqual(['killed "b"']);
+});
+
+test.each([
+  ["kept", ["sleep", "probe"]],
+  ["lost", ["probe"]],
+  ["unready", ["probe"]],
+])("after a failed request and the outcome %s, the fixes are %j", (outcome, fixes) => {
+  const failed: Fact = [0, "client", "program.unserved", { fix: "sleep" }];
+  expect(judged(failed, failed, audited(outcome, { fixes: ["probe"] })).tested.pods?.fixes).toEqual(
+    fixes,
+  );
+});

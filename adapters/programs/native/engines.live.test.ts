@@ -43,10 +43,15 @@ describe.skipIf(whyNot("cc") ?? whyNot("go"))("the engine of a line", () => {
   test.each([
     ["process.dlopen", 'process.dlopen({ exports: {} }, __dirname + "/addon.node")'],
     ["a package that all processes share", 'require("long")'],
+    ...("require_module" in process.features
+      ? [["a required ES module", 'require("esm/index.mjs")']]
+      : []),
   ])("is native in a single run that loads an addon through %s", async (_, code) => {
     renameSync(compile("addon", folder, "-shared", "-fPIC"), at("addon.node"));
     mkdirSync(at("node_modules/long"), { recursive: true });
     file("node_modules/long/index.js", 'require("../../addon.node")');
+    mkdirSync(at("node_modules/esm"), { recursive: true });
+    file("node_modules/esm/index.mjs", 'import "long";');
     file(
       "early.cjs",
       `try { ${code}; } catch {}

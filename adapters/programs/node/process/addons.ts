@@ -10,6 +10,13 @@ import { kept, outside, type Process, replace, turn } from "../../runtime/index.
 import { reachOf } from "./addon-reach.js";
 
 const reaches = new Map<string, string | null>();
+const stopped = new WeakSet<Process>();
+
+class StoppedAddon extends Error {
+  constructor(readonly path: string) {
+    super(`the addon ${nameOf(path)} is not simulated`);
+  }
+}
 
 /** The process for which Node's own loader is working, outside of that process's turn. */
 let requester: Process | null = null;
@@ -20,6 +27,11 @@ export function watchingAddons<T>(load: () => T): T {
   requester = turn.process ?? before;
   try {
     return load();
+  } catch (error) {
+    // Node evaluates a required ES module only once, and throws its old error in later runs.
+    if (error instanceof StoppedAddon && requester !== null && !stopped.has(requester))
+      stopUnlessHarmless(requester, error.path);
+    throw error;
   } finally {
     requester = before;
   }
@@ -33,7 +45,8 @@ function nameOf(path: string): string {
 const reachAt = (path: string): string | null =>
   kept(reaches, path, () => outside(() => reachOf(readFileSync(path))));
 
-function stopUnlessHarmless({ run, host, unit, node }: Process, path: string): void {
+function stopUnlessHarmless(process: Process, path: string): void {
+  const { run, host, unit, node } = process;
   const reach = reachAt(path);
   if (reach === null || run.simulation.scenario.allowUntested?.includes("addons")) return;
   const file = nameOf(path);
@@ -44,7 +57,8 @@ function stopUnlessHarmless({ run, host, unit, node }: Process, path: string): v
       "Only a native program on Linux (--native) can test it. Allow addons as untested to let it use your real machine",
     node,
   );
-  throw new Error(`the addon ${file} is not simulated`);
+  stopped.add(process);
+  throw new StoppedAddon(path);
 }
 
 /** Call it whenever a process asks for an addon, even for one that is loaded already. @throws Error if the addon is stopped */

@@ -320,3 +320,34 @@ describe("an audit", () => {
     expect(isFinal).toBe(endsEarly);
   });
 });
+
+test("a server gets eight reads at once, and must show the new write again after a miss", async () => {
+  const keys: string[] = [];
+  const writes = Array.from({ length: 20 }, (_, i) => writeOf(i));
+  const read = (_: Server, { key }: Entry) => {
+    keys.push(key);
+    return key === "k1" ? NOT_FOUND : undefined;
+  };
+  await audited({ writes, read, seconds: 0.5 });
+  expect(keys.slice(0, 11).join(" ")).toBe("k101 k0 k1 k2 k3 k4 k5 k6 k7 k101 k8");
+});
+
+test("a server that was not yet asked for a new write does not lag", async () => {
+  const { audit } = await audited({
+    servers,
+    seconds: 3.5,
+    writes: [],
+    write: (server, at) => (server === B && at === 3 ? undefined : "503 later"),
+  });
+  expect([audit.resumedAt, audit.laggards]).toEqual([3 * SECOND, []]);
+});
+
+test("once a shard is back, it proves nothing that another shard has lacked its write", async () => {
+  const result = await resultOf({
+    servers,
+    write: (server, at) => (server === A && at < 10 ? "503 later" : undefined),
+    read: (server, entry) =>
+      server === A && entry.key === "k1" ? "503 later" : asShard(server, entry),
+  });
+  expect(result.outcome).toBe("unknown");
+});

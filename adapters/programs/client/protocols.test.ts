@@ -35,8 +35,9 @@ async function exchange(line: string, answers: string[], setup: string[] = []) {
     write(bytes, _, done) {
       sent += bytes;
       if (bytes.length > 0)
-        for (const packet of answers.shift()?.split("|") ?? [null])
+        for (const packet of answers.shift()?.split("|") ?? [])
           setImmediate(() => socket.push(packet, "latin1"));
+      if (answers.length === 0) setImmediate(() => socket.push(null));
       done();
     },
   });

@@ -55,14 +55,14 @@ export class ProgramCounter {
     return [...this.#programs.values()];
   }
 
-  /** Judges the end of a complete run. */
-  finish(at: Micros): void {
+  /** Judges the end of a complete run. @param spared - hosts whose loops do not count, and so must not stand for equal loops of others */
+  finish(at: Micros, spared: readonly string[] = []): void {
     // A fault that lasts may explain any failure.
     if (this.#faults.begun > this.#faults.ended) return;
     for (const program of this.#programs.values()) {
       const loops = this.#loops
         .of(program.name, this.#lastFaultEnd, at)
-        .filter(({ host }) => !this.#excuses.has(host));
+        .filter(({ host }) => !this.#excuses.has(host) && !spared.includes(host));
       if (loops.length > 0) program.crashLoops = addCrashLoops([], loops);
     }
   }

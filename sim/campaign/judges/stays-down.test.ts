@@ -79,12 +79,7 @@ test.each<[string, boolean, Fact[], object]>([
   ["an excused host", false, LOOP, { allowUntested: ["web"] }],
   ["a damaged file", false, [[0, "web", "program.file-damaged"], ...LOOP], {}],
   ["a loop of a dependency", false, lives(TIMES, { host: "db" }), {}],
-  [
-    "a loop beside that of a dependency",
-    true,
-    [...lives(TIMES, { host: "db", code: 2 }), ...LOOP],
-    {},
-  ],
+  ["a loop beside that of a dependency", true, [...lives(TIMES, { host: "db" }), ...LOOP], {}],
   ["no client, and a program that never worked", false, LOOP, NO_CLIENT],
   ["no client, and a program that has worked", true, lives(TIMES, { works: true }), NO_CLIENT],
   [

@@ -1,6 +1,6 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { formatTime } from "../../../core/view/index.js";
-import { dependenciesOf, type Scenario } from "../../scenario/index.js";
+import { dependenciesOf, follows, type Scenario } from "../../scenario/index.js";
 import { ProgramCounter } from "../counts/count-programs.js";
 import { howEnded } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
@@ -22,13 +22,13 @@ export class StaysDown implements RunJudge {
 
   brokenAt(at: Micros, ends: boolean): Broken | null {
     if (!ends) return null;
-    this.#programs.finish(at);
     const { allowUntested = [], workload } = this.scenario;
+    // The client reports a dependency that stays down, and leaves the run undecided.
+    const spared = [...allowUntested, ...dependenciesOf(this.scenario)];
+    this.#programs.finish(at, follows(this.scenario, "spared-loops-hide-nothing") ? spared : []);
     for (const { name, shellHosts, said, requests, crashLoops = [] } of this.#programs.counts) {
       for (const { host, since, ending, isTotal, needsNoFault } of crashLoops) {
-        if (allowUntested.includes(name) || allowUntested.includes(host)) continue;
-        // The client reports that, and leaves the run undecided.
-        if (dependenciesOf(this.scenario).includes(host)) continue;
+        if (allowUntested.includes(name) || spared.includes(host)) continue;
         // A standby, or a wrong setup. The check reports both with what it has left untested.
         if (workload === undefined && needsNoFault && (!isTotal || said + requests === 0)) continue;
         const first = this.#endings.filter((each) => each.host === host && each.at === since);

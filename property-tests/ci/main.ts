@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type KnownJob, oldestWithin, stateOf } from "./order.js";
+import { type KnownJob, oldestWithin, stateOf, withEvenShards } from "./order.js";
 import { readRecord, writeRecord } from "./records.js";
 import { readJobs, stampOfTree } from "./tree.js";
 
@@ -91,8 +91,8 @@ function conclude(mode: string | undefined): void {
 
 const open = run.jobs.filter(({ name }) => !run.chosen.includes(name));
 if (verb === "named") choose(open.filter(({ step }) => words.includes(step)));
-if (verb === "due") choose(open.filter((job) => stateOf(job) === "due"));
-if (verb === "oldest") choose(oldestWithin(open, Number(words[0])));
+if (verb === "due") choose(withEvenShards(open.filter((job) => stateOf(job) === "due")));
+if (verb === "oldest") choose(withEvenShards(oldestWithin(open, Number(words[0]))));
 if (verb === "record" || verb === "conclude") record();
 if (verb === "conclude") conclude(words[0]);
 writeFileSync(file, JSON.stringify(run));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type KnownJob, oldestWithin, stateOf } from "./order.js";
+import { type KnownJob, oldestWithin, stateOf, withEvenShards } from "./order.js";
 
 const version = { commit: "c", tree: "t", base: "b", sources: "s" };
 const job = (name: string, record?: object, passedOn = {}): KnownJob => ({
@@ -49,4 +49,10 @@ test("without records, each commit begins with other jobs", () => {
       1,
     )[0]?.name;
   expect(new Set(Array.from({ length: 40 }, (_, i) => firstAt(String(i)))).size).toBe(4);
+});
+
+test("a long live test gets a shard of its own, and other jobs keep their steps", () => {
+  const live = [10, 90, 20].map((seconds) => ({ ...job("a", { seconds }), step: "live-2" }));
+  const steps = withEvenShards([...live, job("b")]).map(({ step }) => step);
+  expect(steps).toEqual(["live-1", "live-2", "live-2", "tests"]);
 });

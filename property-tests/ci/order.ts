@@ -43,3 +43,16 @@ export function oldestWithin(jobs: readonly KnownJob[], secondsLeft: number): Kn
   }
   return chosen;
 }
+
+/** Gives the two shards of live tests about the same time, because a round lasts until its last step ends. */
+export function withEvenShards(jobs: readonly KnownJob[]): KnownJob[] {
+  const seconds = { "live-1": 0, "live-2": 0 };
+  return jobs
+    .toSorted((a, b) => secondsOf(b) - secondsOf(a))
+    .map((job) => {
+      if (!(job.step in seconds)) return job;
+      const step = seconds["live-1"] <= seconds["live-2"] ? "live-1" : "live-2";
+      seconds[step] += secondsOf(job);
+      return { ...job, step };
+    });
+}

@@ -3,10 +3,8 @@ import type { Settings } from "../../adapters/check/cluster/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { fileKind } from "../input/file-kind.js";
 import { keepInput, statusOf } from "../output/index.js";
-import { pick } from "./option-table.js";
-import { hasClient, type Options, pairsOf, wantsRegisters } from "./options.js";
+import { hasClient, type Options, pairsOf, workloadOf } from "./options.js";
 import { accept, loadCode, withFlags } from "./scenario.js";
-import { CLIENT } from "./subject-options.js";
 
 /** Moves a config that is the only argument of a command to `--butane`. Returns the arguments that are left. */
 export function withConfig<Given extends Options>(
@@ -29,11 +27,7 @@ export function openConfig(flags: Options, faults: Settings | "default"): Promis
   for (const input of [path, Object.values(images), rollout ?? [], client ?? []].flat())
     keepInput(input);
   const isOrderly = rollout !== undefined && faults === "default" && !flags.withFaults;
-  const workload = {
-    headers: [],
-    ...Object(pick(CLIENT, flags)),
-    registers: wantsRegisters(flags),
-  };
+  const workload = workloadOf(flags);
   const scenario = scenarioOfConfig(path, {
     images,
     without,

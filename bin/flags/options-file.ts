@@ -17,7 +17,10 @@ const isTyped = (words: readonly string[], { long, short }: Option): boolean =>
 
 /** These describe a search or its result. */
 const OF_SEARCH = [
-  ...Object.values({ ...SEARCH, ...RESULT }).map(longOf),
+  // `run` has a `--verbose` of its own.
+  ...Object.values({ ...SEARCH, ...RESULT })
+    .filter((row) => row !== RESULT.verbose)
+    .map(longOf),
   "--first-seed",
   "--from",
   "--overwrite",

@@ -1,6 +1,7 @@
 /** The one value that `run` and `check` make of their flags and their options file, and its words in a printed command. */
+
 import type { Command } from "commander";
-import type { ProgramOptions } from "../../adapters/check/cluster/index.js";
+import type { Cluster, ProgramOptions, Settings } from "../../adapters/check/cluster/index.js";
 import { concealRequest, mapRequests, type Scenario, secretsOf } from "../../sim/scenario/index.js";
 import {
   addOptions,
@@ -105,6 +106,15 @@ export const wordsOfPrograms = (options: Options): string[] => [
   ),
   ...wordsOf({ ...HOW_TO_RUN, ...CLIENT, ...ROLLOUT }, options),
 ];
+
+/** The keys of `workload` in a scenario file. */
+export const workloadOf = (
+  options: Options,
+): Parameters<Cluster["workload"]>[0] & Settings & { readonly client?: string } => ({
+  headers: [],
+  ...Object(pick(CLIENT, options)),
+  registers: wantsRegisters(options),
+});
 
 /** The options with references in place of the values of `.env`, as the scenario has its requests. */
 export const withoutSecrets = (options: Options, scenario: Scenario): Options => ({

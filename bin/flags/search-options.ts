@@ -3,7 +3,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { writeDuration } from "../../sim/scenario/index.js";
 import { readDurationFlag } from "./live.js";
-import { type Row, single, toggle, wholeNumber } from "./option-table.js";
+import { type Row, repeated, single, toggle, wholeNumber } from "./option-table.js";
 
 const time: Row<Micros> = {
   flags: "--for <time>",
@@ -29,6 +29,12 @@ export const SEARCH = {
     wholeNumber(1, 256),
   ),
   keepGoing: toggle("--keep-going", "continue after a failure, and list all seeds that fail"),
+  accept: repeated(
+    "--accept <finding>",
+    "a known finding, such as 'db is killed'. It is still tried and shown, but neither fails nor ends the check",
+    String,
+  ),
+  strict: toggle("--strict", "let each warning fail the check"),
   shrink: toggle("--no-shrink", "do not shrink the failure"),
   failures: single(
     "--failures <folder>",
@@ -48,6 +54,7 @@ export const RESULT = {
     "also shrink the scenario, and write it, its log and a test for the failure to this folder; with --properties or --exec only the log, and for programs also the hosts' files",
     String,
   ),
+  verbose: toggle("--verbose", "also print the statistics in the check of a folder"),
   json: toggle("--json", "print the result as JSON"),
   junit: single("--junit <file>", "also write it in JUnit's XML", String),
 };

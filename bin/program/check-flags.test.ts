@@ -103,6 +103,9 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--first-seed": { words: ["7"], works: ({ json }) => expect(json.violated.seed).toBe(7) },
   "--keep-going": { words: [], works: ({ json }) => expect(json.failedSeeds).toEqual([7, 8]) },
   "--whole-sweep": { words: [] },
+  "--accept": { words: ["db is killed"], refused: { exec: "runs repeat", suite: "runs repeat" } },
+  "--strict": { words: [] },
+  "--verbose": { words: [] },
   "--workers": {
     words: ["2"],
     refused: { exec: "one seed at a time" },

@@ -34,7 +34,7 @@ test("a healthy service passes, and the printed options file leaves nothing to f
     "package.json": '{"scripts":{"start":"node shop.mjs"}}',
   });
   expect(err).toMatch(
-    /^found \S*package.json.*\nwriting with POST \/api\/plants.*\nthe servers are up.*\nok +web loses power/,
+    /^found \S*package.json.*\nwriting with POST \/api\/plants.*\nthe servers are up.*\ndrill "web loses power": ok/,
   );
   expect([code, out]).toEqual([0, expect.stringMatching(/^No confirmed write was lost in 2 runs/)]);
   const saved = out.slice(out.indexOf("  procfile:")).replace(/^ {2}/gm, "");

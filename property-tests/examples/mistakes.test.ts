@@ -53,7 +53,8 @@ test("one pause replaces the faults of the guide's failure, in two runs", async 
   const { scenario } = cluster().program("app.service", fileOf("lock/wrong.mjs"));
   const subject = { scenario, properties: { list, modules: null } };
   const here = { seeds: THIS_THREAD, again: THIS_THREAD };
-  const failure = (await runCheck(here, [subject], { from: 3, seeds: 1 })).rows[0]?.failure;
+  const failure = (await runCheck(here, [subject], { from: 3, seeds: 1 })).rows[0]?.findings[0]
+    ?.failure;
   assert(failure);
   const { shrunk, first } = failure;
   expect(shrunk).toMatchObject({ runs: 2, replaced: true, plan: { faults: [{ kind: "pause" }] } });

@@ -2,6 +2,7 @@ import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { runCheck } from "./check.js";
 import type { RunVerdict } from "./judges/judge.js";
+import { mainFailureOf } from "./phases/findings.js";
 import type { ShrunkFailure } from "./phases/shrink.js";
 import { type MeasureSummary, Tally } from "./phases/tally.js";
 import { Pool } from "./runners/pool.js";
@@ -59,7 +60,8 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
     ...limits,
     onVerdict: (_, verdict, { runs }) => onVerdict?.(verdict, runs),
   }).finally(() => pool.close());
-  const { tally = new Tally(subject), failure = null } = rows[0] ?? {};
+  const { tally = new Tally(subject), findings = [] } = rows[0] ?? {};
+  const failure = mainFailureOf({ findings });
   const { runs, events, situations: reached, measures, failedSeeds, undecidedSeeds } = tally;
   return { runs, events, reached, measures, failedSeeds, undecidedSeeds, failure };
 }

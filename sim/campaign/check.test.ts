@@ -40,7 +40,10 @@ test("every scenario runs its seeds, and a failure ends the suite with its scena
   ]);
   const failed = await runCheck(here, [good, bad], { seeds: 3 });
   expect(failed.failed).toBe(1);
-  expect(failed.rows[1]?.failure).toMatchObject({ flags: "--seed 1", verdict: { failed: true } });
+  expect(failed.rows[1]?.findings[0]?.failure).toMatchObject({
+    flags: "--seed 1",
+    verdict: { failed: true },
+  });
 });
 
 test("the tally depends neither on the number of lanes nor on which run ends first", async () => {
@@ -102,7 +105,8 @@ test("a violated property is shrunk to the same faults however many runs are mad
     [1, 4].map(async (size) => {
       const runner = { ...THIS_THREAD, size };
       const limits = { seeds: 5, shrinkRunsMax: 6 };
-      return (await runCheck({ seeds: runner, again: runner }, [subject], limits)).rows[0]?.failure;
+      return (await runCheck({ seeds: runner, again: runner }, [subject], limits)).rows[0]
+        ?.findings[0]?.failure;
     }),
   );
   expect(one).toMatchObject({ first: { kind: "always", name: "up" }, shrunk: { runs: 6 } });
@@ -129,7 +133,7 @@ test.each([
     const limits = { seeds: 2, triesPrograms: true, shrinkRunsMax: 0 };
     const [row] = (await runCheck({ seeds: runner, again: runner }, [subject], limits)).rows;
     expect([count, row?.doubts?.difference ?? null]).toEqual([runs, difference]);
-    expect(row?.failure === null).toBe(difference !== null);
+    expect(row?.findings.length === 0).toBe(difference !== null);
   },
 );
 

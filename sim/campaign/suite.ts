@@ -4,6 +4,7 @@ import type { Micros } from "../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../scenario/index.js";
 import { type CheckResult, runCheck } from "./check.js";
 import type { RunVerdict } from "./judges/judge.js";
+import { mainFailureOf } from "./phases/findings.js";
 import type { ShrunkFailure } from "./phases/shrink.js";
 import { suiteInvariants } from "./run.js";
 import { Pool } from "./runners/pool.js";
@@ -87,8 +88,8 @@ function* subjectsOf(scenarios: Iterable<Scenario>, mode?: InvariantMode): Itera
 /** Keeps of a check what concerns a suite. */
 export function suiteResultOf({ rows, failed, failedAfterMs }: CheckResult): SuiteResult {
   return {
-    rows: rows.map(({ tally: { runs, events, simulated, spentMs }, failure }) => {
-      return { runs, events, simulated, spentMs, failure };
+    rows: rows.map(({ tally: { runs, events, simulated, spentMs }, findings }) => {
+      return { runs, events, simulated, spentMs, failure: mainFailureOf({ findings }) };
     }),
     failed,
     failedAfterMs,

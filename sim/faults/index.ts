@@ -30,7 +30,7 @@ export {
   outageOf,
 } from "./limits.js";
 export { type Obstacle, obstacleTo } from "./obstacle.js";
-export { ALL_AT_ONCE, hasMovingOutage, withPeers } from "./peers.js";
+export { ALL_AT_ONCE, hasMovingOutage, whyNoMovingOutage, withPeers } from "./peers.js";
 export { requestedGlobs } from "./requested-globs.js";
 export {
   type ShrinkOptions,

@@ -1,5 +1,12 @@
 /** Gives most seeds of servers that replicate a moving outage. Their bugs need several leaders in a row, which independent faults seldom bring about. */
-import type { Fault, FaultBudget, FaultPlan, Scenario } from "../scenario/index.js";
+import {
+  type Fault,
+  type FaultBudget,
+  type FaultPlan,
+  follows,
+  type Scenario,
+  whyNoStagedFaults,
+} from "../scenario/index.js";
 
 /** The name with which `--allow-untested` keeps a moving outage from ending processes, because it ends several at once. */
 export const ALL_AT_ONCE = "all-at-once";
@@ -7,13 +14,24 @@ export const ALL_AT_ONCE = "all-at-once";
 /** The first of so many seeds keeps the usual faults. The number is odd, because the file systems take turns. */
 const USUAL_EVERY = 5;
 
-/** Returns the scenario with its peers, if it has the default faults. Upgrades and rollouts take servers away at times of their own, so they get none. */
+/** Null if most seeds have a moving outage. @param peers - the servers that replicate */
+export function whyNoMovingOutage(
+  scenario: Scenario,
+  peers: readonly string[] = [],
+): string | null {
+  const reason = whyNoStagedFaults(scenario);
+  if (reason !== null) return reason;
+  if (!follows(scenario, "moving-outage")) return "the rules are older than 3";
+  if (scenario.allowUntested?.includes("moving-outage")) return "it is allowed as untested";
+  if (peers.length < 2) return "no servers replicate";
+  return scenario.workload?.maxWrites === undefined ? null : "the client has too few writes";
+}
+
+/** Returns the scenario with its peers, if it gets a moving outage. */
 export function withPeers(scenario: Scenario, names: readonly string[] = []): Scenario {
-  const { faults, hosts, timeline, rehearsal, allowUntested = [] } = scenario;
-  if (faults.kind !== "budget" || !faults.budget.optional || !faults.budget.swarm) return scenario;
-  if (timeline.length > 0 || rehearsal) return scenario;
+  const { faults, hosts } = scenario;
+  if (faults.kind !== "budget" || whyNoMovingOutage(scenario, names) !== null) return scenario;
   const peers = hosts.filter(({ name }) => names.includes(name)).map(({ index }) => index);
-  if (peers.length < 2 || allowUntested.includes("moving-outage")) return scenario;
   return { ...scenario, faults: { ...faults, budget: { ...faults.budget, peers } } };
 }
 

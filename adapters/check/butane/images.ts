@@ -8,7 +8,7 @@ import {
   imageIdOf,
   needsArchive,
 } from "../../../sim/images/index.js";
-import type { Start } from "./containers.js";
+import type { Start } from "../../../sim/scenario/index.js";
 
 export interface FoundImage extends ImageSource {
   readonly id: string;

@@ -8,20 +8,19 @@ import {
   ignitionFormat,
   parseScenario,
   plainHost,
-  pluginSpecOf,
   programFaults,
   programOfImage,
   readBeside,
-  readDuration,
-  readProgram,
+  readClient,
   readText,
   type Scenario,
+  startsIn,
   unitsOfFirstBoot,
-  withRehearsal,
+  withClient,
+  withRollout,
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import type { Settings } from "../cluster/index.js";
-import { startsIn } from "./containers.js";
 import { type FoundImage, findImages, type Remark, stemOf } from "./images.js";
 
 export interface ConfigOptions {
@@ -42,7 +41,6 @@ export interface ConfigOptions {
 }
 
 const GROUP = "node";
-const CLIENT = "client";
 const DURATION = 70 * SECOND;
 /** The file name in diagnostics about the scenario that is written here. */
 const WRITTEN = "scenario";
@@ -170,17 +168,9 @@ function rehearsed(
   release: string,
   { outage, failures }: ConfigOptions,
 ): Parsed<Scenario> {
-  const text = readText(file, "a policy file");
-  if (!text.ok) return text;
   const hosts = scenario.hosts.filter(({ group }) => group === GROUP);
-  return withRehearsal(scenario, {
-    file,
-    text: text.value,
-    units: new Map(hosts.map(({ name }) => [name, null])),
-    release,
-    outageMax: readDuration(outage ?? "") ?? undefined,
-    failuresMax: failures,
-  });
+  const units = new Map(hosts.map(({ name }) => [name, null]));
+  return withRollout(scenario, { file, units, release, outage, failures });
 }
 
 /** A config file, which is read as part of a scenario. */
@@ -193,14 +183,13 @@ class Config {
 
   parse(plan: Plan): Parsed<Scenario> {
     const { workload, policy } = this.options;
-    const name = workload?.client;
-    const module = name === undefined ? undefined : readProgram(name);
-    if (module?.ok === false) return module;
+    const client = readClient(workload?.client);
+    if (!client.ok) return client;
     const imageId = ({ image }: { image: string }): string =>
       plan.images.find((each) => imageReference(each.image) === image)?.id ?? "";
     const parsed = parseScenario(JSON.stringify(this.#rawOf(plan)), {
       file: WRITTEN,
-      client: name && module ? pluginSpecOf(name, module.value) : undefined,
+      client: client.value,
       isRehearsal: policy !== undefined,
       readFile: Object.assign(readBeside(this.path), { imageId }),
     });
@@ -244,14 +233,13 @@ class Config {
       cloud_config: undefined,
       [`${format}_file`]: basename(this.path),
     };
-    const hasClient = workload !== undefined && images.length > 0;
-    return {
+    const servers = {
       orrery: 1,
       name: GROUP,
       duration: writeDuration(DURATION),
       without_etcd: true,
       network: { transport: "tcp" },
-      hosts: [nodes, ...(hasClient ? [{ name: CLIENT, ...plainHost(1, []) }] : [])],
+      hosts: [nodes],
       butane: { [GROUP]: JSON.stringify(masks) },
       containers: {
         // The file only marks the image as real here. Its program gets the true source.
@@ -259,8 +247,10 @@ class Config {
           images.map(({ image }) => [imageReference(image), { file: image }]),
         ),
       },
-      ...(hasClient && { workload: { ...workload, host: CLIENT } }),
       ...keys,
     };
+    return workload === undefined || images.length === 0
+      ? servers
+      : withClient(servers, workload, { position: 1 });
   }
 }

@@ -95,8 +95,8 @@ const failingIn = ({ sweep }: Awaited<ReturnType<typeof rowOf>>) =>
   sweep.points.flatMap(({ point, failed }) => failed.map(({ kind }) => `${kind} ${point}`));
 
 test("a correct server survives the whole sweep in few runs, even in a short check that asks for it", async () => {
-  const { sweep, failure } = await rowOf("", { seeds: 2, wholeSweep: true });
-  expect(failure).toBeNull();
+  const { sweep, findings } = await rowOf("", { seeds: 2, wholeSweep: true });
+  expect(findings).toEqual([]);
   expect(sweep.points.flatMap(({ passed }) => passed)).toHaveLength(faultsFor(sweep));
   expect(sweep.faults).toBe(faultsFor(sweep));
   expect(sweep.runs).toBeLessThan(sweep.faults / 3);
@@ -110,14 +110,14 @@ test.each([
 ])("a batch leads to the one fault that shows the mistake %s: %s", async (bug, fault) => {
   const row = await rowOf(bug);
   expect(failingIn(row)).toEqual([fault]);
-  expect(row.failure?.flags).toMatch(/point: \d+/);
+  expect(row.findings[0]?.failure?.flags).toMatch(/point: \d+/);
 });
 
 test("faults that do harm only together are reported with the two points that it takes, and repeat", async () => {
-  const { sweep, failure } = await rowOf("second-leftover");
+  const { sweep, findings } = await rowOf("second-leftover");
   expect(sweep.points.flatMap(({ failed }) => failed)).toEqual([]);
   const [, faults = "", auditAt] =
-    /--fault-plan '(.*)' --audit-at (\S+)/.exec(failure?.flags ?? "") ?? [];
+    /--fault-plan '(.*)' --audit-at (\S+)/.exec(findings[0]?.failure?.flags ?? "") ?? [];
   expect(faults).toMatch(/points: \[\w+@\ds, \w+@\ds\]/);
   await expect(
     server("second-leftover").check({ seed: 1, faults, auditAt, fileSystem: "xfs" }),

@@ -5,6 +5,7 @@ import {
   type CheckRow,
   labelOf,
   loadWithFittingEngines,
+  mainFailureOf,
   mayAuditEarly,
   type Property,
   type Remedy,
@@ -112,6 +113,8 @@ export interface PropertyReport {
   readonly warnings: readonly string[];
   /** The file points that were struck after the seeds. Absent if there was no sweep. */
   readonly sweep?: Sweep;
+  /** The phases that a passed check of servers has left out, each with its reason. */
+  readonly notRun?: readonly { readonly phase: string; readonly reason: string }[];
   /** Present if the workload has steps. */
   readonly trials?: TrialsResult;
   /** The more careful policies that were tried after a rollout had failed. */
@@ -139,7 +142,11 @@ export async function checkProperties(
     size: 1,
     run: (task, abort) =>
       THIS_THREAD.run(
-        { ...task, plan: task.scenario.workload?.isFirstRun ? task.plan : planFor(task.seed) },
+        {
+          ...task,
+          plan:
+            task.scenario.workload?.purpose?.kind === "first-run" ? task.plan : planFor(task.seed),
+        },
         abort,
       ),
   };
@@ -166,7 +173,8 @@ export async function checkProperties(
   });
   const [row] = rows;
   if (row === undefined) throw new RangeError("a check of one subject has one row");
-  const { tally, failure } = row;
+  const { tally } = row;
+  const failure = mainFailureOf(row);
   const extent = signal?.aborted ? "interrupted" : seed === undefined ? "complete" : "one-seed";
   const report = await reportOn(row, extent);
   if (failure === null) return report;
@@ -222,6 +230,7 @@ export async function reportOn(row: CheckRow, extent: Extent): Promise<PropertyR
     reached: sometimesOf(tally),
     tested: tally.tested,
     ...(row.trials?.result && { trials: row.trials.result }),
+    ...(row.notRun?.length && { notRun: row.notRun }),
     ...(row.sweep && { sweep: row.sweep }),
     ...(row.remedies && { remedies: row.remedies }),
     untested: gaps.untested,

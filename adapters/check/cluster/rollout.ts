@@ -1,11 +1,5 @@
 import type { Parsed } from "../../../core/kernel/index.js";
-import {
-  jobsOf,
-  readDuration,
-  readText,
-  type Scenario,
-  withRehearsal,
-} from "../../../sim/scenario/index.js";
+import { jobsOf, readDuration, type Scenario, withRollout } from "../../../sim/scenario/index.js";
 import { groupOf, type Program, pathOf } from "./programs.js";
 
 /** How an OS rollout is rehearsed. */
@@ -26,8 +20,7 @@ export function rehearsed(
   programs: readonly Program[],
   { policy, outage, failures }: Rollout,
 ): Parsed<Scenario> {
-  const outageMax = outage === undefined ? undefined : readDuration(outage);
-  if (outageMax === null)
+  if (outage !== undefined && readDuration(outage) === null)
     throw new TypeError(`rollout: outage is ${outage}; expected a time such as 5s`);
   if (outage !== undefined && scenario.workload === undefined)
     throw new TypeError("rollout: an outage is measured by the client; add a workload()");
@@ -44,15 +37,5 @@ export function rehearsed(
       .filter(({ name, group }) => [name, group].includes(groupOf(program)) && !jobs.includes(name))
       .map(({ name }) => [name, program.unit] as const),
   );
-  const file = pathOf(policy);
-  const text = readText(file, "a policy file");
-  return text.ok
-    ? withRehearsal(scenario, {
-        file,
-        text: text.value,
-        units: new Map(units),
-        outageMax,
-        failuresMax: failures,
-      })
-    : text;
+  return withRollout(scenario, { file: pathOf(policy), units: new Map(units), outage, failures });
 }

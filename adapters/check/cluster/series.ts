@@ -63,7 +63,7 @@ export class ClusterSeries {
    */
   async conclude(): Promise<Tested> {
     const tally = tallyOf(this.#runs);
-    const report = await reportOn({ tally, failure: null, doubts: tally.doubts }, "complete");
+    const report = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete");
     const errors = uncaughtLines(report.tested);
     if (report.untested.length > 0) {
       throw new PropertyViolation([gapsOf(report), ...errors].join("\n"), report);

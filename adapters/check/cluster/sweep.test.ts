@@ -123,7 +123,7 @@ await (await fs.open("body")).sync();`,
 
 test("a fault of the sweep is read from a header as it was written, so that its log verifies", async () => {
   const subject = store("in-place");
-  const plan = (await rowOf(subject))?.failure?.shrunk.plan;
+  const plan = (await rowOf(subject))?.findings[0]?.failure?.shrunk.plan;
   const read = faultPlanFromJson(plan, subject.scenario, "header");
   expect(JSON.stringify(read.ok && read.value)).toBe(JSON.stringify(plan));
 });

@@ -48,7 +48,7 @@ export class OverflowRunner implements Runner {
       task.triesPrograms ||
       task.hashesFailure ||
       task.wantsRecords ||
-      task.scenario.workload?.isFirstRun;
+      task.scenario.workload?.purpose?.kind === "first-run";
     return hasRoom || mustStay || this.#remoteThreads === 0
       ? this.#runHere(task, signal)
       : this.#offer(task, signal);

@@ -1,5 +1,5 @@
 import { formatDuration, printable } from "../../../core/view/index.js";
-import { type Drill, SERVES_AGAIN } from "../../../sim/campaign/index.js";
+import { type CheckFinding, type Drill, SERVES_AGAIN } from "../../../sim/campaign/index.js";
 
 /** What became of one drill. */
 export interface DrillReport {
@@ -12,6 +12,8 @@ export interface DrillReport {
   readonly resumedAfter?: number;
   /** Present if a server of the user's has ended by itself, with its error. */
   readonly exit?: string;
+  /** Present if it has failed, and `--accept` names it. */
+  readonly isAccepted?: true;
   /** The command that runs a failed drill again. */
   readonly reproduce?: string;
 }
@@ -29,8 +31,7 @@ export function drillReport({ name, calmFrom, verdict }: Drill): DrillReport {
   const { resumedAt, complaint, exit } = audit?.aftermath ?? {};
   const about = { name, ...(exit && { exit }) };
   if (first?.name === SERVES_AGAIN) {
-    const reply = / got (".*")\)$/s.exec(first.detail)?.[1];
-    const why = [reply ? `the reply is ${reply}` : [], complaint ?? []].flat().at(-1);
+    const why = complaint ?? (audit?.lastReply && `the reply is ${audit.lastReply}`);
     return {
       ...about,
       outcome: "failed",
@@ -56,17 +57,34 @@ export function drillReport({ name, calmFrom, verdict }: Drill): DrillReport {
   return { ...about, outcome: "passed", text, resumedAfter };
 }
 
-export const drillCells = ({ outcome, name, text }: DrillReport): string[] => [
-  MARKS[outcome].padEnd(4),
+/** The rows of these drills. A failure has its state, and its command if it has one, from the list of findings. */
+export function drillReports(
+  drills: readonly Drill[],
+  findings: readonly (CheckFinding & { readonly reproduce?: string })[],
+): DrillReport[] {
+  return drills.map(drillReport).map((row) => {
+    const { isAccepted, reproduce } =
+      findings.find(({ phase, name }) => phase === "drills" && name === row.name) ?? {};
+    return { ...row, ...(isAccepted && { isAccepted }), ...(reproduce && { reproduce }) };
+  });
+}
+
+export const drillCells = ({ outcome, name, text, isAccepted }: DrillReport): string[] => [
+  isAccepted ? "known" : MARKS[outcome].padEnd(4),
   name,
   text,
 ];
 
-/** A line for each drill that has run. Their columns do not depend on which have. */
+/** For a log that also gets the table at the end. */
+export const drillProgress = ({ name, outcome, isAccepted }: DrillReport): string =>
+  `drill "${name}": ${MARKS[outcome]}${isAccepted ? ", accepted" : ""}`;
+
+/** A line for each drill that has run. */
 export function drillLines(drills: readonly DrillReport[]): string[] {
-  const width = Math.max(...drills.map(({ name }) => name.length));
-  return drills
-    .filter(({ outcome }) => outcome !== "not-run")
-    .map(drillCells)
-    .map(([mark, name = "", text]) => printable(`${mark}  ${name.padEnd(width)}  ${text}`));
+  const rows = drills.filter(({ outcome }) => outcome !== "not-run").map(drillCells);
+  const widthOf = (column: number): number =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  return rows.map(([mark = "", name = "", text]) =>
+    printable(`${mark.padEnd(widthOf(0))}  ${name.padEnd(widthOf(1))}  ${text}`),
+  );
 }

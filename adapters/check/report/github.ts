@@ -1,7 +1,9 @@
 /** The workflow commands of GitHub Actions. */
+
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import type { CheckReport } from "./report.js";
+import { printable } from "../../../core/view/index.js";
+import { type CheckReport, type SubjectReport, strictWarnings } from "./report.js";
 
 /** Breaks up what the runner would obey in a server's output. It ignores indentation. */
 export const withoutCommands = (text: string): string =>
@@ -9,13 +11,31 @@ export const withoutCommands = (text: string): string =>
 
 const encoded = (text: string, signs: RegExp): string => text.replace(signs, encodeURIComponent);
 
-/** One line that shows the first failure, or the lack of a verdict, at the innermost line that is in the checkout. Null for a pass. */
-export function annotationOf({ rows }: CheckReport, checkout: string): string | null {
-  const row =
-    rows.find(({ findings }) => findings.length > 0) ??
-    rows.find(({ untested }) => untested.length > 0);
-  if (row === undefined) return null;
-  const text = row.findings[0]?.sentence ?? `No verdict: ${row.untested[0]}`;
+/** A line for each finding, or for the lack of a verdict. */
+export function annotationsOf(report: CheckReport, checkout: string): string[] {
+  const hasFailedForWarnings = strictWarnings(report).length > 0;
+  return report.rows.flatMap((row) => {
+    const lines = row.findings.flatMap(({ name, level, phase, text, isAccepted }) => {
+      const story = row.stories.find((each) => each.name === name)?.sentence;
+      const told = story ?? printable(phase === "drills" ? `When ${name}: ${text}` : text);
+      if (isAccepted) return annotation("notice", `Accepted: ${told}`, row, checkout);
+      if (hasFailedForWarnings) return [];
+      return annotation(level === "failure" ? "error" : "warning", told, row, checkout);
+    });
+    const errors = hasFailedForWarnings
+      ? row.warnings
+      : row.untested.slice(0, 1).map((text) => `No verdict: ${text}`);
+    return [...lines, ...errors.map((text) => annotation("error", text, row, checkout))];
+  });
+}
+
+/** Shows a text at the innermost of its lines that is in the checkout. */
+function annotation(
+  level: "error" | "warning" | "notice",
+  text: string,
+  row: SubjectReport,
+  checkout: string,
+): string {
   const folders = [
     ...(row.tally.subject.scenario.programs ?? []).flatMap(({ module }) => [
       module,
@@ -31,5 +51,5 @@ export function annotationOf({ rows }: CheckReport, checkout: string): string | 
       .filter((path) => !/^\.\.|node_modules/.test(path))
       .map((path) => `,file=${encoded(path, /[%\r\n:,]/g)},line=${line}`),
   );
-  return `::error title=orrery check${places[0] ?? ""}::${encoded(withoutCommands(text), /[%\r\n]/g)}`;
+  return `::${level} title=orrery check${places[0] ?? ""}::${encoded(withoutCommands(text), /[%\r\n]/g)}`;
 }

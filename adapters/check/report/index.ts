@@ -8,12 +8,13 @@
 
 export { writesSentence } from "./answer.js";
 export { saveDisks } from "./disks.js";
-export { drillCells, drillLines, drillReport } from "./drills.js";
+export { drillCells, drillProgress, drillReports } from "./drills.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
-export { annotationOf, withoutCommands } from "./github.js";
+export { annotationsOf, withoutCommands } from "./github.js";
 export { testGaps, testLines } from "./go-tests.js";
 export { junitXml, unfinishedXml } from "./junit.js";
+export { type ListedFinding, staleEntries } from "./listed.js";
 export { sentenceOf } from "./moments.js";
 export { podLines } from "./pods.js";
 export { CONTENDERS } from "./property-zeros.js";

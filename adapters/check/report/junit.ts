@@ -1,6 +1,12 @@
 import { printable } from "../../../core/view/index.js";
 import type { DrillReport } from "./drills.js";
-import { type CheckReport, outcomeOf, reportLines, type SubjectReport } from "./report.js";
+import {
+  type CheckReport,
+  outcomeOf,
+  reportLines,
+  type SubjectReport,
+  strictWarnings,
+} from "./report.js";
 import { requestLines } from "./rollouts.js";
 import { storyLines } from "./story.js";
 import { leftForTime } from "./trials.js";
@@ -31,7 +37,7 @@ const escaped = (text: string): string =>
     .replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 function casesOf(
-  { findings: [finding], tally, untested }: SubjectReport,
+  { stories: [finding], tally, untested }: SubjectReport,
   report: CheckReport,
 ): Case[] {
   const { tests, properties } = tally.tested;
@@ -85,7 +91,9 @@ const DRILL_RESULTS = {
   "not-run": "skipped",
 } as const;
 
-function caseOfDrill({ name, outcome, text, reproduce }: DrillReport): Case {
+function caseOfDrill({ name, outcome, text, reproduce, isAccepted }: DrillReport): Case {
+  if (isAccepted)
+    return { name: `drill: ${name}`, result: "skipped", message: `accepted: ${text}` };
   const result = DRILL_RESULTS[outcome];
   const lines = reproduce === undefined ? [] : ["reproduce:", `  ${reproduce}`];
   return {
@@ -100,6 +108,25 @@ function caseOfTrials({ trials }: SubjectReport): Case[] {
   const message =
     trials.limit ?? (trials.result ? leftForTime(trials.result) : "they have not run");
   return [{ name: "trials of requests", ...(message && { result: "skipped", message }) }];
+}
+
+/** The findings that have no case yet, and the warnings of a strict check. */
+function casesOfFindings(
+  { findings, stories, warnings }: SubjectReport,
+  report: CheckReport,
+): Case[] {
+  const cases = findings
+    .filter(({ phase, name }) => phase !== "drills" && name !== stories[0]?.name)
+    .map(({ name, level, text, isAccepted, reproduce }): Case => {
+      const lines = ["reproduce:", `  ${reproduce}`];
+      if (isAccepted) return { name, result: "skipped", message: `accepted: ${text}`, lines };
+      if (level === "warning") return { name, output: [`warning: ${text}`, ...lines] };
+      return { name, result: "failure", message: text, lines };
+    });
+  const [message] = strictWarnings(report).length > 0 ? warnings : [];
+  if (message !== undefined)
+    cases.push({ name: "no warnings", result: "failure", message, lines: warnings });
+  return cases;
 }
 
 /** The first case gets the count of failed requests, because that is a verdict only with a limit. */
@@ -119,6 +146,7 @@ export function junitXml(report: CheckReport): string {
         ...withRequests(casesOf(row, report), row),
         ...(row.drilled ?? []).map(caseOfDrill),
         ...caseOfTrials(row),
+        ...casesOfFindings(row, report),
       ],
     })),
   );

@@ -5,7 +5,9 @@ function row({ runs = 100, sometimes = [] as string[], reached = [] as string[] 
   const situations = new Map(reached.map((name) => [name, 1]));
   return {
     failure: null,
+    findings: [],
     untested: [],
+    warnings: ["a warning"],
     tally: { runs, situations, subject: { scenario: { sometimes } } },
   };
 }
@@ -18,6 +20,8 @@ test.each<[string, string, object]>([
   ["nothing to report", "passed", {}],
   ["one failure among passes and gaps", "failed", { rows: [row(), UNTESTED, FAILED] }],
   ["a failure before an interrupt", "failed", { rows: [FAILED], interrupted: true }],
+  ["a warning and --strict", "failed", { isStrict: true }],
+  ["no warning and --strict", "passed", { isStrict: true, rows: [{ ...row(), warnings: [] }] }],
   ["one gap among passes", "untested", { rows: [row(), UNTESTED] }],
   ["a gap before an interrupt", "untested", { rows: [UNTESTED], interrupted: true }],
   ["an interrupt", "interrupted", { kind: "suite", rows: [row({ runs: 0 })], interrupted: true }],

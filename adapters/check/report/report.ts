@@ -5,7 +5,10 @@ import {
   addTested,
   type CheckResult,
   type CheckRow,
+  faultsFor,
   NOTHING_TESTED,
+  SERVES_AGAIN,
+  type ShrunkFailure,
   suiteResultOf,
   type Tested,
 } from "../../../sim/campaign/index.js";
@@ -24,6 +27,13 @@ import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
 import type { Finding } from "./finding.js";
 import { testLines } from "./go-tests.js";
+import {
+  acceptedSentence,
+  acceptLines,
+  briefLines,
+  type ListedFinding,
+  notRunLines,
+} from "./listed.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
@@ -49,8 +59,15 @@ export interface WrittenFailure {
 export interface SubjectReport extends CheckRow, Gaps {
   /** What the text calls it. */
   readonly name: string;
-  /** Damage comes first, then the early warning of it. Each has the command that runs it again. */
-  readonly findings: readonly (Finding & { readonly reproduce: string; readonly drill?: string })[];
+  readonly findings: readonly ListedFinding[];
+  /** That of the first finding that is not accepted; null if the subject has not failed. */
+  readonly failure: ShrunkFailure | null;
+  /** The findings that are told in full. Damage comes first, then the early warning of it. */
+  readonly stories: readonly (Finding & {
+    readonly name: string;
+    readonly reproduce: string;
+    readonly drill?: string;
+  })[];
   /** Absent without drills. */
   readonly drilled?: readonly DrillReport[];
   /** The command that runs `failure` again; null without one. */
@@ -79,6 +96,12 @@ export interface CheckReport extends CheckResult {
   /** `one`: a scenario. `own`: one with a user's properties or program. `suite`: several. `packaged`: all of Orrery's. */
   readonly kind: "one" | "own" | "suite" | "packaged";
   readonly interrupted: boolean;
+  /** Whether a warning fails the check. */
+  readonly isStrict?: boolean | undefined;
+  /** Whether the text leaves out the statistics. */
+  readonly isBrief?: boolean | undefined;
+  /** Whether the text says how to accept its findings. */
+  readonly offersAccept?: boolean | undefined;
   /** Seeds of each subject that were asked for; null if only the time was limited. */
   readonly seeds: number | null;
   readonly realTime: RealTimeTotals | null;
@@ -99,12 +122,21 @@ const sum = ({ rows }: CheckReport, of: (tally: CheckRow["tally"]) => number): n
 const testedIn = ({ rows }: CheckReport): Tested =>
   rows.map(({ tally }) => tally.tested).reduce(addTested, NOTHING_TESTED);
 
+/** The warnings that fail a strict check, if nothing else has. */
+export function strictWarnings({ isStrict, rows, kind }: CheckReport): string[] {
+  const isDecided = rows.some(({ failure, untested }) => failure !== null || untested.length > 0);
+  return isStrict && !isDecided && kind !== "packaged"
+    ? rows.flatMap(({ warnings }) => warnings)
+    : [];
+}
+
 /** `untested`: nothing failed, but the runs did not reach what they were meant to test. */
 export function outcomeOf(report: CheckReport): "failed" | "untested" | "interrupted" | "passed" {
   const { rows, interrupted } = report;
   if (rows.some(({ failure }) => failure !== null)) return "failed";
   if (rows.some(({ untested }) => untested.length > 0)) return "untested";
   if (interrupted) return "interrupted";
+  if (strictWarnings(report).length > 0) return "failed";
   // Each scenario that the user has named must run. The packaged ones run as far as there is time.
   if (report.kind === "suite" && rows.some(({ tally }) => tally.runs === 0)) return "untested";
   const isEnough = !isSuite(report) && sum(report, ({ runs }) => runs) >= USUAL_SEEDS;
@@ -129,9 +161,11 @@ export function reportJson(report: CheckReport): object {
   const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
   const { failure = null, tally } = main ?? {};
   const suite = suiteResultOf(report);
-  const scenarios = rows.map(({ name, reproduce, findings, written, tally: { tested } }, i) => {
-    return { scenario: name, ...suite.rows[i], reproduce, findings, written, tested };
-  });
+  const scenarios = rows.map(
+    ({ name, reproduce, stories: findings, written, tally: { tested } }, i) => {
+      return { scenario: name, ...suite.rows[i], reproduce, findings, written, tested };
+    },
+  );
   return {
     interrupted,
     runs: sum(report, ({ runs }) => runs),
@@ -156,7 +190,18 @@ export function reportJson(report: CheckReport): object {
     failure,
     violated: failure === null ? null : { seed: failure.verdict.seed, ...failure.first },
     reproduce: main?.reproduce ?? null,
-    findings: main?.findings ?? [],
+    findings: main?.stories ?? [],
+    allFindings: (main?.findings ?? []).map(
+      ({ name, level, phase, text, isAccepted, reproduce }) => ({
+        name,
+        level,
+        phase,
+        text,
+        isAccepted,
+        reproduce,
+      }),
+    ),
+    notRun: main?.notRun ?? [],
     written: main?.written ?? null,
     log: main?.log ?? null,
     ...(isSuite(report) ? { scenarios, failedAfterMs } : {}),
@@ -171,14 +216,25 @@ function reachedIn({ kind, rows: [row] }: CheckReport): Iterable<readonly [strin
 }
 
 /**
- * The report in lines: each failure with its story, what was not tested, and then the totals.
+ * The report in lines: the verdict, the table of drills, each finding with its command, and then the totals.
  *
  * @param listedMax - most seeds in a list
  */
 export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INFINITY): string[] {
   const { rows, interrupted, seeds } = report;
   const paragraphs = rows.flatMap((row) => {
-    const parts = [failureLines(row, report), remedyLines(row.remedies), gapLines(row), row.files];
+    const others = briefLines(
+      row.findings,
+      row.stories.map(({ name }) => name),
+    );
+    const parts = [
+      gapLines(row),
+      tableLines(row),
+      failureLines(row, report),
+      remedyLines(row.remedies),
+      others,
+      row.files,
+    ];
     const [, first, ...rest] = parts.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines]));
     if (first === undefined) return [];
     return [isSuite(report) ? `${row.name}: ${first}` : first, ...rest, ""];
@@ -188,26 +244,15 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
     seeds === null || isSuite(report) || rows.some(({ tally }) => hasTrials(tally.subject.scenario))
       ? counted(runs, "run")
       : `${runs} of ${seeds} seeds`;
-  const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);
-  const { drills = [], drilled = [], trials, tally } = rows[0] ?? {};
-  const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
-  const tried = trials?.limit === undefined ? trials?.result : undefined;
-  const tested = drills
-    .flatMap(({ verdict }) => verdict?.tested ?? [])
-    .reduce(addTested, testedIn(report));
-  const answer = [
-    ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
-    ...(tried ? [trialsSentence(tried)] : []),
-  ];
-  const table = drillLines(drilled);
-  // The story of a lone drill says all that its row would.
-  const hasTable = table.length > (outcomeOf(report) === "passed" ? 0 : 1);
+  const verdict = verdictLines(report);
   return [
-    ...(outcomeOf(report) === "passed" ? [...answer, ""] : []),
-    ...(hasTable ? [...table, ""] : []),
+    ...(verdict.length === 0 ? [] : [...verdict, ""]),
     ...paragraphs,
     ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
-    ...(isSuite(report) ? suiteTotals(report) : rows.flatMap((row) => totals(row, report))),
+    ...(isSuite(report)
+      ? suiteTotals(report)
+      : rows.flatMap((row) => (report.isBrief ? briefTotals(row) : totals(row, report)))),
+    ...(outcomeOf(report) === "untested" ? [] : [...new Set(rows.flatMap(notRunLines))]),
     ...rows.flatMap(({ name, tally, untested, warnings }) => {
       const of = isSuite(report) ? ` of ${name}` : "";
       const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
@@ -224,7 +269,66 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
       ];
     }),
     ...projectLines(report),
+  ].filter((line, i, all) => line !== "" || (all[i + 1] ?? "") !== "");
+}
+
+/** The first lines. A failure without a table begins with its story, and a check without a verdict with the reason. */
+function verdictLines(report: CheckReport): string[] {
+  const [row] = report.rows;
+  if (outcomeOf(report) === "passed") return passLines(report);
+  const warnings = strictWarnings(report);
+  if (warnings.length > 0)
+    return [`Failed, because the check is strict and has ${counted(warnings.length, "warning")}.`];
+  const [story] = row?.stories ?? [];
+  if (row === undefined || story === undefined || tableLines(row).length === 0) return [];
+  const { drilled = [], findings } = row;
+  const failed = drilled.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
+  const own = failed.find(({ name }) => name === story.drill);
+  const what = findings.find(({ name }) => name === story.name)?.text ?? story.sentence;
+  const verdict =
+    own === undefined
+      ? `Failed: ${what}`
+      : `Failed ${failed.length} of ${drilled.length} drills. When ${own.name}, ${story.first.name === SERVES_AGAIN ? "the service takes no more writes" : own.text}.`;
+  return [printable(verdict)];
+}
+
+function passLines(report: CheckReport): string[] {
+  const { rows } = report;
+  const { drills = [], findings = [], trials, tally } = rows[0] ?? {};
+  const accepted = acceptedSentence(findings);
+  if (accepted !== undefined) return [accepted];
+  const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
+  const tried = trials?.limit === undefined ? trials?.result : undefined;
+  const tested = drills
+    .flatMap(({ verdict }) => verdict?.tested ?? [])
+    .reduce(addTested, testedIn(report));
+  const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);
+  return [
+    ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
+    ...(tried ? [trialsSentence(tried)] : []),
   ];
+}
+
+/** Beside a story or a reason for no verdict, the row of a lone drill would add nothing. */
+function tableLines({ drilled = [], failure, untested }: SubjectReport): string[] {
+  const table = drillLines(drilled);
+  return table.length === 1 && (failure !== null || untested.length > 0) ? [] : table;
+}
+
+/** Of the totals, only what the check has changed or left out. */
+function briefTotals({ tally, trials, sweep, failure }: SubjectReport): string[] {
+  const { scenario } = tally.subject;
+  const moved = scenario.programs?.filter(({ reason }) => reason !== undefined);
+  const isSweepCut =
+    sweep !== undefined &&
+    failure === null &&
+    (sweep.faults < faultsFor(sweep) || sweep.unvisited.length > 0);
+  return [
+    ...engineLines({ ...scenario, programs: moved }),
+    ...rehearsalLines(tally),
+    ...(trials ? trialLines(hasTrials(scenario) ? { result: trials.result } : trials) : []),
+    ...(isSweepCut ? sweepLines(sweep, false).slice(0, 1) : []),
+  ].map(printable);
 }
 
 /** What the owner of a project can do next. */
@@ -236,8 +340,12 @@ function projectLines(report: CheckReport): string[] {
     .map((line) => printable(`  ${line}`));
   const heading =
     "Only these requests were tested. To keep or change them, save this as orrery.yaml in the project's folder:";
+  const accept = report.offersAccept
+    ? report.rows.flatMap(({ findings }) => acceptLines(findings))
+    : [];
   return [
     ...(lines === undefined ? [] : ["", heading, ...lines]),
+    ...(accept.length === 0 ? [] : ["", ...accept]),
     ...(hadUsualTime && outcomeOf(report) === "passed"
       ? ["", "This check had two minutes. To search for longer, add --for 30m."]
       : []),
@@ -245,10 +353,10 @@ function projectLines(report: CheckReport): string[] {
 }
 
 function failureLines(
-  { findings, searched, drilled = [] }: SubjectReport,
+  { stories, searched, drilled = [] }: SubjectReport,
   { realTime }: CheckReport,
 ): string[] {
-  const [main, ...others] = findings;
+  const [main, ...others] = stories;
   if (main === undefined) return [];
   return [
     ...(main.drill !== undefined && drilled.length > 1 ? [printable(`When ${main.drill}:`)] : []),

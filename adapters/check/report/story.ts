@@ -78,7 +78,8 @@ function shortForm(
       : `with ${count} ${plural(count, "fault", "faults")}${minimal || count === 1 ? "" : " (it may need fewer)"}`,
     ...(fileSystems === undefined ? [] : [whereItFails(fileSystems)]),
   ];
-  return [why === "" ? [what] : [what, why], [`${verdict.join(", ")}:`, ...steps.map(timed)]];
+  const isNew = why !== "" && steps.every(({ text }) => text !== why);
+  return [isNew ? [what, why] : [what], [`${verdict.join(", ")}:`, ...steps.map(timed)]];
 }
 
 /** What was violated and when, and what that means. */

@@ -32,7 +32,7 @@ const shop = (requests: object, options = {}): Scenario =>
 async function untested(scenario: Scenario, result: Partial<TrialsResult> = {}): Promise<string> {
   const subject = { scenario };
   const trials = { subject, verdict: verdictOf(1, null), result: { ...ALL_RUN, ...result } };
-  const row = { tally: new Tally(subject), failure: null, doubts: null, trials };
+  const row = { tally: new Tally(subject), findings: [], doubts: null, trials };
   const gaps = await gapsIn(row, { extent: "complete", howToAllow: (name) => `allow ${name}` });
   return gaps.untested.join("\n");
 }

@@ -2,6 +2,7 @@
 import { counted, formatDuration, formatTime, printable } from "../../../core/view/index.js";
 import type {
   AuditResult,
+  CheckFinding,
   TrialFinding,
   Trials,
   TrialsResult,
@@ -87,10 +88,7 @@ export function trialLines({ result, limit }: Pick<Trials, "result" | "limit">):
   if (limit !== undefined) return [`the requests got no trials, because ${limit}`];
   if (result === undefined) return [];
   const { missed, unrepeated, varying, failures } = result;
-  if (failures.length > 0)
-    return failures
-      .slice(1)
-      .map(({ trial, what, cause }) => `${nameOfTrial(trial)} failed too: ${what}; ${cause}`);
+  if (failures.length > 0) return [];
   return [
     ...(varying.length > 0
       ? [`not compared, because they vary: ${limited(varying).join(", ")}`]
@@ -104,12 +102,15 @@ export function trialLines({ result, limit }: Pick<Trials, "result" | "limit">):
 
 /** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */
 export function trialWarnings(
-  { warnings, gaps, start }: TrialsResult,
+  { gaps, start }: TrialsResult,
+  all: readonly CheckFinding[],
   areChosen: boolean,
 ): string[] {
-  const findings = warnings.map(
-    ({ trial, what, cause }) => `${what}: ${cause}. To see it, add --trial ${trial}`,
-  );
+  const findings = all
+    .filter(
+      ({ phase, level, isAccepted }) => phase === "trials" && level === "warning" && !isAccepted,
+    )
+    .map(({ text, trial }) => `${text}. To see it, add --trial ${trial}`);
   // More time would not help here, so the check keeps its verdict.
   const shortfalls =
     start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];

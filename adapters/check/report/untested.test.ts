@@ -24,7 +24,7 @@ test.each([
     tally.tested = { ...NOTHING_TESTED, runs: decided + undecided, histories };
     const reason = expect.stringMatching(/^no client history was decided.*allow histories$/);
     const call = { extent, howToAllow: (name: string) => `allow ${name}` };
-    expect(await gapsIn({ tally, failure: null, doubts: null }, call)).toEqual({
+    expect(await gapsIn({ tally, findings: [], doubts: null }, call)).toEqual({
       untested: Array(gaps).fill(reason),
       warnings: Array(warnings).fill(reason),
     });
@@ -36,7 +36,7 @@ test("a test warns if only some histories were decided, because it prints no tot
   const histories = { decided: 1, undecided: 2, requests: 9, succeeded: 9, reads: 3 };
   tally.tested = { ...NOTHING_TESTED, runs: 3, histories };
   tally.undecidedSeeds.push(2, 3);
-  expect(await reportOn({ tally, failure: null, doubts: null }, "complete")).toMatchObject({
+  expect(await reportOn({ tally, findings: [], doubts: null }, "complete")).toMatchObject({
     untested: [],
     warnings: [expect.stringMatching(/^2 of 3 client histories.*seed 2/)],
   });

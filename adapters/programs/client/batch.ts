@@ -5,7 +5,13 @@
 
 import { type LogRecord, type Micros, nameMatches, SECOND } from "../../../core/kernel/index.js";
 import type { AuditResult } from "../../../sim/campaign/index.js";
-import { type BatchFault, readBatchPoint } from "../../../sim/scenario/index.js";
+import {
+  type BatchFault,
+  follows,
+  purposeOf,
+  readBatchPoint,
+  rolesOf,
+} from "../../../sim/scenario/index.js";
 import { type Batch, outside, type Process } from "../runtime/index.js";
 import type { Audit } from "./audit.js";
 import type { Client } from "./client.js";
@@ -18,6 +24,8 @@ const LOOK: Micros = SECOND / 10;
 const RECOVERY_MAX: Micros = 25 * SECOND;
 /** A recovery may take several starts, because a fault kills the process once more after an error. */
 const STARTS_MAX = 4;
+/** By default, systemd gives up on a unit that starts more than five times within this time. */
+const START_LIMIT_INTERVAL: Micros = 10 * SECOND;
 /** Before the fault, the client takes so long to see how many servers work. */
 const SURVEY: Micros = 2 * SECOND;
 
@@ -63,7 +71,7 @@ export class BatchDriver {
     void this.#strikeAll();
     const usual = await writeUntil(
       client,
-      () => (client.workload.batchLimits && this.#endedAt) ?? end,
+      () => (purposeOf(client.workload, "batch") && this.#endedAt) ?? end,
       // Each write must be read back from each server, and only those that lead a process to its next point are worth that.
       () => client.now >= this.fault.at && (this.#isRecovering || this.#process === undefined),
     );
@@ -94,6 +102,7 @@ export class BatchDriver {
       this.#struckAt.push(client.now);
       this.#isRecovering = true;
       this.#hasRecovered = await this.#awaitRecovery(usual);
+      if (this.#hasRecovered && this.#hasStartLimit) await client.sleep(START_LIMIT_INTERVAL);
       this.#isRecovering = false;
       if (this.#hasRecovered) this.#prepareStrike();
     }
@@ -106,6 +115,14 @@ export class BatchDriver {
     const { host, unit } = this.fault;
     return [...this.client.process.run.processes].find(
       (each) => each.node === host && each.isAlive && nameMatches(unit, each.unit),
+    );
+  }
+
+  get #hasStartLimit(): boolean {
+    const { scenario } = this.client.process.run.simulation;
+    return (
+      follows(scenario, "batches-mind-start-limit") &&
+      rolesOf(scenario).some(({ supervisor }) => supervisor === "systemd")
     );
   }
 
@@ -148,7 +165,7 @@ export class BatchDriver {
   #prepareStrike(): void {
     const { client, fault } = this;
     const batch = this.#batch;
-    const { deadlineMs = Infinity } = client.workload.batchLimits ?? {};
+    const { deadlineMs = Infinity } = purposeOf(client.workload, "batch") ?? {};
     if (outside(() => Date.now()) > deadlineMs) batch.open.clear();
     const [next] = batch.open.values();
     const process = this.#process;
@@ -165,7 +182,7 @@ export class BatchDriver {
     const last = this.#batch.struck.at(-1);
     if (last === undefined || !this.#hasRecovered) return;
     const { age } = readBatchPoint(last);
-    const latest = Math.max(age, client.workload.batchLimits?.latestAge ?? 0);
+    const latest = Math.max(age, purposeOf(client.workload, "batch")?.latestAge ?? 0);
     await client.sleep(Math.min(deadlineOf(latest), WINDOW - age) - (this.#process?.uptime ?? 0));
   }
 

@@ -42,6 +42,17 @@ export interface Exchange extends Reply, Entry {
   readonly isDiverted?: boolean;
 }
 
+/** How the client writes and reads: with templates of requests, or through a module of the user's. */
+export interface Access {
+  /** Whether the client sees the servers' own replies. A module only returns or throws. */
+  readonly hasReplies: boolean;
+  write(server: Server, entry: Entry): Promise<Exchange>;
+  read(server: Server, entry: Entry): Promise<Exchange>;
+  has(kind: ChangeKind): boolean;
+  /** @param session - one that sees the write */
+  change(kind: ChangeKind, write: Exchange, session?: Session): Promise<Exchange>;
+}
+
 /** What templates and modules need of the client. */
 export interface Sender {
   readonly process: Process;

@@ -5,7 +5,7 @@ import { inspect } from "node:util";
 import { follows } from "../../../sim/scenario/index.js";
 import { Modules } from "../node/process/index.js";
 import type { SimulatedProcess } from "../runtime/index.js";
-import type { ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
+import type { Access, ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
 import { type Reply, SILENCE, TIMEOUT_MS } from "./protocols.js";
 
 type Operation = "write" | "read" | ChangeKind;
@@ -13,7 +13,8 @@ type Operation = "write" | "read" | ChangeKind;
 const COMMANDS = ["operate", "restore"] as const;
 export type Command = (typeof COMMANDS)[number];
 
-export class ClientModule {
+export class ClientModule implements Access {
+  readonly hasReplies = false;
   #exports: Partial<Record<Operation | Command, (call: object) => unknown>> = {};
 
   constructor(private readonly client: Sender) {}
@@ -83,7 +84,19 @@ export class ClientModule {
     return { ...reply, text: `no result within ${TIMEOUT_MS / 1000} s` };
   }
 
-  async call(operation: Operation, server: Server, entry: Entry): Promise<Exchange> {
+  write(server: Server, entry: Entry): Promise<Exchange> {
+    return this.#call("write", server, entry);
+  }
+
+  read(server: Server, entry: Entry): Promise<Exchange> {
+    return this.#call("read", server, entry);
+  }
+
+  change(kind: ChangeKind, write: Exchange): Promise<Exchange> {
+    return this.#call(kind, write.server, write);
+  }
+
+  async #call(operation: Operation, server: Server, entry: Entry): Promise<Exchange> {
     const { client } = this;
     const { key, value } = entry;
     let { result } = entry;

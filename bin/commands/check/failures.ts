@@ -69,7 +69,7 @@ export class FailureFolder {
     return {
       ...row,
       reproduce,
-      findings: row.findings.map((each) =>
+      stories: row.stories.map((each) =>
         reproduce !== null && each.reproduce === row.reproduce ? { ...each, reproduce } : each,
       ),
       files: [...row.files, ...lines.map(printable)],

@@ -4,6 +4,7 @@ import {
   type CheckLimits,
   type CheckResult,
   type CheckRow,
+  mainFailureOf,
   NOTHING_TESTED,
   type Runners,
   runCheck,
@@ -57,15 +58,15 @@ export async function checkGoTests(
       ? await checkPackage(runners, folder, flags, own, subjects)
       : {
           tally: new Tally(subject),
-          failure: null,
+          findings: [],
           doubts: { difference: null, untested: built.diagnostics.map(formatDiagnostic) },
         };
     rows.push(row);
-    if (row.failure !== null) failedAfterMs ??= Date.now() - beganMs;
+    if (mainFailureOf(row) !== null) failedAfterMs ??= Date.now() - beganMs;
   }
   return {
     rows,
-    failed: rows.findIndex(({ failure }) => failure !== null),
+    failed: rows.findIndex((row) => mainFailureOf(row) !== null),
     failedAfterMs,
     tookMs: Date.now() - beganMs,
   };

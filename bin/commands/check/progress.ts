@@ -2,8 +2,8 @@
 
 import {
   drillCells,
-  drillLines,
-  drillReport,
+  drillProgress,
+  drillReports,
   withoutCommands,
 } from "../../../adapters/check/report/index.js";
 import { counted, printable } from "../../../core/view/index.js";
@@ -53,16 +53,14 @@ export function progress(
             : `the servers are up, and a write to ${serving.join(" and ")} was read back`,
         );
     },
-    onDrills(drills) {
-      const reports = drills.map(drillReport);
-      const lines = drillLines(reports);
-      if (!screen.isDrawn) for (const line of lines.slice(-1)) sayAbove(screen, line);
+    onDrills(drills, findings) {
+      const reports = drillReports(drills, findings);
+      const done = reports.filter(({ outcome }) => outcome !== "not-run").length;
+      const [last, next] = [reports[done - 1], reports[done]];
+      if (!screen.isDrawn && last !== undefined) sayAbove(screen, drillProgress(last));
       drilled = reports.map(drillCells);
-      const title =
-        lines.length < drills.length
-          ? `drill: ${drills[lines.length]?.name}`
-          : "the drills are done";
-      screen.show({ title, done: lines.length, total: drills.length, rows: drilled });
+      const title = next === undefined ? "the drills are done" : `drill: ${next.name}`;
+      screen.show({ title, done, total: drills.length, rows: drilled });
     },
     onTrials(title) {
       if (!screen.isDrawn) sayAbove(screen, title);

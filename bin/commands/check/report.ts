@@ -1,25 +1,31 @@
 import {
-  drillReport,
+  drillReports,
   type FailedRun,
   findingOf,
   gapsIn,
+  type ListedFinding,
   machineWarnings,
   type SubjectReport,
   saveDisks,
   saveTrace,
+  staleEntries,
   testGaps,
   unrepeatedIn,
 } from "../../../adapters/check/report/index.js";
 import {
+  type CheckFinding,
   type CheckRow,
   type Investigation,
   investigate,
   isProperty,
+  mainFailureOf,
   type ShrunkFailure,
   type ShrunkScenario,
   scenarioOfFailure,
+  toldFailures,
 } from "../../../sim/campaign/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
+import { withTrial } from "../../../sim/scenario/index.js";
 import { lostValueOf } from "../../../viz/analysis/incident/index.js";
 import { inputOf } from "../../flags/inputs.js";
 import type { Options } from "../../flags/options.js";
@@ -48,7 +54,7 @@ export interface Reporting {
 
 const NOTHING_MORE: Investigation = { damage: null, searched: 0, smaller: null };
 
-const NO_FAILURE = { failure: null, findings: [], reproduce: null, searched: 0 } as const;
+const NO_FAILURE = { failure: null, stories: [], reproduce: null, searched: 0 } as const;
 
 const NO_FILES = { written: null, log: null, files: [] } as const;
 
@@ -58,21 +64,49 @@ export async function reportOn(
   row: CheckRow,
   reporting: Reporting,
 ): Promise<SubjectReport> {
-  const drilled = row.drills?.map((drill) => ({
-    ...drillReport(drill),
-    ...(drill.failure && { reproduce: reproduction(subject, drill.failure, reporting.flags) }),
-  }));
-  return { ...(await reportOnFailure(subject, row, reporting)), ...(drilled && { drilled }) };
+  const { flags } = reporting;
+  const told = await reportOnFailure(subject, row, reporting);
+  // A failure that does not repeat is no finding.
+  const findings = row.findings
+    .filter(({ failure, isAccepted }) => !failure || isAccepted || told.failure !== null)
+    .map(
+      (finding): ListedFinding => ({ ...finding, reproduce: commandOf(finding, subject, flags) }),
+    );
+  return {
+    ...told,
+    findings,
+    warnings: [...told.warnings, ...staleEntries(row, flags.accept ?? [])],
+    ...(row.drills && { drilled: drillReports(row.drills, findings) }),
+  };
+}
+
+function commandOf(finding: CheckFinding, subject: NamedSubject, flags: Options): string {
+  const { failure, trial, scenario = subject.scenario } = finding;
+  if (failure !== undefined) return reproduction({ ...subject, scenario }, failure, flags);
+  const mode = modeWords(withTrial(scenario, trial), subject.invariants);
+  return commandLine(
+    "run",
+    ...withOptionsFile(subject.words, flags),
+    "--seed",
+    String(flags.from ?? 1),
+    ...mode,
+  );
 }
 
 async function reportOnFailure(
   subject: NamedSubject,
   row: CheckRow,
   reporting: Reporting,
-): Promise<SubjectReport> {
+): Promise<Omit<SubjectReport, "findings">> {
   const { flags, out, runners, timeMs, screen, signal } = reporting;
   const { scenario, invariants, name, words, variant } = subject;
-  const { failure, tally } = row;
+  const { tally } = row;
+  const failure = mainFailureOf(row);
+  const [mainFinding, ...others] = toldFailures(row);
+  const further = others.map((each) => each.failure);
+  // The damage that follows an early warning belongs to the same finding.
+  const nameOf = (each: ShrunkFailure): string =>
+    (others.find((other) => other.failure === each) ?? mainFinding)?.name ?? "";
   const recording = runners.realTime?.recording ?? undefined;
   const recorded =
     out === undefined || recording === undefined ? NO_FILES : writeLogOnly(out, recording);
@@ -140,10 +174,11 @@ async function reportOnFailure(
   };
   const evidence = signal.aborted ? undefined : await evidenceFrom(runners, runOf(failure));
   const evidences = new Map([[failure, evidence]]);
-  for (const each of signal.aborted ? [] : (row.further ?? []))
+  for (const each of signal.aborted ? [] : further)
     evidences.set(each, await evidenceFrom(runners, runOf(each)));
   const told = (each: ShrunkFailure) => ({
     ...findingOf({ ...runOf(each), evidence: evidences.get(each) }),
+    name: nameOf(each),
     ...(each.drill && { drill: each.drill }),
     reproduce: reproduction(subject, each, flags),
   });
@@ -151,6 +186,7 @@ async function reportOnFailure(
   const about = {
     ...row,
     name,
+    failure,
     reproduce,
     searched,
     untested,
@@ -171,8 +207,8 @@ async function reportOnFailure(
             ...saveTrace(out, runOf(failure), evidence),
             ...saveDisks(out, scenario, evidence.disks),
           ];
-    const findings = [told(worst), ...warnings, ...(row.further ?? []).map(told)];
-    return { ...about, findings, ...files, files: [...files.files, ...disks] };
+    const stories = [told(worst), ...warnings, ...further.map(told)];
+    return { ...about, stories, ...files, files: [...files.files, ...disks] };
   }
   // The story is that of the run that is written.
   const run = smaller === null ? runOf(worst) : smallerRun(runOf(worst), smaller);
@@ -181,7 +217,7 @@ async function reportOnFailure(
   const again = files?.written?.reproduce ?? reproduction(subject, worst, flags);
   return {
     ...about,
-    findings: [{ ...main, reproduce: again }, ...warnings],
+    stories: [{ ...main, name: nameOf(worst), reproduce: again }, ...warnings],
     ...(files ?? NO_FILES),
   };
 }

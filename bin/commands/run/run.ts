@@ -75,7 +75,6 @@ interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
   readonly auditAt?: Micros | undefined;
   readonly overwrite?: true;
   readonly quiet?: true;
-  readonly verbose?: true;
   readonly brief?: true;
 }
 

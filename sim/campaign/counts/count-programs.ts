@@ -45,6 +45,8 @@ export class ProgramCounter {
   readonly #endedBeforeWork = new Map<Counts, number>();
   readonly #faults = { begun: 0, ended: 0 };
   #lastFaultEnd: Micros = 0;
+  /** The first call that only the native engine could have served. */
+  beyondEngine: { readonly host: string; readonly what: string } | undefined;
 
   constructor(seed: number, tracedWord?: string) {
     this.#tracedWord = tracedWord;
@@ -133,7 +135,8 @@ export class ProgramCounter {
         program.spins = addCalls(program.spins, [textOf(fields, "place")]);
         return;
       case "program.lacked":
-        program.lacked = addCalls(program.lacked, [textOf(fields, "what")]);
+        if (fields.needsNative) this.beyondEngine ??= { host, what: textOf(fields, "what") };
+        else program.lacked = addCalls(program.lacked, [textOf(fields, "what")]);
         return;
       case "program.addon": {
         const file = [textOf(fields, "file")];

@@ -20,6 +20,8 @@ import { WatchedRun } from "./watched-run.js";
 
 /** The verdict on a run, as campaigns collect it. */
 export interface RunVerdict {
+  /** @internal In a run with a purpose: the first call that only the native engine could have served. */
+  readonly beyondEngine?: { readonly host: string; readonly what: string };
   readonly seed: number;
   readonly failed: boolean;
   readonly events: number;
@@ -208,11 +210,12 @@ export class JudgedRun {
       ...findings,
       ...(lastWord === null ? {} : { lastWord }),
       ...(tracedWord === undefined ? {} : { traced: found.programs.traced }),
+      ...(found.programs.beyondEngine && { beyondEngine: found.programs.beyondEngine }),
       ...(found.points.length === 0 ? {} : { points: found.points }),
       ...(found.strikes.length === 0 ? {} : { strikes: found.strikes }),
       ...(failed && made.length > 0 && { made }),
       ...(found.audit &&
-        (workload?.isFirstRun || workload?.auditAt || workload?.trial) && { audit: found.audit }),
+        (workload?.purpose || workload?.auditAt || workload?.trial) && { audit: found.audit }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
       ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),

@@ -97,7 +97,7 @@ test.each<[string, object]>([
   ["rules 2", { programRules: 2 }],
   ["no client", { workload: undefined }],
   ["a rollout", { rehearsal: {} }],
-  ["a timeline", { timeline: [{}] }],
+  ["a timeline", { timeline: [{ action: { kind: "mark" } }] }],
   ["no faults", scenarioWith(["web", "db"], { faults: "none" })],
   [
     "faults that the user has chosen",

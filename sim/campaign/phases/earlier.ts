@@ -1,6 +1,7 @@
 import { nextMidnight, type Scenario, UNNAMED_RULES } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, Subject } from "../runners/runner.js";
+import type { Accepted } from "./accepted.js";
 import { withAuditAt } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
 import { type Repetition, withChoices } from "./repetition.js";
@@ -17,6 +18,7 @@ export async function repeatEarlier(
   runner: Runner,
   given: Subject,
   failures: readonly EarlierFailure[],
+  accepted: Accepted,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure | null } | null> {
   for (const { seed, plan, auditAt, onVerdict, ...choices } of failures) {
@@ -40,6 +42,8 @@ export async function repeatEarlier(
     const verdict = first.failed
       ? await withFirstRun({ size: 1, run: async () => first }, runner)({ ...task, ...subject })
       : first;
+    // It may have been kept before its finding was accepted.
+    if (accepted.coverOf(scenario, plan, verdict)?.rest.length === 0) continue;
     onVerdict(verdict);
     if (!verdict.failed && !verdict.doubts?.isCrash) continue;
     const tally = new Tally(subject);

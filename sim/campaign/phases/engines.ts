@@ -2,12 +2,14 @@
 import { programNames } from "../../../core/host/index.js";
 import type { Parsed } from "../../../core/kernel/index.js";
 import {
+  hasCommands,
   isGoProgram,
   nativeEngineOf,
   type PluginSpec,
   readProgram,
   runsGoTests,
   type Scenario,
+  stepsBefore,
   withSpins,
 } from "../../scenario/index.js";
 import { loadPlugins } from "../../simulation/index.js";
@@ -88,12 +90,11 @@ const isInNodeEngine = ({ engine, module }: PluginSpec): boolean =>
   engine === undefined && !isGoProgram(module);
 
 /** A Node server takes the commands before it along. Before any other server, those commands have loaded the addon. */
-function nodeProgramsOf({ programs = [], procfile }: Scenario, server: PluginSpec): PluginSpec[] {
+function nodeProgramsOf(scenario: Scenario, server: PluginSpec): PluginSpec[] {
   if (isInNodeEngine(server))
-    return procfile === undefined && mayExportMain(server) ? [] : [server];
-  const steps = (procfile?.starts ?? [])
-    .filter((start) => start.server === server.module)
-    .flatMap((start) => start.steps.map(({ command }) => command?.module));
+    return !hasCommands(scenario) && mayExportMain(server) ? [] : [server];
+  const { programs = [] } = scenario;
+  const steps = stepsBefore(scenario, server.module);
   return programs.filter((program) => steps.includes(program.module) && isInNodeEngine(program));
 }
 

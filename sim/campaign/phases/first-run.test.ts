@@ -97,7 +97,7 @@ test("the first run has no faults, upgrades, rollout or expectations", async () 
       plan: NO_FAULTS,
       ends: "failure",
       scenario: {
-        workload: { isFirstRun: true },
+        workload: { purpose: { kind: "first-run" } },
         timeline: timeline.slice(1),
         rehearsal: undefined,
         expect: [],
@@ -159,7 +159,7 @@ test.each([
     });
     expect(runner.tasks[0]?.scenario).toMatchObject({
       duration: scenario.duration + 10 * MINUTE,
-      workload: { discovery: {} },
+      workload: { purpose: { discovery: {} } },
     });
   },
 );

@@ -5,12 +5,14 @@ import type { AuditResult } from "../judges/audits.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { TrialsResult } from "../properties/trial-results.js";
 import type { Runner, Subject } from "../runners/runner.js";
+import type { Accepted } from "./accepted.js";
 import type { Drill } from "./drills.js";
 import type { EarlierFailure } from "./earlier.js";
+import type { CheckFinding } from "./findings.js";
 import type { Exploration } from "./first-run.js";
 import type { Remedy } from "./remedies.js";
 import type { SeedLoop, SeedOptions, SeedResult } from "./seeds.js";
-import type { ShrinkLimits, ShrunkFailure } from "./shrink.js";
+import type { ShrinkLimits } from "./shrink.js";
 import type { Sweep, SweepResult } from "./sweep/index.js";
 import type { Tally } from "./tally.js";
 
@@ -38,6 +40,8 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly earlier?: readonly EarlierFailure[];
   /** Called with a failure that repeats, before it is shrunk. */
   readonly onFailure?: ((verdict: RunVerdict) => void) | undefined;
+  /** The names of known findings, which neither fail nor end the check. */
+  readonly accepted?: readonly string[] | undefined;
   /** Whether it has drills although it has only one seed. */
   readonly alwaysDrills?: boolean | undefined;
   /** Whether `timeMs` is a default, which does not end the trials that the user has chosen. */
@@ -45,7 +49,9 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly exploration?: Exploration | undefined;
   readonly onFirstRun?: ((audit: AuditResult) => void) | undefined;
   /** Called before the first drill, and after each. */
-  readonly onDrills?: ((drills: readonly Drill[]) => void) | undefined;
+  readonly onDrills?:
+    | ((drills: readonly Drill[], findings: readonly CheckFinding[]) => void)
+    | undefined;
   /** Called before each run of trials, with what it does. */
   readonly onTrials?: ((doing: string) => void) | undefined;
   readonly onSweep?: ((sweep: Sweep) => void) | undefined;
@@ -60,27 +66,36 @@ export interface Trials {
   readonly result?: TrialsResult | undefined;
   /** Why the trials say nothing, although the servers work. */
   readonly limit?: string | undefined;
+  /** Whether trials were left because the service did not recover from an accepted finding. */
+  readonly isCutShort?: boolean | undefined;
   /** Whether the whole sweep was asked for in a check that has only trials. */
   readonly dropsSweep?: boolean | undefined;
+}
+
+/** A phase that was left out. */
+export interface NotRun {
+  readonly phase: string;
+  /** It follows "because". */
+  readonly reason: string;
 }
 
 /** What a check found out about one subject. */
 export interface CheckRow {
   readonly tally: Tally;
-  /** The failure with the lowest seed, with its faults shrunk; null if no seed failed, or if there are doubts. */
-  readonly failure: ShrunkFailure | null;
+  /** The failure of a seed or a trial comes first, with its faults shrunk. With doubts, no failure counts. */
+  readonly findings: readonly CheckFinding[];
+  /** Absent unless the check has come to its end without a failure. */
+  readonly notRun?: readonly NotRun[];
   /** Why the runs say nothing about the scenario's programs; null if they do. */
   readonly doubts: ProgramDoubts | null;
   /** The run without faults, which precedes those with the built-in client. */
   readonly firstRun?: RunVerdict | undefined;
-  /** Absent if there are none. If one has failed, `failure` is the first such, and no seed has run without `keepGoing`. */
+  /** Absent if there are none. */
   readonly drills?: readonly Drill[];
   /** Absent if none were due. If they decide the check, the tally has only their run. */
   readonly trials?: Trials;
-  /** Absent if nothing was to be swept. If only the sweep has failed, `failure` is its first. */
+  /** Absent if nothing was to be swept. */
   readonly sweep?: Sweep;
-  /** The first failed drill of each property, and with `keepGoing` the sweep's first failure of each kind of fault, except `failure`. */
-  readonly further?: readonly ShrunkFailure[];
   /** The more careful policies that were tried after a rehearsal had failed. Absent if there is none. */
   readonly remedies?: readonly Remedy[];
 }
@@ -105,12 +120,15 @@ export interface Check extends Runners {
   found: SeedResult;
   /** Real time until the last seed had ended, in ms. */
   tookMs: number;
-  /** One for each tally, once the seeds are over. */
-  rows: CheckRow[];
+  accepted: Accepted;
+  /** By the position of their subject, in the order in which they were found. */
+  readonly findings: Map<number, CheckFinding[]>;
+  /** What has become of a subject's failed seed. */
+  readonly afterSeeds: Map<Tally, Pick<CheckRow, "doubts" | "remedies">>;
 }
 
 /**
  * One part of a check. It asks a runner for runs, and so knows nothing of threads or queues. It returns nothing to let the next phase
- * go on, `ended` if the rows are final, or the subject with which the check must begin again.
+ * go on, `ended` if the search is over, or the subject with which the check must begin again.
  */
 export type Phase = (check: Check) => Promise<undefined | "ended" | Subject>;

@@ -3,15 +3,19 @@
 import { withPeers } from "../../faults/index.js";
 import { hasTrials, NO_FAULTS, withMaxWrites } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
+import type { TrialFinding } from "../properties/trial-results.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
+import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
 import { drillsOf, runDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
 import { asSeed } from "./early-audit.js";
 import { withFitterEngine } from "./engines.js";
-import { onBothFileSystems, withFileSystems } from "./file-systems.js";
-import { explore, withFirstRun } from "./first-run.js";
+import { onBothFileSystems } from "./file-systems.js";
+import { findingOfRun, findingOfTrial, findingsOfDrills, mainFailureOf } from "./findings.js";
+import { explore, unlessLimited, withFirstRun } from "./first-run.js";
 import { tryRemedies } from "./remedies.js";
+import { addFinding, findingsAt, isDecided } from "./rows.js";
 import { SeedLoop } from "./seeds.js";
 import {
   type ShrunkFailure,
@@ -20,16 +24,17 @@ import {
   unshrunkFailure,
   withShortRun,
 } from "./shrink.js";
-import type { Check, CheckLimits, CheckRow, Phase } from "./state.js";
-import { mayBatch, needsSweep, runSweep, type SweepResult, sweepRunsMax } from "./sweep/index.js";
+import type { Check, CheckLimits, Phase } from "./state.js";
+import { mayBatch, needsSweep, runSweep, type SweepFailure, sweepRunsMax } from "./sweep/index.js";
 import { Tally } from "./tally.js";
-import { runTrials, wantsTrials, withDoubts } from "./trials.js";
+import { runTrials, whyNoTrials, withDoubts } from "./trials.js";
 
 /** In their order. */
 export const PHASES: readonly Phase[] = [
   repeatEarlierFailures,
   runWithoutFaults,
   drill,
+  repeatBesideAccepted,
   tryRequests,
   runFirstSeeds,
   sweepEarly,
@@ -38,9 +43,6 @@ export const PHASES: readonly Phase[] = [
   shrinkFailures,
   tryOtherPolicies,
   sweepLate,
-  addDrills,
-  addTrials,
-  compareFileSystems,
 ];
 
 /**
@@ -50,17 +52,25 @@ export const PHASES: readonly Phase[] = [
 const SEEDS_BEFORE_SWEEP = { usual: 5, withBatches: 1, withPeers: 100 } as const;
 
 async function repeatEarlierFailures(check: Check): Promise<"ended" | undefined> {
-  const { again, subjects, limits } = check;
+  return check.limits.accepted?.length ? undefined : repeatKept(check);
+}
+
+/** Only the drills show which of the kept failures are accepted. */
+async function repeatBesideAccepted(check: Check): Promise<"ended" | undefined> {
+  return check.limits.accepted?.length ? repeatKept(check) : undefined;
+}
+
+async function repeatKept(check: Check): Promise<"ended" | undefined> {
+  const { again, subjects, limits, accepted } = check;
   const { earlier = [], signal } = limits;
   if (again === null || earlier.length === 0) return undefined;
   const [subject] = subjects;
-  const repeated = subject && (await repeatEarlier(again, subject, earlier, signal));
+  const repeated = subject && (await repeatEarlier(again, subject, earlier, accepted, signal));
   // In the wrong engine it proves nothing, and the seeds then lead to the right one.
   if (!repeated || (await withFitterEngine(repeated.tally)) !== null) return undefined;
   check.tookMs = Date.now() - check.beganMs;
   check.found = { tallies: [repeated.tally], failed: 0, failedAfterMs: check.tookMs };
-  check.rows = [{ ...repeated, doubts: repeated.failure ? null : repeated.tally.doubts }];
-  await compareFileSystems(check);
+  if (repeated.failure !== null) addFinding(check, 0, findingOfRun("kept", repeated.failure));
   return "ended";
 }
 
@@ -99,29 +109,33 @@ async function drill(check: Check): Promise<"ended" | Subject | undefined> {
   const { subject } = firstRun;
   const drills = drillsOf(subject.scenario, audit);
   if (drills.length === 0) return undefined;
-  await unlessAborted(runDrills(again, subject, drills, limits), limits);
+  const found = () => findingsOfDrills(subject, drills, limits.accepted);
+  const onDrills = () => limits.onDrills?.(drills, found());
+  const runOpen = () =>
+    unlessAborted(runDrills(again, subject, drills, { ...limits, onDrills }), limits);
+  await runOpen();
+  if (drills.every(({ verdict }) => verdict && !verdict.doubts)) {
+    drills.push(...new Accepted(limits.accepted ?? [], drills).furtherDrills(subject.scenario));
+    await runOpen();
+  }
   check.drills = drills;
+  check.accepted = new Accepted(limits.accepted ?? [], drills);
+  for (const finding of found()) addFinding(check, 0, finding);
   const verdicts = drills.flatMap(({ verdict }) => verdict ?? []);
   const [room] = verdicts.flatMap((each) => each.audit?.room ?? []);
   if (room !== undefined && subject.scenario.workload?.maxWrites === undefined) {
     limits.onFirstRun?.({ ...audit, room });
     return { ...subject, scenario: withMaxWrites(subject.scenario, room.maxWrites) };
   }
-  const decisive =
-    verdicts.find(({ failed }) => failed && !limits.keepGoing) ??
-    verdicts.find(({ doubts }) => doubts);
+  const failed = isDecided(check) ? mainFailureOf(findingsAt(check, 0))?.verdict : undefined;
+  const decisive = failed ?? verdicts.find(({ doubts }) => doubts);
   if (decisive === undefined) return undefined;
-  const tally = decideBy(check, subject, decisive);
-  const fitter = await findFitterEngine(check);
-  if (fitter !== undefined) return fitter;
-  check.rows = [{ tally, failure: null, doubts: tally.doubts }];
-  await addDrills(check);
-  await compareFileSystems(check);
-  return "ended";
+  decideBy(check, subject, decisive);
+  return (await findFitterEngine(check)) ?? "ended";
 }
 
 /** As with a kept failure, the run that decides the check counts as its only one. */
-function decideBy(check: Check, subject: Subject, verdict: RunVerdict): Tally {
+function decideBy(check: Check, subject: Subject, verdict: RunVerdict): void {
   const tally = new Tally(subject);
   tally.add(verdict);
   check.tookMs = Date.now() - check.beganMs;
@@ -130,72 +144,55 @@ function decideBy(check: Check, subject: Subject, verdict: RunVerdict): Tally {
     failed: verdict.failed ? 0 : -1,
     failedAfterMs: verdict.failed ? check.tookMs : null,
   };
-  return tally;
 }
 
 async function tryRequests(check: Check): Promise<"ended" | Subject | undefined> {
   const { again, limits, firstRun, beganMs } = check;
   const [given] = limits.hasOneSubject ? check.subjects : [];
-  if (!again || !given || firstRun?.verdict.failed || !wantsTrials(given.scenario, limits))
+  if (!again || !given || firstRun?.verdict.failed || whyNoTrials(given.scenario, limits) !== null)
     return undefined;
   const time = { beganMs, runMs: (Date.now() - beganMs) / (check.drills.length + 1) };
+  const takesAccepted = (finding: TrialFinding): boolean => {
+    const name = check.accepted.nameFor(given.scenario, finding);
+    if (name !== undefined) addFinding(check, 0, findingOfTrial("failure", finding, name));
+    return name !== undefined;
+  };
   const trials = limits.signal?.aborted
     ? undefined
-    : await unlessAborted(runTrials(again, given, limits, time), limits);
+    : await unlessAborted(runTrials(again, given, limits, time, takesAccepted), limits);
   const isAll = hasTrials(given.scenario);
   if (trials === undefined) {
     if (!isAll) return undefined;
-    check.rows = [{ tally: new Tally(given), failure: null, doubts: null }];
+    check.found = { ...check.found, tallies: [new Tally(given)] };
     return "ended";
   }
   if (isAll && limits.exploration?.beginsAgain(trials.verdict, given.scenario)) return "ended";
   const verdict = withDoubts(trials);
   const isOpen = verdict.doubts !== undefined || trials.limit !== undefined;
   check.trials = trials;
+  if (verdict.failed)
+    addFinding(
+      check,
+      0,
+      findingOfRun("trials", singleFaultFailure(trials.subject, verdict, NO_FAULTS)),
+    );
+  const { failures = [], warnings = [] } = trials.result ?? {};
+  for (const each of failures.slice(1)) addFinding(check, 0, findingOfTrial("failure", each));
+  for (const each of warnings)
+    addFinding(
+      check,
+      0,
+      findingOfTrial("warning", each, check.accepted.nameFor(given.scenario, each)),
+    );
   // Nobody has asked for the trials of a write that the check has found, so the seeds go on without them.
   if (!isAll && !verdict.failed && !(isOpen && given.scenario.workload?.steps)) return undefined;
-  const tally = decideBy(check, trials.subject, verdict);
+  decideBy(check, trials.subject, verdict);
   const fitter = await findFitterEngine(check);
   if (fitter !== undefined) {
     const { programs, spins } = fitter.scenario;
     return { ...given, scenario: { ...given.scenario, programs, ...(spins && { spins }) } };
   }
-  const failure = verdict.failed ? singleFaultFailure(trials.subject, verdict, NO_FAULTS) : null;
-  check.rows = [{ tally, failure, doubts: tally.doubts, firstRun: verdict }];
-  await addDrills(check);
-  await addTrials(check);
   return "ended";
-}
-
-async function addTrials({ rows, trials }: Check): Promise<undefined> {
-  if (rows[0] !== undefined && trials !== null) rows[0] = { ...rows[0], trials };
-}
-
-/** The first failed drill of each property is told in full. Drills need no shrinking. */
-async function addDrills({ rows, drills, firstRun }: Check): Promise<undefined> {
-  const [row] = rows;
-  if (row === undefined || firstRun === null) return;
-  const told = new Map<string | undefined, ShrunkFailure>();
-  for (const each of row.doubts === null ? drills : []) {
-    const { name, plan, auditAt, verdict } = each;
-    if (verdict?.failed !== true) continue;
-    each.failure = {
-      ...withShortRun(singleFaultFailure(firstRun.subject, verdict, plan), auditAt),
-      drill: name,
-    };
-    if (!told.has(verdict.first?.name)) told.set(verdict.first?.name, each.failure);
-  }
-  const [failure = null, ...further] = [
-    row.failure ?? [],
-    [...told.values()],
-    row.further ?? [],
-  ].flat();
-  rows[0] = {
-    ...row,
-    firstRun: firstRun.verdict,
-    failure,
-    ...(drills.length > 0 && { drills, further }),
-  };
 }
 
 async function runFirstSeeds(check: Check): Promise<undefined> {
@@ -211,7 +208,7 @@ async function runFirstSeeds(check: Check): Promise<undefined> {
     size: seeds.size,
     run: (task, signal) => seeds.run(seedOf(check, task), signal),
   };
-  const run = withFirstRun(shortened, again ?? seeds, made);
+  const run = besideAccepted(check, withFirstRun(shortened, again ?? seeds, made));
   const trying: Runner = {
     size: seeds.size,
     startsCold: seeds.startsCold === true,
@@ -224,6 +221,14 @@ async function runFirstSeeds(check: Check): Promise<undefined> {
     sharesTime: (tally) => awaitsSweep(check, tally),
   });
   check.found = await check.loop.run(sweepsEarly(check) ? seedsBeforeSweep : undefined);
+}
+
+function besideAccepted(check: Check, run: Runner["run"]): Runner["run"] {
+  const { again, accepted } = check;
+  if (again === null) return run;
+  const repeat: Runner["run"] = async (task, signal) =>
+    unlessLimited(await again.run(seedOf(check, task), signal), task.scenario);
+  return accepted.around(run, repeat, (finding) => addFinding(check, 0, finding));
 }
 
 /** Only a search ends its seeds early. */
@@ -259,43 +264,48 @@ async function findFitterEngine({ found }: Check): Promise<Subject | undefined> 
 }
 
 async function shrinkFailures(check: Check): Promise<undefined> {
-  for (const tally of check.found.tallies) check.rows.push(await rowOf(check, tally));
-}
-
-async function rowOf(check: Check, tally: Tally): Promise<CheckRow> {
-  const { again, limits } = check;
-  const { subject, firstFailed: verdict, doubts } = tally;
-  // What a program does wrong, such as I/O, says more than the crash that follows.
-  const isCause = doubts?.difference === null && verdict?.first?.kind === "invariant";
-  if (verdict === null || (doubts !== null && !isCause)) return { tally, failure: null, doubts };
-  if (again === null) return { tally, failure: unshrunkFailure(subject, verdict), doubts: null };
-  // One after the other, so that no further thread has to start.
-  const difference = await differenceIn(again, seedOf(check, subject), verdict, limits);
-  if (difference === null) limits.onFailure?.(verdict);
-  return difference === null
-    ? { tally, failure: await shrinkFailure(again, subject, verdict, limits), doubts: null }
-    : { tally, failure: null, doubts: { difference, untested: [] } };
-}
-
-async function tryOtherPolicies({ again, limits, isSearch, rows }: Check): Promise<undefined> {
-  for (const [i, row] of rows.entries()) {
-    if (!(isSearch || row.tally.subject.scenario.pods) || again === null || row.failure === null)
-      continue;
-    const remedies = await tryRemedies(again, row.tally.subject, row.failure, limits.signal);
-    if (remedies.length > 0) rows[i] = { ...row, remedies };
+  for (const [index, tally] of check.found.tallies.entries()) {
+    const failure = await failureOfSeeds(check, tally);
+    if (failure !== null) addFinding(check, index, findingOfRun("seeds", failure));
   }
 }
 
-/** Sweeps what the early sweep has left, and adds the findings of both to the rows. */
-async function sweepLate(check: Check): Promise<undefined> {
-  for (const tally of check.found.tallies) await sweep(check, tally);
-  check.rows = check.rows.map((row) => withSweep(row, check.swept.get(row.tally)));
+async function failureOfSeeds(check: Check, tally: Tally): Promise<ShrunkFailure | null> {
+  const { again, limits, accepted, afterSeeds } = check;
+  const { subject, firstFailed: verdict, doubts } = tally;
+  // What a program does wrong, such as I/O, says more than the crash that follows.
+  const isCause = doubts?.difference === null && verdict?.first?.kind === "invariant";
+  if (verdict === null || (doubts !== null && !isCause)) return null;
+  afterSeeds.set(tally, { doubts: null });
+  if (again === null) return unshrunkFailure(subject, verdict);
+  // Shrinking tries simpler faults too, and could end at the accepted finding.
+  const reduced = accepted.reducedPlans.get(verdict);
+  if (reduced !== undefined) return singleFaultFailure(subject, verdict, reduced);
+  // One after the other, so that no further thread has to start.
+  const difference = await differenceIn(again, seedOf(check, subject), verdict, limits);
+  if (difference !== null) {
+    afterSeeds.set(tally, { doubts: { difference, untested: [] } });
+    return null;
+  }
+  limits.onFailure?.(verdict);
+  const shrunk = await shrinkFailure(again, subject, verdict, limits);
+  const hasBecomeKnown = accepted.coverOf(subject.scenario, shrunk.shrunk.plan, verdict);
+  return hasBecomeKnown ? unshrunkFailure(subject, verdict) : shrunk;
 }
 
-/** Whether the check has the one failure that it was asked for. */
-function isDecided({ limits, found, swept }: Check): boolean {
-  const hasSweepEnded = [...swept.values()].some(({ failures, crash }) => failures[0] ?? crash);
-  return limits.keepGoing !== true && (found.failed >= 0 || hasSweepEnded);
+async function tryOtherPolicies(check: Check): Promise<undefined> {
+  const { again, limits, isSearch, found, afterSeeds } = check;
+  for (const [index, tally] of found.tallies.entries()) {
+    const failure = tally.firstFailed && mainFailureOf(findingsAt(check, index));
+    if (!(isSearch || tally.subject.scenario.pods) || again === null || failure === null) continue;
+    const remedies = await tryRemedies(again, tally.subject, failure, limits.signal);
+    if (remedies.length > 0) afterSeeds.set(tally, { doubts: null, remedies });
+  }
+}
+
+/** Sweeps what the early sweep has left. */
+async function sweepLate(check: Check): Promise<undefined> {
+  for (const tally of check.found.tallies) await sweep(check, tally);
 }
 
 function awaitsSweep({ isSearch, swept }: Check, tally: Tally): boolean {
@@ -308,29 +318,29 @@ async function sweep(check: Check, tally: Tally): Promise<void> {
   const { from: seed = 1, timeMs = Infinity, wholeSweep } = limits;
   const runsMax = sweepRunsMax(limits) + (before?.sweep.runs ?? 0);
   const deadlineMs = wholeSweep ? Infinity : Math.min(beganMs + timeMs, Date.now() + timeMs / 2);
-  swept.set(tally, await runSweep(again, tally, { ...limits, seed, runsMax, deadlineMs, before }));
-}
-
-function withSweep(row: CheckRow, result: SweepResult | undefined): CheckRow {
-  if (result === undefined) return row;
-  const { sweep, failures, crash } = result;
-  const kinds = failures.map(({ plan }) => plan.faults[0]?.kind);
-  const told = failures
-    .filter((_, i) => kinds.indexOf(kinds[i]) === i)
-    .map(({ plan, verdict, auditAt }) => {
-      const failure = singleFaultFailure(row.tally.subject, verdict, plan);
-      return auditAt === undefined ? failure : withShortRun(failure, auditAt);
-    });
-  const [failure = null, ...further] = [row.failure ?? [], told].flat();
-  return { ...row, sweep, failure, further, ...(crash && failure === null && { doubts: crash }) };
-}
-
-async function compareFileSystems({ again, rows }: Check): Promise<undefined> {
-  for (const [i, row] of rows.entries()) {
-    if (again === null || row.failure === null) continue;
-    const compare = (failure: ShrunkFailure) => withFileSystems(again, row.tally, failure);
-    const further: ShrunkFailure[] = [];
-    for (const failure of row.further ?? []) further.push(await compare(failure));
-    rows[i] = { ...row, failure: await compare(row.failure), ...(row.further && { further }) };
-  }
+  const { subject } = tally;
+  const add = ({ plan, verdict, auditAt }: SweepFailure, acceptedAs?: string): void => {
+    const whole = singleFaultFailure(subject, verdict, plan);
+    const failure = auditAt === undefined ? whole : withShortRun(whole, auditAt);
+    addFinding(
+      check,
+      check.found.tallies.indexOf(tally),
+      findingOfRun("sweep", failure, acceptedAs),
+    );
+  };
+  const takesAccepted = (failure: SweepFailure): boolean => {
+    const cover = check.accepted.coverOf(subject.scenario, failure.plan, failure.verdict);
+    if (cover !== undefined) add(failure, cover.name);
+    return cover !== undefined;
+  };
+  const result = await runSweep(again, tally, {
+    ...limits,
+    seed,
+    runsMax,
+    deadlineMs,
+    before,
+    takesAccepted,
+  });
+  swept.set(tally, result);
+  for (const failure of result.failures) add(failure);
 }

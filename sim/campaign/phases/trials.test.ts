@@ -1,11 +1,11 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { NO_FAULTS, type Scenario } from "../../scenario/index.js";
+import { NO_FAULTS, purposeOf, type Scenario } from "../../scenario/index.js";
 import { type AuditResult, WORKS_WITHOUT_FAULTS } from "../judges/audits.js";
 import type { RunVerdict } from "../judges/judge.js";
 import { PASSED, scriptedRunner, violating } from "../testing/runner.js";
 import { scenarioWith } from "../testing/servers.js";
 import type { CheckLimits } from "./state.js";
-import { runTrials, wantsTrials, withDoubts } from "./trials.js";
+import { runTrials, whyNoTrials, withDoubts } from "./trials.js";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -52,7 +52,9 @@ async function tried(
     ...trials,
     tasks: runner.tasks,
     ran: workloads.map((each) => each?.trial).join(" "),
-    trialLimits: workloads.map((each) => each?.trialLimits),
+    trialLimits: workloads
+      .map((each) => purposeOf(each, "trials"))
+      .map((purpose) => purpose && { ...purpose, kind: undefined }),
     failsWith: trials.verdict.failed ? trials.subject.scenario.workload?.trial : null,
   };
 }
@@ -70,8 +72,8 @@ test.each<[object, CheckLimits, boolean]>([
   [{ write: "SET a b" }, { alwaysDrills: true }, false],
   [{ maxWrites: 9 }, { alwaysDrills: true }, false],
 ])("a workload with %j in a check with %j gets trials: %s", (workload, limits, wants) => {
-  expect(wantsTrials(withWorkload(workload), limits)).toBe(wants);
-  expect(wantsTrials({ ...scenario, workload: undefined }, limits)).toBe(false);
+  expect(whyNoTrials(withWorkload(workload), limits) === null).toBe(wants);
+  expect(whyNoTrials({ ...scenario, workload: undefined }, limits) === null).toBe(false);
 });
 
 test.each<[string, RunVerdict[], ran: string, failsWith: string | null]>([

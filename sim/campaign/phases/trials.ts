@@ -1,6 +1,8 @@
 /** Runs the trials of a workload's steps, then the kills of its first start, and finds the shortest run that shows a failure. */
 import {
+  hasCommands,
   hasTrials,
+  migratesAtStart,
   NO_FAULTS,
   rangeOfTrial,
   type Scenario,
@@ -9,6 +11,7 @@ import {
 } from "../../scenario/index.js";
 import { WORKS_WITHOUT_FAULTS } from "../judges/audits.js";
 import { type RunVerdict, verdictOf } from "../judges/judge.js";
+import type { TrialFinding } from "../properties/trial-results.js";
 import type { Runner, Subject } from "../runners/runner.js";
 import { unlessLimited } from "./first-run.js";
 import type { CheckLimits, Trials } from "./state.js";
@@ -22,15 +25,21 @@ const SINGLE_KILLS_MAX = 3;
 
 type Run = (trial: string, extras?: Partial<Workload>) => Promise<Trials>;
 
-/** The check of a folder tries the HTTP write that it has found, unless a page or a rate limit leaves no room for that. */
-export function wantsTrials(
-  { workload }: Scenario,
+/** Null if the check has trials. The check of a folder tries the HTTP write that it has found. */
+export function whyNoTrials(
+  scenario: Scenario,
   { sweeps, alwaysDrills }: CheckLimits,
-): boolean {
-  if (workload === undefined) return false;
-  const { trial, steps, write, maxWrites } = workload;
-  if (trial !== undefined || (steps !== undefined && sweeps === true)) return true;
-  return alwaysDrills === true && /^\w+ +\//.test(write) && maxWrites === undefined;
+): string | null {
+  if (scenario.workload === undefined) return "the check has no client";
+  const { trial, steps, write, maxWrites } = scenario.workload;
+  if (trial !== undefined || (steps !== undefined && sweeps === true)) return null;
+  if (alwaysDrills !== true) {
+    const takesSteps =
+      hasCommands(scenario) || !scenario.programs?.some(({ container }) => container);
+    return takesSteps ? "no --step is given" : "this kind of input takes no --step";
+  }
+  if (!/^\w+ +\//.test(write)) return "the write is no HTTP request";
+  return maxWrites === undefined ? null : "a page or a rate limit leaves no room for them";
 }
 
 /** The real time for the trials, from the beginning of the check. Only `--for` limits those that the user has chosen. */
@@ -41,14 +50,16 @@ function timeMsOf({ workload }: Scenario, { timeMs, hasUsualTime }: CheckLimits)
   return timeMs ?? Infinity;
 }
 
-/** `runMs` is about the real time that one start of the servers has taken. */
+/** `runMs` is about the real time that one start of the servers has taken. A failure for which `takesAccepted` is true does not count. */
 export async function runTrials(
   runner: Runner,
   given: Subject,
   limits: CheckLimits,
   { beganMs, runMs }: { readonly beganMs: number; readonly runMs: number },
+  takesAccepted: (finding: TrialFinding) => boolean = () => false,
 ): Promise<Trials> {
-  const { from: seed = 1, keepGoing: keepsGoing, signal, exploration } = limits;
+  const { from: seed = 1, signal, exploration } = limits;
+  const keepsGoing = limits.accepted?.length ? true : limits.keepGoing;
   const timeMs = timeMsOf(given.scenario, limits);
   const deadlineMs = Math.max(beganMs + timeMs, Date.now() + Math.min(timeMs, LEAST_TIME_MS));
   const run: Run = async (trial, extras) => {
@@ -59,17 +70,18 @@ export async function runTrials(
       { ...subject, scenario, seed, plan: NO_FAULTS, ends: "failure" },
       signal,
     );
-    return {
+    const whole = {
       subject,
       verdict: unlessLimited(verdict, scenario),
       result: verdict.audit?.trials,
       limit: verdict.audit?.limit,
       dropsSweep: limits.wholeSweep && given.scenario.workload?.trial === "all",
     };
+    return withoutAccepted(whole, takesAccepted);
   };
   const { trial: chosen = "all", steps } = given.scenario.workload ?? {};
   const isTimed = timeMs !== Infinity;
-  const trialLimits = { keepsGoing, ...(isTimed && { deadlineMs }) };
+  const purpose = { kind: "trials", keepsGoing, ...(isTimed && { deadlineMs }) } as const;
   if (steps === undefined && isTimed && Date.now() + runMs > deadlineMs)
     return {
       subject: given,
@@ -79,22 +91,22 @@ export async function runTrials(
   const suppliablePorts = hasTrials(given.scenario) ? exploration?.suppliablePorts : undefined;
   const skipsHealing = chosen === "all" && !keepsGoing;
   limits.onTrials?.("interrupting each statement of the requests");
-  let all = await run(chosen, { trialLimits: { ...trialLimits, skipsHealing }, suppliablePorts });
+  let all = await run(chosen, { purpose: { ...purpose, skipsHealing }, suppliablePorts });
   if (chosen !== "all") return all;
   if (all.verdict.first?.trial !== undefined) {
     const alone = (await withoutFaults(all, run, limits)) ?? (await failingAlone(all, run, limits));
     if (alone !== null) return alone;
     limits.onTrials?.("interrupting each statement again, and waiting longer");
-    if (skipsHealing) all = await run(chosen, { trialLimits });
+    if (skipsHealing) all = await run(chosen, { purpose });
   }
   if (all.verdict.failed) return upToFailure(all);
   const mayMigrate =
-    all.result?.writesAtStart ?? (steps === undefined && given.scenario.procfile?.migrates);
+    all.result?.writesAtStart ?? (steps === undefined && migratesAtStart(given.scenario));
   if (all.result === undefined || all.limit !== undefined || !mayMigrate) return all;
   if (isTimed && Date.now() > deadlineMs)
     return { ...all, result: { ...all.result, start: { kills: 0, left: 1 } } };
   limits.onTrials?.("killing the first start");
-  const start = await run("start", { trialLimits });
+  const start = await run("start", { purpose });
   const told = (await failingAlone(start, run, limits)) ?? upToFailure(start);
   const { failures = [], warnings = [] } = told.result ?? {};
   const result = {
@@ -107,6 +119,29 @@ export async function runTrials(
   return { ...(told.verdict.failed || isOpen ? told : all), result };
 }
 
+/** The next failure takes the place of an accepted one. */
+function withoutAccepted(whole: Trials, takesAccepted: (finding: TrialFinding) => boolean): Trials {
+  const { result, verdict } = whole;
+  const { first, ...withoutFirst } = verdict;
+  if (result === undefined || first?.trial === undefined) return whole;
+  const failures = result.failures.filter((finding) => !takesAccepted(finding));
+  if (failures.length === result.failures.length) return whole;
+  const [next] = failures;
+  if (next !== undefined)
+    return {
+      ...whole,
+      result: { ...result, failures },
+      verdict: { ...verdict, first: { ...first, trial: next, detail: next.what } },
+    };
+  const isCutShort = result.left > 0 && result.failures.some(({ staysDown }) => staysDown);
+  return {
+    ...whole,
+    isCutShort,
+    result: { ...result, failures, left: isCutShort ? 0 : result.left },
+    verdict: { ...withoutFirst, failed: false, broken: [] },
+  };
+}
+
 /** Null unless a service that has not recovered does the same after as many requests without any fault. */
 async function withoutFaults(
   { result }: Trials,
@@ -116,7 +151,9 @@ async function withoutFaults(
   const [failure] = result?.failures ?? [];
   if (result === undefined || failure?.executions === undefined) return null;
   onTrials?.("sending as many requests without faults");
-  const calm = await run(failure.trial, { trialLimits: { calmExecutions: failure.executions } });
+  const calm = await run(failure.trial, {
+    purpose: { kind: "trials", calmExecutions: failure.executions },
+  });
   return calm.limit === undefined ? null : { ...calm, result: { ...result, failures: [] } };
 }
 

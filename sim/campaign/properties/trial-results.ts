@@ -23,6 +23,8 @@ export interface TrialFinding {
   readonly lasted?: Micros;
   /** Present if so many executions might have the same effect without any fault. */
   readonly executions?: number;
+  /** Present in a search if the service has not recovered, which ends the trials. */
+  readonly staysDown?: true;
 }
 
 export interface TrialsResult {
@@ -46,3 +48,6 @@ export interface TrialsResult {
   /** The kills of the first start, and its writes that got none. */
   readonly start?: { readonly kills: number; readonly left: number } | undefined;
 }
+
+/** Equal for the findings of one kind in one step, however long they have lasted. */
+export const gistOf = ({ what }: TrialFinding): string => what.replace(/, for up to .*/, "");

@@ -74,7 +74,7 @@ export function scriptedClient(script: ClientScript = {}) {
     process: { run, enter: (resume: () => void, at: Micros) => sleepers.push({ at, resume }) },
     network: { openedPorts: [], vainPortsOf: () => [] },
     requests: { usesReplies: false, setups: new Map() },
-    module: null,
+    access: { hasReplies: true, has: (kind: string) => kind in workload },
     excuses: new Excuses(),
     latestWrites: new Map(),
     hide: (text: string) => text,

@@ -32,7 +32,9 @@ async function seriesAfter({
   skipsHealing = false,
   reachesPoint = true,
 }) {
-  const { client, finish } = scriptedClient({ workload: { trialLimits: { skipsHealing } } });
+  const { client, finish } = scriptedClient({
+    workload: { purpose: { kind: "trials", skipsHealing } },
+  });
   const wire = { trace: () => {}, statementCount: 0, mayExpire } as unknown as Wire;
   const point = pointOf("reply", "COMMIT", {
     caller: { host: "web", run: { schedule: () => {} } },

@@ -3,6 +3,8 @@
 import { HOUR, MINUTE, type Micros } from "../../../../core/kernel/index.js";
 import { formatDuration } from "../../../../core/view/index.js";
 import type { TrialFinding } from "../../../../sim/campaign/index.js";
+import { gistOf } from "../../../../sim/campaign/index.js";
+import { purposeOf } from "../../../../sim/scenario/index.js";
 import type { Driver, Execution } from "./driver.js";
 import { Judge, type Problem } from "./judge.js";
 import type { Trial } from "./kinds.js";
@@ -86,7 +88,10 @@ export class Series {
     // Old data may be acceptable for a while, but not a service that is down, or that waits for one reply, for minutes.
     const mayHeal = problem.isOutage !== true && attempt.trial.kind.fault !== "silence";
     const isDue =
-      waits && mayHeal && this.#mayFail(problem) && !client.workload.trialLimits?.skipsHealing;
+      waits &&
+      mayHeal &&
+      this.#mayFail(problem) &&
+      !purposeOf(client.workload, "trials")?.skipsHealing;
     const hasHealed = isDue && (await this.#heals(problem));
     const lasted = client.now - attempt.endedAt;
     if (hasHealed)
@@ -130,8 +135,7 @@ export class Series {
 
   /** One cause is told once. */
   #add(list: TrialFinding[], finding: TrialFinding): void {
-    const gist = ({ what }: TrialFinding): string => what.replace(/, for up to .*/, "");
-    if (list.every((each) => gist(each) !== gist(finding))) list.push(finding);
+    if (list.every((each) => gistOf(each) !== gistOf(finding))) list.push(finding);
   }
 
   /** @param isLast - whether its finding will be told. It then gets the user's line, and the time to heal */
@@ -205,6 +209,7 @@ export class Series {
       rows: story.rows,
       evidence: [...(evidence ? [evidence] : []), ...lines].map(driver.client.hide),
       ...(ignore.length > 0 && { ignore }),
+      ...(isFinal && driver.client.workload.purpose?.kind === "trials" && { staysDown: true }),
       ...(isFinal && !isOutage && { executions: driver.executionCount }),
     };
   }

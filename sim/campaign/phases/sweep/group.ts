@@ -4,7 +4,7 @@
  * passes alone, the batch is repeated as an ordinary run, because its faults may do harm only together.
  */
 import { MINUTE, type Micros, SECOND } from "../../../../core/kernel/index.js";
-import { type FaultPlan, readBatchPoint } from "../../../scenario/index.js";
+import { type FaultPlan, follows, readBatchPoint, rolesOf } from "../../../scenario/index.js";
 import { type RunVerdict, sameFailure } from "../../judges/judge.js";
 import type { Subject } from "../../runners/runner.js";
 import { endingWhenKept, withAuditAt } from "../early-audit.js";
@@ -61,6 +61,10 @@ const FEW = 6;
 
 /** Batches need the built-in client to see each recovery, with as many writes as that takes. */
 export function mayBatch(subject: Subject): boolean {
+  const hasStartLimit = rolesOf(subject.scenario).some(
+    ({ supervisor }) => supervisor === "systemd",
+  );
+  if (hasStartLimit && !follows(subject.scenario, "batches-mind-start-limit")) return false;
   return endingWhenKept(subject) !== subject && subject.scenario.workload?.maxWrites === undefined;
 }
 
@@ -84,11 +88,12 @@ export class GroupRuns {
     const ages = all.map(({ point, inBatch }) =>
       point.isAcrossPages || inBatch === undefined ? 0 : readBatchPoint(inBatch).age,
     );
-    const batchLimits = {
+    const purpose = {
+      kind: "batch" as const,
       latestAge: Math.max(0, ...ages),
       ...(Number.isFinite(deadlineMs) && { deadlineMs }),
     };
-    const workload = scenario.workload && { ...scenario.workload, batchLimits };
+    const workload = scenario.workload && { ...scenario.workload, purpose };
     this.#batched = { ...subject, scenario: { ...scenario, workload } };
   }
 

@@ -26,7 +26,7 @@ import { kindsFor, SWEPT_KINDS, type Sweep, type SweptKind, syncsFile } from "./
 import { type Target, targetsOf } from "./targets.js";
 
 /** A run of the sweep that has failed. */
-type SweepFailure = Pick<SweepStep, "plan" | "verdict" | "auditAt" | "shrink">;
+export type SweepFailure = Pick<SweepStep, "plan" | "verdict" | "auditAt" | "shrink">;
 
 export interface SweepResult {
   readonly sweep: Sweep;
@@ -46,6 +46,8 @@ interface SweepLimits extends ShrinkLimits {
   /** From before the check began again. What has passed then is not tried again. */
   readonly before?: SweepResult | undefined;
   readonly keepGoing?: boolean | undefined;
+  /** Whether a failure is a known one, after which the sweep goes on. */
+  readonly takesAccepted?: (failure: SweepFailure) => boolean;
   readonly onFailure?: ((verdict: RunVerdict) => void) | undefined;
   readonly onSweep?: ((sweep: Sweep) => void) | undefined;
 }
@@ -163,7 +165,7 @@ class Sweeper implements SweepResult {
     const { sweep } = this;
     const { host } = target;
     if (listed.doubts?.isCrash) this.crash = listed.doubts;
-    if (listed.failed) this.failures.push({ plan: listingOf(target), verdict: listed });
+    if (listed.failed) this.#addFailure({ plan: listingOf(target), verdict: listed });
     if (listed.failed || listed.doubts !== undefined) return [];
     sweep.unvisited.splice(sweep.unvisited.indexOf(host), 1);
     const known = new Set(sweep.points.map(keyOf));
@@ -196,13 +198,17 @@ class Sweeper implements SweepResult {
     });
   }
 
+  #addFailure(failure: SweepFailure): void {
+    if (!this.limits.takesAccepted?.(failure)) this.failures.push(failure);
+  }
+
   #count(step: SweepStep): void {
     const { kind, verdict, decided, outcome } = step;
     const { sweep } = this;
     sweep.runs++;
     sweep.faults += decided.length;
     if (verdict.doubts?.isCrash) this.crash = verdict.doubts;
-    if (outcome === "failed") this.failures.push(step);
+    if (outcome === "failed") this.#addFailure(step);
     for (const point of decided) {
       if (outcome === "passed") point.passed.push(kind);
       else if (verdict.first !== undefined) point.failed.push({ kind, violated: verdict.first });

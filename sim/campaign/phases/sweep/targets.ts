@@ -1,6 +1,12 @@
 /** The hosts that a sweep strikes, and the plans of its runs. */
 import type { Micros } from "../../../../core/kernel/index.js";
-import { type FaultPlan, faultPlan, type Scenario } from "../../../scenario/index.js";
+import {
+  distinctRolesOf,
+  type FaultPlan,
+  faultPlan,
+  type Scenario,
+  whyNoFurtherFaults,
+} from "../../../scenario/index.js";
 import type { SweptKind } from "./points.js";
 
 /** One point by its number, or those of a batch. */
@@ -16,19 +22,35 @@ export interface Target {
   planOf(kind: SweptKind, aim: Aim, fail?: boolean): FaultPlan;
 }
 
-/** The first copy of each program, and each line of a Procfile. A user's own budget has none, because it names all faults that must be survived. */
-export function targetsOf({ faults, hosts, rehearsal }: Scenario): Target[] {
-  if (faults.kind === "plan" || rehearsal !== undefined) return [];
-  const { optional, swarm, allowances, from, until } = faults.budget;
+/** Null if a search sweeps the file calls of some server. */
+export function whyNoSweep(scenario: Scenario): string | null {
+  const reason = whyNoFurtherFaults(scenario);
+  if (reason !== null || targetsOf(scenario).length > 0) return reason;
+  const stuck = distinctRolesOf(scenario).find(
+    ({ kind, restarts }) => kind === "application" && !restarts,
+  );
+  return stuck
+    ? `${stuck.unit} has no Restart=, and would stay down after a kill`
+    : "no server gets faults at its calls";
+}
+
+/** The first copy of each application and program, in the order of the hosts. Empty if {@link whyNoSweep} has a reason. */
+export function targetsOf(scenario: Scenario): Target[] {
+  const { faults, hosts } = scenario;
+  if (faults.kind === "plan" || whyNoFurtherFaults(scenario) !== null) return [];
+  const { allowances, from, until } = faults.budget;
   const allowance = allowances.find(({ kind }) => kind === "crash-at-call");
-  if (optional !== true || swarm !== true || allowance === undefined) return [];
-  const own = hosts.filter(({ index }) => allowance.hosts.includes(index));
-  const firsts = own.filter((host) => own.find(({ group }) => group === host.group) === host);
-  return firsts.flatMap(({ name, index, group }): Target | [] => {
-    const unit = [`${group}.service*`, "server.service*"].find((glob) =>
-      allowance.units.includes(glob),
+  const own = distinctRolesOf(scenario).filter(
+    ({ kind, restarts }) => restarts && (kind === "application" || kind === "program"),
+  );
+  const places = hosts
+    .filter(({ index }) => allowance?.hosts.includes(index))
+    .flatMap(({ name, index }) =>
+      own
+        .filter(({ host }) => host === name)
+        .map(({ unit }) => ({ name, index, unit: unit.replace(/\*?$/, "*") })),
     );
-    if (unit === undefined) return [];
+  return places.map(({ name, index, unit }): Target => {
     // The restart lets the calls of a recovery count.
     const fault = {
       id: 0,

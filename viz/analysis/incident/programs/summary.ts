@@ -83,7 +83,9 @@ function summaryOf(timeline: Timeline, verdict: PropertyVerdict, story: Story): 
     why: withoutUnits(sentence.slice(what.length).replace(/^: /, "")),
     steps: story.steps
       .filter(({ role }) => role !== "loss")
-      .map((step) => ({ ...step, text: withoutUnits(step.text) })),
+      .map((step) => ({ ...step, text: withoutUnits(step.text) }))
+      // A kill and the end of its process now have the same words.
+      .filter(({ at, text }, i, all) => all[i - 1]?.at !== at || all[i - 1]?.text !== text),
   };
 }
 

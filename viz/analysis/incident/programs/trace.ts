@@ -125,6 +125,7 @@ export function plainSentence({ names }: Timeline, fact: LoggedFact): string {
 /** The lines of a Procfile have this unit, which their user has never named. */
 export const withoutUnits = (text: string): string =>
   text
+    .replace(/^server\.service\*? (was \w+|got \w+) on (\S+)/, "$2 $1")
     .replace(/server\.service\*? on |'s server\.service\*?/g, "")
     .replace(/\bits server\.service\*?/g, "it");
 

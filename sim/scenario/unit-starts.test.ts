@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { startsIn } from "./containers.js";
+import { startsIn } from "./unit-starts.js";
 
 const UNIT = "/etc/systemd/system/web.service";
 

@@ -1,18 +1,26 @@
 /** Finds the containers that the units of a config start. A host reads the same commands again when it runs them. */
 import { posix } from "node:path";
-import { parseModern } from "../../../core/models/container/index.js";
-import type { FirstBoot } from "../../../core/models/ignition/index.js";
-import { parseEnvironmentFile, parseUnitFile } from "../../../core/models/systemd/index.js";
-import { unitsOfFirstBoot } from "../../../sim/scenario/index.js";
+import { parseModern } from "../../core/models/container/index.js";
+import type { FirstBoot } from "../../core/models/ignition/index.js";
+import { parseEnvironmentFile, parseUnitFile } from "../../core/models/systemd/index.js";
+import { unitsOfFirstBoot } from "./resolve/first-boot.js";
 
 /** A command of a unit that starts containers. */
-export type Start = { readonly unit: string } & (
-  | { readonly kind: "image"; readonly image: string }
+type Command = { readonly unit: string; readonly isDetached?: boolean } & (
+  | { readonly kind: "image"; readonly image: string; readonly ports: readonly number[] }
   /** Only a run can tell which image this word means. */
   | { readonly kind: "computed"; readonly word: string }
   /** The containers are in a file of another format, which this option of a check takes. */
   | { readonly kind: "file"; readonly option: "--compose" | "--manifests" }
 );
+
+/** Such a command, with what its unit says about its life. */
+export type Start = Command & {
+  /** Whether the container is meant to end, as a migration is. */
+  readonly isJob: boolean;
+  /** Whether systemd starts the unit again after a kill. */
+  readonly restarts: boolean;
+};
 
 type Variables = Map<string, string>;
 
@@ -50,9 +58,14 @@ export function startsIn(firstBoot: FirstBoot): Start[] {
       ),
     ]);
     const reader = new CommandReader(unit, files, variables);
+    const isOneshot = valuesOf("Type").at(-1) === "oneshot";
+    const restarts = /^(?:always|on-(?:failure|abnormal|abort))$/.test(
+      valuesOf("Restart").at(-1) ?? "",
+    );
     return ["ExecStartPre", "ExecStart", "ExecStartPost"]
       .flatMap(valuesOf)
-      .flatMap((line) => reader.read(withUnitNames(line.replace(/^[-@+!:]+/, ""), unit)));
+      .flatMap((line) => reader.read(withUnitNames(line.replace(/^[-@+!:]+/, ""), unit)))
+      .map((command) => ({ ...command, restarts, isJob: isOneshot && !command.isDetached }));
   });
 }
 
@@ -75,7 +88,7 @@ class CommandReader {
     private readonly variables: Variables,
   ) {}
 
-  read(text: string): Start[] {
+  read(text: string): Command[] {
     const commands: string[][] = [[]];
     for (const token of tokensOf(text.replace(/^\s*#.*/gm, "").replaceAll("\\\n", " "))) {
       if (/^[;&|()\n]$/.test(token)) commands.push([]);
@@ -95,7 +108,7 @@ class CommandReader {
     return token.startsWith("$") ? tokensOf(text).map(unquoted) : [text];
   }
 
-  #startsOf(words: readonly string[]): Start[] {
+  #startsOf(words: readonly string[]): Command[] {
     const [, name, value = ""] = /^(?:export )?(\w+)=(.*)$/s.exec(words.join(" ")) ?? [];
     const engine = words.findIndex((word) => ENGINE.test(word));
     if (engine >= 0) return this.#startsOfEngine(words.slice(engine));
@@ -110,7 +123,7 @@ class CommandReader {
     });
   }
 
-  #startsOfEngine([engine = "", ...args]: readonly string[]): Start[] {
+  #startsOfEngine([engine = "", ...args]: readonly string[]): Command[] {
     const { unit } = this;
     if (engine.endsWith("compose") || args[0] === "compose")
       return args.includes("up") ? [{ unit, kind: "file", option: "--compose" }] : [];
@@ -118,13 +131,13 @@ class CommandReader {
       return [{ unit, kind: "file", option: "--manifests" }];
     const command = parseModern(args, "")?.command;
     if (command?.command !== "run") return [];
-    const { image, argv = [] } = command;
+    const { image, ports, detach: isDetached, argv = [] } = command;
     const word = image.replace(/:latest$/, "");
-    if (!/[$%]/.test(image)) return [{ unit, kind: "image", image }];
+    if (!/[$%]/.test(image)) return [{ unit, kind: "image", image, ports, isDetached }];
     // An unknown variable before more flags or an image has only flags, or nothing.
     const later = /^\$\{?\w+\}?$/.test(word) && /^-|^\w\S*[:/]/.test(argv[0] ?? "");
     return later
       ? this.#startsOfEngine([engine, "run", ...argv])
-      : [{ unit, kind: "computed", word }];
+      : [{ unit, kind: "computed", word, isDetached }];
   }
 }

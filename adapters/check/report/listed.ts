@@ -1,0 +1,70 @@
+/** The list of findings, and the phases that have not run, in words. */
+import { stringify } from "yaml";
+import { counted, printable } from "../../../core/view/index.js";
+import type { CheckFinding, CheckRow } from "../../../sim/campaign/index.js";
+
+/** A finding with the command that runs it again. */
+export interface ListedFinding extends CheckFinding {
+  readonly reproduce: string;
+}
+
+const LIST = new Intl.ListFormat("en-GB");
+
+/** Phases with the same reason are named together. */
+export function notRunLines({ notRun = [] }: Pick<CheckRow, "notRun">): string[] {
+  const clauses = [...new Set(notRun.map(({ reason }) => reason))].map((reason) => {
+    const phases = notRun.filter((each) => each.reason === reason).map(({ phase }) => phase);
+    return `${LIST.format(phases)}, because ${reason}`;
+  });
+  return clauses.length === 0 ? [] : [printable(`not run: ${clauses.join("; ")}`)];
+}
+
+/** The first line of a pass. It must not say that nothing was lost if an accepted finding is a lost write. */
+export function acceptedSentence(findings: readonly CheckFinding[]): string | undefined {
+  const names = findings.filter(({ isAccepted }) => isAccepted).map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  return printable(
+    `Nothing failed except ${counted(names.length, "accepted finding")}: ${names.join("; ")}.`,
+  );
+}
+
+/** The failures and accepted findings that have no story. The table has the text of a drill. */
+export function briefLines(findings: readonly ListedFinding[], told: readonly string[]): string[] {
+  return findings
+    .filter(
+      ({ name, level, isAccepted }) => isAccepted || (level === "failure" && !told.includes(name)),
+    )
+    .flatMap(({ name, phase, text, isAccepted, reproduce }) => [
+      printable(`${isAccepted ? "accepted" : "failed too"}: ${phase === "drills" ? name : text}`),
+      `  ${reproduce}`,
+    ]);
+}
+
+/** The key for an options file with which a check passes despite its findings. Empty if it passes anyway. */
+export function acceptLines(findings: readonly CheckFinding[]): string[] {
+  // Without a fault, each other run would fail too. A kept failure has the name of the phase that finds it again.
+  const acceptable = findings.filter(
+    ({ failure, phase }) =>
+      phase !== "kept" && (phase === "trials" || failure?.shrunk.plan.faults.length),
+  );
+  if (acceptable.every(({ isAccepted }) => isAccepted)) return [];
+  const accept = [...new Set(acceptable.map(({ name }) => name))];
+  const lines = stringify({ accept }, { lineWidth: 0 }).trimEnd().split("\n");
+  return [
+    "To go on despite these findings until they are fixed, add this to your options file:",
+    ...lines.map((line) => printable(`  ${line}`)),
+  ];
+}
+
+/** An entry would hide the return of its bug. Only a drill is sure to be tried in each check. */
+export function staleEntries(
+  { drills = [] }: Pick<CheckRow, "drills">,
+  accepted: readonly string[],
+): string[] {
+  return drills
+    .filter(
+      ({ name, verdict }) =>
+        accepted.includes(name) && !verdict?.failed && verdict?.audit?.outcome === "kept",
+    )
+    .map(({ name }) => printable(`the drill "${name}" passes now; remove it from accept`));
+}

@@ -1,0 +1,111 @@
+/** The one list of what a check has found. Each phase adds to it, and each form of the report reads it. */
+import type { Fault, FaultPlan, Scenario } from "../../scenario/index.js";
+import type { Broken } from "../properties/broken.js";
+import { gistOf, type TrialFinding } from "../properties/trial-results.js";
+import type { Subject } from "../runners/runner.js";
+import type { Drill } from "./drills.js";
+import { type ShrunkFailure, singleFaultFailure, withShortRun } from "./shrink.js";
+
+export interface CheckFinding {
+  /** As `--accept` takes it. It has no seed, line or number of a trial, so it survives edits of the code. */
+  readonly name: string;
+  readonly level: "failure" | "warning";
+  readonly phase: "kept" | "drills" | "trials" | "seeds" | "sweep";
+  /** What has happened, in one line. */
+  readonly text: string;
+  /** An accepted finding neither fails nor ends the check. */
+  readonly isAccepted: boolean;
+  /** The run that fails. A warning has none, and a further finding of the trials has only its `trial`. */
+  readonly failure?: ShrunkFailure;
+  readonly trial?: string;
+  /** Of a drill, because the check may end with another one, such as that of a trial. */
+  readonly scenario?: Scenario;
+}
+
+interface WithFindings {
+  readonly findings: readonly CheckFinding[];
+}
+
+/** The findings that fail a check, and that have a run to tell. */
+export const openFailures = ({
+  findings,
+}: WithFindings): (CheckFinding & { readonly failure: ShrunkFailure })[] =>
+  findings.flatMap(({ failure, ...rest }) =>
+    failure && !rest.isAccepted ? { ...rest, failure } : [],
+  );
+
+/** The failure that decides a check; null if there is none. */
+export const mainFailureOf = (row: WithFindings): ShrunkFailure | null =>
+  openFailures(row)[0]?.failure ?? null;
+
+/** The failures that are worth a story. Drills that break the same property mostly have one cause. */
+export function toldFailures(row: WithFindings): ReturnType<typeof openFailures> {
+  const open = openFailures(row);
+  const firstDrillWith = ({ name }: Broken) =>
+    open.find(({ phase, failure }) => phase === "drills" && failure.first.name === name);
+  return open.filter(
+    (each) => each.phase !== "drills" || firstDrillWith(each.failure.first) === each,
+  );
+}
+
+/** What a fault is to its victim. Seeds and the sweep reach the same bug through several kinds of faults. */
+export function eventOf(fault: Fault): string {
+  if (fault.kind.startsWith("crash") || ("crash" in fault && fault.crash)) return "power loss";
+  return fault.kind.startsWith("kill") ? "kill" : fault.kind;
+}
+
+export const nameOfTrial = (finding: TrialFinding): string => gistOf(finding).replaceAll('"', "");
+
+/** Such as `power loss breaks "no confirmed write is lost"`. */
+export const nameOfRun = (events: readonly string[], property: string): string =>
+  `${[...new Set(events)].sort().join(" + ") || "a run without faults"} breaks "${property}"`;
+
+const nameOf = (first: Broken, { faults }: FaultPlan): string =>
+  first.trial ? nameOfTrial(first.trial) : nameOfRun(faults.map(eventOf), first.name);
+
+/** @param acceptedAs - the entry of `--accept` that covers it */
+export function findingOfRun(
+  phase: CheckFinding["phase"],
+  failure: ShrunkFailure,
+  acceptedAs?: string,
+): CheckFinding {
+  const { first, shrunk, drill } = failure;
+  const [text = ""] = (first.detail || first.name).split("\n");
+  const name = acceptedAs ?? drill ?? nameOf(first, shrunk.plan);
+  return { name, level: "failure", phase, text, isAccepted: acceptedAs !== undefined, failure };
+}
+
+/** Drills need no shrinking. */
+export function findingsOfDrills(
+  subject: Subject,
+  drills: readonly Drill[],
+  accepted: readonly string[] = [],
+): CheckFinding[] {
+  return drills.flatMap(({ name, plan, auditAt, verdict }) => {
+    if (verdict?.failed !== true) return [];
+    const failure = {
+      ...withShortRun(singleFaultFailure(subject, verdict, plan), auditAt),
+      drill: name,
+    };
+    const acceptedAs = accepted.find((each) => each === name);
+    return { ...findingOfRun("drills", failure, acceptedAs), scenario: subject.scenario };
+  });
+}
+
+/** @param acceptedAs - the entry of `--accept` that covers it */
+export function findingOfTrial(
+  level: CheckFinding["level"],
+  finding: TrialFinding,
+  acceptedAs?: string,
+): CheckFinding {
+  const { what, cause, trial } = finding;
+  const name = acceptedAs ?? nameOfTrial(finding);
+  return {
+    name,
+    level,
+    phase: "trials",
+    text: `${what}: ${cause}`,
+    isAccepted: acceptedAs !== undefined,
+    trial,
+  };
+}

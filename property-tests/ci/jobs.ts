@@ -12,9 +12,9 @@ export interface Job {
 export const isTest = (path: string): boolean =>
   /^(?:core|sim|adapters|viz|property-tests|bench|bin)\/.*\.test\.tsx?$/.test(path);
 
-/** Campaigns of the soak. They need programs that CI lacks, or compare the frozen model of fleet with the real one. */
+/** Campaigns of the soak. They wait for a variable that only the soak sets, or compare the frozen model of fleet with the real one. */
 const OF_SOAK =
-  /\/(?:fleet-.*|drive|drive-hosts|partial-partition|vm|moving-in|serve-omaha)\.live\./;
+  /\/(?:fleet-.*|drive|drive-hosts|partial-partition|rollout-commands|vm|moving-in|serve-omaha)\.live\./;
 
 function stepOfLiveTest(path: string, index: number): string {
   const text = readFileSync(path, "utf8");

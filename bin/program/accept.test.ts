@@ -10,7 +10,7 @@ const CHECK = "orrery check . --seeds 3 --workers 1 --failures kept --junit j.xm
 test("a team accepts the known bug of its service, and still learns of the next one", async () => {
   cpSync(join(ROOT, "samples/notes"), folder, { recursive: true });
   const first = await warmShellIn(folder, CHECK);
-  expect([first.code, first.out]).toEqual([1, expect.stringMatching(/^Failed 2 of 4 drills/)]);
+  expect([first.code, first.out]).toEqual([1, expect.stringMatching(/^Failed 4 of 6 drills/)]);
   expect((first.out + first.err).match(/^FAIL +db is killed|db was killed/gm)).toHaveLength(2);
   expect(first.out).not.toMatch(/server.service was|seeds\/s/);
 
@@ -19,7 +19,7 @@ test("a team accepts the known bug of its service, and still learns of the next 
   const known = await warmShellIn(folder, CHECK);
   expect([known.code, known.out]).toEqual([
     0,
-    expect.stringMatching(/^Nothing failed except 2 .*: db is killed; db loses power.*not run: /s),
+    expect.stringMatching(/^Nothing failed except 4 .*: db is killed; db loses power.*not run: /s),
   ]);
   expect(readFileSync(at("j.xml"), "utf8")).toContain('failures="0"');
   expect(readdirSync(at("kept"))).toHaveLength(1);

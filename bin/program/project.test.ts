@@ -34,9 +34,9 @@ test("a healthy service passes, and the printed options file leaves nothing to f
     "package.json": '{"scripts":{"start":"node shop.mjs"}}',
   });
   expect(err).toMatch(
-    /^found \S*package.json.*\nwriting with POST \/api\/plants.*\nthe servers are up.*\ndrill "web loses power": ok/,
+    /^found \S*package.json.*\nwriting with POST \/api\/plants.*\nthe servers are up.*\ndrill "web is killed": ok/,
   );
-  expect([code, out]).toEqual([0, expect.stringMatching(/^No confirmed write was lost in 2 runs/)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/^No confirmed write was lost in 3 runs/)]);
   const saved = out.slice(out.indexOf("  procfile:")).replace(/^ {2}/gm, "");
   expect(saved).toBe(
     'procfile: package.json\nports: 5000\nwrite: POST /api/plants {"species":"{value}","height":1}\nread: GET /api/plants\n',
@@ -54,13 +54,13 @@ test("one check tells a lost write and a connection that is never opened again",
   );
   expect(code).toBe(1);
   expect(out).toMatch(
-    /^FAIL +db is killed +no write .*web printed "Error: the connection is closed"$/m,
+    /^FAIL +db is killed +web stopped trying to reach db .*web printed "Error: the connection is closed"$/m,
   );
   expect(out).toMatch(/^ok +web loses power +writes again after \d\.\d s$/m);
   expect(out).toMatch(
     /When db is killed:\nno new write.*When db loses power:\nthe write .* was lost/s,
   );
-  expect(readFileSync(at("j.xml"), "utf8").match(/name="drill: /g)).toHaveLength(4);
+  expect(readFileSync(at("j.xml"), "utf8").match(/name="drill: /g)).toHaveLength(6);
   expect(await repeat(out)).toMatchObject({ code: 1, out: expect.stringMatching(/^no new write/) });
   expect(out).toContain(`--procfile ${name}/Procfile`);
 });
@@ -70,9 +70,11 @@ test("a server that dies with its database passes with its error, and the databa
   const { drills, tested } = JSON.parse(out);
   expect([code, drills.map(({ outcome }: { outcome: string }) => outcome)]).toEqual([
     0,
-    Array(4).fill("passed"),
+    Array(6).fill("passed"),
   ]);
-  expect(drills[0].text).toMatch(/but web ended by itself, with SyntaxError/);
+  expect(drills[0].text).toMatch(
+    /^web ended by itself, with SyntaxError.*because it was restarted/,
+  );
   expect(JSON.stringify(tested.programs[0].points)).not.toContain("entries.log");
 });
 
@@ -98,7 +100,7 @@ test.each([
 ])("the requests are found behind %s", async (_, style, options) => {
   const { code, out } = await check(`--env STYLE=${style} --env LAZY=1`);
   expect([code, out]).toEqual([1, expect.stringMatching(options)]);
-  expect(out).toMatch(/^the write .* was lost/);
+  expect(out).toMatch(/^the write .* was lost/m);
 });
 
 test.each([

@@ -12,7 +12,8 @@ import {
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { COMPARED_PROGRAMS } from "../../adapters/programs/native/testing/compared.js";
-import { archive, type Kit, output } from "./kit.js";
+import { output } from "../testing/debian.js";
+import { archive, type Kit } from "./kit.js";
 
 const CHECKOUT = fileURLToPath(new URL("../..", import.meta.url));
 const GUEST = join(CHECKOUT, "property-tests/arm64/guest");

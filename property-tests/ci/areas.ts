@@ -21,7 +21,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   go: { paths: "sim/go/ adapters/programs/go/ bin/commands/check/go" },
   containers: {
     paths: `adapters/check/compose/ adapters/check/butane/ sim/images/ sim/cache/ adapters/programs/native/container
-      adapters/programs/native/unit-container`,
+      adapters/programs/native/unit-container adapters/programs/native/restarts property-tests/docker/`,
   },
   pods: {
     paths:

@@ -42,10 +42,11 @@ function needs(...programs: readonly string[]): () => string | null {
   };
 }
 
+const whyNoNamespaces = (): string | null =>
+  process.getuid?.() === 0 ? null : "namespaces need root";
+
 const whyNoKubelets = (): string | null =>
-  process.getuid?.() === 0
-    ? needs("micromamba", "apt-get", "etcd", "ip", "openssl")()
-    : "namespaces need root";
+  whyNoNamespaces() ?? needs("micromamba", "apt-get", "etcd", "ip", "openssl")();
 
 /** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `manual`, `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
@@ -116,6 +117,10 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     command:
       "property-tests/kubelets/lab/run.sh node --import tsx property-tests/kubelets/rules/main.ts --seed $SEED",
     whyNot: whyNoKubelets,
+  },
+  docker: {
+    command: "node --import tsx property-tests/docker/main.ts",
+    whyNot: () => whyNoNamespaces() ?? needs("micromamba", "apt-get", "cc", "ip")(),
   },
   "go-omaha": {
     command: `ORRERY_GO_OMAHA=${GO_OMAHA} ${live("serve-omaha")}`,

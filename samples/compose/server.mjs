@@ -1,4 +1,4 @@
-// Notes in Redis: POST /notes and GET /notes/ID. Its bug is that it never connects again after Redis has gone. RECONNECT=1 fixes that.
+// Notes in Redis: POST /notes and GET /notes/ID. Its bug is that it relies on one connection for ever. RECONNECT=1 replaces one that is closed or silent.
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 import { connect } from "node:net";
@@ -27,8 +27,10 @@ function open() {
 
 function send(command) {
   if (redis.destroyed) throw new Error("the connection is closed");
+  const timer = process.env.RECONNECT && setTimeout(() => redis.destroy(), 2000);
   redis.write(`${command}\r\n`);
-  return new Promise((resolve, reject) => waiting.push({ resolve, reject }));
+  const reply = new Promise((resolve, reject) => waiting.push({ resolve, reject }));
+  return reply.finally(() => clearTimeout(timer));
 }
 
 async function answer(request) {

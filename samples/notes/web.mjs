@@ -1,4 +1,4 @@
-// Keeps notes in db.mjs. Its bug: it connects once, and never again. RECONNECT=1 fixes that.
+// Keeps notes in db.mjs. Its bug: it relies on one connection for ever. RECONNECT=1 replaces one that is closed or silent.
 import http from "node:http";
 import net from "node:net";
 import readline from "node:readline";
@@ -24,8 +24,11 @@ function connect() {
 
 function query(line) {
   if (connection === null) throw new Error("the connection is closed");
-  connection.socket.write(`${line}\n`);
-  return new Promise((resolve, reject) => connection.waiting.push({ resolve, reject }));
+  const { socket, waiting } = connection;
+  const timer = process.env.RECONNECT && setTimeout(() => socket.destroy(), 2000);
+  socket.write(`${line}\n`);
+  const reply = new Promise((resolve, reject) => waiting.push({ resolve, reject }));
+  return reply.finally(() => clearTimeout(timer));
 }
 
 async function serve(request) {

@@ -5,7 +5,9 @@
 import { isDatabase } from "./databases.js";
 import { jobsOf } from "./dependencies.js";
 import { dependenciesOf } from "./program-rules.js";
+import { lacksPolicies } from "./restart-policy.js";
 import type { Scenario } from "./scenario.js";
+import type { ServiceSpec } from "./schema/servers.js";
 import { type Start, startsIn } from "./unit-starts.js";
 
 /** One server on one host. */
@@ -21,6 +23,8 @@ export interface Role {
   readonly supervisor: "orrery" | "compose" | "systemd";
   /** Whether it is started again after a kill. */
   readonly restarts: boolean;
+  /** Of a container of Compose: the length of its longest chain of `depends_on`, and its time to stop in ms. */
+  readonly compose?: { readonly rank: number; readonly stopMs: number };
 }
 
 /** The unit of each entry of a Procfile and each service of a Compose file. Users never write this name. */
@@ -47,6 +51,7 @@ export function rolesOf(scenario: Scenario): Role[] {
 function roleOfEntry(scenario: Scenario, host: string): Role {
   const { procfile } = scenario;
   const unlessJob = dependenciesOf(scenario).includes(host) ? "dependency" : "application";
+  const service = procfile?.services?.find((each) => each.host === host);
   return {
     name: host,
     host,
@@ -54,7 +59,20 @@ function roleOfEntry(scenario: Scenario, host: string): Role {
     kind: jobsOf(procfile).includes(host) ? "job" : unlessJob,
     supervisor: procfile?.services === undefined ? "orrery" : "compose",
     restarts: true,
+    ...(service && {
+      compose: { rank: rankOf(service, procfile?.services ?? []), stopMs: service.stop_ms ?? 0 },
+    }),
   };
+}
+
+function rankOf(service: ServiceSpec, all: readonly ServiceSpec[]): number {
+  let rank = 0;
+  for (let level = [service]; rank < all.length; rank++) {
+    const hosts = level.flatMap(({ needs }) => needs.map(({ host }) => host));
+    level = all.filter(({ host }) => hosts.includes(host));
+    if (level.length === 0) break;
+  }
+  return rank;
 }
 
 /** The copies of a program form a group with the name of their unit, and the default faults aim at that unit. */
@@ -101,6 +119,10 @@ export function distinctRolesOf(scenario: Scenario): Role[] {
 
 /** Whether the programs are started by a command, so that none of their exports is called. */
 export const hasCommands = ({ procfile }: Scenario): boolean => procfile !== undefined;
+
+/** Whether the servers are containers of Compose, and none has a restart policy. */
+export const isForDevelopment = ({ procfile }: Scenario): boolean =>
+  procfile?.services !== undefined && lacksPolicies(procfile.services);
 
 /** Whether a first start prepares a database. */
 export const migratesAtStart = ({ procfile }: Scenario): boolean => procfile?.migrates === true;

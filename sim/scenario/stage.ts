@@ -2,6 +2,7 @@ import type { InvariantMonitor } from "../../core/checks/cluster/index.js";
 import type { CertificateFlaw, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { Bytes, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { PolicyChange } from "./policy/rollout-policy.js";
+import type { ServiceSpec } from "./schema/servers.js";
 import type { Safeguards } from "./spec/catalogue.js";
 import type { HostSpec } from "./spec/host.js";
 import type { Span } from "./values/span.js";
@@ -19,6 +20,7 @@ export interface Setup {
   readonly containers?: { readonly node: NodeIndex } | undefined;
   readonly clients: readonly { readonly node: NodeIndex }[];
   readonly workload?: { readonly host: string } | undefined;
+  readonly procfile?: { readonly services?: readonly ServiceSpec[] | undefined } | undefined;
 }
 
 /** A run, as faults and actions see it. The simulator's `World` extends it. */
@@ -38,6 +40,8 @@ export interface Stage {
     };
     /** Resets the connections of a host to etcd's members, and those to its own member. */
     reset(host: NodeIndex): void;
+    /** Lets the open connections of a host's programs go silent for ever. Null in a run without programs. */
+    readonly forgetPrograms: ((host: NodeIndex) => void) | null;
     /** Lets users' programs send at once what waits for a retransmission on a link. Null in a run without programs. */
     readonly resendPrograms: ((from: NodeIndex, to: NodeIndex) => void) | null;
     /** Lets `interceptor` decide on the requests of users' programs from and to a host. Returns the function that ends this. */

@@ -29,6 +29,8 @@ export class Connections {
   hasSeveralClusters = false;
   /** Resets the connections of users' programs from and to a host. Null in a run without programs. */
   resetPrograms: ((node: NodeIndex) => void) | null = null;
+  /** Lets the open connections of a host's programs go silent for ever. */
+  forgetPrograms: ((node: NodeIndex) => void) | null = null;
   /** Lets their connections in one direction skip the backoff of TCP. Null without programs too. */
   resendPrograms: ((from: NodeIndex, to: NodeIndex) => void) | null = null;
 

@@ -36,12 +36,18 @@ export const isJob = ({ name }: Service, all: readonly Service[]): boolean =>
     ({ dependencies }) => dependencies[name]?.condition === "service_completed_successfully",
   );
 
-/** Docker's policy. */
-export const policyOf = ({ keys }: Service): string =>
-  keys.deploy?.restart_policy?.condition ?? keys.restart ?? "no";
+/** Docker's policy. As in Compose, `deploy.restart_policy` replaces `restart`. */
+export function policyOf({ keys }: Service): Pick<ServiceSpec, "policy" | "retries"> {
+  const { condition, max_attempts: attempts } = keys.deploy?.restart_policy ?? {};
+  const [word = "", count] = (condition ?? keys.restart ?? "no").split(":");
+  if (/^(?:always|unless-stopped|any)$/.test(word)) return { policy: "always" };
+  if (word !== "on-failure") return { policy: "no" };
+  const retries = Number(condition === undefined ? count : attempts);
+  return { policy: word, ...(retries > 0 && { retries }) };
+}
 
 export const restartOf = (service: Service): ServiceSpec["restart"] =>
-  /^(?:always|unless-stopped|any)$/.test(policyOf(service)) ? "always" : "on-failure";
+  policyOf(service).policy === "always" ? "always" : "on-failure";
 
 /** The services without a profile, and those of `COMPOSE_PROFILES`. */
 export function activeNamesOf(file: ComposeFile, services: ProjectKeys["services"]): string[] {
@@ -111,8 +117,6 @@ function serviceOf(file: ComposeFile, project: ProjectKeys, name: string): Servi
   for (const key of UNTESTED) if (key in keys) file.untested([...path, key]);
   for (const key of UNTESTED_OF_DEPLOY)
     if (key in (keys.deploy ?? {})) file.untested([...path, "deploy", key]);
-  if (keys.restart?.includes(":") || keys.deploy?.restart_policy?.max_attempts)
-    file.untested([...path, "restart"], "a limit of restarts");
   const { user, group_add, working_dir, stop_signal, init, hostname, healthcheck: health } = keys;
   const { mounts, files } = grantsOf(file, project, name, keys);
   const container = {

@@ -5,7 +5,7 @@ import type { FaultPlan, PluginSpec, Workload } from "../../../sim/scenario/inde
 import { buildsOf } from "./builds.js";
 
 /** The keys of a workload that only a search sets. A stored scenario may not have them. */
-const SEARCH_KEYS = ["endsWhenKept", "purpose", "suppliablePorts"] as const;
+const SEARCH_KEYS = ["endsWhenKept", "purpose", "suppliablePorts", "findsNodeLines"] as const;
 
 /** What workers need for every seed of a campaign. */
 export interface QueueTask extends Pick<RunTask, "until" | "tracedWord"> {

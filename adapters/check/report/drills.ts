@@ -1,5 +1,11 @@
 import { formatDuration, printable } from "../../../core/view/index.js";
-import { type CheckFinding, type Drill, SERVES_AGAIN } from "../../../sim/campaign/index.js";
+import {
+  type CheckFinding,
+  type Drill,
+  type OutageCause,
+  SERVES_AGAIN,
+} from "../../../sim/campaign/index.js";
+import type { Scenario } from "../../../sim/scenario/index.js";
 
 /** What became of one drill. */
 export interface DrillReport {
@@ -8,13 +14,17 @@ export interface DrillReport {
   readonly outcome: "passed" | "failed" | "unknown" | "not-run";
   /** In a few words. */
   readonly text: string;
+  /** Present if it has passed, but `text` is a warning. */
+  readonly isWarning?: true;
+  /** Present if the client's requests do not use the dependency, so that the drill says nothing about them. */
+  readonly isUntested?: true;
   /** From the end of the event to the next confirmed write, in µs. */
   readonly resumedAfter?: number;
   /** Present if a server of the user's has ended by itself, with its error. */
   readonly exit?: string;
-  /** Present if it has failed, and `--accept` names it. */
+  /** Present if `--accept` names its finding. */
   readonly isAccepted?: true;
-  /** The command that runs a failed drill again. */
+  /** The command that runs a drill with a finding again. */
   readonly reproduce?: string;
 }
 
@@ -25,26 +35,49 @@ const MARKS: Readonly<Record<DrillReport["outcome"], string>> = {
   "not-run": "",
 };
 
-export function drillReport({ name, calmFrom, verdict }: Drill): DrillReport {
+function markOf({ outcome, isWarning, isUntested }: DrillReport): string {
+  if (isWarning) return "warn";
+  return isUntested ? "-" : MARKS[outcome];
+}
+
+/** Such as `POST /items`. */
+export function writeOf({ workload }: Scenario): string {
+  const [, request] = /^(\w+ +\/\S*|\w+)/.exec(workload?.write ?? "") ?? [];
+  return request ?? "the client's write";
+}
+
+function failureText(
+  { calmFrom }: Drill,
+  { first, audit, at }: NonNullable<Drill["verdict"]>,
+): string {
+  if (first?.name !== SERVES_AGAIN)
+    return audit?.outcome === "lost"
+      ? "a confirmed write was lost"
+      : `${first?.detail || first?.name}`.replace(/\n.*/s, "");
+  const { outage, aftermath, lastReply } = audit ?? {};
+  const symptom = aftermath?.complaint ?? (lastReply && `the reply is ${lastReply}`);
+  if (outage === undefined)
+    return `no write in the next ${formatDuration(at - calmFrom)}${symptom ? `: ${symptom}` : ""}`;
+  // The story of the first drill with this cause has its remedy.
+  const additions: Partial<Record<OutageCause["kind"], string | undefined>> = {
+    "left-down": outage.remedy,
+    "never-reconnects": aftermath?.complaint,
+    "gave-up": aftermath?.complaint,
+    "still-fails": symptom,
+  };
+  return [outage.text, additions[outage.kind]].filter(Boolean).join("; ");
+}
+
+/** The row of a drill, but for its warning, which the list of findings has. */
+export function drillReport(drill: Drill, scenario: Scenario): DrillReport {
+  const { name, event, calmFrom, verdict, excuse } = drill;
   if (verdict === undefined) return { name, outcome: "not-run", text: "" };
   const { first, audit, doubts, at } = verdict;
-  const { resumedAt, complaint, exit } = audit?.aftermath ?? {};
+  const { resumedAt, exit, unmet = [], workers = [] } = audit?.aftermath ?? {};
   const about = { name, ...(exit && { exit }) };
-  if (first?.name === SERVES_AGAIN) {
-    const why = complaint ?? (audit?.lastReply && `the reply is ${audit.lastReply}`);
-    return {
-      ...about,
-      outcome: "failed",
-      text: `no write in the next ${formatDuration(at - calmFrom)}${why ? `: ${why}` : ""}`,
-    };
-  }
-  if (first !== undefined) {
-    const text =
-      audit?.outcome === "lost"
-        ? "a confirmed write was lost"
-        : `${first.detail || first.name}`.replace(/\n.*/s, "");
-    return { ...about, outcome: "failed", text };
-  }
+  if (excuse !== undefined) return { ...about, outcome: "passed", text: excuse };
+  if (first !== undefined)
+    return { ...about, outcome: "failed", text: failureText(drill, verdict) };
   if (doubts !== undefined || audit?.outcome !== "kept")
     return {
       ...about,
@@ -52,36 +85,64 @@ export function drillReport({ name, calmFrom, verdict }: Drill): DrillReport {
       text: (doubts ? "no verdict" : (audit?.limit ?? audit?.detail)) ?? "no verdict",
     };
   const resumedAfter = Math.max(0, (resumedAt ?? at) - calmFrom);
-  // A supervisor may be meant to start it again, so that is no failure.
-  const text = `writes again after ${(resumedAfter / 1e6).toFixed(1)} s${exit ? `, but ${exit}` : ""}`;
-  return { ...about, outcome: "passed", text, resumedAfter };
+  const struck = event.strikes.map(({ role }) => role.host);
+  const isUntested = struck.every((host) => unmet.includes(host));
+  const text = isUntested
+    ? `not tested, because ${writeOf(scenario)} does not use ${struck.join(" or ")}`
+    : `writes again after ${(resumedAfter / 1e6).toFixed(1)} s`;
+  const jobs =
+    workers.length === 0 ? "" : `; ${workers.join(" and ")} went on, but no job was tested`;
+  return {
+    ...about,
+    outcome: "passed",
+    text: text + jobs,
+    resumedAfter,
+    ...(isUntested && { isUntested }),
+  };
 }
 
-/** The rows of these drills. A failure has its state, and its command if it has one, from the list of findings. */
+/** The rows of these drills. A row with a finding has its state and its command from the list of findings. */
 export function drillReports(
   drills: readonly Drill[],
+  scenario: Scenario,
   findings: readonly (CheckFinding & { readonly reproduce?: string })[],
 ): DrillReport[] {
-  return drills.map(drillReport).map((row) => {
-    const { isAccepted, reproduce } =
-      findings.find(({ phase, name }) => phase === "drills" && name === row.name) ?? {};
-    return { ...row, ...(isAccepted && { isAccepted }), ...(reproduce && { reproduce }) };
+  return drills.map((drill) => {
+    const { isUntested, ...row } = drillReport(drill, scenario);
+    const finding = findings.find(({ phase, name }) => phase === "drills" && name === row.name);
+    if (finding === undefined) return { ...row, ...(isUntested && { isUntested }) };
+    const { level, text, isAccepted, reproduce } = finding;
+    return {
+      ...row,
+      ...(level === "warning" && { text, isWarning: true as const }),
+      ...(isAccepted && { isAccepted }),
+      ...(reproduce && { reproduce }),
+    };
   });
 }
 
-export const drillCells = ({ outcome, name, text, isAccepted }: DrillReport): string[] => [
-  isAccepted ? "known" : MARKS[outcome].padEnd(4),
-  name,
-  text,
+/** One row stands for all drills of a dependency to which no server has connected. */
+export const unusedReports = (unused: readonly string[] = []): DrillReport[] =>
+  unused.map((host) => ({
+    name: `${host} is killed`,
+    outcome: "not-run",
+    text: `not tested, because no server has connected to ${host}`,
+    isUntested: true,
+  }));
+
+export const drillCells = (row: DrillReport): string[] => [
+  row.isAccepted ? "known" : markOf(row).padEnd(4),
+  row.name,
+  row.text,
 ];
 
 /** For a log that also gets the table at the end. */
-export const drillProgress = ({ name, outcome, isAccepted }: DrillReport): string =>
-  `drill "${name}": ${MARKS[outcome]}${isAccepted ? ", accepted" : ""}`;
+export const drillProgress = (row: DrillReport): string =>
+  `drill "${row.name}": ${row.isUntested ? "not tested" : markOf(row)}${row.isAccepted ? ", accepted" : ""}`;
 
-/** A line for each drill that has run. */
+/** A line for each row that says something. */
 export function drillLines(drills: readonly DrillReport[]): string[] {
-  const rows = drills.filter(({ outcome }) => outcome !== "not-run").map(drillCells);
+  const rows = drills.filter(({ text }) => text !== "").map(drillCells);
   const widthOf = (column: number): number =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0));
   return rows.map(([mark = "", name = "", text]) =>

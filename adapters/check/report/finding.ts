@@ -172,15 +172,24 @@ export function findingOf(run: FailedRun): Finding {
   };
 }
 
+/** How the refusal of a machine outside of the simulation begins. */
+const OUTSIDE = /^the (?:host name|address) /;
+
 /** A lost write or a crash loop is explained without the goroutines. */
 const mayHang = ({ kind, name, claims }: Broken): boolean =>
   kind === "eventually" && (claims === undefined || name === SERVES_AGAIN);
 
+/** Leaves out a machine without which the service has confirmed writes, such as the one that npm asks for its updates. */
 function refusedIn(timeline: Timeline): Pick<Finding, "refused"> {
-  const lines = [...facts(timeline, ["program.printed"])].map(({ data }) => textOf(data, "text"));
-  const calls = lines
-    .filter((line) => line.startsWith(REFUSED))
-    .map((line) => line.slice(REFUSED.length));
+  const servedUntil = [...facts(timeline, ["program.confirmed"])].at(-1)?.at ?? -Infinity;
+  const refusals = [...facts(timeline, ["program.printed"])].flatMap(({ at, data }) => {
+    const line = textOf(data, "text");
+    return line.startsWith(REFUSED) ? { at, call: line.slice(REFUSED.length) } : [];
+  });
+  const needless = refusals
+    .filter(({ at, call }) => at < servedUntil && OUTSIDE.test(call))
+    .map(({ call }) => call);
+  const calls = refusals.map(({ call }) => call).filter((call) => !needless.includes(call));
   return calls.length === 0 ? {} : { refused: [...new Set(calls)] };
 }
 

@@ -8,7 +8,7 @@
 
 export { writesSentence } from "./answer.js";
 export { saveDisks } from "./disks.js";
-export { drillCells, drillProgress, drillReports } from "./drills.js";
+export { drillCells, drillProgress, drillReports, unusedReports } from "./drills.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { annotationsOf, withoutCommands } from "./github.js";

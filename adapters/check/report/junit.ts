@@ -91,11 +91,13 @@ const DRILL_RESULTS = {
   "not-run": "skipped",
 } as const;
 
-function caseOfDrill({ name, outcome, text, reproduce, isAccepted }: DrillReport): Case {
-  if (isAccepted)
+function caseOfDrill(row: DrillReport): Case {
+  const { name, outcome, text, reproduce } = row;
+  if (row.isAccepted)
     return { name: `drill: ${name}`, result: "skipped", message: `accepted: ${text}` };
-  const result = DRILL_RESULTS[outcome];
+  const result = row.isUntested ? "skipped" : DRILL_RESULTS[outcome];
   const lines = reproduce === undefined ? [] : ["reproduce:", `  ${reproduce}`];
+  if (row.isWarning) return { name: `drill: ${name}`, output: [`warning: ${text}`, ...lines] };
   return {
     name: `drill: ${name}`,
     ...(result && { result, message: text || "it has not run", lines }),

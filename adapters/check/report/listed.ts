@@ -28,6 +28,21 @@ export function acceptedSentence(findings: readonly CheckFinding[]): string | un
   );
 }
 
+/** The findings of one phase that are warnings, and are not accepted. */
+export const warningsOf = (
+  findings: readonly CheckFinding[],
+  of: CheckFinding["phase"],
+): CheckFinding[] =>
+  findings.filter(
+    ({ phase, level, isAccepted }) => phase === of && level === "warning" && !isAccepted,
+  );
+
+export const drillWarnings = (findings: readonly CheckFinding[]): string[] =>
+  warningsOf(findings, "drills").map(({ name, text }) => printable(`when ${name}: ${text}`));
+
+export const trialWarningOf = ({ text, trial }: CheckFinding): string =>
+  printable(`${text}. To see it, add --trial ${trial}`);
+
 /** The failures and accepted findings that have no story. The table has the text of a drill. */
 export function briefLines(findings: readonly ListedFinding[], told: readonly string[]): string[] {
   return findings
@@ -58,13 +73,15 @@ export function acceptLines(findings: readonly CheckFinding[]): string[] {
 
 /** An entry would hide the return of its bug. Only a drill is sure to be tried in each check. */
 export function staleEntries(
-  { drills = [] }: Pick<CheckRow, "drills">,
+  { drills = [], findings }: Pick<CheckRow, "drills" | "findings">,
   accepted: readonly string[],
 ): string[] {
   return drills
     .filter(
       ({ name, verdict }) =>
-        accepted.includes(name) && !verdict?.failed && verdict?.audit?.outcome === "kept",
+        accepted.includes(name) &&
+        verdict?.audit?.outcome === "kept" &&
+        findings.every((finding) => finding.name !== name),
     )
     .map(({ name }) => printable(`the drill "${name}" passes now; remove it from accept`));
 }

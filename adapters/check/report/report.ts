@@ -22,7 +22,7 @@ import {
 } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
 import { passSentence } from "./answer.js";
-import { type DrillReport, drillLines } from "./drills.js";
+import { type DrillReport, drillLines, writeOf } from "./drills.js";
 import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
 import type { Finding } from "./finding.js";
@@ -31,8 +31,11 @@ import {
   acceptedSentence,
   acceptLines,
   briefLines,
+  drillWarnings,
   type ListedFinding,
   notRunLines,
+  trialWarningOf,
+  warningsOf,
 } from "./listed.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
 import { storyLines, violationLines } from "./story.js";
@@ -253,7 +256,10 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
       ? suiteTotals(report)
       : rows.flatMap((row) => (report.isBrief ? briefTotals(row) : totals(row, report)))),
     ...(outcomeOf(report) === "untested" ? [] : [...new Set(rows.flatMap(notRunLines))]),
-    ...rows.flatMap(({ name, tally, untested, warnings }) => {
+    ...rows.flatMap((row) => {
+      const { name, tally, untested, findings } = row;
+      const inTable = [...drillWarnings(findings), ...trialRows(row).map(({ text }) => text)];
+      const warnings = row.warnings.filter((warning) => !inTable.includes(warning));
       const of = isSuite(report) ? ` of ${name}` : "";
       const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
       // The reason for no verdict causes other zeros, whose warnings would bury it.
@@ -283,20 +289,30 @@ function verdictLines(report: CheckReport): string[] {
   if (row === undefined || story === undefined || tableLines(row).length === 0) return [];
   const { drilled = [], findings } = row;
   const failed = drilled.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
+  const run = drilled.filter(({ outcome }) => outcome !== "not-run");
   const own = failed.find(({ name }) => name === story.drill);
   const what = findings.find(({ name }) => name === story.name)?.text ?? story.sentence;
   const verdict =
     own === undefined
       ? `Failed: ${what}`
-      : `Failed ${failed.length} of ${drilled.length} drills. When ${own.name}, ${story.first.name === SERVES_AGAIN ? "the service takes no more writes" : own.text}.`;
+      : `Failed ${failed.length} of ${run.length} drills. When ${own.name}, ${story.first.name === SERVES_AGAIN ? "the service takes no more writes" : own.text}.`;
   return [printable(verdict)];
 }
 
 function passLines(report: CheckReport): string[] {
   const { rows } = report;
   const { drills = [], findings = [], trials, tally } = rows[0] ?? {};
+  const warned = findings.filter(({ level, isAccepted }) => level === "warning" && !isAccepted);
+  const scope = report.project && tally?.subject.scenario.workload?.write;
+  const only = scope ? printable(` Only ${writeOf(tally.subject.scenario)} was tested.`) : "";
+  const lead =
+    drills.length > 0 && warned.length > 0
+      ? [`Passed with ${counted(warned.length, "warning")}.${only}`]
+      : [];
   const accepted = acceptedSentence(findings);
-  if (accepted !== undefined) return [accepted];
+  if (accepted !== undefined) return [accepted, ...lead];
+  // The sentences below would deny what such a drill has lost.
+  if (drills.some(({ verdict }) => verdict?.audit?.outcome === "lost")) return lead;
   const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
   const tried = trials?.limit === undefined ? trials?.result : undefined;
   const tested = drills
@@ -304,14 +320,26 @@ function passLines(report: CheckReport): string[] {
     .reduce(addTested, testedIn(report));
   const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);
   return [
+    ...lead,
     ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
     ...(tried ? [trialsSentence(tried)] : []),
   ];
 }
 
+/** The warnings of trials join the table of drills, if there is one. */
+function trialRows({ drilled, findings }: SubjectReport): DrillReport[] {
+  return (drilled === undefined ? [] : warningsOf(findings, "trials")).map((finding) => ({
+    name: `trial ${finding.trial}`,
+    outcome: "passed",
+    text: trialWarningOf(finding),
+    isWarning: true,
+  }));
+}
+
 /** Beside a story or a reason for no verdict, the row of a lone drill would add nothing. */
-function tableLines({ drilled = [], failure, untested }: SubjectReport): string[] {
-  const table = drillLines(drilled);
+function tableLines(row: SubjectReport): string[] {
+  const { drilled = [], failure, untested } = row;
+  const table = drillLines([...drilled, ...trialRows(row)]);
   return table.length === 1 && (failure !== null || untested.length > 0) ? [] : table;
 }
 

@@ -1,6 +1,11 @@
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { fieldsOf, printable, textOf } from "../../../core/view/index.js";
-import { LastWords, ProgramCounter } from "../../../sim/campaign/index.js";
+import {
+  type AuditResult,
+  harmIn,
+  LastWords,
+  ProgramCounter,
+} from "../../../sim/campaign/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { engineLines } from "./engines.js";
 import { lacksOf, machineWarnings, refusalsOf } from "./untested.js";
@@ -12,6 +17,8 @@ export class RunNotes {
   /** Of the hosts whose latest ended process has failed by itself. */
   readonly #failures = new Map<string, LastWords>();
 
+  #harm: string | undefined;
+
   constructor(private readonly scenario: Scenario) {}
 
   record(record: LogRecord): void {
@@ -20,6 +27,8 @@ export class RunNotes {
     if (kind === "program.started") this.#words.set(host, new LastWords());
     const words = this.#words.get(host);
     if (kind === "program.printed") words?.add(textOf(fieldsOf(data), "text"));
+    // Only the client records this kind.
+    if (kind === "program.audited") this.#harm = harmIn((data as AuditResult).aftermath ?? {});
     if (kind !== "program.ended") return;
     const { code = 0, signal = "SIGTERM" } = fieldsOf(data);
     if (words?.last && (code !== 0 || signal !== "SIGTERM")) this.#failures.set(host, words);
@@ -40,6 +49,7 @@ export class RunNotes {
           `the addon ${addon} could use your real files and servers; --native simulates them`,
       ),
     ]);
+    if (this.#harm !== undefined && !hasFailed) warnings.unshift(this.#harm);
     return [
       ...engineLines(this.scenario),
       ...endings,

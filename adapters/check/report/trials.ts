@@ -8,6 +8,7 @@ import type {
   TrialsResult,
 } from "../../../sim/campaign/index.js";
 import { START_KILLS_MAX } from "../../../sim/scenario/index.js";
+import { trialWarningOf, warningsOf } from "./listed.js";
 import { limited } from "./tested.js";
 
 const indented = (line: string): string => `  ${line}`;
@@ -106,11 +107,7 @@ export function trialWarnings(
   all: readonly CheckFinding[],
   areChosen: boolean,
 ): string[] {
-  const findings = all
-    .filter(
-      ({ phase, level, isAccepted }) => phase === "trials" && level === "warning" && !isAccepted,
-    )
-    .map(({ text, trial }) => `${text}. To see it, add --trial ${trial}`);
+  const findings = warningsOf(all, "trials").map(trialWarningOf);
   // More time would not help here, so the check keeps its verdict.
   const shortfalls =
     start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];

@@ -72,8 +72,11 @@ export class BatchDriver {
     const usual = await writeUntil(
       client,
       () => (purposeOf(client.workload, "batch") && this.#endedAt) ?? end,
-      // Each write must be read back from each server, and only those that lead a process to its next point are worth that.
-      () => client.now >= this.fault.at && (this.#isRecovering || this.#process === undefined),
+      {
+        // Each write must be read back from each server, and only those that lead a process to its next point are worth that.
+        isPaused: () =>
+          client.now >= this.fault.at && (this.#isRecovering || this.#process === undefined),
+      },
     );
     return [...usual, ...this.#writes].sort((a, b) => a.at - b.at);
   }

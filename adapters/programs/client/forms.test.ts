@@ -110,3 +110,18 @@ test("a failure before the faults is no model, because the cluster may still be 
 test("a missing key is absent in any words", () => {
   expect(reportsAbsence({ outcome: "missing", text: "404 error" })).toBe(true);
 });
+
+test.each([
+  ['201 {"message":"Note created"}', true],
+  ["201 ", true],
+  ['200 {"ok":true}', true],
+  ['200 {"id":7}', false],
+  ['200 {"user":{"ok":true}}', false],
+  ['202 {"ok":true}', false],
+  ['201 {"error":"the insert failed"}', false],
+  ['200 {"ok":true,"durable":false}', false],
+])("the reply %s claims success: %s", (text, claims) => {
+  const forms = new Forms();
+  forms.learn({ outcome: "ok", text: '200 {"ok":true,"durable":true,"id":1}' }, "calm");
+  expect(forms.claimsSuccess({ outcome: "ok", text })).toBe(claims);
+});

@@ -13,6 +13,10 @@ interface Form {
   /** The words of a text, or the values of keys such as `status`. Any of them may be an id. */
   readonly words: ReadonlySet<string>;
   readonly isFailure: boolean;
+  /** Whether it has the status 201, or a field such as `"ok": true`. */
+  readonly claimsSuccess: boolean;
+  /** The paths of its fields that are true, and of those that are false. */
+  readonly flags: ReadonlyMap<string, boolean>;
 }
 
 const FAILURE =
@@ -70,6 +74,18 @@ export class Forms {
     return false;
   }
 
+  /**
+   * Whether a reply of any form tells its caller that the write is done, as after a swallowed error. A field that is false where
+   * the usual reply has true takes that back, as in `{"ok": true, "durable": false}`.
+   */
+  claimsSuccess(reply: Reply): boolean {
+    const { claimsSuccess, isFailure, flags } = this.#formOf(reply);
+    const isTakenBack = [...this.#successes.calm].some((usual) =>
+      [...usual.flags].some(([path, isTrue]) => isTrue && flags.get(path) === false),
+    );
+    return reply.outcome === "ok" && claimsSuccess && !isFailure && !isTakenBack;
+  }
+
   #fits(form: Form, success: Form): boolean {
     if (form.skeleton !== success.skeleton || form.isFailure !== success.isFailure) return false;
     const lacking = [...success.words].filter((word) => !form.words.has(word));
@@ -99,9 +115,12 @@ function formOf({ text }: Reply): Form {
   const status = /^\d{3} /.exec(text)?.[0] ?? "";
   const body = text.slice(status.length);
   const json = parsed(body);
+  const flags = new Map<string, boolean>();
+  const isCreated = status === "201 ";
   if (json === undefined) {
     const words = (body.match(/[\p{L}\d_.+/=-]+/gu) ?? []).map(masked);
-    return { skeleton: status, words: new Set(words), isFailure: FAILURE.test(body) };
+    const isFailure = FAILURE.test(body);
+    return { skeleton: status, words: new Set(words), isFailure, claimsSuccess: isCreated, flags };
   }
   const shapes = new Set<string>();
   const words = new Set<string>();
@@ -111,13 +130,18 @@ function formOf({ text }: Reply): Form {
     isFailure ||= isFailingField(key, value);
     const isFlag = value === null || typeof value === "boolean";
     shapes.add(`${path.join(".")}:${isFlag ? value : typeof value}`);
+    if (typeof value === "boolean") flags.set(path.join("."), value);
     if (isFlag || path.length === DEPTH_MAX) return;
     if (typeof value === "object")
       for (const [name, each] of Object.entries(value)) visit(each, [...path, masked(name)]);
     else if (STATUS_KEY.test(key)) words.add(`${key}=${value}`);
   };
   visit(json, []);
-  return { skeleton: status + [...shapes].sort().join(), words, isFailure };
+  // 202 only promises to try.
+  const saysSo =
+    status !== "202 " && [...flags].some(([path, isTrue]) => isTrue && SUCCESS_KEY.test(path));
+  const skeleton = status + [...shapes].sort().join();
+  return { skeleton, words, isFailure, claimsSuccess: isCreated || saysSo, flags };
 }
 
 function isFailingField(key: string, value: unknown): boolean {

@@ -186,7 +186,7 @@ test("the aftermath has what the user's own servers did by themselves since the 
     complaint: 'web printed "Error: gone"',
     exit: 'web ended by itself, with status 1 after "Error: gone"',
   });
-  expect(aftermathOf([...failure, ["", "fault.begin"]])).toEqual({});
+  expect(aftermathOf([...failure, ["", "fault.begin", { fault: {} }]])).toEqual({});
   expect(aftermathOf([starts(), KILLED, starts(), exits(0), ...fails(1, "db")])).toEqual({});
 });
 
@@ -214,4 +214,34 @@ test("the evidence has the ports, the health, and the last words of each host", 
     [5432],
     refusal,
   ]);
+});
+
+const begins = (kind: string): Fact => ["", "fault.begin", { fault: { kind, host: 0 } }];
+
+test.each<[string, Fact[], boolean]>([
+  ["gives up with the status 0", [starts(), begins("kill-process"), exits(0)], true],
+  ["fails when it is told to stop", [starts(), begins("restart-engine"), exits(1)], false],
+  [
+    "fails after its next start",
+    [starts(), begins("stop-unit"), exits(0), starts(), exits(1)],
+    true,
+  ],
+  [
+    "completes as it did before the fault",
+    [starts(), exits(0), starts(), begins("crash"), exits(0)],
+    false,
+  ],
+])("the aftermath of a server that %s", (_, facts, isOwn) => {
+  const { exit } = livesAfter(facts, { simulation: { name: () => "web" } }).aftermath;
+  expect(exit !== undefined).toBe(isOwn);
+});
+
+test("a container that Docker leaves down is the cause of an outage that needs it", () => {
+  const left: Fact = ["web", "program.left-down", { after: "exit", policy: "on-failure:3" }];
+  const lives = livesAfter([starts(), exits(1), left]);
+  expect(lives.whyDown(["db"])).toBeUndefined();
+  expect(lives.whyDown(["web"])?.text).toBe(
+    "web exited with status 1, and is not restarted, because it has restart: on-failure:3",
+  );
+  expect(livesAfter([starts(), exits(1), left, starts()]).leftDown).toBeUndefined();
 });

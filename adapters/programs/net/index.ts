@@ -7,4 +7,4 @@ export { acceptedStream, type ByteStream, connectStream } from "./byte-stream.js
 export { type ClusterNetwork, LOOPBACK, ProgramNetwork } from "./network.js";
 export { isDatagramPortOpen } from "./node-dgram.js";
 export { network } from "./part.js";
-export type { Address, Delivery, End, Receiver, TcpError } from "./tcp.js";
+export type { Address, ConnectionWatcher, Delivery, End, Receiver, TcpError } from "./tcp.js";

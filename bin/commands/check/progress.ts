@@ -54,7 +54,8 @@ export function progress(
         );
     },
     onDrills(drills, findings) {
-      const reports = drillReports(drills, findings);
+      const [subject] = subjects;
+      const reports = subject ? drillReports(drills, subject.scenario, findings) : [];
       const done = reports.filter(({ outcome }) => outcome !== "not-run").length;
       const [last, next] = [reports[done - 1], reports[done]];
       if (!screen.isDrawn && last !== undefined) sayAbove(screen, drillProgress(last));

@@ -11,6 +11,7 @@ import {
   staleEntries,
   testGaps,
   unrepeatedIn,
+  unusedReports,
 } from "../../../adapters/check/report/index.js";
 import {
   type CheckFinding,
@@ -76,13 +77,18 @@ export async function reportOn(
     ...told,
     findings,
     warnings: [...told.warnings, ...staleEntries(row, flags.accept ?? [])],
-    ...(row.drills && { drilled: drillReports(row.drills, findings) }),
+    ...(row.drills && {
+      drilled: [
+        ...drillReports(row.drills, subject.scenario, findings),
+        ...unusedReports(row.firstRun?.audit?.unused),
+      ],
+    }),
   };
 }
 
 function commandOf(finding: CheckFinding, subject: NamedSubject, flags: Options): string {
-  const { failure, trial, scenario = subject.scenario } = finding;
-  if (failure !== undefined) return reproduction({ ...subject, scenario }, failure, flags);
+  const { failure, run = failure, trial, scenario = subject.scenario } = finding;
+  if (run !== undefined) return reproduction({ ...subject, scenario }, run, flags);
   const mode = modeWords(withTrial(scenario, trial), subject.invariants);
   return commandLine(
     "run",
@@ -241,7 +247,7 @@ function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): Fail
 /** The command that runs a failure again. */
 function reproduction(
   { scenario, invariants, words }: NamedSubject,
-  { verdict, drawn, shrunk, fileSystems, auditAt }: ShrunkFailure,
+  { verdict, drawn, shrunk, fileSystems, auditAt }: NonNullable<CheckFinding["run"]>,
   flags: Options,
 ): string {
   const { exec } = flags;

@@ -121,6 +121,12 @@ export const PROGRAM_NETWORK = {
     sentence: ({ host }) => `${host} has the files of an earlier start`,
     isMinor: () => true,
   },
+  "program.left-down": {
+    about:
+      "Docker does not start a container again `after` its exit or a reboot, because of its `policy`",
+    sentence: ({ host, text }) =>
+      `Docker left ${host} down after ${text("after") === "reboot" ? "the reboot" : "its exit"}, because it has ${text("policy") === "no" ? "no restart policy" : `restart: ${text("policy")}`}`,
+  },
   "program.removing": {
     about: "The fault `recreate-container` has found a container, and stops it",
     sentence: ({ host }) => `the container on ${host} is to be created again`,

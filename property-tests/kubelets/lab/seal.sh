@@ -1,5 +1,5 @@
 # The first process of the lab, and that of each node, sources this. Then it can change no setting of the kernel, and reach no socket in /run.
-[ $$ = 1 ] || { echo "Only run.sh may start $0." >&2 && exit 2; }
+[ $$ = 1 ] || { echo "Only enclose.sh may start $0." >&2 && exit 2; }
 umount -R /sys
 mount -t sysfs -o ro sysfs /sys
 mount -t cgroup2 none /sys/fs/cgroup

@@ -13,6 +13,7 @@ import { Assertions, PrintedAssertions } from "./assertions.js";
 import { Audits } from "./audits.js";
 import { Crashes } from "./crashes.js";
 import { GoTests } from "./go-tests.js";
+import { LeftDown } from "./left-down.js";
 import { PodsJudge } from "./pods.js";
 import { nextSecond, PropertyMonitor } from "./property-monitor.js";
 import { Rollouts, UntestedGates } from "./rollouts.js";
@@ -37,6 +38,8 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
       : [scenario.pods ? new PodsJudge() : new StaysDown(scenario)]),
     ...(scenario.rehearsal ? [new Rollouts(scenario, seed, audits)] : []),
     ...(audits ? [audits] : []),
+    // The client's verdict comes first, because it says more.
+    ...(follows(scenario, "restarts-as-docker") ? [new LeftDown(scenario)] : []),
     new UntestedGates(),
   ];
 }

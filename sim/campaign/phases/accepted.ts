@@ -41,12 +41,17 @@ export class Accepted {
     private readonly names: readonly string[],
     drills: readonly Drill[] = [],
   ) {
-    this.#drills = drills.filter(({ name, verdict }) => names.includes(name) && verdict?.failed);
+    this.#drills = drills.filter(({ name, event, verdict, excuse }) => {
+      // No seed reboots the host. But any power loss meets SQLite's default again, of which a drill has warned.
+      if (event.kind === "reboot" || !verdict?.failed) return false;
+      return excuse === undefined ? names.includes(name) : event.kind === "power-loss";
+    });
   }
 
   /** The drills that look behind the accepted ones. */
   furtherDrills(scenario: Scenario): Drill[] {
     return this.#drills
+      .filter(({ event }) => event.kind === "kill" || event.kind === "power-loss")
       .filter((drill) => showsLostConnection(scenario, drill))
       .map((drill) => withRestart(scenario, drill));
   }
@@ -90,7 +95,7 @@ export class Accepted {
   ): Runner["run"] {
     return async (task, signal) => {
       let verdict = await run(task, signal);
-      if (!verdict.failed || this.names.length === 0) return verdict;
+      if (!verdict.failed || this.names.length + this.#drills.length === 0) return verdict;
       let plan = task.plan ?? drawFaultPlan(task.scenario, task.seed);
       for (;;) {
         const cover = verdict.failed ? this.coverOf(task.scenario, plan, verdict) : undefined;

@@ -30,15 +30,29 @@ test("each drill of an application with a database does what its name says", () 
   expect(plansOf(scenario)).toEqual([
     ["db is killed", "kill-process db for 3 s"],
     ["db loses power", "crash db for 3 s"],
+    ["db drops connections", "reset-connections db for 0.001 s"],
+    ["db fails over", "forget-connections db for 0.001 s"],
     ["web loses power", "crash web for 3 s"],
     ["db starts 40 s late", "crash web for 1 s", "kill-process db for 41 s"],
   ]);
   expect(drillsFor(scenario)[0]?.plan.faults).toMatchObject([{ unit: "server.service" }]);
 });
 
-test("without a database, each host loses power, unless several hosts serve", () => {
+test("a dependency to which nobody has connected gets no drills", () => {
+  expect(plansOf(scenarioWith(["web", "db", "redis"]), { unused: ["redis"] })).toEqual(
+    plansOf(scenario),
+  );
+});
+
+test("rules 3 keep their four drills", () => {
+  expect(plansOf({ ...scenario, programRules: 3 })).toEqual(plansOf(scenario).toSpliced(2, 2));
+});
+
+test("without a database, each server is killed and each host loses power, unless several hosts serve", () => {
   const alone = scenarioWith(["web", "worker"]);
   expect(plansOf(alone)).toEqual([
+    ["web is killed", "kill-process web for 3 s"],
+    ["worker is killed", "kill-process worker for 3 s"],
     ["web loses power", "crash web for 3 s"],
     ["worker loses power", "crash worker for 3 s"],
   ]);
@@ -47,10 +61,12 @@ test("without a database, each host loses power, unless several hosts serve", ()
 
 test("databases fail one by one, and are late together for all servers", () => {
   expect(
-    plansOf(scenarioWith(["web", "api", "db", "redis"]), { serving: ["web", "api"] }).slice(2),
+    plansOf(scenarioWith(["web", "api", "db", "redis"]), { serving: ["web", "api"] }).slice(4),
   ).toEqual([
     ["redis is killed", "kill-process redis for 3 s"],
     ["redis loses power", "crash redis for 3 s"],
+    ["redis drops connections", "reset-connections redis for 0.001 s"],
+    ["redis fails over", "forget-connections redis for 0.001 s"],
     [
       "db and redis start 40 s late",
       "crash api for 1 s",
@@ -61,12 +77,12 @@ test("databases fail one by one, and are late together for all servers", () => {
   ]);
 });
 
-test("containers are also replaced, and jobs are left alone", async () => {
+test("containers are also replaced in their order, and rebooted together, but jobs are left alone", async () => {
   vi.stubEnv("XDG_CACHE_HOME", at("cache"));
   const image = at("app.tar");
   await buildImage(image, { name: "app", layers: [{ "/a": "" }] });
   const text = `services:
-  db: { image: app, restart: always }
+  db: { image: app, restart: always, stop_grace_period: 20s }
   job: { image: app }
   web: { build: ., restart: always, ports: ["8000:80"], depends_on: { job: { condition: service_completed_successfully } } }`;
   const composed = cluster()
@@ -74,15 +90,23 @@ test("containers are also replaced, and jobs are left alone", async () => {
     .workload(REQUESTS);
   expect(plansOf({ ...composed.scenario, programRules: 4 })).toEqual([
     ...plansOf(scenario),
-    ["containers are replaced", "recreate-container db for 3 s", "recreate-container web for 3 s"],
+    ["containers are replaced", "recreate-container db for 3 s", "recreate-container web for 6 s"],
+    ["the host reboots", "restart-engine db for 21 s", "restart-engine web for 21 s"],
   ]);
 });
 
-test("the client writes for 4 s before a drill, and for 4 s after its longest fault", () => {
+test("the client writes for 4 s before a drill, and for 4 s after its longest fault, but for 100 s after a failover", () => {
   const times = drillsFor(scenario, { readyAt: 19.2 * SECOND }).map(({ plan, calmFrom, auditAt }) =>
     [...plan.faults.map((fault) => fault.at), calmFrom, auditAt].map((time) => time / SECOND),
   );
-  expect(times).toEqual([...Array(3).fill([24, 27, 31]), [24, 24, 65, 69]]);
+  expect(times).toEqual([
+    [24, 27, 31],
+    [24, 27, 31],
+    [24, 24.001, 28],
+    [24, 24.001, 124],
+    [24, 27, 31],
+    [24, 24, 65, 69],
+  ]);
 });
 
 test("a drill does not begin before the faults of a seed may", () => {
@@ -109,7 +133,7 @@ test.each<[string, object]>([
 });
 
 test("each drill runs with its own plan and audit, also after a failure", async () => {
-  const verdicts = [PASSED, violating("a"), PASSED, violating("b")];
+  const verdicts = [PASSED, violating("a"), PASSED, violating("b"), PASSED, PASSED];
   const runner = scriptedRunner(...verdicts);
   const drills = drillsFor(scenario);
   await runDrills(runner, { scenario }, drills, { triesPrograms: true });
@@ -125,7 +149,7 @@ test("each drill runs with its own plan and audit, also after a failure", async 
   const calmTimes = runner.tasks.map(
     ({ scenario: { duration, workload } }) => duration - Number(workload?.auditAt),
   );
-  expect(calmTimes).toEqual(Array(4).fill(budget && scenario.duration - budget.until));
+  expect(calmTimes).toEqual(Array(6).fill(budget && scenario.duration - budget.until));
 });
 
 test("the drills end at a limit of the simulation, which blames nobody", async () => {
@@ -138,9 +162,7 @@ test("the drills end at a limit of the simulation, which blames nobody", async (
   );
   expect(drills.map(({ verdict }) => verdict?.failed)).toEqual([
     false,
-    undefined,
-    undefined,
-    undefined,
+    ...Array(5).fill(undefined),
   ]);
 });
 
@@ -156,4 +178,27 @@ test.each([
   const runner = scriptedRunner(PASSED);
   await runDrills(runner, { scenario }, drillsFor(scenario).slice(0, 1), { from });
   expect(runner.tasks).toMatchObject([{ seed, triesPrograms: false }]);
+});
+
+test.each([
+  ["the same cause", "waits", "at db.js:9"],
+  ["another cause", "gave-up", "without a line"],
+])("an outage of a real Node is repeated for its lines, and then has %s", async (_, kind, text) => {
+  const outage = (fields: object) => ({
+    ...violating("a"),
+    audit: { lacksNodeLines: true, outage: { kind: "waits", ...fields } } as never,
+  });
+  const plain = outage({ text: "without a line" });
+  const runner = scriptedRunner(plain, outage({ kind, text: "at db.js:9" }), plain);
+  const drills = drillsFor(scenario).slice(0, 2);
+  await runDrills(runner, { scenario }, drills, {});
+  expect(drills.map(({ verdict }) => verdict?.audit?.outage?.text)).toEqual([
+    text,
+    "without a line",
+  ]);
+  expect(runner.tasks.map((task) => task.scenario.workload?.findsNodeLines)).toEqual([
+    undefined,
+    true,
+    undefined,
+  ]);
 });

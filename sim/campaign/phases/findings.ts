@@ -3,6 +3,7 @@ import type { Fault, FaultPlan, Scenario } from "../../scenario/index.js";
 import type { Broken } from "../properties/broken.js";
 import { gistOf, type TrialFinding } from "../properties/trial-results.js";
 import type { Subject } from "../runners/runner.js";
+import { warningOf } from "./drill-warnings.js";
 import type { Drill } from "./drills.js";
 import { type ShrunkFailure, singleFaultFailure, withShortRun } from "./shrink.js";
 
@@ -18,6 +19,8 @@ export interface CheckFinding {
   /** The run that fails. A warning has none, and a further finding of the trials has only its `trial`. */
   readonly failure?: ShrunkFailure;
   readonly trial?: string;
+  /** The run that shows the warning of a drill. */
+  readonly run?: Pick<ShrunkFailure, "verdict" | "drawn" | "shrunk" | "auditAt" | "fileSystems">;
   /** Of a drill, because the check may end with another one, such as that of a trial. */
   readonly scenario?: Scenario;
 }
@@ -38,14 +41,14 @@ export const openFailures = ({
 export const mainFailureOf = (row: WithFindings): ShrunkFailure | null =>
   openFailures(row)[0]?.failure ?? null;
 
-/** The failures that are worth a story. Drills that break the same property mostly have one cause. */
+/** The failures that are worth a story. Of the drills that break the same property with the same cause, that is the first. */
 export function toldFailures(row: WithFindings): ReturnType<typeof openFailures> {
   const open = openFailures(row);
-  const firstDrillWith = ({ name }: Broken) =>
-    open.find(({ phase, failure }) => phase === "drills" && failure.first.name === name);
-  return open.filter(
-    (each) => each.phase !== "drills" || firstDrillWith(each.failure.first) === each,
-  );
+  const originOf = ({ first, verdict }: ShrunkFailure): string =>
+    `${first.name} ${verdict.audit?.outage?.kind}`;
+  const firstDrillLike = (wanted: ShrunkFailure) =>
+    open.find(({ phase, failure }) => phase === "drills" && originOf(failure) === originOf(wanted));
+  return open.filter((each) => each.phase !== "drills" || firstDrillLike(each.failure) === each);
 }
 
 /** What a fault is to its victim. Seeds and the sweep reach the same bug through several kinds of faults. */
@@ -81,14 +84,17 @@ export function findingsOfDrills(
   drills: readonly Drill[],
   accepted: readonly string[] = [],
 ): CheckFinding[] {
-  return drills.flatMap(({ name, plan, auditAt, verdict }) => {
-    if (verdict?.failed !== true) return [];
-    const failure = {
-      ...withShortRun(singleFaultFailure(subject, verdict, plan), auditAt),
-      drill: name,
-    };
-    const acceptedAs = accepted.find((each) => each === name);
-    return { ...findingOfRun("drills", failure, acceptedAs), scenario: subject.scenario };
+  const { scenario } = subject;
+  return drills.flatMap((drill): CheckFinding | [] => {
+    const { name, plan, auditAt, verdict } = drill;
+    const text = warningOf(scenario, drill);
+    if (verdict === undefined || (!verdict.failed && text === undefined)) return [];
+    const run = withShortRun(singleFaultFailure(subject, verdict, plan), auditAt);
+    const isAccepted = accepted.includes(name);
+    if (text !== undefined)
+      return { name, level: "warning", phase: "drills", text, isAccepted, run, scenario };
+    const failure = { ...run, drill: name };
+    return { ...findingOfRun("drills", failure, isAccepted ? name : undefined), scenario };
   });
 }
 

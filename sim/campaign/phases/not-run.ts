@@ -12,13 +12,13 @@ import { whyNoTrials } from "./trials.js";
 export function reasonsOf(
   scenario: Scenario,
   limits: CheckLimits,
-  { serving, peers }: Pick<AuditResult, "serving" | "peers"> = {},
+  firstRun: Pick<AuditResult, "serving" | "peers" | "unused"> = {},
 ): Record<"drills" | "trials" | "the sweep" | "the moving outage", string | null> {
   return {
-    drills: whyNoDrills(scenario, serving),
+    drills: whyNoDrills(scenario, firstRun),
     trials: whyNoTrials(scenario, limits),
     "the sweep": whyNoSweep(scenario),
-    "the moving outage": whyNoMovingOutage(scenario, peers),
+    "the moving outage": whyNoMovingOutage(scenario, firstRun.peers),
   };
 }
 

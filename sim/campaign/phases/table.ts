@@ -7,6 +7,7 @@ import type { TrialFinding } from "../properties/trial-results.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
 import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
+import { Excuser } from "./drill-warnings.js";
 import { drillsOf, runDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
 import { asSeed } from "./early-audit.js";
@@ -111,8 +112,9 @@ async function drill(check: Check): Promise<"ended" | Subject | undefined> {
   if (drills.length === 0) return undefined;
   const found = () => findingsOfDrills(subject, drills, limits.accepted);
   const onDrills = () => limits.onDrills?.(drills, found());
+  const { excuseFor } = new Excuser(again, subject, drills, limits);
   const runOpen = () =>
-    unlessAborted(runDrills(again, subject, drills, { ...limits, onDrills }), limits);
+    unlessAborted(runDrills(again, subject, drills, { ...limits, excuseFor, onDrills }), limits);
   await runOpen();
   if (drills.every(({ verdict }) => verdict && !verdict.doubts)) {
     drills.push(...new Accepted(limits.accepted ?? [], drills).furtherDrills(subject.scenario));

@@ -23,6 +23,9 @@ const LEAST_TIME_MS = 30_000;
 /** The last kill need not be the harmful one, but mostly it is one of the last. */
 const SINGLE_KILLS_MAX = 3;
 
+/** As a cause has the user's line, such as ` (db.js:14, called from app.js:3)`. */
+const PLACE = / \([^ ()]+:\d+(?:, called from [^ ()]+)?\)/;
+
 type Run = (trial: string, extras?: Partial<Workload>) => Promise<Trials>;
 
 /** Null if the check has trials. The check of a folder tries the HTTP write that it has found. */
@@ -169,12 +172,28 @@ async function failingAlone(
   const length = Math.min(SINGLE_KILLS_MAX, last - first + 1);
   for (const trial of Array.from({ length }, (_, i) => `${isOfStart ? "start:" : ""}${last - i}`)) {
     onTrials?.(`running trial ${trial} alone`);
-    const alone = await run(trial);
+    const alone = await withNodeLines(await run(trial), trial, run);
     const [own] = alone.result?.failures ?? [];
     if (own?.what === failure.what)
       return { ...alone, result: { ...result, failures: [own, ...further] } };
   }
   return null;
+}
+
+/** The script that names the lines of a real Node changes the run. So its line counts only if the same statement fails in the same way. */
+async function withNodeLines(alone: Trials, trial: string, run: Run): Promise<Trials> {
+  const { result, verdict } = alone;
+  const { first, audit } = verdict;
+  if (!audit?.lacksNodeLines || result === undefined || first?.trial === undefined) return alone;
+  const { what, cause } = first.trial;
+  const [again] = (await run(trial, { findsNodeLines: true })).result?.failures ?? [];
+  if (again?.what !== what || again.cause.replace(PLACE, "") !== cause) return alone;
+  const finding = { ...first.trial, cause: again.cause };
+  return {
+    ...alone,
+    result: { ...result, failures: result.failures.with(0, finding) },
+    verdict: { ...verdict, first: { ...first, trial: finding } },
+  };
 }
 
 /** Names the trials that have run, because a deadline may have ended them. */

@@ -68,21 +68,31 @@ export const killProcess = defineFault({
   },
 });
 
-/** Stops a unit, and returns the function that starts it again. */
-export function stopForAWhile(
-  { host, unit }: { readonly host: NodeIndex; readonly unit: string },
-  world: Stage,
-): () => void {
+interface UnitOnHost {
+  readonly host: NodeIndex;
+  readonly unit: string;
+}
+
+/** Begins to stop a unit. Returns the function that kills what is left of it, or null if the unit does not run. */
+export function stopWithGrace({ host, unit }: UnitOnHost, world: Stage): (() => void) | null {
   const state = world.hosts[host];
-  // The end must not start a unit that did not run.
-  if (state?.power !== "up" || isGlob({ unit }) || !hasProcess({ unit }, state)) return () => {};
+  if (state?.power !== "up" || isGlob({ unit }) || !hasProcess({ unit }, state)) return null;
   world.deliver(host, { kind: "systemctl", verb: "stop", unit }, -1);
   return () => {
     const systemd = world.hosts[host]?.systemd;
-    if (systemd && viewUnit(systemd, unit)?.activeState === "deactivating") {
-      world.deliver(host, { kind: "hold-unit", unit }, -1);
-      world.deliver(host, { kind: "release-unit", unit }, -1);
-    }
+    if (!systemd || viewUnit(systemd, unit)?.activeState !== "deactivating") return;
+    world.deliver(host, { kind: "hold-unit", unit }, -1);
+    world.deliver(host, { kind: "release-unit", unit }, -1);
+  };
+}
+
+/** Stops a unit, and returns the function that starts it again. */
+export function stopForAWhile({ host, unit }: UnitOnHost, world: Stage): () => void {
+  const finishStop = stopWithGrace({ host, unit }, world);
+  // The end must not start a unit that did not run.
+  if (finishStop === null) return () => {};
+  return () => {
+    finishStop();
     world.deliver(host, { kind: "systemctl", verb: "start", unit }, -1);
   };
 }

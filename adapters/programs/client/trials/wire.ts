@@ -76,8 +76,6 @@ export class Wire {
   constructor(private readonly client: Client) {
     const { run } = client.process;
     this.#dependencies = dependenciesOf(run.simulation.scenario);
-    // An earlier run of this thread may have ended while it traced.
-    this.trace(null);
     client.network.onSend = (end, bytes) => this.#send(end, bytes);
     run.killsAtCall = (process, call, subject, site) => this.#call(process, call, subject, site);
   }

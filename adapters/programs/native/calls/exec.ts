@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { OpenFile } from "../../files/index.js";
+import { ProgramNetwork } from "../../net/index.js";
 import { AT, bytesOfName, CLONE, fail, MAY, O } from "../abi/index.js";
 import {
   afterExec,
@@ -22,7 +23,7 @@ import {
   MemoryFile,
   Tracee,
 } from "../trace/index.js";
-import { checkAccess, inMemory, lookUp, ownerOf } from "../vfs/index.js";
+import { checkAccess, inMemory, lookUp, ownerOf, withPreload } from "../vfs/index.js";
 
 /** Linux's BINPRM_BUF_SIZE, its limit of nested interpreters, and TASK_COMM_LEN without the zero. */
 const HEAD_BYTES = 256;
@@ -86,7 +87,12 @@ export function exec(
 ): Result {
   const program = executableAt(thread, path);
   const head = readerOf(thread.kernel, program)(HEAD_BYTES, 0).toString();
-  if (head.startsWith("\x7fELF")) return load(thread, program, path, { argv, environment });
+  if (head.startsWith("\x7fELF")) {
+    const isNode = /^node(?:js)?$/.test(basename(program.path));
+    thread.kernel.owner.hasRealNode ||= isNode;
+    const variables = isNode ? withPreload(thread.kernel, environment) : environment;
+    return load(thread, program, path, { argv, environment: variables });
+  }
   const [, interpreter, option] =
     /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(head) ?? [];
   if (interpreter === undefined) fail("ENOEXEC");
@@ -138,7 +144,9 @@ function load(
   for (const [fd, { closesOnExec }] of task.descriptors)
     if (closesOnExec) closeDescriptor(task, fd);
   task.parent?.changed();
-  leader.wake();
+  const loadTime = ProgramNetwork.of(kernel.owner).loadTimeOn(kernel.owner.node);
+  if (loadTime === 0) leader.wake();
+  else kernel.at(kernel.now + loadTime * 1_000, () => !leader.isOver, leader.wake);
   return NO_RETURN;
 }
 

@@ -2,7 +2,6 @@ import { DatagramSocket, type Endpoint, PAYLOAD_BYTES_MAX, QUEUED_MAX } from "..
 import { isDatagramPortOpen, LOOPBACK } from "../../net/index.js";
 import { AF, E, fail, ints, NO_BYTES, O, POLL } from "../abi/index.js";
 import { attached, type Kernel } from "../kernel/index.js";
-import { NAME_SERVER } from "../vfs/index.js";
 import {
   ANY,
   familyOf,
@@ -12,7 +11,7 @@ import {
   parseAddress,
 } from "./addresses.js";
 import { InetSocket } from "./inet-socket.js";
-import { answerQuery, DNS_PORT } from "./name-server.js";
+import { answerQuery, isNameServer } from "./name-server.js";
 import { countOf, type Message, type Returned } from "./socket.js";
 
 const BROADCAST = "255.255.255.255";
@@ -175,7 +174,7 @@ export class UdpSocket extends InetSocket {
       if (this.takeError() !== 0) fail("ECONNREFUSED");
       if (this.#endsWrites) fail("EPIPE");
     }
-    if (to.ip === NAME_SERVER && to.port === DNS_PORT) {
+    if (isNameServer(kernel, to)) {
       const answer = answerQuery(kernel, bytes);
       if (answer !== null) this.#take(answer, to);
       return bytes.length;

@@ -6,13 +6,16 @@ export { Device, Output, SdkDevice } from "./devices.js";
 export { IN, Inotify, notify } from "./inotify.js";
 export type { FileLocks, Lock } from "./locks.js";
 export {
+  asksDocker,
   isOfMachine,
   KERNEL_RELEASE,
   MEMORY_KB,
   mountOf,
   NAME_SERVER,
+  NAME_SERVER_OF_DOCKER,
   pathOnDisk,
 } from "./machine.js";
+export { toldSiteOf, withPreload } from "./node-lines.js";
 export { DiskFile, MadeUpFile, MEMFD_PREFIX, presentPath, Seekable } from "./open-files.js";
 export { inMemory, PageCache } from "./page-cache.js";
 export {

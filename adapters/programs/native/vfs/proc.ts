@@ -16,6 +16,7 @@ import {
 } from "../kernel/index.js";
 import { SdkDevice } from "./devices.js";
 import { type Entry, MACHINE_FILES, mountsOf } from "./machine.js";
+import { entryOfNodeLines } from "./node-lines.js";
 import { presentPath, Seekable } from "./open-files.js";
 import { initOwner } from "./permissions.js";
 
@@ -178,7 +179,7 @@ function entryAt(thread: Thread, path: string): Entry | undefined {
     return subject && entryOfProcess(subject, name);
   }
   if (isOfSdk(thread.kernel.owner, path)) return entryOfSdk(thread, path);
-  const entry = MACHINE_FILES[path];
+  const entry = MACHINE_FILES[path] ?? entryOfNodeLines(thread, path);
   if (entry !== undefined) return typeof entry === "function" ? entry(thread) : entry;
   const names = FOLDERS.get(path);
   const pids = path === "/proc" ? [...thread.kernel.tasks.keys()].map(String) : [];

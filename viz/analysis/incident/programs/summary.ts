@@ -1,5 +1,5 @@
 /** The one story of a violated property, which `check`, `run`, `explain`, `replay` and the page all tell. */
-import { printable } from "../../../../core/view/index.js";
+import { fieldsOf, printable, textOf } from "../../../../core/view/index.js";
 import { factAt, type Timeline } from "../../timeline/index.js";
 import type { Problem, Story, StoryStep } from "../problems/problem.js";
 import { scenarioOf } from "../settings.js";
@@ -8,7 +8,7 @@ import { lifeOfValue } from "./lost-value.js";
 import { podFailure } from "./pods.js";
 import { staleRead } from "./stale-read.js";
 import { propertyProblems, storyOfFacts } from "./story.js";
-import { type Row, tappedNotes, withoutUnits } from "./trace.js";
+import { type Row, tappedFacts, tappedNotes, withoutUnits } from "./trace.js";
 import { storyOfTrial } from "./trial.js";
 import { lostValueOf, type PropertyVerdict, verdictIn } from "./violation.js";
 
@@ -75,18 +75,28 @@ function summaryOf(timeline: Timeline, verdict: PropertyVerdict, story: Story): 
   const what = detail !== "" && sentence.startsWith(detail) ? detail : sentence;
   const life = lifeOfValue(timeline, notes) ?? lostPeer(timeline, notes);
   if (life !== null) {
-    const advice = SQLITE_JOURNAL.test(life.why) ? SQLITE_ADVICE : "";
+    // No setting saves a value that was never committed, and so never reached a file.
+    const wasStored = notes.some(({ holding }) => holding !== undefined);
+    const advice = wasStored && SQLITE_JOURNAL.test(life.why) ? SQLITE_ADVICE : "";
     return { what, why: life.why + advice, steps: stepsOf(life.rows) };
   }
   return {
     what,
-    why: withoutUnits(sentence.slice(what.length).replace(/^: /, "")),
+    why: causeOfOutage(timeline) ?? withoutUnits(sentence.slice(what.length).replace(/^: /, "")),
     steps: story.steps
       .filter(({ role }) => role !== "loss")
       .map((step) => ({ ...step, text: withoutUnits(step.text) }))
       // A kill and the end of its process now have the same words.
       .filter(({ at, text }, i, all) => all[i - 1]?.at !== at || all[i - 1]?.text !== text),
   };
+}
+
+/** What the client has seen of the servers' connections says more than the fault that has broken them. */
+function causeOfOutage(timeline: Timeline): string | undefined {
+  const [audit] = tappedFacts(timeline, ["program.audited"]);
+  const outage = fieldsOf(audit?.data.outage);
+  const [text, remedy] = [textOf(outage, "text"), textOf(outage, "remedy")];
+  return text === "" ? undefined : printable(`${text}; ${remedy}`);
 }
 
 /** A row from the trace gets the last record up to its time. */

@@ -86,7 +86,7 @@ export const printedRow = ({ at, host, index, data }: LoggedFact): Row => ({
 });
 
 const hasStacks = ({ data }: LoggedFact): boolean =>
-  ["frames", "calls", "next"].some((field) => field in data);
+  ["frames", "calls", "next", "outage"].some((field) => field in data);
 
 /** A trace with the faults, starts and ends of its log. They get the ids after those of the tap. */
 export function withEvents(timeline: Timeline, notes: readonly TraceNote[]): TraceNote[] {

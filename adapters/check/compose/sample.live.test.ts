@@ -33,8 +33,11 @@ describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
     const { code, out } = await shellIn(folder, CHECK);
     expect([code, out]).toEqual([
       1,
-      expect.stringMatching(/^FAIL +db is killed .*the connection is closed/),
+      expect.stringMatching(/^FAIL +db is killed +web never connected to db again/m),
     ]);
+    expect(out).toMatch(
+      /^web never connected .* its only connection at server.mjs:\d+; use a pool/m,
+    );
     expect(out).toMatch(/^ok +web loses power/m);
     expect(out).toMatch(
       /compose: compose.yaml\n +image:\n +- web=..\/web.tar.*ports: 3000\n +write: POST \/notes/s,

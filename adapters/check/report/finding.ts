@@ -17,6 +17,7 @@ import {
   type Evidence,
   evidenceFromThread,
   isProperty,
+  type OutageCause,
   type RunOrigin,
   runHeader,
   runToEnd,
@@ -59,6 +60,8 @@ export interface FailedRun extends RunOrigin {
   readonly units: readonly string[];
   /** Given if another thread has executed the run again. */
   readonly evidence?: Evidence | undefined;
+  /** A drill's cause of the outage. It can have lines of a real Node, which the run that is told here lacks. */
+  readonly outage?: OutageCause | undefined;
   /** Given if the run cannot be executed again. */
   readonly recording?: Recording | undefined;
 }
@@ -115,6 +118,7 @@ export function findingOf(run: FailedRun): Finding {
     fileSystems,
     units,
     evidence,
+    outage,
     recording,
     ...origin
   } = run;
@@ -152,7 +156,7 @@ export function findingOf(run: FailedRun): Finding {
     explanationOf(replay, first, units, recording ? null : () => wholeLog(origin));
   const summary =
     scenario.workload !== undefined && isProperty(first)
-      ? summaryOf(timeline, explanation)
+      ? summaryOf(timeline, explanation, outage)
       : undefined;
   return {
     kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",

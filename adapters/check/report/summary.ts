@@ -1,4 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
+import { printable } from "../../../core/view/index.js";
+import type { OutageCause } from "../../../sim/campaign/index.js";
 import { failureSummary, versionLines } from "../../../viz/analysis/incident/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Explanation } from "./moments.js";
@@ -14,7 +16,11 @@ export interface Summary {
 }
 
 /** The story that `explain` tells of the same log. The explanation stands in if the log names no violated property. */
-export function summaryOf(timeline: Timeline, { sentence, moments }: Explanation): Summary {
+export function summaryOf(
+  timeline: Timeline,
+  { sentence, moments }: Explanation,
+  outage?: OutageCause,
+): Summary {
   const { what, why, steps } = failureSummary(timeline) ?? {
     what: sentence,
     why: "",
@@ -22,7 +28,7 @@ export function summaryOf(timeline: Timeline, { sentence, moments }: Explanation
   };
   return {
     what,
-    why,
+    why: outage ? printable(`${outage.text}; ${outage.remedy}`) : why,
     steps: steps.map(({ at, text }) => ({ at, text })),
     versions: versionLines(timeline),
   };

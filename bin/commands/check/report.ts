@@ -155,7 +155,8 @@ async function reportOnFailure(
         });
   screen.show({ title: "running the failure again, to tell what happened" });
   const runOf = ({
-    verdict: { seed, broken },
+    verdict: { seed, broken, audit },
+    drill,
     shrunk,
     first,
     fileSystems,
@@ -175,6 +176,7 @@ async function reportOnFailure(
       minimal,
       replaced,
       units,
+      outage: drill ? audit?.outage : undefined,
       recording,
     };
   };

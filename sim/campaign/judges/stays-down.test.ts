@@ -46,6 +46,11 @@ test("a program whose starts all fail is blamed at the end of the run, from its 
   });
 });
 
+test("a loop that Docker has ended names the restart policy", () => {
+  const { detail } = brokenAfter([...LOOP, [50, "web", "program.left-down"]]) ?? {};
+  expect(detail).toMatch(/exited with 1; then Docker gave up.*restart: unless-stopped$/);
+});
+
 test.each<[string, boolean, Fact[], object]>([
   ["two failed starts", false, lives([20, 50]), {}],
   ["successful exits", false, lives(TIMES, { code: 0 }), {}],

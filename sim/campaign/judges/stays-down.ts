@@ -8,16 +8,23 @@ import type { RunJudge } from "./run-judge.js";
 
 export const NONE_STAYS_DOWN = "no program stays down";
 
+/** Nothing shows whether the next start would have failed too. */
+const GIVEN_UP = "; then Docker gave up. If a later start can succeed, add restart: unless-stopped";
+
 /** Fails a run at whose end a copy still fails at each start. Properties miss that, because they see only living copies. */
 export class StaysDown implements RunJudge {
   readonly #programs = new ProgramCounter(0);
   readonly #endings: LogRecord[] = [];
+  /** Hosts whose container Docker no longer restarts. */
+  readonly #givenUp = new Set<string>();
 
   constructor(private readonly scenario: Scenario) {}
 
   record(record: LogRecord): void {
     this.#programs.record(record);
     if (record.kind === "program.ended") this.#endings.push(record);
+    if (record.kind === "program.left-down") this.#givenUp.add(record.host);
+    if (record.kind === "program.started") this.#givenUp.delete(record.host);
   }
 
   brokenAt(at: Micros, ends: boolean): Broken | null {
@@ -32,10 +39,11 @@ export class StaysDown implements RunJudge {
         // A standby, or a wrong setup. The check reports both with what it has left untested.
         if (workload === undefined && needsNoFault && (!isTotal || said + requests === 0)) continue;
         const first = this.#endings.filter((each) => each.host === host && each.at === since);
+        const policy = this.#givenUp.has(host) ? GIVEN_UP : "";
         return {
           kind: "eventually",
           name: NONE_STAYS_DOWN,
-          detail: `${shellHosts ? "the server" : name} stayed down on ${host}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}`,
+          detail: `${shellHosts ? "the server" : name} stayed down on ${host}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}${policy}`,
           at,
           claims: first.map(({ seq }) => seq),
         };

@@ -79,7 +79,7 @@ test.each([
 /** The value was in `holder`, and the power loss did this to those files. */
 const evidenceOf = (holder: string, losses: Record<string, string>) =>
   ({
-    trace: [{ files: [holder] }],
+    trace: [{ files: holder.split(" and ") }],
     records: Object.entries(losses).map(([file, how]) => ({
       kind: "program.file-lost",
       data: { file, how },
@@ -91,6 +91,7 @@ test.each([
   ["a.db-wal", { "a.db-wal": "torn", "app.log": "empty" }, "a.db"],
   ["a.db", { "a.db-journal": "missing" }, undefined],
   ["a.db", { "a.db-journal": "returned", "a.db": "zeros" }, undefined],
+  ["a.db and notes.json", { "a.db-journal": "returned", "notes.json": "empty" }, undefined],
   ["notes.json", { "a.db-journal": "returned", "notes.json": "empty" }, undefined],
 ])("a value in %s is lost by SQLite's default after %j: %s", (holder, losses, database) => {
   expect(rolledBackDatabase(evidenceOf(holder, losses))).toBe(database);

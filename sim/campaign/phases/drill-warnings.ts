@@ -119,7 +119,7 @@ export class Excuser {
 const hasPortableGo = ({ programs = [] }: Scenario): boolean =>
   programs.some(({ module, engine }) => engine === undefined && isGoProgram(module));
 
-/** The database that had the followed value, if its journal has come back or its WAL has lost its end, and it has lost nothing itself. */
+/** The database that had the followed value, if its journal has come back or its WAL has lost its end, and no other file with the value has lost anything. */
 export function rolledBackDatabase({
   records,
   trace,
@@ -129,8 +129,10 @@ export function rolledBackDatabase({
     .map(({ data }) => ({ file: textOf(fieldsOf(data), "file"), how: fieldsOf(data).how }));
   const databaseOf = (file: string): string => file.replace(/-(?:journal|wal)$/, "");
   const holders = trace.flatMap(({ files = [] }) => files).map(databaseOf);
+  // The server may read the value from any of them.
+  if (losses.some(({ file }) => holders.includes(file))) return undefined;
   return losses
     .filter(({ file, how }) => file.endsWith(how === "returned" ? "-journal" : "-wal"))
     .map(({ file }) => databaseOf(file))
-    .find((name) => holders.includes(name) && losses.every(({ file }) => file !== name));
+    .find((name) => holders.includes(name));
 }

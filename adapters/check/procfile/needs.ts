@@ -6,7 +6,7 @@ import { type ProcfileOptions, readCheckouts } from "./checkouts.js";
 import { type Address, addressOf, urlOf } from "./database-url.js";
 import { textAt } from "./folders.js";
 import { runsDatabase } from "./release.js";
-import { DATABASE_KINDS, type DatabaseKind, KINDS, kindOf, urlsIn } from "./supplied.js";
+import { DATABASE_KINDS, type DatabaseKind, KINDS, kindOf, schemeOf, urlsIn } from "./supplied.js";
 import type { Variables } from "./words.js";
 
 /** What a run without faults has shown. */
@@ -20,6 +20,7 @@ export interface Symptoms {
 
 const NEEDS_URL = /DATABASE_URL|\.s\.PGSQL\./;
 const NEEDS_TLS = /SSL is not enabled on the server|server does not support SSL/;
+const NEEDS_LONG_SCHEME = /sqlalchemy\.dialects:postgres\b/;
 const UNKNOWN_NAME = /the (?:host name|address) ([\w.-]+)(?::(\d+))?/g;
 /** The drivers of each kind, as their errors name them. */
 const DRIVERS: Readonly<Record<DatabaseKind, RegExp>> = {
@@ -123,7 +124,9 @@ function mended(database: string, { refusal, detail }: Symptoms): string {
     ...(name && { name }),
     ...(kind === "postgres" && NEEDS_TLS.test(detail) && { needsTls: true }),
   };
+  if (kind === "postgres" && NEEDS_LONG_SCHEME.test(detail))
+    return urlOf("postgresql", { ...address, ...learned });
   return kind === undefined || Object.keys(learned).length === 0
     ? database
-    : urlOf(kind, { ...address, ...learned });
+    : urlOf(schemeOf(database, kind), { ...address, ...learned });
 }

@@ -26,7 +26,7 @@ interface Kind {
   readonly servers: readonly string[];
   readonly install: string;
   /** For the application, unless it has them. */
-  readonly variables: (address: Address) => Variables;
+  readonly variables: (address: Address, scheme: string) => Variables;
   /** @param server - the path of the executable */
   readonly commands: (
     server: string,
@@ -49,7 +49,7 @@ export const KINDS = {
     servers: ["postgres"],
     install: "sudo apt install postgresql",
     // Without a host, libpq would dial a Unix socket, which reaches only its own line.
-    variables: (address) => ({ DATABASE_URL: urlOf("postgres", address), PGHOST: "localhost" }),
+    variables: (address, scheme) => ({ DATABASE_URL: urlOf(scheme, address), PGHOST: "localhost" }),
     commands(server, { user, name, port, needsTls }) {
       const statements = [
         ...[...new Set([user, "app"])]
@@ -71,7 +71,7 @@ export const KINDS = {
     schemes: /^(?:jdbc:)?(?:mysql2?|mariadb)(?:\+\w+)?$/,
     servers: ["mariadbd"],
     install: "sudo apt install mariadb-server",
-    variables: (address) => ({ DATABASE_URL: urlOf("mysql", address) }),
+    variables: (address, scheme) => ({ DATABASE_URL: urlOf(scheme, address) }),
     commands(server, { name, port }) {
       const own = `${quoteWord(server)} --no-defaults --datadir="$PWD/${DATA}" --innodb-log-file-size=8M --innodb-buffer-pool-size=32M`;
       const statements = [
@@ -118,6 +118,10 @@ export function kindOf(text: string): DatabaseKind | undefined {
   const scheme = text.split("://", 1).join();
   return DATABASE_KINDS.find((kind) => KINDS[kind].schemes.test(scheme));
 }
+
+/** The scheme in which the application gets this database. SQLAlchemy refuses `postgres://`, and chooses its driver by a `+`. */
+export const schemeOf = (database: string, kind: DatabaseKind): string =>
+  /^(postgresql|\w+\+\w+):\/\//.exec(database)?.[1] ?? kind;
 
 /** The URLs of databases among these variables. */
 export const urlsIn = (variables: Variables): string[] =>
@@ -193,7 +197,7 @@ export function suppliedFor(wanted: string, variables: Variables): Supplied {
   return {
     kind,
     ...row.commands(server, account),
-    variables: row.variables(local),
+    variables: row.variables(local, schemeOf(wanted, kind)),
     names: names.filter((name) => /^[\w.-]+$/.test(name) && name !== "localhost"),
   };
 }

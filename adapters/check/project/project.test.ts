@@ -97,6 +97,18 @@ test.each([
     { detail: "pq: SSL is not enabled on the server" },
     ["postgres://localhost?sslmode=require"],
   ],
+  [
+    "SQLAlchemy's refusal of the short scheme",
+    ["postgres"],
+    { detail: "NoSuchModuleError: Can't load plugin: sqlalchemy.dialects:postgres" },
+    ["postgresql://localhost"],
+  ],
+  [
+    "an account that is refused to a named driver",
+    ["postgresql+psycopg://localhost"],
+    { refusal: 'me@api FATAL:  role "me" does not exist' },
+    ["postgresql+psycopg://me@localhost/api"],
+  ],
   ["any other failure", [], { detail: "404" }, []],
 ])("the databases after %s", (_, databases, symptoms, expected) => {
   const folder = project({

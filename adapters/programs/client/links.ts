@@ -101,8 +101,8 @@ export class Links implements ConnectionWatcher {
 
   #replied(link: Link, end: End<unknown>): void {
     link.repliedAt = this.client.now;
-    link.unanswered.delete(end);
-    if (this.#answered.has(end)) return;
+    // A greeting answers nothing, so the connection of a wait for the port does not count.
+    if (!link.unanswered.delete(end) || this.#answered.has(end)) return;
     this.#answered.add(end);
     link.connections++;
     link.openedBy ||= this.#openedBy.get(end) ?? "";

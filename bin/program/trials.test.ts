@@ -152,6 +152,6 @@ test("the check of a folder fails for a view that breaks, and only warns of a di
   const twice = await orrery("check . -w 1", `--env BUG=sends-twice ${list}`);
   expect([twice.code, twice.out]).toEqual([
     0,
-    expect.stringMatching(/^warning: .* took effect twice/m),
+    expect.stringMatching(/^warn +trial \d+ .* took effect twice/m),
   ]);
 });

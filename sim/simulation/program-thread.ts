@@ -33,6 +33,8 @@ setEnvironmentData(ENDLESS_KEY, endless);
 
 /** A look counts at least so much, because a turn can also block without using the CPU. */
 const LOOK_WEIGHT_MIN = 0.1;
+/** The share of a core below which the process only waits. */
+const IDLE = 0.01;
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
@@ -163,11 +165,14 @@ export class ProgramThread {
       const now = Atomics.load(shared, SHARED.progress);
       const turn = Atomics.load(shared, SHARED.turn);
       // On a busy machine a turn gets only a part of the time, which makes it no endless loop.
-      const share = Math.min(1, Math.max(LOOK_WEIGHT_MIN, (cpuMs() - cpuMsBefore) / LOOK_MS));
+      const used = (cpuMs() - cpuMsBefore) / LOOK_MS;
+      const share = Math.min(1, Math.max(LOOK_WEIGHT_MIN, used));
       const patience = turn === endless[0] ? 1 : Atomics.load(shared, SHARED.patience);
       // One simulated second of initdb can take a minute on a busy machine. Engines with patience have their own limits for a turn.
       if (hasAdvanced || (patience > 1 && (turn > 0 || now !== progress))) onProgress?.();
-      const weight = turn > 0 ? share / patience : 1;
+      // Loading is slow there too. A thread that has died uses no CPU at all.
+      const silence = used < IDLE ? 1 : share;
+      const weight = turn > 0 ? share / patience : silence;
       const turnLooks = patience > 1 ? PATIENT_LOOKS : TURN_LOOKS;
       looks = now === progress && !hasAdvanced ? looks + weight : 0;
       progress = now;

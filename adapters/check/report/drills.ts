@@ -49,9 +49,12 @@ export function writeOf({ workload }: Scenario): string {
 function failureText(
   { calmFrom }: Drill,
   { first, audit, at }: NonNullable<Drill["verdict"]>,
+  { workload }: Scenario,
 ): string {
+  // Only the detail tells a lost write from a delete that was undone.
+  const onlyAdds = workload?.delete === undefined && workload?.update === undefined;
   if (first?.name !== SERVES_AGAIN)
-    return audit?.outcome === "lost"
+    return audit?.outcome === "lost" && onlyAdds
       ? "a confirmed write was lost"
       : `${first?.detail || first?.name}`.replace(/\n.*/s, "");
   const { outage, aftermath, lastReply } = audit ?? {};
@@ -77,7 +80,7 @@ export function drillReport(drill: Drill, scenario: Scenario): DrillReport {
   const about = { name, ...(exit && { exit }) };
   if (excuse !== undefined) return { ...about, outcome: "passed", text: excuse };
   if (first !== undefined)
-    return { ...about, outcome: "failed", text: failureText(drill, verdict) };
+    return { ...about, outcome: "failed", text: failureText(drill, verdict, scenario) };
   if (doubts !== undefined || audit?.outcome !== "kept")
     return {
       ...about,

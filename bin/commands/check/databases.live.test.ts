@@ -18,7 +18,10 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
     "gets %s with the account that its source asks for, and loses no write",
     async (kind, option) => {
       file("Procfile", `web: /usr/bin/python3 store.py ${kind}`);
-      const { code, out, err } = await shellIn(folder, "orrery check . --seeds 1 --workers 1");
+      const { code, out, err } = await shellIn(
+        folder,
+        "orrery check . --seeds 1 --workers 1 --verbose",
+      );
       expect(err).toContain(`starting again with --database ${option}\n`);
       expect([code, out.match(/^ok +(?:db|web) /gm)?.length]).toEqual([0, 4]);
       expect(out).toContain("db is a dependency");

@@ -30,7 +30,7 @@ read_arguments() {
   case "$#:${1:-}" in
     0:)
       due_until=$((25 * 60)) others_until=$due_until
-      [ "${CI:-}" != true ] || due_until=$((74 * 60)) others_until=$((55 * 60)) last_end=$((79 * 60))
+      [ "${CI:-}" != true ] || mode=gate due_until=$((74 * 60)) others_until=$((50 * 60)) last_end=$((79 * 60))
       ;;
     1:--due) ;;
     1:--all) mode=all others_until=$NEVER ;;
@@ -67,6 +67,8 @@ run_rounds() {
   run_steps "${first[@]}"
   scheduler begin "$(describe_machine 2>&1 | sha1sum)" ||
     { echo "The jobs cannot be chosen. That needs a checkout of git, and the step npm-ci."; return 1; }
+  # Without records, git's history only guesses what is due, and may name every job. So the guess only decides the order.
+  [[ $mode != gate || $(scheduler count-records) != 0 ]] || mode=unrecorded due_until=$others_until
 
   if [ "$mode" = named ]; then scheduler named $wanted; else scheduler due; fi >"$outputs/round" || return 1
   last_start=$due_until

@@ -63,7 +63,7 @@ function conclude(mode: string | undefined): void {
   );
   const left = wanted.filter(({ name }) => !latest.has(name));
   const owed = left
-    .filter(({ name }) => !withoutData.includes(name))
+    .filter(({ name }) => mode !== "unrecorded" && !withoutData.includes(name))
     .filter((job) => mode === "named" || mode === "all" || stateOf(job) === "due");
   const failed = [...latest.values()].filter(({ hasFailed }) => hasFailed);
 
@@ -90,6 +90,7 @@ function conclude(mode: string | undefined): void {
 }
 
 const open = run.jobs.filter(({ name }) => !run.chosen.includes(name));
+if (verb === "count-records") console.log(`${run.jobs.filter(({ record }) => record).length}`);
 if (verb === "named") choose(open.filter(({ step }) => words.includes(step)));
 if (verb === "due") choose(withEvenShards(open.filter((job) => stateOf(job) === "due")));
 if (verb === "oldest") choose(withEvenShards(oldestWithin(open, Number(words[0]))));

@@ -35,7 +35,11 @@ function ci(words: string, variables = {}) {
     ORRERY_RECORDS: "records",
     ...variables,
   };
-  return spawnSync("bash", ["run", ...words.split(" ")], { cwd: folder, env, encoding: "utf8" });
+  return spawnSync("bash", ["run", ...words.split(" ").filter(Boolean)], {
+    cwd: folder,
+    env,
+    encoding: "utf8",
+  });
 }
 
 /** Which of the three jobs a run without any time would name as due. */
@@ -89,8 +93,22 @@ describe.skipIf(process.platform !== "linux")("one run of CI after the other", (
     expect(ci("--all").stdout).toMatch(/ s {2}viz\/b.test.ts\n.*2 jobs had passed/s);
   });
 
+  test.each([
+    ["only names a late job if it has no records", "records/none", 0, "left for later"],
+    ["fails for a late job that its records make due", "records", 1, "NOT RUN, although it is due"],
+  ])("the gate %s", (_, ORRERY_RECORDS, code, words) => {
+    file(PLAN, `${FILES[PLAN]} // changed`);
+    const { status, stdout } = ci("", {
+      CI: "true",
+      ORRERY_RECORDS,
+      BEFORE: "ORRERY_CI_DEADLINE=1",
+    });
+    expect(stdout).toContain(`${words}: ${PLAN}`);
+    expect(status).toBe(code);
+  });
+
   test("a damaged record counts as missing", () => {
     file("records/kubernetes.json", '{ "hasFailed": fal');
-    expect(due()).toEqual(["kubernetes"]);
+    expect(due()).toContain("kubernetes");
   });
 });

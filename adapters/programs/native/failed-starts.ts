@@ -10,6 +10,27 @@ const EQUAL_FAILURES_MIN = 3;
 const TRIED_EVERY = 15;
 const START_MAX: Micros = 5 * SECOND;
 
+/** How a start has failed. */
+export interface Failure {
+  readonly ending: Ending;
+  readonly took: Micros;
+  readonly words: LastWords;
+}
+
+/** Ends a process that is not executed. @param failures - how many starts have failed so before it */
+export function failAgain(
+  process: SimulatedProcess,
+  { ending, took, words }: Failure,
+  failures: number,
+): void {
+  process.enter(() => {
+    process.note("program.repeated", { failures });
+    for (const line of [...words.before, words.last].filter(Boolean))
+      print(process, "err", `${line}\n`);
+    process.end(ending);
+  }, process.run.at + took);
+}
+
 /**
  * Spares a run the dozens of starts of a line that cannot start, each of which can cost seconds. That only applies if all its starts
  * have failed alike, with no fault and no peer that could explain it.
@@ -63,12 +84,7 @@ export class FailedStarts {
       this.#count % TRIED_EVERY === 0
     )
       return false;
-    process.enter(() => {
-      process.note("program.repeated", { failures: this.#count });
-      for (const line of [...words.before, words.last].filter(Boolean))
-        print(process, "err", `${line}\n`);
-      process.end(failure.ending);
-    }, process.run.at + failure.took);
+    failAgain(process, { ...failure, words }, this.#count);
     return true;
   }
 }

@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { follows } from "../../../../sim/scenario/index.js";
 import { OpenFile } from "../../files/index.js";
 import { ProgramNetwork } from "../../net/index.js";
 import { AT, bytesOfName, CLONE, fail, MAY, O } from "../abi/index.js";
@@ -24,6 +25,7 @@ import {
   Tracee,
 } from "../trace/index.js";
 import { checkAccess, inMemory, lookUp, ownerOf, withPreload } from "../vfs/index.js";
+import { withFirstCompiler } from "./java.js";
 
 /** Linux's BINPRM_BUF_SIZE, its limit of nested interpreters, and TASK_COMM_LEN without the zero. */
 const HEAD_BYTES = 256;
@@ -91,7 +93,10 @@ export function exec(
     const isNode = /^node(?:js)?$/.test(basename(program.path));
     thread.kernel.owner.hasRealNode ||= isNode;
     const variables = isNode ? withPreload(thread.kernel, environment) : environment;
-    return load(thread, program, path, { argv, environment: variables });
+    const words = follows(thread.kernel.owner.run.simulation.scenario, "first-java-compiler")
+      ? withFirstCompiler(program.path, argv, environment)
+      : argv;
+    return load(thread, program, path, { argv: words, environment: variables });
   }
   const [, interpreter, option] =
     /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(head) ?? [];

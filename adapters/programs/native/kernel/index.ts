@@ -56,6 +56,7 @@ export {
   type Result,
   type Segment,
   type Sleeper,
+  type StartWatcher,
   Task,
   Thread,
   threadsOf,

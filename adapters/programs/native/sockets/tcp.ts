@@ -102,7 +102,7 @@ export class TcpSocket extends InetSocket {
 
   #admit(stream: ByteStream): Receiver<Buffer> {
     const accepted = new TcpSocket(this.kernel, this.family, this.type);
-    this.kernel.metPeer();
+    this.kernel.watcher.metPeer();
     accepted.options = new Map(this.options);
     Object.assign(accepted.timeouts, this.timeouts);
     accepted.#isIpv6 = !this.takesIpv4;
@@ -130,7 +130,7 @@ export class TcpSocket extends InetSocket {
     if (network.find(kernel.owner, ip) === undefined)
       kernel.refuse(`the address ${ip}:${port}`, "ENETUNREACH");
     if (isExact && !isIpv6 && this.isSet("IPV6_V6ONLY")) fail("ENETUNREACH");
-    kernel.metPeer();
+    kernel.watcher.metPeer();
     this.#isIpv6 = isIpv6;
     this.#isConnecting = true;
     // Under rules 2, a socket that was bound to any port gets another one here, which is in stored logs.

@@ -183,7 +183,7 @@ export class UdpSocket extends InetSocket {
     if (this.isExact && this.#sendWithinLine(bytes, to)) return bytes.length;
     if (!isForMany(to.ip) && this.network.find(kernel.owner, to.ip) === undefined)
       kernel.refuse(`the address ${to.ip}:${to.port}`, "ENETUNREACH");
-    kernel.metPeer();
+    kernel.watcher.metPeer();
     socket.remote = to;
     return countOf(socket.write(bytes));
   }

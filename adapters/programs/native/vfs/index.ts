@@ -1,7 +1,13 @@
 /** Paths, open files, pipes and the made-up files of the machine, over the disk that all engines share. */
 
 export { changeDisk, subjectOfFile, syncFiles, withinCopyLimit } from "./changes.js";
-export { compiledPythonOf, isOfPython } from "./compiled-python.js";
+export {
+  type CompiledFiles,
+  compiledIn,
+  compiledPythonOf,
+  inheritCompiled,
+  isOfPython,
+} from "./compiled-python.js";
 export { Device, Output, SdkDevice } from "./devices.js";
 export { IN, Inotify, notify } from "./inotify.js";
 export type { FileLocks, Lock } from "./locks.js";

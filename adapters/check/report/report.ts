@@ -317,7 +317,7 @@ function passLines(report: CheckReport): string[] {
   const tried = trials?.limit === undefined ? trials?.result : undefined;
   const tested = drills
     .flatMap(({ verdict }) => verdict?.tested ?? [])
-    .reduce(addTested, testedIn(report));
+    .reduce(addTested, rows[0]?.hasOnlyDrills ? NOTHING_TESTED : testedIn(report));
   const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);
   return [
     ...lead,

@@ -13,10 +13,17 @@ export class CallHashes {
   /** The first call that is not as expected, with its stack. */
   difference: string | undefined;
 
-  /** @param expected - the values of an earlier run, which may have ended sooner */
-  constructor(private readonly expected: readonly number[] = []) {}
+  /**
+   * @param expected - the values of an earlier run, which may have ended sooner
+   * @param before - the time from which calls are left out
+   */
+  constructor(
+    private readonly expected: readonly number[] = [],
+    private readonly before: number = Infinity,
+  ) {}
 
   add(hash: number, caller: Caller, call: string): void {
+    if (caller.run.at >= this.before) return;
     const expected = this.expected[this.values.length] ?? hash;
     this.values.push(hash);
     if (expected === hash || this.difference !== undefined) return;

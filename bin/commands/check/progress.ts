@@ -33,7 +33,7 @@ export function progress(
   isWhole: boolean,
 ): Pick<
   CheckLimits,
-  "onFirstRun" | "onDrills" | "onTrials" | "onVerdict" | "onSmaller" | "onSweep"
+  "onFirstRun" | "onSlowDrills" | "onDrills" | "onTrials" | "onVerdict" | "onSmaller" | "onSweep"
 > {
   const startedMs = Date.now();
   const failures: string[][] = [];
@@ -52,6 +52,10 @@ export function progress(
             ? `the servers are up, and ${serving.join(" and ")} served the request`
             : `the servers are up, and a write to ${serving.join(" and ")} was read back`,
         );
+    },
+    onSlowDrills(ms) {
+      const minutes = counted(Math.round(ms / 60_000), "minute");
+      sayAbove(screen, `the service starts slowly, so its drills may take ${minutes}`);
     },
     onDrills(drills, findings) {
       const [subject] = subjects;

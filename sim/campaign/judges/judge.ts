@@ -51,6 +51,8 @@ export interface RunVerdict {
   readonly doubts?: ProgramDoubts;
   /** Hash of the facts of a failed run, if `RunTask.hashesFailure` asks for it and the programs' thread has judged. */
   readonly factsHash?: string;
+  /** @internal Hash of the facts and system calls before `RunTask.hashesBefore`. */
+  readonly beginningHash?: string;
   /** The log, if `RunTask.wantsRecords` asks for it. Nothing else is judged then. */
   readonly records?: readonly LogRecord[];
   /** @internal Comes with `records`. */

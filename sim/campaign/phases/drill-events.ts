@@ -120,7 +120,6 @@ export function eventsOf(scenario: Scenario, { serving = [], unused = [] }: Surv
   const own = servers.filter(({ kind }) => kind === "application");
   const remote = stores.filter((store) => own.every(({ host }) => host !== store.host));
   const events: DrillEvent[] = [];
-  // The first drill is repeated to test determinism. Killing the database comes first, because that does not restart the application.
   for (const store of stores) {
     if (store.restarts) events.push(killOf(store));
     if (remote.includes(store))

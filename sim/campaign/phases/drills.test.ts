@@ -136,13 +136,12 @@ test("each drill runs with its own plan and audit, also after a failure", async 
   const verdicts = [PASSED, violating("a"), PASSED, violating("b"), PASSED, PASSED];
   const runner = scriptedRunner(...verdicts);
   const drills = drillsFor(scenario);
-  await runDrills(runner, { scenario }, drills, { triesPrograms: true });
+  await runDrills(runner, { scenario }, drills, {});
   expect(drills.map(({ verdict }) => verdict)).toEqual(verdicts);
   expect(runner.tasks).toMatchObject(
-    drills.map(({ plan, auditAt }, i) => ({
+    drills.map(({ plan, auditAt }) => ({
       plan,
       ends: "failure",
-      triesPrograms: i === 0,
       scenario: { workload: { auditAt, endsWhenKept: true } },
     })),
   );
@@ -150,6 +149,38 @@ test("each drill runs with its own plan and audit, also after a failure", async 
     ({ scenario: { duration, workload } }) => duration - Number(workload?.auditAt),
   );
   expect(calmTimes).toEqual(Array(6).fill(budget && scenario.duration - budget.until));
+});
+
+const began = (beginningHash?: string) => ({ ...PASSED, ...(beginningHash && { beginningHash }) });
+const lost = (factsHash: string) => ({ ...violating("lost"), factsHash });
+const DIFFERS = { ...PASSED, doubts: { difference: "they differ", untested: [] } };
+const [A, B] = [began("a"), began("b")];
+
+test.each([
+  ["begin alike", 3, [A, A, A], [], null],
+  ["begin differently, and so do two runs of one", 3, [A, B, DIFFERS], [2], 1],
+  ["begin differently, but each repeats", 3, [A, B, PASSED, A], [2], null],
+  ["have no hashes", 2, [PASSED, PASSED, PASSED], [2], null],
+  ["fail, and the first repeats", 4, [A, A, lost("x"), lost("x"), lost("y")], [], null],
+  ["fail, but not twice alike", 4, [A, A, lost("x"), lost("y"), DIFFERS], [4], 2],
+  ["are only one", 1, [DIFFERS], [0], 0],
+])("the determinism of drills that %s", async (_, count, verdicts, tried, doubted) => {
+  const runner = scriptedRunner(...verdicts);
+  const drills = drillsFor(scenario).slice(0, count);
+  await runDrills(runner, { scenario }, drills, { triesPrograms: true });
+  expect(runner.tasks).toHaveLength(verdicts.length);
+  expect(runner.tasks.flatMap((task, i) => (task.triesPrograms ? i : []))).toEqual(tried);
+  expect(drills.findIndex(({ verdict }) => verdict?.doubts)).toBe(doubted ?? -1);
+});
+
+test("side by side, the late start begins first, and the rows keep their order", async () => {
+  const runner = { ...scriptedRunner(violating("late"), ...Array(5).fill(PASSED)), size: 2 };
+  const drills = drillsFor(scenario);
+  const done: number[] = [];
+  const onDrills = () => done.push(drills.findLastIndex(({ verdict }) => verdict));
+  await runDrills(runner, { scenario }, drills, { lanes: 2, onDrills });
+  expect(drills.find(({ verdict }) => verdict?.failed)?.name).toBe("db starts 40 s late");
+  expect(done).toEqual([-1, 0, 1, 2, 3, 4, 5]);
 });
 
 test("the drills end at a limit of the simulation, which blames nobody", async () => {
@@ -177,7 +208,7 @@ test.each([
 ])("from the seed %s, drills use %i, which is even and no multiple of five", async (from, seed) => {
   const runner = scriptedRunner(PASSED);
   await runDrills(runner, { scenario }, drillsFor(scenario).slice(0, 1), { from });
-  expect(runner.tasks).toMatchObject([{ seed, triesPrograms: false }]);
+  expect(runner.tasks).toMatchObject([{ seed }]);
 });
 
 test.each([

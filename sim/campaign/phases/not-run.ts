@@ -39,9 +39,12 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
   if (!changesFiles(tested)) reasons["the sweep"] ??= "no server of yours changes a file";
   if (!isSearch) reasons["the sweep"] ??= oneSeed;
   if (tested.moves === undefined) reasons["the moving outage"] ??= "none of these seeds has one";
+  const late = "the drills and trials took all the time";
+  if (row.hasOnlyDrills) reasons["the sweep"] ??= late;
   const notRun = Object.entries(reasons).flatMap(([phase, reason]) =>
     reason === null ? [] : { phase, reason },
   );
+  if (row.hasOnlyDrills) notRun.push({ phase: "the seeds", reason: late });
   for (const { name, unit, kind, restarts } of servers)
     if (!restarts && (kind === "dependency" ? row.drills : row.sweep) !== undefined)
       notRun.push({

@@ -62,6 +62,7 @@ function rowOf(check: Check, tally: Tally, index: number): CheckRow {
     firstRun: firstRun?.verdict ?? trials?.verdict,
     ...remedies,
     ...(drills.length > 0 && { drills }),
+    ...(check.hasOnlyDrills && { hasOnlyDrills: true }),
     ...(trials && { trials }),
     ...(sweep && { sweep }),
   };

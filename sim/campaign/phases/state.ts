@@ -48,6 +48,8 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly hasUsualTime?: boolean | undefined;
   readonly exploration?: Exploration | undefined;
   readonly onFirstRun?: ((audit: AuditResult) => void) | undefined;
+  /** Called before drills that will probably take long, with that real time in ms. */
+  readonly onSlowDrills?: ((ms: number) => void) | undefined;
   /** Called before the first drill, and after each. */
   readonly onDrills?:
     | ((drills: readonly Drill[], findings: readonly CheckFinding[]) => void)
@@ -92,6 +94,8 @@ export interface CheckRow {
   readonly firstRun?: RunVerdict | undefined;
   /** Absent if there are none. */
   readonly drills?: readonly Drill[];
+  /** Present if no time was left for a seed. The tally then has the drills that have kept all writes. */
+  readonly hasOnlyDrills?: true;
   /** Absent if none were due. If they decide the check, the tally has only their run. */
   readonly trials?: Trials;
   /** Absent if nothing was to be swept. */
@@ -108,9 +112,16 @@ export interface Check extends Runners {
   readonly isSearch: boolean;
   readonly beganMs: number;
   /** Of the only subject, if it has the built-in client. */
-  firstRun: { readonly subject: Subject; readonly verdict: RunVerdict } | null;
+  firstRun: {
+    readonly subject: Subject;
+    readonly verdict: RunVerdict;
+    /** Its real time. */
+    readonly tookMs: number;
+  } | null;
   drills: readonly Drill[];
   trials: Trials | null;
+  /** See `CheckRow.hasOnlyDrills`. */
+  hasOnlyDrills?: true;
   readonly swept: Map<Tally, SweepResult>;
   /** The sweep from before it began again with the place of a spin. */
   readonly sweptBefore?: SweepResult | undefined;

@@ -7,14 +7,15 @@ import type { TrialFinding } from "../properties/trial-results.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
 import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
+import { lanesAfter, slowDrillsMs, warmUp } from "./drill-pace.js";
 import { Excuser } from "./drill-warnings.js";
-import { drillsOf, runDrills } from "./drills.js";
+import { drillsOf, hasKeptWrites, runDrills, whyNoDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
 import { asSeed } from "./early-audit.js";
 import { withFitterEngine } from "./engines.js";
 import { onBothFileSystems } from "./file-systems.js";
 import { findingOfRun, findingOfTrial, findingsOfDrills, mainFailureOf } from "./findings.js";
-import { explore, unlessLimited, withFirstRun } from "./first-run.js";
+import { explore, exploringTask, unlessLimited, withFirstRun } from "./first-run.js";
 import { tryRemedies } from "./remedies.js";
 import { addFinding, findingsAt, isDecided } from "./rows.js";
 import { SeedLoop } from "./seeds.js";
@@ -37,6 +38,7 @@ export const PHASES: readonly Phase[] = [
   drill,
   repeatBesideAccepted,
   tryRequests,
+  endIfLate,
   runFirstSeeds,
   sweepEarly,
   runOtherSeeds,
@@ -84,8 +86,12 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   const [subject] = check.subjects;
   // A run of trials begins by seeing that the servers work.
   if (subject?.scenario.workload === undefined || hasTrials(subject.scenario)) return undefined;
+  const origin = { ...subject, seed: limits.from ?? 1 };
+  const [beganMs, ended] = [Date.now(), new AbortController()];
+  if (again !== null && mayDrill(check) && whyNoDrills(subject.scenario) === null)
+    void warmUp(again, exploringTask(origin, limits.exploration), ended.signal);
   const verdict = await unlessAborted(
-    explore(again ?? seeds, { ...subject, seed: limits.from ?? 1 }, limits),
+    explore(again ?? seeds, origin, limits).finally(() => ended.abort()),
     limits,
   );
   if (verdict === undefined) return undefined;
@@ -94,7 +100,7 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   // What this run has found out about the read holds for the same servers with fewer writes too.
   const limited = withMaxWrites(subject.scenario, verdict.audit?.room?.maxWrites);
   const scenario = withPeers(limited, verdict.audit?.peers);
-  check.firstRun = { subject: { ...subject, scenario }, verdict };
+  check.firstRun = { subject: { ...subject, scenario }, verdict, tookMs: Date.now() - beganMs };
   check.subjects = [check.firstRun.subject];
   return undefined;
 }
@@ -103,18 +109,23 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
 const unlessAborted = <T>(work: Promise<T>, { signal }: CheckLimits): Promise<T | undefined> =>
   work.catch((error) => (signal?.aborted ? undefined : Promise.reject(error)));
 
+const mayDrill = ({ isSearch, limits }: Check): boolean => isSearch || limits.alwaysDrills === true;
+
 async function drill(check: Check): Promise<"ended" | Subject | undefined> {
   const { again, limits, firstRun } = check;
   const audit = firstRun?.verdict.failed === false ? firstRun.verdict.audit : undefined;
-  if (!(check.isSearch || limits.alwaysDrills) || !again || !firstRun || !audit) return undefined;
+  if (!mayDrill(check) || !again || !firstRun || !audit) return undefined;
   const { subject } = firstRun;
   const drills = drillsOf(subject.scenario, audit);
   if (drills.length === 0) return undefined;
   const found = () => findingsOfDrills(subject, drills, limits.accepted);
   const onDrills = () => limits.onDrills?.(drills, found());
   const { excuseFor } = new Excuser(again, subject, drills, limits);
-  const runOpen = () =>
-    unlessAborted(runDrills(again, subject, drills, { ...limits, excuseFor, onDrills }), limits);
+  const lanes = lanesAfter(again, firstRun.tookMs);
+  const slowMs = slowDrillsMs(firstRun.tookMs, drills.length, lanes);
+  if (slowMs !== undefined) limits.onSlowDrills?.(slowMs);
+  const options = { ...limits, lanes, excuseFor, onDrills };
+  const runOpen = () => unlessAborted(runDrills(again, subject, drills, options), limits);
   await runOpen();
   if (drills.every(({ verdict }) => verdict && !verdict.doubts)) {
     drills.push(...new Accepted(limits.accepted ?? [], drills).furtherDrills(subject.scenario));
@@ -197,10 +208,26 @@ async function tryRequests(check: Check): Promise<"ended" | Subject | undefined>
   return "ended";
 }
 
+/** One seed starts a slow service about as often as all drills do, so the check of a folder does not exceed its usual time for one. */
+async function endIfLate(check: Check): Promise<"ended" | undefined> {
+  const { limits, firstRun, drills, beganMs } = check;
+  const { alwaysDrills, hasUsualTime, seeds, timeMs = Infinity } = limits;
+  const isLate = hasUsualTime && seeds === undefined && Date.now() >= beganMs + timeMs;
+  const kept = drills.flatMap(({ verdict }) => (hasKeptWrites(verdict) ? verdict : []));
+  // Only a seed could show that writes are kept if no drill has.
+  if (!alwaysDrills || !isLate || firstRun === null || kept.length === 0) return undefined;
+  const tally = new Tally(firstRun.subject);
+  for (const verdict of kept) tally.add(verdict);
+  check.found = { ...check.found, tallies: [tally] };
+  check.tookMs = Date.now() - beganMs;
+  check.hasOnlyDrills = true;
+  return "ended";
+}
+
 async function runFirstSeeds(check: Check): Promise<undefined> {
   const { seeds, again, subjects, limits, firstRun, drills } = check;
   const { from = 1, triesPrograms = false, timeMs } = limits;
-  // A drill has shown that the programs repeat, at a fraction of the cost.
+  // The drills have shown that the programs repeat, at a fraction of the cost.
   const isTried = ({ scenario, seed }: RunTask) =>
     triesPrograms && scenario.programs !== undefined && seed === from && drills.length === 0;
   const made = new Map(

@@ -182,7 +182,7 @@ test("kills without a verdict leave chosen steps open", async () => {
 test.each<[object, CheckLimits, beganMs: number, deadlineMs: number | undefined]>([
   [{}, {}, 0, 90_000],
   [{}, {}, -80_000, 30_000],
-  [{}, { timeMs: 1000, hasUsualTime: true }, -80_000, 1000],
+  [{}, { timeMs: 1000, hasUsualTime: true }, -80_000, 31_000],
   [STEPS, {}, 0, undefined],
   [STEPS, { timeMs: 5000 }, 0, 5000],
   [STEPS, { timeMs: 5000, hasUsualTime: true }, 0, undefined],

@@ -64,7 +64,9 @@ export async function runTrials(
   const { from: seed = 1, signal, exploration } = limits;
   const keepsGoing = limits.accepted?.length ? true : limits.keepGoing;
   const timeMs = timeMsOf(given.scenario, limits);
-  const deadlineMs = Math.max(beganMs + timeMs, Date.now() + Math.min(timeMs, LEAST_TIME_MS));
+  // Trials find more than a seed, with fewer starts. So unless the user has set a time, a slow start does not use up theirs.
+  const leastMs = limits.hasUsualTime ? runMs + LEAST_TIME_MS : Math.min(timeMs, LEAST_TIME_MS);
+  const deadlineMs = Math.max(beganMs + timeMs, Date.now() + leastMs);
   const run: Run = async (trial, extras) => {
     const subject = { ...given, scenario: withTrial(given.scenario, trial) };
     const { workload } = subject.scenario;

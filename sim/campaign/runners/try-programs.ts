@@ -4,12 +4,14 @@ import {
   hashHex,
   hashText,
   type LogRecord,
+  type Micros,
   SECOND,
 } from "../../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../../core/view/index.js";
 import { imageOfProgram, NO_FAULTS, runsGoTests } from "../../scenario/index.js";
 import { strideOf } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
+import type { RunVerdict } from "../judges/judge.js";
 import { createSimulation, type RunOrigin } from "../run.js";
 import { factsFromThread, type KeptFacts } from "./whole-run.js";
 
@@ -46,6 +48,27 @@ export function hashOfFacts(facts: readonly LogRecord[]): string {
   const hash = createHash();
   for (const fact of facts) hashText(hash, key(fact));
   return hashHex(hash);
+}
+
+/** Covers the facts before a time. @param callHashes - of the system calls before that time */
+export function hashOfBeginning(
+  facts: readonly LogRecord[],
+  callHashes: readonly number[],
+  before: Micros,
+): string {
+  const hash = createHash();
+  hashText(hash, callHashes.join());
+  return hashHex(hash) + hashOfFacts(facts.filter(({ at }) => at < before));
+}
+
+/** Executes only the beginning of a run, for a caller that judges the run in its own thread. */
+export function hashedBeginning(
+  origin: RunOrigin,
+  onProgress: () => void,
+  before: Micros,
+): Pick<RunVerdict, "beginningHash"> {
+  const { facts, callHashes = [] } = factsFromThread(origin, onProgress, { endedAt: before - 1 });
+  return facts === undefined ? {} : { beginningHash: hashOfBeginning(facts, callHashes, before) };
 }
 
 /** Says where two runs first differ. Null if they do not. */

@@ -19,6 +19,8 @@ export interface VerdictOptions extends Pick<JudgeOptions, "ends" | "until" | "t
   readonly keepsFacts?: boolean;
   /** See `RunTask.hashesFailure`. */
   readonly hashesFailure?: boolean;
+  /** See `RunTask.hashesBefore`. */
+  readonly hashesBefore?: Micros | undefined;
 }
 
 /** What the thread is asked. */

@@ -1,0 +1,44 @@
+/**
+ * A further thread pays for loading Orrery and for a first start of its own. So drills run side by side only for a service that starts slowly,
+ * and those threads get ready while the first run is still under way.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Runner, RunTask } from "../runners/runner.js";
+import { seedOfDrills } from "./drills.js";
+
+/** A first run of a small Node server takes about half of this, in ms. */
+const SLOW_MS = 6_000;
+/** The longest drill takes about a quarter of all, and each lane may hold a JVM. */
+const LANES_MAX = 4;
+
+/** @param firstRunMs - the real time of the run without faults */
+export const lanesAfter = (
+  { size, startsCold }: Pick<Runner, "size" | "startsCold">,
+  firstRunMs: number,
+): number => (startsCold && firstRunMs < SLOW_MS ? 1 : Math.min(size, LANES_MAX));
+
+/** The first run starts the servers once. The drills start them so many times as often, with their restarts and longer audits. */
+const STARTS_PER_DRILL = 2;
+/** Shorter drills fit into the usual time of a check, and need no notice. */
+const NOTICED_MS = 60_000;
+
+/** A rough estimate of the drills' real time; undefined if that is short. */
+export function slowDrillsMs(
+  firstRunMs: number,
+  drills: number,
+  lanes: number,
+): number | undefined {
+  const ms = (firstRunMs * drills * STARTS_PER_DRILL) / lanes;
+  return ms < NOTICED_MS ? undefined : ms;
+}
+
+/** Makes the first start in the other threads, unless `stop` aborts before the first run has proved slow. Whatever fails there shows in a drill. */
+export async function warmUp(runner: Runner, firstRun: RunTask, stop: AbortSignal): Promise<void> {
+  if (!runner.startsCold) return;
+  const task = { ...firstRun, seed: seedOfDrills(firstRun.seed), until: 1 };
+  const others = (): Promise<unknown>[] =>
+    Array.from({ length: lanesAfter(runner, SLOW_MS) - 1 }, () => runner.run(task));
+  await sleep(SLOW_MS, undefined, { signal: stop })
+    .then(() => Promise.all(others()))
+    .catch(() => {});
+}

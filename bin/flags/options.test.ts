@@ -35,6 +35,7 @@ const VALUES: Record<string, fc.Arbitrary<unknown>> = {
   serves: some(port),
   images: some(name.map((file) => `db=${file}`)),
   databases: some(fc.constantFrom("redis", "postgres://a@b/c")),
+  publish: some(port.map((number) => `web:${number}`)),
   prepare: name,
   maxWrites: port,
   ports: some(port),

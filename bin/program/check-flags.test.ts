@@ -231,6 +231,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--service": { words: ["web"], refused: { program: "needs '--manifests <file>'" } },
   "--image": { words: ["a=a.tar"], refused: { program: "needs '--compose <file>'" } },
   "--override": { words: ["a.yaml"], refused: { program: "needs '--compose <file>'" } },
+  "--publish": { words: ["a:80"], refused: { program: "needs '--compose <file>'" } },
   "--database": { words: ["redis"], refused: { program: "needs '--procfile <file>'" } },
   "--prepare": { words: ["true"], refused: { program: "needs '--procfile <file>' or '--compose" } },
   "--max-writes": { words: ["5"] },

@@ -14,6 +14,14 @@ export interface Hints {
   readonly apis: readonly unknown[];
 }
 
+/** Servers of a Compose file that may take the client's requests. */
+export interface Entrance {
+  /** Their hosts, the likeliest first. Only those of one group can be replicas of each other. */
+  readonly groups: readonly (readonly string[])[];
+  /** Their published ports. Default: the ports that they open and do not publish. */
+  readonly ports?: readonly number[] | undefined;
+}
+
 /** Asks the first run for requests. The workload's own ports and requests are only placeholders then. */
 export interface Discovery {
   readonly hints: Hints;
@@ -23,9 +31,9 @@ export interface Discovery {
   readonly read?: string | undefined;
 }
 
-/** A write that was read back, in the keys of a workload. */
+/** A write that was read back, and the servers that took it. */
 export interface FoundRequests {
-  readonly ports: readonly number[];
+  readonly servers: readonly { readonly host: string; readonly port: number }[];
   readonly write: string;
   readonly read: string;
   readonly setup: readonly string[];

@@ -158,6 +158,22 @@ test.each<[string, Record<string, object>, number[] | undefined, string[]]>([
   expect(prepared.map(({ name }) => name)).toEqual(hosts);
 });
 
+test("a published port makes its service the one that is tested, and the others dependencies", () => {
+  const text = "services: { web: { image: app }, db: { image: postgres } }";
+  const path = file("compose.yaml", text);
+  const options = { images: { ...images, db: images.app }, publish: ["web:8000"] };
+  const { scenario } = cluster()
+    .compose(path, options)
+    .workload({ write: "PUT /{key} {value}", read: "GET /{key}" });
+  expect(scenario).toMatchObject({
+    workload: { ports: [8000] },
+    procfile: { dependencies: ["db"] },
+  });
+  expect(messagesOf(path, { ...options, publish: ["wbe:8000"] })).toMatch(
+    /no service for the port wbe:8000.*web:PORT/,
+  );
+});
+
 test("a volume is shared with readers and replicas, but not with a job that has ended", () => {
   const volumes = ["data:/data"];
   const depends_on = { job: { condition: "service_completed_successfully" } };

@@ -20,6 +20,8 @@ export interface ComposeOptions {
   readonly images?: Readonly<Record<string, string>> | undefined;
   /** Services that are left out. */
   readonly without?: readonly string[] | undefined;
+  /** Such as `web:8000`: a port that the client may use, as if the service had it under `ports`. */
+  readonly publish?: readonly string[] | undefined;
   /** Variables for the file, which replace those of `.env`. Of the shell's it gets only `HOME` and `PWD`. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
   /** Further files, from the working directory, that `docker compose config` merges into it. Docker Compose must be installed. */

@@ -1,4 +1,5 @@
 /** Reads a Compose file. Each key is applied, named as untested, or refused with its line. */
+export { type ComposeEntrances, entrancesOf } from "./entrances.js";
 export type { ComposeOptions } from "./file.js";
 export { DEFAULT_NAMES } from "./overrides.js";
 export { type ComposeProject, readCompose } from "./project.js";

@@ -1,12 +1,7 @@
 /** Chooses the container in which the command `prepare` runs. */
 import type { ComposeFile } from "./file.js";
 import { frontPortsOf, portsOf } from "./ports.js";
-import { type Role, roleOf } from "./roles.js";
-import { isJob, type Service, servicesBehind } from "./services.js";
-
-const isBuilt = ({ keys }: Service): boolean => keys.build !== undefined;
-const roleOfService = (service: Service): Role =>
-  roleOf(service.name, service.keys.image, isBuilt(service));
+import { isBuilt, isJob, roleOfService, type Service, servicesBehind } from "./services.js";
 
 const firstFilled = (...choices: readonly Service[][]): Service[] =>
   choices.find((services) => services.length > 0) ?? [];

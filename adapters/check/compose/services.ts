@@ -1,4 +1,5 @@
 import type { ContainerSpec, Path, ServiceSpec } from "../../../sim/scenario/index.js";
+import { hostOf } from "../procfile/index.js";
 import type { ComposeFile } from "./file.js";
 import { grantsOf } from "./grants.js";
 import {
@@ -10,7 +11,7 @@ import {
   UNTESTED_OF_DEPLOY,
 } from "./keys.js";
 import { mountsOf } from "./mounts.js";
-import { reachable } from "./roles.js";
+import { type Role, reachable, roleOf } from "./roles.js";
 
 /** A service that runs. Its commands and variables have references in place of secrets. */
 export interface Service {
@@ -22,6 +23,14 @@ export interface Service {
   /** With its links. It may name services that are left out. */
   readonly dependencies: NonNullable<ServiceKeys["depends_on"]>;
 }
+
+export const hostsOf = ({ name, replicas }: Service): string[] =>
+  Array.from({ length: replicas }, (_, i) => hostOf(replicas === 1 ? name : `${name}-${i + 1}`));
+
+export const isBuilt = ({ keys }: Service): boolean => keys.build !== undefined;
+
+export const roleOfService = (service: Service): Role =>
+  roleOf(service.name, service.keys.image, isBuilt(service));
 
 /** All that a service waits for, also through others. */
 export function servicesBehind(service: Service, all: readonly Service[]): Service[] {
@@ -63,7 +72,7 @@ export function servicesOf(file: ComposeFile): Service[] {
   const project =
     file.content === undefined ? undefined : file.parse(projectSchema, file.content, []);
   if (project === undefined) return [];
-  const { without = [] } = file.options;
+  const { without = [], publish = [] } = file.options;
   const names = Object.keys(project.services);
   for (const name of without.filter((each) => !names.includes(each)))
     file.refuse(
@@ -71,6 +80,13 @@ export function servicesOf(file: ComposeFile): Service[] {
       `no service ${name} to leave out`,
       names.join(" or "),
       "Correct the name.",
+    );
+  for (const given of publish.filter((each) => !names.includes(each.replace(/:\d+$/, ""))))
+    file.refuse(
+      ["services"],
+      `no service for the port ${given}`,
+      names.map((name) => `${name}:PORT`).join(" or "),
+      "Correct --publish.",
     );
   const active = activeNamesOf(file, project.services);
   const services = active
@@ -96,9 +112,19 @@ export function servicesOf(file: ComposeFile): Service[] {
   return services;
 }
 
+/** Adds the ports of the option `publish` to the keys of a service. */
+function withPublished({ options: { publish = [] } }: ComposeFile, name: string, keys: unknown) {
+  const added = publish
+    .filter((each) => each.startsWith(`${name}:`))
+    .map((each) => each.slice(name.length + 1));
+  if (added.length === 0) return keys;
+  return { ...Object(keys), ports: [Object(keys).ports ?? [], added].flat() };
+}
+
 function serviceOf(file: ComposeFile, project: ProjectKeys, name: string): Service | undefined {
   const path = ["services", name];
-  const keys = file.parse(serviceSchema, file.expand(project.services[name], path), path);
+  const written = withPublished(file, name, file.expand(project.services[name], path));
+  const keys = file.parse(serviceSchema, written, path);
   if (keys === undefined) return undefined;
   if (!/^[\w.-]{1,50}$/.test(name))
     file.refuse(path, "an invalid name", "up to 50 letters, digits and _.-", "Rename the service.");

@@ -7,7 +7,7 @@ import { filesIn, orNothing } from "./files.js";
 
 const SOURCE = /(?<![._](?:test|spec|min|d))\.(?:[cm]?[jt]s|py|java|kt|go|php|rb|cs|rs|exs?)$/;
 const API = /(?:openapi|swagger|api-docs).*\.(?:json|ya?ml)$/i;
-const LIMITS = { paths: 300, fields: 40, filesNear: 10 } as const;
+const LIMITS = { paths: 300, fields: 40, filesNear: 10, accounts: 3 } as const;
 
 /** A quoted path, with the word before it and the rest of its line. Some frameworks write paths without the first slash. */
 const QUOTED =
@@ -125,21 +125,33 @@ function fieldsByWord(
   return Object.fromEntries([...words].map((word) => [word, near(word)]));
 }
 
-/** A service without a sign-up mostly makes its first user from variables, or has a well-known one. */
-function accountsIn(variables: Readonly<Record<string, string>>): Hints["accounts"] {
+type Variables = Readonly<Record<string, string>>;
+
+/** A service without a sign-up mostly makes its first user from variables. */
+function accountsIn(variables: Variables): Hints["accounts"] {
   const named = (pattern: RegExp): string[] =>
     Object.entries(variables).flatMap(
       ([name, value]) => (/ADMIN|SUPERUSER/.test(name) && pattern.test(name) && value) || [],
     );
-  const given = named(/USER(?:_?NAME)?$|NAME$|EMAIL$/).flatMap((user) =>
-    named(/PASS/).map((password) => ({ user, password })),
-  );
-  return [...given.slice(0, 2), { user: "admin", password: "admin" }];
+  const users = [...named(/USER(?:_?NAME)?$|NAME$|LOGIN$|MAIL$/), "admin"];
+  const accounts = users.flatMap((user) => named(/PASS/).map((password) => ({ user, password })));
+  return accounts.slice(0, LIMITS.accounts);
 }
 
-/** @param variables - those that the user has given to the check */
-export function hintsIn(folder: string, variables: Readonly<Record<string, string>> = {}): Hints {
+/**
+ * @param variables - those that the user has given to the check
+ * @param ofServices - those of each container that the client may log in to
+ */
+export function hintsIn(
+  folder: string,
+  variables: Variables = {},
+  ofServices: readonly Variables[] = [],
+): Hints {
   const dotenv = readDotenv(join(folder, ".env"));
+  const accounts = [
+    ...[...ofServices, { ...(dotenv.ok && dotenv.value), ...variables }].flatMap(accountsIn),
+    { user: "admin", password: "admin" },
+  ];
   const files = [...filesIn(folder, new RegExp(`${SOURCE.source}|${API.source}`, "i"))];
   const sources = files.filter(({ path }) => SOURCE.test(path));
   const text = sources.map((file) => file.text).join("\n");
@@ -153,7 +165,7 @@ export function hintsIn(folder: string, variables: Readonly<Record<string, strin
     paths,
     fieldsNear: fieldsByWord(folder, sources, paths),
     fields: fieldsIn(text),
-    accounts: accountsIn({ ...(dotenv.ok && dotenv.value), ...variables }),
+    accounts: [...new Map(accounts.map((each) => [JSON.stringify(each), each])).values()],
     apis: documents.filter((api) => Object(api).paths !== undefined).slice(0, 3),
   };
 }

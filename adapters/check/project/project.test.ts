@@ -62,6 +62,17 @@ test.each([
   ]);
 });
 
+test("an account comes from the variables of one service, and a lone password is that of admin", () => {
+  const web = { ADMIN_EMAIL: "a@b.c", ADMIN_PASSWORD: "one" };
+  const { accounts } = hintsIn(project({ ".env": "" }), {}, [web, web, { ADMIN_PASS: "two" }]);
+  expect(accounts.map(({ user, password }) => `${user} ${password}`)).toEqual([
+    "a@b.c one",
+    "admin one",
+    "admin two",
+    "admin admin",
+  ]);
+});
+
 test("Django starts by manage.py, and migrates first unless its Procfile does", () => {
   const folder = project({
     "manage.py": "",

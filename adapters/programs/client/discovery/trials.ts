@@ -10,7 +10,7 @@ import { lacksDatabase } from "../unfit.js";
 
 /** What precedes each request. */
 export type Login = Pick<FoundRequests, "setup" | "headers">;
-export type Pair = Omit<FoundRequests, "ports">;
+export type Pair = Omit<FoundRequests, "servers">;
 
 /** Most guesses cost a few milliseconds, and a page of a framework in development a tenth of a second. */
 const REQUESTS_MAX = 900;

@@ -37,7 +37,7 @@ export class ProgramCounter {
   /** The latest process of each unit of each host. */
   readonly #processes = new Map<
     string,
-    { readonly program: Counts; lastLine: string; hasWorked: boolean }
+    { readonly program: Counts; lastLine: string; hasWorked: boolean; refusal?: string | undefined }
   >();
   readonly #loops = new CrashLoops();
   readonly #excuses = new Excuses();
@@ -116,6 +116,7 @@ export class ProgramCounter {
         return;
       case "program.printed":
         noteWarning(program, textOf(fields, "text"));
+        process.refusal ??= refusalIn(textOf(fields, "text"), program);
         process.lastLine = textOf(fields, "text").trim() || lastLine;
         return;
       case "program.file-inherited":
@@ -155,6 +156,8 @@ export class ProgramCounter {
       case "program.ended": {
         const ending = endingOf(fields, this.#seed, lastLine);
         program.endings = addEndings(program.endings, [ending]);
+        const what = refusalIn(ending.error, program) ?? process.refusal;
+        if (what !== undefined && Number(fields.code) > 0) this.beyondEngine ??= { host, what };
         this.#loops.ended(key, ending, at, { hasWorked, isAfterFault: this.#faults.begun > 0 });
       }
     }
@@ -216,6 +219,16 @@ function noteWarning(program: Counts, line: string): void {
     program.refused = addCalls(program.refused, [shortened(line.slice(REFUSED.length))]);
   if (!line.startsWith(IO_AT_LOAD)) return;
   program.ioAtLoad = addCalls(program.ioAtLoad, [shortened(line.slice(IO_AT_LOAD.length))]);
+}
+
+/** The call whose error a text quotes. A call that is refused while a package loads fails no run, but its error may end the process. */
+function refusalIn(text: string, { ioAtLoad = [] }: Counts): string | undefined {
+  // No engine reaches an address outside of the simulation.
+  return ioAtLoad.find(
+    (call) =>
+      !call.startsWith("the address") &&
+      text.includes(`${call.replace(/ at .*/, "")} is not simulated`),
+  );
 }
 
 function endingOf(fields: Fields, seed: number, lastLine: string): TestedEnding {

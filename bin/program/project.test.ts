@@ -1,5 +1,5 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { scratch } from "../testing/program.js";
 import { shellIn, warmShellIn } from "../testing/shell.js";
@@ -17,7 +17,10 @@ async function check(
   const name = `project${++projects}`;
   mkdirSync(at(name));
   if (Object.keys(files).length > 0) cpSync(SHOP, join(at(name), "shop.mjs"));
-  for (const [file, text] of Object.entries(files)) writeFileSync(join(at(name), file), text);
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(at(name), file)), { recursive: true });
+    writeFileSync(join(at(name), file), text);
+  }
   const before = readdirSync(at(name));
   const ended = await warmShellIn(folder, `orrery check ${name} --seeds 1 --workers 1 ${words}`);
   expect(readdirSync(at(name))).toEqual(before);
@@ -132,6 +135,21 @@ test("--prepare runs before the server, and one that always fails is told with i
     expect.stringMatching(/does not get past broken.mjs.*no such table: plants/s),
   ]);
   expect(tested.programs[0].started).toBeLessThanOrEqual(4);
+});
+
+test("a server that sheds load finds its event loop idle", async () => {
+  const sheds = `import { monitorEventLoopDelay } from "node:perf_hooks";
+    const delay = monitorEventLoopDelay({ resolution: 20 });
+    delay.enable();
+    const start = performance.eventLoopUtilization();
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    delay.reset();
+    const { idle, utilization } = performance.eventLoopUtilization(start);
+    const seen = [delay.mean / 1e6, delay.percentile(99) / 1e6, idle, utilization].map(Math.round).join();
+    if (seen !== "20,20,100,0") throw new Error(seen);
+    await import("./shop.mjs");`;
+  const { code, out } = await check("", { Procfile: "web: node sheds.mjs", "sheds.mjs": sheds });
+  expect([code, out]).toEqual([0, expect.stringMatching(/^No confirmed write was lost/)]);
 });
 
 test("a service that stores nothing has no verdict, and an empty folder is refused", async () => {

@@ -102,8 +102,9 @@ export const MODULES: Readonly<Record<string, Members>> = {
     refused: "setPriority",
   },
   perf_hooks: {
+    simulated: "eventLoopUtilization monitorEventLoopDelay",
     harmless: "createHistogram importHistogram",
-    real: `${PERFORMANCE} createSlidingWindowHistogram eventLoopUtilization monitorEventLoopDelay timerify`,
+    real: `${PERFORMANCE} createSlidingWindowHistogram timerify`,
   },
   process: {
     simulated:

@@ -3,6 +3,7 @@ import { installOutput, replace } from "../../runtime/index.js";
 import { installAddons } from "./addons.js";
 import { installCalendars } from "./calendars.js";
 import { installChance } from "./chance.js";
+import { installEventLoop } from "./event-loop.js";
 import { installProcess } from "./process-object.js";
 import { installStorages } from "./storages.js";
 import { installThreadPool } from "./thread-pool.js";
@@ -15,6 +16,7 @@ const CACHE_IS_DISABLED = 3;
 /** Makes time, chance, output and `process` those of the process whose turn it is. */
 export function installRuntime(): void {
   installTime();
+  installEventLoop();
   installCalendars();
   installChance();
   installOutput();

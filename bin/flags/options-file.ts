@@ -155,12 +155,17 @@ export function withOptionsFile(
 ): readonly string[] {
   if (optionsFile === undefined) return words;
   const ofFile = byOption(wordsOfFile);
-  // A typed option replaces that of the file, except that variables add up.
+  const printed = byOption(words);
+  const count = (groups: readonly string[][], name: string): number =>
+    groups.filter(([word = ""]) => word.split("=")[0] === name).length;
+  // A typed option replaces that of the file, except that variables add up. So a list that the check has extended is printed whole.
   const isOfFile = ([word = "", value]: readonly string[]): boolean =>
     ofFile.some(
-      ([name, own]) => name === word.split("=")[0] && (name !== "--env" || own === value),
+      ([name = "", own]) =>
+        name === word.split("=")[0] &&
+        (name === "--env" ? own === value : count(printed, name) <= count(ofFile, name)),
     );
-  const left = byOption(words).filter((group) => !isOfFile(group));
+  const left = printed.filter((group) => !isOfFile(group));
   const scenario = words[0]?.startsWith("--") ? [] : left.splice(0, 1).flat();
   return [...scenario, "--options", optionsFile, ...left.flat()];
 }

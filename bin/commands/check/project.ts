@@ -34,7 +34,13 @@ export function withProject(folder: string, options: Options): Options {
     composeFileIn(folder),
     startFileIn(folder),
   ];
-  if (existsSync(procfile)) return withProcfile(procfile, options);
+  if (existsSync(procfile)) {
+    if (compose !== undefined && surveyCompose(compose).hasApplication)
+      say(
+        `using ${procfile}, and not ${compose}. To check the containers, give ${shellLine("--compose", compose)}`,
+      );
+    return withProcfile(procfile, options);
+  }
   const composed =
     compose === undefined ? null : withCompose(compose, options, startFile !== undefined);
   if (composed !== null) return composed;
@@ -69,7 +75,9 @@ function withCompose(compose: string, options: Options, hasStartFile: boolean): 
   const environment = pairsOf(options.env);
   const { hasApplication, unrelated, overrides } = surveyCompose(compose, { environment });
   if (!hasApplication && hasStartFile) return null;
-  const { without = unrelated, overrides: merged = overrides } = options;
+  const { without: named = [], overrides: merged = overrides } = options;
+  const added = unrelated.filter((name) => !named.includes(name));
+  const without = [...named, ...added];
   const chosen = {
     ...options,
     compose,
@@ -86,8 +94,7 @@ function withCompose(compose: string, options: Options, hasStartFile: boolean): 
     );
     return null;
   }
-  if (options.without === undefined && without.length > 0)
-    say(`leaving out ${without.join(", ")}, which the service does not need`);
+  if (added.length > 0) say(`leaving out ${added.join(", ")}, which the service does not need`);
   return chosen;
 }
 

@@ -1,0 +1,52 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test, vi } from "vitest";
+import type { Options } from "../../flags/options.js";
+import { withOptionsFile } from "../../flags/options-file.js";
+import { scratch } from "../../testing/program.js";
+import { withProject } from "./project.js";
+
+const { at } = scratch();
+let projects = 0;
+
+/** The options that the check of a new project has, and what it says about them. */
+function open(files: Record<string, string>, typed: Options = {}) {
+  const folder = at(`project${++projects}`);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  const error = vi.spyOn(console, "error").mockImplementation(() => {});
+  const options = withProject(folder, typed);
+  const said = error.mock.calls.join("\n").replaceAll(`${folder}/`, "");
+  error.mockRestore();
+  return { options, said, folder };
+}
+
+const SERVER = { Procfile: "web: node a.js", "a.js": "" };
+const WITH_TOOL = `services:
+  web: { image: shop, ports: ["80:80"], depends_on: [search] }
+  search: { image: solr }
+  admin: { image: phpmyadmin }`;
+
+test("--without adds to the services that the check leaves out", () => {
+  const typed = { without: ["search"], images: ["shop=shop.tar"] };
+  expect(open({ "compose.yaml": WITH_TOOL }, typed)).toMatchObject({
+    options: { without: ["search", "admin"] },
+    said: expect.stringMatching(/^leaving out admin,/),
+  });
+});
+
+test("a printed command has the whole list if the check has extended that of the options file", () => {
+  const file = { optionsFile: "o.yaml", wordsOfFile: ["--without", "a"] };
+  const both = ["--without", "a", "--without", "b"];
+  expect(withOptionsFile(["--without", "a"], file)).toEqual(["--options", "o.yaml"]);
+  expect(withOptionsFile(both, file)).toEqual(["--options", "o.yaml", ...both]);
+});
+
+test.each([
+  [WITH_TOOL, /^using Procfile, and not compose.yaml.* --compose compose.yaml$/],
+  ["services: { db: { image: postgres } }", /^$/],
+])("a Procfile says that it wins over a Compose file with an application", (compose, said) => {
+  expect(open({ ...SERVER, "compose.yaml": compose }).said).toMatch(said);
+});

@@ -234,6 +234,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--publish": { words: ["a:80"], refused: { program: "needs '--compose <file>'" } },
   "--database": { words: ["redis"], refused: { program: "needs '--procfile <file>'" } },
   "--prepare": { words: ["true"], refused: { program: "needs '--procfile <file>' or '--compose" } },
+  "--dotenv": { words: ["a.env"], refused: { program: "needs '--procfile <file>'" } },
   "--max-writes": { words: ["5"] },
   "--without": { words: ["a"], refused: { program: "needs '--compose <file>'" } },
   "--go-test": { words: ["."], refused: { scenario: "or a scenario", suite: "or a scenario" } },

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { textAt } from "./folders.js";
+import { servesOnlyPages } from "./wrappers.js";
 
 /** By the file that marks a kind of project: its command, or undefined if the file does not tell. */
 const COMMANDS: Readonly<Record<string, (text: string, folder: string) => string | undefined>> = {
@@ -33,7 +34,9 @@ const COMMANDS: Readonly<Record<string, (text: string, folder: string) => string
       "app.js",
       "index.js",
     ].find((name) => name && existsSync(join(folder, name)));
-    return main && `node ${main}`;
+    if (main) return `node ${main}`;
+    const dev = /"dev"\s*:\s*"((?:\\.|[^"\\])*)"/.exec(text)?.[1];
+    return dev === undefined || servesOnlyPages(dev) ? undefined : "npm run dev";
   },
 };
 

@@ -4,6 +4,7 @@ export { type Command, commandsOf } from "./commands.js";
 export { quotableOf, withoutPassword } from "./database-url.js";
 export { defaultLineOf, START_FILES } from "./default-lines.js";
 export { hostOf } from "./lines.js";
-export { absentKinds, namedDatabases, neededDatabases, portOfKind } from "./needs.js";
+export { absentKinds, namedDatabases, neededDatabases, portOfKind, variablesOf } from "./needs.js";
 export { migrates, runsDatabase } from "./release.js";
 export { installCommandFor, isInstalled, kindOf } from "./supplied.js";
+export { exampleFor } from "./variables.js";

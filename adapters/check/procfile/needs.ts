@@ -1,12 +1,11 @@
 /** Tells which databases a Procfile lacks, from its settings or from a run that has failed. */
 
-import { dirname, join } from "node:path";
-import { readDotenv } from "../../../sim/scenario/index.js";
 import { type ProcfileOptions, readCheckouts } from "./checkouts.js";
 import { type Address, addressOf, urlOf } from "./database-url.js";
 import { textAt } from "./folders.js";
 import { runsDatabase } from "./release.js";
 import { DATABASE_KINDS, type DatabaseKind, KINDS, kindOf, schemeOf, urlsIn } from "./supplied.js";
+import { readVariables } from "./variables.js";
 import type { Variables } from "./words.js";
 
 /** What a run without faults has shown. */
@@ -51,9 +50,10 @@ export function absentKinds(path: string, options: ProcfileOptions): DatabaseKin
 
 export const portOfKind = (kind: DatabaseKind): number => KINDS[kind].port;
 
-function variablesOf(path: string, { environment }: ProcfileOptions): Variables {
-  const dotenv = readDotenv(join(dirname(path), ".env"));
-  return { ...(dotenv.ok && dotenv.value), ...environment };
+/** Those of `.env` and of the options. */
+export function variablesOf(path: string, { environment, dotenv }: ProcfileOptions): Variables {
+  const read = readVariables(path, dotenv);
+  return { ...(read.ok && read.value), ...environment };
 }
 
 /**

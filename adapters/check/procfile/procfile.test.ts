@@ -51,6 +51,7 @@ test.each([
   ["export A=1; tsx watch --clear-screen=false app.js $A", "app.js", ["1"]],
   ["ts-node-dev --respawn --transpile-only app.js -w", "app.js", ["-w"]],
   ["nodemon -w src --exec 'ts-node app.js'", "app.js", []],
+  ["node --watch --env-file=.env -r dotenv/config app -r x", "app.js", ["-r", "x"]],
   ["node app $FLAGS > log", "/sh", ["-c", "node app $FLAGS > log"]],
   ["until false; do x; done", "/sh", ["-c", "until false; do x; done"]],
   ["source env && x", "/bash", ["-c", "source env && x"]],

@@ -1,3 +1,5 @@
+import { join } from "node:path";
+import { textAt } from "./folders.js";
 import { LineError, wordsOf } from "./words.js";
 
 /** Tools that start a server again when its source changes. No source changes in a run. */
@@ -16,8 +18,22 @@ const COMPILERS: readonly (readonly [pattern: RegExp, advice: string])[] = [
   ],
 ];
 
+const FOR_BROWSERS =
+  /(?<![\w./-])(?:vite|react-scripts|craco|vue-cli-service|ng serve|webpack(?:-dev-server)?|parcel|http-server|live-server|serve -s|gulp|tailwindcss)(?![\w./-]| build)/;
+
+/** Whether a command builds or serves the files for a browser, and so starts no service that stores anything. */
+export const servesOnlyPages = (command: string): boolean =>
+  FOR_BROWSERS.test(command) && !/\b(?:node|nodemon|tsx|ts-node)\s/.test(command);
+
+/** Without a program, nodemon takes the command of its settings, or else the package's `main`. */
+function defaultOfNodemon(folder: string): string[] {
+  const settings = ["nodemon.json", "package.json"].map((name) => textAt(join(folder, name)));
+  const command = /"exec"\s*:\s*"([^"\\]*)"/.exec(settings.join())?.[1];
+  return wordsOf(command ?? "node .", {});
+}
+
 /** The command that a tool for development would start; null for other commands. @throws LineError if it must be built first */
-export function unwrapped(name: string, words: readonly string[]): string[] | null {
+export function unwrapped(name: string, words: readonly string[], folder: string): string[] | null {
   const call = [name, ...words.slice(0, 1)].join(" ");
   const [, advice] = COMPILERS.find(([pattern]) => pattern.test(call)) ?? [];
   if (advice !== undefined)
@@ -36,5 +52,6 @@ export function unwrapped(name: string, words: readonly string[]): string[] | nu
       if (attached === undefined && (rest.length > 1 || runner.length > 1)) rest.shift();
     } else if (word !== "--" && !WITHOUT_VALUE.test(option)) kept.push(word);
   }
-  return [...runner, ...kept];
+  const lacksProgram = runner.join() === "node" && kept.every((word) => word.startsWith("-"));
+  return name === "nodemon" && lacksProgram ? defaultOfNodemon(folder) : [...runner, ...kept];
 }

@@ -1,4 +1,5 @@
 /** Looks at the folder of a project: which file says how it starts, and what its source code suggests about its requests. */
 export { hintsIn } from "./hints.js";
-export { composeFileIn, migrationFor, startFileIn } from "./start-files.js";
+export { shellVariablesIn } from "./shell-variables.js";
+export { composeFileIn, exampleBeside, migrationFor, startFileIn } from "./start-files.js";
 export { urlsInFiles, urlsInSettings } from "./urls.js";

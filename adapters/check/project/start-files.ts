@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readText } from "../../../sim/scenario/index.js";
 import { DEFAULT_NAMES } from "../compose/index.js";
-import { defaultLineOf, START_FILES } from "../procfile/index.js";
+import { defaultLineOf, exampleFor, START_FILES } from "../procfile/index.js";
 
 export const composeFileIn = (folder: string): string | undefined =>
   DEFAULT_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
@@ -12,6 +12,15 @@ export const startFileIn = (folder: string): string | undefined =>
   [...START_FILES, "public/index.php"]
     .map((name) => join(folder, name))
     .find((path) => defaultLineOf(path) !== undefined);
+
+/** Frameworks read these files by themselves, and the example's values would replace theirs. */
+const OWN_SETTINGS = [".env.local", ".env.development", ".env.development.local"];
+
+/** The example that stands for a missing `.env` beside a Procfile. */
+export const exampleBeside = (procfile: string): string | undefined =>
+  OWN_SETTINGS.some((name) => existsSync(join(dirname(procfile), name)))
+    ? undefined
+    : exampleFor(join(dirname(procfile), ".env"));
 
 /** How frameworks make their tables, by the file that marks each. */
 const MIGRATIONS: readonly (readonly [file: string, command: string])[] = [

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test, vi } from "vitest";
+import { variablesOf } from "../../../adapters/check/procfile/index.js";
 import type { Options } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";
 import { scratch } from "../../testing/program.js";
@@ -49,4 +50,32 @@ test.each([
   ["services: { db: { image: postgres } }", /^$/],
 ])("a Procfile says that it wins over a Compose file with an application", (compose, said) => {
   expect(open({ ...SERVER, "compose.yaml": compose }).said).toMatch(said);
+});
+
+test("the example stands for a missing .env, without its placeholders", () => {
+  const example =
+    "KEY=change-me\nEMPTY=\nPORT=your-port\nDATABASE_URL=postgres://USER:PASSWORD@HOST:PORT/NAME";
+  const { options, said, folder } = open({ ...SERVER, ".env.example": example });
+  expect([options.dotenv, said]).toEqual([
+    join(folder, ".env.example"),
+    expect.stringMatching(/^using .env.example, because there is no .env/),
+  ]);
+  expect(variablesOf(join(folder, "Procfile"), options)).toEqual({ KEY: "change-me" });
+  for (const own of [".env", ".env.local"])
+    expect(open({ ...SERVER, ".env.example": example, [own]: "" }).options.dotenv).toBeUndefined();
+});
+
+test.each([
+  ["a.js", "process.env.SHOP_KEY + process.env.HOME + process.env.SHOP_MODE"],
+  ["a.js", "const { SHOP_KEY, SHOP_MODE = 1 } = process.env;"],
+  ["a.py", 'os.environ.get("SHOP_KEY")'],
+  ["a.py", "class Settings(BaseSettings):\n    shop_key: str"],
+  ["a.go", 'os.Getenv("SHOP_KEY")'],
+  ["a.rb", "ENV.fetch('SHOP_KEY')"],
+])("a variable that only the shell sets is named if %s has %s", (file, text) => {
+  for (const name of ["SHOP_KEY", "SHOP_MODE", "SHOP_UNUSED"]) vi.stubEnv(name, "a-secret");
+  const { said } = open({ ...SERVER, [file]: text }, { env: ["SHOP_MODE=1"] });
+  vi.unstubAllEnvs();
+  expect(said).toMatch(/^your shell sets SHOP_KEY, which .* --env SHOP_KEY="\$SHOP_KEY"$/);
+  expect(said).not.toContain("a-secret");
 });

@@ -1,13 +1,20 @@
 /** `orrery check FOLDER`: the options that the owner of a project would have typed. */
 
 import { existsSync } from "node:fs";
+import { devNull } from "node:os";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { stringify } from "yaml";
 import { readCompose, surveyCompose } from "../../../adapters/check/compose/index.js";
-import { isInstalled, namedDatabases } from "../../../adapters/check/procfile/index.js";
+import {
+  isInstalled,
+  namedDatabases,
+  variablesOf,
+} from "../../../adapters/check/procfile/index.js";
 import {
   composeFileIn,
+  exampleBeside,
   migrationFor,
+  shellVariablesIn,
   startFileIn,
   urlsInSettings,
 } from "../../../adapters/check/project/index.js";
@@ -52,22 +59,34 @@ export function withProject(folder: string, options: Options): Options {
   return refuseIn(folder, "a folder that does not say how its service starts", expected, advice);
 }
 
-/** Adds the usual migration, and the databases that the project's settings name. Both spare a start in vain. */
+/** Adds the example of `.env`, the usual migration, and the databases that the project's settings name. Each spares a start in vain. */
 function withProcfile(procfile: string, options: Options): Options {
+  const { dotenv = exampleBeside(procfile) } = options;
+  if (dotenv !== options.dotenv)
+    say(`using ${dotenv}, because there is no .env. To start without it, give --dotenv ${devNull}`);
+  const given = { environment: pairsOf(options.env), prepare: options.prepare, dotenv };
+  noteShellVariables(dirname(procfile), Object.keys(variablesOf(procfile, given)));
   const databases =
     options.databases ??
-    namedDatabases(
-      procfile,
-      { environment: pairsOf(options.env), prepare: options.prepare },
-      urlsInSettings(dirname(procfile)),
-    ).filter(isInstalled);
+    namedDatabases(procfile, given, urlsInSettings(dirname(procfile))).filter(isInstalled);
   const { prepare = migrationFor(procfile) } = options;
   return {
     ...options,
     procfile,
+    ...(dotenv && { dotenv }),
     ...(prepare && { prepare }),
     ...(databases.length > 0 && { databases }),
   };
+}
+
+/** A service that starts in the user's shell may fail here without these. @param given - the names that it gets anyway */
+function noteShellVariables(folder: string, given: readonly string[]): void {
+  const names = shellVariablesIn(folder).filter((name) => !given.includes(name));
+  if (names.length === 0) return;
+  const words = names.map((name) => `--env ${name}="$${name}"`).join(" ");
+  say(
+    `your shell sets ${names.join(", ")}, which the source code reads, but Orrery passes no variable on. If the service needs that, add: ${words}`,
+  );
 }
 
 /** Null if the project is better started without its containers. */

@@ -158,7 +158,8 @@ const ORDER: Record<string, readonly string[]> = {
   "adapters/check": [
     "report procfile queue",
     "compose",
-    "project cluster exec",
+    "project",
+    "cluster exec",
     "manifests butane",
   ],
   "adapters/programs": [

@@ -137,6 +137,19 @@ test("--prepare runs before the server, and one that always fails is told with i
   expect(tested.programs[0].started).toBeLessThanOrEqual(4);
 });
 
+test("without its image, a service starts by its Dockerfile, and the printed command repeats the run", async () => {
+  const { code, out, err, name } = await check("--env LAZY=1", {
+    "compose.yaml": "services:\n  app:\n    build: .\n    environment: [KEY=$KEY]",
+    ".env": "KEY=a-long-secret",
+    Dockerfile: 'FROM node\nENV PORT=3000\nWORKDIR /app\nCOPY . .\nCMD ["node", "/app/needs.mjs"]',
+    "needs.mjs": 'if (process.env.KEY.length !== 13) process.exit(1);\nawait import("./shop.mjs");',
+  });
+  expect([code, err]).toEqual([1, expect.stringContaining("starts without containers")]);
+  expect(out).toContain(`--procfile ${name}/compose.yaml`);
+  expect(out + err).not.toContain("a-long-secret");
+  expect((await repeat(out)).out).toContain("was lost");
+});
+
 test("a server that sheds load finds its event loop idle", async () => {
   const sheds = `import { monitorEventLoopDelay } from "node:perf_hooks";
     const delay = monitorEventLoopDelay({ resolution: 20 });

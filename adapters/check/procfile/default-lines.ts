@@ -42,12 +42,19 @@ const COMMANDS: Readonly<Record<string, (text: string, folder: string) => string
 
 export const START_FILES: readonly string[] = Object.keys(COMMANDS);
 
+function defaultCommandOf(path: string): string | undefined {
+  const name = basename(path);
+  return START_FILES.includes(name) && existsSync(path)
+    ? COMMANDS[name]?.(textAt(path), dirname(path))
+    : undefined;
+}
+
+/** The command of the first such file in a folder. */
+export const defaultCommandIn = (folder: string): string | undefined =>
+  START_FILES.map((name) => defaultCommandOf(join(folder, name))).find(Boolean);
+
 /** The text of the Procfile for which such a file stands; undefined for any other file. */
 export function defaultLineOf(path: string): string | undefined {
-  const name = basename(path);
-  const command =
-    START_FILES.includes(name) && existsSync(path)
-      ? COMMANDS[name]?.(textAt(path), dirname(path))
-      : undefined;
+  const command = defaultCommandOf(path);
   return command && `web: ${command}`;
 }

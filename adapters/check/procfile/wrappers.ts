@@ -25,6 +25,31 @@ const FOR_BROWSERS =
 export const servesOnlyPages = (command: string): boolean =>
   FOR_BROWSERS.test(command) && !/\b(?:node|nodemon|tsx|ts-node)\s/.test(command);
 
+/** `servesOnlyPages` for a command that may call a script of the folder's package.json. */
+export function startsOnlyPages(command: string, folder: string): boolean {
+  const called = [...command.matchAll(/\b(?:npm|yarn|pnpm) +(?:run +)?([\w:-]+)/g)].at(-1)?.[1];
+  const pattern = new RegExp(`"${called}"\\s*:\\s*"((?:\\\\.|[^"\\\\])*)"`);
+  return servesOnlyPages(pattern.exec(textAt(join(folder, "package.json")))?.[1] ?? command);
+}
+
+const VALUE = String.raw`(?:'[^']*'|"[^"]*"|[^\s'";]+)`;
+/** They change the text, because a command for a real shell is not split into words. */
+const FOR_DEVELOPMENT: readonly (readonly [pattern: RegExp, replacement: string])[] = [
+  [new RegExp(`\\s--reload(?:-[\\w-]+[= ]${VALUE})?(?![\\w=-])`, "g"), ""],
+  [/(?<=manage\.py +runserver)(?=\s|$)(?!.*--noreload)/g, " --noreload"],
+  [/(?<=\bflask(?: +[^\s;&]+){0,4}? +run)(?=\s|$)/g, " --no-reload"],
+  [/\bfastapi dev\b/g, "fastapi run"],
+  [/\bwatchmedo auto-restart\s.*?\s--\s+/g, ""],
+  // The user has activated the environment, and these tools would install into it.
+  [/\b(?:poetry|uv|pipenv|pdm) run(?: --[\w-]+)* +/g, ""],
+  // Debian has no `python`, and this machine may have another version than the image.
+  [/(?<=^|[\s;&])python(?:3\.\d+)?(?=\s)/g, "python3"],
+];
+
+/** A command that was written for development or for a container, as it runs here. */
+export const withoutReloading = (command: string): string =>
+  FOR_DEVELOPMENT.reduce((text, [pattern, plain]) => text.replace(pattern, plain), command);
+
 /** Without a program, nodemon takes the command of its settings, or else the package's `main`. */
 function defaultOfNodemon(folder: string): string[] {
   const settings = ["nodemon.json", "package.json"].map((name) => textAt(join(folder, name)));

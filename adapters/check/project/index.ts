@@ -1,5 +1,13 @@
 /** Looks at the folder of a project: which file says how it starts, and what its source code suggests about its requests. */
 export { hintsIn } from "./hints.js";
 export { shellVariablesIn } from "./shell-variables.js";
-export { composeFileIn, exampleBeside, migrationFor, startFileIn } from "./start-files.js";
+export {
+  composeFileIn,
+  exampleBeside,
+  lacksPackages,
+  migrationFor,
+  migrationForEntries,
+  startFileIn,
+} from "./start-files.js";
 export { urlsInFiles, urlsInSettings } from "./urls.js";
+export { entriesIn, readStart, type StartOptions } from "./without-containers.js";

@@ -2,7 +2,13 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readText } from "../../../sim/scenario/index.js";
 import { DEFAULT_NAMES } from "../compose/index.js";
-import { defaultLineOf, exampleFor, START_FILES } from "../procfile/index.js";
+import {
+  defaultLineOf,
+  type Entries,
+  exampleFor,
+  foldersAbove,
+  START_FILES,
+} from "../procfile/index.js";
 
 export const composeFileIn = (folder: string): string | undefined =>
   DEFAULT_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
@@ -12,6 +18,16 @@ export const startFileIn = (folder: string): string | undefined =>
   [...START_FILES, "public/index.php"]
     .map((name) => join(folder, name))
     .find((path) => defaultLineOf(path) !== undefined);
+
+/** Whether the package in a folder has dependencies, but nobody has installed them here. Its image would have them. */
+export function lacksPackages(folder: string): boolean {
+  const text = readText(join(folder, "package.json"));
+  return (
+    text.ok &&
+    /"dependencies"\s*:\s*\{\s*"/.test(text.value) &&
+    !foldersAbove(folder).some((each) => existsSync(join(each, "node_modules")))
+  );
+}
 
 /** Frameworks read these files by themselves, and the example's values would replace theirs. */
 const OWN_SETTINGS = [".env.local", ".env.development", ".env.development.local"];
@@ -35,7 +51,16 @@ export function migrationFor(procfile: string): string | undefined {
     defaultLineOf(procfile) === undefined &&
     read.ok &&
     /^release\s*:|migrate|\.sh\b/m.test(read.value);
-  return isOwn
-    ? undefined
-    : MIGRATIONS.find(([file]) => existsSync(join(dirname(procfile), file)))?.[1];
+  return isOwn ? undefined : migrationIn(dirname(procfile));
 }
+
+/** `migrationFor` a Compose file or a Dockerfile. */
+export function migrationForEntries(path: string, { servers, jobs }: Entries): string | undefined {
+  const isOwn = [...servers, ...jobs].some(({ command = "" }) =>
+    /migrate|db:prepare/.test(command),
+  );
+  return isOwn ? undefined : migrationIn(join(dirname(path), servers[0]?.folder ?? ""));
+}
+
+const migrationIn = (folder: string): string | undefined =>
+  MIGRATIONS.find(([file]) => existsSync(join(folder, file)))?.[1];

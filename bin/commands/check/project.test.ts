@@ -79,3 +79,35 @@ test.each([
   expect(said).toMatch(/^your shell sets SHOP_KEY, which .* --env SHOP_KEY="\$SHOP_KEY"$/);
   expect(said).not.toContain("a-secret");
 });
+
+const UNBUILT = `services:
+  web: { build: ., depends_on: [search] }
+  search: { image: solr }`;
+
+test.each<[Record<string, string>, Options, RegExp]>([
+  [
+    { "compose.yaml": UNBUILT, Dockerfile: "FROM node\nCMD node a.js", "a.js": "" },
+    { procfile: "compose.yaml" },
+    /^compose.yaml cannot run here, so the service starts without containers/,
+  ],
+  [
+    { "compose.yaml": UNBUILT, Dockerfile: "FROM node\nCMD no-such-tool" },
+    { compose: "compose.yaml" },
+    /found the command no-such-tool for web.*\na Procfile needs no image/,
+  ],
+  [
+    {
+      "compose.yaml": UNBUILT,
+      Dockerfile: "FROM node\nCMD node a.js",
+      "a.js": "",
+      "package.json": '{"dependencies":{"express":"5"}}',
+    },
+    { compose: "compose.yaml" },
+    /found no node_modules for web/,
+  ],
+  [{ Dockerfile: "FROM node\nCMD node a.js $PORT", "a.js": "" }, { procfile: "Dockerfile" }, /^$/],
+])("a project without images and with %j gets %j", (files, expected, message) => {
+  const { options, said, folder } = open(files);
+  expect(JSON.stringify(options).replaceAll(`${folder}/`, "")).toBe(JSON.stringify(expected));
+  expect(said).toMatch(message);
+});

@@ -6,14 +6,20 @@ import { dirname, isAbsolute, join, relative } from "node:path";
 import { stringify } from "yaml";
 import { readCompose, surveyCompose } from "../../../adapters/check/compose/index.js";
 import {
+  installCommandFor,
   isInstalled,
   namedDatabases,
   variablesOf,
 } from "../../../adapters/check/procfile/index.js";
 import {
   composeFileIn,
+  entriesIn,
   exampleBeside,
+  lacksPackages,
   migrationFor,
+  migrationForEntries,
+  readStart,
+  type StartOptions,
   shellVariablesIn,
   startFileIn,
   urlsInSettings,
@@ -36,11 +42,8 @@ export const looksLikeProject = (folder: string): boolean =>
 /** Adds the file that says how the project starts, unless the user has named one. Ends the program if there is none. */
 export function withProject(folder: string, options: Options): Options {
   if ((options.procfile ?? options.compose) !== undefined) return options;
-  const [procfile, compose, startFile] = [
-    join(folder, "Procfile"),
-    composeFileIn(folder),
-    startFileIn(folder),
-  ];
+  const [procfile, dockerfile] = [join(folder, "Procfile"), join(folder, "Dockerfile")];
+  const compose = composeFileIn(folder);
   if (existsSync(procfile)) {
     if (compose !== undefined && surveyCompose(compose).hasApplication)
       say(
@@ -48,28 +51,62 @@ export function withProject(folder: string, options: Options): Options {
       );
     return withProcfile(procfile, options);
   }
-  const composed =
-    compose === undefined ? null : withCompose(compose, options, startFile !== undefined);
-  if (composed !== null) return composed;
+  const startFile =
+    startFileIn(folder) ??
+    (existsSync(dockerfile) && !whyNotStarting(dockerfile, options) ? dockerfile : undefined);
+  if (compose !== undefined) return withCompose(compose, options, startFile);
   if (startFile !== undefined) return withProcfile(startFile, options);
   if (options.programs !== undefined) return options;
+  if (existsSync(dockerfile))
+    say(`the command of ${dockerfile} cannot run here: ${whyNotStarting(dockerfile, options)}`);
   const expected = "a Procfile, a Compose file, or a file such as package.json or manage.py";
   const advice =
     "Write the command that starts your service into a Procfile, as in: web: node server.js";
   return refuseIn(folder, "a folder that does not say how its service starts", expected, advice);
 }
 
-/** Adds the example of `.env`, the usual migration, and the databases that the project's settings name. Each spares a start in vain. */
+const startOptionsOf = ({ env, without, overrides, dotenv, programs }: Options): StartOptions => ({
+  environment: pairsOf(env),
+  program: programs?.[0]?.file,
+  without,
+  overrides,
+  dotenv,
+});
+
+/** Undefined if the commands of a Compose file or a Dockerfile are found on this machine. */
+function whyNotStarting(path: string, options: Options): string | undefined {
+  const read = readStart(path, startOptionsOf(options));
+  if (!read.ok) return `found ${read.diagnostics[0]?.found}. ${read.diagnostics[0]?.advice}`;
+  const [application] = read.value;
+  const isNode = application !== undefined && /\.[cm]?[jt]s$/.test(application.file);
+  return isNode && lacksPackages(application.directory)
+    ? `found no node_modules for ${application.host}. Install its packages, as with npm install.`
+    : undefined;
+}
+
+/** Adds the example of `.env`, the usual migration, and the databases that the project's files name. Each spares a start in vain. */
 function withProcfile(procfile: string, options: Options): Options {
-  const { dotenv = exampleBeside(procfile) } = options;
+  const read = entriesIn(procfile, startOptionsOf(options));
+  const entries = read?.ok ? read.value : undefined;
+  // A Compose file names its own files of variables, and its databases.
+  const ofCompose = entries?.dotenv && entries;
+  const { dotenv = ofCompose ? undefined : exampleBeside(procfile) } = options;
   if (dotenv !== options.dotenv)
     say(`using ${dotenv}, because there is no .env. To start without it, give --dotenv ${devNull}`);
-  const given = { environment: pairsOf(options.env), prepare: options.prepare, dotenv };
+  const environment = { ...entries?.servers[0]?.environment, ...pairsOf(options.env) };
+  const given = { environment, prepare: options.prepare, dotenv };
   noteShellVariables(dirname(procfile), Object.keys(variablesOf(procfile, given)));
+  for (const each of ofCompose?.databases.filter((other) => !isInstalled(other)) ?? [])
+    say(
+      `leaving out the database ${each}, whose server is not installed. Install it, as with: ${installCommandFor(each)}`,
+    );
   const databases =
     options.databases ??
-    namedDatabases(procfile, given, urlsInSettings(dirname(procfile))).filter(isInstalled);
-  const { prepare = migrationFor(procfile) } = options;
+    (
+      ofCompose?.databases ?? namedDatabases(procfile, given, urlsInSettings(dirname(procfile)))
+    ).filter(isInstalled);
+  const { prepare = entries ? migrationForEntries(procfile, entries) : migrationFor(procfile) } =
+    options;
   return {
     ...options,
     procfile,
@@ -89,32 +126,47 @@ function noteShellVariables(folder: string, given: readonly string[]): void {
   );
 }
 
-/** Null if the project is better started without its containers. */
-function withCompose(compose: string, options: Options, hasStartFile: boolean): Options | null {
+/** Takes the first that can run here: the containers, their commands without them, or the start file. */
+function withCompose(compose: string, options: Options, startFile: string | undefined): Options {
   const environment = pairsOf(options.env);
   const { hasApplication, unrelated, overrides } = surveyCompose(compose, { environment });
-  if (!hasApplication && hasStartFile) return null;
+  if (!hasApplication && startFile !== undefined) return withProcfile(startFile, options);
   const { without: named = [], overrides: merged = overrides } = options;
   const added = unrelated.filter((name) => !named.includes(name));
   const without = [...named, ...added];
-  const chosen = {
-    ...options,
-    compose,
-    ...(without.length > 0 && { without }),
-    ...(merged.length > 0 && { overrides: merged }),
+  const unmerged = { ...options, ...(without.length > 0 && { without }) };
+  const chosen = { ...unmerged, ...(merged.length > 0 && { overrides: merged }) };
+  const sayLeftOut = (): void => {
+    if (added.length > 0) say(`leaving out ${added.join(", ")}, which the service does not need`);
   };
   const read =
-    hasStartFile && options.images === undefined
+    options.images === undefined
       ? readCompose(compose, { environment, without, overrides: merged })
       : null;
   if (read?.ok === false) {
-    say(
-      `${compose} cannot run here, so the service starts without containers: found ${read.diagnostics[0]?.found}. For the details, give --compose ${compose}`,
-    );
-    return null;
+    // Only Docker Compose can merge files, and a machine without images often lacks it.
+    const plain = [chosen, unmerged].find((each) => !whyNotStarting(compose, each));
+    if (plain === undefined && hasApplication)
+      say(
+        `the command of ${compose} cannot run without its container: ${whyNotStarting(compose, unmerged)}`,
+      );
+    if ((plain ?? startFile) === undefined)
+      say(
+        "a Procfile needs no image. Write the command that starts your service into one, as in: web: node server.js",
+      );
+    else
+      say(
+        `${compose} cannot run here, so the service starts without containers: found ${read.diagnostics[0]?.found}. For the details, give --compose ${compose}`,
+      );
+    if (plain !== undefined) {
+      sayLeftOut();
+      return withProcfile(compose, plain);
+    }
+    const { without: _, overrides: _overrides, ...ofFolder } = options;
+    if (startFile !== undefined) return withProcfile(startFile, ofFolder);
   }
-  if (added.length > 0) say(`leaving out ${added.join(", ")}, which the service does not need`);
-  return chosen;
+  sayLeftOut();
+  return { ...chosen, compose };
 }
 
 /** The text of an `orrery.yaml` in the folder, with which a check needs to find nothing out. */

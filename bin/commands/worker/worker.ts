@@ -2,7 +2,8 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { commandsOf, readCheckouts } from "../../../adapters/check/procfile/index.js";
+import { commandsOf } from "../../../adapters/check/procfile/index.js";
+import { readStart } from "../../../adapters/check/project/index.js";
 import {
   Crew,
   type ForeignCampaign,
@@ -112,7 +113,7 @@ async function work(
   }
   const idleMaxMs =
     untilIdle === undefined ? Infinity : readDurationFlag("--until-idle", untilIdle) / 1_000;
-  const lines = procfile.flatMap((path) => accept(readCheckouts(path, { program: program[0] })));
+  const lines = procfile.flatMap((path) => accept(readStart(path, { program: program[0] })));
   const opened = [];
   for (const file of optionsFiles)
     opened.push(await (await import("./options-file.js")).openOptionsFile(file));

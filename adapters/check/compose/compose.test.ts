@@ -102,6 +102,15 @@ test("overrides are refused without Compose, and their syntax errors have their 
   expect(read("services:\n\tweb:")).toMatch(/more.yaml:2:.*a tab/);
 });
 
+test.each([
+  ["include: [part.yaml]", /no Docker Compose that could resolve include and extends/],
+  ["include: [oci://example/part]", /compose.yaml:1:.*no file oci:.*on this machine/],
+  ["services: { a: { extends: { file: none.yaml } } }", /compose.yaml:1:.*no file none.yaml/],
+])("%s is refused without Compose", (text, message) => {
+  file("part.yaml", WEB);
+  expect(withoutDocker(() => messagesOf(file("compose.yaml", text)))).toMatch(message);
+});
+
 test("a missing image gets the commands that make its archive", () => {
   const text = "name: shop\nservices: { web: { build: . }, db: { image: postgres:17 } }";
   const messages = withoutDocker(() => messagesOf(file("compose.yaml", text), {}));

@@ -1,7 +1,7 @@
 /** Compares our reading of Compose files with that of the real `docker-compose config`. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { delimiter, join, relative, resolve } from "node:path";
+import { delimiter, dirname, join, relative, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { formatDiagnostic } from "../../../core/kernel/index.js";
@@ -123,6 +123,36 @@ services:
     "more.yaml": web("user: b\nworking_dir: /b"),
     "last.yaml": web("user: c"),
   },
+  "extends, also from another folder": {
+    ".env": "OWN=./own\nFAR=/srv/far\nNAME=data",
+    "base/a.env": "A=of-base",
+    "compose.yaml": `services:
+  web: { extends: { file: base/common.yaml, service: middle }, volumes: ["%{OWN}:/own"] }
+  twin: { extends: web, user: twin }
+volumes: { data: }`,
+    "base/common.yaml": `services:
+  middle: { extends: root, environment: { B: "%{NAME}" } }
+  root:
+    image: app
+    env_file: "%{FILE:-a.env}"
+    volumes: [./src:/src, "%{DATA:-./data}:/data", "%{NAME}:/named", { type: bind, source: "%{FAR}", target: /far }]`,
+  },
+  "included projects with their own variables": {
+    ".env": "TAG=outer",
+    "compose.yaml": web(
+      'environment: { PIN: "%{PIN:-none}" }',
+      "include: [db/part.yaml, { path: more.yaml, project_directory: db, env_file: more.env }]",
+    ),
+    "db/.env": "PIN=s3cr3t\nTAG=inner\nDATA=./data",
+    "db/db.env": "URL=db://%PIN",
+    "db/part.yaml": `include: [deep/part.yaml]
+services:
+  db: { image: "db:%TAG", env_file: db.env, environment: [PIN], volumes: ["%{DATA}:/data", ../up:/up] }`,
+    "db/deep/part.yaml":
+      'services: { deep: { image: a, command: "run %PIN", volumes: [.:/here] } }',
+    "more.env": "WHO=more",
+    "more.yaml": 'services: { more: { image: a, user: "%WHO", volumes: [./x:/x] } }',
+  },
 };
 
 const SAME_KEYS = ["image", "user", "group_add", "working_dir", "hostname", "entrypoint"];
@@ -184,6 +214,7 @@ function write(name: string, files: Files): { folder: string; path: string; text
   mkdirSync(folder);
   const texts = Object.entries(files).map(([file, text]) => {
     const written = { folder, path: join(folder, file), text: text.replaceAll("%", "$") };
+    mkdirSync(dirname(written.path), { recursive: true });
     writeFileSync(written.path, written.text);
     return written;
   });
@@ -230,17 +261,16 @@ describe.skipIf(whyNot("docker-compose"))("Orrery reads as docker compose config
     );
   });
 
-  test("a merge that resolves include warns of the variables that it leaves out", () => {
+  test("a service of an included file is left out, or refused with its line in that file", () => {
     const { folder, path, text } = write("included", {
-      "compose.yaml": web("user: a", "include: [part.yaml]"),
-      "part.yaml": "services: { db: { image: db } }",
-      "more.yaml": web("user: b"),
+      "compose.yaml": web("user: a", "include: [tools/part.yaml]"),
+      "tools/part.yaml": "services:\n  agent:\n    image: agent\n    pid: host",
     });
-    const file = new ComposeFile(text, path, { overrides: [join(folder, "more.yaml")] });
-    expect(servicesOf(file).map(({ name }) => name)).toEqual(["db", "web"]);
-    expect(file.result(null)).toMatchObject({
-      warnings: [{ found: "the .env of an included project", position: { line: 5 } }],
-    });
+    expect(surveyCompose(path).unrelated).toEqual(["agent"]);
+    const file = new ComposeFile(text, path, {});
+    servicesOf(file);
+    const position = { file: relative(".", join(folder, "tools/part.yaml")), line: 4 };
+    expect(file.result(null)).toMatchObject({ diagnostics: [{ found: "the key pid", position }] });
   });
 
   test("a key that an override adds is refused with its line in that file", () => {

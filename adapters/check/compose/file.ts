@@ -12,6 +12,7 @@ import {
 } from "../../../sim/scenario/index.js";
 import { EnvFiles, type Surroundings, type Variables } from "./env-files.js";
 import { filesOfProject } from "./overrides.js";
+import type { Part } from "./parts.js";
 import { Sources } from "./sources.js";
 
 /** How a Compose file is read. */
@@ -45,13 +46,17 @@ export class ComposeFile {
   /** Before interpolation; undefined if it is no YAML. */
   readonly content: unknown;
   readonly variables: Variables = {};
-  /** The same, with references in place of the values of `.env`. */
-  readonly references: Variables = {};
   readonly projectName: string;
+  /** The services that need what Orrery cannot simulate. Reading them fills it. */
+  readonly unsupported = new Set<string>();
+  /** The variables, with references in place of the values of `.env`. */
+  readonly #references: Variables = {};
   readonly #sources: Sources;
   readonly #envFiles: EnvFiles;
   /** The variables that come from neither `.env` nor `--env`. */
   readonly #implied: Variables;
+  /** References to the variables that only an included project has. */
+  readonly #included = new Map<Part | undefined, Variables>();
   readonly #problems: Diagnostic[];
   /** By what was found, because each finding is told only at its first place. */
   readonly #warnings = new Map<string, Diagnostic>();
@@ -76,11 +81,11 @@ export class ComposeFile {
     this.projectName = this.#nameOfProject();
     this.#implied = { ...ofShell, COMPOSE_PROJECT_NAME: this.projectName };
     this.variables = { ...this.#implied, ...this.variables };
-    this.references = { ...this.#implied, ...read?.references, ...environment };
+    this.#references = { ...this.#implied, ...read?.references, ...environment };
     if (read !== undefined) this.#report(dotenv, read);
     for (const name of SETTINGS) this.noteUse(name, []);
     this.#warnOfOtherFiles();
-    if (this.#sources.hasIncluded) this.untested(["include"], "the .env of an included project");
+    for (const part of this.#sources.parts.all) this.#readIncluded(part);
   }
 
   get dotenvs(): readonly DotenvSpec[] {
@@ -117,10 +122,16 @@ export class ComposeFile {
     return statSync(this.pathOf(given), { throwIfNoEntry: false })?.isFile() === true;
   }
 
-  /** Returns references to the values of an `env_file`. */
-  readVariables(given: string, { outer, ...others }: Surroundings = {}): Variables {
+  /** The variables that the keys at a path can use, with references in place of secrets. */
+  referencesAt(place: Path): Variables {
+    return { ...this.#includedAt(place), ...this.#references };
+  }
+
+  /** Returns references to the values of an `env_file`. @param place - of its service */
+  readVariables(given: string, place: Path, surroundings: Surroundings = {}): Variables {
     const path = relative(".", this.pathOf(given));
-    const read = this.#envFiles.read(path, { outer: { ...outer, ...this.#implied }, ...others });
+    const outer = { ...surroundings.outer, ...this.#includedAt(place), ...this.#implied };
+    const read = this.#envFiles.read(path, { ...surroundings, outer });
     this.#report(path, read);
     return read.references;
   }
@@ -139,7 +150,14 @@ export class ComposeFile {
     );
   }
 
-  /** Replaces the variables in the value at a path. */
+  /** The text at a path with the values of its variables. @throws InterpolationError */
+  interpolated(text: string, path: Path, onUse?: Parameters<typeof interpolate>[2]): string {
+    const isConcealed = CONCEALED.test(path.slice(2).join("."));
+    const variables = isConcealed ? this.referencesAt(path) : this.#variablesAt(path);
+    return this.#sources.anchored(path, interpolate(text, variables, onUse));
+  }
+
+  /** Replaces the variables in the value at a path, and reports their problems. */
   expand(value: unknown, path: Path): unknown {
     if (Array.isArray(value)) return value.map((item, i) => this.expand(item, [...path, i]));
     if (typeof value !== "string")
@@ -150,8 +168,7 @@ export class ComposeFile {
         )
       );
     try {
-      const variables = CONCEALED.test(path.slice(2).join(".")) ? this.references : this.variables;
-      return interpolate(value, variables, (name, isMissing) => {
+      return this.interpolated(value, path, (name, isMissing) => {
         this.noteUse(name, path);
         if (isMissing)
           this.warn(path, `the unset variable ${name}`, "a value", `It is empty. ${UNSET_ADVICE}`);
@@ -166,24 +183,13 @@ export class ComposeFile {
   /** Undefined if it has reported a problem. That quotes no value, because any may be a secret. */
   parse<Value>(schema: z.ZodType<Value>, value: unknown, path: Path): Value | undefined {
     const { data, error } = schema.safeParse(value);
-    const advice =
-      path[0] === "services"
-        ? `Remove it, or leave the service out with --without ${String(path[1])}.`
-        : "Remove it.";
     for (const issue of error?.issues ?? []) {
       const at = [...path, ...issue.path];
       if (issue.code !== "unrecognized_keys")
         this.refuse(at, `no valid ${at.join(".") || "Compose file"}`, issue.message, "Correct it.");
       else
         for (const key of issue.keys)
-          this.refuse(
-            [...at, key],
-            `the key ${key}`,
-            "one that Orrery can simulate",
-            /^(?:extends|include)$/.test(key)
-              ? "Check the output of: docker compose config --no-interpolate"
-              : advice,
-          );
+          this.refuseUnsupported([...at, key], `the key ${key}`, "one that Orrery can simulate");
     }
     return data;
   }
@@ -199,6 +205,14 @@ export class ComposeFile {
         expected,
         advice,
       });
+  }
+
+  /** Refuses what is right for Docker, and cannot be simulated. */
+  refuseUnsupported(path: Path, found: string, expected: string): void {
+    const service = path[0] === "services" ? String(path[1]) : undefined;
+    if (service !== undefined) this.unsupported.add(service);
+    const otherwise = service && `, or leave the service out with --without ${service}`;
+    this.refuse(path, found, expected, `Remove it${otherwise ?? ""}.`);
   }
 
   /** Warns only at the first place of each finding. */
@@ -222,6 +236,26 @@ export class ComposeFile {
     return this.hasProblems
       ? { ok: false, diagnostics: this.#problems }
       : { ok: true, value, warnings: [...this.#warnings.values()] };
+  }
+
+  #includedAt(place: Path): Variables {
+    return this.#included.get(this.#sources.parts.partOf(place)) ?? {};
+  }
+
+  #variablesAt(place: Path): Variables {
+    const included = Object.entries(this.#includedAt(place));
+    const revealed = included.map(([name, text]) => [name, this.secrets.reveal(text)]);
+    return { ...Object.fromEntries(revealed), ...this.variables };
+  }
+
+  #readIncluded(part: Part): void {
+    let known: Variables = {};
+    for (const path of part.dotenvs) {
+      const read = this.#envFiles.read(path, { outer: { ...known, ...this.#implied } });
+      this.#report(path, read);
+      known = { ...read.references, ...known };
+    }
+    this.#included.set(part, known);
   }
 
   #nameOfProject(): string {

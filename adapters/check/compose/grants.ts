@@ -32,7 +32,7 @@ export function grantsOf(
       const { environment: name = "" } = grant;
       file.noteUse(name, path);
       const attributes = file.parse(attributesSchema, others, ["services", service, kind]);
-      const content = grant.content ?? file.references[name];
+      const content = grant.content ?? file.referencesAt(path)[name];
       if (typeof content === "string") files.push({ target, content, ...attributes });
       else
         file.refuse(path, `the unset variable ${name}`, "a value", "Set it in .env or with --env.");

@@ -24,11 +24,10 @@ export function mountsOf(
     if (type === "tmpfs") return { type, ...place };
     if (type === "bind") {
       if (!source || (OF_MACHINE.test(source) && source !== "/dev/null"))
-        file.refuse(
+        file.refuseUnsupported(
           path,
           `a mount of ${source || "nothing"}`,
           "an ordinary file or folder",
-          `Remove it, or leave the service out with --without ${name}.`,
         );
       return { type, source: file.pathOf(source ?? ""), ...place };
     }

@@ -65,15 +65,21 @@ export type Merged =
 const run = ([program = "", ...words]: readonly string[]): SpawnSyncReturns<string> =>
   spawnSync(program, words, { encoding: "utf8", timeout: TIMEOUT_MS, maxBuffer: 2 ** 26 });
 
-/** Runs `docker compose config`, which needs no daemon. */
-export function merge(paths: readonly string[]): Merged {
+/**
+ * Runs `docker compose config`, which needs no daemon.
+ *
+ * @param hasReferences - whether the files have `include` or `extends`, which the first one cannot do without
+ */
+export function merge(paths: readonly string[], hasReferences: boolean): Merged {
+  const work = hasReferences ? "resolve include and extends in" : "merge";
+  const otherwise = hasReferences ? "" : ` Or check only the first file: --compose ${paths[0]}`;
   const command = COMMANDS.find((words) => run([...words, "version"]).status === 0);
   if (command === undefined)
     return {
       ok: false,
-      found: `no Docker Compose that could merge ${paths.join(" and ")}`,
+      found: `no Docker Compose that could ${work} ${paths.join(" and ")}`,
       expected: "docker compose or docker-compose in the PATH",
-      advice: `Install it. It needs no daemon. Or check only the first file: --compose ${paths[0]}`,
+      advice: `Install it. It needs no daemon.${otherwise}`,
     };
   const files = paths.flatMap((path) => ["-f", resolve(path)]);
   // Without .env, no complaint of Compose can quote a secret.

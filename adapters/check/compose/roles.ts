@@ -19,7 +19,7 @@ const STORE =
   mongodb-community-server redis-stack redis-stack-server keydb dragonfly timescaledb-ha dynamodb-local
   localstack azurite qdrant kafka cp-kafka zookeeper cp-zookeeper redpanda activemq eclipse-mosquitto pgbouncer`);
 const PROXY = anyOf(
-  "nginx nginx-proxy nginx-unprivileged openresty caddy traefik haproxy envoy httpd varnish",
+  "nginx nginx-proxy nginx-unprivileged openresty caddy caddy-docker-proxy traefik haproxy envoy httpd varnish",
 );
 
 /** @param image - undefined if the service has only `build` */
@@ -31,6 +31,9 @@ export function roleOf(name: string, image: string | undefined, isBuilt: boolean
   if (isDatabase(name, repository) || STORE.test(repository)) return "store";
   return PROXY.test(repository) ? "proxy" : "own";
 }
+
+/** A project often builds its proxy only to add the settings. */
+export const isNamedAsProxy = (name: string): boolean => name === "proxy" || PROXY.test(name);
 
 /** The starts, and all that they lead to. */
 export function reachable<Item>(

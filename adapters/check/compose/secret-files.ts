@@ -1,7 +1,6 @@
 import {
   type DotenvSpec,
   InterpolationError,
-  interpolate,
   keepSecretFile,
 } from "../../../sim/scenario/index.js";
 import type { ComposeFile } from "./file.js";
@@ -10,7 +9,7 @@ import type { ComposeFile } from "./file.js";
 export function secretFilesOf(file: ComposeFile): DotenvSpec[] {
   return Object.entries(Object(file.content).secrets ?? {}).flatMap(([name, secret]) => {
     try {
-      const path = interpolate(String(Object(secret).file ?? ""), file.variables);
+      const path = file.interpolated(String(Object(secret).file ?? ""), ["secrets", name, "file"]);
       return file.hasFile(path) ? keepSecretFile(file.pathOf(path), name) : [];
     } catch (error) {
       // That of a granted secret has been reported.

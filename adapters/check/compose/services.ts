@@ -131,11 +131,10 @@ function serviceOf(file: ComposeFile, project: ProjectKeys, name: string): Servi
   if ((keys.image ?? keys.build) === undefined)
     file.refuse(path, `no image for ${name}`, "the key image or build", "Add one.");
   const refuseKey = (key: "privileged" | "network_mode", expected: string): void =>
-    file.refuse(
+    file.refuseUnsupported(
       [...path, key],
       `the key ${key} with another value than ${expected}`,
       "one that Orrery can simulate",
-      `Remove it, or leave the service out with --without ${name}.`,
     );
   if (keys.privileged) refuseKey("privileged", "false");
   if (!/^(?:bridge|default)$/.test(keys.network_mode ?? "bridge"))
@@ -194,7 +193,7 @@ function environmentOf(file: ComposeFile, keys: ServiceKeys, path: Path): Record
   for (const [i, { path: given, required = true, format }] of (keys.env_file ?? []).entries()) {
     if (file.hasFile(given)) {
       const around = { outer, earlier: Object.fromEntries(variables), isRaw: format === "raw" };
-      for (const entry of Object.entries(file.readVariables(given, around)))
+      for (const entry of Object.entries(file.readVariables(given, path, around)))
         variables.set(...entry);
     } else if (required)
       file.refuse(
@@ -213,7 +212,7 @@ function environmentOf(file: ComposeFile, keys: ServiceKeys, path: Path): Record
         "Write NAME=VALUE.",
       );
     if (given == null) file.noteUse(name, [...path, "environment"]);
-    const value = given ?? file.references[name];
+    const value = given ?? file.referencesAt(path)[name];
     if (typeof value === "string") variables.set(name, value);
     else variables.delete(name);
   }

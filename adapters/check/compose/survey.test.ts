@@ -14,6 +14,9 @@ const db = { image: "mariadb:11" };
 const admin = { image: "phpmyadmin/phpmyadmin", depends_on: ["db"] };
 const other = { image: "example/other" };
 
+const socket = { volumes: ["/var/run/docker.sock:/var/run/docker.sock"] };
+const traefik = { image: "traefik:v3", ports: ["80:80"] };
+
 file("web.env", "MAIL_URL=smtp://mail:1025");
 
 test.each<[string, object, string[]]>([
@@ -36,6 +39,26 @@ test.each<[string, object, string[]]>([
   ["a proxy in front stays", { web, front: { image: "nginx", depends_on: { web: {} } } }, []],
   ["the only way in stays", { web: { build: "." }, front: { image: "caddy:2" } }, []],
   ["the application may be an image", { other, db, admin }, ["admin"]],
+  [
+    "a proxy with Docker's socket goes",
+    { web: { build: "." }, a: { ...traefik, ...socket } },
+    ["a"],
+  ],
+  ["a built one too", { web, traefik: { build: "traefik", ...socket } }, ["traefik"]],
+  [
+    "and one that reaches the socket through another",
+    { web: { build: "." }, a: { ...traefik, command: "tcp://b:2375" }, b: { ...other, ...socket } },
+    ["a", "b"],
+  ],
+  [
+    "a backup with a refused key goes",
+    { web, db, backup: { ...other, depends_on: ["db"], devices: ["/dev/fuse"] } },
+    ["backup"],
+  ],
+  ["a helper of an image goes", { other, heal: { image: "autoheal", ...socket } }, ["heal"]],
+  ["but not if it is needed", { web: { ...web, links: ["a"] }, a: { ...other, ...socket } }, []],
+  ["a part of the application stays", { web, worker: { build: ".", privileged: true } }, []],
+  ["an image that is the application stays", { db, other: { ...other, ...socket } }, []],
   ["an inactive profile is not named", { web, admin: { ...admin, profiles: ["a"] } }, []],
 ])("%s", (_, services, unrelated) => {
   expect(surveyOf(services)).toEqual({ hasApplication: true, unrelated, overrides: [] });

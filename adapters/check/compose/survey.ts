@@ -2,13 +2,13 @@
 import { relative } from "node:path";
 import { readText } from "../../../sim/scenario/index.js";
 import { ComposeFile, type ComposeOptions } from "./file.js";
-import { type Role, reachable, roleOf } from "./roles.js";
-import { activeNamesOf } from "./services.js";
+import { isNamedAsProxy, type Role, reachable, roleOf } from "./roles.js";
+import { activeNamesOf, servicesOf } from "./services.js";
 
 export interface ComposeSurvey {
   /** False if all services are known databases, caches or tools, so that the application must run elsewhere. */
   readonly hasApplication: boolean;
-  /** The services that neither depend on the application nor are needed by it. */
+  /** The services to leave out. The application does not need them, and they do not use it or cannot be simulated. */
   readonly unrelated: string[];
   /** The files that `docker compose up` would merge into this one, from the working directory. */
   readonly overrides: string[];
@@ -19,6 +19,8 @@ interface Outline {
   readonly role: Role;
   readonly isBuilt: boolean;
   readonly isPublished: boolean;
+  /** Whether it needs what Orrery cannot simulate, such as Docker's socket. */
+  readonly isUnsupported: boolean;
   /** The names by which others reach it, in lower case. */
   readonly names: readonly string[];
   readonly dependencies: readonly string[];
@@ -33,7 +35,9 @@ const keysOf = (value: unknown): string[] =>
   Array.isArray(value) ? textsOf(value) : Object.keys(value ?? {});
 
 function outlineOf(file: ComposeFile, name: string, written: unknown): Outline {
-  const keys = Object(file.expand(written, ["services", name]));
+  const place = ["services", name];
+  const keys = Object(file.expand(written, place));
+  const references = file.referencesAt(place);
   const isBuilt = keys.build !== undefined;
   const environment = Array.isArray(keys.environment)
     ? textsOf(keys.environment).map((entry) => entry.split(/=(.*)/s, 2))
@@ -41,9 +45,9 @@ function outlineOf(file: ComposeFile, name: string, written: unknown): Outline {
   const ofFiles = listOf(keys.env_file)
     .map((entry) => String(Object(entry).path ?? entry))
     .filter((path) => file.hasFile(path))
-    .flatMap((path) => Object.values(file.readVariables(path)));
+    .flatMap((path) => Object.values(file.readVariables(path, place)));
   const texts = [
-    ...environment.map(([variable, value]) => value ?? file.references[variable ?? ""] ?? ""),
+    ...environment.map(([variable, value]) => value ?? references[variable ?? ""] ?? ""),
     ...ofFiles,
     ...[keys.command, keys.entrypoint].flatMap(textsOf),
   ];
@@ -54,6 +58,7 @@ function outlineOf(file: ComposeFile, name: string, written: unknown): Outline {
     role: roleOf(name, keys.image && String(keys.image), isBuilt),
     isBuilt,
     isPublished: listOf(keys.ports).length > 0,
+    isUnsupported: file.unsupported.has(name),
     names: [name, keys.container_name, keys.hostname, ...aliases]
       .flatMap(textsOf)
       .map((each) => each.toLowerCase()),
@@ -72,8 +77,28 @@ function outlineOf(file: ComposeFile, name: string, written: unknown): Outline {
 const needs = (service: Outline, other: Outline): boolean =>
   service.dependencies.includes(other.name) || other.names.some((name) => service.words.has(name));
 
+/** The services that cannot run, except the application's own, whose error the user must see. */
+function unableAmong(services: readonly Outline[]): Set<Outline> {
+  const own = services.filter(({ role, name }) => role === "own" && !isNamedAsProxy(name));
+  if (own.every(({ isUnsupported }) => isUnsupported)) return new Set();
+  const hasBuilt = own.some(({ isBuilt }) => isBuilt);
+  const usesStore = (service: Outline): boolean =>
+    services.some((other) => other.role === "store" && needs(service, other));
+  const application = own.filter((service) =>
+    hasBuilt ? service.isBuilt : service.isPublished || usesStore(service),
+  );
+  const others = services.filter((service) => !application.includes(service));
+  // Traefik may reach Docker's socket through another container.
+  return reachable(
+    others.filter(({ isUnsupported }) => isUnsupported),
+    (unable) => others.filter((each) => each.role === "proxy" && needs(each, unable)),
+  );
+}
+
 /** In doubt a service stays, because the application's own files may name it. That is why each known database does. */
-function relatedOf(services: readonly Outline[]): Set<Outline> {
+function relatedOf(all: readonly Outline[]): Set<Outline> {
+  const unable = unableAmong(all);
+  const services = all.filter((service) => !unable.has(service));
   const own = services.filter(({ role }) => role === "own");
   const built = own.filter(({ isBuilt }) => isBuilt);
   const stores = services.filter(({ role }) => role === "store");
@@ -91,7 +116,7 @@ function relatedOf(services: readonly Outline[]): Set<Outline> {
     services.filter((service) => service.role !== "store" && dependsOn(service, other)),
   );
   return reachable([...users, ...stores], (service) =>
-    services.filter((other) => needs(service, other)),
+    all.filter((other) => needs(service, other)),
   );
 }
 
@@ -109,12 +134,10 @@ export function surveyCompose(
     overrides.length === 0 ? alone : new ComposeFile(text.value, path, { environment, overrides });
   const written: unknown = Object(file.content).services;
   const all = typeof written === "object" && !Array.isArray(written) ? Object(written) : {};
+  // Only the strict reading finds out which services are unsupported.
+  servicesOf(file);
   const services = activeNamesOf(file, all).map((name) => outlineOf(file, name, all[name]));
-  // The services of other files are unknown here.
-  const isWhole =
-    Object(file.content).include === undefined &&
-    Object.values(all).every((keys) => Object(keys).extends === undefined);
-  if (services.length === 0 || !isWhole) return { hasApplication: true, unrelated: [], overrides };
+  if (services.length === 0) return { hasApplication: true, unrelated: [], overrides };
   if (services.every(({ role }) => role === "store" || role === "tool"))
     return { hasApplication: false, unrelated: [], overrides };
   const related = relatedOf(services);

@@ -30,7 +30,6 @@ test.each([
   ["depends_on: [db]", /:4:.*error.*dependency on db/],
   ["network_mode: host", /:4:5: error.*key network_mode.*--without web/],
   ["volumes: [/dev/sda:/disk]", /:4:.*error.*mount of \/dev\/sda/],
-  ["volumes: [./src:/src]\n    scale: 2", /:4:.*warning.*several containers/],
   ["user: ${OF_SHELL:-1}", /:4:.*warning.*OF_SHELL, which your shell sets.*--env OF_SHELL/],
   ["environment: [OF_SHELL]", /:4:.*warning.*OF_SHELL, which your shell sets/],
   ["env_file: unset.env", /unset.env:1:.*warning.*unset variable NOWHERE/],

@@ -1,21 +1,30 @@
 /** What the keys and options of a Compose file do in a running container. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { shellIn } from "../../../bin/testing/shell.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../sim/index.js";
+import { type ProgramRules, withRules } from "../../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
 import type { ComposeOptions } from "./index.js";
 
 const { folder, at, file } = scratch();
 
 /** Returns the lines that the containers print, and then the violations. */
-async function run(text: string, options: ComposeOptions = {}, plan: object[] = []) {
-  const { scenario } = cluster({ faults: { plan }, duration: "60s" }).compose(
+async function run(
+  text: string,
+  options: ComposeOptions = {},
+  plan: object[] = [],
+  rules?: ProgramRules,
+) {
+  const { scenario: written } = cluster({ faults: { plan }, duration: "60s" }).compose(
     file("compose.yaml", text),
     { images: { app: at("app.tar") }, ...options },
   );
+  const scenario = withRules(written, { rules });
   expect((await loadPlugins(scenario)).ok).toBe(true);
   const lines: string[] = [];
   const simulation = new Simulation({
@@ -36,10 +45,16 @@ async function run(text: string, options: ComposeOptions = {}, plan: object[] = 
 const service = (name: string, script: string, keys = ""): string =>
   `  ${name}: { image: app, restart: always, command: [${JSON.stringify(`${script}; sleep 999`)}], ${keys} }\n`;
 
+const WATCH = `#include <sys/inotify.h>
+#include <unistd.h>
+int main(int count, char **words) { inotify_add_watch(inotify_init(), words[1], IN_CREATE); pause(); }`;
+
 describe.skipIf(whyNot("cc"))("in a container of Compose", () => {
   beforeAll(async () => {
     vi.stubEnv("XDG_CACHE_HOME", at("cache"));
+    execFileSync("cc", ["-w", "-o", at("watch"), file("watch.c", WATCH)]);
     const own = {
+      "/watch": { mode: 0o755, content: readFileSync(at("watch")) },
       "/bin/sh": { link: "/usr/bin/dash" },
       "/etc/group": "audio:x:29:\n",
       "/etc/masked": "of the image",
@@ -48,7 +63,7 @@ describe.skipIf(whyNot("cc"))("in a container of Compose", () => {
     };
     await buildImage(at("app.tar"), {
       name: "app",
-      layers: [layerOfMachine("dash", "sleep", "cat", "ls", "id", "chmod"), own],
+      layers: [layerOfMachine("dash", "sleep", "cat", "ls", "id", "chmod", "mkdir", "mv"), own],
       settings: { Entrypoint: ["sh", "-c"] },
     });
     file(".env", "PIN=s3cr3t-value\n");
@@ -88,14 +103,44 @@ configs: { hello: { content: "#!/bin/sh\\necho hello" } }`;
     ]);
   });
 
-  test("a shared volume may be read, but a write ends the run without a verdict", async () => {
-    const keys = "volumes: [data:/data]";
-    const project = (script: string): string =>
-      `services:\n${service("web", script, keys)}${service("worker", ":", keys)}volumes: { data: }`;
-    expect(await run(project("chmod 755 /data; cat /data/seed; echo >/own"))).toEqual([
-      "of the image",
+  /** `web` runs its script after 5 s, and `worker` runs its own at once. */
+  const sharing = (ofWeb: string, ofWorker: string, mounts = ["data:/data", "data:/data"]) =>
+    `services:\n${service("web", `sleep 5; ${ofWeb}`, `volumes: [${mounts[0]}]`)}${service("worker", ofWorker, `volumes: [${mounts[1]}]`)}volumes: { data: }`;
+  const NEW = "echo >/data/new";
+  const APPEND = "echo >>/data/seed";
+
+  test.each([
+    ["another file", `chmod 755 /data; ${NEW}`, "sleep 9; cat /data/seed"],
+    ["the names, after a change of content", APPEND, "sleep 9; ls /data"],
+    ["a file that it has closed since", APPEND, "cat /data/seed"],
+  ])("a shared volume may be written while another container reads %s", async (_, web, worker) => {
+    const lines = await run(sharing(`${web}; echo wrote`, worker), {}, [], 4);
+    expect(lines.sort()).toEqual([expect.stringMatching(/^(?:of the image|seed)$/), "wrote"]);
+  });
+
+  test.each([
+    [NEW, "sleep 9; test -e /data/new", "worker looked for /data/new, which web has changed"],
+    [NEW, "sleep 9; ls /data", "worker listed /data, which web has changed"],
+    ["mkdir /data/a", "sleep 9; cat /data/a/b", "worker looked for /data/a,"],
+    ["mv /data/seed /data/old", "sleep 9; cat /data/seed", "worker looked for /data/seed,"],
+    [APPEND, "exec 3</data/seed", "web changed /data/seed, which worker has open"],
+    [NEW, "/watch /data", "web changed /data/new, which worker has open or watches"],
+  ])("after %j, %j in a shared volume leaves no verdict", async (web, worker, message) => {
+    expect((await run(sharing(web, worker), {}, [], 4))[0]).toContain(`program-limit: ${message}`);
+  });
+
+  test("a bind mount is shared with one that lies within it, and anonymous volumes are not", async () => {
+    mkdirSync(at("code/static"), { recursive: true });
+    const mounts = ["./code:/app", "./code/static:/www:ro"];
+    const nested = sharing("echo >/app/static/a", "sleep 9; cat /www/a", mounts);
+    expect((await run(nested, {}, [], 4))[0]).toContain("worker looked for /www/a,");
+    expect(await run(sharing(NEW, "sleep 9; ls /data", ["/data", "/data"]), {}, [], 4)).toEqual([
+      "seed",
     ]);
-    expect((await run(project("echo >/data/new; echo went on")))[0]).toMatch(
+  });
+
+  test("under rules 3, the first write to a shared volume leaves no verdict", async () => {
+    expect((await run(sharing(`${NEW}; echo went on`, ":"), {}, [], 3))[0]).toMatch(
       /^program-limit: web wrote \/data\/new in the volume data, which it shares with worker/,
     );
   });

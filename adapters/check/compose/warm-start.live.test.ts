@@ -5,6 +5,7 @@ import { SECOND } from "../../../core/kernel/index.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../sim/images/testing.js";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../sim/index.js";
+import { withRules } from "../../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
 
 const { at, file } = scratch();
@@ -51,7 +52,7 @@ async function linesOf(seed: number, plan: readonly object[] = []): Promise<stri
 describe.skipIf(whyNot("databases"))("after a costly first start", () => {
   beforeAll(async () => {
     vi.stubEnv("XDG_CACHE_HOME", at("cache"));
-    const tools = layerOfMachine("dash", "redis-server", "chown", "rm", "ln", "stat");
+    const tools = layerOfMachine("dash", "redis-server", "chown", "rm", "ln", "stat", "sleep");
     await buildImage(at("app.tar"), { layers: [tools, { "/bin/sh": { link: "/usr/bin/dash" } }] });
     mkdirSync(at("bound"));
     file("bound/mark", "");
@@ -91,6 +92,25 @@ describe.skipIf(whyNot("databases"))("after a costly first start", () => {
       .workload({ write: "SET {key} {value}", read: "GET {key}" })
       .check({ seed: 1, faults: "all" });
     await expect(check).rejects.toThrow(/was lost\s+the container on db was removed/);
+  });
+
+  test("a change of a shared volume in that start still counts", async () => {
+    file("bound/start", startWith(":"));
+    const reader = `  reader: { image: app, restart: always, command: sh -c 'sleep 20; test -e /data/7', volumes: [data:/data] }\nvolumes:`;
+    const check = cluster({ faults: "none" })
+      .compose(file("compose.yaml", PROJECT.replace(/^volumes:/m, reader)), {
+        images: { app: at("app.tar") },
+      })
+      .workload({ write: "SET {key} {value}", read: "GET {key}" });
+    const scenario = withRules(check.scenario, { rules: 4 });
+    expect((await loadPlugins(scenario)).ok).toBe(true);
+    const kinds: string[] = [];
+    const observer = { record: ({ kind }: { kind: string }) => void kinds.push(kind) };
+    const plan = drawFaultPlan(scenario, 1);
+    const simulation = new Simulation({ scenario, seed: 1, plan, observer });
+    simulation.advance(30 * SECOND);
+    expect(kinds).toContain("program.prepared");
+    expect(simulation.finish(false).violations[0]?.detail).toContain("reader looked for /data/7");
   });
 
   test("all seeds are cold if the disks are not enough for the service", async () => {

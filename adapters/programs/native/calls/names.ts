@@ -27,6 +27,7 @@ import {
   changeDisk,
   checkAccess,
   checkChangeable,
+  checkSharedListing,
   compiledPythonOf,
   entriesOf,
   freeLocation,
@@ -37,6 +38,7 @@ import {
   locate,
   lookUp,
   mountOf,
+  noteSharedChange,
   notify,
   pathOnDisk,
   presentPath,
@@ -102,6 +104,8 @@ function linkat(
   if (from.node.isDirectory) fail("EPERM");
   if (from.node.nlink === 0) fail("ENOENT");
   addName(thread, "link", to, from.node);
+  // A write under the new name changes the old one too.
+  noteSharedChange(thread.kernel, from.path, false);
 }
 
 function unlinkat(thread: Thread, folder: number, given: string, flags = 0): void {
@@ -111,7 +115,8 @@ function unlinkat(thread: Thread, folder: number, given: string, flags = 0): voi
   if (node === null) fail("ENOENT");
   checkChangeable(thread, location);
   const [call, remove] = flags & AT.REMOVEDIR ? ["rmdir", rmdir] : ["unlink", unlink];
-  changeDisk(thread, { call, path }, () =>
+  if (node.isDirectory) checkSharedListing(kernel, path);
+  changeDisk(thread, { call, path, names: [path] }, () =>
     remove(kernel.disk, kernel.owner, pathOnDisk(kernel, spelled)),
   );
   notify(kernel, { node, path }, IN.DELETE);
@@ -141,11 +146,14 @@ function renameat(
   if (flags & RENAME.NOREPLACE && to.node !== null) fail("EEXIST");
   checkChangeable(thread, from);
   checkChangeable(thread, to);
+  // The files of another container would move with their folder, or keep it from being replaced.
+  for (const each of [from, to]) if (each.node?.isDirectory) checkSharedListing(kernel, each.path);
   // ext4 writes a file that replaces another one, and that includes the stores to its mappings.
   disk.mapped.collect(node.data);
   const change = {
     call: "rename",
     path: to.path,
+    names: [to.path, from.path],
     subject: `${basename(from.path)} to ${basename(to.path)}`,
   };
   changeDisk(thread, change, () =>

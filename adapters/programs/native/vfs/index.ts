@@ -37,3 +37,4 @@ export {
 export { actsAsOwner, checkAccess, checkMountWritable, initOwner, ownerOf } from "./permissions.js";
 export { PIPE_BYTES, Pipe, PipeEnd } from "./pipe.js";
 export { MachineNode, RESIDENT_KB } from "./proc.js";
+export { checkSharedListing, holdShared, noteSharedChange } from "./shared-volumes.js";

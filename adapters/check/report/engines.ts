@@ -18,10 +18,10 @@ export function engineLines({ programs = [], spins = [] }: Scenario): string[] {
       ? []
       : printable(`${file} ran natively${reason === undefined ? "" : `, because ${reason}`}`);
   });
-  const loops = spins.map((place) =>
-    printable(`time passes in a loop without system calls: --spin-at ${quoteWord(place)}`),
-  );
-  return [...files, ...loops];
+  if (spins.length === 0) return files;
+  const loops = spins.length === 1 ? "a loop" : `${spins.length} loops`;
+  const words = spins.map((place) => `--spin-at ${quoteWord(place)}`).join(" ");
+  return [...files, printable(`time passes in ${loops} without system calls: ${words}`)];
 }
 
 /** The options with which another command gets the engines that this one has chosen. */

@@ -75,7 +75,12 @@ export function progress(
         rows: drilled,
       });
     },
-    onVerdict(index, { seed, failed, broken }, tally) {
+    onVerdict(index, { seed, failed, broken, tested }, tally) {
+      // That run has tested nothing, so it is no seed that has passed.
+      if (subjects.length === 1 && tested?.programs.some(({ spins }) => spins !== undefined)) {
+        screen.show({ title: "a program waits in a loop without system calls", rows: drilled });
+        return;
+      }
       // A check begins again after it has changed an engine or found a spin.
       runs = subjects.length === 1 ? tally.runs : runs + 1;
       if (!failed || runs > 1) optimize("usual");

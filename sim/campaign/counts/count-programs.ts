@@ -15,6 +15,7 @@ import {
   addCrashLoops,
   addEndings,
   addPoints,
+  addSpins,
   type TestedEnding,
   type TestedProgram,
 } from "./tested.js";
@@ -133,7 +134,7 @@ export class ProgramCounter {
         if (fields.hasRealCounter === true) program.hasRealCounter = true;
         return;
       case "program.spun":
-        program.spins = addCalls(program.spins, [textOf(fields, "place")]);
+        program.spins = addSpins(program.spins, [textOf(fields, "place")]);
         return;
       case "program.lacked":
         if (fields.needsNative) this.beyondEngine ??= { host, what: textOf(fields, "what") };

@@ -477,6 +477,11 @@ export function addCalls(one: readonly string[] | undefined, other: readonly str
   return [...new Set([...(one ?? []), ...other])].sort().slice(0, CALLS_MAX);
 }
 
+/** One run names a loop with all its copies, and none may be dropped. */
+export function addSpins(one: readonly string[] | undefined, other: readonly string[]): string[] {
+  return [...new Set([...(one ?? []), ...other])].sort();
+}
+
 /** The names of files may be random, so that each run has new points. */
 const POINTS_MAX = 1000;
 
@@ -497,7 +502,6 @@ const NAME_LISTS = [
   "diskErrors",
   "refused",
   "lacked",
-  "spins",
   "addons",
   "fileAddons",
   "stoppedAddons",
@@ -515,6 +519,7 @@ function addPrograms(one: TestedProgram, other: TestedProgram): TestedProgram {
     ...Object.fromEntries(
       NAME_LISTS.flatMap((list) => (other[list] ? [[list, addCalls(one[list], other[list])]] : [])),
     ),
+    ...(other.spins && { spins: addSpins(one.spins, other.spins) }),
     ...(other.outputLimit && { outputLimit: other.outputLimit }),
     ...(other.points && { points: addPoints(one.points, other.points) }),
     ...(other.crashLoops && { crashLoops: addCrashLoops(one.crashLoops, other.crashLoops) }),

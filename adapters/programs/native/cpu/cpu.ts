@@ -55,6 +55,8 @@ export interface Code {
   readonly vdsoVersion: { readonly name: string; readonly hash: number };
   /** The instructions that only loops which wait use. */
   readonly pauses: readonly Buffer[];
+  /** The offsets of the bytes that say what an instruction of this length does. The others are mostly its operands. */
+  readonly operationBytes: (length: number) => number[];
   /** Takes the place of a pause. The offsets say where the thread stops, and where it must go on. */
   readonly trap: { readonly code: Buffer; readonly stopsAt: number; readonly resumesAt: number };
   /** How syscall(2) of glibc begins, and code of the same length that answers `gettid` itself. */

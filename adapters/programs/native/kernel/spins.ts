@@ -4,11 +4,13 @@
  */
 
 import { basename } from "node:path";
+import { follows, SPINS_MAX } from "../../../../sim/scenario/index.js";
 import { unless } from "../../files/index.js";
 import { kept } from "../../runtime/index.js";
 import { SIG } from "../abi/index.js";
 import { CPU } from "../cpu/index.js";
 import { isBreakpoint, R, type Tracee } from "../trace/index.js";
+import { copiesOfLoop } from "./loop-copies.js";
 import type { Thread } from "./state.js";
 
 const STEPS = 30_000;
@@ -16,6 +18,9 @@ const STEPS = 30_000;
 const VISITS_MIN = 3;
 /** A stack pointer further from the usual one is on another stack, such as that of Go's scheduler. */
 const STACK_SPAN = 1 << 16;
+
+/** The copies of one loop must leave room for other loops. */
+const PLACES_MAX = SPINS_MAX / 2;
 
 /** A CPU has so many. */
 const BREAKPOINTS_MAX = 4;
@@ -72,23 +77,38 @@ export function isPausing({ real }: Thread): boolean {
   return PAUSES.some((pause) => around?.includes(pause));
 }
 
-/** Steps through the loop of a thread, which cannot run on afterwards. Returns a value for `--spin-at`, or null. */
-export function placeOfSpin(thread: Thread): string | null {
-  const address = headOfLoop(thread.real);
+/** Steps through the loop of a thread, which cannot run on afterwards. Returns values for `--spin-at`: its own, and those of its copies. */
+export function placesOfSpin(thread: Thread): string[] {
+  const { real, kernel } = thread;
+  const loop = instructionsOfLoop(real);
+  // Neither depends on where the steps begin, and other code seldom shares them.
+  const pause = loop.find((at) => hasPause(real, at));
+  const address = pause ?? loop[0];
   // ASLR moves all code but that of an executable with a low, fixed address, so the next run would not find the loop there.
-  if (address === null || (thread.kernel.addresses === "random" && address >= 2 ** 32)) return null;
-  return `${prefixOf(thread)}0x${address.toString(16)}`;
+  if (address === undefined || (kernel.addresses === "random" && address >= 2 ** 32)) return [];
+  const hasCopies =
+    pause !== undefined && follows(kernel.owner.run.simulation.scenario, "traps-copies-of-spins");
+  const addresses = new Set([address, ...(hasCopies ? pausesOfCopies(real, loop, pause) : [])]);
+  return [...addresses].slice(0, PLACES_MAX).map((at) => `${prefixOf(thread)}0x${at.toString(16)}`);
 }
 
-/**
- * The `pause` of the outermost frame, or else its lowest address. That does not depend on where the steps begin, and other code
- * seldom shares it.
- */
-function headOfLoop(real: Tracee): number | null {
+function pausesOfCopies({ memory }: Tracee, loop: readonly number[], pause: number): number[] {
+  const area = memory.areas().find(({ from, to }) => from <= pause && pause < to);
+  // Code that is generated at run time is not there when the traps are set.
+  if (!area?.name.startsWith("/")) return [];
+  const { from, to } = area;
+  const code = unless(() => memory.read(from, to - from));
+  if (code === undefined) return [];
+  const starts = loop.map((at) => at - from);
+  return copiesOfLoop(code, starts, pause - from).map((offset) => from + offset);
+}
+
+/** The addresses of the loop in its outermost frame, from the lowest. Empty if the thread has left it. */
+function instructionsOfLoop(real: Tracee): number[] {
   const seen = new Map<string, { readonly ip: number; readonly sp: number; visits: number }>();
   const stackPointers: number[] = [];
   for (let step = 0; step < STEPS; step++) {
-    if (!real.step()) return null;
+    if (!real.step()) return [];
     const [ip, sp] = [real.get(R.pc), real.get(R.sp)];
     kept(seen, `${ip} ${sp}`, () => ({ ip, sp, visits: 0 })).visits++;
     stackPointers.push(sp);
@@ -97,7 +117,5 @@ function headOfLoop(real: Tracee): number | null {
   const loop = [...seen.values()]
     .filter(({ sp, visits }) => visits >= VISITS_MIN && Math.abs(sp - usual) < STACK_SPAN)
     .sort((a, b) => b.sp - a.sp || a.ip - b.ip);
-  const [head] = loop;
-  const pause = loop.find(({ ip, sp }) => sp === head?.sp && hasPause(real, ip));
-  return (pause ?? head)?.ip ?? null;
+  return loop.filter(({ sp }) => sp === loop[0]?.sp).map(({ ip }) => ip);
 }

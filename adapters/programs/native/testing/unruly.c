@@ -29,9 +29,11 @@ int main(int count, char **words) {
     for (;; sleep(1)) write(1, "say ready\n", 10);
   }
   // More loops than the CPU has breakpoints, as in MySQL.
-#define AWAIT for (ready = 0, pthread_create(&thread, NULL, later, NULL); !ready;) __asm__ volatile(PAUSE);
+#define AWAIT for (ready = 0, pthread_create(&thread, NULL, later, NULL); ready != 1;) __asm__ volatile(PAUSE);
   WHEN("pauses") {
     AWAIT AWAIT AWAIT AWAIT AWAIT AWAIT
+    // No run gets here, so only its likeness leads to this loop.
+    if (count > 9) AWAIT
     for (;; sleep(1)) write(1, "say ready\n", 10);
   }
   WHEN("reads") {

@@ -171,6 +171,7 @@ export const CODE: Code = {
   mapAndStop: MAP_AND_STOP,
   vdsoVersion: { name: "LINUX_2.6", hash: 0x3ae75f6 },
   pauses: [assembled("f390  pause")],
+  operationBytes: (length) => (length > 2 ? [0, 1] : [0]),
   trap: { code: assembled("cc90  int3, and a nop"), stopsAt: 1, resumesAt: 1 },
   threadId: { original: MOVES_OF_SYSCALL, replacement: MOVES_OR_THREAD_ID },
   randomInt: RANDOM_INT,

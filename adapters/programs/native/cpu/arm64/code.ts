@@ -117,6 +117,7 @@ export const CODE: Code = {
   vdsoVersion: { name: "LINUX_2.6.39", hash: 0x75fcb89 },
   // `yield` takes no time on most CPUs, so Rust and MySQL wait with `isb`.
   pauses: [assembledWords("d503203f  yield"), assembledWords("d5033fdf  isb")],
+  operationBytes: () => [3],
   trap: { code: assembledWords("d4200000  brk #0"), stopsAt: 0, resumesAt: 4 },
   threadId: null,
   randomInt: null,

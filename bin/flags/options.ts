@@ -50,6 +50,8 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
   readonly programs?: readonly (OfProgram & { readonly file: string })[] | undefined;
   /** The first seed of a check. */
   readonly from?: number;
+  /** Whether the given requests were denied, so that the check of a folder looks for the login. False once it has looked. */
+  readonly findsLogin?: boolean;
   readonly optionsFile?: string | undefined;
   /** The words that this file has added. */
   readonly wordsOfFile?: readonly string[];

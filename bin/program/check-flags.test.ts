@@ -235,6 +235,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--database": { words: ["redis"], refused: { program: "needs '--procfile <file>'" } },
   "--prepare": { words: ["true"], refused: { program: "needs '--procfile <file>' or '--compose" } },
   "--dotenv": { words: ["a.env"], refused: { program: "needs '--procfile <file>'" } },
+  "--login": { words: ["a:b"], refused: { program: "needs '--procfile <file>' or '--compose" } },
   "--max-writes": { words: ["5"] },
   "--without": { words: ["a"], refused: { program: "or '--compose <file>'" } },
   "--go-test": { words: ["."], refused: { scenario: "or a scenario", suite: "or a scenario" } },

@@ -175,3 +175,39 @@ test("a service that stores nothing has no verdict, and an empty folder is refus
     err: expect.stringContaining("does not say how its service starts"),
   });
 });
+
+test("a login without a sign-up asks for one option, whose password is never shown", async () => {
+  const ask = (words: string) => check(`--env STYLE=members --env LAZY=1 ${words}`);
+  const blocked = await ask("");
+  expect(blocked.out).toMatch(
+    /has a login at \/door.*\n {2}\S.* --env LAZY=1 --login USER:PASSWORD\n/s,
+  );
+  expect(blocked.out).not.toContain("guess");
+  expect((await ask("--login ann:mistaken")).out).toContain("The login at /door has refused ann.");
+  const { code, out, err } = await ask("--login 'ann:c0rrect&horse' --out kept");
+  expect([code, out]).toEqual([1, expect.stringMatching(/was lost.*--login ann /s)]);
+  const log = readFileSync(at("kept/failure.orlog"), "utf8");
+  expect(out + err + log).not.toContain("horse");
+  expect((await repeat(out, shellIn)).out).toContain("was lost");
+  expect((await shellIn(folder, "orrery verify kept/failure.orlog")).code).toBe(0);
+});
+
+test("the check finds the login for requests that the user has given", async () => {
+  const write = `POST /api/articles {"article":{"species":"{value}"}}`;
+  const words = `--ports 5000 --write '${write}' --read 'GET /api/articles/{slug}'`;
+  const { code, err } = await check(`--env STYLE=token ${words}`);
+  expect([code, err]).toEqual([0, expect.stringContaining("after a login")]);
+});
+
+test.each([
+  ["json", /^# Stores a value.*\nwrite: POST \/api\/plants/m, 0],
+  ["members", /^# MISSING: The service has a login.*^# login: USER:PASSWORD$/ms, 1],
+])("init writes the options of a service in the style %s", async (style, text, code) => {
+  mkdirSync(at(style));
+  cpSync(SHOP, at(`${style}/shop.mjs`));
+  writeFileSync(at(`${style}/Procfile`), `web: STYLE=${style} node shop.mjs`);
+  expect((await shellIn(folder, `orrery init ${style}`)).code).toBe(0);
+  expect(readFileSync(at(`${style}/orrery.yaml`), "utf8")).toMatch(text);
+  expect((await warmShellIn(folder, `orrery check ${style} -n 1 -w 1`)).code).toBe(code);
+  expect((await warmShellIn(folder, `orrery init ${style}`)).err).toContain("an existing file");
+});

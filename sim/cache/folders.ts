@@ -24,7 +24,10 @@ export const cacheRoot = (): string =>
   temporary ?? join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "orrery");
 
 /** A folder of the cache. Without a home that can be written, it lasts as long as the process. */
-export function cacheFolder(subject: "go" | "images" | "manifests", name: string): string {
+export function cacheFolder(
+  subject: "go" | "images" | "logins" | "manifests",
+  name: string,
+): string {
   const folder = join(cacheRoot(), subject, name);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -29,6 +29,7 @@ export interface Discovery {
   readonly ports?: readonly number[] | undefined;
   readonly write?: string | undefined;
   readonly read?: string | undefined;
+  readonly login?: Hints["accounts"][number] | undefined;
 }
 
 /** A write that was read back, and the servers that took it. */

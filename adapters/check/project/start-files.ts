@@ -9,6 +9,7 @@ import {
   foldersAbove,
   START_FILES,
 } from "../procfile/index.js";
+import { filesIn } from "./files.js";
 
 export const composeFileIn = (folder: string): string | undefined =>
   DEFAULT_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
@@ -54,6 +55,18 @@ export function migrationFor(procfile: string): string | undefined {
   return isOwn ? undefined : migrationIn(dirname(procfile));
 }
 
+/** It fails if the user exists, or if the project's own model of a user has further fields. */
+const SUPERUSER =
+  "sh -c 'DJANGO_SUPERUSER_USERNAME=tester DJANGO_SUPERUSER_EMAIL=tester@example.com DJANGO_SUPERUSER_PASSWORD=tester python3 manage.py createsuperuser --noinput || true'";
+
+/** Few projects of Django have a sign-up. The account costs one more start, so only a project with a login gets it. */
+function needsUser(folder: string): boolean {
+  const guard =
+    /login_?required|permission_?required|IsAuthenticated|LOGIN_URL|admin\.site\.register|@admin\.register/i;
+  for (const { text } of filesIn(folder, /\.py$/)) if (guard.test(text)) return true;
+  return false;
+}
+
 /** `migrationFor` a Compose file or a Dockerfile. */
 export function migrationForEntries(path: string, { servers, jobs }: Entries): string | undefined {
   const isOwn = [...servers, ...jobs].some(({ command = "" }) =>
@@ -62,5 +75,7 @@ export function migrationForEntries(path: string, { servers, jobs }: Entries): s
   return isOwn ? undefined : migrationIn(join(dirname(path), servers[0]?.folder ?? ""));
 }
 
-const migrationIn = (folder: string): string | undefined =>
-  MIGRATIONS.find(([file]) => existsSync(join(folder, file)))?.[1];
+function migrationIn(folder: string): string | undefined {
+  const [file, command] = MIGRATIONS.find(([name]) => existsSync(join(folder, name))) ?? [];
+  return file === "manage.py" && needsUser(folder) ? `${command} && ${SUPERUSER}` : command;
+}

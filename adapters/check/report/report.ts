@@ -112,6 +112,8 @@ export interface CheckReport extends CheckResult {
   readonly project?:
     | { readonly optionsFile: string | undefined; readonly hadUsualTime: boolean }
     | undefined;
+  /** For a folder without a verdict: the command with the one option that is missing. */
+  readonly nextCommand?: string | undefined;
 }
 
 /** So many seeds must be enough to reach the situations that a scenario names. */
@@ -179,6 +181,7 @@ export function reportJson(report: CheckReport): object {
     drills: main?.drilled,
     trials: main?.trials && { ...main.trials.result, limit: main.trials.limit },
     optionsFile: report.project?.optionsFile,
+    nextCommand: report.nextCommand,
     sweep: main?.sweep,
     remedies: main?.remedies,
     fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
@@ -362,6 +365,7 @@ function briefTotals({ tally, trials, sweep, failure }: SubjectReport): string[]
 /** What the owner of a project can do next. */
 function projectLines(report: CheckReport): string[] {
   const { optionsFile, hadUsualTime } = report.project ?? {};
+  const { nextCommand } = report;
   const lines = optionsFile
     ?.trimEnd()
     .split("\n")
@@ -372,7 +376,10 @@ function projectLines(report: CheckReport): string[] {
     ? report.rows.flatMap(({ findings }) => acceptLines(findings))
     : [];
   return [
-    ...(lines === undefined ? [] : ["", heading, ...lines]),
+    ...(nextCommand === undefined
+      ? []
+      : ["", "Next, replace the words in capitals, and run:", printable(`  ${nextCommand}`)]),
+    ...(lines === undefined || nextCommand !== undefined ? [] : ["", heading, ...lines]),
     ...(accept.length === 0 ? [] : ["", ...accept]),
     ...(hadUsualTime && outcomeOf(report) === "passed"
       ? ["", "This check had two minutes. To search for longer, add --for 30m."]

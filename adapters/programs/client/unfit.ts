@@ -1,6 +1,6 @@
 /** Ends a first run in which the servers do not work. */
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { AuditResult } from "../../../sim/campaign/index.js";
+import type { AuditResult, Lack } from "../../../sim/campaign/index.js";
 import { follows } from "../../../sim/scenario/index.js";
 import type { Client } from "./client.js";
 import { type Lives, SETTLED } from "./lives.js";
@@ -9,10 +9,11 @@ import { type Lives, SETTLED } from "./lives.js";
 export const PATIENCE: Micros = 30 * SECOND;
 
 /** By the words in which SQLite, PostgreSQL, MySQL and their drivers tell of a mistake. */
-const ADVICE: readonly (readonly [RegExp, string])[] = [
+const ADVICE: readonly (readonly [sign: RegExp, text: string, lacks?: Lack])[] = [
   [
     /no such table|(?<!of )relation \S+ does not exist|Table '(?!mysql\.)\S+ doesn't exist/,
     "A table is missing. Give the command that makes the tables with --prepare.",
+    "tables",
   ],
   [
     /\[2002\] No such file|server through socket|on socket "\S+PGSQL/,
@@ -34,27 +35,44 @@ export function lacksDatabase({ workload, process }: Client, lives: Lives): bool
 export const needsHelp = (client: Client, lives: Lives): boolean =>
   lives.isHopeless || lacksDatabase(client, lives);
 
-/** @param exchanges - the requests that show the problem, with their replies */
+/**
+ * @param exchanges - the requests that show the problem, with their replies
+ * @param lacks - what the problem asks for, unless the servers show a deeper cause
+ */
 export function unfit(
   client: Client,
   lives: Lives,
   problem: string,
   exchanges: readonly string[],
   hasReplied: boolean,
+  lacks?: Lack,
 ): AuditResult {
   const { vainPorts, refusal, evidence } = lives;
-  const isNew = follows(client.process.run.simulation.scenario, "drills");
+  const { scenario } = client.process.run.simulation;
+  const isNew = follows(scenario, "drills");
   const lines = [problem, ...exchanges, ...evidence];
-  const advice = ADVICE.flatMap(([sign, text]) =>
-    isNew && lines.some((line) => sign.test(line)) ? text : [],
-  );
-  const detail = [...lines, ...advice].join("\n");
-  return {
+  const advice = ADVICE.filter(([sign]) => isNew && lines.some((line) => sign.test(line)));
+  const texts = advice.map(([, text]) => text);
+  const result = {
     outcome: "unfit",
-    detail,
+    detail: [...lines, ...texts].join("\n"),
     servers: [],
     ...(isNew && { hasReplied, vainPorts, refusal }),
-  };
+  } as const;
+  if (!follows(scenario, "names-one-cause")) return result;
+  const [[sign, text, deeper] = []] = advice;
+  // Servers that have answered the search for requests have the right ports.
+  const isPastStart = lacks !== undefined && hasReplied && lacks !== "client";
+  const own = [...exchanges, ...(isPastStart ? lives.ownEvidence : lives.evidenceOfCause)];
+  // The database may be the only one that has named the cause.
+  const proof = own.some((line) => sign?.test(line))
+    ? []
+    : lines.filter((line) => sign?.test(line));
+  // A service without its tables also fails its login and its writes, so those are not the cause.
+  const causes = text === undefined ? [problem] : lacks === undefined ? [problem, text] : [text];
+  const next = text === undefined ? (lives.hasFailingServer ? "variable" : lacks) : deeper;
+  const detail = [...causes, ...own, ...proof.slice(0, 1)].join("\n");
+  return { ...result, detail, ...(next && { lacks: next }) };
 }
 
 /** Gives the servers time to start. A start can cost seconds of CPU, so it returns as soon as one has shown that it lacks a database. */

@@ -85,8 +85,9 @@ Examples:
           );
         return check(paths, checkedOptions(command, typed, paths)).catch(refuseMistake);
       }
-      await check([], checkedOptions(command, withProject(folder, typed), [], true), folder).catch(
-        refuseMistake,
-      );
+      await check([], checkedOptions(command, withProject(folder, typed), [], true), {
+        folder,
+        own: typed,
+      }).catch(refuseMistake);
     });
 }

@@ -39,6 +39,10 @@ export const looksLikeProject = (folder: string): boolean =>
   composeFileIn(folder) !== undefined ||
   ["Procfile", OPTIONS_FILE].some((name) => existsSync(join(folder, name)));
 
+export const canStart = (folder: string): boolean =>
+  (composeFileIn(folder) ?? startFileIn(folder)) !== undefined ||
+  ["Procfile", "Dockerfile"].some((name) => existsSync(join(folder, name)));
+
 /** Adds the file that says how the project starts, unless the user has named one. Ends the program if there is none. */
 export function withProject(folder: string, options: Options): Options {
   if ((options.procfile ?? options.compose) !== undefined) return options;
@@ -95,7 +99,8 @@ function withProcfile(procfile: string, options: Options): Options {
     say(`using ${dotenv}, because there is no .env. To start without it, give --dotenv ${devNull}`);
   const environment = { ...entries?.servers[0]?.environment, ...pairsOf(options.env) };
   const given = { environment, prepare: options.prepare, dotenv };
-  noteShellVariables(dirname(procfile), Object.keys(variablesOf(procfile, given)));
+  const variables = variablesOf(procfile, given);
+  noteShellVariables(dirname(procfile), Object.keys(variables));
   for (const each of ofCompose?.databases.filter((other) => !isInstalled(other)) ?? [])
     say(
       `leaving out the database ${each}, whose server is not installed. Install it, as with: ${installCommandFor(each)}`,
@@ -103,7 +108,8 @@ function withProcfile(procfile: string, options: Options): Options {
   const databases =
     options.databases ??
     (
-      ofCompose?.databases ?? namedDatabases(procfile, given, urlsInSettings(dirname(procfile)))
+      ofCompose?.databases ??
+      namedDatabases(procfile, given, urlsInSettings(dirname(procfile), variables))
     ).filter(isInstalled);
   const { prepare = entries ? migrationForEntries(procfile, entries) : migrationFor(procfile) } =
     options;
@@ -170,13 +176,15 @@ function withCompose(compose: string, options: Options, startFile: string | unde
 }
 
 /** The text of an `orrery.yaml` in the folder, with which a check needs to find nothing out. */
-export function optionsFileText(folder: string, given: Options, scenario: Scenario): string {
-  const options: Readonly<Record<string, unknown>> = { ...withoutSecrets(given, scenario) };
+export function optionsFileText(folder: string, given: Options, scenario?: Scenario): string {
+  const options: Readonly<Record<string, unknown>> = {
+    ...(scenario ? withoutSecrets(given, scenario) : given),
+  };
   const fromFolder = (path: string): string =>
     isAbsolute(path) && relative(folder, path).startsWith("..")
       ? path
       : relative(folder, path) || ".";
-  const maxWrites = scenario.workload?.maxWrites;
+  const maxWrites = scenario?.workload?.maxWrites;
   const entries = Object.entries({
     ...SOURCES,
     ...OF_PROGRAM,
@@ -202,6 +210,7 @@ export function optionsFileText(folder: string, given: Options, scenario: Scenar
     ];
   });
   const room = maxWrites === undefined ? {} : { [longOf(ROWS.maxWrites).slice(2)]: maxWrites };
+  if (entries.length === 0) return "";
   return stringify({ ...Object.fromEntries(entries), ...room }, { lineWidth: 0 });
 }
 

@@ -20,6 +20,7 @@ What must hold:
   --ports <list>       where the built-in client writes, such as 8001,8002
   --write <request>    how it stores a value: HTTP, or a Redis command
   --read <request>     how it reads the value back
+  --login <user:pass>  an account, if the service has no sign-up
   --client <file>      or a module that does both, for SQL or other protocols
   --step <request>     a request whose statements are interrupted in turn
   --view <request>     shows its result, which must be as without faults

@@ -8,9 +8,10 @@ import {
   scenarioText,
 } from "../../../adapters/files/starter/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
+import { OPTIONS_FILE } from "../../flags/options-file.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { refuseIn, wholeNumber } from "../../flags/scenario.js";
-import { declareOutputs, isStream, saveOutput } from "../../output/index.js";
+import { declareOutputs, isStream, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
 
@@ -26,13 +27,15 @@ interface InitFlags {
   readonly update?: boolean;
   readonly fault?: Answers["fault"];
   readonly yes?: true;
+  /** The folder, if the argument is one. */
+  readonly project?: string | undefined;
 }
 
-/** `orrery init`: writes a first scenario. */
+/** `orrery init`: writes a first scenario, or the options of a project. */
 export function initCommand(): Command {
   const command = new Command("init")
-    .description("write a commented scenario to start from")
-    .argument("[file]", "file to write", scenarioPath, "cluster.yaml")
+    .description("write the options for the check of a project, or a scenario to start from")
+    .argument("[file]", "scenario to write, or the folder of a project", String, "cluster.yaml")
     .addOption(
       new RenamedOption("--host-count <n>", "--hosts", "number of hosts (default: 3)").argParser(
         wholeNumber(1, HOSTS_MAX),
@@ -57,22 +60,39 @@ export function initCommand(): Command {
     .addHelpText(
       "after",
       `
-Prompts for each value that is not set by an option. Without a terminal, uses the defaults.
+For a folder, starts the project in the simulation, writes what it finds to orrery.yaml, and marks what is missing.
+For a scenario, prompts for each value that is not set by an option. Without a terminal, uses the defaults.
 
 Examples:
+  orrery init .
   orrery init
   orrery init --os coreos
   orrery init web.yaml --host-count 5 --fault partition --yes && orrery run web.yaml`,
     )
+    .hook("preAction", resolveTarget)
     .action(init);
   return declareOutputs(command, { file: "file" }, "replace the file if it exists");
 }
 
-function scenarioPath(file: string): string {
-  return /\.ya?ml$/.test(file) || isStream(file) ? file : `${file}.yaml`;
+/** Turns the argument into the file to write, so that an existing file is refused before any work. */
+async function resolveTarget(command: Command): Promise<void> {
+  const given = String(command.processedArgs[0]);
+  const isProject = await namesProject(given, command.opts());
+  command.setOptionValue("project", isProject ? given : undefined);
+  const file = /\.ya?ml$/.test(given) || isStream(given) ? given : `${given}.yaml`;
+  command.processedArgs[0] = isProject ? join(given, OPTIONS_FILE) : file;
+}
+
+/** A plain name such as `web` also means `web.yaml`. It keeps that meaning beside an option of scenarios, or if that folder has no project. */
+async function namesProject(given: string, flags: InitFlags): Promise<boolean> {
+  if (statusOf(given)?.isDirectory() !== true) return false;
+  if (/(?:^|[\\/])\.{0,2}$/.test(given)) return true;
+  const hasOptions = Object.keys(flags).some((name) => name !== "overwrite");
+  return !hasOptions && (await import("../check/project.js")).canStart(given);
 }
 
 async function init(path: string, flags: InitFlags): Promise<void> {
+  if (flags.project !== undefined) return (await import("./project.js")).initProject(flags.project);
   const isAsking = flags.yes !== true && process.stdin.isTTY === true;
   const answers = isAsking ? await ask(flags) : answersFor(flags);
   const schema = relative(dirname(resolve(path)), join(PACKAGE_FOLDER, "scenarios", "schema.json"));

@@ -1,10 +1,12 @@
 /** Looks for a pair of requests at one server: first as a guest, and then after a sign-up and a login. */
-import type { Discovery, Hints } from "../../../../sim/scenario/index.js";
+import type { Lack } from "../../../../sim/campaign/index.js";
+import type { Discovery } from "../../../../sim/scenario/index.js";
 import type { Entry, Exchange } from "../exchange.js";
 import { reportsFailure } from "../forms.js";
 import { valueIn } from "../names.js";
-import { isDenial, shows, splitRequest } from "../protocols.js";
+import { shows, splitRequest } from "../protocols.js";
 import type { Requests } from "../requests.js";
+import { Accounts, withoutQuery } from "./accounts.js";
 import { mended, PASSWORD, type Proposal, requestOf, VALUE } from "./proposal.js";
 import { ACCOUNT, exactProposals, HARMFUL, looseProposals } from "./sources.js";
 import { type Login, type Pair, statusOf, type Trials } from "./trials.js";
@@ -14,7 +16,6 @@ const MENDINGS_MAX = 10;
 const GUEST_REQUESTS_MAX = 600;
 const READS_MAX = 24;
 const USER: Entry = { key: "", value: "tester01" };
-const SIGN_UP = /regist|sign-?_?up|\bjoin|\/(?:users?|accounts?)\/?$/i;
 const TOKENS: readonly string[] = [
   "access_token",
   "accessToken",
@@ -39,28 +40,23 @@ const filled = (template: string, { key, value }: Entry): string =>
 const isAccepted = (reply: Exchange): boolean =>
   statusOf(reply) < 400 && !(/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
 
-/** Some servers answer a token in the wrong header with 400 or 422. */
-const asksForLogin = (reply: Exchange): boolean =>
-  isDenial(reply) || /^4\d\d .{0,200}(?:\bauthori[sz]ation|\bjwt\b)/is.test(reply.text);
-
-function asUser(login: Proposal, { user, password }: Hints["accounts"][number]): Proposal {
-  const own = (value: unknown): unknown =>
-    value === PASSWORD ? password : `${value}`.includes(VALUE) ? user : value;
-  return {
-    ...login,
-    fields: Object.fromEntries(
-      Object.entries(login.fields).map(([name, value]) => [name, own(value)]),
-    ),
-  };
+/** What the server has accepted from a guest. */
+interface Entered {
+  readonly steps: readonly string[];
+  /** The name under which the last reply has a token. */
+  readonly token: string | undefined;
 }
 
 export class Explorer {
   #login: Login;
   #visitor: Requests;
-  /** The sign-ups and logins that the sources have proposed. */
-  readonly #accounts: Proposal[] = [];
+  /** Another session of the same user. */
+  #other: Requests;
+  readonly #accounts = new Accounts();
   /** A write that asked for a login. It shows which header the token needs. */
   #denied: string | undefined;
+  /** The user's own setup may only open a page. */
+  #hasLogin: boolean;
 
   constructor(
     private readonly trials: Trials,
@@ -68,44 +64,98 @@ export class Explorer {
   ) {
     const { setup = [], headers } = trials.client.workload;
     this.#login = { setup, headers };
+    this.#hasLogin = setup.some((step) => !step.startsWith("GET "));
     this.#visitor = trials.visitor(this.#login);
+    this.#other = trials.visitor(this.#login);
   }
 
   async run(): Promise<Pair | null> {
-    const { write } = this.given;
-    if (write !== undefined) {
-      const entry = this.trials.client.newEntry();
-      const reply = await this.#ask(filled(write, entry));
-      this.trials.consider(reply);
-      return this.#withRead({ ...this.#login, write, origin: "--write" }, { ...reply, ...entry }, [
-        splitRequest(write)?.path ?? "/",
-      ]);
-    }
-    const mayLogIn = this.#login.setup.length === 0;
-    const asGuest = await this.#search(exactProposals);
-    if (asGuest !== null) return asGuest;
+    const { write, login } = this.given;
+    // Otherwise a form for guests would take the place of what the user wants to test.
+    if (login !== undefined && !this.#hasLogin && !(await this.#findLogin())) return null;
+    if (write !== undefined) return this.#tryGiven(write);
+    const exact = await this.#search(exactProposals);
+    if (exact !== null) return exact;
     // If a page or a document has a login, guesses without it would mostly be in vain.
-    if (!(mayLogIn && (await this.#logIn()))) {
-      const guessed = await this.#search(looseProposals, mayLogIn ? GUEST_REQUESTS_MAX : undefined);
-      if (guessed !== null || !(mayLogIn && (await this.#logIn()))) return guessed;
+    if (!(await this.#logIn())) {
+      const requestsMax = this.#hasLogin ? undefined : GUEST_REQUESTS_MAX;
+      const guessed = await this.#search(looseProposals, requestsMax);
+      if (guessed !== null || !(await this.#logIn())) return guessed;
     }
     return (await this.#search(exactProposals)) ?? this.#search(looseProposals);
   }
 
+  /** After a search in vain: the login that it has not passed, if there is one. */
+  get obstacle(): { readonly lacks: Lack; readonly problem: string } | undefined {
+    if (this.#hasLogin) return undefined;
+    const [form] = this.#accounts.logins;
+    const { login } = this.given;
+    if (form === undefined) {
+      const asker = login ? "--login is given" : this.#denied && "The service asks for a login";
+      return asker
+        ? { lacks: "setup", problem: `${asker}, but no form or route for a login was found.` }
+        : undefined;
+    }
+    const place = withoutQuery(form.page ?? form.path);
+    if (login === undefined)
+      return {
+        lacks: "login",
+        problem: `The service has a login at ${place}, and the check has no account for it.`,
+      };
+    const problem = `The login at ${place} has refused ${login.user}. Each run begins with empty databases, so the service or --prepare must create that account.`;
+    return { lacks: "account", problem };
+  }
+
+  async #tryGiven(write: string): Promise<Pair | null> {
+    const entry = this.trials.client.newEntry();
+    const reply = await this.#ask(filled(write, entry));
+    if (!this.#hasLogin && this.#accounts.asksForLogin(reply)) {
+      this.#denied = reply.request;
+      if (await this.#findLogin()) return this.#tryGiven(write);
+    }
+    this.trials.consider(reply);
+    return this.#withRead({ ...this.#login, write, origin: "--write" }, { ...reply, ...entry }, [
+      splitRequest(write)?.path ?? "/",
+    ]);
+  }
+
+  /** Looks only for a way to log in. */
+  async #findLogin(): Promise<boolean> {
+    for (const source of [exactProposals, looseProposals]) {
+      for await (const proposal of source(this.#ask, this.given.hints, this.#askAsOther)) {
+        if (this.trials.isOver || this.trials.requests >= GUEST_REQUESTS_MAX) break;
+        this.#accounts.consider(proposal);
+        await this.#seeIfDenied(proposal);
+      }
+      if (await this.#logIn()) return true;
+    }
+    return false;
+  }
+
+  /** One write that is denied to a guest shows later which header the token needs. */
+  async #seeIfDenied(proposal: Proposal): Promise<void> {
+    const { path, page } = proposal;
+    if (this.#denied !== undefined || page !== undefined) return;
+    if (ACCOUNT.test(path) || HARMFUL.test(path)) return;
+    const reply = await this.#ask(filled(requestOf(proposal), this.trials.client.newEntry()));
+    if (this.#accounts.asksForLogin(reply)) this.#denied = reply.request;
+  }
+
   readonly #ask = (request: string): Promise<Exchange> =>
     this.#visitor.ask(this.trials.server, request);
+
+  readonly #askAsOther = (request: string): Promise<Exchange> =>
+    this.#other.ask(this.trials.server, request);
 
   async #search(
     source: typeof exactProposals,
     requestsMax = Number.POSITIVE_INFINITY,
   ): Promise<Pair | null> {
     const deniedPaths = new Set<string>();
-    for await (const proposal of source(this.#ask, this.given.hints)) {
+    for await (const proposal of source(this.#ask, this.given.hints, this.#askAsOther)) {
       if (this.trials.isOver || this.trials.requests >= requestsMax) break;
       const { path, fields, page } = proposal;
-      const hasPassword = JSON.stringify(fields).includes(PASSWORD);
-      if (hasPassword && (ACCOUNT.test(path) || SIGN_UP.test(path) || page))
-        this.#accounts.push(proposal);
+      this.#accounts.consider(proposal);
       if (
         ACCOUNT.test(path) ||
         HARMFUL.test(path) ||
@@ -113,6 +163,7 @@ export class Explorer {
         !requestOf(proposal).includes(VALUE)
       )
         continue;
+      const hasPassword = JSON.stringify(fields).includes(PASSWORD);
       if (hasPassword && page !== undefined && ACCOUNT.test(page)) continue;
       const login = this.#loginFor(proposal);
       const visitor = page === undefined ? this.#visitor : this.trials.visitor(login);
@@ -120,12 +171,13 @@ export class Explorer {
         this.trials.client.newEntry(),
       );
       this.trials.consider(reply);
-      if (asksForLogin(reply) && page === undefined) {
+      if (this.#accounts.asksForLogin(reply) && page === undefined) {
         deniedPaths.add(path);
         this.#denied ??= reply.request;
       }
-      const pair = accepted && (await this.#pairOf(accepted, reply, login, visitor));
-      if (pair) return pair;
+      if (accepted === null || this.#accounts.leadsToLogin(reply)) continue;
+      const pair = await this.#pairOf(accepted, reply, login, visitor);
+      if (pair !== null) return pair;
     }
     return null;
   }
@@ -154,7 +206,7 @@ export class Explorer {
         round < MENDINGS_MAX &&
         proposal.page === undefined &&
         proposal.encoding !== "text" &&
-        !asksForLogin(reply);
+        !this.#accounts.asksForLogin(reply);
       const fields = isMendable
         ? mended(proposal, reply.text.replace(/<style.*?<\/style>|<[^>]*>/gs, " "))
         : null;
@@ -254,17 +306,17 @@ export class Explorer {
   }
 
   /** The first of these steps that the server accepts from a guest, because many send a user who is logged in away from these pages. */
-  async #enter(
-    proposals: readonly Proposal[],
-  ): Promise<{ steps: string[]; token: string | undefined } | null> {
+  async #enter(proposals: readonly Proposal[], kind: "sign-up" | "login"): Promise<Entered | null> {
     for (const proposal of proposals) {
       const opening = proposal.page === undefined ? [] : [`GET ${proposal.page}`];
       const guest = this.trials.visitor({ ...this.#login, setup: opening });
       const { accepted, reply } = await this.#send(guest, proposal, () => USER);
       if (statusOf(reply) >= 500) this.trials.consider(reply);
-      // A form that is refused comes back.
-      if (accepted === null || (statusOf(reply) === 200 && /type=["']?password/i.test(reply.text)))
-        continue;
+      // A form that is refused comes back. Only a sign-up may lead on to the login.
+      const isBack =
+        (statusOf(reply) === 200 && /type=["']?password/i.test(reply.text)) ||
+        (kind === "login" && this.#accounts.leadsToLogin(reply));
+      if (accepted === null || isBack) continue;
       const token = TOKENS.find(
         (name) => /^\d+ \s*\{/.test(reply.text) && valueIn(reply, name) !== undefined,
       );
@@ -273,30 +325,38 @@ export class Explorer {
     return null;
   }
 
-  /** Signs up and logs in, or logs in as a user that the service has anyway. Returns whether it could. */
+  /** As the account of `--login`, or else as a new user, or else as a user that the service has anyway. */
+  async #enterAsAnyone(): Promise<Entered[]> {
+    const accounts = this.#accounts;
+    const { login, hints } = this.given;
+    const signedUp = login ? null : await this.#enter(accounts.signUps, "sign-up");
+    const known = (login ? [login] : hints.accounts).flatMap((each) => accounts.loginsOf(each));
+    const loggedIn =
+      (signedUp && (await this.#enter(accounts.loginsOfNewUser, "login"))) ??
+      (await this.#enter(known, "login"));
+    return [signedUp ?? [], loggedIn ?? []].flat();
+  }
+
+  /** Returns false if it cannot log in, or has done so before. */
   async #logIn(): Promise<boolean> {
-    const isSignUp = ({ path, page = "" }: Proposal): boolean =>
-      SIGN_UP.test(path.replace(/\?.*/, "")) || /regist|sign-?_?up/i.test(page);
-    const logins = this.#accounts.filter((each) => !isSignUp(each));
-    const signedUp = await this.#enter(this.#accounts.filter(isSignUp));
-    const known = this.given.hints.accounts.flatMap((account) =>
-      logins.slice(0, 4).map((each) => asUser(each, account)),
-    );
-    const loggedIn = (signedUp && (await this.#enter(logins))) ?? (await this.#enter(known));
-    const token = loggedIn?.token ?? signedUp?.token;
-    this.#login = {
-      ...this.#login,
-      setup: [...(signedUp?.steps ?? []), ...(loggedIn?.steps ?? [])],
-    };
-    if (this.#login.setup.length === 0) return false;
+    const entered = this.#hasLogin ? [] : await this.#enterAsAnyone();
+    if (entered.length === 0) return false;
+    this.#hasLogin = true;
+    const setup = [...entered.flatMap(({ steps }) => steps), ...this.#login.setup];
+    const token = entered.findLast((each) => each.token !== undefined)?.token;
     const { headers } = this.#login;
     for (const header of token === undefined ? [] : TOKEN_HEADERS) {
-      this.#login = { ...this.#login, headers: [...headers, `${header}{${token}}`] };
-      this.#visitor = this.trials.visitor(this.#login);
-      if (this.#denied === undefined || !asksForLogin(await this.#ask(this.#denied))) return true;
+      this.#become({ setup, headers: [...headers, `${header}{${token}}`] });
+      if (this.#denied === undefined) return true;
+      if (!this.#accounts.asksForLogin(await this.#ask(this.#denied))) return true;
     }
-    this.#login = { ...this.#login, headers };
-    this.#visitor = this.trials.visitor(this.#login);
+    this.#become({ setup, headers });
     return true;
+  }
+
+  #become(login: Login): void {
+    this.#login = login;
+    this.#visitor = this.trials.visitor(login);
+    this.#other = this.trials.visitor(login);
   }
 }

@@ -6,7 +6,10 @@ type Element = DefaultTreeAdapterTypes.Element;
 
 /** A longer page is data, and its forms come first. */
 const PAGE_LENGTH_MAX = 500_000;
+/** Such a field is a token even if two visits get the same value. */
 const TOKEN = /csrf|xsrf|token|nonce/i;
+/** The names that a request can have in braces. */
+const NAME = /^[A-Za-z_][\w.-]*$/;
 
 function elementsIn(root: DefaultTreeAdapterTypes.ParentNode): Element[] {
   const [found, stack]: [Element[], DefaultTreeAdapterTypes.ChildNode[]] = [
@@ -46,7 +49,7 @@ function sentBy(control: Element, name: string): unknown {
       .map((each) => attribute(each, "value") ?? Object(each.childNodes[0]).value)
       .find(Boolean);
   }
-  if (type === "hidden" && TOKEN.test(name) && /^[A-Za-z_][\w.-]*$/.test(name)) return `{${name}}`;
+  if (type === "hidden" && TOKEN.test(name) && NAME.test(name)) return `{${name}}`;
   if (/^(?:hidden|submit|radio)$/.test(type) || control.tagName === "button") return value ?? "";
   if (type === "checkbox")
     return attribute(control, "required") === undefined ? undefined : (value ?? "on");
@@ -65,13 +68,16 @@ function proposalOf(form: Element, page: string): Proposal[] {
   const path = localPath(attribute(form, "action") ?? "", page);
   if (path === undefined || attribute(form, "method")?.toLowerCase() !== "post") return [];
   const fields = new Map<string, unknown>();
+  const hidden: string[] = [];
   for (const control of elementsIn(form)) {
     const name = attribute(control, "name");
     const isControl =
       /^(?:input|textarea|select|button)$/.test(control.tagName) &&
       attribute(control, "disabled") === undefined;
-    if (isControl && name && fields.get(name) === undefined)
-      fields.set(name, sentBy(control, name));
+    if (!isControl || !name || fields.get(name) !== undefined) continue;
+    fields.set(name, sentBy(control, name));
+    const isHidden = attribute(control, "type")?.toLowerCase() === "hidden";
+    if (isHidden && fields.get(name) && !TOKEN.test(name) && NAME.test(name)) hidden.push(name);
   }
   // Such a form changes or removes an entry.
   if (/^(?:put|patch|delete)$/i.test(`${fields.get("_method")}`)) return [];
@@ -83,9 +89,22 @@ function proposalOf(form: Element, page: string): Proposal[] {
       encoding: "form",
       fields: Object.fromEntries(fields),
       page,
+      hidden,
     },
   ];
 }
+
+/** A hidden field that has another value at a second visit is a token, whatever its name. @param again - the forms of that visit */
+export function withTokens(form: Proposal, again: readonly Proposal[]): Proposal {
+  const twin = again.find((other) => keyOf(other) === keyOf(form)) ?? form;
+  const tokens = (form.hidden ?? []).filter((name) => twin.fields[name] !== form.fields[name]);
+  const fields = Object.fromEntries(tokens.map((name) => [name, `{${name}}`]));
+  return { ...form, fields: { ...form.fields, ...fields } };
+}
+
+/** Equal for the same form on several pages. */
+export const keyOf = ({ path, fields }: Proposal): string =>
+  `${path.replace(/\?.*/, "")} ${Object.keys(fields)}`;
 
 /** @param page - the path of the page */
 export function readPage(html: string, page: string): { links: string[]; forms: Proposal[] } {

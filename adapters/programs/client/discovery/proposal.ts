@@ -15,6 +15,8 @@ export interface Proposal {
   readonly wrapper?: string;
   /** The page of a form, which gives its token and its cookies. */
   readonly page?: string;
+  /** The hidden fields of a form that have the value of one visit. */
+  readonly hidden?: readonly string[];
   /** Paths that are likely to show the value. */
   readonly reads?: readonly string[];
   /** Whether the names of its fields are only guesses. */

@@ -1,7 +1,7 @@
 /** The sources of proposals, the most exact first. Each asks the server only when its turn has come. */
 import type { Hints } from "../../../../sim/scenario/index.js";
 import type { Exchange } from "../exchange.js";
-import { readPage } from "./html.js";
+import { keyOf, readPage, withTokens } from "./html.js";
 import { API_PATHS, proposalsOfApi } from "./openapi.js";
 import { fieldsOf, type Proposal } from "./proposal.js";
 import { statusOf } from "./trials.js";
@@ -13,6 +13,8 @@ export const HARMFUL =
   /log-?_?out|sign-?_?out|delete|destroy|remove|reset|forgot|password|profile|setting|preference|shutdown|clear/i;
 /** Pages that probably have a form. */
 const PROMISING = /new|create|add|write|submit|post|regist|sign|log-?in|join/i;
+/** These pages are mostly the framework's own code, as in Django, so all others come first. */
+const ADMIN = /^\/admin\b(?!.*log-?_?in)/i;
 const PAGES_MAX = 40;
 /** What small services call their one text, if no source names it. */
 const USUAL_FIELDS: readonly string[] = [
@@ -42,12 +44,22 @@ async function* ofApis(ask: Ask, { apis, paths }: Hints): AsyncGenerator<Proposa
   }
 }
 
-async function* ofForms(ask: Ask, hints: Hints): AsyncGenerator<Proposal> {
+async function pageAt(ask: Ask, path: string): Promise<ReturnType<typeof readPage>> {
+  const reply = await ask(`GET ${path}`);
+  return reply.outcome === "ok"
+    ? readPage(reply.text.slice(4), reply.path ?? path)
+    : { links: [], forms: [] };
+}
+
+const rankOf = (path: string): number =>
+  2 * Number(ADMIN.test(path)) - Number(PROMISING.test(path));
+
+async function* ofForms(ask: Ask, hints: Hints, askAsOther: Ask): AsyncGenerator<Proposal> {
   const isPage = (path: string): boolean =>
     !HARMFUL.test(path) && !/\{|\.(?!html?|php)\w{2,4}(?:\?|$)/.test(path);
   const waiting = ["/"];
   const seen = new Set<string>();
-  const forms = new Set<string>();
+  const known = new Set<string>();
   for (
     let path = waiting.shift();
     path !== undefined && seen.size < PAGES_MAX;
@@ -55,21 +67,18 @@ async function* ofForms(ask: Ask, hints: Hints): AsyncGenerator<Proposal> {
   ) {
     if (seen.has(path)) continue;
     seen.add(path);
-    const reply = await ask(`GET ${path}`);
-    const page =
-      reply.outcome === "ok"
-        ? readPage(reply.text.slice(4), reply.path ?? path)
-        : { links: [], forms: [] };
+    const page = await pageAt(ask, path);
     const hinted =
       seen.size === 1
         ? hints.paths.filter((each) => PROMISING.test(each)).slice(0, PAGES_MAX / 4)
         : [];
     waiting.push(...[...page.links, ...hinted].filter(isPage));
-    waiting.sort((a, b) => Number(PROMISING.test(b)) - Number(PROMISING.test(a)));
+    waiting.sort((a, b) => rankOf(a) - rankOf(b));
+    const mayHaveToken = page.forms.some((form) => form.hidden?.length && !known.has(keyOf(form)));
+    const again = mayHaveToken ? (await pageAt(askAsOther, path)).forms : [];
     for (const form of page.forms) {
-      const key = `${form.path.replace(/\?.*/, "")} ${Object.keys(form.fields)}`;
-      if (!forms.has(key)) yield form;
-      forms.add(key);
+      if (!known.has(keyOf(form))) yield withTokens(form, again);
+      known.add(keyOf(form));
     }
   }
 }
@@ -156,8 +165,12 @@ export async function* looseProposals(
       };
 }
 
-/** These cost few requests, and know their fields. */
-export async function* exactProposals(ask: Ask, hints: Hints): AsyncGenerator<Proposal> {
+/** These cost few requests, and know their fields. @param askAsOther - asks in another session */
+export async function* exactProposals(
+  ask: Ask,
+  hints: Hints,
+  askAsOther: Ask,
+): AsyncGenerator<Proposal> {
   yield* ofApis(ask, hints);
-  yield* ofForms(ask, hints);
+  yield* ofForms(ask, hints, askAsOther);
 }

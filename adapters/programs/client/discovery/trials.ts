@@ -4,7 +4,7 @@ import type { FoundRequests } from "../../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
-import { type Reply, shows } from "../protocols.js";
+import { type Reply, shows, splitRequest } from "../protocols.js";
 import { Requests } from "../requests.js";
 import { lacksDatabase } from "../unfit.js";
 
@@ -96,11 +96,24 @@ export class Trials {
     if (rank > (this.#best?.rank ?? 0)) this.#best = { rank, write };
   }
 
+  get hasSeenFailure(): boolean {
+    return this.#best !== null && statusOf(this.#best.write) >= 500;
+  }
+
+  get bestPath(): string | undefined {
+    return splitRequest(this.#best?.write.request ?? "")?.path;
+  }
+
+  /** It leaves out the guessed fields, of which there can be dozens, and a page that is no error. */
   get bestGuess(): string[] {
     const { host, port } = this.server;
     const tried = `${this.requests} requests to ${host}:${port} were tried`;
     if (this.#best === null) return [`${tried}, and none found a route that takes a write`];
-    return [`${tried}; the best guess: ${this.client.describe(this.#best.write)}`];
+    const { write } = this.#best;
+    const request = this.client.hide(write.request.split(" ", 2).join(" "));
+    const isPage = /^[1-4]\d\d \s*</.test(write.text);
+    const reply = isPage ? statusOf(write) : this.client.quote(write);
+    return [`${tried}; the best guess: "${request}" got ${reply}`];
   }
 
   /** Returns the pair if a new visitor reads back two values, also a second time. That rules out an echo, a flash message and a setting. */

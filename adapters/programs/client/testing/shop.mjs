@@ -98,6 +98,21 @@ const STYLES = {
       `${JSON.stringify(await list())}${form("/wishes", "<textarea name='wish[text]'></textarea>")}`,
     );
   },
+  /** It has no sign-up. Each session has a token, and a refused login leads back to its page. */
+  async members({ route, body, headers }) {
+    const [, sid = `s${++writes}`] = /sid=(\w+)/.exec(headers.cookie ?? "") ?? [];
+    const cookie = { "set-cookie": `sid=${sid}` };
+    const own = (controls) =>
+      `<form method=POST><input type=hidden name=fk value=k${sid}>${controls}</form>`;
+    if (route.startsWith("POST") && body.fk !== `k${sid}`) return [403];
+    if (route === "GET /door")
+      return [...page(own("<input name=who><input name=secret type=password>")), cookie];
+    if (route === "POST /door" && `${body.who}:${body.secret}` === "ann:c0rrect&horse")
+      return [302, "", { location: `/?${users.set(sid).size}` }];
+    if (!users.has(sid)) return [302, "", { location: "/door" }];
+    if (route === "POST /") return [302, "", { location: `/?${await store({ wish: body.wish })}` }];
+    return page(`${JSON.stringify(await list())}${own("<input name=wish>")}`);
+  },
   nothing: ({ body }) => [200, body],
 };
 

@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import type { AuditResult } from "../../../sim/campaign/index.js";
+import type { Options } from "../../flags/options.js";
+import { questionAfter, wordsWith } from "./next-command.js";
+
+test.each<[Partial<AuditResult>, Options, string | undefined]>([
+  [{}, {}, undefined],
+  [{ lacks: "login" }, { env: ["A=1"] }, "--env A=1 --login USER:PASSWORD"],
+  [{ lacks: "variable" }, { env: ["A=1"] }, "--env A=1 --env NAME=VALUE"],
+  [
+    { lacks: "account" },
+    { login: "ann:secret", prepare: "migrate" },
+    "--login ann --prepare migrate && COMMAND THAT CREATES THE ACCOUNT",
+  ],
+  [
+    { lacks: "requests", guessedPath: "/notes" },
+    { write: "PUT /wrong" },
+    '--write POST /notes {"FIELD":"{value}"} --read GET /notes',
+  ],
+])("after %j with %j, the next command has: %s", (audit, typed, expected) => {
+  const question = questionAfter(typed, audit as AuditResult);
+  expect(question && wordsWith(typed, question).join(" ")).toBe(expected);
+});

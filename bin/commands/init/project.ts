@@ -1,0 +1,85 @@
+/** `orrery init FOLDER`: finds what the check of a folder would find, and writes it down for the owner to edit. */
+import { join } from "node:path";
+import { printable } from "../../../core/view/index.js";
+import { explore, Pool, type RunVerdict } from "../../../sim/campaign/index.js";
+import { type Scenario, withMaxWrites } from "../../../sim/scenario/index.js";
+import type { Options } from "../../flags/options.js";
+import { OPTIONS_FILE } from "../../flags/options-file.js";
+import { withRuleDefaults } from "../../flags/rules.js";
+import { failAfterResult, saveOutput, writeOutputs } from "../../output/index.js";
+import { commandLine } from "../../terminal/invocation.js";
+import { questionAfter } from "../check/next-command.js";
+import { canStart, firstLineOf, optionsFileText, withProject } from "../check/project.js";
+import { Round } from "../check/rounds.js";
+import { openSubjects } from "../check/subjects.js";
+import { commentedOptions, type Missing } from "./options-text.js";
+
+const say = (line: string): void => console.error(printable(line));
+
+const NO_START: Missing = {
+  why: "Nothing here says how the service starts. Write a Procfile with a line such as: web: node server.js",
+  options: "",
+};
+const NOT_STARTED: Missing = {
+  why: "The service has not been started yet, so no requests are known.",
+  options: "",
+};
+
+/** Makes first runs until one finds nothing more. */
+async function lastRound(
+  folder: string,
+  first: Options,
+): Promise<{ options: Options; scenario: Scenario; verdict: RunVerdict }> {
+  const pool = new Pool(1);
+  try {
+    for (let [options, number] = [first, 1]; ; number++) {
+      const round = new Round(options, folder, say, number);
+      const [subject] = await openSubjects([], withRuleDefaults(round.options, true));
+      if (subject === undefined) throw new Error("a project has no subject");
+      const { scenario, invariants } = subject;
+      const verdict = await explore(
+        pool,
+        { scenario, invariants, seed: 1 },
+        { exploration: round },
+      );
+      round.beginsAgain(verdict, scenario);
+      if (round.next === null) return { options, scenario, verdict };
+      options = round.next;
+    }
+  } finally {
+    await pool.close();
+  }
+}
+
+export async function initProject(folder: string): Promise<void> {
+  const path = join(folder, OPTIONS_FILE);
+  const fileWith = (found: string, missing?: Missing) =>
+    ({ path, kind: "file", content: commentedOptions(found, missing) }) as const;
+  const conclude = (missing?: Missing): void => {
+    const todo = missing
+      ? `${missing.why.split("\n", 1)}\nFill in what is marked MISSING, and then run`
+      : "Run it";
+    console.log(`Wrote ${path}. ${todo}:\n\n  ${commandLine("check", folder)}`);
+  };
+  if (!canStart(folder)) {
+    if (saveOutput(fileWith("procfile: Procfile\n", NO_START))) conclude(NO_START);
+    return;
+  }
+  const given = withProject(folder, {});
+  // A missing image or command ends the program, and the user should still have what is known.
+  if (!saveOutput(fileWith(optionsFileText(folder, given), NOT_STARTED))) return;
+  say(firstLineOf(given));
+  const { options, scenario, verdict } = await lastRound(folder, given);
+  const { failed, first, audit } = verdict;
+  const question = questionAfter(options, audit) ?? {};
+  const missing = failed
+    ? {
+        why: (first?.detail ?? "The first run has failed.").split("\n").map(printable).join("\n"),
+        options: optionsFileText(folder, question),
+      }
+    : undefined;
+  const found = optionsFileText(folder, options, withMaxWrites(scenario, audit?.room?.maxWrites));
+  const problem = writeOutputs([fileWith(found, missing)], true);
+  if (problem === null) conclude(missing);
+  else failAfterResult(problem);
+}

@@ -1,0 +1,69 @@
+/**
+ * The password of `--login` is a secret, but a printed command must still repeat its run. So the password is kept in a file of the cache,
+ * and requests, commands and logs refer to it as they do to a secret of Compose.
+ */
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { cacheFolder, sha256 } from "../../sim/cache/index.js";
+import {
+  concealRequest,
+  keepSecretFile,
+  mapRequests,
+  referenceTo,
+  type Scenario,
+  secretsOf,
+} from "../../sim/scenario/index.js";
+import type { Options } from "./options.js";
+import { refuseIn } from "./scenario.js";
+
+const NAME = "LOGIN";
+const EXAMPLE = "Write it as in: --login ann:PASSWORD";
+
+/** Each user of each project has one. */
+function fileOf({ procfile, compose }: Options, user: string): string {
+  const project = dirname(resolve(procfile ?? compose ?? "."));
+  return join(cacheFolder("logins", sha256(`${project}\0${user}`).slice(0, 16)), "password");
+}
+
+/** Keeps the password, and leaves only the user in the options. Ends the program if there is no password. */
+export function withKeptLogin<Given extends Options>(options: Given): Given {
+  if (options.login === undefined) return options;
+  const [user = "", password] = options.login.split(/:(.*)/s, 2);
+  if (user === "") refuseIn("--login", "no user", "USER:PASSWORD", EXAMPLE);
+  if (password !== undefined && !/^\S(?:.*\S)?$/.test(password))
+    refuseIn("--login", "an empty password, or white space at its end", "USER:PASSWORD", EXAMPLE);
+  const file = fileOf(options, user);
+  if (password !== undefined) writeFileSync(file, password, { mode: 0o600 });
+  if (!existsSync(file))
+    refuseIn("--login", "no password, and this machine has kept none", "USER:PASSWORD", EXAMPLE);
+  return { ...options, login: user };
+}
+
+/** @param options - from {@link withKeptLogin} */
+export function accountOf(options: Options): { user: string; password: string } | undefined {
+  const { login: user } = options;
+  return user === undefined
+    ? undefined
+    : { user, password: readFileSync(fileOf(options, user), "utf8") };
+}
+
+/** Masking skips a short value, which may occur in any text. In a field of the login, it is sure to be the password. */
+export function withoutPassword(step: string, options: Options): string {
+  const { password } = accountOf(options) ?? {};
+  if (password === undefined || !/^[\w-]+$/.test(password)) return step;
+  const field = new RegExp(`(?<==|:")${password}(?=[&"]|$)`, "g");
+  return step.replace(field, () => referenceTo("SECRET", NAME));
+}
+
+/** Makes the password a secret of the scenario. */
+export function withLogin(scenario: Scenario, options: Options): Scenario {
+  const { procfile, workload } = scenario;
+  if (options.login === undefined || procfile === undefined) return scenario;
+  const secret = keepSecretFile(fileOf(options, options.login), NAME);
+  const known = {
+    ...scenario,
+    procfile: { ...procfile, dotenv: [...(procfile.dotenv ?? []), secret] },
+  };
+  const conceal = (text: string): string => concealRequest(text, secretsOf(known));
+  return { ...known, workload: workload && mapRequests(workload, conceal) };
+}

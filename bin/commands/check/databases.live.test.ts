@@ -51,3 +51,36 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
     expect(await shellIn(folder, `orrery verify r.orlog ${server}`)).toMatchObject({ code: 0 });
   });
 });
+
+test.skipIf(whyNot("databases"))(
+  "without images, a native program reaches each database by the name of its service, with its tables",
+  async () => {
+    cpSync(
+      new URL("../../../adapters/programs/client/testing/shop.mjs", import.meta.url),
+      at("shop.mjs"),
+    );
+    file("init.sql", "CREATE TABLE plants (species text);");
+    const probes = "psql -h pg -U shop -c 'TABLE plants' && redis-cli -h cache ping | grep PONG";
+    file(
+      "stack.yaml",
+      `services:
+  web:
+    build: .
+    environment: [PORT=5000]
+    command: [sh, -c, "${probes} && exec node shop.mjs"]
+  pg:
+    image: postgres
+    environment: [POSTGRES_USER=shop]
+    volumes: [./init.sql:/docker-entrypoint-initdb.d/1.sql]
+  cache:
+    image: redis`,
+    );
+    const databases = "--database postgres://shop@pg/shop --database redis://cache";
+    const client = `--ports 5000 --write 'POST /api/plants {"species":"{value}","height":1}' --read 'GET /api/plants'`;
+    const { code, out } = await shellIn(
+      folder,
+      `orrery run --procfile stack.yaml ${databases} ${client} --faults none -q`,
+    );
+    expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
+  },
+);

@@ -16,8 +16,6 @@ interface Account {
   readonly name: string;
   readonly port: number;
   readonly needsTls: boolean;
-  /** Whether it also takes connections to its host's own address, as a container does. */
-  readonly isOpen: boolean;
 }
 
 interface Kind {
@@ -52,7 +50,7 @@ export const KINDS = {
     install: "sudo apt install postgresql",
     // Without a host, libpq would dial a Unix socket, which reaches only its own line.
     variables: (address, scheme) => ({ DATABASE_URL: urlOf(scheme, address), PGHOST: "localhost" }),
-    commands(server, { user, name, port, needsTls, isOpen }) {
+    commands(server, { user, name, port, needsTls }) {
       const statements = [
         ...[...new Set([user, "app"])]
           .filter((each) => each !== "postgres")
@@ -61,11 +59,10 @@ export const KINDS = {
       ];
       const initdb = `${quoteWord(join(dirname(server), "initdb"))} -D ${DATA} -U postgres -A trust -E UTF8 --no-locale --no-sync`;
       const certificate = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -keyout ${DATA}/server.key -out ${DATA}/server.crt 2>/dev/null && chmod 600 ${DATA}/server.key && `;
-      const access = `echo 'host all all all trust' >>${DATA}/pg_hba.conf && `;
       return {
-        prepare: `rm -rf ${DATA} && ${initdb} >/dev/null && ${isOpen ? access : ""}${needsTls ? certificate : ""}${piped(statements)} ${quoteWord(server)} --single -F -D ${DATA} postgres >/dev/null`,
+        prepare: `rm -rf ${DATA} && ${initdb} >/dev/null && ${needsTls ? certificate : ""}${piped(statements)} ${quoteWord(server)} --single -F -D ${DATA} postgres >/dev/null`,
         // The prefix tells the check which account an application asks for.
-        serve: `${quoteWord(server)} -D ${DATA} -p ${port} -c unix_socket_directories= -c shared_buffers=16MB -c ssl=${needsTls} -c 'log_line_prefix=%q%u@%d '${isOpen ? " -h 0.0.0.0" : ""}`,
+        serve: `${quoteWord(server)} -D ${DATA} -p ${port} -c unix_socket_directories= -c shared_buffers=16MB -c ssl=${needsTls} -c 'log_line_prefix=%q%u@%d '`,
       };
     },
   },
@@ -94,9 +91,9 @@ export const KINDS = {
     servers: ["mongod"],
     install: "conda install -c conda-forge mongodb",
     variables: (address) => ({ MONGODB_URI: urlOf("mongodb", { ...address, user: undefined }) }),
-    commands: (server, { port, isOpen }) => ({
+    commands: (server, { port }) => ({
       prepare: `mkdir -p ${DATA}`,
-      serve: `${quoteWord(server)} --dbpath ${DATA} --port ${port} --quiet --nounixsocket --setParameter diagnosticDataCollectionEnabled=false --wiredTigerEngineConfigString 'transaction_sync=(enabled=true,method=fsync)'${isOpen ? " --bind_ip_all" : ""}`,
+      serve: `${quoteWord(server)} --dbpath ${DATA} --port ${port} --quiet --nounixsocket --setParameter diagnosticDataCollectionEnabled=false --wiredTigerEngineConfigString 'transaction_sync=(enabled=true,method=fsync)'`,
     }),
   },
   redis: {
@@ -105,9 +102,9 @@ export const KINDS = {
     servers: ["redis-server", "valkey-server"],
     install: "sudo apt install redis-server",
     variables: ({ host, port }) => ({ REDIS_URL: urlOf("redis", { host, port }) }),
-    commands: (server, { port, isOpen }) => ({
+    commands: (server, { port }) => ({
       prepare: `mkdir -p ${DATA}`,
-      serve: `${quoteWord(server)} --dir ${DATA} --port ${port} --appendonly yes --appendfsync always${isOpen ? " --protected-mode no" : ""}`,
+      serve: `${quoteWord(server)} --dir ${DATA} --port ${port} --appendonly yes --appendfsync always`,
     }),
   },
 } as const satisfies Readonly<Record<string, Kind>>;
@@ -151,8 +148,6 @@ export const isInstalled = (database: string): boolean => installCommandFor(data
 /** What a database adds to a Procfile. */
 export interface Supplied {
   readonly kind: DatabaseKind;
-  /** The service of a Compose file for which it stands. */
-  readonly service: string | undefined;
   readonly prepare: string;
   readonly serve: string;
   readonly variables: Variables;
@@ -162,12 +157,8 @@ export interface Supplied {
 
 const OF_DATABASE = /^(?:DB|DATABASE|PG|POSTGRES|MYSQL|MONGO|REDIS)\w*?_?/;
 
-/**
- * @param wanted - a kind, or a URL with the user and the name of the database
- * @param isService - whether it stands for a container
- * @throws LineError if the server is not installed
- */
-export function suppliedFor(wanted: string, variables: Variables, isService = false): Supplied {
+/** @param wanted - a kind, or a URL with the user and the name of the database @throws LineError if the server is not installed */
+export function suppliedFor(wanted: string, variables: Variables): Supplied {
   const kind = kindOf(wanted);
   if (kind === undefined)
     throw new LineError(
@@ -197,7 +188,6 @@ export function suppliedFor(wanted: string, variables: Variables, isService = fa
     name: part("name") ?? named(/(?<!USER|HOST)NAME$|_DB$|DATABASE$/)[0] ?? "app",
     port: part("port") ?? row.port,
     needsTls: part("needsTls") === true,
-    isOpen: isService,
   };
   const local = { ...account, host: "localhost", needsTls: false };
   const names = [
@@ -206,9 +196,6 @@ export function suppliedFor(wanted: string, variables: Variables, isService = fa
   ];
   return {
     kind,
-    service: isService
-      ? /^(?!localhost$)[\w-]+$/.exec(addressOf(wanted)?.host ?? "")?.[0]
-      : undefined,
     ...row.commands(server, account),
     variables: row.variables(local, schemeOf(wanted, kind)),
     names: names.filter((name) => /^[\w.-]+$/.test(name) && name !== "localhost"),

@@ -44,7 +44,7 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
     const client = "--ports 5000 --write 'PUT /{key}?{value}' --read 'GET /{key}'";
     const { code, out } = await shellIn(
       folder,
-      `orrery run --procfile Procfile --database redis ${client} --faults none -q --out r.orlog`,
+      `orrery run --procfile Procfile --database redis ${client} --faults none --rules 4 -q --out r.orlog`,
     );
     expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
     const server = '--plugin "$(command -v redis-server)" --plugin /bin/sh';
@@ -60,7 +60,7 @@ test.skipIf(whyNot("databases"))(
       at("shop.mjs"),
     );
     file("init.sql", "CREATE TABLE plants (species text);");
-    const probes = "psql -h pg -U shop -c 'TABLE plants' && redis-cli -h cache ping | grep PONG";
+    const probes = "psql -h db -U shop -c 'TABLE plants' && redis-cli -h cache ping | grep PONG";
     file(
       "stack.yaml",
       `services:
@@ -68,18 +68,18 @@ test.skipIf(whyNot("databases"))(
     build: .
     environment: [PORT=5000]
     command: [sh, -c, "${probes} && exec node shop.mjs"]
-  pg:
+  db:
     image: postgres
     environment: [POSTGRES_USER=shop]
     volumes: [./init.sql:/docker-entrypoint-initdb.d/1.sql]
   cache:
     image: redis`,
     );
-    const databases = "--database postgres://shop@pg/shop --database redis://cache";
+    const databases = "--database postgres://shop@db/shop --database redis://cache";
     const client = `--ports 5000 --write 'POST /api/plants {"species":"{value}","height":1}' --read 'GET /api/plants'`;
     const { code, out } = await shellIn(
       folder,
-      `orrery run --procfile stack.yaml ${databases} ${client} --faults none -q`,
+      `orrery run --procfile stack.yaml ${databases} ${client} --faults none --rules 4 -q`,
     );
     expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
   },

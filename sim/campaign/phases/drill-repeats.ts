@@ -2,9 +2,16 @@
  * Sees that the programs of the drills are deterministic, mostly without a further run. All drills are the same run until their event,
  * so the first two must begin alike. That does not cover a recovery, so the first drill that fails is repeated before its command is printed.
  */
+import type { FaultPlan } from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { Runner, RunTask } from "../runners/runner.js";
-import type { Drill } from "./drills.js";
+
+/** What this needs to know of a drill. */
+interface Drill {
+  readonly plan: FaultPlan;
+  readonly verdict?: RunVerdict;
+  readonly excuse?: string | undefined;
+}
 
 export class Repeats {
   /** @param drills - with the verdicts that are known */

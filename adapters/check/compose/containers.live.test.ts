@@ -63,7 +63,10 @@ describe.skipIf(whyNot("cc"))("in a container of Compose", () => {
     };
     await buildImage(at("app.tar"), {
       name: "app",
-      layers: [layerOfMachine("dash", "sleep", "cat", "ls", "id", "chmod", "mkdir", "mv"), own],
+      layers: [
+        layerOfMachine("dash", "sleep", "cat", "ls", "id", "chmod", "mkdir", "mv", "flock"),
+        own,
+      ],
       settings: { Entrypoint: ["sh", "-c"] },
     });
     file(".env", "PIN=s3cr3t-value\n");
@@ -112,10 +115,15 @@ configs: { hello: { content: "#!/bin/sh\\necho hello" } }`;
   test.each([
     ["another file", `chmod 755 /data; ${NEW}`, "sleep 9; cat /data/seed"],
     ["the names, after a change of content", APPEND, "sleep 9; ls /data"],
+    [
+      "nothing of a log that both append to",
+      "echo >>/data/log",
+      "exec 3>>/data/log; sleep 9; ls /data/seed",
+    ],
     ["a file that it has closed since", APPEND, "cat /data/seed"],
   ])("a shared volume may be written while another container reads %s", async (_, web, worker) => {
     const lines = await run(sharing(`${web}; echo wrote`, worker), {}, [], 4);
-    expect(lines.sort()).toEqual([expect.stringMatching(/^(?:of the image|seed)$/), "wrote"]);
+    expect(lines.sort()).toEqual([expect.stringMatching(/of the image|seed/), "wrote"]);
   });
 
   test.each([
@@ -124,6 +132,8 @@ configs: { hello: { content: "#!/bin/sh\\necho hello" } }`;
     ["mkdir /data/a", "sleep 9; cat /data/a/b", "worker looked for /data/a,"],
     ["mv /data/seed /data/old", "sleep 9; cat /data/seed", "worker looked for /data/seed,"],
     [APPEND, "exec 3</data/seed", "web changed /data/seed, which worker has open"],
+    ["flock 3 3>/data/a", "flock 3 3>/data/a", "web locked /data/a, which worker has locked"],
+    ["echo >>/data/a; cat /data/a", "echo >>/data/a", "web looked for /data/a,"],
     [NEW, "/watch /data", "web changed /data/new, which worker has open or watches"],
   ])("after %j, %j in a shared volume leaves no verdict", async (web, worker, message) => {
     expect((await run(sharing(web, worker), {}, [], 4))[0]).toContain(`program-limit: ${message}`);

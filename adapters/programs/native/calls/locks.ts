@@ -9,13 +9,13 @@ import {
   Task,
   type Thread,
 } from "../kernel/index.js";
-import { DiskFile, type Lock } from "../vfs/index.js";
+import { DiskFile, type Lock, noteSharedLock } from "../vfs/index.js";
 
 const F_LOCK = { READ: 0, WRITE: 1, UNLOCK: 2 } as const;
 const LOCK_SH = 1;
 const FLOCK_BYTES = 32;
 
-export function flock(_: Thread, file: Description, how: number): Result {
+export function flock({ kernel }: Thread, file: Description, how: number): Result {
   const operation = how & ~LOCK.dontWait;
   if (![LOCK_SH, LOCK.exclusive, LOCK.unlock].includes(operation)) fail("EINVAL");
   if (!(file instanceof DiskFile)) return 0;
@@ -28,7 +28,9 @@ export function flock(_: Thread, file: Description, how: number): Result {
   };
   // As flock(2) says, a conversion gives up the old lock first.
   file.locks.unlock(lock);
-  return operation === LOCK.unlock ? 0 : file.locks.take(lock, !(how & LOCK.dontWait));
+  if (operation === LOCK.unlock) return 0;
+  noteSharedLock(kernel, file.path, lock.isExclusive);
+  return file.locks.take(lock, !(how & LOCK.dontWait));
 }
 
 /** The commands of `fcntl` that take a `struct flock`. */
@@ -58,6 +60,7 @@ export function lockRange(
     return memory.write(at, describeLock(kernel, file.locks.conflictWith(lock)));
   if (type === F_LOCK.UNLOCK) return file.locks.unlock(lock);
   if (!(lock.isExclusive ? file.isWritable : file.isReadable)) fail("EBADF");
+  noteSharedLock(kernel, file.path, lock.isExclusive);
   return file.locks.take(lock, command === "wait");
 }
 

@@ -37,4 +37,9 @@ export {
 export { actsAsOwner, checkAccess, checkMountWritable, initOwner, ownerOf } from "./permissions.js";
 export { PIPE_BYTES, Pipe, PipeEnd } from "./pipe.js";
 export { MachineNode, RESIDENT_KB } from "./proc.js";
-export { checkSharedListing, holdShared, noteSharedChange } from "./shared-volumes.js";
+export {
+  checkSharedListing,
+  holdShared,
+  noteSharedChange,
+  noteSharedLock,
+} from "./shared-volumes.js";

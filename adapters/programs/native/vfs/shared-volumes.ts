@@ -10,7 +10,10 @@ import { kept, type ProgramRun } from "../../runtime/index.js";
 import { fail } from "../abi/index.js";
 import { attached, type Kernel } from "../kernel/index.js";
 
-/** By paths on the disk, which are the same on all hosts, the host that has changed each. A last slash stands for a folder's names. */
+/**
+ * By paths on the disk, which are the same on all hosts, the hosts that have changed each. A last slash stands for a folder's names,
+ * and what follows two slashes for a file's locks.
+ */
 type Writers = Map<string, Set<string>>;
 
 /** A warm start begins with the disks of another run, whose changes still count. */
@@ -42,10 +45,10 @@ function keyOf(kernel: Kernel, path: string): string | undefined {
   return isNamed ? source.path + path.slice(target.length) : undefined;
 }
 
-function checkUnchanged(kernel: Kernel, key: string, action: string): void {
+function checkUnchanged(kernel: Kernel, key: string, action: string, done = "changed"): void {
   for (const writer of writersIn(kernel.owner.run).get(key) ?? []) {
     if (writer === kernel.owner.host) continue;
-    kernel.giveUp(`${action}, which ${writer} has changed in a volume that they share. ${ADVICE}`);
+    kernel.giveUp(`${action}, which ${writer} has ${done} in a volume that they share. ${ADVICE}`);
     fail("EIO");
   }
 }
@@ -94,6 +97,17 @@ export function noteSharedChange(kernel: Kernel, path: string, isOfName: boolean
   writersOfDisk.set(kernel.disk.overlay, writers);
   for (const changed of isOfName ? [key, `${folder}/`] : [key])
     kept(writers, changed, () => new Set()).add(host);
+}
+
+/** A lock excludes nobody on another host. Containers that only write a file would not meet otherwise. */
+export function noteSharedLock(kernel: Kernel, path: string, isExclusive: boolean): void {
+  const key = keyOf(kernel, path);
+  if (key === undefined) return;
+  const [exclusive, shared] = [`${key}//exclusive`, `${key}//shared`];
+  for (const conflicting of isExclusive ? [exclusive, shared] : [exclusive])
+    checkUnchanged(kernel, conflicting, `locked ${path}`, "locked");
+  const lockers = writersIn(kernel.owner.run);
+  kept(lockers, isExclusive ? exclusive : shared, () => new Set()).add(kernel.owner.host);
 }
 
 /** For the claims of pods, and under older rules, the first write ends the run. */

@@ -95,6 +95,7 @@ test.each([
     "token",
     /read: GET \/api\/articles\/\{slug\}.*header: "Authorization: Token \{token\}"/s,
   ],
+  ["a list of hosts", "json --env ALLOWED_HOST=127.0.0.1", /header: "host: 127.0.0.1:5000"/],
   [
     "forms with a sign-up and a login",
     "form",
@@ -210,4 +211,9 @@ test.each([
   expect(readFileSync(at(`${style}/orrery.yaml`), "utf8")).toMatch(text);
   expect((await warmShellIn(folder, `orrery check ${style} -n 1 -w 1`)).code).toBe(code);
   expect((await warmShellIn(folder, `orrery init ${style}`)).err).toContain("an existing file");
+});
+
+test("a command that ends at once is not taken for a server with another protocol", async () => {
+  const { out } = await check("", { Procfile: "web: node done.mjs", "done.mjs": "" });
+  expect(out).toMatch(/web ended without opening a port.*--procfile 'PROCFILE WITH THE COMMAND'/s);
 });

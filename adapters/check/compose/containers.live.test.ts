@@ -91,6 +91,17 @@ describe.skipIf(whyNot("cc"))("in a container of Compose", () => {
     expect(lines).toEqual([...Array(3).fill("0123456789."), cut, lines[3]]);
   });
 
+  test.each([
+    [4, ["went on"]],
+    [3, [expect.stringContaining("Permission denied")]],
+  ] as const)(
+    "under rules %i, a script that logs to the console prints %j",
+    async (rules, lines) => {
+      const script = "echo a >/dev/console && echo went on";
+      expect(await run(`services:\n${service("web", script)}`, {}, [], rules)).toEqual(lines);
+    },
+  );
+
   test("texts are files, /dev/null is the device, and groups and nocopy apply", async () => {
     const script =
       "id -G; ls /data; echo a >/etc/masked; cat /etc/masked; test -c /etc/masked && cat /run/secrets/pin; echo; /hello";

@@ -63,7 +63,10 @@ export function unfit(
   const [[sign, text, deeper] = []] = advice;
   // Servers that have answered the search for requests have the right ports.
   const isPastStart = lacks !== undefined && hasReplied && lacks !== "client";
-  const own = [...exchanges, ...(isPastStart ? lives.ownEvidence : lives.evidenceOfCause)];
+  const output = isPastStart ? lives.ownEvidence : lives.evidenceOfCause;
+  // If no guess has made a server fail, its output only tells of the guesses that it has denied.
+  const isOnlyLocked = lacks === "login" && exchanges.length === 0 && text === undefined;
+  const own = isOnlyLocked ? [] : [...exchanges, ...output];
   // The database may be the only one that has named the cause.
   const proof = own.some((line) => sign?.test(line))
     ? []

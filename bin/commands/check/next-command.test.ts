@@ -5,6 +5,7 @@ import { questionAfter, wordsWith } from "./next-command.js";
 
 test.each<[Partial<AuditResult>, Options, string | undefined]>([
   [{}, {}, undefined],
+  [{ lacks: "command" }, { compose: "c.yml" }, "--compose c.yml --override FILE WITH THE COMMAND"],
   [{ lacks: "login" }, { env: ["A=1"] }, "--env A=1 --login USER:PASSWORD"],
   [{ lacks: "variable" }, { env: ["A=1"] }, "--env A=1 --env NAME=VALUE"],
   [

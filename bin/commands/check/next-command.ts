@@ -7,6 +7,10 @@ import { withOptionsFile } from "../../flags/options-file.js";
 type Question = (found: Options, path: string) => Options;
 
 const QUESTIONS: Readonly<Record<Lack, Question>> = {
+  command: ({ compose, overrides = [] }) =>
+    compose === undefined
+      ? { procfile: "PROCFILE WITH THE COMMAND" }
+      : { overrides: [...overrides, "FILE WITH THE COMMAND"] },
   variable: () => ({ env: ["NAME=VALUE"] }),
   tables: () => ({ prepare: "COMMAND THAT MAKES THE TABLES" }),
   client: () => ({ client: "CLIENT.mjs" }),

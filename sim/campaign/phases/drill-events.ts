@@ -42,7 +42,7 @@ const SHUTDOWN_MAX: Micros = 90 * SECOND;
 const strikesOf = (kind: Strike["kind"], roles: readonly Role[], duration: Micros): Strike[] =>
   roles.map((role) => ({ kind, role, duration }));
 
-const killOf = (role: Role): DrillEvent => ({
+export const killOf = (role: Role): DrillEvent => ({
   name: `${role.name} is killed`,
   kind: "kill",
   strikes: strikesOf("kill-process", [role], role.supervisor === "systemd" ? ONCE : OUTAGE),

@@ -18,7 +18,7 @@ export const lanesAfter = (
 ): number => (startsCold && firstRunMs < SLOW_MS ? 1 : Math.min(size, LANES_MAX));
 
 /** The first run starts the servers once. The drills start them so many times as often, with their restarts and longer audits. */
-const STARTS_PER_DRILL = 2;
+const STARTS_PER_DRILL = 1.5;
 /** Shorter drills fit into the usual time of a check, and need no notice. */
 const NOTICED_MS = 60_000;
 

@@ -120,3 +120,13 @@ test.each([
   );
   expect(runner.tasks.map(({ followed }) => followed)).toEqual(excuse ? ["vq000007"] : []);
 });
+
+test("beside a dependency, the kill that tells SQLite's default from a bug is a further run", async () => {
+  const evidence = evidenceOf("a.db", { "a.db-journal": "returned" });
+  const runner = scriptedRunner(PASSED, { ...PASSED, evidence });
+  const { excuseFor } = new Excuser(runner, { scenario: withDb }, [], { alwaysDrills: true });
+  const audit = { outcome: "lost", aftermath: { lost: { count: 1, value: "vq000007" } } };
+  const lost = audited(violating("lost"), audit);
+  expect(await excuseFor(named(withDb, "web loses power"), lost)).toMatch(/SQLite/);
+  expect(runner.tasks[0]?.plan?.faults).toMatchObject([{ kind: "kill-process" }]);
+});

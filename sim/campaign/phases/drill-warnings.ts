@@ -4,6 +4,7 @@ import {
   follows,
   isForDevelopment,
   isGoProgram,
+  type Role,
   type Scenario,
   SLOW_START,
 } from "../../scenario/index.js";
@@ -13,7 +14,7 @@ import type { RunVerdict } from "../judges/judge.js";
 import type { Aftermath } from "../properties/aftermath.js";
 import type { Runner, Subject } from "../runners/runner.js";
 import type { DrillEvent } from "./drill-events.js";
-import { type Drill, taskOf, withSlowStarts } from "./drills.js";
+import { type Drill, killInPlaceOf, taskOf, withSlowStarts } from "./drills.js";
 
 const NO_POLICIES =
   "no service has a restart policy, so Docker would start none; for production, add restart: unless-stopped";
@@ -93,16 +94,25 @@ export class Excuser {
     return `a race at the start: ${cause}. It recovers if each start takes ${formatDuration(SLOW_START)}`;
   }
 
+  /** A server with a dependency has no such drill, although it may keep its data in SQLite and only its jobs in Redis. */
+  async #verdictOfKill(powerLoss: Drill, role: Role): Promise<RunVerdict | undefined> {
+    const { subject, limits } = this;
+    const known = this.drills.find(
+      ({ event }) => event.kind === "kill" && event.strikes[0]?.role.host === role.host,
+    );
+    if (known !== undefined || !follows(subject.scenario, "more-drills")) return known?.verdict;
+    const kill = killInPlaceOf(subject.scenario, powerLoss, role);
+    return this.runner.run(taskOf(subject, kill, limits.from), limits.signal);
+  }
+
   /** By default, SQLite may lose its last commits with the power. A loss at a kill is the user's own bug. */
   async #ofSqlite(drill: Drill, { at, audit }: RunVerdict): Promise<string | undefined> {
     const { subject, limits } = this;
     const { lost } = audit?.aftermath ?? {};
-    const host = drill.event.strikes[0]?.role.host;
-    const kill = this.drills.find(
-      ({ event }) => event.kind === "kill" && event.strikes[0]?.role.host === host,
-    );
-    if (!limits.alwaysDrills || lost === undefined || kill?.verdict?.failed !== false)
+    const role = drill.event.strikes[0]?.role;
+    if (!limits.alwaysDrills || lost === undefined || role?.kind !== "application")
       return undefined;
+    if ((await this.#verdictOfKill(drill, role))?.failed !== false) return undefined;
     const task = { ...taskOf(subject, drill, limits.from), ends: "complete", until: at } as const;
     const { evidence } = await this.runner.run(
       { ...task, wantsRecords: true, followed: lost.value },

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Exchange } from "../exchange.js";
 import { Accounts } from "./accounts.js";
 import { readPage, withTokens } from "./html.js";
-import { requestOf } from "./proposal.js";
+import { fieldsOf, requestOf } from "./proposal.js";
 
 const formsAt = (page: string, controls: string) =>
   readPage(`<form method=post>${controls}</form>`, page).forms;
@@ -32,6 +32,17 @@ test("a new user also logs in with the email address in the place of the name", 
     "/login {value}",
     "/login {value}@example.com",
   ]);
+});
+
+test.each([
+  ["/api/authenticate", true],
+  ["/auth/", true],
+  ["/authors/", false],
+])("a guess with a password at %s is a login: %s", (path, expected) => {
+  const accounts = new Accounts();
+  const guess = { origin: "", method: "POST", encoding: "json", isLoose: true } as const;
+  accounts.consider({ ...guess, path, fields: fieldsOf(["username", "password"]) });
+  expect(accounts.surestLogin !== undefined).toBe(expected);
 });
 
 test("a known account is encoded as its form needs", () => {

@@ -38,6 +38,12 @@ export class Accounts {
     return this.#all.filter((each) => !isSignUp(each));
   }
 
+  /** The one that a message may name. A guess counts only if its path says so, because some servers answer at any path. */
+  get surestLogin(): Proposal | undefined {
+    const { logins } = this;
+    return logins.find(({ isLoose }) => !isLoose) ?? logins.find(({ path }) => ACCOUNT.test(path));
+  }
+
   /** The logins after a sign-up. The form of OAuth2 wants the email address in its field `username`. */
   get loginsOfNewUser(): Proposal[] {
     const byMail = this.logins

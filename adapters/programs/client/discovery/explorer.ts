@@ -15,6 +15,8 @@ const MENDINGS_MAX = 10;
 /** The other requests are kept for a user who has logged in. */
 const GUEST_REQUESTS_MAX = 600;
 const READS_MAX = 24;
+/** The statuses with which Django, Rails and others refuse the header Host. */
+const WRONG_HOST: readonly number[] = [400, 403, 421];
 const USER: Entry = { key: "", value: "tester01" };
 const TOKENS: readonly string[] = [
   "access_token",
@@ -71,6 +73,7 @@ export class Explorer {
 
   async run(): Promise<Pair | null> {
     const { write, login } = this.given;
+    await this.#chooseHost();
     // Otherwise a form for guests would take the place of what the user wants to test.
     if (login !== undefined && !this.#hasLogin && !(await this.#findLogin())) return null;
     if (write !== undefined) return this.#tryGiven(write);
@@ -88,7 +91,7 @@ export class Explorer {
   /** After a search in vain: the login that it has not passed, if there is one. */
   get obstacle(): { readonly lacks: Lack; readonly problem: string } | undefined {
     if (this.#hasLogin) return undefined;
-    const [form] = this.#accounts.logins;
+    const form = this.#accounts.surestLogin;
     const { login } = this.given;
     if (form === undefined) {
       const asker = login ? "--login is given" : this.#denied && "The service asks for a login";
@@ -104,6 +107,16 @@ export class Explorer {
       };
     const problem = `The login at ${place} has refused ${login.user}. Each run begins with empty databases, so the service or --prepare must create that account.`;
     return { lacks: "account", problem };
+  }
+
+  /** Frameworks refuse a name that is not in their list of hosts, and many projects list only the address. */
+  async #chooseHost(): Promise<void> {
+    const { client, server, greeting } = this.trials;
+    const { setup, headers } = this.#login;
+    if (!WRONG_HOST.includes(greeting) || headers.some((each) => /^host:/i.test(each))) return;
+    const byAddress = [...headers, `host: 127.0.0.1:${server.port}`];
+    if (statusOf(await client.send(server, "GET /", byAddress)) !== greeting)
+      this.#become({ setup, headers: byAddress });
   }
 
   async #tryGiven(write: string): Promise<Pair | null> {

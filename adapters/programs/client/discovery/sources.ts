@@ -108,7 +108,7 @@ function bodiesFor(path: string, names: readonly string[]): Proposal[] {
 }
 
 export const ACCOUNT =
-  /regist|sign-?_?(?:up|in)|log-?_?in|\bjoin|\/(?:tokens?|sessions?|auth\w*)\/?$/i;
+  /regist|sign-?_?(?:up|in)|log-?_?in|\bjoin|\/(?:tokens?|sessions?|auth(?:enticat\w+|ori[sz]\w+)?)\/?$/i;
 const ACCOUNT_FIELDS: readonly string[] = ["name", "username", "email", "password"];
 
 /** The id of another entry mostly leads nowhere in an empty database. */

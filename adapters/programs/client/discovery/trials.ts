@@ -23,6 +23,8 @@ export const statusOf = ({ text }: Reply): number => Number(/^(\d{3}) /.exec(tex
 
 export class Trials {
   speaksRedis = false;
+  /** The status of its reply to `GET /`. */
+  greeting = 0;
   requests = 0;
   #silences = 0;
   #best: { readonly rank: number; readonly write: Exchange } | null = null;
@@ -36,7 +38,8 @@ export class Trials {
   /** Whether the server speaks a protocol for which there are guesses. */
   async greet(): Promise<boolean> {
     const ping = await this.client.send(this.server, "GET /", []);
-    if (statusOf(ping) < 999) return true;
+    this.greeting = statusOf(ping);
+    if (this.greeting < 999) return true;
     // Redis drops a connection that sends it HTTP.
     this.speaksRedis = /^(?:\+PONG|-NOAUTH)/.test(
       (await this.client.send(this.server, "PING", [])).text,

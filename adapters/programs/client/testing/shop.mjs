@@ -120,6 +120,8 @@ http
   .createServer(async (request, response) => {
     try {
       const { method, url, headers } = request;
+      if (process.env.ALLOWED_HOST && !headers.host.startsWith(process.env.ALLOWED_HOST))
+        return response.writeHead(400).end();
       const raw = await text(request);
       const body = raw.startsWith("{")
         ? JSON.parse(raw)

@@ -2,6 +2,7 @@
 
 import { basename, dirname } from "node:path/posix";
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
+import { follows } from "../../../../sim/scenario/index.js";
 import { FileNode, isOfSdk } from "../../files/index.js";
 import { kept, SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
@@ -169,6 +170,12 @@ function entryOfSdk({ kernel }: Thread, path: string): Entry | undefined {
   return { device: SDK_DEVICE_NUMBER, open: () => new SdkDevice(kernel.owner) };
 }
 
+/** Docker's /dev can be written, so a script that logs to the console only creates a file there that nobody reads. */
+const takesConsole = ({ kernel: { container, owner } }: Thread, path: string): boolean =>
+  path === "/dev/console" &&
+  container !== null &&
+  follows(owner.run.simulation.scenario, "containers-take-console");
+
 function entryAt(thread: Thread, path: string): Entry | undefined {
   const [, pid, tid = pid, name = ""] =
     /^\/proc\/(\d+)(?:\/task\/(\d+))?(?:\/(.*))?$/.exec(path) ?? [];
@@ -179,7 +186,9 @@ function entryAt(thread: Thread, path: string): Entry | undefined {
     return subject && entryOfProcess(subject, name);
   }
   if (isOfSdk(thread.kernel.owner, path)) return entryOfSdk(thread, path);
-  const entry = MACHINE_FILES[path] ?? entryOfNodeLines(thread, path);
+  const entry =
+    MACHINE_FILES[takesConsole(thread, path) ? "/dev/null" : path] ??
+    entryOfNodeLines(thread, path);
   if (entry !== undefined) return typeof entry === "function" ? entry(thread) : entry;
   const names = FOLDERS.get(path);
   const pids = path === "/proc" ? [...thread.kernel.tasks.keys()].map(String) : [];

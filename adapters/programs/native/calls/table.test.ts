@@ -37,7 +37,7 @@ The real kernel serves ${listed(PASSED_CALLS)} and an anonymous \`mmap\`, which 
 
 ## Made-up files
 
-Apart from \`/dev/shm\`, nothing else exists in \`/dev\`, \`/proc\` and \`/sys\`.
+Apart from \`/dev/shm\`, and a \`/dev/console\` that drops what a container writes, nothing else exists in \`/dev\`, \`/proc\` and \`/sys\`.
 
 ${listed(Object.keys(MACHINE_FILES))}
 

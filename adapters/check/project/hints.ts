@@ -9,13 +9,14 @@ const SOURCE = /(?<![._](?:test|spec|min|d))\.(?:[cm]?[jt]s|py|java|kt|go|php|rb
 const API = /(?:openapi|swagger|api-docs).*\.(?:json|ya?ml)$/i;
 const LIMITS = { paths: 300, fields: 40, filesNear: 10, accounts: 3 } as const;
 
-/** A quoted path, with the word before it and the rest of its line. Some frameworks write paths without the first slash. */
+/** A quoted path, with the word before it, and the rest of its line or the call that is chained to it. Some frameworks write paths without the first slash. */
 const QUOTED =
-  /(\w{0,40})(?:\s{0,20}[(=:,[{]){0,3}\s{0,20}(?:(?:value|path)\s?=\s?)?r?["'`](?:([A-Z]{3,6}) )?\^?([\w/:{}<>[\].*?-]{0,80}?)\$?["'`](?=([^\n]{0,40}))/g;
+  /(\w{0,40})(?:\s{0,20}[(=:,[{]){0,3}\s{0,20}(?:(?:value|path)\s?=\s?)?r?["'`](?:([A-Z]{3,6}) )?\^?([\w/:{}<>[\].*?-]{0,80}?)\$?["'`](?=((?:\)\s{0,20}\.)?[^\n]{0,40}))/g;
 const NAMES_ROUTE =
   /^(?:(?:re_)?path|url|route|register|(?:api)?resources?|controller|\w+mapping|(?:http|map)?(?:get|post)|(?:set)?globalprefix)$/i;
 const NAMES_PREFIX =
   /use$|mount|group|prefix|nest|scope|^path$|^route$|controller|requestmapping|base|resource|register/i;
+const ACCOUNT = /regist|sign|log-?in/i;
 /** Rails names a resource with a symbol. */
 const RESOURCE = /\bresources? +:(\w+)/g;
 
@@ -64,11 +65,13 @@ function pathsIn(text: string): string[] {
       inner.map((path) => (path === "/" && prefix !== "" ? prefix : joined(prefix, path))),
     );
   const likely = [...under(tops, [...writes, ...resources]), ...under(tops, prefixes)];
-  const nested = under(under(tops, prefixes.slice(0, 12)), writes.slice(0, 12));
+  const below = under(tops, prefixes.slice(0, 12));
+  const nested = under(below, writes.slice(0, 12));
+  const ofAccounts = under(below, writes.filter((each) => ACCOUNT.test(each)).slice(0, 4));
   const paths = [
     ...new Set([
       ...likely,
-      ...nested.filter((each) => /regist|sign|log-?in/i.test(each)),
+      ...[...ofAccounts, ...nested].filter((each) => ACCOUNT.test(each)),
       ...under(tops, all),
       ...nested,
     ]),

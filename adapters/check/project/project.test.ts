@@ -20,6 +20,12 @@ function project(files: Record<string, string>): string {
 
 test.each([
   [
+    "Express with chained calls",
+    "a.js",
+    'app.use("/v1", v1); v1.use("/auth", auth);\nauth.route("/register")\n  .post((req) => req.body.text);',
+    "/v1/auth/register",
+  ],
+  [
     "Express",
     "a.js",
     'app.use("/v1", v1); v1.use("/notes", notes); notes.post("/", (req) => req.body.text);',

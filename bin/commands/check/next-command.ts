@@ -11,6 +11,9 @@ const QUESTIONS: Readonly<Record<Lack, Question>> = {
     compose === undefined
       ? { procfile: "PROCFILE WITH THE COMMAND" }
       : { overrides: [...overrides, "FILE WITH THE COMMAND"] },
+  service: ({ overrides = [] }) => ({
+    overrides: [...overrides, "FILE WITH THE SERVICES THAT IT NEEDS"],
+  }),
   variable: () => ({ env: ["NAME=VALUE"] }),
   tables: () => ({ prepare: "COMMAND THAT MAKES THE TABLES" }),
   client: () => ({ client: "CLIENT.mjs" }),

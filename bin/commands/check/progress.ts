@@ -55,7 +55,7 @@ export function progress(
     },
     onSlowDrills(ms) {
       const minutes = counted(Math.round(ms / 60_000), "minute");
-      sayAbove(screen, `the service starts slowly, so its drills may take ${minutes}`);
+      sayAbove(screen, `the service starts slowly, so the other drills may take ${minutes}`);
     },
     onDrills(drills, findings) {
       const [subject] = subjects;

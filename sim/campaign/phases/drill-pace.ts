@@ -17,18 +17,21 @@ export const lanesAfter = (
   firstRunMs: number,
 ): number => (startsCold && firstRunMs < SLOW_MS ? 1 : Math.min(size, LANES_MAX));
 
-/** The first run starts the servers once. The drills start them so many times as often, with their restarts and longer audits. */
-const STARTS_PER_DRILL = 1.5;
+/** The later drills take about so many times as long as the first, because some of them restart the user's servers. */
+const LATER_DRILLS = 1.5;
 /** Shorter drills fit into the usual time of a check, and need no notice. */
 const NOTICED_MS = 60_000;
 
-/** A rough estimate of the drills' real time; undefined if that is short. */
+/**
+ * A rough estimate of the real time of the other drills; undefined if that is short. The first run would be a worse measure, because it
+ * may make a first start and hundreds of writes.
+ */
 export function slowDrillsMs(
-  firstRunMs: number,
-  drills: number,
+  firstDrillMs: number,
+  others: number,
   lanes: number,
 ): number | undefined {
-  const ms = (firstRunMs * drills * STARTS_PER_DRILL) / lanes;
+  const ms = (firstDrillMs * others * LATER_DRILLS) / lanes;
   return ms < NOTICED_MS ? undefined : ms;
 }
 

@@ -183,6 +183,12 @@ test("side by side, the late start begins first, and the rows keep their order",
   expect(done).toEqual([-1, 0, 1, 2, 3, 4, 5]);
 });
 
+test("the drills end at a rate limit, because they must begin again", async () => {
+  const runner = scriptedRunner({ ...PASSED, audit: { room: { maxWrites: 3 } } as never });
+  await runDrills(runner, { scenario }, drillsFor(scenario), {});
+  expect(runner.tasks).toHaveLength(1);
+});
+
 test("the drills end at a limit of the simulation, which blames nobody", async () => {
   const drills = drillsFor(scenario);
   await runDrills(

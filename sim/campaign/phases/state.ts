@@ -48,7 +48,7 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly hasUsualTime?: boolean | undefined;
   readonly exploration?: Exploration | undefined;
   readonly onFirstRun?: ((audit: AuditResult) => void) | undefined;
-  /** Called before drills that will probably take long, with that real time in ms. */
+  /** Called after the first drill if the others will probably take long, with that real time in ms. */
   readonly onSlowDrills?: ((ms: number) => void) | undefined;
   /** Called before the first drill, and after each. */
   readonly onDrills?:

@@ -119,11 +119,14 @@ async function drill(check: Check): Promise<"ended" | Subject | undefined> {
   const drills = drillsOf(subject.scenario, audit);
   if (drills.length === 0) return undefined;
   const found = () => findingsOfDrills(subject, drills, limits.accepted);
-  const onDrills = () => limits.onDrills?.(drills, found());
+  const [lanes, beganMs] = [lanesAfter(again, firstRun.tookMs), Date.now()];
+  const onDrills = (): void => {
+    limits.onDrills?.(drills, found());
+    if (drills.filter(({ verdict }) => verdict).length !== 1) return;
+    const slowMs = slowDrillsMs(Date.now() - beganMs, drills.length - 1, lanes);
+    if (slowMs !== undefined) limits.onSlowDrills?.(slowMs);
+  };
   const { excuseFor } = new Excuser(again, subject, drills, limits);
-  const lanes = lanesAfter(again, firstRun.tookMs);
-  const slowMs = slowDrillsMs(firstRun.tookMs, drills.length, lanes);
-  if (slowMs !== undefined) limits.onSlowDrills?.(slowMs);
   const options = { ...limits, lanes, excuseFor, onDrills };
   const runOpen = () => unlessAborted(runDrills(again, subject, drills, options), limits);
   await runOpen();

@@ -54,6 +54,7 @@ export function keepDotenv(path: string, prefix: string, values: Variables): Dot
     names,
     hash: hashOf(values),
     masks_forms: true,
+    shows_common: true,
   };
   loaded.set(keyOf(spec), { path: resolve(path), values });
   return spec;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { concealRequest } from "./requests.js";
-import { Secrets } from "./secrets.js";
+import { referenceTo, Secrets } from "./secrets.js";
 
 const KEY = 'k3y/Wq+9 "é<x>&=Zp7';
 const values = {
@@ -53,4 +53,18 @@ test("the runs of older logs mask only whole values, and no replies", () => {
   const old = new Secrets([{ prefix: "DOTENV", values }]);
   expect(old.mask(`${KEY} p@ss-Vn41x`)).toBe(`$\{DOTENV_KEY} p@ss-Vn41x`);
   expect(old.hide(KEY)).toBe(KEY);
+});
+
+const named = (name: string) => referenceTo("DOTENV", name);
+
+test.each([
+  [true, "postgres-42", `postgres at 127.0.0.1 refuses ${named("PASSWORD")}`],
+  [true, "postgres", `${named("DRIVER")} at 127.0.0.1 refuses ${named("DRIVER")}`],
+  [false, "postgres-42", `${named("DRIVER")} at ${named("HOST")} refuses ${named("PASSWORD")}`],
+])("with shows_common %s and the password %s, an error reads: %s", (shows, PASSWORD, expected) => {
+  const own = { DRIVER: "postgres", HOST: "127.0.0.1", PASSWORD };
+  const file = { prefix: "DOTENV", values: own, masks_forms: true, shows_common: shows };
+  const known = new Secrets([file]);
+  expect(known.mask(`postgres at 127.0.0.1 refuses ${PASSWORD}`)).toBe(expected);
+  expect(known.reveal(named("HOST"))).toBe("127.0.0.1");
 });

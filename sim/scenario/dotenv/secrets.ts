@@ -7,12 +7,26 @@ const REFERENCE = /(\$\{[\w.-]+\})/g;
 /** Shorter values, such as `true` or `3000`, occur in any output. */
 const MASKED_LENGTH_MIN = 8;
 
+/** These occur in any output, and a check reads that output to learn what a service lacks. */
+const COMMON_VALUES: readonly RegExp[] = [
+  /^(?:|production|development|disabled|database|password|postgres(?:ql)?)$/i,
+  /^(?:\w+:\/\/)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::\d+)?\/?$/,
+];
+
+export const isCommon = (value: string): boolean =>
+  COMMON_VALUES.some((pattern) => pattern.test(value));
+
+/** A common value is masked anyway if a variable with such a name has it. */
+const OF_SECRET = /PASS|PWD|SECRET|KEY|TOKEN|LOGIN/i;
+
 /** The values of one `.env`, and the prefix of their references. */
 interface SecretFile {
   readonly prefix: string;
   readonly values: Variables;
   /** Absent in the logs of releases up to 0.5.0, which must repeat with what those have masked. */
   readonly masks_forms?: boolean | undefined;
+  /** Absent in the logs of releases up to 0.6.0, which have masked a value such as `localhost` too. */
+  readonly shows_common?: boolean | undefined;
 }
 
 type Replace = (text: string) => string;
@@ -53,9 +67,12 @@ export class Secrets {
         }
       }
     }
+    const passwords = this.#chosen(({ name }) => OF_SECRET.test(name)).map(([, value]) => value);
+    const isShown = (value: string): boolean =>
+      files.some((file) => file.shows_common) && isCommon(value) && !passwords.includes(value);
     const masked = this.#chosen(
       ({ name, value, isWhole }) =>
-        value.length >= MASKED_LENGTH_MIN && (isWhole || multiline.has(name)),
+        value.length >= MASKED_LENGTH_MIN && (isWhole || multiline.has(name)) && !isShown(value),
     );
     if (!files.some((file) => file.masks_forms)) {
       this.mask = replacerOf(masked);
@@ -66,7 +83,9 @@ export class Secrets {
       for (const [name, value] of Object.entries(values))
         for (const [suffix, form] of formsOf(value, MASKED_LENGTH_MIN))
           this.#forms.set(referenceTo(prefix, name + suffix), form);
-    this.mask = this.#maskerOf([...masked, ...this.#forms]);
+    // Saved commands may still refer to the forms of a common value.
+    const forms = [...this.#forms].filter(([, form]) => !isShown(form));
+    this.mask = this.#maskerOf([...masked, ...forms]);
     this.hide = this.mask;
   }
 

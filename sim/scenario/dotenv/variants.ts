@@ -1,19 +1,14 @@
 /** The variants of `.env`, such as `.env.local`. A framework reads them itself, so their values are only masked. */
 import { readdirSync } from "node:fs";
 import { readDotenv, type Variables } from "./read.js";
+import { isCommon } from "./secrets.js";
 
 const TEMPLATE = /[._-](?:examples?|samples?|template|tmpl|tpl|dist|defaults?|schema)(?:\.|$)/i;
 
 const SETTING = /(?:^|_)(?:PORT|ENV|ENVIRONMENT|HOST|HOSTNAME|LOG_LEVEL|TZ|LANG|LOCALE)$/;
-/** These occur in any output, and a check reads that output to learn what a service lacks. */
-const COMMON_VALUES: readonly RegExp[] = [
-  /^(?:|production|development|disabled|database|password|postgres(?:ql)?)$/i,
-  /^(?:\w+:\/\/)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::\d+)?\/?$/,
-];
 
 const isHarmless = (name: string, value: string): boolean =>
-  (SETTING.test(name) && /^[\w.:/-]+$/.test(value)) ||
-  COMMON_VALUES.some((pattern) => pattern.test(value));
+  (SETTING.test(name) && /^[\w.:/-]+$/.test(value)) || isCommon(value);
 
 /** The names of the variants in a folder, without templates such as `.env.example`. Empty if the folder cannot be listed. */
 export function variantsIn(folder: string): string[] {

@@ -288,7 +288,7 @@ async function saveServedLog(output: string, ...more: string[]): Promise<Ended> 
 
 /** Options whose value is a path, but no output. `serve --control` and the folders of `update-service` have their own tests. */
 const OTHER_PATHS =
-  /^--(messages|options|override|failures?|properties|plugin|program|procfile|compose|manifests|butane|image|client|upgrade-to|workload|(drain-)?policy|service-account|payloads?|upstream-extra|((in)?to-)?token-file|extension|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|files-dir|data|(web|tls|etcd)-(cacert|cert|key)|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
+  /^--(messages|options|override|dotenv|failures?|properties|plugin|program|procfile|compose|manifests|butane|image|client|upgrade-to|workload|(drain-)?policy|service-account|payloads?|upstream-extra|((in)?to-)?token-file|extension|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|files-dir|data|(web|tls|etcd)-(cacert|cert|key)|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
 
 test("every option that names an output is in the table", async () => {
   const paths = (command: Command, name: string): string[] => [

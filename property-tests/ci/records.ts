@@ -16,7 +16,7 @@ const recordSchema = z.object({
 
 export type JobRecord = z.infer<typeof recordSchema>;
 
-const folder = (): string => process.env.ORRERY_RECORDS ?? join(cacheRoot(), "ci");
+const folder = (): string => process.env.ORRERY_CI_RECORDS ?? join(cacheRoot(), "ci");
 const pathOf = (job: string): string => join(folder(), `${encodeURIComponent(job)}.json`);
 
 /** Undefined if the record is missing or damaged. */

@@ -32,7 +32,7 @@ function ci(words: string, variables = {}) {
     ROOT,
     BEFORE: "",
     ORRERY_TESTS: "ci",
-    ORRERY_RECORDS: "records",
+    ORRERY_CI_RECORDS: "records",
     ...variables,
   };
   return spawnSync("bash", ["run", ...words.split(" ").filter(Boolean)], {
@@ -96,11 +96,11 @@ describe.skipIf(process.platform !== "linux")("one run of CI after the other", (
   test.each([
     ["only names a late job if it has no records", "records/none", 0, "left for later"],
     ["fails for a late job that its records make due", "records", 1, "NOT RUN, although it is due"],
-  ])("the gate %s", (_, ORRERY_RECORDS, code, words) => {
+  ])("the gate %s", (_, ORRERY_CI_RECORDS, code, words) => {
     file(PLAN, `${FILES[PLAN]} // changed`);
     const { status, stdout } = ci("", {
       CI: "true",
-      ORRERY_RECORDS,
+      ORRERY_CI_RECORDS,
       BEFORE: "ORRERY_CI_DEADLINE=1",
     });
     expect(stdout).toContain(`${words}: ${PLAN}`);

@@ -39,6 +39,17 @@ export function withRuleDefaults<Given extends Options>(options: Given, isSearch
   };
 }
 
+/** {@link withRuleDefaults} for `run`, which prints no command that would have to name the corrections. */
+export function withRulesOfRun<Given extends Options & { readonly optionsFile?: unknown }>(
+  typed: Given,
+): Given & Pick<Scenario, "corrections"> {
+  // `run` has taken an options file since 0.6.0.
+  const implied = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
+  const flags = withRuleDefaults({ ...implied, ...typed }, false);
+  const isCorrected = typed.rules === undefined && flags.rules === RULES_OF_0_6;
+  return isCorrected ? { ...flags, corrections: NEWEST_RULES } : flags;
+}
+
 /** What a command that names one run says on standard error, if it has got older rules or a day without asking for them. */
 export function noteOnRules(typed: Options, scenario: Scenario): string | null {
   const { programs, programRules, date } = scenario;

@@ -32,7 +32,6 @@ import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import {
   hasTrials,
-  RULES_OF_0_6,
   type Scenario,
   UNNAMED_RULES,
   WORTH_SLEEPING,
@@ -57,7 +56,7 @@ import { readKeptFailure } from "../../flags/kept-failure.js";
 import { type Options, readOptions } from "../../flags/options.js";
 import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
-import { noteOnRules, withRuleDefaults } from "../../flags/rules.js";
+import { noteOnRules, withRulesOfRun } from "../../flags/rules.js";
 import { accept, choosePlan, EXIT, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
@@ -108,9 +107,7 @@ async function runAndReport(
   typed: RunFlags,
   command: Command,
 ): Promise<void> {
-  // `run` has taken an options file since 0.6.0.
-  const implied = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
-  const flags = withRuleDefaults({ ...implied, ...typed }, false);
+  const flags = withRulesOfRun(typed);
   if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
   warnOfAllowedAddons(flags);
   keepHeapSmall();

@@ -52,6 +52,8 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
   readonly from?: number;
   /** Whether the given requests were denied, so that the check of a folder looks for the login. False once it has looked. */
   readonly findsLogin?: boolean;
+  /** Whether the check of a folder has added `prepare` after a table was missing. */
+  readonly hasGuessedPrepare?: true;
   readonly optionsFile?: string | undefined;
   /** The words that this file has added. */
   readonly wordsOfFile?: readonly string[];

@@ -1,12 +1,11 @@
 /** Looks at the folder of a project: which file says how it starts, and what its source code suggests about its requests. */
 export { hintsIn } from "./hints.js";
+export { migrationFor, migrationForEntries, migrationOnDemand } from "./migrations.js";
 export { shellVariablesIn } from "./shell-variables.js";
 export {
   composeFileIn,
   exampleBeside,
   lacksPackages,
-  migrationFor,
-  migrationForEntries,
   startFileIn,
 } from "./start-files.js";
 export { urlsInFiles, urlsInSettings } from "./urls.js";

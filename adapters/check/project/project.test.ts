@@ -4,7 +4,14 @@ import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { cluster } from "../cluster/index.js";
 import { namedDatabases, neededDatabases } from "../procfile/index.js";
-import { hintsIn, migrationFor, startFileIn, urlsInFiles, urlsInSettings } from "./index.js";
+import {
+  hintsIn,
+  migrationFor,
+  migrationOnDemand,
+  startFileIn,
+  urlsInFiles,
+  urlsInSettings,
+} from "./index.js";
 
 const { at } = scratch();
 let projects = 0;
@@ -88,6 +95,23 @@ test("Django starts by manage.py, and migrates first unless its Procfile does", 
   expect(startFileIn(folder)).toBe(join(folder, "manage.py"));
   expect(migrationFor(join(folder, "manage.py"))).toContain("migrate");
   expect(migrationFor(join(folder, "Procfile"))).toBeUndefined();
+});
+
+const withScripts = (scripts: object) => ({ "package.json": JSON.stringify({ scripts }) });
+
+test.each<[Record<string, string>, string | undefined]>([
+  [{ "alembic.ini": "" }, "alembic upgrade head"],
+  [withScripts({ "migration:create": "a", "migration:run": "b" }), "npm run migration:run"],
+  [
+    { ...withScripts({ migrate: "prisma migrate dev" }), "prisma/migrations/1.sql": "" },
+    "npx prisma migrate deploy",
+  ],
+  [withScripts({ "migrate:down": "a" }), undefined],
+  [{ "package.json": "{" }, undefined],
+])("after a missing table, a project with %j gets the migration %s", (files, expected) => {
+  const procfile = join(project({ Procfile: "web: node a.js", ...files }), "Procfile");
+  expect(migrationFor(procfile)).toBeUndefined();
+  expect(migrationOnDemand(procfile)).toBe(expected);
 });
 
 const SERVER = { Procfile: "web: node a.js", "a.js": "" };

@@ -2,14 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readText } from "../../../sim/scenario/index.js";
 import { DEFAULT_NAMES } from "../compose/index.js";
-import {
-  defaultLineOf,
-  type Entries,
-  exampleFor,
-  foldersAbove,
-  START_FILES,
-} from "../procfile/index.js";
-import { filesIn } from "./files.js";
+import { defaultLineOf, exampleFor, foldersAbove, START_FILES } from "../procfile/index.js";
 
 export const composeFileIn = (folder: string): string | undefined =>
   DEFAULT_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
@@ -38,44 +31,3 @@ export const exampleBeside = (procfile: string): string | undefined =>
   OWN_SETTINGS.some((name) => existsSync(join(dirname(procfile), name)))
     ? undefined
     : exampleFor(join(dirname(procfile), ".env"));
-
-/** How frameworks make their tables, by the file that marks each. */
-const MIGRATIONS: readonly (readonly [file: string, command: string])[] = [
-  ["manage.py", "python3 manage.py migrate --noinput"],
-  ["db/migrate", "ruby bin/rails db:migrate"],
-];
-
-/** The usual command that makes the project's tables; undefined if there is none, or if its own start may do that. */
-export function migrationFor(procfile: string): string | undefined {
-  const read = readText(procfile);
-  const isOwn =
-    defaultLineOf(procfile) === undefined &&
-    read.ok &&
-    /^release\s*:|migrate|\.sh\b/m.test(read.value);
-  return isOwn ? undefined : migrationIn(dirname(procfile));
-}
-
-/** It fails if the user exists, or if the project's own model of a user has further fields. */
-const SUPERUSER =
-  "sh -c 'DJANGO_SUPERUSER_USERNAME=tester DJANGO_SUPERUSER_EMAIL=tester@example.com DJANGO_SUPERUSER_PASSWORD=tester python3 manage.py createsuperuser --noinput || true'";
-
-/** Few projects of Django have a sign-up. The account costs one more start, so only a project with a login gets it. */
-function needsUser(folder: string): boolean {
-  const guard =
-    /login_?required|permission_?required|IsAuthenticated|LOGIN_URL|admin\.site\.register|@admin\.register/i;
-  for (const { text } of filesIn(folder, /\.py$/)) if (guard.test(text)) return true;
-  return false;
-}
-
-/** `migrationFor` a Compose file or a Dockerfile. */
-export function migrationForEntries(path: string, { servers, jobs }: Entries): string | undefined {
-  const isOwn = [...servers, ...jobs].some(({ command = "" }) =>
-    /migrate|db:prepare/.test(command),
-  );
-  return isOwn ? undefined : migrationIn(join(dirname(path), servers[0]?.folder ?? ""));
-}
-
-function migrationIn(folder: string): string | undefined {
-  const [file, command] = MIGRATIONS.find(([name]) => existsSync(join(folder, name))) ?? [];
-  return file === "manage.py" && needsUser(folder) ? `${command} && ${SUPERUSER}` : command;
-}

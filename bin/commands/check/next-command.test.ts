@@ -8,6 +8,7 @@ test.each<[Partial<AuditResult>, Options, string | undefined]>([
   [{ lacks: "command" }, { compose: "c.yml" }, "--compose c.yml --override FILE WITH THE COMMAND"],
   [{ lacks: "login" }, { env: ["A=1"] }, "--env A=1 --login USER:PASSWORD"],
   [{ lacks: "variable" }, { env: ["A=1"] }, "--env A=1 --env NAME=VALUE"],
+  [{ lacks: "variable" }, { hasGuessedPrepare: true }, "--prepare COMMAND THAT MAKES THE TABLES"],
   [
     { lacks: "account" },
     { login: "ann:secret", prepare: "migrate" },

@@ -28,7 +28,9 @@ const QUESTIONS: Readonly<Record<Lack, Question>> = {
 /** The options that the user must give next; undefined if the first run does not tell. */
 export function questionAfter(found: Options, audit: AuditResult | undefined): Options | undefined {
   const { lacks, guessedPath = "/PATH" } = audit ?? {};
-  return lacks && QUESTIONS[lacks](found, guessedPath);
+  // The server had its variables before, so the guessed migration is what fails.
+  const lack = lacks === "variable" && found.hasGuessedPrepare ? "tables" : lacks;
+  return lack && QUESTIONS[lack](found, guessedPath);
 }
 
 /** The words of the user's command, with the options of a question. @param typed - without secrets */

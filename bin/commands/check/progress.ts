@@ -75,7 +75,9 @@ export function progress(
         rows: drilled,
       });
     },
-    onVerdict(index, { seed, failed, broken, tested }, tally) {
+    onVerdict(index, { seed, failed, broken, tested, audit }, tally) {
+      // No seed follows such a run, and the report or the next round says why.
+      if (subjects.length === 1 && audit?.outcome === "unfit") return;
       // That run has tested nothing, so it is no seed that has passed.
       if (subjects.length === 1 && tested?.programs.some(({ spins }) => spins !== undefined)) {
         screen.show({ title: "a program waits in a loop without system calls", rows: drilled });

@@ -45,6 +45,14 @@ test.each([
   expect(accounts.surestLogin !== undefined).toBe(expected);
 });
 
+test.each([
+  ["/v1/create_user", true],
+  ["/users/create", true],
+  ["/v1/login_user", false],
+])("a form with a password at %s is a sign-up: %s", (path, expected) => {
+  expect(accountsWith(path).signUps.length > 0).toBe(expected);
+});
+
 test("a known account is encoded as its form needs", () => {
   const logins = accountsWith("/login").loginsOf({ user: "ann", password: "a&b c" });
   expect(logins.map(requestOf)).toEqual(["POST /login username=ann&p=a%26b%20c"]);

@@ -6,7 +6,8 @@ import { localPath } from "./html.js";
 import { PASSWORD, type Proposal, VALUE } from "./proposal.js";
 import { ACCOUNT } from "./sources.js";
 
-const SIGN_UP = /regist|sign-?_?up|\bjoin|\/(?:users?|accounts?)\/?$/i;
+const SIGN_UP =
+  /regist|sign-?_?up|\bjoin|\/(?:(?:create|new|add)[_-]?)?(?:users?|accounts?)(?:\/(?:create|new|add))?\/?$/i;
 /** Each account is tried at so many, and each try may cost a slow hash. */
 const LOGINS_MAX = 4;
 

@@ -80,6 +80,8 @@ export const requestOf = (proposal: Proposal): string =>
 /** What a field is given in turn, if a refusal names it and does not say what it wants. */
 const ALTERNATIVES: readonly unknown[] = [
   `${VALUE} was written by the check`,
+  // The name of a person often takes no digits.
+  "Tester",
   1,
   true,
   DAY,
@@ -94,11 +96,14 @@ const NO_NAMES = /^(?:is|are|the|field|fields|error|errors|message|msg|type|code
 /** How much of a refusal belongs to the field that it has just named. */
 const REASON_LENGTH = 60;
 
-/** Where a refusal names a field. Rails writes first_name as "First name". A key of the refusal itself, as in "name":"TypeError", is no field. */
+/** Where a refusal names a field. Rails writes first_name as "First name", and a gateway for gRPC writes firstName as first_name. A key of the refusal itself, as in "name":"TypeError", is no field. */
 const placeOf = (name: string, text: string): number =>
   /^\w+$/.test(name)
     ? text.search(
-        new RegExp(`\\b${name.replaceAll("_", "[_ ]")}\\b(?!":(?:"\\w*Error|\\d{3}))`, "i"),
+        new RegExp(
+          `\\b${name.replace(/_|(?<=[a-z])(?=[A-Z])/g, "[_ ]?")}\\b(?!":(?:"\\w*Error|\\d{3}))`,
+          "i",
+        ),
       )
     : -1;
 

@@ -32,6 +32,13 @@ test.each([
   expect(JSON.parse(JSON.stringify(mended(loose("title", "size"), refusal)))).toEqual(fields);
 });
 
+test("a name that takes no digits gets letters, also if the refusal spells the field differently", () => {
+  const refusal = '{"field":"full_name","description":"must contain only letters"}';
+  const first = loose("fullName");
+  const second = { ...first, fields: mended(first, refusal) ?? {} };
+  expect(mended(second, refusal)).toEqual({ fullName: "Tester" });
+});
+
 test("OpenAPI gives the required fields and the texts, and follows only its own references", () => {
   const parcel = {
     required: ["size", "grams", "sender"],

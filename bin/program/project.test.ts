@@ -101,6 +101,11 @@ test.each([
     "form",
     /write: POST \/wishes _csrf=\{_csrf\}&wish%5Btext%5D=\{value\}.*POST \/join.*POST \/enter/s,
   ],
+  [
+    "a page that only the administrator may use",
+    "staff --env ADMIN_NAME=boss --env ADMIN_PASSWORD=boss",
+    /write: POST \/admin\/ .*POST \/login .*who=boss/s,
+  ],
 ])("the requests are found behind %s", async (_, style, options) => {
   const { code, out } = await check(`--env STYLE=${style} --env LAZY=1`);
   expect([code, out]).toEqual([1, expect.stringMatching(options)]);
@@ -126,7 +131,7 @@ test("--prepare runs before the server, and one that always fails is told with i
     "needs.mjs":
       'import fs from "node:fs";\nfs.readFileSync("tables");\nawait import("./shop.mjs");',
     "make.mjs": 'import fs from "node:fs";\nfs.writeFileSync("tables", "", { flag: "wx" });',
-    "broken.mjs": 'throw new Error("no such table: plants");',
+    "broken.mjs": 'console.error("no such table: \\x1b[31mplants");\nprocess.exit(1);',
   };
   expect((await check("--prepare 'node make.mjs'", files)).code).toBe(0);
   const { code, out } = await check("--prepare 'node broken.mjs' --json", files);
@@ -136,6 +141,17 @@ test("--prepare runs before the server, and one that always fails is told with i
     expect.stringMatching(/does not get past broken.mjs.*no such table: plants/s),
   ]);
   expect(tested.programs[0].started).toBeLessThanOrEqual(4);
+});
+
+test("a service that misses a table gets the migration of its package", async () => {
+  const { code, err } = await check("", {
+    "package.json": '{"scripts":{"start":"node needs.mjs","db:migrate":"node make.mjs"}}',
+    "needs.mjs": `import fs from "node:fs";
+      if (!fs.existsSync("tables")) throw new Error("no such table: plants");
+      await import("./shop.mjs");`,
+    "make.mjs": 'import fs from "node:fs";\nfs.writeFileSync("tables", "");',
+  });
+  expect([code, err]).toEqual([0, expect.stringContaining("--prepare 'npm run db:migrate'")]);
 });
 
 test("without its image, a service starts by its Dockerfile, and the printed command repeats the run", async () => {

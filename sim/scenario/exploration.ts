@@ -30,6 +30,8 @@ export interface Discovery {
   readonly write?: string | undefined;
   readonly read?: string | undefined;
   readonly login?: Hints["accounts"][number] | undefined;
+  /** Whether the check has a migration to try. A request that fails for a missing table then ends the search. */
+  readonly hasMigration?: boolean | undefined;
 }
 
 /** A write that was read back, and the servers that took it. */

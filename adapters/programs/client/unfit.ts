@@ -8,10 +8,13 @@ import { type Lives, SETTLED } from "./lives.js";
 /** Servers have so long to form their cluster. */
 export const PATIENCE: Micros = 30 * SECOND;
 
+const MISSING_TABLE =
+  /no such table|(?<!of )relation \S+ does not exist|Table '(?!mysql\.)\S+ doesn't exist/;
+
 /** By the words in which SQLite, PostgreSQL, MySQL and their drivers tell of a mistake. */
 const ADVICE: readonly (readonly [sign: RegExp, text: string, lacks?: Lack])[] = [
   [
-    /no such table|(?<!of )relation \S+ does not exist|Table '(?!mysql\.)\S+ doesn't exist/,
+    MISSING_TABLE,
     "A table is missing. Give the command that makes the tables with --prepare.",
     "tables",
   ],
@@ -30,6 +33,10 @@ export function lacksDatabase({ workload, process }: Client, lives: Lives): bool
     (lives.vainPorts.some((port) => workload.suppliablePorts?.includes(port)) && !lives.mayOpenPort)
   );
 }
+
+/** Whether one of the user's own servers has last complained of a missing table. */
+export const lacksTable = (lives: Lives): boolean =>
+  lives.ownEvidence.some((line) => MISSING_TABLE.test(line));
 
 /** Whether waiting is of no use. */
 export const needsHelp = (client: Client, lives: Lives): boolean =>

@@ -75,14 +75,14 @@ export function progress(
         rows: drilled,
       });
     },
-    onVerdict(index, { seed, failed, broken, tested, audit }, tally) {
-      // No seed follows such a run, and the report or the next round says why.
-      if (subjects.length === 1 && audit?.outcome === "unfit") return;
+    onVerdict(index, { seed, failed, broken, tested, doubts }, tally) {
       // That run has tested nothing, so it is no seed that has passed.
       if (subjects.length === 1 && tested?.programs.some(({ spins }) => spins !== undefined)) {
         screen.show({ title: "a program waits in a loop without system calls", rows: drilled });
         return;
       }
+      // The check ends here, and its report says why.
+      if (subjects.length === 1 && doubts !== undefined) return;
       // A check begins again after it has changed an engine or found a spin.
       runs = subjects.length === 1 ? tally.runs : runs + 1;
       if (!failed || runs > 1) optimize("usual");

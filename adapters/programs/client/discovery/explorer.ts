@@ -59,6 +59,8 @@ export class Explorer {
   #denied: string | undefined;
   /** The user's own setup may only open a page. */
   #hasLogin: boolean;
+  /** What preceded each request before a sign-up. Undefined without one. */
+  #beforeSignUp: Login | undefined;
 
   constructor(
     private readonly trials: Trials,
@@ -85,7 +87,11 @@ export class Explorer {
       const guessed = await this.#search(looseProposals, requestsMax);
       if (guessed !== null || !(await this.#logIn())) return guessed;
     }
-    return (await this.#search(exactProposals)) ?? this.#search(looseProposals);
+    return (
+      (await this.#search(exactProposals)) ??
+      ((await this.#changeUser()) ? await this.#search(exactProposals) : null) ??
+      this.#search(looseProposals)
+    );
   }
 
   /** After a search in vain: the login that it has not passed, if there is one. */
@@ -341,13 +347,21 @@ export class Explorer {
   /** As the account of `--login`, or else as a new user, or else as a user that the service has anyway. */
   async #enterAsAnyone(): Promise<Entered[]> {
     const accounts = this.#accounts;
-    const { login, hints } = this.given;
-    const signedUp = login ? null : await this.#enter(accounts.signUps, "sign-up");
-    const known = (login ? [login] : hints.accounts).flatMap((each) => accounts.loginsOf(each));
+    const signedUp = this.given.login ? null : await this.#enter(accounts.signUps, "sign-up");
+    if (signedUp !== null) this.#beforeSignUp = this.#login;
     const loggedIn =
       (signedUp && (await this.#enter(accounts.loginsOfNewUser, "login"))) ??
-      (await this.#enter(known, "login"));
+      (await this.#enterAsKnownUser());
     return [signedUp ?? [], loggedIn ?? []].flat();
+  }
+
+  #enterAsKnownUser(): Promise<Entered | null> {
+    const { login, hints } = this.given;
+    const users = login ? [login] : hints.accounts;
+    return this.#enter(
+      users.flatMap((each) => this.#accounts.loginsOf(each)),
+      "login",
+    );
   }
 
   /** Returns false if it cannot log in, or has done so before. */
@@ -355,16 +369,32 @@ export class Explorer {
     const entered = this.#hasLogin ? [] : await this.#enterAsAnyone();
     if (entered.length === 0) return false;
     this.#hasLogin = true;
+    await this.#keep(entered);
+    return true;
+  }
+
+  /** A new user may have no right to store anything, while the administrator has. Returns false if the user stays the same. */
+  async #changeUser(): Promise<boolean> {
+    const [guest, member] = [this.#beforeSignUp, this.#login];
+    if (guest === undefined) return false;
+    this.#login = guest;
+    const entered = await this.#enterAsKnownUser();
+    if (entered === null) this.#login = member;
+    else await this.#keep([entered]);
+    return entered !== null;
+  }
+
+  /** Lets these steps precede each request, and finds the header for their token. */
+  async #keep(entered: readonly Entered[]): Promise<void> {
     const setup = [...entered.flatMap(({ steps }) => steps), ...this.#login.setup];
     const token = entered.findLast((each) => each.token !== undefined)?.token;
     const { headers } = this.#login;
     for (const header of token === undefined ? [] : TOKEN_HEADERS) {
       this.#become({ setup, headers: [...headers, `${header}{${token}}`] });
-      if (this.#denied === undefined) return true;
-      if (!this.#accounts.asksForLogin(await this.#ask(this.#denied))) return true;
+      if (this.#denied === undefined) return;
+      if (!this.#accounts.asksForLogin(await this.#ask(this.#denied))) return;
     }
     this.#become({ setup, headers });
-    return true;
   }
 
   #become(login: Login): void {

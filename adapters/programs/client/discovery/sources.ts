@@ -54,6 +54,12 @@ async function pageAt(ask: Ask, path: string): Promise<ReturnType<typeof readPag
 const rankOf = (path: string): number =>
   2 * Number(ADMIN.test(path)) - Number(PROMISING.test(path));
 
+/** No page may link to these, and seldom to that of the administrator. */
+const unlinkedPages = ({ paths }: Hints): string[] => [
+  ...paths.filter((each) => PROMISING.test(each)).slice(0, PAGES_MAX / 4),
+  ...paths.filter((each) => /^\/admin\/?$/.test(each)),
+];
+
 async function* ofForms(ask: Ask, hints: Hints, askAsOther: Ask): AsyncGenerator<Proposal> {
   const isPage = (path: string): boolean =>
     !HARMFUL.test(path) && !/\{|\.(?!html?|php)\w{2,4}(?:\?|$)/.test(path);
@@ -68,10 +74,7 @@ async function* ofForms(ask: Ask, hints: Hints, askAsOther: Ask): AsyncGenerator
     if (seen.has(path)) continue;
     seen.add(path);
     const page = await pageAt(ask, path);
-    const hinted =
-      seen.size === 1
-        ? hints.paths.filter((each) => PROMISING.test(each)).slice(0, PAGES_MAX / 4)
-        : [];
+    const hinted = seen.size === 1 ? unlinkedPages(hints) : [];
     waiting.push(...[...page.links, ...hinted].filter(isPage));
     waiting.sort((a, b) => rankOf(a) - rankOf(b));
     const mayHaveToken = page.forms.some((form) => form.hidden?.length && !known.has(keyOf(form)));

@@ -1,12 +1,12 @@
 /** Sends guesses to one server, and decides whether a pair of requests keeps values. */
 import { SECOND } from "../../../../core/kernel/index.js";
-import type { FoundRequests } from "../../../../sim/scenario/index.js";
+import { type FoundRequests, purposeOf } from "../../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
 import { type Reply, shows, splitRequest } from "../protocols.js";
 import { Requests } from "../requests.js";
-import { lacksDatabase } from "../unfit.js";
+import { lacksDatabase, lacksTable } from "../unfit.js";
 
 /** What precedes each request. */
 export type Login = Pick<FoundRequests, "setup" | "headers">;
@@ -21,12 +21,15 @@ const WAITS_MAX = 15;
 
 export const statusOf = ({ text }: Reply): number => Number(/^(\d{3}) /.exec(text)?.[1] ?? 999);
 
+const isPage = ({ text }: Reply): boolean => /^[1-4]\d\d \s*</.test(text);
+
 export class Trials {
   speaksRedis = false;
   /** The status of its reply to `GET /`. */
   greeting = 0;
   requests = 0;
   #silences = 0;
+  #needsMigration = false;
   #best: { readonly rank: number; readonly write: Exchange } | null = null;
 
   constructor(
@@ -52,6 +55,7 @@ export class Trials {
     return (
       this.requests >= REQUESTS_MAX ||
       this.#silences >= SILENCES_MAX ||
+      this.#needsMigration ||
       lacksDatabase(this.client, this.lives)
     );
   }
@@ -87,6 +91,9 @@ export class Trials {
     for (let waits = 0; reply.outcome === "closed" && waits < WAITS_MAX; waits++)
       reply = await client.sleep(SECOND).then(() => client.send(server, line, headers));
     if (reply.outcome === "silent" || reply.outcome === "closed") this.#silences++;
+    // The page for such a failure can cost a second, and each further guess would get it.
+    const { hasMigration } = purposeOf(client.workload, "first-run")?.discovery ?? {};
+    if (hasMigration && /^5\d\d /.test(reply.text)) this.#needsMigration = lacksTable(this.lives);
     return reply;
   }
 
@@ -95,7 +102,9 @@ export class Trials {
     const status = statusOf(write);
     if (status === 404 || status === 405 || this.isOver) return;
     // A server that fails says more about the obstacle than one that merely repeats a request.
-    const rank = status >= 500 ? 4 : status < 400 ? 3 : status === 401 || status === 403 ? 1 : 2;
+    // A page comes back for any method, so it is no sign of a write.
+    const isAccepted = status < 400 && !isPage(write);
+    const rank = status >= 500 ? 4 : isAccepted ? 3 : status === 401 || status === 403 ? 1 : 2;
     if (rank > (this.#best?.rank ?? 0)) this.#best = { rank, write };
   }
 
@@ -114,8 +123,7 @@ export class Trials {
     if (this.#best === null) return [`${tried}, and none found a route that takes a write`];
     const { write } = this.#best;
     const request = this.client.hide(write.request.split(" ", 2).join(" "));
-    const isPage = /^[1-4]\d\d \s*</.test(write.text);
-    const reply = isPage ? statusOf(write) : this.client.quote(write);
+    const reply = isPage(write) ? statusOf(write) : this.client.quote(write);
     return [`${tried}; the best guess: "${request}" got ${reply}`];
   }
 

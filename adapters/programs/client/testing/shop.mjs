@@ -49,6 +49,7 @@ const page = (body) => [200, `<html><body>${body}</body></html>`];
 const form = (action, controls) =>
   `<form method=POST action='${action}'><input type=hidden name=_csrf value="a&amp;b">${controls}<button>Save</button></form>`;
 const users = new Map();
+const ADMIN = "/admin/";
 let [writes, minute] = [0, 0];
 
 const STYLES = {
@@ -112,6 +113,21 @@ const STYLES = {
     if (!users.has(sid)) return [302, "", { location: "/door" }];
     if (route === "POST /") return [302, "", { location: `/?${await store({ wish: body.wish })}` }];
     return page(`${JSON.stringify(await list())}${own("<input name=wish>")}`);
+  },
+  /** Anyone can sign up, but only the administrator has a form, to which no page links. */
+  async staff({ route, body, headers }) {
+    const account = "<input name=who><input name=secret type=password>";
+    users.set(process.env.ADMIN_NAME, process.env.ADMIN_PASSWORD);
+    if (route === "GET /join" || route === "GET /login") return page(form("", account));
+    if (route === "POST /join")
+      return [302, "", { location: `/login?${users.set(body.who, body.secret).size}` }];
+    if (route === "POST /login" && users.get(body.who) === body.secret)
+      return [302, "", { location: "/", "set-cookie": `sid=${body.who}` }];
+    if (route === "GET /") return page("<a href=join>Sign up</a><a href=login>Log in</a>");
+    if (!route.endsWith(ADMIN)) return [404];
+    if (headers.cookie !== `sid=${process.env.ADMIN_NAME}`) return [403];
+    if (route.startsWith("POST")) await store({ wish: body.wish });
+    return page(`${JSON.stringify(await list())}${form(ADMIN, "<input name=wish>")}`);
   },
   nothing: ({ body }) => [200, body],
 };

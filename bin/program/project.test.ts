@@ -106,6 +106,12 @@ test.each([
     "staff --env ADMIN_NAME=boss --env ADMIN_PASSWORD=boss",
     /write: POST \/admin\/ .*POST \/login .*who=boss/s,
   ],
+  ["a guard that denies all paths", "guarded", /setup: POST \/auth\/signin .*Bearer \{token\}/s],
+  [
+    "the user's setup, without the header for its token",
+    `guarded --setup 'POST /auth/signin {"password":"admin"}'`,
+    /Authorization: Bearer \{token\}/,
+  ],
 ])("the requests are found behind %s", async (_, style, options) => {
   const { code, out } = await check(`--env STYLE=${style} --env LAZY=1`);
   expect([code, out]).toEqual([1, expect.stringMatching(options)]);

@@ -18,6 +18,7 @@ const QUESTIONS: Readonly<Record<Lack, Question>> = {
   tables: () => ({ prepare: "COMMAND THAT MAKES THE TABLES" }),
   client: () => ({ client: "CLIENT.mjs" }),
   login: () => ({ login: "USER:PASSWORD" }),
+  basic: () => ({ headers: ["Authorization: Basic USER:PASSWORD IN BASE64"] }),
   account: ({ prepare }) => ({
     prepare: `${prepare === undefined ? "" : `${prepare} && `}COMMAND THAT CREATES THE ACCOUNT`,
   }),

@@ -52,6 +52,20 @@ test.each([
   expect(open({ ...SERVER, "compose.yaml": compose }).said).toMatch(said);
 });
 
+test.each([
+  ["web: no-such-server", "package.json"],
+  ["web: no-such-server\nworker: node a.js", "Procfile"],
+])("beside a package, the Procfile %j leads to %s", (Procfile, name) => {
+  const files = { Procfile, "package.json": '{"main":"a.js"}', "a.js": "" };
+  const { options, folder } = open(files);
+  expect(options.procfile).toBe(join(folder, name));
+});
+
+test("images choose the Compose file beside a Procfile", () => {
+  const { options } = open({ ...SERVER, "compose.yaml": WITH_TOOL }, { images: ["shop=shop.tar"] });
+  expect(options.compose).toMatch(/compose.yaml$/);
+});
+
 test("the example stands for a missing .env, without its placeholders", () => {
   const example =
     "KEY=change-me\nEMPTY=\nPORT=your-port\nDATABASE_URL=postgres://USER:PASSWORD@HOST:PORT/NAME";

@@ -25,7 +25,7 @@ import {
   urlsInSettings,
 } from "../../../adapters/check/project/index.js";
 import { printable } from "../../../core/view/index.js";
-import type { Scenario } from "../../../sim/scenario/index.js";
+import { readText, type Scenario } from "../../../sim/scenario/index.js";
 import { longOf, wordsOf } from "../../flags/option-table.js";
 import { type Options, pairsOf, ROWS, withoutSecrets } from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
@@ -48,16 +48,23 @@ export function withProject(folder: string, options: Options): Options {
   if ((options.procfile ?? options.compose) !== undefined) return options;
   const [procfile, dockerfile] = [join(folder, "Procfile"), join(folder, "Dockerfile")];
   const compose = composeFileIn(folder);
-  if (existsSync(procfile)) {
+  const startFile =
+    startFileIn(folder) ??
+    (existsSync(dockerfile) && !whyNotStarting(dockerfile, options) ? dockerfile : undefined);
+  // Only containers take images.
+  if (existsSync(procfile) && (compose === undefined || options.images === undefined)) {
+    // A Procfile is for production, and often has a server such as uWSGI that a developer does not install.
+    const why = startFile && hasOnlyWeb(procfile) && whyNotStarting(procfile, options);
+    if (startFile && why && !whyNotStarting(startFile, options)) {
+      say(`using ${startFile}, because ${procfile} cannot run here: ${why}`);
+      return withProcfile(startFile, options);
+    }
     if (compose !== undefined && surveyCompose(compose).hasApplication)
       say(
         `using ${procfile}, and not ${compose}. To check the containers, give ${shellLine("--compose", compose)}`,
       );
     return withProcfile(procfile, options);
   }
-  const startFile =
-    startFileIn(folder) ??
-    (existsSync(dockerfile) && !whyNotStarting(dockerfile, options) ? dockerfile : undefined);
   if (compose !== undefined) return withCompose(compose, options, startFile);
   if (startFile !== undefined) return withProcfile(startFile, options);
   if (options.programs !== undefined) return options;
@@ -69,6 +76,12 @@ export function withProject(folder: string, options: Options): Options {
   return refuseIn(folder, "a folder that does not say how its service starts", expected, advice);
 }
 
+/** Another file cannot stand for a Procfile that also has workers or databases. */
+function hasOnlyWeb(procfile: string): boolean {
+  const text = readText(procfile);
+  return text.ok && !/^(?!web\b|release\b)[\w-]+\s*:/m.test(text.value);
+}
+
 const startOptionsOf = ({ env, without, overrides, dotenv, programs }: Options): StartOptions => ({
   environment: pairsOf(env),
   program: programs?.[0]?.file,
@@ -77,7 +90,7 @@ const startOptionsOf = ({ env, without, overrides, dotenv, programs }: Options):
   dotenv,
 });
 
-/** Undefined if the commands of a Compose file or a Dockerfile are found on this machine. */
+/** Undefined if the commands of a file are found on this machine. */
 function whyNotStarting(path: string, options: Options): string | undefined {
   const read = readStart(path, startOptionsOf(options));
   if (!read.ok) return `found ${read.diagnostics[0]?.found}. ${read.diagnostics[0]?.advice}`;

@@ -53,6 +53,13 @@ test.each([
   expect(accountsWith(path).signUps.length > 0).toBe(expected);
 });
 
+test("a login that asks for the password twice creates the first user", () => {
+  const accounts = new Accounts();
+  const controls = "<input name=user><input name=p type=password><input name=q type=password>";
+  for (const form of formsAt("/login", controls)) accounts.consider(form);
+  expect([accounts.signUps.length, accounts.logins.length]).toEqual([1, 1]);
+});
+
 test("a known account is encoded as its form needs", () => {
   const logins = accountsWith("/login").loginsOf({ user: "ann", password: "a&b c" });
   expect(logins.map(requestOf)).toEqual(["POST /login username=ann&p=a%26b%20c"]);

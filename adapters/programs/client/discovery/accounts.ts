@@ -8,13 +8,17 @@ import { ACCOUNT } from "./sources.js";
 
 const SIGN_UP =
   /regist|sign-?_?up|\bjoin|\/(?:(?:create|new|add)[_-]?)?(?:users?|accounts?)(?:\/(?:create|new|add))?\/?$/i;
-/** Each account is tried at so many, and each try may cost a slow hash. */
-const LOGINS_MAX = 4;
+/** For each account. A try at the right path may cost a slow hash, and behind a guard most paths are wrong guesses. */
+const TRIES_MAX = { paths: 12, bodiesPerPath: 4 } as const;
 
 export const withoutQuery = (path: string): string => path.replace(/\?.*/s, "");
 
 const isSignUp = ({ path, page = "" }: Proposal): boolean =>
   SIGN_UP.test(withoutQuery(path)) || /regist|sign-?_?up/i.test(page);
+
+/** Many services let their first visitor choose a password on the page of the login, and ask for it twice. */
+const createsFirstUser = ({ fields, page = "" }: Proposal): boolean =>
+  ACCOUNT.test(page) && Object.values(fields).filter((value) => value === PASSWORD).length > 1;
 
 function withValues(login: Proposal, change: (value: unknown) => unknown): Proposal {
   const fields = Object.entries(login.fields).map(([name, value]) => [name, change(value)]);
@@ -32,7 +36,7 @@ export class Accounts {
   }
 
   get signUps(): Proposal[] {
-    return this.#all.filter(isSignUp);
+    return this.#all.filter((each) => isSignUp(each) || createsFirstUser(each));
   }
 
   get logins(): Proposal[] {
@@ -60,7 +64,13 @@ export class Accounts {
       if (value === PASSWORD) return password;
       return `${value}`.includes(VALUE) ? user : value;
     };
-    return this.logins.slice(0, LOGINS_MAX).map((login) => withValues(login, own));
+    const { logins } = this;
+    return [...new Set(logins.map(({ path }) => path))]
+      .slice(0, TRIES_MAX.paths)
+      .flatMap((path) =>
+        logins.filter((login) => login.path === path).slice(0, TRIES_MAX.bodiesPerPath),
+      )
+      .map((login) => withValues(login, own));
   }
 
   /** Whether a reply sends a browser to a login. */

@@ -7,6 +7,7 @@ import { valueIn } from "../names.js";
 import { shows, splitRequest } from "../protocols.js";
 import type { Requests } from "../requests.js";
 import { Accounts, withoutQuery } from "./accounts.js";
+import { takesBasic } from "./openapi.js";
 import { mended, PASSWORD, type Proposal, requestOf, VALUE } from "./proposal.js";
 import { ACCOUNT, exactProposals, HARMFUL, looseProposals } from "./sources.js";
 import { type Login, type Pair, statusOf, type Trials } from "./trials.js";
@@ -42,6 +43,10 @@ const filled = (template: string, { key, value }: Entry): string =>
 const isAccepted = (reply: Exchange): boolean =>
   statusOf(reply) < 400 && !(/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
 
+/** The name under which a reply has a token. */
+const tokenIn = (reply: Exchange): string | undefined =>
+  TOKENS.find((name) => /^\d+ \s*\{/.test(reply.text) && valueIn(reply, name) !== undefined);
+
 /** What the server has accepted from a guest. */
 interface Entered {
   readonly steps: readonly string[];
@@ -76,6 +81,8 @@ export class Explorer {
   async run(): Promise<Pair | null> {
     const { write, login } = this.given;
     await this.#chooseHost();
+    if (this.#hasLogin && !this.#login.headers.some((each) => /\{|^authorization:/i.test(each)))
+      await this.#sendTokenOfSetup();
     // Otherwise a form for guests would take the place of what the user wants to test.
     if (login !== undefined && !this.#hasLogin && !(await this.#findLogin())) return null;
     if (write !== undefined) return this.#tryGiven(write);
@@ -98,7 +105,13 @@ export class Explorer {
   get obstacle(): { readonly lacks: Lack; readonly problem: string } | undefined {
     if (this.#hasLogin) return undefined;
     const form = this.#accounts.surestLogin;
-    const { login } = this.given;
+    const { login, hints } = this.given;
+    const mayLackForm = form === undefined || form.isLoose || login !== undefined;
+    if (mayLackForm && this.#denied !== undefined && hints.apis.some(takesBasic))
+      return {
+        lacks: "basic",
+        problem: "The service takes HTTP Basic, and the check has no account for it.",
+      };
     if (form === undefined) {
       const asker = login ? "--login is given" : this.#denied && "The service asks for a login";
       return asker
@@ -123,6 +136,14 @@ export class Explorer {
     const byAddress = [...headers, `host: 127.0.0.1:${server.port}`];
     if (statusOf(await client.send(server, "GET /", byAddress)) !== greeting)
       this.#become({ setup, headers: byAddress });
+  }
+
+  /** Users often give the request of the login, but not the header for its token. */
+  async #sendTokenOfSetup(): Promise<void> {
+    const { setup, headers } = this.#login;
+    const guest = this.trials.visitor({ setup: setup.slice(0, -1), headers });
+    const token = tokenIn(await guest.ask(this.trials.server, setup.at(-1) ?? ""));
+    if (token !== undefined) await this.#keep([{ steps: [], token }]);
   }
 
   async #tryGiven(write: string): Promise<Pair | null> {
@@ -336,10 +357,7 @@ export class Explorer {
         (statusOf(reply) === 200 && /type=["']?password/i.test(reply.text)) ||
         (kind === "login" && this.#accounts.leadsToLogin(reply));
       if (accepted === null || isBack) continue;
-      const token = TOKENS.find(
-        (name) => /^\d+ \s*\{/.test(reply.text) && valueIn(reply, name) !== undefined,
-      );
-      return { steps: [...opening, filled(requestOf(accepted), USER)], token };
+      return { steps: [...opening, filled(requestOf(accepted), USER)], token: tokenIn(reply) };
     }
     return null;
   }

@@ -149,3 +149,12 @@ export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
     ];
   });
 }
+
+/** Whether HTTP Basic is among the ways to log in that a document names. */
+export function takesBasic(document: unknown): boolean {
+  const { securityDefinitions, components } = Object(document);
+  const schemes: Node[] = Object.values(
+    Object(securityDefinitions ?? Object(components).securitySchemes),
+  );
+  return schemes.some((each) => /^basic$/i.test(`${Object(each).scheme ?? Object(each).type}`));
+}

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { readPage } from "./html.js";
-import { proposalsOfApi } from "./openapi.js";
+import { proposalsOfApi, takesBasic } from "./openapi.js";
 import { fieldsOf, mended, type Proposal, requestOf } from "./proposal.js";
 
 const loose = (...names: string[]): Proposal => ({
@@ -37,6 +37,14 @@ test("a name that takes no digits gets letters, also if the refusal spells the f
   const first = loose("fullName");
   const second = { ...first, fields: mended(first, refusal) ?? {} };
   expect(mended(second, refusal)).toEqual({ fullName: "Tester" });
+});
+
+test.each([
+  [{ securityDefinitions: { a: { type: "basic" } } }, true],
+  [{ components: { securitySchemes: { a: { type: "http", scheme: "Basic" } } } }, true],
+  [{ components: { securitySchemes: { a: { type: "http", scheme: "bearer" }, b: null } } }, false],
+])("the document %j takes HTTP Basic: %s", (document, expected) => {
+  expect(takesBasic(document)).toBe(expected);
 });
 
 test("OpenAPI gives the required fields and the texts, and follows only its own references", () => {

@@ -1,6 +1,7 @@
 /** The sources of proposals, the most exact first. Each asks the server only when its turn has come. */
 import type { Hints } from "../../../../sim/scenario/index.js";
 import type { Exchange } from "../exchange.js";
+import { isDenial } from "../protocols.js";
 import { keyOf, readPage, withTokens } from "./html.js";
 import { API_PATHS, proposalsOfApi } from "./openapi.js";
 import { fieldsOf, type Proposal } from "./proposal.js";
@@ -112,6 +113,7 @@ function bodiesFor(path: string, names: readonly string[]): Proposal[] {
 
 export const ACCOUNT =
   /regist|sign-?_?(?:up|in)|log-?_?in|\bjoin|\/(?:tokens?|sessions?|auth(?:enticat\w+|ori[sz]\w+)?)\/?$/i;
+const LOGIN = /(?:sign|log)-?_?in\/?$/i;
 const ACCOUNT_FIELDS: readonly string[] = ["name", "username", "email", "password"];
 
 /** The id of another entry mostly leads nowhere in an empty database. */
@@ -129,8 +131,12 @@ export async function* looseProposals(
   };
   // Some servers give one reply to all paths that they do not know.
   const unknown = ["", await probe("/no-such-route")];
+  const isGuarded = isDenial(await ask("POST /no-such-route {}"));
   for (const path of paths.filter((each) => !each.includes("{") && !HARMFUL.test(each))) {
-    if (unknown.includes(await probe(path))) continue;
+    const reply = await probe(path);
+    // A guard that denies each unknown path replies just as a login does to an empty request.
+    const mayBeLogin = isGuarded && reply !== "" && LOGIN.test(path);
+    if (unknown.includes(reply) && !mayBeLogin) continue;
     const isOfUsers = ACCOUNT.test(path) || /\/(?:users?|accounts?)\/?$/.test(path);
     if (isOfUsers) yield* bodiesFor(path, ACCOUNT_FIELDS);
     if (ACCOUNT.test(path)) continue;

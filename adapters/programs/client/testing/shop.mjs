@@ -49,7 +49,7 @@ const page = (body) => [200, `<html><body>${body}</body></html>`];
 const form = (action, controls) =>
   `<form method=POST action='${action}'><input type=hidden name=_csrf value="a&amp;b">${controls}<button>Save</button></form>`;
 const users = new Map();
-const ADMIN = "/admin/";
+const [ADMIN, SIGN_IN] = ["/admin/", "/auth/signin"];
 let [writes, minute] = [0, 0];
 
 const STYLES = {
@@ -128,6 +128,13 @@ const STYLES = {
     if (headers.cookie !== `sid=${process.env.ADMIN_NAME}`) return [403];
     if (route.startsWith("POST")) await store({ wish: body.wish });
     return page(`${JSON.stringify(await list())}${form(ADMIN, "<input name=wish>")}`);
+  },
+  /** Its guard denies each unknown path just as its login denies a wrong account. */
+  guarded({ route, body, headers }) {
+    if (route === `POST ${SIGN_IN}`)
+      return body.password === "admin" ? [200, { token: "t0k3n" }] : [401];
+    if (headers.authorization !== "Bearer t0k3n") return [401];
+    return STYLES.json({ route, body });
   },
   nothing: ({ body }) => [200, body],
 };

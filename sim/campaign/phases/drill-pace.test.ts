@@ -17,6 +17,10 @@ test.each([
   expect(lanesAfter({ size, startsCold: true }, firstRunMs)).toBe(lanes);
 });
 
+test("threads that an earlier round has started take drills after a quick first run too", () => {
+  expect(lanesAfter({ size: 8, startsCold: true, started: 2 }, 1_000)).toBe(2);
+});
+
 function kindOf({ plan, scenario: { workload } }: RunTask): string {
   return workload?.purpose?.kind ?? (plan === null ? "seed" : "drill");
 }

@@ -11,11 +11,15 @@ const SLOW_MS = 6_000;
 /** The longest drill takes about a quarter of all, and each lane may hold a JVM. */
 const LANES_MAX = 4;
 
-/** @param firstRunMs - the real time of the run without faults */
+/**
+ * A check that has begun again has a quick first run, because its threads have the first start behind them. So those threads count too.
+ *
+ * @param firstRunMs - the real time of the run without faults
+ */
 export const lanesAfter = (
-  { size, startsCold }: Pick<Runner, "size" | "startsCold">,
+  { size, startsCold, started = 1 }: Pick<Runner, "size" | "startsCold" | "started">,
   firstRunMs: number,
-): number => (startsCold && firstRunMs < SLOW_MS ? 1 : Math.min(size, LANES_MAX));
+): number => Math.min(startsCold && firstRunMs < SLOW_MS ? started : size, LANES_MAX);
 
 /** The later drills take about so many times as long as the first, because some of them restart the user's servers. */
 const LATER_DRILLS = 1.5;

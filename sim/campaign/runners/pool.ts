@@ -58,6 +58,10 @@ export class Pool implements Runner {
     this.size = Math.max(size, 1);
   }
 
+  get started(): number {
+    return this.#all.size;
+  }
+
   run(task: RunTask, signal?: AbortSignal): Promise<RunVerdict> {
     // Each thread has a listener, and Node would warn of more than ten.
     if (signal !== undefined) setMaxListeners(0, signal);

@@ -2,7 +2,13 @@
 
 import type { Command } from "commander";
 import type { Cluster, ProgramOptions, Settings } from "../../adapters/check/cluster/index.js";
-import { concealRequest, mapRequests, type Scenario, secretsOf } from "../../sim/scenario/index.js";
+import {
+  concealRequest,
+  mapRequests,
+  type ProgramRules,
+  type Scenario,
+  secretsOf,
+} from "../../sim/scenario/index.js";
 import {
   addOptions,
   longOf,
@@ -52,6 +58,8 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
   readonly from?: number;
   /** Whether the given requests were denied, so that the check of a folder looks for the login. False once it has looked. */
   readonly findsLogin?: boolean;
+  /** Later rules, of which only the corrections hold. */
+  readonly corrections?: ProgramRules | undefined;
   /** Whether the check of a folder has added `prepare` after a table was missing. */
   readonly hasGuessedPrepare?: true;
   readonly optionsFile?: string | undefined;

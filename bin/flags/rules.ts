@@ -42,7 +42,7 @@ export function withRuleDefaults<Given extends Options>(options: Given, isSearch
 /** {@link withRuleDefaults} for `run`, which prints no command that would have to name the corrections. */
 export function withRulesOfRun<Given extends Options & { readonly optionsFile?: unknown }>(
   typed: Given,
-): Given & Pick<Scenario, "corrections"> {
+): Given {
   // `run` has taken an options file since 0.6.0.
   const implied = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
   const flags = withRuleDefaults({ ...implied, ...typed }, false);

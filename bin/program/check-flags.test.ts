@@ -228,6 +228,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     words: ["node.bu"],
     refused: { exec: "in place of simulated servers", program: "runs only its own units" },
   },
+  "--namespace": { words: ["shop"], refused: { program: "needs '--manifests <file>'" } },
   "--service": { words: ["web"], refused: { program: "needs '--manifests <file>'" } },
   "--image": { words: ["a=a.tar"], refused: { program: "needs '--compose <file>'" } },
   "--override": { words: ["a.yaml"], refused: { program: "or '--compose <file>'" } },

@@ -9,9 +9,12 @@ import {
   LineCounter,
   type Node,
   parseAllDocuments,
+  parseDocument,
 } from "yaml";
 import type { Diagnostic, Parsed, Position } from "../../core/kernel/index.js";
 import { lineBeyondDepth } from "../../core/models/cloudconfig/index.js";
+import { type Dump, readDump } from "./dumps.js";
+import { failedIn } from "./file-error.js";
 import { readText } from "./load.js";
 import { excerpt, hiddenCause, type Path } from "./yaml/document.js";
 
@@ -19,6 +22,10 @@ import { excerpt, hiddenCause, type Path } from "./yaml/document.js";
 const DEPTH_MAX = 200;
 /** A rendered chart may have megabytes of such schemas. */
 const BYTES_MAX = 16 * 2 ** 20;
+/** For the output of `kubectl get`, in which a pod has about 15 kB. */
+const DUMP_BYTES_MAX = 256 * 2 ** 20;
+/** Smaller files are parsed whole. */
+const DUMP_BYTES_MIN = 2 ** 17;
 const ALIASES_MAX = 10_000;
 
 /** One object, with the position of each of its keys. */
@@ -122,7 +129,31 @@ function parseObjects(text: string, file: string): Parsed<WrittenObject[]> {
   return { ok: true, value: objects, warnings: [] };
 }
 
+function objectsOfDump({ isJson, items }: Dump, text: string, file: string): WrittenObject[] {
+  const lineCounter = new LineCounter();
+  lineCounter.addNewLine(0);
+  for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1))
+    lineCounter.addNewLine(at + 1);
+  return items.map(({ value, start, end }) => {
+    let document: Document | undefined;
+    const position = (path: Path): Position => {
+      document ??= parseDocument(text.slice(start, end), Object(OPTIONS));
+      const offset = start + offsetOf(document, isJson ? path : [0, ...path]);
+      const { line, col } = lineCounter.linePos(offset);
+      return { file, line, column: col };
+    };
+    return { value, position };
+  });
+}
+
 export function readObjects(path: string): Parsed<WrittenObject[]> {
-  const text = readText(path, "manifests", BYTES_MAX);
-  return text.ok ? parseObjects(text.value.replace(/\r(?!\n)/g, "\n"), path) : text;
+  const whole = readText(path, "manifests", DUMP_BYTES_MAX);
+  if (!whole.ok) return whole;
+  const text = whole.value.replace(/\r(?!\n)/g, "\n");
+  const dump = text.length < DUMP_BYTES_MIN ? null : readDump(text);
+  if (dump !== null) return { ok: true, value: objectsOfDump(dump, text, path), warnings: [] };
+  if (text.length <= BYTES_MAX) return parseObjects(text, path);
+  const found = `${Math.round(text.length / 2 ** 20)} MB that are not one list`;
+  const expected = `manifests of at most ${BYTES_MAX / 2 ** 20} MB, or the unchanged output of kubectl get`;
+  return failedIn(path, found, expected, "Split the file, or save it again.", "E_FILE_TOO_LARGE");
 }

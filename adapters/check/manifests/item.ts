@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import type { Diagnostic, Position } from "../../../core/kernel/index.js";
 import { listNames, printable } from "../../../core/view/index.js";
 import { nearest, type Path, type WrittenObject } from "../../../sim/scenario/index.js";
-import { type Keys, wordsIn } from "./keys.js";
+import { DEFAULTS, type Keys, wordsIn } from "./keys.js";
 
 const PROBLEMS_MAX = 50;
 /** The API has 32 bits for its numbers, and users and groups one less. */
@@ -71,6 +71,10 @@ export class Item {
   get place(): string {
     const { file, line } = this.object.position(this.path);
     return `${basename(file)}:${line}`;
+  }
+
+  get file(): string {
+    return this.object.position([]).file;
   }
 
   /** The advice for an object that cannot run. */
@@ -187,11 +191,11 @@ export class Item {
     return Object.fromEntries(this.entries().map(([key, item]) => [key, item.text("")]));
   }
 
-  /** Reports the keys of a map that are not served, by their row in `keys.ts`. */
-  checked(keys: Keys): this {
+  /** Reports the keys of a map that are not served, by their row in `keys.ts`. @param served - further keys that are served here */
+  checked(keys: Keys, served: readonly string[] = []): this {
     const known = Object.values(keys).flatMap(wordsIn);
     for (const [key, item] of this.entries()) {
-      if (isEmpty(item.value)) continue;
+      if (isEmpty(item.value) || item.value === DEFAULTS[key] || served.includes(key)) continue;
       if (wordsIn(keys.untested).includes(key)) item.untested(key);
       if (wordsIn(keys.refused).includes(key))
         item.refuse(
@@ -209,4 +213,12 @@ export class Item {
     }
     return this;
   }
+}
+
+/** An object with the keys that identify it. */
+export interface Named {
+  readonly item: Item;
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
 }

@@ -16,10 +16,10 @@ export interface Keys {
 /** Any other kind is untested, such as an Ingress, a NetworkPolicy or a custom resource. */
 export const KINDS = {
   served: `Deployment ReplicaSet ReplicationController StatefulSet DaemonSet Job Pod Service ConfigMap Secret PersistentVolumeClaim
-    PodDisruptionBudget`,
+    PodDisruptionBudget Node PersistentVolume StorageClass CSINode PriorityClass`,
   // A Role proves nothing: a program that connects to the API ends the check.
-  harmless: `Namespace ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition PriorityClass
-    StorageClass PersistentVolume IngressClass ServiceMonitor PodMonitor PrometheusRule Kustomization`,
+  harmless: `Namespace ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition
+    IngressClass ServiceMonitor PodMonitor PrometheusRule Kustomization Endpoints EndpointSlice ControllerRevision Event Lease`,
 } as const satisfies Keys;
 
 const OF_UPDATES = "strategy updateStrategy revisionHistoryLimit progressDeadlineSeconds paused";
@@ -36,16 +36,16 @@ export const KEYS = {
   pod: {
     served: `containers initContainers volumes restartPolicy terminationGracePeriodSeconds hostname subdomain hostAliases affinity
       topologySpreadConstraints securityContext shareProcessNamespace enableServiceLinks automountServiceAccountToken
-      serviceAccountName serviceAccount nodeSelector dnsPolicy`,
-    harmless: `imagePullSecrets tolerations priority priorityClassName preemptionPolicy os overhead hostUsers ephemeralContainers`,
+      serviceAccountName serviceAccount nodeSelector dnsPolicy tolerations priority priorityClassName preemptionPolicy overhead`,
+    harmless: "imagePullSecrets os hostUsers ephemeralContainers",
     untested: `dnsConfig setHostnameAsFQDN hostnameOverride nodeName schedulerName schedulingGates readinessGates runtimeClassName
       activeDeadlineSeconds resources resourceClaims`,
     refused: "hostNetwork hostPID hostIPC",
   },
   podSecurity: {
-    served: "runAsUser runAsGroup runAsNonRoot fsGroup supplementalGroups",
-    harmless: "fsGroupChangePolicy supplementalGroupsPolicy windowsOptions seLinuxChangePolicy",
-    untested: "seccompProfile appArmorProfile seLinuxOptions sysctls",
+    served: "runAsUser runAsGroup runAsNonRoot fsGroup fsGroupChangePolicy supplementalGroups",
+    harmless: "windowsOptions seLinuxChangePolicy",
+    untested: "supplementalGroupsPolicy seccompProfile appArmorProfile seLinuxOptions sysctls",
   },
   container: {
     served: `name image command args workingDir env envFrom ports volumeMounts resources securityContext lifecycle restartPolicy
@@ -100,5 +100,17 @@ export const KEYS = {
   },
   servicePort: { served: "name port targetPort protocol", harmless: "nodePort appProtocol" },
 } as const satisfies Readonly<Record<string, Keys>>;
+
+/** The API fills these in, so a dump has them. With these values, a key says no more than its absence. */
+export const DEFAULTS: Readonly<Record<string, unknown>> = {
+  schedulerName: "default-scheduler",
+  completions: 1,
+  completionMode: "NonIndexed",
+  backoffLimit: 6,
+  podReplacementPolicy: "TerminatingOrFailed",
+  supplementalGroupsPolicy: "Merge",
+  procMount: "Default",
+  mountPropagation: "None",
+};
 
 export const wordsIn = (list = ""): string[] => list.split(/\s+/).filter(Boolean);

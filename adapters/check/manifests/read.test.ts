@@ -1,50 +1,12 @@
 import { mkdirSync } from "node:fs";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { stringify } from "yaml";
-import { scratch } from "../../../bin/testing/program.js";
-import { buildImage } from "../../../sim/images/testing.js";
+import { expect, test } from "vitest";
 import { secretsOf } from "../../../sim/scenario/index.js";
-import { type ManifestOptions, readManifests } from "./read.js";
+import { readManifests } from "./read.js";
 import { scenarioOfManifests } from "./scenario.js";
+import { deployment, object, service, textOf } from "./testing/objects.js";
+import { manifestReader } from "./testing/reader.js";
 
-const { at, file } = scratch();
-
-beforeAll(async () => {
-  vi.stubEnv("XDG_CACHE_HOME", at("cache"));
-  await buildImage(at("app.tar"), { layers: [{ "/app": "" }], name: "app:1" });
-});
-afterAll(() => void vi.unstubAllEnvs());
-
-const object = (kind: string, name: string, rest: object, apiVersion = "v1") => ({
-  apiVersion,
-  kind,
-  metadata: { name },
-  ...rest,
-});
-const deployment = (container = {}, pod = {}, spec = {}, name = "web", kind = "Deployment") => {
-  const containers = [{ name: "main", image: "app:1", ...container }];
-  const template = { metadata: { labels: { app: name } }, spec: { containers, ...pod } };
-  return object(kind, name, { spec: { template, ...spec } }, "apps/v1");
-};
-const service = (name = "web", spec = {}) =>
-  object("Service", name, { spec: { selector: { app: name }, ports: [{ port: 80 }], ...spec } });
-const textOf = (objects: readonly object[]) => objects.map((each) => stringify(each)).join("---\n");
-
-const read = (given: string | readonly object[], options: ManifestOptions = {}) =>
-  readManifests([file("app.yaml", typeof given === "string" ? given : textOf(given))], {
-    images: { "app:1": at("app.tar") },
-    ...options,
-  });
-function accepted(...given: Parameters<typeof read>) {
-  const result = read(...given);
-  if (!result.ok) throw new Error(JSON.stringify(result.diagnostics));
-  return result.value;
-}
-function refusal(...given: Parameters<typeof read>): string {
-  const result = read(...given);
-  const [first] = result.ok ? [] : result.diagnostics;
-  return `${first?.position.line}: ${first?.found}; ${first?.expected}; ${first?.advice}`;
-}
+const { at, file, read, accepted, refusal } = manifestReader();
 
 test("a Deployment and its Service become pods on three nodes, with the API's defaults", () => {
   const { nodes, pods, snapshot } = accepted([

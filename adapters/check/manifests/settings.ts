@@ -123,6 +123,7 @@ export class Settings {
         return [...data].map(([key, value]) => ({
           name: source.get("prefix").text("") + key,
           value,
+          isImported: true as const,
         }));
       });
     const own = container

@@ -4,28 +4,17 @@ import { containerOf } from "./containers.js";
 import type { Images } from "./images.js";
 import type { Item } from "./item.js";
 import { KEYS } from "./keys.js";
+import type { Family } from "./owners.js";
 import { ACCOUNT_FILES, type Finder, Settings } from "./settings.js";
-
-/** By the kind of an object, the controller that it behaves as. */
-export const WORKLOAD_KINDS: Readonly<Record<string, WorkloadSpec["kind"]>> = {
-  Deployment: "Deployment",
-  ReplicaSet: "Deployment",
-  ReplicationController: "Deployment",
-  StatefulSet: "StatefulSet",
-  DaemonSet: "DaemonSet",
-  Job: "Job",
-  Pod: "Pod",
-};
 
 const ACCOUNT = {
   volume: "kube-api-access.",
   target: "/var/run/secrets/kubernetes.io/serviceaccount",
 } as const;
-/** All nodes have these labels. */
-const USUAL_LABEL = /^(?:beta\.)?kubernetes\.io\/(?:os|arch)$/;
 
 /** A workload before the nodes are known, on which the pods of a DaemonSet depend. */
 export interface Workload extends Omit<WorkloadSpec, "pods"> {
+  readonly family: Family;
   readonly object: Item;
   /** The spec of its pods. */
   readonly template: Item;
@@ -87,18 +76,6 @@ function volumesOf(
   return [...own.filter(({ name }) => claims.every((claim) => claim.name !== name)), ...claims];
 }
 
-/** Names what the nodes of a rehearsal cannot have, because they are all alike. */
-function checkPlacement(template: Item): void {
-  const [selector, affinity, policy] = [
-    template.get("nodeSelector"),
-    template.get("affinity", "nodeAffinity"),
-    template.get("dnsPolicy"),
-  ];
-  if (selector.entries().some(([key]) => !USUAL_LABEL.test(key))) selector.untested("nodeSelector");
-  if (affinity.entries().length > 0) affinity.untested("nodeAffinity");
-  if (!policy.text("ClusterFirst").startsWith("ClusterFirst")) policy.untested("dnsPolicy");
-}
-
 function checkSelector(spec: Item, labels: Readonly<Record<string, string>>): void {
   for (const [key, wanted] of spec.get("selector", "matchLabels").entries())
     if (labels[key] !== wanted.text(""))
@@ -109,15 +86,20 @@ function checkSelector(spec: Item, labels: Readonly<Record<string, string>>): vo
       );
 }
 
-export function workloadOf(object: Item, kind: WorkloadSpec["kind"], around: Neighbours): Workload {
+export function workloadOf(family: Family, around: Neighbours): Workload {
+  const { head, behavesAs: kind } = family;
+  const object = head.item;
   const name = object.checked(KEYS.object).get("metadata", "name").name();
   const spec = object.get("spec");
-  const pod = kind === "Pod" ? object : spec.checked(KEYS.workload).get("template");
-  const template = pod.get("spec").checked(KEYS.pod);
+  const pod = head.kind === "Pod" ? object : spec.checked(KEYS.workload).get("template");
+  // The scheduler has chosen the node of a pod in a dump.
+  const isBound = head.kind === "Pod" && !object.get("status").isMissing;
+  const template = pod.get("spec").checked(KEYS.pod, isBound ? ["nodeName"] : []);
   const security = template.get("securityContext").checked(KEYS.podSecurity);
   const labels = pod.get("metadata", "labels").textMap();
   checkSelector(spec, labels);
-  checkPlacement(template);
+  const dnsPolicy = template.get("dnsPolicy");
+  if (!dnsPolicy.text("ClusterFirst").startsWith("ClusterFirst")) dnsPolicy.untested("dnsPolicy");
   const replicas = spec
     .get(kind === "Job" ? "parallelism" : "replicas")
     .integer(around.minReplicas ?? 1);
@@ -170,6 +152,7 @@ export function workloadOf(object: Item, kind: WorkloadSpec["kind"], around: Nei
     : [template.get("hostname").text(""), template.get("subdomain").text("")];
   const fsGroup = security.get("fsGroup");
   return {
+    family,
     object,
     template,
     replicas,
@@ -190,6 +173,9 @@ export function workloadOf(object: Item, kind: WorkloadSpec["kind"], around: Nei
     restartPolicy: kind === "Job" ? "OnFailure" : restartPolicy,
     terminationGracePeriodSeconds: template.get("terminationGracePeriodSeconds").integer(30),
     ...(!fsGroup.isMissing && { fsGroup: fsGroup.integer() }),
+    ...(security.get("fsGroupChangePolicy").value === "OnRootMismatch" && {
+      keepsModes: true,
+    }),
     supplementalGroups: security
       .get("supplementalGroups")
       .list()

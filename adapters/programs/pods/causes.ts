@@ -2,8 +2,8 @@
 
 import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { ActionName, KubeletEvent, PodState } from "../../../core/models/kubelet/index.js";
-import { selects } from "../../../core/models/kubernetes/index.js";
-import { counted } from "../../../core/view/index.js";
+import { homelessOf, isLive, selects, selectsNode } from "../../../core/models/kubernetes/index.js";
+import { counted, homelessText } from "../../../core/view/index.js";
 import { LastWords, type PodFix } from "../../../sim/campaign/index.js";
 import {
   type PodContainer,
@@ -12,6 +12,7 @@ import {
   type PodVolume,
   secretsOf,
   selectsPod,
+  type WorkloadSpec,
 } from "../../../sim/scenario/index.js";
 import type { Content } from "../files/index.js";
 import { kept, OVERLAP_BYTES, type Process, type ProgramRun } from "../runtime/index.js";
@@ -161,11 +162,31 @@ export class Causes {
     if (service.ports.every((each) => each.port !== port)) return `${subject} has no port ${port}`;
     const [only, second] = this.spec.workloads.filter((workload) => selectsPod(service, workload));
     if (only === undefined || second !== undefined) return `${subject} had no ready pod`;
+    const homeless = this.spec.arePlaced && this.#whyHomeless(only);
+    if (homeless) return `${subject} had no ready pod, and ${homeless}`;
     const hasBudget = this.run.simulation.scenario.kubernetes?.cluster.budgets.some(
       ({ namespace, selector }) => namespace === only.namespace && selects(selector, only.labels),
     );
     const lack = only.pods.length === 1 ? "only one replica" : !hasBudget && "no disruption budget";
     return `${subject} had no ready pod${lack ? `, and ${only.name} has ${lack} (${only.place})` : ""}`;
+  }
+
+  /** Undefined unless a pod of the workload waits for a node, and none has one. */
+  #whyHomeless({ name, namespace, pods, volumes }: WorkloadSpec): string | undefined {
+    const cluster = this.run.simulation.operator.drivers.kubernetes?.cluster;
+    const own = [...(cluster?.pods.entries() ?? [])].filter(
+      ([, pod]) =>
+        isLive(pod) &&
+        !pod.isTerminating &&
+        pods.some((each) => pod.name === `${namespace}/${each}`),
+    );
+    const [[id, pod] = []] = own;
+    if (!cluster || id === undefined || own.some(([, { node }]) => node !== null)) return undefined;
+    const homes = cluster.nodes.filter((node) => selectsNode(pod?.spec.volumes ?? [], node));
+    const claim = volumes.find(({ kind }) => kind === "claim");
+    return claim && homes.length === 1
+      ? `${name} must wait for ${homes[0]?.name}, which alone has its volume ${claim.name} (${claim.place})`
+      : homelessText(homelessOf(cluster, id));
   }
 
   /** Notes the end of a container, which takes the requests with it that it has not answered. */

@@ -89,6 +89,14 @@ export function textOfValue(
   return value.kind === "template" ? expand(value.text, variables) : value.text;
 }
 
+/** What `$(NAME)` stands for in a probe: `ExpandContainerCommandOnlyStatic` reads only `env`, where a `valueFrom` has no value. */
+export const staticVariablesOf = ({ env }: PodContainer): Variables =>
+  Object.fromEntries(
+    env
+      .filter(({ isImported }) => !isImported)
+      .map(({ name, value }) => [name, value.kind === "template" ? value.text : ""]),
+  );
+
 export function variablesOf(run: ProgramRun, sandbox: Sandbox, { env }: PodContainer): Variables {
   const linked = (run.simulation.scenario.pods?.services ?? []).filter(
     ({ namespace }) => sandbox.workload.hasServiceLinks && namespace === sandbox.namespace,

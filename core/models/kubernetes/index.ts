@@ -78,7 +78,7 @@ export {
   outlookOf,
   outlookText,
 } from "./outlook.js";
-export { ownerKind, ownerOf, replacingOf } from "./owners.js";
+export { ownerKind, ownerOf, replacingOf, waitsForSibling } from "./owners.js";
 export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 export { findPreemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";

@@ -123,6 +123,23 @@ const only = (behaviour: Behaviour, more: object = {}): object => ({
   ...more,
 });
 
+/** Each probe and hook notes its words as it has got them. The probe notes them only once. */
+function expanding(): object {
+  const words = ["$(PLAIN)", "$(FIELD)", "$(DERIVED)", "$(UNKNOWN)"];
+  const noting = (kind: string): object => {
+    const script = `count ${kind}; [ $n != 1 ] || note ${kind} "[$1]" "[$2]" "[$3]" "[$4]"`;
+    return { exec: { command: ["sh", "-c", NOTES + script, "main", ...words] } };
+  };
+  const env = [
+    { name: "PLAIN", value: "plain" },
+    { name: "FIELD", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
+    { name: "DERIVED", value: "of-$(PLAIN)" },
+  ];
+  const livenessProbe = { ...noting("liveness"), periodSeconds: 5, initialDelaySeconds: 3 };
+  const lifecycle = { preStop: noting("preStop") };
+  return { containers: [{ ...container("main"), env, livenessProbe, lifecycle }] };
+}
+
 /** The periods keep a container's events apart, since the order of two that are due together is open. */
 const SPECS: Readonly<Record<string, object>> = {
   "initial-delay": {
@@ -243,6 +260,7 @@ const SPECS: Readonly<Record<string, object>> = {
   "pre-stop": {
     containers: [container("hooked", { preStop: { seconds: 4 } }), container("plain")],
   },
+  variables: expanding(),
   "pre-stop-fails": only({ preStop: { seconds: 3, failures: 1 } }),
   "pre-stop-outlasts": only(
     { stops: "never", preStop: { seconds: 60 } },

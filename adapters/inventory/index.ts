@@ -11,7 +11,12 @@
  */
 
 export type { HostList, ListedHost } from "./access.js";
-export { type FoundController, settingsIn } from "./controllers/index.js";
+export {
+  controllersAmong,
+  type FoundController,
+  isController,
+  settingsIn,
+} from "./controllers/index.js";
 export { type Archives, filesOf, nameOf, wholeFile } from "./files.js";
 export { INVENTORY_FORMATS, type InventoryFormat, inventoryBytesMax } from "./formats.js";
 export { readHostList } from "./host-list.js";
@@ -21,6 +26,8 @@ export {
   KubectlError,
   listCluster,
   listForDrains,
+  listForRehearsal,
+  namespaceOf,
   REFUSED_BY_SERVER,
   UNANSWERED,
 } from "./kubectl.js";

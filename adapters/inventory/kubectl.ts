@@ -19,6 +19,8 @@ interface Listing {
   readonly isCustom?: true;
   /** Only objects of this name are listed, because the others may be large or secret. */
   readonly name?: string;
+  /** Default: all. */
+  readonly namespace?: string;
 }
 
 const BUDGETS = "poddisruptionbudgets.policy";
@@ -80,6 +82,7 @@ export function* listCluster(
   context: string,
   program = "kubectl",
   connection: readonly string[] = [],
+  listings: readonly Listing[] = LISTINGS,
 ): Generator<InventoryFile | Doubt> {
   function* list(listing: Listing): Generator<InventoryFile | Doubt> {
     const flags = [`--context=${context}`, REQUEST_TIMEOUT, ...connection];
@@ -94,7 +97,52 @@ export function* listCluster(
       closeSync(output);
     }
   }
-  for (const listing of LISTINGS) yield* list(listing);
+  for (const listing of listings) yield* list(listing);
+}
+
+/** Without these, a rehearsal would run other pods than the cluster has, or in other places. */
+const NEEDED = /^(?:pod|deployments|statefulsets|daemonsets|services$|persistentvolume)/;
+
+/** What a rehearsal reads in the namespaces whose pods run. It reads no Secret. */
+const OF_NAMESPACES: readonly Listing[] = [
+  { resource: "configmaps", about: null },
+  ...`jobs.batch cronjobs.batch horizontalpodautoscalers.autoscaling ingresses.networking.k8s.io
+    networkpolicies.networking.k8s.io serviceaccounts roles.rbac.authorization.k8s.io rolebindings.rbac.authorization.k8s.io`
+    .split(/\s+/)
+    .map((resource): Listing => ({ resource, about: "pods" })),
+];
+
+/**
+ * Like {@link listCluster}, with all that the pods of these namespaces need to run.
+ *
+ * @throws KubectlError
+ */
+export function listForRehearsal(
+  context: string,
+  namespaces: readonly string[],
+): Generator<InventoryFile | Doubt> {
+  return listCluster(
+    context,
+    "kubectl",
+    [],
+    [
+      ...LISTINGS.map((each) => (NEEDED.test(each.resource) ? { ...each, about: null } : each)),
+      { resource: "storageclasses.storage.k8s.io", about: "placement" },
+      ...namespaces.flatMap((namespace) => OF_NAMESPACES.map((each) => ({ ...each, namespace }))),
+    ],
+  );
+}
+
+/** The namespace in which kubectl works by default. It reads only the kubeconfig. */
+export function namespaceOf(context: string): string {
+  const words = [
+    "config",
+    "view",
+    "--minify",
+    `--context=${context}`,
+    "--output=jsonpath={..namespace}",
+  ];
+  return spawnSync("kubectl", words, { encoding: "utf8" }).stdout?.trim() || "default";
 }
 
 /** Each listing is a process, which counts against the memory of a pod. */
@@ -190,9 +238,10 @@ function continueToken(page: string): string | null {
   }
 }
 
-function wordsOf({ resource, name }: Listing, flags: readonly string[] = []): string[] {
+function wordsOf({ resource, name, namespace }: Listing, flags: readonly string[] = []): string[] {
   const only = name === undefined ? [] : [`--field-selector=metadata.name=${name}`];
-  return ["get", resource, "--all-namespaces", "--output=json", ...flags, ...only];
+  const scope = namespace === undefined ? "--all-namespaces" : `--namespace=${namespace}`;
+  return ["get", resource, scope, "--output=json", ...flags, ...only];
 }
 
 function namesOf({ resource }: Listing): { readonly plural: string; readonly kind: string } {

@@ -153,8 +153,9 @@ export function withOptionsFile(
   words: readonly string[],
   { optionsFile, wordsOfFile = [] }: Options,
 ): readonly string[] {
-  if (optionsFile === undefined) return words;
   const ofFile = byOption(wordsOfFile);
+  // With the file, a command would read the cluster again, and not the dump of this run.
+  if (optionsFile === undefined || ofFile.some(([name]) => name === "--context")) return words;
   const printed = byOption(words);
   const count = (groups: readonly string[][], name: string): number =>
     groups.filter(([word = ""]) => word.split("=")[0] === name).length;

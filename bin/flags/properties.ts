@@ -24,6 +24,7 @@ import {
   readDuration,
   readText,
   type Scenario,
+  withBootTime,
 } from "../../sim/scenario/index.js";
 import { EXIT } from "../terminal/exit.js";
 import { inputOf } from "./inputs.js";
@@ -100,7 +101,18 @@ export async function openWithProperties(
   flags: Options,
 ): Promise<{ readonly scenario: Scenario; readonly properties: PropertySet | undefined }> {
   const input = inputOf(flags);
-  const open = (faults: Settings | "default" = "default") => input.open(path, flags, faults);
+  // Only this option needs the readers of logs.
+  const measured =
+    flags.durations &&
+    (await import("./durations.js")).readMeasured(
+      flags.durations,
+      "--durations",
+      "the policy's times.reboot",
+    );
+  const open = async (faults: Settings | "default" = "default"): Promise<Scenario> => {
+    const scenario = await input.open(path, flags, faults);
+    return measured ? withBootTime(scenario, measured.reboot) : scenario;
+  };
   if (flags.properties === undefined) return { scenario: await open(), properties: undefined };
   // What the module prints must not end up in the JSON.
   if (flags.json === true) globalThis.console = new Console(process.stderr);

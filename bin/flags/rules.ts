@@ -26,10 +26,14 @@ function needsVersion06(options: Options): boolean {
   return given !== undefined || onlyReads(options);
 }
 
+/** Nor has one of 0.6.0 one of these. */
+const needsVersion07 = ({ namespaces, durations, filesDir }: Options): boolean =>
+  (namespaces ?? durations ?? filesDir) !== undefined;
+
 /** Fills in the rules, and the options whose defaults depend on them. */
 export function withRuleDefaults<Given extends Options>(options: Given, isSearch: boolean): Given {
   const implied = !isSearch && needsVersion06(options) ? RULES_OF_0_6 : rulesFor(options, isSearch);
-  const rules = options.rules ?? implied;
+  const rules = options.rules ?? (needsVersion07(options) ? NEWEST_RULES : implied);
   const isThorough = isSearch || follows({ programRules: rules }, "runs-as-in-a-search");
   return {
     ...(isThorough && wantsRegisters(options) && hasClient(options) && { reads: "everywhere" }),

@@ -224,10 +224,16 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     words: ["app.yaml"],
     refused: { exec: "in place of simulated servers", program: "runs only pods" },
   },
+  "--context": {
+    words: ["prod"],
+    refused: { exec: "in place of simulated servers", program: "runs only pods" },
+  },
+  "--durations": { words: ["rollout.orlog"], refused: NEEDS_ROLLOUT },
   "--butane": {
     words: ["node.bu"],
     refused: { exec: "in place of simulated servers", program: "runs only its own units" },
   },
+  "--files-dir": { words: ["files"], refused: { program: "needs '--butane <file>'" } },
   "--namespace": { words: ["shop"], refused: { program: "needs '--manifests <file>'" } },
   "--service": { words: ["web"], refused: { program: "needs '--manifests <file>'" } },
   "--image": { words: ["a=a.tar"], refused: { program: "needs '--compose <file>'" } },

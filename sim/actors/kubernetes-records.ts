@@ -93,7 +93,10 @@ export class KubernetesRecords {
   /** Records what blocks a drain. A budget that only waits for a pod to get ready blocks nothing. */
   obstructed(node: number, obstacles: readonly Obstacle[]): void {
     const { cluster, next } = this.#plane;
-    const lasting = obstacles.filter(
+    // A kubelet ends its pods at a time that the model does not know.
+    const hasKubelets = this.#world.scenario.pods !== undefined;
+    const open = obstacles.filter(({ kind }) => !hasKubelets || kind !== "terminating");
+    const lasting = open.filter(
       (each) =>
         next === NEVER ||
         (each.kind === "refused" ? each.refusal.code === 500 : each.kind !== "terminating"),

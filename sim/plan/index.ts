@@ -13,6 +13,7 @@ export { FINDABLE, type Findable, type Found, findFastest, withValues } from "./
 export { digestsOf, type ForecastOptions, HORIZON } from "./forecast.js";
 export { forecastRollout } from "./forecast-rollout.js";
 export type { MeasuredSpan, MeasuredTimes } from "./measured.js";
+export { isInPool, settingsOf as controllerOfPolicy } from "./plan-drains.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";
 export { PlanRunner } from "./plan-runner.js";
 export type { PlannedRollout, RolloutRequest } from "./request.js";

@@ -97,9 +97,9 @@ export function nodesOf({ hosts, kubernetes }: Inventory, pools: readonly Policy
   });
 }
 
-function isInPool(
+export function isInPool(
   { hosts, labels = {}, members }: PolicyPool,
-  host: InventoryHost,
+  host: Pick<InventoryHost, "name" | "group" | "isMember">,
   node: Node,
 ): boolean {
   return (

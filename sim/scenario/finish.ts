@@ -44,7 +44,7 @@ export function withClient(
 
 /** A rollout as a command or a test asks for it. */
 interface AskedRollout
-  extends Pick<Parameters<typeof withRehearsal>[1], "file" | "units" | "release"> {
+  extends Pick<Parameters<typeof withRehearsal>[1], "file" | "units" | "release" | "times"> {
   /** The policy, if it is not in `file`. */
   readonly text?: string | undefined;
   readonly outage?: string | undefined;

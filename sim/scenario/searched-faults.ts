@@ -3,7 +3,7 @@ import type { Scenario } from "./scenario.js";
 
 /** A user's own budget names all faults that must be survived, and a rollout takes the hosts away at times of its own. */
 export function whyNoFurtherFaults({ faults, pods, rehearsal, workload }: Scenario): string | null {
-  if (pods !== undefined) return "pods are only tested in a drain";
+  if (pods !== undefined) return "pods are only tested in drains and drills";
   if (rehearsal !== undefined) return "the check has a rollout";
   if (workload?.trial !== undefined) return "the check has only trials";
   if (faults.kind === "plan") return "the faults are fixed";

@@ -52,10 +52,13 @@ const NODES_SHOWN = 20;
 const LINES_SHOWN = 4;
 const WORKLOADS_SHOWN = 8;
 
-const NOT_RUN: Row = ["not run", "the pods; for their requests, use check --manifests"];
+const notRun = (command = "check --manifests"): Row => [
+  "not run",
+  `the pods; for their requests, use ${command}`,
+];
 
-/** Writes the answer of `orrery plan drain` for the terminal. */
-export function drainText(given: DrainForecast, input: InputRemarks): string {
+/** Writes the answer of `orrery plan drain` for the terminal. @param rehearsal - the command that runs the pods of the same cluster */
+export function drainText(given: DrainForecast, input: InputRemarks, rehearsal?: string): string {
   const forecast = withoutGaps(given, input);
   const drains = worstFirst(forecast);
   const notable = merged(drains.filter((drain) => drainRows(drain).length > 0));
@@ -84,7 +87,7 @@ export function drainText(given: DrainForecast, input: InputRemarks): string {
       ...others,
       ...longestRows(drains),
       ...assumptionRows(forecast, input, LINES_SHOWN),
-      ...(forecast.pods > 0 ? [NOT_RUN] : []),
+      ...(forecast.pods > 0 ? [notRun(rehearsal)] : []),
     ]),
   ].join("\n");
 }

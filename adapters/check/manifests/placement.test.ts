@@ -83,6 +83,14 @@ test.each([
   expect(`${pods.untested}`).toMatch(untested);
 });
 
+test("the default class of the cluster decides about a claim that names none", () => {
+  const metadata = { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
+  const keys = { metadata, provisioner: "rancher.io/local-path" };
+  const usual = object("StorageClass", "standard", keys, "storage.k8s.io/v1");
+  const { snapshot, pods } = accepted([usual, store(), service()]);
+  expect([snapshot.pods[0]?.spec.volumes.length, pods.untested]).toEqual([1, []]);
+});
+
 test("a DaemonSet has no pod on a node whose taint it does not tolerate", () => {
   const spec = { taints: [{ key: "control-plane", effect: "NoSchedule" }] };
   const agent = deployment({}, {}, {}, "web", "DaemonSet");

@@ -6,6 +6,7 @@ import {
   SERVES_AGAIN,
 } from "../../../sim/campaign/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
+import { failedShare } from "./rollouts.js";
 
 /** What became of one drill. */
 export interface DrillReport {
@@ -76,18 +77,26 @@ export function drillReport(drill: Drill, scenario: Scenario): DrillReport {
   const { name, event, calmFrom, verdict, excuse } = drill;
   if (verdict === undefined) return { name, outcome: "not-run", text: "" };
   const { first, audit, doubts, at } = verdict;
-  const { resumedAt, exit, unmet = [], workers = [] } = audit?.aftermath ?? {};
+  const { resumedAt, exit, requests, unmet = [], workers = [] } = audit?.aftermath ?? {};
   const about = { name, ...(exit && { exit }) };
   if (excuse !== undefined) return { ...about, outcome: "passed", text: excuse };
   if (first !== undefined)
     return { ...about, outcome: "failed", text: failureText(drill, verdict, scenario) };
-  if (doubts !== undefined || audit?.outcome !== "kept")
+  if (doubts !== undefined || !/^(?:kept|served)$/.test(audit?.outcome ?? ""))
     return {
       ...about,
       outcome: "unknown",
       text: (doubts ? "no verdict" : (audit?.limit ?? audit?.detail)) ?? "no verdict",
     };
   const resumedAfter = Math.max(0, (resumedAt ?? at) - calmFrom);
+  if (requests !== undefined) {
+    const { failed, outage } = requests;
+    const text =
+      failed === 0
+        ? "no request failed"
+        : `${failedShare(requests)}, within ${formatDuration(outage)}`;
+    return { ...about, outcome: "passed", text, resumedAfter };
+  }
   const struck = event.strikes.map(({ role }) => role.host);
   const isUntested = struck.every((host) => unmet.includes(host));
   const text = isUntested

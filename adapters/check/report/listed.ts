@@ -80,7 +80,7 @@ export function staleEntries(
     .filter(
       ({ name, verdict }) =>
         accepted.includes(name) &&
-        verdict?.audit?.outcome === "kept" &&
+        /^(?:kept|served)$/.test(verdict?.audit?.outcome ?? "") &&
         findings.every((finding) => finding.name !== name),
     )
     .map(({ name }) => printable(`the drill "${name}" passes now; remove it from accept`));

@@ -318,7 +318,8 @@ function passLines(report: CheckReport): string[] {
   if (drills.some(({ verdict }) => verdict?.audit?.outcome === "lost")) return lead;
   const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
   const tried = trials?.limit === undefined ? trials?.result : undefined;
-  const tested = drills
+  // The sentence about pods counts rollouts, and their drills have none.
+  const tested = (tally?.subject.scenario.pods ? [] : drills)
     .flatMap(({ verdict }) => verdict?.tested ?? [])
     .reduce(addTested, rows[0]?.hasOnlyDrills ? NOTHING_TESTED : testedIn(report));
   const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);

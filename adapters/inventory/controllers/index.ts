@@ -6,4 +6,4 @@
  *     const [kured] = reader.finish();
  */
 export { type FoundController, settingsIn } from "./found.js";
-export { ControllerReader } from "./reader.js";
+export { ControllerReader, controllersAmong, isController } from "./reader.js";

@@ -1,4 +1,5 @@
-import { type Field, isObject } from "../field.js";
+import { Field, isObject } from "../field.js";
+import { Problems, START } from "../problems.js";
 import { readFluo } from "./fluo.js";
 import type { FoundController, NodeNotes, Program } from "./found.js";
 import { readKured } from "./kured.js";
@@ -54,9 +55,7 @@ export class ControllerReader {
   #addPod(object: Field, spec: Field, isPod: boolean): void {
     for (const container of spec.get("containers").items()) {
       if (!isObject(container.value)) continue;
-      const { command, image } = container.value;
-      const names: unknown[] = [Array.isArray(command) ? command[0] : "", image];
-      const [name] = names.flatMap((each) => PROGRAMS.exec(String(each))?.[1] ?? []);
+      const name = programOf(container.value.command, container.value.image);
       if (name === undefined) continue;
       if (isPod && name === "kured") this.#withKured.add(spec.get("nodeName").text());
       // kured's lock is on its DaemonSet, where it stays when a manifest changes the flags.
@@ -67,6 +66,25 @@ export class ControllerReader {
       this.#programs.set(name, { object: keepsLock ? known.object : object, container });
     }
   }
+}
+
+/** The controllers that these objects configure. A key of the wrong type counts as missing. */
+export function controllersAmong(objects: readonly unknown[]): FoundController[] {
+  const reader = new ControllerReader();
+  const origin = { problems: new Problems(""), find: () => START() };
+  for (const object of objects)
+    reader.add(String(Object(object).kind).toLowerCase(), new Field(origin, object));
+  return reader.finish();
+}
+
+/** Whether a container runs a controller of reboots. */
+export function isController({ command, image }: Readonly<Record<string, unknown>>): boolean {
+  return programOf(command, image) !== undefined;
+}
+
+function programOf(command: unknown, image: unknown): string | undefined {
+  const names: unknown[] = [Array.isArray(command) ? command[0] : "", image];
+  return names.flatMap((each) => PROGRAMS.exec(String(each))?.[1] ?? [])[0];
 }
 
 const keyOf = (object: Field): string =>

@@ -6,6 +6,7 @@ import { homelessOf, isLive, selects, selectsNode } from "../../../core/models/k
 import { counted, homelessText } from "../../../core/view/index.js";
 import { LastWords, type PodFix } from "../../../sim/campaign/index.js";
 import {
+  follows,
   type PodContainer,
   type PodService,
   type PodsSpec,
@@ -42,6 +43,8 @@ export interface Dial {
   readonly service: PodService | undefined;
   readonly sandbox: Sandbox | undefined;
   readonly port: number;
+  /** Whether DNS would still have given this address. */
+  readonly isListed?: boolean;
 }
 
 /** What follows "because", and the change of the manifests that may help. */
@@ -69,6 +72,9 @@ interface History {
   hook?: string;
   /** A connection that its pod could not make. */
   miss?: string;
+  /** Whether that went to the former address of a pod, and else the Service that had no ready pod. */
+  isStale?: boolean;
+  awaited?: PodService | undefined;
 }
 
 export class Causes {
@@ -101,6 +107,20 @@ export class Causes {
     this.#misses.push({ ...miss, at });
   }
 
+  get #namesFirstCause(): boolean {
+    return follows(this.run.simulation.scenario, "names-first-cause");
+  }
+
+  /** A pod of a StatefulSet has the name of its predecessor, but must not be quoted with that one's lines. */
+  began({ name, workload }: Sandbox, only?: PodContainer): void {
+    for (const container of only ? [only] : workload.containers)
+      if (this.#namesFirstCause) this.#words.delete(`${name}/${container.name}`);
+  }
+
+  #lastLineOf(pod: string, container: string): string | undefined {
+    return this.#words.get(`${pod}/${container}`)?.[this.#namesFirstCause ? "fatal" : "last"];
+  }
+
   printed(unit: string, text: string): void {
     kept(this.#words, unit, () => new LastWords()).add(text);
   }
@@ -110,16 +130,39 @@ export class Causes {
     const { pod, unit } = dial.process;
     const miss = this.#causeOf(dial, how);
     this.#addMiss(pod ? miss : { ...miss, dialledAt: dial.at });
-    if (pod instanceof Sandbox) this.#historyOf(pod, unit.replace(/.*\//, "")).miss = miss.cause;
+    if (!(pod instanceof Sandbox)) return;
+    const awaited = dial.sandbox === undefined ? dial.service : undefined;
+    const hasPort = awaited?.ports.some(({ port }) => port === dial.port) && this.#namesFirstCause;
+    Object.assign(this.#historyOf(pod, unit.replace(/.*\//, "")), {
+      // A budget or a further replica would not help a pod that waits for the first start of another.
+      miss: hasPort ? `the Service ${awaited?.name} had no ready pod` : miss.cause,
+      isStale: dial.service === undefined && dial.sandbox?.isOpen === false,
+      awaited,
+    });
   }
 
-  #causeOf({ process: { pod, unit }, service, sandbox, port }: Dial, how: string): Cause {
+  /** The Services that have had no ready pod at the last tries of this pod's containers. */
+  awaitedBy(sandbox: Sandbox): PodService[] {
+    return sandbox.workload.containers.flatMap(
+      ({ name }) => this.#historyOf(sandbox, name).awaited ?? [],
+    );
+  }
+
+  #causeOf(dial: Dial, how: string): Cause {
+    const { process, service, sandbox, port, isListed } = dial;
+    const { pod, unit } = process;
     if (sandbox === undefined) return { cause: this.#whyNoEndpoint(service as PodService, port) };
     const { workload } = sandbox;
     const { name } = workload;
-    if (service === undefined && pod instanceof Sandbox && !sandbox.isOpen)
+    // The built-in client looks each name up again, but a module may keep an address.
+    const isModule = this.run.simulation.scenario.workload?.client !== undefined;
+    const keeper =
+      pod instanceof Sandbox
+        ? pod.workload.name
+        : isModule && !isListed && this.#namesFirstCause && "the client";
+    if (service === undefined && keeper && !sandbox.isOpen)
       return {
-        cause: `${pod.workload.name} still dials the former address of ${sandbox.name}, which that pod no longer has`,
+        cause: `${keeper} still dials the former address of ${sandbox.name}, which that pod no longer has`,
       };
     if (pod === sandbox && sandbox.isTerminating) {
       const caller = unit.replace(/.*\//, "");
@@ -246,7 +289,7 @@ export class Causes {
     if (event.reason === "grace-expired")
       return `${name} did not end at SIGTERM, and got SIGKILL after its grace period of ${event.seconds} s (${container.place})`;
     if (event.reason === "exited") {
-      const last = this.#words.get(`${pod}/${container.name}`)?.last;
+      const last = this.#lastLineOf(pod, container.name);
       return `${name} exited with status ${event.code}${last ? ` after ${this.#quoted(last)}` : ""}`;
     }
     const action = `the ${TITLES[event.action]} of ${name} (${container[event.action]?.place})`;
@@ -297,7 +340,7 @@ export class Causes {
 
   lastLinesOf({ name, workload }: Sandbox): string[] {
     return workload.containers.flatMap((container) => {
-      const last = this.#words.get(`${name}/${container.name}`)?.last;
+      const last = this.#lastLineOf(name, container.name);
       return last ? `${name}/${container.name} printed ${this.#quoted(last)}` : [];
     });
   }
@@ -307,21 +350,25 @@ export class Causes {
     return this.#removals.get(value) ?? this.#kills.find(({ at }) => at >= confirmedAt)?.cause;
   }
 
-  whyUnready(sandbox: Sandbox, { containers }: PodState): string {
+  whyUnready(sandbox: Sandbox, { containers }: PodState, running: readonly Process[]): string {
     for (const [i, { name, role }] of sandbox.workload.containers.entries()) {
       const { isReady = false, phase, exitCode, starts = 0 } = containers[i] ?? {};
       const hasCompleted = phase === "exited" && exitCode === 0;
       const mustEnd = role === "init" || (role === "main" && sandbox.workload.kind === "Job");
       if (mustEnd ? hasCompleted : isReady) continue;
-      const { harm, probe, miss } = this.#historyOf(sandbox, name);
-      const last = this.#words.get(`${sandbox.name}/${name}`)?.last;
+      const { harm, probe, miss, isStale } = this.#historyOf(sandbox, name);
+      const last = this.#lastLineOf(sandbox.name, name);
       const own =
         (phase === "running" && starts === 1 ? undefined : harm?.cause) ??
         probe ??
         `its container ${name} has not ${mustEnd ? "ended" : "started"}`;
+      const polled = running.find(({ unit }) => unit.endsWith(`/${name}`))?.polledCommand;
+      const symptom = `${own}${starts > 1 ? `, in ${counted(starts, "start")}` : ""}`;
+      // A probe that fails is only the consequence of these.
+      const isFirst = isStale && this.#namesFirstCause;
       return [
-        `${own}${starts > 1 ? `, in ${counted(starts, "start")}` : ""}`,
-        ...(miss === undefined ? [] : [miss]),
+        ...(polled ? [`it starts ${this.#quoted(polled)} again and again, without a pause`] : []),
+        ...(isFirst ? [miss, symptom] : [symptom, miss]).filter(Boolean),
         ...(last && !own.includes(this.#quoted(last))
           ? [`its last line is ${this.#quoted(last)}`]
           : []),

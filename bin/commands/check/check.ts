@@ -79,7 +79,8 @@ Examples:
       refuseStartFiles(paths);
       const folder = (typed.goTest ?? typed.exec) === undefined ? projectFolder(paths) : undefined;
       if (folder === undefined) {
-        if (paths.length === 0 && !inputOf(typed).option && looksLikeProject("."))
+        const hasInput = paths.length > 0 || (inputOf(typed).option ?? typed.context) !== undefined;
+        if (!hasInput && looksLikeProject("."))
           console.error(
             `hint: this checks the scenarios that come with Orrery. For the project in this folder, run: ${commandLine("check", ".")}`,
           );

@@ -27,6 +27,7 @@ import { drainPage, drainText, fitted } from "../../../viz/plan/index.js";
 import { EXIT, refuseIn } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";
+import { shellLine } from "../../terminal/invocation.js";
 import { withProgress } from "../../terminal/progress.js";
 import { outputWidth } from "../../terminal/width.js";
 import { readArchives } from "./archives.js";
@@ -161,10 +162,17 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
   console.log(
     flags.json
       ? dataText({ ...forecast, ...input }, flags)
-      : fitted(drainText(forecast, input), outputWidth()),
+      : fitted(drainText(forecast, input, rehearsalOf(flags)), outputWidth()),
   );
   const isGood = forecast.pods > 0 && forecast.drains.every(({ verdict }) => verdict === "drains");
   if (!isGood || limits?.some(({ holds }) => !holds)) process.exitCode = EXIT.violated;
+}
+
+function rehearsalOf({ context }: DrainFlags): string | undefined {
+  if (!context) return undefined;
+  return printable(
+    shellLine("orrery", "check", "--context", context, "--namespace", "NAME", "--read", "GET /"),
+  );
 }
 
 /** The user's current context may be another cluster, so a printed command names the one that was read. */

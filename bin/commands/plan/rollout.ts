@@ -21,6 +21,7 @@ import {
   YEARS,
 } from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
+import { readMeasured } from "../../flags/durations.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { EXIT, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
@@ -28,7 +29,7 @@ import { type DataFlags, formatOption, printData } from "../../terminal/data.js"
 import { packageVersion } from "../../terminal/package.js";
 import { withProgress } from "../../terminal/progress.js";
 import { readArchives } from "./archives.js";
-import { readMeasured, withoutTimesOf } from "./durations.js";
+import { withoutTimesOf } from "./durations.js";
 import {
   type InventoryFlags,
   inventoryName,
@@ -177,7 +178,10 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     pod_start: flags.podStart,
     pod_stop: flags.podStop,
   };
-  const named = flags.durations === undefined ? undefined : readMeasured(flags.durations);
+  const named =
+    flags.durations === undefined
+      ? undefined
+      : readMeasured(flags.durations, "orrery plan", "--install and --reboot");
   const questions = {
     foundAfter,
     failures: failures === undefined ? null : { every: failures, repair },

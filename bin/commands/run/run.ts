@@ -115,7 +115,7 @@ async function runAndReport(
   const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
   const plan = choosePlan(whole, flags.seed, flags);
   const { seed, invariants, auditAt } = flags;
-  if (auditAt !== undefined && !mayAuditEarly(whole))
+  if (auditAt !== undefined && !mayAuditEarly(whole) && whole.pods === undefined)
     command.error(
       "error: option '--audit-at <time>' needs the built-in client with random faults, and no upgrade or rollout",
     );
@@ -157,7 +157,8 @@ async function runAndReport(
     while (more && Date.now() < slice)
       more = running.advance(simulation.at + strideOf(scenario, simulation.at, STEP));
     if (log.failed() && isFarFromEnd(simulation.at / scenario.duration, started)) simulation.stop();
-    progress.show(simulation.at, Math.max(scenario.duration, simulation.endsAt), simulation.events);
+    const length = scenario.rehearsal ? null : Math.max(scenario.duration, simulation.endsAt);
+    progress.show(simulation.at, length, simulation.events);
     await new Promise((resolve) => setImmediate(resolve));
   }
   const summary = simulation.finish();

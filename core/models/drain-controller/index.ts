@@ -24,6 +24,7 @@ export {
   type ControllerSettings,
   ONE_POOL,
   type Pool,
+  type Procedure,
 } from "./settings.js";
 export type { ControllerFact, NodePhase } from "./state.js";
 export {

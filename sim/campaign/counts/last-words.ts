@@ -3,6 +3,7 @@ const SHOWN_MAX = 4;
 const LINE_MAX = 300;
 const COMPLAINT =
   /fatal|error|panic|emerg|exception|fail|cannot|can't|could not|denied|invalid|unknown|"s":"[EF]"/i;
+const FATAL = /\b(?:fatal|panic|emerg)\b|"s":"F"/i;
 
 /** The end of what a process has printed. The cause of a failed start is often some lines before its farewell. */
 export class LastWords {
@@ -20,6 +21,11 @@ export class LastWords {
 
   get last(): string {
     return this.#lines.at(-1) ?? "";
+  }
+
+  /** The latest of its last lines that reports a fatal error, or else the last one. */
+  get fatal(): string {
+    return this.#lines.findLast((line) => FATAL.test(line)) ?? this.last;
   }
 
   /** Its latest complaints and lines before the last one. */

@@ -65,6 +65,8 @@ export interface TestedPods {
   /** What has gone wrong with containers during the rollouts, such as a SIGKILL or a hook that failed. Each is a sentence. */
   readonly harms: readonly string[];
   readonly fixes: readonly PodFix[];
+  /** Present if a pod has looked up a headless Service. */
+  readonly usesHeadless?: true;
 }
 
 /** Harms are the same if they differ only in what they quote. */
@@ -358,6 +360,8 @@ export function addTested(earlier: Tested, later: Tested): Tested {
     ...(later.rollouts && { rollouts: addRollouts(earlier.rollouts, later.rollouts) }),
     ...(later.pods && {
       pods: {
+        ...earlier.pods,
+        ...later.pods,
         harms: merge(earlier.pods?.harms ?? [], later.pods.harms, harmKeyOf, (first) => first),
         fixes: merge(
           earlier.pods?.fixes ?? [],

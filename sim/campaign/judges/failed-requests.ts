@@ -77,7 +77,7 @@ export class FailedRequests {
       const unserved = data as Unserved;
       this.#failures.push({ ...unserved, at: unserved.isTimeout ? unserved.sent : at, seq });
     }
-    if (!kind.startsWith("rollout.") && kind !== "host.rebooting") return;
+    if (!/^(?:rollout\.|kubernetes\.|host\.rebooting)/.test(kind)) return;
     const open = this.#steps.find(({ begun, endedAt }) => begun.host === host && endedAt > at);
     if (open === undefined && beginsStep(record))
       this.#steps.push({ begun: record, endedAt: Infinity });
@@ -168,20 +168,23 @@ function nameOfLimit(failuresMax: number): string {
   return failuresMax === 1 ? "at most 1 request fails" : `at most ${failuresMax} requests fail`;
 }
 
-/** The driver cordons a node before it runs the hook `before`, and both precede the reboot. */
+/** The driver cordons a node before it runs the hook `before`, and both precede the reboot. A cluster's controller has facts of its own. */
 function beginsStep({ kind, data }: LogRecord): boolean {
   const fields = fieldsOf(data);
+  if (kind === "kubernetes.cordoned" || kind === "kubernetes.reboot-ordered") return true;
   if (kind === "rollout.node") return textOf(fields, "step") === "cordoned";
   if (kind === "rollout.hook") return textOf(fields, "when") === "before";
   return kind === "rollout.step" && textOf(fields, "step") === "reboot";
 }
 
 function endsStep({ kind, data }: LogRecord): boolean {
+  if (kind === "kubernetes.uncordoned" || kind === "kubernetes.lock-released") return true;
   if (kind === "rollout.node") return textOf(fieldsOf(data), "step") === "timed-out";
   return kind === "rollout.updated" || kind === "rollout.failed" || kind === "rollout.returned";
 }
 
-const isDrain = ({ begun }: Step): boolean => begun.kind === "rollout.node";
+const isDrain = ({ begun }: Step): boolean =>
+  begun.kind === "rollout.node" || begun.kind === "kubernetes.cordoned";
 
 /** The record from which a report tells the step. */
 const shownRecordOf = (step: Step): LogRecord =>

@@ -17,6 +17,7 @@ export class PodsJudge implements RunJudge {
   readonly #events = new Map<string, number>();
   #unready: LogRecord | null = null;
   #hasStarted = false;
+  #usesHeadless = false;
 
   record(record: LogRecord): void {
     const { kind, seq, data } = record;
@@ -26,7 +27,8 @@ export class PodsJudge implements RunJudge {
     // Only the client records these kinds.
     if (kind === "program.unserved") this.#noteFixes([(data as Unserved).fix ?? []].flat());
     if (kind !== "program.audited") return;
-    const { outcome, fixes = [] } = data as AuditResult;
+    const { outcome, fixes = [], usesHeadless = false } = data as AuditResult;
+    this.#usesHeadless = usesHeadless;
     if (outcome === "unready") this.#unready = record;
     // What helps a failed request does not help a worse failure.
     if (outcome === "unready" || outcome === "lost") this.#fixes.clear();
@@ -46,7 +48,8 @@ export class PodsJudge implements RunJudge {
   }
 
   get tested(): Partial<Tested> {
-    return { pods: { harms: [...this.#harms.values()], fixes: [...this.#fixes.values()] } };
+    const [harms, fixes] = [[...this.#harms.values()], [...this.#fixes.values()]];
+    return { pods: { harms, fixes, ...(this.#usesHeadless && { usesHeadless: true }) } };
   }
 
   brokenAt(at: Micros, ends: boolean): Broken | null {

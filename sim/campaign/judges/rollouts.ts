@@ -121,6 +121,8 @@ export class Rollouts implements RunJudge {
   }
 
   get tested(): Partial<Tested> {
+    // A drill of pods has no rollout.
+    if (this.scenario.pods && this.scenario.workload?.auditAt !== undefined) return {};
     const outage = this.#outage;
     const done = Number(this.#ending?.outcome === "done");
     const halted = Number(this.#ending !== undefined) - done;

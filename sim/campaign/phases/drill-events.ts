@@ -26,7 +26,8 @@ export interface DrillEvent {
     | "late"
     | "replacement"
     | "reboot"
-    | "restart";
+    | "restart"
+    | "node-loss";
   readonly strikes: readonly Strike[];
 }
 
@@ -38,6 +39,9 @@ const LATE: Micros = 40 * SECOND;
 const ONCE: Micros = MILLISECOND;
 /** The default of systemd, after which a reboot kills Docker and its containers. */
 const SHUTDOWN_MAX: Micros = 90 * SECOND;
+
+/** Kubernetes notices a lost node only after 50 s, and until then its stale endpoints can hide a deadlock. */
+const NODE_LOSS: Micros = 70 * SECOND;
 
 const strikesOf = (kind: Strike["kind"], roles: readonly Role[], duration: Micros): Strike[] =>
   roles.map((role) => ({ kind, role, duration }));
@@ -107,6 +111,29 @@ export interface Survey {
   readonly serving?: readonly string[] | undefined;
   /** The dependencies to which no server has connected. */
   readonly unused?: readonly string[] | undefined;
+  /** The node of the pod that got the last request. */
+  readonly lastNode?: string | undefined;
+}
+
+/** The names have no node in them, so that `accept` survives a change of the cluster. */
+export function nodeLossesOf({ kubernetes, hosts }: Scenario, { lastNode }: Survey): DrillEvent[] {
+  const nodes = (kubernetes?.hosts ?? []).flatMap((index) => hosts[index]?.name ?? []);
+  const lossOf = (name: string, lost: readonly string[]): DrillEvent => {
+    const roles = lost.map(
+      (host): Role => ({
+        name: host,
+        host,
+        unit: "kubelet.service",
+        kind: "application",
+        supervisor: "systemd",
+        restarts: true,
+      }),
+    );
+    return { name, kind: "node-loss", strikes: strikesOf("crash", roles, NODE_LOSS) };
+  };
+  const all = lossOf("all nodes lose power", nodes);
+  if (nodes.length === 1) return [all];
+  return [lossOf("a node loses power", lastNode ? [lastNode] : nodes.slice(0, 1)), all];
 }
 
 export function eventsOf(scenario: Scenario, { serving = [], unused = [] }: Survey): DrillEvent[] {

@@ -30,8 +30,14 @@ export const mayAuditEarly = ({ workload, faults, timeline, rehearsal }: Scenari
 
 /** The client stops writing at this time. The servers keep all their time to recover, so a failure proves as much as in a whole run. */
 export function withAuditAt(scenario: Scenario, auditAt: Micros | undefined): Scenario {
-  const { workload, faults, duration } = scenario;
-  if (auditAt === undefined || workload === undefined || faults.kind !== "budget") return scenario;
+  const { workload, faults, duration, pods, rehearsal } = scenario;
+  if (auditAt === undefined || workload === undefined) return scenario;
+  if (pods !== undefined && rehearsal !== undefined) {
+    // A drill of pods has no rollout, and no limits, because a correct Deployment also fails requests while a node is lost.
+    const { outageMax: _outage, failuresMax: _failures, ...rest } = rehearsal;
+    return { ...scenario, rehearsal: { ...rest, hosts: [] }, workload: { ...workload, auditAt } };
+  }
+  if (faults.kind !== "budget") return scenario;
   const calm = duration - (workload.auditAt ?? faults.budget.until);
   return { ...scenario, duration: auditAt + calm, workload: { ...workload, auditAt } };
 }

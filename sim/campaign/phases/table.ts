@@ -9,7 +9,7 @@ import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
 import { lanesAfter, slowDrillsMs, warmUp } from "./drill-pace.js";
 import { Excuser } from "./drill-warnings.js";
-import { drillsOf, hasKeptWrites, runDrills, whyNoDrills } from "./drills.js";
+import { drillsOf, hasKeptWrites, runDrills, seedOfDrills, whyNoDrills } from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
 import { asSeed } from "./early-audit.js";
 import { withFitterEngine } from "./engines.js";
@@ -45,6 +45,7 @@ export const PHASES: readonly Phase[] = [
   findFitterEngine,
   shrinkFailures,
   tryOtherPolicies,
+  drillPods,
   sweepLate,
 ];
 
@@ -86,9 +87,13 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   const [subject] = check.subjects;
   // A run of trials begins by seeing that the servers work.
   if (subject?.scenario.workload === undefined || hasTrials(subject.scenario)) return undefined;
-  const origin = { ...subject, seed: limits.from ?? 1 };
+  const { from = 1 } = limits;
+  const hasDrills = again !== null && mayDrill(check) && whyNoDrills(subject.scenario) === null;
+  const hasPods = subject.scenario.pods !== undefined;
+  // The seed places the pods, and a drill strikes the node that has served this run.
+  const origin = { ...subject, seed: hasDrills && hasPods ? seedOfDrills(from) : from };
   const [beganMs, ended] = [Date.now(), new AbortController()];
-  if (again !== null && mayDrill(check) && whyNoDrills(subject.scenario) === null)
+  if (hasDrills && !hasPods)
     void warmUp(again, exploringTask(origin, limits.exploration), ended.signal);
   const verdict = await unlessAborted(
     explore(again ?? seeds, origin, limits).finally(() => ended.abort()),
@@ -111,13 +116,14 @@ const unlessAborted = <T>(work: Promise<T>, { signal }: CheckLimits): Promise<T 
 
 const mayDrill = ({ isSearch, limits }: Check): boolean => isSearch || limits.alwaysDrills === true;
 
-async function drill(check: Check): Promise<"ended" | Subject | undefined> {
+/** Runs the drills, and adds their findings. Returns their verdicts. */
+async function runAllDrills(check: Check): Promise<RunVerdict[]> {
   const { again, limits, firstRun } = check;
   const audit = firstRun?.verdict.failed === false ? firstRun.verdict.audit : undefined;
-  if (!mayDrill(check) || !again || !firstRun || !audit) return undefined;
+  if (!mayDrill(check) || !again || !firstRun || !audit) return [];
   const { subject } = firstRun;
   const drills = drillsOf(subject.scenario, audit);
-  if (drills.length === 0) return undefined;
+  if (drills.length === 0) return [];
   const found = () => findingsOfDrills(subject, drills, limits.accepted);
   const [lanes, beganMs] = [lanesAfter(again, firstRun.tookMs), Date.now()];
   const onDrills = (): void => {
@@ -137,7 +143,25 @@ async function drill(check: Check): Promise<"ended" | Subject | undefined> {
   check.drills = drills;
   check.accepted = new Accepted(limits.accepted ?? [], drills);
   for (const finding of found()) addFinding(check, 0, finding);
-  const verdicts = drills.flatMap(({ verdict }) => verdict ?? []);
+  return drills.flatMap(({ verdict }) => verdict ?? []);
+}
+
+/** The user of manifests has asked about the rollout, so a lost node must not hide its result. */
+async function drillPods(check: Check): Promise<undefined> {
+  const [tally] = check.found.tallies;
+  if (tally?.subject.scenario.pods === undefined || tally.doubts !== null) return;
+  if (tally.firstFailed !== null || check.limits.signal?.aborted) return;
+  const { doubts } = (await runAllDrills(check)).find((each) => each.doubts) ?? {};
+  if (doubts !== undefined) check.afterSeeds.set(tally, { doubts });
+  check.tookMs = Date.now() - check.beganMs;
+}
+
+async function drill(check: Check): Promise<"ended" | Subject | undefined> {
+  const { limits, firstRun } = check;
+  const { subject, verdict: { audit } = {} } = firstRun ?? {};
+  if (subject === undefined || audit === undefined || subject.scenario.pods) return undefined;
+  const verdicts = await runAllDrills(check);
+  if (verdicts.length === 0) return undefined;
   const [room] = verdicts.flatMap((each) => each.audit?.room ?? []);
   if (room !== undefined && subject.scenario.workload?.maxWrites === undefined) {
     limits.onFirstRun?.({ ...audit, room });

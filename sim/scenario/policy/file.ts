@@ -223,3 +223,11 @@ function controllerOf(
   }
   return Object.fromEntries(used.map((key) => [key, reboot[key]]));
 }
+
+/** Who reboots the hosts of a rehearsal under this policy. `anyone`: the policy has no rules, but at most times. */
+export function whoReboots(text: string, file: string): Parsed<"controller" | "driver" | "anyone"> {
+  return readPolicy(text, file, ({ written, values }) => {
+    if (written.reboot.controller !== undefined) return "controller";
+    return Object.keys(values ?? {}).every((key) => key === "times") ? "anyone" : "driver";
+  });
+}

@@ -434,7 +434,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "reboot.controller",
       means:
-        "whose [defaults](kubernetes.md#controllers) apply: `rolling`, `kured`, `fluo`, `mco`, `system-upgrade-controller`, `talos`, `talos-legacy` or `omni`",
+        "whose [defaults](kubernetes.md#controllers) apply: `rolling`, `kured`, `fluo`, `mco`, `system-upgrade-controller`, `talos`, `talos-legacy` or `omni`. A [rehearsal of pods](clusters.md#who-reboots-the-nodes) obeys it too",
       usual: "`rolling`",
       ...PLAN_ONLY,
     },

@@ -4,7 +4,9 @@ import {
   type AfterFailure,
   CONTROLLER_NAMES,
   type ControllerName,
+  type ControllerSettings,
   type Pool,
+  type Procedure,
   type WeeklyWindow,
 } from "../../../core/models/drain-controller/index.js";
 import type { Pod, PodSpec, Snapshot } from "../../../core/models/kubernetes/index.js";
@@ -46,12 +48,23 @@ export interface KubernetesSpec {
   readonly drainTimeout: Micros | null;
   readonly afterFailure: AfterFailure | null;
   readonly force: boolean | null;
+  /** Those of a rehearsal's controller. They replace all the others. */
+  readonly settings?: ControllerSettings | undefined;
 }
 
-export function storeCluster({ pods, pools: _, ...rest }: Snapshot): StoredCluster {
+/** It leaves out what only a plan's doubts and estimates need. */
+export function storeCluster(snapshot: Snapshot): StoredCluster {
+  const { pods, pools: _pools, podless: _podless, ...rest } = snapshot;
   const numbers = new Map([...new Set(pods.map(({ spec }) => spec))].map((spec, i) => [spec, i]));
-  const stored = pods.map((pod) => ({ ...pod, spec: numbers.get(pod.spec) as number }));
-  return { ...rest, specs: [...numbers.keys()], pods: stored };
+  return {
+    ...rest,
+    owners: rest.owners.map(({ mayBeMissing: _, ...owner }) => owner),
+    specs: [...numbers.keys()],
+    pods: pods.map(({ isStuck: _stuck, startingSinceMs: _since, ...pod }) => ({
+      ...pod,
+      spec: numbers.get(pod.spec) as number,
+    })),
+  };
 }
 
 export function restoreCluster({ pods, specs, ...rest }: StoredCluster): Snapshot {
@@ -207,6 +220,70 @@ export const clusterJson: z.ZodType<StoredCluster> = z
     "a pod has an unknown spec, node or owner",
   );
 
+const afterFailure = z.enum(["retry", "reboot", "release", "fail", "skip"]);
+
+const procedure = {
+  // A rehearsal waits for no window.
+  window: z.null(),
+  drainDelay: micros,
+  cordons: flag,
+  drain: z
+    .strictObject({
+      force: flag,
+      deleteEmptyDirData: flag,
+      disableEviction: flag,
+      skipsStuckPods: flag,
+      podSelector: selector,
+      spares: texts,
+      daemonSets: z.enum(["ignored", "refused"]).exactOptional(),
+      skipsBeforeMs: z.number().exactOptional(),
+      removesAtOnce: z.literal(true).exactOptional(),
+      isSequential: z.literal(true).exactOptional(),
+    })
+    .nullable(),
+  evictionRetry: micros,
+  drainTimeout: micros.nullable(),
+  afterTimeout: afterFailure,
+  afterRefusal: afterFailure,
+  retryDelay: micros,
+  backoff: z.strictObject({ after: micros, retryDelay: micros }).nullable(),
+  rebootDelay: micros,
+  returnDelay: z.strictObject({ min: micros, max: micros }),
+  waitsForReady: flag,
+  releaseDelay: micros,
+  lockTtl: micros.nullable(),
+  deadline: micros.nullable(),
+  degradedAfter: micros.nullable(),
+};
+
+/** `partial` would also allow a key with the value undefined, which JSON cannot have. */
+const partialProcedure = z.strictObject(procedure).partial() as z.ZodType<Partial<Procedure>>;
+
+const settings: z.ZodType<ControllerSettings> = z.strictObject({
+  ...procedure,
+  name: z.enum(CONTROLLER_NAMES),
+  choice: z.enum(["poll", "central"]),
+  period: micros,
+  order: z.enum(["listed", "name", "zone", "random"]),
+  listed: texts,
+  pools: z.array(
+    z.strictObject({
+      name: text,
+      selector,
+      max: z.strictObject({ value: z.number().min(0), isPercent: flag }),
+      after: texts,
+      isPaused: flag,
+      procedure: partialProcedure.exactOptional(),
+    }),
+  ),
+  unready: z.enum(["skipped", "picked", "counts", "counts-everywhere"]),
+  cordoned: z.enum(["stays", "uncordoned", "counts"]),
+  overrunsWindow: flag,
+  paused: texts,
+  holders: texts,
+  blockingPods: z.array(selector),
+});
+
 export const kubernetesJson: z.ZodType<KubernetesSpec> = z
   .strictObject({
     hosts: nodes,
@@ -225,7 +302,8 @@ export const kubernetesJson: z.ZodType<KubernetesSpec> = z
     period: duration.nullable(),
     lockExpiry: duration.nullable(),
     drainTimeout: duration.nullable(),
-    afterFailure: z.enum(["retry", "reboot", "release", "fail", "skip"]).nullable(),
+    afterFailure: afterFailure.nullable(),
     force: flag.nullable(),
+    settings: settings.optional(),
   })
   .refine(({ cluster, hosts }) => hosts.length === cluster.nodes.length, "a node has no host");

@@ -109,4 +109,4 @@ export function boundClaim(name: string, key: string, value: string): object[] {
 }
 
 export const textOf = (objects: readonly object[]): string =>
-  objects.map((each) => stringify(each)).join("---\n");
+  objects.map((each) => stringify(each, { version: "1.1" })).join("---\n");

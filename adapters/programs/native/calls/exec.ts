@@ -26,6 +26,7 @@ import {
 } from "../trace/index.js";
 import { checkAccess, inMemory, lookUp, ownerOf, withPreload } from "../vfs/index.js";
 import { withFirstCompiler } from "./java.js";
+import { delayOfStartNs } from "./polling.js";
 
 /** Linux's BINPRM_BUF_SIZE, its limit of nested interpreters, and TASK_COMM_LEN without the zero. */
 const HEAD_BYTES = 256;
@@ -150,8 +151,9 @@ function load(
     if (closesOnExec) closeDescriptor(task, fd);
   task.parent?.changed();
   const loadTime = ProgramNetwork.of(kernel.owner).loadTimeOn(kernel.owner.node);
-  if (loadTime === 0) leader.wake();
-  else kernel.at(kernel.now + loadTime * 1_000, () => !leader.isOver, leader.wake);
+  const delayNs = loadTime * 1_000 + delayOfStartNs(kernel, task.image.argv);
+  if (delayNs === 0) leader.wake();
+  else kernel.at(kernel.now + delayNs, () => !leader.isOver, leader.wake);
   return NO_RETURN;
 }
 

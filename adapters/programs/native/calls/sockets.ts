@@ -12,6 +12,7 @@ import {
 } from "../kernel/index.js";
 import { NetlinkSocket, type Socket, TcpSocket, UdpSocket, UnixSocket } from "../sockets/index.js";
 import { ADDRESS, flagsOf, INT, OF_NEW_DESCRIPTOR, oneOf } from "./kinds.js";
+import { noteConnection } from "./polling.js";
 import { getsockopt, LEVEL, SOCKET, setsockopt } from "./socket-options.js";
 
 const SHUT = { RD: 0, WR: 1, RDWR: 2 } as const;
@@ -64,6 +65,7 @@ function accept(thread: Thread, socket: Socket, at: number, sizeAt: number, flag
   return blocking(thread, socket, "read", () => {
     const next = (socket.backlog ?? fail("EINVAL")).shift();
     if (next === undefined) return null;
+    noteConnection(thread.kernel);
     putAddress(thread, at, sizeAt, next.acceptedName);
     return install(thread, next, flags);
   });

@@ -9,7 +9,7 @@ const STEPS_MAX = 12;
 /** Those of the rollout, the pods and their containers. */
 function isTelling({ kind, data }: LoggedFact): boolean {
   if (kind === "rollout.node") return data.step === "cordoned";
-  return /^(?:kubelet\.|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
+  return /^(?:kubelet\.|kubernetes\.cordoned|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
     kind,
   );
 }
@@ -26,7 +26,7 @@ export function podFailure(
   const began = facts.find(({ kind }) => kind === "rollout.started")?.seq ?? 0;
   const shown = facts.filter(({ seq }) => claims.includes(seq));
   const [from = began, to = Infinity] = [
-    shown[0]?.kind.startsWith("rollout.") ? shown[0].seq : began,
+    shown[0] && /^(?:rollout|kubernetes)\./.test(shown[0].kind) ? shown[0].seq : began,
     shown.at(-1)?.seq,
   ];
   const between = facts.filter((fact) => fact.seq >= from && fact.seq < to && isTelling(fact));
@@ -40,7 +40,7 @@ export function podFailure(
     .sort((a, b) => a.seq - b.seq)
     .map((fact): Row => {
       const { at, host, index, kind } = fact;
-      const isOrigin = kind === "fault.begin" || kind === "rollout.node";
+      const isOrigin = ["fault.begin", "rollout.node", "kubernetes.cordoned"].includes(kind);
       const role = fact === shown.at(-1) ? "loss" : isOrigin ? "origin" : "step";
       return { at, host, index, role, text: sentenceOf(timeline, fact) };
     });

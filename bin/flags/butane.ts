@@ -22,7 +22,7 @@ export function withConfig<Given extends Options>(
 
 /** Opens `--butane`. Ends the program if it can't. */
 export function openConfig(flags: Options, faults: Settings | "default"): Promise<Scenario> {
-  const { butane: path = "", without, copies, rollout, client } = flags;
+  const { butane: path = "", without, copies, filesDir, rollout, client } = flags;
   const images = pairsOf(flags.images);
   for (const input of [path, Object.values(images), rollout ?? [], client ?? []].flat())
     keepInput(input);
@@ -32,6 +32,7 @@ export function openConfig(flags: Options, faults: Settings | "default"): Promis
     images,
     without,
     copies,
+    filesDir,
     policy: rollout,
     ...flags.limits,
     workload: hasClient(flags) ? workload : undefined,

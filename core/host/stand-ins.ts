@@ -52,12 +52,13 @@ const QUADLET =
 /** Pods of the kubelet, and those that a `.kube` quadlet has beside it. */
 const POD = /^\/etc\/(?:kubernetes\/manifests\/[^./][^/]*|containers\/systemd\/.*\.ya?ml)$/;
 
-/** Records the services in rootless quadlets and static pods, because nothing runs these files. */
+/** Records the services in static pods, and in rootless quadlets without a service, because nothing runs these files. */
 export function noteFiles(step: HostStep): void {
   for (const [path, text] of step.host.files) {
     const service = QUADLET.test(path) ? ofQuadlet(text) : POD.test(path) ? ofPod(text) : undefined;
     if (service === undefined) continue;
     const unit = baseName(path).replace(/\.\w+$/, ".service");
+    if (QUADLET.test(path) && step.host.files.has(`/etc/systemd/system/${unit}`)) continue;
     note(step, { unit: path, program: service.name, instead: service.role }, [unit]);
   }
 }

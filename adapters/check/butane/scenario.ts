@@ -1,4 +1,4 @@
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, normalize } from "node:path";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { imageReference } from "../../../core/models/container/index.js";
@@ -12,6 +12,7 @@ import {
   programOfImage,
   readBeside,
   readClient,
+  readIn,
   readText,
   type Scenario,
   startsIn,
@@ -26,6 +27,8 @@ import { type FoundImage, findImages, type Remark, stemOf } from "./images.js";
 export interface ConfigOptions {
   /** By the name of an image or of its unit, a file of `docker save`. */
   readonly images: Readonly<Record<string, string>>;
+  /** The folder of Butane's `local` files. Default: that of the config. */
+  readonly filesDir?: string | undefined;
   /** Units that are masked. */
   readonly without?: readonly string[] | undefined;
   /** The number of hosts, 3. */
@@ -84,7 +87,10 @@ export function scenarioOfConfig(path: string, options: ConfigOptions): Parsed<S
   const told = [...remarksOnUnits(ignition, without, starts.length), ...remarks].map((remark) =>
     config.place(remark),
   );
-  if (told.some(({ severity }) => severity === "error")) return { ok: false, diagnostics: told };
+  // A rootless quadlet that cannot run explains why no container starts.
+  const hints = starts.length === 0 ? bare.warnings : [];
+  if (told.some(({ severity }) => severity === "error"))
+    return { ok: false, diagnostics: [...hints, ...told] };
   const units = [...new Set(starts.map(({ unit }) => unit.replace(/@\.service$/, "@")))];
   const { faults, policy } = options;
   const parsed = config.parse({
@@ -156,7 +162,7 @@ function remarksOnUnits(
     {
       severity: "error",
       found: "a config that starts no container",
-      expected: "a quadlet of root, or a unit with docker run or podman run",
+      expected: "a quadlet, or a unit with docker run or podman run",
       advice: "Check the config itself with orrery lint, or name it as butane_file in a scenario.",
     },
   ];
@@ -191,12 +197,22 @@ class Config {
       file: WRITTEN,
       client: client.value,
       isRehearsal: policy !== undefined,
-      readFile: Object.assign(readBeside(this.path), { imageId }),
+      readFile: Object.assign(this.#reader, { imageId }),
     });
     if (!parsed.ok) return { ...parsed, diagnostics: parsed.diagnostics.map(this.#moved) };
     // The scenario only knows images by their literal names, and findImages has judged them all.
     const warnings = parsed.warnings.filter(({ found }) => !found.startsWith("the image "));
     return { ...parsed, warnings: warnings.map(this.#moved) };
+  }
+
+  /** Only the config itself comes from its own folder. */
+  get #reader(): ReturnType<typeof readBeside> {
+    const beside = readBeside(this.path);
+    const { filesDir } = this.options;
+    if (filesDir === undefined) return beside;
+    const files = readIn(filesDir);
+    const read = (path: string) => (normalize(path) === basename(this.path) ? beside : files)(path);
+    return Object.assign(read, files);
   }
 
   place({ word, ...remark }: Remark): Diagnostic {

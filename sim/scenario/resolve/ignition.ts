@@ -22,6 +22,7 @@ import { filesDirOf, provisionHost, type Sources } from "./first-boot.js";
 import { withQuadlets } from "./quadlet.js";
 import { describeTemplate, RENDER_FIRST, templateIn } from "./template.js";
 import { missingUnits, withAssumedUnits } from "./unseen-units.js";
+import { HINDRANCES, hindranceOf } from "./user-services.js";
 
 /** The keys with which a group can give a config. Each also exists with `_file`. */
 const KEYS = ["butane", "ignition", "cloud_config"] as const;
@@ -205,14 +206,13 @@ export class IgnitionConfigs {
         advice,
       );
     }
-    for (const { path: file, isRootless, faults } of quadlets) {
+    for (const quadlet of quadlets) {
+      const { path: file, isRootless, faults } = quadlet;
+      const hindrance = isRootless ? hindranceOf(quadlet, firstBoot) : null;
       if (faults.length > 0) {
         const advice = "It gets no service. orrery lint on the config says why.";
         warn(`the quadlet ${file}`, "one that podman accepts", advice);
-      } else if (isRootless) {
-        const advice = "The services of users are not modelled, so nothing runs it.";
-        warn(`the rootless quadlet ${file}`, "one in /etc/containers/systemd", advice);
-      }
+      } else if (hindrance !== null) warn(`the rootless quadlet ${file}`, ...HINDRANCES[hindrance]);
     }
     const fragments = zincati.readFragments(Object.entries(firstBoot.files));
     const { update } = this.#raw;
@@ -253,7 +253,10 @@ export class IgnitionConfigs {
     for (const message of read.messages) {
       const position = at(message.line ?? 1, message.column ?? 1);
       const where = message.path === null ? "" : ` at ${formatPath(message.path)}`;
-      const refusal = `Correct it. ${tool} refuses the config.`;
+      const remedy = /^open .*does not exist/.test(message.text)
+        ? "Create that file, with test values if it is private, or correct the folder of local files"
+        : "Correct it";
+      const refusal = `${remedy}. ${tool} refuses the config.`;
       this.#tell({
         severity: isRefusal(message) ? "error" : "warning",
         position,

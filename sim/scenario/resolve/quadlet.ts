@@ -8,6 +8,7 @@ import { shortImageName } from "../../../core/models/container/index.js";
 import { type FirstBoot, UNITS, UNKNOWN_CONTENTS } from "../../../core/models/ignition/index.js";
 import { parseUnitFile, type UnitOption } from "../../../core/models/systemd/index.js";
 import { CONTAINER_KEYS, flagOfKey, QUADLET_TYPES, quadletAt } from "./quadlet-format.js";
+import { asSystemService, hindranceOf, userUnitsOf } from "./user-services.js";
 
 /** A reason why the generator makes no service. */
 export interface QuadletFault {
@@ -118,7 +119,7 @@ export function readQuadlets(
     });
 }
 
-/** Adds the services of root's quadlets. A unit or a mask of the same name takes precedence, as it does over a generator. */
+/** Adds the services of quadlets, and those of users who linger. A unit or a mask of the same name takes precedence, as it does over a generator. */
 export function withQuadlets(
   firstBoot: FirstBoot,
   realImages: readonly string[] = [],
@@ -131,8 +132,12 @@ export function withQuadlets(
     return text === undefined ? [] : [[path, text] as const];
   });
   const quadlets = readQuadlets({ ...files, ...Object.fromEntries(linked) }, undefined, realImages);
-  for (const { unit, text, links: wanted, isRootless, faults } of quadlets) {
-    if (isRootless || faults.length > 0) continue;
+  const valid = quadlets.filter(({ faults }) => faults.length === 0);
+  const ofUsers = [...userUnitsOf(firstBoot), ...valid.filter(({ isRootless }) => isRootless)]
+    .filter((service) => hindranceOf(service, firstBoot) === null)
+    .map(asSystemService);
+  const ofRoot = valid.filter(({ isRootless }) => !isRootless);
+  for (const { unit, text, links: wanted } of [...ofRoot, ...ofUsers]) {
     const path = `${UNITS}/${unit}`;
     if (links[path] === undefined) files[path] ??= text;
     for (const link of wanted) links[`${UNITS}/${link}`] ??= path;

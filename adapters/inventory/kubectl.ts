@@ -128,6 +128,8 @@ export function listForRehearsal(
     [
       ...LISTINGS.map((each) => (NEEDED.test(each.resource) ? { ...each, about: null } : each)),
       { resource: "storageclasses.storage.k8s.io", about: "placement" },
+      { resource: "clusterroles.rbac.authorization.k8s.io", about: "pods" },
+      { resource: "clusterrolebindings.rbac.authorization.k8s.io", about: "pods" },
       ...namespaces.flatMap((namespace) => OF_NAMESPACES.map((each) => ({ ...each, namespace }))),
     ],
   );

@@ -29,6 +29,10 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       { path: "samples/compose", about: "a Compose project of Node and Redis, with a bug" },
     ],
     [
+      "patroni",
+      { path: "samples/patroni", about: "manifests of PostgreSQL with Patroni, and their client" },
+    ],
+    [
       "sentinel",
       {
         path: "samples/sentinel-client.mjs",

@@ -234,6 +234,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     refused: { exec: "in place of simulated servers", program: "runs only its own units" },
   },
   "--files-dir": { words: ["files"], refused: { program: "needs '--butane <file>'" } },
+  "--api": { words: [], refused: { program: "needs '--manifests <file>'" } },
   "--namespace": { words: ["shop"], refused: { program: "needs '--manifests <file>'" } },
   "--service": { words: ["web"], refused: { program: "needs '--manifests <file>'" } },
   "--image": { words: ["a=a.tar"], refused: { program: "needs '--compose <file>'" } },

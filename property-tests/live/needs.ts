@@ -20,6 +20,7 @@ type Needs =
   | "rustc"
   | "python3"
   | "busybox"
+  | "patroni"
   | "databases";
 
 /**
@@ -39,7 +40,8 @@ function missing(needs: Needs): string | null {
   if (needs === "kubernetes") return whyNoKubernetes();
   if (needs === "pgbouncer") return hasProgram(needs) ? whyNoQueue() : "PgBouncer is not installed";
   if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
-  if (["cc", "c++", "rustc", "python3", "busybox"].includes(needs)) return whyNoNative(needs);
+  if (["cc", "c++", "rustc", "python3", "busybox", "patroni"].includes(needs))
+    return whyNoNative(needs);
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (needs === "tmux" || needs === "docker-compose")
     return hasProgram(needs) ? null : `${needs} is not installed`;

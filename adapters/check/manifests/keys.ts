@@ -17,7 +17,7 @@ export interface Keys {
 export const KINDS = {
   served: `Deployment ReplicaSet ReplicationController StatefulSet DaemonSet Job Pod Service ConfigMap Secret PersistentVolumeClaim
     PodDisruptionBudget Node PersistentVolume StorageClass CSINode PriorityClass`,
-  // A Role proves nothing: a program that connects to the API ends the check.
+  // If a pod connects to the API, that gets the accounts, the roles and the other objects that `api-objects.ts` lists.
   harmless: `Namespace ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition
     IngressClass ServiceMonitor PodMonitor PrometheusRule Kustomization Endpoints EndpointSlice ControllerRevision Event Lease`,
 } as const satisfies Keys;

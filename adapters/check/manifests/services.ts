@@ -26,7 +26,6 @@ export function serviceOf(object: Item, namespace: string, number: number): Serv
   const spec = object.get("spec").checked(KEYS.service);
   const type = spec.get("type").oneOf(["ClusterIP", "NodePort", "LoadBalancer", "ExternalName"]);
   const selector = spec.get("selector").textMap();
-  if (Object.keys(selector).length === 0) object.untested(`what is behind the Service ${name}`);
   if (spec.get("externalTrafficPolicy").value === "Local")
     spec.get("externalTrafficPolicy").untested("externalTrafficPolicy");
   const ports = spec
@@ -101,14 +100,29 @@ function rankOf(
   ].map(Number);
 }
 
-/** The Services that have pods, those in front first. Each list has those of one rank. */
+/** Whether a program could give a Service pods through the API: by its Endpoints, or by a further label such as `role=primary`. */
+export function mayGetPods({ spec }: Service, workloads: readonly WorkloadSpec[]): boolean {
+  const wanted = Object.entries(spec.selector);
+  const isNear = ({ namespace, labels }: WorkloadSpec): boolean =>
+    namespace === spec.namespace &&
+    (wanted.length === 0 || wanted.some(([key, value]) => labels[key] === value));
+  return spec.ports.length > 0 && workloads.some(isNear);
+}
+
+/**
+ * The Services that have pods, those in front first. Each list has those of one rank.
+ *
+ * @param getsPods - whether a Service without pods counts all the same
+ */
 export function servicesByRank(
   services: readonly Service[],
   workloads: readonly WorkloadSpec[],
   routes: string,
+  getsPods: (service: Service) => boolean,
 ): Service[][] {
   const ranks = new Map<string, Service[]>();
-  for (const service of services.filter(({ spec }) => podsBehind(spec, workloads).length > 0)) {
+  const hasPods = (each: Service): boolean => podsBehind(each.spec, workloads).length > 0;
+  for (const service of services.filter((each) => hasPods(each) || getsPods(each))) {
     const rank = rankOf(service, workloads, routes).join("");
     ranks.set(rank, [...(ranks.get(rank) ?? []), service]);
   }

@@ -41,8 +41,9 @@ export class Settings {
   #dataOf(kind: Kind, reference: Item): Map<string, PodValue> {
     const name = reference.get("name").or(reference.get("secretName")).text();
     const object = this.find(kind, name);
+    // That of a dump would not fit the simulated API.
+    if (name === ROOT_CERTIFICATE) return new Map([["ca.crt", CERTIFICATE]]);
     if (object === undefined) {
-      if (name === ROOT_CERTIFICATE) return new Map([["ca.crt", plain("")]]);
       const create = `kubectl create ${kind === "Secret" ? "secret generic" : "configmap"} ${name} --from-literal KEY=VALUE --dry-run=client -o yaml`;
       if (name !== "" && !reference.get("optional").flag())
         reference.refuse(
@@ -160,7 +161,7 @@ export class Settings {
     }
     const token = source.get("serviceAccountToken");
     if (!token.isMissing)
-      return [{ path: pathOf(token.get("path")), mode: usualMode, value: plain(TOKEN) }];
+      return [{ path: pathOf(token.get("path")), mode: usualMode, value: TOKEN }];
     const [map, downward] = [source.get("configMap"), source.get("downwardAPI")];
     const reference = map.or(downward).or(source.get("secret"));
     const kind = map.isMissing ? "Secret" : "ConfigMap";
@@ -183,13 +184,14 @@ export class Settings {
   }
 }
 
-/** No API checks it. */
-const TOKEN = "orrery";
+/** The kubelets know these two beside the fields of the downward API. */
+const TOKEN: PodValue = { kind: "field", path: "token" };
+const CERTIFICATE: PodValue = { kind: "field", path: "ca.crt" };
 
 /** Without these, a client of the API would crash before it connects, and its pod would get the blame. */
 export const ACCOUNT_FILES: Files = [
-  { path: "token", mode: 0o644, value: plain(TOKEN) },
-  { path: "ca.crt", mode: 0o644, value: plain("") },
+  { path: "token", mode: 0o644, value: TOKEN },
+  { path: "ca.crt", mode: 0o644, value: CERTIFICATE },
   { path: "namespace", mode: 0o644, value: { kind: "field", path: "metadata.namespace" } },
 ];
 

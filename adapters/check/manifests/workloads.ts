@@ -132,7 +132,9 @@ export function workloadOf(family: Family, around: Neighbours): Workload {
     template.refuse("no containers", "at least one", "Check their indentation.");
   if (new Set(containers.map((each) => each.name)).size < containers.length)
     template.refuse("two containers of one name", "different names", "Rename one.");
-  const account = around.find("ServiceAccount", template.get("serviceAccountName").text("default"));
+  const serviceAccount =
+    template.get("serviceAccountName").or(template.get("serviceAccount")).text("") || "default";
+  const account = around.find("ServiceAccount", serviceAccount);
   const key = "automountServiceAccountToken";
   if (template.get(key).flag(account?.get(key).flag(true) ?? true)) {
     volumes.push({
@@ -182,6 +184,7 @@ export function workloadOf(family: Family, around: Neighbours): Workload {
       .map((each) => each.integer()),
     ...(template.get("shareProcessNamespace").flag() && { sharesProcesses: true }),
     ...(template.get("enableServiceLinks").flag(true) && { hasServiceLinks: true }),
+    ...(serviceAccount !== "default" && { serviceAccount }),
     volumes,
     containers,
   };

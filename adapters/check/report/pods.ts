@@ -10,11 +10,12 @@ const HARMS_MAX = 6;
 export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): string[] {
   const { pods } = scenario;
   if (pods === undefined) return [];
-  const { harms = [], usesHeadless } = tested.pods ?? {};
+  const { harms = [], refusals = [], usesHeadless } = tested.pods ?? {};
   const { low, high } = pods.endpointsDelay ?? ENDPOINTS_DELAY;
   const delay = `${formatDuration(low)} to ${formatDuration(high)}`;
   return [
     ...harms.slice(0, HARMS_MAX).map((harm) => `during a rollout, ${harm}`),
+    ...refusals.slice(0, HARMS_MAX),
     ...(pods.endpointsDelay
       ? []
       : [

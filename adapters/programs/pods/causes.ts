@@ -83,6 +83,8 @@ export class Causes {
   readonly #words = new Map<string, LastWords>();
   /** By value, the latest removal of a file that had it. */
   readonly #removals = new Map<string, string>();
+  /** By workload, the first of its requests that the API has forbidden. */
+  readonly #refusals = new Map<WorkloadSpec, string>();
   readonly #kills: { readonly at: Micros; readonly cause: string }[] = [];
 
   constructor(
@@ -119,6 +121,10 @@ export class Causes {
 
   #lastLineOf(pod: string, container: string): string | undefined {
     return this.#words.get(`${pod}/${container}`)?.[this.#namesFirstCause ? "fatal" : "last"];
+  }
+
+  forbidden(workloads: readonly WorkloadSpec[], sentence: string): void {
+    for (const workload of workloads) kept(this.#refusals, workload, () => sentence);
   }
 
   printed(unit: string, text: string): void {
@@ -204,6 +210,7 @@ export class Causes {
     const subject = `the Service ${service.name}`;
     if (service.ports.every((each) => each.port !== port)) return `${subject} has no port ${port}`;
     const [only, second] = this.spec.workloads.filter((workload) => selectsPod(service, workload));
+    if (only === undefined && this.spec.api) return this.#whyNoLeader(service);
     if (only === undefined || second !== undefined) return `${subject} had no ready pod`;
     const homeless = this.spec.arePlaced && this.#whyHomeless(only);
     if (homeless) return `${subject} had no ready pod, and ${homeless}`;
@@ -212,6 +219,18 @@ export class Causes {
     );
     const lack = only.pods.length === 1 ? "only one replica" : !hasBudget && "no disruption budget";
     return `${subject} had no ready pod${lack ? `, and ${only.name} has ${lack} (${only.place})` : ""}`;
+  }
+
+  /** For a Service that gets its pods from a program. */
+  #whyNoLeader({ name, namespace, selector }: PodService): string {
+    const near = this.spec.workloads.filter((workload) => workload.namespace === namespace);
+    const labels = Object.entries(selector)
+      .filter(([key, value]) => near.every((workload) => workload.labels[key] !== value))
+      .map((pair) => pair.join("="));
+    const lack =
+      labels.length === 0 ? "in its Endpoints" : `with the label ${labels.join(" and ")}`;
+    const refusals = near.flatMap((workload) => this.#refusals.get(workload) ?? []);
+    return [`the Service ${name} had no ready pod ${lack}`, ...new Set(refusals)].join(", and ");
   }
 
   /** Undefined unless a pod of the workload waits for a node, and none has one. */
@@ -367,6 +386,7 @@ export class Causes {
       // A probe that fails is only the consequence of these.
       const isFirst = isStale && this.#namesFirstCause;
       return [
+        ...[this.#refusals.get(sandbox.workload) ?? []].flat(),
         ...(polled ? [`it starts ${this.#quoted(polled)} again and again, without a pause`] : []),
         ...(isFirst ? [miss, symptom] : [symptom, miss]).filter(Boolean),
         ...(last && !own.includes(this.#quoted(last))

@@ -1,11 +1,13 @@
 /** The variables of a container: `makeEnvironmentVariables` in kubelet_pods.go. */
 import {
   API_ADDRESS,
+  follows,
   type PodContainer,
   type PodService,
   type PodValue,
 } from "../../../sim/scenario/index.js";
 import type { ProgramRun } from "../runtime/index.js";
+import { AUTHORITY, tokenOf } from "./api/index.js";
 import type { Sandbox } from "./sandbox.js";
 
 type Variables = Record<string, string>;
@@ -63,7 +65,10 @@ function fieldOf({ simulation }: ProgramRun, sandbox: Sandbox, path: string): st
   const [, map, key = ""] = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(path) ?? [];
   if (map !== undefined) return (map === "labels" ? labels : workload.annotations)[key] ?? "";
   const host = simulation.scenario.hosts[sandbox.node];
+  const hasApi = follows(simulation.scenario, "real-api") || simulation.scenario.pods?.api;
   const fields: Readonly<Record<string, string | undefined>> = {
+    token: hasApi ? tokenOf(workload) : "orrery",
+    "ca.crt": hasApi ? AUTHORITY : "",
     "metadata.name": sandbox.name,
     "metadata.namespace": sandbox.namespace,
     "metadata.uid": `00000000-0000-4000-8000-${sandbox.id.toString(16).padStart(12, "0")}`,

@@ -206,10 +206,6 @@ describe.skipIf(whyNot("databases"))("pods", () => {
 
   test.each([
     [
-      "redis-cli -h $KUBERNETES_SERVICE_HOST -p 443 ping",
-      /No verdict, because db connects to the API of Kubernetes.*--without db/,
-    ],
-    [
       "echo FATAL: no licence; echo bye; exit 1",
       /db exited with status 1 after "FATAL: no licence"/,
     ],

@@ -46,3 +46,9 @@ export class Sandbox implements PodOfProcess {
     return [`${this.address} ${whole ?? ""}${hostname}`, ...workload.hostAliases];
   }
 }
+
+/** 0 if no container has a port of this name, and then nothing answers. */
+export function portOf({ workload }: Sandbox, port: number | string): number {
+  if (typeof port === "number") return port;
+  return workload.containers.find(({ ports }) => Object.hasOwn(ports, port))?.ports[port] ?? 0;
+}

@@ -30,6 +30,7 @@ export async function prepare(
     return { origin, header: headerOf(origin, null) };
   const acts = new SharedActs();
   const { broken } = runWatched({ ...origin, acts }, properties);
+  if (diallerOfApiIn(acts) !== undefined) return { origin, header: headerOf(origin, null), acts };
   const spins = acts.taken.flatMap(([, , act]) =>
     act.kind === "fact" && act.fact === "program.spun" ? textOf(fieldsOf(act.data), "place") : [],
   );
@@ -57,4 +58,11 @@ async function afterStoppedAddon(origin: RunOrigin, acts: SharedActs): Promise<S
   const { scenario, seed, plan = drawFaultPlan(scenario, seed) } = origin;
   const { tested } = judge({ ...origin, plan }, false, { ends: "failure" });
   return withNativeAddons(scenario, tested?.programs ?? []);
+}
+
+/** The workload that has dialled the API of Kubernetes in a run without it. */
+export function diallerOfApiIn({ taken }: SharedActs): string | undefined {
+  return taken.flatMap(([, , act]) =>
+    act.kind === "fact" && act.fact === "api.missed" ? textOf(fieldsOf(act.data), "workload") : [],
+  )[0];
 }

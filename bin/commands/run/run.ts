@@ -53,6 +53,7 @@ import { warnOfAllowedAddons } from "../../flags/addons.js";
 import { withConfig } from "../../flags/butane.js";
 import { inputOf } from "../../flags/inputs.js";
 import { readKeptFailure } from "../../flags/kept-failure.js";
+import { startsApi } from "../../flags/manifests.js";
 import { type Options, readOptions } from "../../flags/options.js";
 import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
@@ -65,7 +66,7 @@ import { failAfterResult, isStream } from "../../output/index.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
-import { prepare } from "./prepare.js";
+import { diallerOfApiIn, prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
 
 /** The options of `orrery run`. */
@@ -106,8 +107,9 @@ async function runAndReport(
   path: string | undefined,
   typed: RunFlags,
   command: Command,
+  found: Pick<Options, "api"> = {},
 ): Promise<void> {
-  const flags = withRulesOfRun(typed);
+  const flags = { ...withRulesOfRun(typed), ...found };
   if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
   warnOfAllowedAddons(flags);
   keepHeapSmall();
@@ -129,6 +131,12 @@ async function runAndReport(
     { scenario: withAuditAt(whole, auditAt), seed, plan, invariants },
     properties,
   );
+  const dialler = acts && diallerOfApiIn(acts);
+  if (dialler !== undefined) {
+    progress.done();
+    console.error(printable(startsApi(dialler)));
+    return runAndReport(path, typed, command, { api: true });
+  }
   const { scenario } = origin;
   const log = openOutput(flags, header);
   if (flags.goTest === undefined) suggestSleep(scenario);

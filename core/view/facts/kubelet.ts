@@ -27,3 +27,40 @@ export const KUBELET = {
     isMinor: ({ data }: Reader) => data.reason === "probe-failed",
   },
 } as const satisfies Readonly<Record<string, Row>>;
+
+/** What programs have done through the real API of Kubernetes. */
+export const API = {
+  "api.missed": {
+    about: "A `workload` dialled the API of Kubernetes in a run without it",
+    sentence: ({ text }: Reader) => `${text("workload")} dialled the API of Kubernetes`,
+  },
+  "api.ready": {
+    about: "The real API of Kubernetes has started",
+    sentence: () => "the API of Kubernetes was ready",
+  },
+  "api.forbidden": {
+    about:
+      "The API refused a request of a pod for lack of a role. Each kind of request is told once",
+    line: ({ text }: Reader) => text("text"),
+    sentence: ({ text }: Reader) => text("text"),
+  },
+  "api.lease": {
+    about: "A `lease` got another `holder`, or none",
+    sentence: ({ text }: Reader) =>
+      text("holder") === ""
+        ? `the Lease ${text("lease")} was released`
+        : `${text("holder")} took the Lease ${text("lease")}`,
+  },
+  "api.label": {
+    about: "A program set a `label` of a `pod` to a `value`, or removed it",
+    sentence: ({ text }: Reader) =>
+      text("value") === ""
+        ? `${text("pod")} lost the label ${text("label")}`
+        : `${text("pod")} got the label ${text("label")}=${text("value")}`,
+  },
+  "api.endpoints": {
+    about: "A program pointed a `service` without a selector at other `pods`",
+    sentence: ({ text }: Reader) =>
+      `the Service ${text("service")} led to ${text("pods") || "no pod"}`,
+  },
+} as const satisfies Readonly<Record<string, Row>>;

@@ -7,7 +7,7 @@ import { ETCD } from "./etcd.js";
 import { ETCD_HEALTH } from "./etcd-health.js";
 import { FLEET } from "./fleet.js";
 import { HOST } from "./host.js";
-import { KUBELET } from "./kubelet.js";
+import { API, KUBELET } from "./kubelet.js";
 import { KUBERNETES } from "./kubernetes.js";
 import { PROGRAM_NETWORK } from "./program-network.js";
 import { PROGRAMS } from "./programs.js";
@@ -24,6 +24,7 @@ export type FactKind =
   | Exclude<MachineFactKind, keyof typeof UPDATE_SERVER>
   | keyof typeof ETCD_HEALTH
   | keyof typeof KUBELET
+  | keyof typeof API
   | keyof typeof PROGRAMS
   | keyof typeof PROGRAM_NETWORK
   | keyof typeof SIMULATOR
@@ -46,6 +47,7 @@ const FACTS: Readonly<Record<FactKind, Row>> = {
   ...ROLLOUT,
   ...KUBERNETES,
   ...KUBELET,
+  ...API,
   ...PROGRAMS,
   ...PROGRAM_NETWORK,
   ...SIMULATOR,

@@ -67,6 +67,12 @@ export interface TestedPods {
   readonly fixes: readonly PodFix[];
   /** Present if a pod has looked up a headless Service. */
   readonly usesHeadless?: true;
+  /** A workload that has dialled the API of Kubernetes in a run without it. */
+  readonly diallerOfApi?: string;
+  /** A sentence for each kind of request that the API has forbidden. */
+  readonly refusals?: readonly string[];
+  /** The loops in which the real API spins. */
+  readonly spins?: readonly string[];
 }
 
 /** Harms are the same if they differ only in what they quote. */

@@ -1,6 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
-import { harmKeyOf, type PodFix, type Tested } from "../counts/tested.js";
+import { API_HOST } from "../../scenario/index.js";
+import { harmKeyOf, type PodFix, type Tested, type TestedPods } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 import type { AuditResult } from "./audits.js";
 import type { Unserved } from "./failed-requests.js";
@@ -17,18 +18,19 @@ export class PodsJudge implements RunJudge {
   readonly #events = new Map<string, number>();
   #unready: LogRecord | null = null;
   #hasStarted = false;
-  #usesHeadless = false;
+  #remarks: Omit<TestedPods, "harms" | "fixes"> = {};
 
   record(record: LogRecord): void {
     const { kind, seq, data } = record;
     if (kind === "rollout.started") this.#hasStarted = true;
     // Containers often fail at the first start, until those that they need are up.
     if (kind === "kubelet.event" && this.#hasStarted) this.#noteEvent(record, seq);
+    if (kind.startsWith("api.") || kind === "program.spun") this.#noteOfApi(record);
     // Only the client records these kinds.
     if (kind === "program.unserved") this.#noteFixes([(data as Unserved).fix ?? []].flat());
     if (kind !== "program.audited") return;
-    const { outcome, fixes = [], usesHeadless = false } = data as AuditResult;
-    this.#usesHeadless = usesHeadless;
+    const { outcome, fixes = [], usesHeadless } = data as AuditResult;
+    if (usesHeadless) this.#remarks = { ...this.#remarks, usesHeadless };
     if (outcome === "unready") this.#unready = record;
     // What helps a failed request does not help a worse failure.
     if (outcome === "unready" || outcome === "lost") this.#fixes.clear();
@@ -43,13 +45,25 @@ export class PodsJudge implements RunJudge {
       this.#harms.set(harmKeyOf(text), text);
   }
 
+  #noteOfApi({ kind, host, data }: LogRecord): void {
+    const text = (key: string): string => textOf(fieldsOf(data), key);
+    if (kind === "api.missed") this.#remarks = { ...this.#remarks, diallerOfApi: text("workload") };
+    if (kind === "api.forbidden")
+      this.#remarks = {
+        ...this.#remarks,
+        refusals: [...(this.#remarks.refusals ?? []), text("text")],
+      };
+    if (kind === "program.spun" && host === API_HOST)
+      this.#remarks = { ...this.#remarks, spins: [...(this.#remarks.spins ?? []), text("place")] };
+  }
+
   #noteFixes(fixes: readonly PodFix[]): void {
     for (const fix of fixes) this.#fixes.set(JSON.stringify(fix), fix);
   }
 
   get tested(): Partial<Tested> {
     const [harms, fixes] = [[...this.#harms.values()], [...this.#fixes.values()]];
-    return { pods: { harms, fixes, ...(this.#usesHeadless && { usesHeadless: true }) } };
+    return { pods: { harms, fixes, ...this.#remarks } };
   }
 
   brokenAt(at: Micros, ends: boolean): Broken | null {

@@ -1,6 +1,7 @@
 /** The ordinary events that the drills of a service stage, in their order. */
 import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import {
+  API_HOST,
   distinctRolesOf,
   type Fault,
   follows,
@@ -42,6 +43,9 @@ const SHUTDOWN_MAX: Micros = 90 * SECOND;
 
 /** Kubernetes notices a lost node only after 50 s, and until then its stale endpoints can hide a deadlock. */
 const NODE_LOSS: Micros = 70 * SECOND;
+
+/** As when the only control plane reboots. It is longer than the usual leases of 15 and 30 s. */
+const API_LOSS: Micros = 40 * SECOND;
 
 const strikesOf = (kind: Strike["kind"], roles: readonly Role[], duration: Micros): Strike[] =>
   roles.map((role) => ({ kind, role, duration }));
@@ -116,9 +120,12 @@ export interface Survey {
 }
 
 /** The names have no node in them, so that `accept` survives a change of the cluster. */
-export function nodeLossesOf({ kubernetes, hosts }: Scenario, { lastNode }: Survey): DrillEvent[] {
+export function nodeLossesOf(
+  { kubernetes, hosts, pods }: Scenario,
+  { lastNode }: Survey,
+): DrillEvent[] {
   const nodes = (kubernetes?.hosts ?? []).flatMap((index) => hosts[index]?.name ?? []);
-  const lossOf = (name: string, lost: readonly string[]): DrillEvent => {
+  const lossOf = (name: string, lost: readonly string[], duration = NODE_LOSS): DrillEvent => {
     const roles = lost.map(
       (host): Role => ({
         name: host,
@@ -129,11 +136,16 @@ export function nodeLossesOf({ kubernetes, hosts }: Scenario, { lastNode }: Surv
         restarts: true,
       }),
     );
-    return { name, kind: "node-loss", strikes: strikesOf("crash", roles, NODE_LOSS) };
+    return { name, kind: "node-loss", strikes: strikesOf("crash", roles, duration) };
   };
-  const all = lossOf("all nodes lose power", nodes);
-  if (nodes.length === 1) return [all];
-  return [lossOf("a node loses power", lastNode ? [lastNode] : nodes.slice(0, 1)), all];
+  const one = lossOf("a node loses power", lastNode ? [lastNode] : nodes.slice(0, 1));
+  return [
+    ...(nodes.length > 1 ? [one] : []),
+    lossOf("all nodes lose power", nodes),
+    ...(pods?.api
+      ? [lossOf(`the API is down for ${API_LOSS / SECOND} s`, [API_HOST], API_LOSS)]
+      : []),
+  ];
 }
 
 export function eventsOf(scenario: Scenario, { serving = [], unused = [] }: Survey): DrillEvent[] {

@@ -54,7 +54,7 @@ export async function withFitterEngine({
   tested,
 }: Tally): Promise<Scenario | null> {
   const { programs = [], workload } = scenario;
-  const spins = tested.programs.flatMap((program) => program.spins ?? []);
+  const spins = [...tested.programs, tested.pods].flatMap((program) => program?.spins ?? []);
   if (spins.length > 0) return withSpins(scenario, spins);
   const contained = await withNativeAddons(scenario, tested.programs);
   if (contained !== null) return contained;

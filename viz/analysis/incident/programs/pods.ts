@@ -5,11 +5,12 @@ import type { Row } from "./trace.js";
 import type { PropertyVerdict } from "./violation.js";
 
 const STEPS_MAX = 12;
+const LEADERS_MAX = 3;
 
 /** Those of the rollout, the pods and their containers. */
 function isTelling({ kind, data }: LoggedFact): boolean {
   if (kind === "rollout.node") return data.step === "cordoned";
-  return /^(?:kubelet\.|kubernetes\.cordoned|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
+  return /^(?:kubelet\.|api\.(?:lease|label|endpoints)|kubernetes\.cordoned|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
     kind,
   );
 }
@@ -31,12 +32,12 @@ export function podFailure(
   ];
   const between = facts.filter((fact) => fact.seq >= from && fact.seq < to && isTelling(fact));
   // The pod that the cause names matters more than its neighbours.
-  const about = between.filter(({ data }) => {
+  const about = between.filter(({ kind, data }) => {
     const { pod, unit } = data;
     const workload = String(pod ?? unit ?? "").replace(/-\d+[a-z]*(?:\/.*)?$|\/.*/, "");
-    return `${detail} ${cause}`.includes(workload);
+    return kind.startsWith("api.") || `${detail} ${cause}`.includes(workload);
   });
-  const rows = [...new Set([...about.slice(0, STEPS_MAX), ...shown])]
+  const rows = [...new Set([...leadersBefore(facts, from), ...about.slice(0, STEPS_MAX), ...shown])]
     .sort((a, b) => a.seq - b.seq)
     .map((fact): Row => {
       const { at, host, index, kind } = fact;
@@ -45,6 +46,17 @@ export function podFailure(
       return { at, host, index, role, text: sentenceOf(timeline, fact) };
     });
   return { what: printable(detail), why: printable(cause), rows };
+}
+
+/** The facts that say who led at a time: the last ones of each Lease, of each Service, and of each label that a program has moved. */
+function leadersBefore(facts: readonly LoggedFact[], seq: number): LoggedFact[] {
+  const latest = new Map<string, LoggedFact>();
+  for (const fact of facts) {
+    const { lease, service, label, value } = fact.data;
+    if (fact.seq < seq && /^api\.(?:lease|label|endpoints)/.test(fact.kind) && value !== "")
+      latest.set(`${fact.kind} ${lease ?? service ?? `${label}=${value}`}`, fact);
+  }
+  return [...latest.values()].slice(-LEADERS_MAX);
 }
 
 function sentenceOf({ names }: Timeline, { kind, host, data }: LoggedFact): string {

@@ -52,3 +52,12 @@ export function portOf({ workload }: Sandbox, port: number | string): number {
   if (typeof port === "number") return port;
   return workload.containers.find(({ ports }) => Object.hasOwn(ports, port))?.ports[port] ?? 0;
 }
+
+/** A pod as an EndpointSlice lists it. */
+export interface Endpoint {
+  readonly sandbox: Sandbox;
+  readonly isServing: boolean;
+  readonly isTerminating: boolean;
+  /** By their names in the Service, if a program has written this endpoint. */
+  readonly ports?: Readonly<Record<string, number>>;
+}

@@ -14,8 +14,7 @@ import {
   type WorkloadSpec,
 } from "../../../../sim/scenario/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
-import type { Sandbox } from "../sandbox.js";
-import type { Endpoint } from "../services.js";
+import type { Endpoint, Sandbox } from "../sandbox.js";
 import { noteOf, sentenceOf } from "./audit.js";
 import { ApiClient, type ApiObject, type ApiRequest } from "./client.js";
 import { ApiServer } from "./server.js";

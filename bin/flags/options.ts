@@ -58,6 +58,8 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
   readonly from?: number;
   /** Whether the given requests were denied, so that the check of a folder looks for the login. False once it has looked. */
   readonly findsLogin?: boolean;
+  /** Whether the check of a folder has found no write, so that it only tries the routes. */
+  readonly hasOnlyRoutes?: boolean;
   /** Later rules, of which only the corrections hold. */
   readonly corrections?: ProgramRules | undefined;
   /** Whether the check of a folder has added `prepare` after a table was missing. */
@@ -156,7 +158,8 @@ export function onlyReads(options: Options): boolean {
 }
 
 export const hasClient = (options: Options): boolean =>
-  (options.write ?? options.client ?? options.steps) !== undefined || onlyReads(options);
+  (options.write ?? options.client ?? options.steps ?? options.tests ?? options.openapi) !==
+    undefined || onlyReads(options);
 
 export const wantsRegisters = ({ properties = [] }: Options): boolean =>
   properties.some((name) => /^linearizable(?::call,return)?$/.test(name));

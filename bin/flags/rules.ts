@@ -27,8 +27,15 @@ function needsVersion06(options: Options): boolean {
 }
 
 /** Nor has one of 0.6.0 one of these. */
-const needsVersion07 = ({ namespaces, durations, filesDir, api }: Options): boolean =>
-  (namespaces ?? durations ?? filesDir ?? api) !== undefined;
+const needsVersion07 = ({
+  namespaces,
+  durations,
+  filesDir,
+  api,
+  tests,
+  openapi,
+}: Options): boolean =>
+  (namespaces ?? durations ?? filesDir ?? api ?? tests ?? openapi) !== undefined;
 
 /** Fills in the rules, and the options whose defaults depend on them. */
 export function withRuleDefaults<Given extends Options>(options: Given, isSearch: boolean): Given {

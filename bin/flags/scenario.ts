@@ -17,7 +17,9 @@ import {
   errorIn,
   type FaultPlan,
   follows,
+  hasRoutes,
   hasTrials,
+  isOfRoutes,
   loadScenario,
   NO_FAULTS,
   parseFaultPlan,
@@ -176,6 +178,17 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
       "--trial",
       "no steps",
       "--step and --view, or --write and --read",
+      "Copy the whole command from the report.",
+    );
+  if (
+    isOfRoutes(flags.trial)
+      ? !hasRoutes(scenario)
+      : flags.trial && isOfRoutes(given.workload?.trial)
+  )
+    refuseIn(
+      "--trial",
+      `the trial ${flags.trial}`,
+      "a number beside --step, or a route beside --tests or --openapi",
       "Copy the whole command from the report.",
     );
   if (flags.date !== undefined && flags.date !== scenario.date) {

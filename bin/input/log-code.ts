@@ -8,9 +8,11 @@ import {
 } from "../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../adapters/files/orlog/index.js";
 import type { LogHeader } from "../../core/kernel/index.js";
-import { loadDotenvs } from "../../sim/scenario/index.js";
+import { quoteWord } from "../../core/models/shell/index.js";
+import { printable } from "../../core/view/index.js";
+import { isOfRoutes, loadDotenvs } from "../../sim/scenario/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
-import { accept, orRefuse } from "../flags/scenario.js";
+import { accept, orRefuse, refuseIn } from "../flags/scenario.js";
 import { keepInput } from "../output/index.js";
 
 /**
@@ -18,17 +20,27 @@ import { keepInput } from "../output/index.js";
  * recording or an invalid header, which the caller reports.
  *
  * @param given - modules that the user has named
+ * @param tests - the command that the user allows. One that only a log names could be anything
  */
 export async function loadCodeOf(
   header: LogHeader,
   path: string,
   given: readonly string[] = [],
+  tests?: string,
 ): Promise<void> {
   const origin = header.kind === "run" ? originOf({ header }, path) : null;
   if (origin?.ok !== true) return;
   const { scenario, invariants } = origin.value;
   const moves: { readonly from: string; readonly to: string }[] = [];
   const { plugins = [], programs = [], workload } = scenario;
+  const command = isOfRoutes(workload?.trial) ? workload?.tests : undefined;
+  if (command !== undefined && command !== tests)
+    refuseIn(
+      path,
+      "a run that starts a command",
+      "your consent to that command",
+      `If you trust it, run: orrery verify ${quoteWord(path)} --tests ${printable(quoteWord(command))}`,
+    );
   for (const spec of [plugins, programs, workload?.client ?? []].flat()) {
     const located = locateModule(spec, path, given);
     if (!located.ok) continue;

@@ -12,6 +12,8 @@ export interface Hints {
   readonly accounts: readonly { readonly user: string; readonly password: string }[];
   /** OpenAPI documents. */
   readonly apis: readonly unknown[];
+  /** The file of the first one, from the project's folder. */
+  readonly apiFile?: string;
 }
 
 /** Servers of a Compose file that may take the client's requests. */
@@ -43,4 +45,6 @@ export interface FoundRequests {
   readonly headers: readonly string[];
   /** Where the guess came from, such as `the form at /notes/new`. */
   readonly origin: string;
+  /** Where the service's OpenAPI document is, as `--openapi` takes it. */
+  readonly openapi?: string;
 }

@@ -63,10 +63,14 @@ export function dependenciesAmong(
   {
     ports,
     steps = [],
-    write = steps[0] ?? "",
+    tests,
+    openapi,
+    write = steps[0] ?? ((tests ?? openapi) ? "GET /" : ""),
   }: {
     readonly ports: readonly number[];
     readonly steps?: readonly string[];
+    readonly tests?: string;
+    readonly openapi?: string;
     readonly write?: string;
   },
 ): string[] {

@@ -161,14 +161,17 @@ export function hintsIn(
   const paths = pathsIn(text);
   const documents = files
     .filter(({ path }) => API.test(basename(path)))
-    .map((file) =>
-      orNothing(() => JSON.parse(JSON.stringify(parse(file.text, { logLevel: "silent" })))),
-    );
+    .map(({ path, text }) => ({
+      path,
+      api: orNothing(() => JSON.parse(JSON.stringify(parse(text, { logLevel: "silent" })))),
+    }))
+    .filter(({ api }) => Object(api).paths !== undefined);
   return {
     paths,
     fieldsNear: fieldsByWord(folder, sources, paths),
     fields: fieldsIn(text),
     accounts: [...new Map(accounts.map((each) => [JSON.stringify(each), each])).values()],
-    apis: documents.filter((api) => Object(api).paths !== undefined).slice(0, 3),
+    apis: documents.slice(0, 3).map(({ api }) => api),
+    ...(documents[0] && { apiFile: relative(folder, documents[0].path) }),
   };
 }

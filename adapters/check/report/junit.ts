@@ -8,6 +8,7 @@ import {
   strictWarnings,
 } from "./report.js";
 import { requestLines } from "./rollouts.js";
+import { routeRows } from "./routes.js";
 import { storyLines } from "./story.js";
 import { leftForTime } from "./trials.js";
 
@@ -112,6 +113,17 @@ function caseOfTrials({ trials }: SubjectReport): Case[] {
   return [{ name: "trials of requests", ...(message && { result: "skipped", message }) }];
 }
 
+/** A route with a finding has its case already. */
+function casesOfRoutes({ routes, findings }: SubjectReport): Case[] {
+  return routeRows(routes?.result, findings).flatMap(({ name, outcome, text }): Case | [] => {
+    if (outcome === "failed") return [];
+    return {
+      name: `route: ${name}`,
+      ...(outcome === "unknown" && { result: "skipped", message: text }),
+    };
+  });
+}
+
 /** The findings that have no case yet, and the warnings of a strict check. */
 function casesOfFindings(
   { findings, stories, warnings }: SubjectReport,
@@ -148,6 +160,7 @@ export function junitXml(report: CheckReport): string {
         ...withRequests(casesOf(row, report), row),
         ...(row.drilled ?? []).map(caseOfDrill),
         ...caseOfTrials(row),
+        ...casesOfRoutes(row),
         ...casesOfFindings(row, report),
       ],
     })),

@@ -1,12 +1,19 @@
 /** The list of findings, and the phases that have not run, in words. */
 import { stringify } from "yaml";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { counted, printable } from "../../../core/view/index.js";
-import type { CheckFinding, CheckRow } from "../../../sim/campaign/index.js";
+import type { CheckFinding, CheckRow, TrialsResult } from "../../../sim/campaign/index.js";
+import { START_KILLS_MAX } from "../../../sim/scenario/index.js";
+import { staleRoutes } from "./routes.js";
+import { trialStory, unkilledText } from "./trials.js";
 
 /** A finding with the command that runs it again. */
 export interface ListedFinding extends CheckFinding {
   readonly reproduce: string;
 }
+
+/** Beside the first failure of a route, so many are told in full. */
+const FURTHER_STORIES_MAX = 2;
 
 const LIST = new Intl.ListFormat("en-GB");
 
@@ -40,19 +47,27 @@ export const warningsOf = (
 export const drillWarnings = (findings: readonly CheckFinding[]): string[] =>
   warningsOf(findings, "drills").map(({ name, text }) => printable(`when ${name}: ${text}`));
 
-export const trialWarningOf = ({ text, trial }: CheckFinding): string =>
-  printable(`${text}. To see it, add --trial ${trial}`);
+export const trialWarningOf = ({ text, trial = "", ofRoute }: CheckFinding): string =>
+  printable(`${text}. To see it, add --trial ${ofRoute ? quoteWord(trial) : trial}`);
 
 /** The failures and accepted findings that have no story. The table has the text of a drill. */
 export function briefLines(findings: readonly ListedFinding[], told: readonly string[]): string[] {
-  return findings
-    .filter(
-      ({ name, level, isAccepted }) => isAccepted || (level === "failure" && !told.includes(name)),
-    )
+  const untold = findings.filter(
+    ({ name, level, isAccepted }) => isAccepted || (level === "failure" && !told.includes(name)),
+  );
+  const full = untold
+    .filter(({ ofRoute, isAccepted }) => ofRoute && !isAccepted)
+    .slice(0, FURTHER_STORIES_MAX);
+  const stories = full.flatMap(({ ofRoute, reproduce }) =>
+    ofRoute ? [...trialStory(ofRoute), "", "reproduce:", `  ${reproduce}`, ""] : [],
+  );
+  const lines = untold
+    .filter((finding) => !full.includes(finding))
     .flatMap(({ name, phase, text, isAccepted, reproduce }) => [
       printable(`${isAccepted ? "accepted" : "failed too"}: ${phase === "drills" ? name : text}`),
       `  ${reproduce}`,
     ]);
+  return [...stories, ...lines];
 }
 
 /** The key for an options file with which a check passes despite its findings. Empty if it passes anyway. */
@@ -71,12 +86,13 @@ export function acceptLines(findings: readonly CheckFinding[]): string[] {
   ];
 }
 
-/** An entry would hide the return of its bug. Only a drill is sure to be tried in each check. */
+/** An entry would hide the return of its bug. Only a drill and a route are sure to be tried in each check. */
 export function staleEntries(
-  { drills = [], findings }: Pick<CheckRow, "drills" | "findings">,
+  row: Pick<CheckRow, "drills" | "routes" | "findings">,
   accepted: readonly string[],
 ): string[] {
-  return drills
+  const { drills = [], findings } = row;
+  const ofDrills = drills
     .filter(
       ({ name, verdict }) =>
         accepted.includes(name) &&
@@ -84,4 +100,18 @@ export function staleEntries(
         findings.every((finding) => finding.name !== name),
     )
     .map(({ name }) => printable(`the drill "${name}" passes now; remove it from accept`));
+  return [...ofDrills, ...staleRoutes(row, accepted)];
+}
+
+/** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */
+export function trialWarnings(
+  { gaps, start }: TrialsResult,
+  all: readonly CheckFinding[],
+  areChosen: boolean,
+): string[] {
+  const findings = warningsOf(all, "trials").map(trialWarningOf);
+  // More time would not help here, so the check keeps its verdict.
+  const shortfalls =
+    start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];
+  return [...findings, ...(areChosen ? [...gaps, ...shortfalls] : [])].map(printable);
 }

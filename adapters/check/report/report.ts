@@ -38,6 +38,7 @@ import {
   warningsOf,
 } from "./listed.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
+import { routeRows, untestedRoutes } from "./routes.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -180,6 +181,7 @@ export function reportJson(report: CheckReport): object {
     tested: testedIn(report),
     drills: main?.drilled,
     trials: main?.trials && { ...main.trials.result, limit: main.trials.limit },
+    routes: main?.routes && { ...main.routes.result, limit: main.routes.limit },
     optionsFile: report.project?.optionsFile,
     nextCommand: report.nextCommand,
     sweep: main?.sweep,
@@ -261,7 +263,11 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
     ...(outcomeOf(report) === "untested" ? [] : [...new Set(rows.flatMap(notRunLines))]),
     ...rows.flatMap((row) => {
       const { name, tally, untested, findings } = row;
-      const inTable = [...drillWarnings(findings), ...trialRows(row).map(({ text }) => text)];
+      const inTable = [
+        ...drillWarnings(findings),
+        ...trialRows(row).map(({ text }) => text),
+        ...untestedRoutes(row),
+      ];
       const warnings = row.warnings.filter((warning) => !inTable.includes(warning));
       const of = isSuite(report) ? ` of ${name}` : "";
       const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
@@ -295,6 +301,11 @@ function verdictLines(report: CheckReport): string[] {
   const run = drilled.filter(({ outcome }) => outcome !== "not-run");
   const own = failed.find(({ name }) => name === story.drill);
   const what = findings.find(({ name }) => name === story.name)?.text ?? story.sentence;
+  const routes = routeRows(row.routes?.result, findings).filter(
+    ({ outcome }) => outcome !== "unknown",
+  );
+  const wrong = routes.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
+  if (wrong.length > 0) return [`Failed ${wrong.length} of ${counted(routes.length, "route")}.`];
   const verdict =
     own === undefined
       ? `Failed: ${what}`
@@ -304,9 +315,10 @@ function verdictLines(report: CheckReport): string[] {
 
 function passLines(report: CheckReport): string[] {
   const { rows } = report;
-  const { drills = [], findings = [], trials, tally } = rows[0] ?? {};
+  const { drills = [], findings = [], trials, routes, tally } = rows[0] ?? {};
+  const ofRoutes = routes?.limit === undefined ? routes?.result : undefined;
   const warned = findings.filter(({ level, isAccepted }) => level === "warning" && !isAccepted);
-  const scope = report.project && tally?.subject.scenario.workload?.write;
+  const scope = report.project && ofRoutes === undefined && tally?.subject.scenario.workload?.write;
   const only = scope ? printable(` Only ${writeOf(tally.subject.scenario)} was tested.`) : "";
   const lead =
     drills.length > 0 && warned.length > 0
@@ -326,29 +338,41 @@ function passLines(report: CheckReport): string[] {
   return [
     ...lead,
     ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
-    ...(tried ? [trialsSentence(tried)] : []),
+    ...[...new Set([ofRoutes, tried])].flatMap((result) => (result ? trialsSentence(result) : [])),
   ];
 }
 
 /** The warnings of trials join the table of drills, if there is one. */
 function trialRows({ drilled, findings }: SubjectReport): DrillReport[] {
-  return (drilled === undefined ? [] : warningsOf(findings, "trials")).map((finding) => ({
-    name: `trial ${finding.trial}`,
-    outcome: "passed",
-    text: trialWarningOf(finding),
-    isWarning: true,
-  }));
+  return (drilled === undefined ? [] : warningsOf(findings, "trials"))
+    .filter(({ ofRoute }) => !ofRoute)
+    .map((finding) => ({
+      name: `trial ${finding.trial}`,
+      outcome: "passed",
+      text: trialWarningOf(finding),
+      isWarning: true,
+    }));
 }
 
 /** Beside a story or a reason for no verdict, the row of a lone drill would add nothing. */
 function tableLines(row: SubjectReport): string[] {
   const { drilled = [], failure, untested } = row;
   const table = drillLines([...drilled, ...trialRows(row)]);
+  const routes = drillLines(routeRows(row.routes?.result, row.findings));
+  if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];
   return table.length === 1 && (failure !== null || untested.length > 0) ? [] : table;
 }
 
+/** What the routes add to the totals, if other phases have run too. */
+function linesOfRoutes({ routes, trials }: SubjectReport): string[] {
+  if (routes === undefined || routes === trials) return [];
+  const { limit } = routes;
+  return limit === undefined ? trialLines(routes) : [`the routes got no trials, because ${limit}`];
+}
+
 /** Of the totals, only what the check has changed or left out. */
-function briefTotals({ tally, trials, sweep, failure }: SubjectReport): string[] {
+function briefTotals(row: SubjectReport): string[] {
+  const { tally, trials, sweep, failure } = row;
   const { scenario } = tally.subject;
   const moved = scenario.programs?.filter(({ reason }) => reason !== undefined);
   const isSweepCut =
@@ -359,6 +383,7 @@ function briefTotals({ tally, trials, sweep, failure }: SubjectReport): string[]
     ...engineLines({ ...scenario, programs: moved }),
     ...rehearsalLines(tally),
     ...(trials ? trialLines(hasTrials(scenario) ? { result: trials.result } : trials) : []),
+    ...linesOfRoutes(row),
     ...(isSweepCut ? sweepLines(sweep, false).slice(0, 1) : []),
   ].map(printable);
 }
@@ -457,10 +482,8 @@ function failedText(report: CheckReport, failures: number): string {
   return outcome === "failed" || outcome === "passed" ? `${failures} failed` : "no verdict";
 }
 
-function totals(
-  { name, tally, sweep, failure, trials }: SubjectReport,
-  report: CheckReport,
-): string[] {
+function totals(row: SubjectReport, report: CheckReport): string[] {
+  const { name, tally, sweep, failure, trials } = row;
   if (tally.doubts?.difference === null && tally.tested.workload !== undefined)
     return engineLines(tally.subject.scenario);
   if (tally.tested.tests !== undefined)
@@ -493,6 +516,7 @@ function totals(
     ...engineLines(tally.subject.scenario),
     ...rehearsalLines(tally),
     ...(trials ? trialLines(trials) : []),
+    ...linesOfRoutes(row),
     ...((tally.firstFailed ?? failure) === null
       ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]
       : uncaughtLines(tally.tested)),

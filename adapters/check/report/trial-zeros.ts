@@ -1,5 +1,5 @@
 /** What a check with steps was asked for, and has not done. */
-import type { CheckRow } from "../../../sim/campaign/index.js";
+import type { CheckRow, Trials } from "../../../sim/campaign/index.js";
 import { hasTrials } from "../../../sim/scenario/index.js";
 import { leftForTime } from "./trials.js";
 import type { Zero } from "./zeros.js";
@@ -24,14 +24,22 @@ export function droppedZeros({ tally, trials }: CheckRow): Zero[] {
 }
 
 /** The trials that the user has chosen, and that have not run. */
-export function trialZeros({ tally, trials }: CheckRow, isComplete: boolean): Zero[] {
+export function trialZeros({ tally, trials, routes }: CheckRow, isComplete: boolean): Zero[] {
   const { scenario } = tally.subject;
-  if (scenario.workload?.steps === undefined && !hasTrials(scenario)) return [];
+  const { steps, tests } = scenario.workload ?? {};
   const zero = (text: string): Zero[] => [{ name: "trials", text, fails: true, isProven: true }];
-  if (trials === undefined) {
-    if (!isComplete || hasTrials(scenario)) return [];
-    return zero("the steps got no trials; check this scenario alone, and choose no seed or faults");
-  }
-  const left = trials.limit === undefined && trials.result && leftForTime(trials.result);
-  return left ? zero(`${left}; give more time with --for, or leave that option out`) : [];
+  const zerosOf = (what: string, done: Trials | undefined): Zero[] => {
+    if (done === undefined) {
+      if (!isComplete || hasTrials(scenario)) return [];
+      return zero(`${what} got no trials; check this scenario alone, and choose no seed or faults`);
+    }
+    const left = done.limit === undefined && done.result && leftForTime(done.result);
+    return left ? zero(`${left}; give more time with --for, or leave that option out`) : [];
+  };
+  return [
+    ...(steps !== undefined || hasTrials(scenario) ? zerosOf("the steps", trials) : []),
+    ...(tests !== undefined && (routes === undefined || routes !== trials)
+      ? zerosOf("the routes", routes)
+      : []),
+  ];
 }

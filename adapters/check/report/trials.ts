@@ -2,19 +2,23 @@
 import { counted, formatDuration, formatTime, printable } from "../../../core/view/index.js";
 import type {
   AuditResult,
-  CheckFinding,
   TrialFinding,
   Trials,
   TrialsResult,
 } from "../../../sim/campaign/index.js";
-import { START_KILLS_MAX } from "../../../sim/scenario/index.js";
-import { trialWarningOf, warningsOf } from "./listed.js";
+import { isOfRoutes, START_KILLS_MAX } from "../../../sim/scenario/index.js";
+import { drillLines } from "./drills.js";
+import { routeLines, routeRows, routesSentence } from "./routes.js";
 import { limited } from "./tested.js";
 
 const indented = (line: string): string => `  ${line}`;
 
 const nameOfTrial = (trial: string): string =>
-  trial.startsWith("start") ? "the first start" : `trial ${trial}`;
+  trial.startsWith("start")
+    ? "the first start"
+    : isOfRoutes(trial)
+      ? "that trial"
+      : `trial ${trial}`;
 
 /** What is wrong, the fault, the statements in their order, and the view beside a right one. */
 export function trialStory({
@@ -59,18 +63,26 @@ function pointsText({ statements, fileCalls }: TrialsResult): string {
 }
 
 /** Says which trials and kills the deadline has left out. Undefined if it has left out none. */
-export function leftForTime({ left, trials, start }: TrialsResult): string | undefined {
+export function leftForTime({
+  left,
+  trials,
+  start,
+  routes = [],
+}: TrialsResult): string | undefined {
+  const late = routes.filter(({ isLeft }) => isLeft).length;
+  if (late > 0) return `${late} of ${routes.length} routes were not tried`;
   const parts = left > 0 ? [`${left} of ${left + trials} trials were not run`] : [];
   if (start?.left && start.kills < START_KILLS_MAX)
     parts.push(start.kills === 0 ? "the first start was not killed" : unkilledText(start.left));
   return parts.join(", and ") || undefined;
 }
 
-const unkilledText = (writes: number): string =>
+export const unkilledText = (writes: number): string =>
   `${counted(writes, "further write")} of the first start got no kill`;
 
 /** For trials without a failure. */
 export function trialsSentence(result: TrialsResult): string {
+  if (result.routes !== undefined) return routesSentence(result);
   const { trials, missed, start, warnings } = result;
   const kills = start?.kills
     ? `The service started after ${counted(start.kills, "kill")} during its first start.`
@@ -91,27 +103,17 @@ export function trialLines({ result, limit }: Pick<Trials, "result" | "limit">):
   const { missed, unrepeated, varying, failures } = result;
   if (failures.length > 0) return [];
   return [
+    ...routeLines(result),
     ...(varying.length > 0
       ? [`not compared, because they vary: ${limited(varying).join(", ")}`]
       : []),
     ...(missed > 0 ? [`${counted(missed, "trial")} did not reach the statement`] : []),
     ...(unrepeated > 0
-      ? [`${counted(unrepeated, "difference")} did not repeat with a new key`]
+      ? [
+          `${counted(unrepeated, "difference")} did not repeat${result.routes ? "" : " with a new key"}`,
+        ]
       : []),
   ];
-}
-
-/** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */
-export function trialWarnings(
-  { gaps, start }: TrialsResult,
-  all: readonly CheckFinding[],
-  areChosen: boolean,
-): string[] {
-  const findings = warningsOf(all, "trials").map(trialWarningOf);
-  // More time would not help here, so the check keeps its verdict.
-  const shortfalls =
-    start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];
-  return [...findings, ...(areChosen ? [...gaps, ...shortfalls] : [])].map(printable);
 }
 
 /** The result of one run of trials that has not failed. Unlike a check, it tells each warning in full. */
@@ -120,6 +122,7 @@ export function trialRunLines({ limit, trials }: AuditResult): string[] {
     return [printable(`No verdict, because ${limit}`)];
   return [
     trialsSentence(trials),
+    ...drillLines(routeRows(trials, [])),
     ...trialLines({ result: trials }).map((line) => printable(indented(line))),
     ...trials.gaps.map((gap) => printable(`warning: ${gap}`)),
     ...trials.warnings.flatMap((each) => [

@@ -27,6 +27,10 @@ export function verifyCommand(): Command {
       "a plugin or program of the run that is not where the log says",
       collect,
     )
+    .option(
+      "--tests <command>",
+      "the command that the run has recorded, which is then started again",
+    )
     .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
@@ -52,6 +56,7 @@ Examples:
 
 interface VerifyFlags extends DataFlags {
   readonly plugin?: readonly string[];
+  readonly tests?: string;
 }
 
 const EXIT_CODES = {
@@ -104,7 +109,7 @@ async function executeAgain(
   reader: LogReader,
   flags: VerifyFlags,
 ): Promise<Verified> {
-  await loadCodeOf(reader.header, path, flags.plugin);
+  await loadCodeOf(reader.header, path, flags.plugin, flags.tests);
   return reader.header.kind === "run" ? verifyRun(path, reader) : verifyRecording(reader);
 }
 

@@ -19,6 +19,8 @@ export interface CheckFinding {
   /** The run that fails. A warning has none, and a further finding of the trials has only its `trial`. */
   readonly failure?: ShrunkFailure;
   readonly trial?: string;
+  /** Of a route: all that its trial has shown. */
+  readonly ofRoute?: TrialFinding;
   /** The run that shows the warning of a drill. */
   readonly run?: Pick<ShrunkFailure, "verdict" | "drawn" | "shrunk" | "auditAt" | "fileSystems">;
   /** Of a drill, because the check may end with another one, such as that of a trial. */
@@ -57,7 +59,8 @@ export function eventOf(fault: Fault): string {
   return fault.kind.startsWith("kill") ? "kill" : fault.kind;
 }
 
-export const nameOfTrial = (finding: TrialFinding): string => gistOf(finding).replaceAll('"', "");
+export const nameOfTrial = (finding: TrialFinding): string =>
+  finding.route === undefined ? gistOf(finding).replaceAll('"', "") : finding.trial;
 
 /** Such as `power loss breaks "no confirmed write is lost"`. */
 export const nameOfRun = (events: readonly string[], property: string): string =>
@@ -75,7 +78,9 @@ export function findingOfRun(
   const { first, shrunk, drill } = failure;
   const [text = ""] = (first.detail || first.name).split("\n");
   const name = acceptedAs ?? drill ?? nameOf(first, shrunk.plan);
-  return { name, level: "failure", phase, text, isAccepted: acceptedAs !== undefined, failure };
+  const ofRoute = first.trial?.route === undefined ? {} : { ofRoute: first.trial };
+  const isAccepted = acceptedAs !== undefined;
+  return { name, level: "failure", phase, text, isAccepted, failure, ...ofRoute };
 }
 
 /** Drills need no shrinking. */
@@ -113,5 +118,6 @@ export function findingOfTrial(
     text: `${what}: ${cause}`,
     isAccepted: acceptedAs !== undefined,
     trial,
+    ...(finding.route !== undefined && { ofRoute: finding }),
   };
 }

@@ -35,6 +35,7 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
   if (!limits.hasOneSubject)
     for (const phase of ["drills", "trials", "the moving outage"] as const)
       reasons[phase] = "the check has several scenarios";
+  if (row.routes !== undefined) reasons.trials = null;
   if (row.drills === undefined) reasons.drills ??= oneSeed;
   if (!changesFiles(tested)) reasons["the sweep"] ??= "no server of yours changes a file";
   if (!isSearch) reasons["the sweep"] ??= oneSeed;

@@ -98,6 +98,8 @@ export interface CheckRow {
   readonly hasOnlyDrills?: true;
   /** Absent if none were due. If they decide the check, the tally has only their run. */
   readonly trials?: Trials;
+  /** Those of recorded requests. If they decide the check, they are its `trials` too. */
+  readonly routes?: Trials;
   /** Absent if nothing was to be swept. */
   readonly sweep?: Sweep;
   /** The more careful policies that were tried after a rehearsal had failed. Absent if there is none. */
@@ -120,6 +122,7 @@ export interface Check extends Runners {
   } | null;
   drills: readonly Drill[];
   trials: Trials | null;
+  routes: Trials | null;
   /** See `CheckRow.hasOnlyDrills`. */
   hasOnlyDrills?: true;
   readonly swept: Map<Tally, SweepResult>;

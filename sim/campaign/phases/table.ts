@@ -1,7 +1,13 @@
 /** The phases of a check. Each is short, and leaves its mechanism to a file beside this one. */
 
 import { withPeers } from "../../faults/index.js";
-import { hasTrials, NO_FAULTS, withMaxWrites } from "../../scenario/index.js";
+import {
+  hasRoutes,
+  hasTrials,
+  isOfRoutes,
+  NO_FAULTS,
+  withMaxWrites,
+} from "../../scenario/index.js";
 import type { RunVerdict } from "../judges/judge.js";
 import type { TrialFinding } from "../properties/trial-results.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
@@ -17,6 +23,7 @@ import { onBothFileSystems } from "./file-systems.js";
 import { findingOfRun, findingOfTrial, findingsOfDrills, mainFailureOf } from "./findings.js";
 import { explore, exploringTask, unlessLimited, withFirstRun } from "./first-run.js";
 import { tryRemedies } from "./remedies.js";
+import { areRoutesChosen, runRoutes } from "./routes.js";
 import { addFinding, findingsAt, isDecided } from "./rows.js";
 import { SeedLoop } from "./seeds.js";
 import {
@@ -37,7 +44,8 @@ export const PHASES: readonly Phase[] = [
   runWithoutFaults,
   drill,
   repeatBesideAccepted,
-  tryRequests,
+  tryRoutes,
+  trySteps,
   endIfLate,
   runFirstSeeds,
   sweepEarly,
@@ -186,11 +194,41 @@ function decideBy(check: Check, subject: Subject, verdict: RunVerdict): void {
   };
 }
 
-async function tryRequests(check: Check): Promise<"ended" | Subject | undefined> {
-  const { again, limits, firstRun, beganMs } = check;
+async function tryRoutes(check: Check): ReturnType<Phase> {
+  const { limits } = check;
   const [given] = limits.hasOneSubject ? check.subjects : [];
-  if (!again || !given || firstRun?.verdict.failed || whyNoTrials(given.scenario, limits) !== null)
-    return undefined;
+  const { trial } = given?.scenario.workload ?? {};
+  const isDue = trial === undefined ? limits.sweeps : trial === "all" || isOfRoutes(trial);
+  if (given === undefined || !hasRoutes(given.scenario) || !isDue) return undefined;
+  const way = { isAll: isOfRoutes(trial), isChosen: areRoutesChosen(given) };
+  return tryRequests(check, given, { ...way, run: runRoutes, keptAs: "routes" });
+}
+
+async function trySteps(check: Check): ReturnType<Phase> {
+  const [given] = check.limits.hasOneSubject ? check.subjects : [];
+  if (given === undefined || whyNoTrials(given.scenario, check.limits) !== null) return undefined;
+  const { scenario } = given;
+  const way = { isAll: hasTrials(scenario), isChosen: scenario.workload?.steps !== undefined };
+  return tryRequests(check, given, { ...way, run: runTrials, keptAs: "trials" });
+}
+
+/** One of the two ways to try requests. */
+interface Way {
+  readonly run: typeof runRoutes;
+  readonly keptAs: "routes" | "trials";
+  /** Whether the check has nothing else. */
+  readonly isAll: boolean;
+  /** Whether the user has asked for it, so that the check has no verdict without it. */
+  readonly isChosen: boolean;
+}
+
+async function tryRequests(
+  check: Check,
+  given: Subject,
+  { run, keptAs, isAll, isChosen }: Way,
+): ReturnType<Phase> {
+  const { again, limits, firstRun, beganMs } = check;
+  if (!again || firstRun?.verdict.failed) return undefined;
   const time = { beganMs, runMs: (Date.now() - beganMs) / (check.drills.length + 1) };
   const takesAccepted = (finding: TrialFinding): boolean => {
     const name = check.accepted.nameFor(given.scenario, finding);
@@ -199,8 +237,7 @@ async function tryRequests(check: Check): Promise<"ended" | Subject | undefined>
   };
   const trials = limits.signal?.aborted
     ? undefined
-    : await unlessAborted(runTrials(again, given, limits, time, takesAccepted), limits);
-  const isAll = hasTrials(given.scenario);
+    : await unlessAborted(run(again, given, limits, time, takesAccepted), limits);
   if (trials === undefined) {
     if (!isAll) return undefined;
     check.found = { ...check.found, tallies: [new Tally(given)] };
@@ -209,7 +246,7 @@ async function tryRequests(check: Check): Promise<"ended" | Subject | undefined>
   if (isAll && limits.exploration?.beginsAgain(trials.verdict, given.scenario)) return "ended";
   const verdict = withDoubts(trials);
   const isOpen = verdict.doubts !== undefined || trials.limit !== undefined;
-  check.trials = trials;
+  check[keptAs] = trials;
   if (verdict.failed)
     addFinding(
       check,
@@ -225,7 +262,8 @@ async function tryRequests(check: Check): Promise<"ended" | Subject | undefined>
       findingOfTrial("warning", each, check.accepted.nameFor(given.scenario, each)),
     );
   // Nobody has asked for the trials of a write that the check has found, so the seeds go on without them.
-  if (!isAll && !verdict.failed && !(isOpen && given.scenario.workload?.steps)) return undefined;
+  if (!isAll && !verdict.failed && !(isOpen && isChosen)) return undefined;
+  check.trials = trials;
   decideBy(check, trials.subject, verdict);
   const fitter = await findFitterEngine(check);
   if (fitter !== undefined) {

@@ -2,6 +2,7 @@
 import {
   hasCommands,
   hasTrials,
+  isWholeTrial,
   migratesAtStart,
   NO_FAULTS,
   rangeOfTrial,
@@ -17,16 +18,16 @@ import { unlessLimited } from "./first-run.js";
 import type { CheckLimits, Trials } from "./state.js";
 
 /** For the trials of a write that the check of a folder has found, if that check has only a number of seeds. */
-const FOUND_WRITE_TIME_MS = 90_000;
+export const FOUND_WRITE_TIME_MS = 90_000;
 /** The trials get so long even if the drills have used up the time. */
-const LEAST_TIME_MS = 30_000;
+export const LEAST_TIME_MS = 30_000;
 /** The last kill need not be the harmful one, but mostly it is one of the last. */
 const SINGLE_KILLS_MAX = 3;
 
 /** As a cause has the user's line, such as ` (db.js:14, called from app.js:3)`. */
 const PLACE = / \([^ ()]+:\d+(?:, called from [^ ()]+)?\)/;
 
-type Run = (trial: string, extras?: Partial<Workload>) => Promise<Trials>;
+export type Run = (trial: string, extras?: Partial<Workload>) => Promise<Trials>;
 
 /** Null if the check has trials. The check of a folder tries the HTTP write that it has found. */
 export function whyNoTrials(
@@ -53,6 +54,26 @@ function timeMsOf({ workload }: Scenario, { timeMs, hasUsualTime }: CheckLimits)
   return timeMs ?? Infinity;
 }
 
+/** Makes single runs of a subject's trials. */
+export const runOf =
+  (runner: Runner, given: Subject, { from: seed = 1, signal, wholeSweep }: CheckLimits): Run =>
+  async (trial, extras) => {
+    const subject = { ...given, scenario: withTrial(given.scenario, trial) };
+    const { workload } = subject.scenario;
+    const scenario = { ...subject.scenario, workload: workload && { ...workload, ...extras } };
+    const verdict = await runner.run(
+      { ...subject, scenario, seed, plan: NO_FAULTS, ends: "failure" },
+      signal,
+    );
+    return {
+      subject,
+      verdict: unlessLimited(verdict, scenario),
+      result: verdict.audit?.trials,
+      limit: verdict.audit?.limit,
+      dropsSweep: wholeSweep && isWholeTrial(given.scenario.workload?.trial),
+    };
+  };
+
 /** `runMs` is about the real time that one start of the servers has taken. A failure for which `takesAccepted` is true does not count. */
 export async function runTrials(
   runner: Runner,
@@ -61,29 +82,14 @@ export async function runTrials(
   { beganMs, runMs }: { readonly beganMs: number; readonly runMs: number },
   takesAccepted: (finding: TrialFinding) => boolean = () => false,
 ): Promise<Trials> {
-  const { from: seed = 1, signal, exploration } = limits;
+  const { from: seed = 1, exploration } = limits;
   const keepsGoing = limits.accepted?.length ? true : limits.keepGoing;
   const timeMs = timeMsOf(given.scenario, limits);
   // Trials find more than a seed, with fewer starts. So unless the user has set a time, a slow start does not use up theirs.
   const leastMs = limits.hasUsualTime ? runMs + LEAST_TIME_MS : Math.min(timeMs, LEAST_TIME_MS);
   const deadlineMs = Math.max(beganMs + timeMs, Date.now() + leastMs);
-  const run: Run = async (trial, extras) => {
-    const subject = { ...given, scenario: withTrial(given.scenario, trial) };
-    const { workload } = subject.scenario;
-    const scenario = { ...subject.scenario, workload: workload && { ...workload, ...extras } };
-    const verdict = await runner.run(
-      { ...subject, scenario, seed, plan: NO_FAULTS, ends: "failure" },
-      signal,
-    );
-    const whole = {
-      subject,
-      verdict: unlessLimited(verdict, scenario),
-      result: verdict.audit?.trials,
-      limit: verdict.audit?.limit,
-      dropsSweep: limits.wholeSweep && given.scenario.workload?.trial === "all",
-    };
-    return withoutAccepted(whole, takesAccepted);
-  };
+  const runWhole = runOf(runner, given, limits);
+  const run: Run = async (...choice) => withoutAccepted(await runWhole(...choice), takesAccepted);
   const { trial: chosen = "all", steps } = given.scenario.workload ?? {};
   const isTimed = timeMs !== Infinity;
   const purpose = { kind: "trials", keepsGoing, ...(isTimed && { deadlineMs }) } as const;
@@ -125,7 +131,10 @@ export async function runTrials(
 }
 
 /** The next failure takes the place of an accepted one. */
-function withoutAccepted(whole: Trials, takesAccepted: (finding: TrialFinding) => boolean): Trials {
+export function withoutAccepted(
+  whole: Trials,
+  takesAccepted: (finding: TrialFinding) => boolean,
+): Trials {
   const { result, verdict } = whole;
   const { first, ...withoutFirst } = verdict;
   if (result === undefined || first?.trial === undefined) return whole;
@@ -183,7 +192,7 @@ async function failingAlone(
 }
 
 /** The script that names the lines of a real Node changes the run. So its line counts only if the same statement fails in the same way. */
-async function withNodeLines(alone: Trials, trial: string, run: Run): Promise<Trials> {
+export async function withNodeLines(alone: Trials, trial: string, run: Run): Promise<Trials> {
   const { result, verdict } = alone;
   const { first, audit } = verdict;
   if (!audit?.lacksNodeLines || result === undefined || first?.trial === undefined) return alone;

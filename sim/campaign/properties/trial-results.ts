@@ -10,6 +10,8 @@ export interface TrialRow {
 export interface TrialFinding {
   /** As `--trial` takes it. */
   readonly trial: string;
+  /** Present if it was found in a recorded request. Its `trial` is then its name. */
+  readonly route?: string;
   readonly what: string;
   /** The fault or the race, with its statement and the user's line. */
   readonly cause: string;
@@ -27,7 +29,27 @@ export interface TrialFinding {
   readonly staysDown?: true;
 }
 
+/** What has become of one route. */
+export interface RouteResult {
+  /** Such as `POST /orders/{id}`. */
+  readonly name: string;
+  /** Its place among all routes, by their first requests. */
+  readonly position: number;
+  readonly trials: number;
+  /** Differences of rows that no read shows. */
+  readonly notes: readonly string[];
+  /** Present if no read shows its effect, so that most differences can only be notes. */
+  readonly isUnseen?: true;
+  /** Why the trials say nothing about it. It follows "because". */
+  readonly untested?: string;
+  /** Present if that reason is the deadline. */
+  readonly isLeft?: true;
+}
+
 export interface TrialsResult {
+  /** Present if the requests were recorded: the routes that store something or were refused, and those that have changed no row. */
+  readonly routes?: readonly RouteResult[];
+  readonly rowless?: readonly string[];
   /** Those that have run, with the ones that missed their point, and the ones whose finding did not repeat with a new key. */
   readonly trials: number;
   readonly missed: number;

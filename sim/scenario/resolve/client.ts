@@ -38,18 +38,21 @@ export function clientMistake(
     registers,
     steps = [],
     views = [],
+    tests,
+    openapi,
     ...others
   } = parsed.data ?? {};
   const hasRequests =
     write || read || others.update || others.delete || setup[0] || headers[0] || steps[0];
-  // With steps, the writes and reads of the seeds are optional.
+  // With trials, the writes and reads of the seeds are optional.
+  const hasTrials = steps[0] ?? tests ?? openapi;
   const onlyReads =
     isRehearsal && read && !(write || steps[0] || others.update || others.delete || registers);
   const needsWrites =
     !client &&
     !onlyReads &&
-    (!steps[0] || write || read || others.update || others.delete || registers);
-  const [first = ""] = [write || [], steps, read].flat();
+    (!hasTrials || write || read || others.update || others.delete || registers);
+  const [first = ""] = [write || [], steps, read || (hasTrials ? "GET /" : "")].flat();
   const isRedis = "but a request without a path is a Redis command";
   const rules: readonly (readonly [
     isBroken: unknown,
@@ -63,6 +66,11 @@ export function clientMistake(
       `no requests or headers beside it, because it makes all requests; a module that only exports operate needs both ${spell("write")} and ${spell("read")}`,
     ],
     [client && steps[0], "client", `no ${spell("steps")} beside it, because trials call no module`],
+    [
+      tests && openapi,
+      "tests",
+      `no ${spell("openapi")} beside it, because each gives all requests`,
+    ],
     [steps[0] && !views[0], "steps", `${spell("views")}, a request that shows their result`],
     [views[0] && !steps[0], "views", `${spell("steps")}, a request that changes something`],
     [needsWrites && !write, "write", `a request, unless there is ${spell("client")}`],
@@ -118,14 +126,18 @@ export function resolveClient(
     if (!wasAccepted) return undefined;
   }
   const { client: _, ...workload } = given;
+  const routes = given.tests ?? given.openapi;
   const hasOnlySteps = given.steps !== undefined && given.write === undefined;
-  const onlyReads = (given.write ?? given.steps ?? client) === undefined;
+  const hasOnlyRoutes =
+    routes !== undefined && (given.write ?? given.steps ?? client) === undefined;
+  const onlyReads = (given.write ?? given.steps ?? client ?? routes) === undefined;
   return {
     ...workload,
     write,
     read,
     ...(onlyReads && { onlyReads }),
     ...(hasOnlySteps && { trial: "all" }),
+    ...(hasOnlyRoutes && { trial: "routes" }),
     ...(client && { client: readModule(client) }),
     ...(client && given.write !== undefined && { onlyOperates: true }),
   };

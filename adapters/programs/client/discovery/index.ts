@@ -3,3 +3,4 @@
  * guess costs a request to a simulated host, and never a verdict.
  */
 export { discover, tryOtherPorts } from "./discover.js";
+export { walkApi } from "./walk.js";

@@ -56,26 +56,34 @@ const schemaOfForm = (fields: readonly Node[]): Node => ({
   required: fields.filter(({ required }) => required).map(({ name }) => name),
 });
 
+interface Sampling {
+  readonly usesExamples: boolean;
+  /** Whether a list that may be empty gets an item. */
+  readonly fillsLists?: boolean;
+}
+
 /** A value with the required fields, and with all texts, because one of them must carry the client's value. */
 function sampleFor(
   api: Node,
   given: unknown,
   name: string,
   depth: number,
-  usesExamples: boolean,
+  sampling: Sampling,
 ): unknown {
   const schema = merged(api, given, depth);
   if (depth > DEPTH_MAX) return undefined;
   const [choice] = listOf(schema.enum ?? [schema.const]);
   if (choice !== undefined) return choice;
-  const example = usesExamples ? exampleOf(schema) : undefined;
+  const example = sampling.usesExamples ? exampleOf(schema) : undefined;
   if (example !== undefined) return example;
   const parts = listOf(schema.oneOf ?? schema.anyOf).slice(0, 1);
-  const samples = parts.map((part) => sampleFor(api, part, name, depth + 1, usesExamples));
+  const samples = parts.map((part) => sampleFor(api, part, name, depth + 1, sampling));
   if (schema.properties === undefined && schema.type !== "object") {
     if (samples.length > 0) return samples[0];
     if (schema.type === "array")
-      return schema.minItems ? [sampleFor(api, schema.items, name, depth + 1, usesExamples)] : [];
+      return schema.minItems || sampling.fillsLists
+        ? [sampleFor(api, schema.items, name, depth + 1, sampling)]
+        : [];
     const sample = sampleOf(name, `${schema.type} ${schema.format}`);
     if (/integer|number/.test(`${schema.type}`)) return Math.max(1, Number(schema.minimum) || 0);
     if (schema.type === "boolean") return true;
@@ -89,7 +97,7 @@ function sampleFor(
   const fields = Object.entries(Object(schema.properties)).flatMap(([key, each]) => {
     const sample = resolved(api, each).readOnly
       ? undefined
-      : sampleFor(api, each, key, depth + 1, usesExamples);
+      : sampleFor(api, each, key, depth + 1, sampling);
     const isText =
       /^"\{value\}x*"$|^\{.*\{value\}/.test(JSON.stringify(sample) ?? "") && !/^_?id$/.test(key);
     return isText || listOf(schema.required).includes(key) ? [[key, sample]] : [];
@@ -105,31 +113,78 @@ function baseOf({ basePath, servers }: Node): string {
     .replace(/^[^/].*|.*\{.*/, "");
 }
 
-export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
+function pathsOf(document: unknown): { api: Node; paths: [path: string, item: Node][] } {
   // With a key of this name, a value could not be turned into a text.
   const api: Node = Object(
-    JSON.parse(JSON.stringify(document), (key, value) => (key === "toString" ? undefined : value)),
+    JSON.parse(JSON.stringify(document) ?? "{}", (key, value) =>
+      key === "toString" ? undefined : value,
+    ),
   );
-  const paths: [string, Node][] = Object.entries(Object(api.paths)).map(([path, item]) => [
-    baseOf(api) + path,
-    resolved(api, item),
-  ]);
+  const paths = Object.entries(Object(api.paths));
+  return { api, paths: paths.map(([path, item]) => [baseOf(api) + path, resolved(api, item)]) };
+}
+
+/** What an operation takes. @param shared - the parameters of its path */
+function inputOf(api: Node, operation: unknown, shared: unknown) {
+  const { requestBody, parameters: own } = Object(operation);
+  const parameters = [...listOf(shared), ...listOf(own)].map((each) => resolved(api, each));
+  const form = parameters.filter((each) => each.in === "formData" && each.type !== "file");
+  const content: Node = Object(resolved(api, requestBody).content);
+  const type =
+    Object.keys(content).find((each) => /json/.test(each)) ??
+    Object.keys(content).find((each) => /form/.test(each));
+  const body = type ? content[type] : parameters.findLast((each) => each.in === "body");
+  return {
+    parameters,
+    hasBody: body !== undefined || form.length > 0,
+    schema: Object(body).schema ?? schemaOfForm(form),
+    encoding: type?.includes("form") || form.length > 0 ? "form" : "json",
+  } as const;
+}
+
+export interface Operation {
+  readonly method: string;
+  /** With names in braces. */
+  readonly path: string;
+  /** The required parameters, with `?`, or else empty. */
+  readonly query: string;
+  readonly encoding: "form" | "json";
+  /** Samples, the fullest first. Empty if it takes no body. */
+  readonly bodies: readonly unknown[];
+}
+
+export function operationsOf(document: unknown): Operation[] {
+  const { api, paths } = pathsOf(document);
+  return paths.flatMap(([path, { parameters: shared, ...item }]) =>
+    Object.entries(item).flatMap(([method, operation]) => {
+      if (!isObject(operation) || !/^\/\S*$/.test(path)) return [];
+      const { parameters, hasBody, schema, encoding } = inputOf(api, operation, shared);
+      const pairs = parameters
+        .filter((each) => each.in === "query" && each.required)
+        .map(
+          (each) =>
+            `${each.name}=${sampleFor(api, each.schema ?? each, `${each.name}`, 0, { usesExamples: true })}`,
+        );
+      const samples = (hasBody ? [true, false] : []).map((fillsLists) =>
+        sampleFor(api, schema, "", 0, { usesExamples: true, fillsLists }),
+      );
+      const bodies = [...new Map(samples.map((each) => [JSON.stringify(each), each])).values()];
+      const query = pairs.length === 0 ? "" : `?${pairs.join("&")}`;
+      return { method: method.toUpperCase(), path, query, encoding, bodies };
+    }),
+  );
+}
+
+export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
+  const { api, paths } = pathsOf(document);
   return paths.flatMap(([path, { post, get, parameters: shared }]): Proposal[] => {
     if (post === undefined || !/^\/[^\s{]*$/.test(path)) return [];
-    const { requestBody, parameters: own } = Object(post);
-    const parameters = [...listOf(shared), ...listOf(own)].map((each) => resolved(api, each));
-    const form = parameters.filter((each) => each.in === "formData" && each.type !== "file");
-    const content: Node = Object(resolved(api, requestBody).content);
-    const type =
-      Object.keys(content).find((each) => /json/.test(each)) ??
-      Object.keys(content).find((each) => /form/.test(each));
-    const body = type ? content[type] : parameters.findLast((each) => each.in === "body");
-    const schema = Object(body).schema ?? schemaOfForm(form);
-    const withExamples = sampleFor(api, schema, "", 0, true);
+    const { schema, encoding } = inputOf(api, post, shared);
+    const withExamples = sampleFor(api, schema, "", 0, { usesExamples: true });
     // One text must carry the client's value, even if all have patterns.
     const fields = JSON.stringify(withExamples)?.includes("{value}")
       ? withExamples
-      : sampleFor(api, schema, "", 0, false);
+      : sampleFor(api, schema, "", 0, { usesExamples: false });
     if (!isObject(fields)) return [];
     const size = listOf(Object(get).parameters)
       .map((each) => resolved(api, each))
@@ -142,7 +197,7 @@ export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
         origin,
         method: "POST",
         path,
-        encoding: type?.includes("form") || form.length > 0 ? "form" : "json",
+        encoding,
         fields: { ...fields },
         reads,
       },

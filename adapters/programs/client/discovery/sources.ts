@@ -28,8 +28,11 @@ const USUAL_FIELDS: readonly string[] = [
   "message",
 ];
 
-async function* ofApis(ask: Ask, { apis, paths }: Hints): AsyncGenerator<Proposal> {
-  for (const api of apis) yield* proposalsOfApi(api, "the project's OpenAPI document");
+/** The OpenAPI document that the server has, and its path. */
+export async function servedApi(
+  ask: Ask,
+  { paths }: Hints,
+): Promise<{ path: string; document: unknown } | null> {
   const hinted = paths
     .filter((path) => /(?:openapi|swagger|api-docs)[\w.]*$/.test(path))
     .slice(0, 4);
@@ -37,12 +40,18 @@ async function* ofApis(ask: Ask, { apis, paths }: Hints): AsyncGenerator<Proposa
     const { text } = await ask(`GET ${path}`);
     if (!/^200 \s*\{.*"paths"/s.test(text)) continue;
     try {
-      yield* proposalsOfApi(JSON.parse(text.slice(4)), path);
-      return;
+      return { path, document: JSON.parse(text.slice(4)) };
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
     }
   }
+  return null;
+}
+
+async function* ofApis(ask: Ask, hints: Hints): AsyncGenerator<Proposal> {
+  for (const api of hints.apis) yield* proposalsOfApi(api, "the project's OpenAPI document");
+  const served = await servedApi(ask, hints);
+  if (served !== null) yield* proposalsOfApi(served.document, served.path);
 }
 
 async function pageAt(ask: Ask, path: string): Promise<ReturnType<typeof readPage>> {

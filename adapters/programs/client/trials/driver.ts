@@ -57,6 +57,17 @@ function formOf(reply: Reply): string {
   return reportsFailure(reply) ? "ok, with a failure" : "ok";
 }
 
+/** @param usual - a reply to the same request without faults, if there is one */
+export function confirms(reply: Reply, usual: Reply | undefined): boolean {
+  const [form, page] = [formOf(reply), nextPageOf(reply)];
+  if (usual !== undefined)
+    return form === formOf(usual) || (form === "ok" && nextPageOf(usual) === undefined);
+  // Any page may have a word such as "error", so only JSON refuses in its body.
+  if (page === undefined)
+    return reply.outcome === "ok" && !(/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
+  return !LOGIN_PAGE.test(page);
+}
+
 export class Driver {
   /** Null between the trials. */
   story: Story | null = null;
@@ -152,7 +163,7 @@ export class Driver {
     this.story?.say(`client sent ${this.#short(request)}`);
     const reply = await this.#ask(request, turn);
     this.story?.say(`client got ${this.client.quote(reply, REQUEST_LENGTH_MAX / 2)}`);
-    const isConfirmed = this.#confirms(reply, this.usualReplies[step]);
+    const isConfirmed = confirms(reply, this.usualReplies[step]);
     if (isConfirmed) execution.replies.splice(twin === "A" ? step : Infinity, 0, reply);
     // The next ids of a sequence are guessed from the latest one.
     for (const name of isConfirmed ? this.#ids.keys() : []) {
@@ -160,16 +171,6 @@ export class Driver {
       if (id !== undefined) this.#ids.set(name, id);
     }
     return { ...reply, isConfirmed };
-  }
-
-  #confirms(reply: Reply, usual: Reply | undefined): boolean {
-    const [form, page] = [formOf(reply), nextPageOf(reply)];
-    if (usual !== undefined)
-      return form === formOf(usual) || (form === "ok" && nextPageOf(usual) === undefined);
-    // Any page may have a word such as "error", so only JSON refuses in its body.
-    if (page === undefined)
-      return reply.outcome === "ok" && !(/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
-    return !LOGIN_PAGE.test(page);
   }
 
   async sendAndWait(execution: Execution, step: number, twin: Twin = "A"): Promise<Sent | null> {

@@ -33,11 +33,11 @@ const VIEW_POINTS_MAX = 6;
 /** The calls that end a transaction of SQLite or replace a file say the most, then syncs, and then any write. */
 const FILE_CALLS: readonly RegExp[] = [/^(?:unlink|rename|f?truncate)/, /^f(?:data)?sync/, /./];
 
-const messages = ({ points }: Pick<Usual, "points">): Point[] =>
+export const messages = ({ points }: Pick<Usual, "points">): Point[] =>
   points.filter(({ kind, visit }) => kind !== "file call" && visit <= VISITS_MAX);
-const isWriteRequest = ({ kind, statement }: Point): boolean =>
+export const isWriteRequest = ({ kind, statement }: Point): boolean =>
   kind === "request" && statement.mayWrite;
-const isWriteReply = ({ kind, statement }: Point): boolean =>
+export const isWriteReply = ({ kind, statement }: Point): boolean =>
   kind === "reply" && statement.mayWrite;
 
 /** Before a write, others still see the old state. Before the last reply, they see the new one, while the caller has yet to act on it. */

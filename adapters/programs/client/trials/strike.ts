@@ -25,7 +25,7 @@ const GRACE: Micros = 30 * SECOND;
 const AFTERMATH: Micros = 2 * SECOND;
 const STATEMENT_LENGTH_MAX = 100;
 
-const FAULTS: Readonly<Record<Fault, string>> = {
+export const FAULTS: Readonly<Record<Fault, string>> = {
   reset: "lost its connection",
   resets: `lost its connection in ${RESETS} requests, each time`,
   silence: "got no reply",
@@ -40,7 +40,7 @@ const RIVALS: Readonly<Record<Rival, string>> = {
   views: ", while the views were read",
 };
 
-function quoted({ statement: { text } }: Point): string {
+export function quoted({ statement: { text } }: Point): string {
   return `"${text.length > STATEMENT_LENGTH_MAX ? `${text.slice(0, STATEMENT_LENGTH_MAX)}…` : text}"`;
 }
 
@@ -78,7 +78,7 @@ export function killAt({ end, caller }: Point): true {
   return true;
 }
 
-function doFault(fault: Fault, point: Point): boolean {
+export function doFault(fault: Fault, point: Point): boolean {
   const { end, caller } = point;
   if (fault === "SIGKILL") return killAt(point);
   end?.hold();
@@ -90,11 +90,11 @@ function doFault(fault: Fault, point: Point): boolean {
 }
 
 /** Waits for the point of a trial in one execution. */
-class Trap {
+export class Trap {
   struck: Point | null = null;
 
   constructor(
-    private readonly driver: Driver,
+    private readonly driver: Pick<Driver, "client" | "wire" | "story">,
     { name, statement }: Point,
     act: (point: Point) => boolean,
   ) {

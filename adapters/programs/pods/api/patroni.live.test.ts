@@ -25,7 +25,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("patroni"))("three pods of Patron
   });
 
   test.each([
-    [false, /demoted self because DCS is not accessible/],
+    [false, /demot(?:ed|ing) self because DCS is not accessible/],
     [true, /continue to run as a leader because failsafe mode is enabled/],
   ])(
     "with failsafe_mode %s, the primary does without the API what the manual says",

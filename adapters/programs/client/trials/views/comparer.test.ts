@@ -136,3 +136,19 @@ test("any body equals itself under another key, and a further word of ours is a 
     ),
   );
 });
+
+test("items that differ in a varying number without faults must differ in it after a race", () => {
+  const invoices = (execution: number, ...offsets: number[]) =>
+    state(execution, (_, value, isAfter) =>
+      (isAfter ? offsets : []).map((offset) => ({
+        number: `INV-${execution + offset}`,
+        at: 1.8e9,
+        value,
+      })),
+    );
+  const comparer = taught((execution) => invoices(execution, 1, 2));
+  expect(comparer.isAmong(invoices(30, 1, 3), [invoices(40, 1, 2)])).toBe(true);
+  expect(lines(comparer, invoices(30, 1, 1), invoices(40, 1, 2))).toEqual([
+    "  number: 1 value that another item has too; without the fault: none",
+  ]);
+});

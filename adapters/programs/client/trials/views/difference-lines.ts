@@ -1,7 +1,7 @@
 /** Shows a wrong view beside a right one. */
 import { counted, shortened } from "../../../../../core/view/index.js";
 import type { Comparer, Difference } from "./comparer.js";
-import type { Field, Look, State } from "./state.js";
+import { type Field, type Look, REPEATS, type State } from "./state.js";
 import { withWords } from "./words.js";
 
 const FIELDS_MAX = 5;
@@ -15,6 +15,7 @@ const TIERS: readonly RegExp[] = [
   /^(?:word|text|number)/,
   /^own/,
   /^item n/,
+  /^item r/,
   /^present/,
   /^item/,
 ];
@@ -38,6 +39,7 @@ function amountText({ aspect, token, isRelative }: Difference, amount: number): 
   if (aspect.includes("number"))
     return isRelative ? `changed by ${rounded > 0 ? "+" : ""}${rounded}` : String(rounded);
   if (amount === 0) return "";
+  if (aspect === REPEATS) return `${counted(amount, "value")} that another item has too`;
   if (aspect === "present")
     return `${isRelative && amount > 0 ? "+" : ""}${counted(amount, "value")}`;
   const shown = aspect === "error" ? token : `"${shortened(token, TOKEN_LENGTH_MAX)}"`;

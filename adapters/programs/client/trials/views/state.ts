@@ -56,7 +56,24 @@ export function lookOf(
 
 export const nameOfField = ({ view, path, aspect }: Field): string => `${view}\t${path}\t${aspect}`;
 
+/** The aspect that counts the items whose varying number an earlier item has too. It is learned last, like the others of items. */
+export const REPEATS = "item repeats";
+
 const isNumber = ({ aspect }: Leaf): boolean => aspect.startsWith("number");
+
+/** The path of each value with a varying number that an earlier item of the same list has too. Times are no numbers here. */
+function repeatsAmong(items: readonly Item[], varies: (leaf: Leaf) => boolean): string[] {
+  const seen = new Set<string>();
+  return items.flatMap(({ leaves }) => {
+    const numbers = leaves.filter(isNumber);
+    return [...new Set(numbers.filter(varies).map(({ path }) => path))].filter((path) => {
+      // A text such as 2027/14 is the same only if all its numbers are.
+      const parts = numbers.filter((leaf) => leaf.path === path);
+      const value = `${path} ${parts.map(({ token, amount }) => `${token} ${amount}`)}`;
+      return seen.has(value) || !seen.add(value);
+    });
+  });
+}
 
 /**
  * The changes of one view, by their field and token. Sums by path would miss an amount that moves between two items, so each number
@@ -88,6 +105,8 @@ export function changesOf(
       if (label !== null && isNumber(leaf) && counts({ view, ...leaf }))
         add({ ...leaf, aspect: `item ${leaf.aspect}`, token: label }, sign);
     }
+    for (const path of repeatsAmong(items, (leaf) => !counts({ view, ...leaf })))
+      add({ path, aspect: REPEATS, token: "", amount: 1 }, sign);
     const seen = new Map<string, number>();
     for (const item of items.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0))) {
       const texts = item.leaves

@@ -1,0 +1,135 @@
+/** Sends recorded requests, and waits for their effects. */
+import { type Micros, SECOND } from "../../../../core/kernel/index.js";
+import { shortened } from "../../../../core/view/index.js";
+import type { Client } from "../client.js";
+import { isRateLimit, type Reply } from "../protocols.js";
+import { type Call, lineOf, sendCall } from "../recording/index.js";
+import type { Snapshot, Stores } from "../stores/index.js";
+import { NoVerdict, type Point, type Story, type Wire } from "../trials/index.js";
+
+/** One route cannot be judged. The message follows "because". */
+export class Untested extends Error {}
+
+class RateLimited extends Untested {}
+
+export interface Execution {
+  readonly reply: Reply;
+  readonly points: readonly Point[];
+  readonly state: Snapshot;
+}
+
+/** Most workers look for jobs every few seconds. */
+export const WATCH: Micros = 12 * SECOND;
+const MOMENT: Micros = SECOND / 20;
+/** A server that is never quiet gets so many moments. */
+const MOMENTS_MAX = 20;
+const RECOVERY_MAX: Micros = 120 * SECOND;
+/** After each request: at first, and after each time that a rate limit was met. */
+const PAUSES: readonly Micros[] = [0, SECOND, 7 * SECOND];
+const RATE_WINDOW: Micros = 61 * SECOND;
+const REQUEST_LENGTH_MAX = 110;
+
+export const isUnserved = ({ text }: Reply): boolean => !/^[1-4]\d\d /.test(text);
+
+export class Bench {
+  /** Null unless the execution will be told. */
+  story: Story | null = null;
+  /** The keys of the tables that change without any request, such as the heartbeats of workers. */
+  readonly restless = new Set<string>();
+  #slowings = 0;
+
+  constructor(
+    readonly client: Client,
+    readonly wire: Wire,
+    readonly stores: Stores,
+  ) {
+    wire.onExecuted = (executed) => this.story?.executed(executed);
+  }
+
+  short(call: Call): string {
+    return shortened(this.client.hide(lineOf(call)), REQUEST_LENGTH_MAX);
+  }
+
+  quote(reply: Reply): string {
+    return this.client.quote(reply, REQUEST_LENGTH_MAX);
+  }
+
+  async send(call: Call): Promise<Reply> {
+    this.story?.say(`client sent ${this.short(call)}`);
+    const reply = await sendCall(call);
+    this.story?.say(`client got ${this.client.quote(reply, REQUEST_LENGTH_MAX / 2)}`);
+    if (isRateLimit(reply) && reply.outcome !== "ok")
+      throw new RateLimited(`it got ${this.quote(reply)}; raise the rate limit for the check`);
+    const pause = PAUSES[this.#slowings] ?? 0;
+    if (pause > 0) await this.client.sleep(pause);
+    return reply;
+  }
+
+  /** Repeats work that meets a rate limit more slowly, because simulated time is cheap. */
+  async paced(work: () => Promise<void>): Promise<void> {
+    const slowings = this.#slowings;
+    for (; ; this.#slowings++) {
+      try {
+        return await work();
+      } catch (error) {
+        if (!(error instanceof RateLimited)) throw error;
+        await this.client.sleep(RATE_WINDOW);
+        if (this.#slowings < PAUSES.length - 1) continue;
+        // The limit may be that of one route, as for a login.
+        this.#slowings = slowings;
+        throw error;
+      }
+    }
+  }
+
+  /** Waits for the work that a reply has not waited for. @param delay - how long a worker may take to begin it */
+  async settle(delay: Micros = 0): Promise<void> {
+    await this.client.sleep(delay);
+    for (
+      let [seen, left] = [-1, MOMENTS_MAX];
+      seen !== this.wire.statementCount && left > 0;
+      left--
+    ) {
+      seen = this.wire.statementCount;
+      await this.client.sleep(MOMENT);
+    }
+  }
+
+  async pointsDuring(work: () => Promise<unknown>): Promise<Point[]> {
+    const points: Point[] = [];
+    this.wire.restartCount();
+    this.wire.onPoint = (point) => void points.push(point);
+    await work().finally(() => (this.wire.onPoint = null));
+    return points;
+  }
+
+  /** Without any fault. */
+  async execute(call: Call, delay: Micros): Promise<Execution> {
+    let reply: Reply = { outcome: "silent", text: "" };
+    const points = await this.pointsDuring(async () => {
+      reply = await this.send(call);
+      await this.settle(delay);
+    });
+    return { reply, points, state: await this.stores.read() };
+  }
+
+  /** Waits until the server of a call replies again, and not only a proxy before it. */
+  async recover({ server, headers: { host } }: Call): Promise<void> {
+    const { client } = this;
+    const greeting = {
+      server,
+      method: "GET",
+      url: "/",
+      headers: { ...(host && { host }) },
+      body: Buffer.alloc(0),
+    };
+    for (const end = client.now + RECOVERY_MAX; ; await client.sleep(SECOND)) {
+      const reply = await sendCall(greeting);
+      if (/^(?!50[234])\d{3} /.test(reply.text)) return this.settle(SECOND);
+      if (client.now > end)
+        throw new NoVerdict(
+          `${server.host} has not come back after a fault: "GET /" got ${this.quote(reply)}`,
+        );
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Trials of all routes: each recorded write is sent again after a rewind of the databases. `docs/internals/trials.md` has the design. */
+export { runRoutes } from "./run.js";

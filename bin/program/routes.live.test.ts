@@ -1,0 +1,75 @@
+import { cpSync, readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { whyNot } from "../../property-tests/live/needs.js";
+import { scratch } from "../testing/program.js";
+import { shellIn } from "../testing/shell.js";
+
+const { folder, at, file } = scratch();
+const BANK = new URL("../../adapters/programs/client/testing/bank.py", import.meta.url);
+const TESTS = "--tests 'sh smoke.sh'";
+const SQLITE = "--env STORE=sqlite";
+
+function orrery(command: string, words: string) {
+  cpSync(BANK, at("bank.py"));
+  file("Procfile", "web: /usr/bin/python3 bank.py\n");
+  file(
+    "smoke.sh",
+    `curl -sf localhost:5000/accounts -d '{"name":"ann"}'
+curl -sf localhost:5000/accounts/1/payments -d '{"text":"rent"}'
+curl -sf localhost:5000/accounts/1\n`,
+  );
+  return shellIn(folder, `orrery ${command} --procfile Procfile --ports 5000 ${words}`);
+}
+
+describe.skipIf(whyNot("databases"))("the routes of a command", () => {
+  test("a payment in two commits fails on MariaDB beside Redis, and the other route passes", async () => {
+    const stores = "--database mysql --database redis --env STORE=mysql --env CACHE=1";
+    const { code, out } = await orrery(
+      "check --workers 2",
+      `${stores} ${TESTS} --env BUG=no-transaction --junit junit.xml`,
+    );
+    expect([code, out]).toEqual([1, expect.stringMatching(/^Failed 1 of 2 routes/)]);
+    expect(out).toMatch(
+      /^ok +POST \/accounts +\d+ trials\nFAIL +POST \/accounts\/\{id\}\/payments +half-done$/m,
+    );
+    expect(out).toMatch(/balance: 80; without the fault: 90/);
+    expect(readFileSync(at("junit.xml"), "utf8")).toContain('name="route: POST /accounts"');
+  });
+
+  test("a kill between two commits of SQLite fails, its command repeats, and its log needs consent", async () => {
+    const { out } = await orrery(
+      "check --workers 1",
+      `${SQLITE} ${TESTS} --env BUG=no-transaction`,
+    );
+    const [, words] = /^reproduce:\n.*? (run .*: half-done')/m.exec(out) ?? [];
+    const again = await shellIn(folder, `orrery ${words} --out run.orlog`);
+    expect([again.code, again.out]).toEqual([
+      1,
+      expect.stringMatching(/web was killed just before/),
+    ]);
+    expect((await shellIn(folder, "orrery verify run.orlog")).err).toContain(TESTS);
+    expect(
+      (await shellIn(folder, `orrery verify run.orlog ${TESTS} --plugin /usr/bin/python3`)).code,
+    ).toBe(0);
+  });
+
+  test("a walk through OpenAPI passes the correct bank, and warns of an entry that is accepted in vain", async () => {
+    const { code, out } = await orrery(
+      "check --workers 1",
+      `${SQLITE} --openapi /openapi.json --accept 'POST /accounts: race'`,
+    );
+    expect([code, out]).toEqual([0, expect.stringMatching(/^No trial failed: 2 routes survived/)]);
+    expect(out).toMatch(/^ok +POST \/accounts\/\{account_id\}\/payments/m);
+    expect(out).toContain('"POST /accounts: race" passes now');
+  });
+
+  test.each([
+    ["true", /has sent no request to localhost:5000/],
+    ["echo broken; exit 3", /has ended with status 3\. Its last lines: "broken"/],
+    ["sleep 9999", /was stopped after 3 m 0 s without a request/],
+    ["curl -s localhost:5000/accounts/1", /no request has changed a row/],
+  ])("the command %s gives no verdict", async (command, message) => {
+    const { code, out } = await orrery("check --workers 1", `${SQLITE} --tests '${command}'`);
+    expect([code, out]).toEqual([1, expect.stringMatching(message)]);
+  });
+});

@@ -47,16 +47,21 @@ export async function loadWithFittingEngines(given: Scenario): Promise<Parsed<Sc
   return loadPlugins(scenario);
 }
 
+/** How a run fails if an addon calls back from a real thread, as the asynchronous functions of bcrypt do. */
+const STRAY = /after it had waited for something that is not simulated/;
+
 /** After a stopped addon or a first run that has failed, the scenario with one more native program, or after a spin with its place; null if that could not help. */
 export async function withFitterEngine({
   subject: { scenario },
   doubts,
   tested,
+  firstFailed,
 }: Tally): Promise<Scenario | null> {
   const { programs = [], workload } = scenario;
   const spins = [...tested.programs, tested.pods].flatMap((program) => program?.spins ?? []);
   if (spins.length > 0) return withSpins(scenario, spins);
-  const contained = await withNativeAddons(scenario, tested.programs);
+  const hasStrayed = STRAY.test(firstFailed?.first?.detail ?? "");
+  const contained = await withNativeAddons(scenario, tested.programs, hasStrayed);
   if (contained !== null) return contained;
   if (doubts?.difference !== null || doubts.gatedSeed !== undefined || workload === undefined)
     return null;
@@ -68,18 +73,24 @@ export async function withFitterEngine({
   return null;
 }
 
-/** Moves the programs whose addons were stopped. Null if there are none, or if they cannot run natively. */
+/**
+ * Moves the programs whose addons were stopped. Null if there are none, or if they cannot run natively.
+ *
+ * @param hasStrayed - whether code has run outside of the simulated time, which any addon may have caused
+ */
 export async function withNativeAddons(
   given: Scenario,
   tested: readonly TestedProgram[],
+  hasStrayed = false,
 ): Promise<Scenario | null> {
   const { programs = [] } = given;
   const names = programNames(programs.map(({ module }) => module));
   let scenario = given;
-  for (const { name, stoppedAddons: [addon] = [] } of tested) {
+  for (const { name, stoppedAddons: [stopped] = [], addons = [] } of tested) {
+    const addon = stopped ?? (hasStrayed ? addons[0] : undefined);
     const server = programs[names.indexOf(name)];
     if (addon === undefined || server === undefined) continue;
-    const reason = `its addon ${addon} could reach your real files and servers`;
+    const reason = `its addon ${addon} ${stopped ? "could reach your real files and servers" : "works in real threads"}`;
     for (const program of nodeProgramsOf(given, server))
       scenario = withNative(scenario, program, reason);
   }

@@ -24,8 +24,8 @@ const MOMENT: Micros = SECOND / 20;
 /** A server that is never quiet gets so many moments. */
 const MOMENTS_MAX = 20;
 const RECOVERY_MAX: Micros = 120 * SECOND;
-/** After each request: at first, and after each time that a rate limit was met. */
-const PAUSES: readonly Micros[] = [0, SECOND, 7 * SECOND];
+const PACINGS_MAX = 3;
+/** Most rate limits count by the minute. */
 const RATE_WINDOW: Micros = 61 * SECOND;
 const REQUEST_LENGTH_MAX = 110;
 
@@ -36,7 +36,9 @@ export class Bench {
   story: Story | null = null;
   /** The keys of the tables that change without any request, such as the heartbeats of workers. */
   readonly restless = new Set<string>();
-  #slowings = 0;
+  /** The requests since the latest rest, and how many the server is trusted to take. */
+  #sent = 0;
+  #allowance = Infinity;
 
   constructor(
     readonly client: Client,
@@ -56,30 +58,39 @@ export class Bench {
 
   async send(call: Call): Promise<Reply> {
     this.story?.say(`client sent ${this.short(call)}`);
+    this.#sent++;
     const reply = await sendCall(call);
     this.story?.say(`client got ${this.client.quote(reply, REQUEST_LENGTH_MAX / 2)}`);
     if (isRateLimit(reply) && reply.outcome !== "ok")
       throw new RateLimited(`it got ${this.quote(reply)}; raise the rate limit for the check`);
-    const pause = PAUSES[this.#slowings] ?? 0;
-    if (pause > 0) await this.client.sleep(pause);
     return reply;
   }
 
-  /** Repeats work that meets a rate limit more slowly, because simulated time is cheap. */
+  /** Each execution begins so. Only here may the client rest, because nothing is under way. */
+  async rewind(state: Snapshot): Promise<void> {
+    if (this.#sent >= this.#allowance) await this.#rest();
+    await this.stores.rewind(state);
+  }
+
+  /** Repeats work that meets a rate limit, and rests more often then, because simulated time is cheap. */
   async paced(work: () => Promise<void>): Promise<void> {
-    const slowings = this.#slowings;
-    for (; ; this.#slowings++) {
+    const allowance = this.#allowance;
+    for (let left = PACINGS_MAX; ; left--) {
       try {
         return await work();
       } catch (error) {
         if (!(error instanceof RateLimited)) throw error;
-        await this.client.sleep(RATE_WINDOW);
-        if (this.#slowings < PAUSES.length - 1) continue;
-        // The limit may be that of one route, as for a login.
-        this.#slowings = slowings;
-        throw error;
+        // If no pace helps, the limit is probably that of one route, as for a login.
+        this.#allowance = left === 0 ? allowance : Math.min(this.#allowance, this.#sent) / 2;
+        await this.#rest();
+        if (left === 0) throw error;
       }
     }
+  }
+
+  #rest(): Promise<void> {
+    this.#sent = 0;
+    return this.client.sleep(RATE_WINDOW);
   }
 
   /** Waits for the work that a reply has not waited for. @param delay - how long a worker may take to begin it */

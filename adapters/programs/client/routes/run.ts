@@ -153,8 +153,10 @@ async function tryInTurns(
     .sort((a, b) => a.turn - b.turn);
   for (const { tried, step } of turns) {
     const known = [...tried.found.keys()];
+    const { trials, missed, unrepeated } = tried;
     try {
       await bench.paced(async () => {
+        Object.assign(tried, { trials, missed, unrepeated });
         keepTime();
         const usual = await learn(bench, step, rivalOf(step, all));
         const views = new Views(bench, usual, viewsOf(step, all, !bench.stores.hasFiles));

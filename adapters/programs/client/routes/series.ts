@@ -96,11 +96,11 @@ export class Series {
   /** A pool may hand out a broken connection once more. */
   async #retry(state: Snapshot, delay = this.usual.delay): ReturnType<Court["retry"]> {
     const { bench, usual } = this;
-    await bench.stores.rewind(state);
+    await bench.rewind(state);
     const first = await bench.execute(usual.step, delay);
     if (!isUnserved(first.reply)) return first;
     await bench.recover(usual.step);
-    await bench.stores.rewind(state);
+    await bench.rewind(state);
     return bench.execute(usual.step, delay);
   }
 

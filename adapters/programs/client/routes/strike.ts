@@ -39,7 +39,7 @@ async function sendInto<Result>(
   act: (struck: Point) => Promise<Result> | boolean,
 ): Promise<{ struck: Point; reply: Reply; result: Result | undefined } | null> {
   let work: Promise<Result> | undefined;
-  await bench.stores.rewind(step.before);
+  await bench.rewind(step.before);
   bench.wire.restartCount();
   const trap = new Trap(bench, point, (struck) => {
     const done = act(struck);
@@ -59,7 +59,10 @@ async function sendInto<Result>(
   // A job that has failed is tried again after a while.
   await bench.settle(2 * delay);
   if (struck !== null && !struck.caller.isAlive) await bench.recover(step);
-  return struck && { struck, reply, result };
+  if (struck === null) return null;
+  // A real Node with symbols has only the lines of its own C code, until a further run names the user's.
+  const isOfRuntime = struck.caller.hasRealNode && /\.cc?:\d+$/.test(struck.site?.place ?? "");
+  return { struck: isOfRuntime ? { ...struck, site: undefined } : struck, reply, result };
 }
 
 /** The rows that a kill at this point would leave. */
@@ -79,7 +82,7 @@ async function race(
   point: Point | null,
 ): Promise<Omit<Outcome, "state"> | null> {
   if (point === null) {
-    await bench.stores.rewind(usual.step.before);
+    await bench.rewind(usual.step.before);
     const [reply, other] = await Promise.all([bench.send(usual.step), bench.send(step)]);
     await bench.settle(usual.delay);
     return { cause: "both were sent at the same moment", reply, other };

@@ -86,7 +86,7 @@ class Learner {
   /** Sees that the request does what it did in the recording, and whether a worker goes on after its reply. */
   async probe(): Promise<void> {
     const { bench, step, effects } = this;
-    await bench.stores.rewind(step.before);
+    await bench.rewind(step.before);
     const { reply, state } = await bench.execute(step, 0);
     if (!confirms(reply, step.reply ?? undefined))
       throw new Untested(
@@ -107,7 +107,7 @@ class Learner {
     const { bench, effects, step } = this;
     const round = async (start: Snapshot): Promise<[Execution, Execution]> => {
       await bench.client.sleep(SECOND);
-      await bench.stores.rewind(start);
+      await bench.rewind(start);
       return [await bench.execute(first, this.delay), await bench.execute(second, this.delay)];
     };
     const twins = await round(shifted(step.before, [first, second]));

@@ -123,7 +123,7 @@ export class Views {
     const login = Object.entries(step.headers).filter(([name]) => OF_LOGIN.test(name));
     const ids = effects.idsIn(state, step.after);
     const after: State["after"][number][] = [];
-    await bench.stores.rewind(state);
+    await bench.rewind(state);
     for (const read of this.reads) {
       const url = this.#unmapped.has(read) ? read.url : withLastId(read.url, ids);
       const call = { ...read, url, headers: { ...read.headers, ...Object.fromEntries(login) } };

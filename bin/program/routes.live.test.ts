@@ -1,5 +1,6 @@
 import { cpSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { buildPatroni } from "../../adapters/programs/pods/api/testing/patroni.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { scratch } from "../testing/program.js";
 import { shellIn } from "../testing/shell.js";
@@ -8,8 +9,22 @@ const { folder, at, file } = scratch();
 const BANK = new URL("../../adapters/programs/client/testing/bank.py", import.meta.url);
 const TESTS = "--tests 'sh smoke.sh'";
 const SQLITE = "--env STORE=sqlite";
+const COMPOSE = `services:
+  web:
+    image: patroni:1
+    command: python3 /bank.py
+    volumes: [./bank.py:/bank.py]
+    environment: { STORE: postgres, BUG: no-transaction, DATABASE_URL: "postgres://bank:s%40fe@db/postgres" }
+    ports: ["5000:5000"]
+    restart: always
+  db:
+    image: patroni:1
+    user: "65534"
+    environment: { POSTGRES_USER: bank, POSTGRES_PASSWORD: s@fe, PATH: /usr/lib/postgresql/15/bin:/bin, PGDATA: /tmp/data }
+    command: sh -c 'echo s@fe >/tmp/pw; initdb -U bank -A scram-sha-256 --pwfile /tmp/pw -E UTF8 --no-sync; echo host all all all scram-sha-256 >/tmp/data/pg_hba.conf; exec postgres -h "*" -k /tmp'
+`;
 
-function orrery(command: string, words: string) {
+function orrery(command: string, words: string, input = "--procfile Procfile --ports 5000") {
   cpSync(BANK, at("bank.py"));
   file("Procfile", "web: /usr/bin/python3 bank.py\n");
   file(
@@ -18,7 +33,7 @@ function orrery(command: string, words: string) {
 curl -sf localhost:5000/accounts/1/payments -d '{"text":"rent"}'
 curl -sf localhost:5000/accounts/1\n`,
   );
-  return shellIn(folder, `orrery ${command} --procfile Procfile --ports 5000 ${words}`);
+  return shellIn(folder, `orrery ${command} ${input} ${words}`);
 }
 
 describe.skipIf(whyNot("databases"))("the routes of a command", () => {
@@ -52,6 +67,23 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
       (await shellIn(folder, `orrery verify run.orlog ${TESTS} --plugin /usr/bin/python3`)).code,
     ).toBe(0);
   });
+
+  test.skipIf(whyNot("patroni"))(
+    "with Compose, PostgreSQL is rewound after a login with its password",
+    async () => {
+      await buildPatroni(at("both.tar"));
+      file("compose.yaml", COMPOSE);
+      const { code, out } = await orrery(
+        "check --workers 1",
+        TESTS,
+        "--compose compose.yaml --image patroni:1=both.tar",
+      );
+      expect([code, out]).toEqual([
+        1,
+        expect.stringMatching(/^Failed 1 of 2 routes.*balance: 80/s),
+      ]);
+    },
+  );
 
   test("a walk through OpenAPI passes the correct bank, and warns of an entry that is accepted in vain", async () => {
     const { code, out } = await orrery(

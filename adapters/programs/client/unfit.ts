@@ -24,6 +24,12 @@ const ADVICE: readonly (readonly [sign: RegExp, text: string, lacks?: Lack])[] =
   ],
 ];
 
+/** No option helps here, so the report must not ask for a variable. */
+const OF_PYTHON: (typeof ADVICE)[number] = [
+  /ModuleNotFoundError: No module named/,
+  "A package of Python is missing. Install the project, and activate its virtual environment.",
+];
+
 /** Whether the check must add a database or an account first. */
 export function lacksDatabase({ workload, process }: Client, lives: Lives): boolean {
   const lacksAccount =
@@ -58,7 +64,8 @@ export function unfit(
   const { scenario } = client.process.run.simulation;
   const isNew = follows(scenario, "drills");
   const lines = [problem, ...exchanges, ...evidence];
-  const advice = ADVICE.filter(([sign]) => isNew && lines.some((line) => sign.test(line)));
+  const known = follows(scenario, "names-one-cause") ? [...ADVICE, OF_PYTHON] : ADVICE;
+  const advice = known.filter(([sign]) => isNew && lines.some((line) => sign.test(line)));
   const texts = advice.map(([, text]) => text);
   const result = {
     outcome: "unfit",

@@ -32,6 +32,9 @@ const stemOf = (word: string): string =>
     .replace(/[^a-z]/g, "")
     .replace(/ies$/, "y")
     .replace(/s$/, "");
+/** It has no digit, because the comparison of reads takes such a word for an id. */
+const wordOf = (number: number): string =>
+  `walked${`${100 + number}`.replace(/\d/g, (digit) => "abcdefghij".charAt(Number(digit)))}`;
 /** The last part of a path that is no parameter. */
 const ownerOf = (path: string): string =>
   stemOf(path.split("/").findLast((part) => /^[^{]/.test(part)) ?? "");
@@ -137,7 +140,7 @@ class Walker {
         };
         const line = body === undefined ? `POST ${path}` : requestOf(proposal);
         const reply = await this.ask(
-          line.replace("POST", method).replaceAll(VALUE, `walked${100 + this.#words++}`),
+          line.replace("POST", method).replaceAll(VALUE, wordOf(this.#words++)),
         );
         if (statusOf(reply) < 400) {
           this.#learn(operation, reply);

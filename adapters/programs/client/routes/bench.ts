@@ -109,7 +109,9 @@ export class Bench {
   async pointsDuring(work: () => Promise<unknown>): Promise<Point[]> {
     const points: Point[] = [];
     this.wire.restartCount();
-    this.wire.onPoint = (point) => void points.push(point);
+    // A database whose image is unknown counts as one of the user's servers.
+    this.wire.onPoint = (point) =>
+      void (this.stores.hosts.has(point.caller.host) || points.push(point));
     await work().finally(() => (this.wire.onPoint = null));
     return points;
   }

@@ -8,6 +8,11 @@ STORE, BUG = os.environ["STORE"], os.environ.get("BUG")
 def connect():
     if STORE == "sqlite":
         return sqlite3.connect("bank.db", 10, isolation_level=None)
+    if STORE == "postgres":
+        import psycopg2
+        database = psycopg2.connect(os.environ["DATABASE_URL"])
+        database.autocommit = True
+        return database
     import pymysql
     return pymysql.connect(host="127.0.0.1", user="app", database="app", autocommit=True)
 
@@ -29,8 +34,8 @@ def redis(*words):
 
 def open_account(database, _, body):
     # Quotes, commas, backslashes and bytes must all survive a rewind.
-    made = run(database, "INSERT INTO accounts (name, balance, note, icon) VALUES (?, 100, ?, ?)", body["name"], "it's, \\ é", b"\0\xff")
-    return {"id": made.lastrowid}
+    made = run(database, "INSERT INTO accounts (name, balance, note, icon) VALUES (?, 100, ?, ?) RETURNING id", body["name"], "it's, \\ é", b"\0\xff")
+    return {"id": made.fetchall()[0][0]}
 
 
 def pay(database, account, body):
@@ -38,7 +43,8 @@ def pay(database, account, body):
         run(database, "BEGIN IMMEDIATE" if STORE == "sqlite" else "BEGIN")
     run(database, "UPDATE accounts SET balance = balance - 10 WHERE id = ?", account)
     run(database, "INSERT INTO payments (account, text) VALUES (?, ?)", account, body["text"])
-    database.commit()
+    if BUG != "no-transaction":
+        run(database, "COMMIT")
     return {}
 
 
@@ -70,7 +76,7 @@ class Handler(BaseHTTPRequestHandler):
             status = 404 if reply is None else 200
         except Exception as error:
             status, reply = 500, {"error": str(error)}
-        if database and (STORE == "sqlite" or database.open):
+        if database and getattr(database, "open", True):
             database.close()
         self.send_response(status)
         self.end_headers()
@@ -82,8 +88,8 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
 
-first, key = connect(), "id integer PRIMARY KEY" + ("" if STORE == "sqlite" else " AUTO_INCREMENT")
-run(first, f"CREATE TABLE IF NOT EXISTS accounts ({key}, name text, balance int, note text, icon blob)")
+first, key = connect(), "id integer PRIMARY KEY " + {"mysql": "AUTO_INCREMENT", "postgres": "GENERATED ALWAYS AS IDENTITY"}.get(STORE, "")
+run(first, f"CREATE TABLE IF NOT EXISTS accounts ({key}, name text, balance int, note text, icon {'bytea' if STORE == 'postgres' else 'blob'})")
 run(first, f"CREATE TABLE IF NOT EXISTS payments ({key}, account int, text text)")
 first.close()
 ThreadingHTTPServer(("", 5000), Handler).serve_forever()

@@ -45,7 +45,9 @@ const VALUES: Record<string, fc.Arbitrary<unknown>> = {
   steps: some(request),
   views: some(request),
   ignore: some(name),
-  trial: fc.constantFrom("7", "1-7", "start:2"),
+  tests: name,
+  openapi: name,
+  trial: fc.constantFrom("7", "1-7", "start:2", "POST /a/{id}: race"),
   headers: some(fc.string().map((value) => `a:${value}`)),
   ...Object.fromEntries(
     ["allowUntested", "safeguard", "bug", "skipInvariant"].map((key) => [key, some(name)]),

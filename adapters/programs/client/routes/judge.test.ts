@@ -174,6 +174,7 @@ test.each([
     [point("write media/a.png", "web", "web", "file call")],
     "it changes a file, which cannot be put back (write media/a.png)",
   ],
+  [[point("utimes wgunicorn-a1", "web", "web", "file call")], undefined],
   [[point("write /tmp/upload", "web", "web", "file call")], undefined],
 ])("what a rewind does not undo: case %#", (points, reason) => {
   expect(

@@ -38,8 +38,8 @@ export interface Usual {
 
 /** Far enough that no new id equals one of the other execution. */
 const SHIFT = 1000n;
-/** A sync changes nothing, and an application can do without the others. */
-const HARMLESS_CALL = /^f(?:data)?sync|[ /.](?:tmp|temp|cache|sessions?)\b/i;
+/** These change no content, as the heartbeat of gunicorn does not, or only files that an application can do without. */
+const HARMLESS_CALL = /^f?(?:(?:data)?sync|utimes|chmod)|[ /.](?:tmp|temp|cache|sessions?)\b/i;
 const OF_SQLITE = /db\b|sqlite|-(?:journal|wal|shm)\b/;
 
 /** Moves the counters that these steps have moved. */

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
+import type { Account, Kind } from "./kind.js";
 import type { Link } from "./link.js";
 import { type Dialect, type Query, SqlStore } from "./sql.js";
-import { type Account, type Kind, literal, Refusal, StoreError } from "./store.js";
+import { literal, Refusal, StoreError } from "./store.js";
 
 const quoted = (name: string): string => `CONCAT('\`', REPLACE(${name}, '\`', '\`\`'), '\`')`;
 const TABLE = `CONCAT(${quoted("table_schema")}, '.', ${quoted("table_name")})`;

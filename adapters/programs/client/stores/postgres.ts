@@ -1,7 +1,8 @@
 import { createHash, createHmac, pbkdf2Sync } from "node:crypto";
+import type { Account, Kind } from "./kind.js";
 import type { Link } from "./link.js";
 import { type Dialect, type Query, SqlStore } from "./sql.js";
-import { type Account, type Kind, literal, Refusal, type Store, StoreError } from "./store.js";
+import { literal, Refusal, type Store, StoreError } from "./store.js";
 
 const DIALECT: Dialect = {
   // Lower numbers are the system's own. The tables of extensions, such as PostGIS, are large and never change.

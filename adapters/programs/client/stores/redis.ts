@@ -1,7 +1,7 @@
+import type { Kind } from "./kind.js";
 import type { Link } from "./link.js";
 import {
   expectFewRows,
-  type Kind,
   literal,
   minus,
   Refusal,

@@ -1,5 +1,4 @@
 /** What all kinds of databases have in common. */
-import type { Link } from "./link.js";
 
 /** A table that has not changed is the same object in the next snapshot. */
 export interface Table {
@@ -24,22 +23,6 @@ export interface Store {
   read(): Promise<Snapshot>;
   /** @param now - as `read` has just returned it. Returns false if nothing was to do */
   rewind(now: Snapshot, to: Snapshot): Promise<boolean>;
-}
-
-export interface Account {
-  readonly user: string;
-  readonly password: string;
-}
-
-/** A database that has a port. */
-export interface Kind {
-  readonly name: string;
-  readonly port: number;
-  readonly schemes: RegExp;
-  /** The accounts that may change everything, from the variables with which its official image starts. */
-  accounts(valuesOf: (name: RegExp) => string[]): Account[];
-  /** Gives a store for each database of the server, and none for a replica. @param place - begins their keys */
-  open(dial: () => Link, account: Account, place: string): Promise<Store[]>;
 }
 
 /** A database cannot be read or rewound. */

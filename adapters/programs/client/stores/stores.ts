@@ -1,19 +1,13 @@
 import { dependenciesOf, secretsOf } from "../../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Server } from "../exchange.js";
+import type { Account, Kind } from "./kind.js";
 import { Link } from "./link.js";
 import { mysql } from "./mysql.js";
 import { postgres } from "./postgres.js";
 import { redis } from "./redis.js";
 import { openSqlite } from "./sqlite.js";
-import {
-  type Account,
-  type Kind,
-  Refusal,
-  type Snapshot,
-  type Store,
-  StoreError,
-} from "./store.js";
+import { Refusal, type Snapshot, type Store, StoreError } from "./store.js";
 
 const KINDS: readonly Kind[] = [mysql, postgres, redis];
 /** MariaDB and SQLite fire their triggers in a rewind too, and a further one undoes that. */

@@ -93,8 +93,8 @@ test.each<[string, Parameters<typeof seriesAfter>[0], object]>([
     { problems: [OUTAGE, OUTAGE], areChosen: false, healsAfterMinutes: 1 },
     { failures: 1 },
   ],
-  ["a state that heals in four minutes is a warning", { healsAfterMinutes: 4 }, { warnings: 1 }],
-  ["a state that heals later is a failure", { healsAfterMinutes: 5 }, { failures: 1 }],
+  ["a state that heals in 15 minutes is a warning", { healsAfterMinutes: 15 }, { warnings: 1 }],
+  ["a state that heals later is a failure", { healsAfterMinutes: 16 }, { failures: 1 }],
   ["a cache gets an hour", { healsAfterMinutes: 60, mayExpire: true }, { warnings: 1 }],
   ["a cache gets no more", { healsAfterMinutes: 61, mayExpire: true }, { failures: 1 }],
   [

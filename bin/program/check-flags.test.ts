@@ -255,6 +255,8 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--client": { words: ["client.mjs"], refused: NEEDS_PORTS },
   "--step": { words: ["POST /{key}"], refused: NEEDS_PORTS },
   "--view": { words: ["GET /{key}"], refused: NEEDS_PORTS },
+  "--tests": { words: ["sh smoke.sh"], refused: NEEDS_PORTS },
+  "--openapi": { words: ["/openapi.json"], refused: NEEDS_PORTS },
   "--ignore": { words: ["id"], refused: OF_CLIENT },
   "--trial": { words: ["start:2"], refused: NEEDS_STEPS },
   "--setup": { words: ["POST /login"], refused: OF_CLIENT },

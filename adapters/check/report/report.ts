@@ -325,9 +325,11 @@ function passLines(report: CheckReport): string[] {
       ? [`Passed with ${counted(warned.length, "warning")}.${only}`]
       : [];
   const accepted = acceptedSentence(findings);
+  const routeCount = ofRoutes ? [trialsSentence(ofRoutes)] : [];
   if (accepted !== undefined) return [accepted, ...lead];
   // The sentences below would deny what such a drill has lost.
-  if (drills.some(({ verdict }) => verdict?.audit?.outcome === "lost")) return lead;
+  if (drills.some(({ verdict }) => verdict?.audit?.outcome === "lost"))
+    return [...lead, ...routeCount];
   const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
   const tried = trials?.limit === undefined ? trials?.result : undefined;
   // The sentence about pods counts rollouts, and their drills have none.
@@ -338,7 +340,8 @@ function passLines(report: CheckReport): string[] {
   return [
     ...lead,
     ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
-    ...[...new Set([ofRoutes, tried])].flatMap((result) => (result ? trialsSentence(result) : [])),
+    ...routeCount,
+    ...(tried && tried !== ofRoutes ? [trialsSentence(tried)] : []),
   ];
 }
 
@@ -396,8 +399,8 @@ function projectLines(report: CheckReport): string[] {
     ?.trimEnd()
     .split("\n")
     .map((line) => printable(`  ${line}`));
-  const heading =
-    "Only these requests were tested. To keep or change them, save this as orrery.yaml in the project's folder:";
+  const hasRoutes = report.rows.some(({ routes }) => routes?.result?.routes !== undefined);
+  const heading = `${hasRoutes ? "To keep or change these options" : "Only these requests were tested. To keep or change them"}, save this as orrery.yaml in the project's folder:`;
   const accept = report.offersAccept
     ? report.rows.flatMap(({ findings }) => acceptLines(findings))
     : [];

@@ -17,7 +17,7 @@ export interface Keys {
 export const KINDS = {
   served: `Deployment ReplicaSet ReplicationController StatefulSet DaemonSet Job Pod Service ConfigMap Secret PersistentVolumeClaim
     PodDisruptionBudget Node PersistentVolume StorageClass CSINode PriorityClass`,
-  // If a pod connects to the API, that gets the accounts, the roles and the other objects that `api-objects.ts` lists.
+  // These matter only to the real API, which gets the kinds that `api-objects.ts` lists.
   harmless: `Namespace ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition
     IngressClass ServiceMonitor PodMonitor PrometheusRule Kustomization Endpoints EndpointSlice ControllerRevision Event Lease`,
 } as const satisfies Keys;

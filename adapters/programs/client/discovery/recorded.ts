@@ -25,7 +25,7 @@ const namesIn = ({ reply }: Answered): [value: string, name: string][] =>
     `{${/^(?:key|value)$/.test(name) ? `reply.${name}` : name}}`,
   ]);
 
-/** Replaces what earlier replies have given: any part of a path, and long words elsewhere. */
+/** Puts names such as `{id}` in place of the values of earlier replies. Outside of the path, only long values count. */
 function templateOf(text: string, givers: readonly Answered[]): string {
   const names = new Map(givers.flatMap(namesIn).reverse());
   const withPath = text.replace(/^\w+ \/\S*/, (start) =>

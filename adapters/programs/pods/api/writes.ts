@@ -1,8 +1,7 @@
 /** What kubelets and the controllers of endpoints would write into the API. Each function returns the body of a request. */
 import type { Node } from "../../../../core/models/kubernetes/index.js";
 import type { PodService } from "../../../../sim/scenario/index.js";
-import type { Endpoint } from "../sandbox.js";
-import { portOf, type Sandbox } from "../sandbox.js";
+import { type Endpoint, portOf, type Sandbox } from "../sandbox.js";
 
 const readiness = (isReady: boolean): object[] => [
   { type: "Ready", status: isReady ? "True" : "False" },

@@ -124,7 +124,7 @@ export class SqlStore implements Store {
     if (now === undefined || to === undefined || now === to) return [];
     const { list, literal, quote, only = "", override = "" } = this.dialect;
     const surplus = new Set(minus(now.rows, to.rows));
-    const lacking = [...minus(to.rows, now.rows).filter((row) => !surplus.has(row))];
+    const lacking = minus(to.rows, now.rows).filter((row) => !surplus.has(row));
     const inserted = [...lacking, ...to.rows.filter((row) => surplus.has(row))];
     return [
       ...inBatches([...surplus]).map(

@@ -146,6 +146,10 @@ export function programOptionsOf(own: OfProgram): ProgramOptions & { readonly up
   return { args: [], serves: [], ...Object(others), environment: pairsOf(env) };
 }
 
+/** No seed upgrades containers or pods. */
+export const hasOnlyDrills = ({ upgradeTo, compose, manifests }: Options): boolean =>
+  upgradeTo !== undefined && (compose ?? manifests) !== undefined;
+
 /** Whether the hosts are updated in place of faults. */
 export const isRehearsal = ({ rollout, manifests }: Options): boolean =>
   (rollout ?? manifests) !== undefined;

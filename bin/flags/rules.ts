@@ -1,14 +1,16 @@
 /** With `--rules` and `--date`, a printed command keeps its meaning in later versions and on later days. */
 import {
+  DEPLOY,
   fieldsOfChoices,
   follows,
+  isDeploy,
   NEWEST_RULES,
   nextMidnight,
   RULES_OF_0_6,
   rulesFor,
   type Scenario,
 } from "../../sim/scenario/index.js";
-import { hasClient, type Options, onlyReads, wantsRegisters } from "./options.js";
+import { hasClient, hasOnlyDrills, type Options, onlyReads, wantsRegisters } from "./options.js";
 
 /** No saved command of 0.5.0 has one of these. */
 function needsVersion06(options: Options): boolean {
@@ -40,7 +42,11 @@ const needsVersion07 = ({
 /** Fills in the rules, and the options whose defaults depend on them. */
 export function withRuleDefaults<Given extends Options>(options: Given, isSearch: boolean): Given {
   const implied = !isSearch && needsVersion06(options) ? RULES_OF_0_6 : rulesFor(options, isSearch);
-  const rules = options.rules ?? (needsVersion07(options) ? NEWEST_RULES : implied);
+  const rules =
+    options.rules ??
+    (needsVersion07(options) || hasOnlyDrills(options) || isDeploy(options.trial)
+      ? NEWEST_RULES
+      : implied);
   const isThorough = isSearch || follows({ programRules: rules }, "runs-as-in-a-search");
   return {
     ...(isThorough && wantsRegisters(options) && hasClient(options) && { reads: "everywhere" }),
@@ -55,7 +61,8 @@ export function withRulesOfRun<Given extends Options & { readonly optionsFile?: 
   typed: Given,
 ): Given {
   // `run` has taken an options file since 0.6.0.
-  const implied = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
+  const ofFile = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
+  const implied = hasOnlyDrills(typed) ? { trial: DEPLOY.drills } : ofFile;
   const flags = withRuleDefaults({ ...implied, ...typed }, false);
   const isCorrected = typed.rules === undefined && flags.rules === RULES_OF_0_6;
   return isCorrected ? { ...flags, corrections: NEWEST_RULES } : flags;

@@ -17,8 +17,10 @@ import {
   errorIn,
   type FaultPlan,
   follows,
+  hasNextVersion,
   hasRoutes,
   hasTrials,
+  isDeploy,
   isOfRoutes,
   loadScenario,
   NO_FAULTS,
@@ -173,7 +175,15 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
     withMaxWrites(withRules(variantFor(given, flags), flags), flags.maxWrites),
     flags.trial,
   );
-  if (flags.trial !== undefined && (!hasTrials(scenario) || scenario.workload?.client))
+  if (isDeploy(flags.trial) && !hasNextVersion(scenario))
+    refuseIn(
+      "--trial",
+      "no next version",
+      "--upgrade-to",
+      "Copy the whole command from the report.",
+    );
+  const hasModule = scenario.workload?.client && !isDeploy(flags.trial);
+  if (flags.trial !== undefined && (!hasTrials(scenario) || hasModule))
     refuseIn(
       "--trial",
       "no steps",
@@ -183,7 +193,7 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   if (
     isOfRoutes(flags.trial)
       ? !hasRoutes(scenario)
-      : flags.trial && isOfRoutes(given.workload?.trial)
+      : flags.trial && !isDeploy(flags.trial) && isOfRoutes(given.workload?.trial)
   )
     refuseIn(
       "--trial",

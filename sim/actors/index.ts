@@ -12,7 +12,7 @@
 
 export { Clients } from "./clients.js";
 export type { Drivers } from "./drivers.js";
-export { Kubernetes } from "./kubernetes.js";
+export { Kubernetes, type NewPod } from "./kubernetes.js";
 export { NodeOperator } from "./node-operator.js";
 export { Operator } from "./operator.js";
 export { Probe } from "./probe.js";

@@ -24,7 +24,9 @@ export function withoutDependencies(scenario: Scenario): Scenario {
 }
 
 /** The hosts of the containers whose completion another one waits for. */
-export const jobsOf = (procfile: Scenario["procfile"]): string[] =>
+export const jobsOf = (
+  procfile: Pick<NonNullable<Scenario["procfile"]>, "services"> | undefined,
+): string[] =>
   (procfile?.services ?? [])
     .flatMap(({ needs }) => needs)
     .filter(({ condition }) => condition === "service_completed_successfully")

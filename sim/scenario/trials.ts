@@ -3,9 +3,9 @@
 import type { Scenario, Workload } from "./scenario.js";
 import { NO_FAULTS } from "./spec/fault-plan.js";
 
-/** All trials of the steps, one or a range of them; the kills of the first start, in the same way; or all routes, one, or one of its findings. */
+/** All trials of the steps, one or a range of them; the kills of the first start, in the same way; all routes, one, or one of its findings; or an upgrade. */
 export const TRIAL: RegExp =
-  /^(?:all|start|(?:start:)?[1-9]\d{0,3}(?:-[1-9]\d{0,3})?|routes|[A-Z]+ \/.*)$/;
+  /^(?:all|start|(?:start:)?[1-9]\d{0,3}(?:-[1-9]\d{0,3})?|routes|deploy(?::killed|:same)?|[A-Z]+ \/.*)$/;
 export const TRIAL_EXPECTED =
   "a trial as a report prints it, such as 7, 1-7, start:2 or 'POST /orders: race'";
 
@@ -81,14 +81,17 @@ export const hasTrials = ({ workload }: Pick<Scenario, "workload">): boolean =>
 
 /** Makes each run of a scenario a run of these trials, if it has the built-in client. */
 export function withTrial(scenario: Scenario, trial: string | undefined): Scenario {
-  const { workload, timeline } = scenario;
+  const { workload, timeline, rehearsal } = scenario;
   if (trial === undefined || workload === undefined) return scenario;
   // Beside a write the seeds test the rest, and a single trial only repeats a failure.
   const dropped = isWholeTrial(trial) && workload.trial === trial ? droppedFrom(scenario) : [];
   const { dropped: _, ...requests } = workload;
+  const { outageMax, failuresMax } = rehearsal ?? {};
+  const limits =
+    (outageMax ?? failuresMax) === undefined ? {} : { limits: { outageMax, failuresMax } };
   return {
     ...scenario,
-    workload: { ...requests, trial, ...(dropped.length > 0 && { dropped }) },
+    workload: { ...requests, trial, ...(dropped.length > 0 && { dropped }), ...limits },
     faults: { kind: "plan", plan: NO_FAULTS },
     timeline: timeline.filter(({ action }) => action.kind !== "upgrade-program"),
     rehearsal: undefined,
@@ -101,9 +104,11 @@ function droppedFrom({
   timeline,
   faults,
   rehearsal,
+  procfile,
 }: Scenario): NonNullable<Workload["dropped"]> {
   const dropped = new Set(workload?.dropped);
-  if (timeline.some(({ action }) => action.kind === "upgrade-program")) dropped.add("upgrades");
+  if (procfile?.next || timeline.some(({ action }) => action.kind === "upgrade-program"))
+    dropped.add("upgrades");
   if (faults.kind === "plan" ? faults.plan.faults.length > 0 : !faults.budget.optional)
     dropped.add("faults");
   if (rehearsal !== undefined) dropped.add("rollout");

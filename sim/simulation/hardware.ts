@@ -59,7 +59,7 @@ export class Hardware {
     this.#timers = world.hosts.map(() => new Timers());
     const { processes, procfile, hosts } = world.scenario;
     const lines = hosts
-      .filter(({ name }) => procfile?.hosts.includes(name))
+      .filter(({ name }) => procfile?.hosts.includes(name) || procfile?.next?.hosts.includes(name))
       .map(({ index }) => index);
     this.#processes = new ProcessTable(processes, parts.draws.process, lines);
     this.#syncBusyUntil = new Float64Array(world.hosts.length).fill(-Infinity);

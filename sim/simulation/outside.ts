@@ -98,6 +98,12 @@ export class Outside {
       case "fact":
         world.record(act.host, act.fact, act.data, null);
         return;
+      case "stimulus":
+        world.deliver(act.node, act.stimulus, -1);
+        return;
+      case "pods":
+        world.operator.drivers.kubernetes?.update(act.created, act.retired);
+        return;
       case "exit": {
         const { node, ...exit } = act;
         world.deliver(node, { ...exit, kind: "program-exit" }, -1);

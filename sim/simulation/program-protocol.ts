@@ -1,6 +1,7 @@
 import type { MessagePort } from "node:worker_threads";
-import type { Packet } from "../../core/host/index.js";
+import type { HostStimulus, Packet } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
+import type { NewPod } from "../actors/index.js";
 import type { Activity, FaultPlan, PluginSpec, Scenario } from "../scenario/index.js";
 
 /** The invariants that only the runtime of programs can see violated. */
@@ -23,6 +24,13 @@ export type ProgramAct =
   /** Only while a fault waits for it. */
   | { readonly kind: "activity"; readonly activity: Activity }
   | { readonly kind: "fact"; readonly host: string; readonly fact: string; readonly data: unknown }
+  /** In the drills of an upgrade, the client does what an operator or a controller would. */
+  | { readonly kind: "stimulus"; readonly node: NodeIndex; readonly stimulus: HostStimulus }
+  | {
+      readonly kind: "pods";
+      readonly created: readonly NewPod[];
+      readonly retired: readonly number[];
+    }
   | {
       readonly kind: "exit";
       readonly node: NodeIndex;

@@ -31,6 +31,10 @@ export interface ComposeOptions {
   readonly prepare?: string | undefined;
   /** The ports of the client, which choose the container for `prepare`. Default: those of the services in front. */
   readonly ports?: readonly number[] | undefined;
+  /** The file of the next version, or the folder of its checkout. A check then has only the drills of that upgrade. */
+  readonly upgradeTo?: string | undefined;
+  /** Whether the first version is then brought back, true. */
+  readonly rollback?: boolean | undefined;
 }
 
 /** Only processes read these keys of a service or a config, so they can have references in place of secrets. */

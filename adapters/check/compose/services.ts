@@ -74,7 +74,8 @@ export function servicesOf(file: ComposeFile): Service[] {
   if (project === undefined) return [];
   const { without = [], publish = [] } = file.options;
   const names = Object.keys(project.services);
-  for (const name of without.filter((each) => !names.includes(each)))
+  // Only one of two versions may have it.
+  for (const name of without.filter((each) => !names.includes(each) && !file.options.upgradeTo))
     file.refuse(
       ["services"],
       `no service ${name} to leave out`,

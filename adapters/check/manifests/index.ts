@@ -6,3 +6,4 @@ export { dumpCluster } from "./context.js";
 export { readManifests } from "./read.js";
 export { scenarioOfManifests } from "./scenario.js";
 export { keepManifests, keepStandardInput } from "./sources.js";
+export { readManifestVersions } from "./upgrade.js";

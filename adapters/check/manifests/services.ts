@@ -20,6 +20,11 @@ export interface Service {
   readonly isExposed: boolean;
 }
 
+export function addressOfService(number: number): string {
+  const place = FIRST_ADDRESS + number;
+  return `10.96.${place >> 7}.${place & 127}`;
+}
+
 /** @param number - among the Services */
 export function serviceOf(object: Item, namespace: string, number: number): Service {
   const name = object.checked(KEYS.object).get("metadata", "name").name();
@@ -44,16 +49,13 @@ export function serviceOf(object: Item, namespace: string, number: number): Serv
         target: portOrName(item.get("targetPort"), port),
       };
     });
-  const place = FIRST_ADDRESS + number;
   return {
     object,
     isExposed: type === "NodePort" || type === "LoadBalancer",
     spec: {
       name,
       namespace,
-      ...(spec.get("clusterIP").value !== "None" && {
-        address: `10.96.${place >> 7}.${place & 127}`,
-      }),
+      ...(spec.get("clusterIP").value !== "None" && { address: addressOfService(number) }),
       selector,
       ports,
       ...(spec.get("publishNotReadyAddresses").flag() && { publishesNotReady: true }),

@@ -1,5 +1,5 @@
 /** Reads a Procfile as foreman does, and finds the Go package or the JavaScript file behind each of its commands. */
-export { type ProcfileOptions, readCheckouts } from "./checkouts.js";
+export { type ProcfileOptions, readCheckouts, type VersionedLine } from "./checkouts.js";
 export { type Command, commandsOf } from "./commands.js";
 export { quotableOf, urlOf, withoutPassword } from "./database-url.js";
 export { defaultCommandIn, defaultLineOf, START_FILES } from "./default-lines.js";

@@ -7,6 +7,7 @@
  */
 
 export { writesSentence } from "./answer.js";
+export { deployRows } from "./deploy.js";
 export { saveDisks } from "./disks.js";
 export { drillCells, drillProgress, drillReports, unusedReports } from "./drills.js";
 export { engineLines, wordsOfEngines } from "./engines.js";

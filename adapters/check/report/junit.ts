@@ -1,4 +1,5 @@
 import { printable } from "../../../core/view/index.js";
+import { isDeploy } from "../../../sim/scenario/index.js";
 import type { DrillReport } from "./drills.js";
 import {
   type CheckReport,
@@ -106,8 +107,8 @@ function caseOfDrill(row: DrillReport): Case {
 }
 
 /** A failed trial is the failure of the check, and has its case already. */
-function caseOfTrials({ trials }: SubjectReport): Case[] {
-  if (trials === undefined || trials.verdict.failed) return [];
+function caseOfTrials({ trials, deploy }: SubjectReport): Case[] {
+  if (trials === undefined || trials === deploy || trials.verdict.failed) return [];
   const message =
     trials.limit ?? (trials.result ? leftForTime(trials.result) : "they have not run");
   return [{ name: "trials of requests", ...(message && { result: "skipped", message }) }];
@@ -130,7 +131,10 @@ function casesOfFindings(
   report: CheckReport,
 ): Case[] {
   const cases = findings
-    .filter(({ phase, name }) => phase !== "drills" && name !== stories[0]?.name)
+    .filter(
+      ({ phase, name, trial }) =>
+        phase !== "drills" && !isDeploy(trial) && name !== stories[0]?.name,
+    )
     .map(({ name, level, text, isAccepted, reproduce }): Case => {
       const lines = ["reproduce:", `  ${reproduce}`];
       if (isAccepted) return { name, result: "skipped", message: `accepted: ${text}`, lines };

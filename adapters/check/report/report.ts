@@ -18,6 +18,7 @@ import {
   fieldsOfChoices,
   fileSystemChoiceOf,
   hasTrials,
+  isDeploy,
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../../sim/verdict/index.js";
@@ -267,6 +268,9 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
         ...drillWarnings(findings),
         ...trialRows(row).map(({ text }) => text),
         ...untestedRoutes(row),
+        ...warningsOf(findings, "trials")
+          .filter(({ trial }) => isDeploy(trial))
+          .map(trialWarningOf),
       ];
       const warnings = row.warnings.filter((warning) => !inTable.includes(warning));
       const of = isSuite(report) ? ` of ${name}` : "";
@@ -299,13 +303,15 @@ function verdictLines(report: CheckReport): string[] {
   const { drilled = [], findings } = row;
   const failed = drilled.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
   const run = drilled.filter(({ outcome }) => outcome !== "not-run");
-  const own = failed.find(({ name }) => name === story.drill);
+  const own = failed.find(({ name }) => name === (story.drill ?? story.name));
   const what = findings.find(({ name }) => name === story.name)?.text ?? story.sentence;
   const routes = routeRows(row.routes?.result, findings).filter(
     ({ outcome }) => outcome !== "unknown",
   );
   const wrong = routes.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
   if (wrong.length > 0) return [`Failed ${wrong.length} of ${counted(routes.length, "route")}.`];
+  if (row.deploy !== undefined && own !== undefined)
+    return [`The upgrade failed in the drill "${own.name}".`];
   const verdict =
     own === undefined
       ? `Failed: ${what}`
@@ -315,7 +321,7 @@ function verdictLines(report: CheckReport): string[] {
 
 function passLines(report: CheckReport): string[] {
   const { rows } = report;
-  const { drills = [], findings = [], trials, routes, tally } = rows[0] ?? {};
+  const { drills = [], findings = [], trials, routes, deploy, tally } = rows[0] ?? {};
   const ofRoutes = routes?.limit === undefined ? routes?.result : undefined;
   const warned = findings.filter(({ level, isAccepted }) => level === "warning" && !isAccepted);
   const scope = report.project && ofRoutes === undefined && tally?.subject.scenario.workload?.write;
@@ -341,6 +347,7 @@ function passLines(report: CheckReport): string[] {
     ...lead,
     ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
     ...routeCount,
+    ...(deploy?.result && deploy !== trials ? [trialsSentence(deploy.result)] : []),
     ...(tried && tried !== ofRoutes ? [trialsSentence(tried)] : []),
   ];
 }
@@ -348,7 +355,7 @@ function passLines(report: CheckReport): string[] {
 /** The warnings of trials join the table of drills, if there is one. */
 function trialRows({ drilled, findings }: SubjectReport): DrillReport[] {
   return (drilled === undefined ? [] : warningsOf(findings, "trials"))
-    .filter(({ ofRoute }) => !ofRoute)
+    .filter(({ ofRoute, trial }) => !ofRoute && !isDeploy(trial))
     .map((finding) => ({
       name: `trial ${finding.trial}`,
       outcome: "passed",
@@ -359,11 +366,11 @@ function trialRows({ drilled, findings }: SubjectReport): DrillReport[] {
 
 /** Beside a story or a reason for no verdict, the row of a lone drill would add nothing. */
 function tableLines(row: SubjectReport): string[] {
-  const { drilled = [], failure, untested } = row;
+  const { drilled = [], failure, untested, deploy } = row;
   const table = drillLines([...drilled, ...trialRows(row)]);
   const routes = drillLines(routeRows(row.routes?.result, row.findings));
   if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];
-  return table.length === 1 && (failure !== null || untested.length > 0) ? [] : table;
+  return table.length === 1 && ((failure !== null && !deploy) || untested.length > 0) ? [] : table;
 }
 
 /** What the routes add to the totals, if other phases have run too. */
@@ -498,7 +505,7 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
   if (hasTrials(tally.subject.scenario)) {
     const { trials: count = 0, start, failures = [] } = trials?.result ?? {};
     const done = trials?.result
-      ? `${counted(count + (start?.kills ?? 0), "trial")} in ${seconds(tookMs * 1000)}, `
+      ? `${counted(count + (start?.kills ?? 0), row.deploy ? "drill" : "trial")} in ${seconds(tookMs * 1000)}, `
       : "";
     const details = [
       ...engineLines(tally.subject.scenario),

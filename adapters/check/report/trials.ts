@@ -1,4 +1,5 @@
 /** What the trials of requests have found, in words. */
+
 import { counted, formatDuration, formatTime, printable } from "../../../core/view/index.js";
 import type {
   AuditResult,
@@ -6,19 +7,19 @@ import type {
   Trials,
   TrialsResult,
 } from "../../../sim/campaign/index.js";
-import { isOfRoutes, START_KILLS_MAX } from "../../../sim/scenario/index.js";
+import { isDeploy, isOfRoutes, START_KILLS_MAX } from "../../../sim/scenario/index.js";
+import { deploySentence } from "./deploy.js";
 import { drillLines } from "./drills.js";
 import { routeLines, routeRows, routesSentence } from "./routes.js";
 import { limited } from "./tested.js";
 
 const indented = (line: string): string => `  ${line}`;
 
-const nameOfTrial = (trial: string): string =>
-  trial.startsWith("start")
-    ? "the first start"
-    : isOfRoutes(trial)
-      ? "that trial"
-      : `trial ${trial}`;
+function nameOfTrial(trial: string): string {
+  if (trial.startsWith("start")) return "the first start";
+  if (isDeploy(trial)) return "the upgrade";
+  return isOfRoutes(trial) ? "that trial" : `trial ${trial}`;
+}
 
 /** What is wrong, the fault, the statements in their order, and the view beside a right one. */
 export function trialStory({
@@ -35,10 +36,12 @@ export function trialStory({
   );
   const paragraphs = [
     [what, cause],
-    [
-      `In ${nameOfTrial(trial)}:`,
-      ...rows.map(({ at, text }) => indented(`${formatTime(at)}  ${text}`)),
-    ],
+    rows.length <= 1 && isDeploy(trial)
+      ? []
+      : [
+          `In ${nameOfTrial(trial)}:`,
+          ...rows.map(({ at, text }) => indented(`${formatTime(at)}  ${text}`)),
+        ],
     evidence.length === 0
       ? []
       : [
@@ -83,6 +86,7 @@ export const unkilledText = (writes: number): string =>
 /** For trials without a failure. */
 export function trialsSentence(result: TrialsResult): string {
   if (result.routes !== undefined) return routesSentence(result);
+  if (result.deploy !== undefined) return deploySentence(result);
   const { trials, missed, start, warnings } = result;
   const kills = start?.kills
     ? `The service started after ${counted(start.kills, "kill")} during its first start.`
@@ -122,7 +126,7 @@ export function trialRunLines({ limit, trials }: AuditResult): string[] {
     return [printable(`No verdict, because ${limit}`)];
   return [
     trialsSentence(trials),
-    ...drillLines(routeRows(trials, [])),
+    ...drillLines(trials.deploy ?? routeRows(trials, [])),
     ...trialLines({ result: trials }).map((line) => printable(indented(line))),
     ...trials.gaps.map((gap) => printable(`warning: ${gap}`)),
     ...trials.warnings.flatMap((each) => [

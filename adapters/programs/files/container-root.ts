@@ -120,19 +120,19 @@ export class ContainerRoot {
     this.mounts[index] = { target: SHARED_MEMORY, source, type: "tmpfs", isReadOnly: false };
   }
 
-  /** Its layer and its anonymous volumes. */
-  get #ownMounts(): ContainerMount[] {
+  /** Its layer and its anonymous volumes. `docker compose up` hands those volumes to the next container. */
+  #ownMounts(by?: "up"): ContainerMount[] {
     const anonymous = `${CONTAINER_FOLDERS.volumes}/${ANONYMOUS_VOLUME}`;
     return this.mounts.filter(
-      ({ type, source }) => type === "layer" || source.path.startsWith(anonymous),
+      ({ type, source }) => type === "layer" || (by !== "up" && source.path.startsWith(anonymous)),
     );
   }
 
   /** The data of the files that it has written and that go with it, by folder. */
-  writtenFiles(): Map<string, Content[]> {
+  writtenFiles(by?: "up"): Map<string, Content[]> {
     const volumes = Object.keys(this.image.settings.Volumes ?? {});
     const written = new Map<string, Content[]>();
-    for (const { source, target } of this.#ownMounts) {
+    for (const { source, target } of this.#ownMounts(by)) {
       for (const [path, { data }] of this.overlay.tree(target || "/", source.node)) {
         if (!data?.size) continue;
         const volume = target || volumes.find((each) => path.startsWith(posix.join(each, "/")));
@@ -143,10 +143,12 @@ export class ContainerRoot {
   }
 
   /** Removes its layer and its anonymous volumes. Returns how many written files they had, and the folder with the most data. */
-  remove(): { readonly files: number; readonly folder: string } {
+  remove(by?: "up"): { readonly files: number; readonly folder: string } {
     const { overlay } = this;
-    const written = [...this.writtenFiles()];
-    for (const { source } of this.#ownMounts) {
+    const written = [...this.writtenFiles(by)];
+    if (by === "up")
+      overlay.attach(this.#provide("disk", CONTAINER_FOLDERS.prepared).node, this.spec.name, null);
+    for (const { source } of this.#ownMounts(by)) {
       const { parent, name } = overlay.locate(source.path);
       overlay.attach(parent, name, null);
     }

@@ -1,6 +1,8 @@
 /** The command `prepare` of a container, such as a migration. It is to a container what the line `release` is to a Procfile. */
+
 import { basename } from "node:path";
 import { programCommandOf } from "../../../core/host/index.js";
+import { hasReturned } from "../files/index.js";
 import { outside } from "../runtime/index.js";
 import { CONTAINER_EXIT, execInContainer, StartFailure } from "./container.js";
 import { exitCodeIn, guarded, install, type Line, signalIn } from "./kernel/index.js";
@@ -24,7 +26,9 @@ export function afterPreparing(line: Line, startServer: () => void): void {
     return;
   }
   const goOn = (status: number): void => {
-    if (status !== 0) {
+    if (status !== 0 && hasReturned(owner))
+      owner.note("program.step", { module: "its command prepare", hasFailed: true });
+    else if (status !== 0) {
       owner.end({ reason: "exit", code: exitCodeIn(status) || SIGNALLED + signalIn(status) });
       return;
     }

@@ -10,10 +10,14 @@ export class Removals {
   readonly #due = new Map<Process, ContainerRoot>();
   /** The containers of engines, each by its latest process. */
   readonly #created = new Map<Process, ContainerRoot>();
+  /** By host, its latest container. */
+  readonly #latest = new Map<string, readonly [Process, ContainerRoot]>();
 
   constructor(private readonly lines: ReadonlyMap<Process, Line>) {}
 
-  fact({ kind, data }: LogRecord): void {
+  fact({ kind, host, data }: LogRecord): void {
+    const replaced = kind === "program.replaced" ? this.#latest.get(host) : undefined;
+    if (replaced !== undefined) this.#remove(...replaced, "up");
     if (kind !== "fault.begin") return;
     // Only the simulator records this kind.
     const { fault } = data as { readonly fault: Fault };
@@ -29,6 +33,7 @@ export class Removals {
   started(process: Process, root: ContainerRoot): void {
     const { container, node, run } = process;
     const host = run.simulation.hosts[node];
+    this.#latest.set(process.host, [process, root]);
     if (container === undefined || host === undefined) return;
     for (const [former, files] of this.#created) {
       if (former.node !== node || former.container === undefined) continue;
@@ -45,10 +50,11 @@ export class Removals {
     if (root !== undefined) this.#remove(process, root);
   }
 
-  #remove(process: Process, root: ContainerRoot): void {
+  #remove(process: Process, root: ContainerRoot, by?: "up"): void {
     const { run, host, unit } = process;
     this.#created.delete(process);
-    run.record(host, "program.removed", { unit, ...root.remove() });
+    run.record(host, "program.removed", { unit, ...root.remove(by) });
+    this.#latest.delete(host);
     Disks.of(process).removedContainer();
   }
 }

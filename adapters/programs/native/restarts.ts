@@ -11,6 +11,7 @@ import {
   restartsAfter,
   type ServiceSpec,
   startTimeOf,
+  versionOn,
 } from "../../../sim/scenario/index.js";
 import { type Ending, kept, type SimulatedProcess } from "../runtime/index.js";
 
@@ -49,10 +50,13 @@ export class Restarts {
   readonly #retries = new Map<string, Retries>();
   /** By node, when `docker compose up` has last created the container. */
   readonly #createdAt = new Map<number, Micros>();
+  /** When it has last replaced one in an upgrade. */
+  #upAt: Micros = 0;
   /** The hosts whose present process has got an injected error. */
   readonly #struck = new Set<string>();
 
-  fact({ kind, host, data }: LogRecord): void {
+  fact({ kind, at, host, data }: LogRecord): void {
+    if (kind === "program.replaced") this.#upAt = at;
     if (kind === "program.struck" || kind === "program.file-failed") this.#struck.add(host);
     if (kind !== "fault.begin") return;
     // Only the simulator records this kind.
@@ -64,10 +68,10 @@ export class Restarts {
   /** Call it when a container starts. */
   watch(owner: SimulatedProcess): void {
     const { scenario } = owner.run.simulation;
-    const service = scenario.procfile?.services?.find(({ host }) => host === owner.host);
+    const version = versionOn(owner.run.simulation, owner.node);
+    const service = version?.services?.find(({ host }) => host === owner.host);
     if (service === undefined || service.restart === "always" || owner.unit === "") return;
-    if (!follows(scenario, "restarts-as-docker") || jobsOf(scenario.procfile).includes(owner.host))
-      return;
+    if (!follows(scenario, "restarts-as-docker") || jobsOf(version).includes(owner.host)) return;
     this.#struck.delete(owner.host);
     let isStopped = false;
     owner.events.on("SIGTERM", () => {
@@ -91,7 +95,7 @@ export class Restarts {
   /** Code takes no simulated time, so the races of a first start end differently here, and are not held against a container. */
   #isSpared({ run, node, host }: SimulatedProcess): boolean {
     const { scenario, activeFaults } = run.simulation;
-    if (run.at <= (this.#createdAt.get(node) ?? 0) + startTimeOf(scenario)) return true;
+    if (run.at <= (this.#createdAt.get(node) ?? this.#upAt) + startTimeOf(scenario)) return true;
     const injects = (fault: Fault): boolean =>
       INJECT_ERRORS.includes(fault.kind) && "host" in fault && fault.host === node;
     return this.#struck.has(host) || [...activeFaults.values()].some(injects);

@@ -1,7 +1,7 @@
 import { programCommandOf } from "../../../core/host/index.js";
 import type { NodeIndex } from "../../../core/kernel/index.js";
 import type { Launch, RealContainer } from "../../../core/models/container/index.js";
-import type { ServiceSpec } from "../../../sim/scenario/index.js";
+import { type ServiceSpec, versionOn } from "../../../sim/scenario/index.js";
 import { kept, type Process, type ProgramRun } from "../runtime/index.js";
 
 /** What a container calls its host. */
@@ -35,8 +35,15 @@ export class Namespaces {
 
   constructor(private readonly run: ProgramRun) {}
 
+  /** Each in the version that its host has now. */
   get services(): readonly ServiceSpec[] {
-    return this.run.simulation.scenario.procfile?.services ?? [];
+    const { simulation } = this.run;
+    const { services = [], next } = simulation.scenario.procfile ?? {};
+    if (next?.services === undefined) return services;
+    return simulation.scenario.hosts.flatMap(
+      ({ name, index }) =>
+        versionOn(simulation, index)?.services?.find(({ host }) => host === name) ?? [],
+    );
   }
 
   /** Undefined on the host's network. */

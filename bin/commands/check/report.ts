@@ -1,4 +1,5 @@
 import {
+  deployRows,
   drillReports,
   type FailedRun,
   findingOf,
@@ -77,6 +78,7 @@ export async function reportOn(
     ...told,
     findings,
     warnings: [...told.warnings, ...staleEntries(row, flags.accept ?? [])],
+    ...(row.deploy && { drilled: deployRows(row, findings) }),
     ...(row.drills && {
       drilled: [
         ...drillReports(row.drills, subject.scenario, findings),

@@ -83,6 +83,7 @@ export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./po
 export { findPreemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";
 export { withOtherNodes } from "./resize.js";
+export { isUpdated, type RolledPod, type Strategy, updateStep } from "./rolling-update.js";
 export { chooseNode } from "./scheduler.js";
 export {
   CORDON,

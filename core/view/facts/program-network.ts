@@ -132,6 +132,15 @@ export const PROGRAM_NETWORK = {
     sentence: ({ host }) => `the container on ${host} is to be created again`,
     isMinor: () => true,
   },
+  "program.upgraded": {
+    about:
+      "A server starts in the `folder` of another version, and has got the files that it wrote in the former one",
+    sentence: ({ host, text }) => `${host} starts in ${text("folder")}`,
+  },
+  "program.replaced": {
+    about: "In the drills of an upgrade, a server was stopped, and starts next in this `version`",
+    sentence: ({ host, text }) => `${host} is replaced by the ${text("version")} version`,
+  },
   "program.removed": {
     about:
       "A container was removed with the `files` that it had written outside of named volumes. `folder` had the most data",

@@ -38,7 +38,13 @@ export class ProgramCounter {
   /** The latest process of each unit of each host. */
   readonly #processes = new Map<
     string,
-    { readonly program: Counts; lastLine: string; hasWorked: boolean; refusal?: string | undefined }
+    {
+      readonly program: Counts;
+      readonly isChange: boolean;
+      lastLine: string;
+      hasWorked: boolean;
+      refusal?: string | undefined;
+    }
   >();
   readonly #loops = new CrashLoops();
   readonly #excuses = new Excuses();
@@ -97,6 +103,10 @@ export class ProgramCounter {
       case "program.started":
         if (/^(?:ba)?sh$/.test(program.name))
           program.shellHosts = addCalls(program.shellHosts, [host]);
+        return;
+      case "program.upgraded":
+        // Both versions may have the same interpreter, so that its start has not shown the change.
+        if (!process.isChange) countChange(program, fields.isRollback === true);
         return;
       case "program.said":
         program.said++;
@@ -204,12 +214,14 @@ export class ProgramCounter {
       endings: [],
     };
     program.started++;
-    if (change !== null) {
-      const count = change.isRollback ? "rollbacks" : "upgrades";
-      program[count] = (program[count] ?? 0) + 1;
-    }
+    if (change !== null) countChange(program, change.isRollback);
     this.#programs.set(name, program);
-    this.#processes.set(key, { program, lastLine: "", hasWorked: false });
+    this.#processes.set(key, {
+      program,
+      lastLine: "",
+      hasWorked: false,
+      isChange: change !== null,
+    });
   }
 }
 
@@ -252,4 +264,12 @@ function endingOf(fields: Fields, seed: number, lastLine: string): TestedEnding 
 function shortened(text: string): string {
   const line = text.replace(/\s+/g, " ").trim();
   return line.length <= TEXT_MAX ? line : `${line.slice(0, TEXT_MAX)}…`;
+}
+
+function countChange(
+  program: { upgrades?: number; rollbacks?: number },
+  isRollback: boolean,
+): void {
+  const count = isRollback ? "rollbacks" : "upgrades";
+  program[count] = (program[count] ?? 0) + 1;
 }

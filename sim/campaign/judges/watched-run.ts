@@ -32,8 +32,8 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
     ...(follows(scenario, "crashes-fail")
       ? [new Crashes(scenario.allowUntested ?? [], follows(scenario, "corruption-is-never-meant"))]
       : []),
-    // The client judges a start that it has killed, and may only warn of it.
-    ...(scenario.workload?.trial?.startsWith("start")
+    // The client judges a start that it has killed, and may only warn of it. It also judges the starts of an upgrade.
+    ...(/^(?:start|deploy)/.test(scenario.workload?.trial ?? "")
       ? []
       : [scenario.pods ? new PodsJudge() : new StaysDown(scenario)]),
     ...(scenario.rehearsal ? [new Rollouts(scenario, seed, audits)] : []),

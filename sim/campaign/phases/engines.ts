@@ -83,6 +83,16 @@ export async function withNativeAddons(
   tested: readonly TestedProgram[],
   hasStrayed = false,
 ): Promise<Scenario | null> {
+  const scenario = withAddonsMoved(given, tested, hasStrayed);
+  return scenario !== given && (await loadPlugins(scenario)).ok ? scenario : null;
+}
+
+/** The same, whether or not this machine can run them. */
+export function withAddonsMoved(
+  given: Scenario,
+  tested: readonly TestedProgram[],
+  hasStrayed: boolean,
+): Scenario {
   const { programs = [] } = given;
   const names = programNames(programs.map(({ module }) => module));
   let scenario = given;
@@ -94,7 +104,7 @@ export async function withNativeAddons(
     for (const program of nodeProgramsOf(given, server))
       scenario = withNative(scenario, program, reason);
   }
-  return scenario !== given && (await loadPlugins(scenario)).ok ? scenario : null;
+  return scenario;
 }
 
 const isInNodeEngine = ({ engine, module }: PluginSpec): boolean =>

@@ -60,7 +60,8 @@ export function eventOf(fault: Fault): string {
 }
 
 export const nameOfTrial = (finding: TrialFinding): string =>
-  finding.route === undefined ? gistOf(finding).replaceAll('"', "") : finding.trial;
+  finding.row ??
+  (finding.route === undefined ? gistOf(finding).replaceAll('"', "") : finding.trial);
 
 /** Such as `power loss breaks "no confirmed write is lost"`. */
 export const nameOfRun = (events: readonly string[], property: string): string =>

@@ -30,6 +30,13 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
     ({ kind }) => kind === "application" || kind === "dependency",
   );
   if (scenario.workload === undefined && servers.length === 0) return [];
+  if (row.deploy !== undefined && row.deploy === row.trials)
+    return [
+      {
+        phase: scenario.pods ? "the drains" : "the faults",
+        reason: "the check has only an upgrade",
+      },
+    ];
   const reasons = reasonsOf(scenario, limits, row.firstRun?.audit);
   const oneSeed = "the check has only one seed";
   if (!limits.hasOneSubject)
@@ -43,7 +50,9 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
   const late = "the drills and trials took all the time";
   if (row.hasOnlyDrills) reasons["the sweep"] ??= late;
   const notRun = Object.entries(reasons).flatMap(([phase, reason]) =>
-    reason === null ? [] : { phase, reason },
+    reason === null
+      ? []
+      : { phase: phase === "drills" && row.deploy ? "the other drills" : phase, reason },
   );
   if (row.hasOnlyDrills) notRun.push({ phase: "the seeds", reason: late });
   for (const { name, unit, kind, restarts } of servers)

@@ -49,7 +49,7 @@ export async function rowsOf(check: Check): Promise<CheckRow[]> {
 }
 
 function rowOf(check: Check, tally: Tally, index: number): CheckRow {
-  const { drills, trials, routes, firstRun, swept, afterSeeds } = check;
+  const { drills, trials, routes, deploy, firstRun, swept, afterSeeds } = check;
   const { findings: all } = findingsAt(check, index);
   const { doubts, ...remedies } = afterSeeds.get(tally) ?? { doubts: tally.doubts };
   // The failure of a drill proves nothing if the programs do not repeat.
@@ -65,6 +65,7 @@ function rowOf(check: Check, tally: Tally, index: number): CheckRow {
     ...(check.hasOnlyDrills && { hasOnlyDrills: true }),
     ...(trials && { trials }),
     ...(routes && { routes }),
+    ...(deploy && { deploy }),
     ...(sweep && { sweep }),
   };
 }

@@ -100,6 +100,8 @@ export interface CheckRow {
   readonly trials?: Trials;
   /** Those of recorded requests. If they decide the check, they are its `trials` too. */
   readonly routes?: Trials;
+  /** The same for the drills of an upgrade. */
+  readonly deploy?: Trials;
   /** Absent if nothing was to be swept. */
   readonly sweep?: Sweep;
   /** The more careful policies that were tried after a rehearsal had failed. Absent if there is none. */
@@ -123,6 +125,7 @@ export interface Check extends Runners {
   drills: readonly Drill[];
   trials: Trials | null;
   routes: Trials | null;
+  deploy: Trials | null;
   /** See `CheckRow.hasOnlyDrills`. */
   hasOnlyDrills?: true;
   readonly swept: Map<Tally, SweepResult>;

@@ -2,6 +2,7 @@
 
 import { withPeers } from "../../faults/index.js";
 import {
+  hasOnlyDeploy,
   hasRoutes,
   hasTrials,
   isOfRoutes,
@@ -13,6 +14,7 @@ import type { TrialFinding } from "../properties/trial-results.js";
 import type { Runner, RunTask, Subject } from "../runners/runner.js";
 import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
+import { hasDeploy, runDeploy } from "./deploy.js";
 import { lanesAfter, slowDrillsMs, warmUp } from "./drill-pace.js";
 import { Excuser } from "./drill-warnings.js";
 import { drillsOf, hasKeptWrites, runDrills, seedOfDrills, whyNoDrills } from "./drills.js";
@@ -42,6 +44,7 @@ import { runTrials, whyNoTrials, withDoubts } from "./trials.js";
 export const PHASES: readonly Phase[] = [
   repeatEarlierFailures,
   runWithoutFaults,
+  drillUpgrade,
   drill,
   repeatBesideAccepted,
   tryRoutes,
@@ -95,6 +98,7 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   const [subject] = check.subjects;
   // A run of trials begins by seeing that the servers work.
   if (subject?.scenario.workload === undefined || hasTrials(subject.scenario)) return undefined;
+  if (subject.scenario.pods?.next?.refusals.length) return undefined;
   const { from = 1 } = limits;
   const hasDrills = again !== null && mayDrill(check) && whyNoDrills(subject.scenario) === null;
   const hasPods = subject.scenario.pods !== undefined;
@@ -194,6 +198,13 @@ function decideBy(check: Check, subject: Subject, verdict: RunVerdict): void {
   };
 }
 
+async function drillUpgrade(check: Check): ReturnType<Phase> {
+  const [given] = check.limits.hasOneSubject ? check.subjects : [];
+  if (given === undefined || !hasDeploy(given.scenario, mayDrill(check))) return undefined;
+  const way = { isAll: hasOnlyDeploy(given.scenario) || hasTrials(given.scenario), isChosen: true };
+  return tryRequests(check, given, { ...way, run: runDeploy, keptAs: "deploy" });
+}
+
 async function tryRoutes(check: Check): ReturnType<Phase> {
   const { limits } = check;
   const [given] = limits.hasOneSubject ? check.subjects : [];
@@ -212,10 +223,10 @@ async function trySteps(check: Check): ReturnType<Phase> {
   return tryRequests(check, given, { ...way, run: runTrials, keptAs: "trials" });
 }
 
-/** One of the two ways to try requests. */
+/** One of the ways to try requests. */
 interface Way {
   readonly run: typeof runRoutes;
-  readonly keptAs: "routes" | "trials";
+  readonly keptAs: "deploy" | "routes" | "trials";
   /** Whether the check has nothing else. */
   readonly isAll: boolean;
   /** Whether the user has asked for it, so that the check has no verdict without it. */
@@ -261,8 +272,11 @@ async function tryRequests(
       0,
       findingOfTrial("warning", each, check.accepted.nameFor(given.scenario, each)),
     );
+  // After an accepted failure of an upgrade, each seed would only fail in the same way.
+  const hasFailed =
+    verdict.failed || trials.result?.deploy?.some(({ outcome }) => outcome === "failed");
   // Nobody has asked for the trials of a write that the check has found, so the seeds go on without them.
-  if (!isAll && !verdict.failed && !(isOpen && isChosen)) return undefined;
+  if (!isAll && !hasFailed && !(isOpen && isChosen)) return undefined;
   check.trials = trials;
   decideBy(check, trials.subject, verdict);
   const fitter = await findFitterEngine(check);

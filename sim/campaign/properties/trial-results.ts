@@ -12,6 +12,9 @@ export interface TrialFinding {
   readonly trial: string;
   /** Present if it was found in a recorded request. Its `trial` is then its name. */
   readonly route?: string;
+  /** Present if a drill of an upgrade has found it: the name of that drill, and whether a command before a server has failed. */
+  readonly row?: string;
+  readonly isOfStep?: boolean;
   readonly what: string;
   /** The fault or the race, with its statement and the user's line. */
   readonly cause: string;
@@ -46,7 +49,18 @@ export interface RouteResult {
   readonly isLeft?: true;
 }
 
+/** A drill of an upgrade, or a table that none has tested. */
+export interface DeployRow {
+  readonly name: string;
+  readonly outcome: "passed" | "failed" | "unknown" | "not-run";
+  readonly text: string;
+  readonly isWarning?: true;
+  readonly isUntested?: true;
+}
+
 export interface TrialsResult {
+  /** Present for the drills of an upgrade. Those after a failure are missing. */
+  readonly deploy?: readonly DeployRow[];
   /** Present if the requests were recorded: the routes that store something or were refused, and those that have changed no row. */
   readonly routes?: readonly RouteResult[];
   readonly rowless?: readonly string[];

@@ -36,4 +36,4 @@ export {
   type RawTimelineEntry,
   type TimelineEntry,
 } from "./table.js";
-export { upgradeOf } from "./upgrade-program.js";
+export { dropInOf, upgradeOf } from "./upgrade-program.js";

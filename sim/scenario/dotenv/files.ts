@@ -34,6 +34,23 @@ const VARIANT = "ENV_";
 /** Docker's limit for a secret. */
 const SECRET_LENGTH_MAX = 512_000;
 
+/** How the prefixes of a next version begin. */
+const NEXT = "NEXT_";
+
+const kindOf = ({ prefix }: DotenvSpec): string => prefix.replace(NEXT, "");
+
+/** Gives the secrets of a next version prefixes of their own, in the files' descriptions and in all references of the value. */
+export function withNextSecrets<Value>(
+  value: Value,
+  specs: readonly DotenvSpec[],
+): [value: Value, specs: DotenvSpec[]] {
+  const prefixes = specs.map(({ prefix }) => prefix).join("|");
+  const reference = new RegExp(`\\$\\{(?=(?:${prefixes})\\d*_)`, "g");
+  const renamed = specs.map((spec) => ({ ...spec, prefix: NEXT + spec.prefix }));
+  if (specs.length === 0) return [value, []];
+  return JSON.parse(JSON.stringify([value, renamed]).replace(reference, `$&${NEXT}`));
+}
+
 const keyOf = ({ module, hash }: DotenvSpec): string => `${hash} ${module}`;
 
 /** One slow hash of all values, so that none can be guessed alone. The names are the salt, because a command must repeat its log. */
@@ -61,7 +78,7 @@ export function keepDotenv(path: string, prefix: string, values: Variables): Dot
 }
 
 /** Whether the whole file is one value. */
-const isSecretFile = ({ prefix }: DotenvSpec): boolean => prefix === SECRET;
+const isSecretFile = (spec: DotenvSpec): boolean => kindOf(spec) === SECRET;
 
 /** `keepDotenv` for a file that is a secret as a whole. */
 export const keepSecretFile = (path: string, name: string): DotenvSpec =>
@@ -151,7 +168,7 @@ export function scopeOf(
   const revealed = (variables: Variables = {}): Variables =>
     Object.fromEntries(Object.entries(variables).map(([name, text]) => [name, known.reveal(text)]));
   const [first] = before;
-  const ofDotenv = first?.prefix === "DOTENV" ? loadedDotenv(first).values : {};
+  const ofDotenv = first && kindOf(first) === "DOTENV" ? loadedDotenv(first).values : {};
   return { outer: { ...ofDotenv, ...revealed(compose) }, earlier: revealed(earlier), isRaw };
 }
 
@@ -160,9 +177,12 @@ function readNames(path: string, spec: DotenvSpec, before: readonly DotenvSpec[]
   if (isSecretFile(spec))
     return { path: resolve(path), values: { [names.join()]: contentOf(path) } };
   if (isVariant(spec)) return { path: resolve(path), values: secretsOfVariant(path) };
-  if (spec.prefix === KUBERNETES_SECRET)
+  if (kindOf(spec) === KUBERNETES_SECRET)
     return { path: resolve(path), values: secretsInFile(path) };
-  const read = compose ? readComposeDotenv(path, scopeOf(spec, before)) : readDotenv(path);
+  const own = before.filter(
+    ({ prefix }) => prefix.startsWith(NEXT) === spec.prefix.startsWith(NEXT),
+  );
+  const read = compose ? readComposeDotenv(path, scopeOf(spec, own)) : readDotenv(path);
   const entries = Object.entries(read.ok ? read.value : {}).filter(([name]) =>
     names.includes(name),
   );
@@ -174,7 +194,7 @@ function refusal(spec: DotenvSpec, other: string | undefined): Parsed<never> {
   const found = other === undefined ? "no such file" : "other values";
   const expected = `the run's values of ${names.join(", ")}`;
   const advice =
-    isOnlyMasked(spec) || spec.prefix === KUBERNETES_SECRET
+    isOnlyMasked(spec) || kindOf(spec) === KUBERNETES_SECRET
       ? `Logs have only the name of a secret. Put the run's file at ${module}.`
       : "Logs and queues have only the names. Put the run's .env here, or beside the log.";
   return failedIn(other ?? module, found, expected, advice, "E_PROGRAM");

@@ -166,11 +166,13 @@ function fileAt(path: string): string | undefined {
  * Gives the paths of the document, or what is wrong with it.
  *
  * @param place - a file in the project's folder, or a path at which the server has the document
+ * @param skipped - the methods that are not sent
  */
 export async function walkApi(
   sender: Sender,
   server: Server,
   place: string,
+  skipped: readonly string[] = [],
 ): Promise<string[] | string> {
   const requests = new Requests(sender);
   const ask = (request: string): Promise<Exchange> => requests.ask(server, request);
@@ -192,7 +194,9 @@ export async function walkApi(
   }
   if (operations.length === 0) return `--openapi ${place} has no paths`;
   const walker = new Walker(ask);
-  const ordered = inWalkingOrder(operations).slice(0, OPERATIONS_MAX);
+  const ordered = inWalkingOrder(
+    operations.filter(({ method }) => !skipped.includes(method)),
+  ).slice(0, OPERATIONS_MAX);
   const firstRead = ordered.findIndex(({ method }) => method !== "POST");
   const creations = ordered.splice(0, firstRead < 0 ? Infinity : firstRead);
   const refused: Operation[] = [];

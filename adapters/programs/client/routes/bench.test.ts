@@ -1,16 +1,18 @@
-import { expect, test, vi } from "vitest";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { SECOND } from "../../../../core/kernel/index.js";
 import type { Client } from "../client.js";
-import type { Call } from "../recording/index.js";
 import type { Snapshot, Stores } from "../stores/index.js";
-import { replyOf } from "../testing/scripted.js";
 import type { Wire } from "../trials/index.js";
 import { Bench, Untested } from "./bench.js";
 
-const server = vi.hoisted(() => ({ limit: 0, sent: 0 }));
-vi.mock("../recording/index.js", () => ({
-  sendCall: async () => replyOf(++server.sent > server.limit ? "429 slow down" : "200 ok"),
-}));
+const server = { limit: 0, sent: 0 };
+const listener = createServer((_, reply) =>
+  reply.writeHead(++server.sent > server.limit ? 429 : 200).end("text"),
+);
+beforeAll(() => new Promise<void>((done) => listener.listen(0, "127.0.0.1", done)));
+afterAll(() => void listener.close());
 
 /** Makes 20 executions at a server that takes `limit` requests in a minute. Gives the number of rests. */
 async function restsAt(limit: number) {
@@ -23,10 +25,18 @@ async function restsAt(limit: number) {
   Object.assign(server, { limit, sent: 0 });
   const client = { sleep, quote: ({ text }: { text: string }) => text } as unknown as Client;
   const bench = new Bench(client, {} as Wire, { rewind: async () => {} } as unknown as Stores);
+  const { port } = listener.address() as AddressInfo;
+  const call = {
+    server: { host: "127.0.0.1", port },
+    method: "GET",
+    url: "/",
+    headers: {},
+    body: Buffer.alloc(0),
+  };
   await bench.paced(async () => {
     for (let i = 0; i < 20; i++) {
       await bench.rewind({} as Snapshot);
-      await bench.send({} as Call);
+      await bench.send(call);
     }
   });
   return rests;
@@ -44,5 +54,5 @@ test("after a rate limit, the work is repeated with rests between its executions
 test("a route that no pace helps is untested, and the message names the limit", async () => {
   const error = await restsAt(0).catch((each) => each);
   expect(error).toBeInstanceOf(Untested);
-  expect(error.message).toMatch(/429 slow down; raise the rate limit/);
+  expect(error.message).toMatch(/429 text; raise the rate limit/);
 });

@@ -37,6 +37,31 @@ export const isStartWrite = (point: Point): boolean =>
   isFileCommit(point) ||
   (point.kind === "reply" && point.statement.mayWrite && !point.isUncommitted);
 
+/** Tells the committed writes of starts apart, so that each is struck once. */
+export class StartWrites {
+  readonly #seen = new Set<string>();
+  /** By process, its latest write and its number of commits to files. */
+  readonly #progress = new WeakMap<object, { readonly latest: string; readonly commits: number }>();
+
+  get count(): number {
+    return this.#seen.size;
+  }
+
+  /** Takes each point. Returns whether it ends a write that no earlier start has made. */
+  isNew(point: Point): boolean {
+    const { caller, statement, kind } = point;
+    if (!statement.mayWrite || kind === "request" || (kind === "file call" && !isFileCommit(point)))
+      return false;
+    const { latest = "", commits = 0 } = this.#progress.get(caller) ?? {};
+    this.#progress.set(caller, { latest: statement.shape, commits: commits + 1 });
+    // All commits look alike, and so do the notes of finished migrations. What came before tells them apart.
+    const name = `${caller.host} ${kind === "file call" ? commits : latest} ${statement.shape}`;
+    if (!isStartWrite(point) || this.#seen.has(name)) return false;
+    this.#seen.add(name);
+    return true;
+  }
+}
+
 export async function killFirstStarts(
   driver: Driver,
   lives: Lives,
@@ -44,9 +69,7 @@ export async function killFirstStarts(
   isOverdue: () => boolean,
 ): Promise<StartKills> {
   const { client, wire } = driver;
-  const seen = new Set<string>();
-  /** By process, its latest write and its number of commits to files. */
-  const progress = new WeakMap<object, { readonly latest: string; readonly commits: number }>();
+  const writes = new StartWrites();
   const struck = {
     count: 0,
     number: 0,
@@ -62,20 +85,13 @@ export async function killFirstStarts(
     if (since.get(caller.host) === caller) story.executed(executed);
   };
   wire.onPoint = (point) => {
-    const { caller, statement, kind } = point;
-    if (!statement.mayWrite || kind === "request" || (kind === "file call" && !isFileCommit(point)))
-      return false;
-    const { latest = "", commits = 0 } = progress.get(caller) ?? {};
-    progress.set(caller, { latest: statement.shape, commits: commits + 1 });
-    // All commits look alike, and so do the notes of finished migrations. What came before tells them apart.
-    const name = `${caller.host} ${kind === "file call" ? commits : latest} ${statement.shape}`;
-    if (!isStartWrite(point) || seen.has(name)) return false;
-    seen.add(name);
+    const { caller } = point;
+    if (!writes.isNew(point)) return false;
     struck.at = client.now;
-    const isCut = struck.number < seen.size - 1 && struck.count > 0;
+    const isCut = struck.number < writes.count - 1 && struck.count > 0;
     if (
-      seen.size < first ||
-      seen.size > last ||
+      writes.count < first ||
+      writes.count > last ||
       struck.count >= START_KILLS_MAX ||
       isCut ||
       (struck.count > 0 && isOverdue())
@@ -83,7 +99,7 @@ export async function killFirstStarts(
       return false;
     Object.assign(struck, {
       count: struck.count + 1,
-      number: seen.size,
+      number: writes.count,
       cause: `${caller.host} was killed in its first start, ${momentOf(point)}`,
     });
     wire.trace(null);
@@ -100,7 +116,10 @@ export async function killFirstStarts(
     await client.sleep(SECOND);
   [wire.onPoint, wire.onExecuted] = [null, null];
   wire.trace(null);
-  const counts = { kills: struck.count, left: last === Infinity ? seen.size - struck.number : 0 };
+  const counts = {
+    kills: struck.count,
+    left: last === Infinity ? writes.count - struck.number : 0,
+  };
   const obstacle = await obstacleWithin(driver, lives, PATIENCE);
   if (obstacle === null) return counts;
   if (struck.count === 0) return { ...counts, obstacle };

@@ -1,10 +1,11 @@
 /** Trials of requests: each statement that a step causes is interrupted or delayed in turn. `docs/internals/trials.md` has the design. */
 
 export { confirms, NoVerdict } from "./driver.js";
+export { StartWrites } from "./first-start.js";
 export { isWriteReply, isWriteRequest, messages, tellingFileCalls } from "./kinds.js";
 export { NOTHING, resultOf, runTrials, unknown } from "./run.js";
 export { HEALING_STATEMENTS_MAX, HEALING_TIMES } from "./series.js";
 export { Story } from "./story.js";
-export { doFault, FAULTS, momentOf, quoted, Trap } from "./strike.js";
+export { doFault, FAULTS, killAt, momentOf, quoted, Trap } from "./strike.js";
 export { Comparer, differenceLines, lookOf, type State, VIEW_LENGTH_MAX } from "./views/index.js";
-export { type Point, Wire } from "./wire.js";
+export { type Executed, type Point, Wire } from "./wire.js";

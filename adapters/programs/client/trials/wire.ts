@@ -111,9 +111,9 @@ export class Wire {
 
   #send(end: End<unknown>, bytes: Buffer): void {
     const asking = end.isClient ? end : end.peer;
-    // No network lies between the processes of one host.
-    if (asking === null || !this.#isUsers(asking.owner) || end.local.node === end.remote.node)
-      return;
+    if (asking === null || !this.#isUsers(asking.owner)) return;
+    // No network lies between the processes of one host, unless they are in pods.
+    if (end.local.node === end.remote.node && asking.owner.pod === undefined) return;
     const connection = this.#connectionOf(asking);
     const { conversation } = connection;
     const answers = end.isClient ? [] : conversation.replied(bytes);

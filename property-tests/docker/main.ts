@@ -1,13 +1,9 @@
 /**
  * Compares real Docker with `recording.json`, with which CI compares the simulation, and reads an image from both of Docker's
- * stores. `--record` prints a new recording. The engine runs in namespaces of its own, in which this program starts again.
+ * stores. `--record` prints a new recording.
  */
-import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { provideKit } from "./kit.js";
-import { call, Deployment, Engine } from "./real.js";
+import { call, compareWith, Deployment, Engine, inLab } from "./real.js";
 import {
   DRILLS,
   type Outcomes,
@@ -17,8 +13,6 @@ import {
   writeImage,
   writeProject,
 } from "./testing/projects.js";
-
-const beside = (path: string): string => new URL(path, import.meta.url).pathname;
 
 async function observe(engine: Engine, deployments: readonly Deployment[]): Promise<Outcomes> {
   const outcomes: Outcomes = {};
@@ -65,15 +59,7 @@ async function compare(work: string): Promise<void> {
     if (store === "classic") outcomes = await observe(engine, deployments);
     await engine.stop();
   }
-  if (process.argv.includes("--record")) return console.log(JSON.stringify(outcomes, null, 2));
-  assert.deepEqual(outcomes, JSON.parse(readFileSync(beside("recording.json"), "utf8")));
-  console.log(`All ${PROJECTS.length * DRILLS.length} drills have ended as in the recording.`);
+  compareWith("recording.json", outcomes, `${PROJECTS.length * DRILLS.length} drills`);
 }
 
-const { WORK: work, DOCKER_HOST: socket } = process.env;
-if (work !== undefined && socket === `unix://${work}/docker.sock`) await compare(work);
-else {
-  const lab = [beside("../kubelets/lab/enclose.sh"), provideKit(), beside("machine.sh")];
-  const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  process.exitCode = spawnSync("bash", [...lab, ...self], { stdio: "inherit" }).status ?? 1;
-}
+await inLab(compare);

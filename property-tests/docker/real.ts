@@ -1,10 +1,12 @@
 /** Puts the projects through their drills in a real engine of the lab's own. */
-import { type ChildProcess, execFile, spawn } from "node:child_process";
+import assert from "node:assert/strict";
+import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { openSync, writeFileSync } from "node:fs";
+import { openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { provideKit } from "./kit.js";
 import { type DrillName, type Outcome, PORT, type Project } from "./testing/projects.js";
 
 const START_MS_MAX = 60_000;
@@ -25,6 +27,26 @@ async function until<T>(
     if (seen !== undefined) return seen;
   }
   return undefined;
+}
+
+const beside = (path: string): string => new URL(path, import.meta.url).pathname;
+
+/** The engine needs namespaces of its own. So this starts the present program again in those, and does the work there. */
+export async function inLab(job: (work: string) => Promise<void>): Promise<void> {
+  const { WORK: work, DOCKER_HOST: socket } = process.env;
+  if (work !== undefined && socket === `unix://${work}/docker.sock`) return job(work);
+  const lab = [beside("../kubelets/lab/enclose.sh"), provideKit(), beside("machine.sh")];
+  const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  process.exitCode = spawnSync("bash", [...lab, ...self], { stdio: "inherit" }).status ?? 1;
+}
+
+/** With `--record`, it prints a new recording instead. */
+export function compareWith(recording: string, seen: object, what: string): void {
+  if (process.argv.includes("--record")) console.log(JSON.stringify(seen, null, 2));
+  else {
+    assert.deepEqual(seen, JSON.parse(readFileSync(beside(recording), "utf8")));
+    console.log(`All ${what} have ended as in the recording.`);
+  }
 }
 
 export class Engine {

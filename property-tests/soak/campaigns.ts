@@ -119,7 +119,8 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     whyNot: whyNoKubelets,
   },
   docker: {
-    command: "node --import tsx property-tests/docker/main.ts",
+    command:
+      "node --import tsx property-tests/docker/main.ts && node --import tsx property-tests/docker/up.ts",
     whyNot: () => whyNoNamespaces() ?? needs("micromamba", "apt-get", "cc", "ip")(),
   },
   "go-omaha": {

@@ -1,6 +1,7 @@
 /** Reads two versions of a Compose project, and finds the containers that `docker compose up` creates for the second. */
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, posix, relative } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { ANONYMOUS_VOLUME } from "../../../sim/campaign/index.js";
 import { describeImage, shortNameOf } from "../../../sim/images/index.js";
@@ -14,6 +15,7 @@ import {
   withNextSecrets,
 } from "../../../sim/scenario/index.js";
 import type { ComposeOptions } from "./file.js";
+import { UNTESTED } from "./keys.js";
 import type { Mount } from "./mounts.js";
 import { DEFAULT_NAMES } from "./overrides.js";
 import { type ComposeProject, type Container, readCompose } from "./project.js";
@@ -61,12 +63,16 @@ function asVersion(container: Container, suffix: string, former?: Container): Co
   return { ...container, program: containerProgramOf(own, container.program.hash) };
 }
 
+/** No run needs these keys, but Compose replaces a container if one changes. */
+const HASHED = new Set(["annotations", "expose", "labels", "logging", ...UNTESTED]);
+
 /** What Compose hashes. `depends_on` is no part of it, and the names contain that of the folder. */
-function settingsOf(container: Container, project: ComposeProject): string {
-  const { service, program, args } = container;
+function settingsOf(container: Container, project: ComposeProject): unknown {
+  const { service, program, args, keys } = container;
   const { reveal } = secretsOf({ procfile: { hosts: [], folders: [], dotenv: project.dotenv } });
-  const all = [{ ...service, needs: [], names: [] }, program.hash, specOf(container), args];
-  return JSON.stringify(all, (key, value) =>
+  const hashed = Object.fromEntries(Object.entries(keys).filter(([key]) => HASHED.has(key)));
+  const all = [{ ...service, needs: [], names: [] }, program.hash, specOf(container), args, hashed];
+  return JSON.parse(JSON.stringify(all), (key, value) =>
     key === "file" || key === "shared_with"
       ? undefined
       : typeof value === "string"
@@ -108,10 +114,18 @@ export function readComposeVersions(
   }
   const formerOf = ({ service }: Container, all = old.containers): Container | undefined =>
     all.find((each) => each.service.host === service.host);
-  const isChanged = (container: Container): boolean => {
+  const isEdited = (container: Container): boolean => {
     const former = formerOf(container);
-    return former === undefined || settingsOf(former, old) !== settingsOf(container, next);
+    return !former || !isDeepStrictEqual(settingsOf(former, old), settingsOf(container, next));
   };
+  const edited = next.containers.filter(isEdited).map(({ service }) => service);
+  // Compose only restarts a container whose `depends_on` says so. Here it is replaced too.
+  const isChanged = ({ service, keys }: Container): boolean =>
+    edited.includes(service) ||
+    Object.entries(keys.depends_on ?? {}).some(
+      ([name, { restart }]) =>
+        restart && edited.some(({ names }) => names.includes(name.toLowerCase())),
+    );
   const services = next.containers.map(({ service }) => service);
   const hosts = services.map(({ host }) => host);
   const differs = next.containers.some(isChanged) || hosts.length !== old.containers.length;

@@ -69,14 +69,14 @@ const HASHED = new Set(["annotations", "expose", "labels", "logging", ...UNTESTE
 /** What Compose hashes. `depends_on` is no part of it, and the names contain that of the folder. */
 function settingsOf(container: Container, project: ComposeProject): unknown {
   const { service, program, args, keys } = container;
-  const { reveal } = secretsOf({ procfile: { hosts: [], folders: [], dotenv: project.dotenv } });
+  const secrets = secretsOf({ procfile: { hosts: [], folders: [], dotenv: project.dotenv } });
   const hashed = Object.fromEntries(Object.entries(keys).filter(([key]) => HASHED.has(key)));
   const all = [{ ...service, needs: [], names: [] }, program.hash, specOf(container), args, hashed];
   return JSON.parse(JSON.stringify(all), (key, value) =>
     key === "file" || key === "shared_with"
       ? undefined
       : typeof value === "string"
-        ? reveal(value)
+        ? secrets.reveal(value)
         : value,
   );
 }

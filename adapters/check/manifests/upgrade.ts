@@ -65,12 +65,12 @@ function strategyOf(kind: WorkloadSpec["kind"], spec: Item): Strategy {
 }
 
 function workloadsIn({ pods, written }: Manifests): Read[] {
-  const { reveal } = secretsOf({ pods });
+  const secrets = secretsOf({ pods });
   const withValues = (key: string, value: unknown): unknown =>
     key === "place" || key === "pods"
       ? undefined
       : typeof value === "string"
-        ? reveal(value)
+        ? secrets.reveal(value)
         : value;
   return pods.workloads.map((spec, i) => {
     const object = written.workloads[i]?.object as Item;

@@ -31,7 +31,7 @@ test.each([
   const masked = secrets.mask(`(${text})`);
   expect(masked).toMatch(/^\(.{0,6}\$\{DOTENV_[\w.-]+\}.{0,5}\)$/);
   expect(secrets.mask(masked)).toBe(masked);
-  expect(secrets.reveal(masked)).toBe(`(${text})`);
+  expect([masked].map(secrets.reveal)).toEqual([`(${text})`]);
 });
 
 test("the beginning of a secret is masked at the end of a text that was cut", () => {

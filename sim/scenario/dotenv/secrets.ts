@@ -106,9 +106,9 @@ export class Secrets {
     return this.hide(text);
   }
 
-  reveal(text: string): string {
-    return text.replace(REFERENCE, (each) => this.#valueOf(each) ?? each);
-  }
+  /** Like `hide`, it may be passed around without its object. */
+  readonly reveal = (text: string): string =>
+    text.replace(REFERENCE, (each) => this.#valueOf(each) ?? each);
 
   /** Cuts a text into references, which have the name of their variable, and the text between them. */
   split(text: string): { readonly text: string; readonly name: string | undefined }[] {

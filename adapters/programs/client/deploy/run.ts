@@ -241,7 +241,7 @@ export class Deploy {
 
   async #problemAfter({ obstacle, isInDoubt }: Change): Promise<Problem | undefined> {
     if (obstacle === undefined) return this.#witness.audit();
-    return { what: obstacle, ...(isInDoubt && { kind: "unknown" }) };
+    return { what: obstacle, kind: isInDoubt ? "unknown" : "down" };
   }
 
   #findingOf(
@@ -272,7 +272,9 @@ export class Deploy {
     const error = refused && `${refused.error}${refused.after ? `, after ${refused.after}` : ""}`;
     const complaint = refused ? `${refused.statement} ⇒ ${error}` : this.lives.aftermath.complaint;
     const hints = this.#platform.hints.filter(() => kind === "lost" || this.client.pods);
-    const isTold = what.includes(complaint?.replace(/^\S+ printed /, "") ?? "");
+    // The last words of a server that is down say more than the complaints of the others.
+    const isTold =
+      (kind === "down" && !refused) || what.includes(complaint?.replace(/^\S+ printed /, "") ?? "");
     const lines = [evidence ?? [], isTold ? [] : (complaint ?? []), hints, advice].flat();
     const finding = this.#findingOf(name, what, cause, lines);
     this.#findings.failures.push({ ...finding, ...(isOfStep && { isOfStep }) });

@@ -16,8 +16,8 @@ import { fieldsOf, type Visit, visitWithSessionOf } from "./visitors.js";
 export interface Problem {
   readonly what: string;
   readonly evidence?: string | undefined;
-  /** `refused`: the server has turned a request down with 4xx. `unknown`: the client could not tell. */
-  readonly kind?: "refused" | "unknown" | "lost";
+  /** `refused`: the server has turned a request down with 4xx. `unknown`: the client could not tell. `down`: a server has not started. */
+  readonly kind?: "refused" | "unknown" | "lost" | "down";
 }
 
 /** A worker may look for its jobs only twice a minute. */

@@ -1,0 +1,110 @@
+import { expect, test } from "vitest";
+import { deployment, object, service, textOf } from "./testing/objects.js";
+import { manifestReader } from "./testing/reader.js";
+import { readManifestVersions } from "./upgrade.js";
+
+const { at, file } = manifestReader();
+
+function read(old: readonly object[], next: readonly object[]) {
+  const upgradeTo = file(
+    "next.yaml",
+    textOf([...next, service("other", { selector: { app: "web" } })]),
+  );
+  const images = { "app:1": at("app.tar") };
+  return readManifestVersions(
+    [file("old.yaml", textOf([...old, service("other", { selector: { app: "web" } })]))],
+    { images },
+    { upgradeTo },
+  );
+}
+
+function nextOf(old: readonly object[], next: readonly object[]) {
+  const result = read(old, next);
+  if (!result.ok) throw new Error(JSON.stringify(result.diagnostics));
+  return result.value.pods.next;
+}
+
+const WEB = deployment();
+const NEXT = { args: ["--next"] };
+const withSecret = (password: string) => [
+  deployment({ envFrom: [{ secretRef: { name: "db" } }] }),
+  object("Secret", "db", { stringData: { PASSWORD: password } }),
+];
+const job = (container: object, annotations = {}) =>
+  object(
+    "Job",
+    "migrate",
+    {
+      metadata: { annotations },
+      spec: {
+        template: {
+          spec: {
+            restartPolicy: "Never",
+            containers: [{ name: "main", image: "app:1", ...container }],
+          },
+        },
+      },
+    },
+    "batch/v1",
+  );
+
+test.each([
+  [undefined, [WEB], [WEB]],
+  [undefined, withSecret("first-password"), withSecret("first-password")],
+  ["template", [WEB], [deployment(NEXT)]],
+  ["replicas", [WEB], [deployment({}, {}, { replicas: 2 })]],
+  ["settings", withSecret("first-password"), withSecret("second-password")],
+])("finds the change %s", (change, old, next) => {
+  expect(nextOf(old, next)?.workloads.map((each) => each.change)).toEqual([change]);
+});
+
+test("names a changed Secret, and keeps its value out of the scenario", () => {
+  const next = nextOf(withSecret("first-password"), withSecret("second-password"));
+  expect(next?.secrets).toEqual(["db"]);
+  expect(JSON.stringify(next)).not.toContain("second-password");
+});
+
+test.each([
+  ["Deployment", {}, { kind: "RollingUpdate", maxSurge: "25%", maxUnavailable: "25%" }],
+  [
+    "Deployment",
+    { strategy: { rollingUpdate: { maxSurge: 0 } } },
+    { kind: "RollingUpdate", maxSurge: 0, maxUnavailable: "25%" },
+  ],
+  ["Deployment", { strategy: { type: "Recreate" } }, { kind: "Recreate" }],
+  [
+    "StatefulSet",
+    { updateStrategy: { rollingUpdate: { partition: 1 } } },
+    { kind: "OneByOne", partition: 1, isOrdered: true },
+  ],
+  ["DaemonSet", {}, { kind: "OneByOne", partition: 0, isOrdered: false }],
+])("reads the strategy of a %s with %j", (kind, spec, strategy) => {
+  const [old, next] = [{}, NEXT].map((container) => [deployment(container, {}, spec, "web", kind)]);
+  expect(nextOf(old ?? [], next ?? [])?.workloads[0]?.strategy).toEqual(strategy);
+});
+
+test("the API refuses another selector and another template of a Job, but a hook is made anew", () => {
+  const selecting = (matchLabels: object) => deployment({}, {}, { selector: { matchLabels } });
+  expect(
+    nextOf([selecting({ app: "web" }), job({})], [selecting({}), job(NEXT)])?.refusals,
+  ).toEqual([
+    expect.stringMatching(/Deployment web, because spec.selector is immutable \(.*next.yaml:\d+/),
+    expect.stringMatching(/Job migrate, because spec.template is immutable/),
+  ]);
+  const hook = job(NEXT, { "argocd.argoproj.io/hook": "PreSync" });
+  expect(nextOf([WEB, job({})], [WEB, hook])).toMatchObject({
+    refusals: [],
+    workloads: [{}, { hook: "before" }],
+  });
+});
+
+test.each([
+  [
+    "a change of the Service web",
+    [WEB, service()],
+    [WEB, service("web", { ports: [{ port: 81 }] })],
+  ],
+  ["no Deployment mail, which the first version has", [WEB, deployment({}, {}, {}, "mail")], [WEB]],
+])("refuses %s", (found, old, next) => {
+  expect(read(old, next)).toMatchObject({ ok: false, diagnostics: [{ found }] });
+});

@@ -14,6 +14,7 @@ type Needs =
   | "loop-disks"
   | "tmux"
   | "docker-compose"
+  | "actionlint"
   | "go"
   | "cc"
   | "c++"
@@ -43,7 +44,7 @@ function missing(needs: Needs): string | null {
   if (["cc", "c++", "rustc", "python3", "busybox", "patroni"].includes(needs))
     return whyNoNative(needs);
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
-  if (needs === "tmux" || needs === "docker-compose")
+  if (needs === "tmux" || needs === "docker-compose" || needs === "actionlint")
     return hasProgram(needs) ? null : `${needs} is not installed`;
   if (needs === "loop-disks") return whyNoLoopDisks();
   if (needs === "postgres") return whyNoQueue();

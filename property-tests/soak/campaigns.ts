@@ -123,6 +123,10 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
       "node --import tsx property-tests/docker/main.ts && node --import tsx property-tests/docker/up.ts",
     whyNot: () => whyNoNamespaces() ?? needs("micromamba", "apt-get", "cc", "ip")(),
   },
+  "docker-image": {
+    command: "node --import tsx property-tests/docker/image.ts",
+    whyNot: () => whyNoNamespaces() ?? needs("micromamba", "apt-get", "ip", "patroni")(),
+  },
   "go-omaha": {
     command: `ORRERY_GO_OMAHA=${GO_OMAHA} ${live("serve-omaha")}`,
     whyNot: () => (existsSync(GO_OMAHA) ? needs("go")() : `${GO_OMAHA} is no checkout of go-omaha`),

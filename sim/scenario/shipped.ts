@@ -3,7 +3,7 @@ import { dirname, join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** The package's own folder: the root of a checkout, or `node_modules/orrery`. */
-const PACKAGE_FOLDER = packageFolder();
+export const PACKAGE_FOLDER = packageFolder();
 
 /** Whether a file is one of the scenarios that come with Orrery. A copy of one is not. */
 export function isShipped(path: string): boolean {

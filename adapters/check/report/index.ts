@@ -12,7 +12,7 @@ export { saveDisks } from "./disks.js";
 export { drillCells, drillProgress, drillReports, unusedReports } from "./drills.js";
 export { engineLines, wordsOfEngines } from "./engines.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
-export { annotationsOf, withoutCommands } from "./github.js";
+export { annotationsOf, summaryOf, withoutCommands } from "./github.js";
 export { testGaps, testLines } from "./go-tests.js";
 export { junitXml, unfinishedXml } from "./junit.js";
 export { type ListedFinding, staleEntries } from "./listed.js";

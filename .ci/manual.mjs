@@ -1,4 +1,4 @@
-// Runs the commands of the README's table, the tutorials and the guides as they are printed, in a folder where the package is installed.
+// Runs the commands of the tables of jobs, the tutorials and the guides as they are printed, in a folder where the package is installed.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -52,8 +52,9 @@ const ANSWERS = [
   ["update-service", 0, /127\.0\.0\.1/],
 ];
 
-const rows = [...page("README.md").matchAll(/^\| \*\*[^|]*\| `(orrery [^`]+)`/gm)];
-report(`the README has ${rows.length} jobs`, rows.length > 0, "");
+const tables = page("README.md") + page("docs/README.md");
+const rows = [...tables.matchAll(/^\| \*\*[^|]*\| `(orrery [^`]+)`/gm)];
+report(`the README and the manual have ${rows.length} jobs`, rows.length >= ANSWERS.length, "");
 for (const [, line] of rows) {
   const { text, code, works } = await run(line);
   const [, wanted, phrase] = ANSWERS.find(([words]) => line.includes(words)) ?? [];

@@ -133,9 +133,9 @@ describe.skipIf(whyNot("patroni"))("the upgrade of containers", () => {
     const { code, out } = await orrery(`check old --upgrade-to next ${IMAGE} ${REQUESTS}`);
     expect([code, out]).toEqual([1, expect.stringMatching(NO_TAG)]);
     const [, words] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
-    expect((await orrery(`${words} --out run.orlog`)).out).toContain(DROP);
-    expect(readFileSync(at("run.orlog"), "latin1")).not.toContain("hunter-");
-    expect((await orrery(`verify run.orlog ${IMAGE}`)).code).toBe(0);
+    expect((await orrery(`${words} --out compose.orlog`)).out).toContain(DROP);
+    expect(readFileSync(at("compose.orlog"), "latin1")).not.toContain("hunter-");
+    expect((await orrery("verify compose.orlog --plugin both.tar")).code).toBe(0);
   });
 
   function manifestsOf(steps: string, hooks: string): string {

@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import type { CheckFinding, CheckRow, TrialsResult } from "../../../sim/campaign/index.js";
-import { START_KILLS_MAX } from "../../../sim/scenario/index.js";
+import { rulesFor, type Scenario, START_KILLS_MAX } from "../../../sim/scenario/index.js";
 import { staleRoutes } from "./routes.js";
 import { trialStory, unkilledText } from "./trials.js";
 
@@ -11,6 +11,8 @@ import { trialStory, unkilledText } from "./trials.js";
 export interface ListedFinding extends CheckFinding {
   readonly reproduce: string;
 }
+
+type Rules = Pick<Scenario, "programRules">;
 
 /** Beside the first failure of a route, so many are told in full. */
 const FURTHER_STORIES_MAX = 2;
@@ -47,8 +49,13 @@ export const warningsOf = (
 export const drillWarnings = (findings: readonly CheckFinding[]): string[] =>
   warningsOf(findings, "drills").map(({ name, text }) => printable(`when ${name}: ${text}`));
 
-export const trialWarningOf = ({ text, trial = "", ofRoute }: CheckFinding): string =>
-  printable(`${text}. To see it, add --trial ${ofRoute ? quoteWord(trial) : trial}`);
+/** A numbered trial without `--rules` may be a saved command, so it gets older rules, which number the trials differently. */
+export function trialWarningOf(finding: CheckFinding, { programRules }: Rules): string {
+  const { text, trial = "", ofRoute } = finding;
+  const isImplied = programRules === undefined || programRules === rulesFor({ trial }, true);
+  const words = `${ofRoute ? quoteWord(trial) : trial}${isImplied ? "" : ` --rules ${programRules}`}`;
+  return printable(`${text}. To see it, add --trial ${words}`);
+}
 
 /** The failures and accepted findings that have no story. The table has the text of a drill. */
 export function briefLines(findings: readonly ListedFinding[], told: readonly string[]): string[] {
@@ -108,8 +115,9 @@ export function trialWarnings(
   { gaps, start }: TrialsResult,
   all: readonly CheckFinding[],
   areChosen: boolean,
+  rules: Rules,
 ): string[] {
-  const findings = warningsOf(all, "trials").map(trialWarningOf);
+  const findings = warningsOf(all, "trials").map((each) => trialWarningOf(each, rules));
   // More time would not help here, so the check keeps its verdict.
   const shortfalls =
     start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];

@@ -39,7 +39,7 @@ import {
   warningsOf,
 } from "./listed.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
-import { routeRows, untestedRoutes } from "./routes.js";
+import { folded, routeRows, untestedRoutes } from "./routes.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -270,7 +270,7 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
         ...untestedRoutes(row),
         ...warningsOf(findings, "trials")
           .filter(({ trial }) => isDeploy(trial))
-          .map(trialWarningOf),
+          .map((each) => trialWarningOf(each, tally.subject.scenario)),
       ];
       const warnings = row.warnings.filter((warning) => !inTable.includes(warning));
       const of = isSuite(report) ? ` of ${name}` : "";
@@ -353,13 +353,13 @@ function passLines(report: CheckReport): string[] {
 }
 
 /** The warnings of trials join the table of drills, if there is one. */
-function trialRows({ drilled, findings }: SubjectReport): DrillReport[] {
+function trialRows({ drilled, findings, tally }: SubjectReport): DrillReport[] {
   return (drilled === undefined ? [] : warningsOf(findings, "trials"))
     .filter(({ ofRoute, trial }) => !ofRoute && !isDeploy(trial))
     .map((finding) => ({
       name: `trial ${finding.trial}`,
       outcome: "passed",
-      text: trialWarningOf(finding),
+      text: trialWarningOf(finding, tally.subject.scenario),
       isWarning: true,
     }));
 }
@@ -368,7 +368,7 @@ function trialRows({ drilled, findings }: SubjectReport): DrillReport[] {
 function tableLines(row: SubjectReport): string[] {
   const { drilled = [], failure, untested, deploy } = row;
   const table = drillLines([...drilled, ...trialRows(row)]);
-  const routes = drillLines(routeRows(row.routes?.result, row.findings));
+  const routes = drillLines(folded(routeRows(row.routes?.result, row.findings)));
   if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];
   return table.length === 1 && ((failure !== null && !deploy) || untested.length > 0) ? [] : table;
 }
@@ -408,9 +408,10 @@ function projectLines(report: CheckReport): string[] {
     .map((line) => printable(`  ${line}`));
   const hasRoutes = report.rows.some(({ routes }) => routes?.result?.routes !== undefined);
   const heading = `${hasRoutes ? "To keep or change these options" : "Only these requests were tested. To keep or change them"}, save this as orrery.yaml in the project's folder:`;
-  const accept = report.offersAccept
-    ? report.rows.flatMap(({ findings }) => acceptLines(findings))
-    : [];
+  const accept =
+    report.offersAccept && outcomeOf(report) !== "passed"
+      ? report.rows.flatMap(({ findings }) => acceptLines(findings))
+      : [];
   return [
     ...(nextCommand === undefined
       ? []

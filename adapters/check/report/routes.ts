@@ -4,6 +4,8 @@ import type { CheckFinding, CheckRow, TrialsResult } from "../../../sim/campaign
 import type { DrillReport } from "./drills.js";
 import { limited } from "./tested.js";
 
+const ALIKE_MAX = 5;
+
 /** One row for each route. The row of a route with findings names their kinds. */
 export function routeRows(
   result: TrialsResult | undefined,
@@ -25,6 +27,16 @@ export function routeRows(
       outcome: "passed",
       text: `${counted(trials, "trial")}${noted}${isUnseen ? ", but no read shows its effect" : ""}`,
     };
+  });
+}
+
+/** A service that refuses each route for one reason would fill screens with it. `--json` and JUnit keep each route. */
+export function folded(rows: readonly DrillReport[]): DrillReport[] {
+  return rows.flatMap((row) => {
+    const alike = rows.filter(({ outcome, text }) => outcome === "unknown" && text === row.text);
+    const place = alike.indexOf(row);
+    if (alike.length <= ALIKE_MAX + 1 || place < ALIKE_MAX) return row;
+    return place > ALIKE_MAX ? [] : { ...row, name: `${alike.length - ALIKE_MAX} more routes` };
   });
 }
 

@@ -3,8 +3,8 @@ import type { Lives } from "./lives.js";
 import { scriptedClient } from "./testing/scripted.js";
 import { unfit } from "./unfit.js";
 
-function resultAfter(ending: string) {
-  const evidence = [`web ended with status 1 after "${ending}"`];
+function resultAfter(ending: string, status = 1) {
+  const evidence = [`web ended with status ${status} after "${ending}"`];
   const lives = { evidence, evidenceOfCause: evidence, hasFailingServer: true } as unknown as Lives;
   return unfit(scriptedClient().client, lives, "web does not stay up.", [], false);
 }
@@ -13,8 +13,12 @@ test("a server that fails at its start is taken to lack a variable", () => {
   expect(resultAfter("KeyError: 'SECRET'").lacks).toBe("variable");
 });
 
-test("a missing package of Python is named, and no option is asked for", () => {
-  const { lacks, detail } = resultAfter("ModuleNotFoundError: No module named 'flask'");
+test.each([
+  ["ModuleNotFoundError: No module named 'flask'", 1, "activate its virtual environment"],
+  ["Error: Cannot find module 'express'", 1, "Install the project's packages"],
+  ["sh: 1: nodemon: not found", 127, "A command was not found"],
+])("%j says what to install, and asks for no option", (ending, status, advice) => {
+  const { lacks, detail } = resultAfter(ending, status);
   expect(lacks).toBeUndefined();
-  expect(detail).toContain("Install the project, and activate its virtual environment.");
+  expect(detail).toContain(advice);
 });

@@ -25,9 +25,19 @@ const ADVICE: readonly (readonly [sign: RegExp, text: string, lacks?: Lack])[] =
 ];
 
 /** No option helps here, so the report must not ask for a variable. */
-const OF_PYTHON: (typeof ADVICE)[number] = [
-  /ModuleNotFoundError: No module named/,
-  "A package of Python is missing. Install the project, and activate its virtual environment.",
+const NOT_INSTALLED: typeof ADVICE = [
+  [
+    /ModuleNotFoundError: No module named/,
+    "A package of Python is missing. Install the project, and activate its virtual environment.",
+  ],
+  [
+    /Cannot find (?:module|package) '/,
+    "A module of Node is missing. Install the project's packages, and build it.",
+  ],
+  [
+    /ended with status 127\b/,
+    "A command was not found. Install it, or add its folder to your PATH.",
+  ],
 ];
 
 /** Whether the check must add a database or an account first. */
@@ -64,7 +74,7 @@ export function unfit(
   const { scenario } = client.process.run.simulation;
   const isNew = follows(scenario, "drills");
   const lines = [problem, ...exchanges, ...evidence];
-  const known = follows(scenario, "names-one-cause") ? [...ADVICE, OF_PYTHON] : ADVICE;
+  const known = follows(scenario, "names-one-cause") ? [...ADVICE, ...NOT_INSTALLED] : ADVICE;
   const advice = known.filter(([sign]) => isNew && lines.some((line) => sign.test(line)));
   const texts = advice.map(([, text]) => text);
   const result = {

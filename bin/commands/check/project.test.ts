@@ -1,13 +1,14 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { variablesOf } from "../../../adapters/check/procfile/index.js";
+import { buildImage } from "../../../sim/images/testing.js";
 import type { Options } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";
 import { scratch } from "../../testing/program.js";
 import { withProject } from "./project.js";
 
-const { at } = scratch();
+const { at, file } = scratch();
 let projects = 0;
 
 /** The options that the check of a new project has, and what it says about them. */
@@ -59,6 +60,21 @@ test.each([
   const files = { Procfile, "package.json": '{"main":"a.js"}', "a.js": "" };
   const { options, folder } = open(files);
   expect(options.procfile).toBe(join(folder, name));
+});
+
+test("a Compose file that can run takes the place of a Procfile that cannot", async () => {
+  const compose = 'services: { web: { image: shop, command: /a, ports: ["80:80"] } }';
+  const files = { Procfile: "web: no-such-server", "compose.yaml": compose };
+  expect(open(files).said).toMatch(/^using Procfile, and not compose.yaml/);
+  await buildImage(at("shop.tar"), { name: "shop", layers: [{ "/a": "" }] });
+  const docker = `#!/bin/sh\n[ $2 = inspect ] && echo ${"a".repeat(64)} 1 || cp ${at("shop.tar")} $4`;
+  mkdirSync(at("engine"));
+  chmodSync(file("engine/docker", docker), 0o755);
+  vi.stubEnv("PATH", `${at("engine")}:${process.env.PATH}`);
+  vi.stubEnv("XDG_CACHE_HOME", at("cache"));
+  const { said } = open(files);
+  vi.unstubAllEnvs();
+  expect(said).toMatch(/^using compose.yaml, because Procfile cannot run here/);
 });
 
 test("images choose the Compose file beside a Procfile", () => {

@@ -59,10 +59,19 @@ export function withProject(folder: string, options: Options): Options {
       say(`using ${startFile}, because ${procfile} cannot run here: ${why}`);
       return withProcfile(startFile, options);
     }
-    if (compose !== undefined && surveyCompose(compose).hasApplication)
+    if (compose !== undefined && surveyCompose(compose).hasApplication) {
+      const obstacle = whyNotStarting(procfile, options);
+      if (
+        obstacle !== undefined &&
+        readCompose(compose, { environment: pairsOf(options.env) }).ok
+      ) {
+        say(`using ${compose}, because ${procfile} cannot run here: ${obstacle}`);
+        return withCompose(compose, options, undefined);
+      }
       say(
         `using ${procfile}, and not ${compose}. To check the containers, give ${shellLine("--compose", compose)}`,
       );
+    }
     return withProcfile(procfile, options);
   }
   if (compose !== undefined) return withCompose(compose, options, startFile);

@@ -127,6 +127,19 @@ test.each<[string, RunVerdict[], ran: string, failsWith: string | null]>([
   expect(await tried(verdicts)).toMatchObject({ ran, failsWith });
 });
 
+test.each([
+  ["stays, with the earlier trials", right(), undefined, ["2", "1-5"]],
+  ["goes if the same happens without faults", right({}, "a full page"), "a full page", ["2"]],
+])("the warning of a service that has not recovered %s", async (_, calm, reason, trials) => {
+  const warnings = [{ trial: "2" }, { trial: "5", executions: 40 }];
+  const { ran, limit, result } = await tried([right({ warnings }), calm]);
+  expect([ran, limit, result?.warnings.map(({ trial }) => trial)]).toEqual([
+    "all 5",
+    reason,
+    trials,
+  ]);
+});
+
 test("a chosen trial runs once, with the first seed and no other fault", async () => {
   expect(await tried([FIFTH], { ...STEPS, trial: "5" }, { from: 9 })).toMatchObject({
     failsWith: "5",

@@ -111,6 +111,7 @@ export async function runTrials(
     if (skipsHealing) all = await run(chosen, { purpose });
   }
   if (all.verdict.failed) return upToFailure(all);
+  all = (await withoutFaults(all, run, limits)) ?? withEarlierTrials(all);
   const mayMigrate =
     all.result?.writesAtStart ?? (steps === undefined && migratesAtStart(given.scenario));
   if (all.result === undefined || all.limit !== undefined || !mayMigrate) return all;
@@ -162,13 +163,26 @@ async function withoutFaults(
   run: Run,
   { onTrials }: CheckLimits,
 ): Promise<Trials | null> {
-  const [failure] = result?.failures ?? [];
-  if (result === undefined || failure?.executions === undefined) return null;
+  const finding = result?.failures[0] ?? result?.warnings.find(({ executions }) => executions);
+  if (result === undefined || finding?.executions === undefined) return null;
   onTrials?.("sending as many requests without faults");
-  const calm = await run(failure.trial, {
-    purpose: { kind: "trials", calmExecutions: failure.executions },
+  const calm = await run(finding.trial, {
+    purpose: { kind: "trials", calmExecutions: finding.executions },
   });
-  return calm.limit === undefined ? null : { ...calm, result: { ...result, failures: [] } };
+  if (calm.limit === undefined) return null;
+  const warnings = result.warnings.filter((each) => each !== finding);
+  return { ...calm, result: { ...result, failures: [], warnings } };
+}
+
+/** A service that has not recovered got no second try, so its warning may need what the earlier trials have left behind. */
+function withEarlierTrials(whole: Trials): Trials {
+  const { result } = whole;
+  const warnings = (result?.warnings ?? []).map((each) =>
+    each.executions === undefined || each.trial === "1"
+      ? each
+      : { ...each, trial: `1-${each.trial}` },
+  );
+  return result === undefined ? whole : { ...whole, result: { ...result, warnings } };
 }
 
 /** Earlier trials leave data and leaks behind, so a single trial is printed only if it has failed alone. */

@@ -312,6 +312,8 @@ export class Explorer {
     );
     const location = reply.headers?.location === undefined ? [] : ["{location}"];
     const keyed = path.includes("{key}") ? [path] : [];
+    // Some services find an entry by its name.
+    const byValue = routes.slice(0, 1).map((route) => route.replace("{}", VALUE));
     const lists = [
       ...near,
       path,
@@ -320,7 +322,8 @@ export class Explorer {
     ];
     return [...new Set([...keyed, ...single, ...location, ...lists])]
       .filter((each) => !HARMFUL.test(each))
-      .slice(0, READS_MAX);
+      .slice(0, READS_MAX)
+      .concat(byValue);
   }
 
   async #withRead(

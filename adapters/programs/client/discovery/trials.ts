@@ -87,10 +87,13 @@ export class Trials {
     const { client } = this;
     if (this.isOver) return { outcome: "closed", text: "no request, because too many were tried" };
     this.requests++;
+    const began = client.now;
     let reply = await client.send(server, line, headers);
+    const isUnanswered = reply.outcome === "silent" || reply.outcome === "closed";
     for (let waits = 0; reply.outcome === "closed" && waits < WAITS_MAX; waits++)
       reply = await client.sleep(SECOND).then(() => client.send(server, line, headers));
-    if (reply.outcome === "silent" || reply.outcome === "closed") this.#silences++;
+    // A server in Go hangs up after a panic, and serves the next request at once.
+    if (isUnanswered && client.now - began >= SECOND) this.#silences++;
     // The page for such a failure can cost a second, and each further guess would get it.
     const { hasMigration } = purposeOf(client.workload, "first-run")?.discovery ?? {};
     if (hasMigration && /^5\d\d /.test(reply.text)) this.#needsMigration = lacksTable(this.lives);

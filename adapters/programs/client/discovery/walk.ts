@@ -156,6 +156,20 @@ class Walker {
   }
 }
 
+/** A script in a page repeats these cookies in a header, as Django, Laravel and Spring demand. A session leaves out those that it lacks. */
+function withTokenHeaders(sender: Sender): Sender {
+  const { setup, headers } = sender.workload;
+  if (!setup?.length || headers.some((each) => /^x-[cx]srf/i.test(each))) return sender;
+  const tokens = ["X-CSRFToken: {csrftoken}", "X-XSRF-TOKEN: {XSRF-TOKEN}"];
+  return {
+    ...sender,
+    workload: { ...sender.workload, headers: [...headers, ...tokens] },
+    get now() {
+      return sender.now;
+    },
+  };
+}
+
 function fileAt(path: string): string | undefined {
   return outside(() =>
     statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, "utf8") : undefined,
@@ -174,7 +188,7 @@ export async function walkApi(
   place: string,
   skipped: readonly string[] = [],
 ): Promise<string[] | string> {
-  const requests = new Requests(sender);
+  const requests = new Requests(withTokenHeaders(sender));
   const ask = (request: string): Promise<Exchange> => requests.ask(server, request);
   const [folder = "."] = sender.process.run.simulation.scenario.procfile?.folders ?? [];
   let text = fileAt(outside(() => resolve(folder, place)));

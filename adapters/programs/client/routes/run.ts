@@ -90,7 +90,7 @@ async function tryRoutes(bench: Bench, servers: readonly Server[]): Promise<Audi
       ([host, text]) => `${host} cannot be rewound (${text})`,
     );
     throw new NoVerdict(
-      `${refusal ?? "the servers have no PostgreSQL, MariaDB, Redis or SQLite whose rows could be put back"}; give --step and --view, which need none`,
+      `${refusal ?? "no rows could be put back: the servers have no PostgreSQL, MariaDB or Redis, and no file of SQLite in the project's folder"}; give --step and --view, which need none`,
     );
   }
   const { steps, gaps } = await record(bench, servers);

@@ -70,7 +70,7 @@ function fill(text: string, names: Names, encode: (value: string, at: number) =>
 }
 
 /** The buffer replaces lone surrogates, at which the encoding would throw. */
-const inUrl = (value: string): string => encodeURIComponent(Buffer.from(value).toString());
+export const inUrl = (value: string): string => encodeURIComponent(Buffer.from(value).toString());
 
 export const fillHeader = (header: string, names: Names): string =>
   fill(header, names, (value) => value.replace(/[^ -~]+/g, inUrl));

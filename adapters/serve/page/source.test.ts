@@ -151,6 +151,14 @@ test("the waves stand still during a pause, also if the rollout halts meanwhile"
   verify();
 });
 
+test("the checks know that a failed canary does not end safe mode", async () => {
+  const { source, wait, setPolicy, verify } = serve(small());
+  await setPolicy({ safeMode: true, periodInterval: MINUTE });
+  await source.control(["publish", "3.0.0"]);
+  wait(3);
+  verify();
+});
+
 test("a pause also holds back hosts that don't report, and the page says that it leaves them out", async () => {
   const { source, wait, publish, steer, cluster } = serve(
     small("fixed", ", family: fedora-coreos"),

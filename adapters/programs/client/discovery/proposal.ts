@@ -1,4 +1,5 @@
 /** A guess of a write, and the values of its fields. */
+import { inUrl } from "../names.js";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -60,8 +61,7 @@ export const fieldsOf = (names: readonly string[]): Fields =>
   Object.fromEntries(names.map((name) => [name, sampleOf(name)]));
 
 /** Names in braces stay, because the client fills them in. */
-const inForm = (text: unknown): string =>
-  encodeURIComponent(String(text)).replace(/%7B([\w.-]+)%7D/g, "{$1}");
+const inForm = (text: unknown): string => inUrl(String(text)).replace(/%7B([\w.-]+)%7D/g, "{$1}");
 
 function bodyOf({ encoding, fields, wrapper }: Proposal): string {
   if (encoding === "text") return VALUE;

@@ -135,6 +135,11 @@ test("nothing that a server sends makes a source throw", () => {
   );
 });
 
+test("a field of a form may have half a character", () => {
+  const [form] = readPage("<form method=post><input name=\ud800>", "/").forms;
+  expect(form && requestOf(form)).toContain("%EF%BF%BD={value}");
+});
+
 const text = { type: "string" };
 const code = { ...text, pattern: "^[A-Z]+$", example: "AB" };
 const body = (schema: object) => ({ in: "body", schema });

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { parse } from "yaml";
 import { outside } from "../../runtime/index.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
+import { inUrl } from "../names.js";
 import { Requests } from "../requests.js";
 import { type Operation, operationsOf } from "./openapi.js";
 import { mended, type Proposal, requestOf, VALUE } from "./proposal.js";
@@ -106,7 +107,7 @@ class Walker {
     const paths = Array.from({ length: CANDIDATES_MAX }, (_, turn) =>
       path.replace(/\{([^}]*)\}/g, (_, name: string, at: number) => {
         const values = this.#candidates(name, ownerOf(path.slice(0, at)));
-        return encodeURIComponent(values[turn % values.length] ?? 1);
+        return inUrl(String(values[turn % values.length] ?? 1));
       }),
     );
     return [...new Set(paths)].map((each) => each + query);

@@ -100,10 +100,12 @@ export class UpdateAccounts {
       const isCertain = !this.mayHaveForgotten(entry, at);
       if (!isCertain) isDoubtful = true;
       const isOther = !this.isFixed || host !== asking;
+      const endsSafeMode =
+        granted.version === offered && (!this.isFixed || entry.version === offered);
       for (const counts of isCertain ? [certain, possible] : [possible]) {
         const age = at - granted.at;
         if (age < rules.period && isOther) counts.recent += 1;
-        if (!isUpdating) counts.tried += granted.version === offered ? 1 : 0;
+        if (!isUpdating) counts.tried += endsSafeMode ? 1 : 0;
         else if (isOther) {
           const isLate = age > rules.updateTimeout;
           if (isLate) counts.late += 1;

@@ -16,7 +16,7 @@ export interface RolloutCounts {
   readonly updating: number;
   /** Hosts that have been updating for longer. */
   readonly late: number;
-  /** Hosts whose update to the current version has ended, with any result. */
+  /** Hosts whose update to the current version has ended, with any result. With the profile `fixed`, only a success counts. */
   readonly tried: number;
 }
 

@@ -37,6 +37,8 @@ export class TrialRules {
   readonly #started = new Map<string, Micros>();
   /** The last placement of a unit, for each machine that had no report of it then, and whether a write may have failed. */
   readonly #unreported = new Map<string, { readonly at: Micros; readonly isLost: boolean }>();
+  /** The reports that were created after the last read of all reports. An engine that is about to act does not know them. */
+  readonly #unread = new Set<string>();
   /** The boot in which a fleetd has last registered. */
   readonly #registered = new Map<TrialHost, number>();
   /** When an agent missed its own machine. fleet 1.0 then unloads all units. */
@@ -139,12 +141,14 @@ export class TrialRules {
   /** The registry has changed. */
   written(request: V2Request, reply: EtcdReply): void {
     const { op, key } = request;
+    if (op === "get" && /\/states\/?$/.test(key)) this.#unread.clear();
     if (!reply.ok || (op !== "put" && op !== "delete")) return;
     if (this.#isFixed) for (const host of this.#world.hosts) this.#checkAbsent(host);
     const { now } = this.#world;
     const [kind, name = "", field] = key.split("/").slice(3);
     if (kind === "states" && this.#isFixed) this.#reports.written(name, field, op);
     if (kind === "states" && op === "put") this.#reportedAt.set(`${name} ${field}`, now);
+    if (kind === "states" && op === "put" && !reply.prevNode) this.#unread.add(`${name} ${field}`);
     if (field === "job-state" && op === "put") this.#beatAt.set(name, now);
     if (this.#withdrawnBeats.has(request)) this.#beatAt.delete(name);
     if (kind === "lease") this.#leasedAt = now;
@@ -200,7 +204,7 @@ export class TrialRules {
     for (const { config, disturbedUntil } of hosts) {
       const key = `${unit} ${config.machineId}`;
       const dueSince = Math.max(this.#reportedAt.get(key) ?? 0, this.#started.get(key) ?? 0);
-      if (reports?.has(config.machineId)) this.#unreported.delete(key);
+      if (reports?.has(config.machineId) && !this.#unread.has(key)) this.#unreported.delete(key);
       else this.#unreported.set(key, { at: now, isLost: disturbedUntil > dueSince });
     }
   }

@@ -8,6 +8,10 @@ test("a trial notices an agent that loads a new file without stopping the old pr
   expect(notices((seed) => tryFleet(seed, bug), 15)).toBe(true);
 });
 
+test("a trial excuses an engine that has read the reports just before a copy was reported", () => {
+  expect(tryFleet(713125229)).toBeNull();
+});
+
 test("a trial notices a machine without etcd that stops its units too late", () => {
   const { step } = fleetd;
   vi.spyOn(fleetd, "step").mockImplementation((state, stimulus, now, out) => {

@@ -130,7 +130,7 @@ const NEEDS_MORE =
 /** Whether a command reads a file that neither the guide nor a sample provides. */
 function lacksInput(line, cwd) {
   const words = line.replace(/--(out|html|asciicast|save-scenario) \S+/g, "").split(" ");
-  const isPath = (word) => /\.[a-z]{2,}|^\.\/|\/$|^user-data$/.test(word);
+  const isPath = (word) => /\.[a-z]{2,}|^\.\.?\/|\/$|^user-data$/.test(word);
   return words.some((word) => isPath(word) && !existsSync(`${cwd}/${word}`));
 }
 

@@ -96,13 +96,17 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
   zookeeper: server("zookeeper", /stays down.*(?:write|fdatasync) log\./, {
     debian: "libzookeeper-java",
   }),
+  mariadb: server("mariadb", /invalid pointer.*aria_log/, {
+    debian: "mariadb-server",
+    words: "--options orrery.yml --whole-sweep",
+    seeds: 1,
+  }),
   etcd: server("etcd", null, { debian: "etcd-server" }),
   "etcd-rollout": server("etcd", null, {
     debian: "etcd-server",
     words: "--options orrery.yml --rollout policy.yml --require outage=1s",
   }),
   sentinel: server("sentinel", /write is lost.*FULLRESYNC/, { debian: "redis-server" }),
-  mariadb: server("mariadb", null, { debian: "mariadb-server" }),
   minio: server("minio", null, { conda: "minio-server=2025.01.20.14.49.07" }),
   // Its whole sweep takes an hour.
   mongodb: server("mongodb", null, { conda: "mongodb=8.3.7", words: "--options orrery.yml" }),

@@ -70,6 +70,7 @@ function syncedAfterRename() {
     denseBytes: Infinity,
     overwritesKeepSize: true,
     writesEarly: true,
+    reusesSentBlocks: true,
   });
   const inode = new FileData(Buffer.alloc(3 * 4_096, "."));
   const write = (text: string, position: number) => {

@@ -40,6 +40,11 @@ test.each([
   ["xfs", "rename a b, overwrite b 10, dsync b 4096", "b=20a4076_10C d/c=20c"],
   ["xfs", "overwrite b 6000, truncate b 6000, write b 10", "a=20a b=4096b904A d/c=20c"],
   ["xfs", "write b 10, append d/new 10, fsync b", "a=20a b=10A d/c=20c"],
+  [
+    "xfs",
+    "write new 3000, write b 6000, fdatasync new, write new 10, dsync b 0",
+    "a=20a b=10E5990B new=3000A d/c=20c",
+  ],
 ] as const)("on %s, the model can give what %s has left", (type, text, outcome) => {
   const possible = Array.from({ length: 300 }, (_, seed) =>
     simulated(at("files"), type, text.split(", "), seed),

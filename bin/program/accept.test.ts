@@ -21,6 +21,7 @@ test("a team accepts the known bug of its service, and still learns of the next 
     0,
     expect.stringMatching(/^Nothing failed except 4 .*: db is killed; db loses power.*not run: /s),
   ]);
+  expect(known.out).not.toContain("To go on despite");
   expect(readFileSync(at("j.xml"), "utf8")).toContain('failures="0"');
   expect(readdirSync(at("kept"))).toHaveLength(1);
 

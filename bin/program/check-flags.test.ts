@@ -378,3 +378,11 @@ describe.each(modes)("check of %s", (mode, subject) => {
     ]);
   });
 });
+
+test("a folder that does not exist is named before the options that only a project takes", async () => {
+  const { code, err } = await orrery("check", at("olde"), "--upgrade-to", ".");
+  expect([code, err]).toEqual([
+    2,
+    expect.stringMatching(/olde: .*no such file.*folder of a project/),
+  ]);
+});

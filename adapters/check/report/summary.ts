@@ -28,7 +28,8 @@ export function summaryOf(
   };
   return {
     what,
-    why: outage ? printable(`${outage.text}; ${outage.remedy}`) : why,
+    // An exit has no lines of Node to add, and the story knows whether it says more than the fault.
+    why: outage && outage.kind !== "exited" ? printable(`${outage.text}; ${outage.remedy}`) : why,
     steps: steps.map(({ at, text }) => ({ at, text })),
     versions: versionLines(timeline),
   };

@@ -9,6 +9,7 @@ import { checkedOptions } from "../../flags/refusals.js";
 import { RenamedOption } from "../../flags/renamed.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
+  accept,
   invariantsOption,
   SCENARIO_ARGUMENT,
   SEED_MAX,
@@ -17,13 +18,16 @@ import {
 } from "../../flags/scenario.js";
 import { EXEC, RESULT, SEARCH } from "../../flags/search-options.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
-import { projectFolder } from "../../input/scenarios.js";
+import { findScenario, projectFolder } from "../../input/scenarios.js";
 import { declareOutputs } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { FAILURE_FILES } from "./out.js";
 import { looksLikeProject, withProject } from "./project.js";
 import { check } from "./run.js";
 import { CommandWithShortHelp } from "./short-help.js";
+
+const ARGUMENT =
+  "the folder of a project, a scenario file, or the name of a scenario that comes with Orrery";
 
 /** `orrery check [SCENARIO…]`: runs many seeds and shrinks the first failure. */
 export function checkCommand(): Command {
@@ -79,8 +83,10 @@ Examples:
       refuseStartFiles(paths);
       const folder = (typed.goTest ?? typed.exec) === undefined ? projectFolder(paths) : undefined;
       if (folder === undefined) {
-        const hasInput = paths.length > 0 || (inputOf(typed).option ?? typed.context) !== undefined;
-        if (!hasInput && looksLikeProject("."))
+        const hasOption = (inputOf(typed).option ?? typed.context) !== undefined;
+        // A mistyped folder would otherwise be refused for the options that only a project takes.
+        if (!hasOption && paths.length === 1) accept(findScenario(paths[0] ?? "", ARGUMENT));
+        if (!hasOption && paths.length === 0 && looksLikeProject("."))
           console.error(
             `hint: this checks the scenarios that come with Orrery. For the project in this folder, run: ${commandLine("check", ".")}`,
           );

@@ -183,6 +183,11 @@ test("numbers and booleans are those of YAML 1.1", () => {
   expect(resolvePlain("0888")).toEqual({ kind: "float64", value: 888 });
 });
 
+// A pattern that backtracks needs many minutes for this.
+test("a million digits before a letter are a string", () => {
+  expect(resolvePlain(`${"9".repeat(1e6)}x`).kind).toBe("string");
+});
+
 test.each([
   [0.5, "0.5"],
   [1e21, "1e+21"],

@@ -39,6 +39,8 @@ const TOKEN_HEADERS: readonly string[] = [
 const filled = (template: string, { key, value }: Entry): string =>
   template.replaceAll("{key}", key).replaceAll(VALUE, value);
 
+const isHarmless = (path: string): boolean => !HARMFUL.test(path);
+
 /** JSON may refuse with the status 200, but any page may have a word such as "error". */
 const isAccepted = (reply: Exchange): boolean =>
   statusOf(reply) < 400 && !(/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
@@ -321,9 +323,9 @@ export class Explorer {
       ...paths.filter((each) => !each.includes("{") && !ACCOUNT.test(each)),
     ];
     return [...new Set([...keyed, ...single, ...location, ...lists])]
-      .filter((each) => !HARMFUL.test(each))
+      .filter(isHarmless)
       .slice(0, READS_MAX)
-      .concat(byValue);
+      .concat(byValue.filter(isHarmless));
   }
 
   async #withRead(

@@ -80,9 +80,10 @@ function summaryOf(timeline: Timeline, verdict: PropertyVerdict, story: Story): 
     const advice = wasStored && SQLITE_JOURNAL.test(life.why) ? SQLITE_ADVICE : "";
     return { what, why: life.why + advice, steps: stepsOf(life.rows) };
   }
+  const fault = withoutUnits(sentence.slice(what.length).replace(/^: /, ""));
   return {
     what,
-    why: causeOfOutage(timeline) ?? withoutUnits(sentence.slice(what.length).replace(/^: /, "")),
+    why: causeOfOutage(timeline, verdict) ?? fault,
     steps: story.steps
       .filter(({ role }) => role !== "loss")
       .map((step) => ({ ...step, text: withoutUnits(step.text) }))
@@ -92,9 +93,11 @@ function summaryOf(timeline: Timeline, verdict: PropertyVerdict, story: Story): 
 }
 
 /** What the client has seen of the servers' connections says more than the fault that has broken them. */
-function causeOfOutage(timeline: Timeline): string | undefined {
+function causeOfOutage(timeline: Timeline, { claims = [] }: PropertyVerdict): string | undefined {
   const [audit] = tappedFacts(timeline, ["program.audited"]);
   const outage = fieldsOf(audit?.data.outage);
+  // A verdict that blames the end of a server has already said that it does not stay up.
+  if (claims.length > 0 && outage.kind === "exited") return undefined;
   const [text, remedy] = [textOf(outage, "text"), textOf(outage, "remedy")];
   return text === "" ? undefined : printable(`${text}; ${remedy}`);
 }

@@ -99,7 +99,7 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
   mariadb: server("mariadb", /invalid pointer.*aria_log/, {
     debian: "mariadb-server",
     words: "--options orrery.yml --whole-sweep",
-    seeds: 1,
+    seeds: 5,
   }),
   etcd: server("etcd", null, { debian: "etcd-server" }),
   "etcd-rollout": server("etcd", null, {

@@ -1,7 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { tmpdir } from "node:os";
 import { describe, expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
 import { RESERVE, STORE } from "./store.js";
+
+const { folder } = scratch();
 
 /** Runs a script with a small file system of its own, in which `fill` takes every free block. */
 function run(script: string): string {
@@ -10,7 +12,7 @@ fill() { cat /dev/zero >>log || true; }
 show() { echo "$(cat "$1")"; }
 ${STORE}
 ${script}`;
-  const words = ["--map-root-user", "--mount", "sh", "-c", whole, "sh", tmpdir()];
+  const words = ["--map-root-user", "--mount", "sh", "-c", whole, "sh", folder];
   return spawnSync("unshare", words, { encoding: "utf8" }).stdout;
 }
 

@@ -32,7 +32,7 @@ const SHARING = {
 const KINDS = {
   program: { include: [PROGRAM_TESTS] },
   shared: {
-    include: ["{core,sim,adapters,viz,property-tests,bench,bin}/**/*.test.{ts,tsx}"],
+    include: ["{core,sim,adapters,viz,check,property-tests,bench,bin}/**/*.test.{ts,tsx}"],
     exclude: [...EXCLUDED, PROGRAM_TESTS, ...SAMPLED],
     ...SHARING,
   },

@@ -5,14 +5,14 @@ import "./bin/testing/environment.js";
 
 /** These share a process, and with it the thread of the programs. So they start no real server, and change no variable. */
 const SHARING = [
-  "adapters/programs/go/go.live.test.ts",
-  "adapters/programs/native/{clocks,crashes,lines,linux,spins,starts}.live.test.ts",
-  "adapters/programs/native/{sockets,stacks}/*.live.test.ts",
+  "sim/programs/go/go.live.test.ts",
+  "sim/programs/native/{clocks,crashes,lines,linux,spins,starts}.live.test.ts",
+  "sim/programs/native/{sockets,stacks}/*.live.test.ts",
 ];
 
 const KINDS = {
   live: {
-    include: ["{adapters,property-tests,bin}/**/*.live.test.ts"],
+    include: ["{sim,adapters,check,property-tests,bin}/**/*.live.test.ts"],
     exclude: [...configDefaults.exclude, ...SHARING],
   },
   "live-shared": { include: SHARING, isolate: false },

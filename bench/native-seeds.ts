@@ -1,10 +1,10 @@
 /** Runs seeds with the build of a checkout, as `orrery check` does, and prints its usage after each. A byte on its input begins the next. */
 import { readSync, writeSync } from "node:fs";
-import { join } from "node:path";
-import type * as Orrery from "../adapters/check/cluster/index.js";
-import { usage } from "../adapters/programs/native/testing/usage.js";
-import type * as Sim from "../sim/index.js";
+import type * as Orrery from "../check/cluster/index.js";
+import type * as Sim from "../check/sim-exports.js";
+import { usage } from "../sim/programs/native/testing/usage.js";
 import { allocateYoung } from "../sim/threads/index.js";
+import { entryPoint } from "./entry-point.js";
 
 export interface SeedJob {
   readonly checkout: string;
@@ -14,9 +14,8 @@ export interface SeedJob {
 }
 
 const { checkout, procfile, workload, seeds }: SeedJob = JSON.parse(String(process.argv[2]));
-const built = (folder: string): string => join(checkout, "dist", folder, "index.js");
-const { cluster }: typeof Orrery = await import(built("adapters/check/cluster"));
-const { runCampaign }: typeof Sim = await import(built("sim"));
+const { cluster }: typeof Orrery = await import(entryPoint(checkout, "."));
+const { runCampaign }: typeof Sim = await import(entryPoint(checkout, "./sim"));
 
 allocateYoung();
 await runCampaign({

@@ -1,6 +1,6 @@
-import { cluster } from "../adapters/check/cluster/index.js";
-import { type RunOrigin, type RunVerdict, verdictFromThread } from "../sim/campaign/index.js";
+import { cluster } from "../check/cluster/index.js";
 import { judge, loadPlugins, type Scenario } from "../sim/index.js";
+import { type RunOrigin, type RunVerdict, verdictFromThread } from "../sim/runs/index.js";
 import { print } from "./report.js";
 
 const ROUNDS = 4;

@@ -8,7 +8,7 @@ import { buildSync } from "esbuild";
 import { postgresFolder } from "../property-tests/live/postgres-server.js";
 
 export const ROOT: string = fileURLToPath(new URL("..", import.meta.url));
-const STORE = `/usr/bin/python3 ${ROOT}adapters/programs/native/testing/sql-store.py`;
+const STORE = `/usr/bin/python3 ${ROOT}sim/programs/native/testing/sql-store.py`;
 const HTTP = { ports: [5000], write: "PUT /{key} {value}", read: "GET /{key}" };
 const MEMBERS = [1, 2, 3];
 

@@ -1,11 +1,11 @@
 /** Sweeps servers with the build of a checkout for some CPU time, and prints what a fault has cost. */
 import { writeSync } from "node:fs";
-import { join } from "node:path";
-import type * as Orrery from "../adapters/check/cluster/index.js";
-import { usage } from "../adapters/programs/native/testing/usage.js";
-import type { CheckLimits } from "../sim/campaign/index.js";
-import type * as Sim from "../sim/index.js";
+import type * as Orrery from "../check/cluster/index.js";
+import type { CheckLimits } from "../check/search/index.js";
+import type * as Sim from "../check/sim-exports.js";
+import { usage } from "../sim/programs/native/testing/usage.js";
 import { allocateYoung } from "../sim/threads/index.js";
+import { entryPoint } from "./entry-point.js";
 import type { SeedJob } from "./native-seeds.js";
 
 export interface SweepJob extends Omit<SeedJob, "seeds"> {
@@ -22,9 +22,8 @@ export interface SweepCost {
 const { checkout, procfile, workload, cpuSeconds, isAlone }: SweepJob = JSON.parse(
   String(process.argv[2]),
 );
-const built = (folder: string): string => join(checkout, "dist", folder, "index.js");
-const { cluster }: typeof Orrery = await import(built("adapters/check/cluster"));
-const { runCampaign }: typeof Sim = await import(built("sim"));
+const { cluster }: typeof Orrery = await import(entryPoint(checkout, "."));
+const { runCampaign }: typeof Sim = await import(entryPoint(checkout, "./sim"));
 
 let first: { readonly passed: number; readonly seconds: number } | undefined;
 let cost: SweepCost | undefined;

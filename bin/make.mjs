@@ -18,7 +18,7 @@ const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const DIST = join(ROOT, "dist");
 const SCHEMA = join(ROOT, "scenarios", "schema.json");
 
-const FOLDERS = ["core", "sim", "adapters", "viz", "property-tests", "bench", "bin"];
+const FOLDERS = ["core", "sim", "adapters", "viz", "check", "property-tests", "bench", "bin"];
 /** docs/reference/library.md decides which declarations are marked as internal. */
 const FILES = [
   "package.json",
@@ -28,7 +28,7 @@ const FILES = [
   "docs/reference/library.md",
 ];
 
-const SOURCE = /(?<!\.test)\.(tsx?|mjs|json|css)$/;
+const SOURCE = /(?<!\.test)\.(tsx?|mjs|json|css|go)$/;
 
 /** @param {string} folder @returns {string[]} */
 function sourcesIn(folder) {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cluster } from "../adapters/check/cluster/index.js";
+import { cluster } from "../check/cluster/index.js";
 import { translateButane } from "../core/models/butane/index.js";
 import {
   counterfactual,

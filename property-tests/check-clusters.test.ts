@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Cluster, PropertyViolation } from "../adapters/check/cluster/index.js";
-import { saying, small, withProgram } from "../adapters/check/cluster/testing.js";
+import { type Cluster, PropertyViolation } from "../check/cluster/index.js";
+import { saying, small, withProgram } from "../check/cluster/testing.js";
 import { parseFaultPlan, writeFaultPlan } from "../sim/index.js";
 import { checkClusters, faultPlans } from "./index.js";
 

@@ -4,10 +4,10 @@ import {
   Cluster,
   ClusterSeries,
   PropertyViolation,
-} from "../adapters/check/cluster/index.js";
+} from "../check/cluster/index.js";
 import { counted, printable } from "../core/view/index.js";
-import type { Tested } from "../sim/campaign/index.js";
 import type { FaultPlan, Scenario } from "../sim/index.js";
+import type { Tested } from "../sim/runs/index.js";
 import { NEWEST_RULES } from "../sim/scenario/index.js";
 
 /** Options of `checkClusters`. */

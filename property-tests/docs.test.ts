@@ -161,7 +161,7 @@ test("every npm script that the pages mention exists", () => {
 });
 
 test("every path of the project that the pages mention exists", () => {
-  const path = /^(core|sim|adapters|viz|property-tests|bench|bin|scenarios)(\/[\w@.-]+)+\/?$/;
+  const path = /^(core|sim|adapters|viz|check|property-tests|bench|bin|scenarios)(\/[\w@.-]+)+\/?$/;
   const wrong = pages.flatMap(({ file, text }) =>
     codeOf(text)
       .spans.filter((span) => path.test(span) && !/[A-Z]{3}/.test(span))
@@ -188,7 +188,7 @@ function examples(): string[] {
   return readdirSync(folder).map((name) =>
     readFileSync(join(folder, name), "utf8")
       .replace(/"\.\.\/\.\.\/(\w+)\/index\.js"/g, '"orrery/$1"')
-      .replaceAll('"../../adapters/check/cluster/index.js"', '"orrery"')
+      .replaceAll('"../../check/cluster/index.js"', '"orrery"')
       .replaceAll('"../index.js"', '"orrery/property-tests"'),
   );
 }
@@ -206,7 +206,7 @@ test("code in the pages is that of the tested examples", () => {
 
 test("each entry point begins with an example that compiles", () => {
   const sources = examples();
-  const entries = ["core", "sim", "adapters", "viz", "property-tests", "adapters/check/cluster"];
+  const entries = ["core", "sim", "adapters", "viz", "property-tests", "check/cluster"];
   const untested = entries.filter((entry) => {
     const [comment = ""] = /^\/\*\*[\s\S]*?\*\//.exec(read(`${entry}/index.ts`)) ?? [];
     const [, , code = ""] = [...comment.replace(/^ \* ?/gm, "").matchAll(FENCE)][0] ?? [];

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { DECISIVE } from "../adapters/files/orlog/build.js";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 
@@ -141,28 +142,30 @@ const ORDER: Record<string, readonly string[]> = {
     "actors quiet",
     "verdict",
     "simulation",
-    "campaign twin",
+    "runs twin",
+    "programs",
   ],
-  "sim/campaign": ["properties", "counts", "judges", "runners", "phases"],
+  "sim/runs": ["properties", "counts", "judges", "runners"],
   adapters: [
-    "files clients live terminal lab",
+    "files clients live terminal",
     "protocols inventory",
     "serve twin update-service",
-    "check explain programs",
+    "explain",
   ],
   "adapters/files": ["input", "orlog starter"],
   "adapters/clients": ["ssh postgres etcd-wire", "etcd systemd"],
   "adapters/protocols": ["etcd web", "discovery fleet"],
-  "adapters/serve": ["cluster", "page fleetctl"],
+  "adapters/serve": ["cluster", "page fleetctl members"],
   "adapters/twin": ["status fleet", "observe steps", "checklist rollout dry-run"],
-  "adapters/check": [
-    "report procfile queue",
+  check: [
+    "search client",
+    "report procfile queue thread",
     "compose",
     "project",
     "cluster exec",
     "manifests butane",
   ],
-  "adapters/programs": [
+  "sim/programs": [
     "statements",
     "runtime",
     "files net",
@@ -170,9 +173,9 @@ const ORDER: Record<string, readonly string[]> = {
     "go native",
     "node",
     "pods",
-    "client gates",
+    "gates",
   ],
-  "adapters/programs/native": ["cpu", "abi", "trace", "kernel", "vfs stacks", "sockets", "calls"],
+  "sim/programs/native": ["cpu", "abi", "trace", "kernel", "vfs stacks", "sockets", "calls"],
   "adapters/explain": ["import rerun rebuild compare service-log", "what-if replay"],
   viz: ["analysis live status", "pictures", "page", "report plan dashboard", "tui"],
   "viz/analysis": ["timeline", "explain violation", "incident", "compare rebuild"],
@@ -228,14 +231,16 @@ test("a folder is entered through its index.ts", () => {
   expect(past.map(show)).toEqual([]);
 });
 
+/** The order of the top folders: `core` < `sim`, `viz` < `adapters` < `check` < `bin`. */
 const ALLOWED: Record<string, readonly string[]> = {
   core: ["core"],
   sim: ["core", "sim"],
-  adapters: ["core", "sim", "viz", "adapters"],
   viz: ["core", "viz"],
-  "property-tests": ["core", "sim", "adapters", "viz", "property-tests"],
-  bench: ["core", "sim", "adapters", "viz", "property-tests", "bench"],
-  bin: ["core", "sim", "adapters", "viz", "bin", "package.json"],
+  adapters: ["core", "sim", "viz", "adapters"],
+  check: ["core", "sim", "viz", "adapters", "check"],
+  bin: ["core", "sim", "viz", "adapters", "check", "bin", "package.json"],
+  "property-tests": ["core", "sim", "viz", "adapters", "check", "property-tests"],
+  bench: ["core", "sim", "viz", "adapters", "check", "property-tests", "bench"],
 };
 
 test("between folders, arrows point to core, and viz never reads a world", () => {
@@ -246,8 +251,24 @@ test("between folders, arrows point to core, and viz never reads a world", () =>
   expect(wrong.map(show)).toEqual([]);
 });
 
+// The members are the servers of `orrery serve` behind a simulated socket, and simulate nothing themselves.
+test("only the thread of programs, its client and etcd's members enter the simulated Linux", () => {
+  const inside = /^(sim\/programs|check\/(thread|client)|adapters\/serve\/members)\//;
+  const wrong = ["sim", "viz", "adapters", "check", "bin"]
+    .flatMap(importsIn)
+    .filter((i) => i.target.startsWith("sim/programs/") && !inside.test(i.from));
+  expect(wrong.map(show)).toEqual([]);
+});
+
+test("the build's fingerprint covers each file that a run loads", () => {
+  const loaded = reachedFrom(["sim/runs/runners/worker.ts", "check/thread/thread.ts"], () => true);
+  expect(loaded).toContain("sim/programs/files/disk.ts");
+  const isCovered = (file: string) => DECISIVE.some((folder) => file.startsWith(`${folder}/`));
+  expect(loaded.filter((file) => !isCovered(file))).toEqual([]);
+});
+
 test("no product code names a file of property-tests, not even in a URL", () => {
-  const offenders = ["core", "sim", "viz", "adapters", "bin"]
+  const offenders = ["core", "sim", "viz", "adapters", "check", "bin"]
     .flatMap(sources)
     .filter((file) => !isTest(file))
     .filter((file) => /["'`][./]*property-tests\//.test(readFileSync(join(root, file), "utf8")));
@@ -302,22 +323,25 @@ test("no file imports itself through others, types included", () => {
   expect(circles([pair("a", "b"), pair("b", "c"), pair("c", "b")])).toEqual(["b -> c -> b"]);
 });
 
-test("no command loads the trials before it runs them", () => {
-  const reached = new Set<string>();
-  const visit = (file: string): void => {
-    if (reached.has(file)) return;
-    reached.add(file);
-    const text = readFileSync(join(root, file), "utf8");
-    for (const { specifier, target } of importsOf(file)) {
-      if (!specifier.startsWith(".") || text.includes(`import("${specifier}")`)) continue;
-      const source = target.replace(/\.js$/, ".ts");
-      if (existsSync(join(root, source))) visit(source);
+/** These files, and all that they import through the imports that `counts` accepts. */
+function reachedFrom(files: readonly string[], counts: (i: Import) => boolean): string[] {
+  const reached = new Set(files);
+  // A set's iterator also visits what is added meanwhile.
+  for (const file of reached) {
+    for (const i of importsOf(file)) {
+      const source = i.target.replace(/\.js$/, ".ts");
+      if (i.specifier.startsWith(".") && existsSync(join(root, source)) && counts(i))
+        reached.add(source);
     }
-  };
-  for (const file of sources("bin/commands")) if (!isTest(file)) visit(file);
-  visit("sim/campaign/runners/worker.ts");
+  }
+  return [...reached];
+}
+
+test("no command loads the trials before it runs them", () => {
+  const isStatic = ({ from, specifier }: Import) =>
+    !readFileSync(join(root, from), "utf8").includes(`import("${specifier}")`);
+  const commands = sources("bin/commands").filter((file) => !isTest(file));
+  const reached = reachedFrom([...commands, "sim/runs/runners/worker.ts"], isStatic);
   expect(reached).toContain("core/checks/cluster/monitor.ts");
-  expect([...reached].filter((file) => file.startsWith("core/checks/selfcheck/trials/"))).toEqual(
-    [],
-  );
+  expect(reached.filter((file) => file.startsWith("core/checks/selfcheck/trials/"))).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cluster } from "../adapters/check/cluster/index.js";
+import { cluster } from "../check/cluster/index.js";
 import { createSimulation, NO_FAULTS, runHeader } from "../sim/index.js";
 import { problemsIn } from "../viz/analysis/incident/index.js";
 import { Timeline } from "../viz/analysis/timeline/index.js";

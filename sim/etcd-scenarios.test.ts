@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { judge } from "./campaign/index.js";
+import { judge } from "./runs/index.js";
 import { loadScenario } from "./scenario/index.js";
 import { sampled, scenariosIn } from "./testing/sampled.js";
 

@@ -24,28 +24,6 @@ provideTrials(TRIALS);
 
 export { EventQueue } from "./agenda/index.js";
 export {
-  allocateYoung,
-  type CampaignOptions,
-  type CampaignResult,
-  createSimulation,
-  type JudgeOptions,
-  judge,
-  keepHeapSmall,
-  type MeasureSummary,
-  type RunEnd,
-  type RunOrigin,
-  type RunVerdict,
-  runCampaign,
-  runHeader,
-  runSuite,
-  runToEnd,
-  type ShrunkFailure as Failure,
-  type SuiteOptions,
-  type SuiteResult,
-  type SuiteRow,
-  type WorkerTask,
-} from "./campaign/index.js";
-export {
   Atlas,
   drawFaultPlan,
   drawFrom,
@@ -106,6 +84,18 @@ export {
   TIME_MAX,
   withValues,
 } from "./plan/index.js";
+export {
+  allocateYoung,
+  createSimulation,
+  type JudgeOptions,
+  judge,
+  keepHeapSmall,
+  type RunEnd,
+  type RunOrigin,
+  type RunVerdict,
+  runHeader,
+  runToEnd,
+} from "./runs/index.js";
 export {
   type Action,
   type Aim,

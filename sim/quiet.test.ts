@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../core/kernel/index.js";
 import { fieldsOf } from "../core/view/index.js";
-import { runToEnd } from "./campaign/index.js";
+import { runToEnd } from "./runs/index.js";
 import { scenarioOf } from "./scenario/testing.js";
 
 const TOKEN = "https://discovery.etcd.io/00112233445566778899aabbccddeeff";

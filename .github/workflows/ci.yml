@@ -60,4 +60,4 @@ jobs:
           cache: false
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq busybox-static
       - run: npm ci --ignore-scripts --no-audit --no-fund
-      - run: npm run test:live -- adapters/programs/native
+      - run: npm run test:live -- sim/programs/native

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { cluster, linearizable, type Settings } from "../../adapters/check/cluster/index.js";
+import { cluster, linearizable, type Settings } from "../../check/cluster/index.js";
 import { MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
 import { fieldsOf } from "../../core/view/index.js";
-import { type RunVerdict, type Subject, THIS_THREAD } from "../../sim/campaign/index.js";
 import { createSimulation, loadPlugins } from "../../sim/index.js";
+import { type RunVerdict, type Subject, THIS_THREAD } from "../../sim/runs/index.js";
 import { withRules } from "../../sim/scenario/index.js";
 
 export type Host = "a" | "b" | "c";

@@ -15,15 +15,15 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** Files that are started by their names. */
 const STARTED = {
   // The pool of threads expects it beside its own file.
-  "chunks/worker": "sim/campaign/runners/worker.ts",
-  "chunks/programs": "adapters/programs/thread.ts",
+  "chunks/worker": "sim/runs/runners/worker.ts",
+  "chunks/programs": "check/thread/thread.ts",
   "chunks/plan-worker": "sim/plan/plan-worker.ts",
   "chunks/service-worker": "sim/plan/service-worker.ts",
   "bench/alone": "bench/alone.ts",
 };
 
 /** The sources in which simulations spend their time. */
-const SIMULATING = /^(core|sim|adapters\/programs)\//;
+const SIMULATING = /^(core|sim|check\/client)\//;
 
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
   readonly bin: Readonly<Record<string, string>>;

@@ -66,6 +66,7 @@ test("the build marks every export that docs/reference/library.md doesn't list a
     "core/index":
       '/** @module */\nexport * as other from "./time.js";\nexport * as kernel from "./time.js";',
     "core/time": "export declare const SECOND = 1;\nexport declare const SECONDS = 2;\n",
+    "check/sim-exports": 'export * from "../sim/index.js";',
     "sim/index": [
       'import { long } from "./run.js";',
       'export { judge, judge as oldName, type Brief } from "./run.js";',

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
-import { findingOf } from "../../adapters/check/report/index.js";
+import { findingOf } from "../../check/report/index.js";
 import { drawFaultPlan, judge, loadScenario } from "../../sim/index.js";
 import { inProcess, startInProcess } from "../testing/in-process.js";
 import { scratch, smallScenario } from "../testing/program.js";

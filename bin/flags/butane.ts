@@ -1,5 +1,5 @@
-import { scenarioOfConfig } from "../../adapters/check/butane/index.js";
-import type { Settings } from "../../adapters/check/cluster/index.js";
+import { scenarioOfConfig } from "../../check/butane/index.js";
+import type { Settings } from "../../check/cluster/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { fileKind } from "../input/file-kind.js";
 import { keepInput, statusOf } from "../output/index.js";

@@ -1,5 +1,5 @@
 import { basename, join, relative, resolve } from "node:path";
-import { cluster } from "../../adapters/check/cluster/index.js";
+import { cluster } from "../../check/cluster/index.js";
 import {
   GO_TESTS,
   readProgram,

@@ -1,6 +1,6 @@
 /** The file in which `check --failures` keeps a failure, and which `run --failure` repeats. */
 import { z } from "zod";
-import type { Repetition } from "../../sim/campaign/index.js";
+import type { Repetition } from "../../check/search/index.js";
 import { readChoices, readText } from "../../sim/scenario/index.js";
 import { accept, refuseIn, SEED_MAX } from "./scenario.js";
 

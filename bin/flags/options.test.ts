@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { cluster } from "../../adapters/check/cluster/index.js";
+import { cluster } from "../../check/cluster/index.js";
 import { wordsOfChoices } from "../../sim/scenario/index.js";
 import { addOptions, pick, wordsOf } from "./option-table.js";
 import { addSubjectOptions, ROWS, readOptions, wordsOfPrograms } from "./options.js";

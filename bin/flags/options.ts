@@ -1,7 +1,7 @@
 /** The one value that `run` and `check` make of their flags and their options file, and its words in a printed command. */
 
 import type { Command } from "commander";
-import type { Cluster, ProgramOptions, Settings } from "../../adapters/check/cluster/index.js";
+import type { Cluster, ProgramOptions, Settings } from "../../check/cluster/index.js";
 import {
   concealRequest,
   mapRequests,

@@ -1,8 +1,8 @@
 import { Console } from "node:console";
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { ownBudget, type Settings } from "../../adapters/check/cluster/index.js";
-import { sentenceOf } from "../../adapters/check/report/index.js";
+import { ownBudget, type Settings } from "../../check/cluster/index.js";
+import { sentenceOf } from "../../check/report/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { isFields, printable } from "../../core/view/index.js";
 import {
@@ -17,7 +17,7 @@ import {
   type PropertyModule,
   type PropertyMonitor,
   type PropertySet,
-} from "../../sim/campaign/index.js";
+} from "../../sim/runs/index.js";
 import {
   nearest,
   pluginSpecOf,

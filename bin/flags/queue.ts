@@ -1,6 +1,6 @@
-import { QueueDatabase } from "../../adapters/check/queue/index.js";
 import { DatabaseError } from "../../adapters/clients/postgres/index.js";
 import { thisProgram } from "../../adapters/files/orlog/index.js";
+import { QueueDatabase } from "../../check/queue/index.js";
 import { printable } from "../../core/view/index.js";
 import { errorIn } from "../../sim/scenario/index.js";
 import { FlagError } from "./live.js";

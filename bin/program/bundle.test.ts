@@ -35,7 +35,7 @@ test.each(["bin/commands/run/run.ts", "bin/commands/check/check.ts"])(
       (each, i) => !each.startsWith("quick") && chunks[i]?.includes(`\n// ${source}\n`),
     );
     const loaded = loadedWith(join(dist, "chunks", name ?? ""));
-    expect(loaded.includes("// sim/campaign/")).toBe(true);
+    expect(loaded.includes("// sim/runs/")).toBe(true);
     expect(loaded.includes("node_modules/@grpc/")).toBe(false);
   },
 );

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { XMLParser } from "fast-xml-parser";
 import { expect, test } from "vitest";
-import { withoutCommands } from "../../adapters/check/report/index.js";
+import { withoutCommands } from "../../check/report/index.js";
 import { scratch } from "../testing/program.js";
 import { orrery } from "../testing/reused.js";
 

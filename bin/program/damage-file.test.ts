@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { orrery, scratch } from "../testing/program.js";
 
 const { at, file } = scratch();
-const MIRROR = new URL("../../adapters/programs/client/testing/mirror.mjs", import.meta.url);
+const MIRROR = new URL("../../check/client/testing/mirror.mjs", import.meta.url);
 const CLIENT = ["--write", "PUT /{key} {value}", "--read", "GET /{key}"];
 
 function flagsFor(trait: string): string[] {

@@ -1,8 +1,8 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
-import { cluster } from "../../adapters/check/cluster/index.js";
-import { THIS_THREAD } from "../../sim/campaign/index.js";
-import { endingWhenKept } from "../../sim/campaign/phases/early-audit.js";
+import { cluster } from "../../check/cluster/index.js";
+import { endingWhenKept } from "../../check/search/phases/early-audit.js";
+import { THIS_THREAD } from "../../sim/runs/index.js";
 import { NO_FAULTS } from "../../sim/scenario/index.js";
 import { scratch } from "../testing/program.js";
 import { orreryIn } from "../testing/reused.js";

@@ -4,7 +4,7 @@ import { orrery, scratch } from "../testing/program.js";
 import { warmOrrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
-const TESTING = new URL("../../adapters/programs/client/testing/", import.meta.url);
+const TESTING = new URL("../../check/client/testing/", import.meta.url);
 const PEERS = ["5100 5200", "5000 5200", "5000 5100"];
 
 function flagsOf(peers: string[]): string[] {

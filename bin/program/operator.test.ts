@@ -4,7 +4,7 @@ import { orrery, scratch } from "../testing/program.js";
 import { warmOrrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
-const MIRROR = new URL("../../adapters/programs/client/testing/mirror.mjs", import.meta.url);
+const MIRROR = new URL("../../check/client/testing/mirror.mjs", import.meta.url);
 const REQUESTS = ["--write", "PUT /{key} {value}", "--read", "GET /{key}"];
 const SNAPSHOT = `export const operate = ({ url, signal }) => fetch(url + "/snapshot", { signal }).then(() => "snapshot");`;
 const READ_AND_WRITE = `

@@ -5,7 +5,7 @@ import { scratch } from "../testing/program.js";
 import { shellIn, warmShellIn } from "../testing/shell.js";
 
 const { folder, at } = scratch();
-const SHOP = new URL("../../adapters/programs/client/testing/shop.mjs", import.meta.url);
+const SHOP = new URL("../../check/client/testing/shop.mjs", import.meta.url);
 const WITH_DATABASE = { Procfile: "web: node shop.mjs\ndb: node shop.mjs", ".env": "DB=1" };
 let projects = 0;
 

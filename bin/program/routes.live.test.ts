@@ -1,12 +1,12 @@
 import { cpSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { buildPatroni } from "../../adapters/programs/pods/api/testing/patroni.js";
 import { whyNot } from "../../property-tests/live/needs.js";
+import { buildPatroni } from "../../sim/programs/pods/api/testing/patroni.js";
 import { scratch } from "../testing/program.js";
 import { shellIn } from "../testing/shell.js";
 
 const { folder, at, file } = scratch();
-const BANK = new URL("../../adapters/programs/client/testing/bank.py", import.meta.url);
+const BANK = new URL("../../check/client/testing/bank.py", import.meta.url);
 const TESTS = "--tests 'sh smoke.sh'";
 const SQLITE = "--env STORE=sqlite";
 const COMPOSE = `services:

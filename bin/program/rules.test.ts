@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { cluster } from "../../adapters/check/cluster/index.js";
+import { cluster } from "../../check/cluster/index.js";
 import { withRuleDefaults } from "../flags/rules.js";
 import { scratch } from "../testing/program.js";
 import { orreryIn } from "../testing/reused.js";

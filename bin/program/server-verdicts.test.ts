@@ -4,7 +4,7 @@ import { orrery, scratch } from "../testing/program.js";
 import { warmOrrery } from "../testing/reused.js";
 
 const { at, file } = scratch();
-const REPLICA = new URL("../../adapters/programs/client/testing/replica.mjs", import.meta.url);
+const REPLICA = new URL("../../check/client/testing/replica.mjs", import.meta.url);
 const KILL = "[{id: 0, at: 9s, for: 2s, kind: stop-unit, host: first, unit: server.service}]";
 const CLIENT = ["--write", "PUT / {value}", "--read", "GET /"];
 

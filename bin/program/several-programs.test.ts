@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { cluster } from "../../adapters/check/cluster/index.js";
+import { cluster } from "../../check/cluster/index.js";
 import { orrery, scratch } from "../testing/program.js";
 
 const { at, file } = scratch();

@@ -91,10 +91,7 @@ test("a lost value is followed, probed, and shown with its cause", async () => {
 });
 
 test("the read of a deposed leader is told and drawn", async () => {
-  cpSync(
-    new URL("../../adapters/programs/client/testing/raft.mjs", import.meta.url),
-    at("raft.mjs"),
-  );
+  cpSync(new URL("../../check/client/testing/raft.mjs", import.meta.url), at("raft.mjs"));
   file("Procfile", "a: node raft.mjs\nb: node raft.mjs\nc: node raft.mjs");
   const plan = ["[a], [b, c]", "[b], [a, c]", "[c], [a, b]"].map(
     (sides, i) => `{at: ${6 + 10 * i}s, for: 8s, kind: partition, between: [${sides}]}`,

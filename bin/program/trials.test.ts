@@ -4,7 +4,7 @@ import { scratch } from "../testing/program.js";
 import { shellIn, warmShellIn } from "../testing/shell.js";
 
 const { folder, at } = scratch();
-const LEDGER = new URL("../../adapters/programs/client/testing/ledger.mjs", import.meta.url);
+const LEDGER = new URL("../../check/client/testing/ledger.mjs", import.meta.url);
 const TRANSFER = "--step 'POST /transfers/{key}' --view 'GET /accounts/{key}'";
 const NOTE = "--step 'POST /notes {value}' --view 'GET /notes'";
 const POST = "--step 'POST /posts {value}' --view 'GET /posts/{id}'";

@@ -1,21 +1,13 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
-import {
-  deployment,
-  object,
-  service,
-  textOf,
-} from "../../adapters/check/manifests/testing/objects.js";
-import { buildPatroni } from "../../adapters/programs/pods/api/testing/patroni.js";
+import { deployment, object, service, textOf } from "../../check/manifests/testing/objects.js";
 import { whyNot } from "../../property-tests/live/needs.js";
+import { buildPatroni } from "../../sim/programs/pods/api/testing/patroni.js";
 import { scratch } from "../testing/program.js";
 import { shellIn } from "../testing/shell.js";
 
 const { folder, at, file } = scratch();
-const NOTES = readFileSync(
-  new URL("../../adapters/programs/client/testing/notes.py", import.meta.url),
-  "utf8",
-);
+const NOTES = readFileSync(new URL("../../check/client/testing/notes.py", import.meta.url), "utf8");
 const FIRST = `CREATE TABLE notes (key text, body text, tag text)\nCREATE TABLE invoices (payer text)\n`;
 const ADD = "ALTER TABLE notes ADD COLUMN color text";
 const DROP = "ALTER TABLE notes DROP COLUMN tag";

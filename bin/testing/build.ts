@@ -25,11 +25,11 @@ const KEPT = ".kept";
 const BROWSER = "viz/dashboard/browser";
 
 /** What the lab puts onto its hosts. */
-const LAB_FILES = ["guard", "adapters/lab/etcd"];
+const LAB_FILES = ["guard", "property-tests/lab/etcd"];
 
 /** Each thread loads its modules again, which takes longer than what most tests ask of it. */
 const THREADS = [
-  "sim/campaign/runners/worker.js",
+  "sim/runs/runners/worker.js",
   "sim/plan/plan-worker.js",
   "sim/plan/service-worker.js",
 ];

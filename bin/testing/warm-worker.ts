@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { execute, type Runner } from "../../sim/campaign/index.js";
+import { execute, type Runner } from "../../sim/runs/index.js";
 import { lendWorker } from "../commands/check/runners.js";
 
 /** Executes runs as a thread of the pool does, but in this one, which keeps the programs' thread. Nothing watches for a run that hangs. */

@@ -1,4 +1,4 @@
-import { hasProgram } from "../../adapters/lab/index.js";
+import { hasProgram } from "../lab/index.js";
 
 /** Each program, and the package of Debian that has it. */
 const PROGRAMS = {

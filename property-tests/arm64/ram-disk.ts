@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { COMPARED_PROGRAMS } from "../../adapters/programs/native/testing/compared.js";
+import { COMPARED_PROGRAMS } from "../../sim/programs/native/testing/compared.js";
 import { output } from "../testing/debian.js";
 import { archive, type Kit } from "./kit.js";
 
@@ -49,11 +49,11 @@ function addPrograms(into: string): void {
   mkdirSync(join(into, "compared"));
   for (const words of COMPARED_PROGRAMS) {
     const [name = "", ...options] = words.split(" ");
-    const source = join(CHECKOUT, "adapters/programs/native/testing", `${name}.c`);
+    const source = join(CHECKOUT, "sim/programs/native/testing", `${name}.c`);
     compile(source, `compared/${words.replaceAll(" ", "")}`, options);
   }
   for (const name of ["addresses", "confine"])
-    compile(join(CHECKOUT, "adapters/programs/native/testing", `${name}.c`), name, []);
+    compile(join(CHECKOUT, "sim/programs/native/testing", `${name}.c`), name, []);
   compile("chance.c", "chance", []);
   compile("spins.c", "spins", ["-no-pie"]);
   compile("stack.c", "stack", ["-g", "-O2"]);

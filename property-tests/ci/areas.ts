@@ -12,24 +12,25 @@ interface Area {
 
 export const AREAS: Readonly<Record<string, Area>> = {
   checks: {
-    paths: `adapters/check/ sim/campaign/ adapters/programs/client/ adapters/programs/statements/ adapters/programs/gates/
+    paths: `check/ sim/runs/ sim/programs/statements/ sim/programs/gates/
       bin/commands/check/ bin/program/ bench/consensus/ property-tests/check property-tests/examples/ property-tests/found-bugs/`,
     steps: "found-bugs finds-bug",
     suites: "programs",
   },
-  engines: { paths: "adapters/programs/", steps: "tests-new-node" },
-  go: { paths: "sim/go/ adapters/programs/go/ bin/commands/check/go" },
+  engines: {
+    paths: "sim/programs/ check/thread/ adapters/serve/members/",
+    steps: "tests-new-node",
+  },
+  go: { paths: "sim/go/ sim/programs/go/ bin/commands/check/go" },
   containers: {
-    paths: `adapters/check/compose/ adapters/check/butane/ sim/images/ sim/cache/ adapters/programs/native/container
-      adapters/programs/native/unit-container adapters/programs/native/restarts property-tests/docker/`,
+    paths: `check/compose/ check/butane/ sim/images/ sim/cache/ sim/programs/native/container
+      sim/programs/native/unit-container sim/programs/native/restarts property-tests/docker/`,
   },
   pods: {
-    paths:
-      "adapters/check/manifests/ adapters/programs/pods/ core/models/kubelet/ property-tests/kubelets/",
+    paths: "check/manifests/ sim/programs/pods/ core/models/kubelet/ property-tests/kubelets/",
   },
   queue: {
-    paths:
-      "adapters/check/queue/ adapters/clients/postgres/ bin/commands/worker/ property-tests/live/queue",
+    paths: "check/queue/ adapters/clients/postgres/ bin/commands/worker/ property-tests/live/queue",
   },
   simulator: {
     paths: `sim/ scenarios/ bin/commands/run/ bin/program/run bin/program/scenarios bin/program/plugins property-tests/arbitraries/
@@ -63,7 +64,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     suites: "nebraska nebraska-http nebraska-api fcos-graph fleetlock",
   },
   "driver and lab": {
-    paths: `adapters/twin/ adapters/lab/ adapters/live/ adapters/clients/ sim/twin/ core/operate/ core/rules/ guard/ viz/status/
+    paths: `adapters/twin/ property-tests/lab/ adapters/live/ adapters/clients/ sim/twin/ core/operate/ core/rules/ guard/ viz/status/
       bin/commands/rollout/ bin/commands/status/ bin/commands/drive/ bin/commands/observe/ bin/program/way-back
       property-tests/live/ property-tests/rollouts/`,
   },

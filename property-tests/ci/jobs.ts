@@ -10,7 +10,7 @@ export interface Job {
 }
 
 export const isTest = (path: string): boolean =>
-  /^(?:core|sim|adapters|viz|property-tests|bench|bin)\/.*\.test\.tsx?$/.test(path);
+  /^(?:core|sim|adapters|viz|check|property-tests|bench|bin)\/.*\.test\.tsx?$/.test(path);
 
 /** Campaigns of the soak. They wait for a variable that only the soak sets, or compare the frozen model of fleet with the real one. */
 const OF_SOAK =

@@ -6,7 +6,7 @@ import {
   type Snapshot,
 } from "../../core/models/kubernetes/index.js";
 import type { DrainPolicy, RolloutFact } from "../../core/operate/rollout/index.js";
-import { createSimulation } from "../../sim/campaign/index.js";
+import { createSimulation } from "../../sim/runs/index.js";
 import { parseScenario, storeCluster } from "../../sim/scenario/index.js";
 import { snapshotOf } from "./kubernetes.js";
 import type { Report, Suite } from "./suite.js";

@@ -8,7 +8,7 @@ import {
   propertiesOf,
   runWatched,
   sentenceOf,
-} from "../../adapters/check/cluster/index.js";
+} from "../../check/cluster/index.js";
 import { loadPlugins } from "../../sim/simulation/index.js";
 import type { Report, Suite } from "./suite.js";
 

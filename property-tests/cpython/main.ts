@@ -3,8 +3,8 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { cluster } from "../../adapters/check/cluster/index.js";
-import { runLives } from "../../adapters/programs/native/testing/run.js";
+import { cluster } from "../../check/cluster/index.js";
+import { runLives } from "../../sim/programs/native/testing/run.js";
 import { NEWEST_RULES, withRules } from "../../sim/scenario/index.js";
 import { integer, runCommand } from "../command-line.js";
 import { KNOWN_DIFFERENCES } from "./known.js";

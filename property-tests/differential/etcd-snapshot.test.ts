@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { readSnapshotFile, writeSnapshotFile } from "../../adapters/clients/etcd/index.js";
-import { hasProgram } from "../../adapters/lab/index.js";
 import {
   bucketsOf,
   type ClientRequest,
@@ -18,6 +17,7 @@ import {
   startCluster,
   type TestCluster,
 } from "../../core/models/etcd/testing/cluster.js";
+import { hasProgram } from "../lab/index.js";
 import { EtcdServer } from "../live/etcd-server.js";
 import { whyNot } from "../live/needs.js";
 

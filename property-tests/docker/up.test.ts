@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { readComposeVersions } from "../../adapters/check/compose/index.js";
 import { scratch } from "../../bin/testing/program.js";
+import { readComposeVersions } from "../../check/compose/index.js";
 import { CHANGES, effectOf, writeChange, writeImages } from "./testing/changes.js";
 
 const { folder, at } = scratch();

@@ -1,6 +1,11 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { type FleetProfile, loadScenario, runCampaign, type Scenario } from "../../sim/index.js";
+import {
+  type FleetProfile,
+  loadScenario,
+  runCampaign,
+  type Scenario,
+} from "../../check/sim-exports.js";
 import { integer, runCommand } from "../command-line.js";
 
 const FOLDER = "scenarios/fleet/history";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OpenSshShell, shellWord } from "../../adapters/clients/ssh/index.js";
-import { labDown, labPaths, labUp, testLabSettings } from "../../adapters/lab/index.js";
+import { labDown, labPaths, labUp, testLabSettings } from "../lab/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { writeJumpConfig } from "./jump-host.js";
 import { whyNot } from "./needs.js";

@@ -4,14 +4,6 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
 import { SshConnection } from "../../adapters/clients/ssh/index.js";
-import {
-  type LabHost,
-  labDown,
-  labKill,
-  labPaths,
-  labUp,
-  testLabSettings,
-} from "../../adapters/lab/index.js";
 import { SECOND } from "../../core/kernel/index.js";
 import {
   type NamedUnit,
@@ -19,6 +11,7 @@ import {
   reachableSchedules,
   requirements,
 } from "../../core/models/fleet/index.js";
+import { type LabHost, labDown, labKill, labPaths, labUp, testLabSettings } from "../lab/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { whyNot } from "./needs.js";
 import { Orrery, readLog, rederiveFile, until } from "./program.js";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type LabSettings, labPaths } from "../../adapters/lab/index.js";
+import { type LabSettings, labPaths } from "../lab/index.js";
 
 /**
  * Writes a configuration of ssh as operators have it, and returns its path. The aliases h1, h2, … log in as

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { hasProgram, whyNoLab } from "../../adapters/lab/index.js";
 import { HAS_NATIVE_ENGINE } from "../../sim/images/index.js";
+import { hasProgram, whyNoLab } from "../lab/index.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 import { postgresFolder } from "./postgres-server.js";
 

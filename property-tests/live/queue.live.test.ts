@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { cluster } from "../../adapters/check/cluster/index.js";
+import { scratch } from "../../bin/testing/program.js";
+import { cluster } from "../../check/cluster/index.js";
 import {
   type CampaignSpec,
   OverflowRunner,
@@ -12,10 +13,9 @@ import {
   QueueRunner,
   type QueueTask,
   QueueWorker,
-} from "../../adapters/check/queue/index.js";
-import { scratch } from "../../bin/testing/program.js";
-import { type RunVerdict, THIS_THREAD, verdictOfCrash } from "../../sim/campaign/index.js";
+} from "../../check/queue/index.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
+import { type RunVerdict, THIS_THREAD, verdictOfCrash } from "../../sim/runs/index.js";
 import { whyNot } from "./needs.js";
 import { startPooler, startRelay } from "./postgres-front.js";
 import { PostgresServer } from "./postgres-server.js";

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { labDown, labOstree, labOstreeRelease, labUp } from "../../adapters/lab/index.js";
+import { labDown, labOstree, labOstreeRelease, labUp } from "../lab/index.js";
 import { whyNot } from "./needs.js";
 import { RolloutLab, settings } from "./rollout-lab.js";
 

@@ -2,14 +2,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
-import {
-  ETCD_LINES,
-  type EtcdLine,
-  type LabHost,
-  labDown,
-  labUp,
-} from "../../adapters/lab/index.js";
 import { bootedSlot, type Survey } from "../../core/operate/status/index.js";
+import { ETCD_LINES, type EtcdLine, type LabHost, labDown, labUp } from "../lab/index.js";
 import { whyNot } from "./needs.js";
 import { Orrery, readLog, until } from "./program.js";
 import { type Driver, paths, RolloutLab, settings } from "./rollout-lab.js";

@@ -5,17 +5,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inject } from "vitest";
 import { OpenSshShell, shellWord } from "../../adapters/clients/ssh/index.js";
-import {
-  type LabDefect,
-  type LabHost,
-  labImage,
-  labPaths,
-  testLabSettings,
-} from "../../adapters/lab/index.js";
 import { readStatus } from "../../adapters/twin/status/index.js";
 import type { RolloutFact } from "../../core/operate/rollout/index.js";
 import type { HostStatus } from "../../core/operate/status/index.js";
 import type { Rehearsal } from "../../sim/twin/index.js";
+import { type LabDefect, type LabHost, labImage, labPaths, testLabSettings } from "../lab/index.js";
 import { LabClient } from "./lab-client.js";
 import { Orrery, until } from "./program.js";
 

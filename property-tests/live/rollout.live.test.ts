@@ -2,16 +2,9 @@ import { copyFileSync, readFileSync, rmSync, statSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import {
-  type LabDefect,
-  labDown,
-  labImage,
-  labKill,
-  labOn,
-  labUp,
-} from "../../adapters/lab/index.js";
 import { bootedSlot } from "../../core/operate/status/index.js";
 import type { CaseName } from "../../sim/twin/index.js";
+import { type LabDefect, labDown, labImage, labKill, labOn, labUp } from "../lab/index.js";
 import { whyNot } from "./needs.js";
 import { Orrery, rederiveFile, until } from "./program.js";
 import { type Driver, paths, RolloutLab, settings } from "./rollout-lab.js";

@@ -1,15 +1,15 @@
 import { spawnSync } from "node:child_process";
 import { dirname } from "node:path";
 import { describe, expect, test } from "vitest";
+import { readStatus } from "../../adapters/twin/status/index.js";
+import type { HostStatus } from "../../core/operate/status/index.js";
 import {
   buildEtcd,
   ETCD_LINES,
   type EtcdLine,
   ensureEtcdCertificates,
   testLabSettings,
-} from "../../adapters/lab/index.js";
-import { readStatus } from "../../adapters/twin/status/index.js";
-import type { HostStatus } from "../../core/operate/status/index.js";
+} from "../lab/index.js";
 import { whyNot } from "./needs.js";
 
 const reason = whyNot("namespaces");

@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { type LabDefect, labDown, labKill, labUp, vmImage } from "../../adapters/lab/index.js";
+import { type LabDefect, labDown, labKill, labUp, vmImage } from "../lab/index.js";
 import { paths, RolloutLab, settings } from "./rollout-lab.js";
 
 /** `npm run soak -- --only vm` sets it, in a network namespace of its own. The tests take too long for CI. */

@@ -1,6 +1,6 @@
 import { formatDiagnostic, type LogRecord, MINUTE, SECOND } from "../../core/kernel/index.js";
 import type { HostLook, RolloutEnded } from "../../core/operate/rollout/index.js";
-import { createSimulation } from "../../sim/campaign/index.js";
+import { createSimulation } from "../../sim/runs/index.js";
 import { parseScenario } from "../../sim/scenario/index.js";
 import type { Rollout } from "./arbitrary.js";
 import { REPAIR_AT, scenarioText } from "./scenario.js";

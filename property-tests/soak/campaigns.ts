@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { hasProgram, whyNoLab, whyNoVm } from "../../adapters/lab/index.js";
 import { whyNoArm64 } from "../arm64/needs.js";
 import { whyNoCpythonTests } from "../cpython/python.js";
+import { hasProgram, whyNoLab, whyNoVm } from "../lab/index.js";
 import { whyNoLoopDisks } from "../live/needs.js";
 import { whyNoKubernetes } from "../oracles/kubernetes/lab.js";
 

@@ -8,11 +8,12 @@ const at = (path: string) => new URL(`../../${path}`, import.meta.url);
 const KNOBS = /_(RUNS|CASES|KILLS|REQUESTS|LAB_HOSTS|SCREENSHOTS|BUGS|NAME|PYTHONS)$/;
 
 test("CI or the soak sets each variable that a test waits for", () => {
-  const variables = ["core", "sim", "adapters", "viz", "property-tests", "bin"].flatMap((top) =>
-    readdirSync(at(top), { recursive: true, encoding: "utf8" })
-      .filter((file) => /\.test\.tsx?$/.test(file))
-      .map((file) => readFileSync(at(`${top}/${file}`), "utf8"))
-      .flatMap((text) => text.match(/(?<=process\.env\.|program\(")ORRERY_\w+/g) ?? []),
+  const variables = ["core", "sim", "adapters", "viz", "check", "property-tests", "bin"].flatMap(
+    (top) =>
+      readdirSync(at(top), { recursive: true, encoding: "utf8" })
+        .filter((file) => /\.test\.tsx?$/.test(file))
+        .map((file) => readFileSync(at(`${top}/${file}`), "utf8"))
+        .flatMap((text) => text.match(/(?<=process\.env\.|program\(")ORRERY_\w+/g) ?? []),
   );
   expect(variables).toContain("ORRERY_ROLLOUT_ALL");
   const setters = readFileSync(at(".ci/run"), "utf8") + JSON.stringify(CAMPAIGNS);

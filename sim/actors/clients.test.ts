@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { sampled } from "../../core/kernel/testing/sample.js";
-import { judge } from "../campaign/index.js";
 import { drawFaultPlan } from "../faults/index.js";
+import { judge } from "../runs/index.js";
 import {
   type BugName,
   type Fault,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../../core/kernel/index.js";
-import { createSimulation } from "../campaign/index.js";
+import { createSimulation } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 function simulate(timeline: string, defects = "") {

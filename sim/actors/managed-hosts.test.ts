@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
 import type { Step } from "../../core/operate/rollout/index.js";
-import { createSimulation } from "../campaign/index.js";
+import { createSimulation } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 /** One host with RAUC, and a driver without any care. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../core/kernel/index.js";
-import { createSimulation } from "../campaign/index.js";
+import { createSimulation } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 /** All that looks at the busy members h-1 (the leader), h-2 and h-3 show between 4 s and 6 s. */

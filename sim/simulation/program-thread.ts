@@ -56,7 +56,7 @@ function loaderOptions(): string[] {
 function entry(): URL {
   const isSource = import.meta.url.endsWith(".ts");
   const isBundled = !/\/program-thread\.[jt]s$/.test(import.meta.url);
-  const unbundled = `../../adapters/programs/thread.${isSource ? "ts" : "js"}`;
+  const unbundled = `../../check/thread/thread.${isSource ? "ts" : "js"}`;
   const file = new URL(isBundled ? "./programs.js" : unbundled, import.meta.url);
   const api = isSource ? JSON.stringify(import.meta.resolve("tsx/esm/api")) : "";
   const code = `import { workerData } from "node:worker_threads";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { chance, createGenerator, nextBetween, pick } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
 import type { HostReading, HostStatus, SlotStatus } from "../../core/operate/status/index.js";
-import { createSimulation } from "../campaign/index.js";
+import { createSimulation } from "../runs/index.js";
 import { parseScenario, parseStatusFile } from "../scenario/index.js";
 import { hostsIn } from "./recorded.js";
 import { scenarioFrom } from "./scenario-from.js";

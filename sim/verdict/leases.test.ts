@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { judge } from "../campaign/index.js";
+import { judge } from "../runs/index.js";
 import { type BugName, parseScenario } from "../scenario/index.js";
 
 const CONFIG = JSON.stringify(readFileSync("scenarios/etcd/three.cloud-config", "utf8"));

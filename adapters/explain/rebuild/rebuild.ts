@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { judge } from "../../../sim/campaign/index.js";
+import { judge } from "../../../sim/runs/index.js";
 import { parseScenario, type Scenario, variantOf } from "../../../sim/scenario/index.js";
 import type { Problem } from "../../../viz/analysis/incident/index.js";
 import {

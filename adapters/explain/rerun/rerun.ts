@@ -1,6 +1,6 @@
 import type { LogRecord, Micros, NodeIndex, Parsed } from "../../../core/kernel/index.js";
 import type { TraceEvent } from "../../../core/models/raft/index.js";
-import { createSimulation, type RunOrigin } from "../../../sim/campaign/index.js";
+import { createSimulation, type RunOrigin } from "../../../sim/runs/index.js";
 import { errorIn, faultPlanFromJson, scenarioFromJson } from "../../../sim/scenario/index.js";
 import {
   interventionFromJson,

@@ -1,5 +1,5 @@
 import { formatTime } from "../../../core/view/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
+import type { RunOrigin } from "../../../sim/runs/index.js";
 import {
   counterfactual,
   type HostSpec,

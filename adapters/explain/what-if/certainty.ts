@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
+import type { RunOrigin } from "../../../sim/runs/index.js";
 import type { Problem } from "../../../viz/analysis/incident/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";

@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { createSimulation, type RunOrigin, runHeader } from "../../../sim/campaign/index.js";
+import { createSimulation, type RunOrigin, runHeader } from "../../../sim/runs/index.js";
 import { latestEndOf } from "../../../sim/simulation/index.js";
 import {
   bootsOf,

@@ -1,5 +1,5 @@
 import type { Parsed } from "../../../core/kernel/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
+import type { RunOrigin } from "../../../sim/runs/index.js";
 import { failedIn } from "../../../sim/scenario/index.js";
 import { isImported, type Problem } from "../../../viz/analysis/incident/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";

@@ -1,4 +1,4 @@
-import type { RunOrigin } from "../../../sim/campaign/index.js";
+import type { RunOrigin } from "../../../sim/runs/index.js";
 import { type Problem, problemsIn } from "../../../viz/analysis/incident/index.js";
 import { cutShort, type Timeline } from "../../../viz/analysis/timeline/index.js";
 import type { Budget } from "./budget.js";

@@ -1,5 +1,5 @@
 import { fieldsOf } from "../../../core/view/index.js";
-import type { RunOrigin } from "../../../sim/campaign/index.js";
+import type { RunOrigin } from "../../../sim/runs/index.js";
 import type { Action, TimelineEntry } from "../../../sim/scenario/index.js";
 import { defectSuspect, suspectOf } from "../../../viz/analysis/incident/index.js";
 import { facts, type LoggedFact, type Timeline } from "../../../viz/analysis/timeline/index.js";

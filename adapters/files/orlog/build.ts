@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { LogCreator } from "../../../core/kernel/index.js";
@@ -7,8 +7,19 @@ import type { LogCreator } from "../../../core/kernel/index.js";
 /** What {@link thisProgram} returns in a bundle, which lacks the files that it reads. */
 declare const ORRERY_PROGRAM: Program | undefined;
 
-/** The folders whose code decides how a run goes. */
-const DECISIVE = ["core", "sim"];
+/**
+ * The folders whose code decides how a run goes: the simulator, and all that the thread of programs loads. The import test keeps
+ * this list complete.
+ */
+export const DECISIVE: readonly string[] = [
+  "core",
+  "sim",
+  "check/thread",
+  "check/client",
+  "adapters/serve/members",
+  "adapters/protocols/etcd",
+  "adapters/clients",
+];
 
 /** The folders whose code decides what an index says about a log. */
 const INDEXING = ["core", "viz/analysis/timeline", "adapters/files/orlog"];
@@ -52,12 +63,21 @@ function packageVersion(): string {
   return (JSON.parse(text) as { readonly version: string }).version;
 }
 
-/** A hash of the code, because two builds of one version may differ. */
+/**
+ * A hash of the code, because two builds of one version may differ. It includes the lock file, because libraries such as a parser
+ * of HTTP/2's headers are bundled. Only a checkout has that file, and an installed package has its hash from the build.
+ */
 function fingerprint(folders: readonly string[]): string {
   const hash = createHash("sha256");
   for (const folder of folders) addFolder(hash, join(ROOT, folder));
+  const lockFile = join(ROOT, "package-lock.json");
+  if (existsSync(lockFile)) hash.update(readFileSync(lockFile));
   return hash.digest("hex").slice(0, 8);
 }
+
+/** Go's overlay counts too, because it is compiled into users' programs. */
+const isCode = (name: string): boolean =>
+  [extname(HERE), ".go"].includes(extname(name)) && !name.includes(".test.");
 
 function addFolder(hash: ReturnType<typeof createHash>, folder: string): void {
   const entries = readdirSync(folder, { withFileTypes: true });
@@ -65,8 +85,6 @@ function addFolder(hash: ReturnType<typeof createHash>, folder: string): void {
   for (const entry of entries) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) addFolder(hash, path);
-    else if (extname(entry.name) === extname(HERE) && !entry.name.includes(".test.")) {
-      hash.update(entry.name).update(readFileSync(path));
-    }
+    else if (isCode(entry.name)) hash.update(entry.name).update(readFileSync(path));
   }
 }

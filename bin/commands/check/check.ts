@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { allocateYoung } from "../../../sim/campaign/index.js";
+import { allocateYoung } from "../../../sim/runs/index.js";
 import { withConfig } from "../../flags/butane.js";
 import { inputOf } from "../../flags/inputs.js";
 import { addOptions } from "../../flags/option-table.js";

@@ -6,7 +6,7 @@ import { shellIn } from "../../testing/shell.js";
 
 const { folder, at, file } = scratch();
 cpSync(
-  new URL("../../../adapters/programs/native/testing/sql-store.py", import.meta.url),
+  new URL("../../../sim/programs/native/testing/sql-store.py", import.meta.url),
   at("store.py"),
 );
 
@@ -55,10 +55,7 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
 test.skipIf(whyNot("databases"))(
   "without images, a native program reaches each database by the name of its service, with its tables",
   async () => {
-    cpSync(
-      new URL("../../../adapters/programs/client/testing/shop.mjs", import.meta.url),
-      at("shop.mjs"),
-    );
+    cpSync(new URL("../../../check/client/testing/shop.mjs", import.meta.url), at("shop.mjs"));
     file("init.sql", "CREATE TABLE plants (species text);");
     const probes = "psql -h db -U shop -c 'TABLE plants' && redis-cli -h cache ping | grep PONG";
     file(

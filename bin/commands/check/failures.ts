@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { SubjectReport } from "../../../adapters/check/report/index.js";
+import type { SubjectReport } from "../../../check/report/index.js";
+import { type EarlierFailure, repetitionOf } from "../../../check/search/index.js";
 import { printable } from "../../../core/view/index.js";
-import { type EarlierFailure, type RunVerdict, repetitionOf } from "../../../sim/campaign/index.js";
 import { writeFaultPlan } from "../../../sim/faults/index.js";
+import type { RunVerdict } from "../../../sim/runs/index.js";
 import { parseFaultPlan, type Scenario } from "../../../sim/scenario/index.js";
 import { keptFailureText, readKeptFailure } from "../../flags/kept-failure.js";
 import { refuseIn } from "../../flags/scenario.js";

@@ -1,15 +1,14 @@
-import { formatDiagnostic } from "../../../core/kernel/index.js";
 import {
-  addTested,
   type CheckLimits,
   type CheckResult,
   type CheckRow,
   mainFailureOf,
-  NOTHING_TESTED,
   type Runners,
   runCheck,
   Tally,
-} from "../../../sim/campaign/index.js";
+} from "../../../check/search/index.js";
+import { formatDiagnostic } from "../../../core/kernel/index.js";
+import { addTested, NOTHING_TESTED } from "../../../sim/runs/index.js";
 import { loadPlugins } from "../../../sim/simulation/index.js";
 import { scenarioOfTests, testedPackages } from "../../flags/go-tests.js";
 import { type Options, wordsOfPrograms } from "../../flags/options.js";

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { PROGRAM, ROOT, scratch, spawned } from "../../testing/program.js";
 
-const PAIRS = join(ROOT, "adapters/programs/go/testing");
+const PAIRS = join(ROOT, "sim/programs/go/testing");
 const { at, file, folder } = scratch();
 const orrery = (cwd: string, line: string, node = PROGRAM[0]) =>
   spawned(node, [PROGRAM[1], ...line.split(" ")], cwd).ended;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { AuditResult } from "../../../sim/campaign/index.js";
+import type { AuditResult } from "../../../sim/runs/index.js";
 import type { Options } from "../../flags/options.js";
 import { questionAfter, wordsWith } from "./next-command.js";
 

@@ -1,5 +1,5 @@
 /** A check of a folder that has no verdict asks for one thing, in a command with words in capitals for the user to replace. */
-import type { AuditResult, Lack } from "../../../sim/campaign/index.js";
+import type { AuditResult, Lack } from "../../../sim/runs/index.js";
 import { type Options, wordsOfPrograms } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";
 

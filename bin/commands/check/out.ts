@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import { type LogSink, LogWriter, writeProblem } from "../../../adapters/files/orlog/index.js";
 import {
   type FailedRun,
   headerOf,
@@ -8,19 +9,12 @@ import {
   settingsOf,
   testText,
   type WrittenFailure,
-} from "../../../adapters/check/report/index.js";
-import { type LogSink, LogWriter, writeProblem } from "../../../adapters/files/orlog/index.js";
+} from "../../../check/report/index.js";
+import { type ShrunkScenario, writeScenario } from "../../../check/search/index.js";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { printable, TRACE_FILE } from "../../../core/view/index.js";
-import {
-  type Broken,
-  judge,
-  type RunOrigin,
-  runToEnd,
-  type ShrunkScenario,
-  writeScenario,
-} from "../../../sim/campaign/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
+import { type Broken, judge, type RunOrigin, runToEnd } from "../../../sim/runs/index.js";
 import { type Scenario, writeDuration } from "../../../sim/scenario/index.js";
 import { defaultInvariants } from "../../../sim/simulation/index.js";
 import { accept, modeWords } from "../../flags/scenario.js";

@@ -5,9 +5,10 @@ import {
   drillProgress,
   drillReports,
   withoutCommands,
-} from "../../../adapters/check/report/index.js";
+} from "../../../check/report/index.js";
+import { type CheckLimits, faultsFor } from "../../../check/search/index.js";
 import { counted, printable } from "../../../core/view/index.js";
-import { type CheckLimits, faultsFor, type RunVerdict } from "../../../sim/campaign/index.js";
+import type { RunVerdict } from "../../../sim/runs/index.js";
 import { optimize } from "../../../sim/threads/index.js";
 import type { Input } from "../../flags/inputs.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";

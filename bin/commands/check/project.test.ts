@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { variablesOf } from "../../../adapters/check/procfile/index.js";
+import { variablesOf } from "../../../check/procfile/index.js";
 import { buildImage } from "../../../sim/images/testing.js";
 import type { Options } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";

@@ -4,13 +4,13 @@ import { existsSync } from "node:fs";
 import { devNull } from "node:os";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { stringify } from "yaml";
-import { readCompose, surveyCompose } from "../../../adapters/check/compose/index.js";
+import { readCompose, surveyCompose } from "../../../check/compose/index.js";
 import {
   installCommandFor,
   isInstalled,
   namedDatabases,
   variablesOf,
-} from "../../../adapters/check/procfile/index.js";
+} from "../../../check/procfile/index.js";
 import {
   composeFileIn,
   entriesIn,
@@ -23,7 +23,7 @@ import {
   shellVariablesIn,
   startFileIn,
   urlsInSettings,
-} from "../../../adapters/check/project/index.js";
+} from "../../../check/project/index.js";
 import { printable } from "../../../core/view/index.js";
 import { readText, type Scenario } from "../../../sim/scenario/index.js";
 import { longOf, wordsOf } from "../../flags/option-table.js";

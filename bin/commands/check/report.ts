@@ -13,20 +13,20 @@ import {
   testGaps,
   unrepeatedIn,
   unusedReports,
-} from "../../../adapters/check/report/index.js";
+} from "../../../check/report/index.js";
 import {
   type CheckFinding,
   type CheckRow,
   type Investigation,
   investigate,
-  isProperty,
   mainFailureOf,
   type ShrunkFailure,
   type ShrunkScenario,
   scenarioOfFailure,
   toldFailures,
-} from "../../../sim/campaign/index.js";
+} from "../../../check/search/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
+import { isProperty } from "../../../sim/runs/index.js";
 import { withTrial } from "../../../sim/scenario/index.js";
 import { lostValueOf } from "../../../viz/analysis/incident/index.js";
 import { inputOf } from "../../flags/inputs.js";

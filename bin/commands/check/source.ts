@@ -1,4 +1,4 @@
-import type { ScenarioSource } from "../../../sim/campaign/index.js";
+import type { ScenarioSource } from "../../../check/search/index.js";
 import {
   counterfactual,
   parseScenario,

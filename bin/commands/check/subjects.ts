@@ -1,8 +1,4 @@
-import {
-  affordableInvariants,
-  type Subject,
-  suiteInvariants,
-} from "../../../sim/campaign/index.js";
+import { affordableInvariants, type Subject, suiteInvariants } from "../../../sim/runs/index.js";
 import { counterfactual, type Scenario, variantOf } from "../../../sim/scenario/index.js";
 import { INPUTS, inputOf, SERVED } from "../../flags/inputs.js";
 import { wordsOf } from "../../flags/option-table.js";

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
-import { createSimulation, runHeader } from "../../../sim/campaign/index.js";
+import { createSimulation, runHeader } from "../../../sim/runs/index.js";
 import { latestEndOf } from "../../../sim/simulation/index.js";
 import { explainHost, explainServer } from "../../../viz/analysis/explain/index.js";
 import {

@@ -1,7 +1,8 @@
 /** `orrery init FOLDER`: finds what the check of a folder would find, and writes it down for the owner to edit. */
 import { join } from "node:path";
+import { explore } from "../../../check/search/index.js";
 import { printable } from "../../../core/view/index.js";
-import { explore, Pool, type RunVerdict } from "../../../sim/campaign/index.js";
+import { Pool, type RunVerdict } from "../../../sim/runs/index.js";
 import { type Scenario, withMaxWrites } from "../../../sim/scenario/index.js";
 import type { Options } from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";

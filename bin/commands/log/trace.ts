@@ -3,7 +3,7 @@ import { InvalidArgumentError } from "commander";
 import { originOf } from "../../../adapters/explain/rerun/index.js";
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { fieldsOf, formatTime, printable, type TraceNote } from "../../../core/view/index.js";
-import { evidenceFromThread, type Probe } from "../../../sim/campaign/index.js";
+import { evidenceFromThread, type Probe } from "../../../sim/runs/index.js";
 import { lostValueOf, verdictIn, withEvents } from "../../../viz/analysis/incident/index.js";
 import { facts } from "../../../viz/analysis/timeline/index.js";
 import { accept, EXIT, refuseIn } from "../../flags/scenario.js";

@@ -7,7 +7,7 @@ import {
   type RolloutEnded,
   type RolloutFact,
 } from "../../../core/operate/rollout/index.js";
-import { createSimulation, runHeader, runToEnd } from "../../../sim/campaign/index.js";
+import { createSimulation, runHeader, runToEnd } from "../../../sim/runs/index.js";
 import { NO_FAULTS, type Scenario, scenarioFromJson } from "../../../sim/scenario/index.js";
 import {
   RehearsalModel,

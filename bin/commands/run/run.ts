@@ -1,6 +1,7 @@
 import { dirname } from "node:path/posix";
 import { type Command, Help } from "commander";
-import { type Property, WatchedRun } from "../../../adapters/check/cluster/index.js";
+import { LogWriter } from "../../../adapters/files/orlog/index.js";
+import { type Property, WatchedRun } from "../../../check/cluster/index.js";
 import {
   findingOf,
   podLines,
@@ -12,24 +13,22 @@ import {
   testLines,
   trialRunLines,
   writesSentence,
-} from "../../../adapters/check/report/index.js";
-import { LogWriter } from "../../../adapters/files/orlog/index.js";
+} from "../../../check/report/index.js";
+import { mayAuditEarly, withAuditAt } from "../../../check/search/index.js";
 import { LogEncoder, type LogRecord, type Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
+import { drawFaultPlan } from "../../../sim/faults/index.js";
+import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import {
   type AuditResult,
   type Broken,
   createSimulation,
   keepHeapSmall,
-  mayAuditEarly,
   NOTHING_TESTED,
   type RunOrigin,
   runHeader,
   type TestedRequests,
-  withAuditAt,
-} from "../../../sim/campaign/index.js";
-import { drawFaultPlan } from "../../../sim/faults/index.js";
-import { whyNeverQuiet } from "../../../sim/quiet/index.js";
+} from "../../../sim/runs/index.js";
 import {
   hasTrials,
   type Scenario,

@@ -18,7 +18,7 @@ import { loadScenario, NO_FAULTS } from "../../../sim/index.js";
 const run = promisify(execFile);
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const CLIENTS = path("../../testing/clients");
-const GO_MODULE = path("../../../adapters/lab/etcd/3.6");
+const GO_MODULE = path("../../../property-tests/lab/etcd/3.6");
 
 /** Time to build etcd and etcdctl once, ms. */
 const BUILD_MS = 20 * 60_000;

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { Subject } from "../../../sim/campaign/index.js";
+import type { Subject } from "../../../sim/runs/index.js";
 import { inputOf } from "../../flags/inputs.js";
 import { readOptions } from "../../flags/options.js";
 import { savedWords } from "../../flags/options-file.js";

@@ -2,20 +2,20 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { commandsOf } from "../../../adapters/check/procfile/index.js";
-import { readStart } from "../../../adapters/check/project/index.js";
+import { DatabaseError } from "../../../adapters/clients/postgres/index.js";
+import { describeProgram, thisProgram } from "../../../adapters/files/orlog/index.js";
+import { printableLines } from "../../../adapters/terminal/index.js";
+import { commandsOf } from "../../../check/procfile/index.js";
+import { readStart } from "../../../check/project/index.js";
 import {
   Crew,
   type ForeignCampaign,
   type QueueDatabase,
   type QueueTask,
   QueueWorker,
-} from "../../../adapters/check/queue/index.js";
-import { DatabaseError } from "../../../adapters/clients/postgres/index.js";
-import { describeProgram, thisProgram } from "../../../adapters/files/orlog/index.js";
-import { printableLines } from "../../../adapters/terminal/index.js";
+} from "../../../check/queue/index.js";
 import { printable } from "../../../core/view/index.js";
-import { allocateYoung, namedProperty } from "../../../sim/campaign/index.js";
+import { allocateYoung, namedProperty } from "../../../sim/runs/index.js";
 import { isGoProgram, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
 import { programFilesOf } from "../../../sim/simulation/index.js";
 import { guarded, readDurationFlag, refuse } from "../../flags/live.js";

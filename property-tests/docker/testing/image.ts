@@ -1,8 +1,8 @@
 /** What the test of Orrery's own image needs: a project, and stand-ins for the base images. */
 import { cpSync, mkdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { buildPatroni } from "../../../adapters/programs/pods/api/testing/patroni.js";
 import { buildImage, type Layer, layerOfMachine } from "../../../sim/images/testing.js";
+import { buildPatroni } from "../../../sim/programs/pods/api/testing/patroni.js";
 import { output } from "../../testing/debian.js";
 
 export { containerCommands } from "../../../sim/simulation/in-container.js";

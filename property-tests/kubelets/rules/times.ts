@@ -1,4 +1,4 @@
-/** Measures the times that `adapters/programs/pods` draws, with one pod after the other. */
+/** Measures the times that `sim/programs/pods` draws, with one pod after the other. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../live/until.js";
 import { timedPod } from "./pods.js";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildEtcd, etcdModule } from "../../../adapters/lab/index.js";
+import { buildEtcd, etcdModule } from "../../lab/index.js";
 import type { Release } from "./real.js";
 
 /** The release to compare with, or the reason in one line if it is missing. Builds 3.6, which Go does only once. */

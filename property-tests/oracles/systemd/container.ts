@@ -10,7 +10,7 @@ import {
   labPaths,
   labSettings,
   labUp,
-} from "../../../adapters/lab/index.js";
+} from "../../lab/index.js";
 import { MOUNT_SLOW, PROGRAM } from "./behaviour.js";
 import { FILES, OUTSIDE } from "./unit-set.js";
 

@@ -1,4 +1,4 @@
-import { hasProgram, whyNoLab } from "../../../adapters/lab/index.js";
+import { hasProgram, whyNoLab } from "../../lab/index.js";
 import { type CalendarsReport, compareCalendars } from "./calendars.js";
 import { bootContainers } from "./container.js";
 import { compareSet, type Preparation, type Prepared, prepare, prepareSet } from "./prepare.js";

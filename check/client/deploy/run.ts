@@ -1,0 +1,337 @@
+/** The drills of an upgrade, in one run. The old version is the control: only what has worked with it can fail. */
+import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
+import { counted } from "../../../core/view/index.js";
+import type { AuditResult, DeployRow, TrialFinding } from "../../../sim/runs/index.js";
+import { DEPLOY, START_KILLS_MAX, startTimeOf } from "../../../sim/scenario/index.js";
+import type { Client } from "../client.js";
+import type { Lives } from "../lives.js";
+import { awaitPods } from "../pods.js";
+import {
+  killAt,
+  momentOf,
+  NOTHING,
+  NoVerdict,
+  resultOf,
+  StartWrites,
+  Story,
+  unknown,
+  Wire,
+} from "../trials/index.js";
+import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
+import { Hosts } from "./hosts.js";
+import { Migrations } from "./migrations.js";
+import { type Change, lastingProblem, type Platform, type Target, within } from "./platform.js";
+import { judgeTraffic, trafficDuring, trafficText } from "./traffic.js";
+import { changedField, fillByRecording, visitsOf } from "./visitors.js";
+import { type Problem, Witness } from "./witness.js";
+import { Workloads } from "./workloads.js";
+
+const NAMES: Readonly<Record<Target, string>> = {
+  new: "new replaces old",
+  again: "new starts again",
+  old: "old comes back",
+};
+const KILLED = "the migration is killed";
+const NO_DIFFERENCE =
+  "the versions do not differ, so nothing would be replaced. Give each version an image of its own, and with --image, name the images and not their service";
+const NO_ROLLBACK = "If you never roll back, leave this drill out with --no-rollback";
+/** A server may listen before it migrates. */
+const QUIET: Micros = 10 * SECOND;
+
+export class Deploy {
+  readonly #platform: Platform;
+  readonly #witness: Witness;
+  readonly #wire: Wire;
+  readonly #migrations = new Migrations();
+  readonly #rows: DeployRow[] = [];
+  readonly #findings: { failures: TrialFinding[]; warnings: TrialFinding[] } = {
+    failures: [],
+    warnings: [],
+  };
+  readonly #gaps: string[] = [];
+  readonly #trial: string;
+  readonly #targets: readonly Target[];
+  #story: Story;
+  /** Whether the first start of the new version has committed anything that the old one has not. */
+  #migrates = false;
+
+  constructor(
+    private readonly client: Client,
+    private readonly lives: Lives,
+  ) {
+    const { procfile, pods } = client.process.run.simulation.scenario;
+    if (client.pods && pods?.next)
+      this.#platform = new Workloads(client, client.pods, pods.workloads, pods.next);
+    else if (procfile?.next) this.#platform = new Hosts(client, lives, procfile.next);
+    else throw new Error("the drills of an upgrade need a next version");
+    this.#targets = (procfile ?? pods)?.next?.rollback ? ["new", "again", "old"] : ["new", "again"];
+    this.#trial = client.workload.trial ?? DEPLOY.drills;
+    this.#witness = new Witness(client, lives);
+    this.#story = new Story(client, this.#trial);
+    this.#wire = new Wire(client);
+    this.#wire.onExecuted = (executed) => {
+      const isOfRequest = /[kv]q\d{6}/.test(executed.statement.text);
+      if (this.#migrations.note(executed, isOfRequest)) this.#story.executed(executed);
+    };
+  }
+
+  fact(record: LogRecord): void {
+    this.#platform.fact?.(record);
+  }
+
+  async run(): Promise<AuditResult> {
+    const [refusal, ...others] =
+      this.client.process.run.simulation.scenario.pods?.next?.refusals ?? [];
+    try {
+      if (refusal !== undefined)
+        this.#fail(NAMES.new, { what: refusal }, "no pod was changed", others);
+      else if (!this.#platform.differs) throw new NoVerdict(NO_DIFFERENCE);
+      else {
+        const unready = await this.#awaitOld();
+        if (unready !== null) return unready;
+        await this.#fillOld();
+        await this.#drill();
+      }
+      return resultOf(this.#result);
+    } catch (error) {
+      if (!(error instanceof NoVerdict)) throw error;
+      return unknown(error.message, this.#result);
+    }
+  }
+
+  get #result(): NonNullable<AuditResult["trials"]> {
+    const trials = this.#rows.filter(({ outcome }) => outcome !== "not-run").length;
+    const own = { deploy: this.#rows, trials, gaps: this.#gaps, ...this.#findings };
+    return { ...NOTHING, ...own, ...(this.#migrates && { writesAtStart: true }) };
+  }
+
+  /** Null once the old version serves. */
+  async #awaitOld(): Promise<AuditResult | null> {
+    const { client, lives } = this;
+    const unready = client.pods
+      ? await awaitPods(client, client.pods)
+      : await settle(client, lives);
+    if (unready) return unready;
+    const time = startTimeOf(client.process.run.simulation.scenario) + PATIENCE;
+    await within(client, time, () => lives.problem === null || needsHelp(client, lives));
+    const patience = lives.problem === null ? PATIENCE : 0;
+    const refusal = await lastingProblem(client, patience, () => this.#witness.ask());
+    if (refusal === null && lives.problem === null) return null;
+    const problem =
+      lives.problem ?? "the old version serves no request; check the ports and the requests";
+    const exchanges = refusal ? [client.describe(refusal)] : [];
+    return unfit(
+      client,
+      lives,
+      `Even without faults, ${problem}.`,
+      exchanges,
+      refusal !== undefined,
+    );
+  }
+
+  async #fillOld(): Promise<void> {
+    const { client } = this;
+    const witness = this.#witness;
+    const [reads, ending] = witness.server
+      ? await fillByRecording(client, witness.server)
+      : [[], null];
+    if (ending !== null) this.#gaps.push(`the command of --tests ${ending}`);
+    // The command may have removed the first write, or ended its login.
+    witness.forget();
+    await witness.ask();
+    this.#migrations.phase = "writes";
+    await witness.writeSome();
+    witness.visits = await visitsOf(client, reads);
+    const problem = await witness.audit();
+    if (problem !== undefined) throw new NoVerdict(`even before the upgrade, ${problem.what}`);
+  }
+
+  async #drill(): Promise<void> {
+    const witness = this.#witness;
+    if (this.#trial === DEPLOY.kills) return this.#killMigration();
+    if (this.#trial === DEPLOY.control) return void (await this.#change("old", "old starts again"));
+    const fields = [
+      await witness.fields(),
+      await this.client.sleep(SECOND).then(() => witness.fields()),
+    ];
+    // Real queues are seldom empty.
+    if (await this.#platform.stopWorkers()) await witness.writeSome();
+    for (const target of this.#targets) {
+      const look = async () =>
+        target === "new"
+          ? changedField([...fields, await witness.fields()], this.client.workload.ignore)
+          : undefined;
+      if (!(await this.#change(target, NAMES[target], look))) return;
+      await witness.writeSome();
+    }
+    const tables = this.#migrations.untested(this.#targets.includes("old"));
+    if (!this.#migrations.hasSeenSql && (this.#migrates || this.#wire.statementCount > 0))
+      tables.push([
+        "",
+        "no SQL was seen, as with SQLite or TLS, so the changed tables are unknown",
+      ]);
+    for (const [table, reason] of tables) {
+      const name = table === "" ? "other tables" : `table ${table}`;
+      this.#rows.push({
+        name,
+        outcome: "not-run",
+        text: `not tested, because ${reason}`,
+        isUntested: true,
+      });
+    }
+  }
+
+  #begin(name: string): void {
+    this.#witness.keepSession();
+    this.#migrations.phase = "starts";
+    this.#migrations.refused = undefined;
+    this.#story.fault(name);
+  }
+
+  /** Returns whether the next drill can follow. @param look - gives a further warning */
+  async #change(
+    target: Target,
+    name: string,
+    look?: () => Promise<string | undefined>,
+  ): Promise<boolean> {
+    const { client } = this;
+    const witness = this.#witness;
+    this.#begin(name);
+    if (target === "new" && !client.pods)
+      this.#atMigration(() => {
+        this.#migrates = true;
+        return false;
+      });
+    const work = this.#platform.deploy(target);
+    const traffic =
+      client.pods && (await trafficDuring(client, work, (turn) => witness.askInTurn(turn)));
+    const change = await work;
+    this.#wire.onPoint = null;
+    const problem = await this.#problemAfter(change);
+    if (problem?.kind === "unknown" || (problem?.kind === "refused" && target === "new")) {
+      const why =
+        problem.kind === "refused"
+          ? "the new version refuses the requests, so its API may have changed: "
+          : "";
+      this.#rows.push({ name, outcome: "unknown", text: "no verdict" });
+      throw new NoVerdict(why + problem.what);
+    }
+    const ofTraffic = traffic && judgeTraffic(client, traffic, change.overlaps);
+    const failure = problem ?? (ofTraffic === undefined ? undefined : { what: ofTraffic });
+    if (failure !== undefined) {
+      this.#fail(
+        name,
+        failure,
+        change.what,
+        target === "old" ? [NO_ROLLBACK] : [],
+        change.isOfStep,
+      );
+      return false;
+    }
+    const warning = this.#platform.warning ?? (await look?.());
+    if (warning !== undefined) this.#warn(name, warning, change.what);
+    else
+      this.#rows.push({
+        name,
+        outcome: "passed",
+        text: `${witness.summary}${traffic ? `; ${trafficText(traffic)}` : ""}`,
+      });
+    return true;
+  }
+
+  async #problemAfter({ obstacle, isInDoubt }: Change): Promise<Problem | undefined> {
+    if (obstacle === undefined) return this.#witness.audit();
+    return { what: obstacle, kind: isInDoubt ? "unknown" : "down" };
+  }
+
+  #findingOf(
+    row: string,
+    what: string,
+    cause: string,
+    evidence: readonly string[] = [],
+  ): TrialFinding {
+    const hide = this.client.hide;
+    return {
+      trial: this.#trial,
+      row,
+      what: hide(what),
+      cause,
+      rows: this.#story.rows,
+      evidence: evidence.map(hide),
+    };
+  }
+
+  #fail(
+    name: string,
+    { what, evidence, kind }: Problem,
+    cause: string,
+    advice: readonly string[],
+    isOfStep = false,
+  ): void {
+    const { refused } = this.#migrations;
+    const error = refused && `${refused.error}${refused.after ? `, after ${refused.after}` : ""}`;
+    const complaint = refused ? `${refused.statement} ⇒ ${error}` : this.lives.aftermath.complaint;
+    const hints = this.#platform.hints.filter(() => kind === "lost" || this.client.pods);
+    // The last words of a server that is down say more than the complaints of the others.
+    const isTold =
+      (kind === "down" && !refused) || what.includes(complaint?.replace(/^\S+ printed /, "") ?? "");
+    const lines = [evidence ?? [], isTold ? [] : (complaint ?? []), hints, advice].flat();
+    const finding = this.#findingOf(name, what, cause, lines);
+    this.#findings.failures.push({ ...finding, ...(isOfStep && { isOfStep }) });
+    this.#rows.push({
+      name,
+      outcome: "failed",
+      text: refused?.after ? this.client.hide(error ?? "") : finding.what,
+    });
+  }
+
+  #warn(name: string, text: string, cause: string): void {
+    const finding = this.#findingOf(name, text, cause);
+    this.#findings.warnings.push(finding);
+    this.#rows.push({ name, outcome: "passed", text: finding.what, isWarning: true });
+  }
+
+  /** Calls back after each new write that a start commits, unless the old version makes such writes too. True kills its caller. */
+  #atMigration(act: NonNullable<Wire["onPoint"]>): void {
+    const writes = new StartWrites();
+    const migrating = new WeakSet<object>();
+    const beganAt = this.client.now;
+    this.#wire.onPoint = (point) => {
+      const { caller, statement, kind } = point;
+      if (caller.uptime > point.at - beganAt) return false;
+      if (
+        statement.mayWrite &&
+        (kind === "file call" || !this.#migrations.isUsual(statement.shape))
+      )
+        migrating.add(caller);
+      return writes.isNew(point) && migrating.has(caller) && act(point);
+    };
+  }
+
+  async #killMigration(): Promise<void> {
+    const { client } = this;
+    const kills = { count: 0, at: client.now, cause: "" };
+    this.#begin(NAMES.new);
+    this.#atMigration((point) => {
+      if (kills.count >= START_KILLS_MAX) return false;
+      const cause = `${point.caller.host} was killed ${momentOf(point)}`;
+      Object.assign(kills, { count: kills.count + 1, at: point.at, cause });
+      this.#story.fault(`${point.caller.host} was killed`);
+      return killAt(point);
+    });
+    const change = await this.#platform.deploy("new");
+    if (change.obstacle === undefined)
+      await within(client, 2 * QUIET, () => client.now >= kills.at + QUIET);
+    this.#wire.onPoint = null;
+    const problem = await this.#problemAfter(change);
+    const { error } = this.#migrations.refused ?? {};
+    if (problem !== undefined)
+      this.#warn(KILLED, `after ${kills.cause}, ${error ?? problem.what}`, problem.what);
+    else
+      this.#rows.push({
+        name: KILLED,
+        outcome: "passed",
+        text: `it goes on after ${counted(kills.count, "kill")}`,
+      });
+  }
+}

@@ -1,0 +1,234 @@
+import { SECOND } from "../../../core/kernel/index.js";
+import type { AuditResult, Lack } from "../../../sim/runs/index.js";
+import {
+  type Discovery,
+  dependenciesOf,
+  type Entrance,
+  type FoundRequests,
+  follows,
+} from "../../../sim/scenario/index.js";
+import type { Client } from "../client.js";
+import type { Server } from "../exchange.js";
+import type { Lives } from "../lives.js";
+import { splitRequest } from "../protocols.js";
+import { Recorder, runTests } from "../recording/index.js";
+import { lacksTable, needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
+import { Explorer } from "./explorer.js";
+import { type Answered, pairsIn } from "./recorded.js";
+import { servedApi } from "./sources.js";
+import { type Pair, Trials } from "./trials.js";
+
+const NO_WRITE = {
+  lacks: "requests",
+  problem: "No write was found that can be read back.",
+} as const;
+
+const RECORDED_PAIRS_MAX = 12;
+
+interface Search {
+  readonly found: FoundRequests | null;
+  /** The servers that have answered. */
+  readonly tried: readonly Trials[];
+}
+
+/**
+ * Takes the place of the first run. Its outcome is always `unfit`, because the check must begin again with what it has found.
+ *
+ * @param entrances - default: the given ports, or else all that the user's own hosts open
+ */
+export async function discover(
+  client: Client,
+  lives: Lives,
+  discovery: Discovery,
+  entrances: readonly Entrance[] = [entranceOf(client, discovery)],
+): Promise<AuditResult> {
+  const { write = "SET {key} {value}", read = "GET {key}" } = discovery;
+  const { setup = [] } = client.workload;
+  const ofRedis = { write, read, setup, headers: [], origin: "the protocol of Redis" };
+  await settle(client, lives);
+  const explorers: Explorer[] = [];
+  const { found, tried } = await search(client, lives, entrances, (trials) => {
+    if (trials.speaksRedis) return trials.verified(ofRedis);
+    const explorer = new Explorer(trials, discovery);
+    explorers.push(explorer);
+    return explorer.run();
+  });
+  if (found !== null)
+    return resultOf({ ...found, ...(await apiOf(client, lives, found, discovery)) });
+  const recorded = await fromTests(client, lives, tried);
+  if (recorded !== null) return recorded;
+  if (tried.length === 0) {
+    const { problem, lacks } = whyNobodyAnswers(client, lives);
+    return unfit(client, lives, `Even without faults, ${problem}.`, [], false, lacks);
+  }
+  const [{ lacks, problem } = NO_WRITE] = explorers.flatMap(({ obstacle }) => obstacle ?? []);
+  // Behind a login, only a server's own failure says more than that the guesses were denied.
+  const guessers = tried.filter(({ hasSeenFailure }) => lacks === "requests" || hasSeenFailure);
+  const guesses = guessers.flatMap(({ bestGuess }) => bestGuess);
+  const [guessedPath] = tried.flatMap(({ bestPath }) => bestPath ?? []);
+  return {
+    ...unfit(client, lives, problem, guesses, true, lacks),
+    ...(guessedPath && { guessedPath }),
+  };
+}
+
+/** The document by which the routes are walked, unless the user has chosen their requests. */
+async function apiOf(
+  client: Client,
+  lives: Lives,
+  { servers: [server], ...login }: FoundRequests,
+  { hints }: Discovery,
+): Promise<Pick<FoundRequests, "openapi">> {
+  const { tests, openapi, steps } = client.workload;
+  const isDue = follows(client.process.run.simulation.scenario, "walks-openapi");
+  if (!isDue || server === undefined || (tests ?? openapi ?? steps) !== undefined) return {};
+  if (splitRequest(login.write) === null) return {};
+  const visitor = new Trials(client, lives, server).visitor(login);
+  const served = await servedApi((request) => visitor.ask(server, request), hints);
+  const place = served?.path ?? hints.apiFile;
+  return place === undefined ? {} : { openapi: place };
+}
+
+/** Looks for a write among the requests of the user's command. Without one, only the routes are tried. Null without a command. */
+async function fromTests(
+  client: Client,
+  lives: Lives,
+  tried: readonly Trials[],
+): Promise<AuditResult | null> {
+  const { tests, openapi } = client.workload;
+  const servers = tried.flatMap(({ server, speaksRedis }) => (speaksRedis ? [] : server));
+  const [first] = servers;
+  if ((tests ?? openapi) === undefined || first === undefined) return null;
+  if (needsHelp(client, lives) || lacksTable(lives)) return null;
+  const calls: Answered[] = [];
+  const recorder = new Recorder(client, async (call, send) => {
+    const reply = await send();
+    if (reply !== null) calls.push({ ...call, reply });
+  });
+  await recorder.listen(servers);
+  if (tests !== undefined) await runTests(recorder, tests);
+  if (needsHelp(client, lives) || lacksTable(lives)) return null;
+  for (const { server, ...pair } of [...pairsIn(calls)].slice(0, RECORDED_PAIRS_MAX))
+    if (await new Trials(client, lives, server).verified(pair))
+      return resultOf({ ...pair, servers: [server] });
+  const routesAt = calls[0]?.server ?? first;
+  return { outcome: "unfit", detail: "no write was found", servers: [], routesAt };
+}
+
+function whyNobodyAnswers(
+  { network, process }: Client,
+  lives: Lives,
+): { problem: string; lacks?: Lack } {
+  if (lives.problem !== null) return { problem: lives.problem };
+  const { scenario } = process.run.simulation;
+  const own = (scenario.procfile?.hosts ?? []).filter(
+    (host) => !dependenciesOf(scenario).includes(host),
+  );
+  if (network.openedPorts.some(({ host }) => own.includes(host)))
+    return {
+      problem: "no server answers in HTTP; another protocol needs a client",
+      lacks: "client",
+    };
+  if (own.length > 0 && own.every((host) => lives.hasCompleted(host)))
+    return {
+      problem: `${own.join(" and ")} ended without opening a port; the command must run a server in the foreground`,
+      lacks: "command",
+    };
+  // Many projects keep their databases in a second Compose file.
+  const isAlone =
+    scenario.procfile?.services !== undefined && dependenciesOf(scenario).length === 0;
+  return {
+    problem: "none of your servers has opened a port",
+    lacks: isAlone ? "service" : "variable",
+  };
+}
+
+/** If the user's requests have failed at the default ports, looks for ports at which they work. Otherwise the first run's result stays. */
+export async function tryOtherPorts(
+  client: Client,
+  lives: Lives,
+  entrances: readonly Entrance[],
+  firstRun: AuditResult,
+): Promise<AuditResult> {
+  if (firstRun.outcome !== "unfit") return firstRun;
+  const { write, read, setup = [], headers, ports } = client.workload;
+  const pair = { write, read, setup, headers, origin: "--write" };
+  const { found } = await search(client, lives, entrances, (trials) => trials.verified(pair));
+  // If a default port takes the requests, the first run has failed for another reason.
+  const isElsewhere = found?.servers.every(({ port }) => !ports.includes(port));
+  return found !== null && isElsewhere ? resultOf(found) : firstRun;
+}
+
+const resultOf = (found: FoundRequests): AuditResult => ({
+  outcome: "unfit",
+  detail: "requests were found",
+  servers: [],
+  found,
+});
+
+function entranceOf({ process }: Client, { ports }: Discovery): Entrance {
+  const { scenario } = process.run.simulation;
+  const spared = ports === undefined ? dependenciesOf(scenario) : [];
+  const hosts = scenario.hosts.map(({ name }) => name).filter((name) => !spared.includes(name));
+  return { groups: [hosts], ports };
+}
+
+/** Goes through the entrances in order, so that a service which starts quickly does not take the place of its slower proxy. */
+async function search(
+  client: Client,
+  lives: Lives,
+  entrances: readonly Entrance[],
+  pairAt: (trials: Trials) => Promise<Pair | null>,
+): Promise<Search> {
+  const tried: Trials[] = [];
+  for (const entrance of entrances) {
+    const servers = await answeringAt(client, lives, entrance);
+    for (const trials of servers) {
+      tried.push(trials);
+      const pair = await pairAt(trials);
+      if (pair === null) continue;
+      const group = entrance.groups.find((hosts) => hosts.includes(trials.server.host));
+      const peers = servers.filter(({ server }) => group?.includes(server.host));
+      return { found: { ...pair, servers: await replicasOf(pair, trials, peers) }, tried };
+    }
+  }
+  return { found: null, tried };
+}
+
+function serversAt({ network, process }: Client, { groups, ports }: Entrance): Server[] {
+  const { services = [] } = process.run.simulation.scenario.procfile ?? {};
+  // The client sees a published port under its inner number too.
+  const isPublished = ({ host, port }: Server): boolean =>
+    services
+      .flatMap((service) => (service.host === host ? service.ports : []))
+      .some(({ published, target }) => port === published || port === target);
+  const open = network.outerPorts.filter((server) =>
+    ports === undefined ? !isPublished(server) : ports.includes(server.port),
+  );
+  return groups.flatMap((hosts) => open.filter(({ host }) => hosts.includes(host)));
+}
+
+/** Waits until a server answers. Empty if none does in time. */
+async function answeringAt(client: Client, lives: Lives, entrance: Entrance): Promise<Trials[]> {
+  for (; ; await client.sleep(SECOND)) {
+    const servers = lives.problem === null ? serversAt(client, entrance) : [];
+    const all = servers.map((server) => new Trials(client, lives, server));
+    const answers = await Promise.all(all.map((trials) => trials.greet()));
+    const answering = all.filter((_, i) => answers[i]);
+    const isTooLate = client.now >= client.startTime + PATIENCE || needsHelp(client, lives);
+    if (answering.length > 0 || isTooLate)
+      return answering.sort((a, b) => Number(a.speaksRedis) - Number(b.speaksRedis));
+  }
+}
+
+/** The other hosts that take the same requests are replicas, and the client writes to all. */
+async function replicasOf(pair: Pair, first: Trials, peers: readonly Trials[]): Promise<Server[]> {
+  const serving = [first.server];
+  for (const trials of peers) {
+    const isNew =
+      serving.every(({ host }) => host !== trials.server.host) &&
+      trials.speaksRedis === first.speaksRedis;
+    if (isNew && (await trials.verified(pair))) serving.push(trials.server);
+  }
+  return serving;
+}

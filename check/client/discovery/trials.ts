@@ -1,0 +1,148 @@
+/** Sends guesses to one server, and decides whether a pair of requests keeps values. */
+import { SECOND } from "../../../core/kernel/index.js";
+import { type FoundRequests, purposeOf } from "../../../sim/scenario/index.js";
+import type { Client } from "../client.js";
+import type { Exchange, Sender, Server } from "../exchange.js";
+import type { Lives } from "../lives.js";
+import { type Reply, shows, splitRequest } from "../protocols.js";
+import { Requests } from "../requests.js";
+import { lacksDatabase, lacksTable } from "../unfit.js";
+
+/** What precedes each request. */
+export type Login = Pick<FoundRequests, "setup" | "headers">;
+export type Pair = Omit<FoundRequests, "servers">;
+
+/** Most guesses cost a few milliseconds, and a page of a framework in development a tenth of a second. */
+const REQUESTS_MAX = 900;
+/** A guess may end a server, or leave it without a reply, and each such guess takes seconds. */
+const SILENCES_MAX = 12;
+/** For a restart. */
+const WAITS_MAX = 15;
+
+export const statusOf = ({ text }: Reply): number => Number(/^(\d{3}) /.exec(text)?.[1] ?? 999);
+
+const isPage = ({ text }: Reply): boolean => /^[1-4]\d\d \s*</.test(text);
+
+export class Trials {
+  speaksRedis = false;
+  /** The status of its reply to `GET /`. */
+  greeting = 0;
+  requests = 0;
+  #silences = 0;
+  #needsMigration = false;
+  #best: { readonly rank: number; readonly write: Exchange } | null = null;
+
+  constructor(
+    readonly client: Client,
+    private readonly lives: Lives,
+    readonly server: Server,
+  ) {}
+
+  /** Whether the server speaks a protocol for which there are guesses. */
+  async greet(): Promise<boolean> {
+    const ping = await this.client.send(this.server, "GET /", []);
+    this.greeting = statusOf(ping);
+    if (this.greeting < 999) return true;
+    // Redis drops a connection that sends it HTTP.
+    this.speaksRedis = /^(?:\+PONG|-NOAUTH)/.test(
+      (await this.client.send(this.server, "PING", [])).text,
+    );
+    return this.speaksRedis;
+  }
+
+  /** Whether no more guesses are sent. */
+  get isOver(): boolean {
+    return (
+      this.requests >= REQUESTS_MAX ||
+      this.#silences >= SILENCES_MAX ||
+      this.#needsMigration ||
+      lacksDatabase(this.client, this.lives)
+    );
+  }
+
+  /** A visitor with cookies and tokens of its own. */
+  visitor(login: Login, pair: Partial<Pair> = {}): Requests {
+    const { client } = this;
+    const sender: Sender = {
+      process: client.process,
+      workload: {
+        ...client.workload,
+        ...pair,
+        setup: [...login.setup],
+        headers: [...login.headers],
+      },
+      get now() {
+        return client.now;
+      },
+      servers: [this.server],
+      sleep: (time) => client.sleep(time),
+      send: (server, line, headers) => this.#send(server, line, headers),
+      target: (from, reply) => client.target(from, reply),
+      reflects: (read, write) => client.reflects(read, write),
+    };
+    return new Requests(sender);
+  }
+
+  async #send(server: Server, line: string, headers: readonly string[]): Promise<Reply> {
+    const { client } = this;
+    if (this.isOver) return { outcome: "closed", text: "no request, because too many were tried" };
+    this.requests++;
+    const began = client.now;
+    let reply = await client.send(server, line, headers);
+    const isUnanswered = reply.outcome === "silent" || reply.outcome === "closed";
+    for (let waits = 0; reply.outcome === "closed" && waits < WAITS_MAX; waits++)
+      reply = await client.sleep(SECOND).then(() => client.send(server, line, headers));
+    // A server in Go hangs up after a panic, and serves the next request at once.
+    if (isUnanswered && client.now - began >= SECOND) this.#silences++;
+    // The page for such a failure can cost a second, and each further guess would get it.
+    const { hasMigration } = purposeOf(client.workload, "first-run")?.discovery ?? {};
+    if (hasMigration && /^5\d\d /.test(reply.text)) this.#needsMigration = lacksTable(this.lives);
+    return reply;
+  }
+
+  /** Remembers a write that led to no pair, if it came closer than the others. */
+  consider(write: Exchange): void {
+    const status = statusOf(write);
+    if (status === 404 || status === 405 || this.isOver) return;
+    // A server that fails says more about the obstacle than one that merely repeats a request.
+    // A page comes back for any method, so it is no sign of a write.
+    const isAccepted = status < 400 && !isPage(write);
+    const rank = status >= 500 ? 4 : isAccepted ? 3 : status === 401 || status === 403 ? 1 : 2;
+    if (rank > (this.#best?.rank ?? 0)) this.#best = { rank, write };
+  }
+
+  get hasSeenFailure(): boolean {
+    return this.#best !== null && statusOf(this.#best.write) >= 500;
+  }
+
+  get bestPath(): string | undefined {
+    return splitRequest(this.#best?.write.request ?? "")?.path;
+  }
+
+  /** It leaves out the guessed fields, of which there can be dozens, and a page that is no error. */
+  get bestGuess(): string[] {
+    const { host, port } = this.server;
+    const tried = `${this.requests} requests to ${host}:${port} were tried`;
+    if (this.#best === null) return [`${tried}, and none found a route that takes a write`];
+    const { write } = this.#best;
+    const request = this.client.hide(write.request.split(" ", 2).join(" "));
+    const reply = isPage(write) ? statusOf(write) : this.client.quote(write);
+    return [`${tried}; the best guess: "${request}" got ${reply}`];
+  }
+
+  /** Returns the pair if a new visitor reads back two values, also a second time. That rules out an echo, a flash message and a setting. */
+  async verified(pair: Pair): Promise<Pair | null> {
+    const { client, server } = this;
+    const visitor = this.visitor(pair, pair);
+    const writes: Exchange[] = [];
+    for (const entry of [client.newEntry(), client.newEntry()]) {
+      const write = await visitor.write(server, entry);
+      if (write.outcome !== "ok") return null;
+      writes.push(write);
+    }
+    for (const write of [...writes, ...writes.slice(-1)])
+      if (!shows(await visitor.read(server, write), write.value)) return null;
+    const unwritten = { ...writes[0], ...client.newEntry() };
+    return shows(await visitor.read(server, unwritten), unwritten.value) ? null : pair;
+  }
+}

@@ -1,0 +1,224 @@
+/** Sends each operation of an OpenAPI document once, so that a recorder sees all routes. A name in a path gets a value from an earlier reply. */
+import { readFileSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { parse } from "yaml";
+import { outside } from "../../../sim/programs/runtime/index.js";
+import type { Exchange, Sender, Server } from "../exchange.js";
+import { inUrl } from "../names.js";
+import { Requests } from "../requests.js";
+import { type Operation, operationsOf } from "./openapi.js";
+import { mended, type Proposal, requestOf, VALUE } from "./proposal.js";
+import { statusOf } from "./trials.js";
+
+/** A plain value that a reply has had. */
+interface Seen {
+  readonly key: string;
+  readonly value: string | number;
+  /** What it belongs to, such as `item`. */
+  readonly owner: string;
+}
+
+const METHODS = ["POST", "GET", "PUT", "PATCH", "DELETE"];
+const ENDS_LOGIN = /log-?_?out|sign-?_?out|shutdown|revoke/i;
+const OWN_ACCOUNT = /\/(?:me|user|account|self)(?:\/[\w-]*password[\w-]*)?\/?$|password/i;
+const CANDIDATES_MAX = 3;
+const MENDINGS_MAX = 4;
+const OPERATIONS_MAX = 400;
+const ITEMS_MAX = 3;
+const DEPTH_MAX = 3;
+
+const stemOf = (word: string): string =>
+  word
+    .toLowerCase()
+    .replace(/[^a-z]/g, "")
+    .replace(/ies$/, "y")
+    .replace(/s$/, "");
+/** It has no digit, because the comparison of reads takes such a word for an id. */
+const wordOf = (number: number): string =>
+  `walked${`${100 + number}`.replace(/\d/g, (digit) => "abcdefghij".charAt(Number(digit)))}`;
+/** The last part of a path that is no parameter. */
+const ownerOf = (path: string): string =>
+  stemOf(path.split("/").findLast((part) => /^[^{]/.test(part)) ?? "");
+
+/** Parents are made first and deleted last. A change of the own account may end the login, so it comes after all others. */
+export function inWalkingOrder(operations: readonly Operation[]): Operation[] {
+  const rankOf = ({ method, path }: Operation): number[] => [
+    Number(method !== "GET" && OWN_ACCOUNT.test(path)),
+    METHODS.indexOf(method),
+    path.split("/").filter(Boolean).length * (method === "DELETE" ? -1 : 1),
+  ];
+  return operations
+    .filter(({ method, path }) => METHODS.includes(method) && !ENDS_LOGIN.test(path))
+    .map((operation) => ({ operation, rank: rankOf(operation) }))
+    .sort((a, b) => a.rank.map((each, i) => each - (b.rank[i] ?? 0)).find(Boolean) ?? 0)
+    .map(({ operation }) => operation);
+}
+
+function valuesIn(node: unknown, owner: string, depth = 0): Seen[] {
+  if (typeof node !== "object" || node === null || depth > DEPTH_MAX) return [];
+  if (Array.isArray(node))
+    return node.slice(0, ITEMS_MAX).flatMap((each) => valuesIn(each, owner, depth + 1));
+  return Object.entries(node).flatMap(([key, value]) => {
+    if (typeof value === "number" || (typeof value === "string" && /^.{1,100}$/.test(value)))
+      return { key, value, owner };
+    return valuesIn(
+      value,
+      /^(?:data|items|results?|content)$/.test(key) ? owner : stemOf(key),
+      depth + 1,
+    );
+  });
+}
+
+class Walker {
+  /** Those of the things that the walk has made come first, the newest ahead. */
+  readonly #seen: Seen[] = [];
+  #words = 0;
+
+  constructor(private readonly ask: (request: string) => Promise<Exchange>) {}
+
+  /** The likeliest values for a name such as `item_id`, or for `id` after `/items`. */
+  #candidates(name: string, owner: string): Seen["value"][] {
+    const stem = stemOf(name);
+    const scoreOf = (seen: Seen): number => {
+      const key = stemOf(seen.key);
+      if (stem === seen.owner + key || (seen.owner === owner && key === stem)) return 3;
+      if (seen.owner === owner && (key === "id" || stem.endsWith(key))) return 2;
+      return key === stem || (key === "id" && stem.endsWith("id")) ? 1 : 0;
+    };
+    const fitting = this.#seen.filter(scoreOf).sort((a, b) => scoreOf(b) - scoreOf(a));
+    return [...new Set(fitting.map(({ value }) => value))];
+  }
+
+  #withIds(node: unknown, name = ""): unknown {
+    if (Array.isArray(node)) return node.map((each) => this.#withIds(each, name.replace(/s$/, "")));
+    if (typeof node === "object" && node !== null)
+      return Object.fromEntries(
+        Object.entries(node).map(([key, each]) => [key, this.#withIds(each, key)]),
+      );
+    const owner =
+      /^(.+?)(?:_id|Id|ID)$/.exec(name)?.[1] ?? (typeof node === "number" ? name : undefined);
+    const known = this.#seen.find(
+      (seen) => seen.owner === stemOf(owner ?? " ") && stemOf(seen.key) === "id",
+    );
+    return owner === undefined ? node : (known?.value ?? node);
+  }
+
+  #pathsOf({ path, query }: Operation): string[] {
+    const paths = Array.from({ length: CANDIDATES_MAX }, (_, turn) =>
+      path.replace(/\{([^}]*)\}/g, (_, name: string, at: number) => {
+        const values = this.#candidates(name, ownerOf(path.slice(0, at)));
+        return inUrl(String(values[turn % values.length] ?? 1));
+      }),
+    );
+    return [...new Set(paths)].map((each) => each + query);
+  }
+
+  #learn({ method, path }: Operation, { text, headers }: Exchange): void {
+    const owner = ownerOf(path);
+    const id = /([^/]+)\/?$/.exec(headers?.location ?? "")?.[1];
+    const values: Seen[] = id === undefined ? [] : [{ key: "id", value: id, owner }];
+    try {
+      values.unshift(...valuesIn(JSON.parse(text.slice(4)), owner));
+    } catch {
+      // Only JSON has names.
+    }
+    this.#seen.splice(method === "GET" ? Infinity : 0, 0, ...values);
+  }
+
+  /** Returns whether the server has accepted it. */
+  async send(operation: Operation): Promise<boolean> {
+    const { method, encoding, bodies } = operation;
+    for (const path of this.#pathsOf(operation)) {
+      const waiting = bodies.map((body) => this.#withIds(body));
+      for (let round = 0; round === 0 || (waiting.length > 0 && round <= MENDINGS_MAX); round++) {
+        const [body] = waiting.splice(0, 1);
+        const proposal: Proposal = {
+          origin: "",
+          method: "POST",
+          path,
+          encoding,
+          fields: Object(body),
+        };
+        const line = body === undefined ? `POST ${path}` : requestOf(proposal);
+        const reply = await this.ask(
+          line.replace("POST", method).replaceAll(VALUE, wordOf(this.#words++)),
+        );
+        if (statusOf(reply) < 400) {
+          this.#learn(operation, reply);
+          return true;
+        }
+        if (!/^(?:400|422|500) /.test(reply.text)) break;
+        const fields =
+          body === undefined || waiting.length > 0 ? null : mended(proposal, reply.text);
+        if (fields !== null) waiting.push(fields);
+      }
+    }
+    return false;
+  }
+}
+
+/** A script in a page repeats these cookies in a header, as Django, Laravel and Spring demand. A session leaves out those that it lacks. */
+function withTokenHeaders(sender: Sender): Sender {
+  const { setup, headers } = sender.workload;
+  if (!setup?.length || headers.some((each) => /^x-[cx]srf/i.test(each))) return sender;
+  const tokens = ["X-CSRFToken: {csrftoken}", "X-XSRF-TOKEN: {XSRF-TOKEN}"];
+  return {
+    ...sender,
+    workload: { ...sender.workload, headers: [...headers, ...tokens] },
+    get now() {
+      return sender.now;
+    },
+  };
+}
+
+function fileAt(path: string): string | undefined {
+  return outside(() =>
+    statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, "utf8") : undefined,
+  );
+}
+
+/**
+ * Gives the paths of the document, or what is wrong with it.
+ *
+ * @param place - a file in the project's folder, or a path at which the server has the document
+ * @param skipped - the methods that are not sent
+ */
+export async function walkApi(
+  sender: Sender,
+  server: Server,
+  place: string,
+  skipped: readonly string[] = [],
+): Promise<string[] | string> {
+  const requests = new Requests(withTokenHeaders(sender));
+  const ask = (request: string): Promise<Exchange> => requests.ask(server, request);
+  const [folder = "."] = sender.process.run.simulation.scenario.procfile?.folders ?? [];
+  let text = fileAt(outside(() => resolve(folder, place)));
+  if (text === undefined) {
+    const reply = place.startsWith("/") ? await ask(`GET ${place}`) : undefined;
+    if (reply?.outcome !== "ok")
+      return `--openapi ${place} is no file of the project${reply ? `, and the server replies to it with ${reply.text.slice(0, 3)}` : ""}`;
+    text = reply.text.slice(4);
+  }
+  let operations: Operation[] = [];
+  try {
+    operations = operationsOf(
+      /^\s*\{/.test(text) ? JSON.parse(text) : parse(text, { logLevel: "silent" }),
+    );
+  } catch (error) {
+    return `--openapi ${place} is neither JSON nor YAML: ${`${error}`.split("\n", 1)}`;
+  }
+  if (operations.length === 0) return `--openapi ${place} has no paths`;
+  const walker = new Walker(ask);
+  const ordered = inWalkingOrder(
+    operations.filter(({ method }) => !skipped.includes(method)),
+  ).slice(0, OPERATIONS_MAX);
+  const firstRead = ordered.findIndex(({ method }) => method !== "POST");
+  const creations = ordered.splice(0, firstRead < 0 ? Infinity : firstRead);
+  const refused: Operation[] = [];
+  for (const each of creations) if (!(await walker.send(each))) refused.push(each);
+  // A list or a later creation may give the id that a refused one has lacked.
+  const lists = ordered.filter(({ method, path }) => method === "GET" && !path.includes("{"));
+  for (const each of [...(refused.length > 0 ? lists : []), ...refused, ...ordered])
+    await walker.send(each);
+  return operations.map(({ path }) => path);
+}

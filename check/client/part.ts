@@ -1,0 +1,215 @@
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import type { Part } from "../../sim/programs/runtime/index.js";
+import type { AuditResult } from "../../sim/runs/index.js";
+import {
+  follows,
+  isBatch,
+  isDeploy,
+  isOfRoutes,
+  secretsOf,
+  startTimeOf,
+} from "../../sim/scenario/index.js";
+import { AftermathWatch } from "./aftermath.js";
+import { Audit } from "./audit.js";
+import { BatchDriver } from "./batch.js";
+import { Client } from "./client.js";
+import { Deploy } from "./deploy/index.js";
+import { discover, tryOtherPorts } from "./discovery/index.js";
+import { FirstRun } from "./first-run.js";
+import { reportsFailure } from "./forms.js";
+import { Lives } from "./lives.js";
+import { ClientModule, describeError } from "./module.js";
+import { firstReads } from "./only-reads.js";
+import { Operator } from "./operator.js";
+import { awaitPods } from "./pods.js";
+import { isEvasive, shows } from "./protocols.js";
+import { Replicas } from "./replicas.js";
+import { RolloutClient } from "./rollout.js";
+import { valuesIn } from "./room.js";
+import { runRoutes } from "./routes/index.js";
+import { writeUntil } from "./traffic.js";
+import { runTrials } from "./trials/index.js";
+
+/** From the last fault to the audit, so that hosts have booted. */
+const RECOVERY: Micros = 5 * SECOND;
+/** With less time after the last fault, a service that has not recovered proves nothing. */
+const CALM_MIN: Micros = 15 * SECOND;
+/** The client writes for so long after a service has recovered from a failover. */
+const AFTER_RECOVERY: Micros = 4 * SECOND;
+/** After a slow start, the client writes so long before the first fault. */
+const LEAD: Micros = 8 * SECOND;
+/** From the last read before the faults to the first of them. Writes must follow it, because a read may make the latest one durable. */
+const LAST_LOOK: Micros = SECOND;
+
+export const client: Part = {
+  begin(run) {
+    const { workload, rehearsal } = run.simulation.scenario;
+    if (workload === undefined) return {};
+    const node = run.simulation.nodeNamed(workload.host);
+    const { client: spec } = workload;
+    const { hide } = secretsOf(run.simulation.scenario);
+    // A mistake of the module says nothing about the servers, so it leaves the check without a verdict.
+    const giveUp = (problem: string): void =>
+      run.violate("program-limit", `the client ${spec?.module} ${hide(problem)}`, node);
+    const guest =
+      spec &&
+      run.guest(node, spec.module, (error) =>
+        giveUp(
+          `failed outside of its calls (${describeError(error)}); handle that, as with .on("error", …)`,
+        ),
+      );
+    const own = new Client(guest ?? run.daemon(node), workload);
+    const lives = new Lives(own);
+    const ofOperator = workload.onlyOperates ? new ClientModule(own) : null;
+    const module = own.access instanceof ClientModule ? own.access : ofOperator;
+    const operator = module && new Operator(own, module);
+    const rollout =
+      rehearsal && workload.purpose?.kind !== "first-run"
+        ? new RolloutClient(own, lives)
+        : undefined;
+    const [batch] = run.simulation.plan.faults
+      .filter(isBatch)
+      .map((fault) => new BatchDriver(own, fault));
+    const deploy = isDeploy(workload.trial) ? new Deploy(own, lives) : undefined;
+    own.process.enter(async () => {
+      const problem = module && (await module.load());
+      if (problem) return giveUp(problem);
+      const unready = own.pods && deploy === undefined ? await awaitPods(own, own.pods) : null;
+      const result =
+        unready ?? (await ((deploy ?? rollout)?.run() ?? workOf(own, lives, operator, batch)));
+      own.record("program.audited", {
+        ...result,
+        ...lackOfLines(own, result),
+        ...own.pods?.remarks,
+      });
+    });
+    return {
+      fact(record) {
+        own.excuses.record(record);
+        lives.fact(record);
+        operator?.fact(record);
+        batch?.fact(record);
+        rollout?.fact(record);
+        deploy?.fact(record);
+      },
+    };
+  },
+};
+
+function lackOfLines({ process: { run } }: Client, result: AuditResult): Partial<AuditResult> {
+  const wantsLine = result.outage !== undefined || Boolean(result.trials?.failures.length);
+  const hasNode = [...run.processes].some(({ hasRealNode }) => hasRealNode);
+  const isNew = follows(run.simulation.scenario, "watches-aftermath");
+  return wantsLine && hasNode && isNew ? { lacksNodeLines: true } : {};
+}
+
+function workOf(
+  own: Client,
+  lives: Lives,
+  operator: Operator | null,
+  batch?: BatchDriver,
+): Promise<AuditResult> {
+  const { purpose, trial } = own.workload;
+  if (trial !== undefined) return (isOfRoutes(trial) ? runRoutes : runTrials)(own, lives);
+  if (purpose?.kind !== "first-run") return writeAndAudit(own, lives, operator, batch);
+  if (own.workload.onlyReads) return firstReads(own, lives);
+  const { discovery, entrances } = purpose;
+  if (discovery !== undefined) return discover(own, lives, discovery, entrances);
+  const first = new FirstRun(own, lives).run();
+  return entrances ? first.then((result) => tryOtherPorts(own, lives, entrances, result)) : first;
+}
+
+async function writeAndAudit(
+  own: Client,
+  lives: Lives,
+  operator: Operator | null,
+  batch?: BatchDriver,
+): Promise<AuditResult> {
+  const { scenario, plan } = own.process.run.simulation;
+  const { duration, faults } = scenario;
+  const start = startTimeOf(scenario);
+  const usual =
+    own.workload.auditAt ??
+    (faults.kind === "budget" ? faults.budget.until : Math.floor((start + duration) / 2));
+  const calmFrom = Math.max(usual, ...plan.faults.map((fault) => fault.at + fault.duration));
+  const firstFault = Math.min(usual, ...plan.faults.map(({ at }) => at));
+  const watches = follows(scenario, "watches-aftermath") && plan.faults.length > 0 && !own.pods;
+  const watch = watches ? new AftermathWatch(own, lives) : null;
+  const listening = own.sleep(firstFault).then(() => own.servers.length);
+  if (start > 0) await own.sleep(Math.min(start, firstFault - LEAD));
+  const replicas = new Replicas(own);
+  if (follows(scenario, "replicas-catch-up")) void replicas.watch(calmFrom);
+  const isShort = own.workload.auditAt !== undefined && follows(scenario, "drills");
+  const unshown = isShort && own.access.hasReplies ? missBefore(own, firstFault) : null;
+  const usualEnd = Math.min(calmFrom, duration - CALM_MIN);
+  if (operator?.isActive) void operator.work(usualEnd);
+  // A service has minutes to recover from a failover, but one that has recovered need not be asked for so long.
+  const recoveredBy = (): Micros => {
+    const resumedAt = isShort && watch?.hasFailover ? watch.resumedAt : undefined;
+    return resumedAt === undefined ? Infinity : resumedAt + AFTER_RECOVERY;
+  };
+  const writes = await (batch?.writeUntil(usualEnd) ??
+    writeUntil(own, () => Math.min(usualEnd, recoveredBy()), { onReply: watch?.noteWrite }));
+  // A batch may stop writing early, and its calm begins then.
+  if (operator?.isActive)
+    await operator.finish(Math.min(own.now, calmFrom) + (duration - calmFrom) - CALM_MIN);
+  if (batch !== undefined && own.workload.purpose?.kind === "batch")
+    return batch.audit(new Audit(own, writes, await listening, lives), duration - calmFrom);
+  if (duration - calmFrom < CALM_MIN)
+    return { outcome: "unknown", detail: "the faults ended too late for an audit", servers: [] };
+  const lastEnd = Math.max(0, ...plan.faults.map((fault) => fault.at + fault.duration));
+  const resumed = writes.find(({ at }) => at >= lastEnd)?.at;
+  const probed =
+    isShort && resumed === undefined ? nextConfirmed(own, calmFrom + RECOVERY) : resumed;
+  await own.sleep(Math.min(calmFrom, recoveredBy()) + RECOVERY - own.now);
+  const servers = await listening;
+  const newAudit = (): Audit => new Audit(own, writes, servers, lives);
+  const audit = newAudit();
+  const audited = await audit.run(duration - SECOND, () => isShort && watch?.awaitsServer === true);
+  const outage = audited.outcome === "unavailable" ? watch?.cause : undefined;
+  const found = unlessExcused({ ...audited, ...(outage && { outage }) }, lives, await unshown);
+  const hasFailed = found.outcome === "lost" || found.outcome === "unavailable";
+  const result = hasFailed
+    ? found
+    : await replicas.awaitLaggards(audit.laggards, found, (end) => newAudit().run(end));
+  if (!isShort) return result;
+  const resumedAt = [await probed, audit.resumedAt]
+    .filter((at) => at !== undefined)
+    .sort((a, b) => a - b)[0];
+  const lost = watch !== null && result.outcome === "lost" ? audit.lost : undefined;
+  const aftermath = { ...(resumedAt && { resumedAt }), ...lives.aftermath, ...watch?.result };
+  return { ...result, aftermath: { ...aftermath, ...(lost && { lost }) } };
+}
+
+/** Keeps writing until the audit begins, only to see when the service is back. */
+async function nextConfirmed(own: Client, until: Micros): Promise<Micros | undefined> {
+  for (; own.now < until; await own.sleep(SECOND / 2)) {
+    for (const server of own.servers) {
+      const write = await own.write(server);
+      if (write.outcome === "ok" && !reportsFailure(write)) return write.at;
+    }
+  }
+  return undefined;
+}
+
+/** Reads the first write just before the first fault. Says so if the read lacks that write, as the last page of a forum does. */
+async function missBefore(own: Client, firstFault: Micros): Promise<string | null> {
+  await own.sleep(firstFault - LAST_LOOK - own.now);
+  const write = own.firstWrite;
+  if (write === null || own.now - write.at < SECOND) return null;
+  const read = await own.read(write.server, write);
+  const isClear = read.at < firstFault && read.outcome === "ok" && !isEvasive(read);
+  if (!isClear || shows(read, write.value) || valuesIn(read) === 0) return null;
+  return `"${own.hide(read.request)}" lacked a write even before the fault; read one entry at a time`;
+}
+
+/** Leaves a run undecided if its failure is not that of the user's servers, or not that of a fault. */
+function unlessExcused(result: AuditResult, lives: Lives, paged: string | null): AuditResult {
+  const excuses: Partial<Record<AuditResult["outcome"], string | null | undefined>> = {
+    unavailable: lives.stuckDependency,
+    unknown: lives.stuckDependency,
+    lost: paged,
+  };
+  const limit = excuses[result.outcome];
+  return limit ? { outcome: "unknown", detail: limit, limit, servers: [] } : result;
+}

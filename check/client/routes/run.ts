@@ -1,0 +1,224 @@
+/** The client's work in a run that tries routes, from the start of the servers to its result. */
+import { SECOND } from "../../../core/kernel/index.js";
+import { formatDuration } from "../../../core/view/index.js";
+import { outside } from "../../../sim/programs/runtime/index.js";
+import type { AuditResult, RouteResult, TrialFinding } from "../../../sim/runs/index.js";
+import {
+  dependenciesOf,
+  purposeOf,
+  routeOfTrial,
+  startTimeOf,
+} from "../../../sim/scenario/index.js";
+import type { Client } from "../client.js";
+import type { Server } from "../exchange.js";
+import type { Lives } from "../lives.js";
+import { StoreError, Stores } from "../stores/index.js";
+import { HEALING_TIMES, NOTHING, NoVerdict, resultOf, unknown, Wire } from "../trials/index.js";
+import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
+import { Bench, Untested } from "./bench.js";
+import { type Route, rivalOf, routesOf, viewsOf } from "./plan.js";
+import { record, type Step } from "./record.js";
+import { type Account, Series } from "./series.js";
+import { learn } from "./usual.js";
+import { Views } from "./views.js";
+
+class OutOfTime extends Error {}
+
+/** A route, with what has become of it. */
+interface Tried extends Account {
+  readonly route: Route;
+  readonly position: number;
+  /** Whether all trials of one of its requests have run. */
+  isDone: boolean;
+  /** Whether a read shows what one of its requests does. */
+  isSeen?: boolean | undefined;
+  /** Why its first request could not be judged. */
+  obstacle?: string;
+}
+
+/** The ports of the user's own hosts that reply in HTTP. Empty unless one of the workload's is among them in time. */
+async function httpServers(client: Client, lives: Lives): Promise<Server[]> {
+  const { scenario } = client.process.run.simulation;
+  const replies = async (server: Server): Promise<boolean> =>
+    /^(?!50[234])\d{3} /.test((await client.send(server, "GET /", [])).text);
+  await settle(client, lives);
+  for (const end = startTimeOf(scenario) + 2 * PATIENCE; ; await client.sleep(SECOND / 2)) {
+    const [first] = lives.problem === null ? client.servers : [];
+    if (first !== undefined && (await replies(first))) break;
+    if (client.now >= end || needsHelp(client, lives)) return [];
+  }
+  const own = client.network.outerPorts.filter(
+    ({ host }) => !dependenciesOf(scenario).includes(host),
+  );
+  const answers = await Promise.all(own.map(replies));
+  return own.filter((_, i) => answers[i]);
+}
+
+export async function runRoutes(client: Client, lives: Lives): Promise<AuditResult> {
+  const bench = new Bench(client, new Wire(client), new Stores(client));
+  const servers = await httpServers(client, lives);
+  if (servers.length === 0) {
+    const problem =
+      lives.problem ??
+      `no server replies in HTTP on port ${client.workload.ports.join(" or ")}; check the ports`;
+    return unfit(client, lives, `Even without faults, ${problem}.`, [], false);
+  }
+  try {
+    return await tryRoutes(bench, servers);
+  } catch (error) {
+    if (!(error instanceof NoVerdict || error instanceof StoreError)) throw error;
+    // A server that has ended during the recording may have told what it lacks.
+    if (needsHelp(client, lives))
+      return unfit(
+        client,
+        lives,
+        `Even without faults, ${lives.problem ?? error.message}.`,
+        [],
+        false,
+      );
+    return unknown(client.hide(error.message), NOTHING);
+  }
+}
+
+async function tryRoutes(bench: Bench, servers: readonly Server[]): Promise<AuditResult> {
+  const { client, stores } = bench;
+  const { share = { index: 0, count: 1 } } = purposeOf(client.workload, "trials") ?? {};
+  const chosen = routeOfTrial(client.workload.trial ?? "").route;
+  await stores.open(servers);
+  if (stores.isEmpty) {
+    const [refusal] = [...stores.refusals].map(
+      ([host, text]) => `${host} cannot be rewound (${text})`,
+    );
+    throw new NoVerdict(
+      `${refusal ?? "no rows could be put back: the servers have no PostgreSQL, MariaDB or Redis, and no file of SQLite in the project's folder"}; give --step and --view, which need none`,
+    );
+  }
+  const { steps, gaps } = await record(bench, servers);
+  const all = routesOf(steps);
+  const rowless = all
+    .filter((each) => each.steps.length === 0 && !each.refused)
+    .map(({ name }) => name);
+  const routes = all.filter(({ name }) => !rowless.includes(name) && name === (chosen ?? name));
+  if (routes.length === 0) {
+    const which = chosen === undefined ? "no request" : `no request ${chosen}`;
+    throw new NoVerdict([`${which} has changed a row`, ...gaps].join("; "));
+  }
+  const tried = routes
+    .map(
+      (route, position): Tried => ({
+        route,
+        position,
+        trials: 0,
+        missed: 0,
+        unrepeated: 0,
+        notes: new Set(),
+        found: new Map(),
+        isDone: false,
+      }),
+    )
+    .filter(({ position }) => position % share.count === share.index);
+  const limit = await tryInTurns(bench, steps, tried);
+  const findings = await afterHealing(bench, tried);
+  const sum = (name: "trials" | "missed" | "unrepeated"): number =>
+    tried.reduce((total, each) => total + each[name], 0);
+  const counts = { trials: sum("trials"), missed: sum("missed"), unrepeated: sum("unrepeated") };
+  const rows = tried.map((each) => rowOf(bench, each, limit));
+  const result = { ...NOTHING, ...counts, ...findings, gaps, routes: rows, rowless };
+  if (findings.failures.length > 0) return resultOf(result);
+  const [first] = rows;
+  // Only the check knows whether another worker has tried a route.
+  const isVain = share.count === 1 && rows.every(({ untested }) => untested !== undefined);
+  const doubt =
+    limit ??
+    (isVain
+      ? `no route could be tried: ${first?.name} was not, because ${first?.untested}`
+      : undefined);
+  return doubt === undefined ? resultOf(result) : unknown(doubt, result);
+}
+
+/** Each route gets one request before any gets a second. Gives the reason if the servers have stopped working. */
+async function tryInTurns(
+  bench: Bench,
+  all: readonly Step[],
+  routes: readonly Tried[],
+): Promise<string | undefined> {
+  const { workload, hide } = bench.client;
+  const { deadlineMs = Infinity } = purposeOf(workload, "trials") ?? {};
+  const { kind: chosen } = routeOfTrial(workload.trial ?? "");
+  const keepTime = (): void => {
+    if (outside(() => Date.now()) > deadlineMs) throw new OutOfTime();
+  };
+  const turns = routes
+    .flatMap((tried) => tried.route.steps.map((step, turn) => ({ tried, step, turn })))
+    .sort((a, b) => a.turn - b.turn);
+  for (const { tried, step } of turns) {
+    const known = [...tried.found.keys()];
+    const { trials, missed, unrepeated } = tried;
+    try {
+      await bench.paced(async () => {
+        Object.assign(tried, { trials, missed, unrepeated });
+        keepTime();
+        const usual = await learn(bench, step, rivalOf(step, all));
+        const views = new Views(bench, usual, viewsOf(step, all, !bench.stores.hasFiles));
+        tried.isSeen = (await views.learn()) || tried.isSeen;
+        await new Series(bench, usual, views, tried, (kind) => {
+          keepTime();
+          return kind === (chosen ?? kind);
+        }).run();
+      });
+      tried.isDone = true;
+    } catch (error) {
+      if (error instanceof OutOfTime) return undefined;
+      if (error instanceof NoVerdict || error instanceof StoreError) return hide(error.message);
+      if (!(error instanceof Untested)) throw error;
+      tried.obstacle ??= hide(error.message);
+      for (const kind of tried.found.keys()) if (!known.includes(kind)) tried.found.delete(kind);
+    }
+  }
+  return undefined;
+}
+
+/** The long waits come last, because the recorded logins expire in them. */
+async function afterHealing(
+  { client, wire, stores }: Bench,
+  routes: readonly Tried[],
+): Promise<{ failures: TrialFinding[]; warnings: TrialFinding[] }> {
+  const [failures, warnings]: [TrialFinding[], TrialFinding[]] = [[], []];
+  const time = wire.mayExpire ? HEALING_TIMES.ofCache : HEALING_TIMES.usual;
+  let waits = !purposeOf(client.workload, "trials")?.skipsHealing;
+  for (const { finding, heal } of routes.flatMap(({ found }) => [...found.values()])) {
+    const [countBefore, beganAt] = [wire.statementCount, client.now];
+    // A database that is locked for good has not healed.
+    const took = waits
+      ? await heal(time).catch((error) =>
+          error instanceof StoreError || error instanceof Untested ? null : Promise.reject(error),
+        )
+      : null;
+    const lasted = client.now - beganAt;
+    if (took === null) failures.push({ ...finding, ...(lasted > 0 && { lasted }) });
+    else warnings.push({ ...finding, what: `${finding.what}, for up to ${formatDuration(took)}` });
+    // Servers that have sent no statement in one wait have no job that could mend anything.
+    if (wire.statementCount === countBefore && !stores.hasFiles && !wire.mayExpire) waits = false;
+  }
+  return { failures, warnings };
+}
+
+function rowOf(bench: Bench, tried: Tried, limit: string | undefined): RouteResult {
+  const { route, position, trials, missed, notes, found, isDone, obstacle } = tried;
+  const row = { name: route.name, position, trials: trials - missed, notes: [...notes] };
+  if (found.size > 0) return row;
+  if (isDone && 2 * missed <= trials) return tried.isSeen ? row : { ...row, isUnseen: true };
+  const { refused } = route;
+  const ofRefusal = refused?.reply
+    ? `it was refused with ${bench.quote(refused.reply)}`
+    : "its reply stays open";
+  const untested =
+    route.steps.length === 0
+      ? ofRefusal
+      : isDone
+        ? "it does not repeat its statements"
+        : (obstacle ?? limit);
+  return untested === undefined
+    ? { ...row, untested: "the time ran out", isLeft: true }
+    : { ...row, untested };
+}

@@ -1,0 +1,315 @@
+import { type InvariantMode, PluginError } from "../../core/checks/cluster/index.js";
+import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import {
+  drawFaultPlan,
+  faultOption,
+  keepFaults,
+  readFaultIds,
+  type Shrunk,
+  writeFaultPlan,
+} from "../../sim/faults/index.js";
+import {
+  type Broken,
+  labelOf,
+  type Property,
+  type Runner,
+  type Tested,
+  THIS_THREAD,
+  type TrialsResult,
+} from "../../sim/runs/index.js";
+import {
+  type FaultPlan,
+  type FileSystem,
+  type FileSystemChoice,
+  NO_FAULTS,
+  type ProgramRules,
+  parseFaultPlan,
+  readChoices,
+  rulesFor,
+  type Scenario,
+  takesAnyDate,
+} from "../../sim/scenario/index.js";
+import {
+  type Extent,
+  engineLines,
+  findingOf,
+  gapsIn,
+  ROLLOUT_SEEDS,
+  sometimesOf,
+  storyLines,
+  USUAL_SEEDS,
+} from "../report/index.js";
+import {
+  type CheckRow,
+  loadWithFittingEngines,
+  mainFailureOf,
+  mayAuditEarly,
+  type Remedy,
+  runCheck,
+  type Sweep,
+  scenarioOfFailure,
+  type Tally,
+  withChoices,
+  withFileSystems,
+} from "../search/index.js";
+
+/** Which runs to check. */
+export interface Seeds {
+  /** First seed, 1. */
+  readonly from?: number;
+  /** Number of seeds, 100. */
+  readonly seeds?: number;
+  /** Whether the sweep goes to its end even with fewer than 100 seeds. */
+  readonly wholeSweep?: boolean | undefined;
+  /** Check this seed only. In `cluster().check`, the default faults at calls then need `faults`, such as `all`. */
+  readonly seed?: number;
+  /** With `seed`: only these faults of its plan (`1,4`, `none` or `all`), a plan as in a scenario file, or one of `faultPlans`. */
+  readonly faults?: string | FaultPlan;
+  /** How much is checked, as with `--invariants`. Default: `cluster`, and `events` with a bug. */
+  readonly invariants?: InvariantMode | undefined;
+  /** The rules by which programs are simulated and judged. Default: the newest, and with `seed` 2, so that saved tests repeat. */
+  readonly rules?: ProgramRules | undefined;
+  /** The day on which the hosts of programs live, such as `2027-01-15`. Default: tomorrow, and under rules 2 2017-03-01. */
+  readonly date?: string | undefined;
+  /** That of the programs' disks. Default: `both`, but for one seed under rules 2 the milder disk of 0.4.0. */
+  readonly fileSystem?: FileSystemChoice | undefined;
+  /** With `seed` and `faults`: when the built-in client stops writing, such as `18s`. */
+  readonly auditAt?: string | undefined;
+  /** The most writes of the built-in client in a run. A search finds that out, if the read has pages or the server a rate limit. */
+  readonly maxWrites?: number | undefined;
+  /** Only this trial of the workload's steps, as a failure prints it. */
+  readonly trial?: string | number | undefined;
+  /** As `--spin-at`. */
+  readonly spinAt?: readonly string[] | undefined;
+}
+
+/** A seed that violates something, with as few faults as possible. */
+export interface PropertyFailure {
+  readonly seed: number;
+  readonly broken: Broken;
+  readonly drawn: FaultPlan;
+  readonly plan: FaultPlan;
+  /** How the plan was found; null if the caller gave it. */
+  readonly shrunk: Shrunk | null;
+  /** The scenario that has failed, if the check has chosen rules, an engine, a file system or a shorter run. */
+  readonly scenario?: Scenario;
+  /** The file systems on which this run fails, its own first. Absent if they cannot matter. */
+  readonly fileSystems?: readonly FileSystem[] | undefined;
+  /** Units that the properties ask for. */
+  readonly units: readonly string[];
+  /** How much was checked, if not the default. */
+  readonly invariants?: InvariantMode | undefined;
+}
+
+/** The result of checking properties over many seeds. */
+export interface PropertyReport {
+  readonly runs: number;
+  readonly failure: PropertyFailure | null;
+  /** In how many runs each property of kind `sometimes` was true. */
+  readonly reached: ReadonlyMap<Property, number>;
+  /** The faults that struck, how processes ended, and what each property had to judge. */
+  readonly tested: Tested;
+  /** What was not tested in any run, in sentences. */
+  readonly untested: readonly string[];
+  /** What was not tested either, but may be chance or intent, in sentences. */
+  readonly warnings: readonly string[];
+  /** The file points that were struck after the seeds. Absent if there was no sweep. */
+  readonly sweep?: Sweep;
+  /** The phases that a passed check of servers has left out, each with its reason. */
+  readonly notRun?: readonly { readonly phase: string; readonly reason: string }[];
+  /** Present if the workload has steps. */
+  readonly trials?: TrialsResult;
+  /** The more careful policies that were tried after a rollout had failed. */
+  readonly remedies?: readonly Remedy[];
+  /** Where two runs of one seed differ, if a program is not deterministic. No other seed is run then. */
+  readonly difference?: string;
+}
+
+/**
+ * Runs seed after seed until one violates a property, an invariant or an expectation, and looks for the fewest faults
+ * that still do. Other work of the process continues between two runs, and `signal` ends the check early.
+ */
+export async function checkProperties(
+  scenario: Scenario,
+  properties: readonly Property[],
+  options: Seeds & { readonly signal?: AbortSignal } = {},
+  onRun: (runs: number) => void = () => undefined,
+): Promise<PropertyReport> {
+  const { invariants, signal, seed } = options;
+  const faults = options.faults === "all" ? undefined : options.faults;
+  const loaded = await loadWithFittingEngines(withChosen(scenario, options, seed === undefined));
+  if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
+  const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
+  const planned: Runner = {
+    size: 1,
+    run: (task, abort) =>
+      THIS_THREAD.run(
+        {
+          ...task,
+          plan:
+            task.scenario.workload?.purpose?.kind === "first-run" ? task.plan : planFor(task.seed),
+        },
+        abort,
+      ),
+  };
+  const runner = faults === undefined ? THIS_THREAD : planned;
+  const subject = {
+    scenario: loaded.value,
+    invariants,
+    properties: { list: properties, modules: null },
+  };
+  const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
+    from: seed ?? options.from,
+    seeds:
+      seed === undefined
+        ? (options.seeds ?? (scenario.rehearsal ? ROLLOUT_SEEDS : USUAL_SEEDS))
+        : 1,
+    // A test must fail with the same message on any machine.
+    shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
+    triesPrograms: true,
+    hasOneSubject: true,
+    sweeps: seed === undefined && faults === undefined,
+    wholeSweep: options.wholeSweep,
+    signal,
+    onVerdict: (_subject, _verdict, { runs }) => onRun(runs),
+  });
+  const [row] = rows;
+  if (row === undefined) throw new RangeError("a check of one subject has one row");
+  const { tally } = row;
+  const failure = mainFailureOf(row);
+  const extent = signal?.aborted ? "interrupted" : seed === undefined ? "complete" : "one-seed";
+  const report = await reportOn(row, extent);
+  if (failure === null) return report;
+  const { verdict, drawn, shrunk } = failure;
+  const plans =
+    faults === undefined
+      ? { plan: shrunk.plan, shrunk }
+      : { plan: planFor(verdict.seed), shrunk: null };
+  // The check has taken the seed's own faults for those of the caller.
+  const { fileSystems } =
+    faults === undefined
+      ? failure
+      : await withFileSystems(THIS_THREAD, tally, {
+          ...failure,
+          fileSystems: undefined,
+          shrunk: { ...shrunk, plan: plans.plan },
+        });
+  const about = {
+    seed: verdict.seed,
+    ...((tally.subject.scenario !== scenario || failure.auditAt !== undefined) && {
+      scenario: scenarioOfFailure(tally.subject.scenario, { ...failure, fileSystems }),
+    }),
+    ...(fileSystems && { fileSystems }),
+    broken: failure.first,
+    units: [...tally.units.keys()],
+    invariants,
+  };
+  return { ...report, failure: { ...about, drawn, ...plans } };
+}
+
+/** The scenario with what a test has chosen. @throws TypeError if a choice is wrong, or could have no effect */
+export function withChosen(scenario: Scenario, options: Seeds, isSearch: boolean): Scenario {
+  const choices = readChoices(options, "written");
+  if (choices.date !== undefined && !takesAnyDate(scenario))
+    throw new TypeError(
+      "date needs programs, and no updates or time zones; give the scenario the key date instead",
+    );
+  if (choices.auditAt !== undefined && !mayAuditEarly(scenario))
+    throw new TypeError("auditAt needs a workload with random faults, and no upgrade or rollout");
+  return withChoices(scenario, { ...choices, rules: rulesFor(choices, isSearch) });
+}
+
+/** Reports what the runs have tested, and leaves their failure out. */
+export async function reportOn(row: CheckRow, extent: Extent): Promise<PropertyReport> {
+  const { tally, doubts } = row;
+  const gaps = await gapsIn(row, {
+    extent,
+    howToAllow: (name) => `give cluster() the option allow_untested: [${JSON.stringify(name)}]`,
+  });
+  return {
+    runs: tally.runs,
+    failure: null,
+    reached: sometimesOf(tally),
+    tested: tally.tested,
+    ...(row.trials?.result && { trials: row.trials.result }),
+    ...(row.notRun?.length && { notRun: row.notRun }),
+    ...(row.sweep && { sweep: row.sweep }),
+    ...(row.remedies && { remedies: row.remedies }),
+    untested: gaps.untested,
+    warnings: [...gaps.warnings, ...partlyUndecided(tally)],
+    ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
+  };
+}
+
+/** The command lists these seeds in its totals, which a test does not print. */
+function partlyUndecided({ tested, undecidedSeeds, subject }: Tally): string[] {
+  const { decided = 0, undecided = 0 } = tested.histories ?? {};
+  const isAllowed = subject.scenario.allowUntested?.includes("histories") === true;
+  if (decided === 0 || undecided === 0 || isAllowed) return [];
+  return [
+    `${undecided} of ${decided + undecided} client histories reached the search limit undecided, first in seed ${undecidedSeeds[0]}; use fewer clients or more keys`,
+  ];
+}
+
+/**
+ * Returns a caller's plan as its text gives it, so that the text in a failure's message repeats the run.
+ *
+ * @throws TypeError if it is no plan, or one for another cluster
+ */
+export function checkedPlan(scenario: Scenario, plan: FaultPlan): FaultPlan {
+  if (!Array.isArray(plan?.faults)) {
+    throw new TypeError(
+      "faults: expected a text or a plan of faultPlans(); give a budget to cluster()",
+    );
+  }
+  try {
+    return accepted(parseFaultPlan(writeFaultPlan(scenario, plan), "faults", scenario));
+  } catch (cause) {
+    if (!(cause instanceof RangeError)) throw cause;
+    const advice = "give faultPlans() the scenario of this cluster";
+    throw new TypeError(`faults: found a plan for other hosts; ${advice}`, { cause });
+  }
+}
+
+function planOf(faults: string | FaultPlan, scenario: Scenario, drawn: FaultPlan): FaultPlan {
+  if (typeof faults !== "string") return checkedPlan(scenario, faults);
+  if (faults === "none") return NO_FAULTS;
+  if (!/^[\d,\s-]+$/.test(faults)) return accepted(parseFaultPlan(faults, "faults", scenario));
+  return accepted(keepFaults(drawn, accepted(readFaultIds(faults))));
+}
+
+function accepted<T>(parsed: Parsed<T>): T {
+  if (parsed.ok) return parsed.value;
+  const [problem] = parsed.diagnostics;
+  throw new TypeError(`faults: found ${problem?.found}, expected ${problem?.expected}`);
+}
+
+/** How a run can be repeated, in the words of a test and of `orrery run`. */
+export interface Again {
+  /** Faults for `check({ seed, faults })`; null for those of the seed. */
+  readonly faults: string | null;
+  /** Options of `orrery run`: `--seed`, `3`, `--faults`, `1,4`. */
+  readonly options: readonly string[];
+}
+
+/** Returns how the run of a failure can be repeated. */
+export function againOf(scenario: Scenario, { seed, drawn, plan }: PropertyFailure): Again {
+  const option = faultOption(scenario, drawn, plan);
+  return { faults: option[1] ?? null, options: ["--seed", String(seed), ...option] };
+}
+
+/** Tells what a failure is, the faults behind it, the events before it, and the state of the cluster at that time. */
+export function storyOf(checked: Scenario, failure: PropertyFailure): string {
+  const { scenario = checked } = failure;
+  const { seed, broken: first, plan, drawn, shrunk, units, invariants } = failure;
+  const faults = {
+    plan,
+    faultsDrawn: drawn.faults.length,
+    minimal: shrunk?.minimal === true,
+    replaced: shrunk?.replaced,
+    fileSystems: failure.fileSystems,
+  };
+  const broken = first.kind === "crash" ? [] : [labelOf(first)];
+  const finding = findingOf({ scenario, seed, invariants, ...faults, first, broken, units });
+  return [...storyLines(finding), ...engineLines(scenario)].join("\n");
+}

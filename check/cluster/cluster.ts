@@ -1,0 +1,396 @@
+import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import { printable } from "../../core/view/index.js";
+import { withoutExtras } from "../../sim/faults/index.js";
+import {
+  type Predicate,
+  type Property,
+  type PropertyKind,
+  type PropertyOptions,
+  property,
+  type Subject,
+  type Tested,
+} from "../../sim/runs/index.js";
+import {
+  BUGS,
+  type BugName,
+  CHOICE_NAMES,
+  choicesOf,
+  clientMistake,
+  fieldsOfChoices,
+  follows,
+  nearest,
+  type Scenario,
+  wordsOfChoices,
+} from "../../sim/scenario/index.js";
+import { type ComposeOptions, readComposeVersions } from "../compose/index.js";
+import type { ProcfileOptions } from "../procfile/index.js";
+import { gapsOf, remedyLines, uncaughtLines } from "../report/index.js";
+import { discardsResult, framesAbove } from "./call-site.js";
+import {
+  againOf,
+  checkProperties,
+  type PropertyFailure,
+  type PropertyReport,
+  type Seeds,
+  storyOf,
+  withChosen,
+} from "./check.js";
+import { saveLog } from "./failure-log.js";
+import { type ProgramOptions, pathOf, programOf } from "./programs.js";
+import type { RolloutOptions } from "./rollout.js";
+import {
+  type Additions,
+  accepted,
+  type ClusterOptions,
+  type ScenarioFile,
+  scenarioOf,
+} from "./scenario-file.js";
+import { type Servers, serversOf, serversOfCompose, type WorkloadOptions } from "./servers.js";
+import { readAction, type TimelineAction } from "./words.js";
+
+/** Options of `check`. */
+export interface CheckOptions extends Seeds {
+  /** Deliberate bugs to switch on, to see that the properties find them. `orrery run --help` lists them. */
+  readonly bug?: BugName | readonly BugName[];
+  /**
+   * True: a check that passes resolves with what it has tested. By default it resolves with nothing, because fast-check
+   * takes a returned object for a failure, and the types of `node:test` refuse one.
+   */
+  readonly tested?: boolean;
+  /** A folder for the log of a failure, `failure.orlog`, which replaces an earlier one. */
+  readonly out?: string | URL | undefined;
+}
+
+/** Those of `CheckOptions`, and the `signal` that `checkProperties` takes. */
+const CHECK_OPTIONS = [
+  "seeds",
+  "from",
+  "seed",
+  "faults",
+  "invariants",
+  ...CHOICE_NAMES,
+  "bug",
+  "tested",
+  "out",
+  "signal",
+];
+
+/** The properties that any check has had. */
+const checked = new WeakSet<Property>();
+
+/** The warnings of Procfiles and of checks of one seed. fast-check makes a hundred such calls, and once is enough. */
+const warned = new Set<string>();
+
+/** A violated property. The message tells what happened and how to repeat it. */
+export class PropertyViolation extends Error {
+  override readonly name = "PropertyViolation";
+
+  constructor(
+    message: string,
+    /** What was violated, or what was not tested. */
+    readonly report: PropertyReport,
+  ) {
+    super(message);
+  }
+}
+
+/**
+ * A simulated cluster with properties. Each method returns a new one, so that several tests can begin with the same
+ * cluster.
+ */
+export class Cluster {
+  readonly #options: ClusterOptions;
+  readonly #additions: Additions;
+  readonly #properties: readonly Property[];
+  /** Properties that were added to this cluster, so that only the returned clusters have them, with their calls. */
+  readonly #passedOn = new Map<Property, string>();
+  #file: ScenarioFile | null = null;
+
+  /** Use `cluster()`. */
+  constructor(
+    options: ClusterOptions,
+    additions: Additions = { units: [], timeline: [], programs: [] },
+    properties: readonly Property[] = [],
+  ) {
+    this.#options = options;
+    this.#additions = additions;
+    this.#properties = properties;
+  }
+
+  /** Declares a unit for fleet. The timeline can start it. */
+  unit(name: string, text: string): Cluster {
+    const units = [...this.#additions.units, { name, text }];
+    return new Cluster(this.#options, { ...this.#additions, units }, this.#properties);
+  }
+
+  /**
+   * Runs a JavaScript program of your own as a unit, in copies on hosts of their own. docs/guides/programs.md has an example.
+   *
+   * @param unit - such as `worker.service`, whose hosts are `worker-1`, `worker-2`, …
+   * @param file - path or URL of a script, or of a module whose default export is called with `{ name, hosts, say }`
+   */
+  program(unit: string, file: string | URL, options: ProgramOptions = {}): Cluster {
+    const programs = [...this.#additions.programs, programOf(unit, file, options)];
+    return new Cluster(this.#options, { ...this.#additions, programs }, this.#properties);
+  }
+
+  /**
+   * Runs each line of a Procfile on a host of its own, without the simulated etcd. docs/guides/servers.md has an example.
+   *
+   * @throws TypeError with the line that cannot run
+   */
+  procfile(file: string | URL, options: ProcfileOptions = {}): Cluster {
+    return this.#withServers("procfile", serversOf(pathOf(file), options));
+  }
+
+  /**
+   * Runs each container of a Compose file on a host of its own, without the simulated etcd. See docs/reference/compose.md.
+   *
+   * @throws TypeError with the lines that cannot run
+   */
+  compose(file: string | URL, options: ComposeOptions = {}): Cluster {
+    const path = pathOf(file);
+    const read = readComposeVersions(path, options);
+    return this.#withServers(
+      "compose",
+      read.ok ? { ...read, value: serversOfCompose(path, read.value) } : read,
+    );
+  }
+
+  #withServers(call: string, read: Parsed<Servers>): Cluster {
+    if (this.#additions.procfile !== undefined)
+      throw new TypeError(`${call}: a cluster can have only one Procfile or Compose file`);
+    const servers = accepted(read);
+    for (const warning of read.ok ? read.warnings.map(formatDiagnostic) : []) {
+      if (!warned.has(warning)) console.warn(warning);
+      warned.add(warning);
+    }
+    const programs = [...this.#additions.programs, ...servers.programs];
+    return new Cluster(
+      { ...this.#options, etcd: false },
+      { ...this.#additions, ...servers, programs },
+      this.#properties,
+    );
+  }
+
+  /** Adds the built-in client. A check then fails if a confirmed write is lost, or if the service takes no writes after the faults. */
+  workload(workload: WorkloadOptions): Cluster {
+    return new Cluster(this.#options, { ...this.#additions, workload }, this.#properties);
+  }
+
+  /**
+   * Rehearses an OS rollout by a policy file on the hosts of the programs. There are then no faults, unless the cluster has the
+   * option `faults`.
+   */
+  rollout(policy: string | URL, options: RolloutOptions = {}): Cluster {
+    return new Cluster(
+      this.#options,
+      { ...this.#additions, rollout: { ...options, policy } },
+      this.#properties,
+    );
+  }
+
+  /**
+   * Adds something that an operator does, such as `start web.service`, `reboot host-1` or `partition host-1`.
+   *
+   * @param at - time from the start of the run, such as `10s`
+   * @param action - words, or an entry of a scenario's `timeline` without `at`
+   * @throws TypeError that lists the actions, if this is none
+   */
+  at(at: string, action: string | TimelineAction): Cluster {
+    const call = `at(${JSON.stringify(at)}, ${JSON.stringify(action)})`;
+    const entry = { at, action: typeof action === "string" ? readAction(action) : action, call };
+    const timeline = [...this.#additions.timeline, entry];
+    return new Cluster(this.#options, { ...this.#additions, timeline }, this.#properties);
+  }
+
+  /** Adds a property that must be true at any time, except for shorter times than `within`. */
+  always(name: string, holds: Predicate, options: PropertyOptions = {}): Cluster {
+    return this.#with("always", name, holds, options);
+  }
+
+  /** Adds a property that must be true at no time, except for shorter times than `within`. */
+  never(name: string, holds: Predicate, options: PropertyOptions = {}): Cluster {
+    return this.#with("never", name, holds, options);
+  }
+
+  /** Adds a property that must be true at some time of at least one run. It shows that a test reaches its case. */
+  sometimes(name: string, holds: Predicate): Cluster {
+    return this.#with("sometimes", name, holds, {});
+  }
+
+  /** Adds a property that must be true at the end of each run, some time after the last fault. */
+  eventually(name: string, holds: Predicate): Cluster {
+    return this.#with("eventually", name, holds, {});
+  }
+
+  #with(kind: PropertyKind, name: string, holds: Predicate, options: PropertyOptions): Cluster {
+    const added = property(kind, name, holds, options);
+    this.#passedOn.set(added, framesAbove(this[kind]));
+    return new Cluster(this.#options, this.#additions, [...this.#properties, added]);
+  }
+
+  /** The scenario, for the functions of `orrery/sim` and `orrery/property-tests`. It lacks the properties. */
+  get scenario(): Scenario {
+    return this.#load().scenario;
+  }
+
+  /** The text of the scenario. `orrery run` and `orrery check` take it as a file. */
+  toString(): string {
+    return this.#load().text;
+  }
+
+  /**
+   * Runs the cluster with many seeds, each with other faults and other timing. Return the promise from your test.
+   *
+   * It rejects with a `PropertyViolation` if a property, an invariant or an expectation is violated, or if the
+   * runs tested nothing. If chance or intent can explain that, it prints a warning instead.
+   */
+  check(options: CheckOptions & { readonly tested: true }): Promise<Tested>;
+  /** The same check, which resolves with nothing. */
+  check(options?: CheckOptions): Promise<void>;
+  check(options: CheckOptions = {}): Promise<unknown> {
+    // The place of this call, which is lost once the promise waits.
+    return this.#check(options, framesAbove(this.check));
+  }
+
+  async #check(
+    { bug = [], tested = false, out, ...seeds }: CheckOptions,
+    place: string,
+  ): Promise<Tested | undefined> {
+    const given = Object.entries(seeds).filter(([key]) => {
+      if (CHECK_OPTIONS.includes(key)) return true;
+      console.warn(
+        `warning: the option ${key} has no effect; check has ${CHECK_OPTIONS.join(", ")}`,
+      );
+      return false;
+    });
+    const bugs = knownBugs(bug);
+    const file = this.#load();
+    const scenario = this.#scenarioFor(seeds, bugs);
+    const report = await checkProperties(scenario, this.#properties, Object.fromEntries(given));
+    const { failure } = report;
+    const errors = uncaughtLines(report.tested);
+    if (failure === null && report.untested.length === 0) {
+      warn([...this.dropped(), ...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
+      return tested ? report.tested : undefined;
+    }
+    const message = [
+      failure === null ? gapsOf(report) : storyOf(scenario, failure),
+      ...(errors.length === 0 ? [] : ["", ...errors]),
+      ...(report.remedies === undefined ? [] : ["", ...remedyLines(report.remedies)]),
+      ...(failure === null ? [] : ["", ...repetition(file, scenario, failure, bugs)]),
+      ...(failure === null || out === undefined ? [] : ["", ...saveLog(out, scenario, failure)]),
+    ].join("\n");
+    const violation = new PropertyViolation(message, report);
+    violation.stack = `${violation.name}: ${message}\n${place}`;
+    throw violation;
+  }
+
+  /** A saved `check({ seed })` must repeat its run, although the default faults have grown. */
+  #scenarioFor(seeds: Seeds, bugs: readonly BugName[]): Scenario {
+    const { seed, faults } = seeds;
+    const { scenario } = this.subject(bugs);
+    const { faults: chosen, scenario: file } = this.#options;
+    const hasDefaults = chosen === undefined ? file === undefined : chosen === "default";
+    const isSeedAlone = seed !== undefined && faults === undefined;
+    const isSaved =
+      isSeedAlone && !follows(withChosen(scenario, seeds, false), "runs-as-in-a-search");
+    return hasDefaults && isSaved ? withoutExtras(scenario) : scenario;
+  }
+
+  /** @internal What a check runs. From now on its properties count as checked. */
+  subject(bug: CheckOptions["bug"] = []): Subject {
+    const { scenario } = this;
+    for (const each of this.#properties) checked.add(each);
+    return {
+      scenario: { ...scenario, bugs: [...scenario.bugs, ...knownBugs(bug)].sort() },
+      properties: { list: this.#properties, modules: null },
+    };
+  }
+
+  /** @internal Warnings about properties that were added in a statement of their own. */
+  dropped(): string[] {
+    return [...this.#passedOn]
+      .filter(([each, frames]) => !checked.has(each) && discardsResult(frames))
+      .map(([{ kind, name }]) =>
+        printable(
+          `"${name}" is not part of this check, because ${kind}() returns a new cluster; call check() on that one`,
+        ),
+      );
+  }
+
+  /** What the command would refuse, but the library has accepted in a release. */
+  #clientWarnings(): string[] {
+    const { client, ...requests } = this.#additions.workload ?? {};
+    const mistake = clientMistake({ ...requests, client: client?.toString() }, String);
+    return mistake?.wasAccepted ? [`workload: ${mistake.key} needs ${mistake.needs}`] : [];
+  }
+
+  #load(): ScenarioFile {
+    this.#file ??= scenarioOf(this.#options, this.#additions);
+    return this.#file;
+  }
+}
+
+/** Prints the warnings of a check that has passed. */
+export function warn(warnings: readonly string[], { seed }: Seeds): void {
+  for (const warning of warnings) {
+    if (seed === undefined || !warned.has(warning)) console.warn(`warning: ${warning}`);
+    if (seed !== undefined) warned.add(warning);
+  }
+}
+
+/** Says how to repeat a failure: in a test, and with `orrery run` if the cluster is a scenario file. */
+function repetition(
+  { path }: ScenarioFile,
+  scenario: Scenario,
+  failure: PropertyFailure,
+  bugs: readonly BugName[],
+): string[] {
+  const { faults, options } = againOf(scenario, failure);
+  const { invariants } = failure;
+  const choices = failure.scenario ? choicesOf(failure.scenario) : {};
+  const fields = {
+    seed: failure.seed,
+    ...(faults === null ? {} : { faults }),
+    ...fieldsOfChoices(choices),
+    ...(invariants === undefined ? {} : { invariants }),
+    ...(bugs.length === 0 ? {} : { bug: bugs.length === 1 ? bugs[0] : bugs }),
+  };
+  const written = Object.entries(fields).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+  const lines = ["Run it again:", `  .check({ ${written.join(", ")} })`];
+  if (path === null) return lines;
+  const words = [
+    path,
+    ...options,
+    ...wordsOfChoices(choices),
+    ...(invariants === undefined ? [] : ["--invariants", invariants]),
+    ...bugs.flatMap((name) => ["--bug", name]),
+  ];
+  const quoted = words.map((word) => (/^[\w./,=-]+$/.test(word) ? word : `'${word}'`));
+  return [...lines, `  orrery run ${quoted.join(" ")}`];
+}
+
+function knownBugs(bug: BugName | readonly BugName[]): BugName[] {
+  return (typeof bug === "string" ? [bug] : bug).map(knownBug);
+}
+
+function knownBug(name: string): BugName {
+  const names = Object.keys(BUGS) as BugName[];
+  const known = names.find((one) => one === name);
+  if (known !== undefined) return known;
+  const meant = nearest(name, names);
+  const advice = meant === null ? `these exist: ${names.join(", ")}` : `did you mean ${meant}?`;
+  throw new TypeError(`there is no bug "${name}"; ${advice}`);
+}
+
+/**
+ * Describes a cluster to test: hosts with etcd and fleet, or those of a scenario file.
+ *
+ * @param options - number of hosts and settings, or the path of a scenario file
+ */
+export function cluster(options: ClusterOptions | string | URL = {}): Cluster {
+  const isScenario = typeof options === "string" || options instanceof URL;
+  return new Cluster(isScenario ? { scenario: options } : options);
+}

@@ -1,0 +1,221 @@
+import {
+  type CasRegisterInput,
+  type CasRegisterOutput,
+  casRegister,
+  checkLinearizable,
+  type Model,
+  type Operation,
+} from "../../core/clients/linearizability/index.js";
+import { claimsOf, fieldsOf, noteRelevant, printable, type Said } from "../../core/view/index.js";
+import { Breach, type Predicate, PropertyMistake } from "../../sim/runs/index.js";
+import { CONTENDERS } from "../report/index.js";
+
+/** Steps after which the search for an order gives up: a few seconds. */
+const STEPS_MAX = 5_000_000;
+
+/** No value is said twice under this word, by any copy: `unique("issued")`. */
+export function unique(what: string): Predicate {
+  needWords("unique", what);
+  const check = remembering((said) => {
+    const first = new Map<string, Said>();
+    for (const claim of said) {
+      const earlier = first.get(keyOf(claim.value));
+      if (earlier === undefined) first.set(keyOf(claim.value), claim);
+      else {
+        const value = shown(claim.value);
+        const text = /ed$/.test(what) ? `${value} was ${what}` : `${what} ${value} was said`;
+        throw new Breach(`${text} twice`, [earlier, claim]);
+      }
+    }
+  });
+  return reading(what, (now) => {
+    check(now.said(what));
+    return true;
+  });
+}
+
+/**
+ * Of the copies that execute, at most one has last said a true value under this word: `say("leads", true)`. A paused
+ * copy cannot take its claim back, so it counts only when it resumes.
+ */
+export function oneLeader(what = "leads"): Predicate {
+  needWords("oneLeader", what);
+  return reading(what, (now) => {
+    const claims = claimsOf(now);
+    const leaders = claims.living
+      .filter((copy) => !claims.isPaused(copy))
+      .flatMap(({ latest }) => latest.get(what) ?? [])
+      .filter(({ value }) => value === undefined || Boolean(value))
+      .sort((a, b) => a.seq - b.seq);
+    noteRelevant(now, `true claims of "${what}"`, leaders.length);
+    const [one, other] = leaders;
+    if (one === undefined || other === undefined) return true;
+    throw new Breach(`${one.who} and ${other.who} led at the same time`, [one, other]);
+  });
+}
+
+/**
+ * At most one copy is between `say(enter)` and `say(leave)`. A value names the lock, if there are several. A process
+ * that ends has left, but a paused one has not.
+ */
+export function exclusive(enter = "enter", leave = "leave"): Predicate {
+  needWords("exclusive", enter, leave);
+  return reading(enter, (now) => {
+    const since = new Map(claimsOf(now).living.map((copy) => [copy.name, copy.since]));
+    const contenders = new Set(now.said(enter).map(({ who }) => who));
+    if (contenders.size > 0) noteRelevant(now, CONTENDERS, contenders.size);
+    const inside = new Map<string, Said>();
+    for (const claim of inOrder(now.said(enter), now.said(leave))) {
+      if (claim.seq < (since.get(claim.who) ?? Number.POSITIVE_INFINITY)) continue;
+      const place = keyOf([claim.who, claim.value]);
+      if (claim.what === enter) inside.set(place, claim);
+      else inside.delete(place);
+    }
+    const holders = new Map<string, Said>();
+    for (const claim of inside.values()) {
+      const holder = holders.get(keyOf(claim.value));
+      holders.set(keyOf(claim.value), claim);
+      if (holder === undefined) continue;
+      const lock = claim.value === undefined ? "the lock" : shown(claim.value);
+      const text = `${holder.who} and ${claim.who} held ${lock} at the same time`;
+      throw new Breach(text, [holder, claim]);
+    }
+    return true;
+  });
+}
+
+type Input = CasRegisterInput & { readonly key: string };
+type Step = Operation<Input, CasRegisterOutput>;
+
+const REGISTERS: Model<number | null, Input, CasRegisterOutput> = {
+  ...casRegister,
+  init: () => 0,
+  partition: ({ key }) => key,
+};
+
+/**
+ * The operations that programs say have an order that respects real time and explains all results.
+ * docs/reference/properties.md has the values of `call` and `return`.
+ */
+export function linearizable(call = "call", result = "return"): Predicate {
+  needWords("linearizable", call, result);
+  const check = remembering((said) => {
+    const history = historyOf(said, call);
+    // Any order explains writes alone.
+    const reads = history.filter(({ input, output }) => input.op !== "write" && output !== null);
+    if (isLinearizable(history)) return reads.length;
+    // The shortest beginning of the history that has no order ends with the result to blame.
+    let [low, high] = [0, said.length];
+    while (high - low > 1) {
+      const middle = (low + high) >> 1;
+      if (isLinearizable(historyOf(said.slice(0, middle), call))) low = middle;
+      else high = middle;
+    }
+    const returned = said[high - 1];
+    const called = said.slice(0, high).findLast((each) => {
+      return each.what === call && returned !== undefined && idOf(each) === idOf(returned);
+    });
+    if (returned === undefined || called === undefined) return reads.length;
+    const { op, key } = fieldsOf(called.value);
+    const { value = null, swapped } = fieldsOf(returned.value);
+    const outcome =
+      op === "read" ? `returned ${shown(value)}` : swapped === true ? "succeeded" : "failed";
+    const operation = `${called.who}'s ${op}${key === undefined ? "" : ` of ${shown(key)}`}`;
+    const text = `${operation} ${outcome}, which no order of the operations explains`;
+    throw new Breach(text, [called, returned]);
+  });
+  return reading(result, (now) => {
+    const results = now.said(result);
+    const last = results.at(-1)?.seq ?? -1;
+    const calls = now.said(call).filter(({ seq }) => seq < last);
+    noteRelevant(now, "results of read or cas", check(inOrder(calls, results)) ?? 0);
+    return true;
+  });
+}
+
+function isLinearizable(history: readonly Step[]): boolean {
+  const { verdict } = checkLinearizable(REGISTERS, history, { stepsMax: STEPS_MAX });
+  if (verdict !== "unknown") return verdict === "linearizable";
+  throw new PropertyMistake("the history is too long to decide; use more keys or fewer operations");
+}
+
+/** Pairs calls with their results. The model knows only integers, so values are numbered; null is 0. */
+function historyOf(said: readonly Said[], call: string): Step[] {
+  const numbers = new Map([[keyOf(null), 0]]);
+  const numbered = (value: unknown): number => {
+    const key = keyOf(value ?? null);
+    if (!numbers.has(key)) numbers.set(key, numbers.size);
+    return numbers.get(key) ?? 0;
+  };
+  const history: Step[] = [];
+  const open = new Map<string, number>();
+  for (const claim of said) {
+    const { op, key, value, from, to, swapped } = fieldsOf(claim.value);
+    if (claim.what === call) {
+      const inputs: readonly CasRegisterInput[] = [
+        { op: "read" },
+        { op: "write", value: numbered(value) },
+        { op: "cas", from: numbered(from), to: numbered(to) },
+      ];
+      const input = inputs.find((each) => each.op === op);
+      if (input === undefined) throw mistake(claim, 'an op "read", "write" or "cas"');
+      open.set(idOf(claim), history.length);
+      const begun = { client: history.length, call: claim.seq, return: null, output: null };
+      history.push({ ...begun, input: { ...input, key: keyOf(key) } });
+      continue;
+    }
+    const index = open.get(idOf(claim)) ?? -1;
+    const step = history[index];
+    if (step === undefined) throw mistake(claim, `say("${call}") before it, with the same id`);
+    const isSwap = step.input.op === "cas";
+    if (isSwap && typeof swapped !== "boolean") throw mistake(claim, "swapped: true or false");
+    open.delete(idOf(claim));
+    const output = isSwap ? { swapped: swapped === true } : { value: numbered(value) };
+    history[index] = { ...step, output, return: claim.seq };
+  }
+  return history;
+}
+
+const idOf = ({ who, value }: Said): string => keyOf([who, fieldsOf(value).id]);
+
+export function mistake({ who, what, value }: Said, expected: string): PropertyMistake {
+  return new PropertyMistake(`${who} said ${what} ${shown(value)}; expected ${expected}`);
+}
+
+/** Skips the check, which throws if it fails, until there is a new claim. Most events of a run bring none. */
+function remembering<Result>(
+  check: (said: readonly Said[]) => Result,
+): (said: readonly Said[]) => Result | undefined {
+  const passed = new WeakMap<Said, Result>();
+  return (said) => {
+    const last = said.at(-1);
+    if (last === undefined) return undefined;
+    if (!passed.has(last)) passed.set(last, check(said));
+    return passed.get(last);
+  };
+}
+
+export function inOrder(one: readonly Said[], other: readonly Said[]): Said[] {
+  return [...one, ...other].sort((a, b) => a.seq - b.seq);
+}
+
+/** Equal for equal values, whatever the order of their fields. */
+function keyOf(value: unknown): string {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "";
+  if (Array.isArray(value)) return `[${value.map(keyOf).join()}]`;
+  const fields = Object.entries(value).map(([name, each]) => `${keyOf(name)}:${keyOf(each)}`);
+  return `{${fields.sort().join()}}`;
+}
+
+function shown(value: unknown): string {
+  return printable(JSON.stringify(value) ?? "nothing");
+}
+
+export function reading(word: string, holds: Predicate): Predicate {
+  return Object.assign(holds, { word });
+}
+
+export function needWords(name: string, ...words: readonly unknown[]): void {
+  if (words.every((word) => typeof word === "string" && word !== "")) return;
+  throw new PropertyMistake(`${name} needs the words that your program passes to say, as text`);
+}

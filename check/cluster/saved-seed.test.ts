@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { SECOND } from "../../core/kernel/index.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
+import type { Fault } from "../../sim/scenario/index.js";
+import { programFaults } from "../../sim/scenario/index.js";
+import { PropertyViolation } from "./cluster.js";
+import type { Settings } from "./scenario-file.js";
+import { ClusterSeries } from "./series.js";
+import { saying, withProgram } from "./testing.js";
+
+const isExtra = ({ kind }: Fault) => /-at-call|stall-syncs/.test(kind);
+
+/** A cluster that fails at once, and the first of its seeds with a fault at a call. */
+function failing(faults: "default" | Settings) {
+  const app = withProgram(saying("up"), { faults, duration: "70s" }).never("runs", () => true);
+  for (let seed = 1; seed <= 30; seed++) {
+    const all = drawFaultPlan(app.scenario, seed).faults;
+    if (all.some(isExtra)) return { app, seed, all };
+  }
+  throw new Error("no seed has a fault at a call");
+}
+
+async function drawnBy(check: Promise<unknown>) {
+  const error = await check.catch((thrown: unknown) => thrown);
+  if (!(error instanceof PropertyViolation)) throw error;
+  return error.report.failure?.drawn.faults;
+}
+
+test("a seed alone has the default faults that it had before those at calls", async () => {
+  const { app, seed, all } = failing("default");
+  expect(await drawnBy(app.check({ seed }))).toEqual(all.filter((fault) => !isExtra(fault)));
+});
+
+test("a search has all default faults, and so has its repetition", async () => {
+  const { app, seed, all } = failing("default");
+  expect(await drawnBy(app.check({ from: seed, seeds: 1 }))).toEqual(all);
+  expect(await drawnBy(app.check({ seed, faults: "all" }))).toEqual(all);
+  expect(await drawnBy(new ClusterSeries({}).explain(app, seed, null))).toEqual(all);
+});
+
+test("a seed alone has all faults of a user's own budget", async () => {
+  const { app, seed, all } = failing(programFaults(70 * SECOND, ["app.service"]));
+  expect(await drawnBy(app.check({ seed }))).toEqual(all);
+});

@@ -1,0 +1,505 @@
+import { existsSync } from "node:fs";
+import { dirname, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parse } from "yaml";
+import { INVARIANTS, type Plugin } from "../../core/checks/cluster/index.js";
+import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import {
+  afterStart,
+  type FileSystemChoice,
+  hasOnlyDeploy,
+  ignitionFormat,
+  imageOfProgram,
+  jobsOf,
+  type PluginSpec,
+  parseScenario,
+  pluginSpecOf,
+  programFaults,
+  REHEARSED_RELEASE,
+  readBeside,
+  readClient,
+  readDuration,
+  readProgram,
+  readText,
+  type Scenario,
+  startTimeOf,
+  UNNAMED_RULES,
+  withClient,
+  withRealPaths,
+  writeDuration,
+} from "../../sim/scenario/index.js";
+import { withPlugins } from "../../sim/simulation/index.js";
+import { dependenciesAmong } from "./dependencies.js";
+import {
+  dropInsOf,
+  engineOf,
+  filesOf,
+  groupOf,
+  type Program,
+  pathOf,
+  programGroups,
+  programUpgrades,
+  servedPorts,
+} from "./programs.js";
+import { type Rollout, rehearsed } from "./rollout.js";
+import type { Servers, WorkloadOptions } from "./servers.js";
+import type { TimelineAction } from "./words.js";
+
+/** Part of a scenario file, with its keys. */
+export type Settings = Readonly<Record<string, unknown>>;
+
+/** What a cluster consists of. All keys except `hosts`, `butane` and `scenario` mean the same as in a scenario file. */
+export interface ClusterOptions {
+  /** Number of hosts, 3. They are named `host-1`, `host-2`, …, and run etcd and fleet. */
+  readonly hosts?: number;
+  /** A Butane or Ignition config for the first boot of these hosts, which then have version 4230.2.0. */
+  readonly butane?: string;
+  /** A scenario file to take instead, or its text. The other options replace its keys. */
+  readonly scenario?: string | URL;
+  /** Length of a run: 1m, and 70s with programs. */
+  readonly duration?: string;
+  /**
+   * `default`: cut and bad links, crashes, killed processes, pauses and slow disks, in the middle half of a run.
+   * `none`: none. Or a `plan` or `budget`, as in a scenario file. Default for a scenario file: what it says.
+   */
+  readonly faults?: "default" | "none" | Settings;
+  /** Default: `fleet_profile: fixed`, which is fleet without its known bugs. */
+  readonly safeguards?: Settings;
+  /** `false`: the cluster has only the hosts of its programs, and no etcd. */
+  readonly etcd?: Settings | false;
+  readonly fleet?: Settings;
+  readonly processes?: Settings;
+  /** Default: `transport: tcp`, unless a scenario file is given. */
+  readonly network?: Settings;
+  readonly containers?: Settings;
+  readonly file_system?: FileSystemChoice;
+  readonly releases?: readonly Settings[];
+  readonly update?: Settings;
+  readonly clients?: readonly Settings[];
+  readonly expect?: readonly Settings[];
+  /** Names of invariants that are not checked. */
+  readonly skip_invariants?: readonly string[];
+  /** What a check may leave untested: kinds of faults, file names of programs, names of properties, `work`, `histories`, `upgrades` or `rollbacks`. */
+  readonly allow_untested?: readonly string[];
+  /** Daemons and invariants of your own, in addition to those of the scenario: objects, or paths or URLs of modules. */
+  readonly plugins?: readonly (Plugin | string | URL)[];
+}
+
+/** What the calls after `cluster()` add to it. */
+export interface Additions {
+  readonly programs: readonly Program[];
+  readonly procfile?: Servers["procfile"];
+  readonly ports?: Servers["ports"];
+  readonly candidates?: Servers["candidates"];
+  readonly workload?: WorkloadOptions;
+  readonly rollout?: Rollout;
+  readonly units: readonly { readonly name: string; readonly text: string }[];
+  readonly timeline: readonly {
+    readonly at: string;
+    readonly action: TimelineAction;
+    /** The call, for messages. */
+    readonly call: string;
+  }[];
+}
+
+/** Hosts after these are no members of etcd. */
+const MEMBERS_MAX = 5;
+const HOSTS_MAX = 200;
+const DURATION = "1m";
+const DURATION_WITH_PROGRAMS = "70s";
+
+/** A scenario with its text, and the path of its file if the text is that of a file. */
+export interface ScenarioFile {
+  readonly scenario: Scenario;
+  readonly text: string;
+  readonly path: string | null;
+}
+
+/**
+ * Builds the scenario of a cluster.
+ *
+ * @throws TypeError that names the option or call that is wrong
+ */
+export function scenarioOf(options: ClusterOptions, additions: Additions): ScenarioFile {
+  const { plugins = [], ...others } = options;
+  const { rollout, programs } = additions;
+  const releases = [...(others.releases ?? []), { version: REHEARSED_RELEASE, size: "1MB" }];
+  const given =
+    rollout === undefined ? others : { ...others, faults: others.faults ?? "none", releases };
+  const plain = withoutPlugins(given, additions, plugins.length > 0);
+  const file =
+    rollout === undefined
+      ? plain
+      : { ...plain, scenario: withWarnings(rehearsed(plain.scenario, programs, rollout)) };
+  return plugins.length === 0
+    ? file
+    : { ...file, scenario: withPlugins(file.scenario, plugins), path: null };
+}
+
+/** @param isOpen - whether plugins will add names of invariants */
+function withoutPlugins(
+  options: ClusterOptions,
+  additions: Additions,
+  isOpen: boolean,
+): ScenarioFile {
+  const { scenario: given, ...changes } = options;
+  const base = given === undefined ? null : readGiven(given);
+  const isChanged =
+    additions.workload !== undefined ||
+    Object.values(changes).some((value) => value !== undefined) ||
+    additions.units.length + additions.timeline.length + additions.programs.length > 0;
+  if (base !== null && !isChanged) return base;
+  if (options.etcd === false) checkWithoutEtcd(options, additions);
+  const ownFiles = base?.scenario.programs?.map(({ module }) => module) ?? [];
+  const files = [...ownFiles, ...filesOf(additions.programs)];
+  const file = base?.path ?? "cluster";
+  const client = clientOf(additions);
+  const lines = linesOf(
+    withServers(
+      rawOf(changes, base, additions, files),
+      withDropIns(additions, files),
+      client && relative(dirname(file), client.module),
+    ),
+    additions,
+    files,
+  );
+  const text = `{\n${lines.map(({ json }) => json).join("\n")}\n}\n`;
+  const parsed = parseScenario(text, {
+    file,
+    client,
+    isRehearsal: additions.rollout !== undefined,
+    ...(isOpen ? {} : { invariants: Object.keys(INVARIANTS) }),
+    ...(base?.path == null ? {} : { readFile: readBeside(base.path) }),
+  });
+  if (parsed.ok) {
+    const programs = [...(parsed.value.programs ?? []), ...specsOf(additions.programs)];
+    if (programs.length === 0) return { scenario: parsed.value, text, path: null };
+    const fromFile = (path: string): string => relative(dirname(file), path);
+    const paths = JSON.stringify(
+      programs
+        .filter(({ container }) => imageOfProgram(parsed.value, container?.name) === undefined)
+        .map(({ module, container }) =>
+          container ? withRealPaths(container, fromFile) : fromFile(module),
+        ),
+    );
+    const whole = text.replace(/^"programs": .*\n/m, "").replace("\n", `\n"programs": ${paths},\n`);
+    return {
+      scenario: { ...parsed.value, programs, programRules: UNNAMED_RULES },
+      text: whole,
+      path: null,
+    };
+  }
+  throw refusal(parsed.diagnostics, ({ position }) => lines[position.line - 2]?.call ?? file);
+}
+
+/** Only here are the names of all programs known, by which units start them. */
+function withDropIns(additions: Additions, files: readonly string[]): Additions {
+  const { procfile, programs } = additions;
+  if (procfile?.next === undefined) return additions;
+  const next = { ...procfile.next, units: dropInsOf(programs, files, procfile.next.hosts) };
+  return { ...additions, procfile: { ...procfile, next } };
+}
+
+function checkWithoutEtcd(options: ClusterOptions, { programs, units }: Additions): void {
+  const refuse = (problem: string): never => {
+    throw new TypeError(`cluster: with etcd: false ${problem}`);
+  };
+  for (const option of ["scenario", "hosts", "butane", "fleet", "clients"] as const) {
+    if (options[option] === undefined) continue;
+    refuse(`there are only the hosts of programs; remove the option ${option}`);
+  }
+  if (units.length > 0) refuse("fleet cannot run; remove the calls of unit()");
+  if (programs.length === 0) refuse("there are no hosts; add a program()");
+}
+
+/** The files of programs. They may be anywhere, unlike those that a scenario file names. */
+function specsOf(programs: readonly Program[]): PluginSpec[] {
+  const versions = programs.flatMap((program) => [program, program.successor ?? program]);
+  return filesOf(programs).map(
+    (path) =>
+      versions.find((each) => each.path === path)?.spec ?? {
+        ...pluginSpecOf(path, accepted(readProgram(path))),
+        ...(engineOf(programs, path) && { engine: engineOf(programs, path) }),
+      },
+  );
+}
+
+function readGiven(given: string | URL): ScenarioFile {
+  const invariants = Object.keys(INVARIANTS);
+  if (typeof given === "string" && given.includes("\n")) {
+    const scenario = accepted(parseScenario(given, { file: "scenario", invariants }));
+    return { scenario, text: given, path: null };
+  }
+  const path = typeof given === "string" ? given : fileURLToPath(given);
+  if (!existsSync(path)) throw new TypeError(`cluster: there is no scenario file ${path}`);
+  const text = accepted(readText(path));
+  const options = { file: path, invariants, readFile: readBeside(path) };
+  return { scenario: accepted(parseScenario(text, options)), text, path };
+}
+
+/** @throws TypeError with the file and line of each problem */
+export function accepted<T>(parsed: Parsed<T>): T {
+  if (parsed.ok) return parsed.value;
+  throw refusal(parsed.diagnostics, ({ position: { file, line } }) => `${file}:${line}`);
+}
+
+function withWarnings<T>(parsed: Parsed<T>): T {
+  for (const warning of parsed.ok ? parsed.warnings : []) console.warn(formatDiagnostic(warning));
+  return accepted(parsed);
+}
+
+function refusal(
+  diagnostics: readonly Diagnostic[],
+  place: (diagnostic: Diagnostic) => string,
+): TypeError {
+  const problems = diagnostics.map((diagnostic) => {
+    const { found, expected, advice } = diagnostic;
+    return `${place(diagnostic)}: found ${found}, expected ${expected}. ${advice}`;
+  });
+  return new TypeError(problems.join("\n"), { cause: diagnostics });
+}
+
+/** Returns the values of the scenario, without what later calls add. `faults` may still be a word. */
+function rawOf(
+  changes: Omit<ClusterOptions, "scenario">,
+  base: ScenarioFile | null,
+  { programs, units }: Additions,
+  files: readonly string[],
+): Settings {
+  const { hosts, butane, ...others } = changes;
+  const given = Object.fromEntries(
+    Object.entries(others).filter(([, value]) => value !== undefined),
+  );
+  if (base !== null) {
+    const raw = parse(base.text) as Settings;
+    const groups = [...(raw.hosts as Settings[]), ...programGroups(programs, files)];
+    if ((hosts ?? butane) === undefined) return { ...raw, hosts: groups, ...given };
+    const option = hosts === undefined ? "butane" : "hosts";
+    throw new TypeError(
+      `cluster: the hosts are those of the scenario; remove the option ${option}`,
+    );
+  }
+  const count = hosts ?? 3;
+  if (!Number.isInteger(count) || count < 1 || count > HOSTS_MAX) {
+    throw new TypeError(`cluster: hosts is ${count}; expected a number from 1 to ${HOSTS_MAX}`);
+  }
+  // Programs alone don't need fleet, whose requests would take most of the time of a run.
+  const hasFleet = programs.length === 0 || units.length > 0 || changes.fleet !== undefined;
+  const groups = changes.etcd === false ? [] : hostGroups(count, hasFleet);
+  return {
+    orrery: 1,
+    name: "cluster",
+    duration: programs.length === 0 ? DURATION : DURATION_WITH_PROGRAMS,
+    ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
+    faults: "default",
+    ...given,
+    ...(changes.etcd === false ? { etcd: undefined, without_etcd: true } : {}),
+    hosts: [
+      ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
+      ...programGroups(programs, files),
+    ],
+    cloud_config: butane === undefined ? undefined : cloudConfigsOf(groups),
+    network: { transport: "tcp", ...changes.network },
+    // Shorter than fleet's default, so that units move within a short run.
+    fleet: hasFleet ? { agent_ttl: "3s", ...changes.fleet } : undefined,
+    safeguards: { fleet_profile: "fixed", ...changes.safeguards },
+  };
+}
+
+function clientOf({ workload }: Additions): PluginSpec | undefined {
+  const read = readClient(workload?.client === undefined ? undefined : pathOf(workload.client));
+  if (!read.ok) throw refusal(read.diagnostics, () => "workload");
+  return read.value;
+}
+
+const hasImageFile = ({ containers }: Settings): boolean =>
+  Object.values(Object(containers).images ?? {}).some((image) => Object(image).file !== undefined);
+
+/** Adds the keys of a Procfile and of the built-in client, which gets a host of its own. */
+function withServers(
+  raw: Settings,
+  { programs, procfile, workload, ports: published = [], candidates = [] }: Additions,
+  client?: string,
+): Settings {
+  const [start, duration] = [startTimeOf({ procfile }), readDuration(String(raw.duration))];
+  const all = {
+    ...raw,
+    ...(procfile && { procfile }),
+    ...(start > 0 && duration && { duration: writeDuration(start + duration) }),
+  };
+  if (workload === undefined) return all;
+  if (programs.length === 0 && raw.programs === undefined && !hasImageFile(raw))
+    throw new TypeError("workload: there is no server; add a procfile() or a program()");
+  const host = programs.map(groupOf).includes("client") ? "orrery-client" : "client";
+  const ports = workload.ports ?? published;
+  const servers = procfile?.hosts.filter((each) => !jobsOf(procfile).includes(each)) ?? [];
+  const dependencies = Array.isArray(ports)
+    ? dependenciesAmong(candidates, servers, { ...workload, ports })
+    : [];
+  return withClient(
+    { ...all, ...(dependencies.length > 0 && { procfile: { ...procfile, dependencies } }) },
+    { ...workload, ports, ...(client && { client }) },
+    { host, position: programs.length, secrets: { procfile } },
+  );
+}
+
+/** A line of the scenario, and the call that it comes from. */
+interface Line {
+  readonly json: string;
+  readonly call: string;
+}
+
+/** Writes the scenario with one line for each option and call, so that a diagnostic can name it. */
+function linesOf(
+  raw: Settings,
+  { units, timeline, programs, procfile }: Additions,
+  files: readonly string[],
+): Line[] {
+  const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
+  const allUnits = [
+    ...Object.entries(givenUnits as Settings).map(([name, value]) => ({
+      name,
+      value,
+      call: "units",
+    })),
+    ...units.map(({ name, text }) => ({
+      name,
+      value: text,
+      call: `unit(${JSON.stringify(name)})`,
+    })),
+  ];
+  const names = allUnits.map(({ name }) => name);
+  // Their hosts are idle by the time of the faults.
+  const jobs = jobsOf(procfile);
+  const start = startTimeOf({ procfile });
+  const chosen =
+    faults === "default" && programs.length > 0
+      ? programFaults(
+          (readDuration(String(duration)) ?? 0) - start,
+          [...new Set(programs.map(({ unit }) => unit))],
+          raw.without_etcd !== true,
+          programs.map(groupOf).filter((host) => !jobs.includes(host)),
+          procfile?.services?.map(({ host }) => host).filter((host) => !jobs.includes(host)),
+        )
+      : faultsOf(faults, String(duration), names);
+  const options = {
+    ...others,
+    ...servedPorts(programs),
+    duration,
+    faults: afterStart(chosen, start),
+  };
+  const upgraded = programs.filter(
+    ({ host }) => host === undefined || !hasOnlyDeploy({ procfile }),
+  );
+  const entries = [
+    ...(givenTimeline as Settings[]).map((entry) => ({
+      json: JSON.stringify(entry),
+      call: "timeline",
+    })),
+    ...programUpgrades(upgraded, files, readDuration(String(duration)) ?? 0).map((entry) => ({
+      json: JSON.stringify(entry),
+      call: "upgradeTo",
+    })),
+    ...timeline.map(({ at, action, call }) => ({ json: JSON.stringify({ at, ...action }), call })),
+  ];
+  return [
+    ...Object.entries(options).flatMap(([key, value]) =>
+      value === undefined
+        ? []
+        : [{ json: `${JSON.stringify(key)}: ${JSON.stringify(value)},`, call: key }],
+    ),
+    { json: '"units": {', call: "units" },
+    ...allUnits.map(({ name, value, call }, i) => {
+      const comma = i < allUnits.length - 1 ? "," : "";
+      return { json: `${JSON.stringify(name)}: ${JSON.stringify(value)}${comma}`, call };
+    }),
+    { json: '},"timeline": [', call: "timeline" },
+    ...entries.map(({ json, call }, i) => ({
+      json: i < entries.length - 1 ? `${json},` : json,
+      call,
+    })),
+    { json: "]", call: "timeline" },
+  ];
+}
+
+function hostGroups(count: number, hasFleet: boolean): Settings[] {
+  const members = Math.min(count, MEMBERS_MAX);
+  const peers = Array.from(
+    { length: members },
+    (_, i) => `host-${i + 1}=http://10.0.0.${i + 1}:2380`,
+  );
+  const group = { os: { version: "1000.0.0" }, boot: "1s..2s" };
+  const [member, worker] = [false, true].map((isProxy) => cloudConfig(peers, isProxy, hasFleet));
+  return [
+    { group: "host", count: members, address: "10.0.0.1", ...group, cloud_config: member },
+    ...(count === members
+      ? []
+      : [
+          {
+            group: "worker",
+            count: count - members,
+            address: "10.0.1.1",
+            member: false,
+            ...group,
+            cloud_config: worker,
+          },
+        ]),
+  ];
+}
+
+/** A group has one user data, so its cloud-config becomes an addition: see `cloudConfigsOf`. */
+function withButane(group: Settings, butane: string): Settings {
+  const key = ignitionFormat(butane) ?? "butane";
+  return { ...group, os: { version: "4230.2.0" }, cloud_config: undefined, [key]: butane };
+}
+
+/** The cloud-configs by group, without a reboot strategy that would replace the one in update.conf. */
+function cloudConfigsOf(groups: readonly Settings[]): Settings {
+  return Object.fromEntries(
+    groups.map(({ group, cloud_config: text }) => [group, String(text).replace(NO_REBOOTS, "")]),
+  );
+}
+
+const NO_REBOOTS = "  update:\n    reboot-strategy: off\n";
+
+function cloudConfig(peers: readonly string[], isProxy: boolean, hasFleet: boolean): string {
+  const member = `    initial-advertise-peer-urls: http://$private_ipv4:2380
+    advertise-client-urls: http://$private_ipv4:2379
+    listen-peer-urls: http://$private_ipv4:2380`;
+  return `#cloud-config
+coreos:
+  etcd2:
+    initial-cluster: ${peers.join(",")}
+    listen-client-urls: http://0.0.0.0:2379
+${isProxy ? "    proxy: on" : member}
+${hasFleet ? "  fleet:\n    public-ip: $private_ipv4\n" : ""}${NO_REBOOTS}  units:
+    - { name: etcd2.service, command: start }
+${hasFleet ? "    - { name: fleet.service, command: start }\n" : ""}`;
+}
+
+/** Returns the faults as a scenario file has them. */
+function faultsOf(faults: unknown, duration: string, units: readonly string[]): unknown {
+  if (faults === "none") return {};
+  if (faults !== "default") return faults;
+  // Templates have no processes.
+  const killed = [
+    "etcd2.service",
+    "fleet.service",
+    ...units.filter((name) => !name.includes("@.")),
+  ];
+  const quarter = Math.floor((readDuration(duration) ?? 0) / 4);
+  return {
+    budget: {
+      from: writeDuration(quarter),
+      until: writeDuration(3 * quarter),
+      optional: true,
+      partition: { count: "1..2", for: "5s..30s", one_way: "20%" },
+      link: { count: "0..2", for: "1s..20s", loss: "0%..50%", delay: "0..500ms" },
+      crash: { count: "0..1", for: "1s..10s" },
+      "kill-process": { count: "0..2", for: "1ms..2s", units: killed },
+      // A host that is paused for longer than fleet's TTL returns with units that run elsewhere by then.
+      pause: { count: "0..1", for: "100ms..1s" },
+      "slow-disk": { count: "0..1", for: "1s..20s", delay: "10ms..300ms" },
+    },
+  };
+}

@@ -1,0 +1,77 @@
+import {
+  adviceOnMissing,
+  describeImage,
+  ImageError,
+  needsArchive,
+  shortNameOf,
+} from "../../sim/images/index.js";
+import { containerProgramOf, type PluginSpec } from "../../sim/scenario/index.js";
+import type { Item } from "./item.js";
+
+/** An image as a container uses it. */
+interface Used {
+  /** Its index among the programs. */
+  readonly program: number;
+  /** Its `USER`; undefined if the image is missing. */
+  readonly user: string | undefined;
+}
+
+/** The images of all containers. Each is one program of the scenario. */
+export class Images {
+  readonly programs: PluginSpec[] = [];
+  /** All names by which `--image` could have meant a container. */
+  readonly names = new Set<string>();
+  readonly #files: ReadonlyMap<string, string>;
+  readonly #used = new Map<string, Used>();
+
+  /** @param files - by the name of an image, a workload or a container */
+  constructor(files: Readonly<Record<string, string>>) {
+    this.#files = new Map(Object.entries(files).map(([name, file]) => [shortNameOf(name), file]));
+  }
+
+  /** After a typing error, the engine's image would be tested in place of the file. */
+  get unusedNames(): string[] {
+    return [...this.#files.keys()].filter((name) => !this.names.has(name));
+  }
+
+  /** @param owners - the names of its workload and its container */
+  of(item: Item, owners: readonly string[]): Used {
+    const image = item.text();
+    const short = shortNameOf(image);
+    const repository = short.replace(/(?::[^/@]*)?(?:@.*)?$/, "");
+    const names = [
+      short,
+      shortNameOf(short.replace(/@.*/, "")),
+      repository,
+      ...owners.toReversed(),
+    ];
+    for (const name of names) this.names.add(name);
+    const [file] = names.flatMap((name) => this.#files.get(name) ?? []);
+    const key = `${short} ${file}`;
+    const used = this.#used.get(key) ?? this.#add(item, image, repository, file);
+    this.#used.set(key, used);
+    return used;
+  }
+
+  #add(item: Item, image: string, repository: string, file: string | undefined): Used {
+    const program = this.programs.length;
+    const stem = repository.replace(/.*\//, "").replace(/[^\w-]/g, "_") || "image";
+    const isTaken = this.programs.some(({ container }) => container?.name === stem);
+    const container = {
+      name: isTaken ? `${stem}-${program + 1}` : stem,
+      image,
+      ...(file && { file }),
+    };
+    try {
+      const { id, settings } = image === "" ? { id: "", settings: {} } : describeImage(container);
+      this.programs.push(containerProgramOf(container, id));
+      return { program, user: settings.User ?? "" };
+    } catch (error) {
+      if (!(error instanceof ImageError)) throw error;
+      const advice = needsArchive(container, error) ? adviceOnMissing(image) : error.advice;
+      item.refuse(error.found, error.expected, advice);
+      this.programs.push(containerProgramOf(container, ""));
+      return { program, user: undefined };
+    }
+  }
+}

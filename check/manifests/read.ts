@@ -1,0 +1,331 @@
+import {
+  controllersAmong,
+  type FoundController,
+  isController,
+} from "../../adapters/inventory/index.js";
+import type { Parsed } from "../../core/kernel/index.js";
+import {
+  errorIn,
+  findApiPrograms,
+  nearest,
+  type PluginSpec,
+  type PodsSpec,
+  type WorkloadSpec,
+} from "../../sim/scenario/index.js";
+import { apiOf, objectsFor } from "./api-objects.js";
+import { UNLISTED } from "./context.js";
+import { Images } from "./images.js";
+import { Findings, Item, type Named } from "./item.js";
+import { KINDS, wordsIn } from "./keys.js";
+import { type Family, familiesAmong } from "./owners.js";
+import { type Placement, PODS_MAX, place } from "./placement.js";
+import {
+  mayGetPods,
+  podsBehind,
+  type Service,
+  serversOf,
+  serviceOf,
+  servicesByRank,
+} from "./services.js";
+import { readSources, skippedFolders } from "./sources.js";
+import { type Workload, workloadOf } from "./workloads.js";
+
+/** How manifests are read. */
+export interface ManifestOptions {
+  /** By the name of an image, a workload or a container, a file of `docker save`. Default: ask the local Docker or Podman. */
+  readonly images?: Readonly<Record<string, string>> | undefined;
+  /** The workloads that are left out. */
+  readonly without?: readonly string[] | undefined;
+  /** The ports of Services to which the client connects. Default: one of the Service in front. */
+  readonly ports?: readonly number[] | undefined;
+  /** The Service that has them, if several do. */
+  readonly service?: string | undefined;
+  /** Only the workloads of these namespaces run. An object without a namespace belongs to the first. */
+  readonly namespaces?: readonly string[] | undefined;
+  /** False for the three equal nodes of rules 3, on which each disk follows its pod. */
+  readonly keepsPlaces?: boolean | undefined;
+  /** False under rules 3, for which a controller of reboots is a workload like any other. */
+  readonly findsControllers?: boolean | undefined;
+  /** `on`: the real API runs. `off`: it runs if a pod dials it. `never`: under rules 3. Default: `off`. */
+  readonly api?: "on" | "off" | "never" | undefined;
+}
+
+export interface Manifests extends Omit<Placement, "workloads" | "arePlaced"> {
+  readonly files: readonly string[];
+  readonly pods: PodsSpec;
+  readonly programs: readonly PluginSpec[];
+  /** Those that drain and reboot nodes. A model stands for them, so their pods run no program. */
+  readonly controllers: readonly FoundController[];
+  /** As they were written: the workloads, in the order of `pods`, and all objects of the chosen namespaces. */
+  readonly written: { readonly workloads: readonly Workload[]; readonly objects: readonly Named[] };
+}
+
+/** One of the two versions of an upgrade. Both have the same list of images. */
+export interface Version {
+  readonly event: "install" | "upgrade";
+  readonly images: Images;
+}
+
+/** The kinds of Kubernetes itself. A custom resource may have the name of one, as Knative's Service has. */
+const OWN_GROUP = /^(?:(?:apps|batch|policy|extensions|autoscaling|[\w.]+\.k8s\.io)\/)?v\d\w*$/;
+const ROUTES = /^(?:Ingress|IngressRoute|HTTPRoute|Route|VirtualService)$/;
+
+/** A workload whose kind is misspelt would only be untested. Short kinds are too much alike to guess. */
+function kindMeantBy(given: string): string | undefined {
+  const kinds = wordsIn(KINDS.served);
+  if (kinds.includes(given)) return undefined;
+  const plain = given.normalize("NFKC").toLowerCase();
+  const near = nearest(
+    plain,
+    kinds.filter(({ length }) => length > 6).map((kind) => kind.toLowerCase()),
+  );
+  return kinds.find((kind) => kind.toLowerCase() === plain || kind.toLowerCase() === near);
+}
+
+/** An object replaces an earlier one of its name, as with `kubectl apply`. */
+function namedAmong(
+  items: readonly Item[],
+  usualNamespace = "default",
+  event = "install",
+): Named[] {
+  const named = new Map<string, Named>();
+  for (const item of items) {
+    if (item.get("kind").isMissing || item.get("apiVersion").isMissing) {
+      item.refuse(
+        "a document without apiVersion and kind",
+        "an object of Kubernetes",
+        "Name only the files with manifests.",
+      );
+      continue;
+    }
+    const hook = item.get("metadata", "annotations", "helm.sh/hook").text(event);
+    // Helm's tests and its hooks for a deletion are not part of a running release.
+    if (!hook.includes(event)) continue;
+    const [given, version] = [item.get("kind").text(), item.get("apiVersion").text()];
+    const meant = OWN_GROUP.test(version) ? kindMeantBy(given) : undefined;
+    if (meant !== undefined)
+      item
+        .get("kind")
+        .refuse(`the kind ${given}`, `one that ${version} has`, `Did you mean ${meant}?`);
+    const isForeign = wordsIn(KINDS.served).includes(given) && !OWN_GROUP.test(version);
+    const kind = isForeign ? `${given}.${version.replace(/\/.*/, "")}` : given;
+    const name = String(item.get("metadata", "name").value ?? "");
+    const written = item.get("metadata", "namespace");
+    const namespace = (written.text("") && written.name()) || usualNamespace;
+    // Each cluster has this Service, and the pods get it anyway.
+    if (`${kind} ${namespace}/${name}` === "Service default/kubernetes") continue;
+    named.set(`${kind} ${namespace}/${name}`, { item, kind, namespace, name });
+  }
+  return [...named.values()];
+}
+
+function workloadsAmong(
+  all: readonly Named[],
+  families: readonly Family[],
+  images: Images,
+): Workload[] {
+  return families.map((family) => {
+    const { namespace, name } = family.head;
+    const near = all.filter((other) => other.namespace === namespace);
+    const find = (wantedKind: string, wanted: string): Item | undefined =>
+      near.find((other) => other.kind === wantedKind && other.name === wanted)?.item;
+    const scaler = near.find(
+      (other) =>
+        other.kind === "HorizontalPodAutoscaler" &&
+        other.item.get("spec", "scaleTargetRef", "name").value === name,
+    );
+    const minReplicas = scaler?.item.get("spec", "minReplicas").integer(1);
+    return workloadOf(family, { namespace, find, images, minReplicas });
+  });
+}
+
+/** A Service often lists a port for metrics first. */
+function usualPortOf(service: Service | undefined): number[] {
+  const ports = service?.spec.ports.filter(({ protocol }) => protocol === "TCP") ?? [];
+  const usual = ports.find(({ name, port }) => name === "http" || port === 80) ?? ports[0];
+  return usual === undefined ? [] : [usual.port];
+}
+
+/** The problem is a text if no Service fits. */
+function serversFor(
+  ranked: readonly Service[][],
+  workloads: readonly WorkloadSpec[],
+  { ports, service: name }: ManifestOptions,
+): PodsSpec["servers"] | string {
+  const tcpPorts = ({ spec }: Service): number[] =>
+    spec.ports.flatMap(({ protocol, port }) => (protocol === "TCP" ? port : []));
+  const named = ranked.map((rank) => rank.filter(({ spec }) => spec.name === (name ?? spec.name)));
+  const servers: PodsSpec["servers"] = [];
+  for (const port of ports ?? usualPortOf(named.flat()[0])) {
+    const [first, second] =
+      named
+        .map((rank) => rank.filter((each) => tcpPorts(each).includes(port)))
+        .find((rank) => rank.length > 0) ?? [];
+    if (first === undefined)
+      return `no Service${name ? ` ${name}` : ""} with pods and the port ${port}`;
+    second?.object.warn(
+      `a second Service with the port ${port}`,
+      "one",
+      `The client uses ${first.spec.name}. For this one, add --service ${second.spec.name}.`,
+    );
+    servers.push(...serversOf(first, port, workloads));
+  }
+  return servers.length > 0 ? servers : `no Service${name ? ` ${name}` : ""} with pods`;
+}
+
+function warnOfNoPods({ object, spec }: Service, workloads: readonly WorkloadSpec[]): void {
+  if (Object.keys(spec.selector).length === 0 || podsBehind(spec, workloads).length > 0) return;
+  const found = `a Service ${spec.name} that selects no pod`;
+  object
+    .get("spec", "selector")
+    .warn(found, "the labels of a template", "It refuses each connection.");
+}
+
+const INSTALL_API =
+  "Put them on the PATH, or name their folder in ORRERY_KUBERNETES. This installs all: micromamba create -p ~/kubernetes -c conda-forge kubernetes-server kubernetes-client etcd && export ORRERY_KUBERNETES=~/kubernetes/bin. Or leave out the workload that dials the API with --without NAME.";
+
+function rebootsNodes({ item, kind }: Named): boolean {
+  const pod = kind === "Pod" ? item : item.get("spec", "template");
+  return pod
+    .get("spec", "containers")
+    .list()
+    .some(({ value }) => isController(Object(value)));
+}
+
+function adviceWithoutPods(all: readonly Named[], namespaces: readonly string[] = []): string {
+  const others = all
+    .filter(
+      ({ kind, namespace }) =>
+        /^(?:Deployment|StatefulSet)$/.test(kind) && !namespaces.includes(namespace),
+    )
+    .map(({ namespace }) => namespace);
+  return namespaces.length > 0 && others.length > 0
+    ? `Correct --namespace, perhaps to ${nearest(namespaces[0] ?? "", others) ?? others[0]}.`
+    : "Add the manifests with a Deployment or a StatefulSet. An operator's custom resources make no pods here.";
+}
+
+export function readManifests(
+  paths: readonly string[],
+  options: ManifestOptions = {},
+  version?: Version,
+): Parsed<Manifests> {
+  const sources = readSources(paths);
+  if (!sources.ok) return sources;
+  const { files, objects, dotenv } = sources.value;
+  const findings = new Findings();
+  for (const folder of skippedFolders(paths, files))
+    findings.noteUntested(`the subfolder ${folder}`, "add it with --manifests");
+  const refuse = (found: string, expected: string, advice: string): void => {
+    findings.problems.push(errorIn(paths[0] ?? "", found, expected, advice, "E_PROGRAM"));
+  };
+  const failed = (): Parsed<never> => ({ ok: false, diagnostics: findings.problems });
+  const { without = [], namespaces, keepsPlaces = true, findsControllers = true } = options;
+  const { api = "off" } = options;
+  const items = objects.map((object) => new Item(object.value, [], object, findings));
+  const all = namedAmong(items, namespaces?.[0], version?.event);
+  const isChosen = ({ namespace }: Pick<Named, "namespace">): boolean =>
+    namespaces?.includes(namespace) ?? true;
+  const chosen = all.filter(isChosen);
+  const names = all.map(({ name }) => name);
+  for (const name of without.filter((each) => !names.includes(each) && !version))
+    refuse(
+      `nothing named ${name}`,
+      "the name of a workload",
+      `Correct --without${nearest(name, names) ? `, perhaps to ${nearest(name, names)}` : ""}.`,
+    );
+  const known = new Set([KINDS.served, KINDS.harmless].flatMap(wordsIn));
+  for (const { item, kind, name } of all.filter((each) => isChosen(each) || each.kind === UNLISTED))
+    if (kind === UNLISTED) item.untested(item.get("reason").text(name));
+    else if (!known.has(kind)) item.untested(`${kind} ${name}`);
+  const images = version?.images ?? new Images(options.images ?? {});
+  const runs = (head: Named): boolean =>
+    isChosen(head) && !without.includes(head.name) && !(findsControllers && rebootsNodes(head));
+  const families = familiesAmong(all, runs);
+  const workloads = workloadsAmong(chosen, families, images);
+  const services = chosen
+    .filter(({ kind }) => kind === "Service")
+    .map(({ item, namespace }, i) => serviceOf(item, namespace, i));
+  for (const { object, spec } of api === "on" ? [] : services)
+    if (Object.keys(spec.selector).length === 0)
+      object.untested(`what is behind the Service ${spec.name}`);
+  const count = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
+  if (findings.problems.length === 0 && (count === 0 || count > PODS_MAX))
+    refuse(
+      `${count} pods`,
+      `1 to ${PODS_MAX}`,
+      count > 0
+        ? "Lower the replicas, or choose workloads with --namespace or --without."
+        : adviceWithoutPods(all, namespaces),
+    );
+  // The image of a workload that is left out, or of one of Helm's tests, is no typing error.
+  const written = JSON.stringify(objects.map(({ value }) => value));
+  const unused = count === 0 || version?.event === "install" ? [] : images.unusedNames;
+  for (const name of unused.filter((each) => !written.includes(each)))
+    refuse(`no use for the image ${name}`, [...images.names].join(" or "), "Correct --image.");
+  if (findings.problems.length > 0) return failed();
+  const placement = place({ workloads, all, keepsPlaces });
+  if (placement === null) return failed();
+  const routes = JSON.stringify(
+    chosen.flatMap(({ kind, item }) => (ROUTES.test(kind) ? [item.get("spec").value] : [])),
+  );
+  const mayUseApi =
+    api === "on" || (api === "off" && all.some(({ kind }) => /RoleBinding$/.test(kind)));
+  const getsPods = (service: Service): boolean =>
+    (mayUseApi && mayGetPods(service, placement.workloads)) ||
+    (api !== "never" && service.spec.name === options.service);
+  const ranked = servicesByRank(services, placement.workloads, routes, getsPods);
+  for (const service of services.filter((each) => without.length === 0 && !getsPods(each)))
+    warnOfNoPods(service, placement.workloads);
+  const servers = serversFor(ranked, placement.workloads, options);
+  if (typeof servers === "string") {
+    const offered = ranked
+      .flat()
+      .flatMap(({ spec }) => spec.ports.map(({ port }) => `${spec.name}:${port}`));
+    refuse(
+      servers,
+      offered.join(" or ") || "one whose selector matches the labels of a template",
+      "--ports means the ports of Services, not those of containers.",
+    );
+  }
+  const { found: programs = {}, missing = [] } = api === "on" ? findApiPrograms() : {};
+  if (missing.length > 0)
+    refuse(
+      `pods that use the API of Kubernetes, and no ${missing.join(" or ")}`,
+      "the programs of the real API",
+      INSTALL_API,
+    );
+  if (typeof servers === "string" || findings.problems.length > 0) return failed();
+  const controllers = findsControllers ? controllersAmong(all.map(({ item }) => item.value)) : [];
+  const pods = {
+    workloads: [...placement.workloads],
+    services: services.map(({ spec }) => spec),
+    servers,
+    ...(placement.arePlaced && { arePlaced: true as const }),
+    ...(api === "on" && {
+      api: {
+        programs,
+        ...apiOf(
+          objectsFor(all, isChosen),
+          workloads,
+          services.map(({ spec }) => spec),
+        ),
+      },
+    }),
+    untested: findings.untested,
+    ...(dotenv.length > 0 && {
+      dotenv: dotenv.map((spec) => ({ ...spec, names: [...spec.names] })),
+    }),
+  };
+  return {
+    ok: true,
+    value: {
+      ...placement,
+      files,
+      pods,
+      programs: images.programs,
+      controllers,
+      written: { workloads, objects: chosen },
+    },
+    warnings: findings.warnings,
+  };
+}

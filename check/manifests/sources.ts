@@ -1,0 +1,135 @@
+/** The files of `--manifests`, and the objects in them. */
+import { type Dirent, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { Parsed } from "../../core/kernel/index.js";
+import { cacheFolder, cacheRoot, sha256 } from "../../sim/cache/index.js";
+import {
+  type DotenvSpec,
+  failedIn,
+  KUBERNETES_SECRET,
+  keepDotenv,
+  readObjects,
+  secretsAmong,
+  type WrittenObject,
+} from "../../sim/scenario/index.js";
+
+/** A file of a folder that kubectl would apply. */
+const MANIFEST = /^(?!kustomization\.).*\.(?:ya?ml|json)$/i;
+
+let keptInput: string | undefined;
+
+/**
+ * Saves manifests that cannot be read again, so that a printed command can name the copy. It may have passwords, so only its owner can read it.
+ *
+ * @param name - the copy has this name, with a hash before the extension
+ */
+export function keepManifests(
+  name: string,
+  bytes: Buffer,
+  refuse: (message: string) => never,
+): string {
+  try {
+    const own = name.replace(/\.\w+$/, `-${sha256(bytes).slice(0, 8)}$&`);
+    const path = join(cacheFolder("manifests", "input"), own);
+    writeFileSync(path, bytes, { mode: 0o600 });
+    return path;
+  } catch (error) {
+    return refuse(
+      `Cannot keep a copy of the manifests in the cache ${cacheRoot()} (${Object(error).code}). Set XDG_CACHE_HOME to a writable folder with free space, or pass a file.`,
+    );
+  }
+}
+
+/** Standard input can be read only once. */
+export function keepStandardInput(refuse: (message: string) => never): string {
+  keptInput ??= keepManifests("stdin.yaml", readFileSync(0), refuse);
+  return keptInput;
+}
+
+export interface Sources {
+  readonly files: readonly string[];
+  readonly objects: readonly WrittenObject[];
+  readonly dotenv: readonly DotenvSpec[];
+}
+
+/** As `kubectl apply -f` without `-R`, it takes only the files directly in a folder. */
+function filesOf(path: string): Parsed<string[]> {
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory())
+    return { ok: true, value: [path], warnings: [] };
+  const names = readdirSync(path).sort();
+  const renderer = names.includes("Chart.yaml")
+    ? "helm template"
+    : names.some((name) => /^kustomization\.ya?ml$/.test(name)) && "kubectl kustomize";
+  if (renderer)
+    return failedIn(
+      path,
+      "a folder that must be rendered",
+      "plain manifests",
+      `Run: ${renderer} ${path} | orrery check --manifests -`,
+      "E_PROGRAM",
+    );
+  const files = names.filter((name) => MANIFEST.test(name)).map((name) => join(path, name));
+  if (files.length > 0) return { ok: true, value: files, warnings: [] };
+  return failedIn(
+    path,
+    "no file of YAML or JSON",
+    "manifests",
+    "Give --manifests for each folder that has some.",
+    "E_PROGRAM",
+  );
+}
+
+/** The manifests at any depth below a folder. Hidden folders, packages, links and folders that cannot be listed have none. */
+function manifestsBelow(folder: string): string[] {
+  const own = entriesOf(folder).filter(
+    (entry) => !entry.isDirectory() && MANIFEST.test(entry.name),
+  );
+  return [
+    ...own.map(({ name }) => resolve(folder, name)),
+    ...subfoldersOf(folder).flatMap(manifestsBelow),
+  ];
+}
+
+function entriesOf(path: string): Dirent[] {
+  try {
+    return readdirSync(path, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+const subfoldersOf = (path: string): string[] =>
+  entriesOf(path)
+    .filter((entry) => entry.isDirectory() && !/^\.|^node_modules$/.test(entry.name))
+    .map(({ name }) => join(path, name))
+    .sort();
+
+/** The subfolders of these paths that have manifests beside the `files` that were read. */
+export function skippedFolders(paths: readonly string[], files: readonly string[]): string[] {
+  const read = new Set(files.map((file) => resolve(file)));
+  return paths
+    .flatMap(subfoldersOf)
+    .filter((folder) => manifestsBelow(folder).some((file) => !read.has(file)));
+}
+
+export function readSources(paths: readonly string[]): Parsed<Sources> {
+  const sources = {
+    files: [] as string[],
+    objects: [] as WrittenObject[],
+    dotenv: [] as DotenvSpec[],
+  };
+  for (const path of paths) {
+    const files = filesOf(path);
+    if (!files.ok) return files;
+    for (const file of files.value.filter((each) => !sources.files.includes(each))) {
+      const objects = readObjects(file);
+      if (!objects.ok) return objects;
+      const secrets = secretsAmong(objects.value);
+      sources.files.push(file);
+      sources.objects.push(...objects.value);
+      if (Object.keys(secrets).length > 0)
+        sources.dotenv.push(keepDotenv(file, KUBERNETES_SECRET, secrets));
+    }
+  }
+  return { ok: true, value: sources, warnings: [] };
+}

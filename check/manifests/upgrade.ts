@@ -1,0 +1,257 @@
+/** Reads two versions of manifests, and finds what `kubectl apply` or `helm upgrade` would change. */
+import { isDeepStrictEqual } from "node:util";
+import type { Parsed } from "../../core/kernel/index.js";
+import {
+  NODE_NAME,
+  type Pod,
+  pendingPod,
+  type Strategy,
+} from "../../core/models/kubernetes/index.js";
+import {
+  failedIn,
+  type NextPods,
+  type PodService,
+  secretsOf,
+  templateNameOf,
+  valuesOfSecret,
+  type WorkloadSpec,
+  withNextSecrets,
+} from "../../sim/scenario/index.js";
+import { Images } from "./images.js";
+import type { Item } from "./item.js";
+import { type ManifestOptions, type Manifests, readManifests } from "./read.js";
+import { addressOfService } from "./services.js";
+
+/** The keys of `spec` that the API lets nobody change. */
+const IMMUTABLE: Readonly<Partial<Record<WorkloadSpec["kind"], readonly string[]>>> = {
+  Deployment: ["selector"],
+  DaemonSet: ["selector"],
+  StatefulSet: ["selector", "serviceName", "volumeClaimTemplates", "podManagementPolicy"],
+  Job: ["template"],
+};
+
+const HOOKS = [
+  ["before", /pre-upgrade|PreSync/],
+  ["after", /post-upgrade|PostSync/],
+] as const;
+
+/** A workload with the object that it was read from. */
+interface Read {
+  readonly spec: WorkloadSpec;
+  readonly object: Item;
+  /** Its pods' template with all variables and files, without the places of their lines. */
+  readonly settings: string;
+}
+
+/** `OnDelete` counts as a rolling update, in which the operator deletes each pod. */
+function strategyOf(kind: WorkloadSpec["kind"], spec: Item): Strategy {
+  if (kind === "StatefulSet" || kind === "DaemonSet") {
+    const partition = Number(spec.get("updateStrategy", "rollingUpdate", "partition").value) || 0;
+    const isOrdered =
+      kind === "StatefulSet" && spec.get("podManagementPolicy").value !== "Parallel";
+    return { kind: "OneByOne", partition, isOrdered };
+  }
+  if (kind !== "Deployment" || spec.get("strategy", "type").value === "Recreate")
+    return { kind: "Recreate" };
+  const limitOf = (key: string): number | string => {
+    const given = String(spec.get("strategy", "rollingUpdate", key).value);
+    return /^\d+$/.test(given) ? Number(given) : /^\d+%$/.test(given) ? given : "25%";
+  };
+  return {
+    kind: "RollingUpdate",
+    maxSurge: limitOf("maxSurge"),
+    maxUnavailable: limitOf("maxUnavailable"),
+  };
+}
+
+function workloadsIn({ pods, written }: Manifests): Read[] {
+  const secrets = secretsOf({ pods });
+  const withValues = (key: string, value: unknown): unknown =>
+    key === "place" || key === "pods"
+      ? undefined
+      : typeof value === "string"
+        ? secrets.reveal(value)
+        : value;
+  return pods.workloads.map((spec, i) => {
+    const object = written.workloads[i]?.object as Item;
+    const strategy = strategyOf(spec.kind, object.get("spec"));
+    return { spec: { ...spec, strategy }, object, settings: JSON.stringify(spec, withValues) };
+  });
+}
+
+/** Whether a live object has all that a manifest says. The API has added its defaults. */
+function contains(live: unknown, wanted: unknown): boolean {
+  if (typeof wanted !== "object" || wanted === null) return live === (wanted ?? live);
+  if (Array.isArray(wanted) && Object(live).length !== wanted.length) return false;
+  return Object.entries(wanted).every(([key, value]) => contains(Object(live)[key], value));
+}
+
+function keeps(former: Read, { object }: Read, key: string): boolean {
+  const [before, after] = [former.object, object].map((each) => each.get("spec", key).value);
+  const isLive = !former.object.get("metadata", "uid").isMissing;
+  return isLive ? contains(before, after) : isDeepStrictEqual(before, after);
+}
+
+function hookOf({ spec, object }: Read): NextPods["workloads"][number]["hook"] {
+  const annotations = object.get("metadata", "annotations");
+  const text = `${annotations.get("helm.sh/hook").value} ${annotations.get("argocd.argoproj.io/hook").value}`;
+  return spec.kind === "Job" ? HOOKS.find(([, sign]) => sign.test(text))?.[0] : undefined;
+}
+
+/** The workload in the first version. A Job that is deleted after it has run is made anew. */
+function formerOf(read: Read, all: readonly Read[]): Read | undefined {
+  const { kind, namespace, name } = read.spec;
+  const former = all.find(
+    ({ spec }) => spec.kind === kind && spec.namespace === namespace && spec.name === name,
+  );
+  const isGone =
+    hookOf(read) !== undefined ||
+    former?.object.get("spec", "ttlSecondsAfterFinished").isMissing === false;
+  return isGone ? undefined : former;
+}
+
+function changeOf(read: Read, former: Read | undefined): NextPods["workloads"][number]["change"] {
+  if (former === undefined) return "template";
+  const keys = read.spec.kind === "Pod" ? ["containers", "volumes"] : ["template"];
+  if (!keys.every((key) => keeps(former, read, key))) return "template";
+  if (read.spec.kind === "Job") return undefined;
+  if (former.settings !== read.settings) return "settings";
+  return former.spec.pods.length === read.spec.pods.length ? undefined : "replicas";
+}
+
+function refusalsOf(read: Read, former: Read | undefined): string[] {
+  const { kind, name } = read.spec;
+  return (IMMUTABLE[kind] ?? [])
+    .filter((key) => former !== undefined && !keeps(former, read, key))
+    .map(
+      (key) =>
+        `the API refuses ${kind} ${name}, because spec.${key} is immutable (${read.object.get("spec", key).place})`,
+    );
+}
+
+function changedSecrets(old: Manifests, next: Manifests): string[] {
+  const [before = [], after = []] = [old, next].map(({ written }) =>
+    written.objects.map(({ item, name }) => ({ name, values: valuesOfSecret(item.value) })),
+  );
+  const earlier = before.flatMap(({ values }) => values);
+  return after
+    .filter(({ values }) =>
+      values.some(({ name, text }) =>
+        earlier.some((each) => each.name === name && each.text !== text),
+      ),
+    )
+    .map(({ name }) => name);
+}
+
+/** A local disk stays where the first version has made it, and the pod of a DaemonSet belongs to its node. */
+function templatesOf(old: Manifests, { pods, snapshot }: Manifests): Pod[] {
+  return pods.workloads.flatMap(({ kind, namespace, pods: names }) =>
+    snapshot.pods
+      .filter(({ name }) => names.some((each) => name === `${namespace}/${each}`))
+      .map(({ name, spec, node }): Pod => {
+        const { volumes } = old.snapshot.pods.find((pod) => pod.name === name)?.spec ?? spec;
+        const own = {
+          key: NODE_NAME,
+          operator: "In",
+          values: [snapshot.nodes[node ?? -1]?.name ?? ""],
+        } as const;
+        const nodeAffinity = kind === "DaemonSet" ? [[[own]]] : spec.nodeAffinity;
+        return {
+          ...pendingPod(templateNameOf(name), { ...spec, volumes, nodeAffinity }),
+          phase: "Gone",
+        };
+      }),
+  );
+}
+
+const isSameService = (one: PodService, other: PodService): boolean =>
+  one.name === other.name && one.namespace === other.namespace;
+
+/** Names the first change that no run could follow. */
+function unsimulated(
+  old: Manifests,
+  next: Manifests,
+  removed: readonly Read[],
+): string | undefined {
+  const changed = next.pods.services.find((service) => {
+    const former = old.pods.services.find((each) => isSameService(each, service));
+    const plain = ({ address, ...rest }: PodService): object => ({ ...rest, isHeadless: !address });
+    return former !== undefined && !isDeepStrictEqual(plain(former), plain(service));
+  });
+  if (changed !== undefined) return `a change of the Service ${changed.name}`;
+  if (removed[0] !== undefined)
+    return `no ${removed[0].spec.kind} ${removed[0].spec.name}, which the first version has`;
+  return old.pods.api && "pods that use the API of Kubernetes";
+}
+
+export function readManifestVersions(
+  paths: readonly string[],
+  options: ManifestOptions,
+  {
+    upgradeTo,
+    rollback = true,
+  }: { readonly upgradeTo?: string | undefined; readonly rollback?: boolean | undefined },
+): Parsed<Manifests> {
+  if (upgradeTo === undefined) return readManifests(paths, options);
+  const images = new Images(options.images ?? {});
+  const first = readManifests(paths, options, { event: "install", images });
+  if (!first.ok) return first;
+  // The next version takes the place of the first path. Further ones, such as a file of Secrets, belong to both.
+  const second = readManifests([upgradeTo, ...paths.slice(1)], options, {
+    event: "upgrade",
+    images,
+  });
+  if (!second.ok) return second;
+  const [old, next] = [first.value, second.value];
+  const [before, after] = [workloadsIn(old), workloadsIn(next)];
+  const removed = before.filter((read) => read.spec.kind !== "Job" && !formerOf(read, after));
+  const obstacle = unsimulated(old, next, removed);
+  if (obstacle !== undefined) {
+    const advice =
+      "Give both versions the same object, or leave the workload out with --without NAME.";
+    return failedIn(
+      upgradeTo,
+      obstacle,
+      "an upgrade that Orrery can simulate",
+      advice,
+      "E_PROGRAM",
+    );
+  }
+  const [workloads, dotenv] = withNextSecrets(
+    after.map((read) => ({
+      ...read.spec,
+      change: changeOf(read, formerOf(read, before)),
+      hook: hookOf(read),
+    })),
+    next.pods.dotenv ?? [],
+  );
+  const added = next.pods.services
+    .filter((service) => !old.pods.services.some((each) => isSameService(each, service)))
+    .map((service, i) => ({
+      ...service,
+      address: service.address && addressOfService(old.pods.services.length + i),
+    }));
+  const pods = {
+    ...old.pods,
+    workloads: before.map(({ spec }) => spec),
+    services: [...old.pods.services, ...added],
+    dotenv: [
+      ...(old.pods.dotenv ?? []),
+      ...dotenv.map((spec) => ({ ...spec, names: [...spec.names] })),
+    ],
+    next: {
+      workloads,
+      refusals: after.flatMap((read) => refusalsOf(read, formerOf(read, before))),
+      secrets: changedSecrets(old, next),
+      hasNodes: old.written.objects.some(({ kind }) => kind === "Node"),
+      rollback,
+    },
+  };
+  const warnings = [...first.warnings, ...second.warnings];
+  const snapshot = { ...old.snapshot, pods: [...old.snapshot.pods, ...templatesOf(old, next)] };
+  return {
+    ok: true,
+    value: { ...old, files: [...old.files, ...next.files], pods, snapshot },
+    warnings,
+  };
+}

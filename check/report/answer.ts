@@ -1,0 +1,39 @@
+import { counted, formatDuration, printable } from "../../core/view/index.js";
+import { type Tested, whenRebooted } from "../../sim/runs/index.js";
+import type { Sweep } from "../search/index.js";
+import { failedShare } from "./rollouts.js";
+
+/**
+ * Says in one sentence what held under how many faults, for runs in which nothing has failed.
+ */
+export function passSentence(tested: Tested, sweeps: readonly Sweep[] = []): string {
+  const { runs, faults, moves, workload, properties, rollouts, tests } = tested;
+  if (tests !== undefined) return `No test failed in ${counted(runs, "run")}.`;
+  const otherRuns = sweeps.reduce((sum, each) => sum + each.runs, 0);
+  const swept = sweeps.reduce((sum, each) => sum + each.faults, 0);
+  const struck = faults.reduce((sum, each) => sum + each.struck, swept);
+  const judged = properties.some(({ kind }) => kind !== "sometimes") ? "property" : "invariant";
+  const held = workload ? "No confirmed write was lost" : `No ${judged} was violated`;
+  const moved = moves
+    ? ` In ${counted(moves.runs, "run")} an outage made ${counted(moves.count, "move")} between the servers.`
+    : "";
+  if (rollouts === undefined)
+    return `${held} in ${counted(runs + otherRuns, "run")} with ${counted(struck, "fault")}.${moved}`;
+  const { done, outage, requests } = rollouts;
+  if (workload?.onlyReads && requests)
+    return `${failedShare(requests)} in ${counted(done, "rollout")}.`;
+  const gap = outage
+    ? ` Writes failed for at ${outage.isOpen ? "least" : "most"} ${formatDuration(outage.time)}, ${whenRebooted(outage.hosts)} (seed ${outage.seed}).`
+    : "";
+  const failed = requests?.failed ? ` ${failedShare(requests)}.` : "";
+  const kept = workload ? held : "No property was violated";
+  return printable(`${kept} in ${counted(workload?.audited ?? done, "rollout")}.${gap}${failed}`);
+}
+
+/** What became of the client's writes in one run that has not failed. */
+export function writesSentence({ confirmed, audited }: NonNullable<Tested["workload"]>): string {
+  const writes = counted(confirmed, "confirmed write");
+  return audited > 0
+    ? `No write was lost: the client read back ${writes}.`
+    : `It is not known whether writes are kept: the client had ${writes}, and could not read all back.`;
+}

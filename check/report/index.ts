@@ -1,0 +1,50 @@
+/**
+ * What a check says. `check/search` runs the seeds and shrinks a failure; this folder tells it, in the same way for
+ * scenarios, properties, programs, real processes and `cluster().check()`.
+ *
+ *     FailedRun ──▶ findingOf ──▶ storyLines
+ *     CheckResult, findings, gapsIn     ──▶ reportLines, reportJson
+ */
+
+export { writesSentence } from "./answer.js";
+export { deployRows } from "./deploy.js";
+export { saveDisks } from "./disks.js";
+export { drillCells, drillProgress, drillReports, unusedReports } from "./drills.js";
+export { engineLines, wordsOfEngines } from "./engines.js";
+export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
+export { annotationsOf, summaryOf, withoutCommands } from "./github.js";
+export { testGaps, testLines } from "./go-tests.js";
+export { junitXml, unfinishedXml } from "./junit.js";
+export { type ListedFinding, staleEntries } from "./listed.js";
+export { sentenceOf } from "./moments.js";
+export { podLines } from "./pods.js";
+export { CONTENDERS } from "./property-zeros.js";
+export { headerOf, type Recording } from "./replay.js";
+export {
+  type CheckReport,
+  outcomeOf,
+  type RealTimeTotals,
+  reportJson,
+  reportLines,
+  type SubjectReport,
+  USUAL_SEEDS,
+  type WrittenFailure,
+} from "./report.js";
+export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
+export { RunNotes } from "./run-notes.js";
+export { settingsOf } from "./settings.js";
+export { storyLines } from "./story.js";
+export { testText } from "./test-file.js";
+export { testedLines, uncaughtLines } from "./tested.js";
+export { saveTrace } from "./trace-files.js";
+export { trialRunLines } from "./trials.js";
+export { troubleshootingOf } from "./troubleshooting.js";
+export {
+  type Extent,
+  gapsIn,
+  gapsOf,
+  machineWarnings,
+  sometimesOf,
+  unrepeatedIn,
+} from "./untested.js";
+export { serverZeros } from "./zeros.js";

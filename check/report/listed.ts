@@ -1,0 +1,126 @@
+/** The list of findings, and the phases that have not run, in words. */
+import { stringify } from "yaml";
+import { quoteWord } from "../../core/models/shell/index.js";
+import { counted, printable } from "../../core/view/index.js";
+import type { TrialsResult } from "../../sim/runs/index.js";
+import { rulesFor, type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
+import type { CheckFinding, CheckRow } from "../search/index.js";
+import { staleRoutes } from "./routes.js";
+import { trialStory, unkilledText } from "./trials.js";
+
+/** A finding with the command that runs it again. */
+export interface ListedFinding extends CheckFinding {
+  readonly reproduce: string;
+}
+
+type Rules = Pick<Scenario, "programRules">;
+
+/** Beside the first failure of a route, so many are told in full. */
+const FURTHER_STORIES_MAX = 2;
+
+const LIST = new Intl.ListFormat("en-GB");
+
+/** Phases with the same reason are named together. */
+export function notRunLines({ notRun = [] }: Pick<CheckRow, "notRun">): string[] {
+  const clauses = [...new Set(notRun.map(({ reason }) => reason))].map((reason) => {
+    const phases = notRun.filter((each) => each.reason === reason).map(({ phase }) => phase);
+    return `${LIST.format(phases)}, because ${reason}`;
+  });
+  return clauses.length === 0 ? [] : [printable(`not run: ${clauses.join("; ")}`)];
+}
+
+/** The first line of a pass. It must not say that nothing was lost if an accepted finding is a lost write. */
+export function acceptedSentence(findings: readonly CheckFinding[]): string | undefined {
+  const names = findings.filter(({ isAccepted }) => isAccepted).map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  return printable(
+    `Nothing failed except ${counted(names.length, "accepted finding")}: ${names.join("; ")}.`,
+  );
+}
+
+/** The findings of one phase that are warnings, and are not accepted. */
+export const warningsOf = (
+  findings: readonly CheckFinding[],
+  of: CheckFinding["phase"],
+): CheckFinding[] =>
+  findings.filter(
+    ({ phase, level, isAccepted }) => phase === of && level === "warning" && !isAccepted,
+  );
+
+export const drillWarnings = (findings: readonly CheckFinding[]): string[] =>
+  warningsOf(findings, "drills").map(({ name, text }) => printable(`when ${name}: ${text}`));
+
+/** A numbered trial without `--rules` may be a saved command, so it gets older rules, which number the trials differently. */
+export function trialWarningOf(finding: CheckFinding, { programRules }: Rules): string {
+  const { text, trial = "", ofRoute } = finding;
+  const isImplied = programRules === undefined || programRules === rulesFor({ trial }, true);
+  const words = `${ofRoute ? quoteWord(trial) : trial}${isImplied ? "" : ` --rules ${programRules}`}`;
+  return printable(`${text}. To see it, add --trial ${words}`);
+}
+
+/** The failures and accepted findings that have no story. The table has the text of a drill. */
+export function briefLines(findings: readonly ListedFinding[], told: readonly string[]): string[] {
+  const untold = findings.filter(
+    ({ name, level, isAccepted }) => isAccepted || (level === "failure" && !told.includes(name)),
+  );
+  const full = untold
+    .filter(({ ofRoute, isAccepted }) => ofRoute && !isAccepted)
+    .slice(0, FURTHER_STORIES_MAX);
+  const stories = full.flatMap(({ ofRoute, reproduce }) =>
+    ofRoute ? [...trialStory(ofRoute), "", "reproduce:", `  ${reproduce}`, ""] : [],
+  );
+  const lines = untold
+    .filter((finding) => !full.includes(finding))
+    .flatMap(({ name, phase, text, isAccepted, reproduce }) => [
+      printable(`${isAccepted ? "accepted" : "failed too"}: ${phase === "drills" ? name : text}`),
+      `  ${reproduce}`,
+    ]);
+  return [...stories, ...lines];
+}
+
+/** The key for an options file with which a check passes despite its findings. Empty if it passes anyway. */
+export function acceptLines(findings: readonly CheckFinding[]): string[] {
+  // Without a fault, each other run would fail too. A kept failure has the name of the phase that finds it again.
+  const acceptable = findings.filter(
+    ({ failure, phase }) =>
+      phase !== "kept" && (phase === "trials" || failure?.shrunk.plan.faults.length),
+  );
+  if (acceptable.every(({ isAccepted }) => isAccepted)) return [];
+  const accept = [...new Set(acceptable.map(({ name }) => name))];
+  const lines = stringify({ accept }, { lineWidth: 0 }).trimEnd().split("\n");
+  return [
+    "To go on despite these findings until they are fixed, add this to your options file:",
+    ...lines.map((line) => printable(`  ${line}`)),
+  ];
+}
+
+/** An entry would hide the return of its bug. Only a drill and a route are sure to be tried in each check. */
+export function staleEntries(
+  row: Pick<CheckRow, "drills" | "routes" | "findings">,
+  accepted: readonly string[],
+): string[] {
+  const { drills = [], findings } = row;
+  const ofDrills = drills
+    .filter(
+      ({ name, verdict }) =>
+        accepted.includes(name) &&
+        /^(?:kept|served)$/.test(verdict?.audit?.outcome ?? "") &&
+        findings.every((finding) => finding.name !== name),
+    )
+    .map(({ name }) => printable(`the drill "${name}" passes now; remove it from accept`));
+  return [...ofDrills, ...staleRoutes(row, accepted)];
+}
+
+/** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */
+export function trialWarnings(
+  { gaps, start }: TrialsResult,
+  all: readonly CheckFinding[],
+  areChosen: boolean,
+  rules: Rules,
+): string[] {
+  const findings = warningsOf(all, "trials").map((each) => trialWarningOf(each, rules));
+  // More time would not help here, so the check keeps its verdict.
+  const shortfalls =
+    start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];
+  return [...findings, ...(areChosen ? [...gaps, ...shortfalls] : [])].map(printable);
+}

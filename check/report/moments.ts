@@ -1,0 +1,118 @@
+import { isSelfCheck } from "../../core/checks/cluster/index.js";
+import { type Micros, nameMatches } from "../../core/kernel/index.js";
+import { formatTime } from "../../core/view/index.js";
+import { type Broken, isProperty } from "../../sim/runs/index.js";
+import { type Problem, problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
+import { factAt, type LoggedFact, type Timeline } from "../../viz/analysis/timeline/index.js";
+import { storyOfViolation } from "../../viz/analysis/violation/index.js";
+import type { Replay } from "./replay.js";
+
+/** A record of a failed run, in words. */
+export interface Moment {
+  readonly seq: number;
+  readonly at: Micros;
+  readonly host: string;
+  readonly text: string;
+}
+
+/** What broke in one sentence, and the moments that led to it. */
+export interface Explanation {
+  readonly sentence: string;
+  readonly moments: readonly Moment[];
+}
+
+/** Says in a sentence what was violated, and when. */
+export function sentenceOf({ kind, name, at }: Broken): string {
+  const time = formatTime(at);
+  switch (kind) {
+    case "always":
+      return `"${name}" was false at ${time}`;
+    case "never":
+      return `"${name}" was true at ${time}`;
+    case "eventually":
+      return `"${name}" was false at the end of the run, ${time}`;
+    case "sometimes":
+      return `"${name}" was never true`;
+    case "invariant":
+      return `the ${isSelfCheck(name) ? "self-check" : "invariant"} ${name} was violated at ${time}`;
+    case "expectation":
+      return `the scenario's expectation failed at ${time}: ${name}`;
+    case "crash":
+      return `${name} crashed at ${time}`;
+  }
+}
+
+/**
+ * Explains a violation with the explainer that knows most about it.
+ *
+ * @param units - those that the properties ask for
+ * @param whole - returns the log of the run to its end; null if that is not known
+ */
+export function explanationOf(
+  { timeline, index }: Replay,
+  broken: Broken,
+  units: readonly string[],
+  whole: (() => Timeline) | null,
+): Explanation {
+  if (!isProperty(broken)) {
+    return storyOfViolation(timeline, index) ?? worstProblem(timeline, index, whole);
+  }
+  const problem = problemsIn(timeline).find(({ kind }) => kind === "property");
+  if (problem === undefined) {
+    return { sentence: sentenceOf(broken), moments: lastEvents(timeline, units) };
+  }
+  const { sentence, steps } = storyOf(timeline, problem);
+  return { sentence, moments: steps.filter(({ text }) => text !== problem.text).map(momentOf) };
+}
+
+/** Drops all other fields, which would end up in JSON. */
+export const momentOf = ({ seq, at, host, text }: Moment): Moment => ({ seq, at, host, text });
+
+function worstProblem(
+  timeline: Timeline,
+  index: number,
+  whole: (() => Timeline) | null,
+): Explanation {
+  const [worst = null] = problemsIn(timeline);
+  const isOpen = worst?.to === null && index >= 0 && whole !== null;
+  const { problem, sentence, steps } = storyOf(timeline, isOpen ? atTheEnd(whole(), worst) : worst);
+  const failed = index < 0 ? "the run failed" : `not as expected: ${timeline.describe(index)}`;
+  const moments = steps.map(momentOf);
+  if (problem === null) return { sentence: failed, moments };
+  if (problem.kind === "expectation") return { sentence, moments };
+  // The worst problem of a run may be unrelated to the failed expectation.
+  return { sentence: `${failed}; the worst problem up to then: ${sentence}`, moments };
+}
+
+/** An outage that lasts when the run is stopped has its length only at the end of the whole run. */
+function atTheEnd(whole: Timeline, problem: Problem): Problem {
+  const same = problemsIn(whole).find(
+    ({ kind, from }) => kind === problem.kind && from === problem.from,
+  );
+  return { ...problem, text: same?.text ?? problem.text };
+}
+
+/** Events before a violated property that are told. */
+const EVENTS_MAX = 10;
+
+/** Facts that say what a cluster does, in contrast to those of protocols. */
+const TELLING =
+  /^(host\.(up|down|rebooting)|etcd\.stopped|fleet\.(scheduled|unscheduled|fenced|presence-lost|unloaded-all)|fault\.|operator\.action|lock\.(acquired|released)|cluster\.|program\.(started|said|printed|ended))/;
+
+function lastEvents(timeline: Timeline, units: readonly string[]): Moment[] {
+  const moments: Moment[] = [];
+  for (let i = timeline.length - 1; i >= 0 && moments.length < EVENTS_MAX; i--) {
+    const fact = factAt(timeline, i);
+    const { seq, at, host, kind } = fact;
+    if (!timeline.plugins.kinds.includes(kind) && !isTelling(fact, units)) continue;
+    const text = `${host === "" ? "" : `${host}  `}${kind} ${timeline.describe(i)}`.trimEnd();
+    moments.unshift({ seq, at, host, text });
+  }
+  return moments;
+}
+
+function isTelling({ kind, fields }: LoggedFact, units: readonly string[]): boolean {
+  if (kind === "etcd.role") return fields.role === "leader";
+  if (kind !== "systemd.unit") return TELLING.test(kind);
+  return units.some((asked) => nameMatches(asked, fields.unit));
+}

@@ -1,0 +1,60 @@
+/** What a report says about the pods of manifests. */
+import { selects } from "../../core/models/kubernetes/index.js";
+import { formatDuration, listNames, printable } from "../../core/view/index.js";
+import type { Tested } from "../../sim/runs/index.js";
+import { ENDPOINTS_DELAY, type Scenario } from "../../sim/scenario/index.js";
+
+const HARMS_MAX = 6;
+
+/** What went wrong with containers, what the runs assume, and what they lack. */
+export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): string[] {
+  const { pods } = scenario;
+  if (pods === undefined) return [];
+  const { harms = [], refusals = [], usesHeadless } = tested.pods ?? {};
+  const { low, high } = pods.endpointsDelay ?? ENDPOINTS_DELAY;
+  const delay = `${formatDuration(low)} to ${formatDuration(high)}`;
+  return [
+    ...harms.slice(0, HARMS_MAX).map((harm) => `during a rollout, ${harm}`),
+    ...refusals.slice(0, HARMS_MAX),
+    ...(pods.endpointsDelay
+      ? []
+      : [
+          `nodes learnt of changed endpoints after ${delay}; an ingress can take 30 s, so add your own times.endpoints to the policy`,
+        ]),
+    ...(usesHeadless
+      ? [
+          "DNS had no cache, so pods found the members of a headless Service sooner than with CoreDNS's 30 s",
+        ]
+      : []),
+    ...(scenario.rehearsal?.hosts.length === 0 ? [] : rebooterLines(scenario)),
+    ...(pods.untested.length === 0
+      ? []
+      : [`not simulated, and so untested: ${pods.untested.join(", ")}`]),
+  ].map(printable);
+}
+
+/** What the result owes to the way in which the nodes were rebooted. */
+function rebooterLines(scenario: Scenario): string[] {
+  const { kubernetes, rehearsal } = scenario;
+  if (kubernetes?.settings === undefined) return [driverLine(scenario)];
+  const { name, period } = kubernetes.settings;
+  const assumed: Readonly<Record<string, string>> = {
+    polls: `${name} polled every ${formatDuration(period)}, because a real node's turn can come that soon`,
+    delays: `the delays of ${name} were cut to 3 minutes`,
+    window: `the reboot window of ${name} was taken to be open`,
+  };
+  return rehearsal?.shortened.flatMap((what) => assumed[what] ?? []) ?? [];
+}
+
+/** Orrery's driver is more careful than the controllers of clusters, and so hides a missing budget. */
+function driverLine({ pods, kubernetes }: Scenario): string {
+  const budgets = kubernetes?.cluster.budgets ?? [];
+  const exposed = (pods?.workloads ?? []).filter(
+    ({ kind, namespace, labels, pods: own }) =>
+      (kind === "Deployment" || kind === "StatefulSet") &&
+      own.length > 1 &&
+      !budgets.some((each) => each.namespace === namespace && selects(each.selector, labels)),
+  );
+  const lack = `, and ${listNames(exposed.map(({ name }) => name))} ${exposed.length === 1 ? "has" : "have"} no disruption budget`;
+  return `Orrery's driver waited until moved pods were ready. Other controllers do not${exposed.length > 0 ? lack : ""}; name yours in the policy's reboot.controller`;
+}

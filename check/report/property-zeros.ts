@@ -1,0 +1,153 @@
+import { type Micros, SECOND } from "../../core/kernel/index.js";
+import type { Now } from "../../core/view/index.js";
+import {
+  type Property,
+  type TestedInput,
+  type TestedProperty,
+  wordOf,
+} from "../../sim/runs/index.js";
+import { hasTrials, nearest, writeDuration } from "../../sim/scenario/index.js";
+import type { Tally } from "../search/index.js";
+import { emptyInputs, inputText } from "./tested.js";
+import type { Zero } from "./zeros.js";
+
+/** Words of programs that a message lists. */
+const WORDS_MAX = 10;
+
+/** A unit that is active for less time in a run has hardly met a fault. */
+const ACTIVE_MIN: Micros = SECOND / 10;
+
+/** The input under which `exclusive` counts the copies that have entered. */
+export const CONTENDERS = "copies that entered";
+
+/** Its text continues a sentence that begins with the property's name. */
+type Doubt = Omit<Zero, "name">;
+
+type Rule = (property: Property, counts: TestedProperty, tally: Tally) => Doubt | null;
+
+/** Properties that held without having been put to the test. The first rule that applies gives the reason. */
+export function propertyZeros(tally: Tally): Zero[] {
+  const rules: readonly Rule[] = [
+    unsaid,
+    neverHeld,
+    unjudged,
+    misspelt,
+    cannotFail,
+    shortLived,
+    uncontended,
+  ];
+  return (tally.subject.properties?.list ?? []).flatMap((property, i) => {
+    const { name } = property;
+    const counts = tally.tested.properties[i];
+    if (counts === undefined) return [];
+    // A `sometimes` shows by itself whether it was reached.
+    for (const rule of property.kind === "sometimes" ? [unsaid, misspelt] : rules) {
+      const doubt = rule(property, counts, tally);
+      if (doubt !== null) return { name, text: `"${name}" ${doubt.text}`, fails: doubt.fails };
+    }
+    return [];
+  });
+}
+
+/** Chance can explain a zero in a single seed. All trials share one run, and no other run follows. */
+const isSearch = ({ runs, subject }: Tally): boolean => runs > 1 || hasTrials(subject.scenario);
+
+const unsaid: Rule = ({ holds }, _, { words }) => {
+  const word = wordOf(holds);
+  if (word === null || words.has(word)) return null;
+  return { text: `waits for say("${word}"), but the programs said ${listed(words)}`, fails: true };
+};
+
+const neverHeld: Rule = ({ within }, { satisfied, pending }, tally) => {
+  if (satisfied > 0 || pending === 0) return null;
+  return { text: `never held, but ${tooLong(within)}`, fails: isSearch(tally) };
+};
+
+const cannotFail: Rule = ({ within }, _, { subject }) =>
+  within > subject.scenario.duration && !hasTrials(subject.scenario)
+    ? { text: `cannot fail, because ${tooLong(within)}`, fails: false }
+    : null;
+
+const unjudged: Rule = (property, { judged, inputs }, tally) => {
+  const { words } = tally;
+  if (judged > 0) return null;
+  if (inputs.length === 0) {
+    return { text: "never looked at the cluster; check its conditions on the time", fails: false };
+  }
+  const empty = inputs.filter(({ found }) => found === 0);
+  const advice = empty.some(isWord)
+    ? `check the spelling, because the programs said ${listed(words)}`
+    : empty.some(({ kind }) => kind === "running")
+      ? "see with orrery run why the unit is not active"
+      : "add work that produces some";
+  const when = property.kind === "eventually" ? "at the end of any run" : "in any run";
+  const needsItems = empty.some(({ kind }) => kind === "ready-made") || allowsOne(property, empty);
+  return {
+    text: `had nothing to judge: it found no ${emptyInputs(inputs).join(", ")} ${when}; ${advice}`,
+    fails: isSearch(tally) && needsItems,
+  };
+};
+
+const misspelt: Rule = (_, { inputs }, { words }) => {
+  for (const input of inputs.filter((each) => isWord(each) && each.found === 0)) {
+    const meant = words.has(input.name) ? null : nearest(input.name, [...words]);
+    if (meant === null) continue;
+    const text = `reads ${inputText(input)}, but the programs said "${meant}" and never that`;
+    return { text, fails: false };
+  }
+  return null;
+};
+
+const uncontended: Rule = (_, { inputs }) => {
+  const input = inputs.find(({ kind, name }) => kind === "ready-made" && name === CONTENDERS);
+  if (input?.most !== 1) return null;
+  return {
+    text: "saw no run in which a second copy entered; let several copies take the lock",
+    fails: false,
+  };
+};
+
+const shortLived: Rule = (_, { inputs }) => {
+  const unit = inputs.find(
+    ({ kind, found, foundFor }) =>
+      kind === "running" && foundFor > 0 && foundFor < found * ACTIVE_MIN,
+  );
+  if (unit === undefined) return null;
+  const text = `saw ${unit.name} active only for a moment; see with orrery run why it ends`;
+  return { text, fails: false };
+};
+
+/**
+ * Whether a property accepts one item in its empty inputs, but not two equal ones. Counts cannot tell "at most one copy",
+ * which needs a copy, from "nobody says panic", for which zero is the wanted result. So the function is asked.
+ */
+function allowsOne({ kind, holds }: Property, empty: readonly TestedInput[]): boolean {
+  // Its inputs may have had items before the end.
+  if (kind === "eventually") return false;
+  const fields = Object.fromEntries(empty.filter(isWord).map(({ name }) => [name, true]));
+  const holdsWith = (hosts: readonly string[]): boolean => {
+    const now: unknown = {
+      seconds: Number.MAX_SAFE_INTEGER,
+      running: () => [...hosts],
+      lockHolders: [...hosts],
+      said: () => hosts.map((who) => ({ who, value: 1, seconds: 0 })),
+      stored: (prefix = "") => hosts.map((host) => ({ key: prefix + host, value: "1" })),
+      programs: hosts.map((name) => ({ ...fields, name })),
+    };
+    try {
+      return holds(now as Now) === (kind !== "never");
+    } catch {
+      // An assertion has failed, or the function needs more of a cluster than this.
+      return false;
+    }
+  };
+  return holdsWith(["host-1"]) && holdsWith(["host-2"]) && !holdsWith(["host-1", "host-2"]);
+}
+
+const isWord = ({ kind }: TestedInput): boolean => kind === "said" || kind === "field";
+
+const listed = (words: ReadonlySet<string>): string =>
+  [...words].slice(0, WORDS_MAX).join(", ") || "nothing";
+
+const tooLong = (within: Micros): string =>
+  `within allows ${writeDuration(within)}, which is longer than a run; shorten within, or raise the duration`;

@@ -1,0 +1,589 @@
+import { SITUATIONS } from "../../core/checks/selfcheck/checks/index.js";
+import { SECOND } from "../../core/kernel/index.js";
+import { counted, printable } from "../../core/view/index.js";
+import { addTested, NOTHING_TESTED, SERVES_AGAIN, type Tested } from "../../sim/runs/index.js";
+import {
+  choicesOf,
+  dependenciesOf,
+  fieldsOfChoices,
+  fileSystemChoiceOf,
+  hasTrials,
+  isDeploy,
+  writeDuration,
+} from "../../sim/scenario/index.js";
+import { MEASURE_NAMES, showValue } from "../../sim/verdict/index.js";
+import {
+  type CheckResult,
+  type CheckRow,
+  faultsFor,
+  type ShrunkFailure,
+  suiteResultOf,
+} from "../search/index.js";
+import { passSentence } from "./answer.js";
+import { type DrillReport, drillLines, writeOf } from "./drills.js";
+import { engineLines } from "./engines.js";
+import { fileSystemLines } from "./file-systems.js";
+import type { Finding } from "./finding.js";
+import { testLines } from "./go-tests.js";
+import {
+  acceptedSentence,
+  acceptLines,
+  briefLines,
+  drillWarnings,
+  type ListedFinding,
+  notRunLines,
+  trialWarningOf,
+  warningsOf,
+} from "./listed.js";
+import { rehearsalLines, remedyLines } from "./rollouts.js";
+import { folded, routeRows, untestedRoutes } from "./routes.js";
+import { storyLines, violationLines } from "./story.js";
+import { sweepLines, withSwept } from "./sweep.js";
+import { inRuns, testedLines, uncaughtLines } from "./tested.js";
+import { trialLines, trialsSentence } from "./trials.js";
+import { type Gaps, gapsOf, sometimesOf } from "./untested.js";
+
+/** What was written to the folder of `--out`. Paths begin with the folder. */
+export interface WrittenFailure {
+  readonly log: string;
+  readonly scenario: string;
+  readonly test: string;
+  /** Hosts of the written scenario. */
+  readonly hosts: readonly string[];
+  /** Length of the run, in µs. */
+  readonly duration: number;
+  /** Whether the test passes without the deliberate bugs; null if there are none. */
+  readonly passesWithoutBugs: boolean | null;
+  readonly reproduce: string;
+}
+
+/** What is reported of one subject. */
+export interface SubjectReport extends CheckRow, Gaps {
+  /** What the text calls it. */
+  readonly name: string;
+  readonly findings: readonly ListedFinding[];
+  /** That of the first finding that is not accepted; null if the subject has not failed. */
+  readonly failure: ShrunkFailure | null;
+  /** The findings that are told in full. Damage comes first, then the early warning of it. */
+  readonly stories: readonly (Finding & {
+    readonly name: string;
+    readonly reproduce: string;
+    readonly drill?: string;
+  })[];
+  /** Absent without drills. */
+  readonly drilled?: readonly DrillReport[];
+  /** The command that runs `failure` again; null without one. */
+  readonly reproduce: string | null;
+  /** Runs in which damage was looked for after an early warning. */
+  readonly searched: number;
+  /** Null without `--out`, and if it keeps only a log. */
+  readonly written: WrittenFailure | null;
+  /** The log that `--out` has written; null if it has written none. */
+  readonly log: string | null;
+  /** Lines about these files. */
+  readonly files: readonly string[];
+}
+
+/** What only runs of real processes have. */
+export interface RealTimeTotals {
+  readonly claims: number;
+  readonly faults: number;
+  /** Limits of the check that are no reason to fail, in sentences. */
+  readonly notes: readonly string[];
+}
+
+/** The result of `orrery check`, in any mode. */
+export interface CheckReport extends CheckResult {
+  readonly rows: readonly SubjectReport[];
+  /** `one`: a scenario. `own`: one with a user's properties or program. `suite`: several. `packaged`: all of Orrery's. */
+  readonly kind: "one" | "own" | "suite" | "packaged";
+  readonly interrupted: boolean;
+  /** Whether a warning fails the check. */
+  readonly isStrict?: boolean | undefined;
+  /** Whether the text leaves out the statistics. */
+  readonly isBrief?: boolean | undefined;
+  /** Whether the text says how to accept its findings. */
+  readonly offersAccept?: boolean | undefined;
+  /** Seeds of each subject that were asked for; null if only the time was limited. */
+  readonly seeds: number | null;
+  readonly realTime: RealTimeTotals | null;
+  /** Present if the check was given a folder, and has requests. */
+  readonly project?:
+    | { readonly optionsFile: string | undefined; readonly hadUsualTime: boolean }
+    | undefined;
+  /** For a folder without a verdict: the command with the one option that is missing. */
+  readonly nextCommand?: string | undefined;
+}
+
+/** So many seeds must be enough to reach the situations that a scenario names. */
+export const USUAL_SEEDS = 100;
+
+const isSuite = ({ kind }: CheckReport): boolean => kind === "suite" || kind === "packaged";
+
+const sum = ({ rows }: CheckReport, of: (tally: CheckRow["tally"]) => number): number =>
+  rows.reduce((total, { tally }) => total + of(tally), 0);
+
+const testedIn = ({ rows }: CheckReport): Tested =>
+  rows.map(({ tally }) => tally.tested).reduce(addTested, NOTHING_TESTED);
+
+/** The warnings that fail a strict check, if nothing else has. */
+export function strictWarnings({ isStrict, rows, kind }: CheckReport): string[] {
+  const isDecided = rows.some(({ failure, untested }) => failure !== null || untested.length > 0);
+  return isStrict && !isDecided && kind !== "packaged"
+    ? rows.flatMap(({ warnings }) => warnings)
+    : [];
+}
+
+/** `untested`: nothing failed, but the runs did not reach what they were meant to test. */
+export function outcomeOf(report: CheckReport): "failed" | "untested" | "interrupted" | "passed" {
+  const { rows, interrupted } = report;
+  if (rows.some(({ failure }) => failure !== null)) return "failed";
+  if (rows.some(({ untested }) => untested.length > 0)) return "untested";
+  if (interrupted) return "interrupted";
+  if (strictWarnings(report).length > 0) return "failed";
+  // Each scenario that the user has named must run. The packaged ones run as far as there is time.
+  if (report.kind === "suite" && rows.some(({ tally }) => tally.runs === 0)) return "untested";
+  const isEnough = !isSuite(report) && sum(report, ({ runs }) => runs) >= USUAL_SEEDS;
+  return isEnough && unreachedIn(report).length > 0 ? "untested" : "passed";
+}
+
+/** The situations that no run reached: of those that the scenario names, or of all if all scenarios have run. */
+function unreachedIn(report: CheckReport): readonly string[] {
+  const { kind, rows, failed, interrupted } = report;
+  const isWhole = kind === "packaged" && failed < 0 && !interrupted;
+  const named = isSuite(report) ? [] : (rows[0]?.tally.subject.scenario.sometimes ?? []);
+  const reached: readonly string[] = suiteResultOf(report).reached;
+  return (isWhole ? Object.keys(SITUATIONS) : named).filter((name) => !reached.includes(name));
+}
+
+/**
+ * The report as data. Every mode has the same fields, which are those of the subject that failed first. A suite adds
+ * `scenarios` and `failedAfterMs`, and real time its totals.
+ */
+export function reportJson(report: CheckReport): object {
+  const { rows, failed, failedAfterMs, interrupted, realTime } = report;
+  const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
+  const { failure = null, tally } = main ?? {};
+  const suite = suiteResultOf(report);
+  const scenarios = rows.map(
+    ({ name, reproduce, stories: findings, written, tally: { tested } }, i) => {
+      return { scenario: name, ...suite.rows[i], reproduce, findings, written, tested };
+    },
+  );
+  return {
+    interrupted,
+    runs: sum(report, ({ runs }) => runs),
+    events: sum(report, ({ events }) => events),
+    reached: isSuite(report) ? suite.reached : Object.fromEntries(reachedIn(report)),
+    unreached: unreachedIn(report),
+    tested: testedIn(report),
+    drills: main?.drilled,
+    trials: main?.trials && { ...main.trials.result, limit: main.trials.limit },
+    routes: main?.routes && { ...main.routes.result, limit: main.routes.limit },
+    optionsFile: report.project?.optionsFile,
+    nextCommand: report.nextCommand,
+    sweep: main?.sweep,
+    remedies: main?.remedies,
+    fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
+    rules: tally?.subject.scenario.programRules,
+    date: tally && fieldsOfChoices(choicesOf(tally.subject.scenario)).date,
+    untested: main?.untested ?? [],
+    difference: main?.doubts?.difference ?? undefined,
+    measures: isSuite(report) ? [] : (tally?.measures ?? []),
+    failedSeeds: tally?.failedSeeds ?? [],
+    undecidedSeeds: tally?.undecidedSeeds ?? [],
+    warnings: rows.flatMap(({ warnings }) => warnings),
+    failure,
+    violated: failure === null ? null : { seed: failure.verdict.seed, ...failure.first },
+    reproduce: main?.reproduce ?? null,
+    findings: main?.stories ?? [],
+    allFindings: (main?.findings ?? []).map(
+      ({ name, level, phase, text, isAccepted, reproduce }) => ({
+        name,
+        level,
+        phase,
+        text,
+        isAccepted,
+        reproduce,
+      }),
+    ),
+    notRun: main?.notRun ?? [],
+    written: main?.written ?? null,
+    log: main?.log ?? null,
+    ...(isSuite(report) ? { scenarios, failedAfterMs } : {}),
+    ...realTime,
+  };
+}
+
+function reachedIn({ kind, rows: [row] }: CheckReport): Iterable<readonly [string, number]> {
+  if (row === undefined) return [];
+  if (kind !== "own") return row.tally.situations;
+  return [...sometimesOf(row.tally)].map(([{ name }, count]) => [name, count]);
+}
+
+/**
+ * The report in lines: the verdict, the table of drills, each finding with its command, and then the totals.
+ *
+ * @param listedMax - most seeds in a list
+ */
+export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INFINITY): string[] {
+  const { rows, interrupted, seeds } = report;
+  const paragraphs = rows.flatMap((row) => {
+    const others = briefLines(
+      row.findings,
+      row.stories.map(({ name }) => name),
+    );
+    const parts = [
+      gapLines(row),
+      tableLines(row),
+      failureLines(row, report),
+      remedyLines(row.remedies),
+      others,
+      row.files,
+    ];
+    const [, first, ...rest] = parts.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines]));
+    if (first === undefined) return [];
+    return [isSuite(report) ? `${row.name}: ${first}` : first, ...rest, ""];
+  });
+  const runs = sum(report, ({ runs }) => runs);
+  const done =
+    seeds === null || isSuite(report) || rows.some(({ tally }) => hasTrials(tally.subject.scenario))
+      ? counted(runs, "run")
+      : `${runs} of ${seeds} seeds`;
+  const verdict = verdictLines(report);
+  return [
+    ...(verdict.length === 0 ? [] : [...verdict, ""]),
+    ...paragraphs,
+    ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
+    ...(isSuite(report)
+      ? suiteTotals(report)
+      : rows.flatMap((row) => (report.isBrief ? briefTotals(row) : totals(row, report)))),
+    ...(outcomeOf(report) === "untested" ? [] : [...new Set(rows.flatMap(notRunLines))]),
+    ...rows.flatMap((row) => {
+      const { name, tally, untested, findings } = row;
+      const inTable = [
+        ...drillWarnings(findings),
+        ...trialRows(row).map(({ text }) => text),
+        ...untestedRoutes(row),
+        ...warningsOf(findings, "trials")
+          .filter(({ trial }) => isDeploy(trial))
+          .map((each) => trialWarningOf(each, tally.subject.scenario)),
+      ];
+      const warnings = row.warnings.filter((warning) => !inTable.includes(warning));
+      const of = isSuite(report) ? ` of ${name}` : "";
+      const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
+      // The reason for no verdict causes other zeros, whose warnings would bury it.
+      const shown = report.kind === "packaged" || untested.length > 0 ? [] : warnings;
+      return [
+        ...shown.map((warning) => `warning${of}: ${warning}`),
+        ...(undecided.length === 0
+          ? []
+          : [
+              `undecided client histories${of} (search limit reached): seeds ${list(undecided, listedMax)}`,
+            ]),
+        ...(failed.length > 1 ? [`failed seeds${of}: ${list(failed, listedMax)}`] : []),
+      ];
+    }),
+    ...projectLines(report),
+  ].filter((line, i, all) => line !== "" || (all[i + 1] ?? "") !== "");
+}
+
+/** The first lines. A failure without a table begins with its story, and a check without a verdict with the reason. */
+function verdictLines(report: CheckReport): string[] {
+  const [row] = report.rows;
+  if (outcomeOf(report) === "passed") return passLines(report);
+  const warnings = strictWarnings(report);
+  if (warnings.length > 0)
+    return [`Failed, because the check is strict and has ${counted(warnings.length, "warning")}.`];
+  const [story] = row?.stories ?? [];
+  if (row === undefined || story === undefined || tableLines(row).length === 0) return [];
+  const { drilled = [], findings } = row;
+  const failed = drilled.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
+  const run = drilled.filter(({ outcome }) => outcome !== "not-run");
+  const own = failed.find(({ name }) => name === (story.drill ?? story.name));
+  const what = findings.find(({ name }) => name === story.name)?.text ?? story.sentence;
+  const routes = routeRows(row.routes?.result, findings).filter(
+    ({ outcome }) => outcome !== "unknown",
+  );
+  const wrong = routes.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
+  if (wrong.length > 0) return [`Failed ${wrong.length} of ${counted(routes.length, "route")}.`];
+  if (row.deploy !== undefined && own !== undefined)
+    return [`The upgrade failed in the drill "${own.name}".`];
+  const verdict =
+    own === undefined
+      ? `Failed: ${what}`
+      : `Failed ${failed.length} of ${run.length} drills. When ${own.name}, ${story.first.name === SERVES_AGAIN ? "the service takes no more writes" : own.text}.`;
+  return [printable(verdict)];
+}
+
+function passLines(report: CheckReport): string[] {
+  const { rows } = report;
+  const { drills = [], findings = [], trials, routes, deploy, tally } = rows[0] ?? {};
+  const ofRoutes = routes?.limit === undefined ? routes?.result : undefined;
+  const warned = findings.filter(({ level, isAccepted }) => level === "warning" && !isAccepted);
+  const scope = report.project && ofRoutes === undefined && tally?.subject.scenario.workload?.write;
+  const only = scope ? printable(` Only ${writeOf(tally.subject.scenario)} was tested.`) : "";
+  const lead =
+    drills.length > 0 && warned.length > 0
+      ? [`Passed with ${counted(warned.length, "warning")}.${only}`]
+      : [];
+  const accepted = acceptedSentence(findings);
+  const routeCount = ofRoutes ? [trialsSentence(ofRoutes)] : [];
+  if (accepted !== undefined) return [accepted, ...lead];
+  // The sentences below would deny what such a drill has lost.
+  if (drills.some(({ verdict }) => verdict?.audit?.outcome === "lost"))
+    return [...lead, ...routeCount];
+  const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
+  const tried = trials?.limit === undefined ? trials?.result : undefined;
+  // The sentence about pods counts rollouts, and their drills have none.
+  const tested = (tally?.subject.scenario.pods ? [] : drills)
+    .flatMap(({ verdict }) => verdict?.tested ?? [])
+    .reduce(addTested, rows[0]?.hasOnlyDrills ? NOTHING_TESTED : testedIn(report));
+  const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);
+  return [
+    ...lead,
+    ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
+    ...routeCount,
+    ...(deploy?.result && deploy !== trials ? [trialsSentence(deploy.result)] : []),
+    ...(tried && tried !== ofRoutes ? [trialsSentence(tried)] : []),
+  ];
+}
+
+/** The warnings of trials join the table of drills, if there is one. */
+function trialRows({ drilled, findings, tally }: SubjectReport): DrillReport[] {
+  return (drilled === undefined ? [] : warningsOf(findings, "trials"))
+    .filter(({ ofRoute, trial }) => !ofRoute && !isDeploy(trial))
+    .map((finding) => ({
+      name: `trial ${finding.trial}`,
+      outcome: "passed",
+      text: trialWarningOf(finding, tally.subject.scenario),
+      isWarning: true,
+    }));
+}
+
+/** Beside a story or a reason for no verdict, the row of a lone drill would add nothing. */
+function tableLines(row: SubjectReport): string[] {
+  const { drilled = [], failure, untested, deploy } = row;
+  const table = drillLines([...drilled, ...trialRows(row)]);
+  const routes = drillLines(folded(routeRows(row.routes?.result, row.findings)));
+  if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];
+  return table.length === 1 && ((failure !== null && !deploy) || untested.length > 0) ? [] : table;
+}
+
+/** What the routes add to the totals, if other phases have run too. */
+function linesOfRoutes({ routes, trials }: SubjectReport): string[] {
+  if (routes === undefined || routes === trials) return [];
+  const { limit } = routes;
+  return limit === undefined ? trialLines(routes) : [`the routes got no trials, because ${limit}`];
+}
+
+/** Of the totals, only what the check has changed or left out. */
+function briefTotals(row: SubjectReport): string[] {
+  const { tally, trials, sweep, failure } = row;
+  const { scenario } = tally.subject;
+  const moved = scenario.programs?.filter(({ reason }) => reason !== undefined);
+  const isSweepCut =
+    sweep !== undefined &&
+    failure === null &&
+    (sweep.faults < faultsFor(sweep) || sweep.unvisited.length > 0);
+  return [
+    ...engineLines({ ...scenario, programs: moved }),
+    ...rehearsalLines(tally),
+    ...(trials ? trialLines(hasTrials(scenario) ? { result: trials.result } : trials) : []),
+    ...linesOfRoutes(row),
+    ...(isSweepCut ? sweepLines(sweep, false).slice(0, 1) : []),
+  ].map(printable);
+}
+
+/** What the owner of a project can do next. */
+function projectLines(report: CheckReport): string[] {
+  const { optionsFile, hadUsualTime } = report.project ?? {};
+  const { nextCommand } = report;
+  const lines = optionsFile
+    ?.trimEnd()
+    .split("\n")
+    .map((line) => printable(`  ${line}`));
+  const hasRoutes = report.rows.some(({ routes }) => routes?.result?.routes !== undefined);
+  const heading = `${hasRoutes ? "To keep or change these options" : "Only these requests were tested. To keep or change them"}, save this as orrery.yaml in the project's folder:`;
+  const accept =
+    report.offersAccept && outcomeOf(report) !== "passed"
+      ? report.rows.flatMap(({ findings }) => acceptLines(findings))
+      : [];
+  return [
+    ...(nextCommand === undefined
+      ? []
+      : ["", "Next, replace the words in capitals, and run:", printable(`  ${nextCommand}`)]),
+    ...(lines === undefined || nextCommand !== undefined ? [] : ["", heading, ...lines]),
+    ...(accept.length === 0 ? [] : ["", ...accept]),
+    ...(hadUsualTime && outcomeOf(report) === "passed"
+      ? ["", "This check had two minutes. To search for longer, add --for 30m."]
+      : []),
+  ];
+}
+
+function failureLines(
+  { stories, searched, drilled = [] }: SubjectReport,
+  { realTime }: CheckReport,
+): string[] {
+  const [main, ...others] = stories;
+  if (main === undefined) return [];
+  return [
+    ...(main.drill !== undefined && drilled.length > 1 ? [printable(`When ${main.drill}:`)] : []),
+    ...storyLines(main),
+    "",
+    realTime === null
+      ? "reproduce:"
+      : "Real processes do not repeat exactly. The same seed tries the same faults, and may need several runs:",
+    `  ${main.reproduce}`,
+    ...(main.kind === "early-warning" && searched > 0
+      ? [`early warning: users notice nothing yet, and no damage followed in ${searched} runs`]
+      : []),
+    ...others.flatMap((other) =>
+      other.swept || other.drill
+        ? [
+            "",
+            other.drill ? printable(`When ${other.drill}:`) : "The sweep also found:",
+            ...storyLines(other),
+            "",
+            "reproduce:",
+            `  ${other.reproduce}`,
+          ]
+        : [
+            "",
+            `early warning in seed ${other.seed}: ${printable(other.sentence)}`,
+            ...violationLines(other).map((line) => `  ${printable(line)}`),
+            `  ${other.reproduce}`,
+          ],
+    ),
+  ];
+}
+
+function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
+  if (untested.length === 0) return [];
+  const difference = doubts?.difference ?? undefined;
+  if (doubts?.unrepeatedSeed !== undefined)
+    return [
+      `No verdict, because seed ${doubts.unrepeatedSeed} failed on a worker, but passes on this machine:`,
+      ...untested.map((line) => `  ${line}`),
+    ];
+  if (doubts?.gatedSeed !== undefined)
+    return [
+      `No verdict, because the rollout of seed ${doubts.gatedSeed} did not begin:`,
+      ...untested.map((line) => `  ${line}`),
+    ];
+  if (doubts?.limitedSeed !== undefined)
+    return [
+      doubts.isCrash
+        ? `No verdict, because Orrery itself failed in seed ${doubts.limitedSeed}:`
+        : `No verdict, because seed ${doubts.limitedSeed} went beyond the simulation:`,
+      ...untested.map((line) => `  ${line}`),
+    ];
+  if (doubts?.difference === null && tally.tested.workload !== undefined)
+    return ["No verdict, because the first run failed:", ...untested.map((line) => `  ${line}`)];
+  const hasProperties = tally.subject.properties !== undefined;
+  return gapsOf({ untested, difference, hasProperties }).split("\n");
+}
+
+/** `2 failed`, but never `0 failed` unless the check has passed. */
+function failedText(report: CheckReport, failures: number): string {
+  const outcome = outcomeOf(report);
+  return outcome === "failed" || outcome === "passed" ? `${failures} failed` : "no verdict";
+}
+
+function totals(row: SubjectReport, report: CheckReport): string[] {
+  const { name, tally, sweep, failure, trials } = row;
+  if (tally.doubts?.difference === null && tally.tested.workload !== undefined)
+    return engineLines(tally.subject.scenario);
+  if (tally.tested.tests !== undefined)
+    return [
+      `${printable(name)}: ${counted(tally.runs, "seed")} checked`,
+      ...testLines(tally.tested).map((line) => `  ${line}`),
+    ];
+  const { tookMs, realTime } = report;
+  if (hasTrials(tally.subject.scenario)) {
+    const { trials: count = 0, start, failures = [] } = trials?.result ?? {};
+    const done = trials?.result
+      ? `${counted(count + (start?.kills ?? 0), row.deploy ? "drill" : "trial")} in ${seconds(tookMs * 1000)}, `
+      : "";
+    const details = [
+      ...engineLines(tally.subject.scenario),
+      ...trialLines({ result: trials?.result }),
+    ];
+    return [
+      `${name}: ${done}${failedText(report, failures.length || Number(failure !== null))}`,
+      ...details.map((line) => `  ${line}`),
+    ].map(printable);
+  }
+  const { sometimes = [], skipInvariants } = tally.subject.scenario;
+  const situations: ReadonlyMap<string, number> = tally.situations;
+  const work =
+    realTime === null
+      ? `${tally.events} events, ${((1000 * tally.runs) / Math.max(tookMs, 1)).toFixed(1)} seeds/s`
+      : `${counted(realTime.faults, "fault")} and ${counted(realTime.claims, "claim")} in ${seconds(tookMs * 1000)}`;
+  const details = [
+    ...engineLines(tally.subject.scenario),
+    ...rehearsalLines(tally),
+    ...(trials ? trialLines(trials) : []),
+    ...linesOfRoutes(row),
+    ...((tally.firstFailed ?? failure) === null
+      ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]
+      : uncaughtLines(tally.tested)),
+    ...(sweep === undefined ? [] : sweepLines(sweep, failure !== null)),
+    ...(failure === null ? dependenciesOf(tally.subject.scenario) : []).map(
+      (host) => `${host} is a dependency, so it got no faults at its calls, and no sweep`,
+    ),
+    ...tally.measures.map(({ line, kind, least, median, most }) => {
+      const [low, middle, high] = [least, median, most].map((value) => showValue(kind, value));
+      const values =
+        low === high ? `${low} in each run` : `${low} to ${high} in a run, median ${middle}`;
+      return `${MEASURE_NAMES[kind]}, for the expectation in line ${line}: ${values}`;
+    }),
+    ...sometimes.map((each) => `sometimes ${each}: ${inRuns(situations.get(each))}`),
+    ...[...sometimesOf(tally)].map(([each, count]) => `${each.name}: ${inRuns(count)}`),
+    ...(skipInvariants === undefined ? [] : [`not checked: ${skipInvariants.join(", ")}`]),
+    ...(tally.firstFailed === null ? (realTime?.notes ?? []) : []),
+  ];
+  const failed =
+    failure !== null && tally.firstFailed === null
+      ? `${failure.drill ? "but a drill" : "then the sweep"} failed`
+      : failedText(report, tally.failedSeeds.length);
+  return [
+    `${name}: ${counted(tally.runs, "seed")} checked, ${failed}, ${work}`,
+    ...details.map((line) => `  ${line}`),
+  ].map(printable);
+}
+
+function suiteTotals(report: CheckReport): string[] {
+  const { rows, failed, interrupted, tookMs } = report;
+  const begun = rows.filter(({ tally }) => tally.runs > 0).length;
+  const failures = failedText(report, rows.filter(({ failure }) => failure !== null).length);
+  const simulated = seconds(sum(report, ({ simulated }) => simulated));
+  const unreached = unreachedIn(report);
+  const hadNoTime =
+    failed < 0 &&
+    !interrupted &&
+    begun < rows.length &&
+    rows.every(({ untested }) => untested.length === 0);
+  return [
+    `${counted(
+      sum(report, ({ runs }) => runs),
+      "run",
+    )} of ${counted(begun, "scenario")}, ${failures}, ` +
+      `${simulated} simulated in ${seconds(tookMs * 1000)}`,
+    ...(hadNoTime
+      ? [`no time for ${counted(rows.length - begun, "scenario")}: give more with --for`]
+      : []),
+    ...(failed < 0 ? testedLines(testedIn(report)) : uncaughtLines(testedIn(report))),
+    ...(unreached.length === 0 ? [] : ["situations that no run reached:"]),
+    ...Object.entries(SITUATIONS).flatMap(([name, meaning]) =>
+      unreached.includes(name) ? `  ${name}: ${meaning}` : [],
+    ),
+  ];
+}
+
+const seconds = (us: number): string => writeDuration(Math.round(us / SECOND) * SECOND);
+
+function list(seeds: readonly number[], most: number): string {
+  const shown = seeds.slice(0, most).join(", ");
+  return seeds.length <= most ? shown : `${shown}, … (${seeds.length})`;
+}

@@ -1,0 +1,83 @@
+/** What the trials of routes have found, as rows of the table and in words. */
+import { counted, printable } from "../../core/view/index.js";
+import type { TrialsResult } from "../../sim/runs/index.js";
+import type { CheckFinding, CheckRow } from "../search/index.js";
+import type { DrillReport } from "./drills.js";
+import { limited } from "./tested.js";
+
+const ALIKE_MAX = 5;
+
+/** One row for each route. The row of a route with findings names their kinds. */
+export function routeRows(
+  result: TrialsResult | undefined,
+  findings: readonly CheckFinding[],
+): DrillReport[] {
+  return (result?.routes ?? []).map(({ name, trials, notes, untested, isUnseen }): DrillReport => {
+    const own = findings.filter(({ ofRoute }) => ofRoute?.route === name);
+    const open = own.filter(({ isAccepted }) => !isAccepted);
+    const text = own.map((each) => each.name.slice(name.length + 2)).join(", ");
+    if (open.some(({ level }) => level === "failure")) return { name, outcome: "failed", text };
+    if (open.length > 0)
+      return { name, outcome: "passed", text: `${text}, until it heals`, isWarning: true };
+    if (own.length > 0) return { name, outcome: "failed", text, isAccepted: true };
+    if (untested !== undefined)
+      return { name, outcome: "unknown", text: `not tested, because ${untested}` };
+    const noted = notes.length === 0 ? "" : `, ${counted(notes.length, "note")}`;
+    return {
+      name,
+      outcome: "passed",
+      text: `${counted(trials, "trial")}${noted}${isUnseen ? ", but no read shows its effect" : ""}`,
+    };
+  });
+}
+
+/** A service that refuses each route for one reason would fill screens with it. `--json` and JUnit keep each route. */
+export function folded(rows: readonly DrillReport[]): DrillReport[] {
+  return rows.flatMap((row) => {
+    const alike = rows.filter(({ outcome, text }) => outcome === "unknown" && text === row.text);
+    const place = alike.indexOf(row);
+    if (alike.length <= ALIKE_MAX + 1 || place < ALIKE_MAX) return row;
+    return place > ALIKE_MAX ? [] : { ...row, name: `${alike.length - ALIKE_MAX} more routes` };
+  });
+}
+
+/** For routes without a failure. */
+export function routesSentence({ routes = [] }: TrialsResult): string {
+  const tried = routes.filter(({ untested }) => untested === undefined);
+  const trials = tried.reduce((sum, each) => sum + each.trials, 0);
+  const rest = routes.length - tried.length;
+  const others =
+    rest === 0 ? "" : ` ${counted(rest, "other route was", "other routes were")} not tested.`;
+  return `No trial failed: ${counted(tried.length, "route")} survived ${counted(trials, "fault or race", "faults and races")}.${others}`;
+}
+
+/** The details under the totals. */
+export function routeLines({ routes = [], rowless = [] }: TrialsResult): string[] {
+  const hasNotes = routes.some(({ notes }) => notes.length > 0);
+  return [
+    ...(rowless.length > 0
+      ? [`not tried, because they changed no row: ${limited(rowless).join(", ")}`]
+      : []),
+    ...(hasNotes
+      ? ["a note is a difference that no read shows, or that a retry mends; --json has them"]
+      : []),
+  ];
+}
+
+/** The table says the same, but a strict check counts these. */
+export const untestedRoutes = ({ routes }: Pick<CheckRow, "routes">): string[] =>
+  (routes?.result?.routes ?? []).flatMap(({ name, untested }) =>
+    untested === undefined ? [] : printable(`${name} was not tested, because ${untested}`),
+  );
+
+/** The entries of `accept` whose route was tried, and no longer has that finding. */
+export function staleRoutes(
+  { routes, findings }: Pick<CheckRow, "routes" | "findings">,
+  accepted: readonly string[],
+): string[] {
+  const tried = routes?.result?.routes?.filter(({ untested }) => untested === undefined) ?? [];
+  return accepted
+    .filter((entry) => tried.some(({ name }) => entry.startsWith(`${name}: `)))
+    .filter((entry) => findings.every(({ name }) => name !== entry))
+    .map((entry) => printable(`"${entry}" passes now; remove it from accept`));
+}

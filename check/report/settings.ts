@@ -1,0 +1,38 @@
+import type { Micros } from "../../core/kernel/index.js";
+import { counted } from "../../core/view/index.js";
+import { runsEtcd, type Scenario, settle, writeDuration } from "../../sim/scenario/index.js";
+
+/** What a maintainer asks for first. Durations are in µs. */
+export interface RunSettings {
+  readonly hosts: readonly string[];
+  readonly osVersions: readonly string[];
+  /** Null without etcd members. */
+  readonly etcd: {
+    readonly version: string;
+    readonly heartbeat: Micros;
+    readonly election: Micros;
+  } | null;
+}
+
+/** The settings that a seed runs with. */
+export function settingsOf(scenario: Scenario, seed: number): RunSettings {
+  const { hosts: all, etcd } = settle(scenario, seed);
+  const hosts = all.filter(({ present }) => present);
+  const { version, heartbeat, election } = etcd;
+  // A user's program may be the real etcd, to which these settings do not apply.
+  const hasMembers = hosts.some((host) => host.member && runsEtcd(host));
+  return {
+    hosts: hosts.map(({ name }) => name),
+    osVersions: [...new Set(hosts.map(({ osVersion }) => osVersion))].sort(),
+    etcd: hasMembers ? { version, heartbeat, election } : null,
+  };
+}
+
+/** `3 hosts on 1000.0.0; etcd 3.4, heartbeat 500ms, election 5s` */
+export function settingsText({ hosts, osVersions, etcd }: RunSettings): string {
+  const count = `${counted(hosts.length, "host")} on ${osVersions.join(", ")}`;
+  if (etcd === null) return count;
+  const { version, heartbeat, election } = etcd;
+  const times = `heartbeat ${writeDuration(heartbeat)}, election ${writeDuration(election)}`;
+  return `${count}; etcd ${version}, ${times}`;
+}

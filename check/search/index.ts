@@ -1,0 +1,51 @@
+/**
+ * The search: `runCheck` goes through the phases of a check, which ask `sim/runs` for runs and shrink what fails. Begin with
+ * `phases/table.ts`. `runCampaign` and `runSuite` are checks of one and of many scenarios in threads:
+ *
+ * ```ts
+ * const result = await runCampaign({ scenario, from: 1, seeds: 1000 });
+ * if (result.failure !== null) console.log(`orrery run cluster.yaml ${result.failure.flags}`);
+ * ```
+ */
+
+export {
+  type CampaignOptions,
+  type CampaignResult,
+  runCampaign,
+  type WorkerTask,
+} from "./campaign.js";
+export { type CheckResult, runCheck } from "./check.js";
+export { harmIn } from "./phases/drill-warnings.js";
+export type { Drill } from "./phases/drills.js";
+export type { EarlierFailure } from "./phases/earlier.js";
+export { mayAuditEarly, withAuditAt } from "./phases/early-audit.js";
+export { loadWithFittingEngines, withNative, withNativeAddons } from "./phases/engines.js";
+export { changesFiles, scenarioOfFailure, withFileSystems } from "./phases/file-systems.js";
+export { type CheckFinding, mainFailureOf, toldFailures } from "./phases/findings.js";
+export type { Exploration } from "./phases/first-run.js";
+export { afterFirstRun, explore } from "./phases/first-run.js";
+export { type Investigation, investigate } from "./phases/investigate.js";
+export type { Remedy } from "./phases/remedies.js";
+export { type Repetition, repetitionOf, withChoices } from "./phases/repetition.js";
+export { writeScenario } from "./phases/scenario-text.js";
+export { runSeeds } from "./phases/seeds.js";
+export type { ShrunkFailure } from "./phases/shrink.js";
+export type { ScenarioSource, ShrunkScenario } from "./phases/shrink-scenario.js";
+export type { CheckLimits, CheckRow, Runners, Trials } from "./phases/state.js";
+export {
+  faultsFor,
+  kindsFor,
+  SWEPT_KINDS,
+  type Sweep,
+  type SweptKind,
+  sweepsToEnd,
+} from "./phases/sweep/index.js";
+export { type MeasureSummary, Tally } from "./phases/tally.js";
+export {
+  runSuite,
+  SUITE_SHRINK_MS,
+  type SuiteOptions,
+  type SuiteResult,
+  type SuiteRow,
+  suiteResultOf,
+} from "./suite.js";

@@ -1,0 +1,64 @@
+/** Runs the drills of an upgrade: one run for the changes of the version, and one that kills the migration. */
+
+import type { Runner, Subject, TrialFinding } from "../../../sim/runs/index.js";
+import {
+  DEPLOY,
+  hasNextVersion,
+  hasOnlyDeploy,
+  hasOwnCheckouts,
+  isDeploy,
+  type Scenario,
+} from "../../../sim/scenario/index.js";
+import type { CheckLimits, Trials } from "./state.js";
+import { runOf, withoutAccepted } from "./trials.js";
+
+/** @param mayDrill - whether the check makes runs beside its seeds */
+export function hasDeploy(scenario: Scenario, mayDrill: boolean): boolean {
+  const { workload, rehearsal } = scenario;
+  if (workload === undefined || !hasNextVersion(scenario)) return false;
+  if (workload.trial !== undefined && workload.trial !== "routes") return isDeploy(workload.trial);
+  return (
+    hasOnlyDeploy(scenario) || (mayDrill && rehearsal === undefined && hasOwnCheckouts(scenario))
+  );
+}
+
+/** A failure for which `takesAccepted` is true does not count. */
+export async function runDeploy(
+  runner: Runner,
+  given: Subject,
+  limits: CheckLimits,
+  _time: unknown,
+  takesAccepted: (finding: TrialFinding) => boolean,
+): Promise<Trials> {
+  const { trial = "" } = given.scenario.workload ?? {};
+  const run = runOf(runner, given, limits);
+  limits.onTrials?.("replacing the old version by the new one");
+  const all = await run(isDeploy(trial) ? trial : DEPLOY.drills);
+  const { result } = all;
+  const [failure] = result?.failures ?? [];
+  if (result === undefined || all.limit !== undefined || isDeploy(trial))
+    return withoutAccepted(all, takesAccepted);
+  if (failure?.isOfStep && result.trials === 1) {
+    limits.onTrials?.("replacing the old version by itself");
+    const control = await run(DEPLOY.control);
+    const [own] = control.result?.failures ?? [];
+    // A command that also creates an account fails at its second run, in any version.
+    if (own?.isOfStep) {
+      const limit = `even the old version cannot be deployed twice: ${own.what}. Let that command succeed if its work is done`;
+      return { ...withoutAccepted(control, () => true), result: undefined, limit };
+    }
+  }
+  if (all.verdict.failed || !result.writesAtStart) return withoutAccepted(all, takesAccepted);
+  limits.onTrials?.("killing the migration");
+  const { deploy: rows = [], warnings = [] } = (await run(DEPLOY.kills)).result ?? {};
+  const deploy = result.deploy?.toSpliced(result.trials, 0, ...rows) ?? [];
+  return {
+    ...all,
+    result: {
+      ...result,
+      deploy,
+      trials: result.trials + rows.length,
+      warnings: [...result.warnings, ...warnings],
+    },
+  };
+}

@@ -1,0 +1,145 @@
+/** The harm with which a service has recovered from a drill, and the failures of drills that are only worth a warning. */
+import { counted, fieldsOf, formatDuration, textOf } from "../../../core/view/index.js";
+import type { Aftermath, Evidence, Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
+import { SERVES_AGAIN } from "../../../sim/runs/index.js";
+import {
+  follows,
+  isForDevelopment,
+  isGoProgram,
+  type Role,
+  type Scenario,
+  SLOW_START,
+} from "../../../sim/scenario/index.js";
+import type { DrillEvent } from "./drill-events.js";
+import { type Drill, killInPlaceOf, taskOf, withSlowStarts } from "./drills.js";
+
+const NO_POLICIES =
+  "no service has a restart policy, so Docker would start none; for production, add restart: unless-stopped";
+
+const REMEDIES = {
+  error: "; test a connection before you use it, or retry",
+  hang: "; give each query a timeout",
+  delay: "",
+} as const;
+
+/** The events in which servers start together. */
+const RACING: readonly DrillEvent["kind"][] = ["late", "replacement", "reboot"];
+
+/** What users or operators would notice, although the service has recovered. The worst comes first; undefined if there is nothing. */
+export function harmIn({ leftDown, exit, stopped = [], needless }: Aftermath): string | undefined {
+  if (leftDown !== undefined) return leftDown;
+  if (exit !== undefined) return `${exit}; it recovered only because it was restarted`;
+  const [first] = stopped;
+  if (first !== undefined)
+    return `${first.host} used ${first.dependency} regularly before, and never again; connect again after an error or a timeout`;
+  if (needless === undefined) return undefined;
+  return `${counted(needless.count, "write")} got ${needless.reply} although all servers were up${REMEDIES[needless.kind]}`;
+}
+
+/** The text of a row `warn`; undefined for any other row. */
+export function warningOf(
+  scenario: Scenario,
+  { event, verdict, excuse }: Drill,
+): string | undefined {
+  if (verdict === undefined || verdict.failed) return excuse;
+  const { outcome, aftermath = {} } = verdict.audit ?? {};
+  if (verdict.doubts !== undefined || outcome !== "kept") return undefined;
+  return event.kind === "reboot" && isForDevelopment(scenario) ? NO_POLICIES : harmIn(aftermath);
+}
+
+interface ExcuseLimits {
+  readonly from?: number | undefined;
+  /** Whether it checks a folder, whose owner has not chosen to test the durability of SQLite. */
+  readonly alwaysDrills?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Finds out whether a failed drill is only worth a warning. */
+export class Excuser {
+  /** @param drills - with the verdicts that are known */
+  constructor(
+    private readonly runner: Runner,
+    private readonly subject: Subject,
+    private readonly drills: readonly Drill[],
+    private readonly limits: ExcuseLimits,
+  ) {}
+
+  readonly excuseFor = async (drill: Drill, verdict: RunVerdict): Promise<string | undefined> => {
+    const { scenario } = this.subject;
+    const { kind } = drill.event;
+    if (verdict.audit?.outcome === "lost" && kind === "power-loss")
+      return this.#ofSqlite(drill, verdict);
+    if (verdict.first?.name !== SERVES_AGAIN) return undefined;
+    const cause = verdict.audit?.outage?.text ?? "the service takes no more writes";
+    if (kind === "reboot" && isForDevelopment(scenario)) return NO_POLICIES;
+    if (kind === "failover" && verdict.audit?.outage?.kind === "waits" && hasPortableGo(scenario))
+      return `${cause}, unless it sets TCP_USER_TIMEOUT, which the portable engine of Go ignores; --native decides that`;
+    return RACING.includes(kind) ? this.#ofRace(drill, verdict, cause) : undefined;
+  };
+
+  /** A start takes no simulated time, so a server may arrive in a moment that a real one would miss. */
+  async #ofRace(drill: Drill, verdict: RunVerdict, cause: string): Promise<string | undefined> {
+    const { subject, limits } = this;
+    if (!follows(subject.scenario, "more-drills")) return undefined;
+    // No order of starts helps a container that Docker does not start at all.
+    if (verdict.audit?.aftermath?.leftDown && verdict.audit.aftermath.exit === undefined)
+      return undefined;
+    const slow = withSlowStarts(subject.scenario, drill);
+    const again = await this.runner.run(taskOf(subject, slow, limits.from), limits.signal);
+    if (again.failed || again.doubts !== undefined || again.audit?.outcome !== "kept")
+      return undefined;
+    return `a race at the start: ${cause}. It recovers if each start takes ${formatDuration(SLOW_START)}`;
+  }
+
+  /** A server with a dependency has no such drill, although it may keep its data in SQLite and only its jobs in Redis. */
+  async #verdictOfKill(powerLoss: Drill, role: Role): Promise<RunVerdict | undefined> {
+    const { subject, limits } = this;
+    const known = this.drills.find(
+      ({ event }) => event.kind === "kill" && event.strikes[0]?.role.host === role.host,
+    );
+    if (known !== undefined || !follows(subject.scenario, "more-drills")) return known?.verdict;
+    const kill = killInPlaceOf(subject.scenario, powerLoss, role);
+    return this.runner.run(taskOf(subject, kill, limits.from), limits.signal);
+  }
+
+  /** By default, SQLite may lose its last commits with the power. A loss at a kill is the user's own bug. */
+  async #ofSqlite(drill: Drill, { at, audit }: RunVerdict): Promise<string | undefined> {
+    const { subject, limits } = this;
+    const { lost } = audit?.aftermath ?? {};
+    const role = drill.event.strikes[0]?.role;
+    if (!limits.alwaysDrills || lost === undefined || role?.kind !== "application")
+      return undefined;
+    if ((await this.#verdictOfKill(drill, role))?.failed !== false) return undefined;
+    const task = { ...taskOf(subject, drill, limits.from), ends: "complete", until: at } as const;
+    const { evidence } = await this.runner.run(
+      { ...task, wantsRecords: true, followed: lost.value },
+      limits.signal,
+    );
+    const file = evidence && rolledBackDatabase(evidence);
+    return (
+      file &&
+      `${counted(lost.count, "confirmed write")} ${lost.count === 1 ? "was" : "were"} lost, because SQLite does not sync its last commits to ${file}; set PRAGMA synchronous=EXTRA`
+    );
+  }
+}
+
+const hasPortableGo = ({ programs = [] }: Scenario): boolean =>
+  programs.some(({ module, engine }) => engine === undefined && isGoProgram(module));
+
+/** The database that had the followed value, if its journal has come back or its WAL has lost its end, and no other file with the value has lost anything. */
+export function rolledBackDatabase({
+  records,
+  trace,
+}: Pick<Evidence, "records" | "trace">): string | undefined {
+  const losses = records
+    .filter(({ kind }) => kind === "program.file-lost")
+    .map(({ data }) => ({ file: textOf(fieldsOf(data), "file"), how: fieldsOf(data).how }));
+  const databaseOf = (file: string): string => file.replace(/-(?:journal|wal)$/, "");
+  const holders = trace.flatMap(({ files = [] }) => files).map(databaseOf);
+  // The server may read the value from any of them.
+  if (losses.some(({ file }) => holders.includes(file))) return undefined;
+  return losses
+    .filter(({ file, how }) => file.endsWith(how === "returned" ? "-journal" : "-wal"))
+    .map(({ file }) => databaseOf(file))
+    .find((name) => holders.includes(name));
+}

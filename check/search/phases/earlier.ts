@@ -1,0 +1,60 @@
+import type { Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
+import { nextMidnight, type Scenario, UNNAMED_RULES } from "../../../sim/scenario/index.js";
+import type { Accepted } from "./accepted.js";
+import { withAuditAt } from "./early-audit.js";
+import { withFirstRun } from "./first-run.js";
+import { type Repetition, withChoices } from "./repetition.js";
+import { type ShrunkFailure, singleFaultFailure } from "./shrink.js";
+import { Tally } from "./tally.js";
+
+/** A run that failed in an earlier check. One without rules has those of 0.5.0, which stored none. */
+export interface EarlierFailure extends Repetition {
+  onVerdict(verdict: RunVerdict): void;
+}
+
+/** Returns the first that still fails, or in which Orrery itself fails. Where another run has no verdict, the seeds will say why. */
+export async function repeatEarlier(
+  runner: Runner,
+  given: Subject,
+  failures: readonly EarlierFailure[],
+  accepted: Accepted,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure | null } | null> {
+  for (const { seed, plan, auditAt, onVerdict, ...choices } of failures) {
+    if (signal?.aborted) break;
+    const scenario = withChoices(withoutToday(given.scenario), {
+      ...choices,
+      rules: choices.rules ?? UNNAMED_RULES,
+      // A user who asks about one file system does not want a failure on the other.
+      fileSystem: given.scenario.fileSystem ?? choices.fileSystem,
+    });
+    const subject = { ...given, scenario };
+    const task = {
+      ...subject,
+      scenario: withAuditAt(subject.scenario, auditAt),
+      seed,
+      plan,
+      ends: "failure",
+    } as const;
+    const first = await runner.run(task);
+    // A wrong port must not be blamed on the old fault.
+    const verdict = first.failed
+      ? await withFirstRun({ size: 1, run: async () => first }, runner)({ ...task, ...subject })
+      : first;
+    // It may have been kept before its finding was accepted.
+    if (accepted.coverOf(scenario, plan, verdict)?.rest.length === 0) continue;
+    onVerdict(verdict);
+    if (!verdict.failed && !verdict.doubts?.isCrash) continue;
+    const tally = new Tally(subject);
+    tally.add(verdict);
+    if (!verdict.failed) return { tally, failure: null };
+    return { tally, failure: { ...singleFaultFailure(subject, verdict, plan), auditAt } };
+  }
+  return null;
+}
+
+/** 0.5.0 stored no date. Its failures had that of their scenario, and never the one that a search chooses. */
+function withoutToday(scenario: Scenario): Scenario {
+  const { date, ...undated } = scenario;
+  return date === nextMidnight() ? undated : scenario;
+}

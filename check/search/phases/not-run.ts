@@ -1,0 +1,70 @@
+/** A pass covers only the phases that have run, so it names the others. */
+import { whyNoMovingOutage } from "../../../sim/faults/index.js";
+import type { AuditResult } from "../../../sim/runs/index.js";
+import { distinctRolesOf, type Scenario } from "../../../sim/scenario/index.js";
+import { whyNoDrills } from "./drills.js";
+import { changesFiles } from "./file-systems.js";
+import type { Check, CheckLimits, CheckRow, NotRun } from "./state.js";
+import { whyNoSweep } from "./sweep/index.js";
+import { whyNoTrials } from "./trials.js";
+
+/** For each phase beside the seeds, null or why a search of this scenario leaves it out. */
+export function reasonsOf(
+  scenario: Scenario,
+  limits: CheckLimits,
+  firstRun: Pick<AuditResult, "serving" | "peers" | "unused"> = {},
+): Record<"drills" | "trials" | "the sweep" | "the moving outage", string | null> {
+  return {
+    drills: whyNoDrills(scenario, firstRun),
+    trials: whyNoTrials(scenario, limits),
+    "the sweep": whyNoSweep(scenario),
+    "the moving outage": whyNoMovingOutage(scenario, firstRun.peers),
+  };
+}
+
+/** Empty for a check without servers. It assumes that no failure has ended the check. */
+export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
+  const { subject, tested } = row.tally;
+  const { scenario } = subject;
+  const servers = distinctRolesOf(scenario).filter(
+    ({ kind }) => kind === "application" || kind === "dependency",
+  );
+  if (scenario.workload === undefined && servers.length === 0) return [];
+  if (row.deploy !== undefined && row.deploy === row.trials)
+    return [
+      {
+        phase: scenario.pods ? "the drains" : "the faults",
+        reason: "the check has only an upgrade",
+      },
+    ];
+  const reasons = reasonsOf(scenario, limits, row.firstRun?.audit);
+  const oneSeed = "the check has only one seed";
+  if (!limits.hasOneSubject)
+    for (const phase of ["drills", "trials", "the moving outage"] as const)
+      reasons[phase] = "the check has several scenarios";
+  if (row.routes !== undefined) reasons.trials = null;
+  if (row.drills === undefined) reasons.drills ??= oneSeed;
+  if (!changesFiles(tested)) reasons["the sweep"] ??= "no server of yours changes a file";
+  if (!isSearch) reasons["the sweep"] ??= oneSeed;
+  if (tested.moves === undefined) reasons["the moving outage"] ??= "none of these seeds has one";
+  const late = "the drills and trials took all the time";
+  if (row.hasOnlyDrills) reasons["the sweep"] ??= late;
+  const notRun = Object.entries(reasons).flatMap(([phase, reason]) =>
+    reason === null
+      ? []
+      : { phase: phase === "drills" && row.deploy ? "the other drills" : phase, reason },
+  );
+  if (row.hasOnlyDrills) notRun.push({ phase: "the seeds", reason: late });
+  for (const { name, unit, kind, restarts } of servers)
+    if (!restarts && (kind === "dependency" ? row.drills : row.sweep) !== undefined)
+      notRun.push({
+        phase: kind === "dependency" ? `the drill "${name} is killed"` : `the sweep of ${name}`,
+        reason: `${unit} has no Restart=`,
+      });
+  if (row.trials?.isCutShort)
+    notRun.push({
+      phase: "the further trials",
+      reason: "the service stayed down after an accepted finding",
+    });
+  return notRun;
+}

@@ -1,0 +1,50 @@
+/** What each file system promises with its default options. `power-loss.live.test.ts` compares these rules with the kernel. */
+import { type Micros, SECOND } from "../../../core/kernel/index.js";
+import type { FileSystem } from "../../scenario/index.js";
+
+export interface Rules {
+  /** A change of names or sizes is committed after this time. */
+  readonly commitInterval: Micros;
+  /** Whether a file that replaces another one, or its own contents, is written before that is committed. */
+  readonly writesReplacement: boolean;
+  /** Which syncs commit all earlier changes. The others commit only up to the last change of their own inode. */
+  readonly commitsAll: "any" | "of-folder" | "none";
+  /** Whether `fdatasync` also commits a rename or link of its file. */
+  readonly datasyncCommitsLinks: boolean;
+  /** Whether an append within the last block is committed as a size alone, which leaves zeros (`ext4_da_do_write_end`). */
+  readonly commitsEarlySize: boolean;
+  /** See `Interim`. */
+  readonly hasInterimStates: boolean;
+}
+
+const RULES: Readonly<Record<FileSystem, Rules>> = {
+  // `commit` and `auto_da_alloc` in Linux's admin-guide/ext4.rst, and `ext4_fsync_journal`.
+  ext4: {
+    commitInterval: 5 * SECOND,
+    writesReplacement: true,
+    commitsAll: "of-folder",
+    datasyncCommitsLinks: false,
+    commitsEarlySize: true,
+    hasInterimStates: true,
+  },
+  // `xfssyncd_centisecs` in admin-guide/xfs.rst, `xfs_file_fsync` and `xfs_dir_fsync`.
+  xfs: {
+    commitInterval: 30 * SECOND,
+    writesReplacement: false,
+    commitsAll: "none",
+    datasyncCommitsLinks: true,
+    commitsEarlySize: false,
+    hasInterimStates: true,
+  },
+};
+
+/** Milder than ext4. Commands and logs up to 0.4.0 name no file system, and must repeat. */
+const UNNAMED: Rules = {
+  ...RULES.ext4,
+  commitsAll: "any",
+  commitsEarlySize: false,
+  hasInterimStates: false,
+};
+
+export const rulesOf = (name: FileSystem | undefined): Rules =>
+  name === undefined ? UNNAMED : RULES[name];

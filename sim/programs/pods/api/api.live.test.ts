@@ -1,0 +1,92 @@
+/** The pods are a shell with the real kubectl, which finds the API as any program of client-go does. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { scratch } from "../../../../bin/testing/program.js";
+import { shellIn } from "../../../../bin/testing/shell.js";
+import {
+  deployment,
+  object,
+  service,
+  textOf,
+} from "../../../../check/manifests/testing/objects.js";
+import { whyNot } from "../../../../property-tests/live/needs.js";
+import { buildImage, layerOfMachine } from "../../../images/testing.js";
+import { apiPath } from "../../../scenario/index.js";
+
+const { folder, at, file } = scratch();
+const RBAC = "rbac.authorization.k8s.io/v1";
+
+/** The pod runs this script before its server. Its Service has only the pods with the label `role=primary`. */
+function run(script: string, verbs: readonly string[], flags = "") {
+  const command = [
+    "sh",
+    "-ec",
+    `${script}; exec redis-server --port 80 --protected-mode no --hz 1`,
+  ];
+  const rules = [
+    { apiGroups: ["", "apps"], resources: ["pods", "endpoints", "deployments/scale"], verbs },
+  ];
+  const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "web" };
+  const subjects = [{ kind: "ServiceAccount", name: "default" }];
+  const selector = { matchLabels: { app: "web" } };
+  const objects = [
+    deployment(
+      { command, readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 2 } },
+      {},
+      { selector },
+    ),
+    service("web", { selector: { app: "web", role: "primary" } }),
+    object("Role", "web", { rules }, RBAC),
+    object("RoleBinding", "web", { roleRef, subjects }, RBAC),
+  ];
+  file("app.yaml", textOf(objects));
+  return shellIn(
+    folder,
+    `orrery run -q --manifests app.yaml --image app:1=box.tar --read PING ${flags} 2>&1`,
+  );
+}
+
+const POD = "/api/v1/namespaces/default/pods/$HOSTNAME";
+const LABEL = "kubectl label pod $HOSTNAME role=primary";
+
+describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () => {
+  beforeAll(async () => {
+    vi.stubEnv("XDG_CACHE_HOME", at("cache"));
+    vi.stubEnv("PATH", apiPath());
+    const layer = layerOfMachine("redis-server", "sh", "kubectl");
+    const kubectl = Object.keys(layer).find((path) => path.endsWith("/kubectl")) ?? "";
+    const settings = { Env: [`PATH=/usr/bin:${join(kubectl, "..")}`, "HOME=/tmp"] };
+    await buildImage(at("box.tar"), { layers: [layer, { "/tmp": {} }], settings });
+  });
+  afterAll(() => void vi.unstubAllEnvs());
+
+  test("it starts once a pod dials it, a label leads the Service to that pod, and the log verifies", async () => {
+    const { code, out } = await run(
+      `kubectl get --raw ${POD}; ${LABEL}`,
+      ["get", "patch"],
+      "--out api.orlog",
+    );
+    expect([code, out]).toEqual([
+      0,
+      expect.stringMatching(/^web connects to the API .* starting again/),
+    ]);
+    const log = readFileSync(at("api.orlog"), "utf8");
+    expect(log).toMatch(/"api.label".*"pod":"web-0b"/);
+    expect(log).toMatch(/nodeName.{3,5}node-\d/);
+    expect((await shellIn(folder, "orrery verify api.orlog")).code).toBe(0);
+  });
+
+  test("a request that no role allows is named as the cause", async () => {
+    const { code, out } = await run(LABEL, ["get"], "--api");
+    const cause =
+      /^Even without faults, web-0a is not ready, because the API forbade web to patch pods\/web-0a/;
+    expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
+  });
+
+  test("a request for a controller leaves no verdict", async () => {
+    const { code, out } = await run(`kubectl delete --raw ${POD}`, ["delete"], "--api");
+    const limit = /^No verdict, because web asked the API to delete pods\/web-0a .* --without/;
+    expect([code, out]).toEqual([1, expect.stringMatching(limit)]);
+  });
+});

@@ -1,0 +1,214 @@
+/** The volumes of pods, as folders on the disks of their nodes. So they share the journal and the faults of the node. */
+import fs from "node:fs";
+import { posix } from "node:path";
+import { CONTAINER_FOLDERS } from "../../runs/index.js";
+import {
+  type ContainerSpec,
+  follows,
+  type PodContainer,
+  type PodVolume,
+  secretsOf,
+} from "../../scenario/index.js";
+import {
+  type Content,
+  type Disk,
+  Disks,
+  FileData,
+  type FileNode,
+  type Overlay,
+} from "../files/index.js";
+import { outside, type ProgramRun } from "../runtime/index.js";
+import { textOfValue } from "./environment.js";
+import type { Sandbox } from "./sandbox.js";
+
+const { S_IFDIR, S_IFREG } = fs.constants;
+const SET_GROUP_ID = 0o2000;
+
+/** A new disk belongs to root, so another user needs `fsGroup`. Some provisioners are milder. */
+const MODES = { emptyDir: 0o777, files: 0o1777, claim: 0o755, hostPath: 0o755 } as const;
+
+type Mount = NonNullable<ContainerSpec["volumes"]>[number];
+type Claim = Extract<PodVolume, { kind: "claim" }>;
+
+/** Scripts write their last words there. */
+const TERMINATION_LOG: Mount = {
+  type: "bind",
+  source: "/dev/null",
+  target: "/dev/termination-log",
+};
+
+const claimOf = ({ name, namespace }: Sandbox, { claim, isPerPod }: Claim): string =>
+  `claim.${namespace}.${isPerPod ? `${claim}-${name}` : claim}`;
+const folderOfPod = ({ id }: Sandbox): string => `${CONTAINER_FOLDERS.volumes}/pod.${id}`;
+
+function folderOf(sandbox: Sandbox, volume: PodVolume): string {
+  if (volume.kind === "claim") return `${CONTAINER_FOLDERS.volumes}/${claimOf(sandbox, volume)}`;
+  if (volume.kind === "hostPath")
+    return posix.resolve(CONTAINER_FOLDERS.host + posix.resolve("/", volume.path));
+  return `${folderOfPod(sandbox)}/${volume.name}`;
+}
+
+const create = (overlay: Overlay, mode: number): FileNode =>
+  Object.assign(overlay.create(mode), { uid: 0, gid: 0 });
+
+/** Makes the folders that are missing. @param make - makes the last part instead */
+function provide(
+  overlay: Overlay,
+  path: string,
+  make = (): FileNode => create(overlay, S_IFDIR | 0o755),
+): FileNode {
+  if (path === "/") return overlay.root;
+  const [parent, name] = [provide(overlay, posix.dirname(path)), posix.basename(path)];
+  const known = overlay.child(parent, name);
+  if (known !== null) return known;
+  const node = make();
+  overlay.attach(parent, name, node);
+  return node;
+}
+
+const remove = (overlay: Overlay, path: string): void =>
+  overlay.attach(provide(overlay, posix.dirname(path)), posix.basename(path), null);
+
+/** The data of the files below a folder. */
+export const contentsBelow = (overlay: Overlay, folder: FileNode): Content[] =>
+  [...overlay.tree("/", folder)].flatMap(([, { data }]) => (data?.size ? [data.latest] : []));
+
+export class Volumes {
+  /** By claim, the pods that have attached it since it last moved. They are all on one node. */
+  readonly #holders = new Map<string, Sandbox[]>();
+
+  constructor(private readonly run: ProgramRun) {}
+
+  #diskOf({ node }: Sandbox): Disk {
+    return Disks.of(this.run.daemon(node));
+  }
+
+  #claimsOf(sandbox: Sandbox): Claim[] {
+    return sandbox.workload.volumes.flatMap((each) =>
+      each.kind === "claim" && !each.isShared ? each : [],
+    );
+  }
+
+  /**
+   * Says which pod on another node still has one of its claims; null if none has.
+   *
+   * @param isPresent - whether the API still has a pod. That of a node without power keeps its claims
+   */
+  obstacleOf(sandbox: Sandbox, isPresent: (holder: Sandbox) => boolean): string | null {
+    for (const claim of this.#claimsOf(sandbox)) {
+      const holder = this.#holders.get(claimOf(sandbox, claim))?.find(isPresent);
+      if (holder === undefined || holder.node === sandbox.node) continue;
+      const node = this.run.simulation.name(holder.node);
+      return `it waits for the claim ${claim.claim} (${claim.place}), which only one node can attach, and ${holder.name} has it on ${node}`;
+    }
+    return null;
+  }
+
+  /** Call it within a turn, for the times of new files. */
+  mount(sandbox: Sandbox): void {
+    for (const claim of this.#claimsOf(sandbox)) {
+      const holders = this.#holders.get(claimOf(sandbox, claim)) ?? [];
+      const moves = holders[0] !== undefined && holders[0].node !== sandbox.node;
+      if (moves) this.#move(holders[0] as Sandbox, sandbox, folderOf(sandbox, claim));
+      this.#holders.set(claimOf(sandbox, claim), moves ? [sandbox] : [...holders, sandbox]);
+    }
+    const { overlay } = this.#diskOf(sandbox);
+    for (const volume of sandbox.workload.volumes) {
+      const folder = folderOf(sandbox, volume);
+      const top = provide(overlay, folder, () => create(overlay, S_IFDIR | MODES[volume.kind]));
+      if (volume.kind === "files") this.#fill(sandbox, volume, folder);
+      const { fsGroup } = sandbox.workload;
+      if (fsGroup === undefined || volume.kind === "hostPath") continue;
+      if (volume.kind === "claim" && this.#keepsModes(sandbox, top)) continue;
+      // `changeFilePermission` in pkg/volume/volume_linux.go.
+      for (const [, node] of overlay.tree(folder, top)) {
+        if (node.isLink) continue;
+        node.gid = fsGroup;
+        node.mode |=
+          (volume.kind === "files" ? 0o440 : 0o660) | (node.isDirectory ? SET_GROUP_ID | 0o110 : 0);
+      }
+    }
+  }
+
+  /** `requiresPermissionChange` in pkg/volume/volume_linux.go looks only at the top folder. */
+  #keepsModes({ workload: { fsGroup, keepsModes } }: Sandbox, { gid, mode }: FileNode): boolean {
+    const wanted = SET_GROUP_ID | 0o770;
+    const isAsked = keepsModes && follows(this.run.simulation.scenario, "modes-stay-on-root-match");
+    return isAsked === true && gid === fsGroup && (mode & wanted) === wanted;
+  }
+
+  #fill(sandbox: Sandbox, { files }: Extract<PodVolume, { kind: "files" }>, folder: string): void {
+    const { overlay } = this.#diskOf(sandbox);
+    const secrets = secretsOf(this.run.simulation.scenario);
+    for (const { path, mode, value } of files) {
+      const text = secrets.reveal(textOfValue(this.run, sandbox, value));
+      const data = new FileData(Buffer.from(text, value.kind === "base64" ? "base64" : "utf8"));
+      provide(overlay, posix.join(folder, path), () =>
+        Object.assign(create(overlay, S_IFREG | mode), { data }),
+      );
+    }
+  }
+
+  /** Names that were hard links become files of their own. */
+  #move(holder: Sandbox, next: Sandbox, folder: string): void {
+    const [from, to] = [this.#diskOf(holder).overlay, this.#diskOf(next).overlay];
+    for (const [path, { mode, uid, gid, target, times, data }] of from.tree(
+      folder,
+      provide(from, folder),
+    )) {
+      const copy = {
+        uid,
+        gid,
+        target,
+        times: { ...times },
+        data: data && new FileData(data.latest),
+      };
+      provide(to, path, () => Object.assign(to.create(mode), copy));
+    }
+    remove(from, folder);
+  }
+
+  mountsOf(sandbox: Sandbox, { mounts }: PodContainer, variables: Record<string, string>): Mount[] {
+    const { overlay } = this.#diskOf(sandbox);
+    const own = mounts.map(({ volume: name, target, subPath, isReadOnly }): Mount => {
+      const volume = sandbox.workload.volumes.find((each) => each.name === name);
+      if (volume === undefined) throw new Error(`${sandbox.name} has no volume ${name}`);
+      const place = { target, read_only: isReadOnly === true || volume.kind === "files" };
+      if (volume.kind === "claim" && volume.isShared) {
+        const source = claimOf(sandbox, volume);
+        return {
+          type: "volume",
+          source,
+          nocopy: true,
+          shared_with: "pods on other nodes",
+          ...place,
+        };
+      }
+      const folder = folderOf(sandbox, volume);
+      const below = subPath ? textOfValue(this.run, sandbox, subPath, variables) : "";
+      const source = posix.resolve(folder + posix.resolve("/", below));
+      // The kubelet makes a missing subPath like the volume's own folder.
+      const { mode, gid } = provide(overlay, folder);
+      provide(overlay, source, () => Object.assign(create(overlay, mode), { gid }));
+      return { type: "bind", source, ...place };
+    });
+    return [TERMINATION_LOG, ...own];
+  }
+
+  /** Removes what lasts only as long as the pod. Returns the data of each volume that does not follow it. */
+  unmount(sandbox: Sandbox): Map<PodVolume, Content[]> {
+    const disk = this.#diskOf(sandbox);
+    const { overlay } = disk;
+    // The unmount of a claim syncs it.
+    if (this.#claimsOf(sandbox).length > 0) outside(() => disk.writeBack());
+    const removed = sandbox.workload.volumes
+      .filter(({ kind }) => kind === "emptyDir" || kind === "hostPath")
+      .map(
+        (volume) =>
+          [volume, contentsBelow(overlay, provide(overlay, folderOf(sandbox, volume)))] as const,
+      );
+    remove(overlay, folderOfPod(sandbox));
+    disk.removedContainer();
+    return new Map(removed);
+  }
+}

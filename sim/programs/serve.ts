@@ -1,0 +1,119 @@
+import { syncBuiltinESMExports } from "node:module";
+import { getHeapStatistics } from "node:v8";
+import { formatDiagnostic } from "../../core/kernel/index.js";
+import type { WholeRun } from "../runs/index.js";
+import {
+  loadPlugins,
+  loadTrials,
+  type ProgramReply,
+  type ProgramRequest,
+  type ProgramSetup,
+  type ProgramThreadData,
+  SHARED,
+} from "../simulation/index.js";
+import {
+  disableStorages,
+  forgetSources,
+  importFrom,
+  installRequire,
+  Modules,
+} from "./node/process/index.js";
+import type { Part, SimulatedProcess } from "./runtime/index.js";
+import {
+  installGlobals,
+  installWatchdog,
+  Run,
+  runWhole,
+  strays,
+  switchGlobals,
+  turn,
+  whileLoading,
+} from "./runtime/index.js";
+import { prepareStart } from "./warm-start.js";
+
+/** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
+const HEAP_BYTES_MAX = 400_000_000;
+
+const isWorn = (): boolean => getHeapStatistics().used_heap_size > HEAP_BYTES_MAX;
+
+async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
+  await loadTrials(scenario, "cluster");
+  const loaded = await loadPlugins(
+    { ...scenario, programs: undefined, workload: undefined },
+    ({ module }) => ({
+      ok: true,
+      value: paths[module] ?? module,
+      warnings: [],
+    }),
+  );
+  if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
+}
+
+/** Answers the requests of the thread that has the simulations. */
+export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[]): void {
+  for (const part of parts) part.install?.();
+  syncBuiltinESMExports();
+  installRequire({
+    importFrom,
+    loaded(file, exports) {
+      for (const part of parts) part.loaded?.(file, exports);
+    },
+  });
+  installWatchdog(shared);
+  installGlobals();
+  const reply = (message: ProgramReply): void => {
+    // As text, thousands of small objects take less time than as a structured clone. But a verdict may hold Infinity.
+    port.postMessage(message.result === undefined ? JSON.stringify(message) : message);
+    Atomics.store(shared, SHARED.replied, 1);
+    Atomics.notify(shared, SHARED.replied);
+  };
+  for (const origin of ["uncaughtException", "unhandledRejection"] as const) {
+    process.on(origin, (error: unknown) => {
+      const own = turn.process as SimulatedProcess | null;
+      if (own !== null && origin === "uncaughtException") turn.isInterrupted = true;
+      if (own !== null) own.fail(error, origin);
+      else if (!strays.wasRefused)
+        reply({ acts: [], error: String(Object(error).stack ?? error), isStuck: true });
+    });
+  }
+  let run: Run | null = null;
+  const abandon = (): void => {
+    run?.abandon();
+    run = null;
+    switchGlobals(null);
+    disableStorages();
+  };
+  const prepare = async (wanted: ProgramSetup): ReturnType<typeof prepareStart> => {
+    abandon();
+    await whileLoading(() => loadCode(wanted));
+    return prepareStart(wanted, (setup, checks) => {
+      if (run !== null) abandon();
+      run = new Run(setup, parts, shared, checks);
+      return run;
+    });
+  };
+  port.on("message", async (request: ProgramRequest) => {
+    if (request.kind === "load" && request.program?.engine !== undefined) {
+      const { engine } =
+        parts.find((part) => part.engine?.runs(request.path, request.program)) ?? {};
+      const error = engine?.whyNotHere?.() ?? null;
+      return reply(error === null ? { acts: [] } : { acts: [], error });
+    }
+    if (request.kind === "load") {
+      forgetSources();
+      const failure = await new Modules(request.path, null).link().then(() => null, String);
+      return reply(failure === null ? { acts: [] } : { acts: [], error: failure });
+    }
+    if (request.kind === "whole-run") {
+      const result = await runWhole(request.task as WholeRun, shared, await prepare(request.setup));
+      return reply(
+        result === null ? { acts: [], isStuck: true } : { acts: [], result, isWorn: isWorn() },
+      );
+    }
+    if (request.setup !== null) {
+      const begin = await prepare(request.setup);
+      begin();
+    }
+    run?.advance(request.until, (acts, isStuck) => reply({ acts, isStuck, isWorn: isWorn() }));
+  });
+}

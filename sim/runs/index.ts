@@ -1,0 +1,117 @@
+/**
+ * Complete runs: one with `judge` or `runToEnd`, or many through a `Runner`. `check/search` chooses which runs to ask for.
+ *
+ *     check/search ── asks for runs ──▶ runners ──▶ judges ── verdicts ──▶ counts
+ *
+ * A subject is a scenario, perhaps with properties. A `Runner` is a `Pool` of threads or `THIS_THREAD`; `check` has
+ * those for a queue and for real time.
+ */
+
+export { allocateYoung, keepHeapSmall } from "../threads/index.js";
+export { ProgramCounter } from "./counts/count-programs.js";
+export { Excuses } from "./counts/excuses.js";
+export { LastWords } from "./counts/last-words.js";
+export type { PodFix, ProgramDoubts } from "./counts/tested.js";
+export {
+  type AssertionOutcome,
+  type AssertionType,
+  addTested,
+  addWorkloads,
+  howEnded,
+  isAudited,
+  NOTHING_TESTED,
+  type Tested,
+  type TestedAssertion,
+  type TestedCrashLoop,
+  type TestedEnding,
+  type TestedFault,
+  type TestedHistories,
+  type TestedInput,
+  type TestedProgram,
+  type TestedProperty,
+  type TestedRequests,
+} from "./counts/tested.js";
+export {
+  ANSWERS_AGAIN,
+  type AuditResult,
+  type IdleServer,
+  isOfAudit,
+  type Lack,
+  SERVES_AGAIN,
+  WORKS_WITHOUT_FAULTS,
+} from "./judges/audits.js";
+export {
+  ANONYMOUS_VOLUME,
+  CONTAINER_FOLDERS,
+  containerLayerOf,
+} from "./judges/container-folders.js";
+export type { Evidence, KeptDisk, NumberedPoint, Probe } from "./judges/evidence.js";
+export { keptPath } from "./judges/evidence.js";
+export { groupSentence, type Unserved } from "./judges/failed-requests.js";
+export type { TestEvent } from "./judges/go-tests.js";
+export {
+  JudgedRun,
+  type JudgeOptions,
+  judge,
+  type RunEnd,
+  type RunVerdict,
+  type Strike,
+  sameFailure,
+  verdictOf,
+  verdictOfCrash,
+} from "./judges/judge.js";
+export { PropertyMonitor } from "./judges/property-monitor.js";
+export { GATES_PASS, ROLLOUT_IS_DONE, whenRebooted } from "./judges/rollouts.js";
+export { NONE_STAYS_DOWN } from "./judges/stays-down.js";
+export { StoredKeys } from "./judges/stored-keys.js";
+export { runWatched, WatchedRun } from "./judges/watched-run.js";
+export type { Aftermath, OutageCause } from "./properties/aftermath.js";
+export { type Broken, brokenIn, isProperty, labelOf } from "./properties/broken.js";
+export { namedProperty, PROPERTY_NAMES } from "./properties/named-properties.js";
+export {
+  Breach,
+  PROPERTY_KINDS,
+  type Predicate,
+  type Property,
+  type PropertyKind,
+  PropertyMistake,
+  type PropertyOptions,
+  propertiesOf,
+  property,
+  wordOf,
+} from "./properties/property.js";
+export {
+  importProperties,
+  importPropertySet,
+  isTypeScript,
+  joinProperties,
+  type PropertyModule,
+  type PropertySet,
+} from "./properties/property-module.js";
+export {
+  type DeployRow,
+  gistOf,
+  type RouteResult,
+  type TrialFinding,
+  type TrialRow,
+  type TrialsResult,
+} from "./properties/trial-results.js";
+export {
+  affordableInvariants,
+  createSimulation,
+  type RunOrigin,
+  runHeader,
+  runToEnd,
+  suiteInvariants,
+} from "./run.js";
+export { inOrder, type Job } from "./runners/in-order.js";
+export { Pool } from "./runners/pool.js";
+export { execute, type Runner, type RunTask, type Subject, THIS_THREAD } from "./runners/runner.js";
+export { hashOfBeginning, hashOfFacts } from "./runners/try-programs.js";
+export {
+  evidenceFromThread,
+  factsFromThread,
+  verdictFromThread,
+  type WholeRun,
+  type WholeRunResult,
+} from "./runners/whole-run.js";

@@ -26,6 +26,7 @@ import {
   headersFor,
   isEvasive,
   type Reply,
+  replyText,
   SILENCE,
   send,
   shows,
@@ -169,8 +170,8 @@ export class Client implements Sender {
   }
 
   /** The beginning of a reply, on one line and in quotes. It is masked first, because a part of a secret would not be recognised. */
-  quote({ text }: Reply, length: number = QUOTED_MAX): string {
-    const line = this.hide(text)
+  quote(reply: Reply, length: number = QUOTED_MAX): string {
+    const line = this.hide(replyText(reply))
       .slice(0, 100 * QUOTED_MAX)
       .replace(/\s+/g, " ")
       .trim();
@@ -217,7 +218,7 @@ export class Client implements Sender {
     const reply = await new Promise<Reply>((done) => {
       timer = setTimeout(() => done(SILENCE), TIMEOUT_MS);
       socket.on("error", ({ code, message }: NodeJS.ErrnoException) =>
-        done({ outcome: code === "ECONNREFUSED" ? "closed" : "silent", text: code ?? message }),
+        done({ outcome: code === "ECONNREFUSED" ? "closed" : "silent", body: code ?? message }),
       );
       send(socket, line, headers, this.requests.redisSetup, done);
     });

@@ -3,7 +3,7 @@ import type { Micros } from "../../core/kernel/index.js";
 import type { Unserved } from "../../sim/runs/index.js";
 import { type Client, hostOf } from "./client.js";
 import type { Exchange, Server } from "./exchange.js";
-import { SILENCE } from "./protocols.js";
+import { isTimeout, replyText } from "./protocols.js";
 
 /** One request, which may have gone to several servers. */
 export interface Turn {
@@ -20,8 +20,11 @@ export interface Turn {
 const QUOTED_MAX = 80;
 
 /** A reply without its ids and addresses. */
-const wordingOf = ({ text }: Exchange): string =>
-  text.slice(0, 4) + text.slice(4, QUOTED_MAX).replace(/\S*\d\S*/g, "#");
+function wordingOf(reply: Exchange): string {
+  const text = replyText(reply);
+  // The first four characters stay, because the digits of a status are no id.
+  return text.slice(0, 4) + text.slice(4, QUOTED_MAX).replace(/\S*\d\S*/g, "#");
+}
 
 const tookNoConnection = ({ outcome, isUnconnected }: Exchange): boolean =>
   outcome === "closed" || isUnconnected === true;
@@ -56,7 +59,7 @@ export class Failures {
       server: hostOf(failure),
       sent,
       got: client.quote(failure, QUOTED_MAX),
-      ...(failure.text === SILENCE.text && { isTimeout: true }),
+      ...(isTimeout(failure) && { isTimeout: true }),
       ...client.pods?.causes.whyFailed(sent),
     };
     client.record("program.unserved", { ...unserved, turn: number });

@@ -9,7 +9,15 @@ import type { Lives } from "./lives.js";
 import { namesIn } from "./names.js";
 import { Peers } from "./peers.js";
 import { problemOfPorts } from "./ports.js";
-import { FOREIGN, isDenial, isRateLimit, shows } from "./protocols.js";
+import {
+  isDenial,
+  isForeign,
+  isHttpInsteadOfRedis,
+  isRateLimit,
+  leadsToPage,
+  replyText,
+  shows,
+} from "./protocols.js";
 import { roomUnderRateLimit, valuesIn } from "./room.js";
 import { needsHelp, PATIENCE, settle, unfit } from "./unfit.js";
 
@@ -67,9 +75,7 @@ export class FirstRun {
     ) {
       await Promise.all(client.servers.map((server) => this.#try(server)));
       const problem = this.#problemOfServers();
-      const refusals = [...this.#writes.values()].map(
-        ({ outcome, text }) => (outcome === "error" || outcome === "missing") && text.slice(0, 4),
-      );
+      const refusals = [...this.#writes.values()].map(kindOfRefusal);
       equal =
         this.#adapts && refusals.length > 0 && refusals.every(Boolean) && `${refusals}` === replies
           ? equal + 1
@@ -92,8 +98,8 @@ export class FirstRun {
   }
 
   #lackIn(exchanges: readonly Exchange[]): Lack | undefined {
-    if (exchanges.some(({ text }) => FOREIGN.has(text))) return "client";
-    const isDenied = exchanges.some((reply) => isDenial(reply) || /^30[23] /.test(reply.text));
+    if (exchanges.some(isForeign)) return "client";
+    const isDenied = exchanges.some((reply) => isDenial(reply) || leadsToPage(reply));
     const hasLogin = this.client.workload.setup?.some((step) => !step.startsWith("GET "));
     return isDenied && !hasLogin ? "setup" : undefined;
   }
@@ -178,15 +184,9 @@ export class FirstRun {
     if (this.lives.problem !== null) return this.lives.problem;
     const ofPorts = problemOfPorts(this.client, [...this.#writes.values()]);
     if (ofPorts !== null) return ofPorts;
-    if (
-      this.#confirmed.length === 0 &&
-      [...this.#writes.values()].some(({ text }) => FOREIGN.has(text))
-    )
+    if (this.#confirmed.length === 0 && [...this.#writes.values()].some(isForeign))
       return "the client does not speak the server's protocol; choose a port with plain HTTP/1, or bring a driver with --client";
-    if (
-      this.#confirmed.length === 0 &&
-      [...this.#writes.values()].some(({ text }) => text.startsWith("HTTP/1."))
-    )
+    if (this.#confirmed.length === 0 && [...this.#writes.values()].some(isHttpInsteadOfRedis))
       return "the server speaks HTTP, but a request without a path is a Redis command; add a slash, as in 'PUT /{key} {value}'";
     if (this.#confirmed.length === 0)
       return `no write was confirmed; ${this.#adviceOnLogin(this.#writes) ?? "check the request, and that the servers find each other"}`;
@@ -208,12 +208,10 @@ export class FirstRun {
 
   #adviceOnLogin(latest: ReadonlyMap<Server, Exchange>): string | undefined {
     const { write, headers } = this.client.workload;
-    const refusal = [...latest.values()].find(
-      (reply) => isDenial(reply) || /^30[23] /.test(reply.text),
-    );
+    const refusal = [...latest.values()].find((reply) => isDenial(reply) || leadsToPage(reply));
     if (refusal === undefined) return undefined;
     if (!this.client.access.hasReplies) return undefined;
-    if (refusal.text.startsWith("-")) return "log in with --setup 'AUTH password'";
+    if (refusal.status === undefined) return "log in with --setup 'AUTH password'";
     const { session } = refusal;
     if (session === undefined)
       return isDenial(refusal)
@@ -337,4 +335,10 @@ export class FirstRun {
     const unsent = `"${this.client.hide(workload.write)}" could not be sent to port ${workload.ports.join(", ")}`;
     return exchanges.length > 0 ? exchanges : [unsent];
   }
+}
+
+/** The status of a refusal, or the beginning of an error of Redis. Undefined for any other reply. */
+function kindOfRefusal(reply: Exchange): string | undefined {
+  if (reply.outcome !== "error" && reply.outcome !== "missing") return undefined;
+  return replyText(reply).slice(0, 4);
 }

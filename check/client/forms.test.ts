@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { circumstancesOf, Forms, reportsAbsence, reportsFailure } from "./forms.js";
+import { replyFromText } from "./protocols.js";
 
-const ok = (text: string) => ({ outcome: "ok" as const, text });
+const ok = (text: string) => replyFromText("ok", text);
 
 test.each([
   [['200 {"result":true}'], '200 {"error":{"code":-32000}}', false],
@@ -85,7 +86,7 @@ test.each([
 test.each(["missing", "error", "busy", "closed", "silent"] as const)(
   "a reply that is %s confirms nothing",
   (outcome) => {
-    expect(new Forms().confirms({ outcome, text: "stored" })).toBe(false);
+    expect(new Forms().confirms({ outcome, body: "stored" })).toBe(false);
   },
 );
 
@@ -108,7 +109,7 @@ test("a failure before the faults is no model, because the cluster may still be 
 });
 
 test("a missing key is absent in any words", () => {
-  expect(reportsAbsence({ outcome: "missing", text: "404 error" })).toBe(true);
+  expect(reportsAbsence({ outcome: "missing", status: 404, body: "error" })).toBe(true);
 });
 
 test.each([
@@ -122,6 +123,6 @@ test.each([
   ['200 {"ok":true,"durable":false}', false],
 ])("the reply %s claims success: %s", (text, claims) => {
   const forms = new Forms();
-  forms.learn({ outcome: "ok", text: '200 {"ok":true,"durable":true,"id":1}' }, "calm");
-  expect(forms.claimsSuccess({ outcome: "ok", text })).toBe(claims);
+  forms.learn(ok('200 {"ok":true,"durable":true,"id":1}'), "calm");
+  expect(forms.claimsSuccess(ok(text))).toBe(claims);
 });

@@ -4,7 +4,7 @@
  */
 import { follows } from "../../sim/scenario/index.js";
 import type { Exchange, Sender } from "./exchange.js";
-import type { Reply } from "./protocols.js";
+import { hasJsonObject, type Reply } from "./protocols.js";
 
 /** A reply without what differs from write to write. */
 interface Form {
@@ -107,20 +107,28 @@ export class Forms {
 /** Whether the body of a reply says that the request failed. */
 export const reportsFailure = (reply: Reply): boolean => formOf(reply).isFailure;
 
+/** JSON may refuse with the status 200. Other bodies cannot, because any page may have a word such as "error". */
+export const refusesInJson = (reply: Reply): boolean =>
+  hasJsonObject(reply) && reportsFailure(reply);
+
 /** Whether a read without a value says that there is none, and not that it could not look. */
 export const reportsAbsence = (reply: Reply): boolean =>
-  reply.outcome === "missing" || ABSENCE.test(reply.text) || !reportsFailure(reply);
+  reply.outcome === "missing" || ABSENCE.test(reply.body) || !reportsFailure(reply);
 
-function formOf({ text }: Reply): Form {
-  const status = /^\d{3} /.exec(text)?.[0] ?? "";
-  const body = text.slice(status.length);
+function formOf({ status, body }: Reply): Form {
   const json = parsed(body);
   const flags = new Map<string, boolean>();
-  const isCreated = status === "201 ";
+  const isCreated = status === 201;
   if (json === undefined) {
     const words = (body.match(/[\p{L}\d_.+/=-]+/gu) ?? []).map(masked);
     const isFailure = FAILURE.test(body);
-    return { skeleton: status, words: new Set(words), isFailure, claimsSuccess: isCreated, flags };
+    return {
+      skeleton: `${status}`,
+      words: new Set(words),
+      isFailure,
+      claimsSuccess: isCreated,
+      flags,
+    };
   }
   const shapes = new Set<string>();
   const words = new Set<string>();
@@ -139,8 +147,8 @@ function formOf({ text }: Reply): Form {
   visit(json, []);
   // 202 only promises to try.
   const saysSo =
-    status !== "202 " && [...flags].some(([path, isTrue]) => isTrue && SUCCESS_KEY.test(path));
-  const skeleton = status + [...shapes].sort().join();
+    status !== 202 && [...flags].some(([path, isTrue]) => isTrue && SUCCESS_KEY.test(path));
+  const skeleton = `${status} ${[...shapes].sort().join()}`;
   return { skeleton, words, isFailure, claimsSuccess: isCreated || saysSo, flags };
 }
 

@@ -6,7 +6,7 @@ import { Modules } from "../../sim/programs/node/process/index.js";
 import type { SimulatedProcess } from "../../sim/programs/runtime/index.js";
 import { follows } from "../../sim/scenario/index.js";
 import type { Access, ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
-import { type Reply, SILENCE, TIMEOUT_MS } from "./protocols.js";
+import { type Reply, replyFromText, replyText, SILENCE, TIMEOUT_MS } from "./protocols.js";
 
 type Operation = "write" | "read" | ChangeKind;
 
@@ -28,10 +28,11 @@ export class ClientModule implements Access {
       const exports = Object((await new Modules(process.path, process).import(url, url)).namespace);
       const main = this.client.workload.onlyOperates ? "operate" : "write";
       this.#exports = exports.default?.[main] === undefined ? exports : exports.default;
-      return { outcome: "ok", text: "" };
+      return { outcome: "ok", body: "" };
     };
-    const { outcome, text } = await inTime(loading().catch(failureOf));
-    if (outcome !== "ok") return `did not load (${text}); connect only inside of its functions`;
+    const reply = await inTime(loading().catch(failureOf));
+    if (reply.outcome !== "ok")
+      return `did not load (${replyText(reply)}); connect only inside of its functions`;
     return this.#problemOfCommands() ?? this.#problemOfRequests();
   }
 
@@ -64,7 +65,7 @@ export class ClientModule implements Access {
     return typeof this.#exports[operation] === "function";
   }
 
-  /** The text of a success is the string that the function has returned, if any. */
+  /** The body of a success is the string that the function has returned, if any. */
   async command(command: Command, server: Server, fields: object): Promise<Reply> {
     const controller = new AbortController();
     const calling = async (): Promise<Reply> => {
@@ -76,12 +77,12 @@ export class ClientModule implements Access {
         signal: controller.signal,
         ...fields,
       });
-      return { outcome: "ok", text: typeof returned === "string" ? returned : "" };
+      return { outcome: "ok", body: typeof returned === "string" ? returned : "" };
     };
     const reply = await inTime(calling().catch(failureOf));
     if (reply !== SILENCE) return reply;
     controller.abort();
-    return { ...reply, text: `no result within ${TIMEOUT_MS / 1000} s` };
+    return { ...reply, body: `no result within ${TIMEOUT_MS / 1000} s` };
   }
 
   write(server: Server, entry: Entry): Promise<Exchange> {
@@ -114,8 +115,8 @@ export class ClientModule implements Access {
       });
       if (operation === "write") result = returned;
       // Each return confirms, so all must have one form.
-      if (operation !== "read") return { outcome: "ok", text: "ok" };
-      return { outcome: returned == null ? "missing" : "ok", text: textOf(returned) };
+      if (operation !== "read") return { outcome: "ok", body: "ok" };
+      return replyFromText(returned == null ? "missing" : "ok", textOf(returned));
     };
     const reply = await inTime(
       calling().catch(
@@ -143,7 +144,7 @@ const addressOf = ({ host, port }: Server) => ({ host, port, url: `http://${host
 export const describeError = (error: unknown): string =>
   error instanceof Error ? `${error.name}: ${error.message}` : inspect(error);
 
-const failureOf = (error: unknown): Reply => ({ outcome: "busy", text: describeError(error) });
+const failureOf = (error: unknown): Reply => ({ outcome: "busy", body: describeError(error) });
 
 /** The error cannot tell: drivers wrap theirs, and the module may have dialled another server. */
 function isClosed({ host, port }: Server): Promise<boolean> {

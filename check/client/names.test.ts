@@ -8,7 +8,7 @@ test.each([
   ["<META content='a&#x3d;' name='csrf-token'/>", "csrf-token", "a="],
   ["{}", "constructor", undefined],
 ])("in %j, %s is %j", (body, name, value) => {
-  expect(valueIn({ outcome: "ok", text: `200 ${body}` }, name)).toBe(value);
+  expect(valueIn({ outcome: "ok", status: 200, body }, name)).toBe(value);
 });
 
 test.each([

@@ -10,10 +10,10 @@ const GRAPHQL_SELECTION = /(?:"query"\s*:|\bquery=|^query|^mutation)(?:.*[\w)])?
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"' };
 
 /** A field of JSON, else a header, else an input of a form. `reply` is the whole body. */
-export function valueIn({ text, headers = {} }: Reply, name: string): string | undefined {
-  const body = text.replace(/^\d{3} /, "").trim();
+export function valueIn(reply: Reply, name: string): string | undefined {
+  const body = reply.body.trim();
   if (name === "reply") return body.replace(/^"([^"]*)"$/, "$1") || undefined;
-  const header = headers[name.toLowerCase()];
+  const header = reply.headers?.[name.toLowerCase()];
   return fieldIn(body, name) ?? (typeof header === "string" ? header : inputIn(body, name));
 }
 

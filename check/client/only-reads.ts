@@ -3,16 +3,16 @@ import { SECOND } from "../../core/kernel/index.js";
 import type { AuditResult } from "../../sim/runs/index.js";
 import type { Client } from "./client.js";
 import type { Exchange } from "./exchange.js";
-import { reportsFailure } from "./forms.js";
+import { refusesInJson } from "./forms.js";
 import type { Lives } from "./lives.js";
 import { problemOfPorts } from "./ports.js";
-import { FOREIGN, isDenial, splitRequest } from "./protocols.js";
+import { isDenial, isForeign, isHttpInsteadOfRedis, splitRequest } from "./protocols.js";
 import { needsHelp, PATIENCE, settle, unfit } from "./unfit.js";
 
-/** Any page may have a word such as "error", so only JSON fails by its body. Redis serves a key that it lacks, but a 404 is a failure. */
+/** Redis serves a key that it lacks, but a 404 is a failure. */
 export function isServed(read: Exchange): boolean {
   if (read.outcome === "missing") return splitRequest(read.request) === null;
-  return read.outcome === "ok" && !(/^\d+ \s*\{/.test(read.text) && reportsFailure(read));
+  return read.outcome === "ok" && !refusesInJson(read);
 }
 
 /** The first run of such a client. Each server must serve the request, or the rollout would get the blame for it. */
@@ -50,7 +50,7 @@ function problemOfReads(reads: readonly Exchange[]): string | null {
 }
 
 function adviceOn(failure: Exchange): string {
-  if (FOREIGN.has(failure.text)) return "choose a port with plain HTTP/1";
-  if (failure.text.startsWith("HTTP/1.")) return "give it a path, as in 'GET /'";
+  if (isForeign(failure)) return "choose a port with plain HTTP/1";
+  if (isHttpInsteadOfRedis(failure)) return "give it a path, as in 'GET /'";
   return isDenial(failure) ? "log in with --setup or --header" : "check the request and the ports";
 }

@@ -99,7 +99,7 @@ export class Operator {
       added: (host: unknown) => this.#noteMember(host, false),
     });
     const isOk = reply.outcome === "ok";
-    const text = reply.text && client.quote(reply).slice(1, -1);
+    const text = client.quote(reply).slice(1, -1);
     client.record("program.operated", { command, number, server: server.host, sent, isOk, text });
     return isOk;
   }

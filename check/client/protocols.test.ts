@@ -7,6 +7,8 @@ import {
   isEvasive,
   isRateLimit,
   type Reply,
+  replyFromText,
+  replyText,
   send,
   shows,
   typeOf,
@@ -58,7 +60,8 @@ test.each([
   for (const status of statuses)
     expect(await exchange("GET /a", [response(status)])).toMatchObject({
       outcome,
-      text: `${status} hi`,
+      status,
+      body: "hi",
       isCut: false,
     });
 });
@@ -79,7 +82,7 @@ test.each([
 ])("a reply in %s is named, and counts as none", async (name, bytes) => {
   expect(await exchange("GET /", [bytes])).toMatchObject({
     outcome: "silent",
-    text: expect.stringContaining(`in ${name}`),
+    body: expect.stringContaining(`in ${name}`),
   });
 });
 
@@ -101,7 +104,7 @@ test.each([
   const sent = "*2\r\n$3\r\nGET\r\n$2\r\né\r\n";
   expect(await exchange("GET é", [answer])).toEqual({
     outcome,
-    text: answer.replaceAll("|", ""),
+    body: answer.replaceAll("|", ""),
     location,
     sent,
   });
@@ -123,7 +126,7 @@ test.each([
   ["error", "500 vq000001", false],
   ["missing", "404 vq000001", false],
 ] as const)("a reply that is %s with %j shows vq000001: %s", (outcome, text, isShown) => {
-  expect(shows({ outcome, text }, "vq000001")).toBe(isShown);
+  expect(shows(replyFromText(outcome, text), "vq000001")).toBe(isShown);
 });
 
 test.each([
@@ -138,13 +141,13 @@ test.each([
   ["-ASK 7 b:1", [isEvasive]],
   ["-MASTERDOWN link", [isEvasive]],
 ])("denials, rate limits and evasions are told apart in %j", (text, kinds) => {
-  expect([isDenial, isRateLimit, isEvasive].filter((is) => is({ outcome: "ok", text }))).toEqual(
+  expect([isDenial, isRateLimit, isEvasive].filter((is) => is(replyFromText("ok", text)))).toEqual(
     kinds,
   );
 });
 
 test("a reply that was cut may lack any value", () => {
-  expect(isEvasive({ outcome: "ok", text: "200 ", isCut: true })).toBe(true);
+  expect(isEvasive({ outcome: "ok", status: 200, body: "", isCut: true })).toBe(true);
 });
 
 test.each([
@@ -158,4 +161,14 @@ test.each([
 
 test("a redirect keeps the method and the body", () => {
   expect(withPath("PUT /a b c", "/d")).toBe("PUT /d b c");
+});
+
+test.each([
+  ["404 not found", { status: 404, body: "not found" }],
+  ["404", { body: "404" }],
+  ["+OK\r\n", { body: "+OK\r\n" }],
+])("the text %j has the parts %j, which give the text again", (text, parts) => {
+  const reply = replyFromText("ok", text);
+  expect(reply).toEqual({ outcome: "ok", ...parts });
+  expect(replyText(reply)).toBe(text);
 });

@@ -1,9 +1,17 @@
 /** Makes writes and reads from the templates of a workload, with the names that replies have given. */
 import { SECOND } from "../../core/kernel/index.js";
 import type { Access, ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
-import { Forms, reportsAbsence, reportsFailure } from "./forms.js";
+import { Forms, refusesInJson, reportsAbsence, reportsFailure } from "./forms.js";
 import { fillPath, fillRequest, type Names, namesIn, valueIn } from "./names.js";
-import { isDenial, type Reply, shows, splitRequest, withPath } from "./protocols.js";
+import {
+  hasStatusBetween,
+  isDenial,
+  nextPageOf,
+  type Reply,
+  shows,
+  splitRequest,
+  withPath,
+} from "./protocols.js";
 import { Session } from "./session.js";
 
 /** One run of the setup at one server. */
@@ -19,13 +27,11 @@ const NO_ENTRY: Entry = { key: "", value: "" };
 const withEntry = (template: string, { key, value }: Entry): string =>
   template.replaceAll("{key}", key).replaceAll("{value}", value);
 
-/** Where a server sends a browser after a form. */
-const nextPageOf = ({ text, headers }: Reply): string | undefined =>
-  /^30[23] /.test(text) ? headers?.location : undefined;
-
 /** Whether the server has neither served nor refused the request. */
-const isUnanswered = ({ outcome, text }: Reply): boolean =>
-  outcome === "silent" || outcome === "closed" || (outcome === "busy" && !/^30[123] /.test(text));
+function isUnanswered(reply: Reply): boolean {
+  if (reply.outcome === "busy") return !hasStatusBetween(reply, 301, 303);
+  return reply.outcome === "silent" || reply.outcome === "closed";
+}
 
 export class Requests implements Access {
   readonly hasReplies = true;
@@ -75,7 +81,7 @@ export class Requests implements Access {
     const page = nextPageOf(reply);
     let isAccepted = false;
     if (page !== undefined) {
-      write = { ...write, text: `${reply.text.slice(0, 3)} ${page}` };
+      write = { ...write, body: page };
       isAccepted = await this.#confirmsByRedirect(write, page);
       if (isAccepted) write = { ...write, outcome: "ok" };
     } else if (reply.outcome === "ok" && reply.session) isAccepted = await this.#isInSession(write);
@@ -158,8 +164,8 @@ export class Requests implements Access {
         (name) => (valueIn(receipt, name) ?? receipt.session?.names(name)) === undefined,
       );
     if (lacking !== undefined) {
-      const text = `nothing, because the reply to the write has no {${lacking}}`;
-      return { outcome: "busy", text, key, value, request, server, at: this.client.now };
+      const body = `nothing, because the reply to the write has no {${lacking}}`;
+      return { outcome: "busy", body, key, value, request, server, at: this.client.now };
     }
     let reply = await this.#ask(server, request, entry);
     if (reply.session === undefined || isUnanswered(reply) || shows(reply, value)) return reply;
@@ -205,9 +211,7 @@ export class Requests implements Access {
         session.hasEnded = true;
         return reply;
       }
-      // Any page may have a word such as "error", so only JSON refuses in its body.
-      const isRefused =
-        /^[45]/.test(reply.text) || (/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
+      const isRefused = hasStatusBetween(reply, 400, 599) || refusesInJson(reply);
       if (isRefused) session.skipStep(reply);
       else session.acceptStep(reply);
     }

@@ -3,7 +3,7 @@ import type { AuditResult } from "../../sim/runs/index.js";
 import type { Reply } from "./protocols.js";
 
 /** How many of the client's values a reply shows. */
-export const valuesIn = ({ text }: Reply): number => new Set(text.match(/vq\d{6}/g)).size;
+export const valuesIn = ({ body }: Reply): number => new Set(body.match(/vq\d{6}/g)).size;
 
 /** One write before a fault, one during it, and one for the audit. */
 const WRITES_MIN = 3;

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { replyOf } from "../testing/scripted.js";
 import { Migrations } from "./migrations.js";
 import { judgeTraffic } from "./traffic.js";
 import { changedField, fieldsOf } from "./visitors.js";
@@ -73,7 +74,7 @@ test.each([
 ])("only a stable field counts as changed: %j", (now, ignored, warning) => {
   const replies = [1, 2].map((time): object => ({ a: { b: 1 }, time, list: [1] }));
   const fields = [...replies, now].map((body) =>
-    fieldsOf(Object({ text: `200 ${JSON.stringify(body)}` })),
+    fieldsOf(Object({ status: 200, body: JSON.stringify(body) })),
   );
   expect(changedField(fields, ignored)).toBe(warning);
 });
@@ -93,7 +94,7 @@ test.each([
   "a request gets %s during an update, with overlap %s and the limits %j",
   (text, overlaps, limits, problem) => {
     const client = Object({ describe: () => text, workload: { limits } });
-    const traffic = { sent: 9, failed: [Object({ text })], outage: 200_000 };
+    const traffic = { sent: 9, failed: [Object(replyOf(text))], outage: 200_000 };
     expect(judgeTraffic(client, traffic, overlaps) ?? "").toMatch(problem);
   },
 );

@@ -52,7 +52,7 @@ export function judgeTraffic(
   traffic: Traffic,
   overlaps = false,
 ): string | undefined {
-  const error = overlaps ? traffic.failed.find(({ text }) => text.startsWith("500 ")) : undefined;
+  const error = overlaps ? traffic.failed.find(({ status }) => status === 500) : undefined;
   if (error !== undefined) return `while old and new pods overlap, ${client.describe(error)}`;
   const { outageMax = Infinity, failuresMax = Infinity } = client.workload.limits ?? {};
   const isAllowed = traffic.outage <= outageMax && traffic.failed.length <= failuresMax;

@@ -5,7 +5,7 @@ import type { Client } from "../client.js";
 import { walkApi } from "../discovery/index.js";
 import type { Exchange, Server } from "../exchange.js";
 import { fillRequest } from "../names.js";
-import type { Reply } from "../protocols.js";
+import { hasJsonObject, hasStatusBetween, type Reply } from "../protocols.js";
 import { type Call, lineOf, Recorder, runTests, sendCall } from "../recording/index.js";
 import { NoVerdict } from "../trials/index.js";
 
@@ -15,8 +15,8 @@ export type Visit = (server: Server) => Promise<string | null>;
 const READS_MAX = 200;
 const VALUE_LENGTH_MAX = 40;
 
-const isServed = ({ text }: Reply): boolean => /^[23]\d\d /.test(text);
-const isBroken = ({ text }: Reply): boolean => /^5\d\d /.test(text);
+const isServed = (reply: Reply): boolean => hasStatusBetween(reply, 200, 399);
+const isBroken = (reply: Reply): boolean => hasStatusBetween(reply, 500, 599);
 
 /** The client logs in again after any error, but a browser keeps its cookie. A 401 or a login page is right. */
 export function visitWithSessionOf(client: Client, write: Exchange | undefined): Visit[] {
@@ -81,7 +81,8 @@ export async function visitsOf(client: Client, reads: readonly Call[]): Promise<
 }
 
 /** The plain values of a reply in JSON, by their paths. Lists are left out, because new items move the old ones. */
-export function fieldsOf({ text }: Reply): Map<string, string> {
+export function fieldsOf(reply: Reply): Map<string, string> {
+  if (!hasStatusBetween(reply, 200, 299) || !hasJsonObject(reply)) return new Map();
   const below = (node: unknown, path: string): [string, string][] => {
     if (Array.isArray(node)) return [];
     if (typeof node !== "object" || node === null) return [[path, JSON.stringify(node)]];
@@ -90,7 +91,7 @@ export function fieldsOf({ text }: Reply): Map<string, string> {
     );
   };
   try {
-    return new Map(/^2\d\d \s*\{/.test(text) ? below(JSON.parse(text.slice(4)), "") : []);
+    return new Map(below(JSON.parse(reply.body), ""));
   } catch {
     return new Map();
   }

@@ -8,7 +8,7 @@ import type { Exchange, Server } from "../exchange.js";
 import { reportsFailure } from "../forms.js";
 import type { Lives } from "../lives.js";
 import { isServed } from "../only-reads.js";
-import { shows } from "../protocols.js";
+import { hasStatusBetween, isFromApplication, shows } from "../protocols.js";
 import { lastingProblem } from "./platform.js";
 import { fieldsOf, type Visit, visitWithSessionOf } from "./visitors.js";
 
@@ -79,7 +79,7 @@ export class Witness {
       else {
         const line = workload.onlyReads ? workload.read : "GET /";
         const read = await (first ? client.read(server, first) : client.requests.ask(server, line));
-        const isUp = workload.onlyReads ? isServed(read) : /^(?!50[234])\d{3} /.test(read.text);
+        const isUp = workload.onlyReads ? isServed(read) : isFromApplication(read);
         refusal = (first ? shows(read, first.value) : isUp) ? null : read;
       }
       if (refusal === null) break;
@@ -141,7 +141,7 @@ export class Witness {
     if (refusal === undefined) return { what: "no server listens" };
     return {
       what: this.client.describe(refusal),
-      ...(/^4/.test(refusal.text) && { kind: "refused" }),
+      ...(hasStatusBetween(refusal, 400, 499) && { kind: "refused" }),
     };
   }
 

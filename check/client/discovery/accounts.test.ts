@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { Exchange } from "../exchange.js";
+import { replyFromText } from "../protocols.js";
 import { Accounts } from "./accounts.js";
 import { readPage, withTokens } from "./html.js";
 import { fieldsOf, requestOf } from "./proposal.js";
@@ -72,6 +73,10 @@ test.each([
   ["302 ", "/", false],
   ["201 ", "/login", false],
 ])("the reply %s with the location %s leads to a login: %s", (text, location, expected) => {
-  const reply = { text, headers: { location }, path: "/notes" } as Exchange;
+  const reply = {
+    ...replyFromText("busy", text),
+    headers: { location },
+    path: "/notes",
+  } as Exchange;
   expect(accountsWith("/enter", "/").leadsToLogin(reply)).toBe(expected);
 });

@@ -1,7 +1,7 @@
 /** The sign-ups and logins that the sources have proposed. */
 import type { Hints } from "../../../sim/scenario/index.js";
 import type { Exchange } from "../exchange.js";
-import { isDenial } from "../protocols.js";
+import { hasStatusBetween, isDenial, leadsToPage } from "../protocols.js";
 import { localPath } from "./html.js";
 import { PASSWORD, type Proposal, VALUE } from "./proposal.js";
 import { ACCOUNT } from "./sources.js";
@@ -74,8 +74,9 @@ export class Accounts {
   }
 
   /** Whether a reply sends a browser to a login. */
-  leadsToLogin({ text, headers, path = "/" }: Exchange): boolean {
-    const target = /^30[23] /.test(text) && localPath(headers?.location ?? "/", path);
+  leadsToLogin(reply: Exchange): boolean {
+    if (!leadsToPage(reply)) return false;
+    const target = localPath(reply.headers?.location ?? "/", reply.path ?? "/");
     if (!target) return false;
     const next = withoutQuery(target);
     // Some services have their login and their content at one path.
@@ -88,7 +89,8 @@ export class Accounts {
   asksForLogin(reply: Exchange): boolean {
     return (
       isDenial(reply) ||
-      /^4\d\d .{0,200}(?:\bauthori[sz]ation|\bjwt\b)/is.test(reply.text) ||
+      (hasStatusBetween(reply, 400, 499) &&
+        /^.{0,200}(?:\bauthori[sz]ation|\bjwt\b)/is.test(reply.body)) ||
       this.leadsToLogin(reply)
     );
   }

@@ -27,7 +27,7 @@ function clientOf(serve: (line: string, headers: string[]) => object, workload =
 test("the search goes on after many routes that hang up, and reads an entry by its name", async () => {
   const names = new Set<string>();
   const client = clientOf((line) => {
-    if (line.startsWith("POST /panic")) return { outcome: "silent", text: "socket hang up" };
+    if (line.startsWith("POST /panic")) return { outcome: "silent", body: "socket hang up" };
     const [, name] = /^POST \/stuff .*"(vq\d+)"/.exec(line) ?? [];
     if (name) return replyOf(`200 ${names.add(name).size}`);
     const wanted = line.replace("GET /stuff/", "");

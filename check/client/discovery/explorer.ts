@@ -2,9 +2,9 @@
 import type { Lack } from "../../../sim/runs/index.js";
 import type { Discovery } from "../../../sim/scenario/index.js";
 import type { Entry, Exchange } from "../exchange.js";
-import { reportsFailure } from "../forms.js";
+import { refusesInJson } from "../forms.js";
 import { valueIn } from "../names.js";
-import { shows, splitRequest } from "../protocols.js";
+import { hasJsonObject, replyText, shows, splitRequest } from "../protocols.js";
 import type { Requests } from "../requests.js";
 import { Accounts, withoutQuery } from "./accounts.js";
 import { takesBasic } from "./openapi.js";
@@ -41,13 +41,11 @@ const filled = (template: string, { key, value }: Entry): string =>
 
 const isHarmless = (path: string): boolean => !HARMFUL.test(path);
 
-/** JSON may refuse with the status 200, but any page may have a word such as "error". */
-const isAccepted = (reply: Exchange): boolean =>
-  statusOf(reply) < 400 && !(/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
+const isAccepted = (reply: Exchange): boolean => statusOf(reply) < 400 && !refusesInJson(reply);
 
 /** The name under which a reply has a token. */
 const tokenIn = (reply: Exchange): string | undefined =>
-  TOKENS.find((name) => /^\d+ \s*\{/.test(reply.text) && valueIn(reply, name) !== undefined);
+  TOKENS.find((name) => hasJsonObject(reply) && valueIn(reply, name) !== undefined);
 
 /** What the server has accepted from a guest. */
 interface Entered {
@@ -250,12 +248,12 @@ export class Explorer {
         proposal.encoding !== "text" &&
         !this.#accounts.asksForLogin(reply);
       const fields = isMendable
-        ? mended(proposal, reply.text.replace(/<style.*?<\/style>|<[^>]*>/gs, " "))
+        ? mended(proposal, replyText(reply).replace(/<style.*?<\/style>|<[^>]*>/gs, " "))
         : null;
       // A failure that stays the same is not about the fields.
-      if (fields === null || (round >= 2 && reply.text === refusal && statusOf(reply) >= 500))
+      if (fields === null || (round >= 2 && replyText(reply) === refusal && statusOf(reply) >= 500))
         return { accepted: null, reply };
-      refusal = reply.text;
+      refusal = replyText(reply);
       proposal = { ...proposal, fields };
     }
   }
@@ -280,11 +278,11 @@ export class Explorer {
     );
     if (pair === null || !proposal.isLoose) return pair;
     // Most guessed fields belong to other routes. The user reads this request, so it should have only those that were stored.
-    const { text } = await this.trials
+    const { body } = await this.trials
       .visitor(pair, pair)
       .read(this.trials.server, { ...reply, receipt: reply });
     const fields = Object.fromEntries(
-      Object.entries(proposal.fields).filter(([name]) => text.includes(`"${name}"`)),
+      Object.entries(proposal.fields).filter(([name]) => body.includes(`"${name}"`)),
     );
     const write = requestOf({ ...proposal, fields });
     return (
@@ -299,7 +297,9 @@ export class Explorer {
   #readsOf(reply: Exchange, [path = "/", ...near]: readonly string[]): string[] {
     const { paths } = this.given.hints;
     const named = [
-      ...reply.text.slice(0, 2000).matchAll(/"(\w*(?:_id|Id)|_?id|ID|uuid|key|slug|code)" *:/g),
+      ...replyText(reply)
+        .slice(0, 2000)
+        .matchAll(/"(\w*(?:_id|Id)|_?id|ID|uuid|key|slug|code)" *:/g),
     ].map(([, name = ""]) => name);
     const ids = [...new Set(named)]
       .filter((name) => name !== "key" || !path.includes("{key}"))
@@ -359,7 +359,7 @@ export class Explorer {
       if (statusOf(reply) >= 500) this.trials.consider(reply);
       // A form that is refused comes back. Only a sign-up may lead on to the login.
       const isBack =
-        (statusOf(reply) === 200 && /type=["']?password/i.test(reply.text)) ||
+        (reply.status === 200 && /type=["']?password/i.test(reply.body)) ||
         (kind === "login" && this.#accounts.leadsToLogin(reply));
       if (accepted === null || isBack) continue;
       return { steps: [...opening, filled(requestOf(accepted), USER)], token: tokenIn(reply) };

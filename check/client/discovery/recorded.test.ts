@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { replyFromText } from "../protocols.js";
 import type { Operation } from "./openapi.js";
 import { type Answered, pairsIn } from "./recorded.js";
 import { inWalkingOrder } from "./walk.js";
@@ -10,7 +11,7 @@ function call(line: string, text: string, headers = {}) {
     url,
     headers,
     body: Buffer.from(body),
-    reply: { outcome: "ok", text },
+    reply: replyFromText("ok", text),
   } as Answered;
 }
 

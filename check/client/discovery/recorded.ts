@@ -1,5 +1,5 @@
 /** Proposes a write and a read from the requests of a command: one with a text that a later read returns. */
-import type { Reply } from "../protocols.js";
+import { type Reply, replyText } from "../protocols.js";
 import { type Call, lineOf } from "../recording/index.js";
 import { VALUE } from "./proposal.js";
 import { ACCOUNT } from "./sources.js";
@@ -20,7 +20,7 @@ const pathOf = ({ url }: Call): string => url.replace(/\?.*/s, "");
 
 /** By value, the name under which a template gets it. The client has a key and a value of its own. */
 const namesIn = ({ reply }: Answered): [value: string, name: string][] =>
-  [...reply.text.matchAll(JSON_FIELD)].map(([, name = "", text, number]) => [
+  [...reply.body.matchAll(JSON_FIELD)].map(([, name = "", text, number]) => [
     text ?? number ?? "",
     `{${/^(?:key|value)$/.test(name) ? `reply.${name}` : name}}`,
   ]);
@@ -69,7 +69,7 @@ export function* pairsIn(all: readonly Answered[]): Generator<Pair & Pick<Call, 
     for (const text of new Set(`${write.body}`.match(TEXT))) {
       const reads = calls
         .slice(i + 1)
-        .filter(({ method, reply }) => method === "GET" && reply.text.includes(text));
+        .filter(({ method, reply }) => method === "GET" && replyText(reply).includes(text));
       // A single entry comes first, because a list may have pages.
       const [read] = reads.sort((a, b) => pathOf(b).length - pathOf(a).length);
       if (read !== undefined)

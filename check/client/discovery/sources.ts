@@ -1,11 +1,10 @@
 /** The sources of proposals, the most exact first. Each asks the server only when its turn has come. */
 import type { Hints } from "../../../sim/scenario/index.js";
 import type { Exchange } from "../exchange.js";
-import { isDenial } from "../protocols.js";
+import { hasStatus, isDenial, replyText } from "../protocols.js";
 import { keyOf, readPage, withTokens } from "./html.js";
 import { API_PATHS, proposalsOfApi } from "./openapi.js";
 import { fieldsOf, type Proposal } from "./proposal.js";
-import { statusOf } from "./trials.js";
 
 type Ask = (request: string) => Promise<Exchange>;
 
@@ -37,10 +36,10 @@ export async function servedApi(
     .filter((path) => /(?:openapi|swagger|api-docs)[\w.]*$/.test(path))
     .slice(0, 4);
   for (const path of new Set([...hinted, ...API_PATHS])) {
-    const { text } = await ask(`GET ${path}`);
-    if (!/^200 \s*\{.*"paths"/s.test(text)) continue;
+    const { status, body } = await ask(`GET ${path}`);
+    if (status !== 200 || !/^\s*\{.*"paths"/s.test(body)) continue;
     try {
-      return { path, document: JSON.parse(text.slice(4)) };
+      return { path, document: JSON.parse(body) };
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
     }
@@ -57,7 +56,7 @@ async function* ofApis(ask: Ask, hints: Hints): AsyncGenerator<Proposal> {
 async function pageAt(ask: Ask, path: string): Promise<ReturnType<typeof readPage>> {
   const reply = await ask(`GET ${path}`);
   return reply.outcome === "ok"
-    ? readPage(reply.text.slice(4), reply.path ?? path)
+    ? readPage(reply.body, reply.path ?? path)
     : { links: [], forms: [] };
 }
 
@@ -134,9 +133,9 @@ export async function* looseProposals(
 ): AsyncGenerator<Proposal> {
   const probe = async (path: string): Promise<string> => {
     const reply = await ask(`POST ${path} {}`);
-    return [404, 405, 501].includes(statusOf(reply))
+    return hasStatus(reply, 404, 405, 501)
       ? ""
-      : reply.text.replaceAll(path, "").replace(/\d+/g, "");
+      : replyText(reply).replaceAll(path, "").replace(/\d+/g, "");
   };
   // Some servers give one reply to all paths that they do not know.
   const unknown = ["", await probe("/no-such-route")];

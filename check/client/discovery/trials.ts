@@ -4,7 +4,7 @@ import { type FoundRequests, purposeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
-import { type Reply, shows, splitRequest } from "../protocols.js";
+import { hasStatusBetween, type Reply, shows, splitRequest } from "../protocols.js";
 import { Requests } from "../requests.js";
 import { lacksDatabase, lacksTable } from "../unfit.js";
 
@@ -19,9 +19,13 @@ const SILENCES_MAX = 12;
 /** For a restart. */
 const WAITS_MAX = 15;
 
-export const statusOf = ({ text }: Reply): number => Number(/^(\d{3}) /.exec(text)?.[1] ?? 999);
+/** Higher than each real status, so that a missing reply counts as a failure of the server. */
+const NO_STATUS = 999;
 
-const isPage = ({ text }: Reply): boolean => /^[1-4]\d\d \s*</.test(text);
+export const statusOf = ({ status }: Reply): number => status ?? NO_STATUS;
+
+const isPage = (reply: Reply): boolean =>
+  hasStatusBetween(reply, 100, 499) && /^\s*</.test(reply.body);
 
 export class Trials {
   speaksRedis = false;
@@ -42,11 +46,10 @@ export class Trials {
   async greet(): Promise<boolean> {
     const ping = await this.client.send(this.server, "GET /", []);
     this.greeting = statusOf(ping);
-    if (this.greeting < 999) return true;
+    if (this.greeting < NO_STATUS) return true;
     // Redis drops a connection that sends it HTTP.
-    this.speaksRedis = /^(?:\+PONG|-NOAUTH)/.test(
-      (await this.client.send(this.server, "PING", [])).text,
-    );
+    const pong = await this.client.send(this.server, "PING", []);
+    this.speaksRedis = /^(?:\+PONG|-NOAUTH)/.test(pong.body);
     return this.speaksRedis;
   }
 
@@ -85,7 +88,7 @@ export class Trials {
 
   async #send(server: Server, line: string, headers: readonly string[]): Promise<Reply> {
     const { client } = this;
-    if (this.isOver) return { outcome: "closed", text: "no request, because too many were tried" };
+    if (this.isOver) return { outcome: "closed", body: "no request, because too many were tried" };
     this.requests++;
     const began = client.now;
     let reply = await client.send(server, line, headers);
@@ -96,7 +99,8 @@ export class Trials {
     if (isUnanswered && client.now - began >= SECOND) this.#silences++;
     // The page for such a failure can cost a second, and each further guess would get it.
     const { hasMigration } = purposeOf(client.workload, "first-run")?.discovery ?? {};
-    if (hasMigration && /^5\d\d /.test(reply.text)) this.#needsMigration = lacksTable(this.lives);
+    if (hasMigration && hasStatusBetween(reply, 500, 599))
+      this.#needsMigration = lacksTable(this.lives);
     return reply;
   }
 

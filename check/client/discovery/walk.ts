@@ -5,6 +5,7 @@ import { parse } from "yaml";
 import { outside } from "../../../sim/programs/runtime/index.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
 import { inUrl } from "../names.js";
+import { hasStatus, replyText } from "../protocols.js";
 import { Requests } from "../requests.js";
 import { type Operation, operationsOf } from "./openapi.js";
 import { mended, type Proposal, requestOf, VALUE } from "./proposal.js";
@@ -113,12 +114,12 @@ class Walker {
     return [...new Set(paths)].map((each) => each + query);
   }
 
-  #learn({ method, path }: Operation, { text, headers }: Exchange): void {
+  #learn({ method, path }: Operation, { body, headers }: Exchange): void {
     const owner = ownerOf(path);
     const id = /([^/]+)\/?$/.exec(headers?.location ?? "")?.[1];
     const values: Seen[] = id === undefined ? [] : [{ key: "id", value: id, owner }];
     try {
-      values.unshift(...valuesIn(JSON.parse(text.slice(4)), owner));
+      values.unshift(...valuesIn(JSON.parse(body), owner));
     } catch {
       // Only JSON has names.
     }
@@ -147,9 +148,9 @@ class Walker {
           this.#learn(operation, reply);
           return true;
         }
-        if (!/^(?:400|422|500) /.test(reply.text)) break;
+        if (!hasStatus(reply, 400, 422, 500)) break;
         const fields =
-          body === undefined || waiting.length > 0 ? null : mended(proposal, reply.text);
+          body === undefined || waiting.length > 0 ? null : mended(proposal, replyText(reply));
         if (fields !== null) waiting.push(fields);
       }
     }
@@ -196,8 +197,8 @@ export async function walkApi(
   if (text === undefined) {
     const reply = place.startsWith("/") ? await ask(`GET ${place}`) : undefined;
     if (reply?.outcome !== "ok")
-      return `--openapi ${place} is no file of the project${reply ? `, and the server replies to it with ${reply.text.slice(0, 3)}` : ""}`;
-    text = reply.text.slice(4);
+      return `--openapi ${place} is no file of the project${reply ? `, and the server replies to it with ${replyText(reply).slice(0, 3)}` : ""}`;
+    text = reply.body;
   }
   let operations: Operation[] = [];
   try {

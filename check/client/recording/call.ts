@@ -31,7 +31,7 @@ export function sendCall(
       resolve(reply);
     };
     const fail = ({ code, message }: NodeJS.ErrnoException): void =>
-      done({ outcome: code === "ECONNREFUSED" ? "closed" : "silent", text: code ?? message });
+      done({ outcome: code === "ECONNREFUSED" ? "closed" : "silent", body: code ?? message });
     const timer = passOn
       ? undefined
       : setTimeout(() => fail(new Error(`no reply within ${TIMEOUT_MS / 1000} s`)), TIMEOUT_MS);
@@ -47,8 +47,8 @@ export function sendCall(
         if (size < REPLY_BYTES_MAX) parts.push(part);
       });
       reply.on("end", () => {
-        const text = `${status} ${Buffer.concat(parts)}`;
-        done({ outcome: outcomeOf(status), text, headers: reply.headers });
+        const received = Buffer.concat(parts).toString();
+        done({ outcome: outcomeOf(status), status, body: received, headers: reply.headers });
       });
     });
     sent.on("error", fail).end(body);

@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { SECOND } from "../../../core/kernel/index.js";
 import type { Client } from "../client.js";
+import { replyText } from "../protocols.js";
 import type { Snapshot, Stores } from "../stores/index.js";
 import type { Wire } from "../trials/index.js";
 import { Bench, Untested } from "./bench.js";
@@ -23,7 +24,7 @@ async function restsAt(limit: number) {
     server.sent = 0;
   };
   Object.assign(server, { limit, sent: 0 });
-  const client = { sleep, quote: ({ text }: { text: string }) => text } as unknown as Client;
+  const client = { sleep, quote: replyText } as unknown as Client;
   const bench = new Bench(client, {} as Wire, { rewind: async () => {} } as unknown as Stores);
   const { port } = listener.address() as AddressInfo;
   const call = {

@@ -2,7 +2,7 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { shortened } from "../../../core/view/index.js";
 import type { Client } from "../client.js";
-import { isRateLimit, type Reply } from "../protocols.js";
+import { hasStatusBetween, isFromApplication, isRateLimit, type Reply } from "../protocols.js";
 import { type Call, lineOf, sendCall } from "../recording/index.js";
 import type { Snapshot, Stores } from "../stores/index.js";
 import { NoVerdict, type Point, type Story, type Wire } from "../trials/index.js";
@@ -29,7 +29,7 @@ const PACINGS_MAX = 3;
 const RATE_WINDOW: Micros = 61 * SECOND;
 const REQUEST_LENGTH_MAX = 110;
 
-export const isUnserved = ({ text }: Reply): boolean => !/^[1-4]\d\d /.test(text);
+export const isUnserved = (reply: Reply): boolean => !hasStatusBetween(reply, 100, 499);
 
 export class Bench {
   /** Null unless the execution will be told. */
@@ -118,7 +118,7 @@ export class Bench {
 
   /** Without any fault. */
   async execute(call: Call, delay: Micros): Promise<Execution> {
-    let reply: Reply = { outcome: "silent", text: "" };
+    let reply: Reply = { outcome: "silent", body: "" };
     const points = await this.pointsDuring(async () => {
       reply = await this.send(call);
       await this.settle(delay);
@@ -138,7 +138,7 @@ export class Bench {
     };
     for (const end = client.now + RECOVERY_MAX; ; await client.sleep(SECOND)) {
       const reply = await sendCall(greeting);
-      if (/^(?!50[234])\d{3} /.test(reply.text)) return this.settle(SECOND);
+      if (isFromApplication(reply)) return this.settle(SECOND);
       if (client.now > end)
         throw new NoVerdict(
           `${server.host} has not come back after a fault: "GET /" got ${this.quote(reply)}`,

@@ -22,7 +22,8 @@ const rows = (tables: Record<string, string[]>) => ({
 });
 const reply = (status: number): Reply => ({
   outcome: status < 300 ? "ok" : "error",
-  text: `${status} {}`,
+  status,
+  body: "{}",
 });
 
 const NONE = rows({});

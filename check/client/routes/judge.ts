@@ -25,7 +25,7 @@ export interface Court {
   retry(state: Snapshot): Promise<{ readonly reply: Reply; readonly state: Snapshot }>;
 }
 
-const statusOf = (reply?: Reply): string => /^\d{3}/.exec(reply?.text ?? "")?.[0] ?? "no reply";
+const statusOf = (reply?: Reply): string => String(reply?.status ?? "no reply");
 
 /** A refusal such as 409 or 500 is right. A request that was confirmed must be one in the matching order too. */
 export async function judgeRace(

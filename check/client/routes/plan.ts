@@ -1,4 +1,6 @@
 /** Chooses the recorded requests that are tried, their rivals, and the reads that judge them. */
+
+import { hasStatus, leadsToPage } from "../protocols.js";
 import { confirms } from "../trials/index.js";
 import type { Step } from "./record.js";
 
@@ -21,7 +23,8 @@ const tablesOf = ({ changes }: Step): string[] =>
 
 /** A login is confirmed, although it may lead to a page that has such a name. */
 const hasStored = (step: Step): boolean =>
-  step.changes.length > 0 && (isConfirmed(step) || /^30[23] /.test(step.reply?.text ?? ""));
+  step.changes.length > 0 &&
+  (isConfirmed(step) || (step.reply !== null && leadsToPage(step.reply)));
 
 export function routesOf(all: readonly Step[]): Route[] {
   const unsafe = all.filter((step) => !isSafe(step) || step.reply === null);
@@ -63,7 +66,7 @@ export function viewsOf(step: Step, all: readonly Step[], seesStatements: boolea
   const distance = ({ index }: Step): number =>
     index > step.index ? index - step.index : 3 * (step.index - index);
   const reads = all
-    .filter((each) => isRead(each) && /^(?:200|404) /.test(each.reply?.text ?? ""))
+    .filter((each) => isRead(each) && each.reply !== null && hasStatus(each.reply, 200, 404))
     .filter(({ points }) => points.length > 0 || !seesStatements)
     .sort((a, b) => +usesTablesOf(step, b) - +usesTablesOf(step, a) || distance(a) - distance(b));
   // Each route gets its turn before a second request of any.

@@ -12,6 +12,7 @@ import {
 import type { Client } from "../client.js";
 import type { Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
+import { isFromApplication } from "../protocols.js";
 import { StoreError, Stores } from "../stores/index.js";
 import { HEALING_TIMES, NOTHING, NoVerdict, resultOf, unknown, Wire } from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
@@ -40,7 +41,7 @@ interface Tried extends Account {
 async function httpServers(client: Client, lives: Lives): Promise<Server[]> {
   const { scenario } = client.process.run.simulation;
   const replies = async (server: Server): Promise<boolean> =>
-    /^(?!50[234])\d{3} /.test((await client.send(server, "GET /", [])).text);
+    isFromApplication(await client.send(server, "GET /", []));
   await settle(client, lives);
   for (const end = startTimeOf(scenario) + 2 * PATIENCE; ; await client.sleep(SECOND / 2)) {
     const [first] = lives.problem === null ? client.servers : [];

@@ -1,4 +1,6 @@
 /** Rows find a difference, and the command's own reads decide whether a user could see it. */
+
+import { replyText } from "../protocols.js";
 import type { Snapshot } from "../stores/index.js";
 import { Comparer, differenceLines, lookOf, type State, VIEW_LENGTH_MAX } from "../trials/index.js";
 import type { Bench } from "./bench.js";
@@ -129,7 +131,7 @@ export class Views {
       const call = { ...read, url, headers: { ...read.headers, ...Object.fromEntries(login) } };
       const reply = await bench.send(call);
       if (reply.headers === undefined) await bench.recover(call);
-      after.push(lookOf(bench.short(call), reply, 0, reply.text.length <= VIEW_LENGTH_MAX));
+      after.push(lookOf(bench.short(call), reply, 0, replyText(reply).length <= VIEW_LENGTH_MAX));
     }
     return { before: [], after };
   }

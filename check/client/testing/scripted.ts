@@ -4,7 +4,7 @@ import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { Excuses } from "../../../sim/runs/index.js";
 import { Client } from "../client.js";
 import type { Entry, Exchange, Server } from "../exchange.js";
-import { type Reply, SILENCE } from "../protocols.js";
+import { type Reply, replyFromText, SILENCE } from "../protocols.js";
 
 export const A: Server = { host: "a", port: 80 };
 export const B: Server = { host: "b", port: 80 };
@@ -21,8 +21,8 @@ const OUTCOMES: Readonly<Record<string, Reply["outcome"]>> = {
 /** @param text - `silent`, `closed`, or a status with a body */
 export function replyOf(text: string): Reply {
   if (text === "silent") return SILENCE;
-  if (text === "closed") return { outcome: "closed", text: "ECONNREFUSED" };
-  return { outcome: OUTCOMES[text.slice(0, 3)] ?? "error", text };
+  if (text === "closed") return { outcome: "closed", body: "ECONNREFUSED" };
+  return replyFromText(OUTCOMES[text.slice(0, 3)] ?? "error", text);
 }
 
 /** The write of the key `kN`, with its reply. */

@@ -3,9 +3,16 @@ import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { TrialRequests } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Exchange } from "../exchange.js";
-import { reportsFailure } from "../forms.js";
+import { refusesInJson, reportsFailure } from "../forms.js";
 import { fillPath, fillRequest, namesIn, valueIn } from "../names.js";
-import { isDenial, isRateLimit, type Reply } from "../protocols.js";
+import {
+  hasStatus,
+  isDenial,
+  isRateLimit,
+  nextPageOf,
+  type Reply,
+  replyText,
+} from "../protocols.js";
 import { idInList, idsAfter } from "./ids.js";
 import type { Story } from "./story.js";
 import {
@@ -42,12 +49,8 @@ export interface Sent extends Reply {
 }
 
 const LOGIN_PAGE = /log.?in|sign.?in|auth|session/i;
-const NO_SERVER: Reply = { outcome: "closed", text: "nothing, because no server listens" };
+const NO_SERVER: Reply = { outcome: "closed", body: "nothing, because no server listens" };
 const REQUEST_LENGTH_MAX = 110;
-
-/** Where a server sends a browser after a form. */
-const nextPageOf = ({ text, headers }: Reply): string | undefined =>
-  /^30[23] /.test(text) ? headers?.location : undefined;
 
 /** What tells a success from a refusal that has no error status: a redirect and its target, or words such as "error". */
 function formOf(reply: Reply): string {
@@ -62,9 +65,7 @@ export function confirms(reply: Reply, usual: Reply | undefined): boolean {
   const [form, page] = [formOf(reply), nextPageOf(reply)];
   if (usual !== undefined)
     return form === formOf(usual) || (form === "ok" && nextPageOf(usual) === undefined);
-  // Any page may have a word such as "error", so only JSON refuses in its body.
-  if (page === undefined)
-    return reply.outcome === "ok" && !(/^\d+ \s*\{/.test(reply.text) && reportsFailure(reply));
+  if (page === undefined) return reply.outcome === "ok" && !refusesInJson(reply);
   return !LOGIN_PAGE.test(page);
 }
 
@@ -181,7 +182,7 @@ export class Driver {
 
   /** A server that has restarted may have forgotten the login, or the token of a form. */
   logInAgainAfter(sent: Sent | null): void {
-    if (sent?.session && !sent.isConfirmed && /^(?:30[23]|40[013]|419|422) /.test(sent.text))
+    if (sent?.session && !sent.isConfirmed && hasStatus(sent, 302, 303, 400, 401, 403, 419, 422))
       sent.session.hasEnded = true;
   }
 
@@ -218,7 +219,7 @@ export class Driver {
     this.story?.say(`client sent ${this.#short(request)}`);
     const reply = await this.#read(request);
     const comparesBody = !uncompared.includes(view);
-    if (comparesBody && reply.text.length > VIEW_LENGTH_MAX)
+    if (comparesBody && replyText(reply).length > VIEW_LENGTH_MAX)
       throw new NoVerdict(
         `${this.#short(request)} has more than ${VIEW_LENGTH_MAX / 1e6} MB; choose a view with a {key} or an id`,
       );
@@ -246,7 +247,7 @@ export class Driver {
     const own = guesses.find(
       ({ look }) =>
         listed ||
-        executionsIn(look?.reply.text ?? "").has(execution.number) ||
+        executionsIn(look?.reply.body ?? "").has(execution.number) ||
         (isTelling && look?.error.startsWith("5")),
     );
     if (own !== undefined) execution.foundIds.set(name, own.id);

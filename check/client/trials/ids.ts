@@ -9,7 +9,7 @@ const IDS_AHEAD = 3;
 export function idInList({ reply, execution }: Look, name: string): string | undefined {
   const queue: unknown[] = [];
   try {
-    queue.push(JSON.parse(reply.text.replace(/^\d{3} /, "")));
+    queue.push(JSON.parse(reply.body));
   } catch {
     return undefined;
   }
@@ -19,7 +19,7 @@ export function idInList({ reply, execution }: Look, name: string): string | und
     const executions = executionsIn(text);
     if (!executions.has(execution)) continue;
     if (executions.size === 1 && Object.hasOwn(value, name))
-      return valueIn({ outcome: "ok", text }, name);
+      return valueIn({ outcome: "ok", body: text }, name);
     for (const each of Object.values(value)) queue.push(each);
   }
   return undefined;

@@ -437,7 +437,7 @@ describe("two overlapping requests", () => {
     ["twin", NO_ORDER],
   ] as const)("may swap their ids only if they are equal: %s", async (rival, verdict) => {
     const shows: Script["shows"] = (_, { replies }) =>
-      replies[0]?.text === "200 second" ? TWICE : HALF;
+      replies[0]?.body === "second" ? TWICE : HALF;
     const steps: Orders[] = [{ AA: [TWICE], AB: [TWICE] }];
     expect(
       await verdictOf({ kind: { rival }, steps, replies: ["200 first", "200 second"], shows }),

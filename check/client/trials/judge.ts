@@ -32,7 +32,7 @@ export interface Problem {
 }
 
 const isServerError = (status: string): boolean => /^5|^no reply/.test(status);
-const statusOf = (sent: Sent | null): string => /^\d{3}/.exec(sent?.text ?? "")?.[0] ?? "no reply";
+const statusOf = (sent: Sent | null): string => String(sent?.status ?? "no reply");
 
 export class Judge {
   /** By view, in how many trials it could not be read, because a failed request gave no id. */

@@ -1,7 +1,7 @@
 /** Sees that the steps and the views work at all. */
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { Lives } from "../lives.js";
-import { isDenial } from "../protocols.js";
+import { isDenial, leadsToPage } from "../protocols.js";
 import { needsHelp } from "../unfit.js";
 import type { Driver } from "./driver.js";
 
@@ -31,9 +31,7 @@ async function tryOnce(driver: Driver, lives: Lives, pause: Micros): Promise<Obs
     driver.logInAgainAfter(sent);
     if (!sent?.isConfirmed) {
       const advice =
-        sent && (isDenial(sent) || /^30[23] /.test(sent.text))
-          ? "log in with --setup"
-          : "check its request";
+        sent && (isDenial(sent) || leadsToPage(sent)) ? "log in with --setup" : "check its request";
       return {
         problem: `the step ${driver.nameOf(step)} was not confirmed; ${advice}`,
         exchanges: [...setups(), ...(sent ? [driver.describe({ request, reply: sent })] : [])],

@@ -1,12 +1,12 @@
 /** Sends a request again after it has failed, as its client would. */
 import { MINUTE, type Micros } from "../../../core/kernel/index.js";
-import { SILENCE } from "../protocols.js";
+import { hasStatusBetween, isTimeout } from "../protocols.js";
 import type { Driver, Execution, Sent } from "./driver.js";
 
 /** Caches expire and workers retry, so a state may be wrong for so long. */
 export const PATIENCE: Micros = 2 * MINUTE;
 
-export const hasTimedOut = (sent: Sent | null): boolean => sent?.text === SILENCE.text;
+export const hasTimedOut = (sent: Sent | null): boolean => sent !== null && isTimeout(sent);
 
 export class Retries {
   #latest: Sent | null = null;
@@ -41,7 +41,8 @@ export class Retries {
     driver.story?.say("the client tries again");
     await driver.eventually(async () => {
       await this.next();
-      return this.#isOver || (acceptsRefusal && this.#latest?.text.startsWith("4") === true);
+      const isRefused = this.#latest !== null && hasStatusBetween(this.#latest, 400, 499);
+      return this.#isOver || (acceptsRefusal && isRefused);
     }, PATIENCE);
     if (this.#count > 1 && this.#latest !== null)
       driver.story?.say(

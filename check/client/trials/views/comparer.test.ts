@@ -9,8 +9,8 @@ function state(
 ): State {
   const look = (number: number, isAfter: boolean) => {
     const body = view(keyOf(number), valueFor(number, 0, "A"), isAfter);
-    const text = `200 ${typeof body === "string" ? body : JSON.stringify(body)}`;
-    return [lookOf("GET /", { outcome: "ok", text }, number)];
+    const text = typeof body === "string" ? body : JSON.stringify(body);
+    return [lookOf("GET /", { outcome: "ok", status: 200, body: text }, number)];
   };
   return { before: look(execution - 1, false), after: look(execution, true) };
 }

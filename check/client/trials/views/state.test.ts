@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import type { Reply } from "../../protocols.js";
+import { type Reply, replyFromText } from "../../protocols.js";
 import { Comparer, keyOf, lookOf, type State, valueFor } from "./index.js";
 
 const OWN = valueFor(1, 0, "A");
 const FOREIGN = valueFor(2, 0, "A");
 
 function lookAt(body: unknown, comparesBody = true) {
-  const text = `200 ${typeof body === "string" ? body : JSON.stringify(body)}`;
-  return lookOf("GET /", { outcome: "ok", text }, 1, comparesBody);
+  const text = typeof body === "string" ? body : JSON.stringify(body);
+  return lookOf("GET /", { outcome: "ok", status: 200, body: text }, 1, comparesBody);
 }
 
 const stateOf = (after: unknown, before: unknown = {}): State => ({
@@ -16,7 +16,7 @@ const stateOf = (after: unknown, before: unknown = {}): State => ({
 });
 const areEqual = (one: unknown, other: unknown, comparer = new Comparer()) =>
   comparer.isAmong(stateOf(one), [stateOf(other)]);
-const BROKEN = lookOf("GET /", { outcome: "error", text: "500 oops" }, 1);
+const BROKEN = lookOf("GET /", { outcome: "error", status: 500, body: "oops" }, 1);
 
 test.each<[Reply["outcome"], string, string]>([
   ["ok", "200 a", ""],
@@ -26,7 +26,7 @@ test.each<[Reply["outcome"], string, string]>([
   ["error", "-ERR", "an error"],
   ["silent", "ECONNRESET", "no reply"],
 ])("a view that is %s with %j has the error %j", (outcome, text, error) => {
-  expect(lookOf("GET /", { outcome, text }, 1).error).toBe(error);
+  expect(lookOf("GET /", replyFromText(outcome, text), 1).error).toBe(error);
 });
 
 test.each<[string, unknown, unknown]>([

@@ -46,10 +46,9 @@ export function lookOf(
   execution: number,
   comparesBody = true,
 ): Look {
-  const { outcome, text } = reply;
-  const [, status, body = ""] = /^(?:(\d{3}) )?(.*)$/s.exec(text) ?? [];
+  const { outcome, status, body } = reply;
   const isServed = outcome === "ok" || outcome === "missing";
-  const error = isServed ? "" : (status ?? (outcome === "error" ? "an error" : "no reply"));
+  const error = isServed ? "" : String(status ?? (outcome === "error" ? "an error" : "no reply"));
   const item = itemOf(outcome === "ok" && comparesBody ? documentOf(body) : null, execution);
   return { request, reply, execution, error, item };
 }

@@ -2,11 +2,11 @@ import { afterAll, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { buildImage } from "../../../sim/images/testing.js";
-import type { Scenario } from "../../../sim/scenario/index.js";
+import { rolesOf, type Scenario } from "../../../sim/scenario/index.js";
 import { cluster } from "../../cluster/index.js";
 import { PASSED, scriptedRunner, violating } from "../testing/runner.js";
 import { REQUESTS, scenarioWith } from "../testing/servers.js";
-import { drillsOf, runDrills } from "./drills.js";
+import { drillAt, drillsOf, runDrills } from "./drills.js";
 
 const { at, file } = scratch();
 afterAll(() => void vi.unstubAllEnvs());
@@ -36,6 +36,19 @@ test("each drill of an application with a database does what its name says", () 
     ["db starts 40 s late", "crash web for 1 s", "kill-process db for 41 s"],
   ]);
   expect(drillsFor(scenario)[0]?.plan.faults).toMatchObject([{ unit: "server.service" }]);
+});
+
+test.each([
+  ["pause", undefined],
+  ["kill-container", undefined],
+  ["stop-unit", "server.service"],
+] as const)("a new drill may use the fault %s, which gets the unit %s", (kind, unit) => {
+  const strikes = rolesOf(scenario).map((role) => ({ kind, role, duration: SECOND }));
+  const { plan } = drillAt(scenario, 10 * SECOND, { name: "new", kind: "kill", strikes });
+  expect(plan.faults.map((fault) => ("unit" in fault ? fault.unit : undefined))).toEqual([
+    unit,
+    unit,
+  ]);
 });
 
 test("a dependency to which nobody has connected gets no drills", () => {

@@ -9,6 +9,7 @@ import { inOrder, type Job } from "../../../sim/runs/index.js";
 import {
   type FaultPlan,
   faultPlan,
+  faultRow,
   follows,
   parseFaultPlan,
   type Role,
@@ -56,12 +57,8 @@ const WRITING_AFTER_FAILOVER: Micros = 100 * SECOND;
 /** A script that polls its database less often than this is not slowed down. */
 const SLOW_STARTS: Micros = 10 * SECOND;
 
-const OF_HOSTS: readonly Strike["kind"][] = [
-  "crash",
-  "reset-connections",
-  "forget-connections",
-  "slow-start",
-];
+/** Whether a fault strikes one unit of its host. A plan refuses a unit for any other fault. */
+const strikesUnit = (kind: Strike["kind"]): boolean => "unit" in faultRow({ kind }).parameters;
 
 /** Null if a search has drills. */
 export function whyNoDrills(scenario: Scenario, survey: Survey = {}): string | null {
@@ -90,7 +87,8 @@ export function drillsOf(scenario: Scenario, firstRun: AuditResult): Drill[] {
   return eventsOf(scenario, firstRun).map((event) => drillAt(scenario, at, event));
 }
 
-function drillAt(scenario: Scenario, at: Micros, event: DrillEvent): Drill {
+/** The drill in which all strikes of an event begin at this time. */
+export function drillAt(scenario: Scenario, at: Micros, event: DrillEvent): Drill {
   const { name, strikes } = event;
   const calmFrom = at + Math.max(...strikes.map(({ duration }) => duration));
   const entries = strikes.map(({ kind, role: { host, unit }, duration }) => ({
@@ -98,7 +96,7 @@ function drillAt(scenario: Scenario, at: Micros, event: DrillEvent): Drill {
     host,
     at: writeDuration(at),
     for: writeDuration(duration),
-    ...(!OF_HOSTS.includes(kind) && { unit }),
+    ...(strikesUnit(kind) && { unit }),
   }));
   const writing = event.kind === "failover" ? WRITING_AFTER_FAILOVER : WRITING;
   const auditAt = Math.floor(calmFrom / SECOND) * SECOND + writing;

@@ -7,7 +7,7 @@ import { LogWriter, openLog } from "../../adapters/files/orlog/index.js";
 import type { LogHeader, Parsed } from "../../core/kernel/index.js";
 import { runHeader } from "../../sim/index.js";
 import { sampled } from "../../sim/testing/sampled.js";
-import { goldenRuns, hashesOf, loadRun, readGolden } from "./golden.js";
+import { goldenNames, goldenRuns, hashesOf, loadRun, readGolden } from "./golden.js";
 
 const recorded = readGolden();
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
@@ -18,13 +18,13 @@ function accepted<Value>(parsed: Parsed<Value>): Value {
   return parsed.value;
 }
 
-test("every shipped scenario has golden hashes", () => {
-  expect(Object.keys(recorded)).toEqual([...goldenRuns().keys()]);
+test("every shipped scenario and every run of a program has golden hashes", () => {
+  expect(Object.keys(recorded)).toEqual(goldenNames());
 });
 
 // The scenarios of fleet's history expect correct behaviour, which its bugs prevent.
 test("no scenario is recorded as violated, except with a bug", () => {
-  const violated = Object.keys(recorded).filter((name) => !recorded[name]?.startsWith("held "));
+  const violated = [...goldenRuns().keys()].filter((name) => !recorded[name]?.startsWith("held "));
   expect(violated.filter((name) => !/^fleet\/history\/| --bug /.test(name))).toEqual([]);
 });
 

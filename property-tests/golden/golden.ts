@@ -14,6 +14,7 @@ import {
   runHeader,
   runToEnd,
 } from "../../sim/index.js";
+import { programRuns } from "./programs.js";
 
 const SCENARIOS = "scenarios";
 const FILE = "property-tests/golden/hashes.json";
@@ -82,9 +83,12 @@ export function readGolden(): Readonly<Record<string, string>> {
   return JSON.parse(readFileSync(FILE, "utf8")) as Record<string, string>;
 }
 
-/** Records results, in the order of `goldenRuns`. Those of other runs are kept. */
+/** The names of all runs, in the order of `hashes.json`. */
+export const goldenNames = (): string[] => [...goldenRuns().keys(), ...programRuns().keys()];
+
+/** Records results, in the order of `goldenNames`. Those of other runs are kept. */
 export function writeGolden(results: ReadonlyMap<string, string>): void {
   const recorded = readGolden();
-  const all = [...goldenRuns().keys()].map((name) => [name, results.get(name) ?? recorded[name]]);
+  const all = goldenNames().map((name) => [name, results.get(name) ?? recorded[name]]);
   writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(all), null, 2)}\n`);
 }

@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { SECOND } from "../../../core/kernel/index.js";
+import { A, scriptedClient, writeOf } from "../testing/scripted.js";
+import { judgeTraffic, trafficDuring } from "./traffic.js";
+
+const REFUSED = writeOf(1, A, "closed");
+
+function trafficFor(seconds: number, fails: (turn: number) => boolean) {
+  const { client, finish } = scriptedClient();
+  const ask = async (turn: number) => (fails(turn) ? REFUSED : null);
+  return finish(trafficDuring(client, client.sleep(seconds * SECOND), ask));
+}
+
+test("the outage is the longest series of failed requests, of which five are sent in a second", async () => {
+  const { sent, failed, outage } = await trafficFor(2, (turn) => [1, 2, 3, 5, 6].includes(turn));
+  expect([sent, failed.length, outage]).toEqual([10, 5, 600_000]);
+});
+
+test("after a minute fewer requests are sent, and each stands for more of the outage", async () => {
+  expect(await trafficFor(70, () => true)).toMatchObject({ sent: 305, outage: 70 * SECOND });
+});
+
+test("traffic that only reaches the limits of --require passes", () => {
+  const { client } = scriptedClient({
+    workload: { limits: { outageMax: SECOND, failuresMax: 1 } },
+  });
+  expect(judgeTraffic(client, { sent: 9, failed: [REFUSED], outage: SECOND })).toBeUndefined();
+});

@@ -81,7 +81,7 @@ export async function runRoutes(client: Client, lives: Lives): Promise<AuditResu
   }
 }
 
-async function tryRoutes(bench: Bench, servers: readonly Server[]): Promise<AuditResult> {
+export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promise<AuditResult> {
   const { client, stores } = bench;
   const { share = { index: 0, count: 1 } } = purposeOf(client.workload, "trials") ?? {};
   const chosen = routeOfTrial(client.workload.trial ?? "").route;

@@ -7,19 +7,10 @@ import { type Court, type Difference, judgeFault, judgeRace } from "./judge.js";
 import { routeOf } from "./names.js";
 import { rivalOf, routesOf, viewsOf } from "./plan.js";
 import type { Step } from "./record.js";
+import { snapshotOf as rows } from "./testing/application.js";
 import type { Usual } from "./usual.js";
 import { whyNotUndone } from "./usual.js";
 
-/** Each table has the columns `id` and `text`, and each row is given as `7 a`. */
-const rows = (tables: Record<string, string[]>) => ({
-  counters: new Map(),
-  tables: new Map(
-    Object.entries(tables).map(([name, all]) => [
-      name,
-      { name, columns: ["id", "text"], rows: all.map((row) => row.replace(/ (.*)/, ",'$1'")) },
-    ]),
-  ),
-});
 const reply = (status: number): Reply => ({
   outcome: status < 300 ? "ok" : "error",
   status,

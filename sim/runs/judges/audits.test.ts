@@ -91,3 +91,10 @@ test("the operator's commands are counted without the restores", () => {
   );
   expect(tested.workload?.commands).toEqual({ calls: 2, succeeded: 1, error: "refused" });
 });
+
+test("a failed drill of an upgrade violates a property of its own", () => {
+  const trials = { failures: [{ row: "old comes back" }] };
+  expect(audited("wrong", { trials }).brokenAt(9, false)?.name).toBe(
+    "the upgrade works, and has a way back",
+  );
+});

@@ -1,0 +1,130 @@
+import { expect, test } from "vitest";
+import type { RouteResult, TrialsResult } from "../../sim/runs/index.js";
+import { NOTHING } from "../client/trials/index.js";
+import type { CheckFinding } from "../search/index.js";
+import { findingOfTrial } from "../search/phases/findings.js";
+import { findingOf } from "../search/testing/trials.js";
+import {
+  folded,
+  routeLines,
+  routeRows,
+  routesSentence,
+  staleRoutes,
+  untestedRoutes,
+} from "./routes.js";
+
+const routeOf = (fields: Partial<RouteResult> = {}): RouteResult => ({
+  name: "POST /a",
+  position: 0,
+  trials: 4,
+  notes: [],
+  ...fields,
+});
+const resultOf = (...routes: RouteResult[]): TrialsResult => ({ ...NOTHING, routes });
+const UNTESTED = routeOf({ name: "POST /b", untested: "it was refused" });
+
+function found(
+  name: string,
+  level: CheckFinding["level"] = "failure",
+  isAccepted = false,
+): CheckFinding {
+  const finding = findingOf(name, { route: name.replace(/:.*/, "") });
+  return findingOfTrial(level, finding, isAccepted ? name : undefined);
+}
+
+test.each<[string, Partial<RouteResult>, CheckFinding[], object]>([
+  ["passes with its trials", {}, [], { outcome: "passed", text: "4 trials" }],
+  ["counts its notes", { notes: ["a"] }, [], { outcome: "passed", text: "4 trials, 1 note" }],
+  [
+    "says that no read shows it",
+    { isUnseen: true },
+    [],
+    { outcome: "passed", text: "4 trials, but no read shows its effect" },
+  ],
+  [
+    "has no verdict if it was not tested",
+    { untested: "why" },
+    [],
+    { outcome: "unknown", text: "not tested, because why" },
+  ],
+  [
+    "fails with the kinds of its findings",
+    {},
+    [found("POST /a: race"), found("POST /a: half-done", "warning")],
+    { outcome: "failed", text: "race, half-done" },
+  ],
+  [
+    "warns of a finding that heals",
+    {},
+    [found("POST /a: race", "warning")],
+    { outcome: "passed", text: "race, until it heals", isWarning: true },
+  ],
+  [
+    "marks an accepted failure",
+    {},
+    [found("POST /a: race", "failure", true)],
+    { outcome: "failed", text: "race", isAccepted: true },
+  ],
+  [
+    "fails if only one of two failures is accepted",
+    {},
+    [found("POST /a: race", "failure", true), found("POST /a: half-done")],
+    { outcome: "failed", text: "race, half-done" },
+  ],
+  [
+    "does not fail for another route",
+    {},
+    [found("POST /a/b: race")],
+    { outcome: "passed", text: "4 trials" },
+  ],
+])("the row of a route %s", (_, fields, findings, row) => {
+  expect(routeRows(resultOf(routeOf(fields)), findings)).toEqual([{ name: "POST /a", ...row }]);
+});
+
+test.each([
+  [
+    "six routes that are untested for one reason keep their rows",
+    "unknown",
+    6,
+    "0 1 2 3 4 5 other",
+  ],
+  ["of seven such routes, the last two share a row", "unknown", 7, "0 1 2 3 4 2 more routes other"],
+  ["routes that fail alike keep their rows", "failed", 7, "0 1 2 3 4 5 6 other"],
+] as const)("%s", (_, outcome, length, names) => {
+  const rows = Array.from({ length }, (_, i) => ({ name: `${i}`, outcome, text: "why" }));
+  const all = folded([...rows, { name: "other", outcome, text: "another reason" }]);
+  expect(all.map(({ name }) => name).join(" ")).toBe(names);
+});
+
+test("only the routes that were tested have survived", () => {
+  expect(routesSentence(resultOf(routeOf(), routeOf()))).toBe(
+    "No trial failed: 2 routes survived 8 faults and races.",
+  );
+  expect(routesSentence(resultOf(routeOf(), UNTESTED))).toBe(
+    "No trial failed: 1 route survived 4 faults and races. 1 other route was not tested.",
+  );
+});
+
+test("the details name the routes without rows, and explain notes", () => {
+  expect(routeLines(resultOf(routeOf()))).toEqual([]);
+  expect(
+    routeLines({ ...resultOf(routeOf(), routeOf({ notes: ["a"] })), rowless: ["POST /login"] }),
+  ).toEqual([
+    "not tried, because they changed no row: POST /login",
+    expect.stringMatching(/^a note is a difference/),
+  ]);
+});
+
+const routes = Object({ result: resultOf(routeOf(), UNTESTED, routeOf({ name: "POST /c" })) });
+
+test("a strict check counts each route that was not tested", () => {
+  expect(untestedRoutes({ routes })).toEqual(["POST /b was not tested, because it was refused"]);
+});
+
+test("an entry of accept is stale only if its route was tested, and lacks that finding", () => {
+  const accepted = ["POST /a: race", "POST /a: half-done", "POST /b: race", "POST /a/b: race"];
+  const findings = [found("POST /a: race"), found("POST /c: race")];
+  expect(staleRoutes({ routes, findings }, accepted)).toEqual([
+    '"POST /a: half-done" passes now; remove it from accept',
+  ]);
+});

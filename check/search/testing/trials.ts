@@ -1,0 +1,25 @@
+import type {
+  AuditResult,
+  RunVerdict,
+  TrialFinding,
+  TrialsResult,
+} from "../../../sim/runs/index.js";
+import { NOTHING, resultOf, unknown } from "../../client/trials/index.js";
+import { PASSED, violating } from "./runner.js";
+
+export const findingOf = (trial: string, fields: Partial<TrialFinding> = {}): TrialFinding => ({
+  trial,
+  what: "it broke",
+  cause: "a fault",
+  rows: [],
+  evidence: [],
+  ...fields,
+});
+
+/** A run of trials, which has failed if it has failures. @param limit - why it has no verdict */
+export function verdictWith(fields: Partial<TrialsResult>, limit?: string): RunVerdict {
+  const trials = { ...NOTHING, ...fields };
+  const [trial] = trials.failures;
+  const audit: AuditResult = limit === undefined ? resultOf(trials) : unknown(limit, trials);
+  return { ...(trial ? violating("wrong", { trial }) : PASSED), audit };
+}

@@ -88,7 +88,12 @@ test.each([
     6,
     "0 1 2 3 4 5 other",
   ],
-  ["of seven such routes, the last two share a row", "unknown", 7, "0 1 2 3 4 2 more routes other"],
+  [
+    "of eight such routes, the last three share a row",
+    "unknown",
+    8,
+    "0 1 2 3 4 3 more routes other",
+  ],
   ["routes that fail alike keep their rows", "failed", 7, "0 1 2 3 4 5 6 other"],
 ] as const)("%s", (_, outcome, length, names) => {
   const rows = Array.from({ length }, (_, i) => ({ name: `${i}`, outcome, text: "why" }));

@@ -45,6 +45,41 @@ describe("the tables of a migration", () => {
     expect(reasons).toEqual(reason ? [["notes", reason]] : []);
   });
 
+  const CREATE = "CREATE TABLE IF NOT EXISTS notes";
+
+  test.each([
+    ["a refused insert fills no table", { writes: [`${INSERT} ⇒ duplicate`], starts: [ALTER] }],
+    [
+      "a table of the old version is not new if a start names it again",
+      { setup: [`${CREATE} (id int)`], starts: [`${CREATE} (id bigint)`, ALTER] },
+    ],
+  ])("%s", (_, phases) => {
+    expect(seen(phases).untested(false)).toEqual([
+      ["notes", `no request wrote a row before: ${ALTER}`],
+    ]);
+  });
+
+  test.each([
+    ["the first refusal stays", [`${INSERT} ⇒ first`, "SELECT 1 ⇒ second"], undefined],
+    [
+      "the first refusal after a definition stays",
+      [ALTER, `${INSERT} ⇒ first`, `${INSERT} ⇒ second`],
+      ALTER,
+    ],
+    [
+      "a refusal does not blame another table",
+      ["ALTER TABLE tags ADD a text", `${INSERT} ⇒ first`],
+      undefined,
+    ],
+    [
+      "a refusal does not blame an update of rows",
+      ["UPDATE notes SET a = 1", `${INSERT} ⇒ first`],
+      undefined,
+    ],
+  ])("%s", (_, starts, after) => {
+    expect(seen({ starts }).refused).toEqual({ statement: INSERT, error: "first", after });
+  });
+
   test("rows of the setup are enough without a rollback", () => {
     expect(seen({ setup: [INSERT], starts: [ALTER] }).untested(false)).toEqual([]);
   });

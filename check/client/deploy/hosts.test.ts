@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type LogRecord, MINUTE, SECOND } from "../../../core/kernel/index.js";
+import { Disks } from "../../../sim/programs/files/index.js";
 import { Hosts } from "./hosts.js";
 import type { Target } from "./platform.js";
 import { type ServiceScript, scriptedService } from "./testing/hosts.js";
@@ -175,4 +176,9 @@ test("the files of a removed container are a hint until the next deploy", async 
   expect(hosts.hints).toEqual(["a kept 2 files in /data, which is no volume"]);
   await deploy("again");
   expect(hosts.hints).toEqual([]);
+});
+
+test("each deploy lets the release of a host run again", async () => {
+  await hostsOf().deploy("new");
+  expect(Disks.of).toHaveBeenCalledOnce();
 });

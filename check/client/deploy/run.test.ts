@@ -1,7 +1,11 @@
+import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { SECOND } from "../../../core/kernel/index.js";
 import { DEPLOY, START_KILLS_MAX } from "../../../sim/scenario/index.js";
-import { scriptedCommand } from "../testing/http.js";
+import { callOf, listening, scriptedCommand } from "../testing/http.js";
 import { flattened } from "../testing/results.js";
+import { replyOf } from "../testing/scripted.js";
+import { PATIENCE } from "../unfit.js";
 import { Deploy } from "./run.js";
 import { loses, only, type ServiceScript, type Stage, scriptedService } from "./testing/hosts.js";
 import { type Fates, scriptedPods, workloadOf } from "./testing/pods.js";
@@ -370,13 +374,15 @@ describe("with manifests", () => {
   interface Rollout {
     readonly next?: object;
     readonly web?: object;
+    /** The state of the pods before the deploy. */
+    readonly old?: object;
     readonly fates?: Fates;
     readonly limits?: object;
     /** The reply to each request until the new pod is ready. */
     readonly meanwhile?: string;
   }
 
-  function roll({ next, web, fates, limits, meanwhile }: Rollout) {
+  function roll({ next, web, old: state, fates, limits, meanwhile }: Rollout) {
     const [old, workloads] = [[workloadOf("web")], [workloadOf("web", web)]];
     const reply = (): string | undefined => (pods.areReady ? undefined : meanwhile);
     const service = scriptedService({
@@ -389,7 +395,13 @@ describe("with manifests", () => {
       read: reply,
     });
     const { pods } = scriptedPods(service.client, old, workloads, fates);
-    return resultOf(service, new Deploy(Object.assign(service.client, { pods }), service.lives));
+    return resultOf(
+      service,
+      new Deploy(
+        Object.assign(service.client, { pods: state ? { ...pods, ...state } : pods }),
+        service.lives,
+      ),
+    );
   }
 
   test.each<[string, Rollout, string, RegExp]>([
@@ -448,8 +460,78 @@ describe("with manifests", () => {
     ]);
   });
 
+  test("old pods that never get ready are unfit", async () => {
+    const { outcome, detail } = await roll({ old: { areReady: false, isHopeless: true } });
+    expect([outcome, detail]).toEqual(["unfit", expect.stringMatching(/^Even without faults/)]);
+  });
+
   test("a changed Secret is a hint for any failure", async () => {
     const { failures } = await roll({ next: { secrets: ["db"] }, fates: { web: "hopeless" } });
     expect(failures[0]?.evidence).toEqual([expect.stringMatching(/^the Secret db has changed/)]);
   });
+});
+
+describe("the drills wait for an old version", () => {
+  test.each([
+    ["that starts after 20 s", 20, 20],
+    ["that serves only 20 s after its start", 0, 20],
+  ])("%s", async (_, startsAt, servesAt) => {
+    const service: ReturnType<typeof scriptedService> = scriptedService({
+      write: () => (service.run.at < servesAt * SECOND ? "closed" : undefined),
+    });
+    const problem = () => (service.run.at < startsAt * SECOND ? "a has not started" : null);
+    const lives = Object.defineProperty(service.lives, "problem", { get: problem });
+    expect((await resultOf(service, new Deploy(service.client, lives))).outcome).toBe("right");
+  });
+
+  test("unless that is hopeless", async () => {
+    const service = scriptedService({
+      lives: { problem: "a has ended", isHopeless: true },
+      write: () => "closed",
+    });
+    expect((await resultOf(service, new Deploy(service.client, service.lives))).outcome).toBe(
+      "unfit",
+    );
+    expect(service.run.at).toBeLessThan(PATIENCE);
+  });
+});
+
+test("a recorded read that the new version breaks fails", async () => {
+  const service = scriptedService({ workload: { tests: "./smoke" } });
+  const server = await listening(() => (service.state.stage === "first" ? "200 ok" : "500 oops"));
+  const shell = scriptedCommand([callOf("GET /report", server)], async () => replyOf("200 ok"));
+  const { client, run, lives } = service;
+  // A real socket needs the event loop, so here each sleep takes one of its turns.
+  async function sleep(time: number): Promise<void> {
+    const end = run.at + time;
+    await setImmediate();
+    run.at = Math.max(run.at, end);
+  }
+  Object.assign(run, { shell });
+  Object.assign(client, { sleep, servers: [server] });
+  const { failures } = flattened(await new Deploy(client, lives).run());
+  expect(failures).toMatchObject([{ what: '"GET /report" gets "500 oops", but worked before' }]);
+});
+
+test("a migration that begins after its server listens is killed too, but no older process is", async () => {
+  const service: ReturnType<typeof scriptedService> = scriptedService({
+    workload: { trial: DEPLOY.kills },
+    start() {
+      const { client } = service;
+      execute(client, ["DELETE FROM jobs"], client.now);
+      void client.sleep(5 * SECOND).then(() => execute(client, [ALTER], 5 * SECOND));
+      return undefined;
+    },
+  });
+  const { rows } = await resultOf(service, new Deploy(service.client, service.lives));
+  expect(rows).toMatchObject([{ text: "it goes on after 1 kill" }]);
+  expect(service.facts).toContainEqual(expect.objectContaining({ text: "a was killed" }));
+  expect(execute(service.client, ["DROP TABLE notes"])).toBe(true);
+});
+
+test("an error of Orrery's own is no verdict of any kind", async () => {
+  const start = (): never => {
+    throw new TypeError("bug");
+  };
+  await expect(drill({ start })).rejects.toThrow(TypeError);
 });

@@ -8,7 +8,8 @@ const REFUSED = writeOf(1, A, "closed");
 function trafficFor(seconds: number, fails: (turn: number) => boolean) {
   const { client, finish } = scriptedClient();
   const ask = async (turn: number) => (fails(turn) ? REFUSED : null);
-  return finish(trafficDuring(client, client.sleep(seconds * SECOND), ask));
+  const traffic = () => trafficDuring(client, client.sleep(seconds * SECOND), ask);
+  return finish(client.sleep(100 * SECOND).then(traffic));
 }
 
 test("the outage is the longest series of failed requests, of which five are sent in a second", async () => {

@@ -155,3 +155,16 @@ test("a changed Secret is a hint, and pods have no workers to stop", async () =>
   expect(workloads.hints).toEqual([expect.stringMatching(/^the Secret db has changed/)]);
   expect(await workloads.stopWorkers()).toBe(false);
 });
+
+test("an update that makes progress may take longer than one pod may", async () => {
+  const web = workloadOf("web", { pods: ["web-0", "web-1"] });
+  const { deploy, run } = workloadsOf([web], { old: [web], fates: { web: "slow" } });
+  expect((await deploy("new")).obstacle).toBeUndefined();
+  expect(run.at).toBeGreaterThan(8 * MINUTE);
+});
+
+test("the pods of a StatefulSet are not expected to overlap", async () => {
+  const strategy = { kind: "OneByOne", partition: 0, isOrdered: true };
+  const db = workloadOf("db", { kind: "StatefulSet", strategy, pods: ["db-0", "db-1"] });
+  expect((await workloadsOf([db], { old: [db] }).deploy("new")).overlaps).toBe(false);
+});

@@ -43,6 +43,15 @@ const post = (tables: string, reply?: string, fields?: object): Line => [
 
 test.each<[string, Line[], number[], number?]>([
   ["the first of its requests that change the same tables", [post("+a"), post("+a")], [0]],
+  [
+    "an update beside a request that only adds and one that only removes",
+    [
+      post("+a"),
+      post("-a"),
+      post("+a", undefined, { changes: [{ key: "a", added: [[]], removed: [[]] }] }),
+    ],
+    [0, 1, 2],
+  ],
   ["both a request that adds rows and one that removes them", [post("+a"), post("-a")], [0, 1]],
   [
     "at most three requests, those with the most tables first",

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { NoVerdict } from "../trials/index.js";
 import { benchOf, listOf } from "./testing/application.js";
 import { addNote } from "./testing/handlers.js";
 
@@ -62,4 +63,27 @@ test("the wire is idle only in the second wait, and forgets the expiries of the 
   bench.wire.mayExpire = true;
   await record();
   expect([isIdle, bench.wire.isIdle, bench.wire.mayExpire]).toEqual([[false, true], false, false]);
+});
+
+test("a document of OpenAPI that cannot be read leaves no verdict", async () => {
+  const workload = {
+    tests: undefined,
+    openapi: "missing.yaml",
+    write: "PUT /",
+    headers: [],
+    setup: [],
+  };
+  const error = await benchOf({ routes: {}, workload })
+    .record()
+    .catch((each) => each);
+  expect(error).toBeInstanceOf(NoVerdict);
+  expect(error.message).toBe("--openapi missing.yaml is no file of the project");
+});
+
+test("the command of --tests takes the place of a document", async () => {
+  const { record } = benchOf({
+    routes: { "POST /notes": addNote },
+    workload: { openapi: "missing.yaml" },
+  });
+  expect((await record()).steps).toHaveLength(1);
 });

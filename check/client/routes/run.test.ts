@@ -1,5 +1,5 @@
-import { describe, expect, test } from "vitest";
-import { HOUR, MINUTE } from "../../../core/kernel/index.js";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { HOUR, MINUTE, SECOND } from "../../../core/kernel/index.js";
 import type { Lives } from "../lives.js";
 import { StoreError } from "../stores/index.js";
 import { flattened } from "../testing/results.js";
@@ -174,7 +174,7 @@ describe("a difference", () => {
     const { outcome, warnings } = await tried({ routes: SPLIT, timer: [600, mendOrders] });
     expect(outcome).toBe("right");
     expect(warnings).toMatchObject([
-      { trial: "POST /orders: half-done", what: expect.stringMatching(/, for up to \d+ m /) },
+      { trial: "POST /orders: half-done", what: expect.stringMatching(/, for up to 8 m /) },
     ]);
   });
 
@@ -434,9 +434,12 @@ test("a worker tries only its share, and leaves it to the check whether any rout
 });
 
 describe("before any route is tried", () => {
-  function started(reply: string, fields: object = {}) {
+  /** @param from - the second at which the server begins to listen */
+  function started(reply: string, fields: object = {}, from = 0) {
     const { client, finish } = scriptedClient({ scenario: { procfile: { services: [] } } });
-    Object.assign(client, { send: async () => replyOf(reply) });
+    Object.assign(client, {
+      send: async () => replyOf(client.now < from * SECOND ? "closed" : reply),
+    });
     Object.assign(client.network, { outerPorts: [A] });
     const lives: Lives = Object({
       problem: null,
@@ -448,6 +451,11 @@ describe("before any route is tried", () => {
     });
     return finish(runRoutes(client, lives)).then(flattened);
   }
+
+  test("a server has a minute to listen", async () => {
+    expect((await started("200 ok", {}, 55)).outcome).toBe("unknown");
+    expect((await started("200 ok", {}, 65)).outcome).toBe("unfit");
+  });
 
   test.each([
     [
@@ -491,4 +499,110 @@ describe("before any route is tried", () => {
       detail: expect.stringMatching(detail),
     });
   });
+});
+
+test("each route gets its first request before any gets a second", async () => {
+  const seen: string[] = [];
+  const noting: Handler = ({ call, insert }) => {
+    seen.push(`${call.url} ${call.body}`);
+    return insert(`${call.body}`);
+  };
+  const recording = ["POST /a notes", "POST /a lines", "POST /b orders", "POST /b stock"];
+  await tried({ routes: { "POST /a": noting, "POST /b": noting }, recording });
+  expect([...new Set(seen.slice(recording.length))]).toEqual([
+    "/a notes",
+    "/b orders",
+    "/a lines",
+    "/b stock",
+  ]);
+});
+
+test.each([
+  ["no request is repeated after the deadline", 1, 1],
+  ["no trial begins after the deadline", 2, 6],
+])("%s", async (_, lateAt, visits) => {
+  vi.setSystemTime(0);
+  onTestFinished(() => void vi.useRealTimers());
+  let count = 0;
+  const slow: Handler = (each) => {
+    if (++count === lateAt) vi.setSystemTime(2000);
+    return addNote(each);
+  };
+  const { routes } = await tried({
+    routes: { "POST /notes": slow },
+    ...purpose({ deadlineMs: 1000 }),
+  });
+  expect([routes?.[0]?.isLeft, count]).toEqual([true, visits]);
+});
+
+test("a route with a finding is not called untested if the time then runs out", async () => {
+  vi.setSystemTime(0);
+  onTestFinished(() => void vi.useRealTimers());
+  const timer = [40, async () => vi.setSystemTime(2000)] as const;
+  const { names, routes } = await tried({
+    routes: { "POST /notes": racySignUp },
+    timer,
+    ...purpose({ deadlineMs: 1000 }),
+  });
+  expect([names, routes?.[0]?.untested]).toEqual([["POST /notes: race"], undefined]);
+});
+
+test("a chosen kind of finding gets only its own trials", async () => {
+  expect(await tried({ routes: NOTES, workload: { trial: "POST /notes: race" } })).toMatchObject({
+    trials: 2,
+    counts: { recoveries: 0 },
+  });
+});
+
+test("a read without statements judges a route only if SQLite hides them", async () => {
+  for (const hasFiles of [true, false]) {
+    let reads = 0;
+    await tried({
+      routes: { "POST /notes": addNote, "GET /notes": async () => reads++ },
+      stores: { hasFiles },
+    });
+    expect(reads > 1).toBe(hasFiles);
+  }
+});
+
+test("a worker that retries a failed job gets the time for that", async () => {
+  const queues: Handler = async ({ insert, later, select }) => {
+    await insert("orders");
+    const mend = async () => (await select("lines")).length === 0 && insert("lines");
+    later(5, () => insert("lines").catch(() => later(15, mend)));
+  };
+  const { routes } = await tried({
+    routes: { "POST /orders": queues },
+    workload: { trial: "POST /orders: wrong-effect" },
+  });
+  expect(routes).toEqual([
+    { name: "POST /orders", position: 0, trials: 4, notes: [], isUnseen: true },
+  ]);
+});
+
+test("two requests at the same moment are judged only after their workers", async () => {
+  const queues: Handler = async ({ insert, later }) => {
+    await insert("orders");
+    later(5, () => insert("lines"));
+  };
+  expect(
+    await tried({ routes: { "POST /orders": queues }, workload: { trial: "POST /orders: race" } }),
+  ).toMatchObject({ outcome: "right", routes: [{ notes: [] }] });
+});
+
+test("a race tells which statement was delayed, and its rows stand beside the nearest order", async () => {
+  const { failures } = await tried({
+    routes: { "POST /stock": racyCount, "GET /stock": listOf("stock") },
+    rows: { stock: ["5"] },
+  });
+  expect(failures[0]?.rows.map(({ text }) => text)).toEqual(['! "UPDATE stock" is delayed']);
+  expect(failures[0]?.evidence.at(-1)).toBe("missing: a new row in stock (id=1, text='7')");
+});
+
+test("a database that is locked while a finding may heal has not healed", async () => {
+  const { bench, finish, run } = benchOf({ routes: SPLIT });
+  const { read } = bench.stores;
+  bench.stores.read = () =>
+    run.at > 5 * MINUTE ? Promise.reject(new StoreError("locked")) : read();
+  expect(flattened(await finish(tryRoutes(bench, [A]))).outcome).toBe("wrong");
 });

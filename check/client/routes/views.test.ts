@@ -167,3 +167,33 @@ test("a read has the login of the write, and its own other headers", async () =>
   };
   expect((await viewsOf({ "GET /notes": own }, { headers })).isSeen).toBe(true);
 });
+
+test("a state that looks like an allowed one is read only once", async () => {
+  let reads = 0;
+  const counting: Handler = (each) => {
+    reads++;
+    return LIST(each);
+  };
+  const { difference, usual } = await viewsOf({ "GET /notes": counting });
+  reads = 0;
+  await difference(notes("7 a"));
+  expect(reads).toBe(1);
+  await difference(notes("7 a", "8 a"), false, [usual.twice]);
+  await difference(notes("7 a", "8 a"), false, [usual.twice]);
+  expect(reads).toBe(4);
+});
+
+test("a read whose status varies does not keep the others from being learned", async () => {
+  const flaky: Handler = async ({ visit }) => (visit % 2 ? "500 oops" : "200 {}");
+  const { isSeen } = await viewsOf({
+    "GET /flaky": flaky,
+    "GET /now": async ({ visit }) => `200 {"now":${visit}}`,
+  });
+  expect(isSeen).toBe(false);
+});
+
+test("a field that varies only after two requests does not show", async () => {
+  const read = withField("second", (_, rows) => rows[1]?.id ?? 0);
+  const { difference, usual } = await viewsOf({ "GET /notes": read });
+  expect(await difference(notes("7 a", "8 a"), false, [usual.twice])).toBeNull();
+});

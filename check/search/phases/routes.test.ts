@@ -195,3 +195,12 @@ test.each<[string, Choices, number?]>([
 ])("%s", async (_, choices, deadlineMs = undefined) => {
   expect((await tried([finding()], choices)).purposes[0]?.deadlineMs).toBe(deadlineMs);
 });
+
+test("a share that has ended before its routes decides by itself", () => {
+  const ended = {
+    verdict: {},
+    limit: "no request has changed a row",
+    result: { ...share(0).result, routes: undefined },
+  };
+  expect(merged([share(0), ended])).toBe(ended);
+});

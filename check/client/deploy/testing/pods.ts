@@ -1,5 +1,5 @@
 /** The pods of manifests without a simulation. A new pod is ready after a second, and a removed one is gone at once. */
-import { SECOND } from "../../../../core/kernel/index.js";
+import { MINUTE, SECOND } from "../../../../core/kernel/index.js";
 import type { Pods } from "../../../../sim/programs/pods/index.js";
 import { templateNameOf, type WorkloadSpec } from "../../../../sim/scenario/index.js";
 import type { Client } from "../../client.js";
@@ -18,8 +18,8 @@ export const workloadOf = (name: string, fields: object = {}): WorkloadSpec =>
     ...fields,
   });
 
-/** By workload, what becomes of its new pods. `hopeless` ones crash, `unready` ones hang, and `pending` ones fit no node. */
-export type Fates = Readonly<Record<string, "hopeless" | "unready" | "pending">>;
+/** By workload, what becomes of its new pods. `slow` ones take four minutes, `hopeless` ones crash, `unready` ones hang, and `pending` ones fit no node. */
+export type Fates = Readonly<Record<string, "slow" | "hopeless" | "unready" | "pending">>;
 
 export function scriptedPods(
   client: Client,
@@ -65,8 +65,8 @@ export function scriptedPods(
         all.push(pod);
         events.push(`create ${name} like ${all[like]?.name}`);
         fake.isHopeless ||= fate === "hopeless" || fate === "pending";
-        if (fate !== undefined) continue;
-        void client.sleep(SECOND).then(() => {
+        if (fate !== undefined && fate !== "slow") continue;
+        void client.sleep(fate === "slow" ? 4 * MINUTE : SECOND).then(() => {
           Object.assign(pod, podOf(name, workload.kind === "Job" ? "Ended" : "Running"));
           events.push(`ready ${name}`);
         });

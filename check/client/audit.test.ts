@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
+import type { NoLoss } from "../../sim/runs/index.js";
 import { Audit } from "./audit.js";
 import type { Entry, Exchange, Server } from "./exchange.js";
 import type { Lives } from "./lives.js";
@@ -252,7 +253,7 @@ test.each<[string, Script, silent: string[], idle?: string[] | undefined]>([
     undefined,
   ],
 ])("a second server %s", async (_, script, silent, idle) => {
-  const result = await resultOf(script);
+  const result = (await resultOf(script)) as NoLoss;
   expect(result).toMatchObject({ outcome: "kept", servers: silent });
   expect(result.idle?.map(({ host }) => host)).toEqual(idle);
   expect(result.limit).toBeUndefined();

@@ -5,7 +5,13 @@
 
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatTime } from "../../core/view/index.js";
-import type { Aftermath, AuditResult, IdleServer } from "../../sim/runs/index.js";
+import type {
+  Aftermath,
+  IdleServer,
+  NoLoss,
+  Unavailable,
+  WritesAudit,
+} from "../../sim/runs/index.js";
 import { follows } from "../../sim/scenario/index.js";
 import { type Client, hostOf } from "./client.js";
 import { Contacts } from "./contacts.js";
@@ -60,7 +66,7 @@ export class Audit {
   }
 
   /** @param mustGoOn - whether the run has more to show, although all writes are read back */
-  async run(deadline: Micros, mustGoOn = (): boolean => false): Promise<AuditResult> {
+  async run(deadline: Micros, mustGoOn = (): boolean => false): Promise<WritesAudit> {
     const { client } = this;
     for (; client.now < deadline; await client.sleep(Math.min(SECOND, deadline - client.now))) {
       for (const server of client.members)
@@ -77,10 +83,10 @@ export class Audit {
    *
    * @param proven - the writes that an earlier audit has read back
    */
-  async runBriefly(deadline: Micros, proven: readonly Exchange[]): Promise<AuditResult> {
+  async runBriefly(deadline: Micros, proven: readonly Exchange[]): Promise<WritesAudit> {
     const { client } = this;
     for (const write of proven) this.#forms.learn(write, "calm");
-    let result: AuditResult;
+    let result: WritesAudit;
     do {
       for (const server of client.members)
         if (!this.#witnesses.has(server)) void this.#question(server, deadline);
@@ -335,7 +341,7 @@ export class Audit {
       .sort((a, b) => (a.host < b.host ? -1 : 1));
   }
 
-  #limit(): Pick<AuditResult, "limit" | "room"> {
+  #limit(): Pick<NoLoss, "limit" | "room"> {
     const { client, writes } = this;
     if (this.#limited === null) return {};
     const adapts =
@@ -346,7 +352,7 @@ export class Audit {
     };
   }
 
-  #lastReplyOf(blamed: readonly Witness[]): Pick<AuditResult, "lastReply"> {
+  #lastReplyOf(blamed: readonly Witness[]): Pick<Unavailable, "lastReply"> {
     const { client } = this;
     const last = blamed.at(-1)?.last;
     if (!last || last.outcome === "silent" || last.outcome === "closed") return {};
@@ -354,11 +360,11 @@ export class Audit {
     return follows(scenario, "audits-keep-last-reply") ? { lastReply: client.quote(last) } : {};
   }
 
-  #result(): AuditResult {
+  #result(): WritesAudit {
     const all = [...this.#witnesses.values()];
     const behind = all.filter((each) => each.markers.size === 0 && !this.#isDamaged(each));
     const silent = behind.filter(({ last }) => (last?.outcome ?? "silent") === "silent");
-    const unavailable = (what: string, blamed: readonly Witness[]): AuditResult => ({
+    const unavailable = (what: string, blamed: readonly Witness[]): WritesAudit => ({
       outcome: "unavailable",
       detail: `${what} after the faults (${blamed.flatMap(({ last }) => (last ? this.client.describe(last) : [])).join("; ") || "no port is open"})`,
       servers: blamed.map(({ server }) => server.host),

@@ -5,7 +5,7 @@
 
 import { type LogRecord, type Micros, nameMatches, SECOND } from "../../core/kernel/index.js";
 import { type Batch, outside, type Process } from "../../sim/programs/runtime/index.js";
-import type { AuditResult } from "../../sim/runs/index.js";
+import type { WritesAudit } from "../../sim/runs/index.js";
 import {
   type BatchFault,
   follows,
@@ -82,7 +82,7 @@ export class BatchDriver {
   }
 
   /** Ends the run of a search. Unless that passes, other runs decide. */
-  async audit(audit: Audit, time: Micros): Promise<AuditResult> {
+  async audit(audit: Audit, time: Micros): Promise<WritesAudit> {
     const { client } = this;
     const found = await audit.run(this.#isInCrashLoop ? client.now : client.now + time - SECOND);
     const lost = found.outcome === "lost" ? audit.lastMissing : undefined;

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import type { AuditResult, IdleServer, Lack } from "../../sim/runs/index.js";
+import type { AuditResult, IdleServer, Lack, Room } from "../../sim/runs/index.js";
 import { dependenciesOf, follows } from "../../sim/scenario/index.js";
 import { type Client, hostOf } from "./client.js";
 import { Contacts } from "./contacts.js";
@@ -41,7 +41,7 @@ export class FirstRun {
   readonly #changes: Exchange[] = [];
   readonly #reads = new Map<Server, Exchange>();
   #readyAt: Micros | undefined;
-  #room: AuditResult["room"];
+  #room: Room | undefined;
   /** Whether it may say more than a log of 0.5.0 has. */
   readonly #adapts: boolean;
   readonly #peers: Peers | null;
@@ -114,8 +114,6 @@ export class FirstRun {
       : [];
     return {
       outcome: "ready",
-      detail: "",
-      servers: [],
       ...(idle.length > 0 && { idle }),
       ...(this.#adapts && { serving, readyAt: this.#readyAt ?? 0 }),
       ...(peers.length > 0 && { peers }),
@@ -285,7 +283,7 @@ export class FirstRun {
     return this.#problemOfChanges(read.server, first, last);
   }
 
-  #limit(room: NonNullable<AuditResult["room"]>): null {
+  #limit(room: Room): null {
     if (this.client.workload.maxWrites === undefined) this.#room = room;
     return null;
   }

@@ -26,14 +26,7 @@ export async function firstReads(client: Client, lives: Lives): Promise<AuditRes
     const problem = lives.problem ?? problemOfPorts(client, reads) ?? problemOfReads(reads);
     if (problem === null) {
       const serving = [...new Set(client.servers.map(({ host }) => host))];
-      return {
-        outcome: "ready",
-        detail: "",
-        servers: [],
-        serving,
-        readyAt: client.now,
-        onlyReads: true,
-      };
+      return { outcome: "ready", serving, readyAt: client.now, onlyReads: true };
     }
     if (client.now < deadline && !needsHelp(client, lives)) continue;
     const hasReplied = reads.some(({ outcome }) => outcome !== "closed" && outcome !== "silent");

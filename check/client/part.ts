@@ -1,6 +1,12 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Part } from "../../sim/programs/runtime/index.js";
-import type { AuditResult } from "../../sim/runs/index.js";
+import {
+  type AuditResult,
+  factOfAudit,
+  outageIn,
+  trialsIn,
+  type WritesAudit,
+} from "../../sim/runs/index.js";
 import {
   follows,
   isBatch,
@@ -78,7 +84,7 @@ export const client: Part = {
       const result =
         unready ?? (await ((deploy ?? rollout)?.run() ?? workOf(own, lives, operator, batch)));
       own.record("program.audited", {
-        ...result,
+        ...factOfAudit(result),
         ...lackOfLines(own, result),
         ...own.pods?.remarks,
       });
@@ -96,8 +102,8 @@ export const client: Part = {
   },
 };
 
-function lackOfLines({ process: { run } }: Client, result: AuditResult): Partial<AuditResult> {
-  const wantsLine = result.outage !== undefined || Boolean(result.trials?.failures.length);
+function lackOfLines({ process: { run } }: Client, result: AuditResult): { lacksNodeLines?: true } {
+  const wantsLine = outageIn(result) !== undefined || Boolean(trialsIn(result)?.failures.length);
   const hasNode = [...run.processes].some(({ hasRealNode }) => hasRealNode);
   const isNew = follows(run.simulation.scenario, "watches-aftermath");
   return wantsLine && hasNode && isNew ? { lacksNodeLines: true } : {};
@@ -124,7 +130,7 @@ async function writeAndAudit(
   lives: Lives,
   operator: Operator | null,
   batch?: BatchDriver,
-): Promise<AuditResult> {
+): Promise<WritesAudit> {
   const { scenario, plan } = own.process.run.simulation;
   const { duration, faults } = scenario;
   const start = startTimeOf(scenario);
@@ -168,10 +174,10 @@ async function writeAndAudit(
   const audited = await audit.run(duration - SECOND, () => isShort && watch?.awaitsServer === true);
   const outage = audited.outcome === "unavailable" ? watch?.cause : undefined;
   const found = unlessExcused({ ...audited, ...(outage && { outage }) }, lives, await unshown);
-  const hasFailed = found.outcome === "lost" || found.outcome === "unavailable";
-  const result = hasFailed
-    ? found
-    : await replicas.awaitLaggards(audit.laggards, found, (end) => newAudit().run(end));
+  const result =
+    found.outcome === "kept" || found.outcome === "unknown"
+      ? await replicas.awaitLaggards(audit.laggards, found, (end) => newAudit().run(end))
+      : found;
   if (!isShort) return result;
   const resumedAt = [await probed, audit.resumedAt]
     .filter((at) => at !== undefined)
@@ -204,8 +210,8 @@ async function missBefore(own: Client, firstFault: Micros): Promise<string | nul
 }
 
 /** Leaves a run undecided if its failure is not that of the user's servers, or not that of a fault. */
-function unlessExcused(result: AuditResult, lives: Lives, paged: string | null): AuditResult {
-  const excuses: Partial<Record<AuditResult["outcome"], string | null | undefined>> = {
+function unlessExcused(result: WritesAudit, lives: Lives, paged: string | null): WritesAudit {
+  const excuses: Partial<Record<WritesAudit["outcome"], string | null | undefined>> = {
     unavailable: lives.stuckDependency,
     unknown: lives.stuckDependency,
     lost: paged,

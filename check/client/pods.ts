@@ -1,17 +1,16 @@
 /** What the client does for pods: it begins when all are ready, and ends only when they are ready again. */
 import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Pods } from "../../sim/programs/pods/index.js";
-import type { AuditResult } from "../../sim/runs/index.js";
+import type { AuditAfterFaults, AuditResult } from "../../sim/runs/index.js";
 import type { Client } from "./client.js";
 import { SETTLED } from "./lives.js";
 
 /** The members of a StatefulSet start one after the other, and each may wait a minute for its probe. */
 export const PODS_PATIENCE: Micros = 6 * MINUTE;
 
-export const unready = (pods: Pods): AuditResult => ({
+export const unready = (pods: Pods): AuditAfterFaults => ({
   outcome: "unready",
   detail: pods.whyUnready().join("\n"),
-  servers: [],
   fixes: pods.causes.fixes,
 });
 
@@ -30,7 +29,6 @@ export async function awaitPods(client: Client, pods: Pods): Promise<AuditResult
     return {
       outcome: "unfit",
       detail: [`Even without faults, ${first}`, ...others].join("\n"),
-      servers: [],
     };
   }
   client.startTime = client.now;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
-import type { AuditResult } from "../../sim/runs/index.js";
+import type { NoLoss, WritesAudit } from "../../sim/runs/index.js";
 import { Replicas } from "./replicas.js";
 import { A, B, type ClientScript, scriptedClient, writeOf } from "./testing/scripted.js";
 
@@ -13,7 +13,7 @@ interface Script extends ClientScript {
   /** What `b` said in the audit about the new write k2. */
   readonly reply?: string;
   readonly isOnlyWitness?: boolean;
-  readonly secondAudit?: AuditResult["outcome"];
+  readonly secondAudit?: WritesAudit["outcome"];
 }
 
 async function awaited({
@@ -36,11 +36,11 @@ async function awaited({
   const replicas = new Replicas(client);
   await finish(replicas.watch(2 * SECOND));
   const laggard = { server: B, missed: [writeOf(2)], reply: writeOf(2, B, reply), isOnlyWitness };
-  const first: AuditResult = { outcome: "kept", detail: "", servers: [], idle: IDLE };
+  const first: NoLoss = { outcome: "kept", detail: "", servers: [], idle: IDLE };
   const deadlines: number[] = [];
   const auditAgain = async (deadline: number) => {
     deadlines.push(deadline / SECOND);
-    return { ...first, outcome: secondAudit };
+    return { ...first, outcome: secondAudit } as WritesAudit;
   };
   const result = await finish(replicas.awaitLaggards([laggard], first, auditAgain));
   return { ...result, deadlines, hadOvertime: facts.length > 0 };

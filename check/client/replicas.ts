@@ -1,6 +1,6 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatDuration, formatTime } from "../../core/view/index.js";
-import type { AuditResult } from "../../sim/runs/index.js";
+import type { NoLoss, WritesAudit } from "../../sim/runs/index.js";
 import { latestEndOf } from "../../sim/simulation/index.js";
 import { type Client, hostOf } from "./client.js";
 import type { Exchange, Server } from "./exchange.js";
@@ -67,9 +67,9 @@ export class Replicas {
    */
   async awaitLaggards(
     laggards: readonly Laggard[],
-    result: AuditResult,
-    auditAgain: (deadline: Micros) => Promise<AuditResult>,
-  ): Promise<AuditResult> {
+    result: NoLoss,
+    auditAgain: (deadline: Micros) => Promise<WritesAudit>,
+  ): Promise<WritesAudit> {
     const { client } = this;
     const { scenario, activeFaults, faultsUntil } = client.process.run.simulation;
     const { allowUntested = [] } = scenario;

@@ -1,6 +1,6 @@
 import { type LogRecord, MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
-import type { Aftermath, AuditResult } from "../../sim/runs/index.js";
+import type { Aftermath, AuditAfterFaults, AuditResult } from "../../sim/runs/index.js";
 import { AFTERMATH, countsRequests } from "../../sim/scenario/index.js";
 import { Audit } from "./audit.js";
 import type { Client } from "./client.js";
@@ -73,7 +73,7 @@ export class RolloutClient {
     return { requests, resumedAt: Math.max(0, last) };
   }
 
-  async #sendAndAudit(): Promise<AuditResult> {
+  async #sendAndAudit(): Promise<AuditAfterFaults> {
     const { client } = this;
     const pending: Promise<void>[] = [];
     let until = Infinity;
@@ -158,14 +158,14 @@ export class RolloutClient {
   }
 
   /** There is nothing to read back, so it only matters whether the service has returned. */
-  get #resultOfReads(): AuditResult {
+  get #resultOfReads(): AuditAfterFaults {
     const hasReturned = this.#confirmedAt >= this.#end;
-    if (hasReturned) return { outcome: "served", detail: "", servers: [] };
+    if (hasReturned) return { outcome: "served", detail: "" };
     const silence =
       this.#confirmedAt === -Infinity
         ? "no request succeeded"
         : `no request succeeded in the last ${formatDuration(this.client.now - this.#confirmedAt)}`;
     const last = this.#lastRefusal === null ? "" : `; ${this.client.describe(this.#lastRefusal)}`;
-    return { outcome: "unserved", detail: silence + last, servers: [] };
+    return { outcome: "unserved", detail: silence + last };
   }
 }

@@ -1,6 +1,6 @@
 /** Ends a first run in which the servers do not work. */
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import type { AuditResult, Lack } from "../../sim/runs/index.js";
+import type { Lack, Unfit } from "../../sim/runs/index.js";
 import { follows } from "../../sim/scenario/index.js";
 import type { Client } from "./client.js";
 import { type Lives, SETTLED } from "./lives.js";
@@ -69,7 +69,7 @@ export function unfit(
   exchanges: readonly string[],
   hasReplied: boolean,
   lacks?: Lack,
-): AuditResult {
+): Unfit {
   const { vainPorts, refusal, evidence } = lives;
   const { scenario } = client.process.run.simulation;
   const isNew = follows(scenario, "drills");
@@ -80,7 +80,6 @@ export function unfit(
   const result = {
     outcome: "unfit",
     detail: [...lines, ...texts].join("\n"),
-    servers: [],
     ...(isNew && { hasReplied, vainPorts, refusal }),
   } as const;
   if (!follows(scenario, "names-one-cause")) return result;

@@ -108,7 +108,7 @@ test("a pass of Orrery's driver names the workloads that only its patience has p
 
 test("the drills take the power from the node that has served, and from all, and have no rollout and no limit", () => {
   const scenario = scenarioOf(SHOP);
-  const firstRun = { outcome: "ready", detail: "", servers: [], lastNode: "node-2" } as const;
+  const firstRun = { lastNode: "node-2" };
   const drills = drillsOf(scenario, { ...firstRun, readyAt: 9 * SECOND, onlyReads: true });
   const crash = (host: number) => ({ kind: "crash", host, at: 13 * SECOND, duration: 70 * SECOND });
   expect(drills).toMatchObject([

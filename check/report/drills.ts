@@ -1,5 +1,11 @@
 import { formatDuration, printable } from "../../core/view/index.js";
-import { type OutageCause, SERVES_AGAIN } from "../../sim/runs/index.js";
+import {
+  aftermathIn,
+  hasComeThrough,
+  limitIn,
+  type OutageCause,
+  SERVES_AGAIN,
+} from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import type { CheckFinding, Drill } from "../search/index.js";
 import { failedShare } from "./rollouts.js";
@@ -54,15 +60,16 @@ function failureText(
     return audit?.outcome === "lost" && onlyAdds
       ? "a confirmed write was lost"
       : `${first?.detail || first?.name}`.replace(/\n.*/s, "");
-  const { outage, aftermath, lastReply } = audit ?? {};
-  const symptom = aftermath?.complaint ?? (lastReply && `the reply is ${lastReply}`);
+  const { outage, lastReply } = audit?.outcome === "unavailable" ? audit : {};
+  const { complaint } = aftermathIn(audit);
+  const symptom = complaint ?? (lastReply && `the reply is ${lastReply}`);
   if (outage === undefined)
     return `no write in the next ${formatDuration(at - calmFrom)}${symptom ? `: ${symptom}` : ""}`;
   // The story of the first drill with this cause has its remedy.
   const additions: Partial<Record<OutageCause["kind"], string | undefined>> = {
     "left-down": outage.remedy,
-    "never-reconnects": aftermath?.complaint,
-    "gave-up": aftermath?.complaint,
+    "never-reconnects": complaint,
+    "gave-up": complaint,
     "still-fails": symptom,
   };
   return [outage.text, additions[outage.kind]].filter(Boolean).join("; ");
@@ -73,17 +80,15 @@ export function drillReport(drill: Drill, scenario: Scenario): DrillReport {
   const { name, event, calmFrom, verdict, excuse } = drill;
   if (verdict === undefined) return { name, outcome: "not-run", text: "" };
   const { first, audit, doubts, at } = verdict;
-  const { resumedAt, exit, requests, unmet = [], workers = [] } = audit?.aftermath ?? {};
+  const { resumedAt, exit, requests, unmet = [], workers = [] } = aftermathIn(audit);
   const about = { name, ...(exit && { exit }) };
   if (excuse !== undefined) return { ...about, outcome: "passed", text: excuse };
   if (first !== undefined)
     return { ...about, outcome: "failed", text: failureText(drill, verdict, scenario) };
-  if (doubts !== undefined || !/^(?:kept|served)$/.test(audit?.outcome ?? ""))
-    return {
-      ...about,
-      outcome: "unknown",
-      text: (doubts ? "no verdict" : (audit?.limit ?? audit?.detail)) ?? "no verdict",
-    };
+  if (doubts !== undefined || audit === undefined || !("detail" in audit))
+    return { ...about, outcome: "unknown", text: "no verdict" };
+  if (!hasComeThrough(audit))
+    return { ...about, outcome: "unknown", text: limitIn(audit) ?? audit.detail };
   const resumedAfter = Math.max(0, (resumedAt ?? at) - calmFrom);
   if (requests !== undefined) {
     const { failed, outage } = requests;

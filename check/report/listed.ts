@@ -2,7 +2,7 @@
 import { stringify } from "yaml";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
-import type { TrialsResult } from "../../sim/runs/index.js";
+import { hasComeThrough, type TrialsResult } from "../../sim/runs/index.js";
 import { rulesFor, type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
 import type { CheckFinding, CheckRow } from "../search/index.js";
 import { staleRoutes } from "./routes.js";
@@ -104,7 +104,7 @@ export function staleEntries(
     .filter(
       ({ name, verdict }) =>
         accepted.includes(name) &&
-        /^(?:kept|served)$/.test(verdict?.audit?.outcome ?? "") &&
+        hasComeThrough(verdict?.audit) &&
         findings.every((finding) => finding.name !== name),
     )
     .map(({ name }) => printable(`the drill "${name}" passes now; remove it from accept`));

@@ -1,6 +1,6 @@
 import type { LogRecord } from "../../core/kernel/index.js";
 import { fieldsOf, printable, textOf } from "../../core/view/index.js";
-import { type AuditResult, LastWords, ProgramCounter } from "../../sim/runs/index.js";
+import { aftermathIn, auditOfFact, LastWords, ProgramCounter } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { harmIn } from "../search/index.js";
 import { engineLines } from "./engines.js";
@@ -23,8 +23,7 @@ export class RunNotes {
     if (kind === "program.started") this.#words.set(host, new LastWords());
     const words = this.#words.get(host);
     if (kind === "program.printed") words?.add(textOf(fieldsOf(data), "text"));
-    // Only the client records this kind.
-    if (kind === "program.audited") this.#harm = harmIn((data as AuditResult).aftermath ?? {});
+    if (kind === "program.audited") this.#harm = harmIn(aftermathIn(auditOfFact(data)));
     if (kind !== "program.ended") return;
     const { code = 0, signal = "SIGTERM" } = fieldsOf(data);
     if (words?.last && (code !== 0 || signal !== "SIGTERM")) this.#failures.set(host, words);

@@ -1,7 +1,13 @@
 /** What the trials of requests have found, in words. */
 
 import { counted, formatDuration, formatTime, printable } from "../../core/view/index.js";
-import type { AuditResult, TrialFinding, TrialsResult } from "../../sim/runs/index.js";
+import {
+  type AuditResult,
+  limitIn,
+  type TrialFinding,
+  type TrialsResult,
+  trialsIn,
+} from "../../sim/runs/index.js";
 import { isDeploy, isOfRoutes, START_KILLS_MAX } from "../../sim/scenario/index.js";
 import type { Trials } from "../search/index.js";
 import { deploySentence } from "./deploy.js";
@@ -117,7 +123,9 @@ export function trialLines({ result, limit }: Pick<Trials, "result" | "limit">):
 }
 
 /** The result of one run of trials that has not failed. Unlike a check, it tells each warning in full. */
-export function trialRunLines({ limit, trials }: AuditResult): string[] {
+export function trialRunLines(audit: AuditResult): string[] {
+  const limit = limitIn(audit);
+  const trials = trialsIn(audit);
   if (limit !== undefined || trials === undefined)
     return [printable(`No verdict, because ${limit}`)];
   return [

@@ -4,6 +4,7 @@ import {
   type Property,
   type TestedProgram,
   THIS_THREAD,
+  unfitIn,
   wordOf,
 } from "../../sim/runs/index.js";
 import { dependenciesOf, hasTrials, isWholeTrial } from "../../sim/scenario/index.js";
@@ -81,12 +82,13 @@ export async function gapsIn(
   const ofMachine = machineWarnings(tally.tested.programs);
   if (doubts !== null) {
     const { programs } = tally.tested;
+    const unfit = unfitIn(firstRun?.audit);
     // A server that has replied has started, so what it lacked at its start would only bury its reply.
-    const hasReplied = firstRun?.audit?.hasReplied === true;
-    const isOnlyLocked = firstRun?.audit?.lacks === "login";
+    const hasReplied = unfit?.hasReplied === true;
+    const isOnlyLocked = unfit?.lacks === "login";
     const before = isOnlyLocked ? [] : hasReplied ? programs.flatMap(refusalsOf) : refusals;
     // If one of the user's servers fails at its start, its dependencies are not the cause.
-    const spared = firstRun?.audit?.lacks ? dependenciesOf(tally.subject.scenario) : [];
+    const spared = unfit?.lacks ? dependenciesOf(tally.subject.scenario) : [];
     const suspects = programs.filter((program) => !spared.includes(titleOf(program)));
     const after = hasReplied ? [] : suspects.flatMap(lacksOf);
     // Only older rules end like this, and their logs have the sentence.

@@ -31,12 +31,32 @@ export {
   type TestedProperty,
   type TestedRequests,
 } from "./counts/tested.js";
+export { auditOfFact, factOfAudit } from "./judges/audit-fact.js";
+export {
+  type AuditAfterFaults,
+  type AuditResult,
+  aftermathIn,
+  hasComeThrough,
+  type IdleServer,
+  type Lack,
+  lacksNodeLines,
+  limitIn,
+  type NoLoss,
+  outageIn,
+  type PodRemarks,
+  type Room,
+  roomIn,
+  type Survey,
+  surveyIn,
+  trialsIn,
+  type Unavailable,
+  type Unfit,
+  unfitIn,
+  type WritesAudit,
+} from "./judges/audit-result.js";
 export {
   ANSWERS_AGAIN,
-  type AuditResult,
-  type IdleServer,
   isOfAudit,
-  type Lack,
   SERVES_AGAIN,
   WORKS_WITHOUT_FAULTS,
 } from "./judges/audits.js";

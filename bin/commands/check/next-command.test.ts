@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { AuditResult } from "../../../sim/runs/index.js";
+import type { Unfit } from "../../../sim/runs/index.js";
 import type { Options } from "../../flags/options.js";
 import { questionAfter, wordsWith } from "./next-command.js";
 
-test.each<[Partial<AuditResult>, Options, string | undefined]>([
+test.each<[Partial<Unfit>, Options, string | undefined]>([
   [{}, {}, undefined],
   [{ lacks: "command" }, { compose: "c.yml" }, "--compose c.yml --override FILE WITH THE COMMAND"],
   [{ lacks: "login" }, { env: ["A=1"] }, "--env A=1 --login USER:PASSWORD"],
@@ -20,6 +20,6 @@ test.each<[Partial<AuditResult>, Options, string | undefined]>([
     '--write POST /notes {"FIELD":"{value}"} --read GET /notes',
   ],
 ])("after %j with %j, the next command has: %s", (audit, typed, expected) => {
-  const question = questionAfter(typed, audit as AuditResult);
+  const question = questionAfter(typed, { outcome: "unfit", detail: "", ...audit });
   expect(question && wordsWith(typed, question).join(" ")).toBe(expected);
 });

@@ -1,5 +1,5 @@
 /** A check of a folder that has no verdict asks for one thing, in a command with words in capitals for the user to replace. */
-import type { AuditResult, Lack } from "../../../sim/runs/index.js";
+import { type AuditResult, type Lack, unfitIn } from "../../../sim/runs/index.js";
 import { type Options, wordsOfPrograms } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";
 
@@ -28,7 +28,7 @@ const QUESTIONS: Readonly<Record<Lack, Question>> = {
 
 /** The options that the user must give next; undefined if the first run does not tell. */
 export function questionAfter(found: Options, audit: AuditResult | undefined): Options | undefined {
-  const { lacks, guessedPath = "/PATH" } = audit ?? {};
+  const { lacks, guessedPath = "/PATH" } = unfitIn(audit) ?? {};
   // The server had its variables before, so the guessed migration is what fails.
   const lack = lacks === "variable" && found.hasGuessedPrepare ? "tables" : lacks;
   return lack && QUESTIONS[lack](found, guessedPath);

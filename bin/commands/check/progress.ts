@@ -43,10 +43,10 @@ export function progress(
   const [ofSeeds, ofSweep] = [new Estimate(), new Estimate()];
   screen.show({ title: "waiting for the first run" });
   return {
-    onFirstRun({ outcome, serving, room, onlyReads }) {
+    onFirstRun({ serving, room, onlyReads }) {
       if (room !== undefined)
         sayAbove(screen, `${room.reason}, so a run makes at most ${room.maxWrites} writes`);
-      else if (outcome === "ready" && serving !== undefined)
+      else if (serving !== undefined)
         sayAbove(
           screen,
           onlyReads

@@ -26,7 +26,7 @@ import {
   toldFailures,
 } from "../../../check/search/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
-import { isProperty } from "../../../sim/runs/index.js";
+import { isProperty, outageIn, surveyIn } from "../../../sim/runs/index.js";
 import { withTrial } from "../../../sim/scenario/index.js";
 import { lostValueOf } from "../../../viz/analysis/incident/index.js";
 import { inputOf } from "../../flags/inputs.js";
@@ -82,7 +82,7 @@ export async function reportOn(
     ...(row.drills && {
       drilled: [
         ...drillReports(row.drills, subject.scenario, findings),
-        ...unusedReports(row.firstRun?.audit?.unused),
+        ...unusedReports(surveyIn(row.firstRun?.audit).unused),
       ],
     }),
   };
@@ -178,7 +178,7 @@ async function reportOnFailure(
       minimal,
       replaced,
       units,
-      outage: drill ? audit?.outage : undefined,
+      outage: drill ? outageIn(audit) : undefined,
       recording,
     };
   };

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { explore } from "../../../check/search/index.js";
 import { printable } from "../../../core/view/index.js";
-import { Pool, type RunVerdict } from "../../../sim/runs/index.js";
+import { Pool, type RunVerdict, surveyIn } from "../../../sim/runs/index.js";
 import { type Scenario, withMaxWrites } from "../../../sim/scenario/index.js";
 import type { Options } from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
@@ -79,7 +79,11 @@ export async function initProject(folder: string): Promise<void> {
         options: optionsFileText(folder, question),
       }
     : undefined;
-  const found = optionsFileText(folder, options, withMaxWrites(scenario, audit?.room?.maxWrites));
+  const found = optionsFileText(
+    folder,
+    options,
+    withMaxWrites(scenario, surveyIn(audit).room?.maxWrites),
+  );
   const problem = writeOutputs([fileWith(found, missing)], true);
   if (problem === null) conclude(missing);
   else failAfterResult(problem);

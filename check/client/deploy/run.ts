@@ -1,7 +1,12 @@
 /** The drills of an upgrade, in one run. The old version is the control: only what has worked with it can fail. */
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { counted } from "../../../core/view/index.js";
-import type { AuditResult, DeployRow, TrialFinding } from "../../../sim/runs/index.js";
+import type {
+  AuditResult,
+  DeployRow,
+  TrialFinding,
+  TrialsResult,
+} from "../../../sim/runs/index.js";
 import { DEPLOY, START_KILLS_MAX, startTimeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Lives } from "../lives.js";
@@ -14,8 +19,8 @@ import {
   resultOf,
   StartWrites,
   Story,
-  unknown,
   Wire,
+  withoutVerdict,
 } from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Hosts } from "./hosts.js";
@@ -95,11 +100,11 @@ export class Deploy {
       return resultOf(this.#result);
     } catch (error) {
       if (!(error instanceof NoVerdict)) throw error;
-      return unknown(error.message, this.#result);
+      return withoutVerdict(error.message, this.#result);
     }
   }
 
-  get #result(): NonNullable<AuditResult["trials"]> {
+  get #result(): TrialsResult {
     const trials = this.#rows.filter(({ outcome }) => outcome !== "not-run").length;
     const own = { deploy: this.#rows, trials, gaps: this.#gaps, ...this.#findings };
     return { ...NOTHING, ...own, ...(this.#migrates && { writesAtStart: true }) };

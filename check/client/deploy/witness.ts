@@ -1,6 +1,7 @@
 /** The client's data in the drills of an upgrade: it writes and reads before each deploy, and looks for all of it afterwards. */
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { counted } from "../../../core/view/index.js";
+import { limitIn } from "../../../sim/runs/index.js";
 import { hasWrites } from "../../../sim/scenario/index.js";
 import { Audit } from "../audit.js";
 import type { Client } from "../client.js";
@@ -153,18 +154,17 @@ export class Witness {
       Math.min(this.#listening, client.servers.length),
       lives,
     );
-    const { outcome, detail, evidence, lastReply, limit, cause } = await audit.runBriefly(
-      client.now + AUDIT_MAX,
-      this.#proven,
-    );
+    const result = await audit.runBriefly(client.now + AUDIT_MAX, this.#proven);
+    const { outcome, detail } = result;
     if (outcome === "kept") {
       this.#proven = audit.keptWrites;
       this.#writes.splice(0, Infinity, ...this.#proven);
       return undefined;
     }
-    if (outcome === "lost") return { kind: "lost", what: detail, evidence: cause ?? evidence };
-    if (outcome !== "unavailable") return { kind: "unknown", what: limit ?? detail };
+    if (outcome === "lost")
+      return { kind: "lost", what: detail, evidence: result.cause ?? result.evidence };
+    if (outcome !== "unavailable") return { kind: "unknown", what: limitIn(result) ?? detail };
     const what = detail.replace(" after the faults", "");
-    return { what, ...(lastReply?.startsWith('"4') && { kind: "refused" }) };
+    return { what, ...(result.lastReply?.startsWith('"4') && { kind: "refused" }) };
   }
 }

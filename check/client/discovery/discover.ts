@@ -32,7 +32,7 @@ interface Search {
 }
 
 /**
- * Takes the place of the first run. Its outcome is always `unfit`, because the check must begin again with what it has found.
+ * Takes the place of the first run. It never ends as `ready`, because the check must begin again with what it has found.
  *
  * @param entrances - default: the given ports, or else all that the user's own hosts open
  */
@@ -54,7 +54,7 @@ export async function discover(
     return explorer.run();
   });
   if (found !== null)
-    return resultOf({ ...found, ...(await apiOf(client, lives, found, discovery)) });
+    return discovered({ ...found, ...(await apiOf(client, lives, found, discovery)) });
   const recorded = await fromTests(client, lives, tried);
   if (recorded !== null) return recorded;
   if (tried.length === 0) {
@@ -110,9 +110,8 @@ async function fromTests(
   if (needsHelp(client, lives) || lacksTable(lives)) return null;
   for (const { server, ...pair } of [...pairsIn(calls)].slice(0, RECORDED_PAIRS_MAX))
     if (await new Trials(client, lives, server).verified(pair))
-      return resultOf({ ...pair, servers: [server] });
-  const routesAt = calls[0]?.server ?? first;
-  return { outcome: "unfit", detail: "no write was found", servers: [], routesAt };
+      return discovered({ ...pair, servers: [server] });
+  return { outcome: "only-routes", server: calls[0]?.server ?? first };
 }
 
 function whyNobodyAnswers(
@@ -156,15 +155,10 @@ export async function tryOtherPorts(
   const { found } = await search(client, lives, entrances, (trials) => trials.verified(pair));
   // If a default port takes the requests, the first run has failed for another reason.
   const isElsewhere = found?.servers.every(({ port }) => !ports.includes(port));
-  return found !== null && isElsewhere ? resultOf(found) : firstRun;
+  return found !== null && isElsewhere ? discovered(found) : firstRun;
 }
 
-const resultOf = (found: FoundRequests): AuditResult => ({
-  outcome: "unfit",
-  detail: "requests were found",
-  servers: [],
-  found,
-});
+const discovered = (requests: FoundRequests): AuditResult => ({ outcome: "discovered", requests });
 
 function entranceOf({ process }: Client, { ports }: Discovery): Entrance {
   const { scenario } = process.run.simulation;

@@ -14,7 +14,14 @@ import type { Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
 import { isFromApplication } from "../protocols.js";
 import { StoreError, Stores } from "../stores/index.js";
-import { HEALING_TIMES, NOTHING, NoVerdict, resultOf, unknown, Wire } from "../trials/index.js";
+import {
+  HEALING_TIMES,
+  NOTHING,
+  NoVerdict,
+  resultOf,
+  Wire,
+  withoutVerdict,
+} from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Bench, Untested } from "./bench.js";
 import { type Route, rivalOf, routesOf, viewsOf } from "./plan.js";
@@ -77,7 +84,7 @@ export async function runRoutes(client: Client, lives: Lives): Promise<AuditResu
         [],
         false,
       );
-    return unknown(client.hide(error.message), NOTHING);
+    return withoutVerdict(client.hide(error.message), NOTHING);
   }
 }
 
@@ -134,7 +141,7 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     (isVain
       ? `no route could be tried: ${first?.name} was not, because ${first?.untested}`
       : undefined);
-  return doubt === undefined ? resultOf(result) : unknown(doubt, result);
+  return doubt === undefined ? resultOf(result) : withoutVerdict(doubt, result);
 }
 
 /** Each route gets one request before any gets a second. Gives the reason if the servers have stopped working. */

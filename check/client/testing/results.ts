@@ -1,9 +1,8 @@
-import type { AuditResult } from "../../../sim/runs/index.js";
+import { type AuditResult, factOfAudit, trialsIn } from "../../../sim/runs/index.js";
 import { NOTHING } from "../trials/index.js";
 
-/** The result of a run of trials, with the fields of its trials beside its outcome. */
-export const flattened = ({ outcome, detail, trials }: AuditResult) => ({
-  outcome,
-  detail,
-  ...(trials ?? NOTHING),
-});
+/** The outcome and the detail of a run of trials as its log has them, beside the fields of its trials. */
+export function flattened(result: AuditResult) {
+  const { outcome, detail } = factOfAudit(result);
+  return { outcome, detail, ...(trialsIn(result) ?? NOTHING) };
+}

@@ -54,15 +54,13 @@ export async function runTrials(client: Client, lives: Lives): Promise<AuditResu
       : trySteps(driver, lives, range, isOverdue));
   } catch (error) {
     if (!(error instanceof NoVerdict)) throw error;
-    return unknown(error.message, NOTHING);
+    return withoutVerdict(error.message, NOTHING);
   }
 }
 
-export const unknown = (limit: string, trials: TrialsResult): AuditResult => ({
-  outcome: "unknown",
-  detail: limit,
+export const withoutVerdict = (limit: string, trials: TrialsResult): AuditResult => ({
+  outcome: "no-verdict",
   limit,
-  servers: [],
   trials,
 });
 
@@ -71,7 +69,6 @@ export function resultOf(trials: TrialsResult): AuditResult {
   return {
     outcome: failure ? "wrong" : "right",
     detail: failure?.what ?? "the trials are done",
-    servers: [],
     trials,
   };
 }
@@ -120,7 +117,7 @@ async function trySteps(
   wire.onPoint = null;
   const obstacle = await obstacleWithin(driver, lives, Math.max(end - client.now, PATIENCE / 2));
   if (obstacle !== null) return notWorking(driver, lives, obstacle);
-  if (purposeOf(client.workload, "first-run")) return { outcome: "ready", detail: "", servers: [] };
+  if (purposeOf(client.workload, "first-run")) return { outcome: "ready" };
   if (!requests.areChosen)
     driver.onBegin = () => {
       if (isOverdue()) throw new OutOfTime("the check had no time left; give more with --for");
@@ -159,7 +156,7 @@ async function trySteps(
     ...gapsOf(driver, learned, series.judge),
   };
   if (failures.length === 0 && 2 * counts.missed > counts.trials)
-    return unknown(
+    return withoutVerdict(
       `${counts.missed} of ${counts.trials} trials missed their statement, because the steps do not repeat their statements`,
       result,
     );

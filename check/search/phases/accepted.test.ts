@@ -31,7 +31,7 @@ function planOf(...faults: string[]) {
 /** After a check in which two drills have failed. */
 function accepting(name: string): Accepted {
   const failed = { "db is killed": violating(SERVES_AGAIN), "web loses power": violating(LOST) };
-  const drills = drillsOf(scenario, { outcome: "ready", detail: "", servers: [] });
+  const drills = drillsOf(scenario, {});
   return new Accepted(
     [name],
     drills.map((drill) => ({ ...drill, verdict: Object(failed)[drill.name] ?? PASSED })),

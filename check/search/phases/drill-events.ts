@@ -1,5 +1,6 @@
 /** The ordinary events that the drills of a service stage, in their order. */
 import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
+import type { Survey } from "../../../sim/runs/index.js";
 import {
   API_HOST,
   distinctRolesOf,
@@ -107,16 +108,6 @@ function rebootOf(containers: readonly Role[]): DrillEvent {
     kind: "reboot",
     strikes: strikesOf("restart-engine", containers, duration),
   };
-}
-
-/** What the run without faults has found. */
-export interface Survey {
-  /** The hosts to which the client writes. */
-  readonly serving?: readonly string[] | undefined;
-  /** The dependencies to which no server has connected. */
-  readonly unused?: readonly string[] | undefined;
-  /** The node of the pod that got the last request. */
-  readonly lastNode?: string | undefined;
 }
 
 /** The names have no node in them, so that `accept` survives a change of the cluster. */

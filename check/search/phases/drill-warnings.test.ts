@@ -9,8 +9,7 @@ import { type Drill, drillsOf } from "./drills.js";
 
 const withDb = scenarioWith(["web", "db"]);
 const alone = scenarioWith(["web"]);
-const drillsFor = (scenario: Scenario) =>
-  drillsOf(scenario, { outcome: "ready", detail: "", servers: [] });
+const drillsFor = (scenario: Scenario) => drillsOf(scenario, {});
 const named = (scenario: Scenario, name: string) =>
   drillsFor(scenario).find((each) => each.name === name) as Drill;
 const audited = (verdict: typeof PASSED, audit: object) => ({ ...verdict, audit }) as typeof PASSED;

@@ -1,7 +1,15 @@
 /** The harm with which a service has recovered from a drill, and the failures of drills that are only worth a warning. */
 import { counted, fieldsOf, formatDuration, textOf } from "../../../core/view/index.js";
-import type { Aftermath, Evidence, Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
-import { SERVES_AGAIN } from "../../../sim/runs/index.js";
+import {
+  type Aftermath,
+  aftermathIn,
+  type Evidence,
+  outageIn,
+  type Runner,
+  type RunVerdict,
+  SERVES_AGAIN,
+  type Subject,
+} from "../../../sim/runs/index.js";
 import {
   follows,
   isForDevelopment,
@@ -42,9 +50,11 @@ export function warningOf(
   { event, verdict, excuse }: Drill,
 ): string | undefined {
   if (verdict === undefined || verdict.failed) return excuse;
-  const { outcome, aftermath = {} } = verdict.audit ?? {};
-  if (verdict.doubts !== undefined || outcome !== "kept") return undefined;
-  return event.kind === "reboot" && isForDevelopment(scenario) ? NO_POLICIES : harmIn(aftermath);
+  const { audit, doubts } = verdict;
+  if (doubts !== undefined || audit?.outcome !== "kept") return undefined;
+  return event.kind === "reboot" && isForDevelopment(scenario)
+    ? NO_POLICIES
+    : harmIn(aftermathIn(audit));
 }
 
 interface ExcuseLimits {
@@ -70,9 +80,10 @@ export class Excuser {
     if (verdict.audit?.outcome === "lost" && kind === "power-loss")
       return this.#ofSqlite(drill, verdict);
     if (verdict.first?.name !== SERVES_AGAIN) return undefined;
-    const cause = verdict.audit?.outage?.text ?? "the service takes no more writes";
+    const outage = outageIn(verdict.audit);
+    const cause = outage?.text ?? "the service takes no more writes";
     if (kind === "reboot" && isForDevelopment(scenario)) return NO_POLICIES;
-    if (kind === "failover" && verdict.audit?.outage?.kind === "waits" && hasPortableGo(scenario))
+    if (kind === "failover" && outage?.kind === "waits" && hasPortableGo(scenario))
       return `${cause}, unless it sets TCP_USER_TIMEOUT, which the portable engine of Go ignores; --native decides that`;
     return RACING.includes(kind) ? this.#ofRace(drill, verdict, cause) : undefined;
   };
@@ -81,9 +92,9 @@ export class Excuser {
   async #ofRace(drill: Drill, verdict: RunVerdict, cause: string): Promise<string | undefined> {
     const { subject, limits } = this;
     if (!follows(subject.scenario, "more-drills")) return undefined;
+    const { leftDown, exit } = aftermathIn(verdict.audit);
     // No order of starts helps a container that Docker does not start at all.
-    if (verdict.audit?.aftermath?.leftDown && verdict.audit.aftermath.exit === undefined)
-      return undefined;
+    if (leftDown && exit === undefined) return undefined;
     const slow = withSlowStarts(subject.scenario, drill);
     const again = await this.runner.run(taskOf(subject, slow, limits.from), limits.signal);
     if (again.failed || again.doubts !== undefined || again.audit?.outcome !== "kept")
@@ -105,7 +116,7 @@ export class Excuser {
   /** By default, SQLite may lose its last commits with the power. A loss at a kill is the user's own bug. */
   async #ofSqlite(drill: Drill, { at, audit }: RunVerdict): Promise<string | undefined> {
     const { subject, limits } = this;
-    const { lost } = audit?.aftermath ?? {};
+    const { lost } = aftermathIn(audit);
     const role = drill.event.strikes[0]?.role;
     if (!limits.alwaysDrills || lost === undefined || role?.kind !== "application")
       return undefined;

@@ -2,6 +2,7 @@ import { afterAll, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { SECOND } from "../../../core/kernel/index.js";
 import { buildImage } from "../../../sim/images/testing.js";
+import { outageIn } from "../../../sim/runs/index.js";
 import { rolesOf, type Scenario } from "../../../sim/scenario/index.js";
 import { cluster } from "../../cluster/index.js";
 import { PASSED, scriptedRunner, violating } from "../testing/runner.js";
@@ -13,7 +14,7 @@ afterAll(() => void vi.unstubAllEnvs());
 
 const scenario = scenarioWith(["web", "db"]);
 const drillsFor = (subject: Scenario, firstRun = {}) =>
-  drillsOf(subject, { outcome: "ready", detail: "", servers: [], serving: ["web"], ...firstRun });
+  drillsOf(subject, { serving: ["web"], ...firstRun });
 
 /** Each drill's name, and then its faults in alphabetical order. */
 function plansOf(subject: Scenario, firstRun = {}): string[][] {
@@ -236,13 +237,17 @@ test.each([
 ])("an outage of a real Node is repeated for its lines, and then has %s", async (_, kind, text) => {
   const outage = (fields: object) => ({
     ...violating("a"),
-    audit: { lacksNodeLines: true, outage: { kind: "waits", ...fields } } as never,
+    audit: {
+      outcome: "unavailable",
+      lacksNodeLines: true,
+      outage: { kind: "waits", ...fields },
+    } as never,
   });
   const plain = outage({ text: "without a line" });
   const runner = scriptedRunner(plain, outage({ kind, text: "at db.js:9" }), plain);
   const drills = drillsFor(scenario).slice(0, 2);
   await runDrills(runner, { scenario }, drills, {});
-  expect(drills.map(({ verdict }) => verdict?.audit?.outage?.text)).toEqual([
+  expect(drills.map(({ verdict }) => outageIn(verdict?.audit)?.text)).toEqual([
     text,
     "without a line",
   ]);

@@ -4,8 +4,18 @@
  */
 
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { AuditResult, Runner, RunTask, RunVerdict, Subject } from "../../../sim/runs/index.js";
-import { inOrder, type Job } from "../../../sim/runs/index.js";
+import {
+  inOrder,
+  type Job,
+  lacksNodeLines,
+  outageIn,
+  type Runner,
+  type RunTask,
+  type RunVerdict,
+  roomIn,
+  type Subject,
+  type Survey,
+} from "../../../sim/runs/index.js";
 import {
   type FaultPlan,
   faultPlan,
@@ -26,7 +36,6 @@ import {
   nodeLossesOf,
   restartOf,
   type Strike,
-  type Survey,
 } from "./drill-events.js";
 import { Repeats } from "./drill-repeats.js";
 import { endingWhenKept, withAuditAt } from "./early-audit.js";
@@ -74,7 +83,7 @@ export function whyNoDrills(scenario: Scenario, survey: Survey = {}): string | n
 }
 
 /** Empty if {@link whyNoDrills} has a reason. @param firstRun - what the run without faults has found */
-export function drillsOf(scenario: Scenario, firstRun: AuditResult): Drill[] {
+export function drillsOf(scenario: Scenario, firstRun: Survey): Drill[] {
   const { faults, pods } = scenario;
   if (whyNoDrills(scenario, firstRun) !== null) return [];
   const readyAt = Math.ceil((firstRun.readyAt ?? 0) / SECOND) * SECOND;
@@ -151,9 +160,10 @@ async function withNodeLines(
   const { scenario } = task;
   const workload = scenario.workload && { ...scenario.workload, findsNodeLines: true as const };
   const { audit } = await runner.run({ ...task, scenario: { ...scenario, workload } }, signal);
-  const { outage } = audit ?? {};
-  const isSame = outage !== undefined && outage.kind === verdict.audit?.outage?.kind;
-  return isSame && verdict.audit ? { ...verdict, audit: { ...verdict.audit, outage } } : verdict;
+  const outage = outageIn(audit);
+  if (outage === undefined || verdict.audit?.outcome !== "unavailable") return verdict;
+  if (outage.kind !== verdict.audit.outage?.kind) return verdict;
+  return { ...verdict, audit: { ...verdict.audit, outage } };
 }
 
 interface DrillLimits {
@@ -204,13 +214,13 @@ export async function runDrills(
     const own = unlessLimited(result, task.scenario);
     if (own.failed && !own.doubts) drill.excuse = await excuseFor?.(drill, own);
     const verdict = (await repeats?.confirmed(drill, task, own)) ?? own;
-    const isTold = (other: Drill): boolean =>
-      other.verdict?.audit?.outage?.kind === verdict.audit?.outage?.kind;
-    const wantsLines = verdict.audit?.lacksNodeLines && !drill.excuse && !drills.some(isTold);
+    const hasSameCause = (other: Drill): boolean =>
+      outageIn(other.verdict?.audit)?.kind === outageIn(verdict.audit)?.kind;
+    const wantsLines = lacksNodeLines(verdict.audit) && !drill.excuse && !drills.some(hasSameCause);
     drill.verdict = wantsLines ? await withNodeLines(runner, task, verdict, signal) : verdict;
     onDrills?.(drills);
     // After a rate limit, all drills begin again with fewer writes.
-    const lacksRoom = verdict.audit?.room && subject.scenario.workload?.maxWrites === undefined;
+    const lacksRoom = roomIn(verdict.audit) && subject.scenario.workload?.maxWrites === undefined;
     if (verdict.doubts !== undefined || lacksRoom) return;
   }
 }

@@ -1,7 +1,12 @@
 /** The one list of what a check has found. Each phase adds to it, and each form of the report reads it. */
 
-import type { Broken, Subject } from "../../../sim/runs/index.js";
-import { gistOf, type TrialFinding } from "../../../sim/runs/index.js";
+import {
+  type Broken,
+  gistOf,
+  outageIn,
+  type Subject,
+  type TrialFinding,
+} from "../../../sim/runs/index.js";
 import type { Fault, FaultPlan, Scenario } from "../../../sim/scenario/index.js";
 import { warningOf } from "./drill-warnings.js";
 import type { Drill } from "./drills.js";
@@ -47,7 +52,7 @@ export const mainFailureOf = (row: WithFindings): ShrunkFailure | null =>
 export function toldFailures(row: WithFindings): ReturnType<typeof openFailures> {
   const open = openFailures(row);
   const originOf = ({ first, verdict }: ShrunkFailure): string =>
-    `${first.name} ${verdict.audit?.outage?.kind}`;
+    `${first.name} ${outageIn(verdict.audit)?.kind}`;
   const firstDrillLike = (wanted: ShrunkFailure) =>
     open.find(({ phase, failure }) => phase === "drills" && originOf(failure) === originOf(wanted));
   return open.filter((each) => each.phase !== "drills" || firstDrillLike(each.failure) === each);

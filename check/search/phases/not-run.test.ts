@@ -45,8 +45,7 @@ function config(services: Record<string, string>, options = {}): Scenario {
   return withRules(read(scenarioOfConfig(path, given)), { rules: 4 });
 }
 
-const drillsIn = (scenario: Scenario) =>
-  drillsOf(scenario, { outcome: "ready", detail: "", servers: [], serving: ["node-1", "node-2"] });
+const drillsIn = (scenario: Scenario) => drillsOf(scenario, { serving: ["node-1", "node-2"] });
 const sweptIn = (scenario: Scenario) =>
   targetsOf(scenario).flatMap(({ planOf }) => planOf("kill-at-call", { point: 1 }).faults);
 

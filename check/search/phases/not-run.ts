@@ -1,6 +1,6 @@
 /** A pass covers only the phases that have run, so it names the others. */
 import { whyNoMovingOutage } from "../../../sim/faults/index.js";
-import type { AuditResult } from "../../../sim/runs/index.js";
+import { type Survey, surveyIn } from "../../../sim/runs/index.js";
 import { distinctRolesOf, type Scenario } from "../../../sim/scenario/index.js";
 import { whyNoDrills } from "./drills.js";
 import { changesFiles } from "./file-systems.js";
@@ -12,7 +12,7 @@ import { whyNoTrials } from "./trials.js";
 export function reasonsOf(
   scenario: Scenario,
   limits: CheckLimits,
-  firstRun: Pick<AuditResult, "serving" | "peers" | "unused"> = {},
+  firstRun: Survey = {},
 ): Record<"drills" | "trials" | "the sweep" | "the moving outage", string | null> {
   return {
     drills: whyNoDrills(scenario, firstRun),
@@ -37,7 +37,7 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
         reason: "the check has only an upgrade",
       },
     ];
-  const reasons = reasonsOf(scenario, limits, row.firstRun?.audit);
+  const reasons = reasonsOf(scenario, limits, surveyIn(row.firstRun?.audit));
   const oneSeed = "the check has only one seed";
   if (!limits.hasOneSubject)
     for (const phase of ["drills", "trials", "the moving outage"] as const)

@@ -1,11 +1,11 @@
 /** What the phases of a check share. */
 
 import type {
-  AuditResult,
   ProgramDoubts,
   Runner,
   RunVerdict,
   Subject,
+  Survey,
   TrialsResult,
 } from "../../../sim/runs/index.js";
 import type { Accepted } from "./accepted.js";
@@ -50,7 +50,7 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   /** Whether `timeMs` is a default, which does not end the trials that the user has chosen. */
   readonly hasUsualTime?: boolean | undefined;
   readonly exploration?: Exploration | undefined;
-  readonly onFirstRun?: ((audit: AuditResult) => void) | undefined;
+  readonly onFirstRun?: ((survey: Survey) => void) | undefined;
   /** Called after the first drill if the others will probably take long, with that real time in ms. */
   readonly onSlowDrills?: ((ms: number) => void) | undefined;
   /** Called before the first drill, and after each. */

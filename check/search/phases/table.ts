@@ -1,12 +1,14 @@
 /** The phases of a check. Each is short, and leaves its mechanism to a file beside this one. */
 
 import { withPeers } from "../../../sim/faults/index.js";
-import type {
-  Runner,
-  RunTask,
-  RunVerdict,
-  Subject,
-  TrialFinding,
+import {
+  type Runner,
+  type RunTask,
+  type RunVerdict,
+  roomIn,
+  type Subject,
+  surveyIn,
+  type TrialFinding,
 } from "../../../sim/runs/index.js";
 import {
   hasOnlyDeploy,
@@ -117,10 +119,11 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   );
   if (verdict === undefined) return undefined;
   if (limits.exploration?.beginsAgain(verdict, subject.scenario)) return "ended";
-  if (verdict.audit !== undefined) limits.onFirstRun?.(verdict.audit);
+  const survey = surveyIn(verdict.audit);
+  if (verdict.audit !== undefined) limits.onFirstRun?.(survey);
   // What this run has found out about the read holds for the same servers with fewer writes too.
-  const limited = withMaxWrites(subject.scenario, verdict.audit?.room?.maxWrites);
-  const scenario = withPeers(limited, verdict.audit?.peers);
+  const limited = withMaxWrites(subject.scenario, survey.room?.maxWrites);
+  const scenario = withPeers(limited, survey.peers);
   check.firstRun = { subject: { ...subject, scenario }, verdict, tookMs: Date.now() - beganMs };
   check.subjects = [check.firstRun.subject];
   return undefined;
@@ -138,7 +141,7 @@ async function runAllDrills(check: Check): Promise<RunVerdict[]> {
   const audit = firstRun?.verdict.failed === false ? firstRun.verdict.audit : undefined;
   if (!mayDrill(check) || !again || !firstRun || !audit) return [];
   const { subject } = firstRun;
-  const drills = drillsOf(subject.scenario, audit);
+  const drills = drillsOf(subject.scenario, surveyIn(audit));
   if (drills.length === 0) return [];
   const found = () => findingsOfDrills(subject, drills, limits.accepted);
   const [lanes, beganMs] = [lanesAfter(again, firstRun.tookMs), Date.now()];
@@ -178,9 +181,9 @@ async function drill(check: Check): Promise<"ended" | Subject | undefined> {
   if (subject === undefined || audit === undefined || subject.scenario.pods) return undefined;
   const verdicts = await runAllDrills(check);
   if (verdicts.length === 0) return undefined;
-  const [room] = verdicts.flatMap((each) => each.audit?.room ?? []);
+  const [room] = verdicts.flatMap((each) => roomIn(each.audit) ?? []);
   if (room !== undefined && subject.scenario.workload?.maxWrites === undefined) {
-    limits.onFirstRun?.({ ...audit, room });
+    limits.onFirstRun?.({ ...surveyIn(audit), room });
     return { ...subject, scenario: withMaxWrites(subject.scenario, room.maxWrites) };
   }
   const failed = isDecided(check) ? mainFailureOf(findingsAt(check, 0))?.verdict : undefined;

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { type AuditResult, WORKS_WITHOUT_FAULTS } from "../../../sim/runs/judges/audits.js";
+import { type AuditResult, WORKS_WITHOUT_FAULTS } from "../../../sim/runs/index.js";
 import type { RunVerdict } from "../../../sim/runs/judges/judge.js";
 import { NO_FAULTS, purposeOf, type Scenario } from "../../../sim/scenario/index.js";
 import { PASSED, scriptedRunner, violating } from "../testing/runner.js";

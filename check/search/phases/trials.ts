@@ -1,7 +1,16 @@
 /** Runs the trials of a workload's steps, then the kills of its first start, and finds the shortest run that shows a failure. */
 
-import type { Runner, Subject, TrialFinding } from "../../../sim/runs/index.js";
-import { type RunVerdict, verdictOf, WORKS_WITHOUT_FAULTS } from "../../../sim/runs/index.js";
+import {
+  lacksNodeLines,
+  limitIn,
+  type Runner,
+  type RunVerdict,
+  type Subject,
+  type TrialFinding,
+  trialsIn,
+  verdictOf,
+  WORKS_WITHOUT_FAULTS,
+} from "../../../sim/runs/index.js";
 import {
   hasCommands,
   hasTrials,
@@ -67,8 +76,8 @@ export const runOf =
     return {
       subject,
       verdict: unlessLimited(verdict, scenario),
-      result: verdict.audit?.trials,
-      limit: verdict.audit?.limit,
+      result: trialsIn(verdict.audit),
+      limit: limitIn(verdict.audit),
       dropsSweep: wholeSweep && isWholeTrial(given.scenario.workload?.trial),
     };
   };
@@ -208,7 +217,7 @@ async function failingAlone(
 export async function withNodeLines(alone: Trials, trial: string, run: Run): Promise<Trials> {
   const { result, verdict } = alone;
   const { first, audit } = verdict;
-  if (!audit?.lacksNodeLines || result === undefined || first?.trial === undefined) return alone;
+  if (!lacksNodeLines(audit) || result === undefined || first?.trial === undefined) return alone;
   const { what, cause } = first.trial;
   const [again] = (await run(trial, { findsNodeLines: true })).result?.failures ?? [];
   if (again?.what !== what || again.cause.replace(PLACE, "") !== cause) return alone;

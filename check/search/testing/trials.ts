@@ -4,7 +4,7 @@ import type {
   TrialFinding,
   TrialsResult,
 } from "../../../sim/runs/index.js";
-import { NOTHING, resultOf, unknown } from "../../client/trials/index.js";
+import { NOTHING, resultOf, withoutVerdict } from "../../client/trials/index.js";
 import { PASSED, violating } from "./runner.js";
 
 export const findingOf = (trial: string, fields: Partial<TrialFinding> = {}): TrialFinding => ({
@@ -20,6 +20,6 @@ export const findingOf = (trial: string, fields: Partial<TrialFinding> = {}): Tr
 export function verdictWith(fields: Partial<TrialsResult>, limit?: string): RunVerdict {
   const trials = { ...NOTHING, ...fields };
   const [trial] = trials.failures;
-  const audit: AuditResult = limit === undefined ? resultOf(trials) : unknown(limit, trials);
+  const audit: AuditResult = limit === undefined ? resultOf(trials) : withoutVerdict(limit, trials);
   return { ...(trial ? violating("wrong", { trial }) : PASSED), audit };
 }

@@ -14,7 +14,7 @@ import {
 } from "../../../core/models/kubernetes/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { NewPod } from "../../actors/index.js";
-import type { AuditResult } from "../../runs/index.js";
+import type { PodRemarks } from "../../runs/index.js";
 import { type Fault, follows, type PodsSpec, type WorkloadSpec } from "../../scenario/index.js";
 import { removeLayer } from "../native/index.js";
 import { ProgramNetwork } from "../net/index.js";
@@ -145,7 +145,7 @@ export class Pods implements Extension {
   }
 
   /** What the client adds to its last fact. */
-  get remarks(): Pick<AuditResult, "usesHeadless" | "lastNode"> {
+  get remarks(): PodRemarks {
     const { simulation } = this.run;
     const { scenario } = simulation;
     const { usesHeadless, lastServer } = this.#services;

@@ -13,7 +13,8 @@ import type { ProgramDoubts, Tested } from "../counts/tested.js";
 import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "../properties/broken.js";
 import { type Property, PropertyMistake } from "../properties/property.js";
 import { createSimulation, type RunOrigin } from "../run.js";
-import type { AuditResult } from "./audits.js";
+import { auditOfFact } from "./audit-fact.js";
+import type { AuditResult } from "./audit-result.js";
 import type { Evidence, NumberedPoint } from "./evidence.js";
 import type { Coverage } from "./property-monitor.js";
 import { WatchedRun } from "./watched-run.js";
@@ -311,7 +312,7 @@ class Findings implements RunObserver {
   record(record: LogRecord): void {
     this.programs.record(record);
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
-    if (record.kind === "program.audited") this.audit = record.data as AuditResult;
+    if (record.kind === "program.audited") this.audit = auditOfFact(record.data);
     if (record.kind === "program.struck") {
       const { fault, point, inBatch } = fieldsOf(record.data);
       this.strikes.push({

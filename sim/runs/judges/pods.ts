@@ -3,7 +3,7 @@ import { fieldsOf, textOf } from "../../../core/view/index.js";
 import { API_HOST } from "../../scenario/index.js";
 import { harmKeyOf, type PodFix, type Tested, type TestedPods } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
-import type { AuditResult } from "./audits.js";
+import { auditOfFact } from "./audit-fact.js";
 import type { Unserved } from "./failed-requests.js";
 import type { RunJudge } from "./run-judge.js";
 
@@ -29,12 +29,13 @@ export class PodsJudge implements RunJudge {
     // Only the client records these kinds.
     if (kind === "program.unserved") this.#noteFixes([(data as Unserved).fix ?? []].flat());
     if (kind !== "program.audited") return;
-    const { outcome, fixes = [], usesHeadless } = data as AuditResult;
+    const audit = auditOfFact(data);
+    const { outcome, usesHeadless } = audit;
     if (usesHeadless) this.#remarks = { ...this.#remarks, usesHeadless };
     if (outcome === "unready") this.#unready = record;
     // What helps a failed request does not help a worse failure.
     if (outcome === "unready" || outcome === "lost") this.#fixes.clear();
-    this.#noteFixes(fixes);
+    if ("fixes" in audit) this.#noteFixes(audit.fixes);
   }
 
   #noteEvent({ data }: LogRecord, seq: number): void {

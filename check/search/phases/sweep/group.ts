@@ -124,13 +124,15 @@ export class GroupRuns {
   async #screen(group: Group, run: RunPlan): Promise<Screened> {
     const plan = planOfBatch(group, BATCH_MAX);
     const verdict = await run(this.#batched, plan);
+    const { audit } = verdict;
+    const batch = audit && "batch" in audit ? audit.batch : undefined;
     // A run that has ended early, as at a crash, has no result.
     const {
       isSteady = false,
       hasRecovered = false,
       suspect = -1,
       endedAt = verdict.at,
-    } = verdict.audit?.batch ?? {};
+    } = batch ?? {};
     const struck = (verdict.strikes ?? []).flatMap((strike) =>
       group.points.filter(({ inBatch }) => inBatch === strike.inBatch),
     );

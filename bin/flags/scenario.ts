@@ -20,15 +20,15 @@ import {
   hasNextVersion,
   hasRoutes,
   hasTrials,
-  isDeploy,
-  isOfRoutes,
   loadScenario,
   NO_FAULTS,
   parseFaultPlan,
+  parseTrial,
   QUIET_TIMES,
   SAFEGUARDS,
   type Scenario,
   SPINS_MAX,
+  trialOf,
   variantOf,
   withMaxWrites,
   withRules,
@@ -175,26 +175,25 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
     withMaxWrites(withRules(variantFor(given, flags), flags), flags.maxWrites),
     flags.trial,
   );
-  if (isDeploy(flags.trial) && !hasNextVersion(scenario))
+  const trial = parseTrial(flags.trial);
+  if (trial?.kind === "upgrade" && !hasNextVersion(scenario))
     refuseIn(
       "--trial",
       "no next version",
       "--upgrade-to",
       "Copy the whole command from the report.",
     );
-  const hasModule = scenario.workload?.client && !isDeploy(flags.trial);
-  if (flags.trial !== undefined && (!hasTrials(scenario) || hasModule))
+  const hasModule = scenario.workload?.client && trial?.kind !== "upgrade";
+  if (trial !== undefined && (!hasTrials(scenario) || hasModule))
     refuseIn(
       "--trial",
       "no steps",
       "--step and --view, or --write and --read",
       "Copy the whole command from the report.",
     );
-  if (
-    isOfRoutes(flags.trial)
-      ? !hasRoutes(scenario)
-      : flags.trial && !isDeploy(flags.trial) && isOfRoutes(given.workload?.trial)
-  )
+  const lacksRoutes = trial?.kind === "routes" && !hasRoutes(scenario);
+  const needsSteps = trial?.kind === "steps" || trial?.kind === "start";
+  if (lacksRoutes || (needsSteps && trialOf(given)?.kind === "routes"))
     refuseIn(
       "--trial",
       `the trial ${flags.trial}`,

@@ -10,7 +10,7 @@ import type { LogReader } from "../../adapters/files/orlog/index.js";
 import type { LogHeader } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { printable } from "../../core/view/index.js";
-import { isOfRoutes, loadDotenvs } from "../../sim/scenario/index.js";
+import { loadDotenvs, trialOf } from "../../sim/scenario/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { accept, orRefuse, refuseIn } from "../flags/scenario.js";
 import { keepInput } from "../output/index.js";
@@ -33,7 +33,7 @@ export async function loadCodeOf(
   const { scenario, invariants } = origin.value;
   const moves: { readonly from: string; readonly to: string }[] = [];
   const { plugins = [], programs = [], workload } = scenario;
-  const command = isOfRoutes(workload?.trial) ? workload?.tests : undefined;
+  const command = trialOf(scenario)?.kind === "routes" ? workload?.tests : undefined;
   if (command !== undefined && command !== tests)
     refuseIn(
       path,

@@ -7,14 +7,7 @@ import {
   trialsIn,
   type WritesAudit,
 } from "../../sim/runs/index.js";
-import {
-  follows,
-  isBatch,
-  isDeploy,
-  isOfRoutes,
-  secretsOf,
-  startTimeOf,
-} from "../../sim/scenario/index.js";
+import { follows, isBatch, parseTrial, secretsOf, startTimeOf } from "../../sim/scenario/index.js";
 import { AftermathWatch } from "./aftermath.js";
 import { Audit } from "./audit.js";
 import { BatchDriver } from "./batch.js";
@@ -76,7 +69,8 @@ export const client: Part = {
     const [batch] = run.simulation.plan.faults
       .filter(isBatch)
       .map((fault) => new BatchDriver(own, fault));
-    const deploy = isDeploy(workload.trial) ? new Deploy(own, lives) : undefined;
+    const deploy =
+      parseTrial(workload.trial)?.kind === "upgrade" ? new Deploy(own, lives) : undefined;
     own.process.enter(async () => {
       const problem = module && (await module.load());
       if (problem) return giveUp(problem);
@@ -115,8 +109,10 @@ function workOf(
   operator: Operator | null,
   batch?: BatchDriver,
 ): Promise<AuditResult> {
-  const { purpose, trial } = own.workload;
-  if (trial !== undefined) return (isOfRoutes(trial) ? runRoutes : runTrials)(own, lives);
+  const { purpose } = own.workload;
+  const trial = parseTrial(own.workload.trial);
+  if (trial?.kind === "routes") return runRoutes(own, lives);
+  if (trial?.kind === "steps" || trial?.kind === "start") return runTrials(own, lives, trial);
   if (purpose?.kind !== "first-run") return writeAndAudit(own, lives, operator, batch);
   if (own.workload.onlyReads) return firstReads(own, lives);
   const { discovery, entrances } = purpose;

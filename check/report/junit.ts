@@ -1,5 +1,5 @@
 import { printable } from "../../core/view/index.js";
-import { isDeploy } from "../../sim/scenario/index.js";
+import { parseTrial } from "../../sim/scenario/index.js";
 import type { DrillReport } from "./drills.js";
 import {
   type CheckReport,
@@ -133,7 +133,7 @@ function casesOfFindings(
   const cases = findings
     .filter(
       ({ phase, name, trial }) =>
-        phase !== "drills" && !isDeploy(trial) && name !== stories[0]?.name,
+        phase !== "drills" && parseTrial(trial)?.kind !== "upgrade" && name !== stories[0]?.name,
     )
     .map(({ name, level, text, isAccepted, reproduce }): Case => {
       const lines = ["reproduce:", `  ${reproduce}`];

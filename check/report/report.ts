@@ -8,7 +8,7 @@ import {
   fieldsOfChoices,
   fileSystemChoiceOf,
   hasTrials,
-  isDeploy,
+  parseTrial,
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../sim/verdict/index.js";
@@ -266,7 +266,7 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
         ...trialRows(row).map(({ text }) => text),
         ...untestedRoutes(row),
         ...warningsOf(findings, "trials")
-          .filter(({ trial }) => isDeploy(trial))
+          .filter(({ trial }) => parseTrial(trial)?.kind === "upgrade")
           .map((each) => trialWarningOf(each, tally.subject.scenario)),
       ];
       const warnings = row.warnings.filter((warning) => !inTable.includes(warning));
@@ -352,7 +352,7 @@ function passLines(report: CheckReport): string[] {
 /** The warnings of trials join the table of drills, if there is one. */
 function trialRows({ drilled, findings, tally }: SubjectReport): DrillReport[] {
   return (drilled === undefined ? [] : warningsOf(findings, "trials"))
-    .filter(({ ofRoute, trial }) => !ofRoute && !isDeploy(trial))
+    .filter(({ ofRoute, trial }) => !ofRoute && parseTrial(trial)?.kind !== "upgrade")
     .map((finding) => ({
       name: `trial ${finding.trial}`,
       outcome: "passed",

@@ -8,7 +8,7 @@ import {
   type TrialsResult,
   trialsIn,
 } from "../../sim/runs/index.js";
-import { isDeploy, isOfRoutes, START_KILLS_MAX } from "../../sim/scenario/index.js";
+import { parseTrial, START_KILLS_MAX } from "../../sim/scenario/index.js";
 import type { Trials } from "../search/index.js";
 import { deploySentence } from "./deploy.js";
 import { drillLines } from "./drills.js";
@@ -18,9 +18,13 @@ import { limited } from "./tested.js";
 const indented = (line: string): string => `  ${line}`;
 
 function nameOfTrial(trial: string): string {
-  if (trial.startsWith("start")) return "the first start";
-  if (isDeploy(trial)) return "the upgrade";
-  return isOfRoutes(trial) ? "that trial" : `trial ${trial}`;
+  const names = {
+    steps: `trial ${trial}`,
+    start: "the first start",
+    routes: "that trial",
+    upgrade: "the upgrade",
+  };
+  return names[parseTrial(trial).kind];
 }
 
 /** What is wrong, the fault, the statements in their order, and the view beside a right one. */
@@ -38,7 +42,7 @@ export function trialStory({
   );
   const paragraphs = [
     [what, cause],
-    rows.length <= 1 && isDeploy(trial)
+    rows.length <= 1 && parseTrial(trial).kind === "upgrade"
       ? []
       : [
           `In ${nameOfTrial(trial)}:`,
@@ -96,7 +100,7 @@ export function trialsSentence(result: TrialsResult): string {
   if (trials === 0) return kills || "The first start had no such write.";
   const but =
     warnings.length > 0 ? `, but see the ${warnings.length === 1 ? "warning" : "warnings"}` : "";
-  const hasStarted = warnings.every(({ trial }) => !trial.startsWith("start"));
+  const hasStarted = warnings.every(({ trial }) => parseTrial(trial).kind !== "start");
   const left = leftForTime(result);
   const rest = left === undefined ? "" : `The time ran out, so ${left}. `;
   return `No trial failed: the requests survived ${counted(trials - missed, "fault or race", "faults and races")} at ${pointsText(result)}${but}. ${rest}${hasStarted ? kills : ""}`.trimEnd();

@@ -7,7 +7,7 @@ import {
   unfitIn,
   wordOf,
 } from "../../sim/runs/index.js";
-import { dependenciesOf, hasTrials, isWholeTrial } from "../../sim/scenario/index.js";
+import { dependenciesOf, hasTrials, isWholeTrial, trialOf } from "../../sim/scenario/index.js";
 import { IO_AT_LOAD, loadPlugins, REFUSED, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
 import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
 import { drillReport } from "./drills.js";
@@ -115,7 +115,7 @@ export async function gapsIn(
   const isOfTrials = hasTrials(scenario);
   const limit = isOfTrials ? trials?.limit : undefined;
   // Like a single seed, a part of the trials need not reach everything.
-  const hasAllTrials = isWholeTrial(scenario.workload?.trial) && limit === undefined;
+  const hasAllTrials = isWholeTrial(trialOf(scenario)) && limit === undefined;
   const isComplete = extent === "complete" && (!isOfTrials || hasAllTrials);
   const untested = isComplete ? await propertyGaps(tally) : [];
   if (limit !== undefined) untested.push(limit);

@@ -10,11 +10,11 @@ import { fieldsOf } from "../../core/view/index.js";
 import {
   follows,
   hasRoutes,
-  isDeploy,
   NO_FAULTS,
   purposeOf,
   START,
   startTimeOf,
+  trialOf,
 } from "../scenario/index.js";
 import type { ProgramSetup } from "../simulation/index.js";
 import { Disks, type Overlay } from "./files/index.js";
@@ -63,15 +63,16 @@ export async function prepareStart(
 
 function mayBeWarm({ scenario, seed, plan }: ProgramSetup): boolean {
   const { procfile, workload, programs = [], timeline, hosts } = scenario;
+  const trial = trialOf(scenario);
   return (
     procfile !== undefined &&
     (procfile.start_ms !== undefined ||
       (procfile.migrates === true && follows(scenario, "drills"))) &&
     workload !== undefined &&
     // The trials of steps make one long run, which must see what the first start writes. A command expects no rows of a first run.
-    (workload.trial === undefined ||
-      (workload.steps === undefined && /^(?:all|\d)/.test(workload.trial)) ||
-      (isDeploy(workload.trial) && !hasRoutes(scenario))) &&
+    (trial === undefined ||
+      (workload.steps === undefined && trial.kind === "steps") ||
+      (trial.kind === "upgrade" && !hasRoutes(scenario))) &&
     // Another program would do its work twice.
     hosts.every(({ name }) => name === workload.host || procfile.hosts.includes(name)) &&
     (procfile.services === undefined ||

@@ -12,7 +12,7 @@ import {
 } from "./program-rules.js";
 import type { Scenario } from "./scenario.js";
 import { SPIN_PLACE, SPINS_MAX } from "./spins.js";
-import { TRIAL, TRIAL_EXPECTED } from "./trials.js";
+import { TRIAL, TRIAL_EXPECTED } from "./trial-choice.js";
 import { readDate } from "./values/date.js";
 import { readDuration, writeDuration } from "./values/quantity.js";
 

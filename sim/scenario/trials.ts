@@ -2,30 +2,7 @@
 
 import type { Scenario, Workload } from "./scenario.js";
 import { NO_FAULTS } from "./spec/fault-plan.js";
-
-/** All trials of the steps, one or a range of them; the kills of the first start, in the same way; all routes, one, or one of its findings; or an upgrade. */
-export const TRIAL: RegExp =
-  /^(?:all|start|(?:start:)?[1-9]\d{0,3}(?:-[1-9]\d{0,3})?|routes|deploy(?::killed|:same)?|[A-Z]+ \/.*)$/;
-export const TRIAL_EXPECTED =
-  "a trial as a report prints it, such as 7, 1-7, start:2 or 'POST /orders: race'";
-
-/** The kinds of findings in a route. */
-const ROUTE_KINDS = ["race", "half-done", "wrong-effect"] as const;
-export type RouteKind = (typeof ROUTE_KINDS)[number];
-
-/** Whether a trial is one of recorded requests, and not one of steps. */
-export const isOfRoutes = (trial: string | undefined): boolean =>
-  /^routes$|^[A-Z]/.test(trial ?? "");
-
-/** Whether it leaves none of its kind out. */
-export const isWholeTrial = (trial: string | undefined): boolean =>
-  trial === "all" || trial === "routes";
-
-/** Takes `POST /orders: race` apart. What it lacks is not restricted. */
-export function routeOfTrial(trial: string): { route?: string; kind?: RouteKind | undefined } {
-  const kind = ROUTE_KINDS.find((each) => trial.endsWith(`: ${each}`));
-  return trial === "routes" ? {} : { route: kind ? trial.slice(0, -kind.length - 2) : trial, kind };
-}
+import { isWholeTrial, parseTrial } from "./trial-choice.js";
 
 /** Whether something sends requests that are recorded, and then tried. */
 export const hasRoutes = ({ workload }: Pick<Scenario, "workload">): boolean =>
@@ -33,17 +10,6 @@ export const hasRoutes = ({ workload }: Pick<Scenario, "workload">): boolean =>
 
 /** The most kills of the first start in one run. */
 export const START_KILLS_MAX = 40;
-
-export interface TrialRange {
-  readonly isOfStart: boolean;
-  readonly first: number;
-  readonly last: number;
-}
-
-export function rangeOfTrial(trial: string): TrialRange {
-  const [first, last = first] = trial.match(/\d+/g)?.map(Number) ?? [];
-  return { isOfStart: trial.startsWith("start"), first: first ?? 1, last: last ?? Infinity };
-}
 
 /** The requests of the trials. */
 export interface TrialRequests {
@@ -84,7 +50,8 @@ export function withTrial(scenario: Scenario, trial: string | undefined): Scenar
   const { workload, timeline, rehearsal } = scenario;
   if (trial === undefined || workload === undefined) return scenario;
   // Beside a write the seeds test the rest, and a single trial only repeats a failure.
-  const dropped = isWholeTrial(trial) && workload.trial === trial ? droppedFrom(scenario) : [];
+  const dropped =
+    isWholeTrial(parseTrial(trial)) && workload.trial === trial ? droppedFrom(scenario) : [];
   const { dropped: _, ...requests } = workload;
   const { outageMax, failuresMax } = rehearsal ?? {};
   const limits =

@@ -1,15 +1,10 @@
-/** An application with a next version: which version a host runs, and the trials that drill its upgrade. */
+/** An application with a next version, and which version a host runs. */
 import type { HostState } from "../../core/host/index.js";
 import { dropInOf } from "./actions/index.js";
 import { follows } from "./program-rules.js";
 import { SERVER_UNIT } from "./roles.js";
 import type { Scenario, Workload } from "./scenario.js";
-
-/** The drills of an upgrade, the kills of its migration, and the control in which the first version replaces itself. */
-export const DEPLOY = { drills: "deploy", kills: "deploy:killed", control: "deploy:same" } as const;
-
-export const isDeploy = (trial: string | undefined): boolean =>
-  trial?.startsWith("deploy") === true;
+import { trialOf } from "./trial-choice.js";
 
 export const hasNextVersion = ({ procfile, pods }: Scenario): boolean =>
   (procfile?.next ?? pods?.next) !== undefined;
@@ -24,7 +19,7 @@ export function hasOnlyDeploy({ procfile, pods }: Pick<Scenario, "procfile" | "p
 /** Under older rules, the next version starts in the first checkout. */
 export const hasOwnCheckouts = (scenario: Scenario): boolean =>
   scenario.procfile?.next !== undefined &&
-  (follows(scenario, "own-checkouts") || isDeploy(scenario.workload?.trial));
+  (follows(scenario, "own-checkouts") || trialOf(scenario)?.kind === "upgrade");
 
 /** Whether the server that a host starts now is of the next version. A rollback empties the drop-in. */
 export const runsNext = (scenario: Scenario, host: HostState | undefined): boolean =>

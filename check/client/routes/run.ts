@@ -5,8 +5,9 @@ import { outside } from "../../../sim/programs/runtime/index.js";
 import type { AuditResult, RouteResult, TrialFinding } from "../../../sim/runs/index.js";
 import {
   dependenciesOf,
+  parseTrial,
   purposeOf,
-  routeOfTrial,
+  type RouteKind,
   startTimeOf,
 } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
@@ -91,7 +92,8 @@ export async function runRoutes(client: Client, lives: Lives): Promise<AuditResu
 export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promise<AuditResult> {
   const { client, stores } = bench;
   const { share = { index: 0, count: 1 } } = purposeOf(client.workload, "trials") ?? {};
-  const chosen = routeOfTrial(client.workload.trial ?? "").route;
+  const trial = parseTrial(client.workload.trial);
+  const { route: chosen, finding } = trial?.kind === "routes" ? trial : {};
   await stores.open(servers);
   if (stores.isEmpty) {
     const [refusal] = [...stores.refusals].map(
@@ -125,7 +127,7 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
       }),
     )
     .filter(({ position }) => position % share.count === share.index);
-  const limit = await tryInTurns(bench, steps, tried);
+  const limit = await tryInTurns(bench, steps, tried, finding);
   const findings = await afterHealing(bench, tried);
   const sum = (name: "trials" | "missed" | "unrepeated"): number =>
     tried.reduce((total, each) => total + each[name], 0);
@@ -149,10 +151,10 @@ async function tryInTurns(
   bench: Bench,
   all: readonly Step[],
   routes: readonly Tried[],
+  chosen: RouteKind | undefined,
 ): Promise<string | undefined> {
   const { workload, hide } = bench.client;
   const { deadlineMs = Infinity } = purposeOf(workload, "trials") ?? {};
-  const { kind: chosen } = routeOfTrial(workload.trial ?? "");
   const keepTime = (): void => {
     if (outside(() => Date.now()) > deadlineMs) throw new OutOfTime();
   };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../core/kernel/index.js";
-import { rangeOfTrial } from "../../../sim/scenario/index.js";
+import { parseTrial } from "../../../sim/scenario/index.js";
 import { pointOf } from "../testing/points.js";
 import { A, replyOf, scriptedClient } from "../testing/scripted.js";
 import { Driver } from "./driver.js";
@@ -48,7 +48,7 @@ async function started({
   };
   void client.sleep(migratesAt * SECOND).then(start);
   const result = await finish(
-    killFirstStarts(driver, lives as never, rangeOfTrial(trial), () => isOverdue),
+    killFirstStarts(driver, lives as never, Object(parseTrial(trial)).range, () => isOverdue),
   );
   return { ...result, killedAt };
 }

@@ -5,8 +5,8 @@ import { outside } from "../../../sim/programs/runtime/index.js";
 import type { AuditResult, TrialsResult } from "../../../sim/runs/index.js";
 import {
   purposeOf,
-  rangeOfTrial,
   startTimeOf,
+  type TrialChoice,
   type TrialRange,
   trialRequestsOf,
 } from "../../../sim/scenario/index.js";
@@ -41,15 +41,18 @@ export const NOTHING: TrialsResult = {
 const NO_POINTS =
   "the steps cause no statement to another host and no change of a file, so nothing could be struck. Give each database or mock its own Procfile entry, reach it by TCP, and leave its port out of --ports";
 
-export async function runTrials(client: Client, lives: Lives): Promise<AuditResult> {
-  const { trial = "all", purpose } = client.workload;
+export async function runTrials(
+  client: Client,
+  lives: Lives,
+  { kind, range }: Extract<TrialChoice, { kind: "steps" | "start" }>,
+): Promise<AuditResult> {
+  const { purpose } = client.workload;
   const { deadlineMs = Infinity } = purposeOf(client.workload, "trials") ?? {};
   const driver = new Driver(client, new Wire(client), trialRequestsOf(client.workload));
   // Only a check has a deadline. It prints the numbers of the trials that have run, so its commands repeat without one.
   const isOverdue = (): boolean => outside(() => Date.now()) > deadlineMs;
-  const range = rangeOfTrial(trial);
   try {
-    return await (range.isOfStart && purpose?.kind !== "first-run"
+    return await (kind === "start" && purpose?.kind !== "first-run"
       ? tryStart(driver, lives, range, isOverdue)
       : trySteps(driver, lives, range, isOverdue));
   } catch (error) {

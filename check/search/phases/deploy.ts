@@ -3,11 +3,12 @@
 import type { Runner, Subject, TrialFinding } from "../../../sim/runs/index.js";
 import {
   DEPLOY,
+  hasAllRoutes,
   hasNextVersion,
   hasOnlyDeploy,
   hasOwnCheckouts,
-  isDeploy,
   type Scenario,
+  trialOf,
 } from "../../../sim/scenario/index.js";
 import type { CheckLimits, Trials } from "./state.js";
 import { runOf, withoutAccepted } from "./trials.js";
@@ -16,7 +17,8 @@ import { runOf, withoutAccepted } from "./trials.js";
 export function hasDeploy(scenario: Scenario, mayDrill: boolean): boolean {
   const { workload, rehearsal } = scenario;
   if (workload === undefined || !hasNextVersion(scenario)) return false;
-  if (workload.trial !== undefined && workload.trial !== "routes") return isDeploy(workload.trial);
+  const trial = trialOf(scenario);
+  if (trial !== undefined && !hasAllRoutes(trial)) return trial.kind === "upgrade";
   return (
     hasOnlyDeploy(scenario) || (mayDrill && rehearsal === undefined && hasOwnCheckouts(scenario))
   );
@@ -30,13 +32,14 @@ export async function runDeploy(
   _time: unknown,
   takesAccepted: (finding: TrialFinding) => boolean,
 ): Promise<Trials> {
-  const { trial = "" } = given.scenario.workload ?? {};
+  const trial = trialOf(given.scenario);
+  const isChosen = trial?.kind === "upgrade";
   const run = runOf(runner, given, limits);
   limits.onTrials?.("replacing the old version by the new one");
-  const all = await run(isDeploy(trial) ? trial : DEPLOY.drills);
+  const all = await run(DEPLOY[isChosen ? trial.part : "drills"]);
   const { result } = all;
   const [failure] = result?.failures ?? [];
-  if (result === undefined || all.limit !== undefined || isDeploy(trial))
+  if (result === undefined || all.limit !== undefined || isChosen)
     return withoutAccepted(all, takesAccepted);
   if (failure?.isOfStep && result.trials === 1) {
     limits.onTrials?.("replacing the old version by itself");

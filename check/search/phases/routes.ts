@@ -1,7 +1,7 @@
 /** Runs the trials of recorded requests. Each worker makes the same recording, and then tries its share of the routes. */
 
 import type { Runner, Subject, TrialFinding, TrialsResult } from "../../../sim/runs/index.js";
-import { hasTrials, isOfRoutes, isWholeTrial } from "../../../sim/scenario/index.js";
+import { hasAllRoutes, hasTrials, parseTrial } from "../../../sim/scenario/index.js";
 import type { CheckLimits, Trials } from "./state.js";
 import {
   FOUND_WRITE_TIME_MS,
@@ -63,8 +63,9 @@ export async function runRoutes(
 ): Promise<Trials | undefined> {
   const { hasUsualTime, exploration, onTrials } = limits;
   const { trial } = given.scenario.workload ?? {};
-  const chosen = trial !== undefined && isOfRoutes(trial) ? trial : "routes";
-  const ofChosen = hasUsualTime || !isWholeTrial(chosen) ? undefined : limits.timeMs;
+  const chosen = trial !== undefined && parseTrial(trial).kind === "routes" ? trial : "routes";
+  const isWhole = hasAllRoutes(parseTrial(chosen));
+  const ofChosen = hasUsualTime || !isWhole ? undefined : limits.timeMs;
   const timeMs = areRoutesChosen(given) ? ofChosen : (limits.timeMs ?? FOUND_WRITE_TIME_MS);
   const deadline =
     timeMs === undefined
@@ -75,7 +76,7 @@ export async function runRoutes(
             Date.now() + runMs + Math.min(timeMs, LEAST_TIME_MS),
           ),
         };
-  const count = isWholeTrial(chosen) ? Math.min(runner.size, SHARES_MAX) : 1;
+  const count = isWhole ? Math.min(runner.size, SHARES_MAX) : 1;
   const suppliablePorts = hasTrials(given.scenario) ? exploration?.suppliablePorts : undefined;
   const run = runOf(runner, given, limits);
   onTrials?.("recording the requests, and trying each route");

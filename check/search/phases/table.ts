@@ -11,11 +11,12 @@ import {
   type TrialFinding,
 } from "../../../sim/runs/index.js";
 import {
+  hasAllSteps,
   hasOnlyDeploy,
   hasRoutes,
   hasTrials,
-  isOfRoutes,
   NO_FAULTS,
+  trialOf,
   withMaxWrites,
 } from "../../../sim/scenario/index.js";
 import { Accepted } from "./accepted.js";
@@ -215,10 +216,11 @@ async function drillUpgrade(check: Check): ReturnType<Phase> {
 async function tryRoutes(check: Check): ReturnType<Phase> {
   const { limits } = check;
   const [given] = limits.hasOneSubject ? check.subjects : [];
-  const { trial } = given?.scenario.workload ?? {};
-  const isDue = trial === undefined ? limits.sweeps : trial === "all" || isOfRoutes(trial);
+  const trial = given && trialOf(given.scenario);
+  const hasOnlyRoutes = trial?.kind === "routes";
+  const isDue = trial === undefined ? limits.sweeps : hasAllSteps(trial) || hasOnlyRoutes;
   if (given === undefined || !hasRoutes(given.scenario) || !isDue) return undefined;
-  const way = { isAll: isOfRoutes(trial), isChosen: areRoutesChosen(given) };
+  const way = { isAll: hasOnlyRoutes, isChosen: areRoutesChosen(given) };
   return tryRequests(check, given, { ...way, run: runRoutes, keptAs: "routes" });
 }
 

@@ -12,13 +12,15 @@ import {
   WORKS_WITHOUT_FAULTS,
 } from "../../../sim/runs/index.js";
 import {
+  hasAllSteps,
   hasCommands,
   hasTrials,
   isWholeTrial,
   migratesAtStart,
   NO_FAULTS,
-  rangeOfTrial,
+  parseTrial,
   type Scenario,
+  trialOf,
   type Workload,
   withTrial,
 } from "../../../sim/scenario/index.js";
@@ -55,10 +57,11 @@ export function whyNoTrials(
 }
 
 /** The real time for the trials, from the beginning of the check. Only `--for` limits those that the user has chosen. */
-function timeMsOf({ workload }: Scenario, { timeMs, hasUsualTime }: CheckLimits): number {
-  const { trial, steps } = workload ?? {};
-  if (trial === undefined && steps === undefined) return timeMs ?? FOUND_WRITE_TIME_MS;
-  if (hasUsualTime || (trial !== undefined && trial !== "all")) return Infinity;
+function timeMsOf(scenario: Scenario, { timeMs, hasUsualTime }: CheckLimits): number {
+  const trial = trialOf(scenario);
+  if (trial === undefined && scenario.workload?.steps === undefined)
+    return timeMs ?? FOUND_WRITE_TIME_MS;
+  if (hasUsualTime || (trial !== undefined && !hasAllSteps(trial))) return Infinity;
   return timeMs ?? Infinity;
 }
 
@@ -78,7 +81,7 @@ export const runOf =
       verdict: unlessLimited(verdict, scenario),
       result: trialsIn(verdict.audit),
       limit: limitIn(verdict.audit),
-      dropsSweep: wholeSweep && isWholeTrial(given.scenario.workload?.trial),
+      dropsSweep: wholeSweep && isWholeTrial(trialOf(given.scenario)),
     };
   };
 
@@ -108,10 +111,11 @@ export async function runTrials(
       limit: "the check had no time left; give more with --for",
     };
   const suppliablePorts = hasTrials(given.scenario) ? exploration?.suppliablePorts : undefined;
-  const skipsHealing = chosen === "all" && !keepsGoing;
+  const isWhole = hasAllSteps(parseTrial(chosen));
+  const skipsHealing = isWhole && !keepsGoing;
   limits.onTrials?.("interrupting each statement of the requests");
   let all = await run(chosen, { purpose: { ...purpose, skipsHealing }, suppliablePorts });
-  if (chosen !== "all") return all;
+  if (!isWhole) return all;
   if (all.verdict.first?.trial !== undefined) {
     const alone = (await withoutFaults(all, run, limits)) ?? (await failingAlone(all, run, limits));
     if (alone !== null) return alone;
@@ -201,9 +205,13 @@ async function failingAlone(
 ): Promise<Trials | null> {
   const [failure, ...further] = result?.failures ?? [];
   if (result === undefined || failure === undefined) return null;
-  const { isOfStart, first, last } = rangeOfTrial(failure.trial);
+  const failed = parseTrial(failure.trial);
+  if (failed.kind !== "steps" && failed.kind !== "start")
+    throw new Error(`a run of steps has failed in the trial ${failure.trial}`);
+  const { first, last } = failed.range;
+  const prefix = failed.kind === "start" ? "start:" : "";
   const length = Math.min(SINGLE_KILLS_MAX, last - first + 1);
-  for (const trial of Array.from({ length }, (_, i) => `${isOfStart ? "start:" : ""}${last - i}`)) {
+  for (const trial of Array.from({ length }, (_, i) => `${prefix}${last - i}`)) {
     onTrials?.(`running trial ${trial} alone`);
     const alone = await withNodeLines(await run(trial), trial, run);
     const [own] = alone.result?.failures ?? [];

@@ -1,5 +1,5 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { follows, runsGoTests } from "../../scenario/index.js";
+import { follows, runsGoTests, trialOf } from "../../scenario/index.js";
 import {
   type RunObserver,
   type Simulation,
@@ -26,6 +26,7 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   if (scenario.programs === undefined) return [];
   if (runsGoTests(scenario)) return [new GoTests()];
   const audits = scenario.workload ? new Audits(scenario.workload.onlyReads === true) : null;
+  const trial = trialOf(scenario);
   return [
     follows(scenario, "sdk-assertions") ? new Assertions() : new PrintedAssertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
@@ -33,7 +34,7 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
       ? [new Crashes(scenario.allowUntested ?? [], follows(scenario, "corruption-is-never-meant"))]
       : []),
     // The client judges a start that it has killed, and may only warn of it. It also judges the starts of an upgrade.
-    ...(/^(?:start|deploy)/.test(scenario.workload?.trial ?? "")
+    ...(trial?.kind === "start" || trial?.kind === "upgrade"
       ? []
       : [scenario.pods ? new PodsJudge() : new StaysDown(scenario)]),
     ...(scenario.rehearsal ? [new Rollouts(scenario, seed, audits)] : []),

@@ -2,7 +2,7 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Client } from "./client.js";
 import type { ChangeKind, Exchange } from "./exchange.js";
-import { circumstancesOf, Forms } from "./forms.js";
+import { circumstancesOf, Forms, reportsFailure } from "./forms.js";
 import { shows } from "./protocols.js";
 
 const CHANGED_ONE_IN = 4;
@@ -23,9 +23,12 @@ export class Changes {
   consider(write: Exchange): void {
     const { client } = this;
     const kinds = client.changeKinds;
-    if (kinds.length === 0) return;
-    const kind = kinds[client.below(kinds.length * CHANGED_ONE_IN)];
-    if (kind === undefined || client.now >= this.until()) return;
+    const kind =
+      kinds.length === 0 ? undefined : kinds[client.below(kinds.length * CHANGED_ONE_IN)];
+    if (kind === undefined || client.now >= this.until()) {
+      if (!reportsFailure(write)) client.firstUnchangedWrite ??= write;
+      return;
+    }
     const delay = client.below(Math.min(DELAY_MAX, this.until() - client.now));
     this.#pending.push(client.sleep(delay).then(() => this.#change(kind, write)));
   }

@@ -52,6 +52,8 @@ export class Client implements Sender {
   readonly latestWrites = new Map<string, Exchange>();
   /** The first one that any host has confirmed. */
   firstWrite: Exchange | null = null;
+  /** The first confirmed write that gets no update or delete, so that every later read must show its value. */
+  firstUnchangedWrite: Exchange | null = null;
   /** Undefined without manifests. */
   readonly pods: Pods | undefined;
   /** When the servers should have started. Pods say so themselves. */

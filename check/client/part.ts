@@ -20,11 +20,10 @@ import { Lives } from "./lives.js";
 import { ClientModule, describeError } from "./module.js";
 import { firstReads } from "./only-reads.js";
 import { Operator } from "./operator.js";
+import { whyReadIsPaged } from "./paged-read.js";
 import { awaitPods } from "./pods.js";
-import { isEvasive, shows } from "./protocols.js";
 import { Replicas } from "./replicas.js";
 import { RolloutClient } from "./rollout.js";
-import { valuesIn } from "./room.js";
 import { runRoutes } from "./routes/index.js";
 import { writeUntil } from "./traffic.js";
 import { runTrials } from "./trials/index.js";
@@ -37,8 +36,6 @@ const CALM_MIN: Micros = 15 * SECOND;
 const AFTER_RECOVERY: Micros = 4 * SECOND;
 /** After a slow start, the client writes so long before the first fault. */
 const LEAD: Micros = 8 * SECOND;
-/** From the last read before the faults to the first of them. Writes must follow it, because a read may make the latest one durable. */
-const LAST_LOOK: Micros = SECOND;
 
 export const client: Part = {
   begin(run) {
@@ -142,7 +139,7 @@ async function writeAndAudit(
   const replicas = new Replicas(own);
   if (follows(scenario, "replicas-catch-up")) void replicas.watch(calmFrom);
   const isShort = own.workload.auditAt !== undefined && follows(scenario, "drills");
-  const unshown = isShort && own.access.hasReplies ? missBefore(own, firstFault) : null;
+  const paged = isShort && own.access.hasReplies ? whyReadIsPaged(own, firstFault) : null;
   const usualEnd = Math.min(calmFrom, duration - CALM_MIN);
   if (operator?.isActive) void operator.work(usualEnd);
   // A service has minutes to recover from a failover, but one that has recovered need not be asked for so long.
@@ -169,7 +166,7 @@ async function writeAndAudit(
   const audit = newAudit();
   const audited = await audit.run(duration - SECOND, () => isShort && watch?.awaitsServer === true);
   const outage = audited.outcome === "unavailable" ? watch?.cause : undefined;
-  const found = unlessExcused({ ...audited, ...(outage && { outage }) }, lives, await unshown);
+  const found = unlessExcused({ ...audited, ...(outage && { outage }) }, lives, await paged);
   const result =
     found.outcome === "kept" || found.outcome === "unknown"
       ? await replicas.awaitLaggards(audit.laggards, found, (end) => newAudit().run(end))
@@ -192,17 +189,6 @@ async function nextConfirmed(own: Client, until: Micros): Promise<Micros | undef
     }
   }
   return undefined;
-}
-
-/** Reads the first write just before the first fault. Says so if the read lacks that write, as the last page of a forum does. */
-async function missBefore(own: Client, firstFault: Micros): Promise<string | null> {
-  await own.sleep(firstFault - LAST_LOOK - own.now);
-  const write = own.firstWrite;
-  if (write === null || own.now - write.at < SECOND) return null;
-  const read = await own.read(write.server, write);
-  const isClear = read.at < firstFault && read.outcome === "ok" && !isEvasive(read);
-  if (!isClear || shows(read, write.value) || valuesIn(read) === 0) return null;
-  return `"${own.hide(read.request)}" lacked a write even before the fault; read one entry at a time`;
 }
 
 /** Leaves a run undecided if its failure is not that of the user's servers, or not that of a fault. */

@@ -77,6 +77,7 @@ export function scriptedClient(script: ClientScript = {}) {
     access: { hasReplies: true, has: (kind: string) => kind in workload },
     excuses: new Excuses(),
     latestWrites: new Map(),
+    firstUnchangedWrite: null,
     hide: (text: string) => text,
     async write(server: Server): Promise<Exchange> {
       return { ...writeOf(++writes, server, script.write?.(server, run.at / SECOND)), at: run.at };

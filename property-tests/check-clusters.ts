@@ -8,7 +8,6 @@ import {
 import { counted, printable } from "../core/view/index.js";
 import type { FaultPlan, Scenario } from "../sim/index.js";
 import type { Tested } from "../sim/runs/index.js";
-import { NEWEST_RULES } from "../sim/scenario/index.js";
 
 /** Options of `checkClusters`. */
 export interface CheckClustersOptions
@@ -41,7 +40,7 @@ export async function checkClusters<Value>(
   const { numRuns = global.numRuns ?? 100, seed = global.seed ?? 1, faults, ...each } = options;
   const mistake = mistakeIn(values, build, { ...options, numRuns });
   if (mistake !== null) throw new TypeError(`checkClusters: ${mistake}`);
-  const series = new ClusterSeries({ ...each, rules: each.rules ?? NEWEST_RULES });
+  const series = new ClusterSeries(each);
   const search = new Search(series, build, faults);
   const seeds = fc.noShrink(fc.noBias(fc.nat()));
   const property = fc.asyncProperty(values, seeds, (value, from) => search.holds(value, from));

@@ -100,9 +100,7 @@ test("any options, written as words and read again, are the same value", () => {
         ...wordsOf(OTHERS, options),
         ...wordsOfChoices(choices),
       ];
-      // One seed follows rules 2 anyway, so a reproduction leaves them out.
-      const rules = choices.rules === 2 && choices.date === undefined ? { rules: 2 } : {};
-      expect({ ...read(words), ...rules }).toEqual(options);
+      expect(read(words)).toEqual(options);
     }),
     { numRuns: 500 },
   );

@@ -2,13 +2,7 @@
 
 import type { Command } from "commander";
 import type { Cluster, ProgramOptions, Settings } from "../../check/cluster/index.js";
-import {
-  concealRequest,
-  mapRequests,
-  type ProgramRules,
-  type Scenario,
-  secretsOf,
-} from "../../sim/scenario/index.js";
+import { concealRequest, mapRequests, type Scenario, secretsOf } from "../../sim/scenario/index.js";
 import {
   addOptions,
   longOf,
@@ -60,8 +54,6 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
   readonly findsLogin?: boolean;
   /** Whether the check of a folder has found no write, so that it only tries the routes. */
   readonly hasOnlyRoutes?: boolean;
-  /** Later rules, of which only the corrections hold. */
-  readonly corrections?: ProgramRules | undefined;
   /** Whether the check of a folder has added `prepare` after a table was missing. */
   readonly hasGuessedPrepare?: true;
   readonly optionsFile?: string | undefined;

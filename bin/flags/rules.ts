@@ -1,52 +1,18 @@
 /** With `--rules` and `--date`, a printed command keeps its meaning in later versions and on later days. */
 import {
-  DEPLOY,
   fieldsOfChoices,
   follows,
-  isDeploy,
   NEWEST_RULES,
   nextMidnight,
-  RULES_OF_0_6,
-  rulesFor,
+  OLDEST_RULES,
   type Scenario,
 } from "../../sim/scenario/index.js";
-import { hasClient, hasOnlyDrills, type Options, onlyReads, wantsRegisters } from "./options.js";
-
-/** No saved command of 0.5.0 has one of these. */
-function needsVersion06(options: Options): boolean {
-  const { databases, prepare, overrides, maxWrites, steps, trial, limits, manifests } = options;
-  const given =
-    databases ??
-    prepare ??
-    overrides ??
-    maxWrites ??
-    steps ??
-    trial ??
-    manifests ??
-    options.butane ??
-    limits?.failures;
-  return given !== undefined || onlyReads(options);
-}
-
-/** Nor has one of 0.6.0 one of these. */
-const needsVersion07 = ({
-  namespaces,
-  durations,
-  filesDir,
-  api,
-  tests,
-  openapi,
-}: Options): boolean =>
-  (namespaces ?? durations ?? filesDir ?? api ?? tests ?? openapi) !== undefined;
+import { hasClient, type Options, wantsRegisters } from "./options.js";
+import type { PlanFlags } from "./scenario.js";
 
 /** Fills in the rules, and the options whose defaults depend on them. */
 export function withRuleDefaults<Given extends Options>(options: Given, isSearch: boolean): Given {
-  const implied = !isSearch && needsVersion06(options) ? RULES_OF_0_6 : rulesFor(options, isSearch);
-  const rules =
-    options.rules ??
-    (needsVersion07(options) || hasOnlyDrills(options) || isDeploy(options.trial)
-      ? NEWEST_RULES
-      : implied);
+  const rules = options.rules ?? NEWEST_RULES;
   const isThorough = isSearch || follows({ programRules: rules }, "runs-as-in-a-search");
   return {
     ...(isThorough && wantsRegisters(options) && hasClient(options) && { reads: "everywhere" }),
@@ -56,30 +22,19 @@ export function withRuleDefaults<Given extends Options>(options: Given, isSearch
   };
 }
 
-/** {@link withRuleDefaults} for `run`, which prints no command that would have to name the corrections. */
-export function withRulesOfRun<Given extends Options & { readonly optionsFile?: unknown }>(
-  typed: Given,
-): Given {
-  // `run` has taken an options file since 0.6.0.
-  const ofFile = typed.optionsFile === undefined ? {} : { rules: RULES_OF_0_6 };
-  const implied = hasOnlyDrills(typed) ? { trial: DEPLOY.drills } : ofFile;
-  const flags = withRuleDefaults({ ...implied, ...typed }, false);
-  const isCorrected = typed.rules === undefined && flags.rules === RULES_OF_0_6;
-  return isCorrected ? { ...flags, corrections: NEWEST_RULES } : flags;
+/** What a command that names one run says on standard error, if it has got a day without asking for it. */
+export function noteOnDate(typed: Options, { programs, date }: Scenario): string | null {
+  if (programs === undefined || typed.date !== undefined || date !== nextMidnight()) return null;
+  return `note: to repeat this run on another day, add --date ${fieldsOfChoices({ date }).date}`;
 }
 
-/** What a command that names one run says on standard error, if it has got older rules or a day without asking for them. */
-export function noteOnRules(typed: Options, scenario: Scenario): string | null {
-  const { programs, programRules, date } = scenario;
-  if (programs === undefined) return null;
-  const notes: string[] = [];
-  if (typed.rules === undefined && programRules !== NEWEST_RULES)
-    notes.push(
-      `note: one seed follows --rules ${programRules}, so that saved commands repeat; a search follows --rules ${NEWEST_RULES}`,
-    );
-  if (typed.date === undefined && date === nextMidnight())
-    notes.push(
-      `note: to repeat this run on another day, add --date ${fieldsOfChoices({ date }).date}`,
-    );
-  return notes.length === 0 ? null : notes.join("\n");
+/**
+ * What a run that has passed says if it may be a saved command. Earlier versions printed commands that name their faults but no
+ * rules. Such a command can miss its failure under newer rules, which must not look like a fix.
+ */
+export function noteOnSavedCommand(typed: Options & PlanFlags, scenario: Scenario): string | null {
+  if (scenario.programs === undefined || (typed.rules ?? typed.date) !== undefined) return null;
+  const namesFaults = typed.faultPlan !== undefined || /\d/.test(typed.faults ?? "");
+  if (!namesFaults) return null;
+  return `note: if an earlier version of Orrery has printed this command, add --rules ${OLDEST_RULES} to repeat its run exactly`;
 }

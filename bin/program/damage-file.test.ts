@@ -21,7 +21,7 @@ async function run(flags: string[], ...faults: object[]) {
     host: "a",
     ...fault,
   }));
-  const words = ["--overwrite", "--out", at("run.orlog"), "--rules", "3"];
+  const words = ["--overwrite", "--out", at("run.orlog")];
   const result = await orrery(
     "run",
     "-q",

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { cluster } from "../../check/cluster/index.js";
-import { withRuleDefaults } from "../flags/rules.js";
 import { scratch } from "../testing/program.js";
 import { orreryIn } from "../testing/reused.js";
 
@@ -41,42 +40,51 @@ test("a search has the newest rules and lives today, and its command names both"
 });
 
 test.each([
-  ["", 2, "2017-03-01", true],
-  ["--rules 2", 2, "2017-03-01", false],
-  ["--date 2031-02-03", 3, "2031-02-03", true],
-  ["--rules 4 --date 2031-02-03", 4, "2031-02-03", false],
-  ["--rules 2 --date 2031-02-03", 2, "2031-02-03", false],
-])("run %s has rules %i on %s", async (options, rules, day, hasNote) => {
-  const words = options.split(" ").filter(Boolean);
-  const { err } = await orrery("run", "--out", "run.orlog", "--overwrite", ...words);
+  ["--date 2031-02-03", 4, "2031-02-03"],
+  ["--rules 2", 2, "2017-03-01"],
+  ["--rules 3 --date 2031-02-03", 3, "2031-02-03"],
+])("run %s has rules %i on %s", async (options, rules, day) => {
+  const { err } = await orrery("run", "--out", "run.orlog", "--overwrite", ...options.split(" "));
   expect(stored("run.orlog")).toEqual({ rules, day });
-  expect(err.includes(`note: one seed follows --rules ${rules}`)).toBe(hasNote);
-});
-
-test("a run with an options file keeps the rules of 0.6.0", async () => {
-  await orrery("run", "--options", file("orrery.yaml", "copies: 1"), "--out", "options.orlog");
-  expect(stored("options.orlog").rules).toBe(3);
+  expect(err).not.toContain("note:");
 });
 
 test.each([
-  [{ prepare: "true" }, false, 3],
-  [{ prepare: "true" }, true, 4],
-  [{ trial: "27" }, true, 3],
-  [{ trial: "all" }, true, 4],
-  [{ trial: "27", rules: 4 }, false, 4],
-] as const)("%o, as a search: %s, has rules %i", (options, isSearch, rules) => {
-  expect(withRuleDefaults(options, isSearch)).toMatchObject({ rules });
+  ["a run", []],
+  ["a run with an options file", ["--options", file("orrery.yaml", "copies: 1")]],
+])("%s has the newest rules, lives today, and says how to repeat it", async (_, options) => {
+  const { err } = await orrery("run", "--out", "run.orlog", "--overwrite", ...options);
+  const day = /another day, add --date (\S+)/.exec(err)?.[1];
+  expect(isSoon(day)).toBe(true);
+  expect(stored("run.orlog")).toEqual({ rules: 4, day });
 });
 
-test("a run that lives today says how to repeat it on another day", async () => {
-  const { err } = await orrery("run", "--rules", "3");
-  expect(isSoon(/another day, add --date (\S+)/.exec(err)?.[1])).toBe(true);
+test("a scenario file with programs has the newest rules", async () => {
+  const subject = cluster({ etcd: false, faults: "none", duration: "5s" }).program(
+    "app.service",
+    app,
+  );
+  file("own.yaml", String(subject).replace(/^"programs": .*$/m, '"programs": ["app.mjs"],'));
+  await orreryIn(folder, "run", "own.yaml", "--out", "own.orlog");
+  expect(stored("own.orlog").rules).toBe(4);
 });
 
-test("a check of one seed keeps the rules of a saved command, and says so", async () => {
-  const { out, err } = await orrery("check", "--seeds", "1");
-  expect(out).not.toMatch(/--rules|--date/);
-  expect(err).toContain("note: one seed follows --rules 2");
+test.each([
+  [[], /--rules 4 --date/],
+  [["--rules", "2"], /--rules 2\n/],
+])("a check of one seed with %j prints a command with %s", async (options, words) => {
+  expect((await orrery("check", "--seeds", "1", ...options)).out).toMatch(words);
+});
+
+test.each([
+  ["--faults 0", true],
+  ["--faults 0 --rules 4", false],
+  ["--faults 0 --properties fails.mjs", false],
+  ["--seed 2", false],
+])("a run with %s says that a saved command may need older rules: %s", async (options, says) => {
+  const words = `run --program app.mjs --no-etcd ${options}`.split(" ");
+  const { err } = await orreryIn(folder, ...words);
+  expect(err.includes("add --rules 2 to repeat its run exactly")).toBe(says);
 });
 
 test("a kept failure has its own rules and day, also one that names none", async () => {
@@ -101,13 +109,13 @@ test.each([
   });
 });
 
-test("a test names its rules and its day, unless it repeats a saved seed", async () => {
+test("a test names its rules and its day", async () => {
   const subject = cluster({ etcd: false, faults: "none", duration: "20s" })
     .program("app.service", app, { copies: 1 })
     .never("tells the day", (now) => now.said("day").length > 0);
   const messageOf = (options: object) => subject.check(options).catch((error) => error.message);
   expect(isSoon(/rules: 4, date: "(.*?)"/.exec(await messageOf({ seeds: 2 }))?.[1])).toBe(true);
-  expect(await messageOf({ seed: 1 })).toContain(".check({ seed: 1 })");
+  expect(await messageOf({ seed: 1 })).toContain(".check({ seed: 1, rules: 4, date: ");
   expect(await messageOf({ seed: 1, date: "2031-02-03" })).toContain('day "2031-02-03"');
   expect(await messageOf({ rules: 1 })).toBe("rules: found 1, expected 2 to 4");
 });

@@ -23,7 +23,7 @@ const withReplica = (traits: string, ...flags: string[]) =>
   );
 
 test("a replica that serves old data for good fails the run, and its log repeats", async () => {
-  const { code, out } = await withReplica("9999", "--rules", "3");
+  const { code, out } = await withReplica("9999");
   expect([code, out]).toEqual([1, expect.stringMatching(/^second never caught up.* 5 m /)]);
   expect((await orrery("verify", at("run.orlog"))).code).toBe(0);
 });
@@ -34,27 +34,25 @@ test.each([
 ])("a deposed leader that %s its writes when it catches up gives %i", async (trait, code, text) => {
   cpSync(new URL("deposed.mjs", REPLICA), at("deposed.mjs"));
   const lines = ["first", "second"].map((name) => `${name}: node deposed.mjs ${trait}`);
-  const result = await run(lines, "5000,5100", "--faults", "none", "--rules", "3");
+  const result = await run(lines, "5000,5100", "--faults", "none");
   expect([result.code, result.out]).toEqual([code, expect.stringMatching(text)]);
 });
 
 test.each([
-  ["catches up late", "120", ["--rules", "3"]],
-  ["refuses reads", "9999 refuses", ["--rules", "3"]],
-  ["never followed", "9999 spare", ["--rules", "3"]],
-  ["is allowed", "9999", ["--rules", "3", "--allow-untested", "second"]],
-  ["is in a saved command", "9999", []],
+  ["catches up late", "120", []],
+  ["refuses reads", "9999 refuses", []],
+  ["never followed", "9999 spare", []],
+  ["is allowed", "9999", ["--allow-untested", "second"]],
 ])("a server that %s passes", async (_, traits, flags) => {
   expect((await withReplica(traits, ...flags)).code).toBe(0);
   expect((await warmOrrery("verify", at("run.orlog"))).code).toBe(0);
 });
 
-test("process.abort fails a run with its line, except in a saved command", async () => {
+test("process.abort fails a run with its line", async () => {
   file("abort.mjs", 'import "./replica.mjs";\nsetTimeout(() => process.abort(), 45_000);');
   const lines = ["first: node abort.mjs"];
-  const { out } = await run(lines, "5000", "--faults", "none", "--rules", "3");
+  const { out } = await run(lines, "5000", "--faults", "none");
   expect(out).toMatch(/^first crashed with SIGABRT at abort.mjs:2/);
-  expect((await run(lines, "5000", "--faults", "none")).code).toBe(0);
 });
 
 test.each([

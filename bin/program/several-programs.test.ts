@@ -112,7 +112,7 @@ test("any file name gives hosts of their own, and a replaced option gets a warni
     "--out",
     log,
   );
-  expect(err.replace(/^note: one seed.*\n/m, "")).toBe(
+  expect(err.replace(/^note: to repeat.*\n/m, "")).toBe(
     "warning: --copies takes one value, so '1' replaces '2'\n",
   );
   expect(hostsIn(log).join(" ")).toBe(

@@ -58,13 +58,13 @@ test.each([
   [["refuses forgets"], HTTP, /was lost.*although the write got "200 vq/s],
   [["defers"], HTTP, /^audited 1 "PUT .* got "202"/],
   [["limits"], HTTP, /^audited 0 the client hit a rate limit.*429/],
-  [["limits"], { ...HTTP, read: "GET /page" }, /without faults, the client hits a rate limit/],
+  [["limits"], { ...HTTP, read: "GET /page" }, /^audited 1$/],
   [["hangs"], HTTP, /^no new write .*no reply within 5 s/],
   [["hangs", ""], PAIR, /^etcd, which alone may have .* did not reply/],
   [["deaf", ""], PAIR, /^a server did not listen again/],
   [[""], { ...HTTP, ports: [5050] }, /no server listens on port 5050.*open ports: etcd:5000/s],
   [[""], { ...HTTP, read: "GET /v1/{key}" }, /no write could be read back.*"GET .v1.* got "404"/s],
-  [[""], { ...HTTP, read: "GET /page" }, /has no pages/],
+  [[""], { ...HTTP, read: "GET /page" }, /^audited 1$/],
   [["", "strays"], PAIR, /second has not joined.*dialled port 5555/s],
 ])("the servers %j with %j give %s", async (traits, workload, outcome) => {
   expect(

@@ -2,7 +2,7 @@ import { chmodSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { Pool, type Runner } from "../../sim/runs/index.js";
-import { dependenciesOf, isBatch, withRules } from "../../sim/scenario/index.js";
+import { dependenciesOf, isBatch } from "../../sim/scenario/index.js";
 import { type CheckLimits, faultsFor, runCheck } from "../search/index.js";
 import { cluster } from "./index.js";
 
@@ -164,15 +164,14 @@ test("a check that begins again after a spin goes on with its sweep", async () =
   expect(row?.sweep).toMatchObject({ runs: 4, faults: 8 });
 });
 
-test("the scenario of a cluster has a dependency only under the rules that spare it", () => {
+test("the scenario of a cluster names its dependency", () => {
   file("app.mjs", SERVER);
   file("redis-server", "#!/bin/sh\n");
   chmodSync(at("redis-server"), 0o755);
   const { scenario } = cluster({ etcd: false })
     .procfile(file("Procfile.two", "web: node app.mjs\ndb: ./redis-server\n"))
     .workload({ ports: [8000], write: "PUT /{key} {value}", read: "GET /{key}" });
-  expect(dependenciesOf(scenario)).toEqual([]);
-  expect(dependenciesOf(withRules(scenario, { rules: 3 }))).toEqual(["db"]);
+  expect(dependenciesOf(scenario)).toEqual(["db"]);
 });
 
 test("a server that takes seconds to recover still gets many strikes in a batch", async () => {

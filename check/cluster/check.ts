@@ -21,11 +21,11 @@ import {
   type FaultPlan,
   type FileSystem,
   type FileSystemChoice,
+  NEWEST_RULES,
   NO_FAULTS,
   type ProgramRules,
   parseFaultPlan,
   readChoices,
-  rulesFor,
   type Scenario,
   takesAnyDate,
 } from "../../sim/scenario/index.js";
@@ -67,11 +67,11 @@ export interface Seeds {
   readonly faults?: string | FaultPlan;
   /** How much is checked, as with `--invariants`. Default: `cluster`, and `events` with a bug. */
   readonly invariants?: InvariantMode | undefined;
-  /** The rules by which programs are simulated and judged. Default: the newest, and with `seed` 2, so that saved tests repeat. */
+  /** The rules by which programs are simulated and judged. Default: the newest. */
   readonly rules?: ProgramRules | undefined;
-  /** The day on which the hosts of programs live, such as `2027-01-15`. Default: tomorrow, and under rules 2 2017-03-01. */
+  /** The day on which the hosts of programs live, such as `2027-01-15`. Default: tomorrow. */
   readonly date?: string | undefined;
-  /** That of the programs' disks. Default: `both`, but for one seed under rules 2 the milder disk of 0.4.0. */
+  /** That of the programs' disks. Default: `both`. */
   readonly fileSystem?: FileSystemChoice | undefined;
   /** With `seed` and `faults`: when the built-in client stops writing, such as `18s`. */
   readonly auditAt?: string | undefined;
@@ -137,7 +137,7 @@ export async function checkProperties(
 ): Promise<PropertyReport> {
   const { invariants, signal, seed } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
-  const loaded = await loadWithFittingEngines(withChosen(scenario, options, seed === undefined));
+  const loaded = await loadWithFittingEngines(withChosen(scenario, options));
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const planFor = (of: number) => planOf(faults ?? "", scenario, drawFaultPlan(scenario, of));
   const planned: Runner = {
@@ -208,7 +208,7 @@ export async function checkProperties(
 }
 
 /** The scenario with what a test has chosen. @throws TypeError if a choice is wrong, or could have no effect */
-export function withChosen(scenario: Scenario, options: Seeds, isSearch: boolean): Scenario {
+export function withChosen(scenario: Scenario, options: Seeds): Scenario {
   const choices = readChoices(options, "written");
   if (choices.date !== undefined && !takesAnyDate(scenario))
     throw new TypeError(
@@ -216,7 +216,7 @@ export function withChosen(scenario: Scenario, options: Seeds, isSearch: boolean
     );
   if (choices.auditAt !== undefined && !mayAuditEarly(scenario))
     throw new TypeError("auditAt needs a workload with random faults, and no upgrade or rollout");
-  return withChoices(scenario, { ...choices, rules: rulesFor(choices, isSearch) });
+  return withChoices(scenario, { ...choices, rules: choices.rules ?? NEWEST_RULES });
 }
 
 /** Reports what the runs have tested, and leaves their failure out. */

@@ -1,6 +1,6 @@
 import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
-import { withoutExtras } from "../../sim/faults/index.js";
+import { drawFaultPlan, withoutExtras } from "../../sim/faults/index.js";
 import {
   type Predicate,
   type Property,
@@ -33,7 +33,6 @@ import {
   type PropertyReport,
   type Seeds,
   storyOf,
-  withChosen,
 } from "./check.js";
 import { saveLog } from "./failure-log.js";
 import { type ProgramOptions, pathOf, programOf } from "./programs.js";
@@ -267,7 +266,11 @@ export class Cluster {
     });
     const bugs = knownBugs(bug);
     const file = this.#load();
-    const scenario = this.#scenarioFor(seeds, bugs);
+    const { scenario: whole } = this.subject(bugs);
+    const scenario = this.#omitsExtras(seeds) ? withoutExtras(whole) : whole;
+    // The repetition names rules, and with those a seed has all default faults. So it must also name the ones that this run has had.
+    const amongAll = (failure: PropertyFailure): PropertyFailure =>
+      scenario === whole ? failure : { ...failure, drawn: drawFaultPlan(whole, failure.seed) };
     const report = await checkProperties(scenario, this.#properties, Object.fromEntries(given));
     const { failure } = report;
     const errors = uncaughtLines(report.tested);
@@ -279,7 +282,7 @@ export class Cluster {
       failure === null ? gapsOf(report) : storyOf(scenario, failure),
       ...(errors.length === 0 ? [] : ["", ...errors]),
       ...(report.remedies === undefined ? [] : ["", ...remedyLines(report.remedies)]),
-      ...(failure === null ? [] : ["", ...repetition(file, scenario, failure, bugs)]),
+      ...(failure === null ? [] : ["", ...repetition(file, scenario, amongAll(failure), bugs)]),
       ...(failure === null || out === undefined ? [] : ["", ...saveLog(out, scenario, failure)]),
     ].join("\n");
     const violation = new PropertyViolation(message, report);
@@ -287,16 +290,13 @@ export class Cluster {
     throw violation;
   }
 
-  /** A saved `check({ seed })` must repeat its run, although the default faults have grown. */
-  #scenarioFor(seeds: Seeds, bugs: readonly BugName[]): Scenario {
-    const { seed, faults } = seeds;
-    const { scenario } = this.subject(bugs);
+  /** Whether the default faults at calls are left out. A saved `check({ seed })` is older than those, and must keep its faults. */
+  #omitsExtras({ seed, faults, rules, date }: Seeds): boolean {
     const { faults: chosen, scenario: file } = this.#options;
     const hasDefaults = chosen === undefined ? file === undefined : chosen === "default";
-    const isSeedAlone = seed !== undefined && faults === undefined;
-    const isSaved =
-      isSeedAlone && !follows(withChosen(scenario, seeds, false), "runs-as-in-a-search");
-    return hasDefaults && isSaved ? withoutExtras(scenario) : scenario;
+    if (!hasDefaults || seed === undefined || faults !== undefined) return false;
+    if (rules === undefined) return date === undefined;
+    return !follows({ programRules: rules }, "runs-as-in-a-search");
   }
 
   /** @internal What a check runs. From now on its properties count as checked. */

@@ -50,13 +50,11 @@ test.runIf(IS_FULL)(
   },
 );
 
-test("a saved command names no file system, and keeps the rules of its time", async () => {
-  const saved = {
+test("a single run takes the file system of its seed, unless it names one", async () => {
+  const run = {
     seed: 2,
     faults: "[{at: 8s, for: 30s, kind: crash-at-call, host: app-1, unit: app.service, point: 1}]",
   };
-  await issuer("file").check(saved);
-  await expect(issuer("file").check({ ...saved, fileSystem: "xfs" })).rejects.toThrow(
-    "on XFS, but not on ext4",
-  );
+  await expect(issuer("file").check(run)).rejects.toThrow("on XFS, but not on ext4");
+  await issuer("file").check({ ...run, fileSystem: "ext4" });
 });

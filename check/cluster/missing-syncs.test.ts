@@ -72,7 +72,7 @@ test("a folder that was synced is not blamed, and the sync that the report names
     { at: 6s, for: 3s, kind: crash-at-call, host: db, unit: "server.service*", call: "write values", times: 1 }]`;
   const messages: string[] = [];
   for (let seed = 1; seed <= 8; seed++) {
-    const options = { seed, faults, rules: 3, fileSystem: "ext4", auditAt: "10s" } as const;
+    const options = { seed, faults, fileSystem: "ext4", auditAt: "10s" } as const;
     const { message, again } = await failureOf(servers(text, false).check(options));
     if (again === undefined) continue;
     messages.push(message.split("\n")[1]);

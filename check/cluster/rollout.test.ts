@@ -148,7 +148,7 @@ test.runIf(IS_FULL)(
       {},
       cluster({ allow_untested: ["b"] }),
     );
-    const { rollouts } = await standby.rollout(at("policy.yaml")).check({ ...ONE, rules: 3 });
+    const { rollouts } = await standby.rollout(at("policy.yaml")).check(ONE);
     expect(rollouts?.requests?.worst.groups).toMatchObject([{ step: "rebooting", hosts: ["a"] }]);
   },
 );
@@ -164,7 +164,7 @@ test.runIf(IS_FULL)(
   "a gate that is only slow at first is awaited, and that is no outage",
   async () => {
     const policy = "{ healthy: { url: 'http://localhost:5000/synced' } }";
-    const { rollouts } = await rollout(policy, { SYNC: "100" }).check({ ...ONE, rules: 3 });
+    const { rollouts } = await rollout(policy, { SYNC: "100" }).check(ONE);
     expect(rollouts).toMatchObject({ done: 1, requests: { failed: 0 } });
   },
 );

@@ -31,6 +31,15 @@ test("a seed alone has the default faults that it had before those at calls", as
   expect(await drawnBy(app.check({ seed }))).toEqual(all.filter((fault) => !isExtra(fault)));
 });
 
+test("the repetition of a seed alone names its faults, because its rules would add those at calls", async () => {
+  const { app, seed, all } = failing("default");
+  const error = await app.check({ seed }).catch((thrown) => thrown);
+  const written = /\.check\((.*)\)/.exec(error.message)?.[1];
+  const again = await app.check(new Function(`return ${written}`)()).catch((thrown) => thrown);
+  expect(again.report.failure.plan).toEqual(error.report.failure.plan);
+  expect(again.report.failure.plan.faults.length).toBeLessThan(all.length);
+});
+
 test("a search has all default faults, and so has its repetition", async () => {
   const { app, seed, all } = failing("default");
   expect(await drawnBy(app.check({ from: seed, seeds: 1 }))).toEqual(all);

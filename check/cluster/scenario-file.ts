@@ -11,6 +11,7 @@ import {
   ignitionFormat,
   imageOfProgram,
   jobsOf,
+  NEWEST_RULES,
   type PluginSpec,
   parseScenario,
   pluginSpecOf,
@@ -23,7 +24,6 @@ import {
   readText,
   type Scenario,
   startTimeOf,
-  UNNAMED_RULES,
   withClient,
   withRealPaths,
   writeDuration,
@@ -184,7 +184,7 @@ function withoutPlugins(
     );
     const whole = text.replace(/^"programs": .*\n/m, "").replace("\n", `\n"programs": ${paths},\n`);
     return {
-      scenario: { ...parsed.value, programs, programRules: UNNAMED_RULES },
+      scenario: { ...parsed.value, programs, programRules: NEWEST_RULES },
       text: whole,
       path: null,
     };

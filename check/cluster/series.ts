@@ -82,7 +82,7 @@ export class ClusterSeries {
     const own = cluster.subject(bug);
     const subject = {
       ...own,
-      scenario: withChosen(own.scenario, this.options, false),
+      scenario: withChosen(own.scenario, this.options),
       invariants,
     };
     const plan = given === null ? null : checkedPlan(subject.scenario, given);

@@ -7,24 +7,19 @@ import { shellIn } from "../../bin/testing/shell.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../sim/index.js";
-import { type ProgramRules, withRules } from "../../sim/scenario/index.js";
+import { withRules } from "../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
 import type { ComposeOptions } from "./index.js";
 
 const { folder, at, file } = scratch();
 
 /** Returns the lines that the containers print, and then the violations. */
-async function run(
-  text: string,
-  options: ComposeOptions = {},
-  plan: object[] = [],
-  rules?: ProgramRules,
-) {
+async function run(text: string, options: ComposeOptions = {}, plan: object[] = []) {
   const { scenario: written } = cluster({ faults: { plan }, duration: "60s" }).compose(
     file("compose.yaml", text),
     { images: { app: at("app.tar") }, ...options },
   );
-  const scenario = withRules(written, { rules });
+  const scenario = withRules(written, {});
   expect((await loadPlugins(scenario)).ok).toBe(true);
   const lines: string[] = [];
   const simulation = new Simulation({
@@ -91,16 +86,10 @@ describe.skipIf(whyNot("cc"))("in a container of Compose", () => {
     expect(lines).toEqual([...Array(3).fill("0123456789."), cut, lines[3]]);
   });
 
-  test.each([
-    [4, ["went on"]],
-    [3, [expect.stringContaining("Permission denied")]],
-  ] as const)(
-    "under rules %i, a script that logs to the console prints %j",
-    async (rules, lines) => {
-      const script = "echo a >/dev/console && echo went on";
-      expect(await run(`services:\n${service("web", script)}`, {}, [], rules)).toEqual(lines);
-    },
-  );
+  test("a script may log to the console", async () => {
+    const script = "echo a >/dev/console && echo went on";
+    expect(await run(`services:\n${service("web", script)}`)).toEqual(["went on"]);
+  });
 
   test("texts are files, /dev/null is the device, and groups and nocopy apply", async () => {
     const script =
@@ -133,7 +122,7 @@ configs: { hello: { content: "#!/bin/sh\\necho hello" } }`;
     ],
     ["a file that it has closed since", APPEND, "cat /data/seed"],
   ])("a shared volume may be written while another container reads %s", async (_, web, worker) => {
-    const lines = await run(sharing(`${web}; echo wrote`, worker), {}, [], 4);
+    const lines = await run(sharing(`${web}; echo wrote`, worker));
     expect(lines.sort()).toEqual([expect.stringMatching(/of the image|seed/), "wrote"]);
   });
 
@@ -147,23 +136,15 @@ configs: { hello: { content: "#!/bin/sh\\necho hello" } }`;
     ["echo >>/data/a; cat /data/a", "echo >>/data/a", "web looked for /data/a,"],
     [NEW, "/watch /data", "web changed /data/new, which worker has open or watches"],
   ])("after %j, %j in a shared volume leaves no verdict", async (web, worker, message) => {
-    expect((await run(sharing(web, worker), {}, [], 4))[0]).toContain(`program-limit: ${message}`);
+    expect((await run(sharing(web, worker)))[0]).toContain(`program-limit: ${message}`);
   });
 
   test("a bind mount is shared with one that lies within it, and anonymous volumes are not", async () => {
     mkdirSync(at("code/static"), { recursive: true });
     const mounts = ["./code:/app", "./code/static:/www:ro"];
     const nested = sharing("echo >/app/static/a", "sleep 9; cat /www/a", mounts);
-    expect((await run(nested, {}, [], 4))[0]).toContain("worker looked for /www/a,");
-    expect(await run(sharing(NEW, "sleep 9; ls /data", ["/data", "/data"]), {}, [], 4)).toEqual([
-      "seed",
-    ]);
-  });
-
-  test("under rules 3, the first write to a shared volume leaves no verdict", async () => {
-    expect((await run(sharing(`${NEW}; echo went on`, ":"), {}, [], 3))[0]).toMatch(
-      /^program-limit: web wrote \/data\/new in the volume data, which it shares with worker/,
-    );
+    expect((await run(nested))[0]).toContain("worker looked for /www/a,");
+    expect(await run(sharing(NEW, "sleep 9; ls /data", ["/data", "/data"]))).toEqual(["seed"]);
   });
 
   test("prepare runs until it has succeeded, and its files survive a power loss", async () => {

@@ -107,9 +107,3 @@ test("a large cluster keeps the nodes of the chosen pods, and a spare one in eac
   ]);
   expect(`${read.pods.untested}`).toMatch(/^26 further nodes/);
 });
-
-test("under rules 3 the nodes are three equal ones, and each disk follows its pod", () => {
-  const objects = [node("a"), store({ storageClassName: "local-path" }), service()];
-  const { nodes, snapshot } = accepted(objects, { keepsPlaces: false });
-  expect([nodes, snapshot.pods[0]?.spec.volumes]).toEqual([["node-1", "node-2", "node-3"], []]);
-});

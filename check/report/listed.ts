@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import { hasComeThrough, type TrialsResult } from "../../sim/runs/index.js";
-import { rulesFor, type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
+import { NEWEST_RULES, type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
 import type { CheckFinding, CheckRow } from "../search/index.js";
 import { staleRoutes } from "./routes.js";
 import { trialStory, unkilledText } from "./trials.js";
@@ -50,10 +50,11 @@ export const warningsOf = (
 export const drillWarnings = (findings: readonly CheckFinding[]): string[] =>
   warningsOf(findings, "drills").map(({ name, text }) => printable(`when ${name}: ${text}`));
 
-/** A numbered trial without `--rules` may be a saved command, so it gets older rules, which number the trials differently. */
+/** A numbered trial names its rules, because later rules may number the trials differently. */
 export function trialWarningOf(finding: CheckFinding, { programRules }: Rules): string {
   const { text, trial = "", ofRoute } = finding;
-  const isImplied = programRules === undefined || programRules === rulesFor({ trial }, true);
+  const isImplied =
+    programRules === undefined || (programRules === NEWEST_RULES && !/\d/.test(trial));
   const words = `${ofRoute ? quoteWord(trial) : trial}${isImplied ? "" : ` --rules ${programRules}`}`;
   return printable(`${text}. To see it, add --trial ${words}`);
 }

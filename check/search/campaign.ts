@@ -1,7 +1,13 @@
 import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { RunVerdict } from "../../sim/runs/index.js";
 import { Pool } from "../../sim/runs/index.js";
-import type { FaultPlan, Scenario } from "../../sim/scenario/index.js";
+import {
+  choicesOf,
+  type FaultPlan,
+  type Scenario,
+  withRules,
+  wordsOfChoices,
+} from "../../sim/scenario/index.js";
 import { runCheck } from "./check.js";
 import { mainFailureOf } from "./phases/findings.js";
 import type { ShrunkFailure } from "./phases/shrink.js";
@@ -53,7 +59,8 @@ export interface CampaignResult {
  * number of workers does not affect the verdicts, because a run depends only on scenario, seed and plan.
  */
 export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
-  const { scenario, invariants, workers, onVerdict, ...limits } = options;
+  const { scenario: given, invariants, workers, onVerdict, ...limits } = options;
+  const scenario = withRules(given, {});
   const subject = { scenario, invariants };
   const pool = new Pool(workers);
   const { rows } = await runCheck({ seeds: pool, again: pool }, [subject], {
@@ -61,7 +68,12 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
     onVerdict: (_, verdict, { runs }) => onVerdict?.(verdict, runs),
   }).finally(() => pool.close());
   const { tally = new Tally(subject), findings = [] } = rows[0] ?? {};
-  const failure = mainFailureOf({ findings });
+  const found = mainFailureOf({ findings });
+  const { rules, date } = choicesOf(scenario);
+  const failure = found && {
+    ...found,
+    flags: [found.flags, ...wordsOfChoices({ rules, date })].join(" "),
+  };
   const { runs, events, situations: reached, measures, failedSeeds, undecidedSeeds } = tally;
   return { runs, events, reached, measures, failedSeeds, undecidedSeeds, failure };
 }

@@ -3,7 +3,7 @@ import type { SituationName } from "../../core/checks/selfcheck/checks/index.js"
 import type { Micros } from "../../core/kernel/index.js";
 import type { RunVerdict, Subject } from "../../sim/runs/index.js";
 import { Pool, suiteInvariants } from "../../sim/runs/index.js";
-import type { FaultPlan, Scenario } from "../../sim/scenario/index.js";
+import { type FaultPlan, type Scenario, withRules } from "../../sim/scenario/index.js";
 import { type CheckResult, runCheck } from "./check.js";
 import { mainFailureOf } from "./phases/findings.js";
 import type { ShrunkFailure } from "./phases/shrink.js";
@@ -80,7 +80,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
 /** The scenarios of a suite, each checked in the given mode, or else as thoroughly as its length allows. */
 function* subjectsOf(scenarios: Iterable<Scenario>, mode?: InvariantMode): Iterable<Subject> {
   for (const scenario of scenarios)
-    yield { scenario, invariants: mode ?? suiteInvariants(scenario) };
+    yield { scenario: withRules(scenario, {}), invariants: mode ?? suiteInvariants(scenario) };
 }
 
 /** Keeps of a check what concerns a suite. */

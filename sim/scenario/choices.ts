@@ -5,10 +5,10 @@ import { DAY, type Micros } from "../../core/kernel/index.js";
 import { FILE_SYSTEM_CHOICES, type FileSystemChoice } from "./file-systems.js";
 import {
   NEWEST_RULES,
+  OLDEST_RULES,
   PROGRAM_RULES,
   type RulesChoice,
   takesAnyDate,
-  UNNAMED_RULES,
 } from "./program-rules.js";
 import type { Scenario } from "./scenario.js";
 import { SPIN_PLACE, SPINS_MAX } from "./spins.js";
@@ -38,7 +38,7 @@ interface Kind {
 const micros = z.int().min(0);
 
 const KINDS: Readonly<Record<keyof Choices, Kind>> = {
-  rules: { schema: z.literal(PROGRAM_RULES), expected: `${UNNAMED_RULES} to ${NEWEST_RULES}` },
+  rules: { schema: z.literal(PROGRAM_RULES), expected: `${OLDEST_RULES} to ${NEWEST_RULES}` },
   date: {
     schema: micros,
     expected: 'a day such as "2027-01-15"',
@@ -101,13 +101,11 @@ export function choicesOf(scenario: Scenario): Choices {
   };
 }
 
-/** The choices as a test writes them. Rules that a single run has anyway are left out. */
+/** The choices as a test writes them. */
 export function fieldsOfChoices(choices: Choices): Fields {
-  // A date alone would choose later rules.
-  const hasUsualRules = choices.rules === UNNAMED_RULES && choices.date === undefined;
   const entries = CHOICE_NAMES.flatMap((name) => {
     const value = choices[name];
-    if (value === undefined || (name === "rules" && hasUsualRules)) return [];
+    if (value === undefined) return [];
     return [[name, KINDS[name].text?.write(Number(value)) ?? value]];
   });
   return Object.fromEntries(entries);

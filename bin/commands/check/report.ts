@@ -262,10 +262,7 @@ function reproduction(
   const mode = modeWords(scenarioOfFailure(scenario, { fileSystems, auditAt }), invariants);
   // The file may name all packages, and `run` takes only one.
   const own = flags.goTest === undefined ? withOptionsFile(words, flags) : words;
-  // With `--options`, a run has rules 3 unless it names others.
-  const lacksRules = own !== words && scenario.programRules && !mode.includes("--rules");
-  const rules = lacksRules ? ["--rules", String(scenario.programRules)] : [];
-  return commandLine("run", ...own, "--seed", seed, ...faults, ...rules, ...mode);
+  return commandLine("run", ...own, "--seed", seed, ...faults, ...mode);
 }
 
 /** The shorter command for a failure that is kept in a file; null unless the check has an options file too. */

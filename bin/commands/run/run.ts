@@ -30,9 +30,10 @@ import {
   type TestedRequests,
 } from "../../../sim/runs/index.js";
 import {
+  DEPLOY,
   hasTrials,
+  OLDEST_RULES,
   type Scenario,
-  UNNAMED_RULES,
   WORTH_SLEEPING,
 } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
@@ -53,10 +54,10 @@ import { withConfig } from "../../flags/butane.js";
 import { inputOf } from "../../flags/inputs.js";
 import { readKeptFailure } from "../../flags/kept-failure.js";
 import { startsApi } from "../../flags/manifests.js";
-import { type Options, readOptions } from "../../flags/options.js";
+import { hasOnlyDrills, type Options, readOptions } from "../../flags/options.js";
 import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
-import { noteOnRules, withRulesOfRun } from "../../flags/rules.js";
+import { noteOnDate, noteOnSavedCommand, withRuleDefaults } from "../../flags/rules.js";
 import { accept, choosePlan, EXIT, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
@@ -99,7 +100,7 @@ function withKeptFailure(flags: RunFlags): RunFlags {
   if (flags.failure === undefined) return flags;
   const { faults: faultPlan, ...kept } = readKeptFailure(flags.failure);
   const fileSystem = flags.fileSystem ?? kept.fileSystem;
-  return { ...flags, rules: UNNAMED_RULES, ...kept, faultPlan, fileSystem };
+  return { ...flags, rules: OLDEST_RULES, ...kept, faultPlan, fileSystem };
 }
 
 async function runAndReport(
@@ -108,7 +109,8 @@ async function runAndReport(
   command: Command,
   found: Pick<Options, "api"> = {},
 ): Promise<void> {
-  const flags = { ...withRulesOfRun(typed), ...found };
+  const implied = hasOnlyDrills(typed) ? { trial: DEPLOY.drills } : {};
+  const flags = { ...withRuleDefaults({ ...implied, ...typed }, false), ...found };
   if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
   warnOfAllowedAddons(flags);
   keepHeapSmall();
@@ -225,7 +227,8 @@ async function runAndReport(
       console.error(`note: ${line}`);
   if (watched !== null) warnOfIdleServers(watched, scenario);
   for (const line of notes?.lines(watched?.monitor.broken != null) ?? []) console.error(line);
-  const note = noteOnRules(typed, scenario);
+  const hasPassed = summary.verdict === "held" && !process.exitCode;
+  const note = (hasPassed && noteOnSavedCommand(typed, scenario)) || noteOnDate(typed, scenario);
   if (note !== null) console.error(note);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
 }

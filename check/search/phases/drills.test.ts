@@ -58,10 +58,6 @@ test("a dependency to which nobody has connected gets no drills", () => {
   );
 });
 
-test("rules 3 keep their four drills", () => {
-  expect(plansOf({ ...scenario, programRules: 3 })).toEqual(plansOf(scenario).toSpliced(2, 2));
-});
-
 test("without a database, each server is killed and each host loses power, unless several hosts serve", () => {
   const alone = scenarioWith(["web", "worker"]);
   expect(plansOf(alone)).toEqual([

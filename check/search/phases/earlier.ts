@@ -1,5 +1,5 @@
 import type { Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
-import { nextMidnight, type Scenario, UNNAMED_RULES } from "../../../sim/scenario/index.js";
+import { nextMidnight, OLDEST_RULES, type Scenario } from "../../../sim/scenario/index.js";
 import type { Accepted } from "./accepted.js";
 import { withAuditAt } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
@@ -24,7 +24,7 @@ export async function repeatEarlier(
     if (signal?.aborted) break;
     const scenario = withChoices(withoutToday(given.scenario), {
       ...choices,
-      rules: choices.rules ?? UNNAMED_RULES,
+      rules: choices.rules ?? OLDEST_RULES,
       // A user who asks about one file system does not want a failure on the other.
       fileSystem: given.scenario.fileSystem ?? choices.fileSystem,
     });

@@ -10,7 +10,7 @@ const { folder, at, file } = scratch();
 /** @param limit - a command of the shell that limits Orrery */
 function confined(command: string, line: string, words: string[], limit = "true") {
   const procfile = file("Procfile", line);
-  const orrery = [...PROGRAM, command, "--procfile", procfile, "--rules", "3", ...words];
+  const orrery = [...PROGRAM, command, "--procfile", procfile, ...words];
   const { status, stdout, stderr } = spawnSync(
     "sh",
     ["-c", `${limit} && exec "$@"`, "sh", at("confine"), ...orrery],

@@ -12,7 +12,7 @@ function outcomeOf(command: string): Promise<string> {
   const plan = [{ at: "7s", for: "8s", kind: "disk-error", host: "app" }];
   return cluster({ etcd: false, duration: "18s", faults: { plan } })
     .procfile(at("Procfile"))
-    .check({ seed: 1, rules: 3, faults: "0" })
+    .check({ seed: 1, faults: "0" })
     .then(
       () => "passed",
       ({ message }) => message,
@@ -39,7 +39,7 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
 
   test("may crash in an executable that the command excuses", async () => {
     writeFileSync(at("Procfile"), "app: sh -c './crashes asserts; sleep 99'");
-    const run = ["run", "--procfile", at("Procfile"), "--rules", "3", "--faults", "none"];
+    const run = ["run", "--procfile", at("Procfile"), "--faults", "none"];
     expect((await orrery(...run)).code).toBe(1);
     expect((await orrery(...run, "--allow-untested", "crashes")).code).toBe(0);
   });

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { orrery, scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../images/testing.js";
-import { loadScenario, type ProgramRules, withRules } from "../../scenario/index.js";
+import { loadScenario } from "../../scenario/index.js";
 import { compile, runLives } from "./testing/run.js";
 
 const { folder, at, file } = scratch();
@@ -14,13 +14,12 @@ interface Options {
   /** More lines for each quadlet. */
   readonly settings?: readonly [string, string];
   readonly plan?: readonly object[];
-  readonly rules?: ProgramRules;
   readonly seed?: number;
 }
 
 /** What two containers print that mount one volume at different paths. The second one must end. */
 async function printedBy(first: string, second: string, options: Options = {}): Promise<string> {
-  const { settings = ["", ""], plan = [], rules = 3, seed = 1 } = options;
+  const { settings = ["", ""], plan = [], seed = 1 } = options;
   const quadlet = (name: string, role: string, more: string) => ({
     path: `/etc/containers/systemd/${name}.container`,
     contents: {
@@ -44,7 +43,7 @@ async function printedBy(first: string, second: string, options: Options = {}): 
   const parsed = loadScenario(file("scenario.yaml", JSON.stringify(scenario)));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
   // It waits for a third life, and so goes on to the end.
-  const { lives, violations } = await runLives(withRules(parsed.value, { rules }), seed, 3);
+  const { lives, violations } = await runLives(parsed.value, seed, 3);
   expect(violations).toEqual([]);
   return lives.map(({ printed }) => printed).join("");
 }
@@ -83,13 +82,6 @@ describe.skipIf(whyNot("cc"))("the kernel of a host", () => {
     for (const seed of [1, 2]) expect(await printedBy("hold", "watch", { plan, seed })).toBe(real);
   });
 
-  test("is one for each container under rules 2", async () => {
-    const settings = ["", "Network=container:a"] as const;
-    expect(await printedBy("offer", "look", { settings, rules: 2 })).toBe(
-      "abstract 0, System V 0, POSIX 0\n",
-    );
-  });
-
   test.each([
     ["", "", "abstract 0, System V 0, POSIX 0"],
     ["Network=host", "Network=host", "abstract 1, System V 0, POSIX 0"],
@@ -105,7 +97,7 @@ describe.skipIf(whyNot("cc"))("the kernel of a host", () => {
   test("is not that of another line, and the verdict begins with that", async () => {
     const procfile = file("Procfile", "db: ./neighbours ping .\nweb: ./neighbours pong .\n");
     const requests = ["--ports", "80", "--write", "PUT /{key} {value}", "--read", "GET /{key}"];
-    const options = ["--rules", "3", "--faults", "none", ...requests];
+    const options = ["--faults", "none", ...requests];
     const { out } = await orrery("run", "--procfile", procfile, ...options);
     expect(out).toMatch(/^web dials the Unix socket socket, which is bound only on db\./);
   });

@@ -47,7 +47,7 @@ test.skipIf(whyNot("cc")).each([
 
 describe.skipIf(whyNot("databases"))("a module of Python", () => {
   /** Python warns of this comparison only when it compiles it. */
-  const run = async (rules: 2 | 3) => {
+  const run = async () => {
     file("module.py", "1 is 1\n");
     file(
       "main.py",
@@ -60,7 +60,6 @@ describe.skipIf(whyNot("databases"))("a module of Python", () => {
       host: "app",
     }));
     const { lives } = await runLine(folder, "/usr/bin/python3 main.py", {
-      rules,
       faults,
       lives: 2,
     });
@@ -68,13 +67,9 @@ describe.skipIf(whyNot("databases"))("a module of Python", () => {
   };
 
   test("is compiled once, even across a power loss, and leaves nothing on the disk", async () => {
-    expect(await run(3)).toEqual([
+    expect(await run()).toEqual([
       [true, false],
       [false, false],
     ]);
-  });
-
-  test("is compiled at each start under rules 2", async () => {
-    expect((await run(2)).map(([isCompiled]) => isCompiled)).toEqual([true, true]);
   });
 });

@@ -40,18 +40,15 @@ describe("a connection", () => {
     expect(run.said("echo")).toEqual([COUNTED]);
   });
 
-  test.each([
-    [2, true],
-    [3, false],
-  ] as const)("under rules %i, what is on its way passes a new cut: %s", async (rules, passes) => {
+  test("loses what is on its way when a cut begins", async () => {
     // Several packets are on their way, and the first cut is over before the later ones would arrive.
     const faults = [
       { kind: "link", between, at: "6s", for: "12s", delay: "700ms" },
       { kind: "partition", between, at: "7s", for: "150ms" },
       { kind: "partition", between, at: "10s", for: "2s", hold: true },
     ];
-    const run = await runCase("sockets.mjs", "count", faults, "40s", rules);
-    expect(run.times("got").some((seconds) => seconds > 10 && seconds < 12)).toBe(passes);
+    const run = await runCase("sockets.mjs", "count", faults);
+    expect(run.times("got").some((seconds) => seconds > 10 && seconds < 12)).toBe(false);
     expect(run.said("echo")).toEqual([COUNTED]);
   });
 

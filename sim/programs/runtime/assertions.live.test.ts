@@ -6,7 +6,7 @@ import { shellIn } from "../../../bin/testing/shell.js";
 import { cluster } from "../../../check/cluster/index.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../images/testing.js";
-import { compile, runLine } from "../native/testing/run.js";
+import { compile } from "../native/testing/run.js";
 
 const { folder, at, file } = scratch();
 
@@ -71,15 +71,6 @@ describe.skipIf(whyNot("cc"))("a false Always fails the run", () => {
     file("app.yaml", `${JSON.stringify(app)}\n---\n${JSON.stringify(service)}`);
     const { out } = await run("--manifests app.yaml --image box=box.tar --read 'GET /'");
     expect(out).toContain(FAILURE);
-  });
-
-  test("but a native program finds nothing new under rules 2", async () => {
-    file(
-      "looks.sh",
-      "env | grep -c ANTITHESIS; ls /dev /dev/orrery 2>/dev/null | grep -c -e orrery -e sdk",
-    );
-    const { lives } = await runLine(folder, "sh looks.sh", { rules: 2 });
-    expect(lives[0]?.printed).toBe("0\n0\n");
   });
 });
 

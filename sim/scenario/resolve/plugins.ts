@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { dirname, isAbsolute, join, sep } from "node:path";
 import { isExecutable } from "../executables.js";
-import { UNNAMED_RULES } from "../program-rules.js";
+import { NEWEST_RULES } from "../program-rules.js";
 import type { PluginSpec, Scenario } from "../scenario.js";
 import type { ContainerSpec } from "../schema/programs.js";
 import type { RawScenario } from "../schema/schema.js";
@@ -86,7 +86,7 @@ export function resolvePlugins(
     ...read("programs"),
     ...(raw.file_system && { fileSystem: raw.file_system }),
   };
-  return "programs" in modules ? { ...modules, programRules: UNNAMED_RULES } : modules;
+  return "programs" in modules ? { ...modules, programRules: NEWEST_RULES } : modules;
 }
 
 /** The same for the module of the built-in client. */

@@ -75,6 +75,7 @@ const CASES = {
 
 export default async function main({ name, hosts, say }) {
   if (name !== "app-1") return;
-  await sleep(5000 - Number(process.hrtime.bigint() / 1_000_000n));
+  // A run begins at midnight.
+  await sleep(5000 - (Date.now() % 86_400_000));
   await CASES[process.argv[2]](hosts, say);
 }

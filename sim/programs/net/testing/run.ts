@@ -1,7 +1,7 @@
 import { programOf } from "../../../../check/cluster/programs.js";
 import { type Settings, scenarioOf } from "../../../../check/cluster/scenario-file.js";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../index.js";
-import { type ProgramRules, withRules } from "../../../scenario/index.js";
+import { readDate, withRules } from "../../../scenario/index.js";
 
 /** A fact of a run; `seconds` is its time. */
 interface Fact {
@@ -17,7 +17,6 @@ export async function runCase(
   name: string,
   faults: Settings[] = [],
   duration = "40s",
-  rules?: ProgramRules,
 ) {
   const options = { copies: 2, args: [name], restart: "no" } as const;
   const programs = [programOf("app.service", new URL(file, import.meta.url), options)];
@@ -25,7 +24,7 @@ export async function runCase(
     { hosts: 1, duration, faults: faults.length === 0 ? "none" : { plan: faults } },
     { units: [], timeline: [], programs },
   );
-  const scenario = withRules(given, { rules });
+  const scenario = withRules(given, { date: readDate("2031-02-03") ?? undefined });
   await loadPlugins(scenario);
   const facts: Fact[] = [];
   const simulation = new Simulation({

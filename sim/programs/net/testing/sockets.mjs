@@ -142,6 +142,7 @@ const CASES = {
 export default async function main({ name, say }) {
   const [server, client] = CASES[process.argv[2]];
   if (name === "app-1") return void (await server(say));
-  await sleep(5000 - Number(process.hrtime.bigint() / 1_000_000n));
+  // A run begins at midnight.
+  await sleep(5000 - (Date.now() % 86_400_000));
   await client(say);
 }

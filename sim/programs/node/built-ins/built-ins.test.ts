@@ -88,7 +88,7 @@ test.for<[title: string, since: number, code: string, result: unknown]>([
     20,
     `const years = Intl.DateTimeFormat("en", { year: "numeric", timeZone: "UTC" });
     return [years.format(), years.formatToParts()[0].value, years.format(0)]`,
-    ["2017", "2017", "1970"],
+    ["2031", "2031", "1970"],
   ],
   [
     "opendir lists the host's files",

@@ -64,5 +64,7 @@ test("Temporal has the host's clock", ({ skip }) => {
     console.log("now", Now.instant().epochMilliseconds - Date.now(), Now.plainDateISO("UTC").year, Now.zonedDateTimeISO("UTC").year);
     setInterval(() => {}, 9000);`,
   );
-  expect(run(process.execPath, options, program, ...CALM).log).toContain("now 0 2017 2017");
+  expect(run(process.execPath, options, program, ...CALM, "--date", "2031-02-03").log).toContain(
+    "now 0 2031 2031",
+  );
 });

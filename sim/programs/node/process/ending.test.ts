@@ -5,7 +5,6 @@ import { afterAll, expect, test } from "vitest";
 import { cluster } from "../../../../check/cluster/index.js";
 import type { LogRecord } from "../../../../core/kernel/index.js";
 import { createSimulation } from "../../../runs/index.js";
-import { type ProgramRules, withRules } from "../../../scenario/index.js";
 import { loadPlugins } from "../../../simulation/index.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
@@ -26,7 +25,7 @@ const CLIENT = file(`import net from "node:net";
     .on("error", (error) => console.log(error.code)), 2000);`);
 
 /** Runs `code` in a server that has just sent "a" to its only client. Returns the printed lines of both, and any violation. */
-async function outcomeOf(code: string, rules: ProgramRules): Promise<unknown[]> {
+async function outcomeOf(code: string): Promise<unknown[]> {
   const server = file(`import net from "node:net";
     const fail = () => { throw new Error("reset"); };
     net.createServer((socket) => {
@@ -37,7 +36,7 @@ async function outcomeOf(code: string, rules: ProgramRules): Promise<unknown[]> 
   const subject = cluster({ hosts: 1, duration: "12s", faults: { plan: [] } })
     .program("server.service", server, { copies: 1 })
     .program("client.service", CLIENT, { copies: 1 });
-  const scenario = withRules(subject.scenario, { rules });
+  const { scenario } = subject;
   expect(await loadPlugins(scenario)).toMatchObject({ ok: true });
   const records: LogRecord[] = [];
   const record = (each: LogRecord): void => void records.push(each);
@@ -62,22 +61,15 @@ test.each([
   "(function again() { process.nextTick(again); process.exit(); })();",
   "(function again() { queueMicrotask(again); process.exit(); })();",
 ])("what a process has left in Node's queues at its end has no effect: %s", async (code) => {
-  expect(await outcomeOf(code, 3)).toEqual(["got a"]);
+  expect(await outcomeOf(code)).toEqual(["got a"]);
 });
 
-test.each([2, 3] as const)(
-  "a process that handles its exceptions runs the remaining ticks in its own turn (rules %i)",
-  async (rules) => {
-    const code = `process.on("uncaughtException", () => console.log("caught"));
+test("a process that handles its exceptions runs the remaining ticks in its own turn", async () => {
+  const code = `process.on("uncaughtException", () => console.log("caught"));
       for (const each of [fail, fail, fail, late]) process.nextTick(each);`;
-    expect(await outcomeOf(code, rules)).toEqual([
-      "got a",
-      ...["caught", "caught", "caught", "late"],
-      "got b",
-    ]);
-  },
-);
-
-test("under rules 2 a process that has ended still sends, as in stored logs", async () => {
-  expect(await outcomeOf("Promise.resolve().then(late); fail();", 2)).toEqual(["got a", "got b"]);
+  expect(await outcomeOf(code)).toEqual([
+    "got a",
+    ...["caught", "caught", "caught", "late"],
+    "got b",
+  ]);
 });

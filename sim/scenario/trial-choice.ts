@@ -62,5 +62,3 @@ export const hasAllRoutes = (trial: TrialChoice | undefined): boolean =>
 /** Whether it has all trials of the steps, or all routes. */
 export const isWholeTrial = (trial: TrialChoice | undefined): boolean =>
   hasAllSteps(trial) || hasAllRoutes(trial);
-
-export const isDeploy = (text: string | undefined): boolean => parseTrial(text)?.kind === "upgrade";

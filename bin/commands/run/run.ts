@@ -20,10 +20,11 @@ import { printable } from "../../../core/view/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import {
-  type AuditResult,
+  auditOfFact,
   type Broken,
   createSimulation,
   keepHeapSmall,
+  limitIn,
   NOTHING_TESTED,
   type RunOrigin,
   runHeader,
@@ -182,11 +183,10 @@ async function runAndReport(
   const broken = scenario.workload === undefined ? null : (watched?.monitor.broken ?? null);
   const sum = log.sum();
   const [audit] = hasTrials(scenario) ? facts(timeline, ["program.audited"]) : [];
-  // Only the client records this kind.
-  const trials = audit?.data as AuditResult | undefined;
+  const trials = audit && auditOfFact(audit.data);
   const [requests] =
     watched?.judges.flatMap(({ tested }) => tested?.rollouts?.requests ?? []) ?? [];
-  if (trials?.limit !== undefined) process.exitCode = EXIT.violated;
+  if (limitIn(trials) !== undefined) process.exitCode = EXIT.violated;
   // The report would blame the program for being down after Orrery has ended it.
   if (limit !== undefined && flags.json !== true)
     console.log(`No verdict, because ${printable(limit.detail)}`);

@@ -7,7 +7,6 @@ import type { TrialsResult } from "../properties/trial-results.js";
 
 /** Any run can end as `unfit`, and any run with pods and faults as `unready`. `audit-fact.ts` has the form that logs store. */
 export type AuditResult = PodRemarks &
-  Pick<NoLoss, "limit"> &
   (Ready | Unfit | Discovered | OnlyRoutes | AuditAfterFaults | TrialsAudit);
 
 /** What the pods add to any result. */

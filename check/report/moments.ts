@@ -3,8 +3,14 @@ import { type Micros, nameMatches } from "../../core/kernel/index.js";
 import { formatTime } from "../../core/view/index.js";
 import { type Broken, isProperty } from "../../sim/runs/index.js";
 import { type Problem, problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
-import { factAt, type LoggedFact, type Timeline } from "../../viz/analysis/timeline/index.js";
-import { storyOfViolation } from "../../viz/analysis/violation/index.js";
+import {
+  factAt,
+  inLogOrder,
+  type LoggedFact,
+  phraseOf,
+  type Timeline,
+} from "../../viz/analysis/timeline/index.js";
+import { ownFacts, storyOfViolation } from "../../viz/analysis/violation/index.js";
 import type { Replay } from "./replay.js";
 
 /** A record of a failed run, in words. */
@@ -43,12 +49,29 @@ export function sentenceOf({ kind, name, at }: Broken): string {
 }
 
 /**
- * Explains a violation with the explainer that knows most about it.
+ * Explains a violation with the explainer that knows most about it, and adds the last facts of the user's plugins.
  *
  * @param units - those that the properties ask for
  * @param whole - returns the log of the run to its end; null if that is not known
  */
 export function explanationOf(
+  replay: Replay,
+  broken: Broken,
+  units: readonly string[],
+  whole: (() => Timeline) | null,
+): Explanation {
+  const { timeline, index } = replay;
+  const explanation = builtInExplanation(replay, broken, units, whole);
+  const own = ownFacts(timeline, index < 0 ? timeline.length - 1 : index);
+  if (own.length === 0) return explanation;
+  const added = own.map((fact) => momentOfFact(timeline, fact));
+  return { ...explanation, moments: inLogOrder([...added, ...explanation.moments]) };
+}
+
+const momentOfFact = (timeline: Timeline, fact: LoggedFact): Moment =>
+  momentOf({ ...fact, text: phraseOf(timeline, fact) });
+
+function builtInExplanation(
   { timeline, index }: Replay,
   broken: Broken,
   units: readonly string[],
@@ -103,10 +126,11 @@ function lastEvents(timeline: Timeline, units: readonly string[]): Moment[] {
   const moments: Moment[] = [];
   for (let i = timeline.length - 1; i >= 0 && moments.length < EVENTS_MAX; i--) {
     const fact = factAt(timeline, i);
-    const { seq, at, host, kind } = fact;
-    if (!timeline.plugins.kinds.includes(kind) && !isTelling(fact, units)) continue;
-    const text = `${host === "" ? "" : `${host}  `}${kind} ${timeline.describe(i)}`.trimEnd();
-    moments.unshift({ seq, at, host, text });
+    if (!isTelling(fact, units)) continue;
+    const moment = momentOfFact(timeline, fact);
+    // Two states of a unit can have the same sentence.
+    if (moments[0]?.text === moment.text) moments.shift();
+    moments.unshift(moment);
   }
   return moments;
 }

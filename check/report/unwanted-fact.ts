@@ -1,10 +1,10 @@
 import { nameMatches } from "../../core/kernel/index.js";
-import { factSentence, formatTime, textOf } from "../../core/view/index.js";
+import { formatTime, textOf } from "../../core/view/index.js";
 import type { Broken } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { describeExpectation } from "../../sim/verdict/index.js";
 import { problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
-import { facts, type Timeline } from "../../viz/analysis/timeline/index.js";
+import { facts, phraseOf, type Timeline } from "../../viz/analysis/timeline/index.js";
 import { type Explanation, momentOf } from "./moments.js";
 
 /** Explains a failed expectation about facts by the first fact that was too many. Returns null for any other failure. */
@@ -25,7 +25,7 @@ export function unwantedFact(
   );
   const fact = found[value.high];
   if (fact === undefined) return null;
-  const text = factSentence(fact, timeline.names);
+  const text = phraseOf(timeline, fact);
   const allowed = value.high === 0 ? "no" : `at most ${value.high}`;
   // Other problems may begin at the same moment, so the fact must also name the problem's subject.
   const problem = problemsIn(timeline).find(

@@ -66,7 +66,8 @@ test.each(["kernel update", "update"])(
     expect(sentence).toMatch(
       new RegExp(`because a2 and a3 were rebooted by a daemon \\(${reason}\\)$`),
     );
-    expect(steps[0]?.text).toBe("a2 and a3 took the lock for n7");
+    const locks = steps.filter(({ text }) => text.endsWith("took the lock for n7"));
+    expect(locks.map(({ at, host }) => `${at / SECOND} ${host}`)).toEqual(["10 a2", "20 a3"]);
     const why = explainHost(timeline, "a2", timeline.duration);
     expect(why && sentenceOf(why)).toContain(`because a daemon rebooted it (${reason})`);
     expect(why?.moments[0]?.kind).toBe("kured.locked");

@@ -1,4 +1,5 @@
-import { compareNames, listNames } from "../../../core/view/index.js";
+import { SECOND } from "../../../core/kernel/index.js";
+import { compareNames, formatDuration, listNames } from "../../../core/view/index.js";
 import { type LoggedFact, phraseOf, type Timeline } from "../timeline/index.js";
 import type { StoryStep } from "./problems/problem.js";
 import { sourceOf } from "./real/imported.js";
@@ -29,24 +30,36 @@ const NAMES = "\u0000";
 /** Hosts that do the same within this time do it together. */
 const TOGETHER_MAX = 30_000_000;
 
-/** Joins moments in which several hosts did the same: `w-1 to w-40 rebooted`. */
-export function joinSteps(steps: readonly StoryStep[]): StoryStep[] {
+/**
+ * Joins moments in which several hosts did the same. The line has the time of the first, and says how long it took if the last
+ * came a second or more later: `w-1 to w-40 rebooted (over 12.0 s)`. A text that repeats is told once.
+ *
+ * @param alone - indexes of the records that keep a line of their own
+ */
+export function joinSteps(steps: readonly StoryStep[], alone: ReadonlySet<number>): StoryStep[] {
   const groups: {
     readonly first: StoryStep;
     readonly rest: string;
-    readonly hosts: Set<string>;
+    /** When each host did it first. */
+    readonly times: Map<string, number>;
   }[] = [];
   for (const step of steps) {
-    const { host, text, at } = step;
+    const { index, host, text, at } = step;
     const rest = host === "" ? text : text.replace(host, NAMES);
     const group = groups.find(({ first, rest: other }) => {
+      if (alone.has(index) || alone.has(first.index)) return index === first.index;
       return other === rest && at - first.at < TOGETHER_MAX;
     });
-    if (group === undefined) groups.push({ first: step, rest, hosts: new Set([host]) });
-    else group.hosts.add(host);
+    if (group === undefined) groups.push({ first: step, rest, times: new Map([[host, at]]) });
+    else if (!group.times.has(host)) group.times.set(host, at);
   }
-  return groups.map(({ first, hosts, rest }) => {
-    if (hosts.size === 1) return first;
-    return { ...first, text: rest.replace(NAMES, () => listNames([...hosts].sort(compareNames))) };
+  const told = new Set<string>();
+  return groups.flatMap(({ first, times, rest }) => {
+    const hosts = [...times.keys()].sort(compareNames);
+    const text = hosts.length === 1 ? first.text : rest.replace(NAMES, () => listNames(hosts));
+    if (told.has(text) && !alone.has(first.index)) return [];
+    told.add(text);
+    const span = Math.max(...times.values()) - first.at;
+    return { ...first, text: span < SECOND ? text : `${text} (over ${formatDuration(span)})` };
   });
 }

@@ -1,3 +1,4 @@
+import { MEANINGS } from "../../../core/checks/cluster/index.js";
 import {
   compareNames,
   formatDuration,
@@ -15,7 +16,7 @@ import {
   ServiceHistory,
   type Timeline,
 } from "../timeline/index.js";
-import { storyOfViolation, violationAt } from "../violation/index.js";
+import { breakingFact, ownFacts, storyOfViolation, violationAt } from "../violation/index.js";
 import { clientStep } from "./client-steps.js";
 import { disturbancesWithin } from "./disturbances.js";
 import { NOTABLE } from "./notable.js";
@@ -217,9 +218,10 @@ function violationStory(timeline: Timeline, problem: Problem): Story {
     notKnown: timeline.header.kind === "run" ? notKnown : [],
   };
   // Other machines write few facts, of which the last ones are enough.
-  const story = /^(?:raft|etcd)-/.test(violationAt(timeline, problem.index)?.invariant ?? "")
-    ? storyOfViolation(timeline, problem.index)
-    : null;
+  const { invariant = "" } = violationAt(timeline, problem.index) ?? {};
+  const isOwn = timeline.plugins.isAny && !MEANINGS.has(invariant);
+  const story =
+    /^(?:raft|etcd)-/.test(invariant) && !isOwn ? storyOfViolation(timeline, problem.index) : null;
   if (story === null) {
     const shown = [
       ...lastMoments(timeline, problem),
@@ -323,8 +325,13 @@ function stepsOf(
   cause: RootCause,
 ): StoryStep[] {
   const roots = new Set(cause.facts.map(({ index }) => index));
-  const phrases = new Set<string>();
-  const facts = [...shown].sort((a, b) => a.index - b.index);
+  const own = problem.kind === "invariant" ? ownFacts(timeline, problem.index) : [];
+  const facts = [...shown, ...own].sort((a, b) => a.index - b.index);
+  const breaking = breakingFact(timeline, problem.index)?.index;
+  // The order of a daemon's facts on different hosts is often the very mistake.
+  const alone = facts.filter(
+    ({ index, kind }) => index === breaking || timeline.plugins.kinds.includes(kind),
+  );
   const all = joinSteps(
     facts.map(
       (fact) =>
@@ -333,13 +340,16 @@ function stepsOf(
           ...(roots.has(fact.index) ? { role: "origin" as const } : {}),
         },
     ),
-  ).filter(({ text }) => {
-    return !phrases.has(text) && phrases.add(text);
-  });
+    new Set(alone.map(({ index }) => index)),
+  );
+  const isNeeded = ({ index }: StoryStep): boolean =>
+    index === breaking || own.some((fact) => fact.index === index);
+  const others = all.filter((step) => !isNeeded(step));
+  const room = STEPS_MAX - 1 - (all.length - others.length);
   // The beginning and the end of a long story say most.
-  const head = Math.floor(STEPS_MAX / 2);
-  const kept =
-    all.length < STEPS_MAX ? all : [...all.slice(0, head), ...all.slice(head - STEPS_MAX + 1)];
+  const head = Math.ceil(room / 2);
+  const dropped = others.slice(head, Math.max(head, others.length - (room - head)));
+  const kept = all.filter((step) => !dropped.includes(step));
   const { index, basis = "seen" } = problem;
   const isUnnamed = problem.kind === "invariant" && problem.asks?.length;
   const text = isUnnamed

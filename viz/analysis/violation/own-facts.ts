@@ -1,0 +1,49 @@
+import { MEANINGS } from "../../../core/checks/cluster/index.js";
+import { factAt, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
+import { violationAt } from "./story.js";
+
+/** Facts of plugins that a story shows. */
+const SHOWN_MAX = 6;
+
+/** Facts of plugins among which those are chosen. */
+const SEARCHED_MAX = 10_000;
+
+/** The fact after which an invariant was found violated; null if the record at `index` is no violation, or no fact caused it. */
+export function breakingFact(timeline: Timeline, index: number): LoggedFact | null {
+  if (violationAt(timeline, index) === null) return null;
+  const { store } = timeline;
+  const cause = store.cause(index);
+  const found = cause === null ? -1 : store.indexOfSeq(cause);
+  return found >= 0 && store.type(found) === "fact" ? factAt(timeline, found) : null;
+}
+
+/**
+ * What a failure at a record shows of a user's plugins, in the order of the log: the last facts of their daemons, and the
+ * fact of any kind that broke a plugin's invariant.
+ */
+export function ownFacts(timeline: Timeline, index: number): LoggedFact[] {
+  if (!timeline.plugins.isAny) return [];
+  const violation = violationAt(timeline, index);
+  const isOwn = violation !== null && !MEANINGS.has(violation.invariant);
+  const breaking = isOwn ? breakingFact(timeline, index) : null;
+  const recent: LoggedFact[] = breaking === null ? [] : [breaking];
+  const from = breaking === null ? index : breaking.index - 1;
+  for (const fact of factsBack(timeline, timeline.plugins.kinds, from)) {
+    if (recent.push(fact) === SEARCHED_MAX) break;
+  }
+  // The last fact of each host and kind comes first, or else a frequent fact would hide that another host took the lock.
+  const seen = new Set<string>();
+  const latest = recent.filter(({ host, kind }) => {
+    const key = `${host} ${kind}`;
+    const isNew = !seen.has(key);
+    seen.add(key);
+    return isNew;
+  });
+  const counts = new Map<string, number>();
+  for (const { kind } of recent) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  // For the same reason, rare kinds come before those that every host writes all the time.
+  const rank = (fact: LoggedFact): number =>
+    fact.kind === breaking?.kind ? 0 : (counts.get(fact.kind) ?? 0);
+  latest.sort((a, b) => rank(a) - rank(b));
+  return [...new Set([...latest, ...recent])].slice(0, SHOWN_MAX).sort((a, b) => a.index - b.index);
+}

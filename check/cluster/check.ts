@@ -52,6 +52,7 @@ import {
   withChoices,
   withFileSystems,
 } from "../search/index.js";
+import { agentTtlWarnings, type Implied, NOTHING_IMPLIED } from "./implied.js";
 
 /** Which runs to check. */
 export interface Seeds {
@@ -132,7 +133,7 @@ export interface PropertyReport {
 export async function checkProperties(
   scenario: Scenario,
   properties: readonly Property[],
-  options: Seeds & { readonly signal?: AbortSignal } = {},
+  options: Seeds & { readonly signal?: AbortSignal; readonly implied?: Implied } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
   const { invariants, signal, seed } = options;
@@ -178,7 +179,7 @@ export async function checkProperties(
   const { tally } = row;
   const failure = mainFailureOf(row);
   const extent = signal?.aborted ? "interrupted" : seed === undefined ? "complete" : "one-seed";
-  const report = await reportOn(row, extent);
+  const report = await reportOn(row, extent, options.implied);
   if (failure === null) return report;
   const { verdict, drawn, shrunk } = failure;
   const plans =
@@ -220,10 +221,15 @@ export function withChosen(scenario: Scenario, options: Seeds): Scenario {
 }
 
 /** Reports what the runs have tested, and leaves their failure out. */
-export async function reportOn(row: CheckRow, extent: Extent): Promise<PropertyReport> {
+export async function reportOn(
+  row: CheckRow,
+  extent: Extent,
+  implied = NOTHING_IMPLIED,
+): Promise<PropertyReport> {
   const { tally, doubts } = row;
   const gaps = await gapsIn(row, {
     extent,
+    isUpdateImplied: implied.update,
     howToAllow: (name) => `give cluster() the option allow_untested: [${JSON.stringify(name)}]`,
   });
   return {
@@ -236,7 +242,11 @@ export async function reportOn(row: CheckRow, extent: Extent): Promise<PropertyR
     ...(row.sweep && { sweep: row.sweep }),
     ...(row.remedies && { remedies: row.remedies }),
     untested: gaps.untested,
-    warnings: [...gaps.warnings, ...partlyUndecided(tally)],
+    warnings: [
+      ...gaps.warnings,
+      ...partlyUndecided(tally),
+      ...agentTtlWarnings(implied, tally.tested),
+    ],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
   };
 }

@@ -35,15 +35,11 @@ import {
   storyOf,
 } from "./check.js";
 import { saveLog } from "./failure-log.js";
+import { agentTtlNotes, earlyFailureNotes, type Implied } from "./implied.js";
+import type { ClusterOptions } from "./options.js";
 import { type ProgramOptions, pathOf, programOf } from "./programs.js";
 import type { RolloutOptions } from "./rollout.js";
-import {
-  type Additions,
-  accepted,
-  type ClusterOptions,
-  type ScenarioFile,
-  scenarioOf,
-} from "./scenario-file.js";
+import { type Additions, accepted, type ScenarioFile, scenarioOf } from "./scenario-file.js";
 import { type Servers, serversOf, serversOfCompose, type WorkloadOptions } from "./servers.js";
 import { readAction, type TimelineAction } from "./words.js";
 
@@ -103,7 +99,7 @@ export class Cluster {
   readonly #properties: readonly Property[];
   /** Properties that were added to this cluster, so that only the returned clusters have them, with their calls. */
   readonly #passedOn = new Map<Property, string>();
-  #file: ScenarioFile | null = null;
+  #file: ReturnType<typeof scenarioOf> | null = null;
 
   /** Use `cluster()`. */
   constructor(
@@ -271,15 +267,26 @@ export class Cluster {
     // The repetition names rules, and with those a seed has all default faults. So it must also name the ones that this run has had.
     const amongAll = (failure: PropertyFailure): PropertyFailure =>
       scenario === whole ? failure : { ...failure, drawn: drawFaultPlan(whole, failure.seed) };
-    const report = await checkProperties(scenario, this.#properties, Object.fromEntries(given));
+    const report = await checkProperties(scenario, this.#properties, {
+      ...Object.fromEntries(given),
+      implied: file.implied,
+    });
     const { failure } = report;
     const errors = uncaughtLines(report.tested);
     if (failure === null && report.untested.length === 0) {
       warn([...this.dropped(), ...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
       return tested ? report.tested : undefined;
     }
+    const notes =
+      failure === null
+        ? []
+        : [
+            ...earlyFailureNotes(scenario, failure, report.tested),
+            ...(await agentTtlNotes(file.implied, scenario, failure, report.tested)),
+          ];
     const message = [
       failure === null ? gapsOf(report) : storyOf(scenario, failure),
+      ...notes.flatMap((note) => ["", printable(note)]),
       ...(errors.length === 0 ? [] : ["", ...errors]),
       ...(report.remedies === undefined ? [] : ["", ...remedyLines(report.remedies)]),
       ...(failure === null ? [] : ["", ...repetition(file, scenario, amongAll(failure), bugs)]),
@@ -309,6 +316,11 @@ export class Cluster {
     };
   }
 
+  /** @internal */
+  get implied(): Implied {
+    return this.#load().implied;
+  }
+
   /** @internal Warnings about properties that were added in a statement of their own. */
   dropped(): string[] {
     return [...this.#passedOn]
@@ -327,7 +339,7 @@ export class Cluster {
     return mistake?.wasAccepted ? [`workload: ${mistake.key} needs ${mistake.needs}`] : [];
   }
 
-  #load(): ScenarioFile {
+  #load(): ReturnType<typeof scenarioOf> {
     this.#file ??= scenarioOf(this.#options, this.#additions);
     return this.#file;
   }

@@ -82,8 +82,8 @@ export {
 } from "./check.js";
 export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
 export { etcdHistory } from "./etcd-history.js";
+export type { ClusterOptions, Settings } from "./options.js";
 export type { ProgramOptions } from "./programs.js";
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";
-export type { ClusterOptions, Settings } from "./scenario-file.js";
 export { ClusterSeries } from "./series.js";
 export type { TimelineAction } from "./words.js";

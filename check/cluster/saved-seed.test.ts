@@ -4,7 +4,7 @@ import { drawFaultPlan } from "../../sim/faults/index.js";
 import type { Fault } from "../../sim/scenario/index.js";
 import { programFaults } from "../../sim/scenario/index.js";
 import { PropertyViolation } from "./cluster.js";
-import type { Settings } from "./scenario-file.js";
+import type { Settings } from "./options.js";
 import { ClusterSeries } from "./series.js";
 import { saying, withProgram } from "./testing.js";
 

@@ -2,11 +2,10 @@ import { existsSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { INVARIANTS, type Plugin } from "../../core/checks/cluster/index.js";
+import { INVARIANTS } from "../../core/checks/cluster/index.js";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import {
   afterStart,
-  type FileSystemChoice,
   hasOnlyDeploy,
   ignitionFormat,
   imageOfProgram,
@@ -29,7 +28,16 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { withPlugins } from "../../sim/simulation/index.js";
+import { defaultFaults } from "./default-faults.js";
 import { dependenciesAmong } from "./dependencies.js";
+import { type Implied, SHORT_AGENT_TTL } from "./implied.js";
+import type { ClusterOptions, Settings } from "./options.js";
+import {
+  BUTANE_HOST_VERSION,
+  HOST_VERSION,
+  lockEndpoints,
+  withImpliedUpdate,
+} from "./os-update.js";
 import {
   dropInsOf,
   engineOf,
@@ -45,46 +53,6 @@ import { type Rollout, rehearsed } from "./rollout.js";
 import type { Servers, WorkloadOptions } from "./servers.js";
 import type { TimelineAction } from "./words.js";
 
-/** Part of a scenario file, with its keys. */
-export type Settings = Readonly<Record<string, unknown>>;
-
-/** What a cluster consists of. All keys except `hosts`, `butane` and `scenario` mean the same as in a scenario file. */
-export interface ClusterOptions {
-  /** Number of hosts, 3. They are named `host-1`, `host-2`, …, and run etcd and fleet. */
-  readonly hosts?: number;
-  /** A Butane or Ignition config for the first boot of these hosts, which then have version 4230.2.0. */
-  readonly butane?: string;
-  /** A scenario file to take instead, or its text. The other options replace its keys. */
-  readonly scenario?: string | URL;
-  /** Length of a run: 1m, and 70s with programs. */
-  readonly duration?: string;
-  /**
-   * `default`: cut and bad links, crashes, killed processes, pauses and slow disks, in the middle half of a run.
-   * `none`: none. Or a `plan` or `budget`, as in a scenario file. Default for a scenario file: what it says.
-   */
-  readonly faults?: "default" | "none" | Settings;
-  /** Default: `fleet_profile: fixed`, which is fleet without its known bugs. */
-  readonly safeguards?: Settings;
-  /** `false`: the cluster has only the hosts of its programs, and no etcd. */
-  readonly etcd?: Settings | false;
-  readonly fleet?: Settings;
-  readonly processes?: Settings;
-  /** Default: `transport: tcp`, unless a scenario file is given. */
-  readonly network?: Settings;
-  readonly containers?: Settings;
-  readonly file_system?: FileSystemChoice;
-  readonly releases?: readonly Settings[];
-  readonly update?: Settings;
-  readonly clients?: readonly Settings[];
-  readonly expect?: readonly Settings[];
-  /** Names of invariants that are not checked. */
-  readonly skip_invariants?: readonly string[];
-  /** What a check may leave untested: kinds of faults, file names of programs, names of properties, `work`, `histories`, `upgrades` or `rollbacks`. */
-  readonly allow_untested?: readonly string[];
-  /** Daemons and invariants of your own, in addition to those of the scenario: objects, or paths or URLs of modules. */
-  readonly plugins?: readonly (Plugin | string | URL)[];
-}
-
 /** What the calls after `cluster()` add to it. */
 export interface Additions {
   readonly programs: readonly Program[];
@@ -93,6 +61,8 @@ export interface Additions {
   readonly candidates?: Servers["candidates"];
   readonly workload?: WorkloadOptions;
   readonly rollout?: Rollout;
+  /** Additions to the cloud-configs of groups of hosts. */
+  readonly cloudConfigs?: Settings;
   readonly units: readonly { readonly name: string; readonly text: string }[];
   readonly timeline: readonly {
     readonly at: string;
@@ -120,7 +90,23 @@ export interface ScenarioFile {
  *
  * @throws TypeError that names the option or call that is wrong
  */
-export function scenarioOf(options: ClusterOptions, additions: Additions): ScenarioFile {
+export function scenarioOf(
+  options: ClusterOptions,
+  additions: Additions,
+): ScenarioFile & { readonly implied: Implied } {
+  const updated = withImpliedUpdate(options, additions);
+  const { scenario, fleet, safeguards } = updated ?? options;
+  const agentTtl = (scenario ?? fleet?.agent_ttl ?? safeguards?.agent_ttl) === undefined;
+  const implied = { update: updated !== null, agentTtl };
+  const members = Math.min(options.hosts ?? 3, MEMBERS_MAX);
+  const hasLock = updated !== null && options.etcd !== false && additions.programs.length > 0;
+  const all = hasLock
+    ? { ...additions, cloudConfigs: lockEndpoints(additions, members) }
+    : additions;
+  return { ...fileOf(updated ?? options, all), implied };
+}
+
+function fileOf(options: ClusterOptions, additions: Additions): ScenarioFile {
   const { plugins = [], ...others } = options;
   const { rollout, programs } = additions;
   const releases = [...(others.releases ?? []), { version: REHEARSED_RELEASE, size: "1MB" }];
@@ -263,7 +249,7 @@ function refusal(
 function rawOf(
   changes: Omit<ClusterOptions, "scenario">,
   base: ScenarioFile | null,
-  { programs, units }: Additions,
+  { programs, units, cloudConfigs }: Additions,
   files: readonly string[],
 ): Settings {
   const { hosts, butane, ...others } = changes;
@@ -298,10 +284,10 @@ function rawOf(
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
       ...programGroups(programs, files),
     ],
-    cloud_config: butane === undefined ? undefined : cloudConfigsOf(groups),
+    cloud_config:
+      butane === undefined ? cloudConfigs : { ...cloudConfigsOf(groups), ...cloudConfigs },
     network: { transport: "tcp", ...changes.network },
-    // Shorter than fleet's default, so that units move within a short run.
-    fleet: hasFleet ? { agent_ttl: "3s", ...changes.fleet } : undefined,
+    fleet: hasFleet ? { agent_ttl: SHORT_AGENT_TTL, ...changes.fleet } : undefined,
     safeguards: { fleet_profile: "fixed", ...changes.safeguards },
   };
 }
@@ -428,7 +414,7 @@ function hostGroups(count: number, hasFleet: boolean): Settings[] {
     { length: members },
     (_, i) => `host-${i + 1}=http://10.0.0.${i + 1}:2380`,
   );
-  const group = { os: { version: "1000.0.0" }, boot: "1s..2s" };
+  const group = { os: { version: HOST_VERSION }, boot: "1s..2s" };
   const [member, worker] = [false, true].map((isProxy) => cloudConfig(peers, isProxy, hasFleet));
   return [
     { group: "host", count: members, address: "10.0.0.1", ...group, cloud_config: member },
@@ -450,7 +436,7 @@ function hostGroups(count: number, hasFleet: boolean): Settings[] {
 /** A group has one user data, so its cloud-config becomes an addition: see `cloudConfigsOf`. */
 function withButane(group: Settings, butane: string): Settings {
   const key = ignitionFormat(butane) ?? "butane";
-  return { ...group, os: { version: "4230.2.0" }, cloud_config: undefined, [key]: butane };
+  return { ...group, os: { version: BUTANE_HOST_VERSION }, cloud_config: undefined, [key]: butane };
 }
 
 /** The cloud-configs by group, without a reboot strategy that would replace the one in update.conf. */
@@ -481,25 +467,6 @@ ${hasFleet ? "    - { name: fleet.service, command: start }\n" : ""}`;
 function faultsOf(faults: unknown, duration: string, units: readonly string[]): unknown {
   if (faults === "none") return {};
   if (faults !== "default") return faults;
-  // Templates have no processes.
-  const killed = [
-    "etcd2.service",
-    "fleet.service",
-    ...units.filter((name) => !name.includes("@.")),
-  ];
   const quarter = Math.floor((readDuration(duration) ?? 0) / 4);
-  return {
-    budget: {
-      from: writeDuration(quarter),
-      until: writeDuration(3 * quarter),
-      optional: true,
-      partition: { count: "1..2", for: "5s..30s", one_way: "20%" },
-      link: { count: "0..2", for: "1s..20s", loss: "0%..50%", delay: "0..500ms" },
-      crash: { count: "0..1", for: "1s..10s" },
-      "kill-process": { count: "0..2", for: "1ms..2s", units: killed },
-      // A host that is paused for longer than fleet's TTL returns with units that run elsewhere by then.
-      pause: { count: "0..1", for: "100ms..1s" },
-      "slow-disk": { count: "0..1", for: "1s..20s", delay: "10ms..300ms" },
-    },
-  };
+  return defaultFaults(quarter, 3 * quarter, units);
 }

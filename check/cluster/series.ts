@@ -10,6 +10,7 @@ import { gapsOf, uncaughtLines } from "../report/index.js";
 import { Tally } from "../search/index.js";
 import { checkedPlan, reportOn, withChosen } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
+import type { Implied } from "./implied.js";
 
 /** The options of `check` that apply to a series. */
 type SeriesOptions = Pick<CheckOptions, "bug" | "invariants" | "out" | "rules" | "date">;
@@ -17,6 +18,7 @@ type SeriesOptions = Pick<CheckOptions, "bug" | "invariants" | "out" | "rules" |
 interface Run {
   readonly subject: Subject;
   readonly verdict: RunVerdict;
+  readonly implied: Implied;
 }
 
 /** Single runs of different clusters, with one verdict on what they have tested. A plan of null is that of the seed. */
@@ -63,7 +65,12 @@ export class ClusterSeries {
    */
   async conclude(): Promise<Tested> {
     const tally = tallyOf(this.#runs);
-    const report = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete");
+    const report = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", {
+      update: this.#runs.some(({ implied }) => implied.update),
+      agentTtl: this.#runs.some(
+        ({ implied, verdict }) => implied.agentTtl && verdict.tested?.agentExpiries !== undefined,
+      ),
+    });
     const errors = uncaughtLines(report.tested);
     if (report.untested.length > 0) {
       throw new PropertyViolation([gapsOf(report), ...errors].join("\n"), report);
@@ -88,10 +95,11 @@ export class ClusterSeries {
     const plan = given === null ? null : checkedPlan(subject.scenario, given);
     const task = { ...subject, seed, plan, ends: "failure", triesPrograms } as const;
     const verdict = await THIS_THREAD.run(task);
-    if (plan === null) return { subject, verdict };
+    const { implied } = cluster;
+    if (plan === null) return { subject, verdict, implied };
     // The caller has asked for these faults, so the default budget must not excuse those that miss.
     const scenario = { ...subject.scenario, faults: { kind: "plan", plan } } as const;
-    return { subject: { ...subject, scenario }, verdict };
+    return { subject: { ...subject, scenario }, verdict, implied };
   }
 }
 

@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { programNames } from "../../core/host/index.js";
 import { cluster } from "./cluster.js";
+import type { ClusterOptions } from "./options.js";
 import type { ProgramOptions } from "./programs.js";
-import type { ClusterOptions } from "./scenario-file.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-upgrade-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -13,6 +13,7 @@ import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
 import { drillReport } from "./drills.js";
 import { drillWarnings, trialWarnings } from "./listed.js";
 import { propertyZeros } from "./property-zeros.js";
+import { releaseZeros } from "./release-zeros.js";
 import { rolloutZeros } from "./rollouts.js";
 import { untestedRoutes } from "./routes.js";
 import { titleOf } from "./tested.js";
@@ -68,6 +69,8 @@ interface Call {
   readonly extent: Extent;
   /** Names in addition to the scenario's `allow_untested`. */
   readonly allowed?: readonly string[] | undefined;
+  /** Whether a `publish` of `cluster()` has implied the update. */
+  readonly isUpdateImplied?: boolean;
   /** How this caller adds a name to `allow_untested`. */
   readonly howToAllow: (name: string) => string;
 }
@@ -75,7 +78,7 @@ interface Call {
 /** Judges what the runs of a subject have tested. */
 export async function gapsIn(
   row: CheckRow,
-  { extent, allowed = [], howToAllow }: Call,
+  { extent, allowed = [], isUpdateImplied = false, howToAllow }: Call,
 ): Promise<Gaps> {
   const { tally, findings, doubts, firstRun, drills = [], trials } = row;
   const refusals = tally.tested.programs.flatMap(caveatsOf).map(printable);
@@ -131,6 +134,7 @@ export async function gapsIn(
   const zeros = [
     ...trialZeros(row, isComplete),
     ...(isOfTrials ? droppedZeros(row) : zerosOfSeeds(row)),
+    ...releaseZeros(tally, isUpdateImplied),
     ...propertyZeros(tally),
     ...(isAllowed("assertions") ? [] : assertionZeros(tally.tested)),
   ];

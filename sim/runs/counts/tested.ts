@@ -31,6 +31,17 @@ export interface Tested {
   readonly assertions?: readonly TestedAssertion[];
   /** The beginning of the first such report that could not be read. Absent if there is none. */
   readonly unreadAssertion?: string;
+  /** The OS releases that the update service offers. Absent if there is none, or if only expectations judge the scenario. */
+  readonly releases?: readonly TestedRelease[];
+  /** Runs with properties in which fleet has stopped or moved a unit because of `agent_ttl`. Absent if 0. */
+  readonly agentExpiries?: number;
+}
+
+/** The runs in which a host has booted into a release from another one, and the hosts that have in any run. */
+export interface TestedRelease {
+  readonly version: string;
+  readonly booted: number;
+  readonly hosts: readonly string[];
 }
 
 export type AssertionType =
@@ -384,6 +395,20 @@ export function addTested(earlier: Tested, later: Tested): Tested {
         ({ type, message }) => `${type} ${message}`,
         (a, b) => sum(a, b, ["reached", "satisfied"]),
       ).slice(0, ASSERTIONS_MAX),
+    }),
+    ...(later.releases && {
+      releases: merge(
+        earlier.releases ?? [],
+        later.releases,
+        ({ version }) => version,
+        (a, b) => ({
+          ...sum(a, b, ["booted"]),
+          hosts: [...new Set([...a.hosts, ...b.hosts])].sort(),
+        }),
+      ),
+    }),
+    ...(later.agentExpiries && {
+      agentExpiries: (earlier.agentExpiries ?? 0) + later.agentExpiries,
     }),
     ...(later.unreadAssertion && {
       unreadAssertion: earlier.unreadAssertion ?? later.unreadAssertion,

@@ -6,9 +6,11 @@ import type { Fault } from "../../scenario/index.js";
 import type { RunObserver, Simulation } from "../../simulation/index.js";
 import { strideOf } from "../../simulation/index.js";
 import type { Measurement } from "../../verdict/index.js";
+import { isAgentExpiry } from "../counts/count-expiries.js";
 import { FaultCounter } from "../counts/count-faults.js";
 import { countHistory } from "../counts/count-histories.js";
 import { ProgramCounter } from "../counts/count-programs.js";
+import { ReleaseCounter } from "../counts/count-releases.js";
 import type { ProgramDoubts, Tested } from "../counts/tested.js";
 import { type Broken, brokenByCrash, brokenIn, isProperty, labelOf } from "../properties/broken.js";
 import { type Property, PropertyMistake } from "../properties/property.js";
@@ -230,6 +232,8 @@ export class JudgedRun {
         programs: found.programs.counts,
         properties: watched?.monitor.tested ?? [],
         histories: countHistory(simulation, found.isHistoryDecided),
+        ...(found.releases && { releases: found.releases.counts }),
+        ...(watched !== null && found.hasAgentExpired && { agentExpiries: 1 }),
         ...Object.assign({}, ...(watched?.judges ?? []).map(({ tested }) => tested)),
       },
       crash: null,
@@ -284,6 +288,8 @@ export function verdictOf(seed: number, first: Broken | null): RunVerdict {
 class Findings implements RunObserver {
   readonly skipsHosts: boolean;
   readonly programs: ProgramCounter;
+  readonly releases: ReleaseCounter | null;
+  hasAgentExpired = false;
   readonly points: NumberedPoint[] = [];
   readonly strikes: Strike[] = [];
   audit: AuditResult | null = null;
@@ -297,11 +303,16 @@ class Findings implements RunObserver {
   readonly #expected: ReadonlySet<string>;
 
   constructor(
-    { scenario: { expect, programs }, seed }: RunOrigin,
-    { ends = "complete", tracedWord }: JudgeOptions,
+    { scenario, seed }: RunOrigin,
+    { ends = "complete", tracedWord, properties }: JudgeOptions,
   ) {
+    const { expect, programs } = scenario;
+    const releases = new ReleaseCounter(scenario);
+    // Expectations say themselves what must become of a release.
+    const isCounted = releases.hasOffers && (expect.length === 0 || Boolean(properties?.length));
+    this.releases = isCounted ? releases : null;
     // The start of a program is a fact of its host.
-    this.skipsHosts = programs === undefined;
+    this.skipsHosts = programs === undefined && !isCounted;
     this.programs = new ProgramCounter(seed, tracedWord);
     this.#ends = ends;
     this.#expected = new Set(
@@ -311,6 +322,8 @@ class Findings implements RunObserver {
 
   record(record: LogRecord): void {
     this.programs.record(record);
+    this.releases?.record(record);
+    this.hasAgentExpired ||= isAgentExpiry(record);
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
     if (record.kind === "program.audited") this.audit = auditOfFact(record.data);
     if (record.kind === "program.struck") {

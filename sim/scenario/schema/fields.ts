@@ -89,8 +89,8 @@ function quantity<T>(
     patternErrorMessage: `Write ${expected}.`,
   };
   const number = notation === COUNT ? { type: "integer", minimum: 0 } : { const: 0 };
-  return z
-    .unknown()
+  // It takes any value, in order to say what is wrong with it.
+  return (z.unknown() as z.ZodType<unknown, string | number>)
     .transform((value, context): T => {
       if (typeof value === "string" || typeof value === "number") {
         const parsed = read(String(value).trim());
@@ -363,7 +363,8 @@ export const unitGlob = z
 export function oneOrMore<T extends z.ZodType>(item: T) {
   const list = z.array(item).min(1).max(10_000);
   return z.preprocess(
-    (value) => (Array.isArray(value) || value === undefined ? value : [value]),
+    (value: z.input<T> | z.input<T>[]) =>
+      Array.isArray(value) || value === undefined ? value : [value],
     list,
   );
 }

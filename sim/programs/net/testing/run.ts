@@ -1,5 +1,6 @@
+import type { Settings } from "../../../../check/cluster/options.js";
 import { programOf } from "../../../../check/cluster/programs.js";
-import { type Settings, scenarioOf } from "../../../../check/cluster/scenario-file.js";
+import { scenarioOf } from "../../../../check/cluster/scenario-file.js";
 import { drawFaultPlan, loadPlugins, Simulation } from "../../../index.js";
 import { readDate, withRules } from "../../../scenario/index.js";
 

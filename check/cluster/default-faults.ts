@@ -1,0 +1,27 @@
+import type { Micros } from "../../core/kernel/index.js";
+import { writeDuration } from "../../sim/scenario/index.js";
+import type { Settings } from "./options.js";
+
+/** The default faults of a cluster without programs, as a scenario file has them. */
+export function defaultFaults(from: Micros, until: Micros, units: readonly string[]): Settings {
+  // Templates have no processes.
+  const killed = [
+    "etcd2.service",
+    "fleet.service",
+    ...units.filter((name) => !name.includes("@.")),
+  ];
+  return {
+    budget: {
+      from: writeDuration(from),
+      until: writeDuration(until),
+      optional: true,
+      partition: { count: "1..2", for: "5s..30s", one_way: "20%" },
+      link: { count: "0..2", for: "1s..20s", loss: "0%..50%", delay: "0..500ms" },
+      crash: { count: "0..1", for: "1s..10s" },
+      "kill-process": { count: "0..2", for: "1ms..2s", units: killed },
+      // A host that is paused for longer than fleet's TTL returns with units that run elsewhere by then.
+      pause: { count: "0..1", for: "100ms..1s" },
+      "slow-disk": { count: "0..1", for: "1s..20s", delay: "10ms..300ms" },
+    },
+  };
+}

@@ -1,0 +1,42 @@
+import { compareNames, counted, listNames } from "../../core/view/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
+import type { Tally } from "../search/index.js";
+import type { Zero } from "./zeros.js";
+
+/** The name in `allow_untested`. */
+const NAME = "releases";
+
+/**
+ * Releases that were offered, and that no host has booted.
+ *
+ * @param isImplied - whether `cluster()` has set the update up. Others only get a warning, because they passed in earlier
+ * versions. They may also hold hosts back on purpose.
+ */
+export function releaseZeros({ subject: { scenario }, tested }: Tally, isImplied: boolean): Zero[] {
+  const { runs, releases = [] } = tested;
+  const when = runs === 1 ? "the run" : `any of ${counted(runs, "run")}`;
+  return releases.flatMap(({ version, hosts }): Zero | [] => {
+    if (scenario.allowUntested?.includes(version)) return [];
+    if (hosts.length === 0) {
+      const text = `no host booted the release ${version} in ${when}; ${isImplied ? IMPLIED_ADVICE : OWN_ADVICE}`;
+      return { name: NAME, text, fails: isImplied };
+    }
+    const left = isImplied ? hostsLeft(scenario, hosts) : [];
+    if (left.length === 0) return [];
+    const text = `${listNames(left)} did not boot the release ${version} in ${when}; check that the run is long enough, and that nothing keeps the reboot lock`;
+    return { name: NAME, text, fails: false };
+  });
+}
+
+const IMPLIED_ADVICE =
+  "check that it is newer than the hosts' version, that they may reboot, and that the run is long enough";
+
+const OWN_ADVICE =
+  'hosts need a reboot strategy, such as reboot: { strategy: "etcd-lock" }, and a run that outlasts their next check for updates';
+
+function hostsLeft({ hosts }: Scenario, updated: readonly string[]): string[] {
+  return hosts
+    .map(({ name }) => name)
+    .filter((name) => !updated.includes(name))
+    .sort(compareNames);
+}

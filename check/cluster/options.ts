@@ -4,10 +4,8 @@ import type { FileSystemChoice, WrittenScenario } from "../../sim/scenario/index
 /** Part of a scenario file, with its keys. */
 export type Settings = Readonly<Record<string, unknown>>;
 
-declare const unchecked: unique symbol;
-
-/** Accepts a value of the type `Settings`, but no object literal with a key. */
-type Unchecked = { readonly [unchecked]?: never };
+/** Accepts a value of the type `Settings`, but no object literal with a key. Users' declarations could not name a symbol. */
+type Unchecked = { readonly "(settings)"?: never };
 
 /**
  * A value of a scenario as an option. An unknown key in an object literal is a type error. Keys are optional and words may be

@@ -111,7 +111,7 @@ const ORDER: Record<string, readonly string[]> = {
   ],
   "core/operate": ["status observe plan capacity", "rollout", "update-server"],
   "core/clients": ["linearizability", "workload"],
-  "core/checks": ["selfcheck", "cluster", "compare"],
+  "core/checks": ["selfcheck guard", "cluster", "compare"],
   "core/checks/selfcheck": ["checks", "trials"],
   "core/models/etcd": [
     "api",

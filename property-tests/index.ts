@@ -23,6 +23,7 @@
  * @module orrery/property-tests
  */
 export { type Case, cases } from "./arbitraries/case.js";
+export { daemonRequests, type RequestLimits } from "./arbitraries/daemon-requests.js";
 export { type FaultLimits, faultPlans } from "./arbitraries/fault-plan.js";
 export {
   type ScenarioLimits,

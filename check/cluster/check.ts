@@ -52,13 +52,14 @@ import {
   withChoices,
   withFileSystems,
 } from "../search/index.js";
+import { DAEMON_SEEDS, hasOnlyDaemons } from "./daemons.js";
 import { agentTtlWarnings, type Implied, NOTHING_IMPLIED } from "./implied.js";
 
 /** Which runs to check. */
 export interface Seeds {
   /** First seed, 1. */
   readonly from?: number;
-  /** Number of seeds, 100. */
+  /** Number of seeds: 100, and 1,000 for daemons without etcd. */
   readonly seeds?: number;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
@@ -161,10 +162,7 @@ export async function checkProperties(
   };
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
     from: seed ?? options.from,
-    seeds:
-      seed === undefined
-        ? (options.seeds ?? (scenario.rehearsal ? ROLLOUT_SEEDS : USUAL_SEEDS))
-        : 1,
+    seeds: seed === undefined ? (options.seeds ?? usualSeeds(scenario)) : 1,
     // A test must fail with the same message on any machine.
     shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
     triesPrograms: true,
@@ -206,6 +204,11 @@ export async function checkProperties(
     invariants,
   };
   return { ...report, failure: { ...about, drawn, ...plans } };
+}
+
+function usualSeeds(scenario: Scenario): number {
+  if (scenario.rehearsal !== undefined) return ROLLOUT_SEEDS;
+  return hasOnlyDaemons(scenario) ? DAEMON_SEEDS : USUAL_SEEDS;
 }
 
 /** The scenario with what a test has chosen. @throws TypeError if a choice is wrong, or could have no effect */

@@ -1,3 +1,4 @@
+import type { DaemonDefinition } from "../../core/host/index.js";
 import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
 import { drawFaultPlan, withoutExtras } from "../../sim/faults/index.js";
@@ -34,6 +35,7 @@ import {
   type Seeds,
   storyOf,
 } from "./check.js";
+import { type DaemonOptions, daemonOf, requestEntries } from "./daemons.js";
 import { saveLog } from "./failure-log.js";
 import { agentTtlNotes, earlyFailureNotes, type Implied } from "./implied.js";
 import type { ClusterOptions } from "./options.js";
@@ -127,6 +129,26 @@ export class Cluster {
   program(unit: string, file: string | URL, options: ProgramOptions = {}): Cluster {
     const programs = [...this.#additions.programs, programOf(unit, file, options)];
     return new Cluster(this.#options, { ...this.#additions, programs }, this.#properties);
+  }
+
+  /**
+   * Runs a reducer of your own as a daemon, in copies on hosts of their own. Properties read its states with `now.states(definition)`.
+   * docs/guides/properties.md has an example.
+   *
+   * @throws TypeError if the definition or an option is wrong
+   */
+  daemon<State, Message, Stored, Request>(
+    definition: DaemonDefinition<State, Message, Stored, Request>,
+    options: DaemonOptions<NoInfer<Request>> = {},
+  ): Cluster {
+    const { daemons = [], timeline } = this.#additions;
+    const added = daemonOf(definition as unknown as DaemonDefinition, options);
+    const additions = {
+      ...this.#additions,
+      daemons: [...daemons, added],
+      timeline: [...timeline, ...requestEntries(added)],
+    };
+    return new Cluster(this.#options, additions, this.#properties);
   }
 
   /**

@@ -31,6 +31,7 @@ export {
   type PluginInvariant,
 } from "../../core/checks/cluster/index.js";
 export {
+  type DaemonCopy,
   type DaemonDefinition,
   type DaemonEffect,
   type DaemonFact,
@@ -81,6 +82,7 @@ export {
   storyOf,
 } from "./check.js";
 export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
+export type { DaemonOptions, DaemonRequest } from "./daemons.js";
 export { etcdHistory } from "./etcd-history.js";
 export type { ClusterOptions, Settings } from "./options.js";
 export type { ProgramOptions } from "./programs.js";

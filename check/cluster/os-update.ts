@@ -47,7 +47,7 @@ export function withImpliedUpdate(
   const published = entries.filter((entry) => entry.do === "publish");
   if (published.length === 0) return null;
   const { releases = [], butane, etcd, reboot } = options;
-  const { programs, units } = additions;
+  const { programs, units, daemons = [] } = additions;
   const installedVersion = butane === undefined ? HOST_VERSION : BUTANE_HOST_VERSION;
   const known = [installedVersion, ...releases.map(({ version }) => version)];
   const missing = [...new Set(published.map(({ version }) => version))].filter(
@@ -60,7 +60,10 @@ export function withImpliedUpdate(
     );
   }
 
-  const copies = programs.map(({ host, copies = 3 }) => (host === undefined ? copies : 1));
+  const copies = [
+    ...programs.map(({ host, copies = 3 }) => (host === undefined ? copies : 1)),
+    ...daemons.map(({ copies = 3 }) => copies),
+  ];
   const hosts = copies.reduce(
     (sum, count) => sum + count,
     etcd === false ? 0 : (options.hosts ?? 3),
@@ -76,7 +79,8 @@ export function withImpliedUpdate(
   const until = Math.min(installed, Math.floor(0.75 * (readDuration(String(duration)) ?? 0)));
   const hasDefaultFaults = (options.faults ?? "default") === "default" && programs.length === 0;
   const unitNames = [...Object.keys(options.units ?? {}), ...units.map(({ name }) => name)];
-  const hasFleet = programs.length === 0 || units.length > 0 || options.fleet !== undefined;
+  const hasFleet =
+    programs.length + daemons.length === 0 || units.length > 0 || options.fleet !== undefined;
   return {
     ...options,
     duration,

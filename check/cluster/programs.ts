@@ -61,6 +61,11 @@ export interface Program extends ProgramOptions, Start {
 
 const COPIES_MAX = 50;
 
+export function checkCopies(copies: number, refuse: (problem: string) => never): void {
+  if (!Number.isInteger(copies) || copies < 1 || copies > COPIES_MAX)
+    refuse(`copies is ${copies}; expected a number from 1 to ${COPIES_MAX}`);
+}
+
 /** @throws TypeError if the name or an option is wrong */
 export function programOf(unit: string, file: string | URL, options: ProgramOptions): Program {
   const refuse = (problem: string): never => {
@@ -80,9 +85,7 @@ export function programOf(unit: string, file: string | URL, options: ProgramOpti
   if (!isFile(file) || (upgradeTo !== undefined && !isFile(upgradeTo))) {
     refuse("expected the path or URL of a file, because each process loads it afresh");
   }
-  if (!Number.isInteger(copies) || copies < 1 || copies > COPIES_MAX) {
-    refuse(`copies is ${copies}; expected a number from 1 to ${COPIES_MAX}`);
-  }
+  checkCopies(copies, refuse);
   if (!Array.isArray(serves))
     refuse(`serves is ${serves}; expected a list of ports, such as [6379]`);
   for (const key of Object.keys(others)) {
@@ -143,7 +146,7 @@ export function engineOf(programs: readonly Program[], file: string): Start["eng
 }
 
 /** Quotes a word for a unit file. */
-const quoted = (word: string): string => JSON.stringify(word).replaceAll("%", "%%");
+export const quoted = (word: string): string => JSON.stringify(word).replaceAll("%", "%%");
 
 /** @param files - of all programs of the cluster, among which each has a name of its own */
 function commandOf(path: string, { args = [], engine }: Start, files: readonly string[]): string {

@@ -28,6 +28,7 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { withPlugins } from "../../sim/simulation/index.js";
+import { type ClusterDaemon, daemonFaults, daemonGroups, unitOfDaemon } from "./daemons.js";
 import { defaultFaults } from "./default-faults.js";
 import { dependenciesAmong } from "./dependencies.js";
 import { type Implied, SHORT_AGENT_TTL } from "./implied.js";
@@ -56,6 +57,7 @@ import type { TimelineAction } from "./words.js";
 /** What the calls after `cluster()` add to it. */
 export interface Additions {
   readonly programs: readonly Program[];
+  readonly daemons?: readonly ClusterDaemon[];
   readonly procfile?: Servers["procfile"];
   readonly ports?: Servers["ports"];
   readonly candidates?: Servers["candidates"];
@@ -107,8 +109,16 @@ export function scenarioOf(
 }
 
 function fileOf(options: ClusterOptions, additions: Additions): ScenarioFile {
-  const { plugins = [], ...others } = options;
-  const { rollout, programs } = additions;
+  const { plugins: givenPlugins = [], ...others } = options;
+  const { rollout, programs, daemons = [] } = additions;
+  if (daemons.length > 0 && programs.length > 0)
+    throw new TypeError(
+      "cluster: programs run in another thread, which daemon() cannot reach; make the daemon a plugin's module",
+    );
+  const plugins = [
+    ...givenPlugins,
+    ...daemons.map(({ definition }) => ({ daemons: [definition] })),
+  ];
   const releases = [...(others.releases ?? []), { version: REHEARSED_RELEASE, size: "1MB" }];
   const given =
     rollout === undefined ? others : { ...others, faults: others.faults ?? "none", releases };
@@ -131,7 +141,7 @@ function withoutPlugins(
   const { scenario: given, ...changes } = options;
   const base = given === undefined ? null : readGiven(given);
   const isChanged =
-    additions.workload !== undefined ||
+    (additions.workload ?? additions.daemons) !== undefined ||
     Object.values(changes).some((value) => value !== undefined) ||
     additions.units.length + additions.timeline.length + additions.programs.length > 0;
   if (base !== null && !isChanged) return base;
@@ -186,16 +196,17 @@ function withDropIns(additions: Additions, files: readonly string[]): Additions 
   return { ...additions, procfile: { ...procfile, next } };
 }
 
-function checkWithoutEtcd(options: ClusterOptions, { programs, units }: Additions): void {
+function checkWithoutEtcd(options: ClusterOptions, { programs, units, daemons }: Additions): void {
   const refuse = (problem: string): never => {
     throw new TypeError(`cluster: with etcd: false ${problem}`);
   };
   for (const option of ["scenario", "hosts", "butane", "fleet", "clients"] as const) {
     if (options[option] === undefined) continue;
-    refuse(`there are only the hosts of programs; remove the option ${option}`);
+    refuse(`there are only the hosts of programs and daemons; remove the option ${option}`);
   }
   if (units.length > 0) refuse("fleet cannot run; remove the calls of unit()");
-  if (programs.length === 0) refuse("there are no hosts; add a program()");
+  if (programs.length === 0 && daemons === undefined)
+    refuse("there are no hosts; add a program() or a daemon()");
 }
 
 /** The files of programs. They may be anywhere, unlike those that a scenario file names. */
@@ -249,7 +260,7 @@ function refusal(
 function rawOf(
   changes: Omit<ClusterOptions, "scenario">,
   base: ScenarioFile | null,
-  { programs, units, cloudConfigs }: Additions,
+  { programs, units, cloudConfigs, daemons = [] }: Additions,
   files: readonly string[],
 ): Settings {
   const { hosts, butane, ...others } = changes;
@@ -258,7 +269,11 @@ function rawOf(
   );
   if (base !== null) {
     const raw = parse(base.text) as Settings;
-    const groups = [...(raw.hosts as Settings[]), ...programGroups(programs, files)];
+    const groups = [
+      ...(raw.hosts as Settings[]),
+      ...programGroups(programs, files),
+      ...daemonGroups(daemons, []),
+    ];
     if ((hosts ?? butane) === undefined) return { ...raw, hosts: groups, ...given };
     const option = hosts === undefined ? "butane" : "hosts";
     throw new TypeError(
@@ -269,13 +284,14 @@ function rawOf(
   if (!Number.isInteger(count) || count < 1 || count > HOSTS_MAX) {
     throw new TypeError(`cluster: hosts is ${count}; expected a number from 1 to ${HOSTS_MAX}`);
   }
-  // Programs alone don't need fleet, whose requests would take most of the time of a run.
-  const hasFleet = programs.length === 0 || units.length > 0 || changes.fleet !== undefined;
+  // Programs and daemons alone don't need fleet, whose requests would take most of the time of a run.
+  const hasOwnCode = programs.length + daemons.length > 0;
+  const hasFleet = !hasOwnCode || units.length > 0 || changes.fleet !== undefined;
   const groups = changes.etcd === false ? [] : hostGroups(count, hasFleet);
   return {
     orrery: 1,
     name: "cluster",
-    duration: programs.length === 0 ? DURATION : DURATION_WITH_PROGRAMS,
+    duration: hasOwnCode ? DURATION_WITH_PROGRAMS : DURATION,
     ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
     faults: "default",
     ...given,
@@ -283,6 +299,7 @@ function rawOf(
     hosts: [
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
       ...programGroups(programs, files),
+      ...daemonGroups(daemons, changes.etcd === false ? [] : membersOf(count)),
     ],
     cloud_config:
       butane === undefined ? cloudConfigs : { ...cloudConfigsOf(groups), ...cloudConfigs },
@@ -338,7 +355,7 @@ interface Line {
 /** Writes the scenario with one line for each option and call, so that a diagnostic can name it. */
 function linesOf(
   raw: Settings,
-  { units, timeline, programs, procfile }: Additions,
+  { units, timeline, programs, procfile, daemons = [] }: Additions,
   files: readonly string[],
 ): Line[] {
   const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
@@ -367,7 +384,9 @@ function linesOf(
           programs.map(groupOf).filter((host) => !jobs.includes(host)),
           procfile?.services?.map(({ host }) => host).filter((host) => !jobs.includes(host)),
         )
-      : faultsOf(faults, String(duration), names);
+      : faults === "default" && daemons.length > 0 && names.length === 0
+        ? daemonFaults(readDuration(String(duration)) ?? 0, daemons)
+        : faultsOf(faults, String(duration), [...names, ...daemons.map(unitOfDaemon)]);
   const options = {
     ...others,
     ...servedPorts(programs),
@@ -408,12 +427,16 @@ function linesOf(
   ];
 }
 
-function hostGroups(count: number, hasFleet: boolean): Settings[] {
-  const members = Math.min(count, MEMBERS_MAX);
-  const peers = Array.from(
-    { length: members },
+/** etcd's `initial-cluster` for so many hosts. */
+const membersOf = (count: number): string[] =>
+  Array.from(
+    { length: Math.min(count, MEMBERS_MAX) },
     (_, i) => `host-${i + 1}=http://10.0.0.${i + 1}:2380`,
   );
+
+function hostGroups(count: number, hasFleet: boolean): Settings[] {
+  const peers = membersOf(count);
+  const members = peers.length;
   const group = { os: { version: HOST_VERSION }, boot: "1s..2s" };
   const [member, worker] = [false, true].map((isProxy) => cloudConfig(peers, isProxy, hasFleet));
   return [

@@ -35,7 +35,8 @@ import { pluginsOf, REFUSED } from "../../sim/simulation/index.js";
 import { lostValueOf, versionLines } from "../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../viz/analysis/timeline/index.js";
 import { allAtOnceIn } from "./all-at-once.js";
-import { type Explanation, explanationOf } from "./moments.js";
+import { daemonMoments, daemonStateLines } from "./daemons.js";
+import { type Explanation, explanationOf, sentenceOf } from "./moments.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";
 import { type Summary, summaryOf } from "./summary.js";
@@ -153,7 +154,9 @@ export function findingOf(run: FailedRun): Finding {
   timeline.trace = trace;
   const explanation =
     unwantedFact(timeline, first, scenario) ??
+    (scenario.programs ? null : explanationOfDaemons(timeline, first)) ??
     explanationOf(replay, first, units, recording ? null : () => wholeLog(origin));
+  const states = daemonStateLines(timeline);
   const summary =
     scenario.workload !== undefined && isProperty(first)
       ? summaryOf(timeline, explanation, outage)
@@ -170,10 +173,23 @@ export function findingOf(run: FailedRun): Finding {
     ...(mayHang(first) && waits.some(({ lines }) => lines.length > 0) && { waits }),
     state: [
       ...versionLines(timeline),
-      ...(scenario.workload === undefined ? latestClaims(claims) : []),
+      // The states of daemons say more than their claims.
+      ...(scenario.workload === undefined && (scenario.programs || states.length === 0)
+        ? latestClaims(claims)
+        : []),
+      ...states,
       ...stateOf(timeline.latest, units, about.settings),
     ],
   };
+}
+
+/** A property of daemons is explained by their steps. Programs have an explainer of their own. */
+function explanationOfDaemons(timeline: Timeline, first: Broken): Explanation | null {
+  const moments = isProperty(first) ? daemonMoments(timeline) : null;
+  // A ready-made property says what broke.
+  return (
+    moments && { sentence: first.claims ? printable(first.detail) : sentenceOf(first), moments }
+  );
 }
 
 /** How the refusal of a machine outside of the simulation begins. */

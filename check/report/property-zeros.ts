@@ -77,11 +77,13 @@ const unjudged: Rule = (property, { judged, inputs }, tally) => {
   const empty = inputs.filter(({ found }) => found === 0);
   const advice = empty.some(isWord)
     ? `check the spelling, because the programs said ${listed(words)}`
-    : empty.some(({ kind }) => kind === "running")
+    : empty.some(({ kind }) => kind === "running" || kind === "states")
       ? "see with orrery run why the unit is not active"
       : "add work that produces some";
   const when = property.kind === "eventually" ? "at the end of any run" : "in any run";
-  const needsItems = empty.some(({ kind }) => kind === "ready-made") || allowsOne(property, empty);
+  const needsItems =
+    empty.some(({ kind }) => kind === "ready-made" || kind === "states") ||
+    allowsOne(property, empty);
   return {
     text: `had nothing to judge: it found no ${emptyInputs(inputs).join(", ")} ${when}; ${advice}`,
     fails: isSearch(tally) && needsItems,

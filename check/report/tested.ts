@@ -19,6 +19,7 @@ const INPUTS: Readonly<Record<PropertyInput, (name: string) => string>> = {
   programs: () => "programs",
   field: (name) => `programs[].${name}`,
   said: (name) => `said("${name}")`,
+  states: (name) => `states(${name})`,
   running: (name) => `running("${name}")`,
   stored: (name) => `stored("${name}")`,
   keys: () => "keys",

@@ -17,6 +17,7 @@ import { armTimer, type HostStep } from "./context.js";
 import { newSystemd, newUpdateEngine } from "./create.js";
 import { currentDefects, strikesAfter } from "./defects.js";
 import { etcdContainerUp } from "./etcd-container.js";
+import type { HostStimulus } from "./events.js";
 import { familyOf, slotRulesOf } from "./family.js";
 import { bootAfterIgnition, runIgnition } from "./ignition.js";
 import { stockUnitsAtBoot } from "./image.js";
@@ -172,15 +173,23 @@ export function actOnHost(step: HostStep, { action, unit, by }: HostAction): voi
 }
 
 /** Ends everything at once. The state partition may be lost too, as if the host was installed again. */
-export function powerLoss(step: HostStep, survivingWrites: number, lost: boolean): void {
+export function powerLoss(
+  step: HostStep,
+  {
+    survivingWrites,
+    survivingStores = 0,
+    diskLost: lost,
+  }: HostStimulus & { readonly kind: "power-loss" },
+): void {
   const { host } = step;
   if (host.power !== "off") {
     stopMember(step, survivingWrites);
-    goDown(step, "power-loss");
+    goDown(step, "power-loss", survivingStores);
   }
   if (host.rebootMethod !== undefined) delete host.rebootMethod;
   if (!lost) return;
   host.checkpoints?.clear();
+  delete host.stores;
   host.member = null;
   delete host.etcdSetup;
   if (host.etcdContainer !== undefined) delete host.etcdContainer;

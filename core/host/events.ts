@@ -82,6 +82,8 @@ export type HostStimulus =
   | {
       readonly kind: "power-loss";
       readonly survivingWrites: number;
+      /** The same for the stores of daemons. Absent if none is under way. */
+      readonly survivingStores?: number;
       /** The state partition is lost as well. */
       readonly diskLost: boolean;
     }
@@ -329,6 +331,27 @@ export type HostFact =
     }
   /** The code of a plugin's daemon has thrown, or has broken a rule for machines. Its process ends. */
   | { readonly kind: "host.daemon-threw"; readonly program: string; readonly message: string }
+  | {
+      readonly kind: "host.daemon-started" | "host.daemon-ended";
+      readonly program: string;
+      readonly unit: string;
+    }
+  /** It has only its kind in a run that nobody logs. `core/view/daemon-steps.ts` describes the fields. */
+  | {
+      readonly kind: "host.daemon-stepped";
+      readonly program?: string;
+      readonly stimulus?: unknown;
+      readonly changes?: readonly unknown[];
+      readonly effects?: readonly unknown[];
+    }
+  /** `value` is JSON text, here and in the next kind. */
+  | {
+      readonly kind: "host.daemon-said";
+      readonly program: string;
+      readonly what: string;
+      readonly value?: string;
+    }
+  | { readonly kind: "host.daemon-lost-store"; readonly program: string; readonly value: string }
   /** A daemon cannot read its data and exits. `message` is its error message. */
   | {
       readonly kind: "host.data-damaged";

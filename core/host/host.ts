@@ -14,7 +14,15 @@ import { checkpointTimer, unitOfCheckpointTimer } from "./checkpoints.js";
 import { CLOUD_INIT_TIMER, cloudInitWaits } from "./cloudinit.js";
 import { type DaemonTable, type HostStep, type Inner, LazyStep, reap } from "./context.js";
 import { createHost } from "./create.js";
-import { DAEMONS, deliverReply, deliverTimer, fleetRequested, stepFleet } from "./daemons/index.js";
+import {
+  DAEMONS,
+  deliverPacket,
+  deliverReply,
+  deliverStored,
+  deliverTimer,
+  fleetRequested,
+  stepFleet,
+} from "./daemons/index.js";
 import { JOIN_TIMER, joinAgain, joinCluster, sendMembers } from "./etcd-bootstrap.js";
 import { CONTAINER_TIMER, containerTimer } from "./etcd-container.js";
 import { discoveryAnswered, discoverySilent, stepDiscovery } from "./etcd-discovery.js";
@@ -55,6 +63,7 @@ import {
 import { stepQuietly } from "./quiet.js";
 import { REBOOT_REASONS } from "./reboot-reason.js";
 import type { HostConfig, HostState } from "./state.js";
+import { isOfStore } from "./stores.js";
 import { stepSystemd } from "./systemdlink.js";
 import { MEMORY_TIMER } from "./trouble-start.js";
 import { beginTrouble, endTrouble, killForMemory, missWatchdog } from "./trouble-units.js";
@@ -183,7 +192,8 @@ function receive(step: HostStep, stimulus: HostStimulus): void {
       receiveTimer(step, stimulus);
       return;
     case "disk-synced":
-      syncMember(step, stimulus);
+      if (isOfStore(stimulus.token)) deliverStored(step, stimulus.token);
+      else syncMember(step, stimulus);
       return;
     case "process-exited":
       if (!childExited(step, stimulus)) step.inbox.push({ to: "systemd", stimulus });
@@ -217,7 +227,7 @@ function receive(step: HostStep, stimulus: HostStimulus): void {
       kernelUp(step);
       return;
     case "power-loss":
-      powerLoss(step, stimulus.survivingWrites, stimulus.diskLost);
+      powerLoss(step, stimulus);
       return;
     case "hold-unit":
       holdUnit(step, stimulus.unit);
@@ -356,6 +366,9 @@ function receivePacket(step: HostStep, from: number, packet: Packet): void {
     }
     case "health-response":
       probeAnswered(step, from, packet.call, packet.healthy);
+      return;
+    case "daemon":
+      deliverPacket(step, packet);
       return;
     case "poison":
       poisoned(step, packet.process, packet.code);

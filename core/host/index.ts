@@ -21,6 +21,10 @@ export type { ContainerHost, HostContainerConfig, Program } from "./container-st
 export type { DaemonTable } from "./context.js";
 export { APP_ID, createHost } from "./create.js";
 export {
+  type AnyDaemon,
+  type AnyEffect,
+  type AnyStimulus,
+  type DaemonCopy,
   type DaemonDefinition,
   type DaemonEffect,
   type DaemonFact,
@@ -93,6 +97,7 @@ export type {
 } from "./state.js";
 export { slotLabel, statusOf, storedKey, UNKNOWN_VERSION } from "./status.js";
 export { stockUnit } from "./stock-units.js";
+export { isOfStore, pendingStores } from "./stores.js";
 export { isSystemctl } from "./systemctl-command.js";
 export { CERTIFICATE_FLAWS, type CertificateFlaw, type Trouble } from "./trouble-state.js";
 export { type UnseenUnits, unseenUnits } from "./unseen-units.js";

@@ -16,11 +16,21 @@ import type {
 import type { RaftId } from "../models/raft/index.js";
 import type { bottlerocket, OmahaReply, OmahaRequest, zincati } from "../models/update/index.js";
 
+/** A message between the copies of a user's daemon, or a request to one. It is a datagram on any network. */
+export interface DaemonPacket {
+  readonly kind: "daemon";
+  readonly program: string;
+  readonly stimulus:
+    | { readonly kind: "message"; readonly from: string; readonly message: unknown }
+    | { readonly kind: "request"; readonly request: unknown };
+}
+
 /**
  * A packet between two nodes of a cluster. Packets are immutable. `call` and `id` are numbers that
  * the sender chooses and the reply repeats.
  */
 export type Packet =
+  | DaemonPacket
   /** Between etcd members. */
   | {
       readonly kind: "peer";

@@ -6,6 +6,7 @@ import { CONTAINED_PID, etcdContainerDown } from "./etcd-container.js";
 import { stepMember } from "./etcd-member.js";
 import { dropVolatileFiles } from "./file-commands.js";
 import type { HostState } from "./state.js";
+import { abandonStores } from "./stores.js";
 
 /** Kernel panic: unsynced writes are lost. */
 export function panic(step: HostStep): void {
@@ -22,6 +23,7 @@ export function stopMember(step: HostStep, surviving: number): void {
 export function goDown(
   step: HostStep,
   reason: "power-loss" | "power-off" | "reboot" | "panic",
+  survivingStores = 0,
 ): void {
   const { host, out } = step;
   checkpointsDown(step);
@@ -47,6 +49,7 @@ export function goDown(
   if (host.needsReboot !== undefined) delete host.needsReboot;
   if (host.isWorkloadHealthy === true) host.isWorkloadHealthy = false;
   out.facts.push({ kind: "host.down", reason });
+  abandonStores(step, host.stores?.pending ?? [], survivingStores);
   if (reason === "power-off") out.effects.push({ kind: "switched-off" });
   else if (reason !== "power-loss") out.effects.push({ kind: "reset", ...shortcutOf(host) });
 }

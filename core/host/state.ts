@@ -263,6 +263,14 @@ export interface Daemon {
   };
 }
 
+/** A value that a daemon has stored, and whose sync is under way. */
+export interface PendingStore {
+  readonly token: number;
+  readonly program: string;
+  readonly pid: number;
+  readonly json: string;
+}
+
 /** The etcd process. It first finds its cluster, then runs a member or a proxy. */
 export interface EtcdProcess {
   readonly pid: number;
@@ -438,6 +446,14 @@ export interface HostState {
   rebootMethod?: RebootMethod;
   /** By unit. Complete ones are on the disk. Absent if there never was one. */
   checkpoints?: Map<string, Checkpoint>;
+  /** Absent until a daemon stores a value. */
+  stores?: {
+    /** What is on the disk, as JSON by program. */
+    readonly durable: Map<string, string>;
+    /** Oldest first. */
+    pending: PendingStore[];
+    lastToken: number;
+  };
   /** On a host without `containers`: the programs that use systemctl. Absent if there was none since the boot. */
   scripts?: Programs;
   /** Absent if nothing is wrong with the host. */

@@ -48,13 +48,16 @@ export function valueSaid({ value }: Fields): unknown {
 
 type Copy = LivingCopy & { readonly latest: Map<string, Said>; readonly unit: unknown };
 
-/** What users' programs have said so far, and which of their copies live. */
+/** What users' programs and daemons have said so far, and which of their copies live. */
 export class Claims {
   /** The kinds of facts that `append` reads. */
   static readonly KINDS: readonly string[] = [
     "program.said",
     "program.started",
     "program.ended",
+    "host.daemon-said",
+    "host.daemon-started",
+    "host.daemon-ended",
     "criu.frozen",
     "criu.restored",
     "host.down",
@@ -81,18 +84,18 @@ export class Claims {
     if (type !== "fact") return;
     const fields = fieldsOf(data);
     const name = copyOf(host, fields);
-    if (kind === "program.said") {
-      const { what } = factFields(kind, data);
+    if (kind === "program.said" || kind === "host.daemon-said") {
+      const what = textOf(fields, "what");
       const said = { who: name, what, value: valueSaid(fields), seconds: at / SECOND, seq };
       const earlier = this.#said.get(what);
       if (earlier === undefined) this.#said.set(what, [said]);
       else earlier.push(said);
       this.#living.get(name)?.latest.set(what, said);
-    } else if (kind === "program.started") {
+    } else if (kind === "program.started" || kind === "host.daemon-started") {
       this.hasStarted = true;
       this.#living.set(name, { name, host, since: seq, latest: new Map(), unit: fields.unit });
       this.#frozen.delete(name);
-    } else if (kind === "program.ended") this.#living.delete(name);
+    } else if (kind === "program.ended" || kind === "host.daemon-ended") this.#living.delete(name);
     else if (kind === "criu.frozen" || kind === "criu.restored") {
       const [from, to] =
         kind === "criu.frozen" ? [this.#living, this.#frozen] : [this.#frozen, this.#living];

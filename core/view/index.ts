@@ -55,6 +55,12 @@ export {
   type ProgramNow,
   type Said,
 } from "./claims.js";
+export {
+  changesBetween,
+  DaemonStates,
+  daemonStepOf,
+  snapshotOf,
+} from "./daemon-steps.js";
 export { Draft, initialView } from "./draft.js";
 export { errorIn, errorNamed, type KnownError } from "./errors.js";
 export {
@@ -100,6 +106,7 @@ export {
   type UpdateErrorClass,
   updateErrorOf,
   updateErrorText,
+  valueText,
   withoutErrorName,
   withoutPurpose,
 } from "./facts/index.js";

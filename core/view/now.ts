@@ -52,7 +52,18 @@ export interface Now {
   readonly lockHolders: readonly string[];
   /** Kinds of the faults that last, such as `partition`. */
   readonly faults: readonly string[];
-  /** All that your programs have said with `say(what, value)`, in order, also by processes that have ended. */
+  /**
+   * The states of the copies of a daemon that run, in the order of their hosts. Don't change them. A paused copy counts when it
+   * resumes, because nobody can notice what it believes until then.
+   */
+  states<State>(daemon: {
+    readonly program: string;
+    create(process: never): State;
+  }): Readonly<State>[];
+  /**
+   * All that your programs have said with `say(what, value)`, and all facts of this kind that your daemons have pushed. They are in
+   * order, and include those of processes that have ended.
+   */
   said<Value = unknown>(what: string): Said<Value>[];
   /** The copies of your programs that run or are paused, each with its latest claims. */
   readonly programs: ProgramNow[];
@@ -69,6 +80,7 @@ export type PropertyInput =
   | "programs"
   | "field"
   | "said"
+  | "states"
   | "running"
   | "stored"
   | "keys"
@@ -83,6 +95,8 @@ export interface NowOptions {
   readonly keys?: () => ReadonlyMap<string, string>;
   /** Reads the keys of v3. Default: the same error. */
   readonly stored?: (prefix: string) => StoredKey[];
+  /** Reads the states of a daemon, by its program. Default: the same error. */
+  readonly states?: ((program: string) => unknown[]) | undefined;
   /** What programs have said. Default: an error. */
   readonly claims?: Claims;
   /** Called with each unit that `running` is asked for. */
@@ -146,6 +160,12 @@ export function nowOf(view: ClusterView, options: NowOptions = {}): Now {
     get faults() {
       onInput("cluster", "", 1);
       return view.faults.map(({ kind }) => kind);
+    },
+    states<State>({ program }: { readonly program: string }) {
+      if (options.states === undefined) throw new Error("only a run has the states of its daemons");
+      const states = options.states(program);
+      onInput("states", program, states.length);
+      return states as State[];
     },
     said<Value>(what: string) {
       options.onWord?.(what);

@@ -16,7 +16,7 @@ import {
 } from "../../core/kernel/index.js";
 import { nextBoot } from "../../core/models/update/index.js";
 import { type FaultPlan, type Scenario, Simulation } from "../../sim/index.js";
-import { pluginsOf } from "../../sim/simulation/index.js";
+import { peersOf, pluginsOf } from "../../sim/simulation/index.js";
 import type { Finding } from "./finding.js";
 
 /** A stimulus that a host received in a run. */
@@ -53,6 +53,15 @@ export function recordDeliveries(
   return { deliveries, states: simulation.hosts };
 }
 
+function hostMachineOf(scenario: Scenario): ReturnType<typeof hostMachineWith> {
+  const { daemons } = combinePlugins(pluginsOf(scenario), scenario.programs, {
+    peersOf: (program) => peersOf(scenario, program),
+    statesOf: () => [],
+    steps: "none",
+  });
+  return hostMachineWith(daemons);
+}
+
 /** Number of steps between two comparisons of whole states. Facts and effects are compared at every step. */
 const HASH_EVERY = 500;
 
@@ -64,9 +73,7 @@ const HASH_EVERY = 500;
 export function runnersAgree(scenario: Scenario, seed: number, plan: FaultPlan): Finding {
   const { deliveries, states } = recordDeliveries(scenario, seed, plan);
   const origin = new Simulation({ scenario, seed, plan });
-  const hostMachine = hostMachineWith(
-    combinePlugins(pluginsOf(scenario), scenario.programs).daemons,
-  );
+  const hostMachine = hostMachineOf(scenario);
   const owned = origin.hosts.map((host) => createHost(host.config));
   const frozen = origin.hosts.map((host) => createHost(host.config));
   for (const [i, { node, stimulus, now }] of deliveries.entries()) {
@@ -99,9 +106,7 @@ export function runnersAgree(scenario: Scenario, seed: number, plan: FaultPlan):
 export function slotsStaySafe(scenario: Scenario, seed: number, plan: FaultPlan): Finding {
   const { deliveries } = recordDeliveries(scenario, seed, plan);
   const origin = new Simulation({ scenario, seed, plan });
-  const hostMachine = hostMachineWith(
-    combinePlugins(pluginsOf(scenario), scenario.programs).daemons,
-  );
+  const hostMachine = hostMachineOf(scenario);
   const hosts = origin.hosts.map((host) => createHost(host.config));
   for (const [i, { node, stimulus, now }] of deliveries.entries()) {
     const host = hosts[node];

@@ -45,16 +45,27 @@ export function drawFaultPlan(written: Scenario, seed: number): FaultPlan {
   if (turns.length > 0) return faultPlan(turns);
   const limiter = new FaultLimiter(scenario, budget);
   const faults: Fault[] = [];
+  const haste = hasteOf(budget, seed);
   let id = 0;
   for (const [allowance, count] of wantedFaults(budget, seed)) {
     for (let n = 0; n < count; n++) {
       const generator = createGenerator(seed, `faults/${allowance.kind}/${n}`);
-      const fault = drawWithin(scenario, budget, allowance, generator, limiter, id);
+      const fault = drawWithin(scenario, budget, allowance, generator, limiter, { id, haste });
       if (fault !== null) faults.push(amongServers(scenario, fault));
       id++;
     }
   }
   return faultPlan(faults);
+}
+
+/** In 40 s, these leave 5 s for the first rounds of a protocol, or about a second, in which its hosts boot. */
+const HASTES: readonly number[] = [8, 32];
+
+/** How many times sooner than usual the faults of a seed begin. */
+function hasteOf({ earlyPpm }: FaultBudget, seed: number): number {
+  if (earlyPpm === undefined) return 1;
+  const generator = createGenerator(seed, "faults/early");
+  return chance(generator, earlyPpm) ? pick(generator, HASTES) : 1;
 }
 
 /** Draws how many faults of each allowance a seed has, unless the limits of the budget forbid them. */
@@ -102,14 +113,15 @@ function drawWithin(
   allowance: FaultAllowance,
   generator: Generator,
   limiter: FaultLimiter,
-  id: number,
+  { id, haste }: { readonly id: number; readonly haste: number },
 ): Fault | null {
   for (let draw = 0; draw < DRAWS_MAX; draw++) {
     const window = budget.until - budget.from;
     if (allowance.duration.low > window) return null;
     const high = Math.min(allowance.duration.high, window);
     const drawn = drawFrom(generator, { low: allowance.duration.low, high });
-    const at = drawFrom(generator, { low: budget.from, high: budget.until - drawn });
+    const latest = budget.from + Math.floor((window - drawn) / haste);
+    const at = drawFrom(generator, { low: budget.from, high: latest });
     const lasts = faultRow(allowance).mayLast && chance(generator, budget.lastingPpm ?? 0);
     // Beyond the end, so that the end of the run still has the fault.
     const duration = lasts ? scenario.duration - at + SECOND : drawn;

@@ -2,8 +2,9 @@
 export function plainHost(
   position: number,
   units: readonly object[],
+  more: object = {},
 ): Readonly<Record<string, unknown>> {
-  const coreos = { update: { "reboot-strategy": "off" }, units };
+  const coreos = { update: { "reboot-strategy": "off" }, ...more, units };
   return {
     address: `10.0.${position + 2}.1`,
     member: false,
@@ -12,3 +13,7 @@ export function plainHost(
     cloud_config: `#cloud-config\n${JSON.stringify({ coreos })}\n`,
   };
 }
+
+/** The name by which a scenario means the hosts of a daemon. */
+export const groupOfDaemon = ({ program }: { readonly program: string }): string =>
+  program.toLowerCase().replace(/[^a-z0-9]+/g, "-");

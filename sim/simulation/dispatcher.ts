@@ -91,7 +91,8 @@ export class Dispatcher {
       case PACKET: {
         const packet = payload as Packet;
         // A stream must have no gap, so its packets in flight count as being past the cut.
-        if (this.#run.network.isCut(guard, node) && this.#run.connections.streams === null) {
+        const isDatagram = this.#run.connections.streams === null || packet.kind === "daemon";
+        if (isDatagram && this.#run.network.isCut(guard, node)) {
           this.#run.clients.lose(guard, node, packet);
         } else this.handPacket(node, guard, packet, cause);
         return;
@@ -152,7 +153,7 @@ export class Dispatcher {
   /** Sends a packet. The network may lose, duplicate and delay it. */
   send(from: NodeIndex, to: NodeIndex, packet: Packet, bytes: number, cause: number): void {
     const { streams } = this.#run.connections;
-    if (streams !== null) {
+    if (streams !== null && packet.kind !== "daemon") {
       streams.send(from, to, packet, bytes, cause < 0 ? this.#journal.action : cause);
       return;
     }
@@ -168,7 +169,9 @@ export class Dispatcher {
     this.#agenda.add(delay, PACKET, to, packet, cause < 0 ? this.#journal.action : cause, from);
     if (this.#run.network.duplicates(from, to) && !isNeverDuplicated(packet)) {
       const again = this.#run.network.delay(from, to, bytes, this.#agenda.at);
-      if (again !== LOST) this.#agenda.add(again, PACKET, to, packet, cause, from);
+      // A daemon may change the message that it gets.
+      const twin = packet.kind === "daemon" ? structuredClone(packet) : packet;
+      if (again !== LOST) this.#agenda.add(again, PACKET, to, twin, cause, from);
     }
   }
 

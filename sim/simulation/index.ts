@@ -12,6 +12,7 @@
  */
 
 export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
+export { peersOf, statesOf } from "./daemons.js";
 export { NO_ETCD } from "./no-etcd.js";
 export { latestEndOf } from "./overtime.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";

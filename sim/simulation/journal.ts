@@ -1,3 +1,4 @@
+import type { StepRecords } from "../../core/checks/guard/index.js";
 import type { HostFact, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/models/raft/index.js";
@@ -9,6 +10,11 @@ import type { Intervention, RunObserver, RunSummary } from "./run.js";
 
 /** Numbers the records of a run and passes them to its observer. */
 export class Journal {
+  /** How much the observer wants to know of the steps of daemons. */
+  readonly daemonStepRecords: StepRecords;
+  /** Number of those steps so far. */
+  daemonSteps = 0;
+
   readonly #observer: RunObserver | undefined;
   /** Whether nobody reads facts of hosts and checkpoints. They still get their numbers. */
   readonly #skipsHosts: boolean;
@@ -23,6 +29,7 @@ export class Journal {
     this.#abridged = isAbridged ? new Abridged() : null;
     this.#observer = observer;
     this.#skipsHosts = observer === undefined || observer.skipsHosts === true;
+    this.daemonStepRecords = this.#skipsHosts || observer?.skipsDaemonSteps ? "counted" : "whole";
     this.#causes = observer?.causes === true ? new Causes() : null;
   }
 
@@ -106,6 +113,13 @@ export class Journal {
       return this.#seq++;
     const { kind, ...data } = fact;
     return this.fact(at, host, kind, data, cause);
+  }
+
+  /** Numbers a step of a daemon, and records it if the observer wants it. */
+  daemonStep(at: Micros, host: string, fact: HostFact, cause: number): void {
+    this.daemonSteps++;
+    if (this.daemonStepRecords === "whole") this.hostFact(at, host, fact, cause);
+    else if (this.#opening === null) this.#seq++;
   }
 
   /** Records the state of all hosts in short. */

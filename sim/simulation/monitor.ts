@@ -71,6 +71,12 @@ export class RunMonitor {
     const { at } = this.#run;
     const host = this.#run.name(node);
     for (const fact of facts) {
+      // No check may read these, because only a run that is logged has their content.
+      if (fact.kind === "host.daemon-stepped") {
+        this.#journal.daemonStep(at, host, fact, cause);
+        if (facts.length === 1) return;
+        continue;
+      }
       if (fact.kind === "raft.trace") {
         this.#journal.trace(node, fact.event);
         continue;

@@ -18,6 +18,7 @@ import {
   readText,
   type Scenario,
 } from "../scenario/index.js";
+import { programsStartedIn } from "./daemons.js";
 import { hasPath, loadProgram, notePath, programFilesOf } from "./programs.js";
 import { importUserModule } from "./user-module.js";
 
@@ -41,7 +42,8 @@ export function withPlugins(
   plugins: readonly (Plugin | string | URL)[],
 ): Scenario {
   if (plugins.length === 0) return scenario;
-  return { ...scenario, plugins: [...(scenario.plugins ?? []), ...plugins.map(specOf)] };
+  const all = [...(scenario.plugins ?? []), ...plugins.map(specOf)];
+  return { ...scenario, plugins: all, recordsDaemons: true };
 }
 
 function specOf(plugin: Plugin | string | URL): PluginSpec {
@@ -105,12 +107,7 @@ export async function loadPlugins(
 /** Warns of a plugin none of whose daemons a unit starts, because the runs would then hold without testing it. */
 function unusedIn({ hosts, units, timeline }: Scenario, spec: PluginSpec): Diagnostic[] {
   const programs = (loaded(spec)?.daemons ?? []).map(({ program }) => program);
-  const commands = JSON.stringify([hosts, units, timeline]).matchAll(
-    /ExecStart *= *[-@+!:]*([^\s\\"']+)/g,
-  );
-  const started = new Set(
-    [...commands].map(([, path = ""]) => path.slice(path.lastIndexOf("/") + 1)),
-  );
+  const started = programsStartedIn([hosts, units, timeline]);
   if (programs.length === 0 || programs.some((program) => started.has(program))) return [];
   const similar = nearest(programs[0] ?? "", [...started]);
   const found = `no unit that starts the daemon ${programs.join(" or ")}`;

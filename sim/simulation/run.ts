@@ -13,6 +13,8 @@ export interface RunObserver {
   record(record: LogRecord): void;
   /** True: `record` gets neither facts of hosts nor checkpoints, which makes the run a little faster. */
   readonly skipsHosts?: boolean;
+  /** True: `record` does not get the steps of daemons, whose changes take long to find. */
+  readonly skipsDaemonSteps?: boolean;
   /** Called for each stimulus. This slows the run down. */
   stimulus?(record: LogRecord): void;
   /** True: records contain the events that led to them, as logs store them. This slows the run down a little. */

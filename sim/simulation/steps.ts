@@ -6,6 +6,7 @@ import {
   type HostFact,
   type HostState,
   type HostStimulus,
+  isOfStore,
   MemberOutput,
   noteRemovedPeer,
   type Packet,
@@ -153,7 +154,7 @@ export class HostSteps {
   synced(node: NodeIndex, token: number, cause: number): void {
     const host = this.#hosts[node] as HostState;
     const stimulus = { kind: "disk-synced", token } as const;
-    if (host.troubles !== undefined) {
+    if (host.troubles !== undefined || isOfStore(token)) {
       this.step(node, stimulus, cause);
       return;
     }

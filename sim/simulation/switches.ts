@@ -1,4 +1,4 @@
-import type { HostState } from "../../core/host/index.js";
+import { type HostState, pendingStores } from "../../core/host/index.js";
 import { type Generator, type NodeIndex, nextBelow } from "../../core/kernel/index.js";
 import { pendingWrites } from "../../core/models/etcd/index.js";
 import type { PowerSupply } from "./power.js";
@@ -57,12 +57,19 @@ export class PowerSwitches {
       this.#parts.forget(node);
       return;
     }
-    let surviving = 0;
-    const pending = host.member === null ? 0 : pendingWrites(host.member.disk);
-    while (surviving < pending && nextBelow(this.#parts.draws, 1_000_000) >= loseUnsyncedPpm) {
-      surviving++;
-    }
+    const surviving = (pending: number): number => {
+      let count = 0;
+      while (count < pending && nextBelow(this.#parts.draws, 1_000_000) >= loseUnsyncedPpm) count++;
+      return count;
+    };
+    const survivingWrites = surviving(host.member === null ? 0 : pendingWrites(host.member.disk));
+    const stores = pendingStores(host);
+    const ofStores = stores === 0 ? {} : { survivingStores: surviving(stores) };
     this.#parts.forget(node);
-    this.#parts.steps.step(node, { kind: "power-loss", survivingWrites: surviving, diskLost }, -1);
+    this.#parts.steps.step(
+      node,
+      { kind: "power-loss", survivingWrites, ...ofStores, diskLost },
+      -1,
+    );
   }
 }

@@ -1,4 +1,5 @@
 import {
+  type AnyDaemon,
   type DaemonDefinition,
   type DaemonFact,
   type DaemonTable,
@@ -6,8 +7,9 @@ import {
   daemonTable,
   programKindOf,
 } from "../../host/index.js";
-import { type Now, nowOf } from "../../view/index.js";
-import { guarded, mistakeOf } from "./guard.js";
+import type { NodeIndex } from "../../kernel/index.js";
+import { type Now, type NowOptions, nowOf } from "../../view/index.js";
+import { guarded, mistakeOf, type StepRecords } from "../guard/index.js";
 import type { Invariant } from "./invariants/index.js";
 import { MEANINGS } from "./names.js";
 
@@ -24,7 +26,8 @@ export interface Plugin {
   readonly daemons?: readonly DaemonDefinition[];
   /**
    * A sentence for each kind of fact of the daemons, such as `{host} took the lock`. Names in braces are fields of the
-   * fact. Logs store the sentences, so that they can be read without the plugin.
+   * fact. Logs store the sentences, so that they can be read without the plugin. Without this key, a fact may have any kind,
+   * and properties find it in `now.said(kind)`.
    */
   readonly facts?: Readonly<Record<string, string>>;
   readonly invariants?: Readonly<Record<string, PluginInvariant>>;
@@ -46,6 +49,14 @@ export interface CombinedPlugins {
   readonly invariants: Readonly<Record<string, Invariant>>;
 }
 
+/** What the daemons and invariants of plugins get from their run. */
+export interface PluginWorld {
+  /** The hosts of a daemon's copies, by name. */
+  peersOf(program: string): ReadonlyMap<string, NodeIndex>;
+  statesOf(program: string): unknown[];
+  readonly steps: StepRecords;
+}
+
 /**
  * @param programs - the files of users' programs
  * @throws PluginError if two daemons or two invariants have the same name
@@ -53,6 +64,7 @@ export interface CombinedPlugins {
 export function combinePlugins(
   plugins: readonly Plugin[],
   programs: readonly { readonly module: string }[] = [],
+  world?: PluginWorld,
 ): CombinedPlugins {
   const taken = new Set([...daemonTable([]).byName.keys()].map((name) => `daemon ${name}`));
   const take = (what: string): void => {
@@ -65,19 +77,24 @@ export function combinePlugins(
   )) {
     if (MEANINGS.has(name)) taken.add(`invariant ${name}`);
     take(`invariant ${name}`);
-    invariants[name] = invariantOf(invariant);
+    invariants[name] = invariantOf(invariant, world?.statesOf);
   }
-  const kinds = plugins.flatMap(({ daemons = [], facts = {} }) =>
+  const kinds = plugins.flatMap(({ daemons = [], facts: sentences }) =>
     daemons.map((daemon) => {
       take(`daemon ${daemon.program}`);
-      return daemonKindOf(guarded(daemon, facts));
+      const [peers, steps] = [world?.peersOf(daemon.program), world?.steps ?? "none"];
+      const options = { sentences, steps, peers: [...(peers?.keys() ?? [])] };
+      return daemonKindOf(guarded(daemon as AnyDaemon, options), {
+        peers,
+        recordsLives: steps !== "none",
+      });
     }),
   );
   if (programs.length > 0) kinds.push(programKindOf(programs.map(({ module }) => module)));
   return { daemons: daemonTable(kinds), invariants };
 }
 
-function invariantOf(invariant: PluginInvariant): Invariant {
+function invariantOf(invariant: PluginInvariant, states: NowOptions["states"]): Invariant {
   const { about } = invariant;
   return {
     about,
@@ -86,7 +103,11 @@ function invariantOf(invariant: PluginInvariant): Invariant {
         "*"({ kind, host, fields }) {
           if (host === "") return;
           try {
-            const result: unknown = invariant.holds(nowOf(view.latest), { ...fields, kind, host });
+            const result: unknown = invariant.holds(nowOf(view.latest, { states }), {
+              ...fields,
+              kind,
+              host,
+            });
             if (result === false) violate(`it is not true that ${about}`, []);
             else if (result !== true)
               violate(`holds returned ${typeof result}, expected true or false`, []);

@@ -1,16 +1,6 @@
-import {
-  createGenerator,
-  type Machine,
-  nextUint32,
-  type TimerEffect,
-  type TimerFired,
-  unreachable,
-} from "../../kernel/index.js";
+/** What users write: a daemon as a pure reducer. `defined.ts` runs it on a simulated host, and `runDaemon` as a real process. */
+import type { Micros, Out, TimerEffect, TimerFired } from "../../kernel/index.js";
 import type { EtcdCall, EtcdCancel, EtcdReplied } from "../../models/etcd/index.js";
-import { armTimer, type DaemonKind, type HostStep } from "../context.js";
-import { callEtcd, cancelEtcd, clientGone } from "../etcdlink.js";
-import type { HostFact } from "../events.js";
-import type { Daemon } from "../state.js";
 
 /** What a daemon knows when its process starts. */
 export interface DaemonProcess {
@@ -31,15 +21,35 @@ export interface DaemonProcess {
   readonly seed: number;
 }
 
+/** What a daemon with messages or durable state knows in addition. */
+export interface DaemonCopy<Stored = unknown> extends DaemonProcess {
+  /** The names of the hosts of all copies, this one included. All copies get the same list. */
+  readonly peers: readonly string[];
+  /** The last value of an effect `store` that has reached this host's disk; undefined if there is none. */
+  readonly stored: Stored | undefined;
+}
+
+/** `Member`, unless the daemon has not declared the type that it carries. So a daemon's `switch` needs no case for what it never gets. */
+type IfDeclared<Carried, Member> = [Carried] extends [never] ? never : Member;
+
 /** What a host delivers to a daemon. `signal` comes only for the signals that it `catches`. */
-export type DaemonStimulus =
+export type DaemonStimulus<Message = never, Stored = never, Request = never> =
   | { readonly kind: "start" }
   | { readonly kind: "signal"; readonly signal: string }
   | TimerFired
-  | EtcdReplied;
+  | EtcdReplied
+  /** From the copy on the host `from`. */
+  | IfDeclared<
+      Message,
+      { readonly kind: "message"; readonly from: string; readonly message: Message }
+    >
+  /** The value of an effect `store` is on the disk. These come in the order of the effects. */
+  | IfDeclared<Stored, { readonly kind: "stored"; readonly value: Stored }>
+  /** From a test, or from the program that has called `runDaemon`. */
+  | IfDeclared<Request, { readonly kind: "request"; readonly request: Request }>;
 
 /** What a daemon can ask of its host. */
-export type DaemonEffect =
+export type DaemonEffect<Message = never, Stored = never> =
   | TimerEffect
   /** A request to etcd's v2 API, through the host's own member or proxy. Without `timeout` it waits for ever. */
   | (Omit<EtcdCall, "timeout"> & Partial<Pick<EtcdCall, "timeout">>)
@@ -48,7 +58,11 @@ export type DaemonEffect =
   | { readonly kind: "ready" }
   | { readonly kind: "exit"; readonly code: number }
   /** `systemctl reboot`. */
-  | { readonly kind: "reboot"; readonly reason: string };
+  | { readonly kind: "reboot"; readonly reason: string }
+  /** A datagram to one of `peers`. It may be lost, arrive twice, or overtake another. */
+  | IfDeclared<Message, { readonly kind: "send"; readonly to: string; readonly message: Message }>
+  /** Replaces the durable value. If the process ends before the stimulus `stored`, the next one may get an earlier value. */
+  | IfDeclared<Stored, { readonly kind: "store"; readonly value: Stored }>;
 
 /** What happened in a daemon: a kind such as `kured.locked`, and fields with plain data. */
 export interface DaemonFact {
@@ -56,120 +70,48 @@ export interface DaemonFact {
   readonly [field: string]: unknown;
 }
 
-/** A machine that runs as a process of a unit. Its state is lost when the process ends. */
-export interface DaemonDefinition<State = unknown>
-  extends Omit<Machine<DaemonProcess, State, DaemonStimulus, DaemonFact, DaemonEffect>, "name"> {
+/**
+ * A machine that runs as a process of a unit. Its state is lost when the process ends.
+ *
+ * @typeParam Message - what its copies send each other
+ * @typeParam Stored - what it keeps on the disk
+ * @typeParam Request - what a test, or its own real program, asks of it
+ */
+export interface DaemonDefinition<
+  State = unknown,
+  Message = never,
+  Stored = never,
+  Request = never,
+> {
   /** Base name of the executable in `ExecStart=`. */
   readonly program: string;
   /** Signals that it receives as stimuli. SIGKILL cannot be caught. Default: none, so SIGTERM ends it. */
   readonly catches?: readonly string[];
+  /** The state before the stimulus `start`. */
+  create(
+    process: [Message | Stored | Request] extends [never] ? DaemonProcess : DaemonCopy<Stored>,
+  ): State;
+  /**
+   * Changes the state in place, and pushes facts and effects. It must depend on nothing but its arguments.
+   *
+   * @param now - the host's wall clock, in µs since 1970. It can jump in both directions, which timers never do
+   */
+  step(
+    state: State,
+    stimulus: DaemonStimulus<Message, Stored, Request>,
+    now: Micros,
+    out: Out<DaemonFact, DaemonEffect<Message, Stored>>,
+  ): void;
 }
 
-/** Defines a daemon, with the type of its state. docs/guides/plugins.md has an example. */
-export function defineDaemon<State>(definition: DaemonDefinition<State>): DaemonDefinition<State> {
+/** A daemon as those see it who run it, and who do not know its types. */
+export type AnyDaemon = DaemonDefinition<unknown, unknown, unknown, unknown>;
+export type AnyStimulus = DaemonStimulus<unknown, unknown, unknown>;
+export type AnyEffect = DaemonEffect<unknown, unknown>;
+
+/** Defines a daemon, with the types of its state, its messages, its durable value and its requests. docs/guides/properties.md has an example. */
+export function defineDaemon<State, Message = never, Stored = never, Request = never>(
+  definition: DaemonDefinition<State, Message, Stored, Request>,
+): DaemonDefinition<State, Message, Stored, Request> {
   return definition;
-}
-
-/** Returns the row of the table of daemons that runs a definition. Each process has a machine of its own. */
-export function daemonKindOf(definition: DaemonDefinition): DaemonKind<unknown> {
-  const { program: name, catches = [] } = definition;
-  const deliverTo = (step: HostStep, daemon: Daemon, stimulus: DaemonStimulus): void => {
-    if (daemon.machine === undefined) return;
-    const facts: DaemonFact[] = [];
-    const effects: DaemonEffect[] = [];
-    definition.step(daemon.machine.state, stimulus, step.now, { facts, effects });
-    // `HostFact` lists the kinds that the host's own code reads. All others only pass through.
-    for (const fact of facts) step.out.facts.push(fact as unknown as HostFact);
-    for (const effect of effects) perform(step, daemon, effect);
-  };
-  return {
-    name,
-    matches: (program) => program === name,
-    start(step, daemon, argv) {
-      daemon.machine = {
-        state: definition.create(processOf(step, daemon, argv)),
-        timers: new Set(),
-      };
-      deliverTo(step, daemon, { kind: "start" });
-    },
-    deliverTo,
-    signal(step, signal, daemon) {
-      const isCaught = signal !== "SIGKILL" && catches.includes(signal);
-      if (isCaught) deliverTo(step, daemon, { kind: "signal", signal });
-      return isCaught;
-    },
-    stop(step, daemon) {
-      for (const timer of [...(daemon.machine?.timers ?? [])]) {
-        perform(step, daemon, { kind: "cancel-timer", timer });
-      }
-      clientGone(step, `daemon:${daemon.pid}`);
-    },
-  };
-}
-
-/** Delivers etcd's reply to the process that `to` names, if it still runs. */
-export function deliverReply(step: HostStep, to: string, stimulus: EtcdReplied): void {
-  const daemon = step.host.daemons.get(Number(to.slice("daemon:".length)));
-  if (daemon !== undefined) step.table.byName.get(daemon.name)?.deliverTo?.(step, daemon, stimulus);
-}
-
-/** Delivers a timer of the owner `daemon`. Its name is the pid, a slash and the machine's own name for it. */
-export function deliverTimer(step: HostStep, name: string): void {
-  const slash = name.indexOf("/");
-  const daemon = step.host.daemons.get(Number(name.slice(0, slash)));
-  const timer = name.slice(slash + 1);
-  if (daemon?.machine?.timers.delete(timer) !== true) return;
-  step.table.byName.get(daemon.name)?.deliverTo?.(step, daemon, { kind: "timer", timer });
-}
-
-function processOf({ host }: HostStep, daemon: Daemon, argv: readonly string[]): DaemonProcess {
-  const { config, running, boots } = host;
-  const stream = `daemon ${config.index} ${boots} ${daemon.pid}`;
-  return {
-    host: config.name,
-    machineId: config.machineId,
-    address: config.address,
-    version: running === null ? "" : (host.slots[running].version ?? ""),
-    boot: boots,
-    unit: daemon.unit,
-    argv: [...argv],
-    environment: { ...daemon.environment },
-    seed: nextUint32(createGenerator(config.seed, stream)),
-  };
-}
-
-function perform(step: HostStep, { pid, machine }: Daemon, effect: DaemonEffect): void {
-  switch (effect.kind) {
-    case "arm-timer":
-    case "cancel-timer":
-      if (effect.kind === "arm-timer") machine?.timers.add(effect.timer);
-      else machine?.timers.delete(effect.timer);
-      if (
-        effect.kind === "arm-timer" &&
-        machine !== undefined &&
-        step.host.config.reboot?.checkpoint
-      ) {
-        machine.due ??= new Map();
-        machine.due.set(effect.timer, step.now + effect.delay);
-      }
-      armTimer(step, "daemon", { ...effect, timer: `${pid}/${effect.timer}` });
-      return;
-    case "etcd-call":
-      callEtcd(step, `daemon:${pid}`, { ...effect, timeout: effect.timeout ?? null });
-      return;
-    case "etcd-cancel":
-      cancelEtcd(step, `daemon:${pid}`, effect);
-      return;
-    case "ready":
-      step.inbox.push({ to: "systemd", stimulus: { kind: "process-ready", pid } });
-      return;
-    case "exit":
-      step.inbox.push({ to: "exit", pid, code: effect.code });
-      return;
-    case "reboot":
-      step.inbox.push({ to: "reboot", reason: effect.reason });
-      return;
-    default:
-      unreachable(effect);
-  }
 }

@@ -6,16 +6,24 @@
  * `HostState` they keep their state.
  */
 export {
+  type AnyDaemon,
+  type AnyEffect,
+  type AnyStimulus,
+  type DaemonCopy,
   type DaemonDefinition,
   type DaemonEffect,
   type DaemonFact,
   type DaemonProcess,
   type DaemonStimulus,
-  daemonKindOf,
   defineDaemon,
-  deliverReply,
-  deliverTimer,
 } from "./define.js";
+export {
+  daemonKindOf,
+  deliverPacket,
+  deliverReply,
+  deliverStored,
+  deliverTimer,
+} from "./defined.js";
 export { fleetRequested, stepFleet } from "./fleetd.js";
 export { programKindOf, programNames } from "./program.js";
 export { DAEMONS, daemonTable } from "./table.js";

@@ -1,6 +1,7 @@
 import { fieldsOf } from "../fields.js";
 import type { HostNames } from "../host-names.js";
 import { describeFields, fieldsInWords } from "../words.js";
+import { valueText } from "./daemons.js";
 import { otherSide } from "./faults.js";
 import { lookUp, type Reader, readerOf, type Words } from "./row.js";
 
@@ -45,6 +46,7 @@ const ACTIONS: Readonly<Record<string, Words>> = {
   "disturb-rollout": ({ text }) =>
     `aimed the fault ${text("fault")} at the driver's command ${text("command")}`,
   "move-leader": ({ text }) => `handed etcd's lead to ${text("to")}`,
+  request: ({ text, data }) => `sent the request ${valueText(data.request)} to ${text("host")}`,
   mark: ({ text }) => text("label"),
   partition: ({ data, list, names }) => `cut off ${list("from")} from ${otherSide(data, names)}`,
   pin: ({ text }) => `pinned ${groupNamed(text("group"))} to ${text("version")}`,

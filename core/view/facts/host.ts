@@ -1,6 +1,7 @@
 import { UNREACHABLE } from "../../operate/status/index.js";
 import { counted, formatDuration, formatTime, printable } from "../../text/words/index.js";
 import { fieldsOf, numberOf, textOf } from "../fields.js";
+import { DAEMONS } from "./daemons.js";
 import { cycleSentence } from "./real-hosts.js";
 import { because, lookUp, plain, type Rows } from "./row.js";
 import { TROUBLES } from "./troubles.js";
@@ -63,6 +64,7 @@ export const HOST: Rows<"host" | "cloudinit" | "criu" | "status" | "systemd"> = 
   },
   "host.cloud-config": plain("coreos-cloudinit applied the cloud-config, or failed"),
   "host.data-damaged": plain("A daemon cannot read its data and exits"),
+  ...DAEMONS,
   "host.daemon-threw": {
     about: "The code of a plugin's daemon threw, or broke a rule for machines",
     sentence: ({ host, text }) =>

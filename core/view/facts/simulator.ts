@@ -53,6 +53,11 @@ export const SIMULATOR = {
     isMinor: ({ data }) => fieldsOf(data.fault).kind === "crash",
   },
   "fault.end": { about: "A fault ended", line: ({ text }) => `#${text("id")}` },
+  "fault.struck": {
+    about: "A fault that waits for a sync of its host has cut the power",
+    line: ({ text }) => `#${text("id")}`,
+    sentence: ({ host }) => `the power of ${host} failed during a sync`,
+  },
   "fault.moved": {
     about: "A moving outage has made its next move",
     line: ({ text }) => `#${text("id")} move ${text("move")}`,

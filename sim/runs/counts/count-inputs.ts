@@ -11,6 +11,7 @@ const SPECIFICITY: Readonly<Record<PropertyInput, number>> = {
   programs: 1,
   field: 2,
   said: 2,
+  states: 2,
   running: 2,
   stored: 2,
   keys: 2,

@@ -287,6 +287,7 @@ export function verdictOf(seed: number, first: Broken | null): RunVerdict {
 /** Collects what a run finds. */
 class Findings implements RunObserver {
   readonly skipsHosts: boolean;
+  readonly skipsDaemonSteps = true;
   readonly programs: ProgramCounter;
   readonly releases: ReleaseCounter | null;
   hasAgentExpired = false;

@@ -37,6 +37,13 @@ export interface Coverage {
   readonly started: boolean;
 }
 
+/** The daemons of a run's plugins. */
+export interface WatchedDaemons {
+  /** Grows whenever a state may have changed. */
+  steps(): number;
+  statesOf(program: string): unknown[];
+}
+
 /** A property that has not been decided yet. */
 interface Open {
   readonly property: Property;
@@ -64,12 +71,17 @@ export class PropertyMonitor {
   readonly #open: readonly Open[];
   readonly #judges: readonly RunJudge[];
   readonly #keys: StoredKeys | null;
+  readonly #daemons: WatchedDaemons | null;
   readonly #lacksEtcd: boolean;
   readonly #expected: ReadonlySet<string>;
   #changed = true;
   #at: Micros = 0;
   /** Count of the changes of keys at the last evaluation; -1 if no property reads them. */
   #keysRead = -1;
+  /** The same for the steps of daemons. */
+  #stepsRead = -1;
+  /** That of the latest evaluation, while the view is the same. Making one costs more than most properties. */
+  #latest: { readonly view: ClusterView; readonly now: { seconds: number } & Now } | null = null;
   /** The inputs of the property that is being evaluated. */
   #inputs: InputCounter | null = null;
   #watchesFields = true;
@@ -82,7 +94,9 @@ export class PropertyMonitor {
     properties: readonly Property[],
     hosts: readonly HostState[] | null = null,
     judges: readonly RunJudge[] = [],
+    daemons: WatchedDaemons | null = null,
   ) {
+    this.#daemons = daemons;
     this.#judges = judges;
     this.#view = new LiveView(header);
     this.#claims = new Claims((node) => this.#view.names.ofNode(node));
@@ -142,6 +156,8 @@ export class PropertyMonitor {
 
   /** Takes the next record. */
   record(record: LogRecord): void {
+    // Only a run that is logged has these, and it must be judged like any other.
+    if (record.kind === "host.daemon-stepped") return;
     this.#view.append(record);
     this.#claims.append(record);
     if (this.broken === null) for (const judge of this.#judges) judge.record(record);
@@ -161,7 +177,12 @@ export class PropertyMonitor {
   /** Evaluates the properties if anything has changed, or at a full second. All records up to `at` must have come. */
   settle(at: Micros): void {
     const keysChanged = this.#keysRead >= 0 && this.#keys?.changes !== this.#keysRead;
-    if (this.broken !== null || !(this.#changed || keysChanged || at % SECOND === 0)) return;
+    const statesChanged = this.#stepsRead >= 0 && this.#daemons?.steps() !== this.#stepsRead;
+    if (
+      this.broken !== null ||
+      !(this.#changed || keysChanged || statesChanged || at % SECOND === 0)
+    )
+      return;
     this.#changed = false;
     this.#evaluate(at, false);
   }
@@ -172,9 +193,21 @@ export class PropertyMonitor {
   }
 
   #now(at: Micros): Now {
-    const keys = this.#keys;
-    return nowOf(this.view, {
-      at,
+    const { view } = this;
+    if (this.#latest?.view !== view) this.#latest = { view, now: this.#newNow(view) };
+    this.#latest.now.seconds = Math.max(at, view.at) / SECOND;
+    return this.#latest.now;
+  }
+
+  #newNow(view: ClusterView): Now {
+    const [keys, daemons] = [this.#keys, this.#daemons];
+    return nowOf(view, {
+      ...(daemons && {
+        states: (program) => {
+          this.#stepsRead = daemons.steps();
+          return daemons.statesOf(program);
+        },
+      }),
       claims: this.#claims,
       onInput: this.#onInput,
       watchesFields: this.#watchesFields,
@@ -216,6 +249,7 @@ export class PropertyMonitor {
       ) {
         // Counting must not fail a property that clones `now.programs`.
         this.#watchesFields = false;
+        this.#latest = null;
         now = this.#now(at);
         answer = evaluate(open.property, now, ends);
       }

@@ -1,9 +1,11 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { follows, runsGoTests, trialOf } from "../../scenario/index.js";
 import {
+  pluginsOf,
   type RunObserver,
   type Simulation,
   type SimulationOptions,
+  statesOf,
   strideOf,
 } from "../../simulation/index.js";
 import { brokenByCrash } from "../properties/broken.js";
@@ -15,7 +17,7 @@ import { Crashes } from "./crashes.js";
 import { GoTests } from "./go-tests.js";
 import { LeftDown } from "./left-down.js";
 import { PodsJudge } from "./pods.js";
-import { nextSecond, PropertyMonitor } from "./property-monitor.js";
+import { nextSecond, PropertyMonitor, type WatchedDaemons } from "./property-monitor.js";
 import { Rollouts, UntestedGates } from "./rollouts.js";
 import type { RunJudge } from "./run-judge.js";
 import { RuntimeErrors } from "./runtime-errors.js";
@@ -45,6 +47,22 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   ];
 }
 
+function daemonsOf(simulation: Simulation): WatchedDaemons {
+  const programs = pluginsOf(simulation.scenario).flatMap(({ daemons = [] }) =>
+    daemons.map(({ program }) => program),
+  );
+  return {
+    steps: () => simulation.daemonSteps,
+    statesOf(program) {
+      if (programs.includes(program)) return statesOf(simulation, program);
+      const known = programs.length === 0 ? "none" : programs.join(", ");
+      throw new PropertyMistake(
+        `now.states needs a daemon of this cluster, which has ${known}; found ${program ?? "no definition"}`,
+      );
+    },
+  };
+}
+
 /** A run whose properties are checked while it proceeds. Advance it here, not with the simulation's own method. */
 export class WatchedRun {
   readonly simulation: Simulation;
@@ -63,6 +81,7 @@ export class WatchedRun {
     this.simulation = create(origin, {
       ...observer,
       skipsHosts: false,
+      skipsDaemonSteps: observer === undefined || observer.skipsDaemonSteps === true,
       communicated: (host, unit) => observer?.communicated?.(host, unit),
       reachedPoint: (host, unit, point) => observer?.reachedPoint?.(host, unit, point),
       record: (record) => {
@@ -73,7 +92,13 @@ export class WatchedRun {
     });
     const { hosts } = this.simulation;
     this.judges = judgesOf(origin);
-    this.monitor = new PropertyMonitor(runHeader(origin), properties, hosts, this.judges);
+    this.monitor = new PropertyMonitor(
+      runHeader(origin),
+      properties,
+      hosts,
+      this.judges,
+      daemonsOf(this.simulation),
+    );
     for (const record of opening) this.monitor.record(record);
   }
 

@@ -21,6 +21,7 @@ import { publishPackage } from "./packages.js";
 import { heal, partition } from "./partition.js";
 import { lock, setMax } from "./reboot-lock.js";
 import { replaceHost } from "./replace-host.js";
+import { request } from "./request.js";
 import { pin, publish, setPolicy, skip, unpin } from "./rollout.js";
 import { systemctl, systemctlEdit } from "./systemctl.js";
 import { upgradeProgram } from "./upgrade-program.js";
@@ -65,6 +66,7 @@ const TABLE = [
   cancelUpdate,
   publishPackage,
   upgradeProgram,
+  request,
 ] as const;
 
 type TypesOf<Row> =

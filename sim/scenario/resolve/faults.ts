@@ -113,6 +113,7 @@ function resolveBudget(
     keep: raw.keep,
     ...(raw.swarm ? { swarm: true } : {}),
     ...(raw.optional ? { optional: true } : {}),
+    ...(raw.early > 0 ? { earlyPpm: raw.early } : {}),
     ...(raw.lasting > 0 ? { lastingPpm: raw.lasting } : {}),
     hostsAtOnce: raw.hosts_at_once ?? (raw.keep === "quorum" ? minority : names.hosts.length),
     allowances: resolveAllowances(source, path, raw, names),

@@ -50,7 +50,7 @@ export function resolvePlugins(
   raw: RawScenario,
   includes: Includes,
   file: string,
-): Pick<Scenario, "plugins" | "programs" | "programRules" | "fileSystem"> {
+): Pick<Scenario, "plugins" | "recordsDaemons" | "programs" | "programRules" | "fileSystem"> {
   const names = new Set<string>();
   const readContainer = (at: Path, entry: ContainerSpec, nameAt: Path = at): PluginSpec[] => {
     if (names.has(entry.name)) includes.duplicate(nameAt, entry.name);
@@ -83,6 +83,7 @@ export function resolvePlugins(
   };
   const modules: ReturnType<typeof resolvePlugins> = {
     ...read("plugins"),
+    ...(raw.plugins.length > 0 && { recordsDaemons: true }),
     ...read("programs"),
     ...(raw.file_system && { fileSystem: raw.file_system }),
   };

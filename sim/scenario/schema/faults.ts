@@ -110,6 +110,11 @@ export const budgetSchema = keys({
     .describe(
       "Probability that a crash, pause, kill, hang, disk failure or partition lasts to the end",
     ),
+  early: share
+    .prefault("0%")
+    .describe(
+      "Probability that all faults of a seed begin soon after from, for a protocol that does its work at its start",
+    ),
   hosts_at_once: z
     .int()
     .min(0)

@@ -60,4 +60,6 @@ export interface FaultBudget {
   readonly peers?: readonly number[] | undefined;
   /** Probability that a crash, pause, killed process or partition lasts until the run is over. Default: 0. */
   readonly lastingPpm?: number | undefined;
+  /** Probability that all faults of a seed begin soon after `from`. Default: 0. */
+  readonly earlyPpm?: number | undefined;
 }

@@ -1,0 +1,131 @@
+/** The steps of users' daemons in a log: the fact `host.daemon-stepped`, and the states that follow from those facts. */
+import { type Fields, fieldsOf, listOf, textOf } from "./fields.js";
+
+/** A part of a state that a step has changed. Without `value`, the step has removed it. The empty path is the whole state. */
+export interface StateChange {
+  readonly path: readonly (string | number)[];
+  readonly value?: unknown;
+}
+
+/** A copy of plain data that JSON can hold: a Map becomes an object, and a Set an array. */
+export function snapshotOf(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value ?? null;
+  if (Array.isArray(value) || value instanceof Set) return Array.from(value, snapshotOf);
+  const entries = value instanceof Map ? [...value] : Object.entries(value);
+  return Object.fromEntries(
+    entries
+      .filter(([, item]) => item !== undefined)
+      .map(([key, item]) => [
+        typeof key === "object" ? JSON.stringify(snapshotOf(key)) : key,
+        snapshotOf(item),
+      ]),
+  );
+}
+
+type Branch = Record<string | number, unknown>;
+
+const isBranch = (value: unknown): value is Branch => typeof value === "object" && value !== null;
+
+/** What turns one snapshot into another. A list that has got shorter, or that has been empty, is replaced as a whole. */
+export function changesBetween(
+  before: unknown,
+  after: unknown,
+  path: StateChange["path"] = [],
+): StateChange[] {
+  if (before === after) return [];
+  if (!isBranch(before) || !isBranch(after)) return [{ path, value: after }];
+  if (Array.isArray(before) && Array.isArray(after)) {
+    if (after.length < before.length || (before.length === 0 && after.length > 0))
+      return [{ path, value: after }];
+    return after.flatMap((item, i) => changesBetween(before[i], item, [...path, i]));
+  }
+  if (Array.isArray(before) || Array.isArray(after)) return [{ path, value: after }];
+  return [
+    ...Object.keys(before).flatMap((key) =>
+      Object.hasOwn(after, key) ? [] : { path: [...path, key] },
+    ),
+    ...Object.keys(after).flatMap((key) =>
+      changesBetween(Object.hasOwn(before, key) ? before[key] : undefined, after[key], [
+        ...path,
+        key,
+      ]),
+    ),
+  ];
+}
+
+/** Returns the changed state, which shares all other parts with the given one. A path that does not fit is created. */
+export function withChange(state: unknown, { path, value }: StateChange): unknown {
+  const [key, ...rest] = path;
+  if (key === undefined) return value;
+  const branch = isBranch(state) ? state : {};
+  const inner = withChange(Object.hasOwn(branch, key) ? branch[key] : undefined, {
+    path: rest,
+    value,
+  });
+  if (Array.isArray(branch)) {
+    // A log is input, and a huge index must not make a huge list.
+    const index = Math.min(Number(key) || 0, branch.length);
+    return [...branch.slice(0, index), inner, ...branch.slice(index + 1)];
+  }
+  const { [key]: _, ...others } = branch;
+  return inner === undefined ? others : { ...branch, [key]: inner };
+}
+
+/** The data of a fact `host.daemon-stepped`. */
+export interface DaemonStep {
+  readonly program: string;
+  readonly stimulus: Fields;
+  /** The first step of a process has its whole state. */
+  readonly changes: readonly StateChange[];
+  readonly effects: readonly Fields[];
+}
+
+export function daemonStepOf(data: unknown): DaemonStep {
+  const fields = fieldsOf(data);
+  return {
+    program: textOf(fields, "program"),
+    stimulus: fieldsOf(fields.stimulus),
+    changes: listOf(fields, "changes")
+      .map(fieldsOf)
+      .map((change) => ({ path: listOf(change, "path").map(keyOf), value: change.value })),
+    effects: listOf(fields, "effects").map(fieldsOf),
+  };
+}
+
+const keyOf = (key: unknown): string | number => (typeof key === "number" ? key : String(key));
+
+/** The state of a process of a daemon. */
+export interface DaemonState {
+  readonly host: string;
+  readonly program: string;
+  readonly state: unknown;
+}
+
+/** The states of the daemons that run, as the records so far show them. */
+export class DaemonStates {
+  /** The kinds of facts that `append` reads. */
+  static readonly KINDS: readonly string[] = [
+    "host.daemon-stepped",
+    "host.daemon-ended",
+    "host.down",
+  ];
+  readonly #states = new Map<string, DaemonState>();
+
+  append({ kind, host, data }: { kind: string; host: string; data: unknown }): void {
+    if (kind === "host.daemon-stepped") {
+      const { program, changes } = daemonStepOf(data);
+      const key = `${program} ${host}`;
+      const state = changes.reduce(withChange, this.#states.get(key)?.state);
+      this.#states.set(key, { host, program, state });
+    } else if (kind === "host.daemon-ended") {
+      this.#states.delete(`${textOf(fieldsOf(data), "program")} ${host}`);
+    } else if (kind === "host.down") {
+      for (const [key, each] of this.#states) if (each.host === host) this.#states.delete(key);
+    }
+  }
+
+  /** In the order of their first steps. */
+  get all(): readonly DaemonState[] {
+    return [...this.#states.values()];
+  }
+}

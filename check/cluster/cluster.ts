@@ -26,6 +26,7 @@ import {
 import { type ComposeOptions, readComposeVersions } from "../compose/index.js";
 import type { ProcfileOptions } from "../procfile/index.js";
 import { gapsOf, remedyLines, uncaughtLines } from "../report/index.js";
+import type { Additions } from "./additions.js";
 import { discardsResult, framesAbove } from "./call-site.js";
 import {
   againOf,
@@ -37,11 +38,12 @@ import {
 } from "./check.js";
 import { type DaemonOptions, daemonOf, requestEntries } from "./daemons.js";
 import { saveLog } from "./failure-log.js";
-import { agentTtlNotes, earlyFailureNotes, type Implied } from "./implied.js";
+import { agentTtlNotes, earlyFailureNotes } from "./failure-notes.js";
+import type { Implied } from "./implied.js";
 import type { ClusterOptions } from "./options.js";
 import { type ProgramOptions, pathOf, programOf } from "./programs.js";
 import type { RolloutOptions } from "./rollout.js";
-import { type Additions, accepted, type ScenarioFile, scenarioOf } from "./scenario-file.js";
+import { accepted, type ScenarioFile, scenarioOf } from "./scenario-file.js";
 import { type Servers, serversOf, serversOfCompose, type WorkloadOptions } from "./servers.js";
 import { readAction, type TimelineAction } from "./words.js";
 

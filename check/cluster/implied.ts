@@ -1,7 +1,4 @@
-import { SECOND } from "../../core/kernel/index.js";
-import { type Tested, THIS_THREAD } from "../../sim/runs/index.js";
-import type { Scenario } from "../../sim/scenario/index.js";
-import type { PropertyFailure } from "./check.js";
+import type { Tested } from "../../sim/runs/index.js";
 
 /** What `cluster()` has chosen for the user, and a check must therefore answer for. */
 export interface Implied {
@@ -16,59 +13,13 @@ export const NOTHING_IMPLIED: Implied = { update: false, agentTtl: false };
 /** Shorter than fleet's default, so that units move within a short run. */
 export const SHORT_AGENT_TTL = "3s";
 
-const SHORT_TTL = `because cluster() sets agent_ttl to ${SHORT_AGENT_TTL}, where fleet's default is 30s`;
-const CHOOSE_TTL = 'Give cluster() your own value, as in fleet: { agent_ttl: "30s" }';
+export const SHORT_TTL: string = `because cluster() sets agent_ttl to ${SHORT_AGENT_TTL}, where fleet's default is 30s`;
+export const CHOOSE_TTL = 'Give cluster() your own value, as in fleet: { agent_ttl: "30s" }';
 
 /** Warns of a pass that may be due to the short `agent_ttl`. It has no count, so that many single seeds print it once. */
 export function agentTtlWarnings({ agentTtl }: Implied, { agentExpiries }: Tested): string[] {
   if (!agentTtl || agentExpiries === undefined) return [];
   return [
     `fleet stopped or moved units of hosts that were briefly out of reach, ${SHORT_TTL}. That can hide a bug, such as a lease that is kept for too long. ${CHOOSE_TTL}`,
-  ];
-}
-
-/** Says so if the short `agent_ttl` has acted in the run of a failure, with the faults that are left. */
-export async function agentTtlNotes(
-  { agentTtl }: Implied,
-  checked: Scenario,
-  { scenario = checked, seed, plan, broken }: PropertyFailure,
-  { agentExpiries }: Tested,
-): Promise<string[]> {
-  if (!agentTtl || agentExpiries === undefined || broken.kind === "crash") return [];
-  const { tested } = await THIS_THREAD.run({
-    scenario,
-    seed,
-    plan,
-    // A run is told the facts of hosts only if it has a list of properties.
-    properties: { list: [], modules: null },
-    ends: "failure",
-    until: broken.at,
-  });
-  if (tested?.agentExpiries === undefined) return [];
-  return [`In this run fleet stopped or moved a unit ${SHORT_TTL}. ${CHOOSE_TTL}.`];
-}
-
-/** fleet needs a few seconds to start a unit. */
-const START_MAX = 10 * SECOND;
-
-/** Says so if a property has failed before its units could run, which is seldom what its author wanted to find. */
-export function earlyFailureNotes(
-  { timeline }: Scenario,
-  { broken }: PropertyFailure,
-  { properties }: Tested,
-): string[] {
-  const { kind, name, at } = broken;
-  if (kind !== "always" && kind !== "never") return [];
-  const { inputs = [] } = properties.find((each) => each.kind === kind && each.name === name) ?? {};
-  const units = inputs.filter((input) => input.kind === "running");
-  if (units.length === 0 || units.some(({ found }) => found > 0)) return [];
-  const start = timeline.find(
-    ({ action, at: begins }) => action.kind === "fleet-start" && at < begins + START_MAX,
-  );
-  if (start === undefined) return [];
-  const seconds = Math.ceil((start.at + START_MAX) / SECOND);
-  const guard = kind === "always" ? `now.seconds < ${seconds} ||` : `now.seconds >= ${seconds} &&`;
-  return [
-    `${units.map((unit) => unit.name).join(", ")} had not started yet, and a property counts from the beginning of a run. To leave the start out, begin its condition with: ${guard}`,
   ];
 }

@@ -1,9 +1,9 @@
 import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import { readDuration, writeDuration } from "../../sim/scenario/index.js";
+import type { Additions } from "./additions.js";
 import { defaultFaults } from "./default-faults.js";
 import type { ClusterOptions } from "./options.js";
 import { groupOf } from "./programs.js";
-import type { Additions } from "./scenario-file.js";
 
 /** The OS version with which the hosts begin. */
 export const HOST_VERSION = "1000.0.0";

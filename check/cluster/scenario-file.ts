@@ -28,7 +28,8 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { withPlugins } from "../../sim/simulation/index.js";
-import { type ClusterDaemon, daemonFaults, daemonGroups, unitOfDaemon } from "./daemons.js";
+import type { Additions } from "./additions.js";
+import { daemonFaults, daemonGroups, unitOfDaemon } from "./daemons.js";
 import { defaultFaults } from "./default-faults.js";
 import { dependenciesAmong } from "./dependencies.js";
 import { type Implied, SHORT_AGENT_TTL } from "./implied.js";
@@ -50,29 +51,7 @@ import {
   programUpgrades,
   servedPorts,
 } from "./programs.js";
-import { type Rollout, rehearsed } from "./rollout.js";
-import type { Servers, WorkloadOptions } from "./servers.js";
-import type { TimelineAction } from "./words.js";
-
-/** What the calls after `cluster()` add to it. */
-export interface Additions {
-  readonly programs: readonly Program[];
-  readonly daemons?: readonly ClusterDaemon[];
-  readonly procfile?: Servers["procfile"];
-  readonly ports?: Servers["ports"];
-  readonly candidates?: Servers["candidates"];
-  readonly workload?: WorkloadOptions;
-  readonly rollout?: Rollout;
-  /** Additions to the cloud-configs of groups of hosts. */
-  readonly cloudConfigs?: Settings;
-  readonly units: readonly { readonly name: string; readonly text: string }[];
-  readonly timeline: readonly {
-    readonly at: string;
-    readonly action: TimelineAction;
-    /** The call, for messages. */
-    readonly call: string;
-  }[];
-}
+import { rehearsed } from "./rollout.js";
 
 /** Hosts after these are no members of etcd. */
 const MEMBERS_MAX = 5;

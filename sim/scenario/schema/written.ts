@@ -41,6 +41,7 @@ const COMMON_KEYS = [
   "keeps_running",
   "file",
   "damage",
+  "sync",
 ] as const;
 
 /** The keys of all kinds of faults in a plan. The types of their rows lack the keys, so a test compares this list with the schema. */

@@ -1,0 +1,25 @@
+import type { ClusterDaemon } from "./daemons.js";
+import type { Program } from "./programs.js";
+import type { Rollout } from "./rollout.js";
+import type { Servers, WorkloadOptions } from "./servers.js";
+import type { TimelineAction } from "./words.js";
+
+/** What the calls after `cluster()` add to it. */
+export interface Additions {
+  readonly programs: readonly Program[];
+  readonly daemons?: readonly ClusterDaemon[];
+  readonly procfile?: Servers["procfile"];
+  readonly ports?: Servers["ports"];
+  readonly candidates?: Servers["candidates"];
+  readonly workload?: WorkloadOptions;
+  readonly rollout?: Rollout;
+  /** Additions to the cloud-configs of groups of hosts. */
+  readonly cloudConfigs?: Settings;
+  readonly units: readonly { readonly name: string; readonly text: string }[];
+  readonly timeline: readonly {
+    readonly at: string;
+    readonly action: TimelineAction;
+    /** The call, for messages. */
+    readonly call: string;
+  }[];
+}

@@ -1,4 +1,5 @@
 import type { ClusterDaemon } from "./daemons.js";
+import type { Settings } from "./options.js";
 import type { Program } from "./programs.js";
 import type { Rollout } from "./rollout.js";
 import type { Servers, WorkloadOptions } from "./servers.js";

@@ -34,8 +34,8 @@ import {
 import { pluginsOf, REFUSED } from "../../sim/simulation/index.js";
 import { lostValueOf, versionLines } from "../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../viz/analysis/timeline/index.js";
+import { daemonMoments, daemonStateLines } from "../../viz/analysis/violation/index.js";
 import { allAtOnceIn } from "./all-at-once.js";
-import { daemonMoments, daemonStateLines } from "./daemons.js";
 import { type Explanation, explanationOf, sentenceOf } from "./moments.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";

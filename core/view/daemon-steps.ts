@@ -53,23 +53,27 @@ export function changesBetween(
   ];
 }
 
-/** Returns the changed state, which shares all other parts with the given one. A path that does not fit is created. */
-export function withChange(state: unknown, { path, value }: StateChange): unknown {
+/**
+ * Returns the changed state, which shares all other parts with the given one. A path that does not fit is created.
+ *
+ * @param owned - parts that nobody else has, which are changed in place. Otherwise each step would copy a long list
+ */
+function changed(state: unknown, { path, value }: StateChange, owned: WeakSet<object>): unknown {
   const [key, ...rest] = path;
   if (key === undefined) return value;
-  const branch = isBranch(state) ? state : {};
-  const inner = withChange(Object.hasOwn(branch, key) ? branch[key] : undefined, {
-    path: rest,
-    value,
-  });
-  if (Array.isArray(branch)) {
-    // A log is input, and a huge index must not make a huge list.
-    const index = Math.min(Number(key) || 0, branch.length);
-    return [...branch.slice(0, index), inner, ...branch.slice(index + 1)];
-  }
-  const { [key]: _, ...others } = branch;
-  return inner === undefined ? others : { ...branch, [key]: inner };
+  const given = isBranch(state) ? state : {};
+  const branch = owned.has(given) ? given : Array.isArray(given) ? [...given] : { ...given };
+  owned.add(branch);
+  const part = Object.hasOwn(given, key) ? given[key] : undefined;
+  const inner = changed(part, { path: rest, value }, owned);
+  // A log is input. A huge index must not make a huge list, and the key `__proto__` must stay a key.
+  if (Array.isArray(branch)) branch[Math.min(Math.max(0, Number(key) || 0), branch.length)] = inner;
+  else if (inner === undefined) delete branch[key];
+  else Object.defineProperty(branch, key, { ...PLAIN_FIELD, value: inner });
+  return branch;
 }
+
+const PLAIN_FIELD = { enumerable: true, writable: true, configurable: true };
 
 /** The data of a fact `host.daemon-stepped`. */
 export interface DaemonStep {
@@ -109,13 +113,16 @@ export class DaemonStates {
     "host.daemon-ended",
     "host.down",
   ];
-  readonly #states = new Map<string, DaemonState>();
+  #states = new Map<string, DaemonState>();
+  /** The parts of the states that no caller and no copy has seen. */
+  #owned = new WeakSet<object>();
 
   append({ kind, host, data }: { kind: string; host: string; data: unknown }): void {
     if (kind === "host.daemon-stepped") {
       const { program, changes } = daemonStepOf(data);
       const key = `${program} ${host}`;
-      const state = changes.reduce(withChange, this.#states.get(key)?.state);
+      let state = this.#states.get(key)?.state;
+      for (const change of changes) state = changed(state, change, this.#owned);
       this.#states.set(key, { host, program, state });
     } else if (kind === "host.daemon-ended") {
       this.#states.delete(`${textOf(fieldsOf(data), "program")} ${host}`);
@@ -124,8 +131,17 @@ export class DaemonStates {
     }
   }
 
-  /** In the order of their first steps. */
+  /** A copy that goes on by itself. It is cheap, because both share the states until they change. */
+  copy(): DaemonStates {
+    const copy = new DaemonStates();
+    copy.#states = new Map(this.#states);
+    this.#owned = new WeakSet();
+    return copy;
+  }
+
+  /** In the order of their first steps. Later records do not change what this returns. */
   get all(): readonly DaemonState[] {
+    this.#owned = new WeakSet();
     return [...this.#states.values()];
   }
 }

@@ -58,6 +58,7 @@ export {
 export {
   changesBetween,
   DaemonStates,
+  type DaemonStep,
   daemonStepOf,
   snapshotOf,
 } from "./daemon-steps.js";
@@ -70,6 +71,7 @@ export {
   activeUnitText,
   CERTIFICATE_PROBLEMS,
   CUT_LIST,
+  changeText,
   clientName,
   describe,
   describeFault,

@@ -208,6 +208,8 @@ export interface Report {
   };
   /** The run only has servers of the user's, and neither expects anything nor updates a host. Missing otherwise. */
   readonly hasOnlyServers?: true;
+  /** The log has users' daemons, and nothing about etcd, fleet or updates. */
+  readonly hasOnlyDaemons?: true;
   /** Invariants that were switched off; missing if none was. */
   readonly skippedInvariants?: readonly string[];
   /** Missing unless the scenario skips or audits quiet time. */

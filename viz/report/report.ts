@@ -26,8 +26,10 @@ import {
   CHRONICLE_ITEMS_MAX,
   cutShort,
   facts,
+  hasOnlyDaemons,
   isPowerUnknown,
   type Notice,
+  phraseOf,
   ServiceHistory,
   type Span,
   subjectsOf,
@@ -109,10 +111,13 @@ export function reportOf(timeline: Timeline, context: ReportContext = {}): Repor
       ...event(notice),
       sentence: actionText(timeline.store.data(notice.index), timeline.names),
     })),
-    ...(timeline.plugins.kinds.length === 0 ? {} : { daemons: daemons.events }),
+    ...(timeline.plugins.kinds.length + daemons.events.length === 0
+      ? {}
+      : { daemons: daemons.events }),
     ...(history === null ? checksOf(timeline) : { violations: [] }),
     ...failureOf(timeline),
     ...(hasOnlyServers(timeline) && { hasOnlyServers: true }),
+    ...(hasOnlyDaemons(timeline.store) && { hasOnlyDaemons: true }),
     ...quietOf(timeline),
     expectations: chronicle.expectations.map((notice) => ({
       ...event(notice),
@@ -290,9 +295,18 @@ function versions(timeline: Timeline): { version: string; hosts: number }[] {
 function daemonEvents(timeline: Timeline): { events: ReportEvent[]; dropped: number } {
   const events: ReportEvent[] = [];
   let dropped = 0;
-  for (const { index, seq, at, host, kind } of facts(timeline, timeline.plugins.kinds)) {
+  for (const fact of facts(timeline, ["host.daemon-said", ...timeline.plugins.kinds])) {
+    const { seq, at, host, kind } = fact;
     if (events.length === CHRONICLE_ITEMS_MAX) dropped++;
-    else events.push({ seq, at, host, kind, text: timeline.describe(index), hosts: [host] });
+    else
+      events.push({
+        seq,
+        at,
+        host,
+        kind,
+        text: timeline.withMemberNames(phraseOf(timeline, fact)),
+        hosts: [host],
+      });
   }
   return { events, dropped };
 }

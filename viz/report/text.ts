@@ -295,7 +295,8 @@ function units(report: Report, tone: Toner, time: Time): string[] {
 }
 
 function hosts(report: Report, tone: Toner, options: TextOptions): string[] {
-  const hidesOs = options.hidesOs === true || report.hasOnlyServers === true;
+  const hidesOs =
+    options.hidesOs === true || report.hasOnlyServers === true || report.hasOnlyDaemons === true;
   if (report.hosts.length === 0) return [];
   const versions = report.versions.map(({ version, hosts: n }) => `${n} on ${version}`).join(", ");
   const restarts = `${counted(report.reboots, "reboot")}, ${counted(report.crashes, "crash", "crashes")}`;

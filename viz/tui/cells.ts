@@ -38,7 +38,8 @@ export function toWidth(text: string, width: number, align: "left" | "right" = "
   return `${kept}…${" ".repeat(width - 1 - widthOf(kept))}`;
 }
 
-function take(text: string, width: number): string {
+/** The longest beginning of a text that fits into `width` cells. */
+export function take(text: string, width: number): string {
   if (isNarrow(text)) return text.slice(0, width);
   let used = 0;
   let kept = "";

@@ -101,19 +101,22 @@ function stack(scene: Scene, parts: readonly Part[], width: number, height: numb
 /** One column: hosts, units, events, details. The focused panel gets the remaining rows. */
 function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
   const { ui } = scene;
-  const { hosts, hostRows, others } = panelsOf(scene);
+  const { hosts, hostRows, others } = panelsOf(scene, columns);
   const about = ABOUT[ui.about];
   const heavier = (panel: Panel, weight: number) => (ui.panel === panel ? 4 : weight);
   if (ui.about !== "record") {
     // A story or a list of changes is read as a whole, so it gets the rows of the units and most of the events.
     const want = about(scene, columns, rows + 100).length;
+    // A story of daemons is always long, and each of its moments is about their states.
+    const min = ui.view === "daemons" ? Math.floor(rows * 0.4) : 3;
     const parts = [
-      { draw: hosts, min: 3, want: hostRows, weight: heavier("hosts", 2) },
+      { draw: hosts, min, want: hostRows, weight: heavier("hosts", 2) },
       { draw: eventLines, min: 0, want: rows, weight: 0 },
       { draw: about, min: Math.min(want, rows - 4), want, weight: 3 },
     ];
     return stack(scene, parts, columns, rows);
   }
+  if (ui.view === "daemons") return daemonBody(scene, columns, rows);
   const otherRows = compactRows(scene, others, columns, rows);
   const detailRows = ui.panel === "details" || ui.panel === "hosts" ? rows : 4;
   const isLow = rows < 18;
@@ -131,12 +134,40 @@ function narrowBody(scene: Scene, columns: number, rows: number): Line[] {
   return stack(scene, parts, columns, rows);
 }
 
+/** One column: copies, messages, events. A small screen has the details only while they or the copies have the focus. */
+function daemonBody(scene: Scene, columns: number, rows: number): Line[] {
+  const { panel } = scene.ui;
+  const { hosts, hostRows, others } = panelsOf(scene, columns);
+  const details = { draw: ABOUT.record, min: 0, want: rows, weight: 1 };
+  if (panel === "details")
+    return stack(scene, [{ draw: eventLines, min: 4, want: 4, weight: 0 }, details], columns, rows);
+  const copyRows = hosts(scene, columns, Math.min(hostRows, Math.ceil(rows / 2))).length;
+  const copies = { draw: hosts, min: copyRows, want: copyRows, weight: 0 };
+  if (panel === "hosts") return stack(scene, [copies, details], columns, rows);
+  const detailRows = rows < 24 ? 0 : Math.floor(rows / 4);
+  const rest = rows - copyRows - detailRows;
+  const share = panel === "units" ? rest - 2 : Math.floor(rest / 2);
+  const messageRows = others(scene, columns, share).length;
+  const parts = [
+    copies,
+    { draw: others, min: messageRows, want: messageRows, weight: 0 },
+    { draw: eventLines, min: 0, want: rows, weight: 0 },
+    { ...details, want: detailRows },
+  ];
+  return stack(
+    scene,
+    parts.filter(({ want }) => want > 0),
+    columns,
+    rows,
+  );
+}
+
 /** Two columns: hosts above events on the left, units above details on the right. */
 function wideBody(scene: Scene, columns: number, rows: number): Line[] {
   const { ui } = scene;
-  const { hosts, hostRows, others } = panelsOf(scene);
   const gap = 1;
   const left = Math.floor((columns - gap) * 0.58);
+  const { hosts, hostRows, others } = panelsOf(scene, left);
   const right = columns - gap - left;
   const heavier = (panel: Panel) => (ui.panel === panel ? 3 : 2);
   // Many hosts leave room for events, unless they have the focus.

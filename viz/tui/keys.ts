@@ -39,6 +39,7 @@ const PLAIN: Readonly<Record<string, Action>> = {
   2: { kind: "view", view: "raft" },
   3: { kind: "view", view: "network" },
   4: { kind: "view", view: "updates" },
+  5: { kind: "view", view: "daemons" },
   n: { kind: "landmark", of: "violation", direction: 1 },
   N: { kind: "landmark", of: "violation", direction: -1 },
   f: { kind: "landmark", of: "fault", direction: 1 },
@@ -127,10 +128,11 @@ const TRACE_HELP: typeof KEY_HELP = [
 ];
 
 /** Describes the keys that work now. */
-export function keyHelp({ pager, trace, filesProblem }: UiState): typeof KEY_HELP {
+export function keyHelp({ pager, trace, filesProblem, view }: UiState): typeof KEY_HELP {
   if (pager !== null) return FILE_HELP;
   if (trace !== null)
     return trace.isOpen ? TRACE_HELP : [["t", "the lanes of messages and file calls"], ...KEY_HELP];
+  if (view === "daemons") return DAEMON_HELP;
   if (filesProblem !== null) return KEY_HELP;
   return [
     ["enter", "open the file at this event's line; / there searches all files"],
@@ -143,7 +145,7 @@ export function keyHelp({ pager, trace, filesProblem }: UiState): typeof KEY_HEL
 const KEY_HELP: readonly (readonly [keys: string, meaning: string])[] = [
   ["w", "why it broke; ↑ ↓ go through the moments that led to it"],
   ["p P", "next, previous problem; the worst is the first"],
-  ["1 2 3 4", "show hosts and what runs on them, raft, network, updates"],
+  ["1 2 3 4 5", "show hosts and their units, raft, network, updates, daemons"],
   ["space", "play, pause"],
   ["← →", "previous, next event that the filter shows"],
   ["shift ← →, [ ]", "the same on the selected host"],
@@ -164,6 +166,14 @@ const KEY_HELP: readonly (readonly [keys: string, meaning: string])[] = [
   ["? q", "this help, quit"],
 ];
 
+const DAEMON_HELP: typeof KEY_HELP = [
+  ["enter", "the whole step and all states, or back; ↑ ↓ scroll"],
+  ["c", "why this step: the step that sent its message or set its timer"],
+  ["e", "the first step that this one led to"],
+  ["* ›", "a field that the step changed; its copy and its messages"],
+  ...KEY_HELP.filter(([keys]) => keys !== "c e"),
+];
+
 /**
  * Splits an input into key presses, because fast typing and pasting arrive as one input of many characters.
  * Remains of mouse reports are dropped.
@@ -182,7 +192,7 @@ export function actionOf(input: string, key: KeyPress, ui: UiState): Action | nu
   if (ui.prompt !== null) return promptAction(input, key);
   if (ui.pager !== null) return fileAction(input, key);
   if (ui.trace?.isOpen) return traceAction(input, key);
-  if (key.return === true) return { kind: "open-file" };
+  if (key.return === true) return { kind: ui.view === "daemons" ? "toggle-details" : "open-file" };
   const special = specialAction(key);
   if (special !== null) return special;
   if (key.ctrl === true) return null;

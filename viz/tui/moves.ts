@@ -2,8 +2,10 @@ import { HOUR, type Micros } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
 import {
   clockOf,
+  daemonHistoryOf,
   type Indexes,
   ServiceHistory,
+  subjectsOf,
   type Timeline,
   timesMeant,
 } from "../analysis/timeline/index.js";
@@ -21,7 +23,9 @@ export function wordFor(direction: 1 | -1): string {
 export function moveTo(ui: UiState, timeline: Timeline, index: number): UiState {
   const cursor = Math.max(-1, Math.min(timeline.length - 1, index));
   const clock = cursor < 0 ? 0 : timeline.store.at(cursor);
-  return { ...ui, cursor, clock, live: false, detailScroll: 0, message: "" };
+  // The list of messages follows the cursor.
+  const unitScroll = ui.view === "daemons" ? 0 : ui.unitScroll;
+  return { ...ui, cursor, clock, unitScroll, live: false, detailScroll: 0, message: "" };
 }
 
 /** Selects a record and stops playback, or shows a message if there is no such record. */
@@ -90,6 +94,12 @@ export const EFFECTS_AHEAD_MAX = 20_000;
 
 export function toCause(ui: UiState, timeline: Timeline): UiState {
   if (ui.cursor < 0) return ui;
+  if (subjectsOf(timeline).has("daemons")) {
+    const history = daemonHistoryOf(timeline);
+    const step = history.causeOf(ui.cursor);
+    if (step >= 0 || history.messages.receivedBy(ui.cursor) !== undefined)
+      return jump(ui, timeline, step, "the step that sent this message is not in this log");
+  }
   if (timeline.store.cause(ui.cursor) === null) {
     return { ...ui, message: "this event has no cause in the log: it came from outside" };
   }
@@ -102,6 +112,10 @@ export function toCause(ui: UiState, timeline: Timeline): UiState {
 export function toEffect(ui: UiState, timeline: Timeline): UiState {
   const { store } = timeline;
   if (ui.cursor < 0) return ui;
+  if (store.kind(ui.cursor) === "host.daemon-stepped") {
+    const step = daemonHistoryOf(timeline).effectOf(ui.cursor);
+    return jump(ui, timeline, step, "this step led to no other step of the log");
+  }
   const seq = store.seq(ui.cursor);
   const end = Math.min(store.length, ui.cursor + EFFECTS_AHEAD_MAX);
   let to = ui.cursor + 1;

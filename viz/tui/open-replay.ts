@@ -8,6 +8,7 @@ import type { Player } from "./player.js";
 import { serveFiles } from "./serve-files.js";
 import { showLines } from "./show-lines.js";
 import { initialUi } from "./state.js";
+import { opensWithDaemons } from "./story-steps.js";
 import { traceViewOf } from "./trace-view.js";
 
 /** The log to show: its header and records, or an existing timeline. */
@@ -122,6 +123,7 @@ async function loadScreen(): Promise<typeof showLines> {
 
 /** Selects the first record, and starts following the log, keeping notes and reading files. Returns a function that stops these. */
 function begin(player: Player, { start, tail, notes, files }: OptionsWithFiles): () => void {
+  if (opensWithDaemons(player.timeline)) player.dispatch({ kind: "view", view: "daemons" });
   player.dispatch({ kind: "worst-problem", stay: start !== undefined || tail !== undefined });
   if (tail !== undefined) player.dispatch({ kind: "grown", isOver: tail.isOver });
   if (start !== undefined) player.dispatch({ kind: "go", to: start });

@@ -5,6 +5,7 @@ import { textOfLine } from "./cells.js";
 import type { Matches } from "./filter.js";
 import { sceneOf } from "./frame.js";
 import { keyHelp } from "./keys.js";
+import { copyLines } from "./panels/daemons.js";
 import { clusterState, nameAndSeed, quorumState } from "./panels/header.js";
 import { hostDetails } from "./panels/host-details.js";
 import type { Scene } from "./panels/scene.js";
@@ -36,6 +37,7 @@ export function greeting(timeline: Timeline, ui: UiState, matches: Matches): str
     ...problemText(scene),
     ...(ui.cursor < 0 ? [] : [eventText(scene, ui.cursor)]),
     stateItems(scene).join(", "),
+    ...(ui.view === "daemons" ? panelText(copyLines, scene) : []),
     "Keys: w why, p next problem, right and left arrow step, question mark all keys, q quit",
   ];
 }
@@ -66,8 +68,9 @@ export function spoken(
   else if (after.host !== before.host) lines.push(hostText(scene, scene.view.hosts[after.host]));
   if (after.view !== before.view) {
     const [table] = VIEWS[after.view];
-    lines.push(...table.rows(scene).map((host) => hostText(scene, host)));
-    lines.push(...panelText(panelsOf(scene).others, scene));
+    if (after.view === "daemons") lines.push(...panelText(copyLines, scene));
+    else lines.push(...table.rows(scene).map((host) => hostText(scene, host)));
+    lines.push(...panelText(panelsOf(scene, WIDTH).others, scene));
   }
   if (after.speed !== before.speed) lines.push(`speed ${after.speed / 1_000}`);
   if (after.playing !== before.playing) lines.push(after.playing ? "playing" : "paused");
@@ -119,9 +122,10 @@ function focusText(scene: Scene): string[] {
   const { ui } = scene;
   switch (ui.panel) {
     case "hosts":
+      if (ui.view === "daemons") return panelText(copyLines, scene);
       return ["hosts:", hostText(scene, scene.view.hosts[ui.host])];
     case "units":
-      return panelText(panelsOf(scene).others, scene);
+      return panelText(panelsOf(scene, WIDTH).others, scene);
     case "details":
       return aboutText(scene);
     case "events":

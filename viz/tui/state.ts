@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { unreachable } from "../../core/kernel/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
-import { ServiceHistory, subjectsOf } from "../analysis/timeline/index.js";
+import { daemonHistoryOf, ServiceHistory, subjectsOf } from "../analysis/timeline/index.js";
 import { type Matches, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import { openMerged } from "./merged.js";
@@ -53,7 +53,7 @@ export type Action =
   | { readonly kind: "move"; readonly by: number }
   | { readonly kind: "speed"; readonly faster: boolean }
   | { readonly kind: "toggle-idle-skip" | "toggle-help" | "bookmark" | "cancel" | "quit" }
-  | { readonly kind: "toggle-why" | "toggle-changes" }
+  | { readonly kind: "toggle-why" | "toggle-changes" | "toggle-details" }
   | { readonly kind: "view"; readonly view: View }
   | { readonly kind: "panel"; readonly by: number }
   | { readonly kind: "filter-host" | "filter-kind" | "clear-filter" }
@@ -116,6 +116,11 @@ export function reduceUi(
       return toggleWhy(ui, timeline);
     case "toggle-changes":
       return toggleChanges(ui);
+    case "toggle-details": {
+      const isOpen = ui.panel === "details" && ui.about === "record";
+      const panel = isOpen ? "events" : "details";
+      return { ...ui, panel, about: "record", detailScroll: 0, help: false, message: "" };
+    }
     case "view":
       return chooseView(ui, timeline, action.view);
     case "panel": {
@@ -171,6 +176,8 @@ export function reduceUi(
 function chooseView(ui: UiState, timeline: Timeline, view: View): UiState {
   if (view === "raft" && !subjectsOf(timeline).has("etcd"))
     return { ...ui, message: "this log has no etcd" };
+  if (view === "daemons" && !subjectsOf(timeline).has("daemons"))
+    return { ...ui, message: "this log has no steps of your own daemons" };
   return { ...ui, view, unitScroll: 0, help: false, message: "" };
 }
 
@@ -188,7 +195,7 @@ function cancel(ui: UiState): UiState {
   if (ui.help) return { ...ui, help: false, message: "" };
   if (ui.pager !== null) return { ...ui, pager: null, message: "" };
   if (ui.trace?.isOpen) return { ...ui, trace: { ...ui.trace, isOpen: false }, message: "" };
-  const panel = ui.about === "record" ? ui.panel : "events";
+  const panel = ui.about === "record" && ui.view !== "daemons" ? ui.panel : "events";
   return { ...ui, about: "record", panel, message: "" };
 }
 
@@ -201,6 +208,11 @@ function move(ui: UiState, timeline: Timeline, matches: Matches, by: number): Ui
       return { ...ui, host: Math.max(0, Math.min(last, ui.host + by)), message: "" };
     }
     case "units": {
+      if (ui.view === "daemons") {
+        // The latest message is at the bottom, so the list scrolls back from there.
+        const count = daemonHistoryOf(timeline).messages.countUpTo(ui.cursor);
+        return { ...ui, unitScroll: Math.max(0, Math.min(count - 1, ui.unitScroll - by)) };
+      }
       const last =
         Math.max(1, timeline.latest.units.size, workRows(timeline, ui.cursor).length) - 1;
       return { ...ui, unitScroll: Math.max(0, Math.min(last, ui.unitScroll + by)) };

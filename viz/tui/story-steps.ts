@@ -1,5 +1,5 @@
 import type { Problem } from "../analysis/incident/index.js";
-import type { Timeline } from "../analysis/timeline/index.js";
+import { hasOnlyDaemons, subjectsOf, type Timeline } from "../analysis/timeline/index.js";
 import { Findings } from "./findings.js";
 import { moveTo } from "./moves.js";
 import type { UiState } from "./ui-state.js";
@@ -9,6 +9,13 @@ export function chooseWorst(ui: UiState, timeline: Timeline, stay: boolean): UiS
   const [worst] = Findings.of(timeline).problems;
   // What is said about the log itself stays on the screen.
   return worst === undefined ? ui : { ...choose(ui, timeline, worst, stay), message: ui.message };
+}
+
+/** Whether the screen opens with the view of users' daemons: the log has nothing else, or their property was violated. */
+export function opensWithDaemons(timeline: Timeline): boolean {
+  const subjects = subjectsOf(timeline);
+  if (!subjects.has("daemons") || subjects.has("programs")) return false;
+  return hasOnlyDaemons(timeline.store) || Findings.of(timeline).problems[0]?.kind === "property";
 }
 
 /** Chooses the next problem, in order of their weight, and shows its beginning. First comes the one that is chosen. */

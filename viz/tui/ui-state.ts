@@ -6,7 +6,7 @@ import type { Excerpt, FilePlace, Hits } from "./log-files.js";
 export type Panel = "hosts" | "units" | "events" | "details";
 
 /** What the tables show: hosts and units, or one part of the cluster. */
-export type View = "hosts" | "raft" | "network" | "updates";
+export type View = "hosts" | "raft" | "network" | "updates" | "daemons";
 
 /** What the details show: the selected record, why the problem happened, or what changed since a mark. */
 export type About = "record" | "why" | "changes";

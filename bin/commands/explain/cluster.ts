@@ -17,7 +17,7 @@ import {
 } from "../../../viz/analysis/incident/index.js";
 import type { Timeline } from "../../../viz/analysis/timeline/index.js";
 import { type AnswerFlags, printProblems } from "./answer.js";
-import { printDaemons, printEarlier, printReading, printStory } from "./print.js";
+import { printCopies, printDaemons, printEarlier, printReading, printStory } from "./print.js";
 import { printRebuilt, type RebuildFlags, rebuildOutage } from "./rebuilt.js";
 import type { Tester } from "./test-causes.js";
 import { printOutcomes, withProgress } from "./what-if.js";
@@ -102,6 +102,7 @@ export function explainCluster(
   const story = storyOf(timeline, worst, tests);
   const opening = moment === undefined ? "" : openingOf(timeline, problems, end);
   printStory(timeline, { ...story, sentence: `${opening}${story.sentence}` }, moment);
+  if (worst.kind === "property" || worst.kind === "invariant") printCopies(timeline, worst.index);
   if (rebuilt !== null) printRebuilt(rebuilt, flags);
   else if (flags.whatIf === true)
     printOutcomes(withProgress(flags.for, (options) => tryOthers(timeline, path, worst, options)));
@@ -114,8 +115,9 @@ export function explainCluster(
   if (rest > 0) console.log(`  and ${rest} more (--json has all)`);
   if (stopped.length > 0) console.log(`  ${remark}`);
   const { plugins, store } = timeline;
+  const ownKinds = ["host.daemon-said", "host.daemon-stepped", ...plugins.kinds];
   const isTold = story.steps.some(
-    ({ index }) => index >= 0 && plugins.kinds.includes(store.kind(index)),
+    ({ index }) => index >= 0 && ownKinds.includes(store.kind(index)),
   );
   if (!isTold) printDaemons(timeline);
   printEarlier(timeline, earlier);

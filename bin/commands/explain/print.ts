@@ -15,6 +15,7 @@ import {
   sourceOf,
 } from "../../../viz/analysis/incident/index.js";
 import { clockOf, factAt, type Timeline } from "../../../viz/analysis/timeline/index.js";
+import { daemonStateLines } from "../../../viz/analysis/violation/index.js";
 import { type Moment, printMoment } from "./moment.js";
 
 /** A moment follows the first sentence, because a long story would push it off the screen. */
@@ -101,6 +102,13 @@ export function printDaemons(timeline: Timeline, host: string | null = null): vo
   const part = folded === 0 ? "" : `: the first and last of ${steps.length + folded} facts`;
   console.log(`\ndaemons${part}`);
   printSteps(timeline, steps);
+}
+
+/** Prints the state of each copy of users' daemons after a record. */
+export function printCopies(timeline: Timeline, index: number): void {
+  const lines = daemonStateLines(timeline, index);
+  if (lines.length > 0) console.log("\ncopies at that time");
+  for (const line of lines) console.log(`  ${line}`);
 }
 
 export function printHost(timeline: Timeline, why: Explanation): void {

@@ -10,22 +10,27 @@ const CHANGES_MAX = 6;
 
 /** A value as JavaScript writes it, such as `{ kind: "ask", round: 3 }`. */
 export function valueText(value: unknown, lengthMax: number = VALUE_LENGTH_MAX): string {
-  const text = printable(literalOf(value, 0));
+  const text = printable(literalOf(value, 0, lengthMax));
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 }
 
-const DEPTH_MAX = 20;
+const DEPTH_MAX = 200;
 
-function literalOf(value: unknown, depth: number): string {
+/** It stops soon after `room` characters, because a screen shows the beginnings of huge states in each frame. */
+function literalOf(value: unknown, depth: number, room: number): string {
+  if (typeof value === "string") return JSON.stringify(value.slice(0, Math.max(0, room)));
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "undefined";
   if (depth > DEPTH_MAX) return "…";
-  if (Array.isArray(value))
-    return `[${value.map((item) => literalOf(item, depth + 1)).join(", ")}]`;
-  const fields = Object.entries(value).map(
-    ([key, item]) =>
-      `${/^\w+$/.test(key) ? key : JSON.stringify(key)}: ${literalOf(item, depth + 1)}`,
-  );
-  return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
+  const isList = Array.isArray(value);
+  let text = "";
+  for (const key of isList ? value.keys() : Object.keys(value)) {
+    if (text.length > room) break;
+    if (text !== "") text += ", ";
+    if (typeof key === "string") text += `${/^\w+$/.test(key) ? key : JSON.stringify(key)}: `;
+    text += literalOf(Reflect.get(value, key), depth + 1, room - text.length);
+  }
+  if (isList) return `[${text}]`;
+  return text === "" ? "{}" : `{ ${text} }`;
 }
 
 /** The value of a field that holds JSON text. */
@@ -49,14 +54,17 @@ const STIMULI: Readonly<Record<string, (stimulus: Fields) => string>> = {
 };
 
 /** Such as `votes[1] = "b"`. */
-export function changeText({ path, value }: StateChange): string {
+export function changeText(
+  { path, value }: StateChange,
+  lengthMax: number = VALUE_LENGTH_MAX,
+): string {
   const keys = path.map((key, i) =>
     typeof key === "string" && /^[a-z_]\w*$/i.test(key)
       ? `${i === 0 ? "" : "."}${key}`
       : `[${valueText(key)}]`,
   );
   const name = keys.join("") || "state";
-  return value === undefined ? `delete ${name}` : `${name} = ${valueText(value)}`;
+  return value === undefined ? `delete ${name}` : `${name} = ${valueText(value, lengthMax)}`;
 }
 
 const EFFECTS: Readonly<Record<string, (effect: Fields) => string>> = {
@@ -99,7 +107,7 @@ function stepText({ data }: Pick<Reader, "data">): string {
   const deeds = effectTexts(effects.filter((effect) => !textOf(effect, "kind").endsWith("-timer")));
   const parts = [
     lookUp(STIMULI, kind)?.(stimulus) ?? printable(kind),
-    some(changes.map(changeText)),
+    some(changes.map((change) => changeText(change))),
     some(deeds),
   ];
   return parts.filter((part) => part !== "").join("; ");

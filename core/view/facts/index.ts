@@ -15,7 +15,7 @@
  * Functions that tell reasons apart by their words stand beside the rows, so that no reader of logs knows these words.
  */
 export { actionLead, actionText, isUnanswered } from "./actions.js";
-export { valueText } from "./daemons.js";
+export { changeText, valueText } from "./daemons.js";
 export {
   CERTIFICATE_PROBLEMS,
   ETCD_FAILURES,

@@ -17,7 +17,7 @@ export interface DaemonSteps {
 export function daemonSteps(timeline: Timeline, host: string | null = null): DaemonSteps {
   const kept: LoggedFact[] = [];
   let count = 0;
-  for (const fact of facts(timeline, timeline.plugins.kinds)) {
+  for (const fact of facts(timeline, ["host.daemon-said", ...timeline.plugins.kinds])) {
     if (host !== null && fact.host !== host) continue;
     count++;
     if (kept.push(fact) > 2 * EDGE) kept.splice(EDGE, 1);

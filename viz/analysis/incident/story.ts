@@ -10,6 +10,7 @@ import {
 } from "../../../core/view/index.js";
 import {
   factsBack,
+  hasOnlyDaemons,
   type LoggedFact,
   lastFact,
   recentDaemonFacts,
@@ -18,6 +19,7 @@ import {
 } from "../timeline/index.js";
 import { breakingFact, ownFacts, storyOfViolation, violationAt } from "../violation/index.js";
 import { clientStep } from "./client-steps.js";
+import { storyOfViolatedProperty } from "./daemon-property.js";
 import { disturbancesWithin } from "./disturbances.js";
 import { NOTABLE } from "./notable.js";
 import { firstFailures } from "./problems/clients.js";
@@ -31,7 +33,6 @@ import {
   neverScheduled,
   stopCommand,
 } from "./problems/units.js";
-import { storyOfProperty } from "./programs/index.js";
 import { changeOf } from "./real/changes.js";
 import { isImported, sourceOf } from "./real/imported.js";
 import { withLastLines } from "./real/last-lines.js";
@@ -51,6 +52,9 @@ import { lapses } from "./unit-history.js";
 /** Longest story. */
 const STEPS_MAX = 9;
 
+/** The steps of daemons may make a story longer, and must leave room for its faults. */
+const OTHERS_MIN = 4;
+
 /** Says why the worst problem of a log happened, or one that is given. The story agrees with its test, if it has one. */
 export function storyOf(
   timeline: Timeline,
@@ -60,7 +64,7 @@ export function storyOf(
   const history = ServiceHistory.of(timeline);
   if (history !== null) return serviceStory(history, problem);
   if (problem === null) return withoutProblem(timeline);
-  if (problem.kind === "property") return storyOfProperty(timeline, problem);
+  if (problem.kind === "property") return storyOfViolatedProperty(timeline, problem);
   if (problem.kind === "invariant" && !problem.asks?.length)
     return violationStory(timeline, problem);
   const test = tests?.get(problem);
@@ -310,7 +314,11 @@ export function stoppedUnits(timeline: Timeline): readonly string[] {
 /** The last notable facts that concern the hosts of a violation. */
 function lastMoments(timeline: Timeline, { names, index }: Problem): LoggedFact[] {
   const found: LoggedFact[] = [];
-  for (const fact of factsBack(timeline, [...NOTABLE, ...timeline.plugins.kinds], index)) {
+  // The boots of their hosts say nothing about daemons, whose own facts and steps the story has anyway.
+  const kinds = hasOnlyDaemons(timeline.store)
+    ? ["fault.begin"]
+    : [...NOTABLE, ...timeline.plugins.kinds];
+  for (const fact of factsBack(timeline, kinds, index)) {
     if (found.length === STEPS_MAX - 2) break;
     const text = timeline.names.inText(`${fact.host} ${JSON.stringify(fact.data)}`);
     if (names.length === 0 || names.some((name) => text.includes(name))) found.push(fact);
@@ -330,7 +338,10 @@ function stepsOf(
   const breaking = breakingFact(timeline, problem.index)?.index;
   // The order of a daemon's facts on different hosts is often the very mistake.
   const alone = facts.filter(
-    ({ index, kind }) => index === breaking || timeline.plugins.kinds.includes(kind),
+    ({ index, kind }) =>
+      index === breaking ||
+      kind.startsWith("host.daemon-") ||
+      timeline.plugins.kinds.includes(kind),
   );
   const all = joinSteps(
     facts.map(
@@ -345,7 +356,7 @@ function stepsOf(
   const isNeeded = ({ index }: StoryStep): boolean =>
     index === breaking || own.some((fact) => fact.index === index);
   const others = all.filter((step) => !isNeeded(step));
-  const room = STEPS_MAX - 1 - (all.length - others.length);
+  const room = Math.max(OTHERS_MIN, STEPS_MAX - 1 - (all.length - others.length));
   // The beginning and the end of a long story say most.
   const head = Math.ceil(room / 2);
   const dropped = others.slice(head, Math.max(head, others.length - (room - head)));

@@ -18,8 +18,22 @@ export function isBookkeeping(store: RecordStore, index: number): boolean {
   return type !== "fact" && type !== "end" && !OBSERVED.includes(store.kind(index));
 }
 
-/** Whether a record is about the OS of a simulated host, in a run of servers that never updates one. */
+const BESIDE_DAEMONS =
+  /^(?:etcd|fleet|rollout|service|graph|zincati|bottlerocket|lock|kubernetes|kubelet|program)\./;
+
+/** Whether users' daemons are all that a log is about. */
+export function hasOnlyDaemons({ kinds }: RecordStore): boolean {
+  return kinds.includes("host.daemon-stepped") && !kinds.some((kind) => BESIDE_DAEMONS.test(kind));
+}
+
+/** Whether a record is about the OS of a simulated host, in a run of servers or daemons that never updates one. */
 export function isAboutIdleOs(store: RecordStore, index: number): boolean {
+  // A daemon has facts of its own for its starts and ends, so its unit says nothing new.
+  if (
+    /^(?:update\.|locksmith\.|systemd\.|host\.cloud-config$)/.test(store.kind(index)) &&
+    hasOnlyDaemons(store)
+  )
+    return true;
   if (
     !/^(?:update\.|locksmith\.|systemd\.(?:job|reloaded)$|host\.cloud-config$)/.test(
       store.kind(index),

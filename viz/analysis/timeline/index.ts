@@ -28,11 +28,12 @@ export {
 } from "./chronicle.js";
 export { type Clock, clockOf } from "./clock.js";
 export { cutShort } from "./cut-short.js";
+export { type CopyAt, daemonHistoryOf } from "./daemon-history.js";
 export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
 export { drainHistoryOf } from "./drain-history.js";
 export { driverHistoryOf } from "./driver-history.js";
-export { eventSentence, isAboutIdleOs, isBookkeeping } from "./events.js";
+export { eventSentence, hasOnlyDaemons, isAboutIdleOs, isBookkeeping } from "./events.js";
 export {
   type ByKind,
   byKind,

@@ -9,6 +9,7 @@ const KINDS = {
   kubernetes: /^(?:kubernetes\.|drain\.|node\.condition$|pod\.not-ready$|rollout\.node$)/,
   driver: /^rollout\.started$/,
   programs: /^program\./,
+  daemons: /^host\.daemon-stepped$/,
 } as const;
 
 export type Subject = keyof typeof KINDS;

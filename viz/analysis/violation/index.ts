@@ -10,6 +10,7 @@
  * Violations that need the histories of several hosts have stories of their own. The others are told by the last moments of
  * the hosts that they name.
  */
+export { daemonMoments, daemonStateLines } from "./daemons.js";
 export { breakingFact, ownFacts } from "./own-facts.js";
 export type { ViolationMoment, ViolationStory } from "./story.js";
 export { violationAt } from "./story.js";

@@ -1,9 +1,19 @@
 import { MEANINGS } from "../../../core/checks/cluster/index.js";
-import { factAt, factsBack, type LoggedFact, type Timeline } from "../timeline/index.js";
+import {
+  factAt,
+  factsBack,
+  inLogOrder,
+  type LoggedFact,
+  type Timeline,
+} from "../timeline/index.js";
+import { lastSteps } from "./daemons.js";
 import { violationAt } from "./story.js";
 
 /** Facts of plugins that a story shows. */
 const SHOWN_MAX = 6;
+
+/** Steps of daemons that it shows in addition, if the mistake is in a plugin. */
+const STEPS_MAX = 6;
 
 /** Facts of plugins among which those are chosen. */
 const SEARCHED_MAX = 10_000;
@@ -19,7 +29,7 @@ export function breakingFact(timeline: Timeline, index: number): LoggedFact | nu
 
 /**
  * What a failure at a record shows of a user's plugins, in the order of the log: the last facts of their daemons, and the
- * fact of any kind that broke a plugin's invariant.
+ * fact of any kind that broke a plugin's invariant, with the last steps before it.
  */
 export function ownFacts(timeline: Timeline, index: number): LoggedFact[] {
   if (!timeline.plugins.isAny) return [];
@@ -28,22 +38,28 @@ export function ownFacts(timeline: Timeline, index: number): LoggedFact[] {
   const breaking = isOwn ? breakingFact(timeline, index) : null;
   const recent: LoggedFact[] = breaking === null ? [] : [breaking];
   const from = breaking === null ? index : breaking.index - 1;
-  for (const fact of factsBack(timeline, timeline.plugins.kinds, from)) {
+  for (const fact of factsBack(timeline, ["host.daemon-said", ...timeline.plugins.kinds], from)) {
     if (recent.push(fact) === SEARCHED_MAX) break;
   }
   // The last fact of each host and kind comes first, or else a frequent fact would hide that another host took the lock.
   const seen = new Set<string>();
-  const latest = recent.filter(({ host, kind }) => {
-    const key = `${host} ${kind}`;
+  const latest = recent.filter((fact) => {
+    const key = `${fact.host} ${kindOf(fact)}`;
     const isNew = !seen.has(key);
     seen.add(key);
     return isNew;
   });
   const counts = new Map<string, number>();
-  for (const { kind } of recent) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  for (const kind of recent.map(kindOf)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   // For the same reason, rare kinds come before those that every host writes all the time.
   const rank = (fact: LoggedFact): number =>
-    fact.kind === breaking?.kind ? 0 : (counts.get(fact.kind) ?? 0);
+    breaking !== null && kindOf(fact) === kindOf(breaking) ? 0 : (counts.get(kindOf(fact)) ?? 0);
   latest.sort((a, b) => rank(a) - rank(b));
-  return [...new Set([...latest, ...recent])].slice(0, SHOWN_MAX).sort((a, b) => a.index - b.index);
+  const claims = [...new Set([...latest, ...recent])].slice(0, SHOWN_MAX);
+  const isInPlugin = isOwn || violation?.invariant === "plugin-no-error";
+  return inLogOrder([...claims, ...(isInPlugin ? lastSteps(timeline, index, STEPS_MAX) : [])]);
 }
+
+/** The kind that the user has given a fact. */
+const kindOf = ({ kind, data }: LoggedFact): string =>
+  kind === "host.daemon-said" ? String(data.what) : kind;

@@ -9,6 +9,7 @@ import {
 } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
 import { EFFECTS_AHEAD_MAX } from "../moves.js";
+import { stateDetails, stepDetails } from "./daemon-details.js";
 import { hostDetails } from "./host-details.js";
 import { rule, type Scene } from "./scene.js";
 
@@ -25,13 +26,18 @@ export function detailLines(scene: Scene, width: number, height: number): Line[]
   const { store } = timeline;
   if (ui.panel === "hosts") {
     const title = rule(scene, "details", "selected host", "", width);
-    return [title, ...hostDetails(scene, width).slice(0, Math.max(0, height - 1))];
+    const lines =
+      ui.view === "daemons" ? stateDetails(scene, width, height) : hostDetails(scene, width);
+    return [title, ...lines.slice(0, Math.max(0, height - 1))];
   }
   const at = ui.cursor < 0 ? "" : `#${store.seq(ui.cursor)} ${printable(store.kind(ui.cursor))}`;
   const title = rule(scene, "details", "details", at, width);
   if (height < 2) return [title];
   if (ui.cursor < 0) return [title, lineOf([span(" before the first event", "dim")], width)];
-  const body = detailBody(scene, width);
+  const count = ui.detailScroll + height;
+  const body = stepDetails(scene, width, count) ?? detailBody(scene, width);
+  if (ui.view === "daemons" && ui.panel === "details")
+    body.push(...stateDetails(scene, width, count - body.length));
   const skipped = Math.max(0, Math.min(ui.detailScroll, body.length - (height - 1)));
   return [title, ...body.slice(skipped, skipped + height - 1)];
 }

@@ -1,5 +1,5 @@
 import { fieldsOf, printable, textOf } from "../../../core/view/index.js";
-import { eventSentence, type Timeline } from "../../analysis/timeline/index.js";
+import { daemonHistoryOf, eventSentence, type Timeline } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, restyle, type Style, span } from "../cells.js";
 import { placeOf, repeatsLine } from "../sources.js";
 import { rule, type Scene } from "./scene.js";
@@ -69,11 +69,12 @@ function eventLine(scene: Scene, index: number, chain: ReadonlySet<number>, widt
       : chain.has(index) && index !== cursor
         ? "↳"
         : " ";
+  const isPointedAt = scene.ui.view === "daemons" && index === cursor && sign === " ";
   const style = styleOf(kind, store.dataText(index));
   const late = index > cursor;
   const line = lineOf(
     [
-      span(sign, "accent"),
+      span(isPointedAt ? "›" : sign, "accent"),
       span(`${scene.clock.format(store.at(index))} `, "dim"),
       span(eventText(scene.timeline, index), late ? "dim" : style),
     ],
@@ -116,5 +117,7 @@ function styleOf(kind: string, data: string): Style {
 
 /** Records that led to the one at the cursor. */
 function causeChain(timeline: Timeline, cursor: number): ReadonlySet<number> {
+  if (timeline.store.kind(cursor) === "host.daemon-stepped")
+    return new Set([daemonHistoryOf(timeline).causeOf(cursor)]);
   return new Set(timeline.causes.of(cursor).causes.map((cause) => cause.index));
 }

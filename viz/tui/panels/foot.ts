@@ -36,13 +36,31 @@ export function footLine(scene: Scene, width: number): Line {
   return lineOf(spans, width);
 }
 
-function keysOf({ pager, trace, filesProblem }: UiState): typeof KEYS {
+function keysOf({ pager, trace, filesProblem, view }: UiState): typeof KEYS {
   if (trace !== null) return trace.isOpen ? TRACE_KEYS : KEYS.toSpliced(2, 0, ["t", "lanes"]);
   if (pager !== null) return pager.around === undefined ? FILE_KEYS : MERGED_KEYS;
+  if (view === "daemons") return DAEMON_KEYS;
   return filesProblem === null
     ? [...KEYS.slice(0, 4), ["enter", "file"], ["m", "all files"], ...KEYS.slice(4)]
     : KEYS;
 }
+
+const DAEMON_KEYS: typeof KEYS = [
+  ["?", "help"],
+  ["q", "quit"],
+  ["w", "why"],
+  ["←→", "step"],
+  ["c", "sender"],
+  ["e", "receiver"],
+  ["enter", "details"],
+  ["f", "fault"],
+  ["p", "next problem"],
+  ["tab", "panel"],
+  ["space", "play"],
+  ["1-5", "views"],
+  ["/", "filter"],
+  ["g", "goto"],
+];
 
 const TRACE_KEYS: typeof KEYS = [
   ["?", "help"],

@@ -2,6 +2,7 @@ import { ServiceHistory } from "../../analysis/timeline/index.js";
 import type { Line } from "../cells.js";
 import type { About, View } from "../ui-state.js";
 import { changesLines } from "./changes.js";
+import { copyLines, messageLines } from "./daemons.js";
 import { detailLines } from "./details.js";
 import { type HostTable, hostTableLines } from "./host-table.js";
 import { hostsTable } from "./hosts.js";
@@ -40,10 +41,14 @@ export const VIEWS: Readonly<Record<View, readonly [hosts: HostTable, others: Dr
   raft: [raftTable, electionLines],
   network: [networkTable, faultLines],
   updates: [updatesTable, rolloutLines],
+  daemons: [hostsTable, messageLines],
 };
 
 /** The two panels of the chosen view, and the rows that its hosts need. An update service has only one view. */
-export function panelsOf(scene: Scene): {
+export function panelsOf(
+  scene: Scene,
+  width: number,
+): {
   readonly hosts: Draw;
   readonly hostRows: number;
   readonly others: Draw;
@@ -57,6 +62,8 @@ export function panelsOf(scene: Scene): {
     };
   }
   const [table, others] = VIEWS[scene.ui.view];
+  if (scene.ui.view === "daemons")
+    return { hosts: copyLines, hostRows: copyLines(scene, width, Infinity).length, others };
   return {
     hosts: (...of) => hostTableLines(table, ...of),
     hostRows: scene.timeline.latest.hosts.length === 0 ? 0 : table.rows(scene).length + 1,

@@ -1,5 +1,6 @@
-import { formatDuration } from "../../../core/view/index.js";
+import { formatDuration, printable } from "../../../core/view/index.js";
 import { claimText } from "../../analysis/incident/index.js";
+import { daemonHistoryOf } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, restyle, type Span, type Style, span, wrapText } from "../cells.js";
 import { problemPlace } from "../story-steps.js";
 import { rule, type Scene } from "./scene.js";
@@ -19,7 +20,7 @@ export function whyLines(scene: Scene, width: number, height: number): Line[] {
   const { problems } = findings;
   const place = problemPlace(ui.problem, problems) + 1;
   const note = problems.length > 1 ? `problem ${place} of ${problems.length}, p next` : "";
-  const title = rule(scene, "details", "why", note, width);
+  const title = rule(scene, "details", "why", senderNote(scene) || note, width);
   if (ui.problem === null) return [title];
   const { sentence } = findings.story(ui.problem);
   const head = wrapText(`${sentence}.`, width - 2).map((text) =>
@@ -35,6 +36,15 @@ export function whyLines(scene: Scene, width: number, height: number): Line[] {
   const first = steps.findIndex(({ isFirst }, i) => isFirst && (i >= end - rest || i === chosen));
   const from = Math.max(0, first);
   return [title, ...kept, ...steps.slice(from, from + rest).map(({ line }) => line)];
+}
+
+/** Names the step that sent the message which the step at the cursor got; "" if there is none. */
+function senderNote({ timeline, ui, clock }: Scene): string {
+  if (timeline.store.kind(ui.cursor) !== "host.daemon-stepped") return "";
+  const got = daemonHistoryOf(timeline).messages.receivedBy(ui.cursor);
+  if (got === undefined || got.sent < 0) return "";
+  const time = clock.format(timeline.store.at(got.sent));
+  return `${printable(got.from)} sent this message at ${time}, c goes there`;
 }
 
 interface StepLine {

@@ -150,7 +150,7 @@ export interface Story {
   readonly because?: string;
   /** Of real logs: the last part of `sentence`, if it says that the problem has passed. */
   readonly ending?: string;
-  /** What led to the problem, in order of time: at most nine moments. */
+  /** What led to the problem, in order of time: at most nine moments, or more with the steps of daemons. */
   readonly steps: readonly StoryStep[];
   readonly rootCause: ToldCause;
   /** Of real logs: the most telling complaints of that time, whether they belong to the story or not, then the last lines of a failed process. */

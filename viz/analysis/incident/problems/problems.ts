@@ -9,7 +9,7 @@ import {
   withNames,
 } from "../../timeline/index.js";
 import { violationAt } from "../../violation/index.js";
-import { propertyProblems } from "../programs/index.js";
+import { violatedProperties } from "../daemon-property.js";
 import { changeProblems } from "../real/changes.js";
 import { memberProblems } from "../real/etcd/index.js";
 import { recentReboots } from "../real/host-boots.js";
@@ -62,7 +62,7 @@ const ofRuns =
     isImported(timeline) ? [] : measure(timeline);
 
 const MEASURES: readonly Measure[] = [
-  propertyProblems,
+  violatedProperties,
   violations,
   requests,
   clientProblems,

@@ -1,20 +1,22 @@
 /** What a failure says of users' daemons: their last steps, and their states. A failed check and `explain` both tell this. */
-import { daemonStepOf, printable, valueText } from "../../../core/view/index.js";
+import { printable, valueText } from "../../../core/view/index.js";
 import {
   daemonHistoryOf,
   facts,
   factsBack,
   findFact,
+  inLogOrder,
   type LoggedFact,
   phraseOf,
   subjectsOf,
   type Timeline,
 } from "../timeline/index.js";
+import { firstOf, lastSteps, ownFacts } from "./own-facts.js";
 import { moment, type ViolationMoment } from "./story.js";
 
-/** So many steps and claims are told. `orrery replay` has all. */
+/** So many steps and other facts are told. `orrery replay` has all. */
 const STEPS_MAX = 12;
-const CLAIMS_MAX = 6;
+const OF_CLUSTER_MAX = 6;
 const LIVES_MAX = 10;
 
 /** A longer state is cut. */
@@ -22,27 +24,21 @@ const STATE_LENGTH_MAX = 400;
 
 const ENDS = ["host.down", "host.daemon-ended", "host.daemon-lost-store"];
 
-/** Whether a step has done more than to set timers. */
-function isTelling({ data }: LoggedFact): boolean {
-  const { stimulus, changes, effects } = daemonStepOf(data);
-  const hasActed = effects.some(({ kind }) => kind !== "arm-timer" && kind !== "cancel-timer");
-  return stimulus.kind === "request" || changes.length > 0 || hasActed;
-}
+/** What the rest of a cluster does, which a property may be about too. */
+const OF_CLUSTER = [
+  "etcd.role",
+  "etcd.stopped",
+  "fleet.scheduled",
+  "fleet.unscheduled",
+  "fleet.fenced",
+  "fleet.presence-lost",
+  "host.rebooting",
+  "lock.acquired",
+  "lock.released",
+];
 
-function firstOf(
-  among: Iterable<LoggedFact>,
-  count: number,
-  isWanted: (fact: LoggedFact) => boolean = () => true,
-): LoggedFact[] {
-  const found: LoggedFact[] = [];
-  for (const fact of among) if (isWanted(fact) && found.push(fact) === count) break;
-  return found;
-}
-
-/** The last steps up to a record that did something, the latest first. */
-export function lastSteps(timeline: Timeline, index: number, count: number): LoggedFact[] {
-  return firstOf(factsBack(timeline, ["host.daemon-stepped"], index), count, isTelling);
-}
+const isNews = ({ kind, fields }: LoggedFact): boolean =>
+  kind !== "etcd.role" || fields.role === "leader";
 
 /**
  * The moments up to a record at which a property of daemons was violated; null if no daemon has taken a step. A restart or a lost
@@ -55,14 +51,12 @@ export function daemonMoments(
   if (!subjectsOf(timeline).has("daemons")) return null;
   const until = findFact(facts(timeline, ENDS), () => true)?.index ?? Infinity;
   const lives = factsBack(timeline, [...ENDS, "host.daemon-started"], index, { until });
-  const claims = factsBack(timeline, ["host.daemon-said", ...timeline.plugins.kinds], index);
-  return [
+  return inLogOrder([
     ...firstOf(lives, LIVES_MAX),
-    ...firstOf(claims, CLAIMS_MAX),
+    ...firstOf(factsBack(timeline, OF_CLUSTER, index), OF_CLUSTER_MAX, isNews),
+    ...ownFacts(timeline, index),
     ...lastSteps(timeline, index, STEPS_MAX),
-  ]
-    .sort((one, other) => one.seq - other.seq)
-    .map((fact) => moment(fact, phraseOf(timeline, fact)));
+  ]).map((fact) => moment(fact, phraseOf(timeline, fact)));
 }
 
 /** The state of each copy after a record, in a line. */

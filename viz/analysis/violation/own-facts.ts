@@ -1,4 +1,5 @@
 import { MEANINGS } from "../../../core/checks/cluster/index.js";
+import { daemonStepOf } from "../../../core/view/index.js";
 import {
   factAt,
   factsBack,
@@ -6,7 +7,6 @@ import {
   type LoggedFact,
   type Timeline,
 } from "../timeline/index.js";
-import { lastSteps } from "./daemons.js";
 import { violationAt } from "./story.js";
 
 /** Facts of plugins that a story shows. */
@@ -63,3 +63,26 @@ export function ownFacts(timeline: Timeline, index: number): LoggedFact[] {
 /** The kind that the user has given a fact. */
 const kindOf = ({ kind, data }: LoggedFact): string =>
   kind === "host.daemon-said" ? String(data.what) : kind;
+
+/** Whether a step has done more than to set timers. */
+function isTelling({ data }: LoggedFact): boolean {
+  const { stimulus, changes, effects } = daemonStepOf(data);
+  const hasActed = effects.some(({ kind }) => kind !== "arm-timer" && kind !== "cancel-timer");
+  return stimulus.kind === "request" || changes.length > 0 || hasActed;
+}
+
+/** The first of some facts that are wanted, at most `count`. */
+export function firstOf(
+  among: Iterable<LoggedFact>,
+  count: number,
+  isWanted: (fact: LoggedFact) => boolean = () => true,
+): LoggedFact[] {
+  const found: LoggedFact[] = [];
+  for (const fact of among) if (isWanted(fact) && found.push(fact) === count) break;
+  return found;
+}
+
+/** The last steps up to a record that did something, the latest first. */
+export function lastSteps(timeline: Timeline, index: number, count: number): LoggedFact[] {
+  return firstOf(factsBack(timeline, ["host.daemon-stepped"], index), count, isTelling);
+}

@@ -297,7 +297,8 @@ function units(report: Report, tone: Toner, time: Time): string[] {
 function hosts(report: Report, tone: Toner, options: TextOptions): string[] {
   const hidesOs =
     options.hidesOs === true || report.hasOnlyServers === true || report.hasOnlyDaemons === true;
-  if (report.hosts.length === 0) return [];
+  // The recording of a daemon does not know when its host has booted.
+  if (report.hosts.length === 0 || (report.hasOnlyDaemons && report.log !== "run")) return [];
   const versions = report.versions.map(({ version, hosts: n }) => `${n} on ${version}`).join(", ");
   const restarts = `${counted(report.reboots, "reboot")}, ${counted(report.crashes, "crash", "crashes")}`;
   const rows = report.hosts.map((host) => [

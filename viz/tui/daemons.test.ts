@@ -1,6 +1,7 @@
 import { expect, test, vi } from "vitest";
 import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
 import { daemonHistoryOf, Timeline } from "../analysis/timeline/index.js";
+import { formatReport, reportOf } from "../report/index.js";
 import { withoutColour } from "../testing/ansi.js";
 import { actionOf, type KeyPress } from "./keys.js";
 import { Player } from "./player.js";
@@ -73,6 +74,11 @@ test("the screen marks what the step changed, and leaves out fields that never c
   expect(screen).toMatch(/^ a {2}n: 0 {2}m: 0 *\n›b \*n: 1 {2}m: 0 *$/m);
   expect(open(talk, 6).screen()).toMatch(/^ b {2}NOT RUNNING/m);
   expect(open(talk, 0).screen()).toMatch(/^ b {2}NOT STARTED/m);
+});
+
+test("a recording without boots does not call its hosts down", () => {
+  expect(open(talk, 5).screen()).toContain("recorded copies 2/2");
+  expect(formatReport(reportOf(talk, {}), { colour: false })).not.toContain("down");
 });
 
 test("each message has its fate, and one to a host that was not recorded is not called lost", () => {

@@ -1,8 +1,10 @@
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
 import { isImported } from "../../analysis/incident/index.js";
 import {
+  daemonHistoryOf,
   drainHistoryOf,
   driverHistoryOf,
+  hasOnlyDaemons,
   isPowerUnknown,
   ServiceHistory,
   subjectsOf,
@@ -136,6 +138,13 @@ export function clusterState(scene: Scene): Item[] {
       { name: "hosts", value: String(history.hosts(view.index).length), style: "plain" },
       { name: "etcd and units", value: "unknown", style: "dim" },
     ];
+  }
+  // The recording of a daemon knows its process, but not when its host has booted.
+  if (timeline.header.kind !== "run" && hasOnlyDaemons(timeline.store)) {
+    const copies = daemonHistoryOf(timeline).copiesAt(view.index);
+    const running = copies.filter(({ status }) => status === "running").length;
+    const style = running === copies.length ? "good" : "warn";
+    return [{ name: "recorded copies", value: `${running}/${copies.length}`, style }];
   }
   const hosts = view.hosts.filter((host) => !isTerminated(host));
   const known = hosts.filter((host) => !isPowerUnknown(timeline, host, view.index));

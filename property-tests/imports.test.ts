@@ -148,8 +148,8 @@ const ORDER: Record<string, readonly string[]> = {
   "sim/runs": ["properties", "counts", "judges", "runners"],
   adapters: [
     "files clients live terminal",
-    "protocols inventory",
-    "serve twin update-service",
+    "protocols inventory recording",
+    "serve twin update-service daemon",
     "explain",
   ],
   "adapters/files": ["input", "orlog starter"],

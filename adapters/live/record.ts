@@ -27,6 +27,8 @@ export interface Segments {
   isFull(): boolean;
   /** Begins a new file. The last one has been closed. */
   next(): RecordSink;
+  /** The facts with which a new file begins. Default: the latest one of each kind about each host and unit. */
+  recap?(): readonly { readonly fact: RecordContent; readonly host: string }[];
 }
 
 /** A stimulus, fact or effect of a machine. */
@@ -114,7 +116,8 @@ export class Recorder {
     this.#sink = this.#segments.next();
     const data = { machines: machines() };
     const cause = this.write({ type: "stimulus", kind: WORLD_CONTINUED, data }, "", null);
-    for (const { fact, host } of [...this.#latest.values()]) this.write(fact, host, cause);
+    const recap = this.#segments.recap?.() ?? [...this.#latest.values()];
+    for (const { fact, host } of recap) this.write(fact, host, cause);
     this.flush();
   }
 
@@ -124,7 +127,10 @@ export class Recorder {
 
   /** Writes the end record and closes the log. */
   end(): void {
-    this.write({ type: "end", kind: "end", data: {} }, "", null);
-    this.#sink.close();
+    try {
+      this.write({ type: "end", kind: "end", data: {} }, "", null);
+    } finally {
+      this.#sink.close();
+    }
   }
 }

@@ -34,6 +34,7 @@ export class LiveWorld {
   readonly clock: LiveClock;
   readonly #recorder: Recorder;
   readonly #fail: (error: unknown) => void;
+  readonly #stamp: <Stimulus extends Kinded>(stimulus: Stimulus) => Stimulus;
   readonly #queue: (() => void)[] = [];
   /** Cancels the timers of a machine, for each machine. */
   readonly #timers = new Set<() => void>();
@@ -48,8 +49,15 @@ export class LiveWorld {
   /**
    * @param fail - called with an error that ends the world: the log cannot be written, or a machine or
    * `Perform` function throws. Machines are not stepped afterwards.
+   * @param stamp - adds fields to each stimulus just before it is recorded, also to those of timers
    */
-  constructor(recorder: Recorder, clock: LiveClock, fail: (error: unknown) => void) {
+  constructor(
+    recorder: Recorder,
+    clock: LiveClock,
+    fail: (error: unknown) => void,
+    stamp: <Stimulus extends Kinded>(stimulus: Stimulus) => Stimulus = (stimulus) => stimulus,
+  ) {
+    this.#stamp = stamp;
     this.clock = clock;
     this.#recorder = recorder;
     this.#fail = fail;
@@ -126,7 +134,7 @@ export class LiveWorld {
     let left = false;
     const deliver = (stimulus: Stimulus | TimerFired, cause: number | null): void => {
       this.#enqueue(() => {
-        if (!left) step(stimulus, cause);
+        if (!left) step(this.#stamp(stimulus), cause);
       });
     };
     const timer = (effect: TimerEffect, seq: number): void => {

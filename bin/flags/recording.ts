@@ -1,155 +1,22 @@
-import { existsSync, renameSync } from "node:fs";
-import { followLinks, LogWriter, openLog } from "../../adapters/files/orlog/index.js";
-import type { RecordSink, Segments } from "../../adapters/live/index.js";
-import {
-  type Diagnostic,
-  LOG_VERSION,
-  type LogHeader,
-  type LogRecord,
-  type Micros,
-  type Parsed,
-} from "../../core/kernel/index.js";
-import { statusOf } from "../output/index.js";
-import { FlagError, refuse } from "./live.js";
+/** The recording that `--out` names. Both functions throw a FlagError if it cannot be opened, and its sink if it cannot be written. */
+import * as files from "../../adapters/recording/index.js";
+import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import { FlagError } from "./live.js";
 
-/** A log that is being written, and the position of its next record. */
-export interface Recording {
-  readonly sink: RecordSink;
-  /** `seq` of the next record. */
-  readonly seq: number;
-  /** No record is earlier: 0, or the time a cut log is continued at. */
-  readonly at: Micros;
-}
+export type { Recording, Rotation } from "../../adapters/recording/index.js";
 
-/** A recording in a file. */
-interface FileRecording extends Recording {
-  /** `started` of its header. */
-  readonly started: string;
-  /** Its size so far. */
-  bytes(): number;
-}
+const REFUSAL: files.Refusal = { option: "--out", errorOf: (problem) => new FlagError(problem) };
 
-/** What makes a log one of a command: its program and when its time began. */
-export interface RecordingOrigin extends Readonly<Record<string, unknown>> {
-  readonly program: string;
-  /** ISO 8601 of time 0. */
-  readonly started: string;
-}
-
-/**
- * Begins a recording, or continues one of the same program: `earlier` is then called with its
- * records first. Any other existing file is refused. Only the owner may read a recording.
- *
- * @throws FlagError
- */
-export function openRecording(
+/** Begins a recording, or continues one of the same program: `earlier` is then called with its records first. */
+export const openRecording = (
   path: string,
-  origin: RecordingOrigin,
+  origin: files.RecordingOrigin,
   earlier: (record: LogRecord, header: LogHeader) => void,
-): FileRecording {
-  const header: LogHeader = { orrery: LOG_VERSION, kind: "recording", origin };
-  if (!hasHeader(path)) {
-    const writer = accept(LogWriter.create(path, header, { private: true }));
-    return {
-      sink: sinkOf(writer),
-      seq: 0,
-      at: 0,
-      started: origin.started,
-      bytes: () => writer.bytes,
-    };
-  }
-  const started = checkProgram(path, origin);
-  let seq = -1;
-  let at = 0;
-  const resumed = LogWriter.resume(path, {
-    reopen: true,
-    private: true,
-    earlier(record, header) {
-      earlier(record, header);
-      seq = record.seq;
-      at = record.at;
-    },
-  });
-  const writer = accept(resumed);
-  const since = (Date.parse(origin.started) - Date.parse(started)) * 1_000;
-  if (Number.isSafeInteger(since) && since > at) at = since;
-  return { sink: sinkOf(writer), seq: seq + 1, at, started, bytes: () => writer.bytes };
-}
+): files.Recording => files.openRecording(path, origin, earlier, REFUSAL);
 
-/** When a recording goes on in a new file, and how many files there are at most. */
-export interface Rotation {
-  readonly bytes: number;
-  readonly files: number;
-}
-
-/**
- * As {@link openRecording}, for a recording that moves to `PATH.1`, `PATH.2`, … when it is full. Pipes and
- * devices never are. All files count time from the same start.
- *
- * @throws FlagError
- */
-export function openSegments(
+/** The same for a recording that moves to `PATH.1`, `PATH.2`, … when it is full. */
+export const openSegments = (
   path: string,
-  origin: RecordingOrigin,
-  { bytes, files }: Rotation,
-): Recording & Segments {
-  const first = followLinks(path);
-  const names = Array.from({ length: files }, (_, age) => (age === 0 ? first : `${first}.${age}`));
-  const checkOlder = (): void => {
-    for (const name of names.slice(1)) if (existsSync(name)) checkProgram(name, origin);
-  };
-  checkOlder();
-  let current = openRecording(path, origin, () => {});
-  const isFile = statusOf(path)?.isFile() === true;
-  return {
-    ...current,
-    isFull: () => isFile && current.bytes() >= bytes,
-    next() {
-      checkOlder();
-      for (let age = files - 1; age > 0; age--) {
-        const [from = "", to = ""] = names.slice(age - 1);
-        if (existsSync(from)) renameSync(from, to);
-      }
-      current = openRecording(path, { ...origin, started: current.started }, () => {});
-      return current.sink;
-    },
-  };
-}
-
-/** False for a missing file, a pipe or a device, and for one that a failed start left without a whole header. */
-function hasHeader(path: string): boolean {
-  const status = statusOf(path);
-  if (status === null || !(status.isFile() || status.isBlockDevice())) return false;
-  const opened = openLog(path);
-  if (opened.ok) opened.value.close();
-  return opened.ok || opened.diagnostics[0]?.code !== "E_LOG_TRUNCATED";
-}
-
-/** When a recording of this program was started. @throws FlagError for any other file */
-function checkProgram(path: string, origin: RecordingOrigin): string {
-  const reader = accept(openLog(path));
-  reader.close();
-  const { kind } = reader.header;
-  const { program, started } = reader.header.origin;
-  if (kind === "recording" && program === origin.program) return String(started);
-  const expected = `a new file, or a recording of ${origin.program}`;
-  return refuse("E_LOG_WRITE", "--out", `another log, ${path}`, expected, "Choose another path");
-}
-
-function sinkOf(writer: LogWriter): RecordSink {
-  const check = (problem: Diagnostic | null): void => {
-    if (problem !== null) throw new FlagError(problem);
-  };
-  return {
-    write: (record) => check(writer.write(record)),
-    flush: () => check(writer.flush()),
-    close: () => check(writer.close()),
-  };
-}
-
-function accept<T>(parsed: Parsed<T>): T {
-  if (parsed.ok) return parsed.value;
-  const [first] = parsed.diagnostics;
-  if (first === undefined) throw new Error("refused without a reason");
-  throw new FlagError(first);
-}
+  origin: files.RecordingOrigin,
+  rotation: files.Rotation,
+): ReturnType<typeof files.openSegments> => files.openSegments(path, origin, rotation, REFUSAL);

@@ -10,6 +10,7 @@ import type { LogReader } from "../../adapters/files/orlog/index.js";
 import type { LogHeader } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { printable } from "../../core/view/index.js";
+import type { RunOrigin } from "../../sim/runs/index.js";
 import { loadDotenvs, trialOf } from "../../sim/scenario/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { accept, orRefuse, refuseIn } from "../flags/scenario.js";
@@ -29,8 +30,16 @@ export async function loadCodeOf(
   tests?: string,
 ): Promise<void> {
   const origin = header.kind === "run" ? originOf({ header }, path) : null;
-  if (origin?.ok !== true) return;
-  const { scenario, invariants } = origin.value;
+  if (origin?.ok === true) await loadCodeOfRun(origin.value, path, given, tests);
+}
+
+/** The same for a run that has been read from the log at `path`. */
+export async function loadCodeOfRun(
+  { scenario, invariants }: Required<RunOrigin>,
+  path: string,
+  given: readonly string[],
+  tests: string | undefined,
+): Promise<void> {
   const moves: { readonly from: string; readonly to: string }[] = [];
   const { plugins = [], programs = [], workload } = scenario;
   const command = trialOf(scenario)?.kind === "routes" ? workload?.tests : undefined;

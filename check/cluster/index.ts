@@ -25,6 +25,14 @@
  */
 
 export {
+  type DaemonCounts,
+  type DaemonEnding,
+  DaemonError,
+  type RunDaemonOptions,
+  type RunningDaemon,
+  runDaemon,
+} from "../../adapters/daemon/index.js";
+export {
   definePlugin,
   type Plugin,
   PluginError,

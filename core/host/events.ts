@@ -351,6 +351,13 @@ export type HostFact =
       readonly what: string;
       readonly value?: string;
     }
+  | {
+      readonly kind: "host.daemon-dropped";
+      readonly program: string;
+      readonly reason: string;
+      readonly count: number;
+      readonly from: string;
+    }
   | { readonly kind: "host.daemon-lost-store"; readonly program: string; readonly value: string }
   /** A daemon cannot read its data and exits. `message` is its error message. */
   | {

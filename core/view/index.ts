@@ -57,6 +57,7 @@ export {
 } from "./claims.js";
 export {
   changesBetween,
+  DAEMON_PROGRAM,
   DaemonStates,
   type DaemonStep,
   daemonStepOf,

@@ -33,7 +33,7 @@ const loaded = (spec: PluginSpec): Plugin | undefined =>
 
 /**
  * Returns the scenario with more plugins. A module, given by its path or URL, works everywhere once `loadPlugins` has loaded
- * it. An object works at once, but only in this thread, and `orrery verify` cannot repeat its runs.
+ * it. An object works at once, but only in this thread, and `orrery verify` needs `--plugin` to repeat its runs.
  *
  * @throws PluginError if an object is no plugin, or a module cannot be read
  */

@@ -33,7 +33,7 @@ export function locateModule(
     spec.module === ""
       ? [
           "a run whose plugin was passed as an object",
-          "Pass the plugin by its path, and run the scenario again.",
+          "Name a module that exports it, or its daemons: orrery verify LOG --plugin FILE",
         ]
       : [
           other === undefined

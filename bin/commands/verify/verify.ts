@@ -1,21 +1,25 @@
 import { Command } from "commander";
+import { daemonMachine } from "../../../adapters/daemon/index.js";
 import {
   describeVersions,
   isOfOtherVersion,
   originOf,
   type Rerun,
+  rerun,
 } from "../../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../../adapters/files/orlog/index.js";
 import { Rederiver } from "../../../adapters/live/index.js";
 import { rederiverFor, SERVICE_PROGRAM } from "../../../adapters/update-service/index.js";
 import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js";
-import { formatTime, printable } from "../../../core/view/index.js";
+import { DAEMON_PROGRAM, formatTime, printable } from "../../../core/view/index.js";
 import { ARCHITECTURE, HAS_NATIVE_ENGINE } from "../../../sim/images/index.js";
-import { collect, EXIT } from "../../flags/scenario.js";
-import { loadCodeOf, rerunLog } from "../../input/log-code.js";
+import type { RunOrigin } from "../../../sim/runs/index.js";
+import { accept, collect, EXIT, orRefuse } from "../../flags/scenario.js";
+import { loadCodeOf, loadCodeOfRun } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
 import { withProgress } from "../../terminal/progress.js";
+import { definitionsFor, hasObjects, originsWithObjects } from "./definitions.js";
 
 /** `orrery verify FILE`: checks that a log is intact, and that executing it again gives the same records. */
 export function verifyCommand(): Command {
@@ -24,7 +28,7 @@ export function verifyCommand(): Command {
     .argument("<log>", "log file of a run or a recording")
     .option(
       "--plugin <file>",
-      "a plugin or program of the run that is not where the log says",
+      "a module that exports the daemon of the log, or a plugin or program of the run that is not where the log says",
       collect,
     )
     .option(
@@ -39,17 +43,20 @@ Checks the checksum of each line, then reproduces the log and compares every rec
 scenario again with the same seed and faults. For a recording, it replays the recorded inputs.
 Of a log that was imported from real logs, it checks only the checksums.
 If the run had plugins or programs, it runs their modules, which must have the hashes that the log has.
+The log of runDaemon, or of a check with cluster().daemon(), needs --plugin: a module that exports the definition,
+or a plugin that has it, under any name. The module is imported, but a call of runDaemon in it starts nothing.
 A run of a Procfile also needs the same values in its .env.
 
 Exit codes:
   0  intact, and all records are the same
   1  intact, but a record differs
-  2  damaged, or not a log
+  2  damaged, not a log, or its code is missing
   3  intact, but another version of Orrery wrote the log, and this one produces a different record;
      or its native programs ran on another kind of CPU
 
 Examples:
-  orrery verify run.orlog`,
+  orrery verify run.orlog
+  orrery verify data/daemon.orlog --plugin lease.js`,
     )
     .action(verify);
 }
@@ -109,12 +116,23 @@ async function executeAgain(
   reader: LogReader,
   flags: VerifyFlags,
 ): Promise<Verified> {
-  await loadCodeOf(reader.header, path, flags.plugin, flags.tests);
-  return reader.header.kind === "run" ? verifyRun(path, reader) : verifyRecording(reader);
-}
-
-async function verifyRun(path: string, reader: LogReader): Promise<Verified> {
+  const { header } = reader;
+  const { plugin: files = [], tests } = flags;
+  if (header.kind !== "run") {
+    if (header.origin.program !== DAEMON_PROGRAM) return verifyRecording(reader);
+    return firstSame(await definitionsFor(header, path, files), (definition) => {
+      const machine = daemonMachine(definition);
+      return verifyRecording(reader, new Rederiver(new Map([[machine.name, machine]])));
+    });
+  }
   const origin = originOf(reader, path);
+  if (origin.ok && hasObjects(origin.value)) {
+    return firstSame(await originsWithObjects(origin.value, reader, path, files), async (each) => {
+      await loadCodeOfRun(each, path, files, tests);
+      return verifyRun(path, reader, each);
+    });
+  }
+  await loadCodeOf(header, path, files, tests);
   if (!origin.ok && isOfOtherVersion(reader)) {
     for (const diagnostic of origin.diagnostics) console.error(formatDiagnostic(diagnostic));
     return {
@@ -122,9 +140,32 @@ async function verifyRun(path: string, reader: LogReader): Promise<Verified> {
       summary: "intact, but this version cannot run its scenario",
     };
   }
-  const duration = origin.ok ? origin.value.scenario.duration : 0;
+  return verifyRun(path, reader, accept(origin));
+}
+
+/** A module may export several daemons of one program, such as a wrong one and its fix. A log does not say which has run. */
+async function firstSame<Code>(
+  candidates: readonly Code[],
+  verifyWith: (code: Code) => Verified | Promise<Verified>,
+): Promise<Verified> {
+  let first: Verified | undefined;
+  for (const code of candidates) {
+    const result = await verifyWith(code);
+    if (result.verdict === "same") return result;
+    first ??= result;
+  }
+  if (first === undefined) throw new Error("there is no code to verify with");
+  return first;
+}
+
+async function verifyRun(
+  path: string,
+  reader: LogReader,
+  origin: Required<RunOrigin>,
+): Promise<Verified> {
+  const { duration } = origin.scenario;
   const result = await withProgress("executing again", (progress) =>
-    rerunLog(reader, path, { same: ({ at }) => progress(at, duration) }),
+    orRefuse(() => rerun(reader, path, origin, { same: ({ at }) => progress(at, duration) })),
   );
   const { same, divergence, left } = result;
   if (divergence === null && left === null) {
@@ -166,7 +207,7 @@ function otherVersionText({ same, divergence, left }: Rerun): string {
     : `intact, but this version runs it differently after ${same} records, at ${formatTime(first?.at ?? 0)}`;
 }
 
-function verifyRecording(reader: LogReader): Verified {
+function verifyRecording(reader: LogReader, usual = new Rederiver()): Verified {
   const { program } = reader.header.origin;
   if (program === "import") {
     return {
@@ -174,7 +215,7 @@ function verifyRecording(reader: LogReader): Verified {
       summary: "intact; it was imported from real logs, so there is nothing to execute again",
     };
   }
-  const rederiver = program === SERVICE_PROGRAM ? rederiverFor(reader) : new Rederiver();
+  const rederiver = program === SERVICE_PROGRAM ? rederiverFor(reader) : usual;
   if (rederiver === null) {
     return {
       verdict: "not-executed",

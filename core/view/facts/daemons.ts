@@ -44,6 +44,7 @@ function jsonText({ data }: Reader<"value">): string {
 
 const STIMULI: Readonly<Record<string, (stimulus: Fields) => string>> = {
   start: () => "began",
+  continued: () => "went on in a new file of its log",
   timer: (stimulus) => `reached its timer ${valueText(stimulus.timer)}`,
   message: (stimulus) =>
     `got ${valueText(stimulus.message)} from ${printable(textOf(stimulus, "from"))}`,
@@ -113,9 +114,23 @@ function stepText({ data }: Pick<Reader, "data">): string {
   return parts.filter((part) => part !== "").join("; ");
 }
 
+const DROPS: Readonly<Record<string, string>> = {
+  noPeer: "not from a peer's address",
+  noMessage: "no message",
+  otherProgram: "of another program",
+  notPlain: "not JSON with integers",
+};
+
+function dropText({ number, text }: Reader<"count" | "reason" | "from">): string {
+  const [count, reason] = [number("count"), lookUp(DROPS, text("reason")) ?? text("reason")];
+  return count === 1
+    ? `a datagram from ${text("from")} (${reason})`
+    : `${count} datagrams, the last from ${text("from")} (${reason})`;
+}
+
 export const DAEMONS: Pick<
   Rows<"host">,
-  `host.daemon-${"started" | "ended" | "stepped" | "said" | "lost-store"}`
+  `host.daemon-${"started" | "ended" | "stepped" | "said" | "lost-store" | "dropped"}`
 > = {
   "host.daemon-started": {
     about: "A process of a user's daemon started",
@@ -137,6 +152,11 @@ export const DAEMONS: Pick<
       "A user's daemon pushed a fact that has no sentence: `what` is its kind, and `value` its fields as JSON",
     line: (fact) => `${fact.text("what")} ${jsonText(fact)}`.trim(),
     sentence: (fact) => `${fact.host} said ${fact.text("what")} ${jsonText(fact)}`.trim(),
+  },
+  "host.daemon-dropped": {
+    about: "A real process of a user's daemon dropped `count` datagrams for one `reason`",
+    line: dropText,
+    sentence: (fact) => `${fact.host} dropped ${dropText(fact)}`,
   },
   "host.daemon-lost-store": {
     about: "A value that a user's daemon had begun to store never reached the disk",

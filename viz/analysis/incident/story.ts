@@ -1,6 +1,7 @@
 import { MEANINGS } from "../../../core/checks/cluster/index.js";
 import {
   compareNames,
+  DAEMON_PROGRAM,
   formatDuration,
   listNames,
   printable,
@@ -39,6 +40,7 @@ import { withLastLines } from "./real/last-lines.js";
 import { complaintBehind, endingOf } from "./real/order.js";
 import { allReady, isVague } from "./real/present.js";
 import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
+import { aboutRealDaemon } from "./real-daemon.js";
 import { adviceOn } from "./rules/advice.js";
 import { advisesRestart } from "./rules/causes.js";
 import type { Reason } from "./rules/reason.js";
@@ -176,6 +178,10 @@ function withoutProblem(timeline: Timeline): Story {
   if (isImported(timeline)) {
     const { sentence, kind, notKnown } = quietVerdict(timeline);
     return { ...plainStory(sentence, kind), lines: bestLines(timeline, null), notKnown };
+  }
+  if (timeline.header.origin.program === DAEMON_PROGRAM) {
+    const { sentence, ...rest } = aboutRealDaemon(timeline);
+    return { ...plainStory(sentence, "unknown"), ...rest };
   }
   const [standIn, ...others] = standInsOf(timeline);
   if (standIn !== undefined) {

@@ -1,0 +1,66 @@
+/** The calls of a daemon to the v2 API of a real etcd. */
+import type { Micros } from "../../core/kernel/index.js";
+import type { EtcdReply, V2Request } from "../../core/models/etcd/index.js";
+import type { EtcdV2Client, V2Call } from "../clients/etcd/index.js";
+import { warn } from "./error.js";
+import type { EtcdAccess } from "./options.js";
+
+/** setTimeout turns a longer time into 1 ms. */
+const TIMEOUT_MAX: Micros = (2 ** 31 - 1) * 1_000;
+
+export class EtcdCalls {
+  readonly #client: EtcdV2Client | null;
+  /** Oldest first. As in the simulator, two may have the same id. */
+  readonly #pending = new Set<{ readonly id: number; readonly call: V2Call }>();
+  #hasWarned = false;
+
+  private constructor(client: EtcdV2Client | null) {
+    this.#client = client;
+  }
+
+  /** Connects only at the first call. */
+  static async to(access: EtcdAccess | null): Promise<EtcdCalls> {
+    if (access === null) return new EtcdCalls(null);
+    // That folder also loads gRPC and SSH.
+    const clients = await import("../clients/etcd/index.js");
+    const files = Object.entries(access.tls ?? {}).filter(([, pem]) => pem !== undefined);
+    const tls = Object.fromEntries(files.map(([name, pem]) => [name, Buffer.from(pem)]));
+    return new EtcdCalls(new clients.EtcdV2Client({ ...access, tls }));
+  }
+
+  /** As in the simulator, a timeout of 0 is none. */
+  call(id: number, request: V2Request, timeout: Micros, replied: (reply: EtcdReply) => void): void {
+    const finish = (reply: EtcdReply): void => {
+      this.#pending.delete(pending);
+      replied(reply);
+    };
+    const limit = timeout === 0 ? null : Math.min(timeout, TIMEOUT_MAX);
+    const call = this.#client?.call(request, limit, finish) ?? this.#refuse(finish);
+    const pending = { id, call };
+    this.#pending.add(pending);
+  }
+
+  cancel(id: number): void {
+    const pending = [...this.#pending].find((each) => each.id === id);
+    if (pending === undefined) return;
+    pending.call.cancel();
+    this.#pending.delete(pending);
+  }
+
+  close(): void {
+    for (const { call } of this.#pending) call.cancel();
+    this.#pending.clear();
+    this.#client?.close();
+  }
+
+  /** Replies as a simulated host without etcd does. It does so later, so that a daemon which retries at once cannot block the process. */
+  #refuse(finish: (reply: EtcdReply) => void): V2Call {
+    if (!this.#hasWarned)
+      warn(
+        'calls to etcd are refused. Give runDaemon an option such as etcd: "http://127.0.0.1:2379"',
+      );
+    this.#hasWarned = true;
+    const timer = setTimeout(finish, 1, { ok: false, unreachable: "refused" });
+    return { cancel: () => clearTimeout(timer) };
+  }
+}

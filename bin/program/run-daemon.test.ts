@@ -99,6 +99,7 @@ test("three processes recover from a SIGKILL and garbage, and the commands take 
   expect((await orrery("explain", log)).out).toMatch(
     /cannot tell whether the\s+protocol worked.*an earlier process/s,
   );
+  expect((await orrery("report", log)).out).toMatch(/^cluster +UNKNOWN/im);
   expect((await orrery("log", at("a/daemon.orlog"))).out).toContain("not from a peer's address");
 });
 
@@ -122,6 +123,26 @@ runDaemon(counter, JSON.parse(process.env.OPTIONS));`,
   first.child.kill("SIGINT");
   await first.ended;
   expect(first.child.signalCode).toBe("SIGINT");
+});
+
+test("a step that throws ends the process with 1, and explain names it", async () => {
+  const throwing = file(
+    "throwing.mjs",
+    `import { runDaemon } from ${LIBRARY};
+function step(state, { kind }, now, { effects }) {
+  if (kind === "timer") throw new Error("too late");
+  effects.push({ kind: "arm-timer", timer: "soon", delay: 1 });
+}
+runDaemon({ program: "late", create: () => null, step }, JSON.parse(process.env.OPTIONS));`,
+  );
+  const options = { host: "a", peers: await freePeers("a"), folder: "late" };
+  expect(await copy(options, throwing).ended).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/too late.*throwing.mjs:3/s),
+  });
+  expect((await orrery("explain", at("late/daemon.orlog"))).out).toMatch(
+    /^The daemon late on a failed, at the stimulus timer: Error: too late/i,
+  );
 });
 
 test("verify repeats a failed check whose daemon was an object", async () => {

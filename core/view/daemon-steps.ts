@@ -1,8 +1,11 @@
 /** The steps of users' daemons in a log: the fact `host.daemon-stepped`, and the states that follow from those facts. */
+import type { LogHeader } from "../kernel/index.js";
 import { type Fields, fieldsOf, listOf, textOf } from "./fields.js";
 
 /** `origin.program` of the log of a real process of a daemon. Its `origin.daemon` is the daemon's program. */
 export const DAEMON_PROGRAM = "runDaemon";
+
+export const isDaemonLog = ({ origin }: LogHeader): boolean => origin.program === DAEMON_PROGRAM;
 
 /** A part of a state that a step has changed. Without `value`, the step has removed it. The empty path is the whole state. */
 export interface StateChange {

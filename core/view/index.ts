@@ -61,6 +61,7 @@ export {
   DaemonStates,
   type DaemonStep,
   daemonStepOf,
+  isDaemonLog,
   snapshotOf,
 } from "./daemon-steps.js";
 export { Draft, initialView } from "./draft.js";

@@ -1,4 +1,5 @@
 import { MINUTE } from "../../core/kernel/index.js";
+import { isDaemonLog } from "../../core/view/index.js";
 import {
   harmOf,
   isImported,
@@ -50,7 +51,7 @@ export function healthOf(timeline: Timeline): ReportHealth {
 
 function stateOf(timeline: Timeline, losses: readonly Problem[]): ReportHealth["state"] {
   if (losses.some(({ to }) => to === null)) return "unhealthy";
-  if (standInsOf(timeline).length > 0) return "unknown";
+  if (standInsOf(timeline).length > 0 || isDaemonLog(timeline.header)) return "unknown";
   if (!isImported(timeline)) return losses.length === 0 ? "healthy" : "recovered";
   if (losses.length === 0)
     return storyOf(timeline).rootCause.kind === "none" ? "healthy" : "unknown";

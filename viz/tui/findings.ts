@@ -1,5 +1,10 @@
 import type { Micros } from "../../core/kernel/index.js";
-import { type ClusterView, isServiceLog, type MemberView } from "../../core/view/index.js";
+import {
+  type ClusterView,
+  isDaemonLog,
+  isServiceLog,
+  type MemberView,
+} from "../../core/view/index.js";
 import {
   isImported,
   type Problem,
@@ -80,7 +85,7 @@ export class Findings {
   get allClear(): string {
     const timeline = this.#timeline;
     this.#allClear ??=
-      isServiceLog(timeline.header) || isImported(timeline)
+      isServiceLog(timeline.header) || isDaemonLog(timeline.header) || isImported(timeline)
         ? storyOf(timeline, null).sentence
         : "nothing went wrong in this log";
     return this.#allClear;

@@ -11,7 +11,7 @@ import type { LogReader } from "../../../adapters/files/orlog/index.js";
 import { Rederiver } from "../../../adapters/live/index.js";
 import { rederiverFor, SERVICE_PROGRAM } from "../../../adapters/update-service/index.js";
 import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js";
-import { DAEMON_PROGRAM, formatTime, printable } from "../../../core/view/index.js";
+import { formatTime, isDaemonLog, printable } from "../../../core/view/index.js";
 import { ARCHITECTURE, HAS_NATIVE_ENGINE } from "../../../sim/images/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
 import { accept, collect, EXIT, orRefuse } from "../../flags/scenario.js";
@@ -119,7 +119,7 @@ async function executeAgain(
   const { header } = reader;
   const { plugin: files = [], tests } = flags;
   if (header.kind !== "run") {
-    if (header.origin.program !== DAEMON_PROGRAM) return verifyRecording(reader);
+    if (!isDaemonLog(header)) return verifyRecording(reader);
     return firstSame(await definitionsFor(header, path, files), (definition) => {
       const machine = daemonMachine(definition);
       return verifyRecording(reader, new Rederiver(new Map([[machine.name, machine]])));

@@ -6,6 +6,7 @@ import {
   type HostView,
   hostsOfFault,
   ITS,
+  isDaemonLog,
   isTerminated,
   printable,
   RUNS,
@@ -33,6 +34,10 @@ export function explainHost(timeline: Timeline, name: string, at: Micros): Expla
   const host = view.hosts.find((one) => one.name === name);
   if (host === undefined) return null;
   const inquiry = new Inquiry(timeline, name, at);
+  if (isDaemonLog(timeline.header)) {
+    const next = "Leave out the host to see what its daemon did.";
+    return inquiry.explain(says`${HAS} only the steps of a daemon in this log`, "", next);
+  }
   if (host.power !== "up") return explainAbsence(inquiry, host, view);
   const agent = inquiry.lastWith(["host.unit-hung"], ({ fields }) =>
     UPDATE_AGENT.test(fields.unit),

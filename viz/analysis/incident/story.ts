@@ -1,8 +1,8 @@
 import { MEANINGS } from "../../../core/checks/cluster/index.js";
 import {
   compareNames,
-  DAEMON_PROGRAM,
   formatDuration,
+  isDaemonLog,
   listNames,
   printable,
   textOf,
@@ -179,7 +179,7 @@ function withoutProblem(timeline: Timeline): Story {
     const { sentence, kind, notKnown } = quietVerdict(timeline);
     return { ...plainStory(sentence, kind), lines: bestLines(timeline, null), notKnown };
   }
-  if (timeline.header.origin.program === DAEMON_PROGRAM) {
+  if (isDaemonLog(timeline.header)) {
     const { sentence, ...rest } = aboutRealDaemon(timeline);
     return { ...plainStory(sentence, "unknown"), ...rest };
   }

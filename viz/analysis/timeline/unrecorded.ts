@@ -1,4 +1,4 @@
-import type { HostView } from "../../../core/view/index.js";
+import { type HostView, isDaemonLog } from "../../../core/view/index.js";
 import type { LoggedFact } from "./facts.js";
 import { foldOf, States } from "./states.js";
 import type { Timeline } from "./timeline.js";
@@ -21,6 +21,8 @@ const silencesOf = foldOf(["node.condition", "host.up"], () => new Silences());
 
 /** Whether real logs leave open if a host runs at a record. A view has no such state: its hosts are down until they boot. */
 export function isPowerUnknown(timeline: Timeline, host: HostView, index: number): boolean {
+  // A process records nothing about its machine.
+  if (isDaemonLog(timeline.header)) return true;
   if (timeline.header.origin.program !== "import") return false;
   if (host.power !== "up") return host.boots === 0 && host.reason === "";
   return silencesOf(timeline).nodes.of(host.name, index)?.text === "silent";

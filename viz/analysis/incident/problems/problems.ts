@@ -1,9 +1,10 @@
 import { SEVERAL_COPIES } from "../../../../core/checks/cluster/index.js";
 import { SECOND } from "../../../../core/kernel/index.js";
-import { activeUnitIn, printable } from "../../../../core/view/index.js";
+import { activeUnitIn, isDaemonLog, printable } from "../../../../core/view/index.js";
 import {
   cached,
   factOfKind,
+  facts,
   ServiceHistory,
   type Timeline,
   withNames,
@@ -64,6 +65,7 @@ const ofRuns =
 const MEASURES: readonly Measure[] = [
   violatedProperties,
   violations,
+  failedSteps,
   requests,
   clientProblems,
   leaseProblems,
@@ -143,6 +145,27 @@ function violations(timeline: Timeline): Problem[] {
     const text = withNames(timeline, words);
     return { kind: "invariant", names: hosts, ...span, index, spans: [span], text, what, asks };
   });
+}
+
+/** The last failed step of each kind in the log of `runDaemon`. In a run, the simulator records a violation for it. */
+function failedSteps(timeline: Timeline): Problem[] {
+  if (!isDaemonLog(timeline.header)) return [];
+  const byText = new Map<string, Problem>();
+  for (const { index, at, host, fields } of facts(timeline, ["host.daemon-threw"])) {
+    const text = printable(`the daemon ${fields.program} on ${host} failed, ${fields.message}`);
+    const span = { from: at, to: null };
+    const what = "plugin-no-error";
+    byText.set(text, {
+      kind: "invariant",
+      names: [host],
+      ...span,
+      index,
+      spans: [span],
+      text,
+      what,
+    });
+  }
+  return [...byText.values()];
 }
 
 /** The questions that explain the violation of an invariant. */

@@ -112,7 +112,8 @@ class DaemonHistory {
       else if (effect.kind === "arm-timer") copy.timers.set(textOf(effect, "timer"), index);
       else if (effect.kind === "store") copy.stores.push(index);
     }
-    if (step.stimulus.kind === "start") return;
+    // These two have the whole state.
+    if (step.stimulus.kind === "start" || step.stimulus.kind === "continued") return;
     const changing = this.#changing.get(program) ?? new Set();
     this.#changing.set(program, changing);
     for (const { path } of step.changes) changing.add(String(path[0]));

@@ -3,6 +3,7 @@ import { benchConsensus } from "./consensus/score.js";
 import { benchDump } from "./dump.js";
 import { benchFleet } from "./fleet.js";
 import { benchImport } from "./import.js";
+import { benchLease } from "./lease.js";
 import { benchLinearizability } from "./linearizability.js";
 import { benchLog } from "./log.js";
 import { benchMvcc } from "./mvcc.js";
@@ -35,6 +36,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   programs: benchPrograms,
   native: benchNative,
   sweep: benchSweep,
+  lease: benchLease,
   plan: benchPlan,
   dump: benchDump,
   replay: benchReplay,

@@ -379,3 +379,40 @@ test("the types know a daemon's messages, and only the stimuli that it can get",
     cluster().daemon(keeper, { requests: [{ at: "1s", to: "keeper-1", request: "1" }] });
   expect([old, typed.step, call]).toHaveLength(3);
 });
+
+describe("the minimal image of daemons without etcd", () => {
+  const polite = defineDaemon({
+    program: "polite",
+    catches: ["SIGTERM"],
+    create: ({ boot }) => ({ boot }),
+    step(_state, stimulus, _now, { facts, effects }) {
+      if (stimulus.kind !== "signal") return;
+      facts.push({ kind: "bye" });
+      effects.push({ kind: "exit", code: 0 });
+    },
+  });
+  const subject = planned([]).daemon(polite, { copies: 1 });
+
+  test("has only the daemon's unit, and stops it in order at a reboot", () =>
+    subject
+      .at("3s", "reboot polite-1")
+      .eventually("it said goodbye", (now) => now.said("bye").length === 1)
+      .eventually("it is back", (now) => now.states(polite)[0]?.boot === 2)
+      .eventually("it is alone", (now) => `${now.running("*")}` === "polite-1")
+      .check({ seeds: 1 }));
+
+  test("takes no user data", () => {
+    const text = String(subject).replace(
+      '"only_unit"',
+      '"cloud_config":"#cloud-config\\n","only_unit"',
+    );
+    expect(() => cluster(text).scenario).toThrow("only_unit beside user data");
+  });
+});
+
+test("a property that has read states still sees the hosts of the present", () =>
+  planned([{ kind: "crash", host: "ping-2", at: "3s", for: "2s" }])
+    .daemon(pinger)
+    .always("both agree", (now) => now.states(pinger).length === now.running("ping.service").length)
+    .sometimes("one is down", (now) => now.seconds > 3 && !now.host("ping-2").up)
+    .check({ seeds: 1 }));

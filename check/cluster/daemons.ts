@@ -100,10 +100,13 @@ function unitText({
  * Returns the groups of hosts that run daemons, as a scenario file has them.
  *
  * @param members - etcd's `initial-cluster`, for a proxy on each host. Empty without etcd
+ * @param needsOs - whether the hosts take updates or user data. Otherwise they get a minimal image, because booting a whole OS takes
+ * longer than most protocols
  */
 export function daemonGroups(
   daemons: readonly ClusterDaemon[],
   members: readonly string[],
+  needsOs: boolean,
 ): Readonly<Record<string, unknown>>[] {
   const proxy = {
     proxy: "on",
@@ -116,11 +119,17 @@ export function daemonGroups(
       members.length === 0
         ? plainHost(i, [own])
         : plainHost(i, [{ name: "etcd2.service", command: "start" }, own], { etcd2: proxy });
+    const content = `[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=shutdown.target\n${own.content}`;
+    const image =
+      needsOs || members.length > 0
+        ? {}
+        : { cloud_config: undefined, only_unit: { name: own.name, content } };
     // Without faults the copies start together, so that a message at the start has a receiver.
     return {
       group: groupOfDaemon(daemon.definition),
       count: daemon.copies ?? 3,
       ...host,
+      ...image,
       boot: "1s",
     };
   });

@@ -251,7 +251,7 @@ function rawOf(
     const groups = [
       ...(raw.hosts as Settings[]),
       ...programGroups(programs, files),
-      ...daemonGroups(daemons, []),
+      ...daemonGroups(daemons, [], true),
     ];
     if ((hosts ?? butane) === undefined) return { ...raw, hosts: groups, ...given };
     const option = hosts === undefined ? "butane" : "hosts";
@@ -266,6 +266,7 @@ function rawOf(
   // Programs and daemons alone don't need fleet, whose requests would take most of the time of a run.
   const hasOwnCode = programs.length + daemons.length > 0;
   const hasFleet = !hasOwnCode || units.length > 0 || changes.fleet !== undefined;
+  const needsOs = (changes.update ?? changes.reboot ?? changes.cloud_config) !== undefined;
   const groups = changes.etcd === false ? [] : hostGroups(count, hasFleet);
   return {
     orrery: 1,
@@ -278,7 +279,7 @@ function rawOf(
     hosts: [
       ...(butane === undefined ? groups : groups.map((group) => withButane(group, butane))),
       ...programGroups(programs, files),
-      ...daemonGroups(daemons, changes.etcd === false ? [] : membersOf(count)),
+      ...daemonGroups(daemons, changes.etcd === false ? [] : membersOf(count), needsOs),
     ],
     cloud_config:
       butane === undefined ? cloudConfigs : { ...cloudConfigsOf(groups), ...cloudConfigs },

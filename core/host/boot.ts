@@ -87,6 +87,17 @@ export function kernelUp(step: HostStep): void {
   }
   const version = host.slots[host.running].version ?? "";
   out.facts.push({ kind: "host.up", version, slot: host.running, boot: host.boots });
+  const { onlyUnit } = host.config;
+  if (onlyUnit !== undefined) {
+    const vendorUnits = [{ name: onlyUnit.name, text: onlyUnit.content }];
+    stepSystemd(step, {
+      kind: "boot",
+      bootId: bootId(step),
+      defaultTarget: onlyUnit.name,
+      vendorUnits,
+    });
+    return;
+  }
   out.facts.push({ kind: "update.slots", running: host.running, slots: viewSlots(host.slots) });
   noteFiles(step);
   if (ignition === "applied") {

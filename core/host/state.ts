@@ -40,6 +40,8 @@ export interface HostConfig {
   readonly cloudConfig: string;
   /** Cloud-config that the provider has put into the image. It is applied before the user data. */
   readonly oemConfig?: string;
+  /** The one service of a minimal image, which has nothing else. Its boot takes a tenth of the steps. */
+  readonly onlyUnit?: { readonly name: string; readonly content: string };
   /** What Ignition does at the first boot. Absent without a Butane or Ignition config. */
   readonly ignition?: FirstBoot;
   /** Added to the fleet metadata of the cloud-config. */

@@ -123,6 +123,7 @@ export { LiveView } from "./live-view.js";
 export {
   claimsOf,
   type HostNow,
+  movingNow,
   type Now,
   type NowOptions,
   noteRelevant,

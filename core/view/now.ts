@@ -115,34 +115,45 @@ export interface NowOptions {
  *     nowOf(timeline.at(timeline.seekTime(60_000_000))).running("web.service");
  */
 export function nowOf(view: ClusterView, options: NowOptions = {}): Now {
+  return movingNow(() => view, Math.max(options.at ?? 0, view.at), options);
+}
+
+/** A `Now` that asks for the view whenever a property needs it. Its owner sets `seconds`, and so can use it again and again. */
+export function movingNow(
+  view: () => ClusterView,
+  at: Micros,
+  options: NowOptions,
+): Now & { seconds: number } {
   const { onInput = ignore } = options;
   const claims = (): Claims => {
     if (options.claims === undefined) throw new Error("this view has no claims of programs");
     return options.claims;
   };
   const now: Now = {
-    seconds: Math.max(options.at ?? 0, view.at) / SECOND,
+    seconds: at / SECOND,
     running(unit) {
       options.onUnit?.(unit);
-      const hosts = view.hosts.flatMap((host) => activeUnits(host, unit).map(() => host.name));
+      const hosts = view().hosts.flatMap((host) => activeUnits(host, unit).map(() => host.name));
       onInput("running", unit, hosts.length);
       return hosts;
     },
     leader() {
       onInput("cluster", "", 1);
-      return view.leader?.host ?? null;
+      return view().leader?.host ?? null;
     },
     quorum() {
       onInput("cluster", "", 1);
-      return view.elections > 0 && view.withoutQuorum.length === 0;
+      return view().elections > 0 && view().withoutQuorum.length === 0;
     },
     get hosts() {
       onInput("cluster", "", 1);
-      return view.hosts.map(hostNow);
+      return view().hosts.map(hostNow);
     },
     host(name) {
-      const found = view.hosts.find((host) => host.name === name);
-      const names = view.hosts.map((host) => host.name).join(", ");
+      const found = view().hosts.find((host) => host.name === name);
+      const names = view()
+        .hosts.map((host) => host.name)
+        .join(", ");
       if (found === undefined) throw new RangeError(`no host ${name}; there are ${names}`);
       onInput("cluster", "", 1);
       return hostNow(found);
@@ -154,12 +165,12 @@ export function nowOf(view: ClusterView, options: NowOptions = {}): Now {
       return keys;
     },
     get lockHolders() {
-      onInput("lockHolders", "", view.lock.holders.length);
-      return view.lock.holders;
+      onInput("lockHolders", "", view().lock.holders.length);
+      return view().lock.holders;
     },
     get faults() {
       onInput("cluster", "", 1);
-      return view.faults.map(({ kind }) => kind);
+      return view().faults.map(({ kind }) => kind);
     },
     states<State>({ program }: { readonly program: string }) {
       if (options.states === undefined) throw new Error("only a run has the states of its daemons");

@@ -95,7 +95,17 @@ export async function loadPlugins(
     return path.ok ? [path.value] : [];
   });
   if (!dotenvs.ok) return dotenvs;
-  const problem = plugins.length === 0 ? null : problemOfAll(scenario);
+  if (plugins.length === 0) return { ok: true, value: scenario, warnings: [] };
+  const result = examined.get(scenario) ?? examine(scenario, plugins);
+  examined.set(scenario, result);
+  return result;
+}
+
+/** Each seed loads its scenario's plugins, and a seed of daemons takes hardly longer than this. */
+const examined = new WeakMap<Scenario, Parsed<Scenario>>();
+
+function examine(scenario: Scenario, plugins: readonly PluginSpec[]): Parsed<Scenario> {
+  const problem = problemOfAll(scenario);
   if (problem !== null) return { ok: false, diagnostics: [problem] };
   return {
     ok: true,
@@ -163,7 +173,7 @@ async function load(spec: PluginSpec, path: string): Promise<Diagnostic | null> 
       path,
       problem,
       `${EXPECTED}, as the default export`,
-      "docs/guides/plugins.md has an example.",
+      "docs/reference/plugins.md has an example.",
     );
   }
   modules.set(keyOf(spec), plugin as Plugin);

@@ -37,6 +37,7 @@ export function hostConfig(
     osVersion: host.osVersion,
     cloudConfig: host.cloudConfig,
     ...(host.oemConfig === undefined ? {} : { oemConfig: host.oemConfig }),
+    ...(host.onlyUnit === undefined ? {} : { onlyUnit: host.onlyUnit }),
     ...(host.ignition === undefined ? {} : { ignition: host.ignition }),
     metadata: host.metadata,
     directory: peersOf(scenario).directory,

@@ -4,12 +4,12 @@ import {
   type NodeIndex,
   nextBetween,
   nextUint32,
+  type Sink,
   unreachable,
 } from "../../kernel/index.js";
 import type { EtcdReplied } from "../../models/etcd/index.js";
 import { armTimer, type DaemonKind, type HostStep } from "../context.js";
 import { callEtcd, cancelEtcd, clientGone } from "../etcdlink.js";
-import type { HostFact } from "../events.js";
 import type { DaemonPacket } from "../packet.js";
 import type { Daemon } from "../state.js";
 import { abandonStores, beginStore, finishStore, storedValue } from "../stores.js";
@@ -43,11 +43,10 @@ export function daemonKindOf(
   const { program, catches = [] } = definition;
   const deliverTo = (step: HostStep, daemon: Daemon, stimulus: AnyStimulus): void => {
     if (daemon.machine === undefined) return;
-    const facts: DaemonFact[] = [];
+    // `HostFact` lists the kinds that the host's own code reads. All others only pass through.
+    const facts = step.out.facts as Sink<DaemonFact>;
     const effects: AnyEffect[] = [];
     definition.step(daemon.machine.state, stimulus, step.now, { facts, effects });
-    // `HostFact` lists the kinds that the host's own code reads. All others only pass through.
-    for (const fact of facts) step.out.facts.push(fact as unknown as HostFact);
     for (const effect of effects) perform(step, daemon, effect, peers);
   };
   return {

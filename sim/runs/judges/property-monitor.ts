@@ -12,6 +12,7 @@ import {
   fieldsOf,
   LiveView,
   listOf,
+  movingNow,
   type Now,
   type NowOptions,
   nowOf,
@@ -43,6 +44,9 @@ export interface WatchedDaemons {
   steps(): number;
   statesOf(program: string): unknown[];
 }
+
+/** Bounds the memory of a long run. */
+const UNSEEN_MAX = 1_000;
 
 /** A property that has not been decided yet. */
 interface Open {
@@ -80,8 +84,10 @@ export class PropertyMonitor {
   #keysRead = -1;
   /** The same for the steps of daemons. */
   #stepsRead = -1;
-  /** That of the latest evaluation, while the view is the same. Making one costs more than most properties. */
-  #latest: { readonly view: ClusterView; readonly now: { seconds: number } & Now } | null = null;
+  /** Once a property reads states, it is evaluated after each step. A new `Now` would cost more than that step, so this one moves on. */
+  #moving: (Now & { seconds: number }) | null = null;
+  /** The records that the view lacks. Properties of daemons seldom ask for it. */
+  readonly #unseen: LogRecord[] = [];
   /** The inputs of the property that is being evaluated. */
   #inputs: InputCounter | null = null;
   #watchesFields = true;
@@ -113,15 +119,16 @@ export class PropertyMonitor {
 
   /** The state of the cluster after the last record. */
   get view(): ClusterView {
+    this.#catchUp();
     return this.#view.latest;
   }
 
   /** Whether any host has had a leader of etcd or a machine of fleet, a program, or a unit that a property asks for. */
   get started(): boolean {
+    if (this.#claims.hasStarted) return true;
     const { elections, hosts } = this.view;
     return (
       elections > 0 ||
-      this.#claims.hasStarted ||
       hosts.some((host) => host.registered) ||
       [...this.units.values()].includes(true)
     );
@@ -158,7 +165,7 @@ export class PropertyMonitor {
   record(record: LogRecord): void {
     // Only a run that is logged has these, and it must be judged like any other.
     if (record.kind === "host.daemon-stepped") return;
-    this.#view.append(record);
+    if (this.#unseen.push(record) >= UNSEEN_MAX || this.#stepsRead < 0) this.#catchUp();
     this.#claims.append(record);
     if (this.broken === null) for (const judge of this.#judges) judge.record(record);
     this.#changed = true;
@@ -192,16 +199,21 @@ export class PropertyMonitor {
     if (this.broken === null) this.#evaluate(at, true);
   }
 
-  #now(at: Micros): Now {
-    const { view } = this;
-    if (this.#latest?.view !== view) this.#latest = { view, now: this.#newNow(view) };
-    this.#latest.now.seconds = Math.max(at, view.at) / SECOND;
-    return this.#latest.now;
+  #catchUp(): void {
+    for (const record of this.#unseen) this.#view.append(record);
+    this.#unseen.length = 0;
   }
 
-  #newNow(view: ClusterView): Now {
+  #now(at: Micros): Now {
+    if (this.#stepsRead < 0) return nowOf(this.view, { ...this.#options(), at });
+    this.#moving ??= movingNow(() => this.view, at, this.#options());
+    this.#moving.seconds = at / SECOND;
+    return this.#moving;
+  }
+
+  #options(): NowOptions {
     const [keys, daemons] = [this.#keys, this.#daemons];
-    return nowOf(view, {
+    return {
       ...(daemons && {
         states: (program) => {
           this.#stepsRead = daemons.steps();
@@ -226,7 +238,7 @@ export class PropertyMonitor {
               return keys.under(prefix);
             },
           }),
-    });
+    };
   }
 
   #noteRead(input: string, keys: StoredKeys): void {
@@ -249,7 +261,7 @@ export class PropertyMonitor {
       ) {
         // Counting must not fail a property that clones `now.programs`.
         this.#watchesFields = false;
-        this.#latest = null;
+        this.#moving = null;
         now = this.#now(at);
         answer = evaluate(open.property, now, ends);
       }

@@ -93,7 +93,7 @@ export class WatchedRun {
     const { hosts } = this.simulation;
     this.judges = judgesOf(origin);
     this.monitor = new PropertyMonitor(
-      runHeader(origin),
+      runHeader({ ...origin, plan: this.simulation.plan }),
       properties,
       hosts,
       this.judges,

@@ -82,6 +82,19 @@ export function resolveHosts(
     if (group.oem_config !== undefined) {
       checkCloudConfig(source, [...path, "oem_config"], group.oem_config, null, warnings);
     }
+    if (
+      group.only_unit !== undefined &&
+      (group.cloud_config ?? group.cloud_config_file ?? group.butane ?? group.oem_config) !==
+        undefined
+    ) {
+      source.report(
+        [...path, "only_unit"],
+        "E_SCENARIO_VALUE",
+        "only_unit beside user data",
+        "one of the two",
+        "Move the unit into the user data.",
+      );
+    }
     const settings = resolveReboot(source, raw, path, group, cloudConfig);
     addGroup(source, path, group, name, members, raw, settings, zones, hosts);
   });
@@ -237,6 +250,7 @@ function addGroup(
       ...reboot,
       cloudConfig,
       ...(group.oem_config === undefined ? {} : { oemConfig: group.oem_config }),
+      ...(group.only_unit === undefined ? {} : { onlyUnit: group.only_unit }),
       boot: group.boot,
       disk: group.disk,
       clock: {

@@ -98,6 +98,18 @@ const hostGroupSchema = keys({
     .min(1)
     .optional()
     .describe("User data of the image's provider, applied before the user's own"),
+  only_unit: z
+    .strictObject({
+      name: z
+        .string()
+        .regex(/^[\w.-]+\.service$/, "a name such as app.service")
+        .describe("Name of the unit"),
+      content: longText.describe("Text of the unit"),
+    })
+    .optional()
+    .describe(
+      "A minimal image, which boots into this one service. It takes no user data, and has neither etcd nor updates",
+    ),
   boot: durationSpan.prefault("15s..25s").describe("Time from power-on until systemd runs"),
   install: durationSpan
     .optional()

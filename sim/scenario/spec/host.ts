@@ -46,6 +46,8 @@ export interface HostSpec {
   readonly cloudConfig: string;
   /** User data of the image's provider, applied first. */
   readonly oemConfig?: string;
+  /** The one service of a minimal image, which has nothing else. Its boot takes a tenth of the steps. */
+  readonly onlyUnit?: { readonly name: string; readonly content: string };
   /** What Ignition does at the first boot. Absent without a Butane or Ignition config. */
   readonly ignition?: FirstBoot;
   /** Time from power-on or reboot until systemd runs. */

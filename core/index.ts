@@ -1,6 +1,6 @@
 /**
  * `orrery/core` contains the models of all programs, as pure state machines without clock, randomness or I/O. Each folder is
- * exported under its own name. `kernel` runs the machines, and docs/guides/plugins.md shows how to write one:
+ * exported under its own name. `kernel` runs the machines, and docs/guides/properties.md shows how to write one:
  *
  * ```ts
  * import { kernel } from "orrery/core";

@@ -199,7 +199,7 @@ test("code in the pages is that of the tested examples", () => {
   const written = blocks.filter(([, language]) => language === "ts").map(([, , body = ""]) => body);
   expect(written.length).toBeGreaterThan(0);
   for (const name of ["rebooter.mjs", "rebooter.yaml"]) {
-    expect(read("docs/guides/plugins.md")).toContain(read(`property-tests/examples/${name}`));
+    expect(read("docs/reference/plugins.md")).toContain(read(`property-tests/examples/${name}`));
   }
   expect(written.filter((code) => !sources.some((source) => source.includes(code)))).toEqual([]);
 });

@@ -416,3 +416,22 @@ test("a property that has read states still sees the hosts of the present", () =
     .always("both agree", (now) => now.states(pinger).length === now.running("ping.service").length)
     .sometimes("one is down", (now) => now.seconds > 3 && !now.host("ping-2").up)
     .check({ seeds: 1 }));
+
+test("the failure of an impure daemon names that, and shows no other run in its place", async () => {
+  let calls = 0;
+  const impure = defineDaemon<{ n: number }>({
+    program: "impure",
+    create: () => ({ n: 0 }),
+    step(state) {
+      state.n = ++calls;
+    },
+  });
+  const error = await planned([])
+    .daemon(impure, { copies: 1 })
+    .always("it stays 0", (now) => now.states(impure).every(({ n }) => n === 0))
+    .check({ seeds: 1 })
+    .catch(String);
+  expect(error).toContain("The daemon impure is not deterministic");
+  expect(error).toContain("at 0:00:01.000 on impure-1");
+  expect(error).not.toContain("What happened before");
+});

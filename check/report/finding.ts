@@ -36,6 +36,7 @@ import { lostValueOf, versionLines } from "../../viz/analysis/incident/index.js"
 import { facts, Timeline } from "../../viz/analysis/timeline/index.js";
 import { daemonMoments, daemonStateLines } from "../../viz/analysis/violation/index.js";
 import { allAtOnceIn } from "./all-at-once.js";
+import { impurityIn } from "./impure-daemon.js";
 import { type Explanation, explanationOf, sentenceOf } from "./moments.js";
 import { headerOf, type Recording, Replay } from "./replay.js";
 import { type RunSettings, settingsOf } from "./settings.js";
@@ -152,6 +153,11 @@ export function findingOf(run: FailedRun): Finding {
   const replay = log ? Replay.ofRecording(log, first) : Replay.of(origin, first);
   const { timeline, claims } = replay;
   timeline.trace = trace;
+  const impurity = log ? null : impurityIn(timeline, origin, first);
+  if (impurity !== null) {
+    const untold = { moments: [], begun: begunFaults(timeline), state: [] };
+    return { kind: "damage", sentence: impurity, ...about, minimal: false, ...untold };
+  }
   const explanation =
     unwantedFact(timeline, first, scenario) ??
     (scenario.programs ? null : explanationOfDaemons(timeline, first)) ??

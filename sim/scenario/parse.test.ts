@@ -102,11 +102,6 @@ test("a template can be submitted, but not started", () => {
   expect(problemsOf(start)).toHaveLength(1);
 });
 
-test("a key that resembles none gets all keys of its place, however many they are", () => {
-  const problems = problemsOf(SMALL.replace("count: 3", "count: 3\n    zz: 1"));
-  expect(JSON.stringify(problems)).toContain("package_updates, boot_setup");
-});
-
 test("several problems are reported at once, each where it is", () => {
   const text = SMALL.replace("duration:", "duraton:")
     .replace("count: 3", "count: three")

@@ -110,11 +110,6 @@ export const budgetSchema = keys({
     .describe(
       "Probability that a crash, pause, kill, hang, disk failure or partition lasts to the end",
     ),
-  early: share
-    .prefault("0%")
-    .describe(
-      "Probability that all faults of a seed begin soon after from, for a protocol that does its work at its start",
-    ),
   hosts_at_once: z
     .int()
     .min(0)
@@ -123,6 +118,11 @@ export const budgetSchema = keys({
     .describe("Maximum number of hosts that may be unavailable at the same time"),
   ...allowances,
   // The message about an unknown key names only the first keys, and the kinds matter more.
+  early: share
+    .prefault("0%")
+    .describe(
+      "Probability that all faults of a seed begin soon after from, for a protocol that does its work at its start",
+    ),
   optional: z
     .boolean()
     .default(false)

@@ -98,18 +98,6 @@ const hostGroupSchema = keys({
     .min(1)
     .optional()
     .describe("User data of the image's provider, applied before the user's own"),
-  only_unit: z
-    .strictObject({
-      name: z
-        .string()
-        .regex(/^[\w.-]+\.service$/, "a name such as app.service")
-        .describe("Name of the unit"),
-      content: longText.describe("Text of the unit"),
-    })
-    .optional()
-    .describe(
-      "A minimal image, which boots into this one service. It takes no user data, and has neither etcd nor updates",
-    ),
   boot: durationSpan.prefault("15s..25s").describe("Time from power-on until systemd runs"),
   install: durationSpan
     .optional()
@@ -131,6 +119,19 @@ const hostGroupSchema = keys({
     .prefault({})
     .describe("The hosts' clocks"),
   ...packageKeys,
+  // The message about an unknown key names only the first keys, and the others matter more.
+  only_unit: z
+    .strictObject({
+      name: z
+        .string()
+        .regex(/^[\w.-]+\.service$/, "a name such as app.service")
+        .describe("Name of the unit"),
+      content: longText.describe("Text of the unit"),
+    })
+    .optional()
+    .describe(
+      "A minimal image, which boots into this one service. It takes no user data, and has neither etcd nor updates",
+    ),
 });
 
 const exitCode = z.int().min(0).max(255).describe("Exit code");

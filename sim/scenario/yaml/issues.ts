@@ -60,13 +60,11 @@ function reportIssue(source: SourceDocument, values: unknown, issue: Issue, path
 function reportUnknownKey(source: SourceDocument, path: Path, key: string, known: string): void {
   const names = known.includes("Unrecognized key") ? [] : known.split(" ");
   const meant = nearest(key, names);
-  // Without a guess, the reader looks for the key in this list.
-  const choice = meant === null ? names.join(", ") : list(names);
   source.report(
     path,
     "E_SCENARIO_UNKNOWN_KEY",
     `the key "${excerpt(key)}"`,
-    names.length === 0 ? "a key of the scenario format" : `one of ${choice}`,
+    names.length === 0 ? "a key of the scenario format" : `one of ${list(names)}`,
     meant === null ? "Remove it." : `Did you mean "${meant}"?`,
     "key",
   );

@@ -35,7 +35,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   simulator: {
     paths: `sim/ scenarios/ bin/commands/run/ bin/program/run bin/program/scenarios bin/program/plugins property-tests/arbitraries/
       property-tests/checkpoints property-tests/determinism property-tests/liveness property-tests/safety property-tests/operators
-      property-tests/quiet/ property-tests/stopped-units`,
+      property-tests/quiet/ property-tests/stopped-units property-tests/protocols/ adapters/daemon/`,
     steps: "quiet-time first-light logs",
   },
   commands: {

@@ -64,7 +64,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     suites: "nebraska nebraska-http nebraska-api fcos-graph fleetlock",
   },
   "driver and lab": {
-    paths: `adapters/twin/ property-tests/lab/ adapters/live/ adapters/clients/ sim/twin/ core/operate/ core/rules/ guard/ viz/status/
+    paths: `adapters/twin/ property-tests/lab/ adapters/live/ adapters/recording/ adapters/clients/ sim/twin/ core/operate/ core/rules/ guard/ viz/status/
       bin/commands/rollout/ bin/commands/status/ bin/commands/drive/ bin/commands/observe/ bin/program/way-back
       property-tests/live/ property-tests/rollouts/`,
   },

@@ -84,7 +84,7 @@ const LAYOUTS: readonly Layout[] = [
     // The support bundle of Troubleshoot
     sign: /(?:^|\/)cluster-resources\/nodes\.json$/,
     files: [
-      /(?:^|\/)cluster-resources\/custom-resources\/(plans(?=\.upgrade\.cattle)|nodepools(?=\.karpenter)|machineconfigpools)[^/]*(?:\/[^/]+)?(?<!-errors)\.json$/,
+      /(?:^|\/)cluster-resources\/custom-resources\/(plans(?=\.upgrade\.cattle)|nodepools(?=\.karpenter)|machineconfigpools|\w+upgrades(?=\.tuppr))[^/]*(?:\/[^/]+)?(?<!-errors)\.json$/,
       /(?:^|\/)cluster-resources\/([^/]+)(?:\/[^/]+)?\.json$/,
     ],
     doubts: bundleDoubts,

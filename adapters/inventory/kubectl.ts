@@ -55,6 +55,8 @@ const LISTINGS: readonly Listing[] = [
     isCustom: true,
   },
   { resource: PLANS, about: "policy", isCustom: true },
+  { resource: "talosupgrades.tuppr.home-operations.com", about: "policy", isCustom: true },
+  { resource: "kubernetesupgrades.tuppr.home-operations.com", about: "policy", isCustom: true },
 ];
 
 /** The command that saves all that drains depend on. */

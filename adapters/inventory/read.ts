@@ -2,7 +2,7 @@ import type { Parsed } from "../../core/kernel/index.js";
 import type { Doubt, Inventory, Manifest } from "../../core/operate/capacity/index.js";
 import { checked } from "./access.js";
 import { isAnsible, readAnsible } from "./ansible.js";
-import { ControllerReader, type FoundController } from "./controllers/index.js";
+import { ControllerReader, type FoundController, type UpgradeNotes } from "./controllers/index.js";
 import { readDocuments, YAML_MAX } from "./documents.js";
 import { type Field, isObject } from "./field.js";
 import { judgeFlaws } from "./flaws.js";
@@ -68,6 +68,7 @@ export interface WholeInventory extends Inventory {
   readonly recorded?: Recorded;
   /** The controllers that drain and reboot its nodes, if it has any. */
   readonly controllers?: readonly FoundController[];
+  readonly upgrades?: UpgradeNotes;
 }
 
 /** Reads the hosts of a cluster and their pods. Never throws: problems are returned with their places. */
@@ -107,6 +108,7 @@ export function readInventories(
     ...inventory,
     ...objects.gaps(gaps),
     ...(controllers.length > 0 && { controllers }),
+    ...(objects.isUsed && { upgrades: settings.notes }),
     ...(merged.recorded && { recorded: merged.recorded }),
     ...(pod && { manifest: pod }),
   };
@@ -146,10 +148,18 @@ export function readControllerManifest(text: string, file: string): Parsed<Found
   const settings = new ControllerReader();
   const objects = new KubernetesReader((kind, object) => settings.add(kind, object));
   for (const document of readDocuments(text, problems) ?? []) objects.add(document, "", problems);
-  const [first, ...others] = settings.finish();
+  const all = settings.finish();
+  // One file often has the upgrades of both the OS and Kubernetes.
+  const rebooting = all.filter(({ restarts }) => restarts === undefined);
+  const [first, ...others] = rebooting.length > 0 ? rebooting : all;
+  for (const { source } of others.length > 0 ? [] : all.slice(1)) {
+    const advice = "It is left out. To plan it, save it in a file of its own.";
+    problems.warn(START, "E_INVENTORY_VALUE", `also ${source}`, "one controller", advice);
+  }
   if (problems.errors.length === 0 && (first === undefined || others.length > 0)) {
     const found = first === undefined ? "no controller" : `${others.length + 1} controllers`;
-    const expected = "the manifest of kured or FLUO, MachineConfigPools, or Plans";
+    const expected =
+      "the manifest of kured or FLUO, MachineConfigPools, Plans, or the upgrades of tuppr";
     const advice = "For a Helm chart, save the output of helm template.";
     problems.refuse(START, "E_INVENTORY_MISSING", found, expected, advice);
   }

@@ -26,7 +26,7 @@ export function cautionsOf(
       ...versions.leftOut,
     ],
     doubts: [...doubts, ...versions.doubts, ...lacking(inventory.doubts, plan)],
-    warnings: [...otherSystems(request), ...warningsOf(request, plan)],
+    warnings: [...(request.warnings ?? []), ...otherSystems(request), ...warningsOf(request, plan)],
   };
 }
 

@@ -114,6 +114,13 @@ export class ControlledReboots implements RebootStrategy {
     this.#run.maintenance.tell({ kind: "needs-reboot", node }, now);
   }
 
+  /** FLUO picks only nodes whose agent has asked, which that of a dead node cannot do. */
+  dead(node: number, now: Micros): void {
+    const { name, unready } = this.#drains.settings;
+    if (unready !== "picked" || name === "fluo") return;
+    this.#run.maintenance.tell({ kind: "needs-reboot", node }, now);
+  }
+
   due(): void {}
 
   next(): void {
@@ -143,7 +150,7 @@ export class ControlledReboots implements RebootStrategy {
 
   finish(): readonly Omit<Trouble, "ppm">[] {
     const { failures, maintenance, troubles } = this.#run;
-    if (troubles === null) return [];
+    if (troubles === null) return this.#awaitedDead();
     const isOver = this.time === NEVER;
     maintenance.state.controller.nodes.forEach(({ phase }, node) => {
       const failure = failures.get(node);
@@ -154,7 +161,18 @@ export class ControlledReboots implements RebootStrategy {
         isRetried || obstacles.length === 0 ? failure?.pods : troubles.explain(node, obstacles);
       troubles.add(failure?.next === "skip" ? "skipped" : "hang", node, pods ?? []);
     });
-    return troubles.all;
+    return [...this.#awaitedDead(), ...troubles.all];
+  }
+
+  /** Hosts that were down from the start, and keep others from their turn. */
+  #awaitedDead(): Omit<Trouble, "ppm">[] {
+    const { maintenance, waiting } = this.#run;
+    const { config, nodes } = maintenance.state.controller;
+    if (![...waiting].some((host) => nodes[host]?.queuedAs !== null)) return [];
+    return config.nodes.flatMap(({ isReady, name, pool }, host) => {
+      const holdsOthers = config.settings.inBatches ? pool !== null : nodes[host]?.hasPlace;
+      return !isReady && holdsOthers ? [{ kind: "hang", host: name, pods: [], isDown: true }] : [];
+    });
   }
 
   whyNot(host: number): string | null {
@@ -234,6 +252,7 @@ export class ControlledReboots implements RebootStrategy {
     if (fact.kind !== "drain.lock-taken" && fact.kind !== "drain.failed") return;
     const node = this.#numbers.get(fact.node) as number;
     const { failures, maintenance, troubles } = this.#run;
+    if (this.#plan.hosts[node]?.isDown) return;
     if (fact.kind === "drain.lock-taken") {
       this.#actions.drain(node, now);
       return;
@@ -257,7 +276,9 @@ export class ControlledReboots implements RebootStrategy {
       }
     }
     maintenance.tell({ kind: "down", node }, now);
-    maintenance.tell({ kind: "ready", node, isReady: false }, now);
+    if (this.#drains.restarts === undefined) {
+      maintenance.tell({ kind: "ready", node, isReady: false }, now);
+    }
     waiting.delete(node);
     this.#actions.reboot(node, now);
   }

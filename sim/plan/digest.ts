@@ -182,7 +182,7 @@ function quorumOf(
   members.forEach((host, member) => {
     const from = down[host] as number;
     const to = back[host] as number;
-    if (from === Number.POSITIVE_INFINITY) return;
+    if (from === Number.POSITIVE_INFINITY || plan.drains?.restarts === "kubelet") return;
     changes.push({ member, at: from, by: -1 });
     if (to !== Number.POSITIVE_INFINITY) changes.push({ member, at: to, by: 1 });
     first = Math.min(first, from);

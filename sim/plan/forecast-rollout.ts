@@ -33,6 +33,7 @@ export async function forecastRollout(
     plan,
     pods = 0,
     timezone = "UTC",
+    waits = [],
     warnings = [],
   }: PlannedRollout,
   options: ForecastOptions,
@@ -68,10 +69,14 @@ export async function forecastRollout(
     ...(await judge({ plan, doubts }, forecast, digests, options.limits, run)),
     pods,
     ...(downtime && { downtime }),
+    ...(plan.drains?.restarts && { isRestart: true }),
     never: neverUpdated(plan, again, example),
     remarks: remarksOn(plan, digests, forecast),
     example: exampleOf(plan, example, exampleSeed),
-    assumptions: assumptionsOf(plan, options, measured),
+    assumptions: [
+      ...assumptionsOf(plan, options, measured),
+      ...waits.map((what) => ({ what, value: "pass at once", flag: "" })),
+    ],
     leftOut,
     warnings,
     rules: rulesOf(plan, timezone),
@@ -152,7 +157,7 @@ function assumptionsOf(
   const rows: Assumption[] = [
     ...(install && times.download[1] === 0 ? [] : [row("download", "--download", times.download)]),
     row("installation", "--install", times.install, install),
-    row("reboot", "--reboot", times.reboot, reboot),
+    row(drains?.restarts ? "restart" : "reboot", "--reboot", times.reboot, reboot),
     row("drain", "--drain", times.drain, drain),
   ];
   if (driver && measured) rows.push(row("other steps of the driver", "--durations", [0, 0], steps));

@@ -133,18 +133,23 @@ export function forecastOf(
 /** Joins the troubles of all futures by kind and host. Each pod has the reason of the first future that names it. */
 function troublesOf(digests: readonly Digest[]): Trouble[] {
   const found = new Map<string, Omit<Trouble, "ppm" | "pods"> & Joined>();
-  for (const { host, kind, pods } of digests.flatMap(({ troubles }) => troubles)) {
+  for (const { host, isDown, kind, pods } of digests.flatMap(({ troubles }) => troubles)) {
     const key = `${kind} ${host}`;
-    const joined = found.get(key) ?? { kind, host, reasons: new Map(), futures: 0 };
+    const joined = found.get(key) ?? {
+      kind,
+      host,
+      ...(isDown && { isDown }),
+      reasons: new Map(),
+      futures: 0,
+    };
     found.set(key, joined);
     joined.futures++;
     for (const each of pods) if (!joined.reasons.has(each.pod)) joined.reasons.set(each.pod, each);
   }
   return [...found.values()]
     .sort((a, b) => b.futures - a.futures)
-    .map(({ futures, host, kind, reasons }) => ({
-      kind,
-      host,
+    .map(({ futures, reasons, ...trouble }) => ({
+      ...trouble,
       pods: [...reasons.values()],
       ppm: Math.round((futures * 1_000_000) / digests.length),
     }));

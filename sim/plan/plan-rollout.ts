@@ -26,6 +26,9 @@ export const TIMES: Readonly<Record<PlannedTime, PlannedSpan>> = {
   warm_up: [0, 0],
 };
 
+/** From stopping k3s, RKE2 or a kubelet until it works again. */
+const RESTART: PlannedSpan = [20 * SECOND, MINUTE];
+
 /** Makes a plan for the hosts of an inventory. */
 export function planRollout(request: RolloutRequest): PlannedRollout {
   const { inventory, policy, start, version } = request;
@@ -87,6 +90,7 @@ export function planRollout(request: RolloutRequest): PlannedRollout {
     plan,
     ...cautionsOf(request, plan),
     pods: inventory.pods.length,
+    ...(request.waits && { waits: request.waits }),
     ...(measured && { measured }),
     ...((reboot.method !== undefined || warmUp[1] > 0) && { downtime }),
     timezone: reboot.timezone,
@@ -113,6 +117,7 @@ function drainsOf(request: RolloutRequest, zone: ZoneTable): PlannedDrains | nul
     nodes: nodesOf(inventory, pools),
     snapshot: hasPods ? withReleasedBudgets(kubernetes, released) : null,
     replaces: replace === true,
+    ...(request.restarts && { restarts: request.restarts }),
     podStart: spanOf(request, "pod_start"),
     podStop: spanOf(request, "pod_stop"),
   };
@@ -154,7 +159,8 @@ function spanOf(request: RolloutRequest, key: PlannedTime): PlannedSpan {
     download: install && { low: 0, high: 0 },
   };
   const given = request.times[key] ?? request.policy.times[key] ?? measured[key];
-  return given === undefined ? TIMES[key] : [given.low, given.high];
+  if (given !== undefined) return [given.low, given.high];
+  return key === "reboot" && request.restarts !== undefined ? RESTART : TIMES[key];
 }
 
 function timesOf(request: RolloutRequest): PlannedTimes {

@@ -177,6 +177,7 @@ export class PlanRunner {
     const { outset: initial, staged, times } = this.#plan;
     if (this.#plan.hosts[host]?.isDown) {
       this.#future.waits[host] = "down";
+      if (this.#driver === null) this.#reboots.dead?.(host, PUBLISHED_AT);
       return;
     }
     this.#missing++;

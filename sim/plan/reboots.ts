@@ -39,6 +39,8 @@ export interface RebootStrategy {
   /** Forgets the last future. @param times - of the next one */
   clear(times: HostTimes, seed: number): void;
   ready(host: number, now: Micros): void;
+  /** The host needs the release, but is down for good. */
+  dead?(host: number, now: Micros): void;
   due(host: number, now: Micros): void;
   /** Handles its own first event. */
   next(): void;

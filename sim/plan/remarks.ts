@@ -24,6 +24,9 @@ export function remarksOn(
       );
     }
   }
+  if (plan.drains?.restarts !== undefined) {
+    remarks.push("no host reboots: Kubernetes restarts, and pods that aren't evicted keep running");
+  }
   const [policy] = groups.map((group) => group.policy);
   if (policy !== undefined && window !== null && shareOf(digests, "max-concurrent") >= 0.05) {
     const { maxUpdatesPerPeriod: max, periodInterval, updateTimeout } = policy;

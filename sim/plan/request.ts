@@ -4,7 +4,7 @@ import type { Inventory } from "../../core/operate/capacity/index.js";
 import type { Downtime, ImpliedDriver } from "../../core/operate/plan/index.js";
 import type { PolicyFile, PolicyTimes } from "../scenario/index.js";
 import type { MeasuredTimes } from "./measured.js";
-import type { RolloutPlan } from "./rollout-plan.js";
+import type { PlannedDrains, RolloutPlan } from "./rollout-plan.js";
 
 /** A question about a rollout. */
 export interface RolloutRequest {
@@ -21,6 +21,12 @@ export interface RolloutRequest {
   readonly measured?: MeasuredTimes | undefined;
   /** The settings of a real controller. They have precedence over the policy's `reboot`. */
   readonly controller?: ControllerSettings | undefined;
+  /** What that controller restarts in place of a reboot. */
+  readonly restarts?: PlannedDrains["restarts"];
+  /** What it waits for besides drains, such as health checks. They are assumed to pass at once. */
+  readonly waits?: readonly string[] | undefined;
+  /** What else the reader should know, in clauses. */
+  readonly warnings?: readonly string[] | undefined;
   /** What the caller knows to be missing, in clauses. Each makes the answer unknown. */
   readonly doubts?: readonly string[] | undefined;
 }
@@ -33,6 +39,8 @@ export interface PlannedRollout {
   readonly doubts?: readonly string[];
   /** Parts of the policy that have no effect. */
   readonly warnings?: readonly string[];
+  /** See {@link RolloutRequest.waits}. */
+  readonly waits?: readonly string[];
   /** The number of pods in the inventory. */
   readonly pods?: number;
   /** The times from a log that the plan uses. */

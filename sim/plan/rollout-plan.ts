@@ -50,6 +50,8 @@ export interface PlannedDrains {
   readonly snapshot: Snapshot | null;
   /** A new host takes the place of the old one, so pods that the drain has left are deleted. */
   readonly replaces: boolean;
+  /** Only this process restarts, so the pods of the host keep running. A `server` of k3s or RKE2 includes its member of etcd. */
+  readonly restarts?: "kubelet" | "server";
   /** The platform upgrades its pools itself, so they surge, and their `holds` count. */
   readonly isByPlatform?: boolean;
   /** Until a pod on a node is ready, and until an evicted one is gone. */

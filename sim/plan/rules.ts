@@ -1,5 +1,9 @@
 import { DAY, MINUTE, type Micros } from "../../core/kernel/index.js";
-import type { ControllerSettings, WeeklyWindow } from "../../core/models/drain-controller/index.js";
+import type {
+  ControllerSettings,
+  Procedure,
+  WeeklyWindow,
+} from "../../core/models/drain-controller/index.js";
 import type { RolloutForecast } from "../../core/operate/plan/index.js";
 import type { DriverPolicy } from "../../core/operate/rollout/index.js";
 import type { Wave } from "../../core/rules/policy/index.js";
@@ -90,13 +94,13 @@ const AFTER = {
 } as const;
 
 function controllerRows(settings: ControllerSettings, timezone: string): Row[] {
-  const { afterTimeout, drain, drainTimeout, lockTtl, name, period, pools, returnDelay, window } =
-    settings;
-  const limit =
-    drainTimeout === null
-      ? "no timeout"
-      : `after ${exactDuration(drainTimeout)} ${AFTER[afterTimeout]}`;
-  const unowned = `pods without a controller ${drain?.force ? "are evicted" : "block it"}`;
+  const { lockTtl, name, period, pools, returnDelay } = settings;
+  // Pools can differ in these. A window of a pool has the time zone of its own object.
+  const rowsOf = (what: string, textOf: (procedure: Procedure) => string): Row[] => {
+    const texts = pools.map(({ procedure }) => textOf({ ...settings, ...procedure }));
+    if (new Set(texts).size <= 1) return [[what, texts[0] ?? textOf(settings)]];
+    return texts.map((text, i) => [what, `in pool ${pools[i]?.name}: ${text}`]);
+  };
   return [
     ["controller", period === 0 ? name : `${name}, which looks every ${exactDuration(period)}`],
     ...pools.map(({ isPaused, max, name: pool }): Row => {
@@ -106,14 +110,27 @@ function controllerRows(settings: ControllerSettings, timezone: string): Row[] {
         `${isPaused ? "paused" : count}${pools.length > 1 ? ` in pool ${pool}` : ""}`,
       ];
     }),
-    ["window", window === null ? "none" : `${windowText(window)}, ${timezone}`],
-    ["drain", drain === null ? "none" : `${limit}; ${unowned}`],
+    ...rowsOf("window", ({ window }) => {
+      if (window === null) return "none";
+      const zone = window === settings.window ? timezone : "in its time zone";
+      return window.dated?.text ?? `${windowText(window)}, ${zone}`;
+    }),
+    ...rowsOf("drain", drainText),
     [
       "next host",
       `up to ${exactDuration(returnDelay.max + settings.releaseDelay)} after one is back`,
     ],
     ...(lockTtl === null ? [] : [["lock", `expires after ${exactDuration(lockTtl)}`] as const]),
   ];
+}
+
+function drainText({ afterTimeout, drain, drainTimeout }: Procedure): string {
+  if (drain === null) return "none";
+  const limit =
+    drainTimeout === null
+      ? "no timeout"
+      : `after ${exactDuration(drainTimeout)} ${AFTER[afterTimeout]}`;
+  return `${limit}; pods without a controller ${drain.force ? "are evicted" : "block it"}`;
 }
 
 function windowText({ spans }: WeeklyWindow): string {

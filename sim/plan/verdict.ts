@@ -80,7 +80,8 @@ const doubtOf = (pod: Trouble["pods"][number]): string | null =>
 
 function hasSureHang({ troubles }: Digest): boolean {
   return troubles.some(
-    ({ kind, pods }) => kind === "hang" && pods.some((pod) => doubtOf(pod) === null),
+    ({ isDown, kind, pods }) =>
+      kind === "hang" && (isDown || pods.some((pod) => doubtOf(pod) === null)),
   );
 }
 

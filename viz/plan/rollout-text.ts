@@ -57,7 +57,8 @@ const NO_MEMBERS =
 export function rolloutText(whole: RolloutForecast): string {
   const forecast = withoutSkipped(whole);
   const { hosts, policy, version } = forecast;
-  const goal = version === "" ? "reboot" : printable(version);
+  const action = forecast.isRestart ? "restart Kubernetes" : "reboot";
+  const goal = version === "" ? action : printable(version);
   const title = `${counted(hosts, "host")} to ${goal} (${printable(policy)}), ${counted(forecast.futures, "simulated run")}`;
   const lines = labelled(rolloutRows(forecast));
   const first = headline(forecast);
@@ -179,9 +180,10 @@ function badText({ bad, without }: RolloutForecast): string {
   return [parts.join(", "), ...other].join("; ");
 }
 
-function waitsText({ waits }: RolloutForecast): string {
+function waitsText({ isRestart, waits }: RolloutForecast): string {
   const shown = waits.filter(({ ppm }) => ppm >= WAIT_PPM_MIN);
-  const text = shown.map(({ ppm, wait }) => `${WAITS[wait]} ${Math.round(ppm / 10_000)} %`);
+  const names = isRestart ? { ...WAITS, reboot: "restart" } : WAITS;
+  const text = shown.map(({ ppm, wait }) => `${names[wait]} ${Math.round(ppm / 10_000)} %`);
   return text.length === 0 ? "nothing" : text.join(", ");
 }
 

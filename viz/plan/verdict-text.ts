@@ -30,10 +30,14 @@ function verdictSentence(forecast: RolloutForecast): string {
       return `The answer is unknown: ${unknown[0]}.`;
     case "hangs": {
       const others = hang?.ppm === CERTAIN ? "" : " or another host, whichever comes first";
-      return `The rollout hangs on ${hang?.host}${others}: ${podsText(hang?.pods ?? [], 1)}.`;
+      return `The rollout hangs on ${hang?.host}${others}: ${causeText(hang, 1)}.`;
     }
-    case "may-hang":
-      return `The rollout may hang, depending on the scheduler's choices and the order of evictions. It does on ${hang?.host} in ${percent(hang?.ppm ?? 0)} of the runs: ${podsText(hang?.pods ?? [], 1)}.`;
+    case "may-hang": {
+      const chance = hang?.isDown
+        ? "the order of the hosts"
+        : "the scheduler's choices and the order of evictions";
+      return `The rollout may hang, depending on ${chance}. It does on ${hang?.host} in ${percent(hang?.ppm ?? 0)} of the runs: ${causeText(hang, 1)}.`;
+    }
     case "incomplete": {
       const [first] = never;
       const lost = (quorum?.lostPpm ?? 0) > 0 ? ", and etcd may lose its quorum" : "";
@@ -72,9 +76,10 @@ const PODS_MAX = 2;
 export function troubleRows({ hangs, troubles }: RolloutForecast): (readonly [string, string])[] {
   return Object.entries(TROUBLES).flatMap(([kind, name]) => {
     const all = [...hangs, ...troubles].filter((trouble) => trouble.kind === kind);
-    const lines = all.slice(0, HOSTS_MAX).map(({ host, pods, ppm }) => {
+    const lines = all.slice(0, HOSTS_MAX).map((trouble) => {
+      const { host, ppm } = trouble;
       const share = ppm === CERTAIN ? "" : ` (${percent(ppm)} of the runs)`;
-      return printable(`${host}${share}: ${podsText(pods, PODS_MAX)}`);
+      return printable(`${host}${share}: ${causeText(trouble, PODS_MAX)}`);
     });
     if (all.length > HOSTS_MAX) lines.push(`and ${counted(all.length - HOSTS_MAX, "more host")}`);
     return lines.map((line) => [name, line] as const);
@@ -122,7 +127,13 @@ export function helpRows({ hangs }: RolloutForecast): (readonly [string, string]
       return pod.cause === "homeless" ? [] : blockerHelp(pod);
     }),
   );
+  if (hangs.some(({ isDown }) => isDown)) helps.push("repair the host, or delete its Node");
   return [...new Set(helps)].slice(0, HOSTS_MAX).map((help) => ["would help", help] as const);
+}
+
+function causeText(trouble: Trouble | undefined, most: number): string {
+  if (trouble?.isDown) return "it is down, and the controller waits for it";
+  return podsText(trouble?.pods ?? [], most);
 }
 
 /** Names the pods with the first `most` reasons. */

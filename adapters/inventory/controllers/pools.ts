@@ -4,12 +4,10 @@ import { CONTROLLERS, ONE_POOL, type Pool } from "../../../core/models/drain-con
 import { KUBECTL_DRAIN, NODE_NAME, type Selector } from "../../../core/models/kubernetes/index.js";
 import type { Field } from "../field.js";
 import { readSelector } from "../kubernetes/index.js";
-import { type FoundController, type NodeNotes, sourceOf } from "./found.js";
+import { type FoundController, type NodeNotes, nameOf, sourceOf, targetOf } from "./found.js";
 import { readCount, readDuration, readSwitch, readWindow, settingOf } from "./values.js";
 
 const NO_NODE: Selector = [{ key: NODE_NAME, operator: "In", values: [] }];
-
-const nameOf = (object: Field): string => object.get("metadata", "name").text();
 
 const before = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
@@ -47,6 +45,19 @@ export function readMachinePools(
   };
 }
 
+const imageOf = (plan: Field): string => plan.get("spec", "upgrade", "image").text();
+
+/** Whether a Plan replaces the program of k3s or RKE2, and restarts it. The containers of pods keep running. */
+export const upgradesKubernetes = (plan: Field): boolean =>
+  /\b(k3s|rke2)-upgrade($|[:@])/.test(imageOf(plan));
+
+/** A `channel` has a version once the controller has resolved it. The status has a "-" for the "+", as tags of images do. */
+function versionOf(plan: Field): string {
+  const versions = [plan.get("spec", "version"), plan.get("status", "latestVersion")];
+  const version = versions.map((each) => targetOf([each.text()])).find(Boolean) ?? "";
+  return version.replace(/-(?=k3s|rke2)/, "+");
+}
+
 /** Reads the Plans of system-upgrade-controller. @param environment - the data of its ConfigMap, if that is there */
 export function readPlans(
   plans: readonly Field[],
@@ -80,7 +91,13 @@ export function readPlans(
     timeZones: Object.fromEntries(
       plans.map((plan) => [nameOf(plan), plan.get("spec", "window", "timeZone").text() || "UTC"]),
     ),
-    doubts: [],
+    doubts: plans
+      .filter((plan) => /\/(talosctl|tnu)($|[:@])/.test(imageOf(plan)))
+      .map((plan) => `what Plan ${nameOf(plan)} asks Talos to drain or restart isn't read`),
+    ...(plans.every(upgradesKubernetes) && {
+      restarts: "server",
+      target: targetOf(plans.map(versionOf)),
+    }),
   };
 }
 

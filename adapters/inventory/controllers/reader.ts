@@ -1,15 +1,18 @@
 import { Field, isObject } from "../field.js";
 import { Problems, START } from "../problems.js";
 import { readFluo } from "./fluo.js";
-import type { FoundController, NodeNotes, Program } from "./found.js";
+import type { FoundController, NodeNotes, Program, UpgradeNotes } from "./found.js";
 import { readKured } from "./kured.js";
-import { readMachinePools, readPlans } from "./pools.js";
+import { readMachinePools, readPlans, upgradesKubernetes } from "./pools.js";
+import { readKubernetesUpgrade, readTalosUpgrades } from "./tuppr.js";
 
 /** Programs by the last part of their command, or else of their image. */
 const PROGRAMS = /(?:^|\/)(kured|update-operator|update-agent)(?:$|[:@])/;
 
 const MARKS =
-  /^(flatcar-linux-update\.v1\.flatcar-linux\.net|machineconfiguration\.openshift\.io)\//;
+  /^(flatcar-linux-update\.v1\.flatcar-linux\.net|machineconfiguration\.openshift\.io|tuppr\.home-operations\.com)\//;
+
+const TUPPR = "tuppr.home-operations.com/";
 
 /** Keeps the few objects that configure controllers. Pods have the flags of their owners, so a list of pods is enough. */
 export class ControllerReader {
@@ -18,6 +21,10 @@ export class ControllerReader {
   readonly #nodes = new Map<string, NodeNotes>();
   readonly #machinePools = new Map<string, Field>();
   readonly #plans = new Map<string, Field>();
+  readonly #talosUpgrades = new Map<string, Field>();
+  readonly #unknownKinds = new Set<string>();
+  #kubernetesUpgrade: Field | undefined;
+  #nodeOfTuppr: string | undefined;
   #environment: Field | undefined;
 
   /** Returns whether the object is of a kind that only this reader knows. @param kind - in lower case */
@@ -34,27 +41,61 @@ export class ControllerReader {
       const isOwn = object.get("metadata", "name").text() === "default-controller-env";
       if (isOwn) this.#environment = object.get("data");
       return isOwn;
-    }
+    } else if (/upgrade|reboot/.test(kind)) return this.#addUpgrade(kind, object);
     return false;
   }
 
+  get notes(): UpgradeNotes {
+    const nodes = [...this.#nodes.values()];
+    return {
+      kubelets: new Map(nodes.map(({ kubelet, name }) => [name, kubelet])),
+      isTalos: nodes.length > 0 && nodes.every(({ talos }) => talos !== undefined),
+      unknownKinds: [...this.#unknownKinds],
+    };
+  }
+
+  /** Controllers that reboot come before those that only restart Kubernetes. */
   finish(): FoundController[] {
     const nodes = [...this.#nodes.values()];
     const [pools, plans] = [[...this.#machinePools.values()], [...this.#plans.values()]];
     const [kured, operator] = ["kured", "update-operator"].map((name) => this.#programs.get(name));
     const names = this.#withKured.size === 0 ? [] : nodes.map(({ name }) => name);
     const without = names.filter((name) => !this.#withKured.has(name));
+    const talos = [...this.#talosUpgrades.values()];
+    // The controller runs all Plans side by side, so a node can have one for its OS and one for k3s.
+    const groups = [
+      plans.filter((plan) => !upgradesKubernetes(plan)),
+      plans.filter(upgradesKubernetes),
+    ].filter(({ length }) => length > 0);
     return [
       ...(kured ? [readKured(kured, without)] : []),
       ...(operator ? [readFluo(operator, this.#programs.get("update-agent"), nodes)] : []),
       ...(pools.length > 0 ? [readMachinePools(pools, nodes)] : []),
-      ...(plans.length > 0 ? [readPlans(plans, this.#environment, nodes)] : []),
+      ...(talos.length > 0 ? [readTalosUpgrades(talos, nodes, this.#nodeOfTuppr)] : []),
+      ...groups.map((group) => readPlans(group, this.#environment, nodes)),
+      ...(this.#kubernetesUpgrade ? [readKubernetesUpgrade(this.#kubernetesUpgrade)] : []),
     ];
+  }
+
+  #addUpgrade(kind: string, object: Field): boolean {
+    const isOfTuppr = (object.get("apiVersion").text() || TUPPR).startsWith(TUPPR);
+    if (isOfTuppr && kind === "talosupgrade") this.#talosUpgrades.set(keyOf(object), object);
+    // tuppr allows only one of these.
+    else if (isOfTuppr && kind === "kubernetesupgrade") this.#kubernetesUpgrade = object;
+    else {
+      this.#unknownKinds.add(object.get("kind").text() || kind);
+      return false;
+    }
+    return true;
   }
 
   #addPod(object: Field, spec: Field, isPod: boolean): void {
     for (const container of spec.get("containers").items()) {
       if (!isObject(container.value)) continue;
+      if (isPod && /\/tuppr($|[:@])/.test(String(container.value.image))) {
+        const isRunning = /^(Running)?$/.test(object.get("status", "phase").text());
+        if (isRunning) this.#nodeOfTuppr ??= spec.get("nodeName").text() || undefined;
+      }
       const name = programOf(container.value.command, container.value.image);
       if (name === undefined) continue;
       if (isPod && name === "kured") this.#withKured.add(spec.get("nodeName").text());
@@ -68,13 +109,13 @@ export class ControllerReader {
   }
 }
 
-/** The controllers that these objects configure. A key of the wrong type counts as missing. */
+/** The controllers that these objects configure, for a rehearsal, which cannot obey tuppr. A key of the wrong type counts as missing. */
 export function controllersAmong(objects: readonly unknown[]): FoundController[] {
   const reader = new ControllerReader();
   const origin = { problems: new Problems(""), find: () => START() };
   for (const object of objects)
     reader.add(String(Object(object).kind).toLowerCase(), new Field(origin, object));
-  return reader.finish();
+  return reader.finish().filter(({ program }) => program !== "tuppr");
 }
 
 /** Whether a container runs a controller of reboots. */
@@ -93,10 +134,13 @@ const keyOf = (object: Field): string =>
 function notesOf(node: Field): NodeNotes {
   const metadata = node.get("metadata");
   const annotations = metadata.get("annotations").entries();
+  const system = node.get("status", "nodeInfo");
   return {
     name: metadata.get("name").text(),
     uid: metadata.get("uid").text(),
     created: metadata.get("creationTimestamp").text(),
+    kubelet: system.get("kubeletVersion").text(),
+    talos: /^Talos \((.*)\)/.exec(system.get("osImage").text())?.[1],
     marks: new Map(
       annotations.flatMap(([key, value]) =>
         MARKS.test(key) ? [[key, value.text()] as const] : [],

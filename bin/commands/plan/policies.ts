@@ -1,14 +1,15 @@
 import { existsSync } from "node:fs";
 import { basename, extname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import {
   type FoundController,
   readControllerManifest,
   settingsIn,
   type WholeInventory,
 } from "../../../adapters/inventory/index.js";
-import type { Diagnostic, Micros } from "../../../core/kernel/index.js";
+import type { Diagnostic } from "../../../core/kernel/index.js";
 import { CONTROLLER_NAMES } from "../../../core/models/drain-controller/index.js";
-import { UTC_TABLE } from "../../../core/models/update/index.js";
+import { UTC_TABLE, type ZoneTable } from "../../../core/models/update/index.js";
 import { HORIZON, type RolloutRequest } from "../../../sim/plan/index.js";
 import {
   errorIn,
@@ -18,12 +19,23 @@ import {
   zoneTable,
 } from "../../../sim/scenario/index.js";
 import { accept } from "../../flags/scenario.js";
+import { chooseControllers, inventoryFor, releaseOf } from "./upgrades.js";
 
 /** A policy and its name in reports. */
-export interface NamedPolicy extends Pick<RolloutRequest, "policy" | "controller" | "doubts"> {
+export interface NamedPolicy
+  extends Pick<
+      RolloutRequest,
+      "policy" | "controller" | "doubts" | "restarts" | "waits" | "warnings"
+    >,
+    Partial<Pick<RolloutRequest, "inventory" | "version">> {
   readonly name: string;
   /** Whether its controller installs the release itself, so that no host waits for an update service. */
   readonly isStaged?: boolean;
+}
+
+interface Asked extends Pick<PlanSetting, "start" | "isStaged" | "isDriven"> {
+  /** The release that the user names. */
+  readonly to?: string | undefined;
 }
 
 /** Policies that come with Orrery, as the makers of these systems have them. */
@@ -42,11 +54,10 @@ export const BUILT_IN_POLICIES: readonly string[] = [...BUILT_IN.keys()];
 export function openPolicies(
   names: readonly string[] | undefined,
   inventory: WholeInventory,
-  asked: Pick<PlanSetting, "start" | "isStaged" | "isDriven">,
+  asked: Asked,
 ): readonly NamedPolicy[] {
-  const { controllers = [], doubts: gaps = [] } = inventory;
-  const { start } = asked;
-  const setting: PlanSetting = {
+  const { controllers = [], doubts: gaps = [], upgrades } = inventory;
+  const setting: PlanSetting & Asked = {
     ...asked,
     wasDriven: inventory.recorded?.wasDriven === true && controllers.length === 0,
     hosts: inventory.hosts.map(({ name, group, groups = [] }) => ({
@@ -55,7 +66,8 @@ export function openPolicies(
     })),
     drains: (inventory.kubernetes?.pods.length ?? 0) > 0,
   };
-  if (names !== undefined) return names.map((name) => openPolicy(name, controllers, setting));
+  if (names !== undefined)
+    return names.map((name) => onTalos(openPolicy(name, inventory, setting), inventory));
   if (asked.isDriven || setting.wasDriven) {
     const policy = accept(parsePolicyFile("", "", { ...setting, isDriven: true }));
     const leftOut = setting.wasDriven
@@ -63,10 +75,38 @@ export function openPolicies(
       : policy.leftOut;
     return [{ name: "orrery rollout", policy: { ...policy, leftOut } }];
   }
-  if (controllers.length > 0) return controllers.map((each) => policyOf(each, each.source, start));
-  const doubts = gaps.flatMap(({ about, reason }) => (about === "policy" ? [reason] : []));
-  if (setting.drains) return [{ ...builtInPolicy("rolling", setting), doubts }];
-  return [{ name: "no policy", policy: accept(parsePolicyFile("family: coreos", "")), doubts }];
+  const { chosen, leftOut } = chooseControllers(inventory, asked.to);
+  const policies = chosen.map(({ found, warnings }): NamedPolicy => {
+    const named = policyOf(found, found.source, inventory, asked);
+    return { ...named, warnings: [...(named.warnings ?? []), ...warnings] };
+  });
+  if (policies.length === 0) {
+    const doubts = gaps.flatMap(({ about, reason }) => (about === "policy" ? [reason] : []));
+    const usual = setting.drains
+      ? builtInPolicy("rolling", setting)
+      : { name: "no policy", policy: accept(parsePolicyFile("family: coreos", "")) };
+    policies.push(onTalos({ ...usual, doubts }, inventory));
+  }
+  const unread = (upgrades?.unknownKinds ?? []).map(
+    (kind) =>
+      `objects of the kind ${kind} may decide how nodes reboot, and aren't read; describe that with --policy`,
+  );
+  return policies.map(({ doubts = [], policy, ...others }) => ({
+    ...others,
+    doubts: [...doubts, ...unread],
+    policy: { ...policy, leftOut: [...policy.leftOut, ...leftOut] },
+  }));
+}
+
+/** Nodes of Talos ask no update service, so they wait for no check. A policy that has rules for such a service keeps them. */
+function onTalos(named: NamedPolicy, { upgrades }: WholeInventory): NamedPolicy {
+  const { driver, reboot } = named.policy;
+  const isTalos = upgrades?.isTalos || /^(talos|omni)/.test(reboot.controller?.controller ?? "");
+  if (!isTalos || driver !== undefined) return named;
+  const serviceOf = ({ family, groups, policy }: NamedPolicy["policy"]) => [family, groups, policy];
+  const usual = accept(parsePolicyFile("family: coreos", ""));
+  const hasRules = !isDeepStrictEqual(serviceOf(named.policy), serviceOf(usual));
+  return hasRules ? named : { ...named, isStaged: true };
 }
 
 function builtInPolicy(name: string, setting: PlanSetting): NamedPolicy {
@@ -80,8 +120,8 @@ function builtInPolicy(name: string, setting: PlanSetting): NamedPolicy {
 
 function openPolicy(
   path: string,
-  running: readonly FoundController[],
-  setting: PlanSetting,
+  inventory: WholeInventory,
+  setting: PlanSetting & Asked,
 ): NamedPolicy {
   if (BUILT_IN.has(path) && !existsSync(path)) return builtInPolicy(path, setting);
   const text = accept(readText(path, `a policy file, or one of ${BUILT_IN_POLICIES.join(", ")}`));
@@ -99,24 +139,42 @@ function openPolicy(
   }
   const found = accept(manifest);
   // New settings don't free a lock or resume a node.
-  const { holders, paused } =
-    running.find(({ settings }) => settings.name === found.settings.name)?.settings ??
-    found.settings;
-  return policyOf(
-    { ...found, settings: { ...found.settings, holders, paused } },
-    name,
-    setting.start,
+  const running = inventory.controllers?.find(
+    ({ restarts, settings }) =>
+      settings.name === found.settings.name && restarts === found.restarts,
   );
+  const { holders, paused } = (running ?? found).settings;
+  const settings = { ...found.settings, holders, paused };
+  return policyOf({ ...found, settings }, name, inventory, setting);
 }
 
-function policyOf(found: FoundController, name: string, start: Micros): NamedPolicy {
-  const kind = found.settings.name;
-  const doubts = found.doubts.map((doubt) => `${kind}: ${doubt}`);
-  const controller = settingsIn(found, (zone) => {
+function policyOf(
+  found: FoundController,
+  name: string,
+  inventory: WholeInventory,
+  { start, to }: Asked,
+): NamedPolicy {
+  const { restarts, settings, waits } = found;
+  const doubts = [...found.doubts];
+  const zoneOf = (zone: string): ZoneTable => {
     const table = zoneTable(zone, start, HORIZON);
-    if (table === null) doubts.push(`${kind}: its time zone ${zone} isn't known`);
+    if (table === null) doubts.push(`its time zone ${zone} isn't known`);
     return table ?? UTC_TABLE;
-  });
-  const policy = accept(parsePolicyFile(BUILT_IN.get(kind) ?? "", name));
-  return { name, policy, controller, doubts, isStaged: kind !== "kured" && kind !== "fluo" };
+  };
+  const controller = settingsIn(found, zoneOf, [start, start + HORIZON]);
+  const seen = inventoryFor(found, inventory);
+  const { version, warnings } =
+    to === undefined ? releaseOf(found, seen) : { version: to, warnings: [] };
+  return {
+    name,
+    policy: accept(parsePolicyFile(BUILT_IN.get(settings.name) ?? "", name)),
+    controller,
+    doubts: [...new Set(doubts)].map((doubt) => `${found.program ?? settings.name}: ${doubt}`),
+    isStaged: settings.name !== "kured" && settings.name !== "fluo",
+    inventory: seen,
+    version,
+    restarts,
+    waits,
+    warnings,
+  };
 }

@@ -73,7 +73,7 @@ export function rolloutCommand(): Command {
   inventoryOptions(command)
     .option(
       "--to <version>",
-      "the release, such as 4152.0.0 or v1.8.0 (default: none, all hosts only reboot)",
+      "the release, such as 4152.0.0 or v1.8.0 (default: the one that the cluster's controller waits to install, or none: all hosts only reboot)",
       releaseVersion,
     )
     .option(
@@ -192,6 +192,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     start: from,
     isStaged: flags.staged ?? flags.to === undefined,
     isDriven: flags.driver ?? false,
+    to: flags.to,
   };
   for (const { isStaged, name, ...rules } of openPolicies(flags.policy, inventory, asked)) {
     const planned = planRollout({
@@ -200,7 +201,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
       policy: named === undefined ? rules.policy : withoutTimesOf(named, rules.policy),
       measured: named ?? inventory.recorded?.times,
       doubts: [...(rules.doubts ?? []), ...(inventory.recorded?.doubts ?? [])],
-      version: flags.to ?? "",
+      version: rules.version ?? flags.to ?? "",
       start: from,
       staged: flags.staged ?? isStaged ?? false,
       times,

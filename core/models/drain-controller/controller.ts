@@ -143,6 +143,10 @@ function fill(
   wasBusy: boolean,
   out: ControllerOut,
 ): Micros {
+  const isBatchUnderWay =
+    state.config.settings.inBatches &&
+    state.pools.some(({ holders, used }, id) => (id === pool ? used : holders) > 0);
+  if (isBatchUnderWay) return Number.POSITIVE_INFINITY;
   while ((state.pools[pool] as PoolState).queue.length > 0) {
     const from = freeFrom(state, pool, now, wasBusy);
     if (from === Number.POSITIVE_INFINITY) break;

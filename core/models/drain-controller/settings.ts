@@ -85,6 +85,8 @@ export interface ControllerSettings extends Procedure {
   readonly cordoned: "stays" | "uncordoned" | "counts";
   /** Whether a pool ignores its window while one of its nodes is in progress. */
   readonly overrunsWindow: boolean;
+  /** A pool gives all its places at once, and only when none of them is used and no node of any pool is in progress. */
+  readonly inBatches?: true;
   /** Names of nodes that get no place. */
   readonly paused: readonly string[];
   /** Names of nodes that have a place at the beginning. Each keeps it until it has needed, and had, its reboot. */

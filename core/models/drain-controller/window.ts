@@ -6,6 +6,8 @@ export interface WeeklyWindow {
   /** Since Sunday 00:00. The end isn't included, and may lie in the next week. */
   readonly spans: readonly { readonly start: Micros; readonly end: Micros }[];
   readonly zone: ZoneTable;
+  /** Replaces `spans` for a schedule that no week describes. These spans are sorted, and in µs since 1970 UTC. */
+  readonly dated?: { readonly spans: WeeklyWindow["spans"]; readonly text: string };
 }
 
 const WEEK: Micros = 7 * DAY;
@@ -56,6 +58,10 @@ export function policyWindow(
 
 /** Returns `time` within the window, else when it opens; Infinity if it never does. Times are UTC, in µs since 1970. */
 export function opensAt(window: WeeklyWindow, time: Micros): Micros {
+  if (window.dated !== undefined) {
+    const next = window.dated.spans.find(({ end }) => end > time);
+    return Math.max(time, next?.start ?? Number.POSITIVE_INFINITY);
+  }
   const seconds = Math.floor(time / SECOND);
   // 1970 began on a Thursday.
   const local = time + zoneOf(window.zone)(seconds) * SECOND + 4 * DAY;

@@ -84,6 +84,8 @@ export interface RolloutForecast {
   readonly curves: Curves;
   /** One of the futures, host by host: the first that hangs or is incomplete, if one is. */
   readonly example: Example;
+  /** Kubernetes restarts on each host, in place of a reboot. */
+  readonly isRestart?: true;
   readonly assumptions: readonly Assumption[];
   readonly leftOut: readonly string[];
   /** Parts of the policy that have no effect. */
@@ -125,6 +127,8 @@ export interface Trouble {
   readonly host: string;
   /** By the names that they, or the pods that they replace, have in the inventory. */
   readonly pods: readonly TroubledPod[];
+  /** For `hang`: no pod is the cause. The host is down, and the controller waits for it. */
+  readonly isDown?: true;
   /** Share of the futures in which it happens. */
   readonly ppm: number;
 }
@@ -207,7 +211,7 @@ export interface Example {
 export interface Assumption {
   readonly what: string;
   readonly value: string;
-  /** The flag that changes it. */
+  /** The flag that changes it; "" if there is none. */
   readonly flag: string;
   /** Present if the value is from a log. */
   readonly measured?: { readonly source: string; readonly samples: number };

@@ -144,7 +144,7 @@ function assumptions(forecasts: readonly RolloutForecast[]): Html {
     forecasts.flatMap((forecast) =>
       forecast.assumptions.map(
         ({ flag, measured, value, what }) =>
-          `${what}: ${value}${measured ? `, measured in ${measured.source}` : ""} (change it with ${flag})`,
+          `${what}: ${value}${measured ? `, measured in ${measured.source}` : ""}${flag && ` (change it with ${flag})`}`,
       ),
     ),
   );

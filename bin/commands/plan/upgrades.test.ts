@@ -1,0 +1,215 @@
+import { expect, test } from "vitest";
+import { HOUR, MINUTE } from "../../../core/kernel/index.js";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
+import { budget, list, nodes, plan, pods } from "./testing/cluster.js";
+
+const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
+/** A Monday. */
+const START = "--start 2027-01-11T09:00Z";
+
+/** `n1` to `n3` are members of etcd. */
+const cluster = (count: number, osImage: string, kubeletVersion: string, dead = "") =>
+  nodes(count).map((node, i) => ({
+    ...node,
+    metadata: { name: `n${i + 1}`, labels: i < 3 ? { [CONTROL_PLANE]: "true" } : {} },
+    status: {
+      allocatable: { cpu: "4", memory: "8Gi" },
+      conditions: [{ type: "Ready", status: dead === `n${i + 1}` ? "False" : "True" }],
+      nodeInfo: { osImage, kubeletVersion },
+    },
+  }));
+const talos = (count = 3, version = "v1.13.7", dead = "") =>
+  cluster(count, `Talos (${version})`, "v1.34.1", dead);
+const k3s = (dead = "") => cluster(5, "Ubuntu 24.04.3 LTS", "v1.33.4+k3s1", dead);
+
+const apiVersion = "tuppr.home-operations.com/v1alpha1";
+const tuppr = (spec = {}, rest = {}) => ({
+  apiVersion,
+  kind: "TalosUpgrade",
+  metadata: { name: "talos" },
+  spec: { talos: { version: "v1.13.8" }, ...spec },
+  ...rest,
+});
+const kubernetesUpgrade = (version: string) => ({
+  apiVersion,
+  kind: "KubernetesUpgrade",
+  metadata: { name: "kubernetes" },
+  spec: { kubernetes: { version } },
+});
+const having = (operator: string) => ({ matchExpressions: [{ key: CONTROL_PLANE, operator }] });
+const planOf = (name: string, spec: object, status?: object) => ({
+  apiVersion: "upgrade.cattle.io/v1",
+  kind: "Plan",
+  metadata: { name, namespace: "system-upgrade" },
+  spec: { concurrency: 1, upgrade: { image: "rancher/k3s-upgrade" }, ...spec },
+  status,
+});
+const k3sPlans = (spec: object = { version: "v1.34.1+k3s1" }, status?: object) => [
+  planOf("server", { ...spec, cordon: true, nodeSelector: having("Exists") }, status),
+  planOf(
+    "agent",
+    { ...spec, nodeSelector: having("DoesNotExist"), prepare: { args: ["prepare", "server"] } },
+    status,
+  ),
+];
+const blocked = [...pods("db", [1]), budget("db", { minAvailable: 1 })];
+
+async function forecasts(items: readonly object[], flags = ""): Promise<RolloutForecast[]> {
+  const words = `rollout -n 4 -w 1 --json --require quorum ${START} ${flags}`.trim();
+  return JSON.parse((await plan(words, { a: list(...items) })).text).rollouts;
+}
+
+async function forecast(items: readonly object[], flags = ""): Promise<RolloutForecast> {
+  const all = await forecasts(items, flags);
+  expect(all).toHaveLength(1);
+  return all[0] as RolloutForecast;
+}
+
+test.each([
+  [1, true],
+  [3, false],
+])("tuppr with a parallelism of %i keeps the quorum: %s", async (parallelism, holds) => {
+  const { limits, version } = await forecast([...talos(), tuppr({ parallelism })]);
+  expect(limits).toMatchObject([{ holds, isUnknown: false }]);
+  expect(version).toBe("v1.13.8");
+});
+
+test("tuppr takes its own node first", async () => {
+  const own = pods("tuppr", [3], {}, { containers: [{ image: "ghcr.io/x/tuppr:0.1" }] });
+  const { never } = await forecast([...talos(), ...own, ...blocked, tuppr()]);
+  expect(never.flatMap(({ hosts }) => hosts)).toEqual(["n1", "n2"]);
+});
+
+test("tuppr ends each batch before the next", async () => {
+  const ofNodes = [
+    ...talos(5),
+    ...pods(
+      "slow",
+      [1],
+      {},
+      {
+        terminationGracePeriodSeconds: 500,
+        containers: [{ lifecycle: { preStop: { sleep: { seconds: 400 } } } }],
+      },
+    ),
+  ];
+  const selector = { nodeSelector: having("Exists"), parallelism: 2 };
+  const flags = "--reboot 1m --pod-stop 1s";
+  const { half, quorum } = await forecast([...ofNodes, tuppr(selector)], flags);
+  // n2 is back before n1 has been drained, and n3 waits for both.
+  expect(quorum?.lostPpm).toBe(0);
+  expect(half.low).toBeGreaterThan(8.5 * MINUTE);
+});
+
+test("only one TalosUpgrade is active at a time", async () => {
+  const workers = tuppr({ nodeSelector: having("DoesNotExist") }, { metadata: { name: "w" } });
+  const answer = await forecast([...talos(5), tuppr({ nodeSelector: having("Exists") }), workers]);
+  expect(answer).toMatchObject({ verdict: "done", away: { most: { high: 1 } } });
+});
+
+test.each([
+  [[{ start: "0 2 * * 0", duration: "4h" }], 5 * 24 + 17],
+  [[{ start: "0 2 * * 7", duration: "4h", timezone: "Europe/Berlin" }], 5 * 24 + 16],
+  [[{ start: "CRON_TZ=Asia/Tokyo 0 20 * * *", duration: "4h" }], 2],
+  [[{ start: "0 22 * * SUN", duration: "12h" }], 0],
+  [[{ start: "0 */6 * * FRI-MON", duration: "1h" }], 3],
+  [[{ start: "0 9 1-7 * 2", duration: "1h" }], 22 * 24],
+  [
+    [
+      { start: "0 9 1 feb,mar ?", duration: "1h" },
+      { start: "0 9 * * 2-5", duration: "1h", timezone: "America/New_York" },
+    ],
+    29,
+  ],
+])("with the windows %j, tuppr waits %i hours", async (windows, hours) => {
+  const { all } = await forecast([...talos(), tuppr({ maintenance: { windows } })]);
+  expect(Math.floor(all.middle / HOUR)).toBe(hours);
+});
+
+test.each([
+  [tuppr({ maintenance: { windows: [{ start: "@daily", duration: "1h" }] } }), "@daily"],
+  [tuppr({ maintenance: { windows: [{ start: "0 24 * * *", duration: "1h" }] } }), "0 24"],
+  [tuppr({ parallelism: "$N" }), "parallelism $N"],
+  [tuppr({}, { status: { phase: "Failed" } }), "has failed"],
+  [{ apiVersion: "example.com/v1", kind: "NodeReboot", metadata: { name: "a" } }, "NodeReboot"],
+  [planOf("os", { nodeSelector: {}, upgrade: { image: "siderolabs/talosctl" } }), "asks Talos"],
+])("%j makes the limit unknown", async (object, reason) => {
+  const { limits, unknown } = await forecast([...talos(), ...pods("web", [1]), object]);
+  expect(limits).toMatchObject([{ isUnknown: true }]);
+  expect(unknown.join()).toContain(reason);
+});
+
+test("health checks are assumed to pass", async () => {
+  const upgrade = tuppr({ healthChecks: [{ kind: "CephCluster" }] });
+  const { code, text } = await plan("rollout -n 2 -w 1 --require quorum", {
+    a: list(...talos(), upgrade),
+  });
+  expect(text).toMatch(/assumed .*health checks of CephCluster pass at once/);
+  expect(code).toBe(0);
+});
+
+test.each([
+  ["v1.13.7", {}, "hangs"],
+  ["v1.13.7", { policy: { nodrain: true } }, "done"],
+  ["v1.12.4", {}, "done"],
+  ["v1.12.4", { drain: { enabled: true } }, "hangs"],
+  ["v1.13.7", { drain: { enabled: true, disableEviction: true } }, "done"],
+  // Between two upgrades, the next one is planned.
+  ["v1.13.8", {}, "hangs"],
+])("on Talos %s with %j, a budget that blocks: %s", async (version, spec, verdict) => {
+  expect(await forecast([...talos(3, version), ...blocked, tuppr(spec)])).toMatchObject({
+    verdict,
+  });
+});
+
+test("a suspended upgrade takes no node", async () => {
+  const annotations = { "tuppr.home-operations.com/suspend": "" };
+  const upgrade = tuppr({}, { metadata: { name: "talos", annotations } });
+  expect((await forecast([...talos(), upgrade])).missing.low).toBe(3);
+});
+
+test("tuppr takes no node while one is down", async () => {
+  const answer = await forecast([...talos(5, "v1.13.7", "n5"), tuppr({ parallelism: 2 })]);
+  expect(answer).toMatchObject({ hangs: [{ host: "n5", isDown: true }], missing: { low: 5 } });
+});
+
+test("a KubernetesUpgrade is planned if it has work, and spares pods and etcd", async () => {
+  const both = (version: string) => [...talos(1), ...blocked, tuppr(), kubernetesUpgrade(version)];
+  expect((await forecast(both("v1.34.1"))).leftOut.join()).toContain("KubernetesUpgrade");
+  expect((await forecasts(both("v1.35.0"))).map(({ version }) => version)).toEqual([
+    "v1.13.8",
+    "v1.35.0",
+  ]);
+  const answer = await forecast(both("v1.34.1"), "--to v1.35.0");
+  expect(answer).toMatchObject({ done: 0, interrupted: [], limits: [{ holds: true }] });
+});
+
+test.each([
+  [{ version: "v1.34.1+k3s1" }, undefined, "v1.34.1+k3s1"],
+  [{ channel: "https://example.com/stable" }, { latestVersion: "v1.34.1-k3s1" }, "v1.34.1+k3s1"],
+  [{ channel: "https://example.com/stable" }, undefined, ""],
+  [{ version: "v1.33.4+k3s1" }, undefined, ""],
+])("Plans of k3s with %j and %j restart all nodes, and no pod", async (spec, status, version) => {
+  const answer = await forecast([...k3s(), ...blocked, ...k3sPlans(spec, status)]);
+  expect(answer).toMatchObject({ version, verdict: "done", done: 0, interrupted: [] });
+});
+
+test("a dead server holds its Plan, so the agents wait for ever", async () => {
+  const { never, verdict } = await forecast([...k3s("n3"), ...k3sPlans()]);
+  expect(verdict).toBe("hangs");
+  expect(never).toContainEqual({ hosts: ["n4", "n5"], why: "they wait for pool server" });
+});
+
+test("Plans for the OS and for k3s are planned apart, and can act together", async () => {
+  const os = planOf("os", { nodeSelector: {}, upgrade: { image: "ubuntu" } });
+  const items = [...k3s(), os, ...k3sPlans()];
+  const all = await forecasts(items);
+  const together = expect.stringContaining("at the same time");
+  expect(all).toMatchObject([{ warnings: [together] }, { warnings: [together] }]);
+  expect((await forecast(items, "--to 26.04")).policy).toBe("Plan system-upgrade/os");
+});
+
+test.each(["", "--policy talos"])("nodes of Talos ask no update service %s", async (flags) => {
+  const { waits } = await forecast(talos(), `--to v1.13.8 ${flags}`);
+  expect(waits.map(({ wait }) => wait)).not.toContain("check");
+});

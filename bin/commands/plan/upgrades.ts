@@ -1,0 +1,82 @@
+/** Which of a cluster's controllers a rollout is about, and which release each of them installs. */
+
+import type { FoundController, WholeInventory } from "../../../adapters/inventory/index.js";
+import { isNewer, needsUpdate } from "../../../core/rules/policy/index.js";
+
+/** Tells a version of Kubernetes from one of the OS under it. Talos is at 1.1x. */
+const OF_KUBERNETES = /k3s|rke2|^v?1\.[2-9]\d(\.|$)/;
+
+interface Choice {
+  readonly chosen: readonly { readonly found: FoundController; readonly warnings: string[] }[];
+  readonly leftOut: readonly string[];
+}
+
+/** @param to - the release that the user names */
+export function chooseControllers(inventory: WholeInventory, to: string | undefined): Choice {
+  const { controllers = [] } = inventory;
+  const asksForKubernetes =
+    OF_KUBERNETES.test(to ?? "") && controllers.some(({ restarts }) => restarts !== undefined);
+  const whyNot = (found: FoundController): string | null => {
+    if (to !== undefined) {
+      if (asksForKubernetes) return found.restarts ? null : `${to} is a version of Kubernetes`;
+      return found.restarts ? `${to} is no version of Kubernetes` : null;
+    }
+    // Most users of tuppr have such an object, and it can harm neither pods nor etcd.
+    if (found.restarts !== "kubelet" || controllers.length === 1) return null;
+    const { version } = releaseOf(found, inventoryFor(found, inventory));
+    return version === ""
+      ? "it only restarts kubelets; to plan it, name a version with --to"
+      : null;
+  };
+  const chosen = controllers
+    .filter((found) => whyNot(found) === null)
+    .map((found) => {
+      // tuppr runs one of its upgrades at a time.
+      const others = controllers.filter(
+        (other) => other !== found && (found.program !== "tuppr" || other.program !== "tuppr"),
+      );
+      const warnings = others.map(
+        ({ source }) =>
+          `${source} can act at the same time, and is not in this plan. Together they can take more hosts away, and etcd's quorum`,
+      );
+      return { found, warnings };
+    });
+  const leftOut = controllers.flatMap((found) => {
+    const why = whyNot(found);
+    return why === null ? [] : `${found.source}, because ${why}`;
+  });
+  return { chosen, leftOut };
+}
+
+/** For a controller that upgrades Kubernetes, the version of a host is that of its kubelet. */
+export function inventoryFor({ restarts }: FoundController, whole: WholeInventory): WholeInventory {
+  if (restarts === undefined) return whole;
+  const hosts = whole.hosts.map(({ os: _, ...host }) => ({
+    ...host,
+    version: whole.upgrades?.kubelets.get(host.name) || null,
+  }));
+  return { ...whole, hosts };
+}
+
+/**
+ * The release that a controller waits to install. Between two upgrades there is none, and a plan in which nothing happens would
+ * pass every limit. So the version is then "", and all hosts take part.
+ */
+export function releaseOf(
+  { program, restarts, target }: FoundController,
+  { hosts }: WholeInventory,
+): { readonly version: string; readonly warnings: readonly string[] } {
+  const everyHost = (why: string) => ({
+    version: "",
+    warnings: [`${why}, so this plans an upgrade of all hosts`],
+  });
+  if (program === undefined && restarts === undefined) return { version: "", warnings: [] };
+  if (target === undefined) return everyHost("the controller's objects name no single version");
+  if (hosts.some(({ version }) => version !== null && isNewer(version, target))) {
+    return everyHost(`some hosts run a higher version than ${target}`);
+  }
+  if (!hosts.some(({ version }) => needsUpdate(version, target))) {
+    return everyHost(`the cluster runs ${target} already`);
+  }
+  return { version: target, warnings: [] };
+}

@@ -70,7 +70,8 @@ export function readAnsible(
     const all = named.flatMap(([group, names]) => (names.has(name) ? group : []));
     return { name, values, literal, unreadable, spot, access: accessIn(name, fields, all) };
   });
-  const rows = describedHosts(hosts, choice, problems).map((row, i) => {
+  const read = describedHosts(hosts, choice, problems);
+  const rows = read.hosts.map((row, i) => {
     const { access } = hosts[i] as (typeof hosts)[number];
     const hasMore = access.groups.some((group) => group !== row.group);
     const chosen = (["address", "user", "port"] as const).filter(
@@ -96,7 +97,7 @@ export function readAnsible(
       );
     return !isOwn;
   });
-  return { hosts: managed, pods: [], budgets: [], leftOut: [] };
+  return { ...read, hosts: managed };
 }
 
 function accessIn(

@@ -32,7 +32,7 @@ export function readMachineList(text: string, choice: ColumnChoice, problems: Pr
       spot: () => spot,
     });
   });
-  return { hosts: describedHosts(hosts, choice, problems), pods: [], budgets: [], leftOut: [] };
+  return describedHosts(hosts, choice, problems);
 }
 
 function readMetadata(text: string): ReadonlyMap<string, string> {

@@ -66,7 +66,8 @@ export function formatOf(text: string, columns: ColumnChoice): Recognised {
 }
 
 /** Headers of a column that people also give to a host. */
-const HOST_OR_HEADER = /^(?:server|node|machine|instance|sn)$/;
+const HOST_OR_HEADER =
+  /^(?:server|node|machine|instance|sn|rechner|serveur|servidor|nom|nome|nombre|naam)$/;
 
 /** The lines above a header are skipped as its title, which must not happen to a host. */
 const isLikeHost = (line: string): boolean => /^(?:[a-z\d]|\S*\d)/.test(line) && !/:\s/.test(line);

@@ -184,7 +184,7 @@ class RecordedHosts implements LogHosts {
       spot: () => START,
     }));
     const hosts = driven.length > 0 ? driven : [...this.#machines.values()];
-    return describedHosts(hosts, this.#choice, this.#problems);
+    return [...describedHosts(hosts, this.#choice, this.#problems).hosts];
   }
 }
 

@@ -24,7 +24,16 @@ export function mergeRows(all: readonly Rows[], problems: Problems): Rows {
   const pods = new Map(all.flatMap((rows) => rows.pods).map((pod) => [pod.name, pod]));
   const leftOut = [...new Set(all.flatMap((rows) => rows.leftOut))];
   const recorded = all.findLast((rows) => rows.recorded)?.recorded;
-  return { ...first, hosts, pods: [...pods.values()], leftOut, ...(recorded && { recorded }) };
+  // The sizes of nodes are those of Kubernetes, whatever a table says.
+  const doubts = first.kubernetes === undefined ? all.flatMap((rows) => rows.doubts ?? []) : [];
+  return {
+    ...first,
+    hosts,
+    pods: [...pods.values()],
+    leftOut,
+    doubts,
+    ...(recorded && { recorded }),
+  };
 }
 
 function joined(known: HostRow, host: HostRow, isNode: boolean, problems: Problems): HostRow {
@@ -38,6 +47,7 @@ function joined(known: HostRow, host: HostRow, isNode: boolean, problems: Proble
     if (known[key] && host[key] && known[key] !== host[key]) conflict(key);
     return known[key] || host[key];
   };
+  const stated = [known, host].filter(({ isZoneInferred, zone }) => zone && !isZoneInferred);
   // What pods may use of a node is less than the size of its machine.
   const sizes = isNode ? [] : [...(host.sizes ?? [])].filter(([, amount]) => amount > 0);
   for (const [name, amount] of sizes) {
@@ -48,7 +58,8 @@ function joined(known: HostRow, host: HostRow, isNode: boolean, problems: Proble
     ...known,
     group: text("group") ?? "",
     version: text("version"),
-    zone: text("zone"),
+    zone: stated.length === 1 ? (stated[0]?.zone ?? null) : text("zone"),
+    isZoneInferred: stated.length === 0,
     rack: text("rack"),
     isMember: known.isMember || host.isMember,
     isOpen: known.isOpen && (isNode || host.isOpen),

@@ -26,11 +26,13 @@ import { refuseScenario, type ScenarioCluster, scenarioRows } from "./scenario.j
 import {
   type ColumnChoice,
   checkColumns,
+  NO_PODS,
   type PodTable,
   readHostTable,
-  readPodTable,
+  splitChoice,
 } from "./table/index.js";
 import { decodeInput } from "./text.js";
+import { readWorkload, unmatchedSizes } from "./workload.js";
 import { indentOfYamlList, streamYaml } from "./yaml-stream.js";
 
 export interface InventoryOptions {
@@ -38,13 +40,13 @@ export interface InventoryOptions {
   readonly file: string;
   /** The format. By default it is recognised by the content. */
   readonly as?: InventoryFormat | undefined;
-  /** Names of columns or variables that differ from those of the fields: `{ cpu: "cores" }`. */
+  /** Names of columns or variables that differ from those of the fields: `{ cpu: "cores", "workload.replicas": "copies", ignore: "a,b" }`. */
   readonly columns?: ColumnChoice | undefined;
   /** The namespace of manifests that name none. By default it is the one that has their objects. */
   readonly namespace?: string | undefined;
   /** Fields that the question doesn't need, such as `cpu`. If one can't be read, it is left out and not refused. */
   readonly unneeded?: readonly string[] | undefined;
-  /** A table of pods, which are added to those of the inventory. */
+  /** A table or a list of pods, which are added to those of the inventory. */
   readonly workload?: { readonly file: string; readonly content: string | Uint8Array } | undefined;
   /**
    * Reads a scenario. `adapters` doesn't know `sim`, so a command passes `(text, file) => parseScenario(text, { file })`. Without it,
@@ -92,13 +94,23 @@ export function readInventories(
 ): Parsed<WholeInventory> {
   const problems = new Problems(options.file);
   const refusal = { ok: false, diagnostics: problems.errors } as const;
-  const workload = options.workload === undefined ? NO_PODS : readPods(options.workload, problems);
+  const choice = splitChoice(options.columns ?? {});
+  const workload =
+    options.workload === undefined ? NO_PODS : readPods(options.workload, choice.pods, problems);
   const settings = new ControllerReader();
   const objects = new KubernetesReader((kind, object) => settings.add(kind, object));
-  const reading: Reading = { options, sharesGpus: workload.sharesGpus, objects, inDoubt: "csv" };
+  const reading: Reading = {
+    options: options.workload === undefined ? options : { ...options, columns: choice.hosts },
+    sharesGpus: workload.sharesGpus,
+    objects,
+    inDoubt: "csv",
+  };
   const read = readAllRows(files, reading, problems);
   if (read === null) return refusal;
-  const { gaps, rows: merged } = read;
+  const { rows: merged } = read;
+  const ofColumns = [...(merged.doubts ?? []), ...workload.doubts];
+  ofColumns.push(...unmatchedSizes(workload, merged, ofColumns, options.unneeded));
+  const gaps = [...read.gaps, ...ofColumns.map(({ about, reason }) => ({ about, reason }))];
   const leftOut = [...merged.leftOut, ...workload.leftOut];
   const inventory = assemble({ ...withTablePods(merged, workload.pods), leftOut }, problems);
   const pod = manifest === undefined ? null : readManifest(manifest, objects, problems);
@@ -170,13 +182,11 @@ export function readControllerManifest(text: string, file: string): Parsed<Found
 
 type OtherFile = NonNullable<InventoryOptions["workload"]>;
 
-function readPods({ content, file }: OtherFile, all: Problems): PodTable {
+function readPods({ content, file }: OtherFile, choice: ColumnChoice, all: Problems): PodTable {
   const problems = new Problems(file, all);
   const text = decodeInput(content, problems);
-  return text === null ? NO_PODS : readPodTable(text, problems);
+  return text === null ? NO_PODS : readWorkload(text, choice, problems);
 }
-
-const NO_PODS: PodTable = { pods: [], sharesGpus: false, leftOut: [] };
 
 function readManifest(
   { content, file }: OtherFile,

@@ -1,7 +1,8 @@
 import { remembered } from "../../core/kernel/index.js";
 import { accessOf } from "./access.js";
+import type { Field } from "./field.js";
 import type { Problems, Spot } from "./problems.js";
-import type { Flaw, HostRow } from "./rows.js";
+import type { Flaw, Rows } from "./rows.js";
 import {
   type ColumnChoice,
   checkColumns,
@@ -9,6 +10,8 @@ import {
   HOST_COLUMNS,
   hostOfRecord,
   RecordReader,
+  type Sheet,
+  unreadColumns,
 } from "./table/index.js";
 
 /** A host with variables of any name. */
@@ -32,7 +35,8 @@ export function describedHosts(
   hosts: readonly Described[],
   choice: ColumnChoice,
   problems: Problems,
-): HostRow[] {
+  of: "hosts" | "variables" = "variables",
+): Rows {
   const columns = { name: OWN_NAME, ...choice };
   if (Object.keys(choice).length > 0) {
     checkColumns(choice, [...new Set(hosts.flatMap(({ values }) => [...values.keys()]))], problems);
@@ -44,7 +48,7 @@ export function describedHosts(
     return new RecordReader(findColumns(keys.split("\0"), HOST_COLUMNS, columns));
   }, 10_000);
   const warned = new Set<string>();
-  return hosts.map(({ address, name, values, spot, literal, unreadable = [] }) => {
+  const rows = hosts.map(({ address, name, values, spot, literal, unreadable = [] }) => {
     const keys = [OWN_NAME, ...[...values.keys()].filter(isKnown)];
     const flaws: Flaw[] = [];
     for (const [key, found] of unreadable) {
@@ -72,6 +76,46 @@ export function describedHosts(
     const access = address === undefined ? row.access : accessOf(address, row.group);
     return { ...row, access, flaws: [...flaws, ...(row.flaws ?? [])] };
   });
+  const unread = unreadColumns(sheetsOf(hosts, of, choice), choice, problems.file);
+  return { hosts: rows, pods: [], budgets: [], ...unread };
+}
+
+/** Ansible's own settings and facts, and what the reader of lists adds. Nobody expects a plan to read them. */
+const INTERNAL = /^(?:ansible|orrery)_/;
+
+/** Makes a table of the hosts that have the same variables. */
+function sheetsOf(hosts: readonly Described[], of: Sheet["of"], choice: ColumnChoice): Sheet[] {
+  const sheets = new Map<string, Sheet & { readonly records: { cells: string[] }[] }>();
+  const isShown = remembered((key: string) => {
+    return !INTERNAL.test(key) || findColumns([key], HOST_COLUMNS, choice).size > 0;
+  }, 10_000);
+  for (const { values } of hosts) {
+    const headers = [...values.keys()].filter((key) => key !== "" && isShown(key));
+    const id = headers.join("\0");
+    const sheet = sheets.get(id) ?? {
+      of,
+      headers,
+      columns: findColumns(headers, HOST_COLUMNS, choice),
+      records: [],
+    };
+    sheets.set(id, sheet);
+    sheet.records.push({ cells: headers.map((key) => values.get(key) ?? "") });
+  }
+  return [...sheets.values()];
+}
+
+/** Aliases can make a document contain itself. */
+const DEPTH_MAX = 6;
+
+/** The texts and numbers of a record, also those in its maps and lists, by paths such as `resources.requests.cpu`. */
+export function plainValues(
+  field: Field,
+  path: readonly string[] = [],
+): [path: string, value: Field][] {
+  if (typeof field.value !== "object" || field.isMissing) return [[path.join("."), field]];
+  if (path.length === DEPTH_MAX) return [];
+  const entries = Array.isArray(field.value) ? [...field.items().entries()] : field.entries();
+  return entries.flatMap(([key, each]) => plainValues(each, [...path, String(key)]));
 }
 
 /** The field of a variable, unless the others have it. `ansible_memory_mb` is a map beside `ansible_memtotal_mb`. */

@@ -2,6 +2,7 @@ import type { Snapshot } from "../../core/models/kubernetes/index.js";
 import type {
   Amounts,
   DisruptionBudget,
+  Doubt,
   Inventory,
   InventoryHost,
   Pod,
@@ -22,6 +23,8 @@ export interface HostRow extends Omit<InventoryHost, "capacity"> {
   /** Without it, SSH gets the name. */
   readonly access?: Access | undefined;
   readonly flaws?: readonly Flaw[];
+  /** Present if the zone is from a column such as `datacenter`, so that the zone of another file wins. */
+  readonly isZoneInferred?: boolean;
 }
 
 /** A value that could not be read. The question decides whether that matters. */
@@ -35,6 +38,14 @@ export interface Flaw {
   readonly advice: string;
   /** Present if it gets a warning at most. */
   readonly isMild?: true;
+  /** Whether the meaning of its column was inferred. */
+  readonly isInferred?: boolean;
+}
+
+/** A doubt about a column or a variable. */
+export interface ColumnDoubt extends Doubt {
+  /** The field that it may be. A question that doesn't need the field has no such doubt. */
+  readonly field: string;
 }
 
 /** A pod as a reader found it. */
@@ -60,6 +71,8 @@ export interface Rows {
   readonly pods: readonly PodRow[];
   readonly budgets: readonly DisruptionBudget[];
   readonly leftOut: readonly string[];
+  /** What was not understood, and may change an answer. */
+  readonly doubts?: readonly ColumnDoubt[];
   /** The unknown columns of a table that has no column of addresses, as a list in words. */
   readonly unread?: string;
   readonly recorded?: Recorded;
@@ -103,11 +116,13 @@ export function assemble(rows: Rows, problems: Problems): Inventory | null {
   };
   const inventory: Inventory = {
     resources,
-    hosts: hosts.map(({ sizes, spot: _, access: _access, flaws: _flaws, ...host }) => {
-      // A host that doesn't say how much CPU it has, unlike others, has more than none.
-      const isKnown = ["cpu", "memory"].every((name) => !had.has(name) || sizes?.has(name));
-      return { ...host, capacity: sizes === null || !isKnown ? null : amounts(sizes) };
-    }),
+    hosts: hosts.map(
+      ({ sizes, spot: _, access: _access, flaws: _flaws, isZoneInferred: _zone, ...host }) => {
+        // A host that doesn't say how much CPU it has, unlike others, has more than none.
+        const isKnown = ["cpu", "memory"].every((name) => !had.has(name) || sizes?.has(name));
+        return { ...host, capacity: sizes === null || !isKnown ? null : amounts(sizes) };
+      },
+    ),
     pods: pods.map(({ budgets, host, isBound, name, rules, sizes, spot }) => {
       const number = host === null ? null : (numbers.get(host) ?? null);
       if (host !== null && number === null) refuseStray(name, host, spot, problems);

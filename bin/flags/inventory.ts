@@ -27,10 +27,18 @@ export function readingOf(file: string, { as, columns }: ReadingFlags): Inventor
   return { file, as, columns, scenario: (text, path) => parseScenario(text, { file: path }) };
 }
 
-function columnNames(text: string): Readonly<Record<string, string>> {
-  const pairs = text.split(",").map((pair) => pair.split("="));
-  if (pairs.some((pair) => pair.length !== 2 || pair.includes(""))) {
-    throw new InvalidArgumentError("expected FIELD=COLUMN, such as cpu=cores.");
+function columnNames(
+  text: string,
+  before: ReadingFlags["columns"] = {},
+): Readonly<Record<string, string>> {
+  const names = new Map(Object.entries(before));
+  for (const pair of text.split(",")) {
+    const [field, name, ...more] = pair.split("=");
+    if (!field || !name || more.length > 0) {
+      throw new InvalidArgumentError("expected FIELD=COLUMN, such as cpu=cores.");
+    }
+    const ignored = field === "ignore" ? names.get(field) : undefined;
+    names.set(field, ignored === undefined ? name : `${ignored},${name}`);
   }
-  return Object.fromEntries(pairs) as Readonly<Record<string, string>>;
+  return Object.fromEntries(names);
 }

@@ -1,7 +1,7 @@
 import { readAnsible } from "../ansible.js";
 import { type Field, isObject } from "../field.js";
 import type { Problems } from "../problems.js";
-import { type Described, describedHosts } from "../records.js";
+import { type Described, describedHosts, plainValues } from "../records.js";
 import type { Rows } from "../rows.js";
 import { type ColumnChoice, findColumns, HOST_COLUMNS } from "../table/index.js";
 import { Groups } from "./groups.js";
@@ -27,7 +27,7 @@ export function readHostDocuments(
   const [[, only] = [], second] = trees;
   if (second === undefined && Array.isArray(only?.value) && only.value.every(isRecord)) {
     const records = only.items().map((item) => described(item, choice));
-    return { hosts: describedHosts(records, choice, problems), pods: [], budgets: [], leftOut: [] };
+    return describedHosts(records, choice, problems, "hosts");
   }
   const groups = new Groups(problems);
   for (const [name, group] of trees) groups.addTree(name, group);
@@ -37,12 +37,20 @@ export function readHostDocuments(
 const isRecord = (value: unknown): boolean => isObject(value) && !("__ansible_unsafe" in value);
 
 function described(record: Field, choice: ColumnChoice): Described {
-  const plain = record.entries().filter(([, { value }]) => typeof value !== "object");
-  const values = new Map(plain.map(([key, field]) => [key, field.text()]));
+  // Only sizes are read from within a map, so that `ssh.host` or `os.version` don't replace the record's own keys.
+  const plain = new Map(
+    plainValues(record).filter(([path, { isMissing }]) => {
+      const [column] = findColumns([path], HOST_COLUMNS).values();
+      return (
+        !isMissing && (column === undefined || column.isInferred || !record.get(path).isMissing)
+      );
+    }),
+  );
+  const values = new Map([...plain].map(([key, field]) => [key, field.text()]));
   const key = findColumns([...values.keys()], HOST_COLUMNS, choice).get("name")?.header ?? "";
   return {
     name: values.get(key) ?? "",
     values,
-    spot: (each) => (values.has(each) ? record.get(each) : record).spot,
+    spot: (each) => (plain.get(each) ?? record).spot,
   };
 }

@@ -45,7 +45,7 @@ export function readCpu(cell: string, headerUnit: string, decimals: Decimals): C
   if (found === null) return { ok: false, expected };
   const unit = found.unit.toLowerCase().replace(/^(?:v?cpus?|v?cores?|threads)$/, "");
   if (unit !== "" && unit !== "m") return { ok: false, expected };
-  const isMilli = unit === "m" || headerUnit === "milli";
+  const isMilli = unit === "m" || /^m(?:illi.*|cpu|cores?)?$/.test(headerUnit);
   return valueOr(readQuantity(found.number, isMilli ? "whole" : "milli"), expected);
 }
 
@@ -57,7 +57,7 @@ export function readMemory(cell: string, headerUnit: string, decimals: Decimals)
   if (found === null) return { ok: false, expected };
   const unit = (found.unit || headerUnit).toLowerCase();
   if (Number(found.number) === 0) return { ok: true, value: 0 };
-  const factor = FACTORS.get(unit.replace(/^(.+)b$/, "$1"));
+  const factor = FACTORS.get(unit.replace(/^(.+)[boб]$/, "$1"));
   // Kubernetes reads a lower-case m as thousandths, and people mean megabytes.
   if (factor === undefined || found.unit === "m") return { ok: false, expected };
   return valueOr(times(found.number, factor), expected);
@@ -70,6 +70,8 @@ const FACTORS: ReadonlyMap<string, string> = new Map([
   ["m", "M"],
   ["g", "G"],
   ["t", "T"],
+  ["м", "M"],
+  ["г", "G"],
   ["ki", "Ki"],
   ["mi", "Mi"],
   ["gi", "Gi"],
@@ -91,6 +93,16 @@ export function readCount(cell: string, decimals: Decimals): Cell<number> {
   if (found === "ambiguous") return { ok: false, expected: AMBIGUOUS };
   if (found === null || found.unit !== "") return { ok: false, expected };
   return valueOr(readQuantity(found.number, "milli"), expected);
+}
+
+/** Reads how many pods a row stands for: `3`, `3x`, `×3`. */
+export function readReplicas(cell: string, decimals: Decimals): Cell<number> {
+  const count = readCount(cell.replace(/^[x×]|[x×]$/i, ""), decimals);
+  if (!count.ok && count.expected === AMBIGUOUS) return count;
+  return valueOr(
+    count.ok && count.value % 1_000 === 0 ? count.value / 1_000 : null,
+    "a whole number",
+  );
 }
 
 const valueOr = (value: number | null, expected: string): Cell<number> =>

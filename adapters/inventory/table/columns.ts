@@ -1,5 +1,5 @@
-import { remembered } from "../../../core/kernel/index.js";
 import { type Problems, quoted, START } from "../problems.js";
+import { amountOf, partsOf } from "./headers.js";
 
 /** What a column can say about a host, with the names that people give it. The first one found counts. */
 export const HOST_COLUMNS = {
@@ -37,9 +37,49 @@ export const POD_COLUMNS = {
   /** The models of GPUs that the pod can use, with `|` between them. */
   models: "gpu_spec",
   host: "host node node_name hostname",
+  replicas: "",
 } as const;
 
-/** The name of the user's column for a field, such as `{ cpu: "cores" }`. */
+export type PodColumn = keyof typeof POD_COLUMNS;
+
+type Names = Readonly<Record<string, string>>;
+
+const AMOUNTS: Names = {
+  cpu: "cpu cpus vcpu vcpus cores cpucores vcores millicores millicpu mcpu kerne cpukerne coeurs cœurs nucleos ядра",
+  memory: "memory mem ram arbeitsspeicher hauptspeicher memoire memoria geheugen память озу",
+  gpu: "gpu gpus",
+  replicas:
+    "replicas replicacount instances instancecount count copies pods podcount quantity qty anzahl instanzen replikate instancias",
+};
+
+/**
+ * Further names, without spaces and accents. They count only if a field has none of its usual names. Words with two meanings are
+ * left to `--columns`: `Speicher` may be a disk, and `Location` a shelf.
+ */
+const INFERRED = new Map<Names, Names>([
+  [
+    HOST_COLUMNS,
+    {
+      ...AMOUNTS,
+      name: "servername machinename instancename vmname rechner rechnername serveur servidor nom nombre nome naam имя",
+      zone: "availabilityzone failuredomain zona datacenter datacentre dc rechenzentrum rz",
+    },
+  ],
+  [
+    POD_COLUMNS,
+    {
+      ...AMOUNTS,
+      name: "service servicename app appname application workload deployment component dienst anwendung servicio nom nombre nome naam имя сервис",
+    },
+  ],
+]);
+
+/** Whether a header has an inferred name of a field. Only the names of amounts may have units and fillers. */
+const isNamed = (header: string, field: string, name: string): boolean =>
+  partsOf(header).words.join("") === name ||
+  (Object.hasOwn(AMOUNTS, field) && amountOf(header).word === name);
+
+/** The name of the user's column for a field, such as `{ cpu: "cores" }`. `ignore` has columns that mean nothing, with commas between them. */
 export type ColumnChoice = Readonly<Record<string, string>>;
 
 /** A column that was found. */
@@ -49,11 +89,25 @@ export interface FoundColumn {
   readonly header: string;
   /** The unit in its name, in lower case, such as `gib` of `Memory (GiB)`; "" if there is none. */
   readonly unit: string;
+  /** Present if neither the user nor a usual name says what it means. */
+  readonly isInferred?: true;
 }
 
 export type Columns<Field extends string> = ReadonlyMap<Field, FoundColumn>;
 
-const UNITS = /^(?:milli|bytes|[kmgt]i?b|cores)$/;
+export const isIgnored = (header: string, { ignore }: ColumnChoice): boolean =>
+  ignore?.split(",").some((name) => partsOf(name).name === partsOf(header).name) === true;
+
+/** Separates the choices for the workload, such as `workload.cpu`, from those for the hosts. Only pods have `replicas`. */
+export function splitChoice(all: ColumnChoice): Record<"hosts" | "pods", ColumnChoice> {
+  const entries = Object.entries(all);
+  const isOfPods = (field: string): boolean => /^workload\.|^replicas$/.test(field);
+  const pods = entries.filter(([field]) => isOfPods(field) || field === "ignore");
+  return {
+    hosts: Object.fromEntries(entries.filter(([field]) => !isOfPods(field))),
+    pods: Object.fromEntries(pods.map(([field, name]) => [field.replace("workload.", ""), name])),
+  };
+}
 
 /** Finds the columns of a header. Letter case, spaces and units in it don't matter. */
 export function findColumns<Field extends string>(
@@ -64,8 +118,9 @@ export function findColumns<Field extends string>(
   const byName = new Map<string, FoundColumn>();
   const withoutUnit = new Map<string, FoundColumn>();
   headers.forEach((header, index) => {
+    if (isIgnored(header, choice)) return;
     const { name, bare, unit } = partsOf(header);
-    const column = { index, header, unit };
+    const column = { index, header, unit: unit || amountOf(header).unit };
     if (!byName.has(name)) byName.set(name, column);
     if (unit !== "") withoutUnit.set(bare, column);
   });
@@ -77,13 +132,23 @@ export function findColumns<Field extends string>(
   const isChosen = (field: Field): boolean => Object.hasOwn(choice, field);
   for (const field of [...fields.filter(isChosen), ...fields.filter((each) => !isChosen(each))]) {
     const chosen = isChosen(field) ? choice[field] : undefined;
-    const names = chosen === undefined ? known[field].split(" ") : [partsOf(chosen).name];
+    const names =
+      chosen === undefined ? (known[field].match(/\S+/g) ?? []) : [partsOf(chosen).name];
     const name = names.find(
       (each) => byName.has(each) && !taken.has(byName.get(each)?.index ?? -1),
     );
     const column = name === undefined ? undefined : byName.get(name);
     if (column === undefined) continue;
     columns.set(field, column);
+    taken.add(column.index);
+  }
+  for (const field of fields.filter((each) => !isChosen(each) && !columns.has(each))) {
+    const free = [...new Set(byName.values())].filter(({ index }) => !taken.has(index));
+    const [column] = (INFERRED.get(known)?.[field]?.split(" ") ?? []).flatMap((name) =>
+      free.filter(({ header }) => isNamed(header, field, name)),
+    );
+    if (column === undefined) continue;
+    columns.set(field, { ...column, isInferred: true });
     taken.add(column.index);
   }
   return columns;
@@ -96,40 +161,28 @@ export function hasName(
   choice: ColumnChoice,
 ): boolean {
   const names = choice.name === undefined ? known.name.split(" ") : [partsOf(choice.name).name];
-  return cells.some((cell) => names.includes(partsOf(cell).name));
+  const inferred = INFERRED.get(known)?.name?.split(" ") ?? [];
+  return cells.some(
+    (cell) =>
+      names.includes(partsOf(cell).name) || inferred.some((name) => isNamed(cell, "name", name)),
+  );
 }
-
-const HEADER_MAX = 200;
-
-/** The words of a header with `_` between them, with the unit and without. Facts of Ansible begin with its name. */
-const partsOf = remembered((header: string): { name: string; bare: string; unit: string } => {
-  const words = header
-    .slice(0, HEADER_MAX)
-    .normalize("NFKC")
-    .toLowerCase()
-    .replace(/^ansible_(?!host$)/, "")
-    .split(/[^\p{L}\p{N}]+/u)
-    .filter((word) => word !== "");
-  const last = words.at(-1) ?? "";
-  const unit = words.length > 1 && UNITS.test(last) ? last : "";
-  return { name: words.join("_"), bare: words.slice(0, -1).join("_"), unit };
-}, 10_000);
 
 /** Checks the names that the user chose, against the fields and against the header. */
 export function checkColumns(
   choice: ColumnChoice,
   headers: readonly string[] | null,
   problems: Problems,
+  known: Names = HOST_COLUMNS,
 ): void {
+  const fields: readonly string[] = known === HOST_COLUMNS ? HOST_FIELDS : Object.keys(known);
   for (const [field, name] of Object.entries(choice)) {
-    if (!HOST_FIELDS.some((each) => each === field)) {
-      const expected = `one of ${HOST_FIELDS.join(", ")}`;
+    if (field === "ignore") continue;
+    if (!fields.includes(field)) {
+      const expected = `one of ${fields.join(", ")}, ignore`;
       const advice = "Write FIELD=COLUMN, such as cpu=cores.";
       problems.refuse(START, "E_FLAG", `the field ${quoted(field)} in --columns`, expected, advice);
-    } else if (
-      headers !== null &&
-      !findColumns(headers, HOST_COLUMNS, choice).has(field as HostColumn)
-    ) {
+    } else if (headers !== null && !findColumns(headers, known, choice).has(field)) {
       const expected = `a column of the file: ${listed(headers)}`;
       const found = `the column ${quoted(name)} in --columns`;
       problems.refuse(START, "E_INVENTORY_MISSING", found, expected, "Correct the name.");

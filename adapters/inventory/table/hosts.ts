@@ -29,7 +29,12 @@ export class RecordReader<Field extends string> {
 
   /** The text of a field; "" if there is no such column. */
   text(record: HostRecord, field: Field): string {
-    return this.#cell(record, field).text;
+    const { text, isRefused } = this.#cell(record, field);
+    return isRefused && this.isInferred(field) ? "" : text;
+  }
+
+  isInferred(field: Field): boolean {
+    return this.#columns.get(field)?.isInferred === true;
   }
 
   /** The same, also if it is a template. */
@@ -73,10 +78,21 @@ export class RecordReader<Field extends string> {
     expected: string,
     advice = "Correct the value, or leave it empty if it is unknown.",
   ): void {
-    const { header = field, index = 0 } = this.#columns.get(field) ?? {};
-    this.flaws.push({ field, header, spot: record.spot(index), found, expected, advice });
+    const { header = field, index = 0, isInferred = false } = this.#columns.get(field) ?? {};
+    this.flaws.push({
+      field,
+      header,
+      spot: record.spot(index),
+      found,
+      expected,
+      advice,
+      isInferred,
+    });
   }
 }
+
+/** The group `etcd`, also in a list of groups. */
+const ETCD_GROUP = /(?:^|[\s,;/+])etcd(?:$|[\s,;/+])/i;
 
 /** Makes the row of a host. `sharesGpus`: pods may use parts of a GPU. */
 export function hostOfRecord(
@@ -98,8 +114,9 @@ export function hostOfRecord(
     group,
     version: reader.text(record, "version") || null,
     zone: reader.text(record, "zone") || null,
+    ...(reader.isInferred("zone") && { isZoneInferred: true }),
     rack: reader.text(record, "rack") || null,
-    isMember: reader.value(record, "member", readFlag) ?? false,
+    isMember: reader.value(record, "member", readFlag) ?? ETCD_GROUP.test(group),
     isOpen: true,
     labels: sharesGpus && model !== "" ? { model } : {},
     taints: [],

@@ -9,13 +9,17 @@ export {
   findColumns,
   HOST_COLUMNS,
   HOST_FIELDS,
+  POD_COLUMNS,
+  splitChoice,
 } from "./columns.js";
-export { hostOfRecord, RecordReader } from "./hosts.js";
+export { type HostRecord, hostOfRecord, RecordReader } from "./hosts.js";
+export { NO_PODS, type PodSheet, type PodTable, podsOf } from "./pods.js";
 export {
   hasMarkdownTable,
   hostHeader,
+  isPodTable,
   isTable,
-  type PodTable,
   readHostTable,
   readPodTable,
 } from "./table.js";
+export { type Sheet, unreadColumns } from "./unread.js";

@@ -1,10 +1,11 @@
-import { type Problems, quoted, START } from "../problems.js";
-import { HOSTS_MAX, type HostRow, PODS_MAX, type PodRow, type Rows } from "../rows.js";
-import { type Decimals, readCount, readCpu, readMemory } from "./cells.js";
+import { type Problems, START } from "../problems.js";
+import { HOSTS_MAX, PODS_MAX, type Rows } from "../rows.js";
+import type { Decimals } from "./cells.js";
 import {
   type ColumnChoice,
   type Columns,
   checkColumns,
+  type FoundColumn,
   findColumns,
   HOST_COLUMNS,
   hasName,
@@ -12,8 +13,12 @@ import {
   POD_COLUMNS,
 } from "./columns.js";
 import { type CsvRow, readCsv, SEPARATORS, type Separator } from "./csv.js";
+import { amountOf } from "./headers.js";
 import { type HostRecord, hostOfRecord, RecordReader } from "./hosts.js";
 import { markdownTable } from "./markdown.js";
+import { NO_PODS, type PodTable, podsOf } from "./pods.js";
+import { withoutSums } from "./sums.js";
+import { unreadColumns } from "./unread.js";
 
 /** The header of a table, which titles and notes may precede. */
 interface Header<Field extends string> {
@@ -43,7 +48,31 @@ function findHeader<Field extends string>(
       }
     }
   }
-  return best;
+  return best && withUnitsRow(best, start);
+}
+
+/** Takes the units from a row below the header, such as `,,cores,GiB`. It has no number, and no name. */
+function withUnitsRow<Field extends string>(
+  header: Header<Field | "name">,
+  text: string,
+): Header<Field | "name"> {
+  const { columns, row, separator } = header;
+  const next = readCsv(text, separator, null, SEARCHED_ROWS + 1).find(
+    ({ line }) => line > row.line,
+  );
+  const name = next?.cells[columns.get("name")?.index ?? 0] ?? "";
+  if (next === undefined || !/^-?$/.test(name) || next.cells.some((cell) => /\d/.test(cell)))
+    return header;
+  const unitOf = ({ index, unit }: FoundColumn): string =>
+    unit || amountOf(next.cells[index] ?? "").unit;
+  const hasUnit = ["cpu", "memory"].some(
+    (field) => next.cells[columns.get(field as Field)?.index ?? -1],
+  );
+  if (!hasUnit && !next.cells.includes("-")) return header;
+  const withUnits = [...columns].map(
+    ([field, column]) => [field, { ...column, unit: unitOf(column) }] as const,
+  );
+  return { separator, row: { ...row, line: next.line }, columns: new Map(withUnits) };
 }
 
 /** The separators that a text can have. One column has none, and is read with the first. */
@@ -122,13 +151,28 @@ export function readHostTable(
     problems.refuse(spot, "E_INVENTORY_FORMAT", "a table of pods", "a table of hosts", advice);
     return nothing;
   }
-  const records = recordsBelow(text, header, HOSTS_MAX, problems);
-  const reader = new RecordReader(header.columns);
+  const { columns } = header;
+  const { records, ...sums } = withoutSums(
+    recordsBelow(text, header, HOSTS_MAX, problems),
+    columns,
+    problems,
+  );
+  const reader = new RecordReader(columns);
   const decimals = decimalsOf(header);
   const hosts = records.map((record) => hostOfRecord(record, reader, decimals, sharesGpus));
-  refuseTotals(hosts, problems);
-  const unread = header.columns.has("address") ? "" : unusedIn(header);
-  return { ...nothing, hosts, leftOut: unusedColumns(header), ...(unread !== "" && { unread }) };
+  const { doubts, leftOut } = unreadColumns(
+    [{ of: "hosts", headers, columns, records }],
+    choice,
+    problems.file,
+  );
+  const unread = columns.has("address") ? "" : unusedIn(header);
+  return {
+    ...nothing,
+    hosts,
+    leftOut: [...leftOut, ...sums.leftOut],
+    doubts: [...doubts, ...sums.doubts],
+    ...(unread !== "" && { unread }),
+  };
 }
 
 function unusedIn({ row, columns }: Header<string>): string {
@@ -136,61 +180,32 @@ function unusedIn({ row, columns }: Header<string>): string {
   return listed(row.cells.filter((_, i) => !used.has(i)));
 }
 
-function unusedColumns(header: Header<string>): string[] {
-  const others = unusedIn(header);
-  return others === "" ? [] : [`columns: ${others}`];
-}
+/** Whether a text has a header with several columns of pods. A title such as `Date: May` looks like YAML. */
+export const isPodTable = (text: string, choice: ColumnChoice): boolean =>
+  (findHeader(tableIn(text, POD_COLUMNS, choice), POD_COLUMNS, choice)?.columns.size ?? 0) > 1;
 
-export interface PodTable {
-  readonly pods: readonly PodRow[];
-  /** Whether pods may use parts of a GPU. */
-  readonly sharesGpus: boolean;
-  readonly leftOut: readonly string[];
-}
-
-/** Reads a table of pods: their sizes, and their hosts if they have any. */
-export function readPodTable(whole: string, problems: Problems): PodTable {
-  const text = tableIn(whole, POD_COLUMNS);
-  const header = findHeader(text, POD_COLUMNS);
+/** Reads a table of pods: their sizes, their numbers, and their hosts if they have any. */
+export function readPodTable(whole: string, choice: ColumnChoice, problems: Problems): PodTable {
+  const text = tableIn(whole, POD_COLUMNS, choice);
+  const header = findHeader(text, POD_COLUMNS, choice);
   if (header === null) {
-    refuseHeader(text, "the pods", "rename a column", problems);
-    return { pods: [], sharesGpus: false, leftOut: [] };
+    refuseHeader(text, "the pods", "name the column with --columns workload.name=COLUMN", problems);
+    return NO_PODS;
   }
-  const reader = new RecordReader(header.columns);
-  const decimals = decimalsOf(header);
-  const pods = recordsBelow(text, header, PODS_MAX, problems).map((record): PodRow => {
-    const gpu = reader.value(record, "gpu", (cell) => readCount(cell, decimals)) ?? 0;
-    const share = reader.value(record, "share", (cell) => readCount(cell, decimals)) ?? 1_000_000;
-    const models = reader
-      .text(record, "models")
-      .split("|")
-      .filter((model) => model !== "");
-    const sizes = new Map([
-      ["cpu", reader.value(record, "cpu", (cell, { unit }) => readCpu(cell, unit, decimals)) ?? 0],
-      [
-        "memory",
-        reader.value(record, "memory", (cell, { unit }) => readMemory(cell, unit, decimals)) ?? 0,
-      ],
-      ["gpu", Math.ceil((gpu * share) / 1_000_000)],
-    ]);
-    const labels = models.length === 0 ? [] : [{ key: "model", values: models }];
-    const name = reader.text(record, "name");
-    if (name === "") reader.refuse(record, "name", "a pod without a name", "a name");
-    return {
-      name,
-      host: reader.text(record, "host") || null,
-      sizes,
-      isBound: false,
-      budgets: [],
-      rules: { labels, tolerates: [], apart: [] },
-      spot: record.spot(0),
-    };
-  });
-  for (const { advice, expected, found, spot } of reader.flaws) {
-    problems.refuse(spot, "E_INVENTORY_VALUE", found, expected, advice);
-  }
-  refuseTotals(pods, problems);
-  return { pods, sharesGpus: header.columns.has("share"), leftOut: unusedColumns(header) };
+  const { columns, row } = header;
+  checkColumns(choice, row.cells, problems, POD_COLUMNS);
+  const { records, doubts, leftOut } = withoutSums(
+    recordsBelow(text, header, PODS_MAX, problems),
+    columns,
+    problems,
+  );
+  const sheet = { of: "pods", headers: row.cells, columns, records } as const;
+  const table = podsOf([sheet], choice, decimalsOf(header), problems);
+  return {
+    ...table,
+    leftOut: [...table.leftOut, ...leftOut],
+    doubts: [...table.doubts, ...doubts],
+  };
 }
 
 /** A comma between cells can't be a decimal mark, except in quotes. */
@@ -230,16 +245,6 @@ function recordsBelow(
 function columnOf(text: string, line: number, index: number, separator: Separator): number {
   const cells = (text.split("\n", line)[line - 1] ?? "").split(separator);
   return cells.slice(0, index).join(separator).length + (index === 0 ? 1 : 2);
-}
-
-const TOTAL = /^(?:(?:grand )?totals?|sum|summe|gesamt|somme|totale|всего|итого|合計|合计):?$/i;
-
-/** Spreadsheets often end with a sum, which is no host or pod. */
-function refuseTotals(rows: readonly (HostRow | PodRow)[], problems: Problems): void {
-  const last = rows.at(-1);
-  if (last === undefined || !TOTAL.test(last.name)) return;
-  const found = `the last row, ${quoted(last.name)}, which looks like a sum`;
-  problems.refuse(last.spot, "E_INVENTORY_VALUE", found, "a name", "Remove the row.");
 }
 
 function refuseHeader(text: string, of: string, instead: string, problems: Problems): void {

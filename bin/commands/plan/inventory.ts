@@ -35,7 +35,7 @@ export function inventoryOptions(command: Command): Command {
       "--namespace <name>",
       "namespace of the manifests in later files that name none (default: the one with their objects)",
     )
-    .option("--workload <file>", "table of the pods, if the inventory has none");
+    .option("--workload <file>", "table or YAML list of the pods, if the inventory has none");
 }
 
 /** What an inventory was read from, for people. */

@@ -21,6 +21,7 @@ const KINDS = new Map([
   ["resourcequota", "resourcequota"],
   ["nodepools", "nodepool"],
   ["virtualmachineinstances", "virtualmachineinstance"],
+  ...["replica", "volume", "setting"].map((kind) => [`${kind}s`, kind] as const),
   ["services", "service"],
   ["limitranges", "limitrange"],
   ["node", "node"],
@@ -84,7 +85,7 @@ const LAYOUTS: readonly Layout[] = [
     // The support bundle of Troubleshoot
     sign: /(?:^|\/)cluster-resources\/nodes\.json$/,
     files: [
-      /(?:^|\/)cluster-resources\/custom-resources\/(plans(?=\.upgrade\.cattle)|nodepools(?=\.karpenter)|machineconfigpools|\w+upgrades(?=\.tuppr))[^/]*(?:\/[^/]+)?(?<!-errors)\.json$/,
+      /(?:^|\/)cluster-resources\/custom-resources\/(plans(?=\.upgrade\.cattle)|nodepools(?=\.karpenter)|machineconfigpools|\w+upgrades(?=\.tuppr)|(?:replicas|volumes|settings)(?=\.longhorn))[^/]*(?:\/[^/]+)?(?<!-errors)\.json$/,
       /(?:^|\/)cluster-resources\/([^/]+)(?:\/[^/]+)?\.json$/,
     ],
     doubts: bundleDoubts,

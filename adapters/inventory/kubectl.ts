@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { isatty } from "node:tty";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { Doubt } from "../../core/operate/capacity/index.js";
-import { AUTOSCALER_STATUS, LIVE_LISTING } from "./kubernetes/index.js";
+import { AUTOSCALER_STATUS, LIVE_LISTING, NODE_DRAIN_POLICY } from "./kubernetes/index.js";
 import type { InventoryFile } from "./read.js";
 
 /** kubectl could not be run, or could not list the nodes. The message is its own. */
@@ -21,10 +21,12 @@ interface Listing {
   readonly name?: string;
   /** Default: all. */
   readonly namespace?: string;
+  /** Listed only if this one has been, because each listing is a process. */
+  readonly followers?: readonly Listing[];
 }
 
 const BUDGETS = "poddisruptionbudgets.policy";
-const PLANS = "plans.upgrade.cattle.io";
+const REPLICAS = "replicas.longhorn.io";
 
 /** Pods and budgets come right after each other, so that they agree as far as possible. */
 const LISTINGS: readonly Listing[] = [
@@ -38,6 +40,20 @@ const LISTINGS: readonly Listing[] = [
   { resource: "validatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
   { resource: "mutatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
   { resource: "virtualmachineinstances.kubevirt.io", about: "evictions", isCustom: true },
+  {
+    resource: REPLICAS,
+    about: "evictions",
+    isCustom: true,
+    followers: [
+      { resource: "volumes.longhorn.io", about: "evictions", isCustom: true },
+      {
+        resource: "settings.longhorn.io",
+        about: "evictions",
+        isCustom: true,
+        name: NODE_DRAIN_POLICY,
+      },
+    ],
+  },
   { resource: "services", about: "placement" },
   { resource: "resourcequotas", about: "placement" },
   { resource: "limitranges", about: "placement" },
@@ -54,21 +70,19 @@ const LISTINGS: readonly Listing[] = [
     about: "policy",
     isCustom: true,
   },
-  { resource: PLANS, about: "policy", isCustom: true },
   { resource: "talosupgrades.tuppr.home-operations.com", about: "policy", isCustom: true },
   { resource: "kubernetesupgrades.tuppr.home-operations.com", about: "policy", isCustom: true },
+  {
+    resource: "plans.upgrade.cattle.io",
+    about: "policy",
+    isCustom: true,
+    followers: [{ resource: "configmaps", about: "policy", name: "default-controller-env" }],
+  },
 ];
 
 /** The command that saves all that drains depend on. */
 export const COLLECT_COMMAND =
   "kubectl get no,po,pdb,pv,pvc,ns,svc,rs,rc,deploy,sts,pc,quota,limits,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
-
-/** The settings of the system-upgrade-controller. */
-const SETTINGS: Listing = {
-  resource: "configmaps",
-  about: "policy",
-  name: "default-controller-env",
-};
 
 /** For each listing. kubectl asks for 500 objects at a time, and each of these requests has the shorter limit. */
 const TIMEOUT_MS = 30 * 60_000;
@@ -93,7 +107,7 @@ export function* listCluster(
       const failure = run(program, wordsOf(listing, flags), output);
       if (failure === null) {
         yield fileOf(listing, partsOf(output));
-        if (listing.resource === PLANS) yield* list(SETTINGS);
+        for (const follower of listing.followers ?? []) yield* list(follower);
       } else yield* doubtsOf(listing, failure);
     } finally {
       closeSync(output);
@@ -165,11 +179,18 @@ export async function listForDrains(
 ): Promise<(InventoryFile | Doubt)[]> {
   const list = (listing: Listing): Promise<(InventoryFile | Doubt)[]> =>
     pagesOf(kubectl, listing).then(
-      (pages) => [fileOf(listing, pages)],
-      ({ message }: Error) => {
-        // One lost request must not hide the budget that holds a cordon, or make a workload look deleted.
+      (pages) => {
+        left.push(...(listing.followers ?? []));
+        return [fileOf(listing, pages)];
+      },
+      (error: Error) => {
+        const { message } = error;
+        // One lost request must not hide the budget or the rebuild that holds a cordon, or make a workload look deleted.
         const isNeeded =
-          only !== undefined || listing.about === "pods" || listing.resource === BUDGETS;
+          only !== undefined ||
+          listing.about === "pods" ||
+          listing.resource === BUDGETS ||
+          (listing.resource === REPLICAS && isOfServer(error) && !/not ?found/i.test(message));
         if (isNeeded && !/forbidden/i.test(message)) throw new KubectlError(message);
         return doubtsOf(listing, message);
       },

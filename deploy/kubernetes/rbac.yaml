@@ -57,6 +57,14 @@ rules:
   - apiGroups: [kubevirt.io]
     resources: [virtualmachineinstances]
     verbs: [list]
+  # Without these, a node may reboot while a volume is rebuilt from it.
+  - apiGroups: [longhorn.io]
+    resources: [replicas, volumes]
+    verbs: [list]
+  - apiGroups: [longhorn.io]
+    resources: [settings]
+    resourceNames: [node-drain-policy]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

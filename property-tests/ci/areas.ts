@@ -54,7 +54,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       viz/plan/ bin/commands/plan/ bin/kubectl bin/program/plan property-tests/plan property-tests/kubernetes
       property-tests/oracles/kubernetes/ property-tests/oracles/forecast/ property-tests/conformance/plan/`,
     steps: "kubernetes",
-    suites: "fcos plan-laws openb kubernetes driver-drain kured",
+    suites: "fcos plan-laws openb kubernetes driver-drain kured longhorn",
   },
   "update service": {
     paths: `adapters/update-service/ adapters/protocols/web/ core/operate/update-server/ core/dashboard/ viz/dashboard/ deploy/

@@ -15,6 +15,7 @@ import { linearizability } from "./linearizability.js";
 import { locksmith } from "./locksmith.js";
 import { logProperties } from "./logs/properties.js";
 import { realLogs } from "./logs/suite.js";
+import { longhorn } from "./longhorn.js";
 import { nebraskaApi } from "./nebraska/admin-api.js";
 import { nebraskaHttp } from "./nebraska/http.js";
 import { nebraska } from "./nebraska/model.js";
@@ -48,6 +49,7 @@ export const SUITES: readonly Suite[] = [
   kubernetes,
   driverDrain,
   kured,
+  longhorn,
   cloudConfig,
   butane,
   butaneBoot,

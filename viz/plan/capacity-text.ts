@@ -20,7 +20,7 @@ import {
 import { amountText, sizeText } from "./amount-text.js";
 import { drainRows, nodesOf, VERDICTS } from "./drain-text.js";
 import { leftOutRows, qualified } from "./input-text.js";
-import { isOutage, lossTitle, workloadLines } from "./loss-text.js";
+import { isOutage, lossTitle, lostVolumesText, workloadLines } from "./loss-text.js";
 import {
   limitRows,
   poolRows,
@@ -195,12 +195,13 @@ const ownDoubts = (fit: Fit | null): string[] =>
 
 /** What a loss does besides moving pods. */
 export function remarksOn(loss: Loss, shown = NAMES_SHOWN): string[] {
-  const { added = [], doubts = [], gone = [], lostQuorum, preempted = [] } = loss;
+  const { added = [], doubts = [], gone = [], lostQuorum, lostVolumes, preempted = [] } = loss;
   const some = (pods: readonly string[]): string => namesText(pods, shown);
   return [
     lostQuorum &&
       `etcd loses its quorum, with ${lostQuorum.left} of ${lostQuorum.members} members left, so no pod is moved`,
     ...workloadLines(loss, shown),
+    lostVolumes && lostVolumesText(lostVolumes, shown),
     added.length > 0 &&
       `needs ${counted(added.length, "new node")} from ${some([...new Set(added)])}`,
     gone.length > 0 && `gone for lack of a controller: ${some(gone)}`,
@@ -371,10 +372,12 @@ function stuckRows(drains: NonNullable<Rolling["drains"]>): Row[] {
   return rows;
 }
 
-function fewestText({ fewest, hosts }: CapacityForecast): string {
+function fewestText({ fewest, hosts, resources }: CapacityForecast): string {
   const { bound, resource } = fewest;
   const text = `${fewest.hosts} of ${counted(hosts.length, "host")} ${plural(fewest.hosts, "is", "are")} enough for the pods`;
-  if (resource === null || bound === fewest.hosts || bound < 2) return text;
+  // The rows below show what limits the pods' requests, but nothing else.
+  const isEvident = bound === fewest.hosts && resources.some(({ name }) => name === resource);
+  if (resource === null || isEvident || bound < 2) return text;
   return `${text}; fewer than ${bound} never are (${printable(resource)})`;
 }
 

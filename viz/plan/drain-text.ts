@@ -136,8 +136,10 @@ export function withoutGaps(forecast: DrainForecast, { gaps = [] }: InputRemarks
 export const gapRows = ({ gaps = [] }: InputRemarks): Row[] =>
   gaps.map((gap) => ["unknown", printable(gap)]);
 
-export const verdictText = ({ apparent, verdict }: NodeDrain): string =>
-  VERDICTS[verdict] + (apparent === verdict ? `, ${AS_SHOWN}` : "");
+export function verdictText({ apparent, verdict, waits }: NodeDrain): string {
+  if (verdict === "drains" && waits !== undefined) return "must wait";
+  return VERDICTS[verdict] + (apparent === verdict ? `, ${AS_SHOWN}` : "");
+}
 
 /** Nodes with the same answer share a block. */
 function merged(drains: readonly NodeDrain[]): NodeDrain[] {
@@ -168,7 +170,7 @@ export const nodesOf = ({ nodes }: NodeDrain): string => namesText(nodes, 10);
 export function worstFirst({ drains }: DrainForecast): NodeDrain[] {
   const order = Object.keys(VERDICTS);
   const rank = (drain: NodeDrain): number =>
-    2 * order.indexOf(drain.verdict) + (drain.homeless.length > 0 ? 0 : 1);
+    2 * order.indexOf(drain.verdict) + (drain.homeless.length > 0 || drain.waits ? 0 : 1);
   return drains.toSorted((a, b) => rank(a) - rank(b));
 }
 
@@ -191,13 +193,16 @@ export function drainTitle(
     return `None of the ${drains.length} nodes can be drained`;
   }
   const homeless = having("drains").filter((drain) => drain.homeless.length > 0);
+  const waiting = having("drains").filter(({ waits }) => waits !== undefined);
+  const free = having("drains").filter(({ waits }) => waits === undefined);
   const doubt = printable(having("unknown")[0]?.doubts[0] ?? "");
   const parts: readonly (readonly [readonly NodeDrain[], before: string, after: string])[] = [
     [having("blocked"), "", " cannot be drained"],
     [having("unknown"), "unknown for ", ` (${doubt})`],
     [having("depends"), "for ", " it depends on the scheduler's choice"],
     [having("needs-flags"), "", " can be drained only with more flags"],
-    [having("drains"), "", " can be drained"],
+    [waiting, "", ` must wait (${printable(waiting[0]?.waits?.[0] ?? "")})`],
+    [free, "", " can be drained"],
     [homeless, "for ", ", some pods then have no place"],
   ];
   const told = parts.filter(([some]) => some.length > 0);
@@ -255,6 +260,7 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
     ...rows("not ready", names(drain.notReady ?? [])),
     ...rows("unknown", (isUnknown ? drain.doubts : held.map(heldText)).map(printable)),
     ...rows("stays", [...refused, ...grouped(blockers, shown)]),
+    ...rows("waits", (drain.waits ?? []).map(printable)),
     ...rows("would help", help),
     ...remedyRows(drain, shown),
     ...rows("no place", drain.homeless.filter(({ pod }) => !named.has(pod)).map(homelessText)),

@@ -18,6 +18,7 @@ const CAUSES: Readonly<Record<NonNullable<WorkloadLoss["cause"]>, string>> = {
   tolerates: "the pod tolerates a dead node",
   terminating: "no replacement until the node is deleted",
   "volume-held": "its volume stays attached to another node",
+  "volume-lost": "its volume has no healthy replica left",
   "not-admitted": "the replacement is refused",
   "no-place": "the replacement has no place",
 };
@@ -45,6 +46,9 @@ export function workloadLines(loss: Loss, shown: number): string[] {
   });
 }
 
+export const lostVolumesText = (volumes: readonly string[], shown: number): string =>
+  `${plural(volumes.length, "the volume", "the volumes")} ${namesText(volumes, shown)} ${plural(volumes.length, "loses its", "lose their")} last replica`;
+
 /** Whether a workload may never get a ready pod again, or etcd stops. */
 export const isOutage = (loss: Loss): boolean =>
   loss.lostQuorum !== undefined ||
@@ -67,6 +71,7 @@ export function lossTitle(domains: readonly DomainLosses[]): string {
   })).filter(({ names }) => names.length > 0);
   const stops = all.filter(({ lostQuorum }) => lostQuorum !== undefined).map(({ name }) => name);
   const gone = new Set(all.flatMap((loss) => loss.gone ?? [])).size;
+  const volumes = [...new Set(all.flatMap((loss) => loss.lostVolumes ?? []))];
   const clauses = [
     stops.length > 0 && `etcd loses its quorum without ${namesText(stops, 1)}`,
     gone === 0 && !all.some(isOutage) && "no workload stays down",
@@ -75,6 +80,7 @@ export function lossTitle(domains: readonly DomainLosses[]): string {
     ),
     isFolded && `${single.length} workloads with one ready pod are down for a time`,
     gone > 0 && `${counted(gone, "pod")} without a controller ${plural(gone, "is", "are")} gone`,
+    volumes.length > 0 && lostVolumesText(volumes, 2),
     stops.length === 0 && known.some(({ members }) => members) && "etcd keeps its quorum",
   ];
   const lost = known.map(({ domain }) => domain).join(" or ");

@@ -5,6 +5,7 @@ import type {
 } from "../../core/operate/capacity/index.js";
 import { aligned, counted, namesText, plural, printable } from "../../core/view/index.js";
 import { amountText } from "./amount-text.js";
+import { lostVolumesText } from "./loss-text.js";
 
 type Row = readonly [label: string, text: string];
 type Resize = NonNullable<CapacityForecast["resize"]>;
@@ -17,10 +18,11 @@ export function resizeClause({ added, removed }: Resize): string {
 }
 
 /** What a change of hosts costs, the worst first. */
-export function resizeHarms({ down, gone, lostQuorum, unplaced }: Resize): string[] {
+export function resizeHarms({ down, gone, lostQuorum, lostVolumes, unplaced }: Resize): string[] {
   return [
     lostQuorum && "no member of etcd is left",
     down.length > 0 && `${namesText(down, 2)} ${plural(down.length, "stays", "stay")} down`,
+    lostVolumes && lostVolumesText(lostVolumes, 2),
     unplaced.length > 0 &&
       `${counted(unplaced.length, "pod")} without a place (${namesText(unplaced, 2)})`,
     gone.length > 0 && `gone for lack of a controller: ${namesText(gone, 2)}`,

@@ -11,4 +11,9 @@ export { describeNodes } from "./hosts.js";
 export { isKubernetes, KubernetesReader, LIVE_LISTING } from "./kubernetes.js";
 export { withTablePods } from "./pods.js";
 export { withScenarioCluster } from "./scenario.js";
-export { AUTOSCALER_STATUS, readSelector, submissionOf } from "./snapshot/index.js";
+export {
+  AUTOSCALER_STATUS,
+  NODE_DRAIN_POLICY,
+  readSelector,
+  submissionOf,
+} from "./snapshot/index.js";

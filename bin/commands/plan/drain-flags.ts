@@ -75,11 +75,7 @@ export function drainOptions(command: Command): Command {
       "end preStop hooks after this time; 0 waits for none",
       seconds,
     )
-    .option(
-      "--released <budgets>",
-      "budgets that an operator lifts, such as longhorn-system/*",
-      list,
-    )
+    .option("--released <budgets>", "budgets that an operator lifts, such as storage/*", list)
     .addOption(
       new Option(
         "--require <limit>",

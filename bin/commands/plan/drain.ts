@@ -164,7 +164,9 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
       ? dataText({ ...forecast, ...input }, flags)
       : fitted(drainText(forecast, input, rehearsalOf(flags)), outputWidth()),
   );
-  const isGood = forecast.pods > 0 && forecast.drains.every(({ verdict }) => verdict === "drains");
+  const isGood =
+    forecast.pods > 0 &&
+    forecast.drains.every(({ verdict, waits }) => verdict === "drains" && waits === undefined);
   if (!isGood || limits?.some(({ holds }) => !holds)) process.exitCode = EXIT.violated;
 }
 

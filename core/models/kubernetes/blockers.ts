@@ -7,8 +7,9 @@ import { type Misfit, misfitsOf } from "./filters.js";
 import { type GateWait, gateWaitOf } from "./gates.js";
 import { podTitle } from "./objects.js";
 import { growthDoubt } from "./pools.js";
+import { lostVolumeOf, type ReplicaHold, replicaHoldOn } from "./replicas.js";
 
-/** A pod without a place, and why it has none. Without `misfits`, `refusal` and `heldVolume` it waits for another pod of its StatefulSet. */
+/** A pod without a place, and why it has none. Without `misfits`, `refusal` and a volume it waits for another pod of its StatefulSet. */
 export interface Homeless extends Partial<GateWait> {
   readonly pod: string;
   readonly isReplacement: boolean;
@@ -17,6 +18,8 @@ export interface Homeless extends Partial<GateWait> {
   readonly refusal?: string;
   /** It has a node, but another one holds this volume for that pod. */
   readonly heldVolume?: { readonly name: string; readonly node: string; readonly pod: string };
+  /** It has a node, but no node serves this volume. */
+  readonly lostVolume?: string;
 }
 
 /** An obstacle to a drain with names, and with its cause. */
@@ -56,6 +59,17 @@ export type Blocker = { readonly pod: string } & (
       readonly cause: "no-place" | "not-admitted" | "volume-held";
       readonly homeless: Homeless;
     })
+  | (BudgetBlock & {
+      /** Longhorn keeps the budget, because the node has replicas of these volumes. */
+      readonly cause: "last-replica" | "any-replica";
+      readonly volumes: readonly string[];
+    })
+  | (BudgetBlock & {
+      /** Longhorn keeps the budget, because the drain leaves this user of the volume on the node. */
+      readonly cause: "volume-attached";
+      readonly volume: string;
+      readonly user: string;
+    })
 );
 
 interface BudgetBlock {
@@ -70,6 +84,9 @@ interface BudgetBlock {
 
 export function homelessOf(cluster: Cluster, id: number): Homeless {
   const { generation, name, spec } = cluster.pod(id);
+  const lostVolume = cluster.pod(id).awaitsDisk ? lostVolumeOf(cluster, cluster.pod(id)) : null;
+  if (lostVolume !== null)
+    return { pod: name, isReplacement: generation > 0, misfits: [], lostVolume };
   const holder = cluster.pod(id).awaitsDisk ? diskHolder(cluster, cluster.pod(id)) : null;
   if (holder !== null) {
     const other = cluster.pod(holder.id);
@@ -93,7 +110,7 @@ export function homelessOf(cluster: Cluster, id: number): Homeless {
 /** Explains obstacles in the cluster's present state, in which nothing changes any more. */
 export function blockersOf(cluster: Cluster, obstacles: readonly Obstacle[]): Blocker[] {
   const budgets = new Map<number, ReturnType<typeof budgetCause>>();
-  return obstacles.map((obstacle): Blocker => {
+  return obstacles.flatMap((obstacle): Blocker | [] => {
     const pod = cluster.pod(obstacle.pod).name;
     if (obstacle.kind === "terminating") return { pod, cause: "node-down" };
     if (obstacle.kind === "no-controller" && cluster.pod(obstacle.pod).spec.onDrain !== undefined)
@@ -105,6 +122,11 @@ export function blockersOf(cluster: Cluster, obstacles: readonly Obstacle[]): Bl
       return { pod, cause: "two-budgets", budgets: names };
     }
     if (refusal.budget === null) return { pod, cause: "operator", reason: refusal.reason };
+    const policy = cluster.initial.budgets[refusal.budget]?.nodeDrainPolicy;
+    const hold = policy && replicaHoldOn(cluster, cluster.pod(obstacle.pod).node as number, policy);
+    // The user of the volume has its own cause, which may be less certain.
+    if (hold?.kind === "attached" && obstacles.some((each) => each.pod === hold.pod)) return [];
+    if (hold) return { pod, ...replicaCause(cluster, refusal.budget, hold) };
     const cause = budgets.get(refusal.budget) ?? budgetCause(cluster, refusal.budget);
     budgets.set(refusal.budget, cause);
     return { pod, ...cause };
@@ -113,11 +135,27 @@ export function blockersOf(cluster: Cluster, obstacles: readonly Obstacle[]): Bl
 
 type WithoutPod<T> = T extends BudgetBlock ? Omit<T, "pod"> : never;
 
-function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
-  const { canCount, desired, healthy } = budgetStatus(cluster, id);
+function blockOf(cluster: Cluster, id: number): BudgetBlock {
+  const { desired, healthy } = budgetStatus(cluster, id);
   const { doubt = null, name = "", operator } = cluster.initial.budgets[id] ?? {};
-  const block = { budget: name, healthy, desired, doubt, ...(operator && { operator }) };
-  if (!canCount) return { cause: "budget-uncounted", ...block };
+  return { budget: name, healthy, desired, doubt, ...(operator && { operator }) };
+}
+
+function replicaCause(cluster: Cluster, id: number, hold: ReplicaHold): WithoutPod<Blocker> {
+  const block = blockOf(cluster, id);
+  if (hold.kind === "attached") {
+    const user = podTitle(cluster.pod(hold.pod));
+    return { ...block, cause: "volume-attached", doubt: null, volume: hold.volume, user };
+  }
+  const race = `Longhorn lifts it only if the last replica of ${hold.volumes[0]} stops before its pod starts again elsewhere`;
+  const doubt = hold.isRace ? race : block.doubt;
+  return { ...block, cause: hold.kind, doubt, volumes: hold.volumes };
+}
+
+function budgetCause(cluster: Cluster, id: number): WithoutPod<Blocker> {
+  const block = blockOf(cluster, id);
+  const { desired, doubt, healthy } = block;
+  if (!budgetStatus(cluster, id).canCount) return { cause: "budget-uncounted", ...block };
   const missing = cluster.unready().filter((each) => {
     const pod = cluster.pod(each);
     // A ReplicaSet has already replaced a terminating pod. A StatefulSet waits for it, on a dead node for ever.

@@ -37,12 +37,12 @@ export function byWorkload(cluster: Cluster, drains: readonly NodeDrain[]): Work
     for (const node of nodes) lists[list].add(node);
   };
   for (const { blockers, held = [], interrupted, nodes, verdict } of drains) {
-    const blame = (name: string, isSure: boolean): void => {
+    const blame = (name: string, isSure: boolean, title?: string): void => {
       const pod = pods.get(name);
       if (pod === undefined) return;
       const own = cluster.nodes[pod.node ?? -1]?.name ?? "";
       add(
-        workloadOf(cluster, pod),
+        title ?? workloadOf(cluster, pod),
         isSure ? "blocks" : "mayBlock",
         nodes.includes(own) ? [own] : nodes,
       );
@@ -50,7 +50,10 @@ export function byWorkload(cluster: Cluster, drains: readonly NodeDrain[]): Work
     for (const each of blockers) {
       // A node that is down is no fault of its workloads.
       if (each.cause === "node-down") continue;
-      blame(each.pod, verdict === "blocked" && !("doubt" in each && each.doubt !== null));
+      const isSure = verdict === "blocked" && !("doubt" in each && each.doubt !== null);
+      if (each.cause === "volume-attached") blame(each.user, isSure);
+      else if (!("volumes" in each)) blame(each.pod, isSure);
+      else for (const name of each.volumes) blame(each.pod, isSure, `Volume ${name}`);
     }
     for (const { pod } of held) blame(pod, false);
     for (const name of interrupted) add(name, "interruptedBy", nodes);

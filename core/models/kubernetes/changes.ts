@@ -42,7 +42,8 @@ export function changesFor(
   const cordoned = snapshot.nodes.flatMap((node, id) =>
     node.isCordoned && node.isReady && !nodes.includes(id) ? id : [],
   );
-  const room = blocker.cause === "no-place" ? cordoned.slice(0, STEPS_MAX) : [];
+  const needsNode = blocker.cause === "no-place" || blocker.cause === "last-replica";
+  const room = needsNode ? cordoned.slice(0, STEPS_MAX) : [];
   return [
     ...room.map((id) => uncordoned(snapshot, id)),
     ...named(blocker.budget).flatMap((budget) => {

@@ -8,6 +8,7 @@ import {
   type Snapshot,
 } from "./objects.js";
 import { PodSet, PodSets } from "./pod-sets.js";
+import { ReplicaIndex } from "./replicas.js";
 import { prepareRules, type Rules } from "./rules.js";
 import { Topology } from "./topology.js";
 import { type Workload, workloadsOf } from "./workloads.js";
@@ -53,6 +54,7 @@ export class Cluster {
   /** Has all unready pods, and others that were. Adding to a list is much faster than keeping a set exact. */
   #unready: number[] = [];
   #nodeVersion = 0;
+  #replicas: ReplicaIndex | undefined;
 
   /** @param more - specs that no pod has yet, and that will be asked about or added */
   constructor(snapshot: Snapshot, more: readonly PodSpec[] = []) {
@@ -94,6 +96,11 @@ export class Cluster {
 
   get pods(): readonly Pod[] {
     return this.#pods;
+  }
+
+  get replicas(): ReplicaIndex {
+    this.#replicas ??= new ReplicaIndex(this);
+    return this.#replicas;
   }
 
   /** Rises whenever a node changes. */

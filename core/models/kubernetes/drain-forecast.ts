@@ -12,6 +12,7 @@ import {
   type HeldPod,
   heldText,
   holdsOf,
+  type Obstacle,
 } from "./drain.js";
 import { gateWaitOf } from "./gates.js";
 import { idleBudgets, interruptedBy, isOrphan, mayReturn } from "./harms.js";
@@ -26,6 +27,7 @@ import {
 } from "./objects.js";
 import { ownerOf } from "./owners.js";
 import { addedNodes, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
+import { rebuildsFrom } from "./replicas.js";
 
 /** The answer of `orrery plan drain`. */
 export interface DrainForecast {
@@ -82,7 +84,15 @@ export function drainForecast(
     const doubts = isBad ? [] : [...drain.doubts, ...held.map(heldText), ...gaps];
     const verdict = doubts.length > 0 ? "unknown" : drain.verdict;
     const hasOnlyGaps = verdict !== drain.verdict && held.length === 0;
-    return { ...drain, verdict, ...(hasOnlyGaps && { apparent: drain.verdict }), doubts, held };
+    const waits = [...new Set(drain.nodes.flatMap((node) => rebuildsFrom(snapshot, node)))];
+    return {
+      ...drain,
+      verdict,
+      ...(hasOnlyGaps && { apparent: drain.verdict }),
+      doubts,
+      held,
+      ...(waits.length > 0 && { waits }),
+    };
   });
   return {
     format: 1,
@@ -264,9 +274,14 @@ function waitsForBudget(
 ): boolean {
   const isOpen = ({ isReady, spec }: Pod): boolean => !isReady || spec.onDrain === "migrates";
   if (pods.some((id) => isOpen(plane.cluster.pod(id)))) return true;
+  // Longhorn's budgets wait for no replacement.
+  const waits = ({ pod }: Obstacle): boolean =>
+    !plane.cluster
+      .rulesOf(plane.cluster.pod(pod).spec)
+      .budgets.some((id) => plane.cluster.initial.budgets[id]?.nodeDrainPolicy);
   return plane.tentatively(() =>
-    nodes.some(
-      (node) => evictWaiting(plane, beginDrain(plane.cluster, node, options), options).length > 0,
+    nodes.some((node) =>
+      evictWaiting(plane, beginDrain(plane.cluster, node, options), options).some(waits),
     ),
   );
 }

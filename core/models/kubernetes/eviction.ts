@@ -3,6 +3,7 @@ import type { Demand } from "./demands.js";
 import { nodesFor } from "./filters.js";
 import { type Pod, replacementSpec } from "./objects.js";
 import { spareFor } from "./pools.js";
+import { replicaHoldOn } from "./replicas.js";
 import { labelOf } from "./selectors.js";
 
 export interface BudgetStatus extends Demand {
@@ -34,12 +35,19 @@ export function refusalOf(cluster: Cluster, id: number): Refusal | null {
   const [budget] = budgets;
   if (budget === undefined) return null;
   if (budgets.length > 1) return { code: 500, budgets };
+  if (isDeletedByLonghorn(cluster, pod, budget)) return null;
   const { allowed, canCount, desired, healthy } = budgetStatus(cluster, budget);
   if (!pod.isReady) {
     if (cluster.initial.budgets[budget]?.alwaysEvictsUnready) return null;
     if (canCount && healthy >= desired && desired > 0) return null;
   }
   return allowed > 0 || isInOpenDomain(cluster, pod, budget) ? null : { code: 429, budget };
+}
+
+function isDeletedByLonghorn(cluster: Cluster, { node }: Pod, budget: number): boolean {
+  const policy = cluster.initial.budgets[budget]?.nodeDrainPolicy;
+  if (policy === undefined || node === null || !cluster.node(node).isCordoned) return false;
+  return replicaHoldOn(cluster, node, policy) === null;
 }
 
 function migrationRefusal(cluster: Cluster, { node, spec }: Pod): string | null {

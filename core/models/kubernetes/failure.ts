@@ -7,6 +7,7 @@ import { belongsToNode, hasPeers } from "./harms.js";
 import { isLive, type Pod } from "./objects.js";
 import { replacingOf } from "./owners.js";
 import { growthDoubt, ZONE } from "./pools.js";
+import { lostVolumeOf } from "./replicas.js";
 import type { Workload } from "./workloads.js";
 
 /** What the failure of some nodes does to a workload, if nobody intervenes. */
@@ -26,6 +27,7 @@ export interface WorkloadLoss {
     | "tolerates"
     | "terminating"
     | "volume-held"
+    | "volume-lost"
     | "not-admitted"
     | "no-place";
 }
@@ -173,6 +175,7 @@ function causeOf(
   missing: readonly Pod[],
   spared: ReadonlySet<number>,
 ): NonNullable<WorkloadLoss["cause"]> {
+  if (missing.some((pod) => lostVolumeOf(cluster, pod) !== null)) return "volume-lost";
   for (const pod of missing) {
     if (pod.node === null) {
       const isRefused = pod.spec.refusal !== undefined || gateWaitOf(cluster, pod) !== null;

@@ -46,6 +46,7 @@ export {
   isLive,
   isModelled,
   type Labels,
+  NODE_DRAIN_POLICIES,
   NODE_NAME,
   type Node,
   type NodePool,
@@ -59,6 +60,9 @@ export {
   pendingPod,
   podTitle,
   type Quantities,
+  type Rebuild,
+  type Replica,
+  type ReplicatedVolume,
   type Requirement,
   replacementSpec,
   type Selector,
@@ -82,6 +86,7 @@ export { ownerKind, ownerOf, replacingOf, waitsForSibling } from "./owners.js";
 export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 export { findPreemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";
+export { isHealthy, isInstanceManager } from "./replicas.js";
 export { withOtherNodes } from "./resize.js";
 export { isUpdated, type RolledPod, type Strategy, updateStep } from "./rolling-update.js";
 export { chooseNode } from "./scheduler.js";

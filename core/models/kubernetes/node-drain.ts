@@ -41,6 +41,8 @@ export interface NodeDrain {
   readonly objections: readonly Blocker[];
   /** What makes it `unknown`, in clauses. */
   readonly doubts: readonly string[];
+  /** Why the cluster cannot spare the nodes yet, even if their drain ends, in clauses. Absent if it can. */
+  readonly waits?: readonly string[];
   /** Replacements that have no place, or cannot attach a volume, while the nodes are away. */
   readonly homeless: readonly Homeless[];
   /** Pods on other nodes that are deleted to make room. */

@@ -12,7 +12,50 @@ export interface Snapshot {
   readonly pools?: readonly NodePool[];
   /** In a live cluster, the replicas of each workload that wants pods and has none, by names such as "Deployment shop/web". Absent if there is none. */
   readonly podless?: Readonly<Record<string, number>>;
+  /** The volumes whose data is on the disks of nodes. Absent if there is none. */
+  readonly volumes?: readonly ReplicatedVolume[];
+  /** Why the loss of a node may take a volume with it that `volumes` lacks, as a clause. */
+  readonly volumeDoubt?: string;
+  /** Those under way when the snapshot was taken. The model never ends one. Absent if there is none. */
+  readonly rebuilds?: readonly Rebuild[];
 }
+
+/** A volume of Longhorn. It works while a node serves one of its healthy replicas. */
+export interface ReplicatedVolume {
+  /** `namespace/name` of its claim, or its own name if it has none. */
+  readonly name: string;
+  readonly replicas: readonly Replica[];
+  /** `ReadWriteMany`: a server of Longhorn attaches it, and not the nodes of its pods. */
+  readonly isShared?: true;
+}
+
+export interface Replica {
+  /** A name, so that it outlasts a change of the list of nodes. */
+  readonly node: string;
+  /** One that is `building` has no data yet. */
+  readonly state: "healthy" | "building" | "failed";
+  readonly isStopped: boolean;
+}
+
+/** A volume that lacks a replica, and is getting it back. */
+export interface Rebuild {
+  readonly volume: string;
+  /** The nodes with a healthy replica. */
+  readonly sources: readonly string[];
+  /** The nodes whose replica is being built, or has failed and will be. */
+  readonly targets: readonly string[];
+}
+
+/** The values of Longhorn's setting `node-drain-policy`. */
+export const NODE_DRAIN_POLICIES = [
+  "block-if-contains-last-replica",
+  "allow-if-replica-is-stopped",
+  "always-allow",
+  "block-for-eviction",
+  "block-for-eviction-if-contains-last-replica",
+] as const;
+
+export type NodeDrainPolicy = (typeof NODE_DRAIN_POLICIES)[number];
 
 /** Nodes of which a platform can make more. */
 export interface NodePool {
@@ -146,6 +189,8 @@ export interface PodSpec {
   readonly exclusiveClaims: readonly string[];
   /** Absent if it has none. */
   readonly disks?: readonly Disk[];
+  /** The numbers of its volumes in `Snapshot.volumes`. Absent if it has none. */
+  readonly replicated?: readonly number[];
   /** A claim that is being deleted, so that the scheduler binds no such pod. */
   readonly deletedClaim?: string;
   readonly ports: readonly HostPort[];
@@ -243,7 +288,7 @@ export interface Pod {
   readonly isGated?: boolean;
   /** It waits for a node in the real cluster, perhaps for one of its `doubts`. Room in the model doesn't show that it will start. */
   readonly isStuck?: true;
-  /** It is bound, but cannot start while another node holds one of its disks. */
+  /** It is bound, but cannot start while another node holds one of its disks, or no node serves one of its volumes. */
   readonly awaitsDisk?: boolean;
   /** When it gets ready, is gone, or is deleted from a node that is down; null if nothing is under way. */
   readonly due: Micros | null;
@@ -284,12 +329,14 @@ export interface Budget {
   readonly expectedPods: number | null;
   /** Why it may allow more than it says, as a clause such as "an operator changes it". */
   readonly doubt: string | null;
-  /** An operator lifts it this long after a drain has asked, as Longhorn does. Only users can say so. */
+  /** An operator lifts it this long after a drain has asked. Only users can say so. */
   readonly releasedAfter?: Micros;
   /** Set if an operator owns it, and would undo a change. `rule` is a clause on what that operator does, if Orrery models it. */
   readonly operator?: { readonly rule: string | null };
   /** The failure domain of each pod, by its name. All pods of one domain may be away, while those of the others are ready. */
   readonly domains?: Readonly<Record<string, string>>;
+  /** It covers an instance manager of Longhorn, which deletes it as this policy says. */
+  readonly nodeDrainPolicy?: NodeDrainPolicy;
 }
 
 /** Whether Orrery knows all that the budget's operator does about a drain. */

@@ -6,6 +6,7 @@ import { quorumCost } from "./members.js";
 import { type MovedWorkload, shortWorkloads, workloadsMovedBy } from "./moved-workloads.js";
 import type { DrainVerdict, NodeDrain } from "./node-drain.js";
 import type { Snapshot } from "./objects.js";
+import { rebuildsFrom } from "./replicas.js";
 import { blockerText, namesText } from "./words.js";
 
 /** The forecast of one drain, short enough for a message. */
@@ -92,7 +93,9 @@ export function outlookBeforeCordon(
   const waits = moved ? [...shortWorkloads(snapshot, moved), ...keptJobs(snapshot, drain)] : [];
   const moves = moved ? workloadsMovedBy(snapshot, node) : [];
   const costs =
-    quorum === null ? [...replicaCosts(snapshot, node, away, nowMs), ...waits] : [quorum];
+    quorum === null
+      ? [...replicaCosts(snapshot, node, away, nowMs), ...rebuildsFrom(snapshot, node), ...waits]
+      : [quorum];
   // A drain that hangs needs a person, so that reason comes first.
   const outlook =
     costs.length === 0 || drain.verdict === "blocked" ? outlookOf(drain) : neededFor(costs);

@@ -4,15 +4,18 @@ import { behaviourOf } from "./drain-forecast.js";
 import { belongsToNode, hasPeers, isOrphan } from "./harms.js";
 import {
   isLive,
+  type Node,
   type NodePool,
   type Pod,
   pendingPod,
   type Quantities,
+  type ReplicatedVolume,
   replacementSpec,
   type Snapshot,
 } from "./objects.js";
 import { ownerOf, replacingOf } from "./owners.js";
-import { copyOf } from "./pools.js";
+import { copyOf, ZONE } from "./pools.js";
+import { isHealthy } from "./replicas.js";
 
 /** A copy of the node `like`, with other amounts of some resources. */
 interface NewNode {
@@ -67,20 +70,23 @@ export function withOtherNodes(
     return { ...pool, nodes: members, room: Object.fromEntries(room) };
   });
   const daemons = added.flatMap((node, i) => daemonsOf(before, node, kept.length + i));
+  const storing = nodes.filter((_, i) => before.replicas.on(origins[i] as number).length > 0);
   const cluster = new Cluster({
     ...snapshot,
     nodes,
     pods: [...pods, ...daemons],
     ...(pools && { pools }),
+    ...(snapshot.volumes && { volumes: rebuilt(snapshot.volumes, nodes, storing) }),
   });
   const plane = new ControlPlane(cluster, behaviourOf(0));
+  plane.stopUsersOfLost(snapshot.volumes?.keys() ?? []);
   plane.listener = (event, id) => {
     if (event === "preempted" && isOrphan(cluster.pod(id))) gone.push(cluster.pod(id).name);
   };
   plane.settle();
   const left = cluster.pods.filter(({ phase }) => phase !== "Gone");
   const moved = left.filter(({ generation }) => generation > 0);
-  const down = moved.flatMap((pod) => {
+  const down = [...moved, ...left.filter(({ awaitsDisk }) => awaitsDisk)].flatMap((pod) => {
     const [was, is] = [before, cluster].map(({ workloads }) => workloads[pod.owner ?? -1]);
     return was?.ready.total && is?.ready.total === 0 && !hasPeers(cluster, pod) ? is.name : [];
   });
@@ -92,6 +98,28 @@ export function withOtherNodes(
     gone,
     down: [...new Set(down)],
   };
+}
+
+/** Longhorn builds each removed replica again if one is left to copy: on a node without one, and rather in another zone. */
+function rebuilt(
+  volumes: readonly ReplicatedVolume[],
+  nodes: readonly Node[],
+  storing: readonly Node[],
+): ReplicatedVolume[] {
+  const present = new Map(nodes.map((node) => [node.name, node]));
+  const open = storing.filter(({ isCordoned, isReady }) => isReady && !isCordoned);
+  return volumes.map((volume) => {
+    const replicas = volume.replicas.filter(({ node }) => present.has(node));
+    const source = replicas.find(isHealthy);
+    if (source === undefined) return volume;
+    for (let left = volume.replicas.length - replicas.length; left > 0; left--) {
+      const zones = replicas.map(({ node }) => present.get(node)?.labels[ZONE]);
+      const free = open.filter(({ name }) => !replicas.some(({ node }) => node === name));
+      const place = free.find(({ labels }) => !zones.includes(labels[ZONE])) ?? free[0];
+      if (place !== undefined) replicas.push({ ...source, node: place.name });
+    }
+    return { ...volume, replicas };
+  });
 }
 
 const total = (nodes: Snapshot["nodes"], some: readonly number[], key: string): number =>

@@ -37,12 +37,15 @@ export function namesText(names: readonly string[], shown = 3): string {
 export function homelessText({
   heldVolume,
   isReplacement,
+  lostVolume,
   misfits,
   pod,
   refusal,
 }: Homeless): string {
   const name = `${isReplacement ? "the replacement of " : ""}${printable(pod)}`;
   if (refusal !== undefined) return `${name} ${printable(refusal)}`;
+  if (lostVolume !== undefined)
+    return `${name} cannot start, because no replica of ${printable(lostVolume)} runs`;
   if (heldVolume !== undefined) {
     const held = `${heldVolume.name}, which ${heldVolume.pod} holds on ${heldVolume.node}`;
     return `${name} cannot attach the volume ${printable(held)}`;
@@ -76,6 +79,14 @@ export function blockerText(blocker: Blocker): string {
       return `the eviction API refuses a pod with several budgets (${namesText(blocker.budgets)})`;
     case "operator":
       return printable(blocker.reason);
+    case "last-replica":
+      return `Longhorn keeps its budget, because no other open node has a healthy replica of ${namesText(blocker.volumes)}`;
+    case "any-replica":
+      return `Longhorn keeps its budget while the node has replicas of ${namesText(blocker.volumes)}`;
+    case "volume-attached":
+      return printable(
+        `Longhorn keeps its budget, because the drain leaves ${blocker.user}, which has ${blocker.volume} attached`,
+      );
     default: {
       const rule = blocker.operator?.rule ? ` (${blocker.operator.rule})` : "";
       return `budget ${printable(blocker.budget)} ${budgetText(blocker)}${rule}`;
@@ -83,7 +94,9 @@ export function blockerText(blocker: Blocker): string {
   }
 }
 
-function budgetText(blocker: Extract<Blocker, { budget: string }>): string {
+type OfLonghorn = { readonly cause: "last-replica" | "any-replica" | "volume-attached" };
+
+function budgetText(blocker: Exclude<Extract<Blocker, { budget: string }>, OfLonghorn>): string {
   const count = `needs ${counted(blocker.desired, "healthy pod")} and has ${blocker.healthy}`;
   switch (blocker.cause) {
     case "budget-uncounted":
@@ -126,6 +139,10 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "too-late": "raise --timeout, or let the budget allow more pods to be away",
   "volume-held": "move all pods of the volume to one node together, or use a ReadWriteMany volume",
   operator: "let the virtual machine migrate, or stop it",
+  "last-replica":
+    "give the volume a healthy replica on another node, or change Longhorn's node-drain-policy",
+  "any-replica": "keep room for these replicas on nodes that have none of the same volume",
+  "volume-attached": "stop that pod before the drain, or give it a ReadWriteMany volume",
   "two-budgets": "change the selectors so that only one budget covers the pod",
   "budget-uncounted": "give the budget a number as minAvailable, which works for any owner",
   "budget-needs-all": "add a replica, or let the budget allow one pod to be away",
@@ -148,6 +165,8 @@ export function blockerHelp(blocker: Blocker): string {
   if (blocker.cause === "not-admitted" && blocker.homeless.webhook !== undefined) {
     return "keep a ready pod of the webhook on another node, and exempt the webhook's own namespace from it";
   }
+  if (blocker.cause === "volume-held" && blocker.homeless.lostVolume !== undefined)
+    return "give the volume a healthy replica on another node";
   if (blocker.cause !== "no-place") return HELP[blocker.cause];
   // Nodes that were never meant for the pod say least about what it lacks.
   const rank = ({ filter }: Misfit): number =>

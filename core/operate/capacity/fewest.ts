@@ -1,3 +1,4 @@
+import { isHealthy, type ReplicatedVolume } from "../../models/kubernetes/index.js";
 import type { Cluster } from "./cluster.js";
 import type { Fewest } from "./forecast.js";
 import type { Kind } from "./kinds.js";
@@ -17,7 +18,10 @@ export function fewestHosts(cluster: Cluster): Fewest {
   if (kubernetes !== null) {
     const { bound, resource } = lowerBound(kubernetes.supplies());
     const renamed = inventory.resources.find(({ alias }) => alias === resource);
-    return { bound, resource: renamed?.name ?? resource, hosts: kubernetes.fewest() };
+    const hosts = kubernetes.fewest();
+    const widest = widestVolume(inventory.kubernetes?.volumes ?? []);
+    if (widest.bound > bound) return { ...widest, hosts: Math.max(hosts, widest.bound) };
+    return { bound, resource: renamed?.name ?? resource, hosts };
   }
   const space = new Space(cluster.inventory);
   cluster.inventory.pods.forEach(({ host, isBound }, pod) => {
@@ -37,6 +41,16 @@ export function fewestHosts(cluster: Cluster): Fewest {
   space.undo(mark);
   const hosts = packed !== null && packed < used ? packed : emptied(space, placer, podsOn, share);
   return { ...lowerBound(suppliesOf(space, podsOn)), hosts };
+}
+
+/** Each replica of a volume needs a host of its own. */
+function widestVolume(volumes: readonly ReplicatedVolume[]): Pick<Fewest, "bound" | "resource"> {
+  let widest: Pick<Fewest, "bound" | "resource"> = { bound: 0, resource: null };
+  for (const { name, replicas } of volumes) {
+    const bound = new Set(replicas.filter(isHealthy).map(({ node }) => node)).size;
+    if (bound > widest.bound) widest = { bound, resource: `the replicas of ${name}` };
+  }
+  return widest;
 }
 
 /** How many hosts are in use if all pods are placed anew; null if some have no place then. */

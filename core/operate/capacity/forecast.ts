@@ -64,6 +64,8 @@ export interface Resize {
   readonly gone: readonly string[];
   /** Why pods may have no place after all. */
   readonly doubts: readonly string[];
+  /** Volumes whose healthy replicas are all on the removed hosts. Absent if there is none. */
+  readonly lostVolumes?: readonly string[];
   /** Present if all members of etcd are removed. */
   readonly lostQuorum?: true;
 }
@@ -203,6 +205,8 @@ export interface Outcome {
   readonly added?: readonly string[];
   /** Pods without a controller, which nothing replaces. */
   readonly gone?: readonly string[];
+  /** Volumes that have no healthy replica elsewhere, whether a pod uses them or not. Absent if there is none. */
+  readonly lostVolumes?: readonly string[];
   /** Pods of lower priority that have to make room. */
   readonly preempted?: readonly string[];
   /** Why pods may have no place after all. */

@@ -14,6 +14,7 @@ import {
   growthDoubt,
   hasPeers,
   isDown,
+  isHealthy,
   isLive,
   isOrphan,
   misfitsOf,
@@ -91,10 +92,16 @@ export class KubernetesPlaces {
       plane.settle();
       const waiting = plane.waiting.filter((id) => id >= first);
       const pools = grown();
+      const lostVolumes = volumesLostWith(cluster, lost);
       return {
+        ...(lostVolumes.length > 0 && { lostVolumes }),
         unplaced: describe(cluster, waiting, nodes.length),
         preempted: [...preempted],
-        doubts: [...pods.flatMap(doubtsAbout), ...growthDoubts(cluster, pools, waiting)],
+        doubts: [
+          ...pods.flatMap(doubtsAbout),
+          ...growthDoubts(cluster, pools, waiting),
+          ...volumeDoubts(cluster.initial),
+        ],
         ...(pools.length > 0 && { added: pools.map(({ title }) => title) }),
         ...(counting && {
           fit: roomFor(cluster, counting, createGenerator(this.#seed, "packing")),
@@ -192,14 +199,21 @@ export class KubernetesPlaces {
     });
   }
 
-  /** Empties the least used nodes one by one, and counts those that remain. Nodes with doubtful pods remain. */
+  /** Empties the least used nodes one by one, and counts those that remain. Nodes with doubtful pods, or a last replica, remain. */
   fewest(): number {
     const cluster = this.#cluster;
     const random = createGenerator(this.#seed, "packing");
     const counts = cluster.nodes.map((_, node) => movable(cluster, node).length);
     const order = [...counts.keys()].sort((a, b) => (counts[a] ?? 0) - (counts[b] ?? 0));
     return this.#plane.tentatively(() => {
+      const gone = new Set<string>();
+      const isLastReplica = (volume: number, node: number): boolean => {
+        const { replicas } = cluster.replicas.volume(volume);
+        const left = replicas.filter((each) => isHealthy(each) && !gone.has(each.node));
+        return left.length > 0 && left.every((each) => each.node === cluster.node(node).name);
+      };
       const needed = order.filter((node) => {
+        if (cluster.replicas.on(node).some((volume) => isLastReplica(volume, node))) return true;
         const [mark, pods] = [cluster.mark, movable(cluster, node)];
         for (const id of pods) {
           const { next } = cluster.pod(id).spec;
@@ -216,7 +230,8 @@ export class KubernetesPlaces {
           cluster.changePod(id, { node: place });
           return place !== null;
         });
-        if (!isEmpty) cluster.undo(mark);
+        if (isEmpty) gone.add(cluster.node(node).name);
+        else cluster.undo(mark);
         return !isEmpty;
       });
       return needed.length;
@@ -240,6 +255,15 @@ function settled(snapshot: Snapshot, asked: readonly PodSpec[]): ControlPlane {
   plane.settle();
   return plane;
 }
+
+/** The volumes that no node serves, among those with a replica on these nodes. */
+function volumesLostWith({ replicas }: Cluster, nodes: readonly number[]): string[] {
+  const volumes = [...new Set(nodes.flatMap((node) => replicas.on(node)))];
+  return volumes.filter((id) => replicas.isLost(id)).map((id) => replicas.volume(id).name);
+}
+
+export const volumeDoubts = ({ volumeDoubt }: Snapshot): string[] =>
+  volumeDoubt === undefined ? [] : [volumeDoubt];
 
 const copiesOf = (cluster: Cluster, nodes: readonly number[]): number[] =>
   cluster.nodes.flatMap(({ copy }, id) => (copy && nodes.includes(copy.of) ? id : []));

@@ -1,10 +1,11 @@
-import { isLive, type Snapshot, withOtherNodes } from "../../models/kubernetes/index.js";
+import { isHealthy, isLive, type Snapshot, withOtherNodes } from "../../models/kubernetes/index.js";
 import { CARD } from "./cards.js";
 import { Cluster } from "./cluster.js";
 import { amountsOf, NO_RULES, nameOf, unitsOf } from "./fit.js";
 import type { CapacityQuestion, Resize } from "./forecast.js";
 import { groupsOf, poolName } from "./groups.js";
 import type { Inventory, InventoryHost, Pod } from "./inventory.js";
+import { volumeDoubts } from "./kubernetes.js";
 
 interface NewHost {
   readonly host: InventoryHost;
@@ -143,6 +144,11 @@ function byScheduler(
     return { name: host.name, like, allocatable: Object.fromEntries(amounts), hasStaticPods };
   });
   const { down, gone, moved, snapshot } = withOtherNodes(kubernetes, kept, nodes);
+  const left = new Set(snapshot.nodes.map(({ name }) => name));
+  const lostVolumes = (kubernetes.volumes ?? []).flatMap(({ name, replicas }) => {
+    const healthy = replicas.filter(isHealthy);
+    return healthy.length > 0 && !healthy.some(({ node }) => left.has(node)) ? name : [];
+  });
   const rows = new Map(before.pods.map((pod) => [pod.name, pod]));
   const pods = snapshot.pods.filter(isLive).map(({ name, node, requests }): Pod => {
     const row = rows.get(name) ?? { name, isBound: true, budgets: [], rules: NO_RULES };
@@ -159,6 +165,10 @@ function byScheduler(
     ),
     down,
     gone,
-    doubts: moved.flatMap(({ name, spec }) => spec.doubts.map((doubt) => `${name}: ${doubt}`)),
+    doubts: [
+      ...moved.flatMap(({ name, spec }) => spec.doubts.map((doubt) => `${name}: ${doubt}`)),
+      ...(kept.length < before.hosts.length ? volumeDoubts(kubernetes) : []),
+    ],
+    ...(lostVolumes.length > 0 && { lostVolumes }),
   };
 }

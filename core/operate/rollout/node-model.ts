@@ -59,7 +59,8 @@ export function answerFromModel(
     const outlook =
       request.forecast &&
       forecast(
-        withReleasedBudgets(cluster.snapshot(), policy.released ?? []),
+        // The model ends no rebuild, so a wait for one would last for ever.
+        withReleasedBudgets({ ...cluster.snapshot(), rebuilds: [] }, policy.released ?? []),
         name,
         request.forecast.away,
         [],

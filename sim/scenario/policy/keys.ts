@@ -470,7 +470,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
       key: "reboot.budgets",
       parts: "name released_after",
       means:
-        "those that an operator lifts during a drain, such as `[{ name: longhorn-system/*, released_after: 2m }]`",
+        "those that an operator lifts during a drain, such as `[{ name: storage/*, released_after: 2m }]`",
       rollout: [NO_CONTEXT],
       predicted: [],
     },

@@ -9,7 +9,12 @@ import {
   type Procedure,
   type WeeklyWindow,
 } from "../../../core/models/drain-controller/index.js";
-import type { Pod, PodSpec, Snapshot } from "../../../core/models/kubernetes/index.js";
+import {
+  NODE_DRAIN_POLICIES,
+  type Pod,
+  type PodSpec,
+  type Snapshot,
+} from "../../../core/models/kubernetes/index.js";
 import {
   count,
   duration,
@@ -54,7 +59,14 @@ export interface KubernetesSpec {
 
 /** It leaves out what only a plan's doubts and estimates need. */
 export function storeCluster(snapshot: Snapshot): StoredCluster {
-  const { pods, pools: _pools, podless: _podless, ...rest } = snapshot;
+  const {
+    pods,
+    pools: _pools,
+    podless: _podless,
+    rebuilds: _rebuilds,
+    volumeDoubt: _doubt,
+    ...rest
+  } = snapshot;
   const numbers = new Map([...new Set(pods.map(({ spec }) => spec))].map((spec, i) => [spec, i]));
   return {
     ...rest,
@@ -145,6 +157,7 @@ const ownSpec = z.strictObject({
   holds: z
     .array(z.strictObject({ on: z.enum(["eviction", "deletion"]), reason: text }))
     .exactOptional(),
+  replicated: z.array(count).exactOptional(),
 });
 
 const podSpec = ownSpec.extend({ next: ownSpec.exactOptional() });
@@ -198,6 +211,19 @@ const budget = z.strictObject({
   releasedAfter: micros.exactOptional(),
   operator: z.strictObject({ rule: text.nullable() }).exactOptional(),
   domains: textMap.exactOptional(),
+  nodeDrainPolicy: z.enum(NODE_DRAIN_POLICIES).exactOptional(),
+});
+
+const volume = z.strictObject({
+  name: text,
+  replicas: z.array(
+    z.strictObject({
+      node: text,
+      state: z.enum(["healthy", "building", "failed"]),
+      isStopped: flag,
+    }),
+  ),
+  isShared: z.literal(true).exactOptional(),
 });
 
 export const clusterJson: z.ZodType<StoredCluster> = z
@@ -208,6 +234,7 @@ export const clusterJson: z.ZodType<StoredCluster> = z
     namespaces: z.array(z.strictObject({ name: text, labels: textMap })),
     specs: z.array(podSpec),
     pods: z.array(pod),
+    volumes: z.array(volume).exactOptional(),
   })
   .refine(
     (all) =>
@@ -218,6 +245,13 @@ export const clusterJson: z.ZodType<StoredCluster> = z
           (each.owner ?? -1) < all.owners.length,
       ),
     "a pod has an unknown spec, node or owner",
+  )
+  .refine(
+    ({ specs, volumes = [] }) =>
+      specs
+        .flatMap(({ next, replicated = [] }) => [...replicated, ...(next?.replicated ?? [])])
+        .every((id) => id < volumes.length),
+    "a spec has an unknown volume",
   );
 
 const afterFailure = z.enum(["retry", "reboot", "release", "fail", "skip"]);

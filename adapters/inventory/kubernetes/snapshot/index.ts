@@ -7,6 +7,7 @@
  */
 
 export type { Change } from "./changes.js";
+export { NODE_DRAIN_POLICY } from "./operators/longhorn.js";
 export { AUTOSCALER_STATUS } from "./pools.js";
 export { SnapshotReader } from "./reader.js";
 export { submissionOf } from "./submission.js";

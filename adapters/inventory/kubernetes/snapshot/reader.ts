@@ -132,7 +132,7 @@ export class SnapshotReader {
     if (kind === "configmap") return this.#pools.addStatus(object);
     const read = this.#readers.get(kind);
     read?.(object, isAlone);
-    return read !== undefined;
+    return read !== undefined || this.#volumes.longhorn.add(kind, object);
   }
 
   /** Replaces a node. A manifest has no status, and changes only what it names. */
@@ -171,7 +171,13 @@ export class SnapshotReader {
     }));
     const drafts = [...this.#pods.values()];
     const operated = operatedBudgets([...this.#budgets.values()], drafts);
-    const budgets = steeredBudgets(operated, drafts, this.#workloads);
+    const claims = new Set(
+      drafts.flatMap(({ spec }) => spec.claims.map((name) => `${spec.namespace}/${name}`)),
+    );
+    const budgets = this.#volumes.longhorn.budgets(
+      steeredBudgets(operated, drafts, this.#workloads),
+      this.#volumes.mayHaveLonghorn(claims),
+    );
     this.#staleBudgets = budgets.filter(({ isStale }) => isStale);
     const specs = this.#specsOf(drafts, budgets);
     const owners = new Map<string, { readonly id: number; readonly owner: Owner }>();
@@ -223,8 +229,9 @@ export class SnapshotReader {
     const pools = this.#pools.finish(nodes, drafts);
     const snapshot: Snapshot = {
       ...(pools.length > 0 && { pools }),
+      ...this.#volumes.replication(claims),
       nodes,
-      pods,
+      pods: this.#volumes.longhorn.withAttachments(pods, nodes, budgets),
       owners: [...owners.values()].map(({ owner }) => owner),
       budgets: budgets.map(({ budget }) => budget),
       namespaces: [...this.#namespaces].map(([name, labels]) => ({ name, labels })),
@@ -466,6 +473,7 @@ export class SnapshotReader {
       doubts,
       ...(draft.preferences !== undefined && { preferences: draft.preferences }),
       ...(volumes.disks !== undefined && { disks: volumes.disks }),
+      ...(volumes.replicated !== undefined && { replicated: volumes.replicated }),
       ...(volumes.deletedClaim !== undefined && { deletedClaim: volumes.deletedClaim }),
       ...(draft.startDelay !== undefined && { startDelay: draft.startDelay }),
       ...(draft.preStop !== undefined && { preStop: draft.preStop }),

@@ -4,10 +4,12 @@ import {
   type NodeTerms,
   type PodSpec,
   type Selector,
+  type Snapshot,
 } from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
 import type { NewClaim } from "./admission/quotas.js";
+import { LONGHORN_DRIVER, Longhorn, REPLICATING_DRIVERS } from "./operators/longhorn.js";
 import type { SpecDraft } from "./pod-spec.js";
 import { namespaceIn, readInteger, readLabels, readNodeTerms, readTexts } from "./values.js";
 
@@ -43,6 +45,8 @@ const POD_NAME = "statefulset.kubernetes.io/pod-name";
 interface Volume {
   readonly nodes: readonly NodeTerms[];
   readonly driver: string;
+  /** Its name for the driver. */
+  readonly handle: string;
   readonly isInTree: boolean;
   /** Its access modes allow only one node. The attach controller doesn't look at those of the claim. */
   readonly isOnce: boolean;
@@ -50,6 +54,7 @@ interface Volume {
 
 /** Claims, their volumes, and how many of them nodes can attach. */
 export class Volumes {
+  readonly longhorn = new Longhorn();
   readonly #claims = new Map<
     string,
     { volume: string; isExclusive: boolean; isDeleted: boolean }
@@ -127,6 +132,7 @@ export class Volumes {
     this.#volumes.set(volume.get("metadata", "name").text(), {
       nodes: [...affinityOf(volume), ...zonesOf(volume)],
       driver,
+      handle: volume.get("spec", "csi", "volumeHandle").text(),
       isInTree: inTree !== undefined,
       isOnce: modes.length > 0 && !modes.some((mode) => mode.endsWith("Many")),
     });
@@ -152,6 +158,35 @@ export class Volumes {
     return Object.fromEntries(all);
   }
 
+  /** The volumes whose replicas are known, and a doubt if one that is in use has unknown ones. @param used - `namespace/name` of claims */
+  replication(used: ReadonlySet<string>): Pick<Snapshot, "rebuilds" | "volumeDoubt" | "volumes"> {
+    const claims = new Map<string, string>();
+    let volumeDoubt: string | undefined;
+    for (const [claim, { volume: name }] of this.#claims) {
+      const volume = this.#volumes.get(name);
+      const lack = REPLICATING_DRIVERS.get(volume?.driver ?? "");
+      if (volume === undefined || lack === undefined) continue;
+      if (this.#numberOf(volume) !== undefined) claims.set(volume.handle, claim);
+      else if (used.has(claim)) volumeDoubt ??= `the volume ${claim}: its replicas ${lack}`;
+    }
+    return { ...this.longhorn.finish(claims), ...(volumeDoubt !== undefined && { volumeDoubt }) };
+  }
+
+  /** Whether one of these claims has a volume of Longhorn, or one that isn't listed. */
+  mayHaveLonghorn(used: ReadonlySet<string>): boolean {
+    return [...used].some((claim) => {
+      const name = this.#claims.get(claim)?.volume;
+      return (
+        name !== "" &&
+        (this.#volumes.get(name ?? "")?.driver ?? LONGHORN_DRIVER) === LONGHORN_DRIVER
+      );
+    });
+  }
+
+  #numberOf({ driver, handle }: Volume): number | undefined {
+    return driver === LONGHORN_DRIVER ? this.longhorn.numberOf(handle) : undefined;
+  }
+
   /** What a pod's claims add to its spec. */
   of({
     claims,
@@ -159,9 +194,10 @@ export class Volumes {
     namespace,
   }: SpecDraft): Pick<
     PodSpec,
-    "volumes" | "exclusiveClaims" | "doubts" | "requests" | "disks" | "deletedClaim"
+    "volumes" | "exclusiveClaims" | "doubts" | "requests" | "disks" | "deletedClaim" | "replicated"
   > {
     const disks = new Map<string, Disk>();
+    const replicated: number[] = [];
     let deletedClaim: string | undefined;
     const volumes: NodeTerms[] = [];
     const exclusiveClaims: string[] = [];
@@ -170,6 +206,10 @@ export class Volumes {
     for (const name of new Set(claims)) {
       const claim = this.#claims.get(`${namespace}/${name}`);
       const volume = this.#volumes.get(claim?.volume ?? "");
+      const number = volume
+        ? this.#numberOf(volume)
+        : this.longhorn.numberOfClaim(`${namespace}/${name}`);
+      if (number !== undefined) replicated.push(number);
       if (claim?.isExclusive) exclusiveClaims.push(name);
       if (claim?.isDeleted) {
         // A StatefulSet makes the claims of its templates again.
@@ -199,6 +239,7 @@ export class Volumes {
       doubts,
       requests,
       ...(disks.size > 0 && { disks: [...disks.values()] }),
+      ...(replicated.length > 0 && { replicated }),
       ...(deletedClaim !== undefined && { deletedClaim }),
     };
   }

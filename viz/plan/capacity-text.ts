@@ -68,7 +68,9 @@ export function capacityRows(forecast: CapacityForecast): readonly Row[] {
   }
   if (unsized.length > 0) rows.push(["left out", `hosts of unknown size: ${names(unsized)}`]);
   rows.push(...leftOutRows(leftOut, NAMES_SHOWN));
-  return rows;
+  // The row of a limit has said these.
+  const said = new Set(forecast.limits?.map(({ why = "" }) => printable(why)));
+  return rows.filter(([label, text]) => label !== "unknown" || !said.has(text));
 }
 
 /** More names than these are only in JSON. */
@@ -124,6 +126,8 @@ function firstAnswer(forecast: CapacityForecast): string {
   if (hosts.length === 0) return answer;
   if (rolling?.isAllDown) return "No node is ready, so a rolling update cannot begin";
   const all = losses.flatMap((each) => each.losses);
+  if (losses.length > 0 && all.length === 0 && fit === null && rolling === null)
+    return `No answer: no host has a ${losses.map(({ domain }) => domain).join(" or ")}`;
   const stop = all.find(({ lostQuorum }) => lostQuorum !== undefined);
   const quorum = stop === undefined ? "" : `etcd loses its quorum without ${printable(stop.name)}`;
   const unknown = (reasons: readonly string[]): string =>

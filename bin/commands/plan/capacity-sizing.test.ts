@@ -74,6 +74,20 @@ test.each([
   expect((await plan(`capacity ${flags}`, files)).code).toBe(0);
 });
 
+test("the loss of a zone that no host has gets no other answer in its place", async () => {
+  const { text } = await plan("capacity --lose zone,rack", { a: list(...nodes(3), ...web) });
+  expect(text).toMatch(/^No answer: no host has a zone or rack\n/);
+});
+
+test("a doubt that makes a limit unknown is printed once", async () => {
+  const a = list(...CLUSTERS.web);
+  const files = { a: { ...a, kind: "PodList", metadata: { continue: "next" } } };
+  const doubt = /^ {2}unknown +(.{30})/m.exec((await plan("capacity --lose host", files)).text);
+  const { text } = await plan("capacity --lose host --require stays-down=0", files);
+  expect(text).toContain(`UNKNOWN: ${doubt?.[1]?.slice(0, 15)}`);
+  expect(text).not.toContain(doubt?.[0]);
+});
+
 test("new nodes take turns in the zones, and run the DaemonSets", async () => {
   const items = list(...CLUSTERS.web, ...pods("log", [1, 2, 3], ownedBy("DaemonSet"), cores(1)));
   const { fit, pools } = await json("--without pool=apps --add 2:cpu=16 --fit cpu=1", items);

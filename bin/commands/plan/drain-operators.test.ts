@@ -105,6 +105,65 @@ test("Rook frees one host at a time, while Ceph is clean", async () => {
   expect(await verdicts(ceph("rook-ceph-mon-pdb"), " --node n1")).toBe("blocked");
 });
 
+/** Daemons of Ceph, each in a Deployment of its own. */
+const daemons = (app: string, on: readonly number[], isTied = true): Item[] =>
+  on.flatMap((node) => {
+    const name = `${app}-${node}`;
+    const metadata = { labels: { app }, ...ownedBy("apps/v1", "ReplicaSet", name) };
+    return pods(name, [node], metadata, isTied ? tiedTo(node) : {});
+  });
+
+test.each([
+  ["rook-ceph-mon", [1, 2, 3], 0],
+  ["rook-ceph-mon", [1, 2], 1],
+  ["rook-ceph-mgr", [1, 2], 0],
+  ["rook-ceph-mgr", [1], 1],
+  ["web", [1, 2, 3], 1],
+])("the loss of a host with %s on %j exits with %i", async (app, on, code) => {
+  const own = budget(
+    app,
+    { minAvailable: on.length - 1 },
+    ownedBy("ceph.rook.io/v1", "CephCluster"),
+  );
+  const a = list(...nodes(3), ...daemons(app, on), own);
+  expect((await plan("capacity --lose host --require stays-down=0", { a })).code).toBe(code);
+});
+
+test.each([
+  [[1, 2], 0],
+  [[1], 1],
+])("managers of Ceph on %j that can move: outages=0 exits with %i", async (on, code) => {
+  const own = budget(
+    "rook-ceph-mgr",
+    { minAvailable: on.length - 1 },
+    ownedBy("ceph.rook.io/v1", "CephCluster"),
+  );
+  const a = list(...nodes(3), ...daemons("rook-ceph-mgr", on, false), own);
+  for (const flags of ["--lose host", "--down 1"])
+    expect((await plan(`capacity ${flags} --require outages=0`, { a })).code).toBe(code);
+});
+
+test("three of five monitors of Ceph must stay", async () => {
+  const own = budget(
+    "rook-ceph-mon",
+    { minAvailable: 3 },
+    ownedBy("ceph.rook.io/v1", "CephCluster"),
+  );
+  const a = list(...nodes(5), ...daemons("rook-ceph-mon", [1, 2, 3, 4, 5]), own);
+  const without = async (hosts: string) =>
+    (await plan(`capacity --without ${hosts} --require stays-down=0`, { a })).code;
+  expect([await without("n1,n2"), await without("n1,n2,n3")]).toEqual([0, 1]);
+});
+
+test("Rook's exporters and crash collectors serve only their node", async () => {
+  const items = ["exporter", "crashcollector"].flatMap((each) =>
+    daemons(`rook-ceph-${each}`, [1, 2, 3]),
+  );
+  expect(await rollout(items)).toMatchObject({ verdict: "done", interrupted: [] });
+  const a = list(...nodes(3), ...items);
+  expect((await plan("capacity --lose host --require stays-down=0", { a })).code).toBe(0);
+});
+
 const OF_MACHINE = ownedBy("kubevirt.io/v1", "VirtualMachineInstance");
 
 const machine = (evictionStrategy: string, status: string): Item => ({

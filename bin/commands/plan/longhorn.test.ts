@@ -245,6 +245,19 @@ describe("capacity", () => {
     expect((await run(`${LOSE} --without n1`, THREE, ...twice)).code).toBe(0);
   });
 
+  const IN_ZONE = { labels: { "topology.kubernetes.io/zone": "a" } };
+  test.each([
+    ["mirror.example.com", {}, "UNKNOWN: the volume shop/photos: only mirror.example.com knows"],
+    ["mirror.example.com", IN_ZONE, "holds"],
+    ["rook-ceph.rbd.csi.ceph.com", {}, "holds"],
+    ["nfs.csi.k8s.io", {}, "holds"],
+  ])("with a volume of %s and %j is %s", async (driver, metadata, result) => {
+    const spec = { csi: { driver, volumeHandle: "photos" } };
+    const own = { kind: "PersistentVolume", metadata: { name: "pvc-photos", ...metadata }, spec };
+    const rest = without(["PersistentVolume", "Replica", "Volume"], [THREE, PHOTOS]);
+    expect((await run(LOSE, rest, own)).text).toContain(`stays-down=0: ${result}`);
+  });
+
   test.each(["driver.longhorn.io", "io.openebs.csi-mayastor"])(
     "is unknown without the replicas of %s",
     async (driver) => {

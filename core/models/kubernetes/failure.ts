@@ -99,7 +99,7 @@ export function watchWorkloads(plane: ControlPlane): ReadonlyMap<Workload, Struc
     };
     all.set(workload, struck);
     struck.pods.push(id);
-    struck.wasDown ||= workload.ready.total === 0;
+    struck.wasDown ||= workload.ready.total === 0 && !hasPeers(cluster, pod);
   };
   return all;
 }

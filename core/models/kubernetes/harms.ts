@@ -1,9 +1,10 @@
 import type { Cluster } from "./cluster.js";
 import type { PodEvent } from "./control-plane.js";
+import { budgetStatus } from "./eviction.js";
 import { Fit } from "./filters.js";
 import { isLive, type Pod } from "./objects.js";
 import { ownerOf, replacingOf } from "./owners.js";
-import { CORDON, covers } from "./selectors.js";
+import { CORDON, covers, labelOf } from "./selectors.js";
 
 /** The workload of a pod as people name it. A pod without a controller is a workload of its own. */
 export const workloadOf = (cluster: Cluster, { name, owner }: Pod): string =>
@@ -24,11 +25,21 @@ export function interruptedBy(cluster: Cluster, event: PodEvent, id: number): st
   return workload?.ready.total === 0 ? workload.name : null;
 }
 
-/** Whether pods of other failure domains do its work, as for an OSD, which has a Deployment of its own. */
+/** Ceph's monitors need a majority, and its managers and metadata servers have standbys. Rook's budgets say how many must run. */
+const CEPH_DAEMON = /^rook-ceph-(?:mon|mgr|mds)$/;
+
+/** Whether other pods do its work, as for the daemons of Ceph, each of which has a Deployment of its own. */
 export const hasPeers = (cluster: Cluster, { spec }: Pod): boolean =>
-  cluster
-    .rulesOf(spec)
-    .budgets.some((id) => cluster.initial.budgets[id]?.domains && cluster.healthy[id]?.total);
+  cluster.rulesOf(spec).budgets.some((id) => {
+    const { domains, operator } = cluster.initial.budgets[id] ?? {};
+    const { canCount, desired, healthy } = budgetStatus(cluster, id);
+    if (healthy === 0) return false;
+    if (domains !== undefined) return true;
+    const app = labelOf(spec.labels, "app") ?? "";
+    // While a monitor's Deployment is missing, the budget counts only the other two, and one of them is no majority.
+    const least = app === "rook-ceph-mon" ? Math.max(2, desired) : desired;
+    return operator !== undefined && CEPH_DAEMON.test(app) && canCount && healthy >= least;
+  });
 
 /** Whether a pod serves only its node, so that no other node gets it. */
 export const belongsToNode = (cluster: Cluster, pod: Pod): boolean =>

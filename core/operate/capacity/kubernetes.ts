@@ -12,7 +12,6 @@ import {
   drainToTheEnd,
   Fit,
   growthDoubt,
-  hasPeers,
   isDown,
   isHealthy,
   isLive,
@@ -129,9 +128,7 @@ export class KubernetesPlaces {
       const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options));
       const waiting = plane.waiting.filter((id) => id >= first);
       const doubts = growthDoubts(cluster, grown(), waiting);
-      const interrupted = [...watched].flatMap(([{ name }, { pods, wasDown }]) =>
-        wasDown && !pods.some((id) => hasPeers(cluster, cluster.pod(id))) ? name : [],
-      );
+      const interrupted = [...watched].flatMap(([{ name }, { wasDown }]) => (wasDown ? name : []));
       const batch: Batch = {
         hosts: nodes.map((node) => cluster.node(node).name),
         unplaced: describe(cluster, waiting, nodes.length),

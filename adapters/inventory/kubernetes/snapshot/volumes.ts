@@ -9,7 +9,8 @@ import {
 import type { Field } from "../../field.js";
 import { readAmounts } from "../amounts.js";
 import type { NewClaim } from "./admission/quotas.js";
-import { LONGHORN_DRIVER, Longhorn, REPLICATING_DRIVERS } from "./operators/longhorn.js";
+import { driverDoubt } from "./operators/drivers.js";
+import { LONGHORN_DRIVER, Longhorn } from "./operators/longhorn.js";
 import type { SpecDraft } from "./pod-spec.js";
 import { namespaceIn, readInteger, readLabels, readNodeTerms, readTexts } from "./values.js";
 
@@ -164,10 +165,10 @@ export class Volumes {
     let volumeDoubt: string | undefined;
     for (const [claim, { volume: name }] of this.#claims) {
       const volume = this.#volumes.get(name);
-      const lack = REPLICATING_DRIVERS.get(volume?.driver ?? "");
-      if (volume === undefined || lack === undefined) continue;
+      const doubt = volume && driverDoubt(volume.driver, volume.nodes.length > 0);
+      if (!doubt) continue;
       if (this.#numberOf(volume) !== undefined) claims.set(volume.handle, claim);
-      else if (used.has(claim)) volumeDoubt ??= `the volume ${claim}: its replicas ${lack}`;
+      else if (used.has(claim)) volumeDoubt ??= `the volume ${claim}: ${doubt}`;
     }
     return { ...this.longhorn.finish(claims), ...(volumeDoubt !== undefined && { volumeDoubt }) };
   }

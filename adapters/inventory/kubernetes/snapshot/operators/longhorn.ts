@@ -19,7 +19,7 @@ export const LONGHORN_DRIVER = "driver.longhorn.io";
 /** The one setting of Longhorn that drains depend on. */
 export const NODE_DRAIN_POLICY = "node-drain-policy";
 
-const ADD_KINDS = "add replicas.longhorn.io,volumes.longhorn.io,settings.longhorn.io";
+export const ADD_KINDS = "add replicas.longhorn.io,volumes.longhorn.io,settings.longhorn.io";
 
 /** What the object `Volume` says. Replicas alone give a volume without these. */
 interface VolumeStatus {
@@ -186,11 +186,3 @@ function readStatus(volume: Field): VolumeStatus {
     attachedTo: status.get("currentNodeID").text(),
   };
 }
-
-/** The drivers that keep a volume's replicas on the cluster's own nodes, with what would show where. */
-export const REPLICATING_DRIVERS: ReadonlyMap<string, string> = new Map([
-  [LONGHORN_DRIVER, `aren't in the inventory (${ADD_KINDS})`],
-  ...["io.openebs.csi-mayastor", "linstor.csi.linbit.com", "pxd.portworx.com"].map(
-    (driver) => [driver, `are known only to ${driver}`] as const,
-  ),
-]);

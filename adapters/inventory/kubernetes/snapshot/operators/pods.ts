@@ -9,6 +9,9 @@ type Traits = Partial<Pick<SpecDraft, "evictionRefusal" | "holds" | "onDrain">>;
 /** Where OpenShift's operators keep a pod without an owner on each node of the control plane (library-go, `staticpod/controller/guard`). */
 const GUARDED = /^openshift-(?:etcd|kube-(?:apiserver|controller-manager|scheduler))$/;
 
+/** Rook keeps a Deployment of each of these for every node that runs Ceph (`pkg/operator/ceph/cluster/nodedaemon`). */
+const OF_CEPH_NODE = /^rook-ceph-(?:crashcollector|exporter)$/;
+
 /** Knows the pods that don't simply stop when they are evicted, and come back elsewhere. */
 export class OperatedPods {
   /** By `namespace/name`. */
@@ -28,9 +31,9 @@ export class OperatedPods {
   /** Null for an ordinary pod. */
   traitsOf({ owner, spec }: DraftedPod): Traits | null {
     const isGuard = owner === null && spec.labels.app === "guard" && GUARDED.test(spec.namespace);
-    if (isGuard || (owner?.group === "longhorn.io" && owner.kind === "InstanceManager")) {
+    const isManager = owner?.group === "longhorn.io" && owner.kind === "InstanceManager";
+    if (isGuard || isManager || OF_CEPH_NODE.test(spec.labels.app ?? ""))
       return { onDrain: "returns" };
-    }
     // The Operator Lifecycle Manager owns the pods of its catalogs, but isn't their controller.
     if (owner === null && spec.labels["olm.catalogSource"]) return { onDrain: "recreated" };
     const isMachine = owner?.group === "kubevirt.io" && owner.kind === "VirtualMachineInstance";

@@ -101,6 +101,14 @@ test.skipIf(reason !== null)(
   },
 );
 
+test.skipIf(reason !== null)("of all timers, only one that may reboot is named", async () => {
+  on("h1", "systemd-run -q --unit weekly-reboot --on-active=7d true");
+  const { hosts } = await jsonOf<Survey>("status", "--hosts", hostList, "--ssh-config", sshConfig);
+  on("h1", "systemctl stop weekly-reboot.timer");
+  const timers = hosts.map(({ status }) => status?.unknownTimers);
+  expect(timers).toEqual([["weekly-reboot.timer"], undefined, undefined]);
+});
+
 test.skipIf(reason !== null)(
   "a crash of the leader and a reboot are as the model says",
   async () => {

@@ -1,7 +1,7 @@
 /** The checks of the checklist that ask whether the hosts and their cluster are ready. */
 
 import { hindrance, isServing, threatToWayBack } from "../../../core/operate/rollout/index.js";
-import type { MemberStatus } from "../../../core/operate/status/index.js";
+import type { HostStatus, MemberStatus } from "../../../core/operate/status/index.js";
 import { armedSlot } from "../../../core/operate/status/index.js";
 import { quorumOf } from "../../../core/rules/policy/index.js";
 import { counted, groupBy } from "../../../core/view/index.js";
@@ -38,7 +38,13 @@ export function hosts({ config, examined, silent, isResuming }: Evidence): Findi
       }),
     ),
   );
-  return [...lacking, ...unanswered, ...inhibited];
+  const undecided = examined.flatMap(({ host, standing, status }): Finding[] => {
+    const isLeft = standing === "left" && config.version === "" && !config.observed?.includes(host);
+    if (!isLeft || status.rebootDoubt === undefined) return [];
+    const text = `left out, because it may or may not need a reboot (${status.rebootDoubt}). If it does, create /run/reboot-required there`;
+    return [{ host, result: unknown, text }];
+  });
+  return [...lacking, ...unanswered, ...undecided, ...inhibited];
 }
 
 export function gates({ examined }: Evidence): Finding[] {
@@ -127,6 +133,15 @@ export function groups({ config, examined }: Evidence): Finding[] {
   });
 }
 
+/** Says why a host may have an agent that Orrery doesn't know. */
+function agentDoubts({ system, unknownTimers = [] }: HostStatus): string[] {
+  const timers = unknownTimers.map(
+    (timer) => `${timer} may update or reboot it; check what that timer starts`,
+  );
+  if (system !== "unknown") return timers;
+  return [...timers, "its update system is unknown, and may have an agent that reboots it"];
+}
+
 export function agents({ config, examined }: Evidence): Finding[] {
   return examined.flatMap((each): Finding[] => {
     const { host, status } = each;
@@ -141,9 +156,13 @@ export function agents({ config, examined }: Evidence): Finding[] {
         },
       ];
     const texts = status.agents.map((agent) => hindrance(agent, config.version)).filter(Boolean);
-    if (texts.length === 0)
+    const doubts = agentDoubts(status).map(
+      (text): Finding => ({ host, result: isDue(each) ? "unknown" : "remark", text }),
+    );
+    if (texts.length + doubts.length === 0)
       return [{ host, result: "ok", text: "none interferes, now or after the next boot" }];
-    return texts.map((text) => ({ host, result: isDue(each) ? "fails" : "remark", text }));
+    const result = isDue(each) ? "fails" : "remark";
+    return [...texts.map((text): Finding => ({ host, result, text })), ...doubts];
   });
 }
 
@@ -154,7 +173,9 @@ export function agentsOnWayBack({ config, examined }: Evidence): Finding[] {
     .flatMap(({ host, status }) => {
       const isUnread = status.unknown?.some((reason) => reason.startsWith("units"));
       const texts = isUnread ? ["they could not be read"] : status.agents.map(threatToWayBack);
-      return texts.filter(Boolean).map((text): Finding => ({ host, result: "remark", text }));
+      return [...texts, ...agentDoubts(status)]
+        .filter(Boolean)
+        .map((text): Finding => ({ host, result: "remark", text }));
     });
 }
 

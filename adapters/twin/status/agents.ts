@@ -1,6 +1,6 @@
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { AgentStatus } from "../../../core/operate/status/index.js";
-import { type Look, withoutSecrets } from "./look.js";
+import { type Look, settingsOf, withoutSecrets } from "./look.js";
 import { isInUse, spanOf, type Unit } from "./units.js";
 
 /** A program that installs updates or reboots, and how to read what it does whenever its unit is active. */
@@ -32,6 +32,13 @@ const AGENTS: readonly Agent[] = [
   timer("systemd-sysupdate.timer", "sysupdate-timer", false, 6 * HOUR),
   timer("systemd-sysupdate-reboot.timer", "sysupdate-reboot", true),
   { unit: "apt-daily-upgrade.timer", name: "unattended-upgrades", read: unattendedUpgrades },
+  { unit: "dnf-automatic.timer", name: "dnf-automatic", read: dnfAutomatic },
+  { unit: "dnf-automatic-install.timer", name: "dnf-automatic-install", read: dnfAutomatic },
+  { unit: "dnf5-automatic.timer", name: "dnf5-automatic", read: dnfAutomatic },
+  { unit: "transactional-update.timer", name: "transactional-update", read: transactionalUpdate },
+  { unit: "rebootmgr.service", name: "rebootmgr", read: rebootmgr },
+  { unit: "nixos-upgrade.timer", name: "nixos-upgrade", read: nixosUpgrade },
+  timer("orrery-reboot.timer", "orrery-reboot", true),
   // Whether it reboots is in a file with its token, which is not read.
   { unit: "rauc-hawkbit-updater.service", name: "hawkbit", read: () => ({ reboots: true }) },
 ];
@@ -49,7 +56,12 @@ fi
 for f in "$R"/usr/lib/zincati/config.d/*.toml "$R"/etc/zincati/config.d/*.toml "$R"/run/zincati/config.d/*.toml; do
   [ -e "$f" ] && echo "\${f#"$R"}=$(sed -n -e '/^ *\\[updates\\]/,/^ *\\[/s/^ *enabled *= *\\([a-z]*\\).*/\\1/p' -e 's/^ *updates\\.enabled *= *\\([a-z]*\\).*/\\1/p' "$f")"
 done 2>/dev/null | part zincati-conf cat
-any "$R"/etc/rpm-ostreed.conf && part rpm-ostreed-conf grep ^AutomaticUpdatePolicy= "$R/etc/rpm-ostreed.conf"`;
+any "$R"/etc/rpm-ostreed.conf && part rpm-ostreed-conf grep ^AutomaticUpdatePolicy= "$R/etc/rpm-ostreed.conf"
+any "$R"/etc/dnf && part dnf-conf grep -hs '^ *reboot *=' "$R"/etc/dnf/automatic.conf "$R"/etc/dnf/dnf5-plugins/automatic.conf
+have transactional-update && part transactional-conf grep -hs ^REBOOT_METHOD= "$R"/usr/etc/transactional-update.conf "$R"/etc/transactional-update.conf "$R"/etc/transactional-update.conf.d/*.conf
+have rebootmgrctl && part rebootmgr rebootmgrctl status
+f=$R/etc/systemd/system/nixos-upgrade.service
+any "$f" && part nixos-upgrade grep -c shutdown "$R$(sed -n 's/^ExecStart=\\([^ ]*\\).*/\\1/p' "$f")"`;
 
 /**
  * Whether the next boot starts a unit. An image pulls its units in by links in /usr, which systemd doesn't call "enabled". A mask
@@ -161,4 +173,29 @@ function unattendedUpgrades(look: Look, unit: Unit): Partial<AgentStatus> | null
   const apt = look.settings("apt");
   if (["", "0"].includes(apt.get("on") ?? "")) return null;
   return timer("", "", apt.get("reboots") === "true", 25 * HOUR).read(look, unit);
+}
+
+/** `reboot` is `never`, `when-changed` or `when-needed` (dnf-automatic(8)). */
+function dnfAutomatic(look: Look, unit: Unit): Partial<AgentStatus> | null {
+  return timer("", "", /= *when-/.test(look.output("dnf-conf"))).read(look, unit);
+}
+
+/** By default it reboots, through rebootmgr if that runs. The three methods below leave the reboot to somebody else. */
+function transactionalUpdate(look: Look, unit: Unit): Partial<AgentStatus> {
+  const method = settingsOf(look.output("transactional-conf")).get("REBOOT_METHOD") ?? "auto";
+  const reboots = !["none", "notify", "kured"].includes(method);
+  return { ...timer("", "", reboots).read(look, unit), installs: true };
+}
+
+/** It reboots only on request. If it cannot be asked, a reboot that is needed counts as requested. */
+function rebootmgr(look: Look): Partial<AgentStatus> | null {
+  const status = look.text("rebootmgr");
+  const reboots = status === "" ? look.has("reboot-required") : !/not requested/i.test(status);
+  return reboots ? { reboots } : null;
+}
+
+/** Only with `allowReboot` does its script call `shutdown`. A script that cannot be read may do so. */
+function nixosUpgrade(look: Look, unit: Unit): Partial<AgentStatus> {
+  const reboots = look.output("nixos-upgrade") !== "0";
+  return { ...timer("", "", reboots).read(look, unit), installs: true };
 }

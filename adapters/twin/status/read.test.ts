@@ -157,6 +157,7 @@ test("a deployment that Zincati has locked is not the next, and an agent that no
     units: { "zincati.service": `${ACTIVE}\nStatusText=polling (last checked Thu 12:00)` },
   });
   expect(slotsOf(status)).toEqual(["new 2 trying", "*>old 1 good"]);
+  expect(status.needsReboot).toBe(true);
   expect(status.agents).toMatchObject([
     {
       state: "polling",
@@ -180,12 +181,13 @@ test.each([
     status: { staged: null, booted: image("b", "1"), rollback: image("a", "0"), ...more },
   });
   const status = statusOf({
-    files: { "run/ostree-booted": "" },
+    files: { "run/ostree-booted": "", "run/reboot-required": "" },
     programs: { bootc, "rpm-ostree": "exit 1" },
     units: { "bootc-fetch-apply-updates.timer": `${ACTIVE}\nLastTriggerUSecMonotonic=1d 250ms` },
   });
   expect(slotsOf(status)).toEqual(slots);
-  expect(status).toMatchObject({ needsReboot: true, agents: [{ reboots: true, askedAgo: HOUR }] });
+  expect(status.needsReboot).toBe(!slots.includes("*>b 1 good"));
+  expect(status.agents).toMatchObject([{ reboots: true, askedAgo: HOUR }]);
 });
 
 test.each([

@@ -1,4 +1,10 @@
-import type { HostReading, HostStatus } from "../../../core/operate/status/index.js";
+import {
+  type AgentStatus,
+  downloadedSlot,
+  type HostReading,
+  type HostStatus,
+  unreadUpdates,
+} from "../../../core/operate/status/index.js";
 import type { RemoteShell } from "../../clients/ssh/index.js";
 import { agentsOf } from "./agents.js";
 import { lockOf, memberOf } from "./etcd.js";
@@ -6,7 +12,8 @@ import { inhibitorsOf } from "./inhibitors.js";
 import { Look, withoutSecrets } from "./look.js";
 import { type ScriptOptions, statusScript } from "./script.js";
 import { traceOf } from "./state-folder.js";
-import { SYSTEMS } from "./systems/index.js";
+import { SYSTEMS, type SystemStatus } from "./systems/index.js";
+import { isOtherTimer, unknownTimersOf } from "./timers.js";
 import { GUARD_UNIT, isInUse, unitStatus, unitsOf } from "./units.js";
 
 export interface ReadOptions extends Omit<ScriptOptions, "knownBoot"> {
@@ -44,7 +51,9 @@ export function parseStatus(name: string, output: string): HostStatus | null {
   if (system === undefined) look.unknown.push("updates: no known update system");
   const [own, chosen] = [unitsOf(look, "units"), unitsOf(look, "chosen")];
   if (look.text("units") === "") look.miss("units", "units");
-  const inUse = [...own].filter(([name, unit]) => name !== GUARD_UNIT && isInUse(unit));
+  const inUse = [...own].filter(
+    ([name, unit]) => name !== GUARD_UNIT && !isOtherTimer(name) && isInUse(unit),
+  );
   const units = [...new Map([...inUse, ...chosen]).values()].map(unitStatus);
   const agents = agentsOf(look, own);
   const lock = lockOf(look);
@@ -55,6 +64,9 @@ export function parseStatus(name: string, output: string): HostStatus | null {
   const inhibitors = inhibitorsOf(look);
   const rollout = traceOf(look);
   const read = system?.read(look, release);
+  const needsReboot = isRebootDue(look, system?.name ?? "unknown", read, agents);
+  const rebootDoubt = needsReboot ? undefined : unreadUpdates(look);
+  const unknownTimers = unknownTimersOf(own);
   const state = look.output("state");
   const shutdown = look.text("shutdown");
   return {
@@ -69,9 +81,10 @@ export function parseStatus(name: string, output: string): HostStatus | null {
     isInstalling: false,
     installError: "",
     ...read,
-    // kured and unattended-upgrades go by this file, whatever the update system is.
-    needsReboot: read?.needsReboot === true || look.has("reboot-required"),
+    needsReboot,
+    ...(rebootDoubt !== undefined && { rebootDoubt }),
     agents,
+    ...(unknownTimers.length > 0 && { unknownTimers }),
     etcd: memberOf(
       look,
       inUse.map(([unit]) => unit),
@@ -91,6 +104,20 @@ export function parseStatus(name: string, output: string): HostStatus | null {
     ...(shutdown !== "" &&
       look.isRoot && { lastShutdown: shutdown.includes("orderly") ? "orderly" : "crash" }),
   };
+}
+
+function isRebootDue(
+  look: Look,
+  system: HostStatus["system"],
+  read: SystemStatus | undefined,
+  agents: readonly AgentStatus[],
+): boolean {
+  if (read?.needsReboot) return true;
+  // bootc writes reboot-required for a download too, but a reboot discards that. Zincati unlocks its download before it reboots.
+  if (downloadedSlot({ system, slots: read?.slots ?? [] }) !== undefined)
+    return agents.some(({ name, reboots }) => name === "zincati" && reboots);
+  // kured and unattended-upgrades go by this file, whatever the update system is.
+  return look.has("reboot-required");
 }
 
 /** RAUC gives no slots while it installs, and during a shutdown the services that are asked have gone. */

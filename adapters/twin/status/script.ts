@@ -6,6 +6,7 @@ import { INHIBITOR_SCRIPT } from "./inhibitors.js";
 import { MARK } from "./look.js";
 import { preamble, TRACE_SCRIPT } from "./state-folder.js";
 import { SYSTEMS } from "./systems/index.js";
+import { TIMER_PATTERNS } from "./timers.js";
 import { GUARD_UNIT, UNIT_PROPERTIES } from "./units.js";
 
 export interface ScriptOptions {
@@ -41,7 +42,7 @@ part uptime cat "$R/proc/uptime"
 any "$R"/run/systemd/container && part container cat "$R/proc/1/stat"
 part machine cat "$R/etc/machine-id"
 cat "$R/usr/lib/os-release" "$R/etc/os-release" 2>/dev/null | part os grep -E '^(ID|VERSION_ID|IMAGE_VERSION|BUILD_ID)='
-any "$R"/run/reboot-required && { cat "$R/run/reboot-required.pkgs" 2>/dev/null | part reboot-required cat; }
+any "$R"/run/reboot-required "$R"/run/reboot-needed && { cat "$R/run/reboot-required.pkgs" 2>/dev/null | part reboot-required cat; }
 part failed systemctl list-units --state=failed --plain --no-legend --full`;
 
 /**
@@ -50,7 +51,7 @@ part failed systemctl list-units --state=failed --plain --no-legend --full`;
  */
 export function statusScript(options: ScriptOptions = {}): string {
   const { units = [], sudo = true, knownBoot = "", root = "", stateDir } = options;
-  const names = [...ETCD_UNITS, ...EMBEDDING_UNITS, ...AGENT_UNITS, GUARD_UNIT]
+  const names = [...ETCD_UNITS, ...EMBEDDING_UNITS, ...AGENT_UNITS, ...TIMER_PATTERNS, GUARD_UNIT]
     .map(shellWord)
     .join(" ");
   const show = `systemctl show -p ${UNIT_PROPERTIES} --`;

@@ -91,5 +91,6 @@ export function withCommands(
     return { name, version: name, isBooted: name === version, isNext: name === next, state };
   });
   const needsReboot = status.needsReboot || next !== version;
-  return { ...status, system: "commands", version, slots, needsReboot, installError: "", unknown };
+  const { rebootDoubt: _, ...known } = status;
+  return { ...known, system: "commands", version, slots, needsReboot, installError: "", unknown };
 }

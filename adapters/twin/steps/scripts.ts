@@ -107,7 +107,8 @@ function commandOf(
   if (step.kind === "reboot") {
     // A way back has already waited for inhibitor locks. From systemd 257 on, they bind root too.
     const insist = after?.failure == null ? "" : ` || { ${IS_INHIBITED} && systemctl reboot -i; }`;
-    return `systemctl reboot${insist} || [ "$(systemctl is-system-running)" = stopping ]`;
+    // Once bootc has prepared a soft reboot, systemctl would choose that, which keeps the boot ID and skips the boot loader.
+    return `export SYSTEMCTL_SKIP_AUTO_SOFT_REBOOT=1; systemctl reboot${insist} || [ "$(systemctl is-system-running)" = stopping ]`;
   }
   if (backend === undefined) return `echo it has no slots any more >&2; false`;
   if (step.kind === "install") return backend.install(step.version, step.slot, status, image);

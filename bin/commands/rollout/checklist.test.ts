@@ -249,3 +249,25 @@ test("--back names an agent that would undo it, and goes on", () => {
   expect(checklist.lines[0]?.text).toContain("bootc-timer may bring the release back");
   expect(isInTheWay(checklist)).toBe(false);
 });
+
+test.each([
+  [
+    "todo",
+    { unknownTimers: ["my-reboot.timer"] },
+    "agents",
+    "my-reboot.timer may update or reboot",
+  ],
+  ["todo", { system: "unknown" }, "agents", "its update system is unknown"],
+  ["left", { rebootDoubt: "slots: needs root" }, "hosts", "may or may not need a reboot"],
+] as const)(
+  "a host that is %s with %j makes the line %s unknown",
+  (standing, more, check, text) => {
+    const [usual, host] = [evidenceOf(), hostOf("h0", "")];
+    const examined = [{ ...host, standing, installs: false, status: { ...host.status, ...more } }];
+    const config = { ...usual.config, version: "" };
+    const { lines } = checklistOf({ ...usual, config, image: null, examined }, []);
+    expect(lines.filter((line) => line.check === check)).toMatchObject([
+      { result: "unknown", accept: "unknown", text: expect.stringContaining(text) },
+    ]);
+  },
+);

@@ -82,8 +82,16 @@ export function printSteps(
     ({ standing }) => standing !== "done" && standing !== "left",
   ).length;
   const need = back ? `to go back from ${version}` : version || "a reboot";
+  const undecided = steps.hosts.filter(
+    ({ host, standing }) =>
+      standing === "left" &&
+      !observed.includes(host) &&
+      byName.get(host)?.reading.status?.rebootDoubt !== undefined,
+  ).length;
+  const doubt =
+    version === "" && !back && undecided > 0 ? ` For ${undecided}, that is unknown.` : "";
   console.log(
-    `${open} of ${counted(looks.length - observed.length, "host")} still ${plural(open, "needs", "need")} ${need}.\n`,
+    `${open} of ${counted(looks.length - observed.length, "host")} still ${plural(open, "needs", "need")} ${need}.${doubt}\n`,
   );
   const rows = steps.hosts.map(({ host, steps: text }) => {
     const { status = null } = byName.get(host)?.reading ?? {};

@@ -12,6 +12,15 @@ const SWITCHES: Readonly<Record<string, string>> = {
   "rpm-ostree-timer": mask("rpm-ostreed-automatic.timer"),
   "sysupdate-reboot": mask("systemd-sysupdate-reboot.timer"),
   "unattended-upgrades": mask("apt-daily-upgrade.timer"),
+  "dnf-automatic": mask("dnf-automatic.timer"),
+  "dnf-automatic-install": mask("dnf-automatic-install.timer"),
+  "dnf5-automatic": mask("dnf5-automatic.timer"),
+  "transactional-update": mask("transactional-update.timer"),
+  rebootmgr: mask("rebootmgr.service"),
+  // The units of NixOS are read-only.
+  "nixos-upgrade": "system.autoUpgrade.enable = false",
+  // Its file is in /etc, where a mask would have to go.
+  "orrery-reboot": "systemctl disable --now orrery-reboot.timer",
   hawkbit: mask("rauc-hawkbit-updater.service"),
   kured: `kubectl -n kube-system patch daemonset kured -p '{"spec":{"template":{"spec":{"nodeSelector":{"kured":"off"}}}}}'`,
   fluo: "kubectl annotate node NODE flatcar-linux-update.v1.flatcar-linux.net/reboot-paused=true",

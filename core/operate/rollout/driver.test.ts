@@ -186,6 +186,20 @@ test("without a release, only hosts that need it are rebooted", () => {
   expect(world.writes.filter((write) => write.startsWith("h3"))).toEqual([]);
 });
 
+test("a host whose need of a reboot is unknown is left out, and the rollout is not done", () => {
+  const world = new FakeHosts(3);
+  for (const host of world.hosts)
+    host.overrides = { system: "unknown", slots: [], needsReboot: true };
+  world.host("h3").overrides = { system: "unknown", slots: [], rebootDoubt: "updates: none known" };
+  expect(world.start({}, { version: "" }).finish()).toMatchObject({
+    outcome: "stopped",
+    cause: "unsupported",
+    host: "h3",
+    detail: "it is unknown whether it needs a reboot (updates: none known)",
+  });
+  expect(rebooted(world)).toBe("h2 h1");
+});
+
 test("it refuses a host that has an agent, or that differs from the rehearsal", () => {
   const world = new FakeHosts(3);
   const host = world.host("h3");

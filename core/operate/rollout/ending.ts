@@ -79,7 +79,6 @@ export function unfinished(context: Context): Ending | null {
     return host === undefined ? null : { outcome: "stopped", cause: "unreachable", host, detail };
   }
   const about = { host: left.name, detail: leftBecause(state, left) };
-  return state.config.back
-    ? { outcome: "halted", cause: "no-kept-slot", ...about }
-    : { outcome: "stopped", cause: "newer", ...about };
+  if (state.config.back) return { outcome: "halted", cause: "no-kept-slot", ...about };
+  return { outcome: "stopped", cause: left.isAhead ? "newer" : "unsupported", ...about };
 }

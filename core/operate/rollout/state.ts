@@ -142,7 +142,7 @@ function hasFallenBack(status: HostStatus, { version, from }: Note): boolean {
   return version !== "" && status.version !== version && bootedSlot(status)?.name === from;
 }
 
-/** `left`: the host is only looked at, keeps a newer release, or has no slot to go back to. */
+/** `left`: the host is only looked at, keeps a newer release, may or may not need a reboot, or has no slot to go back to. */
 export type HostProgress = "unknown" | "todo" | "updating" | "done" | "failed" | "left";
 
 export function standingOf(state: DriverState, host: Tracked): HostProgress {
@@ -161,13 +161,16 @@ export function standingOf(state: DriverState, host: Tracked): HostProgress {
   if (host.isAhead && !allowsDowngrade) return "left";
   if (note?.phase === "failed" && note.version === version) return "todo";
   if (version !== "") return status.version === version ? "done" : "todo";
-  return status.needsReboot && note?.driver !== driver ? "todo" : "done";
+  if (note?.driver === driver) return "done";
+  if (status.needsReboot) return "todo";
+  return status.rebootDoubt === undefined ? "done" : "left";
 }
 
 /** Why a host that may be changed is left as it is. */
 export function leftBecause({ config }: DriverState, { status }: Tracked): string {
-  return config.back
-    ? `it has kept no good slot from before ${config.version}`
+  if (config.back) return `it has kept no good slot from before ${config.version}`;
+  return config.version === "" && status?.rebootDoubt !== undefined
+    ? `it is unknown whether it needs a reboot (${status.rebootDoubt})`
     : `it runs ${status?.version}, which is newer than ${config.version}`;
 }
 

@@ -18,6 +18,7 @@ export {
   type AgentStatus,
   armedSlot,
   bootedSlot,
+  downloadedSlot,
   fallbackSlot,
   type HostReading,
   type HostStatus,
@@ -32,6 +33,7 @@ export {
   UNREAD,
   type UnitStatus,
   type UpdateSystem,
+  unreadUpdates,
 } from "./status.js";
 export {
   type HostState,

@@ -155,7 +155,11 @@ export interface HostStatus {
   /** Why the last installation failed; "" if it didn't. */
   readonly installError: string;
   readonly needsReboot: boolean;
+  /** Why the host may need a reboot although `needsReboot` is false. Absent if that is known. */
+  readonly rebootDoubt?: string;
   readonly agents: readonly AgentStatus[];
+  /** Timers that are no known agent, but may update or reboot the host, going by their names. Absent if there is none. */
+  readonly unknownTimers?: readonly string[];
   /** Null if the host has no member. */
   readonly etcd: MemberStatus | null;
   readonly failedUnits: readonly string[];
@@ -191,6 +195,15 @@ type WithSlots = Pick<HostStatus, "slots">;
 export const bootedSlot = ({ slots }: WithSlots): SlotStatus | undefined =>
   slots.find(({ isBooted }) => isBooted);
 
+/** A deployment of ostree that is staged but locked, so that a plain reboot discards it. */
+export function downloadedSlot({
+  system,
+  slots,
+}: Pick<HostStatus, "system" | "slots">): SlotStatus | undefined {
+  if (system !== "bootc" && system !== "rpm-ostree") return undefined;
+  return slots.find(({ state, isBooted, isNext }) => state === "trying" && !isBooted && !isNext);
+}
+
 /** The old slot, if it is next only because the running boot has used its last attempt. Marking that boot good ends this. */
 export function fallbackSlot(status: WithSlots): SlotStatus | undefined {
   if (bootedSlot(status)?.state !== "trying") return undefined;
@@ -224,3 +237,7 @@ const timeless = (status: HostStatus): string =>
 
 /** An item of `HostStatus.unknown`. */
 export const UNREAD = wording("{what}: {reason}");
+
+/** The item of `unknown` that leaves open whether an update waits. */
+export const unreadUpdates = ({ unknown = [] }: Pick<HostStatus, "unknown">): string | undefined =>
+  unknown.find((text) => ["slots", "updates"].includes(UNREAD.read(text)?.what ?? ""));

@@ -6,11 +6,12 @@ import { nodeWarnings, type SurveyedNode } from "./node.js";
 import { updateVerdict } from "./rollout-trace.js";
 import {
   armedSlot,
+  downloadedSlot,
   type HostReading,
   type HostStatus,
   isAnswering,
   type LockStatus,
-  UNREAD,
+  unreadUpdates,
 } from "./status.js";
 import { failedVersion, hostWarnings, type Warning } from "./warnings.js";
 
@@ -121,7 +122,7 @@ function stateOf(
   newest: string,
   locks: readonly LockStatus[],
 ): readonly [HostState, string] {
-  const { needsReboot, installError, unknown = [] } = status;
+  const { needsReboot, installError } = status;
   if (status.phase === "stopping") return ["stopping", "it is shutting down"];
   if (status.isInstalling) return ["installing", "it is writing an update"];
   const update = updateVerdict(status);
@@ -135,10 +136,13 @@ function stateOf(
     return ["interrupted", `${failed} was installed and withdrawn, and has never been booted`];
   }
   if (failed !== null) return ["failed", `it went back from ${failed}`];
-  const unread = unknown.find((text) =>
-    ["slots", "updates"].includes(UNREAD.read(text)?.what ?? ""),
-  );
+  const unread = unreadUpdates(status);
   if (unread !== undefined) return ["unknown", unread];
+  const download = downloadedSlot(status);
+  if (download !== undefined) {
+    const release = download.version ?? download.name;
+    return ["idle", `${release} is only downloaded, and a reboot would discard it`];
+  }
   if (status.system === "packages" || !isNewer(newest, status.version)) {
     return ["idle", ""];
   }
@@ -146,7 +150,14 @@ function stateOf(
 }
 
 /** Agents that install nothing. */
-const REBOOTERS: readonly string[] = ["locksmithd", "kured", "fluo", "sysupdate-reboot"];
+const REBOOTERS: readonly string[] = [
+  "locksmithd",
+  "kured",
+  "fluo",
+  "sysupdate-reboot",
+  "rebootmgr",
+  "orrery-reboot",
+];
 
 function updateWait({ agents }: HostStatus): Wait {
   const updater = agents.find(({ name }) => !REBOOTERS.includes(name));
@@ -167,7 +178,11 @@ function rebootWait(status: HostStatus, locks: readonly LockStatus[]): Wait {
   const agent =
     status.agents.find(({ reboots }) => reboots) ??
     status.agents.find(({ name }) => REBOOTERS.includes(name) || name === "zincati");
-  if (agent === undefined) return { rule: "no-rebooter" };
+  if (agent === undefined) {
+    const [timer] = status.unknownTimers ?? [];
+    if (timer === undefined) return { rule: "no-rebooter" };
+    return { rule: "agent-state", agent: timer, state: "Orrery does not know what it does" };
+  }
   if (!agent.reboots)
     return { rule: "agent-state", agent: agent.name, state: agent.trouble ?? agent.state };
   const lock = locks.find((one) =>

@@ -8,3 +8,4 @@ import { sysupdate } from "./sysupdate.js";
 
 /** The first one whose test holds is that of the host. */
 export const SYSTEMS: readonly System[] = [rauc, flatcar, rpmOstree, bootc, sysupdate, packages];
+export type { SystemStatus } from "./system.js";

@@ -83,6 +83,6 @@ function referenceOf(image: Fields): string {
 function withSlots(look: Look, part: string, slots: readonly SlotStatus[]): SystemStatus {
   const booted = slots.find(({ isBooted }) => isBooted);
   if (booted === undefined) return withoutSlots(look, part);
-  const needsReboot = !booted.isNext || slots.some(({ state }) => state === "trying");
+  const needsReboot = !booted.isNext;
   return { slots, needsReboot, ...(booted.version !== null && { version: booted.version }) };
 }

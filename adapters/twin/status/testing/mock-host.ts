@@ -12,6 +12,8 @@ let toolPaths: readonly string[] | undefined;
 export interface MockHost {
   /** Contents by path. */
   readonly files?: Readonly<Record<string, string>>;
+  /** Targets of symbolic links by path, both below the root. */
+  readonly links?: Readonly<Record<string, string>>;
   /** Scripts of `sh` by the name of their program. */
   readonly programs?: Readonly<Record<string, string>>;
   /** Properties of units, by their names. */
@@ -26,7 +28,7 @@ export const prints = (value: unknown): string =>
 export const NOW = 1_900_000_000;
 
 /** Runs the real script in a folder that stands for a host, and returns its output. */
-export function lookAt({ files = {}, programs = {}, units = {} }: MockHost): string {
+export function lookAt({ files = {}, links = {}, programs = {}, units = {} }: MockHost): string {
   const root = mkdtempSync(join(tmpdir(), "orrery-host-"));
   const put = (path: string, text: string): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -48,6 +50,10 @@ export function lookAt({ files = {}, programs = {}, units = {} }: MockHost): str
   };
   try {
     for (const [path, text] of Object.entries({ ...usual, ...files })) put(path, text);
+    for (const [path, target] of Object.entries(links)) {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      symlinkSync(join(root, target), join(root, path));
+    }
     for (const [name, script] of Object.entries(all)) put(`bin/${name}`, `#!/bin/sh\n${script}\n`);
     const find = `for t in ${TOOLS.join(" ")}; do for d in /usr/bin /bin; do [ -x $d/$t ] && echo $d/$t && break; done; done; true`;
     toolPaths ??= execFileSync("sh", ["-c", find], { encoding: "utf8" }).trim().split("\n");

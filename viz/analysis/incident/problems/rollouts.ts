@@ -113,6 +113,7 @@ const ENDINGS: readonly (readonly [
   ["failed-late", /^/, "bad-release", "HOST was done, and then not healthy any more: DETAIL"],
   ["hook", /^/, "rollout-blocked", "for HOST, DETAIL"],
   ["newer", /^/, "rollout-policy", "HOST was left out, because DETAIL"],
+  ["unsupported", /^it is unknown whether/, "rollout-policy", "HOST was left out, because DETAIL"],
   ["unreachable", /^/, "rollout-policy", "HOST did not answer at the start, and was left out"],
   ["no-kept-slot", /^/, "rollout-blocked", "HOST could not go back, because DETAIL"],
   ["taken-back", /^/, "rollout-interrupted", "on HOST, DETAIL"],

@@ -1,0 +1,93 @@
+import { expect, test } from "vitest";
+import { survey } from "../../../core/operate/status/index.js";
+import { parseStatus } from "./read.js";
+import { lookAt, type MockHost } from "./testing/mock-host.js";
+
+function statusOf(host: MockHost) {
+  const status = parseStatus("h", lookAt(host));
+  if (status === null) throw new Error("the script gave no status");
+  return status;
+}
+
+const active = (...names: string[]) =>
+  Object.fromEntries(names.map((name) => [name, "ActiveState=active\nUnitFileState=enabled"]));
+
+test("the stock timers of common distributions leave a host quiet", () => {
+  const stock =
+    `apt-daily apt-daily-upgrade update-notifier-download update-notifier-motd fwupd-refresh plocate-updatedb
+    dnf-makecache rpm-ostree-countme update-engine-stub`.split(/\s+/);
+  const units = active(...stock.map((name) => `${name}.timer`));
+  const status = statusOf({ programs: { dpkg: "" }, units });
+  expect([status.unknownTimers, status.rebootDoubt]).toEqual([undefined, undefined]);
+  expect(status.units?.map(({ name }) => name)).toEqual(["apt-daily-upgrade.timer"]);
+  expect(survey([{ name: "h", status }]).verdict).toBe("ok");
+});
+
+test("another timer that may reboot is named, unless it is switched off", () => {
+  const units = {
+    ...active("weekly-reboot.timer"),
+    "os-update.timer": "ActiveState=inactive\nUnitFileState=enabled",
+    "old-upgrade.timer": "ActiveState=inactive\nUnitFileState=disabled",
+  };
+  const status = statusOf({ files: { "run/reboot-needed": "" }, programs: { rpm: "" }, units });
+  expect(status.unknownTimers).toEqual(["os-update.timer", "weekly-reboot.timer"]);
+  expect(survey([{ name: "h", status }]).hosts[0]?.why).toMatch(/^needs a reboot; os-update.timer/);
+});
+
+const NIXOS_UNIT = { "etc/systemd/system/nixos-upgrade.service": "ExecStart=/nix/start \n" };
+
+test.each([
+  ["transactional-update.timer", {}, true],
+  ["transactional-update.timer", { "etc/transactional-update.conf": "REBOOT_METHOD=none" }, false],
+  ["dnf-automatic.timer", { "etc/dnf/automatic.conf": "reboot = never" }, false],
+  ["dnf5-automatic.timer", { "etc/dnf/automatic.conf": "reboot = when-needed" }, true],
+  ["nixos-upgrade.timer", { ...NIXOS_UNIT, "nix/start": "nixos-rebuild switch" }, false],
+  ["nixos-upgrade.timer", { ...NIXOS_UNIT, "nix/start": "/nix/bin/shutdown -r +1" }, true],
+  ["nixos-upgrade.timer", NIXOS_UNIT, true],
+  ["orrery-reboot.timer", {}, true],
+])("whether %s with %j reboots", (unit, files, reboots) => {
+  const status = statusOf({ files, programs: { "transactional-update": "" }, units: active(unit) });
+  expect(status.agents).toMatchObject([{ reboots }]);
+  expect(status.unknownTimers).toBeUndefined();
+});
+
+test.each([
+  ["Reboot not requested", []],
+  ["Reboot requested, waiting for maintenance window", [{ name: "rebootmgr", reboots: true }]],
+])("rebootmgr with the status %j", (text, agents) => {
+  const programs = { rebootmgrctl: `echo Status: ${text}` };
+  expect(statusOf({ programs, units: active("rebootmgr.service") }).agents).toMatchObject(agents);
+});
+
+test.each([
+  ["booted", "booted", false, false],
+  ["switched", "switched", false, false],
+  ["new-kernel", "new-kernel", true, false],
+  ["booted", "new-kernel", true, false],
+  ["booted", "switched", false, true],
+])("NixOS that runs the generation %s, with %s in its profile", (current, next, needs, isOpen) => {
+  const status = statusOf({
+    links: {
+      "nix/booted/kernel": "linux-1",
+      "nix/switched/kernel": "linux-1",
+      "nix/new-kernel/kernel": "linux-2",
+      "run/booted-system": "nix/booted",
+      "run/current-system": `nix/${current}`,
+      "nix/var/nix/profiles/system": `nix/${next}`,
+    },
+  });
+  expect([status.needsReboot, status.rebootDoubt !== undefined]).toEqual([needs, isOpen]);
+});
+
+test.each([
+  ["6.1.0-9-amd64", false],
+  ["6.2.0-1-amd64", true],
+])("a kernel without a version in its name, and with the modules %s", (modules, needsReboot) => {
+  const files = { "boot/vmlinuz-linux": "", [`lib/modules/${modules}/modules.dep`]: "" };
+  expect(statusOf({ files, programs: { pacman: "" } }).needsReboot).toBe(needsReboot);
+});
+
+test("without a known update system, only a file can show the need of a reboot", () => {
+  expect(statusOf({}).rebootDoubt).toBe("updates: no known update system");
+  expect(statusOf({ files: { "run/reboot-required": "" } }).rebootDoubt).toBeUndefined();
+});

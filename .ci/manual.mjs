@@ -73,7 +73,8 @@ function shows(output, shown) {
 
 /** Pages with all their files and outputs. */
 const QUICK_PAGES = [
-  ...["test", "outage", "plan", "rollout", "write-a-scenario"].map((name) => `tutorials/${name}`),
+  ...["test", "outage", "plan", "write-a-scenario"].map((name) => `tutorials/${name}`),
+  "guides/rollouts",
   "../README",
   "troubleshooting",
 ];

@@ -73,10 +73,12 @@ function shows(output, shown) {
 
 /** Pages with all their files and outputs. */
 const QUICK_PAGES = [
-  ...["test", "outage", "plan", "write-a-scenario"].map((name) => `tutorials/${name}`),
+  ...["test", "outage", "write-a-scenario"].map((name) => `tutorials/${name}`),
   "guides/rollouts",
   "../README",
   "troubleshooting",
+  "guides/planning",
+  "guides/kubernetes",
 ];
 /** Their checks take minutes, so only the soak follows them. */
 const LONG_PAGES = [

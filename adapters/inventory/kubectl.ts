@@ -21,6 +21,8 @@ interface Listing {
   readonly name?: string;
   /** Default: all. */
   readonly namespace?: string;
+  /** In lower case. Default: the singular of the resource. */
+  readonly kind?: string;
   /** Listed only if this one has been, because each listing is a process. */
   readonly followers?: readonly Listing[];
 }
@@ -80,6 +82,17 @@ const LISTINGS: readonly Listing[] = [
   },
 ];
 
+/** Only plans read these. No decision of the driver or of a rehearsal depends on them. */
+const METRICS: Listing = {
+  resource: "pods.metrics.k8s.io",
+  kind: "podmetrics",
+  about: "placement",
+  isCustom: true,
+  followers: [
+    { resource: "nodes.metrics.k8s.io", kind: "nodemetrics", about: "placement", isCustom: true },
+  ],
+};
+
 /** The command that saves all that drains depend on. */
 export const COLLECT_COMMAND =
   "kubectl get no,po,pdb,pv,pvc,ns,svc,rs,rc,deploy,sts,pc,quota,limits,csinodes,validatingwebhookconfigurations,mutatingwebhookconfigurations -A -o json";
@@ -98,7 +111,7 @@ export function* listCluster(
   context: string,
   program = "kubectl",
   connection: readonly string[] = [],
-  listings: readonly Listing[] = LISTINGS,
+  listings: readonly Listing[] = [...LISTINGS, METRICS],
 ): Generator<InventoryFile | Doubt> {
   function* list(listing: Listing): Generator<InventoryFile | Doubt> {
     const flags = [`--context=${context}`, REQUEST_TIMEOUT, ...connection];
@@ -269,7 +282,8 @@ function wordsOf({ resource, name, namespace }: Listing, flags: readonly string[
   return ["get", resource, scope, "--output=json", ...flags, ...only];
 }
 
-function namesOf({ resource }: Listing): { readonly plural: string; readonly kind: string } {
+function namesOf({ kind, resource }: Listing): { readonly plural: string; readonly kind: string } {
+  if (kind !== undefined) return { plural: resource, kind };
   const [plural = ""] = resource.split(".");
   return { plural, kind: plural.replace(/(?<=ss)es$|s$/, "") };
 }

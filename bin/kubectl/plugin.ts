@@ -3,9 +3,10 @@ import { Command, Option } from "commander";
 import { capacityCommand } from "../commands/plan/capacity.js";
 import { planDrain } from "../commands/plan/drain.js";
 import { type DrainFlags, drainOptions } from "../commands/plan/drain-flags.js";
-import { clusterWords } from "../commands/plan/inventory.js";
+import { clusterWords, logInAsPod, serviceAccountOption } from "../commands/plan/inventory.js";
 import { rolloutCommand } from "../commands/plan/rollout.js";
 import { addFormerNames } from "../flags/renamed.js";
+import { isInPod } from "../flags/service-account.js";
 import { declareOutputs } from "../output/index.js";
 import { EXIT } from "../terminal/exit.js";
 import { packageVersion } from "../terminal/package.js";
@@ -58,6 +59,8 @@ function drainCommand(): Command {
       "ask the server by dry run to evict each pod and to create each replacement",
     )
     .option("--context <name>", "the cluster (default: the current context)")
+    .addOption(serviceAccountOption())
+    .hook("preAction", logInAsPod)
     .option("--html <file>", "also write a page with every node, which needs no network")
     .addHelpText(
       "after",
@@ -114,6 +117,7 @@ function useCluster(command: Command): void {
   });
   if (status === 0) command.setOptionValue("context", stdout.trim());
   else if (clusterWords(command.opts()).length > 0) command.setOptionValue("context", "");
+  else if (isInPod()) logInAsPod(command.setOptionValue("serviceAccount", true));
   else {
     const reason =
       error === undefined ? stderr.trim().replace(/^error: /, "") : "kubectl is not on the PATH";

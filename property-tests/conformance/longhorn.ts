@@ -1,4 +1,4 @@
-import { snapshotOf } from "../../adapters/twin/steps/forecast.js";
+import { readInventory } from "../../adapters/inventory/index.js";
 import { drainForecast, KUBECTL_DRAIN } from "../../core/models/kubernetes/index.js";
 import type { Suite } from "./suite.js";
 import { witnessFile } from "./witness.js";
@@ -45,8 +45,9 @@ const answer = (verdict: string, kept: readonly string[]): string =>
 
 function forecastOf(decision: Decision): string {
   const content = JSON.stringify({ apiVersion: "v1", kind: "List", items: objectsOf(decision) });
-  const { gaps, snapshot } = snapshotOf([{ file: "cluster.json", content }], "cluster", {});
-  if (snapshot === null) throw new Error(gaps.join());
+  const read = readInventory(content, { file: "cluster.json" });
+  const snapshot = read.ok ? read.value.kubernetes : undefined;
+  if (snapshot === undefined) throw new Error(JSON.stringify(read));
   const nodes = decision.cordoned.map((node) => decision.nodes.indexOf(node));
   const [drain] = drainForecast(snapshot, [nodes], KUBECTL_DRAIN).drains;
   const kept = drain?.blockers.map(({ pod }) => pod.replace(/.*manager-/, ""));

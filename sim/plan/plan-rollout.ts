@@ -1,5 +1,9 @@
 import { DAY, MILLISECOND, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
-import { membersDown, withReleasedBudgets } from "../../core/models/kubernetes/index.js";
+import {
+  afterRebuilds,
+  membersDown,
+  withReleasedBudgets,
+} from "../../core/models/kubernetes/index.js";
 import { UTC_TABLE, type ZoneTable } from "../../core/models/update/index.js";
 import type { Inventory } from "../../core/operate/capacity/index.js";
 import { type PolicyTimes, servicePolicy, zoneTable } from "../scenario/index.js";
@@ -115,7 +119,7 @@ function drainsOf(request: RolloutRequest, zone: ZoneTable): PlannedDrains | nul
     settings,
     ...(isByPlatform && { isByPlatform }),
     nodes: nodesOf(inventory, pools),
-    snapshot: hasPods ? withReleasedBudgets(kubernetes, released) : null,
+    snapshot: hasPods ? withReleasedBudgets(afterRebuilds(kubernetes), released) : null,
     replaces: replace === true,
     ...(request.restarts && { restarts: request.restarts }),
     podStart: spanOf(request, "pod_start"),

@@ -27,6 +27,11 @@ export function remarksOn(
   if (plan.drains?.restarts !== undefined) {
     remarks.push("no host reboots: Kubernetes restarts, and pods that aren't evicted keep running");
   }
+  if (plan.drains?.snapshot?.volumes !== undefined) {
+    remarks.push(
+      "Longhorn's rebuilds take no time in this plan. A real one holds the drain of a volume's last healthy replica",
+    );
+  }
   const [policy] = groups.map((group) => group.policy);
   if (policy !== undefined && window !== null && shareOf(digests, "max-concurrent") >= 0.05) {
     const { maxUpdatesPerPeriod: max, periodInterval, updateTimeout } = policy;

@@ -23,6 +23,7 @@ import { leftOutRows, qualified } from "./input-text.js";
 import { isOutage, lossTitle, lostVolumesText, workloadLines } from "./loss-text.js";
 import {
   limitRows,
+  memoryRows,
   poolRows,
   resizeClause,
   resizeHarms,
@@ -62,6 +63,7 @@ export function capacityRows(forecast: CapacityForecast): readonly Row[] {
     rows.push(...forecast.losses.flatMap(lossRows));
     if (forecast.rolling !== null) rows.push(...rollingRows(forecast.rolling));
     if (forecast.fewest.hosts > 0) rows.push(["fewest", fewestText(forecast)]);
+    rows.push(...memoryRows(forecast));
     rows.push(["stranded", strandedText(forecast)]);
     rows.push(...waitingRows(waiting, resize ? "after the change" : "today"));
     rows.push(["placement", forecast.mode]);

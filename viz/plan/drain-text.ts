@@ -33,6 +33,8 @@ export interface InputRemarks extends Required<Pick<Inventory, "changes" | "left
   /** What else it lacks, in clauses, and the command that collects all. */
   readonly unchecked: readonly string[];
   readonly collect: string;
+  /** With `--gate`, whose flags the drain has. */
+  readonly controller?: string;
   readonly verification?: Verification;
   /** With `--require outages=N`. */
   readonly limits?: readonly LimitResult[];
@@ -73,7 +75,8 @@ export function drainText(given: DrainForecast, input: InputRemarks, rehearsal?:
   return [
     drainTitle(forecast, input),
     ...(input.limits ?? []).map(
-      ({ holds, limit }) => `  ${limitText(limit)}: ${holds ? "holds" : "doesn't hold"}`,
+      ({ holds, isUnknown, limit }) =>
+        `  ${limitText(limit)}: ${holds ? "holds" : isUnknown ? "unknown" : "doesn't hold"}`,
     ),
     ...workloadSummary(forecast).map((line) => `  ${line}`),
     ...labelled(gapRows(input)),
@@ -193,6 +196,7 @@ export function drainTitle(
     return `None of the ${drains.length} nodes can be drained`;
   }
   const homeless = having("drains").filter((drain) => drain.homeless.length > 0);
+  const overflowing = having("drains").filter(({ overflows }) => overflows !== undefined);
   const waiting = having("drains").filter(({ waits }) => waits !== undefined);
   const free = having("drains").filter(({ waits }) => waits === undefined);
   const doubt = printable(having("unknown")[0]?.doubts[0] ?? "");
@@ -204,6 +208,7 @@ export function drainTitle(
     [waiting, "", ` must wait (${printable(waiting[0]?.waits?.[0] ?? "")})`],
     [free, "", " can be drained"],
     [homeless, "for ", ", some pods then have no place"],
+    [overflowing, "for ", ", another node may then run out of memory"],
   ];
   const told = parts.filter(([some]) => some.length > 0);
   const clauses = told.map(([some, before, after]) => before + subject(some) + after);
@@ -270,6 +275,7 @@ export function drainRows(drain: VerifiedDrain, shown = Number.POSITIVE_INFINITY
         ? ["the default scheduler; with one that packs nodes (MostAllocated) the drain can hang"]
         : [],
     ),
+    ...rows("overflows", (drain.overflows ?? []).map(printable)),
     ...rows("adds", addedText(drain.added ?? [])),
     ...rows("preempts", names(drain.preempted)),
     ...rows("interrupts", names(drain.interrupted)),
@@ -334,7 +340,7 @@ const FLAGS: readonly (readonly [option: keyof DrainOptions, flag: string])[] = 
 
 export function assumptionRows(
   forecast: DrainForecast,
-  { changes, collect, leftOut, unchecked, verification }: InputRemarks,
+  { changes, collect, controller, leftOut, unchecked, verification }: InputRemarks,
   shown = Number.POSITIVE_INFINITY,
 ): Row[] {
   const { budgets, drains, idleBudgets, options, pods } = forecast;
@@ -353,6 +359,9 @@ export function assumptionRows(
       "simulated",
       `${command}, ${isTogether ? together : "each node by itself"}, and the default scheduler`,
     ],
+    ...(controller === undefined
+      ? []
+      : [["gate", `with the flags of ${printable(controller)}`] as const]),
     ["read", `${counted(pods, "pod")}, ${counted(budgets, "budget")}`],
     ...idle.map((names): Row => ["warning", `budgets that select no pod: ${names}`]),
     ...changes.map((what): Row => ["changed", printable(what)]),

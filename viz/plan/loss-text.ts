@@ -58,8 +58,11 @@ export const isOutage = (loss: Loss): boolean =>
 export function lossTitle(domains: readonly DomainLosses[]): string {
   const known = domains.filter(({ losses }) => losses.length > 0);
   const all = known.flatMap(({ losses }) => losses);
+  const down = new Set(all.flatMap((loss) => having(loss, "stays-down")).map(({ name }) => name));
   const namesOf = (fate: Fate, isMeant: (each: WorkloadLoss) => boolean): string[] => {
-    const some = all.flatMap((loss) => having(loss, fate)).filter(isMeant);
+    const some = all
+      .flatMap((loss) => having(loss, fate))
+      .filter((each) => isMeant(each) && (fate === "stays-down" || !down.has(each.name)));
     return [...new Set(some.sort((a, b) => b.before - a.before).map(({ name }) => name))];
   };
   // Everybody expects a single replica to restart, so many of them are only counted.

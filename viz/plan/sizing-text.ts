@@ -54,6 +54,36 @@ export function roomText(domains: readonly DomainLosses[]): string | null {
   return `${isAtLeast ? "at least " : ""}${pods} ${plural(pods, "fits", "fit")} after the worst loss (${domain} ${printable(name)})`;
 }
 
+/** What the pods really use, or how much of the answer rests on pods that request nothing. */
+export function memoryRows({ fit, hosts, memory, resources }: CapacityForecast): Row[] {
+  const { sample, unrequested = [] } = memory ?? {};
+  if (sample === undefined) {
+    if (unrequested.length === 0) return [];
+    const pods = `${counted(unrequested.length, "pod")} without a request for memory (${namesText(unrequested, 2)})`;
+    return [
+      [
+        "in use",
+        `unknown, so ${pods} ${plural(unrequested.length, "counts", "count")} as empty. Add pods.metrics.k8s.io`,
+      ],
+    ];
+  }
+  const at = resources.findIndex(({ name }) => name === "memory");
+  const [requested, size] = (["used", "capacity"] as const).map((key) =>
+    amountText(
+      hosts.reduce((sum, host) => sum + (host[key][at] ?? 0), 0),
+      "bytes",
+    ),
+  );
+  const time = sample.at && ` of ${printable(sample.at)}`;
+  return [
+    `${amountText(sample.used, "bytes")} of ${size} of memory is used, and ${requested} is requested (one sample${time})`,
+    (sample.fit ?? Number.POSITIVE_INFINITY) < (fit?.pods ?? 0) &&
+      `the unused memory holds only ${sample.fit} of the pods that fit`,
+    sample.unsampled.length > 0 &&
+      `without a sample, and counted by request: ${namesText(sample.unsampled)}`,
+  ].flatMap((line): Row[] => (line ? [["in use", line]] : []));
+}
+
 /** A limit as `--require` takes it. */
 function limitName(limit: CapacityLimit): string {
   if ("pods" in limit) return `${limit.kind}=${limit.pods}`;

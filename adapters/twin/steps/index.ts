@@ -18,5 +18,5 @@ export { DrivenNodes, listNodes } from "./nodes.js";
 export { type Premises, readPremises } from "./premises.js";
 export { isInRegistry, resolveImage } from "./registry.js";
 export { listResidents } from "./residents.js";
-export { kubectlAs } from "./service-account.js";
+export { podEnvironment } from "./service-account.js";
 export { surveyNodes } from "./survey.js";

@@ -29,6 +29,7 @@ export interface DrainFlags extends DataFlags, InventoryFlags {
   readonly gracePeriod?: number;
   readonly released?: readonly string[];
   readonly require?: readonly Extract<Limit, { kind: "outages" }>[];
+  readonly gate?: true;
   readonly verify?: true;
   readonly html?: string;
 }
@@ -76,6 +77,10 @@ export function drainOptions(command: Command): Command {
       seconds,
     )
     .option("--released <budgets>", "budgets that an operator lifts, such as storage/*", list)
+    .option(
+      "--gate",
+      "take the flags of the cluster's own controller, and also fail while etcd or a workload cannot spare a node",
+    )
     .addOption(
       new Option(
         "--require <limit>",

@@ -20,6 +20,7 @@ import {
   withReleasedBudgets,
   withRemedies,
   withTimeLimit,
+  withWaits,
 } from "../../../core/models/kubernetes/index.js";
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
@@ -39,6 +40,7 @@ import {
   optionsOf,
   skipAfterOf,
 } from "./drain-flags.js";
+import { gateOf, withoutGatePods } from "./gate.js";
 import { clusterWords, inventoryOptions, openInventory, originRows } from "./inventory.js";
 
 const UNTIMED =
@@ -65,29 +67,34 @@ export function drainCommand(): Command {
     .addHelpText(
       "after",
       `
-The exit code is 1 unless every node can be drained, within the limit of --require.
+The exit code is 1 unless every node can be drained now, within the limit of --require.
 
 Examples:
   kubectl get nodes,pods,pdb,pv,pvc -A -o json > cluster.json
   orrery plan drain cluster.json --delete-emptydir-data
   orrery plan drain cluster.json --node 'zone-a-*' --together
   orrery plan drain --context prod --node node-1 --verify
+  orrery plan drain --service-account --gate
   helm template web ./chart | orrery plan drain cluster.json -`,
     )
     .action(planDrain);
   return declareOutputs(command, { html: "page" });
 }
 
-export async function planDrain(paths: string[], flags: DrainFlags): Promise<void> {
-  const kubectl = flags.verify === true ? verifier(paths, flags) : null;
-  const {
-    changes = [],
-    doubts = [],
-    hosts,
-    kubernetes,
-    leftOut,
-    unchecked = [],
-  } = openInventory(paths, { ...flags, archives: await readArchives(paths) });
+export async function planDrain(paths: string[], typed: DrainFlags): Promise<void> {
+  const kubectl = typed.verify === true ? verifier(paths, typed) : null;
+  const inventory = openInventory(paths, { ...typed, archives: await readArchives(paths) });
+  const { changes = [], doubts = [], hosts, leftOut, unchecked = [] } = inventory;
+  const gate = typed.gate ? gateOf(inventory, typed) : null;
+  const flags = gate?.flags ?? typed;
+  const kubernetes =
+    gate && inventory.kubernetes ? withoutGatePods(inventory.kubernetes) : inventory.kubernetes;
+  // A gate must not open on a cluster of which it sees only a part. Usage can only make a limit unknown.
+  const lacking = gate
+    ? [...doubts, ...unchecked].filter(
+        ({ kind = "" }) => flags.require || !kind.endsWith("metrics"),
+      )
+    : doubts.filter(({ about }) => about !== "policy");
   if (kubernetes === undefined) {
     const found = `${hosts.length} hosts without objects of Kubernetes`;
     const advice = "Save the output of: kubectl get nodes,pods,pdb,pv,pvc -A -o json";
@@ -121,7 +128,7 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
       snapshot,
       flags.together === true ? [nodes] : nodes.map((node) => [node]),
       options,
-      doubts.flatMap(({ about, reason }) => (about === "policy" ? [] : [reason])),
+      lacking.map(({ reason }) => reason),
       progress,
     ),
   );
@@ -131,23 +138,27 @@ export async function planDrain(paths: string[], flags: DrainFlags): Promise<voi
     timeout > 0
       ? withTimeLimit(untimed, snapshot, timeout, graceOf(flags), skipAfterOf(flags))
       : untimed;
-  const forecast = withDrainTimes(limited, snapshot, timeout, graceOf(flags));
+  const timed = withDrainTimes(limited, snapshot, timeout, graceOf(flags));
+  const forecast = gate ? withWaits(timed, snapshot, Date.now()) : timed;
   const outages = forecast.workloads.filter(({ interruptedBy }) => interruptedBy.length > 0).length;
+  // A node that runs out of memory kills pods, but one sample doesn't prove that it will.
+  const mayOverflow = forecast.drains.some(({ overflows }) => overflows !== undefined);
   const limits = flags.require?.map((limit) => ({
     limit,
-    holds: outages <= limit.workloads,
-    isUnknown: false,
+    holds: outages <= limit.workloads && !mayOverflow,
+    isUnknown: outages <= limit.workloads && mayOverflow,
   }));
   // A doubt without a kind is about a change that was not applied. The simulation then answers another question.
-  const gaps = doubts.flatMap(({ about, kind, reason }) =>
-    about === "policy" || kind === undefined ? [] : reason,
-  );
+  const gaps = lacking.flatMap(({ kind, reason }) => (kind === undefined ? [] : reason));
   const ofDaemonSets = doubts.filter(({ kind }) => options.daemonSets && kind === "daemonset");
   const input = {
     ...(gaps.length > 0 && { gaps }),
     leftOut: timeout > 0 ? [...leftOut, UNTIMED] : leftOut,
     changes,
-    unchecked: [...unchecked, ...ofDaemonSets].map(({ reason }) => reason),
+    unchecked: [...unchecked, ...ofDaemonSets].flatMap((each) =>
+      lacking.includes(each) ? [] : each.reason,
+    ),
+    ...(gate && { controller: gate.controller }),
     ...(limits !== undefined && { limits }),
     collect: COLLECT_COMMAND,
     ...(kubectl !== null && { verification: verificationOf(runs) }),

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import {
   type Archives,
   filesOf,
@@ -10,13 +10,16 @@ import {
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { type ReadingFlags, readingOf, readingOptions } from "../../flags/inventory.js";
 import { accept, orRefuse, refuseIn } from "../../flags/scenario.js";
+import { readServiceAccount } from "../../flags/service-account.js";
 import { keepInput } from "../../output/index.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 import { packageVersion } from "../../terminal/package.js";
 
 /** Values of the options that {@link inventoryOptions} adds. */
 export interface InventoryFlags extends ReadingFlags {
+  /** "" for the current context. */
   readonly context?: string;
+  readonly serviceAccount?: string | true;
   /** More flags for each call of kubectl, as `--name=value`. They may hold secrets. */
   readonly connection?: readonly string[];
   readonly namespace?: string;
@@ -31,6 +34,8 @@ export function inventoryOptions(command: Command): Command {
       "files, folders or archives with the hosts, or - for standard input: later files change earlier ones; see docs/reference/inventories.md",
     )
     .option("--context <name>", "read the cluster of this context with kubectl get")
+    .addOption(serviceAccountOption())
+    .hook("preAction", logInAsPod)
     .option(
       "--namespace <name>",
       "namespace of the manifests in later files that name none (default: the one with their objects)",
@@ -38,12 +43,30 @@ export function inventoryOptions(command: Command): Command {
     .option("--workload <file>", "table or YAML list of the pods, if the inventory has none");
 }
 
+export const serviceAccountOption = (): Option =>
+  new Option("--service-account [folder]", "in a pod: read its cluster with its service account");
+
+/** Makes the pod's account the current context of each kubectl that this process starts. */
+export function logInAsPod(command: Command): void {
+  const { context, serviceAccount } = command.opts<InventoryFlags>();
+  if (serviceAccount === undefined) return;
+  const login = readServiceAccount(serviceAccount, context, (found, expected, advice) =>
+    refuseIn("--service-account", found, expected, `${advice}.`),
+  );
+  Object.assign(process.env, login);
+  command.setOptionValue("context", "");
+}
+
 /** What an inventory was read from, for people. */
 export function inventoryName(paths: string | readonly string[], flags: InventoryFlags): string {
   const context =
     flags.context === undefined
       ? []
-      : [flags.context === "" ? "the cluster of --server" : `context ${flags.context}`];
+      : [
+          flags.context === ""
+            ? `the cluster of ${flags.serviceAccount ? "this pod" : "--server"}`
+            : `context ${flags.context}`,
+        ];
   return [...context, ...[paths].flat().map(nameOf)].join(", ");
 }
 
@@ -90,7 +113,7 @@ export function openInventory(
   if (all.length === 0 && context === undefined) {
     refuseFlag("nothing", "an inventory", "Name a file or a folder, or use --context.");
   }
-  if (context === "" && clusterWords(flags).length === 0)
+  if (context === "" && !flags.serviceAccount && clusterWords(flags).length === 0)
     refuseFlag("an empty --context", "a name", "See kubectl config get-contexts.");
   if ([...all, workload, manifest].filter((path) => path === "-").length > 1) {
     refuseFlag("- twice", "one reader of standard input", "Save one of them as a file.");

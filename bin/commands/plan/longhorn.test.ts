@@ -282,6 +282,13 @@ describe("a rollout", () => {
     expect(text).toMatch(/^The rollout hangs on n1: .*shop\/photos/s);
   });
 
+  test("does not hang on a replica whose twin is being built", async () => {
+    const items = [THREE, user("db", 3), volume("db", 3, [1, [2, "building"]])];
+    const { code, text } = await run("rollout --seeds 3 --workers 1 --require done=1d", ...items);
+    expect(text).toContain("Longhorn's rebuilds take no time in this plan");
+    expect(code).toBe(0);
+  });
+
   test("starts a pod again when its only replica is back", async () => {
     const items = [
       longhornNodes(3, "always-allow"),

@@ -1,9 +1,6 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import {
   DrivenNodes,
   type Kubectl,
-  kubectlAs,
   kubectlFor,
   listNodes,
   listResidents,
@@ -13,6 +10,7 @@ import { DAY, MILLISECOND, MINUTE, type Micros } from "../../../core/kernel/inde
 import { parseServiceDrain, readText, zoneTable } from "../../../sim/scenario/index.js";
 import { checkContext } from "../../flags/hosts.js";
 import { acceptOrThrow, readDurationFlag, refuse } from "../../flags/live.js";
+import { readServiceAccount } from "../../flags/service-account.js";
 
 export interface ClusterFlags {
   readonly context?: string;
@@ -25,8 +23,6 @@ export interface ClusterFlags {
 
 /** A time zone is known for so long after its policy was read or saved. */
 export const ZONE_SPAN = 3_653 * DAY;
-
-const MOUNTED = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /** Nobody watches a service, so unlike the driver it doesn't wait for ever by default. */
 const DRAIN_TIMEOUT = 30 * MINUTE;
@@ -74,29 +70,8 @@ export function readCluster(flags: ClusterFlags): ServedCluster | undefined {
 function readLogin({ context, serviceAccount }: ClusterFlags): Kubectl | undefined {
   checkContext(context);
   if (serviceAccount === undefined) return context === undefined ? undefined : kubectlFor(context);
-  const wrong = (found: string, expected: string, advice: string): never =>
-    refuse("E_FLAG", "--service-account", found, expected, advice);
-  if (context !== undefined) wrong("also --context", "one way to log in", "Remove one of them");
-  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = process.env;
-  if (!host)
-    return wrong(
-      "no KUBERNETES_SERVICE_HOST",
-      "the environment of a pod",
-      "Elsewhere, use --context",
-    );
-  const folder = serviceAccount === true ? MOUNTED : serviceAccount;
-  for (const file of [join(folder, "token"), join(folder, "ca.crt")]) {
-    if (!existsSync(file))
-      wrong(`no file ${file}`, "a mounted account", "Set automountServiceAccountToken: true");
-  }
-  try {
-    return kubectlAs({ folder, host, port });
-  } catch (error) {
-    const expected = "a temporary folder for kubectl";
-    return wrong(
-      JSON.stringify(String(error)),
-      expected,
-      "Mount an emptyDir at /tmp, or set TMPDIR",
-    );
-  }
+  const login = readServiceAccount(serviceAccount, context, (found, expected, advice) =>
+    refuse("E_FLAG", "--service-account", found, expected, advice),
+  );
+  return kubectlFor("", { ...process.env, ...login });
 }

@@ -8,7 +8,7 @@ import {
   type Snapshot,
 } from "./objects.js";
 import { PodSet, PodSets } from "./pod-sets.js";
-import { ReplicaIndex } from "./replicas.js";
+import { ReplicaIndex } from "./replica-index.js";
 import { prepareRules, type Rules } from "./rules.js";
 import { Topology } from "./topology.js";
 import { type Workload, workloadsOf } from "./workloads.js";

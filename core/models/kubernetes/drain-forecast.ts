@@ -28,6 +28,7 @@ import {
 import { ownerOf } from "./owners.js";
 import { addedNodes, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 import { rebuildsFrom } from "./replicas.js";
+import { overflowsBy } from "./usage.js";
 
 /** The answer of `orrery plan drain`. */
 export interface DrainForecast {
@@ -156,7 +157,10 @@ export function behaviourOf(attempt: number): Behaviour {
 }
 
 type Outcome = Required<
-  Pick<NodeDrain, "blockers" | "homeless" | "preempted" | "interrupted" | "lost" | "returning">
+  Pick<
+    NodeDrain,
+    "blockers" | "homeless" | "preempted" | "interrupted" | "lost" | "returning" | "overflows"
+  >
 > & {
   /** Clauses about replacements that still wait for a webhook at the end, and about those that always will. */
   readonly gated: readonly string[];
@@ -220,6 +224,7 @@ function judge(
     lost: given.force ? likely.lost : [],
     returning: likely.returning,
     ...(likely.grown.length > 0 && { added: likely.grown.map(({ title }) => title) }),
+    ...(likely.overflows.length > 0 && { overflows: likely.overflows }),
     ...(hangsIfPacked && { hangsIfPacked }),
     unsure,
   };
@@ -340,6 +345,7 @@ function outcomeOf(
       interrupted: [...interrupted],
       lost,
       returning,
+      overflows: overflowsBy(cluster, replacements),
       homeless: homeless.map((id) => homelessOf(cluster, id)),
     };
   });

@@ -81,12 +81,14 @@ export {
   outlookBeforeReboot,
   outlookOf,
   outlookText,
+  withWaits,
 } from "./outlook.js";
 export { ownerKind, ownerOf, replacingOf, waitsForSibling } from "./owners.js";
 export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 export { findPreemption } from "./preemption.js";
 export { withRemedies } from "./remedies.js";
-export { isHealthy, isInstanceManager } from "./replicas.js";
+export { isHealthy, isInstanceManager } from "./replica-index.js";
+export { afterRebuilds } from "./replicas.js";
 export { withOtherNodes } from "./resize.js";
 export { isUpdated, type RolledPod, type Strategy, updateStep } from "./rolling-update.js";
 export { chooseNode } from "./scheduler.js";
@@ -99,6 +101,7 @@ export {
   UNREACHABLE,
 } from "./selectors.js";
 export { withDrainTimes, withTimeLimit } from "./time-limit.js";
+export { overflowsBy, unusedOn, usedBy, usedOn } from "./usage.js";
 export {
   blockerHelp,
   blockerText,

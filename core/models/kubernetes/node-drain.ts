@@ -45,6 +45,8 @@ export interface NodeDrain {
   readonly waits?: readonly string[];
   /** Replacements that have no place, or cannot attach a volume, while the nodes are away. */
   readonly homeless: readonly Homeless[];
+  /** Nodes whose pods then use more memory than they have, in clauses. Absent if there is none. */
+  readonly overflows?: readonly string[];
   /** Pods on other nodes that are deleted to make room. */
   readonly preempted: readonly string[];
   /** Workloads that are without a ready pod for some time, such as "Deployment shop/web". */

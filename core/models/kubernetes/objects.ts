@@ -18,6 +18,18 @@ export interface Snapshot {
   readonly volumeDoubt?: string;
   /** Those under way when the snapshot was taken. The model never ends one. Absent if there is none. */
   readonly rebuilds?: readonly Rebuild[];
+  /** Absent without the metrics of pods. */
+  readonly usage?: Usage;
+}
+
+/** One sample of the memory in use, in bytes. The scheduler doesn't look at it. */
+export interface Usage {
+  /** The time of its newest value, as the metrics API writes it; "" if that has none. */
+  readonly at: string;
+  /** By the name of the pod. A replacement is taken to use as much. */
+  readonly pods: Readonly<Record<string, number>>;
+  /** By the name of the node, what its own processes use beyond the memory that is reserved for them. */
+  readonly nodes: Readonly<Record<string, number>>;
 }
 
 /** A volume of Longhorn. It works while a node serves one of its healthy replicas. */

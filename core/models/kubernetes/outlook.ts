@@ -1,11 +1,11 @@
 /** The question before a cordon, for whatever is about to drain a node. It keeps no state. */
 import { KUBECTL_DRAIN } from "./drain.js";
-import { drainForecast, withAllFlags } from "./drain-forecast.js";
+import { type DrainForecast, drainForecast, withAllFlags } from "./drain-forecast.js";
 import { replicaCosts } from "./last-replicas.js";
 import { quorumCost } from "./members.js";
 import { type MovedWorkload, shortWorkloads, workloadsMovedBy } from "./moved-workloads.js";
 import type { DrainVerdict, NodeDrain } from "./node-drain.js";
-import type { Snapshot } from "./objects.js";
+import { isLive, type Snapshot } from "./objects.js";
 import { rebuildsFrom } from "./replicas.js";
 import { blockerText, namesText } from "./words.js";
 
@@ -100,6 +100,28 @@ export function outlookBeforeCordon(
   const outlook =
     costs.length === 0 || drain.verdict === "blocked" ? outlookOf(drain) : neededFor(costs);
   return { ...outlook, ...(beside.length > 0 && { beside }), ...(moves.length > 0 && { moves }) };
+}
+
+/**
+ * Adds to each drain what else makes the driver wait before a cordon: etcd's quorum, and workloads whose other pods are starting.
+ *
+ * @param nowMs - as for `replicaCosts`
+ */
+export function withWaits(
+  forecast: DrainForecast,
+  snapshot: Snapshot,
+  nowMs: number,
+): DrainForecast {
+  const isAllReady = snapshot.pods.every((pod) => pod.isReady || !isLive(pod));
+  const drains = forecast.drains.map((drain) => {
+    const costs = drain.nodes.flatMap((node) => {
+      const others = drain.nodes.filter((other) => other !== node);
+      const starting = isAllReady ? [] : replicaCosts(snapshot, node, [], nowMs);
+      return quorumCost(snapshot, node, others) ?? starting;
+    });
+    return costs.length === 0 ? drain : { ...drain, waits: [...costs, ...(drain.waits ?? [])] };
+  });
+  return { ...forecast, drains };
 }
 
 /** A Job ends no sooner for a cordon, unlike the budget of an operator, which may be lifted only then. */

@@ -15,7 +15,8 @@ import {
 } from "./objects.js";
 import { ownerOf, replacingOf } from "./owners.js";
 import { copyOf, ZONE } from "./pools.js";
-import { isHealthy } from "./replicas.js";
+import { isHealthy } from "./replica-index.js";
+import { overflowsBy } from "./usage.js";
 
 /** A copy of the node `like`, with other amounts of some resources. */
 interface NewNode {
@@ -34,6 +35,8 @@ interface Resized {
   readonly gone: readonly string[];
   /** Workloads that had a ready pod, and have none any more. */
   readonly down: readonly string[];
+  /** See `overflowsBy`. */
+  readonly overflows: readonly string[];
 }
 
 /** The cluster after some nodes were added and all but `kept` deleted. Budgets aren't asked, and no pool grows by itself. */
@@ -97,6 +100,7 @@ export function withOtherNodes(
     moved,
     gone,
     down: [...new Set(down)],
+    overflows: overflowsBy(cluster, moved),
   };
 }
 

@@ -140,7 +140,7 @@ const HELP: Readonly<Record<Blocker["cause"], string>> = {
   "volume-held": "move all pods of the volume to one node together, or use a ReadWriteMany volume",
   operator: "let the virtual machine migrate, or stop it",
   "last-replica":
-    "give the volume a healthy replica on another node, or change Longhorn's node-drain-policy",
+    "wait until the volume has a healthy replica on another node, add one, or change Longhorn's node-drain-policy",
   "any-replica": "keep room for these replicas on nodes that have none of the same volume",
   "volume-attached": "stop that pod before the drain, or give it a ReadWriteMany volume",
   "two-budgets": "change the selectors so that only one budget covers the pod",

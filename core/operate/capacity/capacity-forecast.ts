@@ -42,6 +42,7 @@ function answer(inventory: Inventory, question: CapacityQuestion): CapacityForec
   const required = limits.map((limit) => (limit.kind === "fit" ? limit.pods : 0));
   const wanted = Math.min(fits?.fit.pods ?? 0, Math.max(fits?.fit.replicas ?? 1, ...required));
   const asked = spec && fits ? { spec, wanted, today: fits.fit } : undefined;
+  const askedMemory = fits?.fit.size[resources.findIndex(({ name }) => name === "memory")] ?? 0;
   const stranded = strandedAmounts(space, cluster.kinds);
   const uses = hosts.flatMap((host, i): HostUse[] => {
     if (host.capacity === null) return [];
@@ -69,6 +70,7 @@ function answer(inventory: Inventory, question: CapacityQuestion): CapacityForec
     resources,
     hosts: uses,
     pools: sumByPool(inventory, uses),
+    ...(cluster.kubernetes && { memory: cluster.kubernetes.memoryUse(askedMemory) }),
     unsized: hosts.filter(({ capacity }) => capacity === null).map(({ name }) => name),
     pods: inventory.pods.length,
     waiting: cluster.kubernetes?.waiting ?? cluster.describe(cluster.waiting),

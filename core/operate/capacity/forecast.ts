@@ -99,12 +99,31 @@ export interface CapacityForecast {
   readonly stranded: readonly Stranded[];
   readonly leftOut: readonly string[];
   readonly pools?: readonly PoolUse[];
+  /** Present for Kubernetes. */
+  readonly memory?: MemoryUse;
   /** Present if the question changes the hosts. */
   readonly resize?: Resize;
   /** Present if the question has limits. */
   readonly limits?: readonly JudgedLimit[];
   /** What the inventory lacks, and could change the answer. */
   readonly doubts?: readonly string[];
+}
+
+/** How far the requests for memory can be trusted. The lists leave out pods that are bound to their host. */
+export interface MemoryUse {
+  /** Pods that request no memory. Without a sample, every answer takes them to need none. */
+  readonly unrequested: readonly string[];
+  /** Present if the input has the metrics of pods. */
+  readonly sample?: {
+    /** Its time, or "". */
+    readonly at: string;
+    /** Bytes on all hosts. */
+    readonly used: number;
+    /** Pods that count with their requests. */
+    readonly unsampled: readonly string[];
+    /** For how many pods of the size in question the unused memory is enough. */
+    readonly fit?: number;
+  };
 }
 
 export interface HostUse {

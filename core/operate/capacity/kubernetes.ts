@@ -18,6 +18,8 @@ import {
   isOrphan,
   misfitsOf,
   type NodePool,
+  nodesFor,
+  overflowsBy,
   PLAIN_SPEC,
   type Pod,
   type PodSpec,
@@ -27,11 +29,14 @@ import {
   replacementSpec,
   type Snapshot,
   UNREACHABLE,
+  unusedOn,
+  usedBy,
+  usedOn,
   watchWorkloads,
   withSpareNodes,
 } from "../../models/kubernetes/index.js";
 import { type Counting, roomFor } from "./copies.js";
-import type { Batch, Lack, Outcome, Unplaced } from "./forecast.js";
+import type { Batch, Lack, MemoryUse, Outcome, Unplaced } from "./forecast.js";
 
 /** Takes all places of a node that is away, also from pods that tolerate every taint. */
 const BLOCKER: PodSpec = {
@@ -100,6 +105,7 @@ export class KubernetesPlaces {
           ...pods.flatMap(doubtsAbout),
           ...growthDoubts(cluster, pools, waiting),
           ...volumeDoubts(cluster.initial),
+          ...overflowsBy(cluster, cluster.pods.slice(first)),
         ],
         ...(pools.length > 0 && { added: pools.map(({ title }) => title) }),
         ...(counting && {
@@ -127,7 +133,10 @@ export class KubernetesPlaces {
       const watched = watchWorkloads(plane);
       const blockers = blockersOf(cluster, drainToTheEnd(plane, nodes, options));
       const waiting = plane.waiting.filter((id) => id >= first);
-      const doubts = growthDoubts(cluster, grown(), waiting);
+      const doubts = [
+        ...growthDoubts(cluster, grown(), waiting),
+        ...overflowsBy(cluster, cluster.pods.slice(first)),
+      ];
       const interrupted = [...watched].flatMap(([{ name }, { wasDown }]) => (wasDown ? name : []));
       const batch: Batch = {
         hosts: nodes.map((node) => cluster.node(node).name),
@@ -168,13 +177,42 @@ export class KubernetesPlaces {
     });
   }
 
+  /** @param request - the bytes of memory of the pod in question, or 0 */
+  memoryUse(request: number): MemoryUse {
+    const cluster = this.#cluster;
+    const { usage } = cluster.initial;
+    const nodes = [...cluster.nodes.keys()];
+    const sum = (amountOn: (node: number) => number): number =>
+      nodes.reduce((total, node) => total + amountOn(node), 0);
+    const pods = nodes.flatMap((node) => movable(cluster, node)).map((id) => cluster.pod(id));
+    const unrequested = pods.filter(({ requests }) => !requests.memory).map(({ name }) => name);
+    if (usage === undefined) return { unrequested };
+    const copiesOn = (node: number): number =>
+      cluster.node(node).isCordoned
+        ? 0
+        : Math.max(0, Math.floor(unusedOn(cluster, node) / request));
+    const sample = {
+      at: usage.at,
+      used: sum((node) => usedOn(cluster, node)),
+      unsampled: pods.flatMap(({ name }) => (Object.hasOwn(usage.pods, name) ? [] : name)),
+      ...(request > 0 && { fit: sum(copiesOn) }),
+    };
+    return { unrequested, sample };
+  }
+
   /** The amounts with which `fewest` packs. */
   supplies(): Supply[] {
     const cluster = this.#cluster;
     const podsOn = cluster.nodes.map((_, node) =>
       movable(cluster, node).map((id) => cluster.pod(id)),
     );
-    return cluster.resources.map((resource, i, { length }) => {
+    const used = podsOn.map((pods) => pods.reduce((sum, pod) => sum + usedBy(cluster, pod), 0));
+    const inUse: Supply = {
+      resource: "the memory in use",
+      needed: cluster.initial.usage ? used.reduce((sum, bytes) => sum + bytes, 0) : 0,
+      sizes: used.map((bytes, node) => bytes + Math.max(0, unusedOn(cluster, node))),
+    };
+    const requested = cluster.resources.map((resource, i, { length }) => {
       let needed = 0;
       const sizes = podsOn.map((pods, node) => {
         let size = Math.max(0, cluster.free[node * length + i] as number);
@@ -194,6 +232,7 @@ export class KubernetesPlaces {
       });
       return { resource, needed, sizes };
     });
+    return [...requested, inUse];
   }
 
   /** Empties the least used nodes one by one, and counts those that remain. Nodes with doubtful pods, or a last replica, remain. */
@@ -223,7 +262,7 @@ export class KubernetesPlaces {
         const isEmpty = pods.every((id) => {
           const pod = cluster.pod(id);
           if (pod.spec.doubts.length > 0 || pod.spec.refusal !== undefined) return false;
-          const place = chooseNode(cluster, pod, "fullest", random);
+          const place = withMemoryFor(cluster, pod, chooseNode(cluster, pod, "fullest", random));
           cluster.changePod(id, { node: place });
           return place !== null;
         });
@@ -251,6 +290,13 @@ function settled(snapshot: Snapshot, asked: readonly PodSpec[]): ControlPlane {
   const plane = new ControlPlane(new Cluster(snapshot, [BLOCKER, ...asked]), behaviourOf(0));
   plane.settle();
   return plane;
+}
+
+/** The chosen node, or another one if the pod's memory in use would overflow it. */
+function withMemoryFor(cluster: Cluster, pod: Pod, chosen: number | null): number | null {
+  if (chosen === null || cluster.initial.usage === undefined) return chosen;
+  const holds = (node: number): boolean => unusedOn(cluster, node) >= usedBy(cluster, pod);
+  return holds(chosen) ? chosen : (nodesFor(cluster, pod.spec).find(holds) ?? null);
 }
 
 /** The volumes that no node serves, among those with a replica on these nodes. */

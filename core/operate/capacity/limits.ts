@@ -93,6 +93,7 @@ function findingsOf(
     }
     case "fit": {
       if (fit === null) return { broken: [], doubts: ["no pod was asked about"] };
+      const unused = forecast.memory?.sample?.fit ?? Number.POSITIVE_INFINITY;
       const short = [
         { room: fit, when: "with all hosts" },
         ...losses.map(({ loss, when }) => ({ room: loss.fit, when })),
@@ -104,7 +105,11 @@ function findingsOf(
           crowded,
           ...short.map(({ isAtLeast, pods, when }) => !isAtLeast && `room for ${pods} ${when}`),
         ],
-        doubts: [fit.doubts?.[0], short[0] && `counting stopped at ${short[0].pods}`],
+        doubts: [
+          fit.doubts?.[0],
+          short[0] && `counting stopped at ${short[0].pods}`,
+          unused < limit.pods && `the memory in use leaves room for ${unused}, by one sample`,
+        ],
       };
     }
     case "update": {

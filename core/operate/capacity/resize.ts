@@ -143,7 +143,7 @@ function byScheduler(
     const hasStaticPods = !before.hosts[like]?.isMember;
     return { name: host.name, like, allocatable: Object.fromEntries(amounts), hasStaticPods };
   });
-  const { down, gone, moved, snapshot } = withOtherNodes(kubernetes, kept, nodes);
+  const { down, gone, moved, overflows, snapshot } = withOtherNodes(kubernetes, kept, nodes);
   const left = new Set(snapshot.nodes.map(({ name }) => name));
   const lostVolumes = (kubernetes.volumes ?? []).flatMap(({ name, replicas }) => {
     const healthy = replicas.filter(isHealthy);
@@ -168,6 +168,7 @@ function byScheduler(
     doubts: [
       ...moved.flatMap(({ name, spec }) => spec.doubts.map((doubt) => `${name}: ${doubt}`)),
       ...(kept.length < before.hosts.length ? volumeDoubts(kubernetes) : []),
+      ...overflows,
     ],
     ...(lostVolumes.length > 0 && { lostVolumes }),
   };

@@ -64,6 +64,7 @@ export function storeCluster(snapshot: Snapshot): StoredCluster {
     pools: _pools,
     podless: _podless,
     rebuilds: _rebuilds,
+    usage: _usage,
     volumeDoubt: _doubt,
     ...rest
   } = snapshot;

@@ -27,6 +27,7 @@ import {
   replicasIn,
 } from "./changes.js";
 import { EvictionWebhooks, overdueHold } from "./holds.js";
+import { Metrics } from "./metrics.js";
 import { steeredBudgets } from "./operators/labels.js";
 import { OperatedPods } from "./operators/pods.js";
 import { operatedBudgets } from "./operators/table.js";
@@ -76,6 +77,7 @@ export class SnapshotReader {
   #nowMs = 0;
   readonly #volumes = new Volumes();
   readonly #pools = new Pools();
+  readonly #metrics = new Metrics();
   readonly #operated = new OperatedPods();
   /** Specs for which the real scheduler has found no place, although the objects show one. */
   readonly #refused = new Set<SpecDraft>();
@@ -109,6 +111,8 @@ export class SnapshotReader {
       (kind) => [kind, (object: Field) => this.#addWebhooks(kind, object)] as const,
     ),
     ["service", (object, isAlone) => this.#gates.addService(object, isAlone)],
+    ["podmetrics", (object) => this.#metrics.addPodMetrics(object)],
+    ["nodemetrics", (object) => this.#metrics.addNodeMetrics(object)],
     ["virtualmachineinstance", (object) => this.#operated.addMachine(object)],
     [
       "daemonset",
@@ -230,6 +234,7 @@ export class SnapshotReader {
     const snapshot: Snapshot = {
       ...(pools.length > 0 && { pools }),
       ...this.#volumes.replication(claims),
+      ...this.#metrics.finish(nodes, pods),
       nodes,
       pods: this.#volumes.longhorn.withAttachments(pods, nodes, budgets),
       owners: [...owners.values()].map(({ owner }) => owner),
@@ -341,7 +346,9 @@ export class SnapshotReader {
     this.#admission.addNode(object);
     this.#pools.addNode(object);
     this.#volumes.addNode(object);
-    return readNode(object);
+    const node = readNode(object);
+    this.#metrics.addNode(object, node);
+    return node;
   }
 
   #addPod(object: Field): void {

@@ -1,0 +1,50 @@
+/** `plan drain --gate` answers for the controller that drains the cluster, and not for a person with kubectl. */
+import type { WholeInventory } from "../../../adapters/inventory/index.js";
+import { CONTROLLERS, type Procedure } from "../../../core/models/drain-controller/index.js";
+import type { Snapshot } from "../../../core/models/kubernetes/index.js";
+import type { DrainFlags } from "./drain-flags.js";
+
+/** A controller, and the flags of its drain together with those that the user has typed. */
+interface Gate {
+  /** Such as "TalosUpgrade talos". */
+  readonly controller: string;
+  readonly flags: DrainFlags;
+}
+
+/** The gate doesn't know which controller or pool comes next, so it has only the flags that all of their drains have. */
+export function gateOf({ controllers = [], upgrades }: WholeInventory, typed: DrainFlags): Gate {
+  const all = controllers.flatMap(({ settings }): Procedure[] =>
+    settings.pools.map(({ procedure }) => ({ ...settings, ...procedure })),
+  );
+  if (all.length === 0 && !upgrades?.isTalos)
+    return { controller: "kubectl, because no controller was found", flags: typed };
+  // Omni runs outside the cluster, and so does a person with talosctl.
+  const draining = (all.length > 0 ? all : [CONTROLLERS.omni]).filter(
+    ({ drain }) => drain !== null,
+  );
+  const have = (
+    flag: "force" | "deleteEmptyDirData" | "disableEviction" | "skipsStuckPods",
+  ): boolean => draining.every(({ drain }) => drain?.[flag]);
+  const selectors = new Set(draining.map(({ drain }) => JSON.stringify(drain?.podSelector)));
+  const podSelector = selectors.size === 1 ? draining[0]?.drain?.podSelector : undefined;
+  const timeouts = draining.flatMap(({ drainTimeout, afterTimeout }) =>
+    drainTimeout === null || afterTimeout === "retry" ? [] : drainTimeout,
+  );
+  // Without any drain, pods stop as if they were deleted, which all these flags together describe.
+  const flags: DrainFlags = {
+    ...(have("force") && { force: true }),
+    ...(have("deleteEmptyDirData") && { deleteEmptydirData: true }),
+    ...(have("disableEviction") && { disableEviction: true }),
+    ...(have("skipsStuckPods") && { skipWaitForDelete: true }),
+    ...(podSelector && { podSelector }),
+    ...(timeouts.length > 0 && { timeout: Math.min(...timeouts) }),
+    ...typed,
+  };
+  return { controller: controllers.map(({ source }) => source).join(", ") || "Talos", flags };
+}
+
+/** The pod of deploy/kubernetes/gate.yaml ends with its answer, so its emptyDir must not hold up that answer. */
+export const withoutGatePods = (snapshot: Snapshot): Snapshot => ({
+  ...snapshot,
+  pods: snapshot.pods.filter(({ spec }) => spec.labels["app.kubernetes.io/name"] !== "orrery-gate"),
+});

@@ -6,7 +6,7 @@ import { clusterText } from "./plan-drain.js";
 import { measureOrrery } from "./process.js";
 import { print } from "./report.js";
 
-interface Item {
+export interface Item {
   readonly kind: string;
   readonly metadata: { readonly name: string };
   readonly spec?: { readonly containers?: readonly object[] };
@@ -55,7 +55,7 @@ function fieldsOf(value: unknown): object {
 }
 
 /** A pod as the API server returns it. */
-function whole(item: Item): object {
+export function whole(item: Item): object {
   if (item.kind !== "Pod") return { apiVersion: "v1", ...item };
   const { name } = item.metadata;
   const containers = item.spec?.containers?.map((each) => ({ ...CONTAINER, ...each }));

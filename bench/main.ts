@@ -19,6 +19,7 @@ import { benchNebraska } from "./service-nebraska.js";
 import { benchDay, benchPrograms, benchSimulation } from "./simulation.js";
 import { benchStatus } from "./status.js";
 import { benchSweep } from "./sweep.js";
+import { benchVolumes } from "./volumes.js";
 import { benchWatch } from "./watch.js";
 
 /** `npm run bench [-- NAME …]`: runs the benchmarks, and names the machine. */
@@ -39,6 +40,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   lease: benchLease,
   plan: benchPlan,
   dump: benchDump,
+  volumes: benchVolumes,
   replay: benchReplay,
   import: benchImport,
   service: benchService,

@@ -189,7 +189,8 @@ export const HOST: Rows<"host" | "cloudinit" | "criu" | "status" | "systemd"> = 
       if (failures > 1)
         return `systemd gave up on ${unit} on ${host} after ${counted(failures, "failure")}`;
       if (failures === 1) return `systemd gave up on ${unit} on ${host}`;
-      const failed = `${unit} failed on ${host} (${text("result")})`;
+      const result = text("result") && ` (${text("result")})`;
+      const failed = `${unit} failed on ${host}${result}`;
       if (active === "failed") return failed;
       if (active === "active") return `${unit} ran on ${host}`;
       if (active === "inactive" || active === "deactivating") return `${unit} stopped on ${host}`;

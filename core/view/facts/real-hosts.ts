@@ -40,6 +40,10 @@ export const REAL_HOSTS = {
     sentence: ({ host, text }) => `a request of fleet on ${host} to etcd failed: ${text("reason")}`,
   },
   "host.clock-set": plain("The clock of a host was set"),
+  "host.emergency": {
+    about: "A boot did not finish, and opened the emergency shell",
+    sentence: ({ host }) => `the boot of ${host} ended in emergency mode`,
+  },
   "host.kernel-bug": {
     about: "The kernel reported an oops or a lockup",
     sentence: ({ host, text }) => `the kernel of ${host} reported "${text("message")}"`,

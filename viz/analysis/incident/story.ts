@@ -39,7 +39,7 @@ import { isImported, sourceOf } from "./real/imported.js";
 import { withLastLines } from "./real/last-lines.js";
 import { complaintBehind, endingOf } from "./real/order.js";
 import { allReady, isVague } from "./real/present.js";
-import { bestLines, quietVerdict, unreadLogs } from "./real/verdict.js";
+import { bestLines, quietVerdict, unquotedErrors, unreadLogs } from "./real/verdict.js";
 import { aboutRealDaemon } from "./real-daemon.js";
 import { adviceOn } from "./rules/advice.js";
 import { advisesRestart } from "./rules/causes.js";
@@ -100,6 +100,7 @@ export function storyOf(
       .join("; "),
     notKnown: [
       ...unreadLogs(timeline),
+      ...(cause.kind === "unknown" ? unquotedErrors(timeline) : []),
       ...(ready?.notKnown ?? []),
       ...(change?.notKnown ?? []),
       ...(isComplaint ? ["whether it did harm: if you know when it hurt, ask with LOGS@TIME"] : []),
@@ -177,7 +178,11 @@ function plainStory(sentence: string, kind = "none"): Story {
 function withoutProblem(timeline: Timeline): Story {
   if (isImported(timeline)) {
     const { sentence, kind, notKnown } = quietVerdict(timeline);
-    return { ...plainStory(sentence, kind), lines: bestLines(timeline, null), notKnown };
+    return {
+      ...plainStory(sentence, kind),
+      lines: bestLines(timeline, null),
+      notKnown: [...notKnown, ...(kind === "unknown" ? unquotedErrors(timeline) : [])],
+    };
   }
   if (isDaemonLog(timeline.header)) {
     const { sentence, ...rest } = aboutRealDaemon(timeline);

@@ -7,6 +7,7 @@ import { originAfter } from "./heading.js";
 import { type Label, Labels } from "./labels.js";
 import { readLogger } from "./logger.js";
 import { marginOf, Quotation, withoutMargin } from "./margin.js";
+import { asWritten, plain } from "./pasted.js";
 import { readPrefix } from "./prefix.js";
 import { inZone, isoStamp, type Stamp } from "./stamp.js";
 
@@ -19,11 +20,8 @@ const WINDOW = 256;
 /** No terminal is narrower. */
 const WIDTH_MIN = 72;
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of terminals
-const COLOUR = /\x1b\[[\d;?]{0,32}[A-Za-z]/g;
-
 /** A byte order mark, or the NULs that a power cut leaves where lines were. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: see above
+// biome-ignore lint/suspicious/noControlCharactersInRegex: NUL is what it looks for
 const LEADING = /^[\x00\ufeff]+/;
 
 const HEADER_TIME = /(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) ([A-Z]{1,5}|[+-]\d{2,4})\b/g;
@@ -111,7 +109,7 @@ export class Decoder {
     const raws = this.#window;
     this.#window = [];
     const indented = raws.map((raw) =>
-      plain(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw),
+      asWritten(raw.charCodeAt(0) % 0xfeff === 0 ? raw.replace(LEADING, "") : raw),
     );
     if (this.#line === 0) this.#margin = marginOf(indented);
     const lines = indented.map((line) => withoutMargin(line, this.#margin));
@@ -247,12 +245,6 @@ function widthOf(lines: readonly string[]): number {
   const isFormed = (line: string): boolean => (readPrefix(line) ?? readLogger(line)) !== null;
   const isBroken = rests.length > 1 && rests.filter(isFormed).length <= rests.length / 10;
   return width >= WIDTH_MIN && isBroken && lines.some(isFormed) ? width : -1;
-}
-
-/** Removes colours, and replaces the no-break spaces of text that was copied from a web page. */
-function plain(text: string): string {
-  const spaced = text.includes("\u00a0") ? text.replaceAll("\u00a0", " ") : text;
-  return spaced.includes("\x1b") ? spaced.replace(COLOUR, "") : spaced;
 }
 
 /** klog writes a value of several lines as `key=<`, indented lines and ` >`. The journal makes an entry of each. */

@@ -85,8 +85,12 @@ export const joinFailures: HostPass = (facts) => {
     const isFailedJob = found.kind === "systemd.job" && found.data.result === "failed";
     if (found.kind !== "systemd.unit" && !isFailedJob) {
       const last = out.at(-1);
+      // systemd writes two or three lines about the end of one job.
       const isRepeated =
-        found.kind === "systemd.job" && last?.kind === found.kind && last.data.unit === unit;
+        found.kind === "systemd.job" &&
+        last?.kind === found.kind &&
+        last.data.unit === unit &&
+        found.at - last.at <= SECOND;
       if (!isRepeated) out.push(found);
       continue;
     }

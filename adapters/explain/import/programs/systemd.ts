@@ -98,6 +98,10 @@ function exit(groups: Readonly<Record<string, string>>, entry: Entry): Said | nu
   return { kind: "systemd.unit", data };
 }
 
+/** The target, its shell, and the greeting of that shell, which is all that a quiet console shows. */
+const EMERGENCY =
+  /^(?:\[ {2}OK {2}\] )?(?:(?:Reached target|Started) (?:emergency\.(?:target|service)|Emergency (?:Mode|Shell))|(?:You are in|Welcome to|Entering) emergency mode)/;
+
 /** The service manager, from version 208 on. The texts are those of `src/core/{job,service,unit,transaction}.c`. */
 export const SYSTEMD: Program = {
   name: "systemd",
@@ -114,6 +118,7 @@ export const SYSTEMD: Program = {
     // The head of `systemctl status` has no time, so the journal's lines below it give the facts.
     { match: new RegExp(String.raw`^(?:\S{1,3} )?${NAME}(?: - .*)?\nLoaded: `), says: () => null },
     row(/^Reached target (?:multi-user\.target|Multi-User System)/, "host.started"),
+    row(EMERGENCY, "host.emergency"),
     row(/^Time has been changed/, "host.clock-set"),
     { match: /^(?:(?:Reached|Stopped) target|(?:Created|Removed) slice|Listening on|Closed) / },
     state(new RegExp(`^Mounted (?=/|${NAME} - /)${TITLE}`), "active", "mounted"),

@@ -42,6 +42,12 @@ export const RECENT_MAX = 10 * MINUTE;
 export const isRecent = (timeline: Timeline, { host, at }: LoggedFact): boolean =>
   logOf(timeline, host).to - at <= RECENT_MAX;
 
+/** A test for the facts of some kinds. */
+export const isOneOf =
+  (...kinds: readonly string[]) =>
+  ({ kind }: LoggedFact): boolean =>
+    kinds.includes(kind);
+
 /** A field of a fact as text for a sentence. */
 export const said = (fact: LoggedFact | null | undefined, field: string): string =>
   printable(textOf(fact?.data ?? {}, field));

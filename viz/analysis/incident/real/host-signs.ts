@@ -97,6 +97,7 @@ export const HOST_SIGNS: readonly Sign[] = [
     because: `its settings were refused: "${said(fact, "message")}"`,
   })),
   sign("systemd.cycle-broken", () => ({ cause: "ordering-cycle" })),
+  sign("host.emergency", () => ({ cause: "unknown" })),
   sign("fleet.presence-lost", etcdTimeout("could not renew its registration", false)),
   sign("fleet.engine-lost", etcdTimeout("lost the lease of the engine", true)),
   sign("fleet.request-failed", etcdTimeout("could not schedule units", true)),

@@ -19,7 +19,7 @@ import type { Problem } from "../problems/problem.js";
 import type { Asked, Rule } from "../rules/question.js";
 import type { Reason } from "../rules/reason.js";
 import { rootCause, seenCause } from "../rules/root-cause.js";
-import { isRecent, logOf, said } from "./host-facts.js";
+import { isOneOf, isRecent, logOf, said } from "./host-facts.js";
 import { isImported } from "./imported.js";
 import { causeOfError } from "./unexplained.js";
 
@@ -35,11 +35,6 @@ interface RetriedStep {
   /** The longest pause between attempts. Successes often leave no line, so a longer one ends it too. */
   readonly pause: Micros;
 }
-
-const isOneOf =
-  (...kinds: readonly string[]) =>
-  ({ kind }: LoggedFact): boolean =>
-    kinds.includes(kind);
 
 const isRelease = (fact: LoggedFact): boolean => said(fact, "reason").startsWith("release: ");
 const isWait = ({ kind, fields }: LoggedFact): boolean =>

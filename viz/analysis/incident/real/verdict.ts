@@ -2,6 +2,7 @@ import { SECOND } from "../../../../core/kernel/index.js";
 import {
   CUT_LIST,
   capitalised,
+  counted,
   fieldsOf,
   listNames,
   listOf,
@@ -9,7 +10,7 @@ import {
   printable,
   textOf,
 } from "../../../../core/view/index.js";
-import { facts, type Timeline } from "../../timeline/index.js";
+import { facts, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
 import type { RootCause } from "../rules/root-cause.js";
 import { concernOf } from "./alarms.js";
@@ -22,12 +23,33 @@ import {
   weightOf,
 } from "./complaints.js";
 import { COURSES } from "./course.js";
-import { sourceOf } from "./imported.js";
+import { readingOf, sourceOf } from "./imported.js";
 import { unsettledPods } from "./listed.js";
+import { openFailures } from "./open-failures.js";
 import { allReady, isCleared } from "./present.js";
 import { isAlike, isOfUnit } from "./unexplained.js";
 
 const LINES_MAX = 3;
+
+/** Logs of at most so many lines were cut out by somebody, so each of their errors may be the cause. */
+const PASTE = { lines: 200, quotes: 12 };
+
+const isPaste = (timeline: Timeline): boolean =>
+  (readingOf(timeline)?.lines ?? Number.POSITIVE_INFINITY) <= PASTE.lines;
+
+const unusualComplaints = (timeline: Timeline): Complaint[] =>
+  complaintsOf(timeline).filter(({ fact }) => fact.fields.standing !== "routine");
+
+/** What is not known because a paste has more different errors than an answer without a cause quotes. */
+export function unquotedErrors(timeline: Timeline): string[] {
+  if (!isPaste(timeline)) return [];
+  const different = unusualComplaints(timeline).filter(
+    (one, i, all) => all.findIndex((other) => isAlike(one, other)) === i,
+  );
+  const more = different.length - PASTE.quotes;
+  if (more <= 0) return [];
+  return [`whether ${counted(more, "more complaint")} matter: \`orrery replay\` shows them all`];
+}
 
 /** The lines that an operator should see for a problem, or for logs without one. Equal ones of several hosts count as one. */
 export function bestLines(
@@ -46,9 +68,7 @@ export function bestLines(
     (one.fact.index === problem?.index || cited.has(JSON.stringify(sourceOf(one.fact))) ? 20 : 0);
   const near =
     problem === null
-      ? complaintsOf(timeline)
-          .filter(({ fact }) => fact.fields.standing !== "routine")
-          .sort(byWeight)
+      ? unusualComplaints(timeline).sort(byWeight)
       : complaintsNear(timeline, problem)
           .filter(
             (one) =>
@@ -60,10 +80,14 @@ export function bestLines(
           .map((one) => ({ one, weight: weight(one) }))
           .sort((a, b) => b.weight - a.weight)
           .map(({ one }) => one);
-  if (problem === null && near.length === 0 && quietVerdict(timeline).kind !== "none")
+  const kind = problem === null ? quietVerdict(timeline).kind : cause?.kind;
+  const failures = kind === "unknown" ? failuresFor(timeline, problem) : [];
+  if (problem === null && near.length + failures.length === 0 && kind !== "none")
     return lastLines(timeline);
+  const quotesAll = kind === "unknown" && isPaste(timeline);
+  const others = quotesAll ? unusualComplaints(timeline).sort(byWeight) : [];
   const groups: Complaint[][] = [];
-  for (const one of near) {
+  for (const one of new Set([...near, ...others])) {
     // Beside a known cause, a passing or routine warning is noise.
     const { level, standing } = one.fact.fields;
     const isOver = one.to < (problem?.from ?? 0) - 10 * SECOND;
@@ -73,9 +97,9 @@ export function bestLines(
     if (isPassing && cause !== undefined && cause.kind !== "unknown") continue;
     const group = groups.find(([first = one]) => isAlike(first, one));
     if (group !== undefined) group.push(one);
-    else if (groups.length < LINES_MAX) groups.push([one]);
+    else if (groups.length < (quotesAll ? PASTE.quotes : LINES_MAX)) groups.push([one]);
   }
-  return groups.flatMap((group) => {
+  const quotes = groups.flatMap((group) => {
     const source = group[0] && sourceOf(group[0].fact);
     const count = countOf(group);
     const from = group.reduce((at, one) => Math.min(at, one.from), timeline.duration);
@@ -83,14 +107,27 @@ export function bestLines(
     const course = COURSES.find((each) => group.some((one) => one.course === each)) ?? "over";
     return source ? [{ ...source, host: group[0]?.host ?? "", count, from, to, course }] : [];
   });
+  const isNew = ({ file, line }: StoryLine): boolean =>
+    !quotes.some((quote) => quote.file === file && quote.line === line);
+  return [...failures.flatMap(lineOf).filter(isNew), ...quotes];
+}
+
+/** The understood lines that an answer without a cause rests on, and that neither a complaint nor its story would show. */
+function failuresFor(timeline: Timeline, problem: Problem | null): LoggedFact[] {
+  const open = problem === null || isPaste(timeline) ? openFailures(timeline) : [];
+  const own =
+    problem && facts(timeline, ["host.emergency"], problem.index, { until: problem.index });
+  return [...(own ?? []), ...open.slice(0, LINES_MAX).map(({ fact }) => fact)];
+}
+
+function lineOf(fact: LoggedFact): StoryLine[] {
+  const source = sourceOf(fact);
+  return source ? [{ ...source, host: fact.host, count: 1, from: fact.at, to: fact.at }] : [];
 }
 
 /** Where nothing reads like trouble, the end of a log is the best guess at what somebody asks about. */
 function lastLines(timeline: Timeline): StoryLine[] {
-  return [...facts(timeline, ["log.ended"])].slice(-LINES_MAX).flatMap((fact) => {
-    const source = sourceOf(fact);
-    return source ? [{ ...source, host: fact.host, count: 1, from: fact.at, to: fact.at }] : [];
-  });
+  return [...facts(timeline, ["log.ended"])].slice(-LINES_MAX).flatMap(lineOf);
 }
 
 /** What can be said of real logs in which no problem was found. */
@@ -153,9 +190,18 @@ export function quietVerdict(timeline: Timeline): NoProblemFound {
   const ready = allReady(timeline);
   const unread = unreadLogs(timeline);
   const notKnown = [...unread, ...(ready?.notKnown ?? [])];
-  const complaints = complaintsOf(timeline).filter(
-    ({ fact }) => fact.fields.standing !== "routine",
+  // A list that shows a node as ready afterwards is later news than its line.
+  const [failure, ...further] = openFailures(timeline).filter(
+    ({ fact }) => !(ready?.hasPods && ready.nodes.has(fact.host) && fact.at <= ready.at),
   );
+  if (failure !== undefined) {
+    const more = further.length === 0 ? "" : ` (and ${counted(further.length, "more failure")})`;
+    const opening = ready?.sentence ?? "No outage was found";
+    const sentence = `${opening}, but ${failure.text}${more}, and no later line shows a recovery`;
+    const missing = `why, and whether it lasts: add the whole journal of ${failure.fact.host}`;
+    return { kind: "unknown", sentence, notKnown: [...notKnown, missing] };
+  }
+  const complaints = unusualComplaints(timeline);
   const concerns = new Set(complaints.filter((one) => !isCleared(timeline, one)).map(concernOf));
   const open = UNDECIDED.find(({ concern }) => concerns.has(concern));
   if (open !== undefined) {

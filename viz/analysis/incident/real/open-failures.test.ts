@@ -1,0 +1,82 @@
+import { expect, test } from "vitest";
+import { importTexts } from "../../../../adapters/explain/import/index.js";
+import { Timeline } from "../../timeline/index.js";
+import { storyOf } from "../index.js";
+import type { Story } from "../problems/problem.js";
+
+/** Explains lines such as `09:00 message`, which are systemd's unless they have a tag. */
+function explained(...lines: readonly string[]): Story {
+  const journal = lines.map((line) => {
+    const tag = /^\S+ (?:kernel|\w+\[\d+\]): /.test(line) ? "" : "systemd[1]: ";
+    return `Mar 10 ${line.slice(0, 5)}:00 h1 ${tag}${line.slice(6)}`;
+  });
+  const { header, records } = importTexts({ "journal.log": journal.join("\n") });
+  return storyOf(Timeline.of(header, records));
+}
+
+const TIMEOUT = "06:00 Timed out starting shop.service - Shop.";
+const UNMET = "Dependency failed for shop.service - Shop.";
+const KILLED = [
+  "06:00 Stopping shop.service - Shop...",
+  "06:01 shop.service: Main process exited, code=killed, status=9/KILL",
+];
+const REBOOT = [
+  "06:01 Reached target reboot.target - System Reboot.",
+  "06:03 kernel: Linux version 6.6.0",
+];
+const LATER = "09:00 Started cron.service - Cron.";
+
+test.each([
+  ["a start that timed out", [TIMEOUT, LATER], 1],
+  ["an old failed dependency", [`06:00 ${UNMET}`, LATER], 1],
+  ["a stop that needed a kill", KILLED, 2],
+  ["a timeout just before the last boot", [TIMEOUT, ...REBOOT], 1],
+])("%s is no all-clear, and is quoted", (_, lines, line) => {
+  const story = explained(...lines);
+  expect(story.rootCause.kind).toBe("unknown");
+  expect(story.sentence).toContain("shop.service");
+  expect(story.lines?.[0]?.line).toBe(line);
+});
+
+test.each([
+  ["a unit that ran afterwards", [TIMEOUT, "06:05 Started shop.service - Shop.", LATER]],
+  ["a failure of an earlier boot", [TIMEOUT, ...REBOOT, LATER]],
+  ["an optional socket", ["06:00 Dependency failed for sssd-nss.socket - NSS.", LATER]],
+  ["an old kill at a stop", [...KILLED, LATER]],
+])("%s stays quiet", (_, lines) => {
+  expect(explained(...lines).rootCause.kind).toBe("none");
+});
+
+test("a job that fails again hours later is judged by its last failure", () => {
+  const { rootCause } = explained(`06:00 ${UNMET}`, `09:00 ${UNMET}`);
+  expect(rootCause).toMatchObject({ kind: "dependency-failed", evidence: [{ line: 2 }] });
+});
+
+test.each([
+  "Reached target emergency.target - Emergency Mode.",
+  "Reached target Emergency Mode.",
+  "Started Emergency Shell.",
+])("%s is a boot that did not finish", (line) => {
+  const { sentence, lines } = explained(`06:00 ${line}`);
+  expect(sentence).toBe("the boot of h1 ended in emergency mode");
+  expect(lines).toMatchObject([{ text: line }]);
+});
+
+test("the cause of an emergency comes before it", () => {
+  const { rootCause } = explained(
+    "06:00 Timed out waiting for device dev-vdb.device - /dev/vdb.",
+    "06:00 Dependency failed for local-fs.target - Local File Systems.",
+    "06:00 Reached target emergency.target - Emergency Mode.",
+  );
+  expect(rootCause.kind).toBe("dependency-failed");
+});
+
+test("a paste without a cause has each different error quoted or counted", () => {
+  const errors = [..."abcdefghijklmn"].map(
+    (name) => `06:00 kubelet[7]: E0310 06:00:00.000000 7 x.go:1] step ${name} failed`,
+  );
+  expect(explained(...errors.slice(0, 5), ...errors.slice(0, 5)).lines).toHaveLength(5);
+  const { lines, notKnown } = explained(...errors);
+  expect(lines).toHaveLength(12);
+  expect(notKnown.join()).toContain("2 more complaints");
+});

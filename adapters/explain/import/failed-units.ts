@@ -16,7 +16,7 @@ export class FailedUnits {
 
   note({ kind, data }: Said, at: Micros): void {
     const unit = kind === "systemd.unit" ? textOf(data, "unit") : "";
-    if (!unit.endsWith(".service")) return;
+    if (!unit.endsWith(".service") || data.isOfStatus === true) return;
     const tag = unit.slice(0, -".service".length);
     if (data.active === "failed") this.#units.set(tag, { unit, at });
     else this.#units.delete(tag);

@@ -4,13 +4,21 @@ import { followBoots } from "./boots.js";
 import { byHost } from "./by-host.js";
 import { dropFileNames, followLock, nameKuredNodes, nameMachines } from "./locks.js";
 import { joinKills, joinUpdateErrors } from "./reports.js";
-import { joinCycles, joinFailures, nameUnits } from "./units.js";
+import { dropStatusHeads, joinCycles, joinFailures, nameUnits } from "./units.js";
 
 /** They need the facts in the order of their files, and run before the clocks are aligned. */
 export const HOST_PASSES: readonly Pass[] = [
   nameUnits,
   nameKuredNodes,
   dropFileNames,
-  byHost(followBoots, joinFailures, joinCycles, joinKills, joinUpdateErrors, followLock),
+  byHost(
+    followBoots,
+    dropStatusHeads,
+    joinFailures,
+    joinCycles,
+    joinKills,
+    joinUpdateErrors,
+    followLock,
+  ),
   nameMachines,
 ];

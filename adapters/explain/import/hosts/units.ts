@@ -71,6 +71,16 @@ function isAnother(before: Finding, fact: Finding): boolean {
   return isRepeated || isLimit || fact.at - before.at > FAILURE_MAX;
 }
 
+/** Drops the failure in the head of `systemctl status` if the journal has it too, with its time and last words. */
+export const dropStatusHeads: HostPass = (facts) => {
+  const failures = facts.filter(
+    ({ data }) =>
+      data.isOfStatus !== true && (data.active === "failed" || data.result === "failed"),
+  );
+  const failed = new Set(failures.map(({ data }) => data.unit));
+  return facts.filter(({ data }) => data.isOfStatus !== true || !failed.has(data.unit));
+};
+
 /** Makes one fact of the three to five lines of a failure, and drops the "Stopped" of an automatic restart. */
 export const joinFailures: HostPass = (facts) => {
   const out: Finding[] = [];

@@ -14,8 +14,9 @@ const TITLE = String.raw`(?:${UNIT}(?: - .*?)?|(?<description>.+?))\.{0,3}$`;
 const about = (text: string): RegExp => new RegExp(`^${UNIT}:? ${text}`);
 
 /** On a console, systemd puts a status such as `[DEPEND]` in front. */
-const titled = (verb: string): RegExp =>
-  new RegExp(String.raw`^(?:\[[A-Z ]{6}\] )?${verb} ${TITLE}`);
+const STATUS = String.raw`^(?:\[[A-Z ]{4,6}\] )?`;
+
+const titled = (verb: string): RegExp => new RegExp(`${STATUS}${verb} ${TITLE}`);
 
 /** Logins and containers come and go by the thousand, and their failures harm no service. */
 const PASSING =
@@ -45,7 +46,8 @@ function state(match: RegExp, active: string, sub: string, result = "success"): 
     says: (groups, entry) => {
       const who = subject(groups, entry);
       const limit = groups.limit ? { limit: groups.limit } : {};
-      const data = { ...who, active, sub, result: groups.result ?? result, ...limit };
+      const where = entry.message.startsWith("[") && { isOnConsole: true };
+      const data = { ...who, active, sub, result: groups.result ?? result, ...limit, ...where };
       return who && { kind: "systemd.unit", data };
     },
   };
@@ -99,8 +101,21 @@ function exit(groups: Readonly<Record<string, string>>, entry: Entry): Said | nu
 }
 
 /** The target, its shell, and the greeting of that shell, which is all that a quiet console shows. */
-const EMERGENCY =
-  /^(?:\[ {2}OK {2}\] )?(?:(?:Reached target|Started) (?:emergency\.(?:target|service)|Emergency (?:Mode|Shell))|(?:You are in|Welcome to|Entering) emergency mode)/;
+const EMERGENCY = new RegExp(
+  String.raw`${STATUS}(?:(?:Reached target|Started) (?:emergency\.(?:target|service)|Emergency (?:Mode|Shell))|(?:You are in|Welcome to|Entering) emergency mode)`,
+);
+
+/** The head of `systemctl status` has no time. So its failure counts only if the journal's lines below it lack one. */
+const STATUS_HEAD: Message = {
+  match: new RegExp(String.raw`^(?:\S{1,3} )?${UNIT}(?: - .*)?\nLoaded: `),
+  says: ({ unit }, { message }) => {
+    const result = /^Active: (?:failed|activating \(auto-restart\)) \(Result: ([\w-]+)\)/m.exec(
+      message,
+    )?.[1];
+    const data = { unit, active: "failed", sub: "failed", result, isOfStatus: true };
+    return result === undefined ? null : { kind: "systemd.unit", data };
+  },
+};
 
 /** The service manager, from version 208 on. The texts are those of `src/core/{job,service,unit,transaction}.c`. */
 export const SYSTEMD: Program = {
@@ -115,9 +130,11 @@ export const SYSTEMD: Program = {
     row(/^(?:Shutting down\.$|Syncing filesystems and block devices)/, "host.stopping"),
     row(/^Stopp(?:ed|ing) (?:target )?(?:multi-user\.target|Multi-User System)/, "host.stopping"),
     row(/^(?:Forcibly r|R)ebooting(?::| as result of) (?<reason>.+)/, "host.rebooting"),
-    // The head of `systemctl status` has no time, so the journal's lines below it give the facts.
-    { match: new RegExp(String.raw`^(?:\S{1,3} )?${NAME}(?: - .*)?\nLoaded: `), says: () => null },
-    row(/^Reached target (?:multi-user\.target|Multi-User System)/, "host.started"),
+    STATUS_HEAD,
+    row(
+      new RegExp(String.raw`${STATUS}Reached target (?:multi-user\.target|Multi-User System)`),
+      "host.started",
+    ),
     row(EMERGENCY, "host.emergency"),
     row(/^Time has been changed/, "host.clock-set"),
     { match: /^(?:(?:Reached|Stopped) target|(?:Created|Removed) slice|Listening on|Closed) / },

@@ -36,6 +36,12 @@ export function readingOf(timeline: Timeline): Reading | null {
   return { lines, understood, assumed: textsOf(origin, "assumed") };
 }
 
+const PASTE_LINES_MAX = 200;
+
+/** Whether real logs are so short that somebody has cut them out to ask about them. */
+export const isPaste = (timeline: Timeline): boolean =>
+  (readingOf(timeline)?.lines ?? Number.POSITIVE_INFINITY) <= PASTE_LINES_MAX;
+
 /** Whether the lines of a file have no times of day, so that the import gave them some. */
 export const hasAssumedTimes = ({ header }: Timeline, file: string): boolean =>
   listOf(header.origin, "files")

@@ -3,6 +3,7 @@ import { importTexts } from "../../../../adapters/explain/import/index.js";
 import { Timeline } from "../../timeline/index.js";
 import { storyOf } from "../index.js";
 import type { Story } from "../problems/problem.js";
+import { openFailures } from "./open-failures.js";
 
 /** Explains lines such as `09:00 message`, which are systemd's unless they have a tag. */
 function explained(...lines: readonly string[]): Story {
@@ -79,4 +80,35 @@ test("a paste without a cause has each different error quoted or counted", () =>
   const { lines, notKnown } = explained(...errors);
   expect(lines).toHaveLength(12);
   expect(notKnown.join()).toContain("2 more complaints");
+});
+
+test.each([
+  ["a console", "06:00 [  OK  ] Started Journal Service.", "[  OK  ] "],
+  ["a console on a web page", "06:00 [ OK ] Started Journal Service.", "[ OK ] "],
+  ["a pasted journal", "06:00 kernel: Linux version 6.6.0", ""],
+])("%s is no all-clear until its boot has finished", (_, line, status) => {
+  expect(explained(line).sentence).toContain("end before the boot of h1 has finished");
+  const end = `06:01 ${status}Reached target Multi-User System.`;
+  expect(explained(line, end).rootCause.kind).toBe("none");
+});
+
+test("the head of systemctl status shows a failure, which counts once", () => {
+  const head = `06:00 ● shop.service - Shop
+    Loaded: loaded
+    Active: failed (Result: exit-code)`;
+  const exit = "06:00 shop.service: Main process exited, code=exited, status=1/FAILURE";
+  const lineOfFailure = ({ steps }: Story) => steps.flatMap(({ source }) => source?.line ?? []);
+  expect(explained(head).sentence).toBe("shop.service failed on h1");
+  expect(lineOfFailure(explained(head))).toEqual([1]);
+  expect(lineOfFailure(explained(head, exit))).toEqual([4]);
+});
+
+test.each([
+  ["its removal", "the member has been permanently removed from the cluster", 0],
+  ["another error", "panic: no way", 1],
+])("only a failure stays open when etcd ends with %s", (_, message, count) => {
+  const { header, records } = importTexts({
+    "journal.log": `Mar 10 06:00:00 h1 etcd[7]: ${message}`,
+  });
+  expect(openFailures(Timeline.of(header, records))).toHaveLength(count);
 });

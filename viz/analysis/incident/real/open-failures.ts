@@ -1,6 +1,7 @@
 /** A line that Orrery understands is not harmless just because no problem uses it. A failure needs a later line that ends it. */
 import { facts, type LoggedFact, phraseOf, type Timeline } from "../../timeline/index.js";
 import { isOneOf, isRecent, said } from "./host-facts.js";
+import { isPaste } from "./imported.js";
 
 /** Facts with a bad result. Those of one host and unit are one failure. */
 interface BadResult {
@@ -39,6 +40,8 @@ const BAD_RESULTS: readonly BadResult[] = [
   },
   {
     kinds: ["etcd.failed", "etcd.cluster-mismatch"],
+    // A member that an operator has replaced ends with an error, and is not meant to come back.
+    isBad: ({ data }) => data.failure !== "removed",
     isOver: isOneOf("etcd.ready"),
   },
   {
@@ -87,4 +90,17 @@ export function openFailures(timeline: Timeline): OpenFailure[] {
   return [...byHost.values()]
     .flatMap((open) => [...open.values()])
     .sort((a, b) => b.fact.index - a.fact.index);
+}
+
+/** The hosts whose console or pasted log ends within a boot. One that hangs writes no failure. */
+export function unfinishedBoots(timeline: Timeline): string[] {
+  const lastBoots = new Map([...facts(timeline, ["host.up"])].map((up) => [up.host, up]));
+  const isUnfinished = (up: LoggedFact): boolean => {
+    if ("startedIn" in up.data) return false;
+    if (up.data.running !== true && isPaste(timeline) && isRecent(timeline, up)) return true;
+    // systemd writes to the console only while the host boots or shuts down.
+    const states = [...facts(timeline, ["systemd.unit"], up.index, { host: up.host })];
+    return states.some(({ data }) => data.isOnConsole === true && data.active === "active");
+  };
+  return [...lastBoots.values()].filter(isUnfinished).map(({ host }) => host);
 }

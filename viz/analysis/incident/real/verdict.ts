@@ -23,19 +23,16 @@ import {
   weightOf,
 } from "./complaints.js";
 import { COURSES } from "./course.js";
-import { readingOf, sourceOf } from "./imported.js";
+import { isPaste, sourceOf } from "./imported.js";
 import { unsettledPods } from "./listed.js";
-import { openFailures } from "./open-failures.js";
+import { openFailures, unfinishedBoots } from "./open-failures.js";
 import { allReady, isCleared } from "./present.js";
 import { isAlike, isOfUnit } from "./unexplained.js";
 
 const LINES_MAX = 3;
 
-/** Logs of at most so many lines were cut out by somebody, so each of their errors may be the cause. */
-const PASTE = { lines: 200, quotes: 12 };
-
-const isPaste = (timeline: Timeline): boolean =>
-  (readingOf(timeline)?.lines ?? Number.POSITIVE_INFINITY) <= PASTE.lines;
+/** Each error of a paste may be the cause, so more of them are quoted. */
+const PASTED_LINES_MAX = 12;
 
 const unusualComplaints = (timeline: Timeline): Complaint[] =>
   complaintsOf(timeline).filter(({ fact }) => fact.fields.standing !== "routine");
@@ -46,7 +43,7 @@ export function unquotedErrors(timeline: Timeline): string[] {
   const different = unusualComplaints(timeline).filter(
     (one, i, all) => all.findIndex((other) => isAlike(one, other)) === i,
   );
-  const more = different.length - PASTE.quotes;
+  const more = different.length - PASTED_LINES_MAX;
   if (more <= 0) return [];
   return [`whether ${counted(more, "more complaint")} matter: \`orrery replay\` shows them all`];
 }
@@ -97,7 +94,7 @@ export function bestLines(
     if (isPassing && cause !== undefined && cause.kind !== "unknown") continue;
     const group = groups.find(([first = one]) => isAlike(first, one));
     if (group !== undefined) group.push(one);
-    else if (groups.length < (quotesAll ? PASTE.quotes : LINES_MAX)) groups.push([one]);
+    else if (groups.length < (quotesAll ? PASTED_LINES_MAX : LINES_MAX)) groups.push([one]);
   }
   const quotes = groups.flatMap((group) => {
     const source = group[0] && sourceOf(group[0].fact);
@@ -211,6 +208,13 @@ export function quietVerdict(timeline: Timeline): NoProblemFound {
   if (unread.length > 0) {
     const sentence = `${ready?.sentence ?? "No problem was found"}, but not all logs could be read`;
     return { kind: "unknown", sentence, notKnown };
+  }
+  const booting = ready ? [] : unfinishedBoots(timeline).map(printable);
+  if (booting.length > 0) {
+    const sentence = `No failure was found, but these logs end before the boot of ${listNames(booting)} has finished`;
+    const missing =
+      "whether the boot hangs: add its lines up to `multi-user.target`, or see `systemctl list-jobs`";
+    return { kind: "unknown", sentence, notKnown: [...notKnown, missing] };
   }
   const unsettled = unsettledPods(timeline);
   if (unsettled.length > 0) {

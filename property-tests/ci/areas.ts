@@ -18,7 +18,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
     suites: "programs",
   },
   engines: {
-    paths: "sim/programs/ check/thread/ adapters/serve/members/",
+    paths:
+      "sim/programs/ bin/commands/shell/ bin/program/shell check/thread/ adapters/serve/members/",
     steps: "tests-new-node",
   },
   go: { paths: "sim/go/ sim/programs/go/ bin/commands/check/go" },

@@ -29,6 +29,7 @@ import {
   turn,
   whileLoading,
 } from "./runtime/index.js";
+import { Visit } from "./visit.js";
 import { prepareStart } from "./warm-start.js";
 
 /** Packages may keep something of each run. A thread whose heap has grown to this size is replaced. */
@@ -77,18 +78,22 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
     });
   }
   let run: Run | null = null;
+  const visit = new Visit(shared);
   const abandon = (): void => {
     run?.abandon();
     run = null;
     switchGlobals(null);
     disableStorages();
   };
-  const prepare = async (wanted: ProgramSetup): ReturnType<typeof prepareStart> => {
+  const prepare = async (
+    wanted: ProgramSetup,
+    ...further: Part[]
+  ): ReturnType<typeof prepareStart> => {
     abandon();
     await whileLoading(() => loadCode(wanted));
     return prepareStart(wanted, (setup, checks) => {
       if (run !== null) abandon();
-      run = new Run(setup, parts, shared, checks);
+      run = new Run(setup, [...parts, ...further], shared, checks);
       return run;
     });
   };
@@ -103,6 +108,12 @@ export function serve({ port, shared }: ProgramThreadData, parts: readonly Part[
       forgetSources();
       const failure = await new Modules(request.path, null).link().then(() => null, String);
       return reply(failure === null ? { acts: [] } : { acts: [], error: failure });
+    }
+    if (request.kind === "reach" || request.kind === "visit") {
+      const result = await (request.kind === "reach"
+        ? visit.reach(request.reach, await prepare(request.setup, visit.part))
+        : visit.attend(request.visit));
+      return reply(result === null ? { acts: [], isStuck: true } : { acts: [], result });
     }
     if (request.kind === "whole-run") {
       const result = await runWhole(request.task as WholeRun, shared, await prepare(request.setup));

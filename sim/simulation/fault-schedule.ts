@@ -8,6 +8,8 @@ export class FaultSchedule {
   readonly active = new Map<number, Fault>();
   /** Time at which the last fault ended; 0 if none has. */
   until: Micros = 0;
+  /** Whether no further fault may begin. */
+  isClosed = false;
 
   readonly #world: World;
   readonly #injector: FaultInjector;
@@ -38,6 +40,7 @@ export class FaultSchedule {
   }
 
   #begin(fault: Fault): void {
+    if (this.isClosed) return;
     this.#world.record("", "fault.begin", { id: fault.id, fault }, null);
     this.active.set(fault.id, fault);
     this.#injector.begin(fault);

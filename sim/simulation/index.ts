@@ -47,3 +47,13 @@ export {
 export { CHECKPOINT_INTERVAL, Simulation } from "./simulation.js";
 export { strideOf } from "./stride.js";
 export { importUserModule, prepareTypeScript, registerTsx } from "./user-module.js";
+export {
+  type Arrival,
+  CONTAINER_VIEW,
+  type Reach,
+  type Shown,
+  type TerminalSize,
+  TIME_FILE,
+  type VisitProgress,
+  type VisitStep,
+} from "./visit-protocol.js";

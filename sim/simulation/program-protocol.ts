@@ -3,6 +3,7 @@ import type { HostStimulus, Packet } from "../../core/host/index.js";
 import type { Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { NewPod } from "../actors/index.js";
 import type { Activity, FaultPlan, PluginSpec, Scenario } from "../scenario/index.js";
+import type { Reach, VisitStep } from "./visit-protocol.js";
 
 /** The invariants that only the runtime of programs can see violated. */
 export type ProgramInvariant = "program-io" | "program-loop" | "program-limit";
@@ -66,6 +67,9 @@ export type ProgramRequest =
   | { readonly kind: "load"; readonly path: string; readonly program?: PluginSpec }
   /** Executes a run that the caller does not follow. `campaign/runners/whole-run.ts` defines the task and its result. */
   | { readonly kind: "whole-run"; readonly setup: ProgramSetup; readonly task: object }
+  /** These two are the requests of `orrery shell`. */
+  | { readonly kind: "reach"; readonly setup: ProgramSetup; readonly reach: Reach }
+  | { readonly kind: "visit"; readonly visit: VisitStep }
   /** Continues the thread's run, or begins another one. */
   | { readonly kind: "run"; readonly setup: ProgramSetup | null; readonly until: Micros };
 

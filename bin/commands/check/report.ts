@@ -35,6 +35,7 @@ import { withOptionsFile } from "../../flags/options-file.js";
 import { invariantWords, loadCode, modeWords } from "../../flags/scenario.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
+import { shellAtCause } from "../shell/at-cause.js";
 import { writeFailure, writeLogOnly } from "./out.js";
 import type { OpenRunners } from "./runners.js";
 import { sourceOf } from "./source.js";
@@ -217,8 +218,9 @@ async function reportOnFailure(
             ...saveTrace(out, runOf(failure), evidence),
             ...saveDisks(out, scenario, evidence.disks),
           ];
+    const shell = flags.goTest === undefined ? shellAtCause(files.log, scenario) : [];
     const stories = [told(worst), ...warnings, ...further.map(told)];
-    return { ...about, stories, ...files, files: [...files.files, ...disks] };
+    return { ...about, stories, ...files, files: [...files.files, ...disks, ...shell] };
   }
   // The story is that of the run that is written.
   const run = smaller === null ? runOf(worst) : smallerRun(runOf(worst), smaller);

@@ -35,11 +35,17 @@ export function probeList(text: string, before: readonly Probe[] = []): readonly
 }
 
 /** What shows that programs act as they did. A tapped run adds stacks to other facts. */
-const COMPARED = ["started", "ended", "printed", "said", "request", "confirmed", "audited"].map(
-  (kind) => `program.${kind}`,
-);
+export const COMPARED: readonly string[] = [
+  "started",
+  "ended",
+  "printed",
+  "said",
+  "request",
+  "confirmed",
+  "audited",
+].map((kind) => `program.${kind}`);
 
-const keyOf = (fact?: Pick<LogRecord, "at" | "host" | "kind" | "data">): string => {
+export const keyOf = (fact?: Pick<LogRecord, "at" | "host" | "kind" | "data">): string => {
   const { text, value, status, request } = fieldsOf(fact?.data);
   return JSON.stringify([fact?.at, fact?.host, fact?.kind, text, value, status, request]);
 };

@@ -90,7 +90,7 @@ function logIn(thread: Thread, given: string, added: readonly string[] = []): st
 }
 
 /** Those of the unit replace those of the image. Nothing comes from the real machine. */
-function variablesOf(
+export function variablesOf(
   { daemon, env, host, run }: SimulatedProcess,
   { image, spec }: ContainerRoot,
 ): Record<string, string> {
@@ -110,7 +110,7 @@ function variablesOf(
   };
 }
 
-function findCommand(thread: Thread, word: string, folders = ""): string {
+export function findCommand(thread: Thread, word: string, folders = ""): string {
   const places = word.includes("/")
     ? [word]
     : folders.split(":").map((folder) => `${folder || "."}/${word}`);

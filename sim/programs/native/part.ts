@@ -24,13 +24,15 @@ const kernels = new HostKernels();
 const failedStarts = new Map<string, FailedStarts>();
 const vainStarts = new Map<string, VainStarts>();
 const folders = new Map<string, string | undefined>();
-/** The files of the containers of pods. They outlast their lines, until the kubelet removes them. */
-const rootsInPods = new WeakMap<Process, ContainerRoot>();
+/** The files of containers. They outlast their lines, those of pods until the kubelet removes them. */
+const roots = new WeakMap<Process, ContainerRoot>();
 let order = new StartOrder();
 let removals = new Removals(lines);
 let restarts = new Restarts();
 
 export const startOrder = (): StartOrder => order;
+export const lineOf = (process: Process): Line | undefined => lines.get(process);
+export const containerOf = (process: Process): ContainerRoot | undefined => roots.get(process);
 
 /** Within a turn of a container, runs a command in it. */
 export function execIn(
@@ -44,7 +46,7 @@ export function execIn(
 
 /** Removes the files of a container of a pod, which has ended. Returns the data that it had written outside of volumes, by folder. */
 export function removeLayer(process: Process): Map<string, Content[]> {
-  const root = rootsInPods.get(process);
+  const root = roots.get(process);
   const written = root?.writtenFiles() ?? new Map();
   root?.remove();
   Disks.of(process).removedContainer();
@@ -54,6 +56,22 @@ export function removeLayer(process: Process): Map<string, Content[]> {
 function release(process: Process): void {
   lines.get(process)?.close();
   lines.delete(process);
+}
+
+const UNWATCHED: StartWatcher = { metPeer() {}, sawFile() {} };
+
+/** Within a turn, gives a process its line. That has no program yet. */
+export function newLine(
+  owner: SimulatedProcess,
+  watcher: StartWatcher = UNWATCHED,
+  root: ContainerRoot | null = null,
+): Line {
+  const host = kept(hosts, owner.host, () => new HostRecord());
+  const calls = callsOf(owner.run.simulation.scenario);
+  const line = new Line(owner, kernels.of(owner), host, calls, watcher, root);
+  lines.set(owner, line);
+  line.disk.overlay.copiedBytesMax = LIMITS.copiedBytes;
+  return line;
 }
 
 function start(owner: SimulatedProcess, program: PluginSpec | undefined): void {
@@ -86,11 +104,8 @@ function start(owner: SimulatedProcess, program: PluginSpec | undefined): void {
     const provided = owner.container ? provideHostFiles(owner, Disks.of(owner).overlay) : [];
     const root = program?.container ? rootOf(owner, program.container) : null;
     if (root !== null) removals.started(owner, root);
-    if (root !== null && owner.pod) rootsInPods.set(owner, root);
-    const calls = callsOf(owner.run.simulation.scenario);
-    const line = new Line(owner, kernels.of(owner), host, calls, watcher, root);
-    lines.set(owner, line);
-    line.disk.overlay.copiedBytesMax = LIMITS.copiedBytes;
+    if (root !== null) roots.set(owner, root);
+    const line = newLine(owner, watcher, root);
     const untested = owner.container?.launch.untested.join(", ");
     if (untested) line.lacks(untested);
     owner.stacks = {

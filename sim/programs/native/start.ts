@@ -22,7 +22,7 @@ import {
   stopSignalOf,
 } from "./container.js";
 import { actionOf, guarded, install, type Line, SIG_IGN } from "./kernel/index.js";
-import { Device, lookUp, Output } from "./vfs/index.js";
+import { Device, lookUp, Output, VISITORS } from "./vfs/index.js";
 
 /** The variables that every process gets, unless it has its own. */
 export function defaultsOf({ run }: Process): Record<string, string> {
@@ -69,7 +69,12 @@ function nodeFor(path: string): string[] {
 /** Gives the first process of a line its streams, its folder and its program. @throws StartFailure */
 export function startLine(line: Line, isOfNode: boolean): void {
   const { owner, container, firstThread: thread } = line;
-  for (const stream of [new Device(), new Output(owner, "out"), new Output(owner, "err")])
+  const streams = VISITORS.get(line)?.terminal.streams;
+  for (const stream of streams ?? [
+    new Device(),
+    new Output(owner, "out"),
+    new Output(owner, "err"),
+  ])
     install(thread, stream);
   const stopSignal = container === null ? SIG.SIGTERM : stopSignalOf(container);
   for (const [number, name] of SIGNALS.entries())
@@ -85,10 +90,11 @@ export function startLine(line: Line, isOfNode: boolean): void {
         defaultsOf(owner),
       );
     // systemd's IgnoreSIGPIPE.
-    thread.task.actions.set(SIG.SIGPIPE, {
-      ...actionOf(thread.task, SIG.SIGPIPE),
-      handler: SIG_IGN,
-    });
+    if (streams === undefined)
+      thread.task.actions.set(SIG.SIGPIPE, {
+        ...actionOf(thread.task, SIG.SIGPIPE),
+        handler: SIG_IGN,
+      });
     enterFolder(thread, lookUp(thread, AT.FDCWD, process.cwd()));
     const argv = [...(isOfNode ? nodeFor(owner.path) : []), ...owner.argv.slice(1)];
     return exec(thread, argv[0] ?? "", argv.map(asBytes), environmentOf(owner));

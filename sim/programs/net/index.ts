@@ -7,7 +7,7 @@ export { acceptedStream, type ByteStream, connectStream } from "./byte-stream.js
 export { CLIENT_PORT, type EtcdServers } from "./etcd-servers.js";
 export { type Frame, mayWrite, methodOf, sendFrame } from "./grpc-frames.js";
 export { intercept } from "./intercept.js";
-export { type ClusterNetwork, LOOPBACK, ProgramNetwork } from "./network.js";
+export { type ClusterNetwork, LOOPBACK, ProgramNetwork, type SeenSocket } from "./network.js";
 export { isDatagramPortOpen } from "./node-dgram.js";
 export { networkWith } from "./part.js";
 export { acceptSocket } from "./socket.js";

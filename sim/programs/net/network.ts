@@ -39,6 +39,13 @@ export interface OpenPort extends Listener<Buffer> {
   readonly grpc?: Listener<Frame>;
 }
 
+/** A TCP socket, as `ss` lists it. */
+export interface SeenSocket {
+  readonly local: Pick<Address, "ip" | "port">;
+  readonly remote: Pick<Address, "ip" | "port">;
+  readonly state: End<unknown>["phase"] | "listen";
+}
+
 /** How a connection is opened. */
 export interface Dialling {
   /** The port that the client has bound. Default: a free one. */
@@ -253,6 +260,24 @@ export class ProgramNetwork implements Extension, Kernels {
       own.length === others.length &&
       [own, others].every((ports) => ports.some((each) => served.includes(each)));
     return areReplicas ? own[others.indexOf(port)] : undefined;
+  }
+
+  /** The listening ports and the connections in the network namespace of a process. */
+  socketsSeenBy(process: Process): SeenSocket[] {
+    const inside = this.#namespaces.addressOf(process);
+    const anywhere = { ip: "0.0.0.0", port: 0 };
+    const listening = [...this.#ports].flatMap(([key, { isLocal }]): SeenSocket[] => {
+      const [node, port, address] = key.split(":");
+      if (Number(node) !== process.node || address !== inside) return [];
+      const local = { ip: isLocal ? LOOPBACK : anywhere.ip, port: Number(port) };
+      return [{ local, remote: anywhere, state: "listen" }];
+    });
+    const connected = [...this.open]
+      .filter(
+        ({ owner }) => owner.node === process.node && this.#namespaces.addressOf(owner) === inside,
+      )
+      .map(({ local, remote, phase }) => ({ local, remote, state: phase }));
+    return [...listening, ...connected];
   }
 
   notePeers(one: NodeIndex, other: NodeIndex): void {

@@ -57,7 +57,9 @@ export interface Kernels {
   /** Decides where reads end. */
   readonly reads: Generator;
   /** The ends that a process has open. */
-  readonly open: Set<Pick<End<unknown>, "owner" | "remote" | "close" | "interrupt" | "forget">>;
+  readonly open: Set<
+    Pick<End<unknown>, "owner" | "local" | "remote" | "phase" | "close" | "interrupt" | "forget">
+  >;
   /** The ends that wait for a retransmission, also closed ones. */
   readonly stalled: Set<Pick<End<unknown>, "local" | "remote" | "resend">>;
   /** How often each host went down. A host forgets its connections then. */
@@ -185,6 +187,13 @@ export class End<Message> {
     kernels.watcher?.dialled(end as End<unknown>);
     end.#push({ kind: "syn", find }, 0);
     return end;
+  }
+
+  /** Its state, roughly as `ss` names it. */
+  get phase(): "syn-sent" | "established" | "fin-wait" | "close-wait" {
+    if (this.#hasSentFin) return "fin-wait";
+    if (this.#hasFin) return "close-wait";
+    return this.isClient && !this.#isEstablished ? "syn-sent" : "established";
   }
 
   send(message: Message, bytes: number): void {

@@ -7,3 +7,4 @@
  */
 export { pods, podsOf } from "./part.js";
 export type { Pods } from "./pods.js";
+export { Sandbox } from "./sandbox.js";

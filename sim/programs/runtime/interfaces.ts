@@ -194,6 +194,14 @@ export interface ShellCommand {
   readonly isUnlimited?: true;
   /** Kills it early. */
   readonly signal?: AbortSignal;
+  /** Present if it is the command of `orrery shell`. */
+  readonly visitor?: {
+    /** It shares the network of this pod. */
+    readonly pod: PodOfProcess | undefined;
+    readonly ignoresPause: boolean;
+    /** Takes the place of `Engine.start`. */
+    start(process: Process): void;
+  };
   /** Gets what the log would get of a program: its output, what it has lacked, and its end. */
   onFact(kind: string, data: Readonly<Record<string, unknown>>): void;
 }

@@ -202,7 +202,7 @@ export class Run implements ProcessRun {
   }
 
   shell(node: NodeIndex, given: ShellCommand): string | null {
-    const { command, environment, limit, onFact, isUnlimited = false } = given;
+    const { command, environment, limit, onFact, visitor, isUnlimited = false } = given;
     const engine = this.#parts.find((part) => part.engine?.runs(SHELL.module, SHELL))?.engine;
     const obstacle = engine?.whyNotHere?.() ?? null;
     if (engine === undefined || obstacle !== null)
@@ -221,14 +221,16 @@ export class Run implements ProcessRun {
       { ...SHELL, args: ["-c", command] },
       // Its facts settle the promises of gates.
       { ...engine, isSynchronous: false },
+      visitor?.pod,
     );
     shell.onFact = onFact;
     shell.isUnlimited = isUnlimited;
+    shell.ignoresPause = visitor?.ignoresPause === true;
     this.#shells.add(shell);
     const kill = (): void => shell.end({ reason: "killed" });
     this.schedule(this.at + limit, kill);
     given.signal?.addEventListener("abort", () => this.schedule(this.at, kill));
-    engine.start(shell, SHELL);
+    (visitor ?? engine).start(shell, SHELL);
     return null;
   }
 
@@ -411,7 +413,10 @@ export class Run implements ProcessRun {
       this.add(due, task);
       return true;
     }
-    if (this.simulation.isPaused(process.node)) {
+    if (
+      this.simulation.isPaused(process.node) &&
+      !(process instanceof ShellProcess && process.ignoresPause)
+    ) {
       process.held.push(task);
       this.#paused.add(process);
       return true;

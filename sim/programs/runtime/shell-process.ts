@@ -6,6 +6,7 @@ import { SimulatedProcess } from "./process.js";
 export class ShellProcess extends SimulatedProcess {
   onFact: ShellCommand["onFact"] = () => {};
   isUnlimited = false;
+  ignoresPause = false;
 
   override printLine(line: PrintedLine): void {
     if (this.isUnlimited) this.note("program.printed", { ...line });

@@ -15,7 +15,7 @@ import {
   type Thread,
 } from "../kernel/index.js";
 import { describeInterface, Socket } from "../sockets/index.js";
-import { Output, PIPE_BYTES, Pipe, PipeEnd } from "../vfs/index.js";
+import { Output, PIPE_BYTES, Pipe, PipeEnd, Terminal } from "../vfs/index.js";
 import { ADDRESS, FD, FILE, flagsOf, INT, LONG, OF_NEW_DESCRIPTOR, UNSIGNED } from "./kinds.js";
 import { flock, lockRange } from "./locks.js";
 
@@ -214,7 +214,9 @@ const IOCTL: Commands = {
 };
 
 function ioctl(thread: Thread, fd: number, request: number, at: number): Result {
-  if (described(thread, fd) instanceof Socket && describeInterface(thread, request, at)) return 0;
+  const file = described(thread, fd);
+  if (file instanceof Socket && describeInterface(thread, request, at)) return 0;
+  if (file instanceof Terminal && file.control(thread, request, at)) return 0;
   if (Object.values(NOT_HERE).includes(request)) return -E.ENOTTY;
   return (IOCTL[request] ?? thread.kernel.refuse(`ioctl 0x${request.toString(16)}`, "ENOTTY"))(
     thread,

@@ -1,3 +1,4 @@
+import { SIGNALS } from "../../linux/index.js";
 import { bigWord, E, fail, ints, POLL, SI, struct, wordAt, words } from "../abi/index.js";
 import {
   actionOf,
@@ -9,10 +10,12 @@ import {
   INIT_PID,
   install,
   isIgnored,
+  type Kernel,
   leaveHandler,
   type PendingSignal,
   partial,
   pendingFor,
+  STOPPING,
   sendSignal,
   setMask,
   signalInfo,
@@ -24,6 +27,7 @@ import {
   type Wait,
 } from "../kernel/index.js";
 import { SIGINFO_BYTES } from "../trace/index.js";
+import { taskSeenBy, VISITORS } from "../vfs/index.js";
 import {
   ADDRESS,
   flagsOf,
@@ -139,7 +143,29 @@ function signalAll(targets: readonly (Task | Thread)[], info: Buffer): void {
   for (const target of targets) sendSignal(target, info);
 }
 
+/** A visitor can also signal the servers beside it. Returns false if none has this id. */
+function killBeside(kernel: Kernel, pid: number, info: Buffer): boolean {
+  const visitor = VISITORS.get(kernel);
+  if (visitor === undefined || kernel.tasks.has(pid)) return false;
+  const signal = info.readInt32LE();
+  const name = SIGNALS[signal] ?? `SIG${signal}`;
+  if (STOPPING.includes(signal)) kernel.refuse("a signal that stops a process", "EPERM");
+  const server = visitor.servers().find((each) => each.pid === pid);
+  if (name === "SIGKILL") server?.kill(name);
+  else if (signal !== 0) server?.enter(() => server.signal(name));
+  const task = taskSeenBy(kernel, pid);
+  const home = task?.threads[0]?.kernel;
+  if (task && home)
+    home.at(
+      home.now,
+      () => true,
+      () => sendSignal(task, info),
+    );
+  return server !== undefined || task !== undefined;
+}
+
 function kill({ kernel, task }: Thread, pid: number, info: Buffer): void {
+  if (killBeside(kernel, pid, info)) return;
   // Init exists, and belongs to root.
   if (pid === INIT_PID && !kernel.tasks.has(pid)) fail("EPERM");
   signalAll(

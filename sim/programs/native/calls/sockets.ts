@@ -11,6 +11,7 @@ import {
   type Wait,
 } from "../kernel/index.js";
 import { NetlinkSocket, type Socket, TcpSocket, UdpSocket, UnixSocket } from "../sockets/index.js";
+import { VISITORS } from "../vfs/index.js";
 import { ADDRESS, flagsOf, INT, OF_NEW_DESCRIPTOR, oneOf } from "./kinds.js";
 import { noteConnection } from "./polling.js";
 import { getsockopt, LEVEL, SOCKET, setsockopt } from "./socket-options.js";
@@ -37,6 +38,7 @@ export function putAddress(
 
 function createSocket(kernel: Kernel, family: number, type: number, protocol: number): Socket {
   const isInet = family === AF.INET || family === AF.INET6;
+  if (VISITORS.get(kernel)?.hasNetwork === false) fail("ENETUNREACH");
   if (family === AF.UNIX) return new UnixSocket(kernel, family, type);
   if (family === AF.NETLINK && protocol === NETLINK_ROUTE)
     return new NetlinkSocket(kernel, family, type);

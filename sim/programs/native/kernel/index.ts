@@ -34,6 +34,7 @@ export {
   pendingFor,
   SIG_IGN,
   SIGNAL_MAX,
+  STOPPING,
   sendSignal,
   setMask,
   signalInfo,

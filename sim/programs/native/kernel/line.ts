@@ -1,6 +1,5 @@
 import { nextBelow } from "../../../../core/kernel/index.js";
 import { follows } from "../../../scenario/index.js";
-import { latestEndOf } from "../../../simulation/index.js";
 import { type ContainerRoot, type Disk, Disks, Errno } from "../../files/index.js";
 import { SIGNALS } from "../../linux/index.js";
 import { type SimulatedProcess, turn } from "../../runtime/index.js";
@@ -54,6 +53,8 @@ export class Line implements Kernel {
   readonly namespaces: Namespaces;
   readonly scheduler: Scheduler;
   imposedNs = 0;
+  /** Whether its first process may end before the others, as the shell of a visitor does. */
+  mayLeaveJobs = false;
   /** It has no program yet. */
   readonly firstThread: Thread;
   readonly #trace: CallTrace;
@@ -136,7 +137,7 @@ export class Line implements Kernel {
   at(ns: number, isWanted: () => boolean, task: () => void): void {
     const { owner } = this;
     const time = Math.ceil((ns - this.#startNs) / 1_000);
-    if (time > latestEndOf(owner.run.simulation.scenario)) return;
+    if (time > owner.run.simulation.latestEnd) return;
     owner.run.schedule(time, () => {
       if (owner.isAlive && isWanted()) owner.enter(() => isWanted() && this.enter(task));
     });
@@ -238,7 +239,7 @@ export class Line implements Kernel {
     if (first.status === null) return;
     if (this.container !== null || threadsOf(this).length === 0) this.#end(first.status);
     else if (task === first && !this.#isStopping) {
-      if (status === 0)
+      if (status === 0 && !this.mayLeaveJobs)
         this.owner.refuse("a server that goes into the background (start it in the foreground)");
       this.signal(SIG.SIGTERM);
       this.at(

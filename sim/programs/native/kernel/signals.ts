@@ -18,7 +18,7 @@ export const SIGNAL_MAX = 64;
 const SIGRTMIN = 32;
 
 const HARMLESS: readonly number[] = [SIG.SIGCHLD, SIG.SIGURG, SIG.SIGWINCH, SIG.SIGCONT];
-const STOPPING: readonly number[] = [SIG.SIGSTOP, SIG.SIGTSTP, SIG.SIGTTIN, SIG.SIGTTOU];
+export const STOPPING: readonly number[] = [SIG.SIGSTOP, SIG.SIGTSTP, SIG.SIGTTIN, SIG.SIGTTOU];
 const DEFAULT_ACTION: Action = { handler: SIG_DFL, flags: 0, restorer: 0, mask: 0n };
 
 export const bitOf = (signal: number): bigint => 1n << BigInt(signal - 1);

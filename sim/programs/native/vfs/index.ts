@@ -43,3 +43,5 @@ export {
   noteSharedChange,
   noteSharedLock,
 } from "./shared-volumes.js";
+export { Terminal } from "./terminal.js";
+export { taskSeenBy, VISITORS } from "./visitors.js";

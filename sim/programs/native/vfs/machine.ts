@@ -14,6 +14,7 @@ import {
   UID,
 } from "../kernel/index.js";
 import { Device } from "./devices.js";
+import { viewedAt } from "./visitors.js";
 
 export const KERNEL_RELEASE = "6.1.0";
 export const NAME_SERVER = "127.0.0.53";
@@ -50,8 +51,10 @@ export function isOfMachine({ container }: Kernel, path: string): boolean {
 }
 
 /** Where the disk has a path without links. */
-export const pathOnDisk = ({ container }: Kernel, path: string): string =>
-  container?.pathOnDisk(path) ?? path;
+export function pathOnDisk(kernel: Kernel, path: string): string {
+  const [root = kernel.container, inside = path] = viewedAt(kernel, path) ?? [];
+  return root?.pathOnDisk(inside) ?? path;
+}
 
 export const MEMORY_KB = {
   total: LIMITS.memoryBytes / 1024,

@@ -10,6 +10,7 @@ import { presentPath, Seekable } from "./open-files.js";
 import { actsAsOwner, checkAccess, checkMountWritable, initOwner } from "./permissions.js";
 import { inodeOfPath, MachineNode, machineNode } from "./proc.js";
 import { checkSharedListing, checkSharedLookup } from "./shared-volumes.js";
+import { viewedAt } from "./visitors.js";
 
 const MAXSYMLINKS = 40;
 const NAME_MAX = 255;
@@ -53,10 +54,10 @@ function childOf(thread: Thread, parent: FileNode, name: string, path: string): 
 }
 
 function findChild(thread: Thread, parent: FileNode, name: string, path: string): FileNode | null {
-  const { container } = thread.kernel;
-  const mounted = container?.mountedAt(path);
+  const [container = thread.kernel.container, inside = path] = viewedAt(thread.kernel, path) ?? [];
+  const mounted = container?.mountedAt(inside);
   // Such a mount may also be in /dev, as a pod's termination log is.
-  if (mounted !== undefined && container?.mountOf(path).isNull)
+  if (mounted !== undefined && container?.mountOf(inside).isNull)
     return machineNode(thread, "/dev/null");
   if (isOfMachine(thread.kernel, path)) return machineNode(thread, path);
   if (mounted !== undefined) return tamed(mounted, path);

@@ -20,6 +20,7 @@ import { type Entry, MACHINE_FILES, mountsOf } from "./machine.js";
 import { entryOfNodeLines } from "./node-lines.js";
 import { presentPath, Seekable } from "./open-files.js";
 import { initOwner } from "./permissions.js";
+import { entryForVisitor, pidsSeenBy, taskSeenBy } from "./visitors.js";
 
 /** The real use of memory differs from run to run. */
 const RESIDENT_PAGES = 4096;
@@ -177,10 +178,12 @@ const takesConsole = ({ kernel: { container, owner } }: Thread, path: string): b
   follows(owner.run.simulation.scenario, "containers-take-console");
 
 function entryAt(thread: Thread, path: string): Entry | undefined {
+  const forVisitor = entryForVisitor(thread.kernel, path);
+  if (forVisitor !== undefined) return forVisitor;
   const [, pid, tid = pid, name = ""] =
     /^\/proc\/(\d+)(?:\/task\/(\d+))?(?:\/(.*))?$/.exec(path) ?? [];
   if (pid !== undefined) {
-    const task = thread.kernel.tasks.get(Number(pid));
+    const task = taskSeenBy(thread.kernel, Number(pid));
     const subject =
       task?.status === null ? task.threads.find(({ id }) => id === Number(tid)) : undefined;
     return subject && entryOfProcess(subject, name);
@@ -191,7 +194,7 @@ function entryAt(thread: Thread, path: string): Entry | undefined {
     entryOfNodeLines(thread, path);
   if (entry !== undefined) return typeof entry === "function" ? entry(thread) : entry;
   const names = FOLDERS.get(path);
-  const pids = path === "/proc" ? [...thread.kernel.tasks.keys()].map(String) : [];
+  const pids = path === "/proc" ? pidsSeenBy(thread.kernel).map(String) : [];
   return names && { names: [...names, ...pids] };
 }
 

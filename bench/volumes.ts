@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { longhornNodes, volume } from "../bin/commands/plan/testing/longhorn.js";
+import { longhornNodes, volume } from "../adapters/inventory/kubernetes/testing/longhorn.js";
 import { type Item, whole } from "./dump.js";
 import { clusterText } from "./plan-drain.js";
 import { measureFinding } from "./process.js";

@@ -3,11 +3,15 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import {
+  longhornNodes,
+  user,
+  volume,
+} from "../../../adapters/inventory/kubernetes/testing/longhorn.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { KubernetesLab } from "../../../property-tests/oracles/kubernetes/lab.js";
 import { PROGRAM, ROOT, scratch } from "../../testing/program.js";
 import type { Item } from "./testing/cluster.js";
-import { longhornNodes, user, volume } from "./testing/longhorn.js";
 
 const MANIFEST = join(ROOT, "deploy/kubernetes/gate.yaml");
 

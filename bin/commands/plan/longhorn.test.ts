@@ -1,4 +1,9 @@
 import { describe, expect, test } from "vitest";
+import {
+  longhornNodes,
+  user,
+  volume,
+} from "../../../adapters/inventory/kubernetes/testing/longhorn.js";
 import { snapshotOf } from "../../../adapters/twin/steps/forecast.js";
 import {
   type NodeDrain,
@@ -13,7 +18,6 @@ import {
   storeCluster,
 } from "../../../sim/scenario/spec/kubernetes.js";
 import { budget, type Item, list, plan, pods } from "./testing/cluster.js";
-import { longhornNodes, user, volume } from "./testing/longhorn.js";
 
 type Items = (Item | Item[])[];
 

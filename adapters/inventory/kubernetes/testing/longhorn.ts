@@ -1,4 +1,4 @@
-import { type Item, nodes, pods } from "./cluster.js";
+import { type Item, nodes, pods } from "./objects.js";
 
 const [NAMESPACE, API] = ["longhorn-system", "longhorn.io/v1beta2"];
 const [EARLIER, LATER] = ["2027-01-10T09:00:00Z", "2027-01-11T08:00:00Z"];

@@ -7,14 +7,15 @@ import {
   rerun,
 } from "../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../adapters/files/orlog/index.js";
-import type { LogHeader } from "../../core/kernel/index.js";
+import type { LogHeader, Parsed } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { printable } from "../../core/view/index.js";
 import type { RunOrigin } from "../../sim/runs/index.js";
-import { loadDotenvs, trialOf } from "../../sim/scenario/index.js";
+import { loadDotenvs, type PluginSpec, trialOf } from "../../sim/scenario/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { accept, orRefuse, refuseIn } from "../flags/scenario.js";
 import { keepInput } from "../output/index.js";
+import { packagedCopies } from "./samples.js";
 
 /**
  * Loads what it takes to execute the run of a log again. Ends the program if a plugin is missing. Does nothing for a
@@ -51,7 +52,7 @@ export async function loadCodeOfRun(
       `If you trust it, run: orrery verify ${quoteWord(path)} --tests ${printable(quoteWord(command))}`,
     );
   for (const spec of [plugins, programs, workload?.client ?? []].flat()) {
-    const located = locateModule(spec, path, given);
+    const located = locateCode(spec, path, given);
     if (!located.ok) continue;
     keepInput(located.value);
     moves.push({ from: spec.module, to: located.value });
@@ -63,8 +64,12 @@ export async function loadCodeOfRun(
   ]);
   for (const file of accept(dotenvs)) keepInput(file);
   await loadTrials(scenario, invariants);
-  accept(await loadPlugins(scenario, (spec) => locateModule(spec, path, given)));
+  accept(await loadPlugins(scenario, (spec) => locateCode(spec, path, given)));
 }
+
+/** As `locateModule`, and what comes with Orrery needs no consent. Its hash must fit too. */
+const locateCode = (spec: PluginSpec, path: string, given: readonly string[]): Parsed<string> =>
+  locateModule(spec, path, [...given, ...packagedCopies(spec.module)]);
 
 /** Executes the run of a log again, as `rerun` does. Ends the program if the log is not one of a run. */
 export function rerunLog(reader: LogReader, path: string, options: RerunOptions = {}): Rerun {

@@ -23,7 +23,8 @@ export function openNotes(paths: readonly string[], real: Imported | null = null
   return noNotes("open the logs without --redact");
 }
 
-function noNotes(reason: string): SavedNotes {
+/** Notes that cannot be saved, and why. */
+export function noNotes(reason: string): SavedNotes {
   return {
     all: () => [],
     read: () => [],

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join, normalize, relative, sep } from "node:path";
 import { PACKAGE_FOLDER } from "../terminal/package.js";
 
 /** Inputs that come with the package. Every command takes `sample:NAME` in place of a path. */
@@ -104,6 +104,16 @@ export function samplePath(name: string): string | null {
 
 export const isSample = (path: string): boolean =>
   [...SAMPLES.keys()].some((name) => samplePath(name) === path);
+
+/** The files of this package that a path may mean, also if it is a path of another installation. It cannot lead out of their folders. */
+export function packagedCopies(path: string): string[] {
+  const parts = normalize(path).split(sep);
+  return parts
+    .flatMap((part, i) =>
+      /^(?:samples|scenarios)$/.test(part) ? join(PACKAGE_FOLDER, ...parts.slice(i)) : [],
+    )
+    .filter((copy) => existsSync(copy));
+}
 
 /** The samples that the command line has named, by their paths. */
 const typed = new Map<string, string>();

@@ -75,7 +75,7 @@ describe.concurrent("bad input exits with 2, names the place and shows no stack"
       ["run", log, `replay ${log}`],
       ["run", unit, `lint ${unit}`],
       ["check", userData, `lint ${userData}`],
-      ["replay", small, `run ${small}`],
+      ["replay", unit, `lint ${unit}`],
       ["verify", small, `run ${small}`],
     ];
     for (const [command, path, advice] of wrong) {

@@ -8,7 +8,7 @@ import { initialUi } from "../../viz/tui/state.js";
 import { traceViewOf } from "../../viz/tui/trace-view.js";
 import { readTimeline } from "../input/open-timeline.js";
 import { openTrace } from "../input/open-trace.js";
-import { scratch } from "../testing/program.js";
+import { scratch, smallScenario } from "../testing/program.js";
 import { orreryIn } from "../testing/reused.js";
 
 const { at, file } = scratch();
@@ -137,4 +137,50 @@ test("the story of a lost write has each of a few faults, and no line of another
   expect(out).toMatch(/was lost\ndb lost power, and had not synced/);
   expect(out.match(/proxy was paused/g)).toHaveLength(4);
   expect(out).not.toContain("cannot compact");
+});
+
+test("a failed connection is a row of the trace, and a healthy one is none", async () => {
+  file("Procfile", "db: node dials.cjs");
+  file(
+    "dials.cjs",
+    `const http = require("http"), get = (port, path) => http.get({ port, path, agent: false }, (reply) => reply.resume()).on("error", () => {});
+    http.createServer((request, reply) => request.url === "/hang" || reply.end()).listen(5000, () => {
+      get(5000, "/fine");
+      get(5001, "/");
+      const hung = get(5000, "/hang");
+      setTimeout(() => hung.destroy(), 500);
+    });`,
+  );
+  await run("--ports", "5000", "--fault-plan", "[{at: 9s, for: 8s, kind: crash, host: db}]");
+  const { out } = await orrery("log", "run.orlog", "--trace");
+  const beforeCrash = out.slice(0, out.indexOf("lost power"));
+  expect(beforeCrash.match(/db → db: the connection .*(?:refused|reply|reset|answer)/g)).toEqual([
+    "db → db: the connection to port 5001 was refused",
+    "db → db: the connection to port 5000 was closed with no reply",
+  ]);
+  expect(out).toContain("client → db: the connection to port 5000 got no answer");
+  expect(out).not.toMatch(/^ +\S+ +\d+ *$/m);
+});
+
+test("a failed trial of a sample leaves a trace, and its log runs again without --plugin", async () => {
+  const checked = await orrery(
+    "check",
+    ...["--procfile", "sample:shop", "--ports", "5000", "--workers", "1", "--out", "shop"],
+    ...["--step", 'PUT /items/{key} {"stock":1}', "--view", "GET /items/{key}"],
+    ...["--step", 'POST /orders {"item":"{key}","buyer":"{value}"}'],
+  );
+  expect(checked.out).toContain("shop/trace.jsonl");
+  const { timeline } = readTimeline(at("shop/failure.orlog"));
+  expect(openTrace(at("shop/failure.orlog"), timeline)).not.toEqual([]);
+  expect(await orrery("log", "shop", "--trace")).toMatchObject({ code: 0, err: "" });
+});
+
+test("replay runs a scenario first", async () => {
+  const path = file("tiny.yaml", smallScenario(""));
+  expect(await orrery("replay", path, "--seed", "2")).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^.*, seed 2/),
+  });
+  expect(await orrery("replay", path, "--follow")).toMatchObject({ code: 2 });
+  expect((await orrery("replay", "frist-light")).err).toContain("Did you mean first-light?");
 });

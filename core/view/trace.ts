@@ -4,7 +4,15 @@ import type { Fields } from "./fields.js";
 /** Beside the log of a failure. */
 export const TRACE_FILE = "trace.jsonl";
 
-export const TRACE_KINDS = ["message", "file", "power-loss", "printed", "event", "probe"] as const;
+export const TRACE_KINDS = [
+  "message",
+  "file",
+  "power-loss",
+  "printed",
+  "event",
+  "probe",
+  "connection",
+] as const;
 
 /** Where a host's disk has the followed value. */
 export type Holding = "gone" | "written" | "durable";
@@ -14,15 +22,15 @@ export interface TraceNote {
   readonly id: number;
   readonly at: Micros;
   readonly host: string;
-  /** An `event` is a fault, or the start or end of a host or process. */
+  /** An `event` is a fault, or the start or end of a host or process. A `connection` is one that has failed. */
   readonly kind: (typeof TRACE_KINDS)[number];
-  /** The beginning of a message, a call such as `rename new to log`, or a line. Of a power loss: what was not synced. */
+  /** The beginning of a message, a call such as `rename new to log`, or a line. Of a power loss: what was not synced. Of a connection: how it failed. */
   readonly text: string;
   /** The note that has led to it, within a process or by a message. Absent after a timer. */
   readonly cause?: number;
   /** The lines of the call, the innermost first. Frequent messages have none. */
   readonly frames?: readonly string[];
-  /** Of a message: its receiver, and when it arrived there. */
+  /** Of a message: its receiver, and when it arrived there. Of a connection: the host that was dialled. */
   readonly peer?: string;
   readonly arrivedAt?: Micros;
   /** The message has the followed value, or is the first reply to one that has. */

@@ -1,6 +1,7 @@
 import {
   deployRows,
   drillReports,
+  evidenceOf,
   type FailedRun,
   findingOf,
   gapsIn,
@@ -183,10 +184,10 @@ async function reportOnFailure(
       recording,
     };
   };
-  const evidence = signal.aborted ? undefined : await evidenceFrom(runners, runOf(failure));
-  const evidences = new Map([[failure, evidence]]);
-  for (const each of signal.aborted ? [] : further)
-    evidences.set(each, await evidenceFrom(runners, runOf(each)));
+  const evidences = new Map<ShrunkFailure, FailedRun["evidence"]>();
+  // A trial has told its own story.
+  for (const each of signal.aborted ? [] : [failure, ...further])
+    if (!each.first.trial) evidences.set(each, await evidenceFrom(runners, runOf(each)));
   const told = (each: ShrunkFailure) => ({
     ...findingOf({ ...runOf(each), evidence: evidences.get(each) }),
     name: nameOf(each),
@@ -208,16 +209,15 @@ async function reportOnFailure(
   if (out === undefined || source === undefined) {
     const files =
       out === undefined || recording !== undefined ? recorded : writeLogOnly(out, runOf(worst));
+    const isTraced =
+      files.log !== null &&
+      recording === undefined &&
+      flags.goTest === undefined &&
+      !signal.aborted;
     const disks =
-      out === undefined ||
-      files.log === null ||
-      evidence === undefined ||
-      flags.goTest !== undefined
-        ? []
-        : [
-            ...saveTrace(out, runOf(failure), evidence),
-            ...saveDisks(out, scenario, evidence.disks),
-          ];
+      out !== undefined && isTraced
+        ? await saveEvidence(out, runners, runOf(failure), evidences.get(failure))
+        : [];
     const shell = flags.goTest === undefined ? shellAtCause(files.log, scenario) : [];
     const stories = [told(worst), ...warnings, ...further.map(told)];
     return { ...about, stories, ...files, files: [...files.files, ...disks, ...shell] };
@@ -239,10 +239,24 @@ async function evidenceFrom(
   { again }: Reporting["runners"],
   { scenario, seed, invariants, plan, first }: FailedRun,
 ): Promise<FailedRun["evidence"]> {
-  if (scenario.programs === undefined || !isProperty(first) || first.trial) return undefined;
+  if (scenario.programs === undefined || !isProperty(first)) return undefined;
   const task = { scenario, seed, invariants, plan, ends: "complete", until: first.at } as const;
   return (await again?.run({ ...task, wantsRecords: true, followed: lostValueOf(first) }))
     ?.evidence;
+}
+
+/** Writes the trace, the output and the disks of a failure, and returns lines about them. @param known - if its story has needed it */
+async function saveEvidence(
+  out: string,
+  runners: Reporting["runners"],
+  run: FailedRun,
+  known: FailedRun["evidence"],
+): Promise<string[]> {
+  const { scenario, seed, invariants, plan, first } = run;
+  const origin = { scenario, seed, invariants, plan };
+  const evidence = known ?? (await evidenceFrom(runners, run)) ?? evidenceOf(origin, first);
+  if (evidence === null) return [];
+  return [...saveTrace(out, origin, evidence), ...saveDisks(out, scenario, evidence.disks)];
 }
 
 function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): FailedRun {

@@ -9,12 +9,16 @@ import {
   openReplayWithFiles,
   parseAddress,
 } from "../../../viz/tui/index.js";
+import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { logInFolder } from "../../input/failure-folder.js";
+import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
-import { openNotes } from "../../input/open-notes.js";
+import { noNotes, openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { openTimeline } from "../../input/open-timeline.js";
 import { openTrace } from "../../input/open-trace.js";
+import { timelineOfScenario } from "../../input/run-scenario.js";
+import { statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import {
   openRealLogs,
@@ -30,10 +34,11 @@ export function replayCommand(): Command {
     .description("step through a log in the terminal; without a terminal, print its report")
     .argument(
       "[log...]",
-      "a log, the folder of check --out, the data folder of an update service, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
+      "a log, the folder of check --out, the data folder of an update service, a scenario to run first, or real logs: files, folders, archives, - for standard input; FILE#SEQ starts at a record, FILE#@TIME at a time",
     )
     .option("-f, --follow", "show new records while another command writes the log")
-    .option("--screen-reader", "print plain lines instead of drawing a screen");
+    .option("--screen-reader", "print plain lines instead of drawing a screen")
+    .option("-s, --seed <n>", "random seed for a scenario", wholeNumber(0, SEED_MAX));
   return realLogOptions(command)
     .addHelpText(
       "after",
@@ -59,6 +64,7 @@ INK_SCREEN_READER=true and TERM=dumb have the same effect as --screen-reader.
 Examples:
   orrery replay run.orlog
   orrery replay logs/
+  orrery replay first-light --seed 2
   orrery replay run.orlog#1426
   orrery replay --follow served.orlog
   orrery replay run.orlog | less`,
@@ -76,6 +82,7 @@ const NOTICES = {
 interface ReplayFlags extends RealLogFlags {
   readonly follow?: true;
   readonly screenReader?: true;
+  readonly seed?: number;
 }
 
 async function replay(
@@ -92,6 +99,9 @@ async function replay(
     ...(start === undefined ? {} : { start }),
     ...(flags.screenReader === true ? { lines: true } : {}),
   };
+  const isScenario = others.length === 0 && mayBeScenario(path);
+  if (flags.seed !== undefined && !isScenario)
+    command.error("error: option '-s, --seed <n>' applies only to scenarios");
   const service = await openServiceLog(paths, command, start !== undefined);
   if (service !== null) {
     const timeline = service.timeline(null, start?.startsWith("#") ? Number(start.slice(1)) : null);
@@ -119,6 +129,15 @@ async function replay(
     stdin?.destroy();
     return;
   }
+  if (isScenario) {
+    if (flags.follow === true) command.error("error: option '-f, --follow' applies only to logs");
+    const timeline = await timelineOfScenario(path, flags.seed ?? 1, true);
+    const notes = noNotes(
+      `a scenario has no log; write one with ${commandLine("run", path, "--out", "FILE")}`,
+    );
+    await openReplay({ timeline }, { ...shown, notes });
+    return;
+  }
   const { timeline, status } = openTimeline(path);
   // Only a screen can show the part before the damage without passing it off as the whole.
   const hasScreen = process.stdin.isTTY === true && process.stdout.isTTY === true;
@@ -139,6 +158,12 @@ async function replay(
   );
   const end = tail?.status ?? status;
   if (hasScreen && (tail === null || end?.kind === "damaged")) checkLog(path, end);
+}
+
+/** A path that leads to no file may name a scenario of the package. */
+function mayBeScenario(path: string): boolean {
+  const status = statusOf(path);
+  return status === null ? path !== "-" : status.isFile() && fileKind(path) === "scenario";
 }
 
 /** The files of real logs, or why they cannot be opened. */

@@ -3,9 +3,6 @@ import { Command } from "commander";
 import { describeProgram } from "../../../adapters/files/orlog/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
-import { drawFaultPlan } from "../../../sim/faults/index.js";
-import { createSimulation, runHeader } from "../../../sim/runs/index.js";
-import { latestEndOf } from "../../../sim/simulation/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
 import { clockOf, cutShort, Timeline } from "../../../viz/analysis/timeline/index.js";
 import {
@@ -17,7 +14,7 @@ import {
   reportOf,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
-import { accept, openScenario, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
+import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
 import { openLogFile } from "../../input/open-log.js";
@@ -25,10 +22,9 @@ import { openNotes } from "../../input/open-notes.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { openTrace } from "../../input/open-trace.js";
-import { findInPlaceOfLogs } from "../../input/scenarios.js";
+import { timelineOfScenario } from "../../input/run-scenario.js";
 import { declareOutputs, saveOutput, standardStream } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
-import { simulateTo } from "../../terminal/progress.js";
 import { testerOf, timeOption } from "../explain/test-causes.js";
 import {
   openRealLogs,
@@ -179,13 +175,6 @@ function readLog(path: string): Source {
 }
 
 async function runScenario(path: string, seed: number): Promise<Source> {
-  accept(findInPlaceOfLogs(path));
-  const scenario = await openScenario(path, {});
-  const origin = { scenario, seed, plan: drawFaultPlan(scenario, seed) };
-  const timeline = new Timeline(runHeader(origin));
-  const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
-  await simulateTo(simulation, latestEndOf(scenario));
-  simulation.finish();
   const run = ["run", path, "--seed", String(seed)];
-  return { timeline, context: { commandLine, run } };
+  return { timeline: await timelineOfScenario(path, seed), context: { commandLine, run } };
 }

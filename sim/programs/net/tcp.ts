@@ -292,6 +292,7 @@ export class End<Message> {
   close(): void {
     if (this.#state !== "open") return;
     if (this.owner.isAlive) this.onGiveUp?.();
+    this.#trace("closed");
     if (this.#isEstablished) this.shutdown();
     this.#state = this.#isEstablished ? "closed" : "gone";
     this.#kernels.open.delete(this);
@@ -301,6 +302,7 @@ export class End<Message> {
   abort(): void {
     if (this.owner.struckBy !== null) return;
     const { peer } = this;
+    if (this.#state === "open") this.#trace("closed");
     if (peer !== null && this.#isThere()) peer.#bounce("ECONNRESET");
     this.#state = "gone";
     this.#kernels.open.delete(this);
@@ -450,6 +452,7 @@ export class End<Message> {
       if (!this.#isThere()) return;
       const isPaused = run.simulation.isPaused(this.local.node);
       if (isPaused || (this.#timeouts === 0 && this.#isEstablished)) this.#retryingSince = run.at;
+      if (!isPaused && !this.#isEstablished) this.#trace("unanswered");
       if (isPaused) this.#stall(stalled.segments, stalled.bytes);
       else if (++this.#timeouts > retries || run.at >= this.#deadline) this.#fail("ETIMEDOUT");
       else this.#transmit({ ...stalled, sent: run.at });
@@ -513,7 +516,7 @@ export class End<Message> {
     }
     for (const segment of segments) {
       if (segment.kind !== "data") continue;
-      this.#kernels.run.tap?.arrived(segment.message);
+      this.#kernels.run.tap?.arrived(segment.message, peer);
       this.#kernels.onDelivery?.({ from: this.local, to: this.remote, message: segment.message });
     }
     peer.#take(segments);
@@ -614,6 +617,18 @@ export class End<Message> {
     const isWanted = this.#state === "open" && this.#isThere();
     this.#state = "gone";
     this.#kernels.open.delete(this);
-    if (isWanted) this.#deliver(() => this.#receiver?.failed(error));
+    if (!isWanted) return;
+    this.#trace(error);
+    this.#deliver(() => this.#receiver?.failed(error));
+  }
+
+  /** Tells the tap of a repeated run what has become of a client's connection. */
+  #trace(what: TcpError | "unanswered" | "closed"): void {
+    const { tap, simulation } = this.#kernels.run;
+    if (tap === null || !this.isClient || !this.owner.isAlive) return;
+    const peer = simulation.name(this.remote.node);
+    if (what !== "closed") tap.failed(this, peer, what);
+    else if (this.#isEstablished) tap.closed(this, peer);
+    else tap.failed(this, peer, "unanswered");
   }
 }

@@ -30,8 +30,28 @@ interface SendingEnd {
   readonly isClient?: boolean;
 }
 
+/** The client's end of a connection. */
+interface Dialler {
+  readonly owner: Pick<Sender, "host">;
+  readonly remote: { readonly port: number };
+}
+
+/** How a connection can fail, as its client sees it. */
+const FAILURES = {
+  ECONNREFUSED: "was refused",
+  ECONNRESET: "was reset",
+  ETIMEDOUT: "timed out",
+  unanswered: "got no answer",
+  closed: "was closed with no reply",
+} as const;
+
+type ConnectionFailure = keyof typeof FAILURES;
+
 interface Connection {
   readonly conversation: Conversation;
+  /** Nothing has reached the client since its latest statement. */
+  awaitsReply?: boolean;
+  failure?: ConnectionFailure;
   /** The latest request with the followed value. Its statement may be whole only in a later write. */
   carrier?: { readonly note: Note; statement?: Statement };
 }
@@ -127,11 +147,27 @@ export class Tap {
     this.#ofMessage.set(Object(message), note);
   }
 
-  /** What its receiver does next is caused by it. */
-  arrived(message: unknown): void {
+  /** What its receiver does next is caused by it. @param receiver - its end of the connection */
+  arrived(message: unknown, receiver?: object): void {
+    const connection = receiver && this.#connections.get(receiver);
+    if (connection !== undefined) connection.awaitsReply = false;
     const note = this.#ofMessage.get(Object(message));
     if (note !== undefined) note.arrivedAt ??= this.run.at;
     this.cause = note !== undefined && this.notes[note.id] === note ? note.id : undefined;
+  }
+
+  /** Notes once how a connection has failed. */
+  failed(client: Dialler, peer: string, failure: ConnectionFailure): void {
+    const connection = this.#connectionOf(client);
+    if (connection.failure === failure) return;
+    connection.failure = failure;
+    const text = `the connection to port ${client.remote.port} ${FAILURES[failure]}`;
+    this.add({ kind: "connection", host: client.owner.host, peer, text });
+  }
+
+  /** Notes a close that leaves a statement without a reply. A farewell, or bytes of an unknown protocol, may need none. */
+  closed(client: Dialler, peer: string): void {
+    if (this.#connections.get(client)?.awaitsReply) this.failed(client, peer, "closed");
   }
 
   #connectionOf(client: object): Connection {
@@ -153,6 +189,7 @@ export class Tap {
     const statements = isRequest ? conversation.sent(bytes) : [];
     const answers = isRequest ? [] : conversation.replied(bytes);
     const { protocol = "unknown" } = conversation;
+    if (statements.length > 0 && protocol !== "unknown") connection.awaitsReply = true;
     // Bodies of HTTP and replies of Redis are text, and say more than an answer such as "200" or "3 items".
     const isDatabase = protocol !== "unknown" && protocol !== "http";
     if (!isDatabase || (protocol === "redis" && !isRequest))

@@ -7,7 +7,7 @@ const DETAIL_ROWS = 3;
 
 function styleOf({ kind, holding, value }: TraceNote): Style {
   if (holding === "gone") return "bad";
-  if (kind === "event" || kind === "power-loss") return "warn";
+  if (kind === "event" || kind === "power-loss" || kind === "connection") return "warn";
   return (holding ?? value)
     ? "good"
     : kind === "message"

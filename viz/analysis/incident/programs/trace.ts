@@ -44,10 +44,12 @@ export const factRow = (timeline: Timeline, fact: LoggedFact): Row => ({
 export const asCause = (row: Row): Row => ({ ...row, role: "origin" });
 export const asLoss = (row: Row): Row => ({ ...row, role: "loss" });
 
-/** What the tap has seen, in its order. A saved trace also has the events of the log, and may have probes. */
+/** What the tap has seen, in its order, without failed connections, which carry nothing. A saved trace also has the events of the log, and may have probes. */
 export const tappedNotes = ({ trace }: Timeline): TraceNote[] =>
   trace
-    .filter(({ kind, holding }) => kind !== "probe" && (kind !== "event" || holding !== undefined))
+    .filter(({ kind, holding }) =>
+      kind === "event" ? holding !== undefined : kind !== "probe" && kind !== "connection",
+    )
     .sort((a, b) => a.id - b.id);
 
 /** The facts of some kinds, with the stacks that the trace has for them. */
@@ -110,9 +112,10 @@ export function withEvents(timeline: Timeline, notes: readonly TraceNote[]): Tra
         ...(hasStacks(fact) && { record: { seq: fact.seq, data: fact.data } }),
       })),
   ];
-  const added = events.map(
-    (event, i): TraceNote => ({ id: notes.length + i, kind: "event", ...event }),
-  );
+  // An audit that found nothing has no sentence.
+  const added = events
+    .filter((event) => event.text !== "" || "record" in event)
+    .map((event, i): TraceNote => ({ id: notes.length + i, kind: "event", ...event }));
   return [...added, ...notes].sort((a, b) => a.at - b.at);
 }
 
@@ -149,7 +152,7 @@ export function noteText(note: TraceNote, most = 60): string {
   if (kind === "probe") return `${host}${shortSite(note)}: ${text}`;
   if (kind === "power-loss")
     return `${host} lost power, and had not synced ${text}${shortSite(note)}`;
-  return `${kind === "message" ? `${host} → ${peer}:` : `${host} called`} ${text}${shortSite(note)}`;
+  return `${peer === undefined ? `${host} called` : `${host} → ${peer}:`} ${text}${shortSite(note)}`;
 }
 
 /** The messages that have led to a note, the earliest first. */

@@ -154,6 +154,7 @@ export class Decoder {
       // A comment precedes the lines.
       if (this.#mark(text) || (this.isEmpty && /^(?:#|\/\/) /.test(text))) return;
       const pending = this.#pending;
+      if (pending !== null) pending.stamp ??= timeOfFailure(text);
       if (pending !== null && (wasBroken || /^[ \t]/.test(text))) {
         this.#extend(pending, wasBroken ? text : `\n${text.trim()}`);
         return;
@@ -225,6 +226,14 @@ export class Decoder {
     if (boot !== null) this.#label.boot = boot[1] ?? `after line ${this.#line}`;
     return /^(?:--(?: |$)|░░|lines \d+-\d+|Hint: |```|Attaching to \S|[+-] .{1,400} › )/.test(text);
   }
+}
+
+/** When a unit failed, if this is that line in the head of `systemctl status`. It lacks its zone, as the journal's lines below it do. */
+function timeOfFailure(text: string): Stamp | null {
+  const time = /^ {1,8}Active: .{1,40} \(Result: [\w-]+\) since \S+ ([\d-]{10} [\d:]{8}) /.exec(
+    text,
+  )?.[1];
+  return time === undefined ? null : isoStamp(time);
 }
 
 const unlabelled = (origin: string): Label => ({ origin, host: "", boot: "", stamp: null });

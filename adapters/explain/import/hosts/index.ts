@@ -4,7 +4,7 @@ import { followBoots } from "./boots.js";
 import { byHost } from "./by-host.js";
 import { dropFileNames, followLock, nameKuredNodes, nameMachines } from "./locks.js";
 import { joinKills, joinUpdateErrors } from "./reports.js";
-import { dropStatusHeads, joinCycles, joinFailures, nameUnits } from "./units.js";
+import { joinCycles, joinFailures, nameUnits, placeStatusHeads } from "./units.js";
 
 /** They need the facts in the order of their files, and run before the clocks are aligned. */
 export const HOST_PASSES: readonly Pass[] = [
@@ -13,7 +13,7 @@ export const HOST_PASSES: readonly Pass[] = [
   dropFileNames,
   byHost(
     followBoots,
-    dropStatusHeads,
+    placeStatusHeads,
     joinFailures,
     joinCycles,
     joinKills,

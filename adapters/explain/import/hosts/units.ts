@@ -71,14 +71,30 @@ function isAnother(before: Finding, fact: Finding): boolean {
   return isRepeated || isLimit || fact.at - before.at > FAILURE_MAX;
 }
 
-/** Drops the failure in the head of `systemctl status` if the journal has it too, with its time and last words. */
-export const dropStatusHeads: HostPass = (facts) => {
-  const failures = facts.filter(
-    ({ data }) =>
-      data.isOfStatus !== true && (data.active === "failed" || data.result === "failed"),
-  );
-  const failed = new Set(failures.map(({ data }) => data.unit));
-  return facts.filter(({ data }) => data.isOfStatus !== true || !failed.has(data.unit));
+const isFailure = ({ data }: Finding): boolean =>
+  data.active === "failed" || data.result === "failed";
+
+/**
+ * Replaces the failure in the head of `systemctl status` by that of the journal, which has the last words. Without one, it moves
+ * behind the unit's earlier lines, which are printed below it, so that an earlier start does not seem to end it.
+ */
+export const placeStatusHeads: HostPass = (facts) => {
+  let placed = [...facts];
+  const heads = facts.filter(({ data }) => data.isOfStatus === true);
+  for (const head of heads) {
+    const own = placed.filter((fact) => fact.data.unit === head.data.unit && !heads.includes(fact));
+    // The head has only whole seconds.
+    const index = own.findLastIndex(({ at }) => at < head.at + SECOND);
+    const last = own[index];
+    const same = own.slice(Math.max(index, 0)).find(isFailure);
+    if (same === undefined && last === undefined) continue;
+    placed = placed.flatMap((fact) => {
+      if (fact === head) return [];
+      if (same !== undefined) return fact === same ? amended(fact, { isOfStatus: true }) : fact;
+      return fact === last ? [fact, { ...head, at: Math.max(head.at, fact.at) }] : fact;
+    });
+  }
+  return placed;
 };
 
 /** Makes one fact of the three to five lines of a failure, and drops the "Stopped" of an automatic restart. */

@@ -105,7 +105,7 @@ const EMERGENCY = new RegExp(
   String.raw`${STATUS}(?:(?:Reached target|Started) (?:emergency\.(?:target|service)|Emergency (?:Mode|Shell))|(?:You are in|Welcome to|Entering) emergency mode)`,
 );
 
-/** The head of `systemctl status` has no time. So its failure counts only if the journal's lines below it lack one. */
+/** The failure in the head of `systemctl status` counts only if the journal's lines below it lack it. */
 const STATUS_HEAD: Message = {
   match: new RegExp(String.raw`^(?:\S{1,3} )?${UNIT}(?: - .*)?\nLoaded: `),
   says: ({ unit }, { message }) => {

@@ -314,6 +314,10 @@ function isTriggered(timeline: Timeline, host: string, unit: string): boolean {
 /** So many failures are a crash loop. */
 const LOOP_MIN = 3;
 
+/** Whether `systemctl status` showed the unit as failed. Its lines end with the failure, so they do not say how long that lasted. */
+const isShownAsFailed = ({ to, failures }: Lapse): boolean =>
+  to === null && failures.some(({ data }) => data.isOfStatus === true);
+
 /** Units that did not run on their host: one problem for each unit, with all its hosts. */
 export function hostUnitProblems(timeline: Timeline): Problem[] {
   const units = new Map<string, Lapse[]>();
@@ -362,13 +366,16 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
     );
     const failures = all.reduce((sum, { failures }) => sum + failures.length, 0);
     const isNever = all.every(({ to, how }) => to === null && /job|skipped|starting/.test(how));
-    const text = isNever
-      ? `${unit} did not start on ${listNames(hosts)}`
-      : failures >= LOOP_MIN * hosts.length
-        ? `${down}${forHowLong(timeline, spans)} and failed ${failures} times`
-        : isImported(timeline) && lengthOf(problem, timeline.duration) < SECOND
-          ? `${unit} failed on ${listNames(hosts)}`
-          : problem.text;
+    const isBrief = isImported(timeline) && lengthOf(problem, timeline.duration) < SECOND;
+    const isLoop = failures >= LOOP_MIN * hosts.length;
+    const stillDown = all.filter(isShownAsFailed).map(({ host }) => host);
+    let { text } = problem;
+    if (isNever) text = `${unit} did not start on ${listNames(hosts)}`;
+    else if (isBrief && !isLoop) text = `${unit} failed on ${listNames(hosts)}`;
+    else if (stillDown.length > 0) {
+      const where = stillDown.length < hosts.length ? ` on ${listNames(stillDown)}` : "";
+      text = `${unit} failed${failures > 1 ? ` ${failures} times` : ""} on ${listNames(hosts)} and is still down${where}`;
+    } else if (isLoop) text = `${down}${forHowLong(timeline, spans)} and failed ${failures} times`;
     const to = loops.some((loop) => loop.to === null) ? null : problem.to;
     const rest = others.filter((loop) => !alike.includes(loop));
     const also = rest.map(({ host, index, from, to }): Question[] => [

@@ -103,6 +103,49 @@ test("the head of systemctl status shows a failure, which counts once", () => {
   expect(lineOfFailure(explained(head, exit))).toEqual([4]);
 });
 
+/** Explains the output of `systemctl status` for a unit that failed at 06:00:30, and these lines below it. */
+function explainedStatus(...lines: readonly string[]): Story {
+  const text = `× shop.service - Shop
+     Loaded: loaded
+     Active: failed (Result: exit-code) since Mon 2025-03-10 06:00:30 CET; 5min ago
+
+${lines.map((line) => `Mar 10 06:00:${line.slice(0, 2)} h1 systemd[1]: ${line.slice(3)}`).join("\n")}`;
+  const { header, records } = importTexts({ "status.txt": text });
+  return storyOf(Timeline.of(header, records));
+}
+
+test("only a start after the failure in the head of systemctl status ends it", () => {
+  const [failed, started] = [
+    "shop.service: Failed with result 'exit-code'.",
+    "Started shop.service - Shop.",
+  ];
+  for (const lines of [
+    [`07 ${failed}`, `09 ${started}`],
+    ["07 Starting shop.service - Shop...", `09 ${started}`],
+    [`07 ${failed}`, `09 ${started}`, `30 ${failed}`],
+  ]) {
+    const { problem, sentence } = explainedStatus(...lines);
+    expect(problem?.to).toBeNull();
+    expect(sentence).toMatch(/^shop.service failed (?:on h1$|2 times on h1 and is still down)/);
+  }
+  expect(explainedStatus(`30 ${failed}`, `40 ${started}`).sentence).toContain("for 10.0 s");
+});
+
+test.each([
+  ["vm ~ > systemctl reset-failed", false],
+  ["vm /var/log > systemctl reset-failed", false],
+  ["vm:~ # ./retry --failed", false],
+  ["bash-5.1# journalctl -p error", false],
+  ["❯ sudo systemctl --failed", false],
+  ["disk /var > 90%, write failed", true],
+  ["step 3 > docker failed", true],
+])("%s is a complaint: %s", (line, isComplaint) => {
+  const { records } = importTexts({
+    "paste.txt": `Mar 10 06:00:00 h1 systemd[1]: Started cron.service - Cron.\n${line}`,
+  });
+  expect([...records].some(({ kind }) => kind === "log.complaint")).toBe(isComplaint);
+});
+
 test.each([
   ["its removal", "the member has been permanently removed from the cluster", 0],
   ["another error", "panic: no way", 1],

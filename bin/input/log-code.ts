@@ -11,6 +11,7 @@ import type { LogHeader, Parsed } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { printable } from "../../core/view/index.js";
 import type { RunOrigin } from "../../sim/runs/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
 import { loadDotenvs, type PluginSpec, trialOf } from "../../sim/scenario/index.js";
 import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
 import { accept, orRefuse, refuseIn } from "../flags/scenario.js";
@@ -34,7 +35,11 @@ export async function loadCodeOf(
   if (origin?.ok === true) await loadCodeOfRun(origin.value, path, given, tests);
 }
 
-/** The same for a run that has been read from the log at `path`. */
+/** The command that a run starts again when it is repeated. */
+export const commandOfRun = (scenario: Scenario): string | undefined =>
+  trialOf(scenario)?.kind === "routes" ? scenario.workload?.tests : undefined;
+
+/** `loadCodeOf` for a run that has been read from the log at `path`. */
 export async function loadCodeOfRun(
   { scenario, invariants }: Required<RunOrigin>,
   path: string,
@@ -43,7 +48,7 @@ export async function loadCodeOfRun(
 ): Promise<void> {
   const moves: { readonly from: string; readonly to: string }[] = [];
   const { plugins = [], programs = [], workload } = scenario;
-  const command = trialOf(scenario)?.kind === "routes" ? workload?.tests : undefined;
+  const command = commandOfRun(scenario);
   if (command !== undefined && command !== tests)
     refuseIn(
       path,

@@ -110,6 +110,7 @@ describe.skipIf(!HAS_NATIVE_ENGINE)("a store that forgets to sync, and loses pow
   test.each([
     ["f.orlog --at 1s --host stor", /found stor.*It has store, client/],
     ["f.orlog --at 1h --host store", /expected a time up to 0:0/],
+    ["Procfile --at 1s --host store", /found no log of Orrery/],
     ["f.orlog --at soon --host store", /Expected a time of the run/],
   ])("%s is refused", async (words, message) => {
     expect(await shell(words)).toMatchObject({ code: 2, err: expect.stringMatching(message) });

@@ -26,6 +26,7 @@ import {
 import { Sandbox } from "./pods/index.js";
 import {
   type Checks,
+  outside,
   type Part,
   programFiles,
   type Run,
@@ -34,6 +35,8 @@ import {
 
 /** So much simulated time passes at most before the user sees output and can type again. */
 const SLICE: Micros = 100 * MILLISECOND;
+/** The same in real time, so that Ctrl-C stops a busy command soon. */
+const SLICE_REAL_MS = 50;
 /** A command that waits for ever must not compute for ever. */
 const VISIT_MAX: Micros = HOUR;
 const KILLED = SIGNALLED + 9;
@@ -49,6 +52,8 @@ function isEcho({ kind, data }: LogRecord): boolean {
   if (kind === "fault.begin") return fieldsOf(fault).kind === "crash";
   return kind === "program.ended" && (reason === "host-down" || reason === "killed");
 }
+
+const placeOf = ({ pod, host, unit }: SimulatedProcess): string => (pod ? unit : `${host}/${unit}`);
 
 type Step<Name extends VisitStep["step"]> = Extract<VisitStep, { readonly step: Name }>;
 
@@ -110,6 +115,9 @@ export class Visit {
       facts,
       files: [...new Set([...programFiles, ...opened])],
       state: this.#state(),
+      containers: [...run.processes]
+        .filter((each) => !root && each.node === this.#node && containerOf(each))
+        .map(placeOf),
       container: root
         ? {
             name: server.pod ? server.unit : root.spec.name,
@@ -123,11 +131,11 @@ export class Visit {
   /** The process whose variables and container the command gets. A host with several containers has none. */
   #serverAt(place: string): SimulatedProcess | undefined {
     const all = [...this.#run.processes, ...[...this.#ended.values()].reverse()];
-    const inPod = all.find(({ pod, unit }) => pod && `${unit}/`.startsWith(`${place}/`));
+    const named = all.find((each) => `${placeOf(each)}/`.startsWith(`${place}/`));
     const own = all.filter(({ pod, host }) => !pod && host === place);
     const isAlone = own.every(({ unit }) => unit === own[0]?.unit);
     const onHost = own.find((each) => isAlone || !containerOf(each));
-    return this.#run.simulation.nodeNamed(place) >= 0 ? onHost : inPod;
+    return this.#run.simulation.nodeNamed(place) >= 0 ? onHost : named;
   }
 
   #state(): Arrival["state"] {
@@ -204,14 +212,16 @@ export class Visit {
 
   async #goOn(): Promise<VisitProgress | null> {
     const [run, command] = [this.#run, this.#command as VisitorCommand];
-    const end = run.at + SLICE;
+    const realMs = (): number => outside(() => performance.now());
+    const [end, realEnd] = [run.at + SLICE, realMs() + SLICE_REAL_MS];
     for (let until = run.at; ; until += MILLISECOND) {
       if (!(await this.#advance(until))) return null;
       const cut = (command.code ?? KILLED) === KILLED ? this.#whyCut() : null;
       if (cut !== null) this.#shown.push({ kind: "note", text: cut });
       const code = cut === null ? command.code : KILLED;
       const { waitsFor } = command;
-      if (code !== null || waitsFor === "input" || this.#terminal?.isFull || until >= end)
+      const isDue = this.#terminal?.isFull || until >= end || realMs() > realEnd;
+      if (code !== null || waitsFor === "input" || isDue)
         return { at: run.at, shown: this.#shown.splice(0), waitsFor, code };
     }
   }

@@ -12,7 +12,7 @@ export interface TerminalSize {
 export interface Reach {
   readonly invariants: InvariantMode | undefined;
   readonly at: Micros;
-  /** A host, a pod, or `pod/container`. */
+  /** A host, a pod, `pod/container` or `host/unit`. */
   readonly place: string;
   /** Kinds of the facts that the reply has. */
   readonly kinds: readonly string[];
@@ -46,6 +46,8 @@ export interface Arrival {
   readonly files: readonly string[];
   /** `gone`: a pod that has ended. `absent`: one that has not started yet. */
   readonly state: "up" | "off" | "booting" | "paused" | "gone" | "absent";
+  /** If the place is a host, its containers that run. Each is a place of its own. */
+  readonly containers: readonly string[];
   /** Null unless the place is a container. */
   readonly container: {
     readonly name: string;

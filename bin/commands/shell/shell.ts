@@ -10,6 +10,7 @@ import { commandLine } from "../../terminal/invocation.js";
 import { COMPARED } from "../log/trace.js";
 import { ask, attend, terminalSize } from "./session.js";
 import {
+  type Consent,
   checkSameRun,
   consentWords,
   placesOf,
@@ -17,14 +18,12 @@ import {
   type StoredRun,
 } from "./stored-run.js";
 
-interface ShellFlags {
+interface ShellFlags extends Consent {
   readonly at: Micros;
   readonly host: string;
   readonly disk?: true;
   readonly tools?: true;
   readonly withoutFaults?: true;
-  readonly plugin?: readonly string[];
-  readonly tests?: string;
 }
 
 /** `orrery shell LOG --at TIME --host NAME [-- COMMAND]`: a shell in a host of a stored run. */
@@ -37,7 +36,7 @@ export function shellCommand(): Command {
       "after --: a program with its arguments, or one line for sh (default: an interactive shell)",
     )
     .requiredOption("--at <time>", "the moment, such as 9s or 0:02:11.500", timeOf)
-    .requiredOption("--host <name>", "a host, a pod, or POD/CONTAINER")
+    .requiredOption("--host <name>", "a host, a pod, POD/CONTAINER or HOST/UNIT")
     .option("--disk", "only the files, without a network; this also works on a host that is down")
     .option(
       "--tools",
@@ -96,7 +95,8 @@ function withOptions(...options: readonly string[]): string {
   return printable(commandLine("shell", ...typed.toSpliced(end, 0, ...options)));
 }
 
-function checkFlags(run: StoredRun, { at, host, plugin }: ShellFlags): void {
+function checkFlags(run: StoredRun, flags: ShellFlags): void {
+  const { at, host } = flags;
   const { path, endsAt, origin } = run;
   const places = placesOf(run);
   const named = places.filter((place) => !place.includes("/")).join(", ");
@@ -114,11 +114,11 @@ function checkFlags(run: StoredRun, { at, host, plugin }: ShellFlags): void {
       `a time up to ${formatTime(endsAt)}, when the run ends`,
       "To see what follows, open the shell at the end and use sleep.",
     );
-  const consent = consentWords(origin.scenario, path, plugin);
+  const consent = consentWords(origin.scenario, path, flags);
   if (consent.length > 0)
     refuseIn(
       path,
-      "a run of programs that are installed, or in another folder",
+      "a run that starts commands, installed programs, or programs of another folder",
       "your consent to them",
       `If you trust the log, run: ${withOptions(...consent)}`,
     );
@@ -131,7 +131,7 @@ function scriptOf(words: readonly string[], label: string, hasTerminal: boolean)
   const start = `export PROC_ROOT=/proc PAGER=cat${term}`;
   if (words.length > 0)
     return `${start}; ${words.length === 1 ? words[0] : words.map(quoteWord).join(" ")}`;
-  const prompt = `${label.replace(/[^\w./ -]/g, "?")} $(read -r t <${TIME_FILE}; echo $t) \${PWD##*/} $ `;
+  const prompt = `${label.replace(/[^\w./ -]/g, "?")} $(read -r t <${TIME_FILE}; echo $t) \${PWD##*/}/ $ `;
   const shells = "command -v bash >/dev/null && exec bash --norc; exec sh";
   return `${start} HISTFILE= PS1=${quoteWord(prompt)}; ${shells}`;
 }
@@ -188,9 +188,15 @@ async function openShell(
   const isOfImage = container?.hasShell === true && !flags.tools;
   const way = state !== "up" || flags.disk ? "disk" : isOfImage ? "image" : "tools";
   if (container !== null && way !== "image") console.error(`${containerText(container)}.`);
+  if (arrival.containers.length > 0)
+    console.error(
+      `ps and ss leave out the containers of this host. To enter one, give it as --host: ${printable(arrival.containers.join(", "))}`,
+    );
+  if (isInteractive && way === "image")
+    console.error("The shell has the image's programs. For those of this machine, add --tools.");
   if (isInteractive)
     console.error(
-      `The run has repeated ${count} facts of the log. Nothing real changes here. sleep lets time pass, and Ctrl-D leaves.`,
+      `The run has repeated ${count} facts of the log. Nothing real changes here.\nsleep lets time pass, and Ctrl-D leaves.`,
     );
   else if (words.length === 0 && process.stdin.isTTY)
     console.error(

@@ -1,5 +1,5 @@
 /** Reads from a log what a shell needs, and says why a log has no shell. */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
 import {
   describeVersions,
@@ -7,14 +7,15 @@ import {
   locateModule,
   originOf,
 } from "../../../adapters/explain/rerun/index.js";
-import type { LogReader } from "../../../adapters/files/orlog/index.js";
+import { type LogReader, openLog } from "../../../adapters/files/orlog/index.js";
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { fieldsOf, formatTime, printable, textOf } from "../../../core/view/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { type Arrival, programFilesOf } from "../../../sim/simulation/index.js";
 import { accept, EXIT, refuseIn } from "../../flags/scenario.js";
-import { checkLog, openLogFile } from "../../input/open-log.js";
+import { commandOfRun } from "../../input/log-code.js";
+import { checkLog } from "../../input/open-log.js";
 import { COMPARED, keyOf } from "../log/trace.js";
 
 /** More changed files than this are only counted. */
@@ -31,8 +32,16 @@ export interface StoredRun {
 
 /** It builds no timeline, because that would write an index beside a large log. */
 export function readStoredRun(path: string): StoredRun {
-  const reader = openLogFile(path);
   const expected = "a simulated run of your programs";
+  const opened = openLog(path);
+  if (!opened.ok && existsSync(path))
+    refuseIn(
+      path,
+      "no log of Orrery",
+      expected,
+      "Give the log of run --out, or the folder of check --out. Logs of real hosts have no shell.",
+    );
+  const reader = accept(opened);
   if (reader.header.kind !== "run")
     refuseIn(
       path,
@@ -58,27 +67,41 @@ export function readStoredRun(path: string): StoredRun {
   return { path, reader, origin, facts, endsAt };
 }
 
-/** The names of the hosts, the pods, and their containers as `pod/container`. */
+/** The names of the hosts and the pods, and of their servers as `pod/container` or `host/unit`. */
 export function placesOf({ origin: { scenario }, facts }: StoredRun): string[] {
-  const containers = facts
-    .map(({ data }) => textOf(fieldsOf(data), "unit"))
-    .filter((unit) => unit.includes("/"));
+  const containers = facts.flatMap(({ host, data }) => {
+    const unit = textOf(fieldsOf(data), "unit");
+    if (unit === "") return [];
+    return unit.includes("/") ? unit : `${host}/${unit}`;
+  });
   const pods = containers.map((unit) => unit.slice(0, unit.lastIndexOf("/")));
   return [...new Set([...scenario.hosts.map(({ name }) => name), ...pods, ...containers])];
 }
 
-/** The options that allow the programs which a log may not start by itself: installed ones, and those in other folders. */
+/** What the user has allowed. */
+export interface Consent {
+  readonly plugin?: readonly string[];
+  readonly tests?: string;
+}
+
+/** The missing options for what a log may not start by itself: installed programs, those in other folders, and a command. */
 export function consentWords(
   scenario: Scenario,
   log: string,
-  given: readonly string[] = [],
+  { plugin = [], tests }: Consent = {},
 ): string[] {
   const names = [...(scenario.plugins ?? []), ...programFilesOf(scenario)].flatMap((spec) => {
-    const name = spec.container?.file ?? spec.container?.image ?? spec.module;
-    const needsName = !locateModule(spec, log, given).ok && locateModule(spec, log, [name]).ok;
+    const file = spec.container?.file ?? spec.module;
+    const isOfEngine = spec.container !== undefined && spec.container.file === undefined;
+    const name = isOfEngine ? spec.container.image : file.startsWith("..") ? resolve(file) : file;
+    const needsName = !locateModule(spec, log, plugin).ok && locateModule(spec, log, [name]).ok;
     return needsName ? name : [];
   });
-  return [...new Set(names)].flatMap((name) => ["--plugin", name]);
+  const command = commandOfRun(scenario);
+  return [
+    ...[...new Set(names)].flatMap((name) => ["--plugin", name]),
+    ...(command === undefined || command === tests ? [] : ["--tests", command]),
+  ];
 }
 
 /** Imports and data have no hash in a log, so only their times can show an edit. */

@@ -127,6 +127,7 @@ export class VisitorCommand {
         servers: () => neighbours().filter(({ engine }) => !engine.runsOutside),
       });
       line.mayLeaveJobs = true;
+      line.borrowedHostname = viewed && containerOf(viewed)?.spec.hostname;
       this.#attach(line, line.firstThread.task);
       line.enter(() => tryToStart(owner, () => startLine(line, false)));
     });

@@ -55,6 +55,8 @@ export class Line implements Kernel {
   imposedNs = 0;
   /** Whether its first process may end before the others, as the shell of a visitor does. */
   mayLeaveJobs = false;
+  /** Of a visitor beside a container, the name of that container's host. */
+  borrowedHostname: string | undefined;
   /** It has no program yet. */
   readonly firstThread: Thread;
   readonly #trace: CallTrace;
@@ -116,7 +118,7 @@ export class Line implements Kernel {
   }
 
   get hostname(): string {
-    return this.container?.spec.hostname ?? this.owner.host;
+    return this.container?.spec.hostname ?? this.borrowedHostname ?? this.owner.host;
   }
 
   get now(): number {

@@ -106,7 +106,7 @@ function mistakeIn(program: Command, words: readonly string[]): string | null {
   const options = [...program.options];
   let command = program;
   for (const word of words) {
-    if (PASS_ON.includes(command.name())) return null;
+    if (PASS_ON.includes(command.name()) || word === "--") return null;
     const [flag = ""] = word.split("=");
     if (word === "--help" || word === "-h") continue;
     if (/^--?[a-z]/.test(word)) {

@@ -9,7 +9,6 @@ import {
   concealRequest,
   keepSecretFile,
   mapRequests,
-  referenceTo,
   type Scenario,
   secretsOf,
 } from "../../sim/scenario/index.js";
@@ -17,7 +16,7 @@ import type { Options } from "./options.js";
 import { refuseIn } from "./scenario.js";
 
 const NAME = "LOGIN";
-const EXAMPLE = "Write it as in: --login ann:PASSWORD";
+const EXAMPLE = "Write it as in --login ann:PASSWORD, or give --login ann and set ORRERY_PASSWORD.";
 
 /** Each user of each project has one. */
 function fileOf({ procfile, compose }: Options, user: string): string {
@@ -28,10 +27,21 @@ function fileOf({ procfile, compose }: Options, user: string): string {
 /** Keeps the password, and leaves only the user in the options. Ends the program if there is no password. */
 export function withKeptLogin<Given extends Options>(options: Given): Given {
   if (options.login === undefined) return options;
-  const [user = "", password] = options.login.split(/:(.*)/s, 2);
+  const [user = "", written] = options.login.split(/:(.*)/s, 2);
+  // CI sets a secret that it does not have to the empty text.
+  const password = written ?? (process.env.ORRERY_PASSWORD || undefined);
+  if (written !== undefined && options.wordsOfFile?.includes(options.login))
+    console.error(
+      "warning: the options file has the password of login. Write only the user there, and set ORRERY_PASSWORD",
+    );
   if (user === "") refuseIn("--login", "no user", "USER:PASSWORD", EXAMPLE);
   if (password !== undefined && !/^\S(?:.*\S)?$/.test(password))
-    refuseIn("--login", "an empty password, or white space at its end", "USER:PASSWORD", EXAMPLE);
+    refuseIn(
+      written === undefined ? "ORRERY_PASSWORD" : "--login",
+      "an empty password, or white space at its end",
+      "USER:PASSWORD",
+      EXAMPLE,
+    );
   const file = fileOf(options, user);
   if (password !== undefined) writeFileSync(file, password, { mode: 0o600 });
   if (!existsSync(file))
@@ -45,14 +55,6 @@ export function accountOf(options: Options): { user: string; password: string } 
   return user === undefined
     ? undefined
     : { user, password: readFileSync(fileOf(options, user), "utf8") };
-}
-
-/** Masking skips a short value, which may occur in any text. In a field of the login, it is sure to be the password. */
-export function withoutPassword(step: string, options: Options): string {
-  const { password } = accountOf(options) ?? {};
-  if (password === undefined || !/^[\w-]+$/.test(password)) return step;
-  const field = new RegExp(`(?<==|:")${password}(?=[&"]|$)`, "g");
-  return step.replace(field, () => referenceTo("SECRET", NAME));
 }
 
 /** Makes the password a secret of the scenario. */

@@ -8,7 +8,7 @@ import { longOf, type Row } from "./option-table.js";
 import type { Options } from "./options.js";
 import { accept, refuse } from "./scenario.js";
 import { RESULT, SEARCH } from "./search-options.js";
-import { HOW_TO_RUN } from "./subject-options.js";
+import { CLIENT, HOW_TO_RUN } from "./subject-options.js";
 
 const isTyped = (words: readonly string[], { long, short }: Option): boolean =>
   words.some(
@@ -124,7 +124,9 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         ? []
         : wrong(`${name}: ${value}`, "true or false");
     }
-    const row = Object.values<Row<unknown>>(HOW_TO_RUN).find(({ flags }) => flags === option.flags);
+    const row = Object.values<Row<unknown>>({ ...HOW_TO_RUN, ...CLIENT }).find(
+      ({ flags }) => flags === option.flags,
+    );
     const separator = /<name([=:])/.exec(option.flags)?.[1];
     const texts =
       isMap(value) && separator

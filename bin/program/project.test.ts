@@ -215,6 +215,22 @@ test("a login without a sign-up asks for one option, whose password is never sho
   expect((await shellIn(folder, "orrery verify kept/failure.orlog")).code).toBe(0);
 });
 
+test("a short password from ORRERY_PASSWORD is in no output and in no file", async () => {
+  mkdirSync(at("short"));
+  const shop = readFileSync(SHOP, "utf8").replaceAll("c0rrect&horse", "Zq7!x#1");
+  writeFileSync(at("short/shop.mjs"), shop);
+  writeFileSync(at("short/Procfile"), "web: STYLE=members LAZY=1 node shop.mjs");
+  const variables = "ORRERY_PASSWORD='Zq7!x#1' GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md";
+  const words = "--login ann -n 1 -w 1 --json --junit shown/junit.xml --out shown/failure";
+  const { code, out, err } = await shellIn(folder, `${variables} orrery check short ${words}`);
+  expect([code, out]).toEqual([1, expect.stringContaining("{SECRET_LOGIN")]);
+  expect(out + err).not.toContain("Zq7");
+  expect(await shellIn(folder, "grep -rl Zq7 shown summary.md")).toMatchObject({
+    code: 1,
+    out: "",
+  });
+});
+
 test("the check finds the login for requests that the user has given", async () => {
   const write = `POST /api/articles {"article":{"species":"{value}"}}`;
   const words = `--ports 5000 --write '${write}' --read 'GET /api/articles/{slug}'`;
@@ -224,7 +240,7 @@ test("the check finds the login for requests that the user has given", async () 
 
 test.each([
   ["json", /^# Stores a value.*\nwrite: POST \/api\/plants/m, 0],
-  ["members", /^# MISSING: The service has a login.*^# login: USER:PASSWORD$/ms, 1],
+  ["members", /^# MISSING: The service has a login.*^# login: USER .*ORRERY_PASSWORD$/ms, 1],
 ])("init writes the options of a service in the style %s", async (style, text, code) => {
   mkdirSync(at(style));
   cpSync(SHOP, at(`${style}/shop.mjs`));

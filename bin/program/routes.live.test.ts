@@ -30,7 +30,7 @@ function orrery(command: string, words: string, input = "--procfile Procfile --p
   file(
     "smoke.sh",
     `curl -sf localhost:5000/accounts -d '{"name":"ann"}'
-curl -sf localhost:5000/accounts/1/payments -d '{"text":"rent"}'
+curl -sf localhost:5000/accounts/1/payments -d '{"text":"rent","password":"Zq7-of-ann"}'
 curl -sf localhost:5000/accounts/1\n`,
   );
   return shellIn(folder, `orrery ${command} ${input} ${words}`);
@@ -62,6 +62,8 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
       1,
       expect.stringMatching(/web was killed just before/),
     ]);
+    expect(out).toContain('"password":"***"');
+    expect(out + readFileSync(at("run.orlog"), "utf8")).not.toContain("Zq7");
     expect((await shellIn(folder, "orrery verify run.orlog")).err).toContain(TESTS);
     expect(
       (await shellIn(folder, `orrery verify run.orlog ${TESTS} --plugin /usr/bin/python3`)).code,

@@ -7,9 +7,11 @@ import { Excuses } from "../../sim/runs/index.js";
 import {
   follows,
   mapRequests,
+  parseTrial,
   secretsOf,
   startTimeOf,
   type Workload,
+  withoutPasswords,
 } from "../../sim/scenario/index.js";
 import {
   type Access,
@@ -68,7 +70,10 @@ export class Client implements Sender {
   ) {
     const secrets = secretsOf(process.run.simulation.scenario);
     this.workload = mapRequests(workload, (text) => secrets.reveal(text));
-    this.hide = secrets.hide;
+    // These trials quote the requests of a script, whose passwords are known only by the names of their fields.
+    const kind = parseTrial(workload.trial)?.kind;
+    const quotesScript = kind === "routes" || kind === "upgrade";
+    this.hide = quotesScript ? (text) => withoutPasswords(secrets.hide(text)) : secrets.hide;
     this.network = ProgramNetwork.of(process);
     this.pods = podsOf(process.run);
     this.startTime = startTimeOf(process.run.simulation.scenario);

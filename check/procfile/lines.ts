@@ -137,7 +137,7 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
   try {
     // A check learns the name of a database from masked output, so the URL may have references.
     const known = new Secrets([
-      { prefix, values: dotenv.value },
+      { prefix, values: dotenv.value, masks_forms: true, masks_short: true },
       ...[...(entries?.dotenv ?? []), ...keepVariants([dirname(path)])].map(withValues),
     ]);
     const ofEntries = Object.assign({}, ...(entries?.servers ?? []).map(revealed).reverse());

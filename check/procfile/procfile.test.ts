@@ -126,10 +126,10 @@ test.each([
 
 test("a server starts in its line's folder, and gets a value of several lines", async () => {
   read("web: cd apps/api && node app");
-  file(".env", 'KEY="a\nb"');
+  file(".env", 'TEXT="a\nb"');
   file(
     "apps/api/app.js",
-    'throw new Error(process.cwd().slice(-8) + " " + escape(process.env.KEY));',
+    'throw new Error(process.cwd().slice(-8) + " " + escape(process.env.TEXT));',
   );
   await expect(
     cluster({ duration: "30s" }).procfile(at("Procfile")).check({ seed: 1 }),

@@ -52,6 +52,16 @@ async function lastRound(
   }
 }
 
+/** The file is meant to be committed, so it must not ask for a password. */
+function missingOptions(folder: string, question: Options): string {
+  if (question.login !== undefined)
+    return "login: USER  # give the password in the environment variable ORRERY_PASSWORD";
+  const text = optionsFileText(folder, question);
+  return /PASSWORD/.test(text)
+    ? `${text}# Keep the secret itself in .env, and write $\{DOTENV_NAME} for it here.`
+    : text;
+}
+
 export async function initProject(folder: string): Promise<void> {
   const path = join(folder, OPTIONS_FILE);
   const fileWith = (found: string, missing?: Missing) =>
@@ -76,7 +86,7 @@ export async function initProject(folder: string): Promise<void> {
   const missing = failed
     ? {
         why: (first?.detail ?? "The first run has failed.").split("\n").map(printable).join("\n"),
-        options: optionsFileText(folder, question),
+        options: missingOptions(folder, question),
       }
     : undefined;
   const found = optionsFileText(

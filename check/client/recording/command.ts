@@ -1,5 +1,6 @@
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { formatDuration, shortened, textOf } from "../../../core/view/index.js";
+import { withoutPasswords } from "../../../sim/scenario/index.js";
 import type { Recorder } from "./recorder.js";
 
 /** A command that sends no request for so long is taken to hang. */
@@ -51,6 +52,8 @@ export async function runTests(recorder: Recorder, command: string): Promise<str
   }
   stop.abort();
   await recorder.close();
-  const last = lines.map((line) => `"${shortened(client.hide(line), LINE_LENGTH_MAX)}"`).join(", ");
+  const last = lines
+    .map((line) => `"${shortened(withoutPasswords(client.hide(line)), LINE_LENGTH_MAX)}"`)
+    .join(", ");
   return ending ? `${ending}${last && `. Its last lines: ${last}`}` : null;
 }

@@ -1,5 +1,5 @@
 import type { Traffic } from "../../scenario/index.js";
-import { secretsOf } from "../../scenario/index.js";
+import { shownRequest } from "../../scenario/index.js";
 import type { End } from "./tcp.js";
 
 /** Lets the active faults strike the sender or the connection at a moment of a request. @param client - the client's end */
@@ -40,7 +40,7 @@ export function interrupt<Message>(
     unit,
     peer: simulation.name(server),
     phase,
-    method: secretsOf(simulation.scenario).hideCut(method),
+    method: shownRequest(simulation.scenario, method),
   };
   run.record(host, "program.interrupted", how === "reset" ? about : { ...about, silence: how });
   client.interrupt(how);

@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { secretsOf } from "../../scenario/index.js";
+import { shownRequest } from "../../scenario/index.js";
 import { interrupt, senderSurvives } from "./intercept.js";
 import type { End } from "./tcp.js";
 
@@ -52,7 +52,7 @@ function record(
     unit,
     server: simulation.name(remote.node),
     ...request,
-    path: secretsOf(simulation.scenario).hideCut(request.path),
+    path: shownRequest(simulation.scenario, request.path),
     ...(isTold && { waited }),
   });
 }

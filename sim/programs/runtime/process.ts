@@ -13,6 +13,7 @@ import {
   runsGoTests,
   type Secrets,
   secretsOf,
+  shownRequest,
   versionOn,
 } from "../../scenario/index.js";
 import { IO_AT_LOAD, REFUSED } from "../../simulation/index.js";
@@ -271,7 +272,7 @@ export class SimulatedProcess implements Process {
       isAcrossPages,
     );
     // Faults choose by the real subject. The name of a point lacks words with digits, so a secret in it would not be recognised.
-    const shown = isFileCall(call) ? subject : this.#secrets.hideCut(subject);
+    const shown = isFileCall(call) ? subject : shownRequest(this.run.simulation.scenario, subject);
     const point = shown === subject ? name : `${call} ${shown.split(" ")[0]} *`;
     // The check also asks whether the work continues, but a report of each call would be slow.
     const isDue = !this.#reachedPoints.has(point) || this.run.at - this.#reportedPointAt >= SECOND;

@@ -1,6 +1,7 @@
 /** For bytes that no protocol decodes: what a client writes before the server writes again is one statement. */
+import { HIDDEN } from "../../scenario/index.js";
 import type { Findings, Statement } from "./protocol.js";
-import { gistOf, HIDDEN, isText, withoutIds, withoutPasswords } from "./text.js";
+import { gistOf, isText, withoutIds } from "./text.js";
 
 /** As in SMTP, POP3, IMAP, STOMP, Redis and damaged HTTP. */
 const LOGIN = /\b(auth|pass|login|passcode|authorization|cookie)[ :].*/i;
@@ -43,7 +44,7 @@ export class Fallback {
     this.#isEncrypted ||= isTls(bytes);
     if (this.#isEncrypted) return "encrypted data";
     if (!isText(bytes)) return "data";
-    const gist = gistOf(bytes, (text) => withoutPasswords(this.findings.mask(text)));
+    const gist = gistOf(bytes, this.findings.mask);
     return gist.replace(LOGIN, `$1 ${HIDDEN}`) || "data";
   }
 }

@@ -1,7 +1,8 @@
 /** HTTP/1.0 and 1.1, with the framing of RFC 9112, section 6.3. */
+import { withoutPasswords } from "../../scenario/index.js";
 import { type Decoder, enqueue, type Findings, type Protocol, type Statement } from "./protocol.js";
 import { KEPT_BYTES, type Reading, type Stream } from "./stream.js";
-import { isText, READ_BYTES, withoutIds, withoutPasswords } from "./text.js";
+import { isText, READ_BYTES, withoutIds } from "./text.js";
 
 const REQUEST_LINE = /^([A-Z-]{3,20}) (\S+) HTTP\/1\.[01]$/;
 const START_OF_REQUEST_LINE = /^(?:[A-Z-]{1,20}|[A-Z-]{3,20} (?:\S*|\S+ [HTP/1.0]{0,8}\r?))$/;

@@ -1,4 +1,5 @@
 /** The wire protocol of MongoDB: OP_MSG, and the OP_QUERY that drivers still greet with. */
+import { withoutPasswords } from "../../scenario/index.js";
 import { type Document, documentOf } from "./bson.js";
 import {
   byHeader,
@@ -10,7 +11,7 @@ import {
   type Statement,
 } from "./protocol.js";
 import { Fields, type Reading, type Stream } from "./stream.js";
-import { counted, READ_BYTES, shortened, withoutIds, withoutPasswords } from "./text.js";
+import { counted, READ_BYTES, shortened, withoutIds } from "./text.js";
 
 const [OP_REPLY, OP_QUERY, OP_MSG] = [1, 2004, 2013];
 const [CHECKSUM_PRESENT, MORE_TO_COME] = [1, 2];

@@ -1,5 +1,7 @@
 /** RESP2 and RESP3, the protocols of Redis and Valkey. */
+
 import { createHash } from "node:crypto";
+import { HIDDEN } from "../../scenario/index.js";
 import {
   type Decoder,
   enqueue,
@@ -9,7 +11,7 @@ import {
   type Statement,
 } from "./protocol.js";
 import { KEPT_BYTES, type Reading, type Stream } from "./stream.js";
-import { counted, HIDDEN, oneLine, READ_BYTES, shortened, valueText, withoutIds } from "./text.js";
+import { counted, oneLine, READ_BYTES, shortened, valueText, withoutIds } from "./text.js";
 
 const READS = new Set(
   `GET MGET GETRANGE STRLEN EXISTS TYPE TTL PTTL EXPIRETIME PEXPIRETIME KEYS SCAN RANDOMKEY DBSIZE DUMP OBJECT MEMORY GETBIT BITCOUNT BITPOS

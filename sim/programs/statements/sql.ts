@@ -1,7 +1,8 @@
 /** Splits SQL into statements, and names each. It reads only tokens, so it needs no grammar. */
+import { HIDDEN, withoutPasswords } from "../../scenario/index.js";
 import type { Mask, Statement } from "./protocol.js";
 import { mayWrite } from "./sql-writes.js";
-import { HIDDEN, READ_BYTES, shortened, valueText, withoutPasswords } from "./text.js";
+import { READ_BYTES, shortened, valueText } from "./text.js";
 
 export type Dialect = keyof typeof TOKENS;
 

@@ -1,10 +1,11 @@
 /** Makes texts and shapes of what the protocols have in common. */
+
 import { isUtf8 } from "node:buffer";
+import { withoutPasswords } from "../../scenario/index.js";
 import type { Mask } from "./protocol.js";
 
 /** So much of a value is read. It is far more than is shown, so that `mask` sees a whole secret. */
 export const READ_BYTES = 4_096;
-export const HIDDEN = "***";
 const LINE_MAX = 200;
 /** A longer value would push the other values out of the line. */
 const VALUE_MAX = 80;
@@ -43,18 +44,6 @@ export function valueText(bytes: Buffer, mask: Mask): string {
   return shortened(withoutPasswords(mask(bytes.toString("utf8", 0, READ_BYTES))));
 }
 
-const SECRET_NAME = "(?:pass(?:word|wd|code|phrase)?\\d?|pwd|secret|token|api[_-]?key)";
-const SECRET_IN_JSON = new RegExp(`(${SECRET_NAME}"\\s*:\\s*")(?:[^"\\\\]|\\\\.)*`, "gi");
-const SECRET_IN_FORM = new RegExp(`(${SECRET_NAME}(?:\\]|%5D)?=)[^&\\s"']+`, "gi");
-const SECRET_IN_URL = /(:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/g;
-
-/** Hides the passwords that `mask` cannot know, by the names of their fields. */
-export const withoutPasswords = (text: string): string =>
-  text
-    .replace(SECRET_IN_JSON, `$1${HIDDEN}`)
-    .replace(SECRET_IN_FORM, `$1${HIDDEN}`)
-    .replace(SECRET_IN_URL, `$1${HIDDEN}`);
-
 /** A name in camel case has fewer capitals than a random token. */
 function isGenerated(word: string): boolean {
   if (/\d|^[a-f]{8,}$/.test(word)) return true;
@@ -76,7 +65,7 @@ const RESP_LENGTHS = /[*$]\d+\r\n/g;
 
 /** Bytes that are not decoded on one line, without the framing of HTTP and Redis. Headers are left out, because they hold tokens. */
 export function gistOf(bytes: Buffer, mask: Mask): string {
-  const text = mask(bytes.toString("utf8", 0, READ_BYTES));
+  const text = withoutPasswords(mask(bytes.toString("utf8", 0, READ_BYTES)));
   const [head = "", request, status] = HTTP.exec(text) ?? [];
   const body = text
     .slice(head.length)

@@ -7,7 +7,7 @@ import type { Scenario } from "../scenario.js";
 import { type DotenvScope, readComposeDotenv } from "./compose.js";
 import { KUBERNETES_SECRET, secretsInFile } from "./manifests.js";
 import { readDotenv, type Variables } from "./read.js";
-import { Secrets } from "./secrets.js";
+import { Secrets, shortSecretsOf } from "./secrets.js";
 import { secretsOfVariant, variantsIn } from "./variants.js";
 
 /** What a scenario knows of a `.env`. */
@@ -72,6 +72,7 @@ export function keepDotenv(path: string, prefix: string, values: Variables): Dot
     hash: hashOf(values),
     masks_forms: true,
     shows_common: true,
+    ...(shortSecretsOf({ prefix, values }).length > 0 && { masks_short: true }),
   };
   loaded.set(keyOf(spec), { path: resolve(path), values });
   return spec;

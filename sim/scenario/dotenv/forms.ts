@@ -32,6 +32,8 @@ const ESCAPES: Readonly<Record<string, (text: string) => string>> = {
   "url-strict": inStrictUrl,
   "url-python": (text) => inStrictUrl(text).replaceAll("%2F", "/"),
   "url-whole": encodeURI,
+  // The client leaves a name in braces as it is, when it fills in a form.
+  "url-names": (text) => encodeURIComponent(text).replace(/%7B([\w.-]+)%7D/g, "{$1}"),
   form: (text) => new URLSearchParams({ "": text }).toString().slice(1),
   "form-strict": (text) => inStrictUrl(text).replaceAll("%20", "+"),
   json: inJson,

@@ -8,11 +8,13 @@ const NO_REQUESTS = ["host", "client", "reads"];
 const SYNTAX = /(^[\w-]+:|^\S+ *\/?|\{(?:key|value)\})/;
 
 /** Replaces the secrets in a request or a header by references. */
-export const concealRequest = (text: string, { hide }: Secrets): string =>
-  text
-    .split(SYNTAX)
-    .map((part, i) => (i % 2 === 0 ? hide(part) : part))
-    .join("");
+export const concealRequest = (text: string, { hide, hideShort }: Secrets): string =>
+  hideShort(
+    text
+      .split(SYNTAX)
+      .map((part, i) => (i % 2 === 0 ? hide(part) : part))
+      .join(""),
+  );
 
 /** Changes each request and header of a workload. Values of a wrong type are left to its schema. */
 export function mapRequests<Requests extends object>(

@@ -1,11 +1,9 @@
 import { formsOf } from "./forms.js";
 import type { Variables } from "./read.js";
+import { MASKED_LENGTH_MIN, type ShortForm, shortFormsOf, shortMaskerOf } from "./short.js";
 
 /** Such as `${DOTENV_KEY}`, or `${DOTENV2_FLAGS}` for the second word of a value. It is a variable of sh too, for printed commands. */
 const REFERENCE = /(\$\{[\w.-]+\})/g;
-
-/** Shorter values, such as `true` or `3000`, occur in any output. */
-const MASKED_LENGTH_MIN = 8;
 
 /** These occur in any output, and a check reads that output to learn what a service lacks. */
 const COMMON_VALUES: readonly RegExp[] = [
@@ -27,6 +25,21 @@ interface SecretFile {
   readonly masks_forms?: boolean | undefined;
   /** Absent in the logs of releases up to 0.6.0, which have masked a value such as `localhost` too. */
   readonly shows_common?: boolean | undefined;
+  /** Absent if it has no short secret, and in the logs of releases up to 0.7.0, which have shown those. */
+  readonly masks_short?: boolean | undefined;
+}
+
+/** The short secrets of a file, in all their forms. */
+export function shortSecretsOf({ prefix, values }: SecretFile): ShortForm[] {
+  // The prefix of a file that is a secret as a whole.
+  const isSecret = /^(?:NEXT_)?SECRET$/.test(prefix);
+  return Object.entries(values).flatMap(([name, value]) =>
+    shortFormsOf(name, value, isSecret).map(([suffix, text]) => ({
+      reference: referenceTo(prefix, name + suffix),
+      text,
+      isOfLogin: isSecret && name === "LOGIN",
+    })),
+  );
 }
 
 type Replace = (text: string) => string;
@@ -49,10 +62,12 @@ export class Secrets {
   readonly #forms = new Map<string, string>();
   /** Finds where a secret may begin. Most texts have none, and one search is much faster than one for each form. */
   #beginning: RegExp | undefined;
-  /** Hides the long values in a program's output. That comes in lines, so a value of several lines is hidden word by word. */
+  /** Hides the secrets in a program's output. That comes in lines, so a value of several lines is hidden word by word. */
   readonly mask: Replace;
   /** `mask` for the texts that releases up to 0.5.0 did not mask, such as replies. In the runs of their logs it changes nothing. */
   readonly hide: Replace;
+  /** The part of `hide` that needs the text around a value, such as the name of its header. */
+  readonly hideShort: Replace = unchanged;
 
   constructor(files: readonly SecretFile[]) {
     const multiline = new Set<string>();
@@ -85,7 +100,11 @@ export class Secrets {
           this.#forms.set(referenceTo(prefix, name + suffix), form);
     // Saved commands may still refer to the forms of a common value.
     const forms = [...this.#forms].filter(([, form]) => !isShown(form));
-    this.mask = this.#maskerOf([...masked, ...forms]);
+    const maskLong = this.#maskerOf([...masked, ...forms]);
+    const short = files.filter((file) => file.masks_short).flatMap(shortSecretsOf);
+    for (const { reference, text } of short) this.#forms.set(reference, text);
+    this.hideShort = shortMaskerOf(short);
+    this.mask = (text) => this.hideShort(maskLong(text));
     this.hide = this.mask;
   }
 
@@ -96,7 +115,7 @@ export class Secrets {
 
   /** `hide` for a text that may have been cut within a secret. */
   hideCut(text: string): string {
-    if (!this.#beginning?.test(text)) return text;
+    if (!this.#beginning?.test(text)) return this.hideShort(text);
     const forms = [...this.#forms];
     for (let at = 0; at + MASKED_LENGTH_MIN <= text.length; at++) {
       const end = text.slice(at);

@@ -73,7 +73,8 @@ function shows(output, shown) {
 
 /** Pages with all their files and outputs. */
 const QUICK_PAGES = [
-  ...["test", "outage", "write-a-scenario"].map((name) => `tutorials/${name}`),
+  ...["test", "write-a-scenario"].map((name) => `tutorials/${name}`),
+  "guides/real-logs",
   "guides/rollouts",
   "../README",
   "troubleshooting",

@@ -178,7 +178,7 @@ const ORDER: Record<string, readonly string[]> = {
   "sim/programs/native": ["cpu", "abi", "trace", "kernel", "vfs stacks", "sockets", "calls"],
   "adapters/explain": ["import rerun rebuild compare service-log", "what-if replay"],
   viz: ["analysis live status", "pictures", "page", "report plan dashboard", "tui"],
-  "viz/analysis": ["timeline", "explain violation", "incident", "compare rebuild"],
+  "viz/analysis": ["timeline", "explain violation", "incident", "compare lanes rebuild"],
 };
 
 /** The folder directly below `parent` that a path is in; undefined for files of `parent` itself. */

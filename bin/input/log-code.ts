@@ -73,8 +73,11 @@ export async function loadCodeOfRun(
 }
 
 /** As `locateModule`, and what comes with Orrery needs no consent. Its hash must fit too. */
-const locateCode = (spec: PluginSpec, path: string, given: readonly string[]): Parsed<string> =>
-  locateModule(spec, path, [...given, ...packagedCopies(spec.module)]);
+export const locateCode = (
+  spec: PluginSpec,
+  path: string,
+  given: readonly string[],
+): Parsed<string> => locateModule(spec, path, [...given, ...packagedCopies(spec.module)]);
 
 /** Executes the run of a log again, as `rerun` does. Ends the program if the log is not one of a run. */
 export function rerunLog(reader: LogReader, path: string, options: RerunOptions = {}): Rerun {

@@ -30,9 +30,9 @@ timeline: [{ at: 1h, do: power-off, hosts: [n-1, n-2] }]
 interface Incident {
   /** The command that writes its log, without `--out`. */
   readonly words: (scratch: Scratch) => readonly string[];
-  /** What the first screen must show outside the headline. */
+  /** What the view of hosts must show at the end of the story, outside the headline. */
   readonly screen: readonly RegExp[];
-  /** What the key `w` must show. */
+  /** What the story on the first screen must show. */
   readonly cause: RegExp;
   /** The name and the text of a red bar on the page. */
   readonly loss: RegExp;
@@ -77,7 +77,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   "real logs": {
     words: () => ["import", "sample:outage"],
-    screen: [/1 of 3 members/, /etcd-3 +up +stopped/, /etcd-2 │ received signal; shutting down/],
+    screen: [/1 of 3 members/, /etcd-3 +up +stopped/, /etcd-1 │ \w+ became follower/],
     cause: /► .*etcd-3/,
     loss: /etcd: no quorum/,
   },

@@ -1,62 +1,77 @@
-/** Writes a picture of the README: the first screen of `orrery replay` for the log that is named on the command line. */
-import { writeFileSync } from "node:fs";
-import { openLog } from "../../adapters/files/orlog/index.js";
-import { Timeline } from "../../viz/analysis/timeline/index.js";
-import { type Line, type Style, widthOf } from "../../viz/tui/cells.js";
-import { frame } from "../../viz/tui/frame.js";
-import { Player } from "../../viz/tui/player.js";
-import { initialUi } from "../../viz/tui/state.js";
-import { traceViewOf } from "../../viz/tui/trace-view.js";
-import { openTrace } from "../input/open-trace.js";
+/**
+ * Records pictures of the manual from the real screen of `orrery replay`, in tmux.
+ * Without an argument it writes the animation docs/replay.svg. With a log that has a trace, it writes docs/lanes.svg.
+ */
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { until } from "../../property-tests/live/until.js";
+import { type Shot, screensAsSvg } from "./screens-as-svg.js";
 
-const [COLUMNS, ROWS] = [100, 27];
-const [CELL, LINE] = [8, 17];
+const [COLUMNS, ROWS] = [100, 24];
+const ORRERY = [
+  process.execPath,
+  fileURLToPath(new URL("../../dist/bin/orrery.js", import.meta.url)),
+];
 
-const COLOURS: Readonly<Record<Style, string>> = {
-  plain: "#d0d7de",
-  dim: "#8b949e",
-  bold: "#ffffff",
-  title: "#56d4dd",
-  good: "#56d364",
-  warn: "#e3b341",
-  bad: "#ff7b72",
-  info: "#56d4dd",
-  accent: "#d2a8ff",
-  select: "#ffffff",
-  selectDim: "#ffffff",
-};
+/** The keys as tmux names them, what the screen shows when they have worked, the caption, and its seconds. */
+type Step = readonly [keys: readonly string[], shows: string, caption: string, seconds: number];
 
-/** Each part gets its place and length, so that columns stay aligned in any font. */
-function drawn(line: Line, row: number): string {
-  let column = 1;
-  const parts = line.map(({ text, style }) => {
-    const x = column * CELL;
-    const shown = text.trimEnd();
-    column += widthOf(text);
-    const escaped = shown
-      .replaceAll("&", "&amp;")
-      .replaceAll("<", "&lt;")
-      .replaceAll(" ", "\u00a0");
-    const place = `x="${x}" y="${(row + 1.3) * LINE}" textLength="${widthOf(shown) * CELL}"`;
-    return shown && `<text ${place} fill="${COLOURS[style]}">${escaped}</text>`;
+const REPLAY: readonly Step[] = [
+  [[], "q quit", "orrery replay failure: the cursor is at the cause", 6],
+  [["Down"], "0:00:09.417 /", "↓  the next moment of the story", 2],
+  [["Down"], "0:00:12.089 /", "↓  db is back, but requests still fail", 3],
+  [["Tab", "Up"], "›      web", "tab ↑  select web", 1.5],
+  [["s"], "notes/ $", "s  a shell in that host, at that moment", 2],
+  [["ss -tn", "Enter"], "Peer", "web has no connection to db", 3],
+  [
+    ["sleep 10; curl -s localhost:5000/notes/1; echo", "Enter"],
+    "closed",
+    "and ten seconds later it still fails",
+    5,
+  ],
+];
+
+const LANES: readonly Step[] = [
+  [[], "q quit", "", 0],
+  [["t"], "c cause", "", 1],
+];
+
+const folder = mkdtempSync(join(tmpdir(), "orrery-picture-"));
+const tmux = (...words: readonly string[]): string =>
+  execFileSync("tmux", ["-u", "-f", "/dev/null", "-S", join(folder, "tmux"), ...words], {
+    cwd: folder,
+    encoding: "utf8",
   });
-  return parts.join("");
+
+async function record(log: string, steps: readonly Step[]): Promise<Shot[]> {
+  tmux("new-session", "-d", "-x", `${COLUMNS}`, "-y", `${ROWS}`, ...ORRERY, "replay", log);
+  try {
+    const shots: Shot[] = [];
+    for (const [keys, shows, caption, seconds] of steps) {
+      for (const key of keys) tmux("send-keys", key);
+      await until(3, shows, () => tmux("capture-pane", "-p").includes(shows));
+      if (seconds > 0) shots.push({ screen: tmux("capture-pane", "-p", "-e"), caption, seconds });
+    }
+    return shots;
+  } finally {
+    tmux("kill-server");
+  }
 }
 
-const opened = openLog(process.argv[2] ?? "");
-if (!opened.ok) throw new Error("Name the log of a run.");
-const timeline = Timeline.of(opened.value.header, opened.value.records());
-timeline.trace = openTrace(process.argv[2] ?? "", timeline);
-const trace = traceViewOf(timeline.trace, true);
-const player = new Player(timeline, { ...initialUi(), trace });
-player.dispatch({ kind: "worst-problem", stay: false });
-const size = `width="${(COLUMNS + 2) * CELL}" height="${(ROWS + 1) * LINE}"`;
-writeFileSync(
-  new URL(`../../docs/${trace === null ? "replay" : "lanes"}.svg`, import.meta.url),
-  `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="monospace" font-size="13">
-<title>orrery replay</title>
-<rect ${size} rx="6" fill="#0d1117"/>
-${frame(player.timeline, player.ui, player.matches, COLUMNS, ROWS).map(drawn).join("\n")}
-</svg>
-`,
-);
+try {
+  const [given] = process.argv.slice(2);
+  const [node = "", ...words] = [...ORRERY, "check", "sample:notes", "--out", "failure"];
+  if (given === undefined) spawnSync(node, words, { cwd: folder });
+  const shots = await (given === undefined
+    ? record("failure", REPLAY)
+    : record(resolve(given), LANES));
+  writeFileSync(
+    new URL(`../../docs/${given === undefined ? "replay" : "lanes"}.svg`, import.meta.url),
+    screensAsSvg(shots, COLUMNS, ROWS),
+  );
+} finally {
+  rmSync(folder, { recursive: true });
+}

@@ -164,7 +164,8 @@ export function setupZeros({ subject: { scenario }, tested: { programs } }: Tall
     const loop = loops.find(({ isTotal }) => isTotal) ?? loops[0];
     if (loop === undefined) return [];
     const { host, ending, isTotal } = loop;
-    const text = `${name} stayed down on ${isTotal ? "all hosts" : host} even without faults: its last start ${howEnded(ending)}; check its arguments and environment`;
+    const where = name === host ? "" : ` on ${isTotal ? "all hosts" : host}`;
+    const text = `${name} stayed down${where} even without faults: its last start ${howEnded(ending)}; check its arguments and environment`;
     return [{ name, text, fails: isTotal || scenario.procfile !== undefined, isProven: true }];
   });
 }

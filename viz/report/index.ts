@@ -37,6 +37,8 @@ export {
   incidentPage,
   type SpaceTimeOptions,
   spaceTime,
+  startOf,
+  timeTicks,
   UNIT_LANES_MAX,
   type WhatIfRun,
   type WhatIfRuns,

@@ -9,10 +9,10 @@ import {
   remarksOf,
   storyOf,
 } from "../analysis/incident/index.js";
+import { toldFaults } from "../analysis/lanes/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { clockText, datedText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
-import { toldFaults } from "./faults.js";
 import { noteSubject } from "./notes.js";
 import { reportOf } from "./report.js";
 import { serviceLists } from "./service.js";

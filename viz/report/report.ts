@@ -22,6 +22,7 @@ import {
   unobservedTime,
   verdictIn,
 } from "../analysis/incident/index.js";
+import { toldFaults } from "../analysis/lanes/index.js";
 import {
   CHRONICLE_ITEMS_MAX,
   cutShort,
@@ -44,7 +45,6 @@ import type {
   ReportLeader,
   ReportUnit,
 } from "./data.js";
-import { toldFaults } from "./faults.js";
 import { healthOf } from "./health.js";
 import { notesOf } from "./notes.js";
 import { problemsOf } from "./problems.js";

@@ -13,6 +13,7 @@ import {
   type Story,
   storyOf,
 } from "../analysis/incident/index.js";
+import { type Lane, lanesOf } from "../analysis/lanes/index.js";
 import type { Indexes, Timeline } from "../analysis/timeline/index.js";
 import { RareRecords } from "./rare-records.js";
 
@@ -31,6 +32,9 @@ export interface Membership {
 
 /** Records times hosts up to which a log is searched for problems. Beyond, it takes seconds. */
 const SEARCHED_MAX = 200_000_000;
+
+/** The lanes of a log with more records are made after the first frame, and between later ones. */
+const DRAWN_AT_ONCE_MAX = 50_000;
 
 /** Records that say which links are cut, beside faults. */
 const CUT_KINDS = ["operator.action"];
@@ -58,6 +62,7 @@ export class Findings {
   #problems: readonly Problem[] | null = null;
   #failures: ReturnType<typeof requestOutages> | null = null;
   #allClear: string | null = null;
+  #picture: { problem: Problem | null; length: number; lanes: readonly Lane[] } | null = null;
   readonly #stories = new Map<Problem, Story>();
   /** Faults are not among them: `timeline.marks` has those. */
   readonly #actions: RareRecords;
@@ -101,6 +106,23 @@ export class Findings {
     const story = this.#stories.get(problem) ?? storyOf(this.#timeline, problem);
     this.#stories.set(problem, story);
     return story;
+  }
+
+  /** The lanes of a problem. A large log has those of the last `renewLanes`, or null before the first. */
+  lanesOf(problem: Problem | null): readonly Lane[] | null {
+    if (this.#timeline.length <= DRAWN_AT_ONCE_MAX) this.renewLanes(problem);
+    return this.#picture?.lanes ?? null;
+  }
+
+  /** Whether the lanes are those of this problem, and of all records. */
+  hasLanes(problem: Problem | null): boolean {
+    return this.#picture?.problem === problem && this.#picture.length === this.#timeline.length;
+  }
+
+  renewLanes(problem: Problem | null): void {
+    if (this.hasLanes(problem)) return;
+    const { lanes } = lanesOf(this.#timeline, problem === null ? [] : [this.story(problem)]);
+    this.#picture = { problem, length: this.#timeline.length, lanes };
   }
 
   /** The hosts and units in the story of a problem, those that matter most first. */

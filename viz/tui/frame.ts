@@ -8,17 +8,16 @@ import { eventLines } from "./panels/events.js";
 import { fileLines } from "./panels/file.js";
 import { footLine, helpLines } from "./panels/foot.js";
 import { headerLines } from "./panels/header.js";
+import { pictureLines, pictureRows } from "./panels/picture.js";
 import type { Scene } from "./panels/scene.js";
-import { scrubLines } from "./panels/scrub.js";
 import { traceLines } from "./panels/trace.js";
 import { ABOUT, compactRows, type Draw, panelsOf } from "./panels/views.js";
+import { storyLines } from "./panels/why.js";
 import type { Panel, UiState } from "./ui-state.js";
 
 export const COLUMNS_MIN = 60;
 export const ROWS_MIN = 16;
 const WIDE_FROM = 150;
-/** The scrub bar has two rows, the list of keys one. */
-const FOOT_ROWS = 3;
 /** A heading, and the five hosts of a usual cluster. */
 const HOST_ROWS_MIN = 6;
 
@@ -47,22 +46,15 @@ export function frame(
     const lines = ui.help ? helpLines(ui, columns, room) : traceLines(ui.trace, columns, room);
     return [...title, ...padded(lines, columns, room), footLine(scene, columns)];
   }
+  const isOverview = ui.view === "overview";
   const isWhy = ui.about === "why" && !ui.help;
   const top = headerLines(scene, columns);
   // The story begins with the sentence.
-  if (!isWhy) top.push(...bannerLines(scene, columns, rows < 22 ? 1 : 4));
-  const middle = rows - top.length - FOOT_ROWS;
-  const body = ui.help
-    ? helpLines(ui, columns, middle)
-    : columns >= WIDE_FROM
-      ? wideBody(scene, columns, middle)
-      : narrowBody(scene, columns, middle);
-  return [
-    ...top,
-    ...padded(body, columns, middle),
-    ...scrubLines(scene, columns),
-    footLine(scene, columns),
-  ];
+  if (!isWhy) top.push(...bannerLines(scene, columns, rows >= 22 ? 4 : isOverview ? 2 : 1));
+  const middle = rows - top.length - 1;
+  const bodyOf = isOverview ? overviewBody : columns >= WIDE_FROM ? wideBody : narrowBody;
+  const body = ui.help ? helpLines(ui, columns, middle) : bodyOf(scene, columns, middle);
+  return [...top, ...padded(body, columns, middle), footLine(scene, columns)];
 }
 
 /** What the panels draw. */
@@ -94,8 +86,55 @@ function stack(scene: Scene, parts: readonly Part[], width: number, height: numb
   const shares = allot(height, parts);
   return parts.flatMap(({ draw }, i) => {
     const rows = shares[i] ?? 0;
+    // A heading without anything below it says nothing.
+    if (rows === 1 && draw === eventLines) return padded([], width, rows);
     return padded(draw(scene, width, rows), width, rows);
   });
+}
+
+/** The picture, the story below it, and events in the rows that are left. The focused panel is served first. */
+function overviewBody(scene: Scene, columns: number, rows: number): Line[] {
+  const { findings, ui } = scene;
+  const heavier = (panel: Panel, weight: number) => (ui.panel === panel ? 4 : weight);
+  const want = pictureRows(scene);
+  const half = Math.min(want, Math.ceil(rows / 2));
+  const picture = { draw: pictureLines, min: half, want, weight: heavier("hosts", 2) };
+  const events = { draw: eventLines, min: 0, want: rows, weight: 0 };
+  if (ui.about !== "record") {
+    const draw = ABOUT[ui.about];
+    const all = draw(scene, columns, rows + 100).length;
+    const left = rows - all < 4 ? { want: 0 } : { min: 0 };
+    return stack(
+      scene,
+      [{ ...picture, ...left }, { draw, min: 0, want: all, weight: 5 }, events],
+      columns,
+      rows,
+    );
+  }
+  if (ui.problem === null || ui.panel === "events") {
+    const hasFocus = ui.panel === "details";
+    const details = {
+      draw: ABOUT.record,
+      min: rows < 16 && !hasFocus ? 0 : 4,
+      want: hasFocus ? rows : 4,
+      weight: 1,
+    };
+    return stack(
+      scene,
+      [{ ...picture, weight: heavier("hosts", 0) }, { ...events, min: 4 }, details],
+      columns,
+      rows,
+    );
+  }
+  const story = {
+    draw: storyLines,
+    min: 3,
+    want: storyLines(scene, columns, rows + 100).length,
+    weight: 3,
+  };
+  // A user who has left the moments of the story needs to see the event that is selected.
+  const isAside = findings.story(ui.problem).steps[ui.step]?.index !== ui.cursor;
+  return stack(scene, [picture, story, { ...events, min: isAside ? 4 : 0 }], columns, rows);
 }
 
 /** One column: hosts, units, events, details. The focused panel gets the remaining rows. */

@@ -1,13 +1,14 @@
-import type { LogHeader, LogRecord } from "../../core/kernel/index.js";
+import type { LogHeader, LogRecord, Micros } from "../../core/kernel/index.js";
 import { clockOf, Timeline } from "../analysis/timeline/index.js";
 import { formatReport, reportOf } from "../report/index.js";
 import type { LogFiles } from "./log-files.js";
 import { followLog, type LogTail } from "./log-tail.js";
+import { selectedHost } from "./moves.js";
 import { keepNotes, type NoteBook } from "./note-book.js";
 import type { Player } from "./player.js";
 import { serveFiles } from "./serve-files.js";
 import { showLines } from "./show-lines.js";
-import { initialUi } from "./state.js";
+import { initialUi, type UiState } from "./state.js";
 import { opensWithDaemons } from "./story-steps.js";
 import { traceViewOf } from "./trace-view.js";
 
@@ -21,7 +22,7 @@ export interface ReplayOptions {
   readonly path?: string;
   /** Formats a command that users can copy from the report. Default: `orrery WORDS…`. */
   readonly commandLine?: (...words: readonly string[]) => string;
-  /** Where to start: `#seq`, `@12.5s` or `50%`. Default: the beginning of the worst problem, else the end. */
+  /** Where to start: `#seq`, `@12.5s` or `50%`. Default: the cause of the worst problem, else the end. */
   readonly start?: string;
   /** Sequence numbers of earlier bookmarks. */
   readonly bookmarks?: readonly number[];
@@ -66,6 +67,8 @@ export function openReplay(log: ReplayLog, options: ReplayOptions = {}): Promise
 interface OptionsWithFiles extends ReplayOptions {
   /** The files that the log was imported from, or why they cannot be opened. */
   readonly files?: LogFiles | string;
+  /** Runs a shell on the terminal, in a host at a time of the run. Returns what the screen should say afterwards. */
+  readonly shell?: (host: string, at: Micros) => Promise<string>;
 }
 
 /** As `openReplay`, and Enter opens the original files. */
@@ -93,22 +96,28 @@ export async function openReplayWithFiles(
     stdout.write(formatReport(report, { colour, time: clockOf(timeline.header).format }));
     return { mode: "report", seq: null, bookmarks: options.bookmarks ?? [] };
   }
-  const show = (options.lines ?? wantsLines()) ? showLines : await loadScreen();
-  const ui = await show(
-    timeline,
-    {
-      ...initialUi(bookmarks, options.notes?.read()),
-      ...(files !== undefined && { filesProblem: typeof files === "string" ? files : null }),
-      trace: traceViewOf(trace, options.start === undefined && trace.some(({ value }) => value)),
-      message: options.notice ?? "",
+  const hasLines = options.lines ?? wantsLines();
+  const show = hasLines ? showLines : await loadScreen();
+  const first: UiState = {
+    ...initialUi(bookmarks, options.notes?.read()),
+    ...(files !== undefined && { filesProblem: typeof files === "string" ? files : null }),
+    hasShell: options.shell !== undefined,
+    trace: traceViewOf(trace, false),
+    message: options.notice ?? "",
+  };
+  const streams = { stdin, stdout, colour };
+  let ui = await show(timeline, first, {
+    ...streams,
+    begin(player) {
+      openAtStart(player, options, hasLines);
+      return follow(player, options);
     },
-    {
-      stdin,
-      stdout,
-      colour,
-      begin: (player) => begin(player, options),
-    },
-  );
+  });
+  while (ui.wantsShell && options.shell !== undefined) {
+    const message = await options.shell(selectedHost(ui, timeline), ui.clock);
+    const back = { ...ui, done: false, wantsShell: false, message };
+    ui = await show(timeline, back, { ...streams, begin: (player) => follow(player, options) });
+  }
   return {
     mode: "screen",
     seq: ui.cursor < 0 ? null : timeline.store.seq(ui.cursor),
@@ -121,14 +130,23 @@ async function loadScreen(): Promise<typeof showLines> {
   return (await import("./show-screen.js")).showScreen;
 }
 
-/** Selects the first record, and starts following the log, keeping notes and reading files. Returns a function that stops these. */
-function begin(player: Player, { start, tail, notes, files }: OptionsWithFiles): () => void {
-  if (opensWithDaemons(player.timeline)) player.dispatch({ kind: "view", view: "daemons" });
+/** Selects the first record and view. Lines for a screen reader cannot have the picture. */
+function openAtStart(player: Player, { start, tail }: ReplayOptions, hasLines: boolean): void {
+  const { message } = player.ui;
   player.dispatch({ kind: "worst-problem", stay: start !== undefined || tail !== undefined });
+  if (!hasLines) player.dispatch({ kind: "view", view: "overview" });
+  else if (opensWithDaemons(player.timeline)) player.dispatch({ kind: "view", view: "daemons" });
   if (tail !== undefined) player.dispatch({ kind: "grown", isOver: tail.isOver });
   if (start !== undefined) player.dispatch({ kind: "go", to: start });
   else if (tail !== undefined || player.ui.problem === null)
     player.dispatch({ kind: "edge", end: true });
+  // What is said about the log itself stays on the screen.
+  if (player.ui.message === "")
+    player.dispatch({ kind: "notes", notes: player.ui.notes, problem: message });
+}
+
+/** Starts following the log, keeping notes and reading files. Returns a function that stops these. */
+function follow(player: Player, { tail, notes, files }: OptionsWithFiles): () => void {
   const stops = [
     tail === undefined ? null : followLog(player.timeline, player, tail),
     notes === undefined ? null : keepNotes(player, notes),

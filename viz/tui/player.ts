@@ -1,5 +1,6 @@
 import type { Timeline } from "../analysis/timeline/index.js";
 import { Matches, parseFilter } from "./filter.js";
+import { Findings } from "./findings.js";
 import { type Action, reduceUi, type UiState } from "./state.js";
 
 /** Records to search for matches at a time, which takes about 10 ms. */
@@ -41,9 +42,13 @@ export class Player {
     this.changed();
   }
 
-  /** True while something goes on without a key: the playback, or the search for matches. */
+  /** True while something goes on without a key: the playback, the search for matches, or the making of lanes. */
   get busy(): boolean {
-    return this.#ui.playing || !this.#matches.complete || this.#matches.tooSlow;
+    return this.#ui.playing || !this.#matches.complete || this.#matches.tooSlow || this.#lacksLanes;
+  }
+
+  get #lacksLanes(): boolean {
+    return this.#ui.view === "overview" && !Findings.of(this.timeline).hasLanes(this.#ui.problem);
   }
 
   /** Lets real time pass. */
@@ -51,6 +56,10 @@ export class Player {
     if (!this.#matches.complete || this.#matches.tooSlow) {
       this.#matches.advance(FILTER_SLICE);
       this.#dropSlowFilter();
+      this.changed();
+    }
+    if (this.#lacksLanes) {
+      Findings.of(this.timeline).renewLanes(this.#ui.problem);
       this.changed();
     }
     if (this.#ui.playing) this.dispatch({ kind: "tick", elapsed: elapsedMicros });

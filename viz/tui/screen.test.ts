@@ -23,14 +23,9 @@ function playerAtViolation(): Player {
   return player;
 }
 
-/** Without the line of marks, which changes with the rules that find problems. */
-function withoutMarks(lines: readonly string[]): string {
-  return lines.filter((_, row) => row !== lines.length - 3).join("\n");
-}
-
 test("the violation on a screen of 80 × 24", () => {
   const lines = screenLines(playerAtViolation(), { columns: 80, rows: 23 }, false);
-  const frame = withoutColour(withoutMarks(lines));
+  const frame = withoutColour(lines.join("\n"));
   expect(frame).toContain("invariant.violated");
   expect(lines.length).toBe(23);
   expect(frame).toMatchSnapshot();
@@ -38,7 +33,7 @@ test("the violation on a screen of 80 × 24", () => {
 
 test("the violation on a screen of 200 × 50", () => {
   const lines = screenLines(playerAtViolation(), { columns: 200, rows: 49 }, false);
-  const frame = withoutColour(withoutMarks(lines));
+  const frame = withoutColour(lines.join("\n"));
   expect(frame).toContain("invariant.violated");
   expect(lines.length).toBe(49);
   expect(frame).toMatchSnapshot();

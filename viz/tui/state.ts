@@ -1,7 +1,12 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { unreachable } from "../../core/kernel/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
-import { daemonHistoryOf, ServiceHistory, subjectsOf } from "../analysis/timeline/index.js";
+import {
+  clientOf,
+  daemonHistoryOf,
+  ServiceHistory,
+  subjectsOf,
+} from "../analysis/timeline/index.js";
 import { type Matches, quoted } from "./filter.js";
 import { noteAt, toggleBookmark, toggleChanges, writeNote } from "./marks.js";
 import { openMerged } from "./merged.js";
@@ -29,7 +34,14 @@ import {
 } from "./pager.js";
 import { workRows } from "./panels/work.js";
 import { changeSpeed, tick, togglePlay } from "./playback.js";
-import { chooseWorst, moveStep, nextProblem, renewProblem, toggleWhy } from "./story-steps.js";
+import {
+  chooseWorst,
+  moveStep,
+  nextProblem,
+  renewProblem,
+  toggleWhy,
+  usualPanel,
+} from "./story-steps.js";
 import { reduceTrace, type TraceAction } from "./trace-view.js";
 import type { Note, Panel, PromptKind, UiState, View } from "./ui-state.js";
 
@@ -46,14 +58,14 @@ export type Action =
   | { readonly kind: "step-host" | "step-kind"; readonly direction: 1 | -1 }
   | { readonly kind: "landmark"; readonly of: Landmark; readonly direction: 1 | -1 }
   | { readonly kind: "follow-cause" | "follow-effect" }
-  /** Chooses the worst problem, and goes to its beginning unless `stay`. */
+  /** Chooses the worst problem, and goes to its cause unless `stay`. */
   | { readonly kind: "worst-problem"; readonly stay: boolean }
   | { readonly kind: "problem"; readonly direction: 1 | -1 }
   | { readonly kind: "edge"; readonly end: boolean }
   | { readonly kind: "move"; readonly by: number }
   | { readonly kind: "speed"; readonly faster: boolean }
   | { readonly kind: "toggle-idle-skip" | "toggle-help" | "bookmark" | "cancel" | "quit" }
-  | { readonly kind: "toggle-why" | "toggle-changes" | "toggle-details" }
+  | { readonly kind: "toggle-why" | "toggle-changes" | "toggle-details" | "toggle-whole" | "shell" }
   | { readonly kind: "view"; readonly view: View }
   | { readonly kind: "panel"; readonly by: number }
   | { readonly kind: "filter-host" | "filter-kind" | "clear-filter" }
@@ -121,11 +133,20 @@ export function reduceUi(
       const panel = isOpen ? "events" : "details";
       return { ...ui, panel, about: "record", detailScroll: 0, help: false, message: "" };
     }
+    case "toggle-whole":
+      if (ui.view !== "overview")
+        return chooseView({ ...ui, showsWhole: true }, timeline, "overview");
+      return { ...ui, showsWhole: !ui.showsWhole, message: "" };
+    case "shell":
+      if (!ui.hasShell)
+        return { ...ui, message: "only the run of real programs has hosts with a shell" };
+      return { ...ui, wantsShell: true, done: true, playing: false };
     case "view":
       return chooseView(ui, timeline, action.view);
     case "panel": {
-      const place = PANELS.indexOf(ui.panel) + action.by + PANELS.length;
-      return { ...ui, panel: PANELS[place % PANELS.length] ?? "events", message: "" };
+      const panels = ui.view === "overview" ? PANELS.filter((each) => each !== "units") : PANELS;
+      const place = panels.indexOf(ui.panel) + action.by + panels.length;
+      return { ...ui, panel: panels[place % panels.length] ?? "events", message: "" };
     }
     case "filter-host": {
       const host = selectedHost(ui, timeline);
@@ -178,7 +199,15 @@ function chooseView(ui: UiState, timeline: Timeline, view: View): UiState {
     return { ...ui, message: "this log has no etcd" };
   if (view === "daemons" && !subjectsOf(timeline).has("daemons"))
     return { ...ui, message: "this log has no steps of your own daemons" };
-  return { ...ui, view, unitScroll: 0, help: false, message: "" };
+  if (
+    view === "updates" &&
+    clientOf(timeline.header) !== null &&
+    !subjectsOf(timeline).has("updates")
+  )
+    return { ...ui, message: "this log has no updates" };
+  const chosen = { ...ui, view, unitScroll: 0, help: false, message: "" };
+  const isOtherLayout = (view === "overview") !== (ui.view === "overview");
+  return isOtherLayout && ui.about === "record" ? { ...chosen, panel: usualPanel(chosen) } : chosen;
 }
 
 /** Stays at the end of a growing log, if that is selected. */
@@ -195,7 +224,8 @@ function cancel(ui: UiState): UiState {
   if (ui.help) return { ...ui, help: false, message: "" };
   if (ui.pager !== null) return { ...ui, pager: null, message: "" };
   if (ui.trace?.isOpen) return { ...ui, trace: { ...ui.trace, isOpen: false }, message: "" };
-  const panel = ui.about === "record" && ui.view !== "daemons" ? ui.panel : "events";
+  const keepsFocus = ui.about === "record" && ui.view !== "daemons" && ui.view !== "overview";
+  const panel = keepsFocus ? ui.panel : usualPanel(ui);
   return { ...ui, about: "record", panel, message: "" };
 }
 
@@ -218,7 +248,8 @@ function move(ui: UiState, timeline: Timeline, matches: Matches, by: number): Ui
       return { ...ui, unitScroll: Math.max(0, Math.min(last, ui.unitScroll + by)) };
     }
     case "details":
-      if (ui.about === "why") return moveStep(ui, timeline, by);
+      if (ui.about === "why" || (ui.about === "record" && usualPanel(ui) === "details"))
+        return moveStep(ui, timeline, by);
       return { ...ui, detailScroll: Math.max(0, ui.detailScroll + by) };
     case "events": {
       const moved = stepShown(ui, timeline, matches, by);
@@ -230,11 +261,15 @@ function move(ui: UiState, timeline: Timeline, matches: Matches, by: number): Ui
   }
 }
 
+/** A filter changes the list of events, for which the story may have left no room. */
+const withEvents = (ui: UiState): UiState =>
+  ui.view === "overview" && ui.about === "record" ? { ...ui, panel: "events" } : ui;
+
 function toggleTerm(ui: UiState, term: string): UiState {
   const terms = ui.filter.split(/\s+/).filter((part) => part !== "");
   const rest = terms.filter((part) => part !== term);
   const next = rest.length < terms.length ? rest : [...rest, term];
-  return { ...ui, filter: next.join(" "), message: "" };
+  return { ...withEvents(ui), filter: next.join(" "), message: "" };
 }
 
 function openPrompt(ui: UiState, timeline: Timeline, of: PromptKind): UiState {
@@ -254,7 +289,7 @@ function submit(ui: UiState, timeline: Timeline): UiState {
       return writeNote(closed, timeline, text);
     case "filter":
       if (ui.trace?.isOpen) return reduceTrace(closed, { kind: "filter", word: text }, timeline);
-      return filterOrSearch(ui, timeline, text);
+      return filterOrSearch(withEvents(ui), timeline, text);
     case "search":
       return searchFor(closed, text);
     case "line":

@@ -1,24 +1,25 @@
 import type { Problem } from "../analysis/incident/index.js";
-import { hasOnlyDaemons, subjectsOf, type Timeline } from "../analysis/timeline/index.js";
+import { causeIn } from "../analysis/lanes/index.js";
+import { clientOf, hasOnlyDaemons, subjectsOf, type Timeline } from "../analysis/timeline/index.js";
 import { Findings } from "./findings.js";
 import { moveTo } from "./moves.js";
-import type { UiState } from "./ui-state.js";
+import type { Panel, UiState } from "./ui-state.js";
 
-/** Chooses the worst problem of the log, and shows its beginning unless `stay`. */
+/** Chooses the worst problem of the log, and shows its cause unless `stay`. */
 export function chooseWorst(ui: UiState, timeline: Timeline, stay: boolean): UiState {
   const [worst] = Findings.of(timeline).problems;
   // What is said about the log itself stays on the screen.
   return worst === undefined ? ui : { ...choose(ui, timeline, worst, stay), message: ui.message };
 }
 
-/** Whether the screen opens with the view of users' daemons: the log has nothing else, or their property was violated. */
+/** Whether a replay without a screen opens with the view of users' daemons: the log has nothing else, or their property was violated. */
 export function opensWithDaemons(timeline: Timeline): boolean {
   const subjects = subjectsOf(timeline);
   if (!subjects.has("daemons") || subjects.has("programs")) return false;
   return hasOnlyDaemons(timeline.store) || Findings.of(timeline).problems[0]?.kind === "property";
 }
 
-/** Chooses the next problem, in order of their weight, and shows its beginning. First comes the one that is chosen. */
+/** Chooses the next problem, in order of their weight, and shows its cause. First comes the one that is chosen. */
 export function nextProblem(ui: UiState, timeline: Timeline, direction: 1 | -1): UiState {
   const findings = Findings.of(timeline);
   const { problems } = findings;
@@ -47,13 +48,25 @@ export function problemPlace(problem: Problem | null, problems: readonly Problem
 
 function choose(ui: UiState, timeline: Timeline, problem: Problem | null, stay: boolean): UiState {
   if (problem === null) return ui;
-  const { steps } = Findings.of(timeline).story(problem);
-  const loss = Math.max(
-    0,
-    steps.findIndex((step) => step.role === "loss"),
-  );
-  const chosen = { ...ui, problem, step: loss, visited: !stay };
-  return stay ? chosen : { ...moveTo(chosen, timeline, problem.index), playing: false };
+  const story = Findings.of(timeline).story(problem);
+  const step = causeIn(story);
+  const chosen = { ...ui, problem, step, visited: !stay };
+  if (stay) return chosen;
+  const { host = "", index = problem.index } = story.steps[step] ?? {};
+  const moved = moveTo(chosen, timeline, index);
+  return {
+    ...withHost(moved, timeline, [host, ...story.rootCause.hosts, ...problem.names]),
+    playing: false,
+  };
+}
+
+/** Selects the first of these that is a host of the user's. */
+function withHost(ui: UiState, { header, latest }: Timeline, names: readonly string[]): UiState {
+  const host = names
+    .filter((name) => name !== clientOf(header))
+    .map((name) => latest.hosts.findIndex((each) => each.name === name))
+    .find((place) => place >= 0);
+  return host === undefined ? ui : { ...ui, host };
 }
 
 /** Replaces the problem by the same one of a log that has grown. Who watches the end sees the worst one. */
@@ -65,11 +78,15 @@ export function renewProblem(ui: UiState, timeline: Timeline): UiState {
   return { ...ui, problem: problems[problemPlace(ui.problem, problems)] ?? ui.problem };
 }
 
+/** The panel that has the focus when nothing is open. */
+export const usualPanel = ({ problem, view }: UiState): Panel =>
+  view === "overview" && problem !== null ? "details" : "events";
+
 /** Opens the story of the problem, or closes it. */
 export function toggleWhy(ui: UiState, timeline: Timeline): UiState {
   if (ui.trace?.isOpen)
     return toggleWhy({ ...ui, about: "record", trace: { ...ui.trace, isOpen: false } }, timeline);
-  if (ui.about === "why") return { ...ui, about: "record", panel: "events", message: "" };
+  if (ui.about === "why") return { ...ui, about: "record", panel: usualPanel(ui), message: "" };
   const chosen = ui.problem === null ? chooseWorst(ui, timeline, true) : ui;
   if (chosen.problem === null) return { ...ui, message: noProblem(Findings.of(timeline)) };
   return { ...chosen, about: "why", panel: "details", detailScroll: 0, help: false, message: "" };
@@ -82,5 +99,6 @@ export function moveStep(ui: UiState, timeline: Timeline, by: number): UiState {
   const step = Math.max(0, Math.min(steps.length - 1, ui.step + by));
   const index = steps[step]?.index ?? -1;
   if (index < 0) return ui;
-  return { ...moveTo(ui, timeline, index), step, playing: false };
+  const moved = withHost(moveTo(ui, timeline, index), timeline, [steps[step]?.host ?? ""]);
+  return { ...moved, step, playing: false };
 }

@@ -5,8 +5,8 @@ import type { Excerpt, FilePlace, Hits } from "./log-files.js";
 
 export type Panel = "hosts" | "units" | "events" | "details";
 
-/** What the tables show: hosts and units, or one part of the cluster. */
-export type View = "hosts" | "raft" | "network" | "updates" | "daemons";
+/** The picture over time with the story, or tables of hosts and units, or of one part of the cluster. */
+export type View = "overview" | "hosts" | "raft" | "network" | "updates" | "daemons";
 
 /** What the details show: the selected record, why the problem happened, or what changed since a mark. */
 export type About = "record" | "why" | "changes";
@@ -67,6 +67,8 @@ export interface UiState {
   readonly live: boolean;
   readonly host: number;
   readonly view: View;
+  /** Whether the picture has the whole log, and not only the time of the story. */
+  readonly showsWhole: boolean;
   readonly about: About;
   readonly panel: Panel;
   readonly unitScroll: number;
@@ -85,6 +87,10 @@ export interface UiState {
   readonly trace: TraceView | null;
   /** Why no file can be opened; null if they can. */
   readonly filesProblem: string | null;
+  /** Whether a shell can be opened in a host of this log. */
+  readonly hasShell: boolean;
+  /** With `done`: the user has left the screen for a shell, and comes back. */
+  readonly wantsShell: boolean;
   readonly help: boolean;
   readonly helpScroll: number;
   /** Sorted record indexes. */
@@ -107,6 +113,7 @@ export function initialUi(bookmarks: readonly number[] = [], notes: readonly Not
     live: false,
     host: 0,
     view: "hosts",
+    showsWhole: false,
     about: "record",
     panel: "events",
     unitScroll: 0,
@@ -119,6 +126,8 @@ export function initialUi(bookmarks: readonly number[] = [], notes: readonly Not
     pager: null,
     trace: null,
     filesProblem: "an imported log has only the events; replay the original files for all lines",
+    hasShell: false,
+    wantsShell: false,
     help: false,
     helpScroll: 0,
     bookmarks,

@@ -50,13 +50,13 @@ function press(player: Player, keys: string): void {
   }
 }
 
-test("the screen begins where the quorum was lost, and says why", () => {
+test("the screen begins at the cause, and says why", () => {
   const { player, screen } = opened();
   expect(player.ui.clock).toBe(60 * SECOND);
   const text = screen().replace(/\s+/g, " ");
   expect(text).toContain("etcd had no quorum");
   expect(text).toContain("switched off by an operator");
-  expect(text).toContain("etcd 1 of 3 members, 2 needed");
+  expect(player.timeline.store.kind(player.ui.cursor)).toBe("operator.action");
 });
 
 test("what is wrong with the log itself is said beside the problem", () => {
@@ -65,13 +65,13 @@ test("what is wrong with the log itself is said beside the problem", () => {
   expect(player.ui).toMatchObject({ clock: 60 * SECOND, message: "the log is damaged" });
 });
 
-test("w shows what led to it, and up goes to the moment before", () => {
+test("w shows the story, and the arrows go through it", () => {
   const { player, screen } = opened();
   press(player, "w");
   expect(screen()).toContain("► 0:01:00.000 an operator cut the power of b and c");
-  const loss = player.ui.cursor;
+  for (let i = 0; i < 9; i++) player.dispatch({ kind: "move", by: 1 });
+  expect(screen()).toContain("etcd 1 of 3 members, 2 needed");
   for (let i = 0; i < 9; i++) player.dispatch({ kind: "move", by: -1 });
-  expect(player.ui.cursor).toBeLessThan(loss);
   expect(player.timeline.store.kind(player.ui.cursor)).toBe("operator.action");
   press(player, "w");
   expect(player.ui).toMatchObject({ about: "record", panel: "events" });
@@ -116,6 +116,7 @@ test("d compares two marks", () => {
 
 test("each view has its own key", () => {
   const { player, screen } = opened();
+  player.dispatch({ kind: "go", to: "@61s" });
   press(player, "2");
   expect(screen()).toContain("VOTED FOR");
   press(player, "3");
@@ -124,6 +125,29 @@ test("each view has its own key", () => {
   expect(screen()).toContain("runs on 3 of 3");
   press(player, "1");
   expect(screen()).toContain("UNITS");
+});
+
+test("the picture says without colour who is down, and marks the cause", () => {
+  const { player, screen } = opened();
+  press(player, "0");
+  const row = (name: string) => screen().match(new RegExp(`^. +${name}  .*`, "m"))?.[0] ?? "";
+  expect(row("b")).toContain("░");
+  expect(row("a")).not.toContain("░");
+  const cursor = screen().match(/^.*▲/m)?.[0].length;
+  expect(row("b").indexOf("░") + 1).toBe(cursor);
+  expect(screen()).toContain("► 0:01:00.000 an operator cut the power of b and c");
+  const zoomed = row("b");
+  press(player, "z");
+  expect(row("b").indexOf("░")).toBeGreaterThan(zoomed.indexOf("░"));
+});
+
+test("s leaves the screen only if the log has a shell", () => {
+  const { player } = opened();
+  press(player, "s");
+  expect(player.ui).toMatchObject({ done: false, message: expect.stringContaining("shell") });
+  const withShell = new Player(outage(), { ...initialUi(), hasShell: true });
+  press(withShell, "s");
+  expect(withShell.ui).toMatchObject({ done: true, wantsShell: true });
 });
 
 test("the end of a growing log stays selected until the user moves", () => {

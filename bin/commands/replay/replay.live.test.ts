@@ -6,7 +6,7 @@ import { until } from "../../../property-tests/live/until.js";
 import { eventSentence, Timeline } from "../../../viz/analysis/timeline/index.js";
 import { incidentOf } from "../../../viz/report/page/index.js";
 import { INCIDENTS, logOf } from "../../testing/incidents.js";
-import { PROGRAM, scratch } from "../../testing/program.js";
+import { orrery, PROGRAM, scratch } from "../../testing/program.js";
 
 const folder = scratch();
 const hasTmux = whyNot("tmux") === null;
@@ -22,7 +22,7 @@ function replay(log: string, columns: number, rows: number) {
   const screen = () => tmux("capture-pane", "-p");
   return {
     screen,
-    press: (key: string) => tmux("send-keys", key),
+    press: (...keys: string[]) => tmux("send-keys", ...keys),
     shows: (text: string) => until(5, text, () => screen().includes(text)),
   };
 }
@@ -52,17 +52,19 @@ describe.each(Object.entries(INCIDENTS))("%s", (name, { screen: wanted, cause, l
     [80, 24],
     [160, 50],
   ])(
-    "is plain on the first screen of %d × %d, and one key leads to its cause",
+    "is plain on the first screen of %d × %d, with its cause, and one key shows the hosts",
     async (columns, rows) => {
       const { screen, press, shows } = replay(log, columns, rows);
       await shows("q quit");
-      const first = screen();
-      for (const each of wanted) expect(first).toMatch(each);
-      expect(first).not.toMatch(/w: all|checkpoint|^[^│\n]*\w=/m);
-      expect(emptyColumns(first)).toEqual([]);
-      press("w");
-      await shows("▸ why");
-      await expect.poll(screen).toMatch(cause);
+      expect(screen()).toMatch(/over time[\s\S]*▲[\s\S]*▸ why/);
+      expect(screen()).toMatch(cause);
+      for (let i = 0; i < 12; i++) press("Down");
+      press("1");
+      await shows("\n HOST ");
+      const hosts = screen();
+      for (const each of wanted) expect(hosts).toMatch(each);
+      expect(hosts).not.toMatch(/w: all|checkpoint|^[^│\n]*\w=/m);
+      expect(emptyColumns(hosts)).toEqual([]);
     },
   );
 
@@ -82,3 +84,20 @@ describe.each(Object.entries(INCIDENTS))("%s", (name, { screen: wanted, cause, l
     expect(sentences.filter((sentence) => /\w=/.test(sentence))).toEqual([]);
   });
 });
+
+test.skipIf(!hasTmux || process.platform !== "linux")(
+  "s opens a shell at the cursor, and the replay goes on after it",
+  async () => {
+    const out = folder.at("drill");
+    await orrery("check", "sample:notes", "--out", out);
+    const { press, screen, shows } = replay(out, 80, 24);
+    await shows("s shell");
+    expect(screen()).toMatch(/requests +▪+ ✗+ \d+ requests got 500/);
+    press("s");
+    await shows("db 0:00:09.000 notes/ $");
+    press("C-d");
+    await shows("back from db at 0:00:09.000");
+    press("Down");
+    await shows("0:00:09.417 /");
+  },
+);

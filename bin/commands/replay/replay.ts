@@ -27,6 +27,7 @@ import {
   type RealLogFlags,
   realLogOptions,
 } from "../import/real-logs.js";
+import { shellKey } from "./shell-key.js";
 
 /** `orrery replay FILE`: steps through a log in the terminal. */
 export function replayCommand(): Command {
@@ -43,11 +44,13 @@ export function replayCommand(): Command {
     .addHelpText(
       "after",
       `
-The replay begins at the worst problem, and says why it happened.
+The replay begins at the cause of the worst problem, with a picture over time and the story.
 
 Keys:
-  w         why: the moments that led to the problem; up and down go through them
+  ↑ ↓       go through the story; w shows it in other views too
   p         next problem; with shift the previous one
+  s         runs of programs: a shell in the selected host at this moment
+  0 z       show the picture; z switches between the problem and the whole log
   1 2 3 4   show hosts and units, raft, network, updates
   t         the lanes of the trace.jsonl beside the log, where c goes to the cause
   space     play or pause
@@ -154,6 +157,7 @@ async function replay(
       notice,
       notes: openNotes(paths),
       ...(tail === null ? {} : { tail }),
+      ...shellKey(path, timeline.header),
     },
   );
   const end = tail?.status ?? status;

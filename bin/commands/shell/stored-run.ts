@@ -4,7 +4,6 @@ import { isAbsolute, relative, resolve } from "node:path";
 import {
   describeVersions,
   isOfOtherVersion,
-  locateModule,
   originOf,
 } from "../../../adapters/explain/rerun/index.js";
 import { type LogReader, openLog } from "../../../adapters/files/orlog/index.js";
@@ -14,7 +13,7 @@ import type { RunOrigin } from "../../../sim/runs/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { type Arrival, programFilesOf } from "../../../sim/simulation/index.js";
 import { accept, EXIT, refuseIn } from "../../flags/scenario.js";
-import { commandOfRun } from "../../input/log-code.js";
+import { commandOfRun, locateCode } from "../../input/log-code.js";
 import { checkLog } from "../../input/open-log.js";
 import { COMPARED, keyOf } from "../log/trace.js";
 
@@ -94,7 +93,7 @@ export function consentWords(
     const file = spec.container?.file ?? spec.module;
     const isOfEngine = spec.container !== undefined && spec.container.file === undefined;
     const name = isOfEngine ? spec.container.image : file.startsWith("..") ? resolve(file) : file;
-    const needsName = !locateModule(spec, log, plugin).ok && locateModule(spec, log, [name]).ok;
+    const needsName = !locateCode(spec, log, plugin).ok && locateCode(spec, log, [name]).ok;
     return needsName ? name : [];
   });
   const command = commandOfRun(scenario);

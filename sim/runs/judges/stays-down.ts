@@ -39,11 +39,12 @@ export class StaysDown implements RunJudge {
         // A standby, or a wrong setup. The check reports both with what it has left untested.
         if (workload === undefined && needsNoFault && (!isTotal || said + requests === 0)) continue;
         const first = this.#endings.filter((each) => each.host === host && each.at === since);
+        const subject = shellHosts ? "the server" : name;
         const policy = this.#givenUp.has(host) ? GIVEN_UP : "";
         return {
           kind: "eventually",
           name: NONE_STAYS_DOWN,
-          detail: `${shellHosts ? "the server" : name} stayed down on ${host}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}${policy}`,
+          detail: `${subject} stayed down${subject === host ? "" : ` on ${host}`}; from ${formatTime(since).trim()} each start failed, and the last ${howEnded(ending)}${policy}`,
           at,
           claims: first.map(({ seq }) => seq),
         };

@@ -1,13 +1,5 @@
 import type { LogHeader } from "../../../core/kernel/index.js";
-import {
-  counted,
-  fieldsOf,
-  listOf,
-  lookUp,
-  numberOf,
-  printable,
-  textOf,
-} from "../../../core/view/index.js";
+import { fieldsOf, listOf, lookUp, numberOf, printable, textOf } from "../../../core/view/index.js";
 import type { LoggedFact } from "./facts.js";
 import { foldOf, type Severity, type State, States } from "./states.js";
 
@@ -117,11 +109,6 @@ const WITH_KUBELETS: Readonly<Record<string, Fold>> = {
     if (text("reason") !== "probe-failed")
       pods.set(text("pod"), fact, `on ${fact.host}: ${text("text")}`, "bad");
   },
-  "program.unserved": (history, fact, text) => {
-    const why = text("cause") ? `because ${text("cause")}` : `with ${text("got")}`;
-    const count = counted(++history.failedRequests, "failed request");
-    history.workloads.set("the client", fact, `has had ${count}, the latest ${why}`, "bad");
-  },
 };
 
 /** Nodes, pods and the controller's lock over time. A log has a pod only once something has happened to it. */
@@ -133,7 +120,6 @@ class DrainHistory {
   readonly locks = new States();
   /** The budgets of a scenario, with their limits in words. */
   readonly budgets: readonly (readonly [name: string, limit: string])[];
-  failedRequests = 0;
   readonly #folds: typeof FOLDS;
   readonly #nodes = new Map<string, Node>();
   /** The pod that blocks each node. A log doesn't repeat it for each attempt. */

@@ -9,6 +9,7 @@ import {
   printable,
 } from "../../../core/view/index.js";
 import { factAt, type LoggedFact, lastFact, OBSERVED, phraseOf } from "./facts.js";
+import { clientOf } from "./requests.js";
 import type { RecordStore } from "./store.js";
 import type { Timeline } from "./timeline.js";
 
@@ -28,30 +29,29 @@ export function hasOnlyDaemons({ kinds }: RecordStore): boolean {
 
 /** Whether a record is about the OS of a simulated host, in a run of servers or daemons that never updates one. */
 export function isAboutIdleOs(store: RecordStore, index: number): boolean {
-  // A daemon has facts of its own for its starts and ends, so its unit says nothing new.
-  if (
-    /^(?:update\.|locksmith\.|systemd\.|host\.cloud-config$)/.test(store.kind(index)) &&
-    hasOnlyDaemons(store)
-  )
-    return true;
-  if (
-    !/^(?:update\.|locksmith\.|systemd\.(?:job|reloaded)$|host\.cloud-config$)/.test(
-      store.kind(index),
-    )
-  )
+  // A daemon or a server has facts of its own for its starts and ends, so its unit says nothing new.
+  if (!/^(?:update\.|locksmith\.|systemd\.|host\.cloud-config$)/.test(store.kind(index)))
     return false;
   const { kinds } = store;
-  return (
-    kinds.includes("program.audited") && !kinds.some((kind) => /^(?:rollout|service)\./.test(kind))
-  );
+  const hasOnlyServers =
+    kinds.includes("program.audited") && !kinds.some((kind) => /^(?:rollout|service)\./.test(kind));
+  return hasOnlyServers || hasOnlyDaemons(store);
 }
+
+/** The lines of a Procfile have this unit, which their user has never named. */
+export const withoutUnits = (text: string): string =>
+  text
+    .replace(/^server\.service\*? (was \w+|got \w+) on (\S+)/, "$2 $1")
+    .replace(/server\.service\*? on |'s server\.service\*?/g, "")
+    .replace(/\bits server\.service\*?/g, "it");
 
 /** Says what a record means, and names its host. */
 export function eventSentence(timeline: Timeline, index: number): string {
   const { store, header } = timeline;
   if (store.type(index) === "end") return "the log ends";
   if (isServiceLog(header)) return timeline.describe(index);
-  const sentence = timeline.withMemberNames(wordsOf(timeline, index));
+  const words = timeline.withMemberNames(wordsOf(timeline, index));
+  const sentence = clientOf(header) === null ? words : withoutUnits(words);
   const host = printable(store.host(index));
   return sentence.includes(host) ? sentence : `${host}: ${sentence}`;
 }

@@ -79,22 +79,18 @@ test("claims end with their process and stay text, and a transaction that fails 
   ]);
 });
 
-test("with kubelets, pods have their real names and their readiness, beside the failed requests", () => {
+test("with kubelets, pods have their real names and their readiness", () => {
   const { timeline, add } = growingLog({ pods: {} });
   add("a", "program.started", { unit: "web-0a/web" });
   add("a", "kubelet.status", { pod: "web-0a", status: "ready" });
   add("a", "kubernetes.pod", { pod: "default/web-0", event: "evicted" });
   add("a", "kubelet.stopping", { pod: "web-0a" });
   add("b", "program.started", { unit: "web-0b/web" });
-  add("b", "program.unserved", { cause: "web stops listening" });
   add("a", "kubelet.status", { pod: "web-0a", status: "gone" });
-  const { pods, workloads } = drainHistoryOf(timeline);
+  const { pods } = drainHistoryOf(timeline);
   expect([texts(pods, 1), texts(pods, 4), texts(pods)]).toEqual([
     ["web-0a is ready on a"],
     ["web-0a stops on a", "web-0b starts on b"],
     ["web-0b starts on b"],
-  ]);
-  expect(texts(workloads)).toEqual([
-    "the client has had 1 failed request, the latest because web stops listening",
   ]);
 });

@@ -33,7 +33,13 @@ export { isRebootOfDaemon, recentDaemonFacts } from "./daemons.js";
 export { type Change, diffViews } from "./diff.js";
 export { drainHistoryOf } from "./drain-history.js";
 export { driverHistoryOf } from "./driver-history.js";
-export { eventSentence, hasOnlyDaemons, isAboutIdleOs, isBookkeeping } from "./events.js";
+export {
+  eventSentence,
+  hasOnlyDaemons,
+  isAboutIdleOs,
+  isBookkeeping,
+  withoutUnits,
+} from "./events.js";
 export {
   type ByKind,
   byKind,
@@ -55,6 +61,7 @@ export type { Marks } from "./history.js";
 export { TimelineIndexer } from "./indexer.js";
 export { Indexes } from "./indexes.js";
 export { programHistoryOf } from "./program-history.js";
+export { type ClientRequest, clientOf, requestsOf } from "./requests.js";
 export { isFailureOf, phaseAt, ServiceHistory, servedStanding } from "./service-history.js";
 export { SEVERITIES, type Severity, type State, type States } from "./states.js";
 export { RecordStore } from "./store.js";

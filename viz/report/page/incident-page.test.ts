@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
+import { simplified } from "../../analysis/lanes/bars.js";
+import { hostUnitLanes } from "../../analysis/lanes/unit-lanes.js";
 import { Timeline } from "../../analysis/timeline/index.js";
 import { fakeLog } from "../../testing/fake-log.js";
 import { incidentPage } from "../index.js";
 import { readAddress, writeAddress } from "./address.js";
-import { simplified } from "./bars.js";
 import type { Bar } from "./incident.js";
-import { hostUnitLanes } from "./unit-lanes.js";
 import { zoomed } from "./view.js";
 
 const HOSTILE = "</script><img src=x onerror=alert(1)>";

@@ -15,6 +15,7 @@ import {
   type Story,
   type StoryStep,
 } from "../../analysis/incident/index.js";
+import { simplified } from "../../analysis/lanes/index.js";
 import type { Timeline } from "../../analysis/timeline/index.js";
 import { type Html, json, type PageSection, page, plain, tag } from "../../page/index.js";
 import { clockText, datedText, dayText } from "../clock.js";
@@ -22,7 +23,6 @@ import type { Report, ReportContext } from "../data.js";
 import { noteSubject } from "../notes.js";
 import { reportOf } from "../report.js";
 import { serviceLists } from "../service.js";
-import { simplified } from "./bars.js";
 import type { Incident } from "./incident.js";
 import { incidentOf, type TimelineIncident } from "./of-timeline.js";
 import { picture } from "./picture.js";
@@ -66,8 +66,6 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
   const script = scriptText();
   const hasProblem = incident.problems.length > 0;
   const sections: PageSection[] = [
-    ...historySections(timeline),
-    ...traceSections(context.trace ?? timeline.trace),
     ...(hasProblem ? [{ id: "story", title: "What led to it", body: storySection(told) }] : []),
     {
       id: "over-time",
@@ -80,6 +78,8 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
         versionsKey(incident),
       ].join(""),
     },
+    ...historySections(timeline),
+    ...traceSections(context.trace ?? timeline.trace),
     ...serviceSections(report, incident),
     {
       id: "state",

@@ -1,3 +1,5 @@
+export { startOf } from "../clock.js";
+export { timeTicks } from "./axis.js";
 export type { Incident } from "./incident.js";
 export { type IncidentPageContext, incidentPage } from "./incident-page.js";
 export { incidentOf } from "./of-timeline.js";

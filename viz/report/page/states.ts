@@ -10,7 +10,7 @@ export interface LaneState {
   readonly isBad: boolean;
 }
 
-const BAD: ReadonlySet<string> = new Set(["bad", "down", "rebooting", "stopped"]);
+const BAD: ReadonlySet<string> = new Set(["bad", "failed", "down", "rebooting", "stopped"]);
 
 /** Says in words what the lanes show at a moment. Parts of the cluster that have nothing to say are left out. */
 export function statesAt(incident: Incident, at: Micros, isUnfolded: boolean): LaneState[] {

@@ -21,11 +21,11 @@ svg line.mark { stroke: var(--faint); stroke-width: 1; stroke-dasharray: 2 3; }
 svg rect.mark { fill: var(--ink); }
 svg text.mark { fill: var(--paper); font-weight: 600; }
 .leader { fill: var(--leader); } .member { fill: var(--member); } .candidate { fill: var(--candidate); } .up { fill: var(--up); }
-.bad, .few { fill: var(--bad); } .warn { fill: var(--candidate); } .fault { fill: var(--fault); } .action { fill: var(--ink); }
-.lock { fill: var(--lock); } .active { fill: var(--active); } .enough { fill: var(--enough); }
+.bad, .few, .failed { fill: var(--bad); } .warn { fill: var(--candidate); } .fault { fill: var(--fault); } .action { fill: var(--ink); }
+.lock { fill: var(--lock); } .active { fill: var(--active); } .enough, .served { fill: var(--enough); }
 .down { fill: url(#hatch-down); } .rebooting { fill: url(#hatch-rebooting); }
 .removed { fill: none; stroke: var(--faint); stroke-dasharray: 2 4; } .stopped { fill: url(#hatch-stopped); } .many { fill: url(#hatch-many); }
-svg .on-leader, svg .on-bad, svg .on-few, svg .on-lock { fill: var(--paper); }
+svg .on-leader, svg .on-bad, svg .on-failed, svg .on-few, svg .on-lock { fill: var(--paper); }
 svg .on-down, svg .on-rebooting, svg .on-stopped, svg .on-many {
   paint-order: stroke; stroke: var(--paper); stroke-width: 4px; stroke-linejoin: round;
 }

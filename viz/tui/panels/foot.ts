@@ -1,4 +1,5 @@
 import { printable } from "../../../core/view/index.js";
+import { subjectsOf } from "../../analysis/timeline/index.js";
 import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
 import { keyHelp } from "../keys.js";
 import type { UiState } from "../ui-state.js";
@@ -27,7 +28,7 @@ export function footLine(scene: Scene, width: number): Line {
   if (message !== "") return lineOf([span(` ${printable(message)}`, "warn")], width);
   const spans: Span[] = [];
   let used = 0;
-  for (const [key, meaning] of keysOf(scene.ui)) {
+  for (const [key, meaning] of keysOf(scene.ui).filter(([, meaning]) => applies(scene, meaning))) {
     const cells = widthOf(key) + widthOf(meaning) + 3;
     if (used + cells > width) continue;
     used += cells;
@@ -36,8 +37,26 @@ export function footLine(scene: Scene, width: number): Line {
   return lineOf(spans, width);
 }
 
+/** Whether a key of this meaning does something here. */
+function applies({ timeline, ui, findings }: Scene, meaning: string): boolean {
+  const isOverview = ui.view === "overview";
+  const conditions: Readonly<Record<string, boolean>> = {
+    story: isOverview && ui.problem !== null && ui.panel === "details",
+    why: !isOverview || ui.panel !== "details",
+    shell: ui.hasShell,
+    picture: !isOverview,
+    zoom: isOverview && ui.problem !== null,
+    hosts: isOverview,
+    views: !isOverview,
+    daemons: subjectsOf(timeline).has("daemons"),
+    leader: subjectsOf(timeline).has("etcd"),
+    "next problem": findings.problems.length > 1 || !isOverview,
+  };
+  return conditions[meaning] ?? true;
+}
+
 function keysOf({ pager, trace, filesProblem, view }: UiState): typeof KEYS {
-  if (trace !== null) return trace.isOpen ? TRACE_KEYS : KEYS.toSpliced(2, 0, ["t", "lanes"]);
+  if (trace !== null) return trace.isOpen ? TRACE_KEYS : KEYS.toSpliced(4, 0, ["t", "messages"]);
   if (pager !== null) return pager.around === undefined ? FILE_KEYS : MERGED_KEYS;
   if (view === "daemons") return DAEMON_KEYS;
   return filesProblem === null
@@ -57,7 +76,7 @@ const DAEMON_KEYS: typeof KEYS = [
   ["p", "next problem"],
   ["tab", "panel"],
   ["space", "play"],
-  ["1-5", "views"],
+  ["0-5", "views"],
   ["/", "filter"],
   ["g", "goto"],
 ];
@@ -97,10 +116,16 @@ const FILE_KEYS: typeof KEYS = [
 const KEYS: readonly (readonly [string, string])[] = [
   ["?", "help"],
   ["q", "quit"],
+  ["↑↓", "story"],
   ["w", "why"],
+  ["s", "shell"],
   ["p", "next problem"],
-  ["space", "play"],
+  ["0", "picture"],
+  ["5", "daemons"],
+  ["1", "hosts"],
   ["←→", "step"],
+  ["z", "zoom"],
+  ["space", "play"],
   ["1-4", "views"],
   ["/", "filter"],
   ["g", "goto"],
@@ -137,6 +162,12 @@ export function helpLines(ui: UiState, width: number, height: number): Line[] {
 /** Signs on the screen, and what they mean. */
 const SIGN_HELP: readonly (readonly [sign: string, meaning: string])[] = [
   ["▸ »", "the slot that runs, the slot of the next boot"],
-  ["✗ ▼ ! ^ ◆", "violation, beginning of a problem, fault, change of leader, bookmark or note"],
+  ["▪ ✗", "in the picture: requests that were served, and that failed"],
+  ["━ ─ ═", "runs; is up; leads or holds a lock"],
+  ["▼ ▒ ▓ ░ · ≈", "a fault begins; may be trouble; trouble; is down; has stopped; changes often"],
+  [
+    "▲ ► ╵ ✗ ◆",
+    "below it: the cursor, a cause, a moment of the story, its end, a bookmark or note",
+  ],
   ["↳", "led to the selected event"],
 ];

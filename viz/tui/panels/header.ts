@@ -1,6 +1,7 @@
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
 import { isImported } from "../../analysis/incident/index.js";
 import {
+  clientOf,
   daemonHistoryOf,
   drainHistoryOf,
   driverHistoryOf,
@@ -146,7 +147,9 @@ export function clusterState(scene: Scene): Item[] {
     const style = running === copies.length ? "good" : "warn";
     return [{ name: "recorded copies", value: `${running}/${copies.length}`, style }];
   }
-  const hosts = view.hosts.filter((host) => !isTerminated(host));
+  const hosts = view.hosts.filter(
+    (host) => !isTerminated(host) && host.name !== clientOf(timeline.header),
+  );
   const known = hosts.filter((host) => !isPowerUnknown(timeline, host, view.index));
   const unknown = hosts.length - known.length;
   const up = known.filter((host) => host.power === "up").length;

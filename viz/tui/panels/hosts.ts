@@ -7,6 +7,7 @@ import {
 } from "../../../core/view/index.js";
 import { isImported } from "../../analysis/incident/index.js";
 import {
+  clientOf,
   drainHistoryOf,
   driverHistoryOf,
   isPowerUnknown,
@@ -37,11 +38,13 @@ function hostColumns(scene: Scene, width: number): HostColumn[] {
   const differ = (key: "zone" | "group" | "version"): boolean =>
     hosts.some((host) => host[key] !== hosts[0]?.[key]);
   const updates = subjects.has("updates");
+  // Orrery has made the groups and units of these hosts, and the user knows neither.
+  const isOfServers = clientOf(timeline.header) !== null;
   const programs = subjects.has("programs") && programHistoryOf(timeline);
   return present([
     { title: "HOST", width: longest((h) => h.name, 4, 14), cell: nameCell },
     differ("zone") && { title: "ZONE", width: 4, cell: zoneCell },
-    differ("group") && { title: "GROUP", width: 5, cell: groupCell },
+    differ("group") && !isOfServers && { title: "GROUP", width: 5, cell: groupCell },
     { title: "UP", width: 4, cell: powerCell },
     (differ("version") || (updates && hosts.some(({ version }) => version))) && {
       title: "OS",
@@ -68,12 +71,13 @@ function hostColumns(scene: Scene, width: number): HostColumn[] {
     ...updateColumns(scene, width),
     programs && stateColumn("PROGRAM", 11, programs.copies),
     programs && stateColumn("CLAIMS", 24, programs.claims),
-    hosts.some(({ units }) => units.size > 0) && {
-      title: "UNITS",
-      width: 9,
-      align: "right",
-      cell: unitsCell,
-    },
+    hosts.some(({ units }) => units.size > 0) &&
+      !isOfServers && {
+        title: "UNITS",
+        width: 9,
+        align: "right",
+        cell: unitsCell,
+      },
   ]);
 }
 

@@ -37,6 +37,8 @@ export function compactRows(scene: Scene, draw: Draw, width: number, height: num
 
 /** The parts of a view: a row for each host, and a panel beside or below it. */
 export const VIEWS: Readonly<Record<View, readonly [hosts: HostTable, others: Draw]>> = {
+  // A screen reader gets the table in place of the picture.
+  overview: [hostsTable, runningLines],
   hosts: [hostsTable, runningLines],
   raft: [raftTable, electionLines],
   network: [networkTable, faultLines],

@@ -14,18 +14,24 @@ const ROLE: Readonly<Record<string, readonly [sign: string, style: Style]>> = {
   loss: ["✗", "bad"],
 };
 
-/** Why the chosen problem happened: its sentence, then the moments that led to it. The chosen moment is always visible. */
+/** Why the chosen problem happened: its sentence, then the moments that led to it. */
 export function whyLines(scene: Scene, width: number, height: number): Line[] {
   const { findings, ui } = scene;
+  const sentence =
+    ui.problem === null ? [] : wrapText(`${findings.story(ui.problem).sentence}.`, width - 2);
+  const head = sentence.map((text) => lineOf([span(` ${text}`, "bold")], width));
+  return storyLines(scene, width, height, head);
+}
+
+/** The moments that led to the chosen problem, below some lines. The chosen moment is always visible. */
+export function storyLines(
+  scene: Scene,
+  width: number,
+  height: number,
+  head: readonly Line[] = [],
+): Line[] {
+  const { findings, ui } = scene;
   const { problems } = findings;
-  const place = problemPlace(ui.problem, problems) + 1;
-  const note = problems.length > 1 ? `problem ${place} of ${problems.length}, p next` : "";
-  const title = rule(scene, "details", "why", senderNote(scene) || note, width);
-  if (ui.problem === null) return [title];
-  const { sentence } = findings.story(ui.problem);
-  const head = wrapText(`${sentence}.`, width - 2).map((text) =>
-    lineOf([span(` ${text}`, "bold")], width),
-  );
   const steps = stepLines(scene, width);
   const chosen = steps.findIndex((line) => line.isChosen);
   const end = steps.findLastIndex((line) => line.isChosen) + 1;
@@ -33,8 +39,18 @@ export function whyLines(scene: Scene, width: number, height: number): Line[] {
   // The sentence stays, and loses its end only if the chosen moment has no room beside it.
   const kept = head.slice(0, Math.max(0, room - (end - chosen)));
   const rest = room - kept.length;
-  const first = steps.findIndex(({ isFirst }, i) => isFirst && (i >= end - rest || i === chosen));
-  const from = Math.max(0, first);
+  // What follows a cause says more than what came before it.
+  const from = Math.max(
+    0,
+    steps.findIndex(({ isFirst }, i) => isFirst && (i >= steps.length - rest || i === chosen)),
+  );
+  const later = steps.slice(from + rest).filter(({ isFirst }) => isFirst).length;
+  const place = problemPlace(ui.problem, problems) + 1;
+  const notes = [
+    later > 0 && `↓ ${later} more`,
+    senderNote(scene) || (problems.length > 1 && `problem ${place} of ${problems.length}, p next`),
+  ];
+  const title = rule(scene, "details", "why", notes.filter(Boolean).join(", "), width);
   return [title, ...kept, ...steps.slice(from, from + rest).map(({ line }) => line)];
 }
 

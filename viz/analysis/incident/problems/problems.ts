@@ -3,8 +3,10 @@ import { SECOND } from "../../../../core/kernel/index.js";
 import { activeUnitIn, isDaemonLog, printable } from "../../../../core/view/index.js";
 import {
   cached,
+  clientOf,
   factOfKind,
   facts,
+  hasOnlyDaemons,
   ServiceHistory,
   type Timeline,
   withNames,
@@ -62,6 +64,16 @@ const ofRuns =
   (timeline) =>
     isImported(timeline) ? [] : measure(timeline);
 
+const downHosts = ofRuns(hostProblems);
+
+/** These only repeat that a fault has stopped a process or a host. */
+const OF_FAULTS: readonly Measure[] = [unitsOfHosts, downHosts];
+
+/** Whether a log has only the user's servers or daemons, and a verdict whose story has their faults. */
+const isToldByVerdict = (timeline: Timeline): boolean =>
+  (clientOf(timeline.header) !== null || hasOnlyDaemons(timeline.store)) &&
+  violatedProperties(timeline).length > 0;
+
 const MEASURES: readonly Measure[] = [
   violatedProperties,
   violations,
@@ -82,7 +94,7 @@ const MEASURES: readonly Measure[] = [
   ofRuns(releaseProblems),
   ofRuns(updateProblems),
   ofRuns(electionProblems),
-  ofRuns(hostProblems),
+  downHosts,
   rebootLoopProblems,
   ofRuns(writeProblems),
   cloudConfigProblems,
@@ -114,9 +126,12 @@ const withoutEarlier = cached((timeline) =>
 const ranked = cached((timeline) => {
   const history = ServiceHistory.of(timeline);
   if (history !== null) return serviceProblems(timeline, history);
-  const measured = MEASURES.flatMap((measure) => measure(timeline)).filter(
-    (problem) => !followsDoubtedLoop(timeline, problem),
-  );
+  const measures = isToldByVerdict(timeline)
+    ? MEASURES.filter((each) => !OF_FAULTS.includes(each))
+    : MEASURES;
+  const measured = measures
+    .flatMap((measure) => measure(timeline))
+    .filter((problem) => !followsDoubtedLoop(timeline, problem));
   const byHarm = [
     ...measured,
     ...changeProblems(timeline, measured),

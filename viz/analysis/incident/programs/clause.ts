@@ -60,3 +60,7 @@ export function joinClauses(clauses: readonly Clause[]): string {
   const last = texts.pop() ?? "";
   return texts.length === 0 ? last : `${texts.join(", ")}, and ${last}`;
 }
+
+/** A verdict without its details, which begin at a bracket or a comma outside of quotes. */
+export const firstWordsOf = (verdict: string): string =>
+  /^[^"]{10,}?(?= \(|[,;:] )/.exec(verdict)?.[0] ?? verdict;

@@ -13,6 +13,7 @@ import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from 
 import { commandsBetween } from "./commands.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
 import { factsOfFault, faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
+import { firstFailure } from "./first-failure.js";
 import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
 import { withLastWords, withoutLeftovers } from "./last-words.js";
 import { rebootsBehind } from "./reboots.js";
@@ -49,26 +50,28 @@ export function propertyProblems(timeline: Timeline): Problem[] {
   const claims = blamed(verdict, factsUpTo(timeline, at));
   const index = claims.at(-1)?.index ?? Math.max(0, timeline.seekTime(at));
   const names = [...new Set(claims.flatMap(suspectsOf))];
-  const spans = [{ from: at, to: null }];
+  const from = Math.min(at, firstFailure(timeline, claims)?.sent ?? at);
+  const spans = [{ from, to: null }];
   const output = [...factsOf(timeline, ["program.started", "program.printed"])];
   const text = headline({ ...verdict, detail: withLastWords(verdict.detail, output, claims) });
-  return [{ kind: "property", names, from: at, to: null, index, spans, text }];
+  return [{ kind: "property", names, from, to: null, index, spans, text }];
 }
 
 /** Tells how faults led to a violated property of programs. It says what happened in which order, and blames no line. */
 export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
   const verdict = verdictIn(timeline.header);
-  const known = factsUpTo(timeline, problem.from);
+  const judged = { ...problem, from: verdict?.at ?? problem.from };
+  const known = factsUpTo(timeline, judged.from);
   const claims = verdict === null ? [] : blamed(verdict, known);
   const all = disturbances(timeline).filter(
-    (one) => one.from <= problem.from && hasActed(one, known),
+    (one) => one.from <= judged.from && hasActed(one, known),
   );
   if (verdict?.needsNoFault) {
     const start = known.filter(({ at }) => at < (all[0]?.from ?? Infinity));
     return storyOfStart(timeline, problem, verdict, start);
   }
   const reboots = rebootsBehind(timeline, claims);
-  const focus = focusOf(problem, verdict?.kind === "eventually", claims, known, all);
+  const focus = focusOf(judged, verdict?.kind === "eventually", claims, known, all);
   const { faults, until, lastWork }: Focus =
     reboots === null || all.length > 0 ? focus : { faults: [], until: reboots.until };
   // The built-in client has no unit. Its hundreds of requests would leave room for nothing else.
@@ -122,7 +125,7 @@ export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
     because,
     steps: stepsOf(
       timeline,
-      problem,
+      judged,
       hasClient ? facts.filter((fact) => !isRoutine(fact)) : facts,
       shown,
       rollout.changes,
@@ -142,7 +145,7 @@ export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
 function storyOfStart(
   timeline: Timeline,
   problem: Problem,
-  { detail }: PropertyVerdict,
+  { at, detail }: PropertyVerdict,
   facts: readonly LoggedFact[],
 ): Story {
   const evidence = detail.split("\n").slice(1);
@@ -151,7 +154,7 @@ function storyOfStart(
     problem,
     sentence: `${problem.text}: ${because}`,
     because,
-    steps: stepsOf(timeline, problem, facts, [], [], 0, true),
+    steps: stepsOf(timeline, { ...problem, from: at }, facts, [], [], 0, true),
     rootCause: { kind: "unknown", hosts: [], evidence: [] },
     next: "",
     notKnown: [],

@@ -1,14 +1,16 @@
 /** The one story of a violated property, which `check`, `run`, `explain`, `replay` and the page all tell. */
 import { fieldsOf, printable, textOf } from "../../../../core/view/index.js";
-import { factAt, type Timeline } from "../../timeline/index.js";
+import { factAt, type Timeline, withoutUnits } from "../../timeline/index.js";
 import type { Problem, Story, StoryStep } from "../problems/problem.js";
 import { scenarioOf } from "../settings.js";
+import { firstWordsOf } from "./clause.js";
+import { outageSteps } from "./first-failure.js";
 import { lostPeer } from "./lost-peer.js";
 import { lifeOfValue } from "./lost-value.js";
 import { podFailure } from "./pods.js";
 import { staleRead } from "./stale-read.js";
 import { propertyProblems, storyOfFacts } from "./story.js";
-import { type Row, tappedFacts, tappedNotes, withoutUnits } from "./trace.js";
+import { type Row, tappedFacts, tappedNotes } from "./trace.js";
 import { storyOfTrial } from "./trial.js";
 import { lostValueOf, type PropertyVerdict, verdictIn } from "./violation.js";
 
@@ -44,13 +46,16 @@ export function storyOfProperty(timeline: Timeline, problem: Problem): Story {
   if (verdict === null) return story;
   const { what, why, steps } = summaryOf(timeline, verdict, story);
   const isLoss = ({ role }: StoryStep): boolean => role === "loss";
+  const ending = story.steps
+    .filter(isLoss)
+    .map((step) => ({ ...step, text: firstWordsOf(step.text) }));
   const lacksTrace =
     timeline.trace.length === 0 && lostValueOf(verdict) !== undefined && !hasPods(timeline);
   return {
     ...story,
     sentence: `${what}${why && `: ${why}`}`,
     because: why || (story.because ?? ""),
-    steps: steps.some(isLoss) ? steps : [...steps, ...story.steps.filter(isLoss)],
+    steps: steps.some(isLoss) ? steps : [...steps, ...ending],
     notKnown: [...story.notKnown, ...(lacksTrace ? [NO_TRACE] : [])],
   };
 }
@@ -60,8 +65,22 @@ const clientVerdict = (timeline: Timeline): PropertyVerdict | null =>
 
 const hasPods = (timeline: Timeline): boolean => scenarioOf(timeline).pods !== undefined;
 
-/** @param story - from the facts alone. It is told if no explainer knows more */
+/** The sentence has the whole verdict, so the audit's moment ends the story with only its first words. */
 function summaryOf(timeline: Timeline, verdict: PropertyVerdict, story: Story): FailureSummary {
+  const summary = explanationOf(timeline, verdict, story);
+  const steps = summary.steps.map((step): StoryStep => {
+    const isVerdict =
+      timeline.store.kind(step.index) === "program.audited" && summary.what.startsWith(step.text);
+    return isVerdict ? { ...step, text: firstWordsOf(step.text), role: "loss" } : step;
+  });
+  const [outage] = outageSteps(timeline);
+  const place = steps.findLastIndex(({ at }) => outage !== undefined && at <= outage.at) + 1;
+  const isTold = outage === undefined || steps.some(({ index }) => index === outage.index);
+  return { ...summary, steps: isTold ? steps : steps.toSpliced(place, 0, outage) };
+}
+
+/** @param story - from the facts alone. It is told if no explainer knows more */
+function explanationOf(timeline: Timeline, verdict: PropertyVerdict, story: Story): FailureSummary {
   const notes = tappedNotes(timeline);
   const stepsOf = (rows: readonly Row[]) => rows.map((row) => stepOfRow(timeline, row));
   const told =

@@ -2,7 +2,12 @@
 
 import type { Micros } from "../../../../core/kernel/index.js";
 import { factSentence, siteOf, type TraceNote, textOf } from "../../../../core/view/index.js";
-import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
+import {
+  facts as factsOf,
+  type LoggedFact,
+  type Timeline,
+  withoutUnits,
+} from "../../timeline/index.js";
 import { disturbances } from "../disturbances.js";
 import type { StoryStep } from "../problems/problem.js";
 import { joinClauses, shortened } from "./clause.js";
@@ -124,13 +129,6 @@ export function plainSentence({ names }: Timeline, fact: LoggedFact): string {
   if (fact.kind === "host.rebooting") return `${fact.host} began to reboot`;
   return withoutUnits(factSentence(fact, names));
 }
-
-/** The lines of a Procfile have this unit, which their user has never named. */
-export const withoutUnits = (text: string): string =>
-  text
-    .replace(/^server\.service\*? (was \w+|got \w+) on (\S+)/, "$2 $1")
-    .replace(/server\.service\*? on |'s server\.service\*?/g, "")
-    .replace(/\bits server\.service\*?/g, "it");
 
 /** ` at kv.mjs:22 < 103`: the innermost lines, without repeating a file. */
 export function shortSite({ frames = [] }: Pick<TraceNote, "frames">, most = 3): string {

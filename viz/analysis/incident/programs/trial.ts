@@ -3,6 +3,7 @@ import { fieldsOf, listOf, numberOf, printable, textOf } from "../../../../core/
 import { factAt, facts, type Timeline } from "../../timeline/index.js";
 import type { Problem, Story, StoryStep } from "../problems/problem.js";
 import { stepOf } from "../step.js";
+import { firstWordsOf } from "./clause.js";
 
 /** Null unless a trial of the run has failed. */
 export function storyOfTrial(timeline: Timeline, problem: Problem): Story | null {
@@ -32,7 +33,11 @@ export function storyOfTrial(timeline: Timeline, problem: Problem): Story | null
     because,
     steps: [
       ...steps,
-      { ...stepOf(timeline, audit), text: evidence.join("; ") || problem.text, role: "loss" },
+      {
+        ...stepOf(timeline, audit),
+        text: evidence.join("; ") || firstWordsOf(problem.text),
+        role: "loss",
+      },
     ],
     rootCause: {
       kind: "unknown",

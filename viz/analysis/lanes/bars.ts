@@ -1,4 +1,4 @@
-import type { Bar } from "./incident.js";
+import type { Bar } from "./lane.js";
 
 /** Returns at most so many bars: neighbours that are short become one that says how often it changed. */
 export function simplified(bars: readonly Bar[], max: number): readonly Bar[] {
@@ -15,7 +15,11 @@ function joined(bars: readonly Bar[], shortest: number): Bar[] {
     const [first] = run;
     const last = run.at(-1);
     if (first !== undefined && last !== undefined) {
-      const many: Bar = [first[0], last[1], "many", `${run.length} changes`];
+      // Requests that fail now and then must not look like any other change.
+      const hasFailures = run.some(([, , tone]) => tone === "failed");
+      const many: Bar = hasFailures
+        ? [first[0], last[1], "warn", "some requests fail"]
+        : [first[0], last[1], "many", `${run.length} changes`];
       result.push(run.length === 1 ? first : many);
     }
     run = [];
@@ -41,4 +45,19 @@ export function packed(bars: readonly Bar[], rowsMax: number): Bar[][] {
     else rows.at(-1)?.push(bar);
   }
   return rows;
+}
+
+/** Returns the bars `above`, and the parts of those `below` that they don't cover. Both are in order of time. */
+export function overlaid(below: readonly Bar[], above: readonly Bar[]): Bar[] {
+  const bars = [...above];
+  let next = 0;
+  for (const [from, to, tone, text] of below) {
+    while ((above[next]?.[1] ?? Number.POSITIVE_INFINITY) <= from) next++;
+    for (let at = from, i = next; at < to; i++) {
+      const [begin, end] = above[i] ?? [to, to];
+      if (begin > at) bars.push([at, Math.min(begin, to), tone, text]);
+      at = end;
+    }
+  }
+  return bars.sort((a, b) => a[0] - b[0]);
 }

@@ -1,4 +1,4 @@
-import { type FaultSpan, facts, phraseOf, type Timeline } from "../analysis/timeline/index.js";
+import { type FaultSpan, facts, phraseOf, type Timeline } from "../timeline/index.js";
 
 /** A fault, with a sentence in the past tense that says what it did. */
 export interface ToldFault extends Pick<FaultSpan, "from" | "to" | "hosts"> {

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { compareNames } from "../../../core/view/index.js";
-import { conflictsOf, isImported } from "../../analysis/incident/index.js";
+import { conflictsOf, isImported } from "../incident/index.js";
 import {
   drainHistoryOf,
   driverHistoryOf,
@@ -10,9 +10,10 @@ import {
   type Subject,
   subjectsOf,
   type Timeline,
-} from "../../analysis/timeline/index.js";
+} from "../timeline/index.js";
 import { simplified } from "./bars.js";
-import type { Bar, Lane, Tone } from "./incident.js";
+import type { Bar, Lane, Range, Tone } from "./lane.js";
+import { isInHostLane, type Processes } from "./processes.js";
 
 type Track = readonly State[];
 
@@ -23,13 +24,17 @@ const byName = ([a]: Track, [b]: Track): number => compareNames(a?.name ?? "", b
 
 const isBad = (track: Track): boolean => track.some(({ severity }) => severity === "bad");
 
-const TRACKS: Readonly<Partial<Record<Subject, (timeline: Timeline) => readonly Tracks[]>>> = {
+const changesIn = (track: Track, ranges: readonly Range[]): boolean =>
+  track.some(({ at, text }) => text !== "" && ranges.some(([from, to]) => at >= from && at <= to));
+
+const TRACKS: Readonly<
+  Partial<Record<Subject, (timeline: Timeline, told: readonly Range[]) => readonly Tracks[]>>
+> = {
   programs(timeline) {
-    const { copies, claims } = programHistoryOf(timeline);
+    const { claims } = programHistoryOf(timeline);
     const conflicts = conflictsOf(timeline).map((claim) => [claim]);
     return [
       [conflicts, " conflict"],
-      [copies.tracks, " copy"],
       [claims.tracks, " claims"],
     ];
   },
@@ -40,12 +45,12 @@ const TRACKS: Readonly<Partial<Record<Subject, (timeline: Timeline) => readonly 
       [phases.tracks, " update"],
     ];
   },
-  kubernetes(timeline) {
+  kubernetes(timeline, told) {
     const { nodes, pods, workloads } = drainHistoryOf(timeline);
     return [
       [nodes.tracks, isImported(timeline) ? " node" : " drain"],
       [workloads.tracks, ""],
-      [pods.tracks.filter(isBad), ""],
+      [pods.tracks.filter((track) => isBad(track) || changesIn(track, told)), ""],
     ];
   },
 };
@@ -65,24 +70,43 @@ const TEXT_MAX = 160;
 /** So few lanes are never folded. */
 const FEW = 12;
 
-/** Returns the lanes of copies and their claims, of a driven rollout, and of cordons and workloads, and how many are left out. */
+/**
+ * Returns the lanes of copies and their claims, of a driven rollout, and of cordons, workloads and pods, and how many are left out.
+ *
+ * @param told - the times of the stories. A pod that changes then has a lane
+ */
 export function workLanes(
   timeline: Timeline,
+  processes: Processes,
   special: ReadonlySet<string>,
+  told: readonly Range[],
 ): { readonly lanes: Lane[]; readonly leftOut: number } {
-  const all = [...subjectsOf(timeline)]
-    .flatMap((subject) => TRACKS[subject]?.(timeline) ?? [])
-    .flatMap(([tracks, suffix]) => tracks.toSorted(byName).map((track) => ({ track, suffix })));
-  const rank = ({ track }: (typeof all)[number]): number =>
-    Number(isBad(track)) + Number(special.has(track[0]?.name ?? ""));
+  const copies = [...processes]
+    .filter(([name]) => !isInHostLane(timeline, name))
+    .map(([name, bars]) => ({ name, suffix: " copy", bars }));
+  const others = [...subjectsOf(timeline)]
+    .flatMap((subject) => TRACKS[subject]?.(timeline, told) ?? [])
+    .flatMap(([tracks, suffix]) =>
+      tracks.toSorted(byName).map((track) => ({
+        name: track[0]?.name ?? "",
+        suffix,
+        bars: barsOf(track, timeline.duration),
+      })),
+    );
+  const all = [...copies, ...others];
+  const rank = ({ bars, name }: (typeof all)[number]): number =>
+    Number(bars.some(([, , tone]) => tone === "bad")) +
+    Number(
+      special.has(name) || bars.some(([at]) => told.some(([from, to]) => at > from && at <= to)),
+    );
   const kept = new Set(all.toSorted((a, b) => rank(b) - rank(a)).slice(0, LANES_MAX));
   const lanes = all
     .filter((each) => kept.has(each))
     .map(
       (each): Lane => ({
-        name: `${each.track[0]?.name.slice(0, TEXT_MAX)}${each.suffix}`,
+        name: `${each.name.slice(0, TEXT_MAX)}${each.suffix}`,
         group: "work",
-        bars: simplified(barsOf(each.track, timeline.duration), Math.floor(BARS_MAX / kept.size)),
+        bars: simplified(each.bars, Math.floor(BARS_MAX / kept.size)),
         isPlain: all.length > FEW && rank(each) === 0,
       }),
     );

@@ -1,21 +1,18 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { printable } from "../../../core/view/index.js";
+import { printable, textOf } from "../../../core/view/index.js";
+import { leaderOutages, memberChanges, quorumOutages, requestOutages } from "../incident/index.js";
 import {
-  leaderOutages,
-  memberChanges,
-  quorumOutages,
-  requestOutages,
-} from "../../analysis/incident/index.js";
-import {
+  clientOf,
   drainHistoryOf,
   facts,
   phraseOf,
   type Span,
   type Timeline,
-} from "../../analysis/timeline/index.js";
-import { toldFaults } from "../faults.js";
+  withoutUnits,
+} from "../timeline/index.js";
 import { packed, simplified } from "./bars.js";
-import type { Bar, Lane, Tone } from "./incident.js";
+import { toldFaults } from "./faults.js";
+import type { Bar, Lane, Tone } from "./lane.js";
 import { barsOf } from "./work-lanes.js";
 
 /** Rows of faults that overlap, and of hosts that hold the reboot lock at a time. */
@@ -29,8 +26,17 @@ export function clusterLanes(timeline: Timeline, barsMax: number): Lane[] {
   const { chronicle, duration } = timeline;
   const bars = (spans: readonly Span[], tone: Tone, text: string): Bar[] =>
     spans.map(({ from, to }) => [from, to ?? duration, tone, text]);
+  const isOfServers = clientOf(timeline.header) !== null;
   const faults = toldFaults(timeline).map(
-    ({ from, text, to }): Bar => [from, to ?? duration, "fault", printable(text)],
+    ({ from, text, to }): Bar => [
+      from,
+      to ?? duration,
+      "fault",
+      printable(isOfServers ? withoutUnits(text) : text),
+    ],
+  );
+  const ofTrials = [...facts(timeline, ["program.trial"])].flatMap(({ at, data }): Bar[] =>
+    data.isFault === true ? [[at, at, "fault", printable(textOf(data, "text"))]] : [],
   );
   const actions = [...facts(timeline, ["operator.action"])].map(
     (fact): Bar => [fact.at, fact.at, "action", phraseOf(timeline, fact)],
@@ -47,7 +53,7 @@ export function clusterLanes(timeline: Timeline, barsMax: number): Lane[] {
     ...quorums.flatMap(({ spans }) => bars(spans, "bad", "no quorum")),
   ].sort((a, b) => a[0] - b[0]);
   const lanes = [
-    ...rows("faults", faults),
+    ...rows("faults", [...faults, ...ofTrials]),
     ...rows("operator", actions),
     ...rows("users", bars(requestOutages(timeline), "bad", "requests fail")),
     ...rows("etcd", withoutOverlaps(etcd)),

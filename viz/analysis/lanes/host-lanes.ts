@@ -1,8 +1,9 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { isTerminated, printable, type RoleLabel } from "../../../core/view/index.js";
-import type { HostHistory, Timeline } from "../../analysis/timeline/index.js";
-import { simplified } from "./bars.js";
-import type { Bar, Lane, Tone } from "./incident.js";
+import type { HostHistory, Timeline } from "../timeline/index.js";
+import { overlaid, simplified } from "./bars.js";
+import type { Bar, Lane, Tone } from "./lane.js";
+import { isInHostLane, type Processes } from "./processes.js";
 
 const ROLES: Readonly<Record<RoleLabel, readonly [tone: Tone, text: string]>> = {
   leader: ["leader", "leader"],
@@ -26,7 +27,7 @@ const DOWN: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns a lane for each host: its power, its part in etcd and its OS version.
+ * Returns a lane for each host: its power, its part in etcd or else its one program, and its OS version.
  *
  * @param versions - of all hosts; the lanes have their indexes
  * @param isSpecial - whether a host belongs to a problem
@@ -34,6 +35,7 @@ const DOWN: Readonly<Record<string, string>> = {
 export function hostLanes(
   timeline: Timeline,
   versions: readonly string[],
+  processes: Processes,
   barsMax: number,
   isSpecial: (host: string) => boolean,
 ): Lane[] {
@@ -41,10 +43,20 @@ export function hostLanes(
   return chronicle.hosts.map((host, i): Lane => {
     const now = latest.hosts[i];
     const end = now !== undefined && isTerminated(now) ? (now.terminatedAt ?? duration) : duration;
+    const name = printable(host.name);
+    const ofHost = barsOf(host, duration, end);
+    const own = isInHostLane(timeline, name) ? processes.get(name) : undefined;
+    const bars =
+      own === undefined
+        ? ofHost
+        : overlaid(
+            own,
+            ofHost.filter(([, , tone]) => tone !== "up"),
+          );
     return {
-      name: printable(host.name),
+      name,
       group: "host",
-      bars: simplified(barsOf(host, duration, end), barsMax),
+      bars: simplified(bars, barsMax),
       // A host that goes back and forth between two versions for ever shows the last times.
       versions: host.versions
         .slice(-barsMax)

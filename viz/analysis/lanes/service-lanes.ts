@@ -1,13 +1,8 @@
 import { printable, type Since } from "../../../core/view/index.js";
-import { servedWords } from "../../analysis/explain/index.js";
-import {
-  phraseOf,
-  type ServiceHistory,
-  servedStanding,
-  type Timeline,
-} from "../../analysis/timeline/index.js";
+import { servedWords } from "../explain/index.js";
+import { phraseOf, type ServiceHistory, servedStanding, type Timeline } from "../timeline/index.js";
 import { simplified } from "./bars.js";
-import type { Bar, Lane, Tone } from "./incident.js";
+import type { Bar, Lane, Tone } from "./lane.js";
 
 const GROUPS_MAX = 20;
 const HOSTS_MAX = 12;

@@ -1,8 +1,8 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { compareNames, type FactFields, printable } from "../../../core/view/index.js";
-import { facts, type Timeline, type UnitSpan } from "../../analysis/timeline/index.js";
-import { simplified } from "./bars.js";
-import type { Bar, Lane } from "./incident.js";
+import { facts, type Timeline, type UnitSpan } from "../timeline/index.js";
+import { overlaid, simplified } from "./bars.js";
+import type { Bar, Lane } from "./lane.js";
 
 /** Returns a lane for each unit of fleet: where it ran, and when it should have. */
 export function unitLanes(
@@ -78,21 +78,6 @@ function stateOf(unit: FactFields<"systemd.unit">): State | null {
   if (active === "active" || active === "failed") return active;
   const isRestarting = unit.sub === "auto-restart";
   return isRestarting && unit.result !== "success" ? "failed" : null;
-}
-
-/** Returns the bars `above`, and the parts of those `below` that they don't cover. Both are in order of time. */
-function overlaid(below: readonly Bar[], above: readonly Bar[]): Bar[] {
-  const bars = [...above];
-  let next = 0;
-  for (const [from, to, tone, text] of below) {
-    while ((above[next]?.[1] ?? Number.POSITIVE_INFINITY) <= from) next++;
-    for (let at = from, i = next; at < to; i++) {
-      const [begin, end] = above[i] ?? [to, to];
-      if (begin > at) bars.push([at, Math.min(begin, to), tone, text]);
-      at = end;
-    }
-  }
-  return bars.sort((a, b) => a[0] - b[0]);
 }
 
 /** Returns when a unit ran on which hosts. It can run on several. */

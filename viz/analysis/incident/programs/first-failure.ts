@@ -1,0 +1,49 @@
+/** The built-in client judges a run at its end, but users notice a problem with the first request that fails. */
+import { counted, fieldsOf } from "../../../../core/view/index.js";
+import {
+  type ClientRequest,
+  clientOf,
+  factAt,
+  facts,
+  type LoggedFact,
+  requestsOf,
+  type Timeline,
+} from "../../timeline/index.js";
+import type { StoryStep } from "../problems/problem.js";
+import { scenarioOf } from "../settings.js";
+
+/** Undefined if the log shows no such request. @param blamed - the facts that the verdict names */
+export function firstFailure(
+  timeline: Timeline,
+  blamed: readonly LoggedFact[],
+): ClientRequest | undefined {
+  if (clientOf(timeline.header) === null) return undefined;
+  const failures = requestsOf(timeline).filter(({ outcome }) => outcome !== "served");
+  const ofRollout = failures.find(({ index }) => blamed.some((fact) => fact.index === index));
+  if (ofRollout !== undefined) return ofRollout;
+  const [audit] = facts(timeline, ["program.audited"]);
+  if (audit?.data.outcome === "unavailable") {
+    const lastWrite = [...facts(timeline, ["program.confirmed"])].at(-1)?.at ?? 0;
+    return failures.find(({ sent }) => sent > lastWrite);
+  }
+  // A lost write shows only when the client reads it back. The requests that failed during the fault say nothing about it.
+  const { auditAt } = fieldsOf(scenarioOf(timeline).workload);
+  if (audit?.data.outcome !== "lost" || typeof auditAt !== "number") return undefined;
+  return failures.find(({ outcome, sent }) => outcome === "failed" && sent >= auditAt);
+}
+
+/** The moment at which a service began to fail for good. Empty if it has recovered, or if the log lacks its failures. */
+export function outageSteps(timeline: Timeline): StoryStep[] {
+  const [audit] = facts(timeline, ["program.audited"]);
+  const first = audit?.data.outcome === "unavailable" ? firstFailure(timeline, []) : undefined;
+  if (first === undefined) return [];
+  const later = requestsOf(timeline).filter(({ sent }) => sent > first.sent);
+  const failed = later.filter(({ outcome }) => outcome !== "served").length;
+  const rest =
+    failed === later.length
+      ? `all ${counted(failed, "later request")}`
+      : `${failed} of ${counted(later.length, "later request")}`;
+  const { at, index, seq } = factAt(timeline, first.index);
+  const text = `"${first.text}" at ${first.server} got ${first.got}${failed > 0 ? `, and ${rest} failed too` : ""}`;
+  return [{ index, seq, at, host: first.server, text, role: "step", basis: "seen" }];
+}

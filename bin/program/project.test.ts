@@ -224,6 +224,7 @@ test("a short password from ORRERY_PASSWORD is in no output and in no file", asy
   const words = "--login ann -n 1 -w 1 --json --junit shown/junit.xml --out shown/failure";
   const { code, out, err } = await shellIn(folder, `${variables} orrery check short ${words}`);
   expect([code, out]).toEqual([1, expect.stringContaining("{SECRET_LOGIN")]);
+  expect(JSON.parse(out).outcome).toBe("failed");
   expect(out + err).not.toContain("Zq7");
   expect(await shellIn(folder, "grep -rl Zq7 shown summary.md")).toMatchObject({
     code: 1,

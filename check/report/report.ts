@@ -36,7 +36,7 @@ import {
   warningsOf,
 } from "./listed.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
-import { folded, routeRows, untestedRoutes } from "./routes.js";
+import { folded, routeRows, routesJson, untestedRoutes } from "./routes.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
@@ -171,6 +171,7 @@ export function reportJson(report: CheckReport): object {
     },
   );
   return {
+    outcome: outcomeOf(report),
     interrupted,
     runs: sum(report, ({ runs }) => runs),
     events: sum(report, ({ events }) => events),
@@ -179,7 +180,7 @@ export function reportJson(report: CheckReport): object {
     tested: testedIn(report),
     drills: main?.drilled,
     trials: main?.trials && { ...main.trials.result, limit: main.trials.limit },
-    routes: main?.routes && { ...main.routes.result, limit: main.routes.limit },
+    routes: main?.routes && routesJson(main.routes, main.findings),
     optionsFile: report.project?.optionsFile,
     nextCommand: report.nextCommand,
     sweep: main?.sweep,

@@ -8,6 +8,7 @@ import {
   folded,
   routeLines,
   routeRows,
+  routesJson,
   routesSentence,
   staleRoutes,
   untestedRoutes,
@@ -132,4 +133,15 @@ test("an entry of accept is stale only if its route was tested, and lacks that f
   expect(staleRoutes({ routes, findings }, accepted)).toEqual([
     '"POST /a: half-done" passes now; remove it from accept',
   ]);
+});
+
+test("in JSON, each route has its outcome", () => {
+  const result = resultOf(routeOf(), UNTESTED, routeOf({ name: "POST /c" }));
+  expect(routesJson({ result }, [found("POST /a: race")])).toMatchObject({
+    routes: [
+      { name: "POST /a", trials: 4, outcome: "failed", text: "race" },
+      { name: "POST /b", outcome: "unknown" },
+      { name: "POST /c", outcome: "passed" },
+    ],
+  });
 });

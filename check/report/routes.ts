@@ -1,7 +1,7 @@
 /** What the trials of routes have found, as rows of the table and in words. */
 import { counted, printable } from "../../core/view/index.js";
 import type { TrialsResult } from "../../sim/runs/index.js";
-import type { CheckFinding, CheckRow } from "../search/index.js";
+import type { CheckFinding, CheckRow, Trials } from "../search/index.js";
 import type { DrillReport } from "./drills.js";
 import { limited } from "./tested.js";
 
@@ -29,6 +29,19 @@ export function routeRows(
       text: `${counted(trials, "trial")}${noted}${isUnseen ? ", but no read shows its effect" : ""}`,
     };
   });
+}
+
+/** The field `routes` of `--json`. Each route has the mark of its row in the table. */
+export function routesJson(
+  { result, limit }: Pick<Trials, "result" | "limit">,
+  findings: readonly CheckFinding[],
+): object {
+  const rows = routeRows(result, findings);
+  return {
+    ...result,
+    routes: result?.routes?.map((route, i) => ({ ...route, ...rows[i] })),
+    limit,
+  };
 }
 
 /** A service that refuses each route for one reason would fill screens with it. `--json` and JUnit keep each route. */

@@ -124,6 +124,11 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         ? []
         : wrong(`${name}: ${value}`, "true or false");
     }
+    // YAML takes an item such as `- POST /users: race` for a map.
+    const itemOf = (node: unknown): string => {
+      const [pair, ...others] = isMap(node) && /^(?:accept|header)$/.test(name) ? node.items : [];
+      return pair && others.length === 0 ? `${pair.key}: ${textOf(pair.value)}` : textOf(node);
+    };
     const row = Object.values<Row<unknown>>({ ...HOW_TO_RUN, ...CLIENT }).find(
       ({ flags }) => flags === option.flags,
     );
@@ -131,7 +136,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
     const texts =
       isMap(value) && separator
         ? value.items.map((pair) => `${pair.key}${separator}${variableOf(pair.value)}`)
-        : (isSeq(value) ? value.items : [value]).map(textOf);
+        : (isSeq(value) ? value.items : [value]).map(itemOf);
     return (option.flags.endsWith("<list>") ? [texts.join()] : texts).flatMap((text) => {
       try {
         // The parser of an option with secrets would end the program without the line of the file.

@@ -1,7 +1,7 @@
 /** What the drills of an upgrade have found, as rows of the table and in words. */
 import { counted } from "../../core/view/index.js";
 import type { TrialsResult } from "../../sim/runs/index.js";
-import type { CheckFinding, CheckRow } from "../search/index.js";
+import { type CheckFinding, type CheckRow, plainNameOf } from "../search/index.js";
 import type { DrillReport } from "./drills.js";
 
 /** A row with a finding has its state and its command from the list of findings. */
@@ -10,7 +10,7 @@ export function deployRows(
   findings: readonly (CheckFinding & { readonly reproduce?: string })[],
 ): DrillReport[] {
   return (deploy?.result?.deploy ?? []).map((row) => {
-    const { isAccepted, reproduce } = findings.find(({ name }) => name === row.name) ?? {};
+    const { isAccepted, reproduce } = findings.find((each) => plainNameOf(each) === row.name) ?? {};
     return { ...row, ...(isAccepted && { isAccepted }), ...(reproduce && { reproduce }) };
   });
 }

@@ -7,7 +7,7 @@ import {
   SERVES_AGAIN,
 } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
-import type { CheckFinding, Drill } from "../search/index.js";
+import { type CheckFinding, type Drill, plainNameOf } from "../search/index.js";
 import { failedShare } from "./rollouts.js";
 
 /** What became of one drill. */
@@ -122,7 +122,9 @@ export function drillReports(
 ): DrillReport[] {
   return drills.map((drill) => {
     const { isUntested, ...row } = drillReport(drill, scenario);
-    const finding = findings.find(({ phase, name }) => phase === "drills" && name === row.name);
+    const finding = findings.find(
+      (each) => each.phase === "drills" && plainNameOf(each) === row.name,
+    );
     if (finding === undefined) return { ...row, ...(isUntested && { isUntested }) };
     const { level, text, isAccepted, reproduce } = finding;
     return {

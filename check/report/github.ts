@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { printable } from "../../core/view/index.js";
+import { plainNameOf } from "../search/index.js";
 import {
   type CheckReport,
   outcomeOf,
@@ -21,9 +22,11 @@ const encoded = (text: string, signs: RegExp): string => text.replace(signs, enc
 export function annotationsOf(report: CheckReport, checkout: string): string[] {
   const hasFailedForWarnings = strictWarnings(report).length > 0;
   return report.rows.flatMap((row) => {
-    const lines = row.findings.flatMap(({ name, level, phase, text, isAccepted }) => {
+    const lines = row.findings.flatMap((finding) => {
+      const { name, level, phase, text, isAccepted } = finding;
       const story = row.stories.find((each) => each.name === name)?.sentence;
-      const told = story ?? printable(phase === "drills" ? `When ${name}: ${text}` : text);
+      const told =
+        story ?? printable(phase === "drills" ? `When ${plainNameOf(finding)}: ${text}` : text);
       if (isAccepted) return annotation("notice", `Accepted: ${told}`, row, checkout);
       if (hasFailedForWarnings) return [];
       return annotation(level === "failure" ? "error" : "warning", told, row, checkout);

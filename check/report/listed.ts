@@ -2,10 +2,9 @@
 import { stringify } from "yaml";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
-import { hasComeThrough, type TrialsResult } from "../../sim/runs/index.js";
+import type { TrialsResult } from "../../sim/runs/index.js";
 import { NEWEST_RULES, type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
-import type { CheckFinding, CheckRow } from "../search/index.js";
-import { staleRoutes } from "./routes.js";
+import { type CheckFinding, type CheckRow, plainNameOf } from "../search/index.js";
 import { trialStory, unkilledText } from "./trials.js";
 
 /** A finding with the command that runs it again. */
@@ -48,7 +47,9 @@ export const warningsOf = (
   );
 
 export const drillWarnings = (findings: readonly CheckFinding[]): string[] =>
-  warningsOf(findings, "drills").map(({ name, text }) => printable(`when ${name}: ${text}`));
+  warningsOf(findings, "drills").map((each) =>
+    printable(`when ${plainNameOf(each)}: ${each.text}`),
+  );
 
 /** A numbered trial names its rules, because later rules may number the trials differently. */
 export function trialWarningOf(finding: CheckFinding, { programRules }: Rules): string {
@@ -93,23 +94,6 @@ export function acceptLines(findings: readonly CheckFinding[]): string[] {
     "To go on despite these findings until they are fixed, add this to your options file:",
     ...lines.map((line) => printable(`  ${line}`)),
   ];
-}
-
-/** An entry would hide the return of its bug. Only a drill and a route are sure to be tried in each check. */
-export function staleEntries(
-  row: Pick<CheckRow, "drills" | "routes" | "findings">,
-  accepted: readonly string[],
-): string[] {
-  const { drills = [], findings } = row;
-  const ofDrills = drills
-    .filter(
-      ({ name, verdict }) =>
-        accepted.includes(name) &&
-        hasComeThrough(verdict?.audit) &&
-        findings.every((finding) => finding.name !== name),
-    )
-    .map(({ name }) => printable(`the drill "${name}" passes now; remove it from accept`));
-  return [...ofDrills, ...staleRoutes(row, accepted)];
 }
 
 /** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */

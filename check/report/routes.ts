@@ -1,7 +1,14 @@
 /** What the trials of routes have found, as rows of the table and in words. */
 import { counted, printable } from "../../core/view/index.js";
 import type { TrialsResult } from "../../sim/runs/index.js";
-import type { CheckFinding, CheckRow, Trials } from "../search/index.js";
+import {
+  type CheckFinding,
+  type CheckRow,
+  entriesOf,
+  plainNameOf,
+  type Trials,
+  withoutLevel,
+} from "../search/index.js";
 import type { DrillReport } from "./drills.js";
 import { limited } from "./tested.js";
 
@@ -15,7 +22,9 @@ export function routeRows(
   return (result?.routes ?? []).map(({ name, trials, notes, untested, isUnseen }): DrillReport => {
     const own = findings.filter(({ ofRoute }) => ofRoute?.route === name);
     const open = own.filter(({ isAccepted }) => !isAccepted);
-    const text = own.map((each) => each.name.slice(name.length + 2)).join(", ");
+    const text = [...new Set(own.map((each) => plainNameOf(each).slice(name.length + 2)))].join(
+      ", ",
+    );
     if (open.some(({ level }) => level === "failure")) return { name, outcome: "failed", text };
     if (open.length > 0)
       return { name, outcome: "passed", text: `${text}, until it heals`, isWarning: true };
@@ -91,6 +100,6 @@ export function staleRoutes(
   const tried = routes?.result?.routes?.filter(({ untested }) => untested === undefined) ?? [];
   return accepted
     .filter((entry) => tried.some(({ name }) => entry.startsWith(`${name}: `)))
-    .filter((entry) => findings.every(({ name }) => name !== entry))
+    .filter((entry) => !findings.flatMap(entriesOf).includes(withoutLevel(entry)))
     .map((entry) => printable(`"${entry}" passes now; remove it from accept`));
 }

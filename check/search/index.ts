@@ -21,7 +21,14 @@ export type { EarlierFailure } from "./phases/earlier.js";
 export { mayAuditEarly, withAuditAt } from "./phases/early-audit.js";
 export { loadWithFittingEngines, withNative, withNativeAddons } from "./phases/engines.js";
 export { changesFiles, scenarioOfFailure, withFileSystems } from "./phases/file-systems.js";
-export { type CheckFinding, mainFailureOf, toldFailures } from "./phases/findings.js";
+export {
+  type CheckFinding,
+  entriesOf,
+  mainFailureOf,
+  plainNameOf,
+  toldFailures,
+  withoutLevel,
+} from "./phases/findings.js";
 export type { Exploration } from "./phases/first-run.js";
 export { afterFirstRun, explore } from "./phases/first-run.js";
 export { type Investigation, investigate } from "./phases/investigate.js";

@@ -109,6 +109,7 @@ export {
   type PropertySet,
 } from "./properties/property-module.js";
 export {
+  DEPLOY_DRILLS,
   type DeployRow,
   gistOf,
   type RouteResult,

@@ -1,6 +1,7 @@
 import {
   deployRows,
   drillReports,
+  entryWarnings,
   evidenceOf,
   type FailedRun,
   findingOf,
@@ -10,7 +11,6 @@ import {
   type SubjectReport,
   saveDisks,
   saveTrace,
-  staleEntries,
   testGaps,
   unrepeatedIn,
   unusedReports,
@@ -79,7 +79,10 @@ export async function reportOn(
   return {
     ...told,
     findings,
-    warnings: [...told.warnings, ...staleEntries(row, flags.accept ?? [])],
+    warnings: [
+      ...told.warnings,
+      ...entryWarnings(row, flags.accept ?? [], flags.trial !== undefined),
+    ],
     ...(row.deploy && { drilled: deployRows(row, findings) }),
     ...(row.drills && {
       drilled: [

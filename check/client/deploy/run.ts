@@ -1,11 +1,12 @@
 /** The drills of an upgrade, in one run. The old version is the control: only what has worked with it can fail. */
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { counted } from "../../../core/view/index.js";
-import type {
-  AuditResult,
-  DeployRow,
-  TrialFinding,
-  TrialsResult,
+import {
+  type AuditResult,
+  DEPLOY_DRILLS,
+  type DeployRow,
+  type TrialFinding,
+  type TrialsResult,
 } from "../../../sim/runs/index.js";
 import { DEPLOY, START_KILLS_MAX, startTimeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
@@ -31,12 +32,7 @@ import { changedField, fillByRecording, visitsOf } from "./visitors.js";
 import { type Problem, Witness } from "./witness.js";
 import { Workloads } from "./workloads.js";
 
-const NAMES: Readonly<Record<Target, string>> = {
-  new: "new replaces old",
-  again: "new starts again",
-  old: "old comes back",
-};
-const KILLED = "the migration is killed";
+const { killed: KILLED, ...NAMES } = DEPLOY_DRILLS;
 const NO_DIFFERENCE =
   "the versions do not differ, so nothing would be replaced. Give each version an image of its own, and with --image, name the images and not their service";
 const NO_ROLLBACK = "If you never roll back, leave this drill out with --no-rollback";

@@ -13,7 +13,14 @@ import {
   type Scenario,
 } from "../../../sim/scenario/index.js";
 import { type Drill, withRestart } from "./drills.js";
-import { type CheckFinding, eventOf, findingOfRun, nameOfRun, nameOfTrial } from "./findings.js";
+import {
+  type CheckFinding,
+  eventOf,
+  findingOfRun,
+  nameOfRun,
+  nameOfTrial,
+  withoutLevel,
+} from "./findings.js";
 import { singleFaultFailure } from "./shrink.js";
 
 /** These can end a connection to a database, wherever they strike. */
@@ -79,8 +86,14 @@ export class Accepted {
   }
 
   /** The entry that covers a finding of the trials. */
-  nameFor(scenario: Scenario, finding: TrialFinding): string | undefined {
-    const own = this.names.find((name) => name === nameOfTrial(finding));
+  nameFor(
+    scenario: Scenario,
+    finding: TrialFinding,
+    level: CheckFinding["level"] = "failure",
+  ): string | undefined {
+    const own = this.names.find(
+      (name) => (level === "warning" ? withoutLevel(name) : name) === nameOfTrial(finding),
+    );
     if (own !== undefined || !finding.staysDown) return own;
     return this.#drills.find((drill) => showsLostConnection(scenario, drill))?.name;
   }

@@ -15,6 +15,8 @@ import { type ShrunkFailure, singleFaultFailure, withShortRun } from "./shrink.j
 export interface CheckFinding {
   /** As `--accept` takes it. It has no seed, line or number of a trial, so it survives edits of the code. */
   readonly name: string;
+  /** Of a warning: the name that a failure in the same drill or trial has. */
+  readonly plainName?: string;
   readonly level: "failure" | "warning";
   readonly phase: "kept" | "drills" | "trials" | "seeds" | "sweep";
   /** What has happened, in one line. */
@@ -31,6 +33,28 @@ export interface CheckFinding {
   /** Of a drill, because the check may end with another one, such as that of a trial. */
   readonly scenario?: Scenario;
 }
+
+const OF_WARNING = ": warning";
+
+/** A warning has a name of its own, so that its entry accepts no later failure. */
+const namesOfWarning = (plainName: string): Pick<CheckFinding, "name" | "plainName"> => ({
+  name: plainName + OF_WARNING,
+  plainName,
+});
+
+/** The drill, the route with its kind, or the gist of the trial. */
+export const plainNameOf = ({ name, plainName }: CheckFinding): string => plainName ?? name;
+
+/** The same for an entry of `--accept`. */
+export const withoutLevel = (entry: string): string =>
+  entry.endsWith(OF_WARNING) ? entry.slice(0, -OF_WARNING.length) : entry;
+
+/** The entries that accept a finding. The plain name accepts a warning too, because the files of 0.7.0 have it. */
+export const entriesOf = ({
+  name,
+  plainName,
+}: Pick<CheckFinding, "name" | "plainName">): string[] =>
+  plainName === undefined ? [name] : [name, plainName];
 
 interface WithFindings {
   readonly findings: readonly CheckFinding[];
@@ -101,9 +125,10 @@ export function findingsOfDrills(
     const text = warningOf(scenario, drill);
     if (verdict === undefined || (!verdict.failed && text === undefined)) return [];
     const run = withShortRun(singleFaultFailure(subject, verdict, plan), auditAt);
-    const isAccepted = accepted.includes(name);
+    const names = text === undefined ? { name } : namesOfWarning(name);
+    const isAccepted = entriesOf(names).some((entry) => accepted.includes(entry));
     if (text !== undefined)
-      return { name, level: "warning", phase: "drills", text, isAccepted, run, scenario };
+      return { ...names, level: "warning", phase: "drills", text, isAccepted, run, scenario };
     const failure = { ...run, drill: name };
     return { ...findingOfRun("drills", failure, isAccepted ? name : undefined), scenario };
   });
@@ -116,9 +141,10 @@ export function findingOfTrial(
   acceptedAs?: string,
 ): CheckFinding {
   const { what, cause, trial } = finding;
-  const name = acceptedAs ?? nameOfTrial(finding);
+  const own = nameOfTrial(finding);
+  const name = acceptedAs === undefined ? own : withoutLevel(acceptedAs);
   return {
-    name,
+    ...(level === "warning" && name === own ? namesOfWarning(name) : { name }),
     level,
     phase: "trials",
     text: `${what}: ${cause}`,

@@ -78,7 +78,7 @@ test.each<[string, Script, string[], boolean]>([
   [
     "a warning of a route does not end the check",
     ofRoutes(verdictWith({ routes, warnings: [HALF] })),
-    ["warning POST /a: half-done"],
+    ["warning POST /a: half-done: warning"],
     false,
   ],
   [
@@ -87,8 +87,17 @@ test.each<[string, Script, string[], boolean]>([
       ...ofRoutes(verdictWith({ routes, failures: [RACE], warnings: [HALF] })),
       limits: { accepted: [RACE.trial, HALF.trial] },
     },
-    ["accepted failure POST /a: race", "accepted warning POST /a: half-done"],
+    ["accepted failure POST /a: race", "accepted warning POST /a: half-done: warning"],
     false,
+  ],
+  [
+    "the entry of a warning accepts no failure",
+    {
+      ...ofRoutes(verdictWith({ routes, failures: [RACE], warnings: [HALF] })),
+      limits: { accepted: [`${RACE.trial}: warning`, `${HALF.trial}: warning`] },
+    },
+    ["failure POST /a: race", "accepted warning POST /a: half-done: warning"],
+    true,
   ],
   ["chosen routes without a verdict end the check", ofRoutes(NO_VERDICT), [], true],
   [

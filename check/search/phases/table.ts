@@ -279,7 +279,7 @@ async function tryRequests(
     addFinding(
       check,
       0,
-      findingOfTrial("warning", each, check.accepted.nameFor(given.scenario, each)),
+      findingOfTrial("warning", each, check.accepted.nameFor(given.scenario, each, "warning")),
     );
   // After an accepted failure of an upgrade, each seed would only fail in the same way.
   const hasFailed =

@@ -58,6 +58,14 @@ export interface DeployRow {
   readonly isUntested?: true;
 }
 
+/** The names of the drills of an upgrade. */
+export const DEPLOY_DRILLS = {
+  new: "new replaces old",
+  again: "new starts again",
+  old: "old comes back",
+  killed: "the migration is killed",
+} as const;
+
 export interface TrialsResult {
   /** Present for the drills of an upgrade. Those after a failure are missing. */
   readonly deploy?: readonly DeployRow[];

@@ -1,0 +1,19 @@
+import { Command } from "commander";
+import { expect, test } from "vitest";
+import { scratch } from "../testing/program.js";
+import { addOptions } from "./option-table.js";
+import { savedWords } from "./options-file.js";
+import { SEARCH } from "./search-options.js";
+import { CLIENT } from "./subject-options.js";
+
+const { at, file } = scratch();
+
+test("an entry or a header with a colon needs no quotes", () => {
+  const accept = ["POST /users: race", "db loses power: warning", "db is killed"];
+  file("o.yaml", `accept:\n  - ${accept.join("\n  - ")}\nheader:\n  - Accept: text/html\n`);
+  const command = addOptions(new Command("check"), { ...SEARCH, ...CLIENT });
+  expect(savedWords(command, ["check", "--options", at("o.yaml")])).toEqual([
+    ...accept.flatMap((entry) => ["--accept", entry]),
+    ...["--header", "Accept: text/html"],
+  ]);
+});

@@ -1,12 +1,18 @@
-/** The entries of `accept` that do nothing. One that is stale would hide the return of its bug, and a misspelled one misleads its reader. */
+/** The entries of `accept` that do nothing, or end the check. A stale entry would hide the return of its bug. */
 import { printable } from "../../core/view/index.js";
 import { DEPLOY_DRILLS, hasComeThrough, surveyIn } from "../../sim/runs/index.js";
 import { nearest, parseTrial } from "../../sim/scenario/index.js";
-import { type CheckRow, entriesOf, withoutLevel } from "../search/index.js";
+import {
+  acceptedDrillOf,
+  type CheckRow,
+  entriesOf,
+  isBlocked,
+  withoutLevel,
+} from "../search/index.js";
 import { unusedReports } from "./drills.js";
 import { staleRoutes } from "./routes.js";
 
-type Row = Pick<CheckRow, "drills" | "routes" | "findings" | "firstRun">;
+type Row = Pick<CheckRow, "drills" | "routes" | "findings" | "firstRun" | "deploy">;
 
 const OF_ROUTE = /^([A-Z]+ \/\S*): /;
 /** Seeds and the trials of steps make up the names of their findings, so no list has them. */
@@ -36,7 +42,10 @@ export function entryWarnings(
     const mistake = mistakeInDrill(row, name);
     return mistake ? [`"${entry}" in accept ${mistake}`] : [];
   };
-  return idle.flatMap(warningOf).map(printable);
+  const gaps = isBlocked(row.deploy)
+    ? [`nothing was tested after the accepted drill "${acceptedDrillOf(row.deploy)}"`]
+    : [];
+  return [...idle.flatMap(warningOf), ...gaps].map(printable);
 }
 
 function namesNo(kind: string, name: string, names: readonly string[]): string {

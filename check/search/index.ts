@@ -15,6 +15,7 @@ export {
   type WorkerTask,
 } from "./campaign.js";
 export { type CheckResult, runCheck } from "./check.js";
+export { acceptedDrillOf, isBlocked } from "./phases/deploy.js";
 export { harmIn } from "./phases/drill-warnings.js";
 export type { Drill } from "./phases/drills.js";
 export type { EarlierFailure } from "./phases/earlier.js";

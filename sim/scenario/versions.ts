@@ -34,6 +34,22 @@ export const versionOn = (
 ): Scenario["procfile"] =>
   runsNext(scenario, hosts[node]) ? scenario.procfile?.next : scenario.procfile;
 
+/** Only the upgrade of a Procfile has settings for its hosts. */
+const isOfProcfile = (action: Scenario["timeline"][number]["action"]) =>
+  action.kind === "upgrade-program" && action.settings !== undefined;
+
+/** Whether seeds upgrade a Procfile, and never bring its first version back. */
+export const lacksRollbacks = ({ timeline }: Scenario): boolean =>
+  timeline.some(({ action }) => isOfProcfile(action) && "rollback" in action && !action.rollback);
+
+/** The seeds of `--no-rollback`. The drills of the upgrade stay as they are. */
+export const withoutRollbacks = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  timeline: scenario.timeline.map((entry) =>
+    isOfProcfile(entry.action) ? { ...entry, action: { ...entry.action, rollback: false } } : entry,
+  ),
+});
+
 /** A client of recorded requests, or of one read, has only a placeholder for its write. */
 export const hasWrites = ({ write, client }: Workload): boolean =>
   client !== undefined || write !== "write {key} {value}";

@@ -28,7 +28,12 @@ import {
 } from "../../../check/search/index.js";
 import { drawFaultPlan, faultOption } from "../../../sim/faults/index.js";
 import { isProperty, outageIn, surveyIn } from "../../../sim/runs/index.js";
-import { withTrial } from "../../../sim/scenario/index.js";
+import {
+  lacksRollbacks,
+  parseTrial,
+  type Scenario,
+  withTrial,
+} from "../../../sim/scenario/index.js";
 import { lostValueOf } from "../../../viz/analysis/incident/index.js";
 import { inputOf } from "../../flags/inputs.js";
 import type { Options } from "../../flags/options.js";
@@ -93,6 +98,11 @@ export async function reportOn(
   };
 }
 
+/** After an accepted "old comes back", the check has left out the rollbacks by itself. */
+function rollbackWords(scenario: Scenario, { rollback }: Options): string[] {
+  return rollback !== false && lacksRollbacks(scenario) ? ["--no-rollback"] : [];
+}
+
 function commandOf(finding: CheckFinding, subject: NamedSubject, flags: Options): string {
   const { failure, run = failure, trial, scenario = subject.scenario } = finding;
   if (run !== undefined) return reproduction({ ...subject, scenario }, run, flags);
@@ -100,6 +110,7 @@ function commandOf(finding: CheckFinding, subject: NamedSubject, flags: Options)
   return commandLine(
     "run",
     ...withOptionsFile(subject.words, flags),
+    ...(parseTrial(trial)?.kind === "upgrade" ? [] : rollbackWords(scenario, flags)),
     "--seed",
     String(flags.from ?? 1),
     ...mode,
@@ -281,7 +292,15 @@ function reproduction(
   const mode = modeWords(scenarioOfFailure(scenario, { fileSystems, auditAt }), invariants);
   // The file may name all packages, and `run` takes only one.
   const own = flags.goTest === undefined ? withOptionsFile(words, flags) : words;
-  return commandLine("run", ...own, "--seed", seed, ...faults, ...mode);
+  return commandLine(
+    "run",
+    ...own,
+    ...rollbackWords(scenario, flags),
+    "--seed",
+    seed,
+    ...faults,
+    ...mode,
+  );
 }
 
 /** The shorter command for a failure that is kept in a file; null unless the check has an options file too. */
@@ -292,5 +311,12 @@ export function keptReproduction(
 ): string | null {
   if (flags.optionsFile === undefined) return null;
   const mode = invariantWords(scenario, invariants);
-  return commandLine("run", ...withOptionsFile(words, flags), "--failure", path, ...mode);
+  return commandLine(
+    "run",
+    ...withOptionsFile(words, flags),
+    ...rollbackWords(scenario, flags),
+    "--failure",
+    path,
+    ...mode,
+  );
 }

@@ -130,3 +130,16 @@ test("a migration is killed in a second run, whose row comes before the untested
     warnings: [own, ofKills],
   });
 });
+
+test("the migration is still killed after an accepted rollback", async () => {
+  const name = "old comes back";
+  const failures = [findingOf("deploy", { row: name })];
+  const back = verdictWith({ ...MIGRATES, deploy: [row(name, "failed")], failures });
+  expect(
+    await drilled([back, verdictWith({ deploy: [row("killed")] })], { accepts: true }),
+  ).toMatchObject({
+    ran: "deploy deploy:killed",
+    verdict: { failed: false },
+    result: { failures: [] },
+  });
+});

@@ -1,6 +1,11 @@
 /** Runs the drills of an upgrade: one run for the changes of the version, and one that kills the migration. */
 
-import type { Runner, Subject, TrialFinding } from "../../../sim/runs/index.js";
+import {
+  DEPLOY_DRILLS,
+  type Runner,
+  type Subject,
+  type TrialFinding,
+} from "../../../sim/runs/index.js";
 import {
   DEPLOY,
   hasAllRoutes,
@@ -9,8 +14,9 @@ import {
   hasOwnCheckouts,
   type Scenario,
   trialOf,
+  withoutRollbacks,
 } from "../../../sim/scenario/index.js";
-import type { CheckLimits, Trials } from "./state.js";
+import type { Check, CheckLimits, Trials } from "./state.js";
 import { runOf, withoutAccepted } from "./trials.js";
 
 /** @param mayDrill - whether the check makes runs beside its seeds */
@@ -22,6 +28,24 @@ export function hasDeploy(scenario: Scenario, mayDrill: boolean): boolean {
   return (
     hasOnlyDeploy(scenario) || (mayDrill && rehearsal === undefined && hasOwnCheckouts(scenario))
   );
+}
+
+/** The drill that has failed, if the check accepts that. */
+export function acceptedDrillOf(trials: Trials | null | undefined): string | undefined {
+  if (trials?.verdict.failed !== false) return undefined;
+  return trials.result?.deploy?.find(({ outcome }) => outcome === "failed")?.name;
+}
+
+/** Whether each later run would only fail as an accepted drill has. After a failed rollback, the new version can still be tested. */
+export const isBlocked = (trials: Trials | null | undefined): boolean =>
+  ![undefined, DEPLOY_DRILLS.old as string].includes(acceptedDrillOf(trials));
+
+/** Lets the later phases act as with `--no-rollback`. */
+export function leaveOutRollbacks(check: Check, given: Subject): void {
+  const { firstRun } = check;
+  const subject = { ...given, scenario: withoutRollbacks(given.scenario) };
+  check.subjects = [subject];
+  check.firstRun = firstRun && { ...firstRun, subject };
 }
 
 /** A failure for which `takesAccepted` is true does not count. */
@@ -51,14 +75,16 @@ export async function runDeploy(
       return { ...withoutAccepted(control, () => true), result: undefined, limit };
     }
   }
-  if (all.verdict.failed || !result.writesAtStart) return withoutAccepted(all, takesAccepted);
+  const open = withoutAccepted(all, takesAccepted);
+  const hasFailed = all.verdict.failed && acceptedDrillOf(open) !== DEPLOY_DRILLS.old;
+  if (hasFailed || !result.writesAtStart) return open;
   limits.onTrials?.("killing the migration");
   const { deploy: rows = [], warnings = [] } = (await run(DEPLOY.kills)).result ?? {};
   const deploy = result.deploy?.toSpliced(result.trials, 0, ...rows) ?? [];
   return {
-    ...all,
+    ...open,
     result: {
-      ...result,
+      ...(open.result ?? result),
       deploy,
       trials: result.trials + rows.length,
       warnings: [...result.warnings, ...warnings],

@@ -2,6 +2,7 @@
 import { whyNoMovingOutage } from "../../../sim/faults/index.js";
 import { type Survey, surveyIn } from "../../../sim/runs/index.js";
 import { distinctRolesOf, type Scenario } from "../../../sim/scenario/index.js";
+import { acceptedDrillOf, isBlocked } from "./deploy.js";
 import { whyNoDrills } from "./drills.js";
 import { changesFiles } from "./file-systems.js";
 import type { Check, CheckLimits, CheckRow, NotRun } from "./state.js";
@@ -30,6 +31,8 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
     ({ kind }) => kind === "application" || kind === "dependency",
   );
   if (scenario.workload === undefined && servers.length === 0) return [];
+  const known = `the accepted drill "${acceptedDrillOf(row.deploy)}" has failed`;
+  if (isBlocked(row.deploy)) return [{ phase: "the later drills and phases", reason: known }];
   if (row.deploy !== undefined && row.deploy === row.trials)
     return [
       {
@@ -54,6 +57,8 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
       ? []
       : { phase: phase === "drills" && row.deploy ? "the other drills" : phase, reason },
   );
+  if (acceptedDrillOf(row.deploy) !== undefined)
+    notRun.push({ phase: "the rollbacks of the seeds", reason: known });
   if (row.hasOnlyDrills) notRun.push({ phase: "the seeds", reason: late });
   for (const { name, unit, kind, restarts } of servers)
     if (!restarts && (kind === "dependency" ? row.drills : row.sweep) !== undefined)

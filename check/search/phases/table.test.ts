@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { type Runner, type RunVerdict, WORKS_WITHOUT_FAULTS } from "../../../sim/runs/index.js";
+import { lacksRollbacks } from "../../../sim/scenario/index.js";
+import { entryWarnings } from "../../report/entries.js";
 import { runCheck } from "../check.js";
 import { PASSED, violating } from "../testing/runner.js";
 import { scenarioWith } from "../testing/servers.js";
@@ -153,6 +155,34 @@ test.each<[string, Script, string[], boolean]>([
   expect(check.trials[0]).toBe("deploy");
   expect(check.row?.deploy).toBeDefined();
 });
+
+test.each([
+  ["old comes back", false, "the rollbacks of the seeds", []],
+  [
+    "new starts again",
+    true,
+    "the later drills and phases",
+    [expect.stringMatching(/^nothing was/)],
+  ],
+])(
+  "after an accepted %j, seeds follow only without rollbacks",
+  async (name, hasEnded, phase, gaps) => {
+    const failed = verdictWith({
+      deploy: [{ name, outcome: "failed", text: "lost" }],
+      failures: [findingOf("deploy", { row: name })],
+    });
+    const script = ofUpgrade(failed, ["web"], [name]);
+    const timeline = [{ at: 1, action: { kind: "upgrade-program", settings: {}, rollback: true } }];
+    const { row, ...check } = await checked({ ...script, fields: { ...script.fields, timeline } });
+    expect(check).toMatchObject({ findings: [`accepted failure ${name}`], hasEnded });
+    expect(row?.notRun).toContainEqual({
+      phase,
+      reason: `the accepted drill "${name}" has failed`,
+    });
+    expect(row && entryWarnings(row, [name])).toEqual(gaps);
+    expect(row && lacksRollbacks(row.tally.subject.scenario)).toBe(!hasEnded);
+  },
+);
 
 test.each<[string, Script]>([
   ["without --tests or a next version", { verdicts: {} }],

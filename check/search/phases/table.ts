@@ -21,7 +21,7 @@ import {
 } from "../../../sim/scenario/index.js";
 import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
-import { hasDeploy, runDeploy } from "./deploy.js";
+import { acceptedDrillOf, hasDeploy, isBlocked, leaveOutRollbacks, runDeploy } from "./deploy.js";
 import { lanesAfter, slowDrillsMs, warmUp } from "./drill-pace.js";
 import { Excuser } from "./drill-warnings.js";
 import { drillsOf, hasKeptWrites, runDrills, seedOfDrills, whyNoDrills } from "./drills.js";
@@ -281,9 +281,8 @@ async function tryRequests(
       0,
       findingOfTrial("warning", each, check.accepted.nameFor(given.scenario, each, "warning")),
     );
-  // After an accepted failure of an upgrade, each seed would only fail in the same way.
-  const hasFailed =
-    verdict.failed || trials.result?.deploy?.some(({ outcome }) => outcome === "failed");
+  const hasFailed = verdict.failed || isBlocked(trials);
+  if (!hasFailed && acceptedDrillOf(trials) !== undefined) leaveOutRollbacks(check, given);
   // Nobody has asked for the trials of a write that the check has found, so the seeds go on without them.
   if (!isAll && !hasFailed && !(isOpen && isChosen)) return undefined;
   check.trials = trials;

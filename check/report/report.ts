@@ -199,8 +199,9 @@ export function reportJson(report: CheckReport): object {
     reproduce: main?.reproduce ?? null,
     findings: main?.stories ?? [],
     allFindings: (main?.findings ?? []).map(
-      ({ name, level, phase, text, isAccepted, reproduce }) => ({
+      ({ name, plainName = name, level, phase, text, isAccepted, reproduce }) => ({
         name,
+        plainName,
         level,
         phase,
         text,

@@ -107,3 +107,39 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
     expect([code, out]).toEqual([1, expect.stringMatching(message)]);
   });
 });
+
+const WITH_TRIGGERS = `import json, sqlite3
+from http.server import BaseHTTPRequestHandler, HTTPServer
+db = sqlite3.connect("triggers.db", isolation_level=None)
+db.executescript("""create table if not exists sums (id integer primary key, count int); insert or ignore into sums values (1, 0);
+  create table if not exists tags (name text); create table if not exists audit (name text);
+  create trigger if not exists up after insert on tags begin update sums set count = count + 1; end;
+  create trigger if not exists down after delete on tags begin update sums set count = count - 1; end;
+  create trigger if not exists keep before delete on audit begin select raise(abort, 'append only'); end""")
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        rows = db.execute("select * from sums" if self.command == "GET" else f"insert into {self.path[1:]} values ('a')").fetchall()
+        self.send_response(200); self.end_headers(); self.wfile.write(json.dumps(rows).encode())
+    do_POST = do_GET
+HTTPServer(("", 5000), Handler).serve_forever()
+`;
+
+test.skipIf(whyNot("databases"))(
+  "triggers are undone, and one that forbids a rewind costs only its own route",
+  async () => {
+    file("triggers.py", WITH_TRIGGERS);
+    file("Triggers", "web: /usr/bin/python3 -B triggers.py\n");
+    const tests =
+      "curl -sf localhost:5000/audit -d a; curl -sf localhost:5000/tags -d a; curl -sf localhost:5000/sums";
+    const { code, out } = await shellIn(
+      folder,
+      `orrery check -w 1 --procfile Triggers --ports 5000 --tests '${tests}'`,
+    );
+    expect([code, out]).toEqual([
+      0,
+      expect.stringMatching(
+        /^\? +POST \/audit .*rows of audit cannot be put back.*\nok +POST \/tags/m,
+      ),
+    ]);
+  },
+);

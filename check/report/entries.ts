@@ -1,7 +1,7 @@
 /** The entries of `accept` that do nothing, or end the check. A stale entry would hide the return of its bug. */
 import { printable } from "../../core/view/index.js";
 import { DEPLOY_DRILLS, hasComeThrough, surveyIn } from "../../sim/runs/index.js";
-import { nearest, parseTrial } from "../../sim/scenario/index.js";
+import { isOfRoute, nearest, parseTrial } from "../../sim/scenario/index.js";
 import {
   acceptedDrillOf,
   type CheckRow,
@@ -61,7 +61,7 @@ function mistakeInRoute({ routes }: Row, name: string): string | undefined {
   if (tried === undefined || left || routes?.limit !== undefined) return undefined;
   const names = [...tried.map((each) => each.name), ...rowless];
   const [, route = ""] = OF_ROUTE.exec(name) ?? [];
-  return names.includes(route) ? undefined : namesNo("route", route, names);
+  return names.some((each) => isOfRoute(each, route)) ? undefined : namesNo("route", route, names);
 }
 
 function mistakeInDrill({ drills, firstRun }: Row, name: string): string | undefined {

@@ -159,8 +159,10 @@ function unreachedIn(report: CheckReport): readonly string[] {
 /**
  * The report as data. Every mode has the same fields, which are those of the subject that failed first. A suite adds
  * `scenarios` and `failedAfterMs`, and real time its totals.
+ *
+ * @param hasPlainNames - whether warnings have the names that 0.7.0 gave them
  */
-export function reportJson(report: CheckReport): object {
+export function reportJson(report: CheckReport, hasPlainNames = false): object {
   const { rows, failed, failedAfterMs, interrupted, realTime } = report;
   const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
   const { failure = null, tally } = main ?? {};
@@ -200,7 +202,7 @@ export function reportJson(report: CheckReport): object {
     findings: main?.stories ?? [],
     allFindings: (main?.findings ?? []).map(
       ({ name, plainName = name, level, phase, text, isAccepted, reproduce }) => ({
-        name,
+        name: hasPlainNames ? plainName : name,
         plainName,
         level,
         phase,

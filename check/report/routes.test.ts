@@ -61,6 +61,12 @@ test.each<[string, Partial<RouteResult>, CheckFinding[], object]>([
     { outcome: "passed", text: "race, until it heals", isWarning: true },
   ],
   [
+    "is not ok with a gap",
+    { gaps: ["no read shows it"] },
+    [],
+    { outcome: "unknown", text: "4 trials, but no read shows it" },
+  ],
+  [
     "marks an accepted failure",
     {},
     [found("POST /a: race", "failure", true)],
@@ -109,6 +115,19 @@ test("only the routes that were tested have survived", () => {
   expect(routesSentence(resultOf(routeOf(), UNTESTED))).toBe(
     "No trial failed: 1 route survived 4 faults and races. 1 other route was not tested.",
   );
+});
+
+test("a route with a gap has not survived, and a strict check counts it", () => {
+  const partly = routeOf({ gaps: ["no read shows it"] });
+  expect(routesSentence(resultOf(partly))).toBe(
+    "No trial failed, but no route was tested in full.",
+  );
+  expect(routesSentence(resultOf(partly, routeOf()))).toBe(
+    "No trial failed: 1 route survived 4 faults and races. 1 route was tested only in part.",
+  );
+  expect(untestedRoutes({ routes: Object({ result: resultOf(partly) }) })).toEqual([
+    "POST /a was tried, but no read shows it",
+  ]);
 });
 
 test("the details name the routes without rows, and explain notes", () => {

@@ -19,25 +19,33 @@ export function routeRows(
   result: TrialsResult | undefined,
   findings: readonly CheckFinding[],
 ): DrillReport[] {
-  return (result?.routes ?? []).map(({ name, trials, notes, untested, isUnseen }): DrillReport => {
-    const own = findings.filter(({ ofRoute }) => ofRoute?.route === name);
-    const open = own.filter(({ isAccepted }) => !isAccepted);
-    const text = [...new Set(own.map((each) => plainNameOf(each).slice(name.length + 2)))].join(
-      ", ",
-    );
-    if (open.some(({ level }) => level === "failure")) return { name, outcome: "failed", text };
-    if (open.length > 0)
-      return { name, outcome: "passed", text: `${text}, until it heals`, isWarning: true };
-    if (own.length > 0) return { name, outcome: "failed", text, isAccepted: true };
-    if (untested !== undefined)
-      return { name, outcome: "unknown", text: `not tested, because ${untested}` };
-    const noted = notes.length === 0 ? "" : `, ${counted(notes.length, "note")}`;
-    return {
-      name,
-      outcome: "passed",
-      text: `${counted(trials, "trial")}${noted}${isUnseen ? ", but no read shows its effect" : ""}`,
-    };
-  });
+  return (result?.routes ?? []).map(
+    ({ name, trials, notes, untested, isUnseen, gaps }): DrillReport => {
+      const own = findings.filter(({ ofRoute }) => ofRoute?.route === name);
+      const open = own.filter(({ isAccepted }) => !isAccepted);
+      const text = [...new Set(own.map((each) => plainNameOf(each).replace(/.*: /, "")))].join(
+        ", ",
+      );
+      if (open.some(({ level }) => level === "failure")) return { name, outcome: "failed", text };
+      if (open.length > 0)
+        return { name, outcome: "passed", text: `${text}, until it heals`, isWarning: true };
+      if (own.length > 0) return { name, outcome: "failed", text, isAccepted: true };
+      if (untested !== undefined)
+        return { name, outcome: "unknown", text: `not tested, because ${untested}` };
+      if (gaps !== undefined)
+        return {
+          name,
+          outcome: "unknown",
+          text: `${counted(trials, "trial")}, but ${gaps.join("; ")}`,
+        };
+      const noted = notes.length === 0 ? "" : `, ${counted(notes.length, "note")}`;
+      return {
+        name,
+        outcome: "passed",
+        text: `${counted(trials, "trial")}${noted}${isUnseen ? ", but no read shows its effect" : ""}`,
+      };
+    },
+  );
 }
 
 /** The field `routes` of `--json`. Each route has the mark of its row in the table. */
@@ -66,19 +74,35 @@ export function folded(rows: readonly DrillReport[]): DrillReport[] {
 /** For routes without a failure. */
 export function routesSentence({ routes = [] }: TrialsResult): string {
   const tried = routes.filter(({ untested }) => untested === undefined);
-  const trials = tried.reduce((sum, each) => sum + each.trials, 0);
-  const rest = routes.length - tried.length;
-  const others =
-    rest === 0 ? "" : ` ${counted(rest, "other route was", "other routes were")} not tested.`;
-  return `No trial failed: ${counted(tried.length, "route")} survived ${counted(trials, "fault or race", "faults and races")}.${others}`;
+  const whole = tried.filter(({ gaps }) => gaps === undefined);
+  const trials = whole.reduce((sum, each) => sum + each.trials, 0);
+  const [partly, rest] = [tried.length - whole.length, routes.length - tried.length];
+  return [
+    whole.length === 0
+      ? "No trial failed, but no route was tested in full."
+      : `No trial failed: ${counted(whole.length, "route")} survived ${counted(trials, "fault or race", "faults and races")}.`,
+    ...(whole.length === 0 || partly === 0
+      ? []
+      : [`${counted(partly, "route was", "routes were")} tested only in part.`]),
+    ...(rest === 0 ? [] : [`${counted(rest, "other route was", "other routes were")} not tested.`]),
+  ].join(" ");
 }
 
 /** The details under the totals. */
-export function routeLines({ routes = [], rowless = [] }: TrialsResult): string[] {
+export function routeLines({
+  routes = [],
+  rowless = [],
+  hasUnseenStatements,
+}: TrialsResult): string[] {
   const hasNotes = routes.some(({ notes }) => notes.length > 0);
   return [
     ...(rowless.length > 0
       ? [`not tried, because they changed no row: ${limited(rowless).join(", ")}`]
+      : []),
+    ...(hasUnseenStatements
+      ? [
+          "SQLite's statements are not seen, so two requests only began at the same moment; that misses most races",
+        ]
       : []),
     ...(hasNotes
       ? ["a note is a difference that no read shows, or that a retry mends; --json has them"]
@@ -88,8 +112,10 @@ export function routeLines({ routes = [], rowless = [] }: TrialsResult): string[
 
 /** The table says the same, but a strict check counts these. */
 export const untestedRoutes = ({ routes }: Pick<CheckRow, "routes">): string[] =>
-  (routes?.result?.routes ?? []).flatMap(({ name, untested }) =>
-    untested === undefined ? [] : printable(`${name} was not tested, because ${untested}`),
+  (routes?.result?.routes ?? []).flatMap(({ name, untested, gaps = [] }) =>
+    untested === undefined
+      ? gaps.map((gap) => printable(`${name} was tried, but ${gap}`))
+      : printable(`${name} was not tested, because ${untested}`),
   );
 
 /** The entries of `accept` whose route was tried, and no longer has that finding. */
@@ -97,7 +123,8 @@ export function staleRoutes(
   { routes, findings }: Pick<CheckRow, "routes" | "findings">,
   accepted: readonly string[],
 ): string[] {
-  const tried = routes?.result?.routes?.filter(({ untested }) => untested === undefined) ?? [];
+  const tried =
+    routes?.result?.routes?.filter(({ untested, gaps }) => (untested ?? gaps) === undefined) ?? [];
   return accepted
     .filter((entry) => tried.some(({ name }) => entry.startsWith(`${name}: `)))
     .filter((entry) => !findings.flatMap(entriesOf).includes(withoutLevel(entry)))

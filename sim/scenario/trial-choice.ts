@@ -62,3 +62,7 @@ export const hasAllRoutes = (trial: TrialChoice | undefined): boolean =>
 /** Whether it has all trials of the steps, or all routes. */
 export const isWholeTrial = (trial: TrialChoice | undefined): boolean =>
   hasAllSteps(trial) || hasAllRoutes(trial);
+
+/** Whether a route has this name. `POST /` also names `POST /?action=book`, as it did in 0.7.0. */
+export const isOfRoute = (route: string, name: string): boolean =>
+  route === name || route.startsWith(`${name}?`);

@@ -1,4 +1,5 @@
 /** Proposes the writes of an OpenAPI or Swagger document. The server has sent it, so nothing about its form is assumed. */
+import { decodedPart } from "./api-document.js";
 import { type Proposal, sampleOf } from "./proposal.js";
 
 /** Where frameworks serve theirs. */
@@ -9,6 +10,8 @@ export const API_PATHS: readonly string[] =
 
 /** Deeper schemas are mostly cycles. */
 const DEPTH_MAX = 4;
+/** Entities that refer to each other would give a sample with millions of objects. So many may be optional, and so many in all. */
+const [OPTIONAL_OBJECTS_MAX, OBJECTS_MAX] = [20, 200];
 const PAGE_SIZE = /^(?:limit|size|per_?page|page_?size)$/i;
 
 type Node = Readonly<Record<string, unknown>>;
@@ -25,8 +28,13 @@ function resolved(api: Node, given: unknown): Node {
   while (typeof node.$ref === "string") {
     if (seen.has(node.$ref) || !node.$ref.startsWith("#/")) return {};
     seen.add(node.$ref);
-    const keys = node.$ref.split("/").slice(1);
-    node = Object(keys.reduce<unknown>((at, key) => Object(at)[key.replaceAll("~1", "/")], api));
+    const { $ref, ...siblings } = node;
+    const keys = $ref
+      .split("/")
+      .slice(1)
+      .map((key) => decodedPart(key).replaceAll("~1", "/").replaceAll("~0", "~"));
+    const target: Node = Object(keys.reduce<unknown>((at, key) => Object(at)[key], api));
+    node = Object.keys(siblings).length === 0 ? target : { ...target, ...siblings };
   }
   return node;
 }
@@ -62,27 +70,37 @@ interface Sampling {
   readonly fillsLists?: boolean;
 }
 
+interface Progress extends Sampling {
+  /** How many objects the sample has so far. */
+  objects: number;
+}
+
 /** A value with the required fields, and with all texts, because one of them must carry the client's value. */
-function sampleFor(
+const sampleFor = (api: Node, given: unknown, name: string, sampling: Sampling): unknown =>
+  partFor(api, given, name, [], { ...sampling, objects: 0 });
+
+/** @param outer - the schemas around it */
+function partFor(
   api: Node,
   given: unknown,
   name: string,
-  depth: number,
-  sampling: Sampling,
+  outer: readonly unknown[],
+  sampling: Progress,
 ): unknown {
-  const schema = merged(api, given, depth);
-  if (depth > DEPTH_MAX) return undefined;
+  if (outer.length > DEPTH_MAX) return undefined;
+  const schema = merged(api, given, outer.length);
+  const path = [...outer, resolved(api, given)];
   const [choice] = listOf(schema.enum ?? [schema.const]);
   if (choice !== undefined) return choice;
   const example = sampling.usesExamples ? exampleOf(schema) : undefined;
   if (example !== undefined) return example;
   const parts = listOf(schema.oneOf ?? schema.anyOf).slice(0, 1);
-  const samples = parts.map((part) => sampleFor(api, part, name, depth + 1, sampling));
+  const samples = parts.map((part) => partFor(api, part, name, path, sampling));
   if (schema.properties === undefined && schema.type !== "object") {
     if (samples.length > 0) return samples[0];
     if (schema.type === "array")
       return schema.minItems || sampling.fillsLists
-        ? [sampleFor(api, schema.items, name, depth + 1, sampling)]
+        ? [partFor(api, schema.items, name, path, sampling)]
         : [];
     const sample = sampleOf(name, `${schema.type} ${schema.format}`);
     if (/integer|number/.test(`${schema.type}`)) return Math.max(1, Number(schema.minimum) || 0);
@@ -94,20 +112,27 @@ function sampleFor(
         )
       : sample;
   }
+  if (++sampling.objects > OBJECTS_MAX) return undefined;
   const fields = Object.entries(Object(schema.properties)).flatMap(([key, each]) => {
-    const sample = resolved(api, each).readOnly
-      ? undefined
-      : sampleFor(api, each, key, depth + 1, sampling);
+    const field = resolved(api, each);
+    const isRequired = listOf(schema.required).includes(key);
+    const isSurplus =
+      field.type === "array" ||
+      path.includes(field) ||
+      (sampling.objects > OPTIONAL_OBJECTS_MAX && field.type !== "string");
+    if (isSurplus && !isRequired) return [];
+    const sample = field.readOnly ? undefined : partFor(api, each, key, path, sampling);
     const isText =
       /^"\{value\}x*"$|^\{.*\{value\}/.test(JSON.stringify(sample) ?? "") && !/^_?id$/.test(key);
-    return isText || listOf(schema.required).includes(key) ? [[key, sample]] : [];
+    return isText || isRequired ? [[key, sample]] : [];
   });
   return Object.assign({}, ...samples.filter(isObject), Object.fromEntries(fields));
 }
 
 function baseOf({ basePath, servers }: Node): string {
-  const url = String(basePath ?? Object(listOf(servers)[0]).url ?? "");
-  return url
+  const { url = "", variables } = Object(listOf(servers)[0]);
+  return String(basePath ?? url)
+    .replace(/\{(\w+)\}/g, (all, name) => Object(Object(variables)[name]).default ?? all)
     .replace(/^\w+:\/\/[^/]*/, "")
     .replace(/\/$/, "")
     .replace(/^[^/].*|.*\{.*/, "");
@@ -121,7 +146,13 @@ function pathsOf(document: unknown): { api: Node; paths: [path: string, item: No
     ),
   );
   const paths = Object.entries(Object(api.paths));
-  return { api, paths: paths.map(([path, item]) => [baseOf(api) + path, resolved(api, item)]) };
+  return {
+    api,
+    paths: paths.map(([path, item]) => [
+      baseOf(api) + path.replace(/ /g, "%20"),
+      resolved(api, item),
+    ]),
+  };
 }
 
 /** What an operation takes. @param shared - the parameters of its path */
@@ -163,10 +194,10 @@ export function operationsOf(document: unknown): Operation[] {
         .filter((each) => each.in === "query" && each.required)
         .map(
           (each) =>
-            `${each.name}=${sampleFor(api, each.schema ?? each, `${each.name}`, 0, { usesExamples: true })}`,
+            `${each.name}=${sampleFor(api, each.schema ?? each, `${each.name}`, { usesExamples: true })}`,
         );
       const samples = (hasBody ? [true, false] : []).map((fillsLists) =>
-        sampleFor(api, schema, "", 0, { usesExamples: true, fillsLists }),
+        sampleFor(api, schema, "", { usesExamples: true, fillsLists }),
       );
       const bodies = [...new Map(samples.map((each) => [JSON.stringify(each), each])).values()];
       const query = pairs.length === 0 ? "" : `?${pairs.join("&")}`;
@@ -175,16 +206,22 @@ export function operationsOf(document: unknown): Operation[] {
   );
 }
 
+/** The paths that have no operation, as when their reference leads nowhere. */
+export const emptyPathsOf = (document: unknown): string[] =>
+  pathsOf(document).paths.flatMap(([path, item]) =>
+    path.startsWith("/") && Object.keys(item).length === 0 ? path : [],
+  );
+
 export function proposalsOfApi(document: unknown, origin: string): Proposal[] {
   const { api, paths } = pathsOf(document);
   return paths.flatMap(([path, { post, get, parameters: shared }]): Proposal[] => {
     if (post === undefined || !/^\/[^\s{]*$/.test(path)) return [];
     const { schema, encoding } = inputOf(api, post, shared);
-    const withExamples = sampleFor(api, schema, "", 0, { usesExamples: true });
+    const withExamples = sampleFor(api, schema, "", { usesExamples: true });
     // One text must carry the client's value, even if all have patterns.
     const fields = JSON.stringify(withExamples)?.includes("{value}")
       ? withExamples
-      : sampleFor(api, schema, "", 0, { usesExamples: false });
+      : sampleFor(api, schema, "", { usesExamples: false });
     if (!isObject(fields)) return [];
     const size = listOf(Object(get).parameters)
       .map((each) => resolved(api, each))

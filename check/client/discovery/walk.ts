@@ -1,13 +1,14 @@
 /** Sends each operation of an OpenAPI document once, so that a recorder sees all routes. A name in a path gets a value from an earlier reply. */
 import { readFileSync, statSync } from "node:fs";
-import { resolve } from "node:path";
-import { parse } from "yaml";
+import { posix, resolve } from "node:path";
+import { counted } from "../../../core/view/index.js";
 import { outside } from "../../../sim/programs/runtime/index.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
 import { inUrl } from "../names.js";
 import { hasStatus, replyText } from "../protocols.js";
 import { Requests } from "../requests.js";
-import { type Operation, operationsOf } from "./openapi.js";
+import { bundle, parseDocument } from "./api-document.js";
+import { emptyPathsOf, type Operation, operationsOf } from "./openapi.js";
 import { mended, type Proposal, requestOf, VALUE } from "./proposal.js";
 import { statusOf } from "./trials.js";
 
@@ -20,7 +21,8 @@ interface Seen {
 }
 
 const METHODS = ["POST", "GET", "PUT", "PATCH", "DELETE"];
-const ENDS_LOGIN = /log-?_?out|sign-?_?out|shutdown|revoke/i;
+const LOGS_OUT = /\/(?:log|sign)[-_]?out(?:[-_]?all)?(?:\/|$)/i;
+const MAY_END_LOGIN = /\/(?:shutdown|revoke(?:[-_]?(?:all|tokens?))?)(?:\/|$)/i;
 const OWN_ACCOUNT = /\/(?:me|user|account|self)(?:\/[\w-]*password[\w-]*)?\/?$|password/i;
 const CANDIDATES_MAX = 3;
 const MENDINGS_MAX = 4;
@@ -49,7 +51,10 @@ export function inWalkingOrder(operations: readonly Operation[]): Operation[] {
     path.split("/").filter(Boolean).length * (method === "DELETE" ? -1 : 1),
   ];
   return operations
-    .filter(({ method, path }) => METHODS.includes(method) && !ENDS_LOGIN.test(path))
+    .filter(
+      ({ method, path }) =>
+        METHODS.includes(method) && !LOGS_OUT.test(path) && !MAY_END_LOGIN.test(path),
+    )
     .map((operation) => ({ operation, rank: rankOf(operation) }))
     .sort((a, b) => a.rank.map((each, i) => each - (b.rank[i] ?? 0)).find(Boolean) ?? 0)
     .map(({ operation }) => operation);
@@ -178,8 +183,25 @@ function fileAt(path: string): string | undefined {
   );
 }
 
+export interface Walk {
+  readonly paths: readonly string[];
+  /** What was not sent, in sentences. A logout is not among that, because it stores nothing that a user could miss. */
+  readonly gaps: readonly string[];
+}
+
+const SHOWN_MAX = 3;
+
+/** Empty if there are none. */
+function gapAbout(names: readonly string[], what: string): string[] {
+  const more = names.length > SHOWN_MAX ? ` and ${names.length - SHOWN_MAX} more` : "";
+  return names.length === 0 ? [] : [`${what}: ${names.slice(0, SHOWN_MAX).join(", ")}${more}`];
+}
+
+const namesOf = (operations: readonly Operation[]): string[] =>
+  operations.map(({ method, path }) => `${method} ${path}`);
+
 /**
- * Gives the paths of the document, or what is wrong with it.
+ * Gives what is wrong with the document, if it cannot be walked.
  *
  * @param place - a file in the project's folder, or a path at which the server has the document
  * @param skipped - the methods that are not sent
@@ -189,30 +211,52 @@ export async function walkApi(
   server: Server,
   place: string,
   skipped: readonly string[] = [],
-): Promise<string[] | string> {
+): Promise<Walk | string> {
   const requests = new Requests(withTokenHeaders(sender));
   const ask = (request: string): Promise<Exchange> => requests.ask(server, request);
   const [folder = "."] = sender.process.run.simulation.scenario.procfile?.folders ?? [];
-  let text = fileAt(outside(() => resolve(folder, place)));
+  const fromFolder = (path: string): string | undefined =>
+    fileAt(outside(() => resolve(folder, path)));
+  let text = fromFolder(place);
+  const isServed = text === undefined;
   if (text === undefined) {
     const reply = place.startsWith("/") ? await ask(`GET ${place}`) : undefined;
     if (reply?.outcome !== "ok")
       return `--openapi ${place} is no file of the project${reply ? `, and the server replies to it with ${replyText(reply).slice(0, 3)}` : ""}`;
     text = reply.body;
   }
-  let operations: Operation[] = [];
+  let [operations, unread, empty]: [Operation[], string[], string[]] = [[], [], []];
+  const load = async (other: string): Promise<string | undefined> => {
+    const path = posix.join(posix.dirname(place), other);
+    // A document that a server has sent must not choose files of this machine.
+    const reply = isServed ? await ask(`GET ${encodeURI(path)}`) : undefined;
+    return reply === undefined ? fromFolder(path) : reply.outcome === "ok" ? reply.body : undefined;
+  };
   try {
-    operations = operationsOf(
-      /^\s*\{/.test(text) ? JSON.parse(text) : parse(text, { logLevel: "silent" }),
-    );
+    const document = parseDocument(text);
+    unread = await bundle(document, posix.basename(place), load);
+    [operations, empty] = [operationsOf(document), emptyPathsOf(document)];
   } catch (error) {
     return `--openapi ${place} is neither JSON nor YAML: ${`${error}`.split("\n", 1)}`;
   }
-  if (operations.length === 0) return `--openapi ${place} has no paths`;
+  const ofFiles = gapAbout(unread, `${place} refers to files that could not be read`);
+  if (operations.length === 0) return [`--openapi ${place} has no paths`, ...ofFiles].join("; ");
   const walker = new Walker(ask);
-  const ordered = inWalkingOrder(
-    operations.filter(({ method }) => !skipped.includes(method)),
-  ).slice(0, OPERATIONS_MAX);
+  const wanted = operations.filter(({ method }) => !skipped.includes(method));
+  const ordered = inWalkingOrder(wanted);
+  const surplus = ordered.splice(OPERATIONS_MAX);
+  const risky = wanted.filter(
+    ({ method, path }) => METHODS.includes(method) && MAY_END_LOGIN.test(path),
+  );
+  const gaps = [
+    ...ofFiles,
+    ...gapAbout(empty, `not sent, because ${place} gives them no operation`),
+    ...gapAbout(namesOf(risky), "not sent, because they may end the login or the server"),
+    ...gapAbout(
+      namesOf(surplus),
+      `not sent, because the walk ends after ${counted(OPERATIONS_MAX, "operation")}`,
+    ),
+  ];
   const firstRead = ordered.findIndex(({ method }) => method !== "POST");
   const creations = ordered.splice(0, firstRead < 0 ? Infinity : firstRead);
   const refused: Operation[] = [];
@@ -221,5 +265,5 @@ export async function walkApi(
   const lists = ordered.filter(({ method, path }) => method === "GET" && !path.includes("{"));
   for (const each of [...(refused.length > 0 ? lists : []), ...refused, ...ordered])
     await walker.send(each);
-  return operations.map(({ path }) => path);
+  return { paths: operations.map(({ path }) => path), gaps };
 }

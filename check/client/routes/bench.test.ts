@@ -28,7 +28,7 @@ async function restsAt(limit: number) {
   };
   Object.assign(server, { limit, sent: 0 });
   const client = { sleep, quote: replyText } as unknown as Client;
-  const bench = new Bench(client, {} as Wire, { rewind: async () => {} } as unknown as Stores);
+  const bench = new Bench(client, {} as Wire, { rewind: async () => true } as unknown as Stores);
   const { port } = listener.address() as AddressInfo;
   const call = {
     server: { host: "127.0.0.1", port },
@@ -69,7 +69,7 @@ function hastyBench(onSleep = (_wire: Wire): unknown => undefined) {
     run.at += time;
     onSleep(wire);
   };
-  const stores = { hosts: new Set(["db"]), rewind: async () => {} };
+  const stores = { hosts: new Set(["db"]), rewind: async () => true };
   return { bench: new Bench(client, wire, Object(stores)), run };
 }
 

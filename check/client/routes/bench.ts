@@ -6,11 +6,20 @@ import { hasStatusBetween, isFromApplication, isRateLimit, type Reply } from "..
 import { type Call, lineOf, sendCall } from "../recording/index.js";
 import type { Snapshot, Stores } from "../stores/index.js";
 import { NoVerdict, type Point, type Story, type Wire } from "../trials/index.js";
+import type { Change } from "./changes.js";
+import { Restless } from "./restless.js";
 
 /** One route cannot be judged. The message follows "because". */
 export class Untested extends Error {}
 
 class RateLimited extends Untested {}
+
+export class Stuck extends Untested {
+  constructor(changes: readonly Change[]) {
+    const names = changes.map(({ table }) => table.name).join(" and ");
+    super(`the rows of ${names} cannot be put back, as when a trigger changes or guards them`);
+  }
+}
 
 export interface Execution {
   readonly reply: Reply;
@@ -34,8 +43,9 @@ export const isUnserved = (reply: Reply): boolean => !hasStatusBetween(reply, 10
 export class Bench {
   /** Null unless the execution will be told. */
   story: Story | null = null;
-  /** The keys of the tables that change without any request, such as the heartbeats of workers. */
-  readonly restless = new Set<string>();
+  readonly restless = new Restless();
+  /** The keys of the tables that a rewind could not put back. */
+  readonly stuck = new Set<string>();
   /** The requests since the latest rest, and how many the server is trusted to take. */
   #sent = 0;
   #allowance = Infinity;
@@ -69,7 +79,13 @@ export class Bench {
   /** Each execution begins so. Only here may the client rest, because nothing is under way. */
   async rewind(state: Snapshot): Promise<void> {
     if (this.#sent >= this.#allowance) await this.#rest();
-    await this.stores.rewind(state);
+    if (await this.stores.rewind(state)) return;
+    const left = this.restless.changesBetween(await this.stores.read(), state);
+    for (const { key } of left) {
+      this.stuck.add(key);
+      this.restless.leaveOut(key);
+    }
+    if (left.length > 0) throw new Stuck(left);
   }
 
   /** Repeats work that meets a rate limit, and rests more often then, because simulated time is cheap. */

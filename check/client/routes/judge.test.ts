@@ -7,6 +7,7 @@ import { type Court, type Difference, judgeFault, judgeRace } from "./judge.js";
 import { routeOf } from "./names.js";
 import { rivalOf, routesOf, viewsOf } from "./plan.js";
 import type { Step } from "./record.js";
+import { Restless } from "./restless.js";
 import { snapshotOf as rows } from "./testing/application.js";
 import type { Usual } from "./usual.js";
 import { whyNotUndone } from "./usual.js";
@@ -135,7 +136,9 @@ test.each([
 test("only whether a time is set counts, and a restless table does not", () => {
   const at = (second: number, beat = "x") =>
     rows({ users: [`1 2027-01-05 00:00:0${second}.5+00`], beats: [`1 ${beat}`] });
-  expect(new Effects(at(1), new Set(["beats"])).effectOf(at(2, "y"))).toBe("");
+  const restless = new Restless();
+  restless.leaveOut("beats");
+  expect(new Effects(at(1), restless).effectOf(at(2, "y"))).toBe("");
   expect(new Effects(rows({ users: ["1 "], beats: ["1 x"] })).effectOf(at(2))).toContain("(time)");
 });
 

@@ -54,9 +54,9 @@ test.each<[string, Line[], number[], number?]>([
   ],
   ["both a request that adds rows and one that removes them", [post("+a"), post("-a")], [0, 1]],
   [
-    "at most three requests, those with the most tables first",
-    [post("+a"), post("+b"), post("+c"), post("+a +b")],
-    [3, 0, 1],
+    "at most six requests, those with the most tables first",
+    ["+a", "+b", "+c", "+a +b", "+d", "+e", "+f"].map((tables) => post(tables)),
+    [3, 0, 1, 2, 4, 5],
   ],
   [
     "a request under the present schema before an outdated one",

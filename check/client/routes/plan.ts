@@ -11,13 +11,16 @@ export interface Route {
   readonly steps: readonly Step[];
   /** Without steps: one that was refused or has stayed open, unless another was confirmed. */
   readonly refused?: Step | undefined;
+  /** How many further sets of tables its requests change. */
+  readonly leftOut: number;
 }
 
-const STEPS_OF_ROUTE_MAX = 3;
+const STEPS_OF_ROUTE_MAX = 6;
 const VIEWS_MAX = 10;
 
-const isSafe = ({ method }: Step): boolean => /^(?:GET|HEAD|OPTIONS)$/.test(method);
-const isConfirmed = ({ reply }: Step): boolean => reply !== null && confirms(reply, undefined);
+export const isSafe = ({ method }: Step): boolean => /^(?:GET|HEAD|OPTIONS)$/.test(method);
+export const isConfirmed = ({ reply }: Step): boolean =>
+  reply !== null && confirms(reply, undefined);
 const tablesOf = ({ changes }: Step): string[] =>
   changes.map(({ key, added, removed }) => `${key} ${added.length > 0} ${removed.length > 0}`);
 
@@ -31,13 +34,14 @@ export function routesOf(all: readonly Step[]): Route[] {
   return [...new Set(unsafe.map(({ route }) => route))].map((name) => {
     const own = unsafe.filter(({ route }) => route === name);
     const writes = own.filter(hasStored).sort((a, b) => +a.isOutdated - +b.isOutdated);
-    const steps = writes
+    const kinds = writes
       .filter(
         (step, i) => writes.findIndex((each) => `${tablesOf(each)}` === `${tablesOf(step)}`) === i,
       )
-      .sort((a, b) => b.changes.length - a.changes.length)
-      .slice(0, STEPS_OF_ROUTE_MAX);
-    return { name, steps, refused: own.some(isConfirmed) ? undefined : own.at(-1) };
+      .sort((a, b) => b.changes.length - a.changes.length);
+    const steps = kinds.slice(0, STEPS_OF_ROUTE_MAX);
+    const refused = own.some(isConfirmed) ? undefined : own.at(-1);
+    return { name, steps, refused, leftOut: kinds.length - steps.length };
   });
 }
 
@@ -58,6 +62,19 @@ export function rivalOf(step: Step, all: readonly Step[]): Step | undefined {
 
 /** The reads that may show what a step has done: those that query its tables first, and among them the next ones. */
 export function viewsOf(step: Step, all: readonly Step[], seesStatements: boolean): Step[] {
+  return readsFor(step, all, seesStatements).slice(0, VIEWS_MAX);
+}
+
+/** Whether a route that may show what a step has done is not among its views. */
+export function lacksViews(step: Step, all: readonly Step[], seesStatements: boolean): boolean {
+  const reads = readsFor(step, all, seesStatements);
+  const sent = new Set(reads.slice(0, VIEWS_MAX).map(({ route }) => route));
+  return reads.some(
+    (each) => !sent.has(each.route) && (!seesStatements || usesTablesOf(step, each)),
+  );
+}
+
+function readsFor(step: Step, all: readonly Step[], seesStatements: boolean): Step[] {
   const isRead = (each: Step): boolean =>
     each.method === "GET" ||
     (!isSafe(each) &&
@@ -75,5 +92,5 @@ export function viewsOf(step: Step, all: readonly Step[], seesStatements: boolea
   const distinct = reads.filter((each) => isFirst(each, ({ url, body }) => `${url} ${body}`));
   const rank = (each: Step): number =>
     Number(!usesTablesOf(step, each)) * 2 + Number(!isFirst(each, ({ route }) => route));
-  return distinct.sort((a, b) => rank(a) - rank(b)).slice(0, VIEWS_MAX);
+  return distinct.sort((a, b) => rank(a) - rank(b));
 }

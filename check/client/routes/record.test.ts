@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NoVerdict } from "../trials/index.js";
-import { benchOf, listOf } from "./testing/application.js";
+import { benchOf, listOf, snapshotOf } from "./testing/application.js";
 import { addNote } from "./testing/handlers.js";
 
 test("each step has its route, its reply, its statements and the rows that it has changed", async () => {
@@ -43,15 +43,17 @@ test("a step is outdated if a later request changes the schema", async () => {
 });
 
 test.each([
-  ["a table that gets rows without any request is restless", Infinity, ["beats"]],
-  ["a table that only the end of the start fills is not restless", 1, []],
-])("%s", async (_, runs, restless) => {
+  ["a table that gets rows without any request is restless", Infinity, 0],
+  ["a table that only the end of the start fills is not restless", 1, 1],
+])("%s", async (_, runs, compared) => {
   const { bench, record } = benchOf({
     routes: { "POST /notes": addNote },
     timer: [5, async ({ insert, visit }) => visit <= runs && insert("beats")],
   });
   await record();
-  expect([...bench.restless]).toEqual(restless);
+  expect(
+    bench.restless.changesBetween(snapshotOf({}), snapshotOf({ beats: ["9 a"] })),
+  ).toHaveLength(compared);
 });
 
 test("the wire is idle only in the second wait, and forgets the expiries of the start", async () => {

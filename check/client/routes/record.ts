@@ -6,8 +6,8 @@ import { type Call, Recorder, runTests } from "../recording/index.js";
 import type { Snapshot } from "../stores/index.js";
 import { NoVerdict, type Point } from "../trials/index.js";
 import { type Bench, WATCH } from "./bench.js";
-import { type Change, changesBetween, unquoted } from "./effects.js";
-import { routeOf } from "./names.js";
+import { type Change, changesBetween, unquoted } from "./changes.js";
+import { routesOfCalls } from "./names.js";
 
 export interface Step extends Call {
   /** Its place in the recording. */
@@ -40,7 +40,7 @@ async function watchIdle({ client, wire, stores, restless }: Bench): Promise<voi
   await client.sleep(WATCH);
   wire.isIdle = false;
   wire.mayExpire = false;
-  for (const { key } of changesBetween(before, await stores.read(), restless)) restless.add(key);
+  for (const change of changesBetween(before, await stores.read())) restless.learn(change);
 }
 
 export async function record(bench: Bench, servers: readonly Server[]): Promise<Recording> {
@@ -58,21 +58,22 @@ export async function record(bench: Bench, servers: readonly Server[]): Promise<
     });
     await stores.survey();
     const after = await stores.read();
-    const changes = changesBetween(before, after, restless);
+    const changes = restless.changesBetween(before, after);
     calls.push({ ...call, reply, points, before, after, changes, schema });
   });
   await recorder.listen(servers);
   const problem = tests === undefined ? null : await runTests(recorder, tests);
   const [server = servers[0]] = client.servers;
-  const templates =
+  const walk =
     tests === undefined && openapi !== undefined && server !== undefined
       ? await walkApi(recorder.sender, server, openapi)
-      : [];
+      : { paths: [], gaps: [] };
   await recorder.close();
-  if (typeof templates === "string") throw new NoVerdict(templates);
+  if (typeof walk === "string") throw new NoVerdict(walk);
   const gaps = [
     ...(problem === null ? [] : [`the command of --tests ${problem}`]),
     ...recorder.gaps,
+    ...walk.gaps,
   ];
   if (calls.length === 0) {
     const ports = [...new Set(servers.map(({ port }) => `localhost:${port}`))].join(" or ");
@@ -85,10 +86,11 @@ export async function record(bench: Bench, servers: readonly Server[]): Promise<
     changes.flatMap(({ added, removed }) => [added, removed].flat(2)),
   );
   const stored = new Set(cells.map(unquoted));
+  const routes = routesOfCalls(calls, walk.paths, stored);
   const steps = calls.map((call, index) => ({
     ...call,
     index,
-    route: client.hide(routeOf(call, templates, stored)),
+    route: client.hide(routes[index] ?? ""),
     isOutdated: call.schema !== schema,
   }));
   return { steps, gaps: gaps.map(client.hide) };

@@ -320,14 +320,18 @@ test("a state that a reset has left is not tried again with a kill", async () =>
   });
 });
 
-test("with SQLite, the server is killed between commits, at most three times", async () => {
+test("with SQLite, the server is killed between commits, at most six times", async () => {
   const commits: Handler = async ({ insert, touch }) => {
     await insert("notes");
-    for (let i = 0; i < 6; i++) await touch("unlink app.db-journal", { kind: "file call" });
+    for (let i = 0; i < 9; i++) await touch("unlink app.db-journal", { kind: "file call" });
   };
   expect(
-    (await tried({ routes: { "POST /notes": commits }, stores: { hasFiles: true } })).counts.kills,
-  ).toBe(3);
+    await tried({ routes: { "POST /notes": commits }, stores: { hasFiles: true } }),
+  ).toMatchObject({
+    counts: { kills: 6 },
+    routes: [{ gaps: ["it was killed after only 6 of its 8 commits"] }],
+    hasUnseenStatements: true,
+  });
 });
 
 describe("the check has no verdict", () => {

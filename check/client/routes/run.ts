@@ -5,6 +5,7 @@ import { outside } from "../../../sim/programs/runtime/index.js";
 import type { AuditResult, RouteResult, TrialFinding } from "../../../sim/runs/index.js";
 import {
   dependenciesOf,
+  isOfRoute,
   parseTrial,
   purposeOf,
   type RouteKind,
@@ -24,8 +25,9 @@ import {
   withoutVerdict,
 } from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
-import { Bench, Untested } from "./bench.js";
-import { type Route, rivalOf, routesOf, viewsOf } from "./plan.js";
+import { Bench, Stuck, Untested } from "./bench.js";
+import { doubtAboutRowless, hiddenIn, storingReads } from "./gaps.js";
+import { isConfirmed, lacksViews, type Route, rivalOf, routesOf, viewsOf } from "./plan.js";
 import { record, type Step } from "./record.js";
 import { type Account, Series } from "./series.js";
 import { learn } from "./usual.js";
@@ -33,16 +35,18 @@ import { Views } from "./views.js";
 
 class OutOfTime extends Error {}
 
+const UNJUDGED = "a trial has left other rows than usual, and no read shows its effect; add one";
+
 /** A route, with what has become of it. */
 interface Tried extends Account {
   readonly route: Route;
   readonly position: number;
-  /** Whether all trials of one of its requests have run. */
-  isDone: boolean;
+  /** For how many of its requests all trials have run. */
+  done: number;
   /** Whether a read shows what one of its requests does. */
   isSeen?: boolean | undefined;
   /** Why its first request could not be judged. */
-  obstacle?: string;
+  obstacle?: string | undefined;
 }
 
 /** The ports of the user's own hosts that reply in HTTP. Empty unless one of the workload's is among them in time. */
@@ -104,11 +108,25 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     );
   }
   const { steps, gaps } = await record(bench, servers);
-  const all = routesOf(steps);
+  const obstacles = storingReads(bench, steps);
+  const writes = routesOf(steps);
+  const all = [
+    ...writes,
+    ...[...obstacles.keys()]
+      .filter((name) => writes.every((each) => each.name !== name))
+      .map((name): Route => ({ name, steps: [], leftOut: 0 })),
+  ];
+  for (const step of steps) {
+    const isRowless = writes.find(({ name }) => name === step.route)?.steps.length === 0;
+    const doubt = isRowless ? doubtAboutRowless(bench, step) : undefined;
+    if (doubt !== undefined) obstacles.set(step.route, client.hide(doubt));
+  }
   const rowless = all
-    .filter((each) => each.steps.length === 0 && !each.refused)
+    .filter((each) => each.steps.length === 0 && !each.refused && !obstacles.has(each.name))
     .map(({ name }) => name);
-  const routes = all.filter(({ name }) => !rowless.includes(name) && name === (chosen ?? name));
+  const routes = all.filter(
+    ({ name }) => !rowless.includes(name) && (chosen === undefined || isOfRoute(name, chosen)),
+  );
   if (routes.length === 0) {
     const which = chosen === undefined ? "no request" : `no request ${chosen}`;
     throw new NoVerdict([`${which} has changed a row`, ...gaps].join("; "));
@@ -122,8 +140,14 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
         missed: 0,
         unrepeated: 0,
         notes: new Set(),
+        gaps: new Set(
+          steps
+            .filter((step) => step.route === route.name && isConfirmed(step))
+            .flatMap((step) => hiddenIn(bench, step).map(client.hide)),
+        ),
         found: new Map(),
-        isDone: false,
+        done: 0,
+        obstacle: obstacles.get(route.name),
       }),
     )
     .filter(({ position }) => position % share.count === share.index);
@@ -133,7 +157,15 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     tried.reduce((total, each) => total + each[name], 0);
   const counts = { trials: sum("trials"), missed: sum("missed"), unrepeated: sum("unrepeated") };
   const rows = tried.map((each) => rowOf(bench, each, limit));
-  const result = { ...NOTHING, ...counts, ...findings, gaps, routes: rows, rowless };
+  const result = {
+    ...NOTHING,
+    ...counts,
+    ...findings,
+    gaps,
+    routes: rows,
+    rowless,
+    ...(stores.hasFiles && { hasUnseenStatements: true as const }),
+  };
   if (findings.failures.length > 0) return resultOf(result);
   const [first] = rows;
   // Only the check knows whether another worker has tried a route.
@@ -168,15 +200,12 @@ async function tryInTurns(
       await bench.paced(async () => {
         Object.assign(tried, { trials, missed, unrepeated });
         keepTime();
-        const usual = await learn(bench, step, rivalOf(step, all));
-        const views = new Views(bench, usual, viewsOf(step, all, !bench.stores.hasFiles));
-        tried.isSeen = (await views.learn()) || tried.isSeen;
-        await new Series(bench, usual, views, tried, (kind) => {
+        await tryRequest(bench, all, tried, step, (kind) => {
           keepTime();
           return kind === (chosen ?? kind);
-        }).run();
+        });
       });
-      tried.isDone = true;
+      tried.done++;
     } catch (error) {
       if (error instanceof OutOfTime) return undefined;
       if (error instanceof NoVerdict || error instanceof StoreError) return hide(error.message);
@@ -186,6 +215,35 @@ async function tryInTurns(
     }
   }
   return undefined;
+}
+
+/** @throws Untested */
+async function tryRequest(
+  bench: Bench,
+  all: readonly Step[],
+  tried: Tried,
+  step: Step,
+  isDue: (kind: RouteKind) => boolean,
+): Promise<void> {
+  // A table that cannot be put back only matters to the requests that change it.
+  await bench.rewind(step.before).catch((error) => error instanceof Stuck || Promise.reject(error));
+  const stuckIn = ({ changes }: Step): Step["changes"] =>
+    changes.filter(({ key }) => bench.stuck.has(key));
+  if (stuckIn(step).length > 0) throw new Stuck(stuckIn(step));
+  const next = rivalOf(step, all);
+  const usual = await learn(bench, step, next && stuckIn(next).length === 0 ? next : undefined);
+  const seesStatements = !bench.stores.hasFiles;
+  const views = new Views(bench, usual, viewsOf(step, all, seesStatements));
+  const isSeen = await views.learn();
+  tried.isSeen ||= isSeen;
+  const series = new Series(bench, usual, views, tried, isDue);
+  await series.run();
+  if (!series.hasNote) return;
+  if (!isSeen) tried.gaps.add(UNJUDGED);
+  else if (lacksViews(step, all, seesStatements))
+    tried.gaps.add(
+      "a trial has left other rows than usual, and not all reads were sent to judge them",
+    );
 }
 
 /** The long waits come last, because the recorded logins expire in them. */
@@ -214,18 +272,25 @@ async function afterHealing(
 }
 
 function rowOf(bench: Bench, tried: Tried, limit: string | undefined): RouteResult {
-  const { route, position, trials, missed, notes, found, isDone, obstacle } = tried;
+  const { route, position, trials, missed, notes, found, done, obstacle } = tried;
   const row = { name: route.name, position, trials: trials - missed, notes: [...notes] };
-  if (found.size > 0) return row;
-  if (isDone && 2 * missed <= trials) return tried.isSeen ? row : { ...row, isUnseen: true };
+  if (found.size > 0 || (done > 0 && 2 * missed <= trials)) {
+    const total = route.steps.length + route.leftOut;
+    const why =
+      obstacle ?? limit ?? (done < route.steps.length ? "the time ran out" : "that is the limit");
+    const ofKinds = `only ${done} of its ${total} kinds of requests got all trials, because ${why}`;
+    const gaps = [...tried.gaps, ...(done < total ? [ofKinds] : [])];
+    const isUnseen = found.size === 0 && !tried.isSeen;
+    return { ...row, ...(isUnseen && { isUnseen }), ...(gaps.length > 0 && { gaps }) };
+  }
   const { refused } = route;
   const ofRefusal = refused?.reply
     ? `it was refused with ${bench.quote(refused.reply)}`
     : "its reply stays open";
   const untested =
     route.steps.length === 0
-      ? ofRefusal
-      : isDone
+      ? (obstacle ?? ofRefusal)
+      : done > 0
         ? "it does not repeat its statements"
         : (obstacle ?? limit);
   return untested === undefined

@@ -30,16 +30,20 @@ export interface Account {
   missed: number;
   unrepeated: number;
   readonly notes: Set<string>;
+  /** What its trials do not cover. Each follows "but". */
+  readonly gaps: Set<string>;
   /** At most one of each kind. */
   readonly found: Map<RouteKind, Found>;
 }
 
 /** Each costs a start of the application. */
-const KILLS_MAX = 3;
+const KILLS_MAX = 6;
 /** For a retry that a server keeps in its memory. A longer wait would let the recorded logins expire. */
 const FIRST_WAIT: Micros = 40 * SECOND;
 
 export class Series {
+  /** Whether a trial has left rows that no read has told from the usual ones. */
+  hasNote = false;
   /** The outcomes that have been judged. Most points of a request lead to the same few. */
   readonly #judged = new Set<string>();
   readonly #court: Court;
@@ -79,13 +83,18 @@ export class Series {
     const { effects, once } = usual;
     const chosen = bench.stores.hasFiles ? tellingFileCalls(usual.points).slice(1) : [];
     const commits = messages(usual).filter((each) => isWriteReply(each) && !each.isUncommitted);
+    const seen = new Set(this.#judged);
     for (const point of this.#wants("half-done") ? commits.slice(0, -1) : []) {
       const left = await rowsAt(bench, usual, point);
       const key = left && `${[false, effects.effectOf(left)]}`;
-      if (!left || !key || this.#judged.has(key) || effects.isAmong(left, [once, effects.before]))
-        continue;
+      if (!left || !key || seen.has(key) || effects.isAmong(left, [once, effects.before])) continue;
+      seen.add(key);
       chosen.push(point);
     }
+    if (chosen.length > KILLS_MAX)
+      this.account.gaps.add(
+        `it was killed after only ${KILLS_MAX} of its ${chosen.length} commits`,
+      );
     return chosen.slice(-KILLS_MAX);
   }
 
@@ -125,10 +134,13 @@ export class Series {
     this.#judged.add(key);
     const difference = await this.#judge(trial, outcome);
     if (difference === null || !this.#wants(difference.kind)) return;
+    this.hasNote ||= difference.shown === null;
     if (difference.shown === null) return void account.notes.add(difference.what);
     const found = await this.#repeat(trial, difference.kind);
-    if (found === null) account.unrepeated++;
-    else if ((await found.heal(FIRST_WAIT)) !== null)
+    if (found === null) {
+      account.unrepeated++;
+      account.gaps.add(`a finding (${difference.kind}) did not repeat`);
+    } else if ((await found.heal(FIRST_WAIT)) !== null)
       account.notes.add(`${difference.what}, for some seconds`);
     else account.found.set(difference.kind, found);
   }

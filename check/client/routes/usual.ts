@@ -60,6 +60,11 @@ export function whyNotUndone(
 ): string | undefined {
   // A server behind a proxy, or another service of the user's, shows where it keeps its data.
   const callers = points.map(({ caller }) => caller.host);
+  const sends = (command: string): boolean =>
+    points.some(({ statement }) => statement.shape.startsWith(`${command} `));
+  // Only the length of a stream is compared, so its groups are put back only with a new entry.
+  if (sends("XACK") && !sends("XADD"))
+    return "it acknowledges an entry of a stream, which cannot be put back";
   for (const { kind, statement, peer } of points) {
     const { text, mayWrite } = statement;
     if (kind === "file call" && !HARMLESS_CALL.test(text) && !(hasFiles && OF_SQLITE.test(text)))

@@ -28,6 +28,7 @@ const DIALECT: Dialect = {
   list: (expressions) => `CONCAT_WS(',', ${expressions.map((each) => `CAST(${each} AS BINARY)`)})`,
   literal,
   mark: (row) => `CONCAT(COUNT(*), ' ', COALESCE(SUM(CRC32(${row})), 0))`,
+  firesTriggers: true,
   begin: "BEGIN",
 };
 

@@ -33,7 +33,7 @@ for _, key in ipairs(redis.call('KEYS', '*')) do
   all[#all + 1] = {key, value, redis.call('DUMP', key), redis.call('PTTL', key), kind}
 end
 return all`;
-const COLUMNS = ["key", "type", "value"];
+const COLUMNS = ["key", "type", "value", "expires"];
 
 /** Bytes are read and written as Latin-1, which keeps them as they are. */
 async function receive(link: Link): Promise<Value> {
@@ -90,9 +90,14 @@ class RedisStore implements Store {
         const [key = "", value = "", dump = "", life, type = ""] = [...texts].map(String);
         const name = tableOf(key);
         const id = `${place} ${database} ${name}`;
-        const table = tables.get(id) ?? { name, columns: COLUMNS, rows: [] };
-        const row = [key, type, value].map(literal).join();
-        const entry = { database, key, dump, lifeMs: Math.max(0, Number(life)) };
+        const table = tables.get(id) ?? { name, columns: COLUMNS, isOfKeys: true, rows: [] };
+        const row = [key, type, value, `${Number(life) >= 0}`].map(literal).join();
+        const entry = {
+          database,
+          key,
+          dump,
+          lifeMs: Number(life) < 0 ? 0 : Math.max(1, Number(life)),
+        };
         tables.set(id, table);
         table.rows.push(row);
         this.#entries.set(table, (this.#entries.get(table) ?? new Map()).set(row, entry));

@@ -1,5 +1,5 @@
 /** Reads and rewinds any SQL database. What differs between them is in their dialects. */
-import { expectFewRows, minus, type Snapshot, type Store, type Table } from "./store.js";
+import { expectFewRows, minus, Refusal, type Snapshot, type Store, type Table } from "./store.js";
 
 /** Executes statements in order, and gives the rows of the last one that has any. */
 export type Query = (...statements: readonly string[]) => Promise<string[][]>;
@@ -20,6 +20,8 @@ export interface Dialect {
   readonly only?: string;
   /** Stands before VALUES. */
   readonly override?: string;
+  /** Present if a rewind cannot keep triggers from firing. */
+  readonly firesTriggers?: true;
   /** Begins a transaction in which no foreign key is checked. */
   readonly begin: string;
 }
@@ -43,6 +45,8 @@ export class SqlStore implements Store {
   #layouts: Layout[] = [];
   #schema = "";
   #counters: string | undefined;
+  /** Whether a rewind of all tables at once has been refused, as when a trigger has already made a row. */
+  #goesByTable = false;
   readonly #latest = new Map<string, { readonly mark: string; readonly table: Table }>();
 
   constructor(
@@ -106,9 +110,35 @@ export class SqlStore implements Store {
   }
 
   async rewind(now: Snapshot, to: Snapshot): Promise<boolean> {
-    const changes = this.#layouts.flatMap((layout) =>
-      this.#statementsFor(layout, now.tables.get(layout.key), to.tables.get(layout.key)),
-    );
+    if (!this.#goesByTable) {
+      try {
+        return await this.#putBack(this.#layouts, now, to);
+      } catch (error) {
+        this.#expectTrigger(error);
+        this.#goesByTable = true;
+      }
+    }
+    let [state, hasWorked] = [await this.read(), false];
+    for (const layout of this.#layouts) {
+      if (this.#statementsFor(layout, state, to).length === 0) continue;
+      hasWorked = true;
+      // The next round tries it again, and the caller sees if it never settles.
+      await this.#putBack([layout], state, to).catch((error) => this.#expectTrigger(error));
+      // Its triggers may have changed the next table.
+      state = await this.read();
+    }
+    await this.#putBack([], state, to);
+    return hasWorked;
+  }
+
+  /** Throws the error, unless a trigger may be its reason. */
+  #expectTrigger(error: unknown): void {
+    const isRefused = error instanceof Refusal && !/\b(?:dead)?lock/i.test(error.message);
+    if (!isRefused || !this.dialect.firesTriggers) throw error;
+  }
+
+  async #putBack(layouts: readonly Layout[], now: Snapshot, to: Snapshot): Promise<boolean> {
+    const changes = layouts.flatMap((layout) => this.#statementsFor(layout, now, to));
     const counters = [...now.counters].flatMap(([key, value]) => {
       const wanted = to.counters.get(key) ?? value;
       const name = key.slice(this.place.length + 1);
@@ -120,7 +150,12 @@ export class SqlStore implements Store {
   }
 
   /** A table may have no key, so a row is known by all its values, and its copies are deleted with it. */
-  #statementsFor({ quoted, columns, values }: Layout, now?: Table, to?: Table): string[] {
+  #statementsFor(
+    { key, quoted, columns, values }: Layout,
+    from: Snapshot,
+    goal: Snapshot,
+  ): string[] {
+    const [now, to] = [from.tables.get(key), goal.tables.get(key)];
     if (now === undefined || to === undefined || now === to) return [];
     const { list, literal, quote, only = "", override = "" } = this.dialect;
     const surplus = new Set(minus(now.rows, to.rows));

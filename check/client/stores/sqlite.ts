@@ -43,6 +43,7 @@ const DIALECT: Dialect = {
   list: (expressions) => expressions.join(" || ',' || "),
   literal,
   mark: () => "count(*) || ' ' || (SELECT * FROM pragma_data_version) || ' ' || total_changes()",
+  firesTriggers: true,
   begin: "BEGIN IMMEDIATE",
 };
 

@@ -5,6 +5,8 @@ export interface Table {
   /** As a statement would name it, without quotes and schema. */
   readonly name: string;
   readonly columns: readonly string[];
+  /** Present if its rows are keys of Redis, which have nothing to do with each other. */
+  readonly isOfKeys?: true;
   /** Each is a list of SQL literals, such as `'7',NULL`. */
   readonly rows: readonly string[];
 }

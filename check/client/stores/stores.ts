@@ -11,7 +11,7 @@ import { Refusal, type Snapshot, type Store, StoreError } from "./store.js";
 
 const KINDS: readonly Kind[] = [mysql, postgres, redis];
 /** MariaDB and SQLite fire their triggers in a rewind too, and a further one undoes that. */
-const REWINDS_MAX = 3;
+const REWINDS_MAX = 4;
 
 /** The variables of all programs and containers, with their secrets. */
 function variablesOf({ process: { run } }: Client): [name: string, value: string][] {
@@ -120,9 +120,14 @@ export class Stores {
     };
   }
 
-  async rewind(to: Snapshot): Promise<void> {
-    for (const store of this.#all)
-      for (let left = REWINDS_MAX; left > 0 && (await store.rewind(await store.read(), to)); )
-        left--;
+  /** Returns false if the last round still had something to do, so that some rows may differ. */
+  async rewind(to: Snapshot): Promise<boolean> {
+    let isSettled = true;
+    for (const store of this.#all) {
+      let left = REWINDS_MAX;
+      while (left > 0 && (await store.rewind(await store.read(), to))) left--;
+      isSettled &&= left > 0;
+    }
+    return isSettled;
   }
 }

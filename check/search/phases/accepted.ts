@@ -91,8 +91,11 @@ export class Accepted {
     finding: TrialFinding,
     level: CheckFinding["level"] = "failure",
   ): string | undefined {
-    const own = this.names.find(
-      (name) => (level === "warning" ? withoutLevel(name) : name) === nameOfTrial(finding),
+    const full = nameOfTrial(finding);
+    // In 0.7.0, the name of a route had no query.
+    const names = [full, ...(finding.route === undefined ? [] : [full.replace(/\?\S*(?=: )/, "")])];
+    const own = this.names.find((name) =>
+      names.includes(level === "warning" ? withoutLevel(name) : name),
     );
     if (own !== undefined || !finding.staysDown) return own;
     return this.#drills.find((drill) => showsLostConnection(scenario, drill))?.name;

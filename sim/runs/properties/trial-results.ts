@@ -43,6 +43,8 @@ export interface RouteResult {
   readonly notes: readonly string[];
   /** Present if no read shows its effect, so that most differences can only be notes. */
   readonly isUnseen?: true;
+  /** What its trials do not cover. Each follows "but". */
+  readonly gaps?: readonly string[];
   /** Why the trials say nothing about it. It follows "because". */
   readonly untested?: string;
   /** Present if that reason is the deadline. */
@@ -72,6 +74,8 @@ export interface TrialsResult {
   /** Present if the requests were recorded: the routes that store something or were refused, and those that have changed no row. */
   readonly routes?: readonly RouteResult[];
   readonly rowless?: readonly string[];
+  /** Present if the routes keep their rows in SQLite, so that no request can be delayed at a statement. */
+  readonly hasUnseenStatements?: true;
   /** Those that have run, with the ones that missed their point, and the ones whose finding did not repeat with a new key. */
   readonly trials: number;
   readonly missed: number;

@@ -207,12 +207,13 @@ export function benchOf(application: Application) {
   const stores = {
     hosts: new Set(["db"]),
     refusals: new Map(),
+    caches: new Set(),
     hasFiles: false,
     isEmpty: false,
     open: async () => {},
     survey: async () => "",
     read: async () => database.state,
-    rewind: async (state: Snapshot) => void Object.assign(database, { state }),
+    rewind: async (state: Snapshot) => Boolean(Object.assign(database, { state })),
     ...application.stores,
   };
   const bench = new Bench(client, wire, Object(stores));

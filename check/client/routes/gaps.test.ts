@@ -28,6 +28,20 @@ test.each<[string, Application, object]>([
     { gaps: [expect.stringContaining("no read shows its effect")] },
   ],
   [
+    "a note, if some reads of its tables were not sent",
+    {
+      ...stock,
+      routes: {
+        "POST /stock": async (each) => {
+          await racyCount(each);
+          await addNote(each);
+        },
+        ...Object.fromEntries([..."abcdefghijk"].map((name) => [`GET /${name}`, listOf("notes")])),
+      },
+    },
+    { gaps: [expect.stringContaining("not all reads were sent")] },
+  ],
+  [
     "a write to a table that a timer fills",
     { ...beats, routes: { ...NOTES, "POST /notes": both } },
     { gaps: [expect.stringContaining("its change of beats is not compared")] },
@@ -84,8 +98,8 @@ test("a search, a login that moves a time, and a timer's own table leave no gap"
   const login: Handler = ({ update, visit }) => update("stock", `2027-01-05 00:00:0${visit}`);
   const { routes, rowless } = await tried({
     ...beats,
-    rows: { stock: ["2027-01-04 00:00:00"] },
-    routes: { "POST /search": listOf("notes"), "POST /login": login, ...NOTES },
+    rows: { stock: ["2027-01-04 00:00:00"], sessions: ["a"] },
+    routes: { "POST /search": listOf("notes"), "POST /login": login, "GET /": ({ update, visit }) => update("sessions", `${visit}`), ...NOTES },
   });
   expect(routes).toEqual([{ name: "POST /notes", position: 0, trials: 4, notes: [] }]);
   expect(rowless).toEqual(["POST /search", "POST /login"]);
@@ -131,6 +145,7 @@ test("a timer that stamps rows hides only that column", () => {
   ]);
   const hidden = (text: string) => restless.hiddenBetween(at("1,5,2"), at("1,4,3"), [text]);
   expect(hidden("UPDATE products SET stock = 4")).toEqual([]);
+  expect(hidden("UPDATE users SET checked = 3")).toEqual([]);
   expect(hidden("UPDATE products SET stock = 4, checked = 3")).toEqual(["products.checked"]);
 });
 

@@ -161,6 +161,7 @@ describe("a difference", () => {
     expect(await tried({ routes: { ...NOTES, "POST /notes": once } })).toMatchObject({
       outcome: "right",
       unrepeated: 1,
+      routes: [{ gaps: ["a finding (wrong-effect) did not repeat"] }],
     });
   });
 

@@ -93,7 +93,7 @@ class Database {
 }
 
 /** The tables that have a sequence. */
-const TABLES = ["orders", "lines", "stock", "notes", "beats"];
+const TABLES = ["orders", "lines", "stock", "notes", "beats", "sessions"];
 
 export function benchOf(application: Application) {
   const { routes, recording = Object.keys(routes), rows = {}, timer, headers = {} } = application;

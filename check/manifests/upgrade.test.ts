@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { CHANGES, CLASSES } from "./testing/changes.js";
 import { deployment, object, service, textOf } from "./testing/objects.js";
 import { manifestReader } from "./testing/reader.js";
 import { readManifestVersions } from "./upgrade.js";
@@ -10,7 +11,10 @@ function read(old: readonly object[], next: readonly object[]) {
     "next.yaml",
     textOf([...next, service("other", { selector: { app: "web" } })]),
   );
-  const images = { "app:1": at("app.tar") };
+  const images = {
+    "app:1": at("app.tar"),
+    ...(textOf(next).includes("app:2") && { "app:2": at("app.tar") }),
+  };
   return readManifestVersions(
     [file("old.yaml", textOf([...old, service("other", { selector: { app: "web" } })]))],
     { images },
@@ -107,4 +111,65 @@ test.each([
   ["no Deployment mail, which the first version has", [WEB, deployment({}, {}, {}, "mail")], [WEB]],
 ])("refuses %s", (found, old, next) => {
   expect(read(old, next)).toMatchObject({ ok: false, diagnostics: [{ found }] });
+});
+
+test.each(CHANGES)("$what, and the refusal is $isRefused", ({ old, next, isRefused }) => {
+  const { refusals, gaps } = nextOf([WEB, ...CLASSES, old], [WEB, ...CLASSES, next]) ?? {};
+  expect([refusals?.length, gaps]).toEqual([Number(isRefused), undefined]);
+});
+
+const claim = (storage: string, spec = {}) =>
+  object("PersistentVolumeClaim", "data", {
+    spec: { resources: { requests: { storage } }, ...spec },
+  });
+const ingress = (host: string) =>
+  object("Ingress", "front", { spec: { rules: [{ host }] } }, "networking.k8s.io/v1");
+
+test.each<[RegExp, object[], object[]]>([
+  [/^$/, [ingress("a")], [ingress("a")]],
+  [
+    /^the change of Ingress front is not simulated \(next.yaml:\d+\)$/,
+    [ingress("a")],
+    [ingress("b")],
+  ],
+  [/^the new Ingress front/, [], [ingress("a")]],
+  [/no Ingress front, and its removal/, [ingress("a")], []],
+  [/no Service web, and its removal/, [service()], []],
+  [/no PersistentVolumeClaim data/, [claim("1Gi")], []],
+  [/only if its StorageClass has allowVolumeExpansion/, [claim("1Gi")], [claim("2Gi")]],
+  [
+    /only if the cluster has chosen the same/,
+    [claim("1Gi")],
+    [claim("1Gi", { storageClassName: "a" })],
+  ],
+  [/Deployment mail is paused/, [], [deployment({}, {}, { paused: true }, "mail")]],
+])("has the gap %s", (gap, old, next) => {
+  const { refusals, gaps = [] } = nextOf([WEB, ...old], [WEB, ...next]) ?? {};
+  expect([refusals, gaps.join()]).toEqual([[], expect.stringMatching(gap)]);
+});
+
+test("what only the next version has is named as untested too", () => {
+  const result = read(
+    [WEB, ingress("a")],
+    [deployment({}, {}, { minReadySeconds: 5 }), ingress("a")],
+  );
+  expect(result.ok && result.value.pods.untested).toEqual([
+    expect.stringMatching(/^Ingress front \(old/),
+    expect.stringMatching(/minReadySeconds.*\(next/),
+  ]);
+});
+
+test("an object of a cluster keeps what a manifest leaves out, and an object of a hook is made anew", () => {
+  const live = {
+    ...claim("1Gi", { volumeName: "disk", volumeMode: "Block" }),
+    metadata: { name: "data", uid: "1" },
+  };
+  expect(nextOf([WEB, live], [WEB, claim("1Gi")])?.refusals).toEqual([]);
+  expect(
+    nextOf([WEB, live], [WEB, claim("1Gi", { volumeMode: "Filesystem" })])?.refusals,
+  ).toHaveLength(1);
+  const metadata = { annotations: { "helm.sh/hook": "pre-install,pre-upgrade" } };
+  const hook = (mode: string) =>
+    object("ConfigMap", "settings", { metadata, immutable: true, data: { mode } });
+  expect(nextOf([WEB, hook("a")], [WEB, hook("b")])?.refusals).toEqual([]);
 });

@@ -18,17 +18,11 @@ import {
   withNextSecrets,
 } from "../../sim/scenario/index.js";
 import { Images } from "./images.js";
-import type { Item } from "./item.js";
+import { answerTo, isLive, isMadeAnew, keeps } from "./immutable.js";
+import type { Item, Named } from "./item.js";
+import { KINDS, wordsIn } from "./keys.js";
 import { type ManifestOptions, type Manifests, readManifests } from "./read.js";
 import { addressOfService } from "./services.js";
-
-/** The keys of `spec` that the API lets nobody change. */
-const IMMUTABLE: Readonly<Partial<Record<WorkloadSpec["kind"], readonly string[]>>> = {
-  Deployment: ["selector"],
-  DaemonSet: ["selector"],
-  StatefulSet: ["selector", "serviceName", "volumeClaimTemplates", "podManagementPolicy"],
-  Job: ["template"],
-};
 
 const HOOKS = [
   ["before", /pre-upgrade|PreSync/],
@@ -79,19 +73,6 @@ function workloadsIn({ pods, written }: Manifests): Read[] {
   });
 }
 
-/** Whether a live object has all that a manifest says. The API has added its defaults. */
-function contains(live: unknown, wanted: unknown): boolean {
-  if (typeof wanted !== "object" || wanted === null) return live === (wanted ?? live);
-  if (Array.isArray(wanted) && Object(live).length !== wanted.length) return false;
-  return Object.entries(wanted).every(([key, value]) => contains(Object(live)[key], value));
-}
-
-function keeps(former: Read, { object }: Read, key: string): boolean {
-  const [before, after] = [former.object, object].map((each) => each.get("spec", key).value);
-  const isLive = !former.object.get("metadata", "uid").isMissing;
-  return isLive ? contains(before, after) : isDeepStrictEqual(before, after);
-}
-
 function hookOf({ spec, object }: Read): NextPods["workloads"][number]["hook"] {
   const annotations = object.get("metadata", "annotations");
   const text = `${annotations.get("helm.sh/hook").value} ${annotations.get("argocd.argoproj.io/hook").value}`;
@@ -113,20 +94,77 @@ function formerOf(read: Read, all: readonly Read[]): Read | undefined {
 function changeOf(read: Read, former: Read | undefined): NextPods["workloads"][number]["change"] {
   if (former === undefined) return "template";
   const keys = read.spec.kind === "Pod" ? ["containers", "volumes"] : ["template"];
-  if (!keys.every((key) => keeps(former, read, key))) return "template";
+  if (!keys.every((key) => keeps(former.object, read.object, `spec.${key}`))) return "template";
   if (read.spec.kind === "Job") return undefined;
   if (former.settings !== read.settings) return "settings";
   return former.spec.pods.length === read.spec.pods.length ? undefined : "replicas";
 }
 
-function refusalsOf(read: Read, former: Read | undefined): string[] {
-  const { kind, name } = read.spec;
-  return (IMMUTABLE[kind] ?? [])
-    .filter((key) => former !== undefined && !keeps(former, read, key))
-    .map(
-      (key) =>
-        `the API refuses ${kind} ${name}, because spec.${key} is immutable (${read.object.get("spec", key).place})`,
-    );
+const isSameObject = (one: Named, other: Named): boolean =>
+  one.kind === other.kind && one.namespace === other.namespace && one.name === other.name;
+
+/** What a controller has made, as in a dump, is never applied. */
+const appliedIn = ({ written }: Manifests, without: readonly string[]): Named[] =>
+  written.objects.filter(
+    ({ item, name }) =>
+      !without.includes(name) && item.get("metadata", "ownerReferences").isMissing,
+  );
+
+/** The kinds whose changes a run follows, or that cannot matter to it. */
+const FOLLOWED = new Set([KINDS.served, KINDS.harmless].flatMap(wordsIn));
+
+/** What a real upgrade does, and no drill. */
+function gapsBetween(before: readonly Named[], after: readonly Named[]): string[] {
+  const gaps: string[] = [];
+  for (const next of after) {
+    const { kind, name, item } = next;
+    const former = before.find((each) => isSameObject(each, next));
+    if (!FOLLOWED.has(kind) && !(former && keeps(former.item, item, "spec")))
+      gaps.push(
+        `the ${former ? "change of" : "new"} ${kind} ${name} is not simulated (${item.place})`,
+      );
+    if (kind === "Deployment" && item.get("spec", "paused").value === true)
+      gaps.push(
+        `the Deployment ${name} is paused, but the drills replace its pods (${item.place})`,
+      );
+  }
+  for (const former of before) {
+    const { kind, name, item } = former;
+    const isRemoved = !isMadeAnew(item, item) && !after.some((each) => isSameObject(each, former));
+    // A dump also has the claims that a StatefulSet has made.
+    const isOwnClaim = kind === "PersistentVolumeClaim" && !isLive(item);
+    if (isRemoved && (!FOLLOWED.has(kind) || kind === "Service" || isOwnClaim))
+      gaps.push(`the next version has no ${kind} ${name}, and its removal is not simulated`);
+  }
+  return gaps;
+}
+
+/** What the API refuses, and what the drills cannot show. */
+function limitsOf(
+  old: Manifests,
+  next: Manifests,
+  { without = [] }: ManifestOptions,
+): Pick<NextPods, "refusals" | "gaps"> {
+  const [before, after] = [appliedIn(old, without), appliedIn(next, without)];
+  const answers = after.flatMap((object) => {
+    const former = before.find((each) => isSameObject(each, object));
+    return former === undefined ? [] : answerTo(former, object, [...after, ...before]);
+  });
+  const gaps = [...answers.flatMap(({ doubts }) => doubts), ...gapsBetween(before, after)];
+  return {
+    refusals: answers.flatMap(({ refusals }) => refusals),
+    ...(gaps.length > 0 && { gaps }),
+  };
+}
+
+/** Each entry ends with its place, which differs between the versions. */
+function untestedIn(old: Manifests, next: Manifests): string[] {
+  const subjectOf = (entry: string): string => entry.replace(/ \([^(]*\)$/, "");
+  const known = old.pods.untested.map(subjectOf);
+  return [
+    ...old.pods.untested,
+    ...next.pods.untested.filter((each) => !known.includes(subjectOf(each))),
+  ];
 }
 
 function changedSecrets(old: Manifests, next: Manifests): string[] {
@@ -235,13 +273,14 @@ export function readManifestVersions(
     ...old.pods,
     workloads: before.map(({ spec }) => spec),
     services: [...old.pods.services, ...added],
+    untested: untestedIn(old, next),
     dotenv: [
       ...(old.pods.dotenv ?? []),
       ...dotenv.map((spec) => ({ ...spec, names: [...spec.names] })),
     ],
     next: {
       workloads,
-      refusals: after.flatMap((read) => refusalsOf(read, formerOf(read, before))),
+      ...limitsOf(old, next, options),
       secrets: changedSecrets(old, next),
       hasNodes: old.written.objects.some(({ kind }) => kind === "Node"),
       rollback,

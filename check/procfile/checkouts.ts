@@ -4,7 +4,7 @@ import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { failedIn } from "../../sim/scenario/index.js";
 import type { Entries } from "./entries.js";
 import { foldersAbove, textAt } from "./folders.js";
-import { type ProcfileLine, type ReleaseOptions, readProcfile } from "./lines.js";
+import { hostsIn, type ProcfileLine, type ReleaseOptions, readProcfile } from "./lines.js";
 import { LineError } from "./words.js";
 
 /** How the lines of a Procfile run. */
@@ -129,9 +129,12 @@ function nextLines(
     return refusal(folder, "the Procfile's own folder", advice);
   const own = join(folder, basename(path));
   const program = options.program && join(folder, relative(dirname(path), options.program));
+  // The port of a removed entry is free, so that an entry which is only renamed is still reached.
+  const hosts = hostsIn(textAt(own));
+  const former = lines.filter(({ host }) => hosts.includes(host));
   const next =
     options.entries === undefined && existsSync(own)
-      ? readProcfile(own, { ...options, folder, program, prefix: "NEXT_DOTENV" })
+      ? readProcfile(own, { ...options, folder, program, former, prefix: "NEXT_DOTENV" })
       : readProcfile(path, { ...options, folder, program });
   const lacking =
     options.keepsEntries &&

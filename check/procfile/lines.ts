@@ -53,6 +53,8 @@ interface ReadOptions extends Partial<Checkout>, ReleaseOptions {
   readonly prefix?: string;
   /** In place of the file's text. */
   readonly entries?: Entries | undefined;
+  /** The entries of the first version, if this is the next one. */
+  readonly former?: readonly ProcfileLine[];
 }
 
 /** A line with the values of secrets, and the names of the variables that are in its words. */
@@ -64,6 +66,7 @@ const PORTS = { first: 5000, step: 100 } as const;
 const NUMBERED: readonly string[] = ["PORT", "PS"];
 const LINES_MAX = 50;
 const LINE_END = /\r\n?|\n/;
+const ENTRY = /^\s*([\w.-]{1,50})\s*:(.*)$/;
 const EXAMPLE = "For example: web: node server.js";
 
 /** It is writable on every machine, and has none of the user's settings. */
@@ -163,7 +166,7 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
       for (const [index, line] of (usual ?? text.value).split(LINE_END).entries()) {
         place = { file: path, line: index + 1 };
         if (!/^\s*(?:#|$)/.test(line))
-          lines.push(concealing(lineOf(line, lines, common, checkout, warn)));
+          lines.push(concealing(lineOf(line, lines, common, checkout, warn, options.former)));
       }
     place = { file: "--prepare", line: 1 };
     const [application] = entries?.servers ?? [];
@@ -225,21 +228,45 @@ export function hostOf(name: string): string {
   return RESERVED_NAMES.has(stem) ? `${stem}-app` : stem;
 }
 
+/** The hosts of the entries in the text of a Procfile. */
+export const hostsIn = (text: string): string[] =>
+  text
+    .split(LINE_END)
+    .flatMap((line) => ENTRY.exec(line)?.[1] ?? [])
+    .map(hostOf);
+
+/** An entry keeps its port in the next version, because its clients do. A new entry takes the first free one from its own place on. */
+function portOf(
+  host: string,
+  first: number,
+  earlier: readonly ProcfileLine[],
+  former: readonly ProcfileLine[],
+): number {
+  const portOfLine = ({ environment }: ProcfileLine): number => Number(environment.PORT);
+  const kept = former.find((line) => line.host === host);
+  if (kept !== undefined && portOfLine(kept) > 0) return portOfLine(kept);
+  const taken = [...former, ...earlier].map(portOfLine);
+  let port = first + PORTS.step * earlier.length;
+  while (taken.includes(port)) port += PORTS.step;
+  return port;
+}
+
 function lineOf(
   text: string,
   earlier: readonly ProcfileLine[],
   common: Variables,
   checkout: Checkout,
   warn: Warn,
+  former: readonly ProcfileLine[] = [],
 ): ReadLine {
-  const [, name, command = ""] = /^\s*([\w.-]{1,50})\s*:(.*)$/.exec(text) ?? [];
+  const [, name, command = ""] = ENTRY.exec(text) ?? [];
   if (name === undefined) throw new LineError("a line without a name", "NAME: COMMAND", EXAMPLE);
   const host = hostOf(name);
   if (earlier.some((each) => each.host === host))
     throw new LineError(`a second ${name}`, "each name once", "Rename it.");
   if (earlier.length === LINES_MAX)
     throw new LineError("too many servers", `at most ${LINES_MAX}`, "Check fewer.");
-  const port = (Number(common.PORT) || PORTS.first) + PORTS.step * earlier.length;
+  const port = portOf(host, Number(common.PORT) || PORTS.first, earlier, former);
   const environment = { ...common, PORT: String(port), PS: `${name}.1` };
   return started(host, command, environment, checkout.folder, checkout, warn);
 }

@@ -162,3 +162,23 @@ test.each([
     cluster().procfile(at("Procfile")).workload(workload).check({ seeds: 1 }),
   ).rejects.toThrow(result);
 });
+
+test.each([
+  ["release: node app\nweb: node app\napi: node app", { web: "5000", api: "5100" }],
+  ["mail: node app\napi: node app\nweb: node app", { web: "5000", api: "5100", mail: "5200" }],
+  ["www: node app\napi: node app", { www: "5000", api: "5100" }],
+  ["api: node app", { api: "5100" }],
+])("the next Procfile %j has the ports %j", (text, ports) => {
+  for (const folder of ["first", "next"]) {
+    mkdirSync(at(folder), { recursive: true });
+    file(`${folder}/app.js`, "");
+  }
+  file("next/Procfile", text);
+  const lines = readCheckouts(file("first/Procfile", "web: node app\napi: node app"), {
+    upgradeTo: at("next"),
+  });
+  const next = lines.ok ? lines.value.flatMap((line) => line.next ?? []) : [];
+  expect(Object.fromEntries(next.map(({ host, environment }) => [host, environment.PORT]))).toEqual(
+    ports,
+  );
+});

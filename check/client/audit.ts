@@ -46,6 +46,8 @@ interface Witness {
 }
 
 export class Audit {
+  /** The last reply of the last server that a result has blamed. */
+  blamedReply: Exchange | undefined;
   readonly #markers: Exchange[] = [];
   readonly #forms: Forms;
   readonly #contacts: Contacts;
@@ -355,6 +357,7 @@ export class Audit {
   #lastReplyOf(blamed: readonly Witness[]): Pick<Unavailable, "lastReply"> {
     const { client } = this;
     const last = blamed.at(-1)?.last;
+    this.blamedReply = last ?? undefined;
     if (!last || last.outcome === "silent" || last.outcome === "closed") return {};
     const { scenario } = client.process.run.simulation;
     return follows(scenario, "audits-keep-last-reply") ? { lastReply: client.quote(last) } : {};

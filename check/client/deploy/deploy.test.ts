@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { replyOf } from "../testing/scripted.js";
 import { Migrations } from "./migrations.js";
+import { changedField, fieldsOf } from "./recorded-reads.js";
 import { judgeTraffic } from "./traffic.js";
-import { changedField, fieldsOf } from "./visitors.js";
 
 /** Each statement may end with ` ⇒ ` and an error. */
 function seen(phases: Partial<Record<Migrations["phase"], string[]>>): Migrations {

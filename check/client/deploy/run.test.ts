@@ -123,6 +123,13 @@ test.each<[string, Script, string, string, RegExp]>([
     /^a user whose session/,
   ],
   [
+    "a session that gets no reply fails",
+    { visit: () => "silent" },
+    "wrong",
+    "failed",
+    /^a user whose session/,
+  ],
+  [
     "a write that the new version refuses leaves no verdict",
     { write: only("new", "422 no") },
     "unknown",
@@ -279,7 +286,7 @@ describe("the evidence of a failure", () => {
       "! new replaces old",
       `  a → db #1: ${ALTER} ⇒ OK`,
     ]);
-    expect(rows.at(-1)?.text).toBe(`no tag, after ${ALTER}`);
+    expect(rows[2]?.text).toBe(`no tag, after ${ALTER}`);
   });
 });
 
@@ -340,11 +347,12 @@ describe("a migration", () => {
     [2, 2],
     [START_KILLS_MAX + 1, START_KILLS_MAX],
   ])("with %i writes is killed %i times", async (writes, kills) => {
-    const { rows } = await drill({
+    const { rows, gaps } = await drill({
       workload,
       starts: { new: tables(writes) },
       inserts: { new: [INSERT] },
     });
+    expect(gaps).toEqual(writes > kills ? ["1 further write of the migration got no kill"] : []);
     expect(rows).toEqual([
       {
         name: "the migration is killed",
@@ -352,6 +360,47 @@ describe("a migration", () => {
         text: `it goes on after ${kills} kills`,
       },
     ]);
+  });
+
+  test.each<[string, Script, string, string, RegExp]>([
+    ["that writes nothing", {}, "unknown", "unknown", /wrote nothing to interrupt/],
+    [
+      "that fails without a kill",
+      { start: only("new", "stuck") },
+      "unknown",
+      "unknown",
+      /^even without a kill, a does not/,
+    ],
+    [
+      "behind a rate limit",
+      { starts: { new: [ALTER] }, write: only("new", "429 slow") },
+      "unknown",
+      "unknown",
+      /rate limit/,
+    ],
+    [
+      "that loses a write",
+      { starts: { new: [ALTER] }, read: loses("new") },
+      "wrong",
+      "failed",
+      /was lost$/,
+    ],
+  ])("%s is no warning of the kills", async (_, script, outcome, marks, detail) => {
+    const result = await drill({ workload, ...script });
+    expect(result).toMatchObject({
+      outcome,
+      marks,
+      detail: expect.stringMatching(detail),
+      warnings: [],
+    });
+  });
+
+  test("of an empty table is a gap, also if the rollback fails", async () => {
+    const { gaps } = await drill({
+      starts: { first: [SELECT], new: [ALTER] },
+      write: only("old", "500 oops"),
+    });
+    expect(gaps).toEqual(["the migration of the table notes met no row; fill it with --tests"]);
   });
 
   test.each<[string, Script, string]>([
@@ -460,6 +509,10 @@ describe("with manifests", () => {
     ]);
   });
 
+  test("a change that no drill follows is a gap", async () => {
+    expect((await roll({ next: { gaps: ["the Ingress"] } })).gaps).toEqual(["the Ingress"]);
+  });
+
   test("old pods that never get ready are unfit", async () => {
     const { outcome, detail } = await roll({ old: { areReady: false, isHopeless: true } });
     expect([outcome, detail]).toEqual(["unfit", expect.stringMatching(/^Even without faults/)]);
@@ -496,9 +549,30 @@ describe("the drills wait for an old version", () => {
   });
 });
 
-test("a recorded read that the new version breaks fails", async () => {
+test.each([
+  ["500 oops", { failures: [{ what: '"GET /report" gets "500 oops", but worked before' }] }],
+  [
+    "404 no",
+    {
+      failures: [],
+      gaps: [],
+      deploy: [
+        { isWarning: true, text: '"GET /report" gets "404 no", but worked before' },
+        { text: expect.stringMatching(/, 0 of 1 recorded read served$/) },
+        {},
+      ],
+    },
+  ],
+  [
+    "401 no",
+    {
+      warnings: [],
+      gaps: [expect.stringMatching(/^the data of 1 recorded read was not compared/)],
+    },
+  ],
+])("a recorded read gets %s from the new version", async (reply, expected) => {
   const service = scriptedService({ workload: { tests: "./smoke" } });
-  const server = await listening(() => (service.state.stage === "first" ? "200 ok" : "500 oops"));
+  const server = await listening(() => (service.state.stage === "first" ? "200 ok" : reply));
   const shell = scriptedCommand([callOf("GET /report", server)], async () => replyOf("200 ok"));
   const { client, run, lives } = service;
   // A real socket needs the event loop, so here each sleep takes one of its turns.
@@ -509,8 +583,7 @@ test("a recorded read that the new version breaks fails", async () => {
   }
   Object.assign(run, { shell });
   Object.assign(client, { sleep, servers: [server] });
-  const { failures } = flattened(await new Deploy(client, lives).run());
-  expect(failures).toMatchObject([{ what: '"GET /report" gets "500 oops", but worked before' }]);
+  expect(flattened(await new Deploy(client, lives).run())).toMatchObject(expected);
 });
 
 test("a migration that begins after its server listens is killed too, but no older process is", async () => {

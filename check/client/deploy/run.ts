@@ -27,8 +27,9 @@ import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Hosts } from "./hosts.js";
 import { Migrations } from "./migrations.js";
 import { type Change, lastingProblem, type Platform, type Target, within } from "./platform.js";
+import { changedField } from "./recorded-reads.js";
 import { judgeTraffic, trafficDuring, trafficText } from "./traffic.js";
-import { changedField, fillByRecording, visitsOf } from "./visitors.js";
+import { fillByRecording, visitsOf } from "./visitors.js";
 import { type Problem, Witness } from "./witness.js";
 import { Workloads } from "./workloads.js";
 
@@ -66,6 +67,7 @@ export class Deploy {
     else if (procfile?.next) this.#platform = new Hosts(client, lives, procfile.next);
     else throw new Error("the drills of an upgrade need a next version");
     this.#targets = (procfile ?? pods)?.next?.rollback ? ["new", "again", "old"] : ["new", "again"];
+    this.#gaps.push(...(pods?.next?.gaps ?? []));
     this.#trial = client.workload.trial ?? DEPLOY.drills;
     this.#witness = new Witness(client, lives);
     this.#story = new Story(client, this.#trial);
@@ -102,7 +104,8 @@ export class Deploy {
 
   get #result(): TrialsResult {
     const trials = this.#rows.filter(({ outcome }) => outcome !== "not-run").length;
-    const own = { deploy: this.#rows, trials, gaps: this.#gaps, ...this.#findings };
+    const gaps = [...this.#gaps, ...this.#witness.gaps];
+    const own = { deploy: this.#rows, trials, gaps, ...this.#findings };
     return { ...NOTHING, ...own, ...(this.#migrates && { writesAtStart: true }) };
   }
 
@@ -133,18 +136,29 @@ export class Deploy {
   async #fillOld(): Promise<void> {
     const { client } = this;
     const witness = this.#witness;
-    const [reads, ending] = witness.server
-      ? await fillByRecording(client, witness.server)
-      : [[], null];
-    if (ending !== null) this.#gaps.push(`the command of --tests ${ending}`);
+    if (witness.server === undefined)
+      throw new NoVerdict("even before the upgrade, no server listens");
+    const recorded = await fillByRecording(client, witness.server);
+    this.#gaps.push(...recorded.gaps);
     // The command may have removed the first write, or ended its login.
     witness.forget();
     await witness.ask();
     this.#migrations.phase = "writes";
     await witness.writeSome();
-    witness.visits = await visitsOf(client, reads);
+    witness.visits = await visitsOf(client, recorded, async () => {
+      await witness.ask();
+      await client.sleep(SECOND);
+    });
+    if (recorded.reads.length > 0 && witness.visits.length === 0)
+      this.#gaps.push(
+        "no recorded read was repeated after a deploy, because even the old version serves none a second time",
+      );
     const problem = await witness.audit();
     if (problem !== undefined) throw new NoVerdict(`even before the upgrade, ${problem.what}`);
+    if (witness.warning !== undefined)
+      this.#gaps.push(
+        `a recorded read was not compared, because it changes even before the upgrade: ${client.hide(witness.warning)}`,
+      );
   }
 
   async #drill(): Promise<void> {
@@ -162,10 +176,18 @@ export class Deploy {
         target === "new"
           ? changedField([...fields, await witness.fields()], this.client.workload.ignore)
           : undefined;
-      if (!(await this.#change(target, NAMES[target], look))) return;
-      await witness.writeSome();
+      if (await this.#change(target, NAMES[target], look)) await witness.writeSome();
+      // A failed rollback may be accepted, and the other drills then count as a pass.
+      else return target === "old" ? this.#nameUntestedTables(false) : undefined;
     }
-    const tables = this.#migrations.untested(this.#targets.includes("old"));
+    this.#nameUntestedTables(this.#targets.includes("old"));
+  }
+
+  #nameUntestedTables(hasRolledBack: boolean): void {
+    const tables = this.#migrations.untested(hasRolledBack);
+    // Only these can the user reach, with --tests. So only these fail a strict check.
+    for (const [table] of this.#migrations.untested(false))
+      this.#gaps.push(`the migration of the table ${table} met no row; fill it with --tests`);
     if (!this.#migrations.hasSeenSql && (this.#migrates || this.#wire.statementCount > 0))
       tables.push([
         "",
@@ -229,8 +251,8 @@ export class Deploy {
       );
       return false;
     }
-    const warning = this.#platform.warning ?? (await look?.());
-    if (warning !== undefined) this.#warn(name, warning, change.what);
+    const warnings = [this.#platform.warning, await look?.(), witness.warning].filter(Boolean);
+    if (warnings.length > 0) this.#warn(name, warnings.join("; "), change.what);
     else
       this.#rows.push({
         name,
@@ -311,10 +333,13 @@ export class Deploy {
 
   async #killMigration(): Promise<void> {
     const { client } = this;
-    const kills = { count: 0, at: client.now, cause: "" };
+    const kills = { count: 0, left: 0, at: client.now, cause: "" };
     this.#begin(NAMES.new);
     this.#atMigration((point) => {
-      if (kills.count >= START_KILLS_MAX) return false;
+      if (kills.count >= START_KILLS_MAX) {
+        kills.left++;
+        return false;
+      }
       const cause = `${point.caller.host} was killed ${momentOf(point)}`;
       Object.assign(kills, { count: kills.count + 1, at: point.at, cause });
       this.#story.fault(`${point.caller.host} was killed`);
@@ -325,9 +350,27 @@ export class Deploy {
       await within(client, 2 * QUIET, () => client.now >= kills.at + QUIET);
     this.#wire.onPoint = null;
     const problem = await this.#problemAfter(change);
+    const noVerdict = (why: string): never => {
+      this.#rows.push({ name: KILLED, outcome: "unknown", text: "no verdict" });
+      throw new NoVerdict(why);
+    };
+    if (kills.count === 0)
+      noVerdict(
+        problem
+          ? `even without a kill, ${problem.what}`
+          : "the start of the new version wrote nothing to interrupt",
+      );
+    if (problem?.kind === "unknown") noVerdict(problem.what);
+    if (kills.left > 0)
+      this.#gaps.push(`${counted(kills.left, "further write")} of the migration got no kill`);
     const { error } = this.#migrations.refused ?? {};
-    if (problem !== undefined)
+    const { warning } = this.#witness;
+    // An operator can finish a migration by hand, but cannot bring a confirmed write back.
+    if (problem?.kind === "lost") this.#fail(KILLED, problem, kills.cause, []);
+    else if (problem !== undefined)
       this.#warn(KILLED, `after ${kills.cause}, ${error ?? problem.what}`, problem.what);
+    else if (warning !== undefined)
+      this.#warn(KILLED, `after ${kills.cause}, ${warning}`, client.hide(warning));
     else
       this.#rows.push({
         name: KILLED,

@@ -1,22 +1,42 @@
 /** What users who came before a deploy get after it: their session, their item, and the pages of a recording. */
-import { shortened } from "../../../core/view/index.js";
 import { hasRoutes } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import { walkApi } from "../discovery/index.js";
 import type { Exchange, Server } from "../exchange.js";
 import { fillRequest } from "../names.js";
-import { hasJsonObject, hasStatusBetween, type Reply } from "../protocols.js";
+import { hasStatusBetween, type Reply } from "../protocols.js";
 import { type Call, lineOf, Recorder, runTests, sendCall } from "../recording/index.js";
 import { NoVerdict } from "../trials/index.js";
+import { differenceIn, fieldsOf, pathOf } from "./recorded-reads.js";
 
-/** A request that worked before the deploy. Returns null if it still does, and otherwise what it gets. */
-export type Visit = (server: Server) => Promise<string | null>;
+/**
+ * What a request gets that worked before the deploy. `broken` is 5xx, and `silent` is no reply. A `changed` reply lacks something.
+ * An `unseen` one, such as a request for a new login, says nothing about the data.
+ */
+export type Sight =
+  | { readonly kind: "served" }
+  | { readonly kind: "broken" | "silent" | "changed" | "unseen"; readonly what: string };
+
+export type Visit = (server: Server) => Promise<Sight>;
+
+/** The requests of `--tests` or of a walk through OpenAPI that were served. */
+export interface Recorded {
+  readonly reads: readonly Call[];
+  readonly writes: readonly Call[];
+  /** What the drills therefore do not cover, in sentences. */
+  readonly gaps: readonly string[];
+}
 
 const READS_MAX = 200;
-const VALUE_LENGTH_MAX = 40;
+const SERVED: Sight = { kind: "served" };
+const LOGIN_PAGE = /log[-_]?in|sign[-_]?in|auth/i;
 
 const isServed = (reply: Reply): boolean => hasStatusBetween(reply, 200, 399);
-const isBroken = (reply: Reply): boolean => hasStatusBetween(reply, 500, 599);
+
+function failureOf(reply: Reply): "broken" | "silent" | undefined {
+  if (reply.status === undefined) return "silent";
+  return hasStatusBetween(reply, 500, 599) ? "broken" : undefined;
+}
 
 /** The client logs in again after any error, but a browser keeps its cookie. A 401 or a login page is right. */
 export function visitWithSessionOf(client: Client, write: Exchange | undefined): Visit[] {
@@ -27,24 +47,48 @@ export function visitWithSessionOf(client: Client, write: Exchange | undefined):
   return [
     async (server) => {
       const reply = await client.send(server, line, headers);
-      return isBroken(reply)
-        ? `a user whose session began before the deploy gets ${client.quote(reply)}`
-        : null;
+      const kind = failureOf(reply);
+      return kind
+        ? { kind, what: `a user whose session began before the deploy gets ${client.quote(reply)}` }
+        : SERVED;
     },
   ];
 }
 
-/** Lets `--tests` or a walk through OpenAPI fill the tables. Gives its reads, and how the command has failed. */
-export async function fillByRecording(
-  client: Client,
-  server: Server,
-): Promise<[Call[], string | null]> {
+/** The ID of the item that a POST has made. */
+const idIn = (reply: Reply): string | undefined =>
+  /[^/]+$/.exec(String(reply.headers?.location ?? ""))?.[0] ??
+  fieldsOf(reply).get("id")?.replaceAll('"', "");
+
+/** A test suite tidies up after itself, but a migration must meet rows. Returns the reads, which then ask for the new items. */
+async function writeAgain(
+  served: ReadonlyMap<Call, Reply>,
+  reads: readonly Call[],
+): Promise<Call[]> {
+  const moves = new Map<string, string>();
+  const moved = (call: Call): Call => {
+    const [from, to] =
+      [...moves].findLast(([path]) => `${pathOf(call)}/`.startsWith(`${path}/`)) ?? [];
+    return from && to ? { ...call, url: to + call.url.slice(from.length) } : call;
+  };
+  for (const [call, reply] of served) {
+    if (!/^(?:POST|PUT)$/.test(call.method)) continue;
+    const again = moved(call);
+    const [before, after] = [reply, await sendCall(again)].map(idIn);
+    if (call.method === "POST" && before && after && /^[\w.~-]+$/.test(after))
+      moves.set(`${pathOf(call)}/${before}`, `${pathOf(again)}/${after}`);
+  }
+  return reads.map(moved);
+}
+
+/** Lets `--tests` or a walk through OpenAPI fill the tables. */
+export async function fillByRecording(client: Client, server: Server): Promise<Recorded> {
   const { tests, openapi = "" } = client.workload;
-  if (!hasRoutes(client)) return [[], null];
-  const calls: Call[] = [];
+  if (!hasRoutes(client)) return { reads: [], writes: [], gaps: [] };
+  const served = new Map<Call, Reply>();
   const recorder = new Recorder(client, async (call, send) => {
     const reply = await send();
-    if (reply !== null && isServed(reply)) calls.push(call);
+    if (reply !== null && isServed(reply)) served.set(call, reply);
   });
   await recorder.listen(client.servers);
   const ending = tests === undefined ? null : await runTests(recorder, tests);
@@ -52,62 +96,60 @@ export async function fillByRecording(
     tests === undefined ? await walkApi(recorder.sender, server, openapi, ["DELETE"]) : [];
   await recorder.close();
   if (typeof walked === "string") throw new NoVerdict(walked);
-  // A test suite tidies up after itself, but a migration must meet rows.
-  if (calls.some(({ method }) => method === "DELETE"))
-    for (const call of calls.filter(({ method }) => /^(?:POST|PUT)$/.test(method)))
-      await sendCall(call);
-  const reads = new Map(
-    calls.filter(({ method }) => method === "GET").map((call) => [call.url, call]),
-  );
+  const calls = [...served.keys()];
+  const gets = calls.filter(({ method }) => method === "GET");
+  const hasDeleted = calls.some(({ method }) => method === "DELETE");
+  const current = hasDeleted ? await writeAgain(served, gets) : gets;
+  const reads = [...new Map(current.map((call) => [call.url, call])).values()];
+  const gaps = [...recorder.gaps];
   const problem = ending ?? (calls.length === 0 ? "got no request served" : null);
-  return [[...reads.values()].slice(0, READS_MAX), problem && client.hide(problem)];
+  const source = tests === undefined ? "the walk through OpenAPI" : "the command of --tests";
+  if (problem !== null) gaps.push(`${source} ${problem}`);
+  if (reads.length > READS_MAX)
+    gaps.push(
+      `only the first ${READS_MAX} of ${reads.length} recorded reads were repeated after each deploy`,
+    );
+  return {
+    reads: reads.slice(0, READS_MAX),
+    writes: calls.filter(({ method }) => /^(?:POST|PUT|PATCH)$/.test(method)),
+    gaps: gaps.map(client.hide),
+  };
 }
 
-/** Keeps the reads that the present version serves. */
-export async function visitsOf(client: Client, reads: readonly Call[]): Promise<Visit[]> {
+/**
+ * Keeps the reads that the present version serves twice.
+ *
+ * @param meanwhile - lets time pass and other users write, so that the fields which change by themselves are known
+ */
+export async function visitsOf(
+  client: Client,
+  { reads, writes }: Pick<Recorded, "reads" | "writes">,
+  meanwhile: () => Promise<void>,
+): Promise<Visit[]> {
+  const firsts = new Map<Call, Reply>();
+  for (const read of reads) firsts.set(read, await sendCall(read));
+  if (reads.length > 0) await meanwhile();
   const visits: Visit[] = [];
-  for (const read of reads) {
-    if (!isServed(await sendCall(read))) continue;
+  for (const [read, first] of firsts) {
+    const second = isServed(first) ? await sendCall(read) : first;
+    if (!isServed(second)) continue;
     visits.push(async (server) => {
       const reply = await sendCall(
         client.servers.includes(read.server) ? read : { ...read, server },
       );
-      return isBroken(reply)
-        ? `"${client.hide(lineOf(read))}" gets ${client.quote(reply)}, but worked before`
-        : null;
+      const line = `"${client.hide(lineOf(read))}"`;
+      const kind = failureOf(reply) ?? refusalOf(reply, second);
+      if (kind) return { kind, what: `${line} gets ${client.quote(reply)}, but worked before` };
+      const difference = differenceIn(read, [first, second, reply], writes, client.workload.ignore);
+      return difference ? { kind: "changed", what: `in ${line}, ${difference}` } : SERVED;
     });
   }
   return visits;
 }
 
-/** The plain values of a reply in JSON, by their paths. Lists are left out, because new items move the old ones. */
-export function fieldsOf(reply: Reply): Map<string, string> {
-  if (!hasStatusBetween(reply, 200, 299) || !hasJsonObject(reply)) return new Map();
-  const below = (node: unknown, path: string): [string, string][] => {
-    if (Array.isArray(node)) return [];
-    if (typeof node !== "object" || node === null) return [[path, JSON.stringify(node)]];
-    return Object.entries(node).flatMap(([key, each]) =>
-      below(each, path ? `${path}.${key}` : key),
-    );
-  };
-  try {
-    return new Map(below(JSON.parse(reply.body), ""));
-  } catch {
-    return new Map();
-  }
-}
-
-/** Names the first field that had the same value in two reads before the deploy, and has another now. */
-export function changedField(
-  [first, second, now]: readonly ReadonlyMap<string, string>[],
-  ignored: readonly string[] = [],
-): string | undefined {
-  for (const [path, value] of first ?? []) {
-    const changed = now?.get(path) ?? value;
-    const isIgnored = ignored.some((name) => `.${path}.`.includes(`.${name}.`));
-    if (changed === value || second?.get(path) !== value || isIgnored) continue;
-    const [before, after] = [value, changed].map((each) => shortened(each, VALUE_LENGTH_MAX));
-    return `the field ${path} of an old item was ${before}, and is now ${after}`;
-  }
-  return undefined;
+function refusalOf(reply: Reply, before: Reply): "changed" | "unseen" | undefined {
+  const leadsToLogin = ({ headers }: Reply): boolean => LOGIN_PAGE.test(String(headers?.location));
+  if ([401, 403, 429].includes(reply.status ?? 0)) return "unseen";
+  if (leadsToLogin(reply) && !leadsToLogin(before)) return "unseen";
+  return isServed(reply) ? undefined : "changed";
 }

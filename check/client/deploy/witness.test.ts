@@ -156,9 +156,14 @@ describe("the audit after a deploy", () => {
     async (seconds, problem) => {
       const { audit, witness, run } = await upgraded();
       const end = run.at + seconds * SECOND;
-      witness.visits = [async () => null, async () => (run.at < end ? "broken" : null)];
+      witness.visits = [
+        async () => ({ kind: "served" }),
+        async () => (run.at < end ? { kind: "broken", what: "broken" } : { kind: "served" }),
+      ];
       expect(await audit()).toEqual(problem);
-      expect(witness.summary).toBe("3 writes kept, 2 recorded reads served");
+      expect(witness.summary).toBe(
+        `3 writes kept, ${problem ? "1 of " : ""}2 recorded reads served`,
+      );
     },
   );
 });

@@ -11,7 +11,8 @@ import type { Lives } from "../lives.js";
 import { isServed } from "../only-reads.js";
 import { hasStatusBetween, isFromApplication, shows } from "../protocols.js";
 import { lastingProblem } from "./platform.js";
-import { fieldsOf, type Visit, visitWithSessionOf } from "./visitors.js";
+import { fieldsOf } from "./recorded-reads.js";
+import { type Sight, type Visit, visitWithSessionOf } from "./visitors.js";
 
 /** What no longer works. */
 export interface Problem {
@@ -25,6 +26,7 @@ export interface Problem {
 const AUDIT_MAX: Micros = 45 * SECOND;
 /** A pool may hand out a stale connection once, and a proxy may take a moment to find the new server. */
 const VISIT_MAX: Micros = 10 * SECOND;
+const FAILURES = ["broken", "silent"] as const;
 const WRITES = 3;
 /** Each audit reads all writes again. So of the requests during a deploy, few are writes. */
 const WRITE_EVERY = 4;
@@ -33,6 +35,12 @@ const WRITES_MAX = 100;
 export class Witness {
   /** The reads of a recording. */
   visits: readonly Visit[] = [];
+  /** What the audits so far could not look at, in sentences. */
+  readonly gaps = new Set<string>();
+  /** How the latest audit has found the recorded reads changed, unless an earlier one has said so. */
+  warning: string | undefined;
+  #served = 0;
+  readonly #changed = new Set<Visit>();
   readonly #writes: Exchange[] = [];
   /** Those that were read back once. They are confirmed, whatever the replies of another version look like. */
   #proven: readonly Exchange[] = [];
@@ -49,8 +57,9 @@ export class Witness {
   /** What a pass has shown. */
   get summary(): string {
     const writes = this.#proven.length > 0 ? `${counted(this.#proven.length, "write")} kept` : [];
-    const reads =
-      this.visits.length > 0 ? `${counted(this.visits.length, "recorded read")} served` : [];
+    const { length } = this.visits;
+    const part = this.#served < length ? `${this.#served} of ` : "";
+    const reads = length > 0 ? `${part}${counted(length, "recorded read")} served` : [];
     return [writes, reads].flat().join(", ") || "the read is served";
   }
 
@@ -118,22 +127,51 @@ export class Witness {
     this.#listening ||= this.client.servers.length;
   }
 
-  async #firstOf(visits: readonly Visit[]): Promise<string | null> {
-    for (const visit of visits) {
-      const look = () => (this.server ? visit(this.server) : null);
-      const problem = await lastingProblem(this.client, VISIT_MAX, look, VISIT_MAX / 4);
-      if (problem !== null) return problem;
-    }
-    return null;
+  /** Repeats a visit while it meets one of these failures. */
+  async #see(visit: Visit, failures: readonly Sight["kind"][]): Promise<Sight> {
+    let sight: Sight = { kind: "silent", what: "no server listens" };
+    const look = async (): Promise<Sight | null> => {
+      if (this.server) sight = await visit(this.server);
+      return failures.includes(sight.kind) ? sight : null;
+    };
+    await lastingProblem(this.client, VISIT_MAX, look, VISIT_MAX / 4);
+    return sight;
   }
 
   /** Undefined if all works. */
   async audit(): Promise<Problem | undefined> {
+    const [session] = this.#sessions;
+    this.warning = undefined;
     // The client's next login may mend a session that the server keeps, so that is asked first.
-    const ofSession = await this.#firstOf(this.#sessions);
+    let ofSession = session && (await this.#see(session, ["broken"]));
     const own = await (hasWrites(this.client.workload) ? this.#auditWrites() : this.#auditRead());
-    const what = own === undefined ? (ofSession ?? (await this.#firstOf(this.visits))) : null;
-    return what === null ? own : { what };
+    if (own !== undefined) return own;
+    // The server may only have been slow to start.
+    if (session && ofSession?.kind === "silent") ofSession = await this.#see(session, FAILURES);
+    if (ofSession && ofSession.kind !== "served") return { what: ofSession.what };
+    return this.#auditVisits();
+  }
+
+  async #auditVisits(): Promise<Problem | undefined> {
+    const [changes, unseen]: [string[], string[]] = [[], []];
+    this.#served = 0;
+    for (const visit of this.visits) {
+      const sight = await this.#see(visit, FAILURES);
+      if (sight.kind === "served") this.#served++;
+      else if (sight.kind === "unseen") unseen.push(sight.what);
+      else if (sight.kind !== "changed") return { what: sight.what };
+      else if (!this.#changed.has(visit)) {
+        this.#changed.add(visit);
+        changes.push(sight.what);
+      }
+    }
+    if (unseen.length > 0)
+      this.gaps.add(
+        `the data of ${counted(unseen.length, "recorded read")} was not compared after a deploy: ${unseen[0]}`,
+      );
+    const others = changes.length > 1 ? ` (and ${counted(changes.length - 1, "more read")})` : "";
+    this.warning = changes[0] && changes[0] + others;
+    return undefined;
   }
 
   async #auditRead(): Promise<Problem | undefined> {
@@ -157,6 +195,8 @@ export class Witness {
     const result = await audit.runBriefly(client.now + AUDIT_MAX, this.#proven);
     const { outcome, detail } = result;
     if (outcome === "kept") {
+      if (result.unclear !== undefined)
+        this.gaps.add("a write was not read back, and its reply was unlike those that confirm one");
       this.#proven = audit.keptWrites;
       this.#writes.splice(0, Infinity, ...this.#proven);
       return undefined;
@@ -165,6 +205,7 @@ export class Witness {
       return { kind: "lost", what: detail, evidence: result.cause ?? result.evidence };
     if (outcome !== "unavailable") return { kind: "unknown", what: limitIn(result) ?? detail };
     const what = detail.replace(" after the faults", "");
-    return { what, ...(result.lastReply?.startsWith('"4') && { kind: "refused" }) };
+    const isRefused = audit.blamedReply && hasStatusBetween(audit.blamedReply, 400, 499);
+    return { what, ...(isRefused && { kind: "refused" }) };
   }
 }

@@ -4,7 +4,7 @@ import type { Scenario } from "../../../sim/scenario/index.js";
 import { scriptedRunner, violating } from "../testing/runner.js";
 import { scenarioWith } from "../testing/servers.js";
 import { findingOf, verdictWith } from "../testing/trials.js";
-import { hasDeploy, runDeploy } from "./deploy.js";
+import { hasDeploy, isBlocked, runDeploy } from "./deploy.js";
 
 const PLAIN = scenarioWith(["web"]);
 const scenarioOf = (workload: object = {}, fields: object = {}): Scenario => ({
@@ -142,4 +142,36 @@ test("the migration is still killed after an accepted rollback", async () => {
     verdict: { failed: false },
     result: { failures: [] },
   });
+});
+
+test("kills without a verdict are a gap, and a write that they lose fails", async () => {
+  const open = await drilled([
+    verdictWith(MIGRATES),
+    verdictWith({ deploy: [row("killed", "unknown")] }, "a limit"),
+  ]);
+  expect([open.limit, open.result?.trials, open.result?.gaps]).toEqual([
+    undefined,
+    1,
+    ["the drill that kills the migration has no verdict: a limit"],
+  ]);
+  const unfit = await drilled([verdictWith(MIGRATES), violating("unfit")]);
+  expect([unfit.verdict.failed, unfit.result?.gaps.length]).toEqual([false, 1]);
+  const failures = [findingOf("deploy:killed")];
+  const lost = await drilled([
+    verdictWith(MIGRATES),
+    verdictWith({ deploy: [row("killed", "failed")], failures }),
+  ]);
+  expect(lost).toMatchObject({
+    verdict: { failed: true },
+    result: { failures },
+    subject: { scenario: { workload: { trial: "deploy:killed" } } },
+  });
+});
+
+test("an accepted loss in the killed migration blocks no later phase", async () => {
+  const name = "the migration is killed";
+  const failures = [findingOf("deploy:killed", { row: name })];
+  const lost = verdictWith({ deploy: [row(name, "failed")], failures });
+  const trials = await drilled([verdictWith(MIGRATES), lost], { accepts: true });
+  expect([trials.verdict.failed, isBlocked(trials)]).toEqual([false, false]);
 });

@@ -5,6 +5,7 @@ import {
   type Runner,
   type Subject,
   type TrialFinding,
+  type TrialsResult,
 } from "../../../sim/runs/index.js";
 import {
   DEPLOY,
@@ -30,10 +31,11 @@ export function hasDeploy(scenario: Scenario, mayDrill: boolean): boolean {
   );
 }
 
-/** The drill that has failed, if the check accepts that. */
+/** The deploy that has failed, if the check accepts that. No later phase depends on the killed migration. */
 export function acceptedDrillOf(trials: Trials | null | undefined): string | undefined {
   if (trials?.verdict.failed !== false) return undefined;
-  return trials.result?.deploy?.find(({ outcome }) => outcome === "failed")?.name;
+  const failed = trials.result?.deploy?.filter(({ outcome }) => outcome === "failed");
+  return failed?.find(({ name }) => name !== DEPLOY_DRILLS.killed)?.name;
 }
 
 /** Whether each later run would only fail as an accepted drill has. After a failed rollback, the new version can still be tested. */
@@ -75,19 +77,40 @@ export async function runDeploy(
       return { ...withoutAccepted(control, () => true), result: undefined, limit };
     }
   }
-  const open = withoutAccepted(all, takesAccepted);
-  const hasFailed = all.verdict.failed && acceptedDrillOf(open) !== DEPLOY_DRILLS.old;
-  if (hasFailed || !result.writesAtStart) return open;
+  const drilled = withoutAccepted(all, takesAccepted);
+  if (drilled.verdict.failed || drilled.result === undefined) return drilled;
+  const hasArrived = failure === undefined || acceptedDrillOf(drilled) === DEPLOY_DRILLS.old;
+  if (!hasArrived || !result.writesAtStart) return drilled;
   limits.onTrials?.("killing the migration");
-  const { deploy: rows = [], warnings = [] } = (await run(DEPLOY.kills)).result ?? {};
-  const deploy = result.deploy?.toSpliced(result.trials, 0, ...rows) ?? [];
+  return withKills(
+    drilled,
+    drilled.result,
+    withoutAccepted(await run(DEPLOY.kills), takesAccepted),
+  );
+}
+
+/** Adds the row of the run that has killed the migration. */
+function withKills(drilled: Trials, result: TrialsResult, kills: Trials): Trials {
+  const { deploy = [], failures = [], warnings = [], gaps = [] } = kills.result ?? {};
+  // What the upgrade does even without a kill has been told.
+  const isKnown = ({ cause }: TrialFinding): boolean =>
+    result.warnings.some(({ what }) => what.includes(cause));
+  const rows = warnings.some(isKnown)
+    ? deploy.map(({ name, outcome }) => ({ name, outcome, text: "the kills add no harm" }))
+    : deploy;
+  const { first, doubts } = kills.verdict;
+  const hasVerdict = kills.limit === undefined && rows.length > 0;
+  const why = kills.limit ?? doubts?.untested[0] ?? first?.detail ?? "its run did not end";
+  const ownGaps = hasVerdict ? [] : [`the drill that kills the migration has no verdict: ${why}`];
   return {
-    ...open,
+    ...(failures.length > 0 ? kills : drilled),
     result: {
-      ...(open.result ?? result),
-      deploy,
-      trials: result.trials + rows.length,
-      warnings: [...result.warnings, ...warnings],
+      ...result,
+      deploy: result.deploy?.toSpliced(result.trials, 0, ...rows) ?? [],
+      trials: result.trials + Number(hasVerdict),
+      failures,
+      warnings: [...result.warnings, ...warnings.filter((each) => !isKnown(each))],
+      gaps: [...new Set([...result.gaps, ...gaps, ...ownGaps])],
     },
   };
 }

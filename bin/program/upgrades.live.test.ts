@@ -72,6 +72,50 @@ describe.skipIf(whyNot("databases"))("the upgrade of a Procfile", () => {
     checkouts(ADD, (isNext) => ({ Procfile: `${WEB}${isNext ? "mail" : "clock"}: sleep 99999\n` }));
     const { code, out } = await orrery(CHECK);
     expect([code, out]).toEqual([0, expect.stringMatching(/^ok +old comes back/m)]);
+    expect(out).toMatch(/^The next version alone.*\nok +db is killed/m);
+    expect(out).toMatch(/not run: the seeds, because the check has only an upgrade/);
+  });
+});
+
+describe("the next version alone", () => {
+  /** It keeps its items in a file. */
+  const store = (sync: string, start = "") => `import fs from "node:fs";
+    import http from "node:http";
+    ${start}
+    const fd = fs.openSync("items", "a");
+    fs.fsyncSync(fs.openSync(".", "r"));
+    http.createServer((request, response) => {
+      const [, key, value] = request.url.split("/");
+      if (value) { fs.writeSync(fd, "\\n" + key + " " + value); ${sync} }
+      const line = fs.readFileSync("items", "utf8").split("\\n").findLast((each) => each.startsWith(key + " "));
+      response.writeHead(line ? 200 : 404).end(line);
+    }).listen(process.env.PORT);`;
+  const SYNC = "fs.fsyncSync(fd);";
+  function check(next: string, more = "") {
+    checkouts("", (isNext) => ({
+      Procfile: "web: node store.mjs\n",
+      "store.mjs": isNext ? next : store(SYNC),
+    }));
+    const requests = "--write 'PUT /{key}/{value}' --read 'GET /{key}' --workers 1";
+    return orrery(
+      `check --procfile old/Procfile --upgrade-to next --ports 5000 --seeds 2 ${requests} ${more}`,
+    );
+  }
+
+  test("fails a drill if only it does not sync, and the command repeats that", async () => {
+    const { code, out } = await check(store(""));
+    expect([code, out]).toEqual([1, expect.stringMatching(/^FAIL +web loses power/m)]);
+    const [, words] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
+    const again = await orrery(`${words} --out drill.orlog`);
+    expect([again.code, again.out]).toEqual([1, expect.stringContaining("was lost")]);
+  });
+
+  test("gets a warning in place of drills if it needs the old version's data", async () => {
+    const { code, out } = await check(store(SYNC, 'fs.statSync("items");'), "--strict");
+    expect([code, out]).toEqual([
+      1,
+      expect.stringMatching(/the next version got no drills of its own/),
+    ]);
   });
 });
 

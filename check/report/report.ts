@@ -311,7 +311,7 @@ function verdictLines(report: CheckReport): string[] {
   );
   const wrong = routes.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
   if (wrong.length > 0) return [`Failed ${wrong.length} of ${counted(routes.length, "route")}.`];
-  if (row.deploy !== undefined && own !== undefined)
+  if (own !== undefined && row.deploy?.result?.deploy?.some(({ name }) => name === own.name))
     return [`The upgrade failed in the drill "${own.name}".`];
   const verdict =
     own === undefined
@@ -370,6 +370,11 @@ function tableLines(row: SubjectReport): string[] {
   const { drilled = [], failure, untested, deploy } = row;
   const table = drillLines([...drilled, ...trialRows(row)]);
   const routes = drillLines(folded(routeRows(row.routes?.result, row.findings)));
+  const ofUpgrade = deploy?.result?.deploy?.length ?? 0;
+  if (ofUpgrade > 0 && table.length + routes.length > ofUpgrade) {
+    table.splice(ofUpgrade, 0, "", "The next version alone, on empty databases:");
+    if (table.length === ofUpgrade + 2) return [...table, ...routes];
+  }
   if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];
   return table.length === 1 && ((failure !== null && !deploy) || untested.length > 0) ? [] : table;
 }
@@ -507,7 +512,7 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
   if (hasTrials(tally.subject.scenario)) {
     const { trials: count = 0, start, failures = [] } = trials?.result ?? {};
     const done = trials?.result
-      ? `${counted(count + (start?.kills ?? 0), row.deploy ? "drill" : "trial")} in ${seconds(tookMs * 1000)}, `
+      ? `${counted(count + (start?.kills ?? 0), row.deploy === row.trials ? "drill" : "trial")} in ${seconds(tookMs * 1000)}, `
       : "";
     const details = [
       ...engineLines(tally.subject.scenario),

@@ -14,9 +14,10 @@ const DROPPED = {
 } as const;
 
 /** What only seeds test, in a check that has only steps. */
-export function droppedZeros({ tally, trials }: CheckRow): Zero[] {
+export function droppedZeros({ tally, trials, deploy }: CheckRow): Zero[] {
   const { dropped = [] } = tally.subject.scenario.workload ?? {};
-  return [...dropped, ...(trials?.dropsSweep ? (["sweep"] as const) : [])].map((name) => ({
+  const untested = dropped.filter((name) => name !== "upgrades" || deploy === undefined);
+  return [...untested, ...(trials?.dropsSweep ? (["sweep"] as const) : [])].map((name) => ({
     name,
     text: `${DROPPED[name]}, because steps alone get only trials; add a write and a read (--write, --read), so that seeds run too`,
     fails: true,

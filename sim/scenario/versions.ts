@@ -4,7 +4,9 @@ import { dropInOf } from "./actions/index.js";
 import { follows } from "./program-rules.js";
 import { SERVER_UNIT } from "./roles.js";
 import type { Scenario, Workload } from "./scenario.js";
+import type { HostSpec } from "./spec/host.js";
 import { trialOf } from "./trial-choice.js";
+import { mergeCloudConfig } from "./yaml/merge-cloud-config.js";
 
 export const hasNextVersion = ({ procfile, pods }: Scenario): boolean =>
   (procfile?.next ?? pods?.next) !== undefined;
@@ -49,6 +51,35 @@ export const withoutRollbacks = (scenario: Scenario): Scenario => ({
     isOfProcfile(entry.action) ? { ...entry, action: { ...entry.action, rollback: false } } : entry,
   ),
 });
+
+/** Gives the server of a host another unit. Without one, it does not start. */
+function withServer(host: HostSpec, content: string | undefined): HostSpec {
+  const unit = content === undefined ? { command: "stop" } : { command: "start", content };
+  const addition = JSON.stringify({ coreos: { units: [{ name: SERVER_UNIT, ...unit }] } });
+  return { ...host, cloudConfig: mergeCloudConfig(host.cloudConfig, `#cloud-config\n${addition}`) };
+}
+
+/**
+ * The next version of a Procfile or a Compose file is the code under test. In this scenario it is the only one, and begins with empty
+ * databases. Any other scenario stays as it is.
+ */
+export function withNextOnly(scenario: Scenario): Scenario {
+  const { procfile, hosts, timeline, rehearsal } = scenario;
+  if (procfile?.next === undefined || rehearsal !== undefined) return scenario;
+  if (!hasOwnCheckouts(scenario) || trialOf(scenario)?.kind === "upgrade") return scenario;
+  const { next, starts: _starts, directories: _directories, ...shared } = procfile;
+  const { units, rollback: _rollback, ...version } = next;
+  return {
+    ...scenario,
+    procfile: { ...shared, ...version },
+    hosts: hosts.map((host) => {
+      const unit = units[host.name];
+      if (unit === undefined) return host;
+      return withServer(host, version.hosts.includes(host.name) ? unit : undefined);
+    }),
+    timeline: timeline.filter(({ action }) => !isOfProcfile(action)),
+  };
+}
 
 /** A client of recorded requests, or of one read, has only a placeholder for its write. */
 export const hasWrites = ({ write, client }: Workload): boolean =>

@@ -81,6 +81,13 @@ export async function reportOn(
     .map(
       (finding): ListedFinding => ({ ...finding, reproduce: commandOf(finding, subject, flags) }),
     );
+  const drilled =
+    row.drills === undefined
+      ? []
+      : [
+          ...drillReports(row.drills, subject.scenario, findings),
+          ...unusedReports(row.deploy ? [] : surveyIn(row.firstRun?.audit).unused),
+        ];
   return {
     ...told,
     findings,
@@ -88,13 +95,7 @@ export async function reportOn(
       ...told.warnings,
       ...entryWarnings(row, flags.accept ?? [], flags.trial !== undefined),
     ],
-    ...(row.deploy && { drilled: deployRows(row, findings) }),
-    ...(row.drills && {
-      drilled: [
-        ...drillReports(row.drills, subject.scenario, findings),
-        ...unusedReports(surveyIn(row.firstRun?.audit).unused),
-      ],
-    }),
+    ...((row.deploy ?? row.drills) && { drilled: [...deployRows(row, findings), ...drilled] }),
   };
 }
 

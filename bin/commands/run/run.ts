@@ -36,6 +36,7 @@ import {
   OLDEST_RULES,
   type Scenario,
   WORTH_SLEEPING,
+  withNextOnly,
 } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
 import { EngineError, latestEndOf, strideOf } from "../../../sim/simulation/index.js";
@@ -115,7 +116,9 @@ async function runAndReport(
   if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
   warnOfAllowedAddons(flags);
   keepHeapSmall();
-  const { scenario: whole, properties: loaded } = await openWithProperties(path, flags);
+  const { scenario: opened, properties: loaded } = await openWithProperties(path, flags);
+  // As in a check, drills and trials test the next version.
+  const whole = flags.auditAt !== undefined || hasTrials(opened) ? withNextOnly(opened) : opened;
   const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
   const plan = choosePlan(whole, flags.seed, flags);
   const { seed, invariants, auditAt } = flags;

@@ -27,6 +27,7 @@ import {
   type Scenario,
   SLOW_START,
   whyNoStagedFaults,
+  withNextOnly,
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import {
@@ -70,8 +71,11 @@ const SLOW_STARTS: Micros = 10 * SECOND;
 const strikesUnit = (kind: Strike["kind"]): boolean => "unit" in faultRow({ kind }).parameters;
 
 /** Null if a search has drills. */
-export function whyNoDrills(scenario: Scenario, survey: Survey = {}): string | null {
-  if (scenario.pods?.next !== undefined) return "the check has an upgrade";
+export function whyNoDrills(given: Scenario, survey: Survey = {}): string | null {
+  // Its upgrade has replaced the containers as `docker compose up` does, which a drill would contradict.
+  const isOfCompose = given.procfile?.next?.services !== undefined;
+  if (given.pods?.next !== undefined || isOfCompose) return "the check has an upgrade";
+  const scenario = withNextOnly(given);
   if (scenario.pods !== undefined)
     return follows(scenario, "pod-drills") ? null : "the rules are older than 4";
   const reason = whyNoStagedFaults(scenario);

@@ -8,6 +8,7 @@ import {
   faultPlan,
   NO_FAULTS,
   type Scenario,
+  withNextOnly,
 } from "../../../sim/scenario/index.js";
 
 /** The most harmful first. */
@@ -29,9 +30,12 @@ export const mayAuditEarly = ({ workload, faults, timeline, rehearsal }: Scenari
   rehearsal === undefined;
 
 /** The client stops writing at this time. The servers keep all their time to recover, so a failure proves as much as in a whole run. */
-export function withAuditAt(scenario: Scenario, auditAt: Micros | undefined): Scenario {
+export function withAuditAt(given: Scenario, auditAt: Micros | undefined): Scenario {
+  if (auditAt === undefined) return given;
+  // Such a run has no time for an upgrade. It is a drill, and those test the next version.
+  const scenario = withNextOnly(given);
   const { workload, faults, duration, pods, rehearsal } = scenario;
-  if (auditAt === undefined || workload === undefined) return scenario;
+  if (workload === undefined) return scenario;
   if (pods !== undefined && rehearsal !== undefined) {
     // A drill of pods has no rollout, and no limits, because a correct Deployment also fails requests while a node is lost.
     const { outageMax: _outage, failuresMax: _failures, ...rest } = rehearsal;

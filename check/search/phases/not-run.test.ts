@@ -93,7 +93,7 @@ not run: drills, the sweep and the moving outage, because the check has a rollou
 
 A cell of this table has the reason if the phase does not run. It assumes \`--write\` and \`--read\`, servers that change files and replicate, and \`--step\` where the input takes that option.
 A check of one seed runs only that seed and its steps, unless it checks a folder. With your own faults, a check has only seeds and trials.
-An [upgrade](upgrades.md) has drills of its own. That of a Compose file or of manifests has nothing else.
+An [upgrade](upgrades.md) has drills of its own. The other drills, the routes and the steps then test [the next version](upgrades.md#the-next-version-alone). An upgrade of a Compose file has no other drills and no seeds, and one of manifests has nothing else.
 
 <!-- Written by: npm run test:one -- not-run --update -->
 

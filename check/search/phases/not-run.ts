@@ -1,7 +1,7 @@
 /** A pass covers only the phases that have run, so it names the others. */
 import { whyNoMovingOutage } from "../../../sim/faults/index.js";
 import { type Survey, surveyIn } from "../../../sim/runs/index.js";
-import { distinctRolesOf, type Scenario } from "../../../sim/scenario/index.js";
+import { distinctRolesOf, hasOnlyDeploy, type Scenario } from "../../../sim/scenario/index.js";
 import { acceptedDrillOf, isBlocked } from "./deploy.js";
 import { whyNoDrills } from "./drills.js";
 import { changesFiles } from "./file-systems.js";
@@ -33,10 +33,10 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
   if (scenario.workload === undefined && servers.length === 0) return [];
   const known = `the accepted drill "${acceptedDrillOf(row.deploy)}" has failed`;
   if (isBlocked(row.deploy)) return [{ phase: "the later drills and phases", reason: known }];
-  if (row.deploy !== undefined && row.deploy === row.trials)
+  if (row.deploy !== undefined && (row.deploy === row.trials || hasOnlyDeploy(scenario)))
     return [
       {
-        phase: scenario.pods ? "the drains" : "the faults",
+        phase: scenario.pods ? "the drains" : row.drills ? "the seeds" : "the faults",
         reason: "the check has only an upgrade",
       },
     ];
@@ -46,7 +46,8 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
     for (const phase of ["drills", "trials", "the moving outage"] as const)
       reasons[phase] = "the check has several scenarios";
   if (row.routes !== undefined) reasons.trials = null;
-  if (row.drills === undefined) reasons.drills ??= oneSeed;
+  if (row.drills === undefined)
+    reasons.drills ??= row.deploy ? "the next version does not work on empty databases" : oneSeed;
   if (!changesFiles(tested)) reasons["the sweep"] ??= "no server of yours changes a file";
   if (!isSearch) reasons["the sweep"] ??= oneSeed;
   if (tested.moves === undefined) reasons["the moving outage"] ??= "none of these seeds has one";

@@ -5,6 +5,7 @@ import {
   type FaultPlan,
   type Scenario,
   withMaxWrites,
+  withNextOnly,
   withRules,
   withSpins,
   withTrial,
@@ -28,8 +29,9 @@ export function repetitionOf(checked: Scenario, failure: ShrunkFailure): Repetit
 /** The scenario of a run with these choices. It keeps its own where they have none. */
 export function withChoices(given: Scenario, choices: Choices): Scenario {
   const { fileSystem, auditAt, spinAt = [], trial } = choices;
+  const ruled = withMaxWrites(withRules(given, choices), choices.maxWrites);
   const scenario = {
-    ...withTrial(withMaxWrites(withRules(given, choices), choices.maxWrites), trial),
+    ...(trial === undefined ? ruled : withNextOnly(withTrial(ruled, trial))),
     ...(fileSystem && { fileSystem }),
   };
   return withAuditAt(withSpins(scenario, spinAt) ?? scenario, auditAt);

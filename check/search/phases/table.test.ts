@@ -129,7 +129,7 @@ const LOST = verdictWith({
 const KEPT = verdictWith({ deploy: [{ name: NAME, outcome: "passed", text: "kept" }] });
 const ofUpgrade = (deploy: RunVerdict, hosts = ["web"], accepted: string[] = []): Script => ({
   verdicts: { deploy },
-  fields: { programRules: 4, procfile: { hosts: ["web"], next: { hosts } } },
+  fields: { programRules: 4, procfile: { hosts: ["web"], next: { hosts, units: {} } } },
   limits: { alwaysDrills: true, accepted },
 });
 
@@ -154,6 +154,42 @@ test.each<[string, Script, string[], boolean]>([
   expect(check).toMatchObject({ findings, hasEnded });
   expect(check.trials[0]).toBe("deploy");
   expect(check.row?.deploy).toBeDefined();
+});
+
+test.each<[string, object, object]>([
+  ["a Procfile", {}, {}],
+  ["a Procfile that gets an entry", {}, { hosts: ["web", "mail"] }],
+  ["a Procfile without a write", { trial: "routes" }, {}],
+  ["a Compose file", {}, { services: [] }],
+])(
+  "the routes of %s are tried on its next version, after the upgrade",
+  async (_, workload, own) => {
+    const next = { hosts: ["web"], folders: ["next"], units: { web: "the next unit" }, ...own };
+    const procfile = { hosts: ["web"], folders: ["old"], ...("services" in own && own), next };
+    const { row, trials, findings } = await checked({
+      verdicts: { deploy: KEPT, routes: verdictWith({ routes, failures: [RACE] }) },
+      workload: { tests: "./smoke", ...workload },
+      fields: { programRules: 4, procfile },
+      limits: { alwaysDrills: true },
+    });
+    expect([trials.slice(0, 2), findings]).toEqual([
+      ["deploy", "routes"],
+      ["failure POST /a: race"],
+    ]);
+    const scenario = row?.routes?.subject.scenario;
+    expect([scenario?.procfile?.folders, scenario?.procfile?.next]).toEqual([["next"], undefined]);
+    expect(scenario?.hosts.find(({ name }) => name === "web")?.cloudConfig).toContain(
+      "the next unit",
+    );
+  },
+);
+
+test("trials that cannot get the next version of a program say so", async () => {
+  const timeline = [{ at: 1, action: { kind: "upgrade-program" } }];
+  const { row } = await checked({ ...ofRoutes(verdictWith({ routes })), fields: { timeline } });
+  expect(row?.routes?.result?.gaps).toEqual([
+    expect.stringMatching(/have run on the first version/),
+  ]);
 });
 
 test.each([

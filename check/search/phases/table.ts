@@ -18,6 +18,7 @@ import {
   NO_FAULTS,
   trialOf,
   withMaxWrites,
+  withNextOnly,
 } from "../../../sim/scenario/index.js";
 import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
@@ -56,6 +57,7 @@ export const PHASES: readonly Phase[] = [
   repeatBesideAccepted,
   tryRoutes,
   trySteps,
+  endWithUpgrade,
   endIfLate,
   runFirstSeeds,
   sweepEarly,
@@ -136,11 +138,29 @@ const unlessAborted = <T>(work: Promise<T>, { signal }: CheckLimits): Promise<T 
 
 const mayDrill = ({ isSearch, limits }: Check): boolean => isSearch || limits.alwaysDrills === true;
 
+/** After an upgrade, the drills test the next version. That may use other databases, and so needs a first run of its own. */
+async function firstRunOfDrills(check: Check, runner: Runner): Promise<Check["firstRun"]> {
+  const { firstRun, deploy, limits } = check;
+  if (firstRun === null || deploy?.result === undefined) return firstRun;
+  if (whyNoDrills(firstRun.subject.scenario) !== null) return null;
+  const subject = { ...firstRun.subject, scenario: withNextOnly(firstRun.subject.scenario) };
+  const origin = { ...subject, seed: limits.from ?? 1 };
+  const verdict = await unlessAborted(explore(runner, origin, { signal: limits.signal }), limits);
+  if (verdict === undefined) return null;
+  if (!verdict.failed) return { ...firstRun, subject, verdict };
+  const [reason] = verdict.first?.detail.split("\n") ?? [];
+  const gap = `the next version got no drills of its own, because it does not work on empty databases. ${reason}`;
+  check.deploy = { ...deploy, result: { ...deploy.result, gaps: [...deploy.result.gaps, gap] } };
+  return null;
+}
+
 /** Runs the drills, and adds their findings. Returns their verdicts. */
 async function runAllDrills(check: Check): Promise<RunVerdict[]> {
-  const { again, limits, firstRun } = check;
+  const { again, limits } = check;
+  if (!mayDrill(check) || !again) return [];
+  const firstRun = await firstRunOfDrills(check, again);
   const audit = firstRun?.verdict.failed === false ? firstRun.verdict.audit : undefined;
-  if (!mayDrill(check) || !again || !firstRun || !audit) return [];
+  if (!firstRun || !audit) return [];
   const { subject } = firstRun;
   const drills = drillsOf(subject.scenario, surveyIn(audit));
   if (drills.length === 0) return [];
@@ -209,8 +229,25 @@ function decideBy(check: Check, subject: Subject, verdict: RunVerdict): void {
 async function drillUpgrade(check: Check): ReturnType<Phase> {
   const [given] = check.limits.hasOneSubject ? check.subjects : [];
   if (given === undefined || !hasDeploy(given.scenario, mayDrill(check))) return undefined;
-  const way = { isAll: hasOnlyDeploy(given.scenario) || hasTrials(given.scenario), isChosen: true };
-  return tryRequests(check, given, { ...way, run: runDeploy, keptAs: "deploy" });
+  const { scenario } = given;
+  const isAll = scenario.pods !== undefined || trialOf(scenario)?.kind === "upgrade";
+  return tryRequests(check, given, { isAll, isChosen: true, run: runDeploy, keptAs: "deploy" });
+}
+
+/** No seed can upgrade a Compose file, or a Procfile whose entries change. */
+async function endWithUpgrade(check: Check): Promise<"ended" | undefined> {
+  const [given] = check.limits.hasOneSubject ? check.subjects : [];
+  const { deploy, firstRun } = check;
+  if (given === undefined || !hasOnlyDeploy(given.scenario) || firstRun?.verdict.failed)
+    return undefined;
+  if (deploy === null) {
+    if (!check.limits.signal?.aborted) return undefined;
+    check.found = { ...check.found, tallies: [new Tally(given)] };
+    return "ended";
+  }
+  check.trials ??= deploy;
+  decideBy(check, deploy.subject, deploy.verdict);
+  return "ended";
 }
 
 async function tryRoutes(check: Check): ReturnType<Phase> {
@@ -218,7 +255,10 @@ async function tryRoutes(check: Check): ReturnType<Phase> {
   const [given] = limits.hasOneSubject ? check.subjects : [];
   const trial = given && trialOf(given.scenario);
   const hasOnlyRoutes = trial?.kind === "routes";
-  const isDue = trial === undefined ? limits.sweeps : hasAllSteps(trial) || hasOnlyRoutes;
+  const isDue =
+    trial === undefined
+      ? limits.sweeps || check.deploy !== null
+      : hasAllSteps(trial) || hasOnlyRoutes;
   if (given === undefined || !hasRoutes(given.scenario) || !isDue) return undefined;
   const way = { isAll: hasOnlyRoutes, isChosen: areRoutesChosen(given) };
   return tryRequests(check, given, { ...way, run: runRoutes, keptAs: "routes" });
@@ -228,6 +268,8 @@ async function trySteps(check: Check): ReturnType<Phase> {
   const [given] = check.limits.hasOneSubject ? check.subjects : [];
   if (given === undefined || whyNoTrials(given.scenario, check.limits) !== null) return undefined;
   const { scenario } = given;
+  if (hasOnlyDeploy(scenario) && !hasTrials(scenario) && !scenario.workload?.steps)
+    return undefined;
   const way = { isAll: hasTrials(scenario), isChosen: scenario.workload?.steps !== undefined };
   return tryRequests(check, given, { ...way, run: runTrials, keptAs: "trials" });
 }
@@ -263,7 +305,9 @@ async function tryRequests(
     check.found = { ...check.found, tallies: [new Tally(given)] };
     return "ended";
   }
-  if (isAll && limits.exploration?.beginsAgain(trials.verdict, given.scenario)) return "ended";
+  // A check that has only trials has had no first run.
+  const isFirst = isAll || hasTrials(given.scenario);
+  if (isFirst && limits.exploration?.beginsAgain(trials.verdict, given.scenario)) return "ended";
   const verdict = withDoubts(trials);
   const isOpen = verdict.doubts !== undefined || trials.limit !== undefined;
   check[keptAs] = trials;
@@ -303,6 +347,8 @@ async function endIfLate(check: Check): Promise<"ended" | undefined> {
   const kept = drills.flatMap(({ verdict }) => (hasKeptWrites(verdict) ? verdict : []));
   // Only a seed could show that writes are kept if no drill has.
   if (!alwaysDrills || !isLate || firstRun === null || kept.length === 0) return undefined;
+  // Only a seed upgrades among faults.
+  if (check.deploy !== null) return undefined;
   const tally = new Tally(firstRun.subject);
   for (const verdict of kept) tally.add(verdict);
   check.found = { ...check.found, tallies: [tally] };

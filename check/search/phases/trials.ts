@@ -22,6 +22,7 @@ import {
   type Scenario,
   trialOf,
   type Workload,
+  withNextOnly,
   withTrial,
 } from "../../../sim/scenario/index.js";
 import { unlessLimited } from "./first-run.js";
@@ -65,21 +66,31 @@ function timeMsOf(scenario: Scenario, { timeMs, hasUsualTime }: CheckLimits): nu
   return timeMs ?? Infinity;
 }
 
+const OF_FIRST_VERSION =
+  "the trials have run on the first version, and not on that of --upgrade-to";
+
+/** A single program, or a Procfile under older rules, gets its next version only in a seed. */
+const keepsFirstVersion = (scenario: Scenario): boolean =>
+  withNextOnly(scenario).timeline.some(({ action }) => action.kind === "upgrade-program");
+
 /** Makes single runs of a subject's trials. */
 export const runOf =
   (runner: Runner, given: Subject, { from: seed = 1, signal, wholeSweep }: CheckLimits): Run =>
   async (trial, extras) => {
-    const subject = { ...given, scenario: withTrial(given.scenario, trial) };
+    const subject = { ...given, scenario: withNextOnly(withTrial(given.scenario, trial)) };
     const { workload } = subject.scenario;
     const scenario = { ...subject.scenario, workload: workload && { ...workload, ...extras } };
     const verdict = await runner.run(
       { ...subject, scenario, seed, plan: NO_FAULTS, ends: "failure" },
       signal,
     );
+    const result = trialsIn(verdict.audit);
+    const isOfFirst = parseTrial(trial).kind !== "upgrade" && keepsFirstVersion(given.scenario);
     return {
       subject,
       verdict: unlessLimited(verdict, scenario),
-      result: trialsIn(verdict.audit),
+      result:
+        result && isOfFirst ? { ...result, gaps: [...result.gaps, OF_FIRST_VERSION] } : result,
       limit: limitIn(verdict.audit),
       dropsSweep: wholeSweep && isWholeTrial(trialOf(given.scenario)),
     };

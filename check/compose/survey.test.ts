@@ -59,6 +59,32 @@ test.each<[string, object, string[]]>([
   ["but not if it is needed", { web: { ...web, links: ["a"] }, a: { ...other, ...socket } }, []],
   ["a part of the application stays", { web, worker: { build: ".", privileged: true } }, []],
   ["an image that is the application stays", { db, other: { ...other, ...socket } }, []],
+  [
+    "a dashboard with a port of its own goes",
+    {
+      app: { ...other, ports: ["80:80"] },
+      dash: { image: "example/dash", ports: ["81:81"], ...socket },
+    },
+    ["dash"],
+  ],
+  [
+    "but not the only one that uses the database",
+    {
+      db,
+      side: { image: "example/side", ports: ["81:81"] },
+      app: { ...other, ports: ["80:80"], links: ["db"], ...socket },
+    },
+    [],
+  ],
+  [
+    "nor a worker with the application's image",
+    {
+      db,
+      app: { ...other, ports: ["80:80"], links: ["db"] },
+      worker: { ...other, links: ["db"], ...socket },
+    },
+    [],
+  ],
   ["an inactive profile is not named", { web, admin: { ...admin, profiles: ["a"] } }, []],
 ])("%s", (_, services, unrelated) => {
   expect(surveyOf(services)).toEqual({ hasApplication: true, unrelated, overrides: [] });

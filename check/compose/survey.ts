@@ -17,6 +17,7 @@ export interface ComposeSurvey {
 interface Outline {
   readonly name: string;
   readonly role: Role;
+  readonly image: string;
   readonly isBuilt: boolean;
   readonly isPublished: boolean;
   /** Whether it needs what Orrery cannot simulate, such as Docker's socket. */
@@ -56,6 +57,7 @@ function outlineOf(file: ComposeFile, name: string, written: unknown): Outline {
   return {
     name,
     role: roleOf(name, keys.image && String(keys.image), isBuilt),
+    image: String(keys.image ?? name),
     isBuilt,
     isPublished: listOf(keys.ports).length > 0,
     isUnsupported: file.unsupported.has(name),
@@ -84,8 +86,15 @@ function unableAmong(services: readonly Outline[]): Set<Outline> {
   const hasBuilt = own.some(({ isBuilt }) => isBuilt);
   const usesStore = (service: Outline): boolean =>
     services.some((other) => other.role === "store" && needs(service, other));
+  const weightOf = (service: Outline): number =>
+    2 * Number(usesStore(service)) + Number(service.isPublished);
+  const able = own.filter(({ isUnsupported }) => !isUnsupported);
+  // A dashboard may have a port of its own, so it is the application only if no other service looks as much like that.
+  const isRivalled = (service: Outline): boolean =>
+    able.every(({ image }) => image !== service.image) &&
+    able.some((other) => other.isPublished && weightOf(other) >= weightOf(service));
   const application = own.filter((service) =>
-    hasBuilt ? service.isBuilt : service.isPublished || usesStore(service),
+    hasBuilt ? service.isBuilt : weightOf(service) > 0 && !isRivalled(service),
   );
   const others = services.filter((service) => !application.includes(service));
   // Traefik may reach Docker's socket through another container.

@@ -104,6 +104,60 @@ test("the client takes the Service in front, and the members of a headless one",
   expect(hosts([api, service("api", { clusterIP: "None" })])).toEqual(["api-0.api", "api-1.api"]);
 });
 
+const to = (name: string, path: string, pathType = "Prefix") => ({
+  path,
+  pathType,
+  backend: { service: { name, port: { name: "app" } } },
+});
+const ingress = (rules: object[], metadata = {}) =>
+  object("Ingress", "front", { metadata, spec: { rules } }, "networking.k8s.io/v1");
+const BOTH = [{ http: { paths: [to("web", "/"), to("api", "/api/")] } }];
+const BY_HOST = ["api", "web"].map((name) => ({
+  host: `${name}.test`,
+  http: { paths: [to(name, "/")] },
+}));
+const ofGateway = {
+  rules: [
+    { backendRefs: [{ name: "web", port: 81 }] },
+    { matches: [{ path: { value: "/api" } }], backendRefs: [{ name: "api", port: 81 }] },
+  ],
+};
+
+test.each<[object, object, string]>([
+  [ingress(BOTH), { requests: ["GET /"] }, "web:81"],
+  [ingress(BOTH), { requests: ["POST /api?x=1 a", "GET /"] }, "api:81"],
+  [ingress(BOTH), { requests: ["GET /apiary"] }, "web:81"],
+  [ingress(BOTH), { requests: ["GET /"], ports: [80] }, "web:80"],
+  [ingress(BOTH), { requests: ["GET /"], service: "api" }, "api:80"],
+  [
+    ingress([{ http: { paths: [to("api", "/a"), to("web", "/a", "Exact")] } }]),
+    { requests: ["GET /a"] },
+    "web:81",
+  ],
+  [ingress(BY_HOST), { requests: ["GET /"], headers: ["Host: web.test"] }, "web:81"],
+  [
+    ingress(BOTH, { annotations: { "nginx.ingress.kubernetes.io/rewrite-target": "/" } }),
+    { requests: ["GET /"] },
+    "api:80",
+  ],
+  [
+    object("HTTPRoute", "front", { spec: ofGateway }, "gateway.networking.k8s.io/v1"),
+    { requests: ["GET /"] },
+    "web:81",
+  ],
+])("the client follows a route %#", (route, options, server) => {
+  const ports = [
+    { name: "http", port: 80 },
+    { name: "app", port: 81 },
+  ];
+  const objects = ["api", "web"].flatMap((name) => [
+    deployment({}, {}, {}, name),
+    service(name, { ports }),
+  ]);
+  const { servers } = accepted([...objects, route], options).pods;
+  expect(servers.map(({ host, port }) => `${host}:${port}`)).toEqual([server]);
+});
+
 test.each([
   [
     { readynessProbe: { tcpSocket: { port: 1 } } },

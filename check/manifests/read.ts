@@ -15,6 +15,7 @@ import {
 import { apiOf, objectsFor } from "./api-objects.js";
 import { UNLISTED } from "./context.js";
 import { Images } from "./images.js";
+import { backendsFor } from "./ingress.js";
 import { Findings, Item, type Named } from "./item.js";
 import { KINDS, wordsIn } from "./keys.js";
 import { type Family, familiesAmong } from "./owners.js";
@@ -40,6 +41,9 @@ export interface ManifestOptions {
   readonly ports?: readonly number[] | undefined;
   /** The Service that has them, if several do. */
   readonly service?: string | undefined;
+  /** The client's write and read. An Ingress may say which Service gets them. */
+  readonly requests?: readonly string[] | undefined;
+  readonly headers?: readonly string[] | undefined;
   /** Only the workloads of these namespaces run. An object without a namespace belongs to the first. */
   readonly namespaces?: readonly string[] | undefined;
   /** False for the three equal nodes of rules 3, on which each disk follows its pod. */
@@ -146,17 +150,49 @@ function usualPortOf(service: Service | undefined): number[] {
   return usual === undefined ? [] : [usual.port];
 }
 
+/** The Services that get the client's first request through an Ingress, each with the port that it names. */
+function behindIngress(
+  services: readonly Service[],
+  objects: readonly Named[],
+  { requests = [], headers = [], service: name }: ManifestOptions,
+): Map<Service, number | undefined> {
+  const [first = new Map(), ...others] = (name === undefined ? requests : []).map((request) => {
+    const backends = backendsFor(objects, request, headers);
+    const entries = services.flatMap((each) => {
+      const { name, namespace, ports } = each.spec;
+      const to = backends.find((one) => one.service === name && one.namespace === namespace);
+      const port = ports.find(
+        (one) => one.port === to?.port || (one.name ?? "") === to?.port,
+      )?.port;
+      return to === undefined ? [] : [[each, port] as const];
+    });
+    return new Map(entries);
+  });
+  const [elsewhere] = others.flatMap((each) => [...each.keys()]).filter((each) => !first.has(each));
+  if (first.size > 0)
+    elsewhere?.object.warn(
+      `that an Ingress leads the read to ${elsewhere.spec.name}`,
+      "one Service for the write and the read",
+      `The client sends both to ${[...first.keys()][0]?.spec.name}.`,
+    );
+  return first;
+}
+
 /** The problem is a text if no Service fits. */
 function serversFor(
   ranked: readonly Service[][],
+  routed: ReadonlyMap<Service, number | undefined>,
   workloads: readonly WorkloadSpec[],
   { ports, service: name }: ManifestOptions,
 ): PodsSpec["servers"] | string {
   const tcpPorts = ({ spec }: Service): number[] =>
     spec.ports.flatMap(({ protocol, port }) => (protocol === "TCP" ? port : []));
-  const named = ranked.map((rank) => rank.filter(({ spec }) => spec.name === (name ?? spec.name)));
+  const named = [[...routed.keys()], ...ranked].map((rank) =>
+    rank.filter(({ spec }) => spec.name === (name ?? spec.name)),
+  );
+  const [routedPort] = routed.values();
   const servers: PodsSpec["servers"] = [];
-  for (const port of ports ?? usualPortOf(named.flat()[0])) {
+  for (const port of ports ?? (routedPort ? [routedPort] : usualPortOf(named.flat()[0]))) {
     const [first, second] =
       named
         .map((rank) => rank.filter((each) => tcpPorts(each).includes(port)))
@@ -276,7 +312,8 @@ export function readManifests(
   const ranked = servicesByRank(services, placement.workloads, routes, getsPods);
   for (const service of services.filter((each) => without.length === 0 && !getsPods(each)))
     warnOfNoPods(service, placement.workloads);
-  const servers = serversFor(ranked, placement.workloads, options);
+  const routed = behindIngress(ranked.flat(), chosen, options);
+  const servers = serversFor(ranked, routed, placement.workloads, options);
   if (typeof servers === "string") {
     const offered = ranked
       .flat()

@@ -16,6 +16,7 @@ export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): stri
   return [
     ...harms.slice(0, HARMS_MAX).map((harm) => `during a rollout, ${harm}`),
     ...refusals.slice(0, HARMS_MAX),
+    ...(pods.services.length > 1 ? [serviceLine(pods)] : []),
     ...(pods.endpointsDelay
       ? []
       : [
@@ -31,6 +32,12 @@ export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): stri
       ? []
       : [`not simulated, and so untested: ${pods.untested.join(", ")}`]),
   ].map(printable);
+}
+
+/** A pass says nothing about the other Services. */
+function serviceLine({ servers }: NonNullable<Scenario["pods"]>): string {
+  const used = new Set(servers.map(({ host, port }) => `${host.replace(/^.*\./, "")}:${port}`));
+  return `the client used only the Service ${listNames([...used])}; --service chooses another`;
 }
 
 /** What the result owes to the way in which the nodes were rebooted. */

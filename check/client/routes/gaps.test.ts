@@ -99,7 +99,12 @@ test("a search, a login that moves a time, and a timer's own table leave no gap"
   const { routes, rowless } = await tried({
     ...beats,
     rows: { stock: ["2027-01-04 00:00:00"], sessions: ["a"] },
-    routes: { "POST /search": listOf("notes"), "POST /login": login, "GET /": ({ update, visit }) => update("sessions", `${visit}`), ...NOTES },
+    routes: {
+      "POST /search": listOf("notes"),
+      "POST /login": login,
+      "GET /": ({ update, visit }) => update("sessions", `${visit}`),
+      ...NOTES,
+    },
   });
   expect(routes).toEqual([{ name: "POST /notes", position: 0, trials: 4, notes: [] }]);
   expect(rowless).toEqual(["POST /search", "POST /login"]);

@@ -66,6 +66,8 @@ export interface FailedRun extends RunOrigin {
   readonly outage?: OutageCause | undefined;
   /** Given if the run cannot be executed again. */
   readonly recording?: Recording | undefined;
+  /** Whether there is no time to execute it again. Its finding then has only the violation and the faults. */
+  readonly isUntold?: boolean;
 }
 
 /** A failed run, as every report tells it. All times are in µs of the run. */
@@ -84,7 +86,7 @@ export interface Finding
   readonly settings: RunSettings;
   /** The faults that are left, as scenarios write them. */
   readonly faults: readonly string[];
-  /** The faults that had begun when it broke, in words. Null after a crash, whose run is not repeated. */
+  /** The faults that had begun when it broke, in words. Null if the run was not repeated, as after a crash. */
   readonly begun: readonly { readonly at: Micros; readonly text: string }[] | null;
   /** Of a failed test of Go: what it printed. */
   readonly output?: readonly string[];
@@ -122,6 +124,7 @@ export function findingOf(run: FailedRun): Finding {
     evidence,
     outage,
     recording,
+    isUntold,
     ...origin
   } = run;
   const { scenario, seed, plan } = origin;
@@ -147,6 +150,10 @@ export function findingOf(run: FailedRun): Finding {
   if (first.trial !== undefined) {
     const sentence = printable(`${first.trial.what}: ${first.trial.cause}`);
     return { kind: "damage", sentence, moments: [], ...about, begun: [], state: [] };
+  }
+  if (isUntold) {
+    const sentence = printable(first.detail.split("\n", 1)[0] || sentenceOf(first));
+    return { kind: "damage", sentence, moments: [], ...about, begun: null, state: [] };
   }
   const { records, waits = [], trace = [] } = evidence ?? evidenceOf(origin, first) ?? {};
   const log = recording ?? (records && { header: headerOf(origin, first), records });

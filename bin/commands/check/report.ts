@@ -42,6 +42,7 @@ import { invariantWords, loadCode, modeWords } from "../../flags/scenario.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
 import { shellAtCause } from "../shell/at-cause.js";
+import type { Grace } from "./grace.js";
 import { writeFailure, writeLogOnly } from "./out.js";
 import type { OpenRunners } from "./runners.js";
 import { sourceOf } from "./source.js";
@@ -57,6 +58,7 @@ export interface Reporting {
   readonly timeMs: number | undefined;
   readonly screen: LiveScreen;
   readonly signal: AbortSignal;
+  readonly grace: Grace;
   /** With `--go-test`: whether any package has a test that passed. */
   readonly hasPassedTest: boolean;
 }
@@ -66,6 +68,9 @@ const NOTHING_MORE: Investigation = { damage: null, searched: 0, smaller: null }
 const NO_FAILURE = { failure: null, stories: [], reproduce: null, searched: 0 } as const;
 
 const NO_FILES = { written: null, log: null, files: [] } as const;
+
+const CUT_SHORT =
+  "The interruption left no time to run the failure again, so its story or its files are missing. The command above repeats it.";
 
 /** Finds out more about the failure of a subject, if it has one, and writes its files. */
 export async function reportOn(
@@ -123,7 +128,7 @@ async function reportOnFailure(
   row: CheckRow,
   reporting: Reporting,
 ): Promise<Omit<SubjectReport, "findings">> {
-  const { flags, out, runners, timeMs, screen, signal } = reporting;
+  const { flags, out, runners, timeMs, screen, signal, grace } = reporting;
   const { scenario, invariants, name, words, variant } = subject;
   const { tally } = row;
   const failure = mainFailureOf(row);
@@ -199,16 +204,23 @@ async function reportOnFailure(
       recording,
     };
   };
+  // Only programs can be slow to start.
+  const inTime = async <T>(work: () => T): Promise<T | undefined> =>
+    scenario.programs === undefined ? work() : grace.run(work);
   const evidences = new Map<ShrunkFailure, FailedRun["evidence"]>();
-  // A trial has told its own story.
-  for (const each of signal.aborted ? [] : [failure, ...further])
-    if (!each.first.trial) evidences.set(each, await evidenceFrom(runners, runOf(each)));
-  const told = (each: ShrunkFailure) => ({
-    ...findingOf({ ...runOf(each), evidence: evidences.get(each) }),
-    name: nameOf(each),
-    ...(each.drill && { drill: each.drill }),
-    reproduce: reproduction(subject, each, flags),
-  });
+  const told = async (each: ShrunkFailure) => {
+    const run = runOf(each);
+    // A trial has told its own story.
+    const evidence = each.first.trial ? undefined : await evidenceFrom(reporting, run);
+    evidences.set(each, evidence);
+    const finding = await inTime(() => findingOf({ ...run, evidence }));
+    return {
+      ...(finding ?? findingOf({ ...run, isUntold: true })),
+      name: nameOf(each),
+      ...(each.drill && { drill: each.drill }),
+      reproduce: reproduction(subject, each, flags),
+    };
+  };
   const reproduce = reproduction(subject, failure, flags);
   const about = {
     ...row,
@@ -219,11 +231,15 @@ async function reportOnFailure(
     untested,
     warnings: machineWarnings(tally.tested.programs),
   };
-  const warnings = damage === null ? [] : [told(failure)];
+  const warnings = damage === null ? [] : [await told(failure)];
   const worst = damage ?? failure;
   if (out === undefined || source === undefined) {
+    const stories = [await told(worst), ...warnings];
+    for (const each of further) stories.push(await told(each));
     const files =
-      out === undefined || recording !== undefined ? recorded : writeLogOnly(out, runOf(worst));
+      out === undefined || recording !== undefined
+        ? recorded
+        : ((await inTime(() => writeLogOnly(out, runOf(worst)))) ?? NO_FILES);
     const isTraced =
       files.log !== null &&
       recording === undefined &&
@@ -231,11 +247,11 @@ async function reportOnFailure(
       !signal.aborted;
     const disks =
       out !== undefined && isTraced
-        ? await saveEvidence(out, runners, runOf(failure), evidences.get(failure))
+        ? await saveEvidence(out, reporting, runOf(failure), evidences.get(failure))
         : [];
     const shell = flags.goTest === undefined ? shellAtCause(files.log, scenario) : [];
-    const stories = [told(worst), ...warnings, ...further.map(told)];
-    return { ...about, stories, ...files, files: [...files.files, ...disks, ...shell] };
+    const cut = grace.hasCut ? [CUT_SHORT] : [];
+    return { ...about, stories, ...files, files: [...files.files, ...disks, ...shell, ...cut] };
   }
   // The story is that of the run that is written.
   const run = smaller === null ? runOf(worst) : smallerRun(runOf(worst), smaller);
@@ -251,26 +267,29 @@ async function reportOnFailure(
 
 /** The thread that found a failure of programs repeats it in a fraction of the time that this one would need. */
 async function evidenceFrom(
-  { again }: Reporting["runners"],
+  { runners: { again }, grace }: Reporting,
   { scenario, seed, invariants, plan, first }: FailedRun,
 ): Promise<FailedRun["evidence"]> {
-  if (scenario.programs === undefined || !isProperty(first)) return undefined;
+  if (again === null || scenario.programs === undefined || !isProperty(first)) return undefined;
   const task = { scenario, seed, invariants, plan, ends: "complete", until: first.at } as const;
-  return (await again?.run({ ...task, wantsRecords: true, followed: lostValueOf(first) }))
-    ?.evidence;
+  const wishes = { wantsRecords: true, followed: lostValueOf(first) };
+  return (await grace.wait((signal) => again.run({ ...task, ...wishes }, signal)))?.evidence;
 }
 
 /** Writes the trace, the output and the disks of a failure, and returns lines about them. @param known - if its story has needed it */
 async function saveEvidence(
   out: string,
-  runners: Reporting["runners"],
+  reporting: Reporting,
   run: FailedRun,
   known: FailedRun["evidence"],
 ): Promise<string[]> {
   const { scenario, seed, invariants, plan, first } = run;
   const origin = { scenario, seed, invariants, plan };
-  const evidence = known ?? (await evidenceFrom(runners, run)) ?? evidenceOf(origin, first);
-  if (evidence === null) return [];
+  const evidence =
+    known ??
+    (await evidenceFrom(reporting, run)) ??
+    (await reporting.grace.run(() => evidenceOf(origin, first)));
+  if (!evidence) return [];
   return [...saveTrace(out, origin, evidence), ...saveDisks(out, scenario, evidence.disks)];
 }
 

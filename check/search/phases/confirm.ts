@@ -22,8 +22,8 @@ export async function differenceIn(
   // One run shows that the failure repeats. Only naming a difference takes two more.
   if (factsHash !== undefined) {
     const ends = keepGoing === true ? "complete" : task.ends;
-    const repeated = await runner.run({ ...task, ends, hashesFailure: true });
+    const repeated = await runner.run({ ...task, ends, hashesFailure: true }, signal);
     if (repeated.factsHash === factsHash) return null;
   }
-  return (await runner.run({ ...task, triesPrograms })).doubts?.difference ?? null;
+  return (await runner.run({ ...task, triesPrograms }, signal)).doubts?.difference ?? null;
 }

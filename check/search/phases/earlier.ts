@@ -36,10 +36,13 @@ export async function repeatEarlier(
       plan,
       ends: "failure",
     } as const;
-    const first = await runner.run(task);
+    const first = await runner.run(task, signal);
     // A wrong port must not be blamed on the old fault.
     const verdict = first.failed
-      ? await withFirstRun({ size: 1, run: async () => first }, runner)({ ...task, ...subject })
+      ? await withFirstRun({ size: 1, run: async () => first }, runner)(
+          { ...task, ...subject },
+          signal,
+        )
       : first;
     // It may have been kept before its finding was accepted.
     if (accepted.coverOf(scenario, plan, verdict)?.rest.length === 0) continue;

@@ -35,6 +35,7 @@ export async function withFileSystems(
   runner: Runner,
   { subject, tested }: Tally,
   failure: ShrunkFailure,
+  signal?: AbortSignal,
 ): Promise<ShrunkFailure> {
   const scenario = withAuditAt(subject.scenario, failure.auditAt);
   const {
@@ -54,7 +55,7 @@ export async function withFileSystems(
   const failing = [own];
   for (const fileSystem of FILE_SYSTEMS.filter((each) => each !== own)) {
     const task = { ...subject, scenario: { ...scenario, fileSystem }, seed: verdict.seed, plan };
-    if (sameFailure(await runner.run({ ...task, ends: "failure" }), verdict))
+    if (sameFailure(await runner.run({ ...task, ends: "failure" }, signal), verdict))
       failing.push(fileSystem);
   }
   return { ...failure, fileSystems: failing, flags: `${failure.flags} --file-system ${own}` };

@@ -1,6 +1,7 @@
 /** Collects the findings of a check that is under way, and makes its result from them. */
 import { withFileSystems } from "./file-systems.js";
 import { type CheckFinding, mainFailureOf, toldFailures } from "./findings.js";
+import { unlessAborted } from "./interruption.js";
 import { notRunIn } from "./not-run.js";
 import type { Check, CheckRow } from "./state.js";
 import type { Tally } from "./tally.js";
@@ -40,7 +41,11 @@ export async function rowsOf(check: Check): Promise<CheckRow[]> {
     for (const told of toldFailures(row)) {
       if (again === null) break;
       const position = findings.findIndex(({ failure }) => failure === told.failure);
-      findings[position] = { ...told, failure: await withFileSystems(again, tally, told.failure) };
+      const compared = withFileSystems(again, tally, told.failure, limits.signal);
+      findings[position] = {
+        ...told,
+        failure: (await unlessAborted(compared, limits)) ?? told.failure,
+      };
     }
     const isWhole = mainFailureOf(row) === null && row.doubts === null && !limits.signal?.aborted;
     rows.push({ ...row, findings, ...(isWhole && { notRun: notRunIn(check, row) }) });

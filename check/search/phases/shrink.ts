@@ -9,7 +9,7 @@ import {
   simpleFaults,
 } from "../../../sim/faults/index.js";
 import type { Broken, Runner, RunTask, Subject } from "../../../sim/runs/index.js";
-import { isOfAudit, type RunVerdict, sameFailure } from "../../../sim/runs/index.js";
+import { isOfAudit, type RunVerdict, sameFailure, verdictOf } from "../../../sim/runs/index.js";
 import {
   type Fault,
   type FaultPlan,
@@ -21,6 +21,7 @@ import {
   writeDuration,
 } from "../../../sim/scenario/index.js";
 import { endingWhenKept, findShortFailure } from "./early-audit.js";
+import { unlessAborted } from "./interruption.js";
 import { recordMoves } from "./moves.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
@@ -49,7 +50,7 @@ export interface ShrinkLimits {
   readonly shrinkMs?: number | undefined;
   /** Called for each smaller fault plan that still fails. */
   readonly onSmaller?: ((plan: FaultPlan, runs: number) => void) | undefined;
-  /** Ends the search after the runs that are in progress. */
+  /** Ends the search at once, with the smallest plan so far. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -122,8 +123,11 @@ export async function shrinkFailure(
   // Any other failure may come after the writes were read back.
   const searched = verdict.first && isOfAudit(verdict.first) ? endingWhenKept(subject) : subject;
   const task = { ...searched, seed, ends, until: isEarly ? latest : null } as const;
+  // A run that was interrupted has shown no failure, so its plan is not taken.
+  const attempt: Runner["run"] = async (each) =>
+    (await unlessAborted(runner.run(each, signal), { signal })) ?? verdictOf(seed, null);
   const run: Rerun = async (plan, options) => {
-    const found = verdicts.get(keyOf(plan)) ?? (await runner.run({ ...task, plan, ...options }));
+    const found = verdicts.get(keyOf(plan)) ?? (await attempt({ ...task, plan, ...options }));
     verdicts.set(keyOf(plan), found);
     return found;
   };
@@ -131,7 +135,7 @@ export async function shrinkFailure(
   let guesses = 0;
   const guess: Runner["run"] = (each) => {
     guesses++;
-    return runner.run(each);
+    return attempt(each);
   };
   const short = await findShortFailure(
     guess,
@@ -147,7 +151,7 @@ export async function shrinkFailure(
       scenario,
       verdict,
       drawn,
-      shrunkPlan(drawn, plan, guesses, true),
+      shrunkPlan(drawn, plan, guesses, !signal?.aborted),
       short.verdict.first,
     );
     return withShortRun(failure, auditAt);
@@ -161,7 +165,10 @@ export async function shrinkFailure(
     const simple = await findSimplePlan(scenario, verdict, latest, run, isSpent);
     if (simple !== null) {
       onSmaller?.(simple, runs());
-      const shrunk: Shrunk = { ...shrunkPlan(drawn, simple, runs(), true), replaced: true };
+      const shrunk: Shrunk = {
+        ...shrunkPlan(drawn, simple, runs(), !signal?.aborted),
+        replaced: true,
+      };
       return failureOf(scenario, verdict, drawn, shrunk, verdicts.get(keyOf(simple))?.first);
     }
   }
@@ -187,7 +194,12 @@ export async function shrinkFailure(
   const plan = isEarly && found.runs > 0 ? upTo(found.plan, endedAt) : found.plan;
   const last = verdicts.get(keyOf(plan)) ?? (signal?.aborted === true ? verdict : await run(plan));
   const before = recorded === drawn ? drawn : faultPlan(verdict.made ?? []);
-  const shrunk = shrunkPlan(before, plan, guesses + missed + found.runs, found.minimal);
+  const shrunk = shrunkPlan(
+    before,
+    plan,
+    guesses + missed + found.runs,
+    found.minimal && !signal?.aborted,
+  );
   return failureOf(scenario, verdict, drawn, shrunk, last.first ?? verdict.first);
 }
 

@@ -32,6 +32,7 @@ import { withFitterEngine } from "./engines.js";
 import { onBothFileSystems } from "./file-systems.js";
 import { findingOfRun, findingOfTrial, findingsOfDrills, mainFailureOf } from "./findings.js";
 import { explore, exploringTask, unlessLimited, withFirstRun } from "./first-run.js";
+import { unlessAborted } from "./interruption.js";
 import { tryRemedies } from "./remedies.js";
 import { areRoutesChosen, runRoutes } from "./routes.js";
 import { addFinding, findingsAt, isDecided } from "./rows.js";
@@ -43,7 +44,7 @@ import {
   unshrunkFailure,
   withShortRun,
 } from "./shrink.js";
-import type { Check, CheckLimits, Phase } from "./state.js";
+import type { Check, Phase } from "./state.js";
 import { mayBatch, needsSweep, runSweep, type SweepFailure, sweepRunsMax } from "./sweep/index.js";
 import { Tally } from "./tally.js";
 import { runTrials, whyNoTrials, withDoubts } from "./trials.js";
@@ -89,7 +90,9 @@ async function repeatKept(check: Check): Promise<"ended" | undefined> {
   const { earlier = [], signal } = limits;
   if (again === null || earlier.length === 0) return undefined;
   const [subject] = subjects;
-  const repeated = subject && (await repeatEarlier(again, subject, earlier, accepted, signal));
+  const repeated =
+    subject &&
+    (await unlessAborted(repeatEarlier(again, subject, earlier, accepted, signal), limits));
   // In the wrong engine it proves nothing, and the seeds then lead to the right one.
   if (!repeated || (await withFitterEngine(repeated.tally)) !== null) return undefined;
   check.tookMs = Date.now() - check.beganMs;
@@ -131,10 +134,6 @@ async function runWithoutFaults(check: Check): Promise<"ended" | undefined> {
   check.subjects = [check.firstRun.subject];
   return undefined;
 }
-
-/** After an interruption, the seeds end the check. */
-const unlessAborted = <T>(work: Promise<T>, { signal }: CheckLimits): Promise<T | undefined> =>
-  work.catch((error) => (signal?.aborted ? undefined : Promise.reject(error)));
 
 const mayDrill = ({ isSearch, limits }: Check): boolean => isSearch || limits.alwaysDrills === true;
 
@@ -444,7 +443,11 @@ async function failureOfSeeds(check: Check, tally: Tally): Promise<ShrunkFailure
   const reduced = accepted.reducedPlans.get(verdict);
   if (reduced !== undefined) return singleFaultFailure(subject, verdict, reduced);
   // One after the other, so that no further thread has to start.
-  const difference = await differenceIn(again, seedOf(check, subject), verdict, limits);
+  const difference = await unlessAborted(
+    differenceIn(again, seedOf(check, subject), verdict, limits),
+    limits,
+  );
+  if (difference === undefined) return unshrunkFailure(subject, verdict);
   if (difference !== null) {
     afterSeeds.set(tally, { doubts: { difference, untested: [] } });
     return null;

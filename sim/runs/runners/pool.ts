@@ -66,6 +66,7 @@ export class Pool implements Runner {
     // Each thread has a listener, and Node would warn of more than ten.
     if (signal !== undefined) setMaxListeners(0, signal);
     return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
       // The thread goes on until its run ends or the pool is closed.
       const abandon = () => reject(signal?.reason);
       signal?.addEventListener("abort", abandon);

@@ -54,6 +54,10 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
   readonly findsLogin?: boolean;
   /** Whether the check of a folder has found no write, so that it only tries the routes. */
   readonly hasOnlyRoutes?: boolean;
+  /** Whether `--tests` has given the check of a folder no write that works, so that it guesses one. */
+  readonly guessesWrite?: true;
+  /** The options from before the check of a folder took its write from `--tests`. */
+  readonly beforeTests?: Options;
   /** Whether the check of a folder has added `prepare` after a table was missing. */
   readonly hasGuessedPrepare?: true;
   readonly optionsFile?: string | undefined;

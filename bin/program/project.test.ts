@@ -256,3 +256,19 @@ test("a command that ends at once is not taken for a server with another protoco
   const { out } = await check("", { Procfile: "web: node done.mjs", "done.mjs": "" });
   expect(out).toMatch(/web ended without opening a port.*--procfile 'PROCFILE WITH THE COMMAND'/s);
 });
+
+const ORDERS = {
+  Procfile: "web: node orders.mjs",
+  "orders.mjs": readFileSync(new URL("orders.mjs", SHOP), "utf8"),
+};
+
+test("the first run waits for the application behind a proxy, and names a proxy that stays alone", async () => {
+  const late = await check("--env START=15", ORDERS);
+  expect([late.code, late.err]).toEqual([0, expect.stringContaining("writing with POST /,")]);
+  expect(late.out).toMatch(/^warning: .*only the drills show that writes are kept/m);
+  const never = await check("--env START=9999", ORDERS);
+  expect([never.code, never.out]).toEqual([
+    1,
+    expect.stringContaining("web:5000 still answers 502 after 30"),
+  ]);
+});

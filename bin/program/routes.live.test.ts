@@ -143,3 +143,30 @@ test.skipIf(whyNot("databases"))(
     ]);
   },
 );
+
+describe.skipIf(whyNot("databases"))("the write of a folder with --tests", () => {
+  const ORDER = `curl -X PUT localhost:5000/open; curl localhost:5000/orders -d '{"item":"tea"}'`;
+  const READ = "curl localhost:5000/orders";
+
+  function check(script: string, words = "") {
+    cpSync(new URL("orders.mjs", BANK), at("orders.mjs"));
+    file("Procfile", "web: node orders.mjs\n");
+    file("smoke.sh", script);
+    return shellIn(folder, `orrery check . -w 1 -n 1 --no-shrink ${TESTS} ${words}`);
+  }
+
+  test("is the script's, although a guess would find a durable one", async () => {
+    const { code, out, err } = await check(`${ORDER}; ${READ}`, "--env START=15");
+    expect(err).toContain("writing with POST /orders, reading with GET /orders (from the requests");
+    expect([code, out]).toEqual([1, expect.stringMatching(/^FAIL +web is killed/m)]);
+  });
+
+  test.each([
+    ["is never read", ORDER, "", /has no write that can be repeated/],
+    ["needs an earlier request", `${ORDER}; ${READ}`, "--env CLOSED=1", /without the rest of/],
+  ])("is a guess with a warning if the script's %s", async (_, script, words, reason) => {
+    const { out, err } = await check(script, `${words} --json`);
+    expect(err).toMatch(reason);
+    expect(JSON.parse(out).warnings).toContainEqual(expect.stringContaining("a guess, POST /,"));
+  });
+});

@@ -1,7 +1,8 @@
-import { printable } from "../../core/view/index.js";
+import { formatDuration, printable } from "../../core/view/index.js";
 import {
   isProperty,
   type Property,
+  surveyIn,
   type TestedProgram,
   THIS_THREAD,
   unfitIn,
@@ -160,10 +161,31 @@ export async function gapsIn(
   };
 }
 
-const zerosOfSeeds = ({ tally, drills }: CheckRow): Zero[] => [
+/**
+ * The faults of a seed do not wait for a service that starts slowly, and may leave it no time for a write. The drills do wait.
+ * If they have read their writes back, such seeds leave a gap, but the check has a verdict.
+ */
+function zerosOfWrites({
+  tally,
+  drills = [],
+  firstRun,
+}: Pick<CheckRow, "tally" | "drills" | "firstRun">): Zero[] {
+  const { faults } = tally.subject.scenario;
+  const { readyAt = 0 } = surveyIn(firstRun?.audit);
+  const isLate = faults.kind === "budget" && readyAt > faults.budget.from;
+  const hasKept = drills.some(({ verdict }) => verdict?.audit?.outcome === "kept");
+  const late = `. The service took its first write after ${formatDuration(readyAt)}, when the faults of a seed have begun, so only the drills show that writes are kept`;
+  return workloadZeros(tally.tested).map((zero) =>
+    zero.name === "writes" && zero.fails && isLate && hasKept
+      ? { ...zero, text: `${zero.text}${late}`, fails: false }
+      : zero,
+  );
+}
+
+const zerosOfSeeds = ({ tally, drills, firstRun }: CheckRow): Zero[] => [
   ...programZeros(tally.tested),
   ...setupZeros(tally),
-  ...workloadZeros(tally.tested),
+  ...zerosOfWrites({ tally, firstRun, ...(drills && { drills }) }),
   ...rolloutZeros(tally),
   ...serverZeros(tally.tested, drills && dependenciesOf(tally.subject.scenario)),
   ...addonZeros(tally),

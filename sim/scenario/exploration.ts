@@ -34,6 +34,8 @@ export interface Discovery {
   readonly login?: Hints["accounts"][number] | undefined;
   /** Whether the check has a migration to try. A request that fails for a missing table then ends the search. */
   readonly hasMigration?: boolean | undefined;
+  /** With `--tests` and without a request of the user's: the only source of the write. The guesses get a run of their own, with empty disks. */
+  readonly source?: "tests" | "guesses" | undefined;
 }
 
 /** A write that was read back, and the servers that took it. */

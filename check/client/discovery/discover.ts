@@ -1,4 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
+import { formatDuration } from "../../../core/view/index.js";
 import type { AuditResult, Lack } from "../../../sim/runs/index.js";
 import {
   type Discovery,
@@ -48,6 +49,7 @@ export async function discover(
   await settle(client, lives);
   const explorers: Explorer[] = [];
   const { found, tried } = await search(client, lives, entrances, (trials) => {
+    if (discovery.source === "tests") return Promise.resolve(null);
     if (trials.speaksRedis) return trials.verified(ofRedis);
     const explorer = new Explorer(trials, discovery);
     explorers.push(explorer);
@@ -55,12 +57,15 @@ export async function discover(
   });
   if (found !== null)
     return discovered({ ...found, ...(await apiOf(client, lives, found, discovery)) });
-  const recorded = await fromTests(client, lives, tried);
+  const recorded = await fromTests(client, lives, tried, entrances, discovery);
   if (recorded !== null) return recorded;
   if (tried.length === 0) {
     const { problem, lacks } = whyNobodyAnswers(client, lives);
     return unfit(client, lives, `Even without faults, ${problem}.`, [], false, lacks);
   }
+  const [proxy] = tried;
+  if (proxy !== undefined && tried.every(({ isOnlyProxy }) => isOnlyProxy))
+    return unfit(client, lives, onlyProxyAt(proxy), [], false, "variable");
   const [{ lacks, problem } = NO_WRITE] = explorers.flatMap(({ obstacle }) => obstacle ?? []);
   // Behind a login, only a server's own failure says more than that the guesses were denied.
   const guessers = tried.filter(({ hasSeenFailure }) => lacks === "requests" || hasSeenFailure);
@@ -71,6 +76,9 @@ export async function discover(
     ...(guessedPath && { guessedPath }),
   };
 }
+
+const onlyProxyAt = ({ server: { host, port }, greeting }: Trials): string =>
+  `Even without faults, ${host}:${port} still answers ${greeting} after ${formatDuration(PATIENCE)}, so the application behind it has not started.`;
 
 /** The document by which the routes are walked, unless the user has chosen their requests. */
 async function apiOf(
@@ -94,8 +102,12 @@ async function fromTests(
   client: Client,
   lives: Lives,
   tried: readonly Trials[],
+  entrances: readonly Entrance[],
+  { source }: Discovery,
 ): Promise<AuditResult | null> {
   const { tests, openapi } = client.workload;
+  // Not even a guess has reached the application, so the routes cannot be tried either.
+  if (source === "guesses" && tried.every(({ isOnlyProxy }) => isOnlyProxy)) return null;
   const servers = tried.flatMap(({ server, speaksRedis }) => (speaksRedis ? [] : server));
   const [first] = servers;
   if ((tests ?? openapi) === undefined || first === undefined) return null;
@@ -108,9 +120,13 @@ async function fromTests(
   await recorder.listen(servers);
   if (tests !== undefined) await runTests(recorder, tests);
   if (needsHelp(client, lives) || lacksTable(lives)) return null;
-  for (const { server, ...pair } of [...pairsIn(calls)].slice(0, RECORDED_PAIRS_MAX))
-    if (await new Trials(client, lives, server).verified(pair))
-      return discovered({ ...pair, servers: [server] });
+  const pairs = source === "guesses" ? [] : [...pairsIn(calls)].slice(0, RECORDED_PAIRS_MAX);
+  for (const { server, ...pair } of pairs) {
+    const trials = new Trials(client, lives, server);
+    if (!(await trials.verified(pair))) continue;
+    const groups = entrances.flatMap((entrance) => entrance.groups);
+    return discovered({ ...pair, servers: await replicasOf(pair, trials, tried, groups) });
+  }
   return { outcome: "only-routes", server: calls[0]?.server ?? first };
 }
 
@@ -181,9 +197,8 @@ async function search(
       tried.push(trials);
       const pair = await pairAt(trials);
       if (pair === null) continue;
-      const group = entrance.groups.find((hosts) => hosts.includes(trials.server.host));
-      const peers = servers.filter(({ server }) => group?.includes(server.host));
-      return { found: { ...pair, servers: await replicasOf(pair, trials, peers) }, tried };
+      const replicas = await replicasOf(pair, trials, servers, entrance.groups);
+      return { found: { ...pair, servers: replicas }, tried };
     }
   }
   return { found: null, tried };
@@ -202,7 +217,7 @@ function serversAt({ network, process }: Client, { groups, ports }: Entrance): S
   return groups.flatMap((hosts) => open.filter(({ host }) => hosts.includes(host)));
 }
 
-/** Waits until a server answers. Empty if none does in time. */
+/** Waits until a server answers, and no proxy answers in place of its application. Empty if none answers in time. */
 async function answeringAt(client: Client, lives: Lives, entrance: Entrance): Promise<Trials[]> {
   for (; ; await client.sleep(SECOND)) {
     const servers = lives.problem === null ? serversAt(client, entrance) : [];
@@ -210,13 +225,21 @@ async function answeringAt(client: Client, lives: Lives, entrance: Entrance): Pr
     const answers = await Promise.all(all.map((trials) => trials.greet()));
     const answering = all.filter((_, i) => answers[i]);
     const isTooLate = client.now >= client.startTime + PATIENCE || needsHelp(client, lives);
-    if (answering.length > 0 || isTooLate)
+    const isUp = answering.length > 0 && !answering.some(({ isOnlyProxy }) => isOnlyProxy);
+    if (isUp || isTooLate)
       return answering.sort((a, b) => Number(a.speaksRedis) - Number(b.speaksRedis));
   }
 }
 
-/** The other hosts that take the same requests are replicas, and the client writes to all. */
-async function replicasOf(pair: Pair, first: Trials, peers: readonly Trials[]): Promise<Server[]> {
+/** The other hosts of its group that take the same requests are replicas, and the client writes to all. */
+async function replicasOf(
+  pair: Pair,
+  first: Trials,
+  all: readonly Trials[],
+  groups: Entrance["groups"],
+): Promise<Server[]> {
+  const group = groups.find((hosts) => hosts.includes(first.server.host));
+  const peers = all.filter(({ server }) => group?.includes(server.host));
   const serving = [first.server];
   for (const trials of peers) {
     const isNew =

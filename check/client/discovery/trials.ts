@@ -4,7 +4,13 @@ import { type FoundRequests, purposeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
-import { hasStatusBetween, type Reply, shows, splitRequest } from "../protocols.js";
+import {
+  hasStatusBetween,
+  isFromApplication,
+  type Reply,
+  shows,
+  splitRequest,
+} from "../protocols.js";
 import { Requests } from "../requests.js";
 import { lacksDatabase, lacksTable } from "../unfit.js";
 
@@ -32,6 +38,8 @@ export class Trials {
   /** The status of its reply to `GET /`. */
   greeting = 0;
   requests = 0;
+  /** Whether only a proxy has replied so far, as it does while the application behind it starts. */
+  isOnlyProxy = false;
   #silences = 0;
   #needsMigration = false;
   #best: { readonly rank: number; readonly write: Exchange } | null = null;
@@ -46,6 +54,7 @@ export class Trials {
   async greet(): Promise<boolean> {
     const ping = await this.client.send(this.server, "GET /", []);
     this.greeting = statusOf(ping);
+    this.isOnlyProxy = this.greeting < NO_STATUS && !isFromApplication(ping);
     if (this.greeting < NO_STATUS) return true;
     // Redis drops a connection that sends it HTTP.
     const pong = await this.client.send(this.server, "PING", []);
@@ -95,6 +104,7 @@ export class Trials {
     const isUnanswered = reply.outcome === "silent" || reply.outcome === "closed";
     for (let waits = 0; reply.outcome === "closed" && waits < WAITS_MAX; waits++)
       reply = await client.sleep(SECOND).then(() => client.send(server, line, headers));
+    if (isFromApplication(reply)) this.isOnlyProxy = false;
     // A server in Go hangs up after a panic, and serves the next request at once.
     if (isUnanswered && client.now - began >= SECOND) this.#silences++;
     // The page for such a failure can cost a second, and each further guess would get it.

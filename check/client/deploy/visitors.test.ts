@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import * as discovery from "../discovery/index.js";
 import { callOf, listening, scriptedCommand } from "../testing/http.js";
 import { replyOf, scriptedClient } from "../testing/scripted.js";
 import { NoVerdict } from "../trials/index.js";
@@ -145,6 +146,14 @@ test("a command that fails still gives its reads, up to 200", async () => {
     "the command of --tests has ended with status 1",
     expect.stringMatching(/^only the first 200 of 201/),
   ]);
+});
+
+test("what a walk through OpenAPI leaves out is a gap of the drills too", async () => {
+  scriptedCommand([], async () => null);
+  const walk = vi.spyOn(discovery, "walkApi").mockResolvedValue({ paths: [], gaps: ["no /a"] });
+  onTestFinished(() => walk.mockRestore());
+  const { client } = scriptedClient({ workload: { openapi: "api.yaml" } });
+  expect((await fillByRecording(client, Object(client.servers[0]))).gaps).toContain("no /a");
 });
 
 test("a document of OpenAPI that cannot be read leaves no verdict", async () => {

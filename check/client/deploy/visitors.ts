@@ -93,7 +93,7 @@ export async function fillByRecording(client: Client, server: Server): Promise<R
   await recorder.listen(client.servers);
   const ending = tests === undefined ? null : await runTests(recorder, tests);
   const walked =
-    tests === undefined ? await walkApi(recorder.sender, server, openapi, ["DELETE"]) : [];
+    tests === undefined ? await walkApi(recorder.sender, server, openapi, ["DELETE"]) : undefined;
   await recorder.close();
   if (typeof walked === "string") throw new NoVerdict(walked);
   const calls = [...served.keys()];
@@ -101,7 +101,7 @@ export async function fillByRecording(client: Client, server: Server): Promise<R
   const hasDeleted = calls.some(({ method }) => method === "DELETE");
   const current = hasDeleted ? await writeAgain(served, gets) : gets;
   const reads = [...new Map(current.map((call) => [call.url, call])).values()];
-  const gaps = [...recorder.gaps];
+  const gaps = [...recorder.gaps, ...(walked?.gaps ?? [])];
   const problem = ending ?? (calls.length === 0 ? "got no request served" : null);
   const source = tests === undefined ? "the walk through OpenAPI" : "the command of --tests";
   if (problem !== null) gaps.push(`${source} ${problem}`);

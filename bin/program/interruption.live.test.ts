@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync } from "node:fs";
+import { cpSync, existsSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -59,3 +59,28 @@ describe.skipIf(whyNot("databases") || !hasJava)("Ctrl+C during the start of a J
     expect(drafts()).toEqual([]);
   });
 });
+
+test.skipIf(whyNot("databases"))(
+  "a route is shown when it ends, and Ctrl+C keeps its row",
+  async () => {
+    cpSync(new URL("../../check/client/testing/bank.py", import.meta.url), at("bank.py"));
+    file("Procfile", "web: /usr/bin/python3 bank.py\n");
+    file(
+      "smoke.sh",
+      `curl -sf localhost:5000/accounts -d '{"name":"ann"}'
+curl -sf localhost:5000/accounts/1/payments -d '{"text":"rent"}'
+curl -sf localhost:5000/accounts/1\n`,
+    );
+    const input = "--procfile Procfile --ports 5000 --env STORE=sqlite --env BUG=no-transaction";
+    const { code, out } = await interrupted(
+      [...input.split(" "), "--tests", "sh smoke.sh"],
+      (err) => err.includes('route "POST /accounts": ok'),
+    );
+    expect([code, out]).toEqual([
+      130,
+      expect.stringMatching(
+        /^ok +POST \/accounts +\d+ trials\n\? +POST .*payments .*was interrupted/m,
+      ),
+    ]);
+  },
+);

@@ -32,6 +32,7 @@ export {
   type WrittenFailure,
 } from "./report.js";
 export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
+export { rowInProgress } from "./routes.js";
 export { RunNotes } from "./run-notes.js";
 export { settingsOf } from "./settings.js";
 export { storyLines } from "./story.js";

@@ -1,6 +1,6 @@
 /** What the trials of routes have found, as rows of the table and in words. */
 import { counted, printable } from "../../core/view/index.js";
-import type { TrialsResult } from "../../sim/runs/index.js";
+import type { RouteProgress, TrialsResult } from "../../sim/runs/index.js";
 import {
   type CheckFinding,
   type CheckRow,
@@ -16,7 +16,7 @@ const ALIKE_MAX = 5;
 
 /** One row for each route. The row of a route with findings names their kinds. */
 export function routeRows(
-  result: TrialsResult | undefined,
+  result: Pick<TrialsResult, "routes"> | undefined,
   findings: readonly CheckFinding[],
 ): DrillReport[] {
   return (result?.routes ?? []).map(
@@ -46,6 +46,15 @@ export function routeRows(
       };
     },
   );
+}
+
+/** The row of a route while the run goes on. */
+export function rowInProgress({ row, hasEnded, found }: RouteProgress): DrillReport {
+  const { name } = row;
+  if (found.length > 0)
+    return { name, outcome: "failed", text: `${found.join(", ")}, unless it heals` };
+  const [ended] = hasEnded ? routeRows({ routes: [row] }, []) : [];
+  return ended ?? { name, outcome: "not-run", text: "" };
 }
 
 /** The field `routes` of `--json`. Each route has the mark of its row in the table. */

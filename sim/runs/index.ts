@@ -112,6 +112,7 @@ export {
   DEPLOY_DRILLS,
   type DeployRow,
   gistOf,
+  type RouteProgress,
   type RouteResult,
   type TrialFinding,
   type TrialRow,

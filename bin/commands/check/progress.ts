@@ -4,11 +4,12 @@ import {
   drillCells,
   drillProgress,
   drillReports,
+  rowInProgress,
   withoutCommands,
 } from "../../../check/report/index.js";
 import { type CheckLimits, faultsFor } from "../../../check/search/index.js";
 import { counted, printable } from "../../../core/view/index.js";
-import type { RunVerdict } from "../../../sim/runs/index.js";
+import type { RouteProgress, RunVerdict } from "../../../sim/runs/index.js";
 import { optimize } from "../../../sim/threads/index.js";
 import type { Input } from "../../flags/inputs.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
@@ -25,6 +26,8 @@ export function announce({ seed, first }: RunVerdict): void {
   console.error("looking for fewer faults; Ctrl+C ends that and prints the report\n");
 }
 
+const routeCells = (route: RouteProgress): string[] => drillCells(rowInProgress(route));
+
 /** @param isWhole - whether the sweep goes to its end */
 export function progress(
   screen: LiveScreen,
@@ -34,7 +37,14 @@ export function progress(
   isWhole: boolean,
 ): Pick<
   CheckLimits,
-  "onFirstRun" | "onSlowDrills" | "onDrills" | "onTrials" | "onVerdict" | "onSmaller" | "onSweep"
+  | "onFirstRun"
+  | "onSlowDrills"
+  | "onDrills"
+  | "onTrials"
+  | "onRoutes"
+  | "onVerdict"
+  | "onSmaller"
+  | "onSweep"
 > {
   const startedMs = Date.now();
   const failures: string[][] = [];
@@ -74,6 +84,18 @@ export function progress(
         title: "waiting for the trials",
         ...(screen.isDrawn && { title }),
         rows: drilled,
+      });
+    },
+    onRoutes(all, ended) {
+      for (const [mark = "", name, text] of screen.isDrawn ? [] : ended.map(routeCells))
+        sayAbove(screen, `route "${name}": ${mark.trim()}, ${text}`);
+      const done = all.filter(({ hasEnded }) => hasEnded).length;
+      const known = all.filter(({ hasEnded, found }) => hasEnded || found.length > 0);
+      screen.show({
+        title: `${done} of ${counted(all.length, "route")} tried`,
+        done,
+        total: all.length,
+        rows: [...drilled, ...known.map(routeCells)],
       });
     },
     onVerdict(index, { seed, failed, broken, tested, doubts }, tally) {

@@ -611,3 +611,23 @@ test("a database that is locked while a finding may heal has not healed", async 
     run.at > 5 * MINUTE ? Promise.reject(new StoreError("locked")) : read();
   expect(flattened(await finish(tryRoutes(bench, [A]))).outcome).toBe("wrong");
 });
+
+test("a finding that has not had its time to heal is a gap in the row for an interruption", async () => {
+  const channel = new BroadcastChannel("routes of a test");
+  onTestFinished(() => channel.close());
+  const messages: unknown[] = [];
+  channel.onmessage = (event) => messages.push((event as MessageEvent).data);
+  await tried({ routes: SPLIT, ...purpose({ progressChannel: channel.name }) });
+  await expect
+    .poll(() => messages)
+    .toMatchObject([
+      [{ hasEnded: false, row: { untested: "the check was interrupted" } }],
+      [
+        {
+          hasEnded: true,
+          found: ["half-done"],
+          row: { gaps: [expect.stringMatching(/whether that heals/)] },
+        },
+      ],
+    ]);
+});

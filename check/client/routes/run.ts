@@ -2,7 +2,12 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import { formatDuration } from "../../../core/view/index.js";
 import { outside } from "../../../sim/programs/runtime/index.js";
-import type { AuditResult, RouteResult, TrialFinding } from "../../../sim/runs/index.js";
+import type {
+  AuditResult,
+  RouteProgress,
+  RouteResult,
+  TrialFinding,
+} from "../../../sim/runs/index.js";
 import {
   dependenciesOf,
   isOfRoute,
@@ -28,6 +33,7 @@ import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Bench, Stuck, Untested } from "./bench.js";
 import { doubtAboutRowless, hiddenIn, storingReads } from "./gaps.js";
 import { isConfirmed, lacksViews, type Route, rivalOf, routesOf, viewsOf } from "./plan.js";
+import { sendProgress } from "./progress.js";
 import { record, type Step } from "./record.js";
 import { type Account, Series } from "./series.js";
 import { learn } from "./usual.js";
@@ -193,6 +199,10 @@ async function tryInTurns(
   const turns = routes
     .flatMap((tried) => tried.route.steps.map((step, turn) => ({ tried, step, turn })))
     .sort((a, b) => a.turn - b.turn);
+  sendProgress(
+    bench.client,
+    routes.map((tried) => progressOf(bench, tried, tried.route.steps.length === 0)),
+  );
   for (const { tried, step } of turns) {
     const known = [...tried.found.keys()];
     const { trials, missed, unrepeated } = tried;
@@ -213,6 +223,7 @@ async function tryInTurns(
       tried.obstacle ??= hide(error.message);
       for (const kind of tried.found.keys()) if (!known.includes(kind)) tried.found.delete(kind);
     }
+    sendProgress(bench.client, [progressOf(bench, tried, step === tried.route.steps.at(-1))]);
   }
   return undefined;
 }
@@ -269,6 +280,14 @@ async function afterHealing(
     if (wire.statementCount === countBefore && !stores.hasFiles && !wire.mayExpire) waits = false;
   }
   return { failures, warnings };
+}
+
+function progressOf(bench: Bench, tried: Tried, hasEnded: boolean): RouteProgress {
+  const row = rowOf(bench, tried, hasEnded ? undefined : "the check was interrupted");
+  const found = [...tried.found.keys()];
+  if (found.length === 0) return { row, hasEnded, found };
+  const open = `it showed ${found.join(" and ")}, and the check was interrupted before it saw whether that heals`;
+  return { row: { ...row, gaps: [open, ...(row.gaps ?? [])] }, hasEnded, found };
 }
 
 function rowOf(bench: Bench, tried: Tried, limit: string | undefined): RouteResult {

@@ -1,5 +1,5 @@
-import { expect, onTestFinished, test, vi } from "vitest";
-import type { RunVerdict, TrialFinding } from "../../../sim/runs/index.js";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import type { Runner, RunVerdict, TrialFinding } from "../../../sim/runs/index.js";
 import { purposeOf } from "../../../sim/scenario/index.js";
 import { scriptedRunner } from "../testing/runner.js";
 import { scenarioWith } from "../testing/servers.js";
@@ -203,4 +203,46 @@ test("a share that has ended before its routes decides by itself", () => {
     result: { ...share(0).result, routes: undefined },
   };
   expect(merged([share(0), ended])).toBe(ended);
+});
+
+describe("an interruption", () => {
+  const [first, second] = ROUTES;
+
+  /** The first run gets `verdict`. Each other tells of the second route, and is interrupted. */
+  function interruptedAfter(verdict: RunVerdict, size: number) {
+    const abort = new AbortController();
+    const verdicts = [verdict];
+    const runner: Runner = {
+      size,
+      async run({ scenario }) {
+        const next = verdicts.shift();
+        if (next !== undefined) return next;
+        const channel = new BroadcastChannel(
+          purposeOf(scenario.workload, "trials")?.progressChannel ?? "",
+        );
+        channel.postMessage([{ row: second, hasEnded: true, found: [] }]);
+        channel.close();
+        abort.abort();
+        throw abort.signal.reason;
+      },
+    };
+    const given = { scenario: scenarioWith(["web"]) };
+    return runRoutes(
+      runner,
+      given,
+      { signal: abort.signal },
+      { beganMs: 0, runMs: 0 },
+      () => false,
+    );
+  }
+
+  test("keeps the routes of a share that has ended, and of one that has not", async () => {
+    const trials = await interruptedAfter(verdictWith({ routes: ROUTES.slice(0, 1) }), 2);
+    expect(trials?.result?.routes).toEqual([first, second]);
+  });
+
+  test("keeps a failure that is being tried alone", async () => {
+    const trials = await interruptedAfter(finding(RACE), 1);
+    expect([trials?.verdict.failed, trials?.result?.failures]).toEqual([true, [RACE]]);
+  });
 });

@@ -1,7 +1,15 @@
 /** Runs the trials of recorded requests. Each worker makes the same recording, and then tries its share of the routes. */
 
-import type { Runner, Subject, TrialFinding, TrialsResult } from "../../../sim/runs/index.js";
-import { hasAllRoutes, hasTrials, parseTrial } from "../../../sim/scenario/index.js";
+import {
+  type Runner,
+  type Subject,
+  type TrialFinding,
+  type TrialsResult,
+  verdictOf,
+} from "../../../sim/runs/index.js";
+import { hasAllRoutes, hasTrials, parseTrial, withTrial } from "../../../sim/scenario/index.js";
+import { unlessAborted } from "./interruption.js";
+import { RouteWatcher } from "./route-progress.js";
 import type { CheckLimits, Trials } from "./state.js";
 import {
   FOUND_WRITE_TIME_MS,
@@ -19,7 +27,7 @@ export const areRoutesChosen = ({ scenario }: Subject): boolean =>
   scenario.workload?.tests !== undefined || hasTrials(scenario);
 
 /** One result for all shares. A failure decides, then a run that has not worked, and then one without a verdict. */
-export function merged(shares: readonly Trials[]): Trials | undefined {
+export function merged(shares: readonly Trials[], isInterrupted = false): Trials | undefined {
   const results = shares.flatMap(({ result }) => result ?? []);
   const routes = results
     .flatMap((each) => each.routes ?? [])
@@ -47,7 +55,7 @@ export function merged(shares: readonly Trials[]): Trials | undefined {
     warnings: all("warnings"),
   };
   const [first] = routes;
-  const isVain = routes.every(({ untested }) => untested !== undefined);
+  const isVain = !isInterrupted && routes.every(({ untested }) => untested !== undefined);
   const limit = shares.find((each) => each.limit !== undefined)?.limit;
   const ofVain = `no route could be tried: ${first?.name} was not, because ${first?.untested}`;
   return { ...main, result, limit: limit ?? (isVain ? ofVain : undefined) };
@@ -80,13 +88,23 @@ export async function runRoutes(
   const suppliablePorts = hasTrials(given.scenario) ? exploration?.suppliablePorts : undefined;
   const run = runOf(runner, given, limits);
   onTrials?.("recording the requests, and trying each route");
-  const shares = Array.from({ length: count }, (_, index) =>
-    run(chosen, {
-      purpose: { kind: "trials", ...deadline, share: { index, count } },
-      suppliablePorts,
-    }),
+  const watcher = new RouteWatcher(limits.onRoutes);
+  const purpose = { kind: "trials", ...deadline, progressChannel: watcher.channelName } as const;
+  const runs = Array.from({ length: count }, (_, index) =>
+    run(chosen, { purpose: { ...purpose, share: { index, count } }, suppliablePorts }),
   );
-  const all = merged(await Promise.all(shares));
+  const ended = await Promise.all(runs.map((each) => unlessAborted(each, limits))).finally(() =>
+    watcher.close(),
+  );
+  const subject = { ...given, scenario: withTrial(given.scenario, chosen) };
+  const interrupted = (index: number): Trials[] => {
+    const result = watcher.resultOf(index, count);
+    return result
+      ? [{ subject, verdict: verdictOf(limits.from ?? 1, null), result, limit: undefined }]
+      : [];
+  };
+  const shares = ended.flatMap((share, index) => share ?? interrupted(index));
+  const all = merged(shares, ended.includes(undefined));
   const whole = all && withoutAccepted(all, takesAccepted);
   const [failure, ...further] = whole?.result?.failures ?? [];
   if (whole?.result === undefined || failure === undefined) return whole;
@@ -95,9 +113,13 @@ export async function runRoutes(
   onTrials?.(`trying ${failure.route} alone`);
   const quickly = { purpose: { kind: "trials", skipsHealing: true } } as const;
   const runQuickly: typeof run = (name, extras) => run(name, { ...quickly, ...extras });
-  const alone = await withNodeLines(await runQuickly(failure.trial), failure.trial, runQuickly);
-  const { first } = alone.verdict;
-  if (first?.trial?.trial !== failure.trial) return { ...whole, limit: undefined };
+  const alone = await unlessAborted(
+    runQuickly(failure.trial).then((trials) => withNodeLines(trials, failure.trial, runQuickly)),
+    limits,
+  );
+  const first = alone?.verdict.first;
+  if (alone === undefined || first?.trial?.trial !== failure.trial)
+    return { ...whole, limit: undefined };
   const own = { ...first.trial, ...(failure.lasted && { lasted: failure.lasted }) };
   return {
     ...alone,

@@ -2,6 +2,7 @@
 
 import type {
   ProgramDoubts,
+  RouteProgress,
   Runner,
   RunVerdict,
   Subject,
@@ -59,6 +60,10 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
     | undefined;
   /** Called before each run of trials, with what it does. */
   readonly onTrials?: ((doing: string) => void) | undefined;
+  /** Called whenever a request of a route has had its trials, with all routes, and those that have just ended. */
+  readonly onRoutes?:
+    | ((all: readonly RouteProgress[], ended: readonly RouteProgress[]) => void)
+    | undefined;
   readonly onSweep?: ((sweep: Sweep) => void) | undefined;
 }
 

@@ -51,6 +51,16 @@ export interface RouteResult {
   readonly isLeft?: true;
 }
 
+/** A route while the run goes on. */
+export interface RouteProgress {
+  /** What the report says of it if the check is interrupted now. */
+  readonly row: RouteResult;
+  /** Whether it gets no further trial. */
+  readonly hasEnded: boolean;
+  /** The kinds of its findings. Only the end of the run shows whether they heal. */
+  readonly found: readonly string[];
+}
+
 /** A drill of an upgrade, or a table that none has tested. */
 export interface DeployRow {
   readonly name: string;

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { LOG_VERSION, SECOND } from "../../../core/kernel/index.js";
 import { changesBetween, snapshotOf } from "../../../core/view/index.js";
 import { storyOf } from "../incident/index.js";
-import { outageSteps } from "../incident/programs/first-failure.js";
-import { Timeline } from "../timeline/index.js";
+import { outageSteps, recoveryIn } from "../incident/programs/first-failure.js";
+import { facts, Timeline } from "../timeline/index.js";
 import { daemonBars } from "./daemon-bars.js";
 import { lanesOf } from "./index.js";
 
@@ -97,7 +97,7 @@ test.each([
 });
 
 test("a rehearsal fails only in the moments of its failed requests", () => {
-  const { add, bars } = run({}, { rehearsal: {} });
+  const { add, bars, timeline } = run({}, { rehearsal: {} });
   for (let at = 1; at <= 9; at++)
     add(at, "client", at === 5 ? "program.unserved" : "program.confirmed", { request: "GET /" });
   expect(bars("requests")).toEqual([
@@ -105,6 +105,8 @@ test("a rehearsal fails only in the moments of its failed requests", () => {
     "5 5 failed 1 request got no reply",
     "6 9 served 4 requests served",
   ]);
+  expect(recoveryIn(timeline, [...facts(timeline, ["program.unserved"])])).toBe(5 * SECOND);
+  expect(recoveryIn(timeline, [])).toBeNull();
 });
 
 test("a daemon's lane shows its flags and states, but no counter, and ends with its process", () => {

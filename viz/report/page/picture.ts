@@ -105,10 +105,14 @@ function rowOf(
     return [membersRow(lane.members, x, [gutterOf(width), width], y, MEMBERS), MEMBERS];
   }
   const left = gutterOf(width);
-  const bars = lane.bars.flatMap((bar, i) => {
-    const next = lane.bars[i + 1]?.[0];
-    return barOf(bar, x, [left, next === undefined ? width : x(next)], width, y);
-  });
+  // A short bar is drawn wider than its time, so failures come last, where no success can cover them.
+  const isLast = ([, , tone]: Bar): number => Number(tone === "failed" || tone === "warn");
+  const bars = lane.bars
+    .map((bar, i) => ({ bar, next: lane.bars[i + 1]?.[0] }))
+    .sort((a, b) => isLast(a.bar) - isLast(b.bar))
+    .flatMap(({ bar, next }) =>
+      barOf(bar, x, [left, next === undefined ? width : x(next)], width, y),
+    );
   // A single version needs no strip.
   if (lane.versions === undefined || versions < 2) return [bars.join(""), BAR];
   const strips = lane.versions.flatMap(([from, to, version]) => {

@@ -1,4 +1,5 @@
 /** The built-in client judges a run at its end, but users notice a problem with the first request that fails. */
+import type { Micros } from "../../../../core/kernel/index.js";
 import { counted, fieldsOf } from "../../../../core/view/index.js";
 import {
   type ClientRequest,
@@ -30,6 +31,14 @@ export function firstFailure(
   const { auditAt } = fieldsOf(scenarioOf(timeline).workload);
   if (audit?.data.outcome !== "lost" || typeof auditAt !== "number") return undefined;
   return failures.find(({ outcome, sent }) => outcome === "failed" && sent >= auditAt);
+}
+
+/** When the last failed request of a rollout was sent. Null if the verdict is about something else, or if none succeeds after it. */
+export function recoveryIn(timeline: Timeline, blamed: readonly LoggedFact[]): Micros | null {
+  if (blamed.every(({ kind }) => kind !== "program.unserved")) return null;
+  const requests = requestsOf(timeline);
+  const last = requests.findLast(({ outcome }) => outcome !== "served");
+  return last === undefined || last === requests.at(-1) ? null : last.sent;
 }
 
 /** The moment at which a service began to fail for good. Empty if it has recovered, or if the log lacks its failures. */

@@ -13,7 +13,7 @@ import { type Clause, claimOf, joinClauses, type Scene, shortened, whoOf } from 
 import { commandsBetween } from "./commands.js";
 import { EFFECTS, killsAfterWrites } from "./effects.js";
 import { factsOfFault, faultClauses, hasActed, strikeClauses, victimsOf } from "./faults.js";
-import { firstFailure } from "./first-failure.js";
+import { firstFailure, recoveryIn } from "./first-failure.js";
 import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
 import { withLastWords, withoutLeftovers } from "./last-words.js";
 import { rebootsBehind } from "./reboots.js";
@@ -51,7 +51,7 @@ export function propertyProblems(timeline: Timeline): Problem[] {
   const index = claims.at(-1)?.index ?? Math.max(0, timeline.seekTime(at));
   const names = [...new Set(claims.flatMap(suspectsOf))];
   const from = Math.min(at, firstFailure(timeline, claims)?.sent ?? at);
-  const spans = [{ from, to: null }];
+  const spans = [{ from, to: recoveryIn(timeline, claims) }];
   const output = [...factsOf(timeline, ["program.started", "program.printed"])];
   const text = headline({ ...verdict, detail: withLastWords(verdict.detail, output, claims) });
   return [{ kind: "property", names, from, to: null, index, spans, text }];

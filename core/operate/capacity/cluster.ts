@@ -125,7 +125,9 @@ export class Cluster {
 
   #lackOf(kind: Kind): Lack {
     if (!this.space.hosts.some((_, host) => isOption(this.space, host, kind))) {
-      return { kind: "rules" };
+      const { space } = this;
+      const isAnyLeft = space.hosts.some((_, host) => !space.isAway(host));
+      return isAnyLeft ? { kind: "rules" } : { kind: "rules", refusal: "no host is left" };
     }
     // What is scarce for a kind hardly depends on the lost hosts, so it is found once.
     const known = this.#lacks.get(kind);

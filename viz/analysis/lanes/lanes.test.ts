@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { LOG_VERSION, SECOND } from "../../../core/kernel/index.js";
 import { changesBetween, snapshotOf } from "../../../core/view/index.js";
 import { storyOf } from "../incident/index.js";
-import { outageSteps, recoveryIn } from "../incident/programs/first-failure.js";
+import { hasSurvived, outageSteps, recoveryIn } from "../incident/programs/first-failure.js";
 import { facts, Timeline } from "../timeline/index.js";
 import { daemonBars } from "./daemon-bars.js";
 import { lanesOf } from "./index.js";
@@ -78,7 +78,7 @@ test("a healthy run has nothing but successes, also in the pause before its audi
   const { add, ask, bars, timeline } = run();
   ask(1, 9, 200);
   ask(30, 31, 200);
-  add(32, "client", "program.audited", { outcome: "held" });
+  add(32, "client", "program.audited", { outcome: "kept" });
   expect(bars("requests")?.join()).not.toMatch(/warn|failed/);
   expect(bars("web")).toEqual(["0 32 active running"]);
   expect(outageSteps(timeline)).toEqual([]);
@@ -130,4 +130,16 @@ test("a daemon's lane shows its flags and states, but no counter, and ends with 
       ],
     ],
   ]);
+});
+
+test.each([
+  [{ reason: "killed" }, "kept", true],
+  [{ reason: "exit", code: 1 }, "kept", false],
+  [{ reason: "signal", signal: "SIGSEGV" }, "kept", false],
+  [{ reason: "killed" }, "lost", false],
+])("after the end %j and the audit %s, a run has survived: %s", (end, outcome, has) => {
+  const { add, timeline } = run();
+  add(5, "web", "program.ended", end);
+  add(32, "client", "program.audited", { outcome });
+  expect(hasSurvived(timeline)).toBe(has);
 });

@@ -13,6 +13,7 @@ import {
 } from "../../timeline/index.js";
 import { violationAt } from "../../violation/index.js";
 import { violatedProperties } from "../daemon-property.js";
+import { hasSurvived } from "../programs/first-failure.js";
 import { changeProblems } from "../real/changes.js";
 import { memberProblems } from "../real/etcd/index.js";
 import { recentReboots } from "../real/host-boots.js";
@@ -67,12 +68,13 @@ const ofRuns =
 const downHosts = ofRuns(hostProblems);
 
 /** These only repeat that a fault has stopped a process or a host. */
-const OF_FAULTS: readonly Measure[] = [unitsOfHosts, downHosts];
+const OF_FAULTS: readonly Measure[] = [unitsOfHosts, downHosts, stalledHostProblems];
 
-/** Whether a log has only the user's servers or daemons, and a verdict whose story has their faults. */
+/** Whether a log has only the user's servers or daemons, and a verdict that covers their faults: a pass, or a story that has them. */
 const isToldByVerdict = (timeline: Timeline): boolean =>
-  (clientOf(timeline.header) !== null || hasOnlyDaemons(timeline.store)) &&
-  violatedProperties(timeline).length > 0;
+  hasSurvived(timeline) ||
+  ((clientOf(timeline.header) !== null || hasOnlyDaemons(timeline.store)) &&
+    violatedProperties(timeline).length > 0);
 
 const MEASURES: readonly Measure[] = [
   violatedProperties,

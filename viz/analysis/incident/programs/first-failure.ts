@@ -56,3 +56,12 @@ export function outageSteps(timeline: Timeline): StoryStep[] {
   const text = `"${first.text}" at ${first.server} got ${first.got}${failed > 0 ? `, and ${rest} failed too` : ""}`;
   return [{ index, seq, at, host: first.server, text, role: "step", basis: "seen" }];
 }
+
+/** Whether the built-in client has read back all its writes, and only faults have ended its servers. Their outages were then the test. */
+export function hasSurvived(timeline: Timeline): boolean {
+  if (clientOf(timeline.header) === null) return false;
+  const [audit] = facts(timeline, ["program.audited"]);
+  const isOfFault = ({ data }: LoggedFact): boolean =>
+    /^(?:host-down|killed)$/.test(`${data.reason}`) || data.signal === "SIGTERM" || data.code === 0;
+  return audit?.data.outcome === "kept" && [...facts(timeline, ["program.ended"])].every(isOfFault);
+}

@@ -1,10 +1,13 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import type { TrialsResult } from "../../sim/runs/index.js";
+import { type TrialsResult, WORKS_WITHOUT_FAULTS } from "../../sim/runs/index.js";
 import { verdictOf } from "../../sim/runs/judges/judge.js";
 import { type Scenario, withTrial } from "../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
+import type { Trials } from "../search/index.js";
+import { unlessLimited } from "../search/phases/first-run.js";
 import { Tally } from "../search/phases/tally.js";
+import { violating } from "../search/testing/runner.js";
 import { trialsSentence } from "./trials.js";
 import { gapsIn } from "./untested.js";
 
@@ -68,3 +71,38 @@ test.each([
     expect(await untested(withTrial(shop({ ...STEPS, ...WRITE }, { faults }), "all"))).toBe("");
   },
 );
+
+/** The warnings that `--allow-untested trials` turns off. */
+async function warnings(scenario: Scenario, own: Partial<Trials>, isOfRoutes = false) {
+  const subject = { scenario };
+  const trials = { subject, verdict: verdictOf(1, null), result: ALL_RUN, ...own };
+  const row = { tally: new Tally(subject), findings: [], doubts: null, trials };
+  const gaps = await gapsIn(isOfRoutes ? { ...row, routes: trials } : row, {
+    extent: "complete",
+    howToAllow: (name) => `allow ${name}`,
+  });
+  return gaps.warnings.filter((each) => each.endsWith("allow trials"));
+}
+
+const UNREPEATED = { result: { ...ALL_RUN, unrepeated: 1 } };
+const endedBy = (name: string): Partial<Trials> => ({
+  verdict: unlessLimited(violating(name, { detail: "the cause" }), shop(WRITE)),
+  result: undefined,
+});
+
+test.each([
+  ["a wrong state that does not repeat", STEPS, UNREPEATED, "1 trial ended in a wrong state"],
+  ["an accepted outage", STEPS, { isCutShort: true }, "the further trials were not run"],
+  ["an endless loop", WRITE, endedBy("program-loop"), "no verdict: the cause"],
+  ["a limit of the simulation", WRITE, endedBy("program-limit"), "no verdict: the cause"],
+  ["servers that do not work", WRITE, endedBy(WORKS_WITHOUT_FAULTS), "no verdict: the cause"],
+])("trials with %s leave a warning", async (_, requests, trials, text) => {
+  expect(await warnings(shop(requests), trials)).toEqual([expect.stringContaining(text)]);
+  expect(await warnings(shop(requests, { allow_untested: ["trials"] }), trials)).toEqual([]);
+  expect(await warnings(shop(requests), {})).toEqual([]);
+});
+
+test("a difference that does not repeat is no warning for a found read, and no second one for a route", async () => {
+  expect(await warnings(shop(WRITE), UNREPEATED)).toEqual([]);
+  expect(await warnings(shop(STEPS), UNREPEATED, true)).toEqual([]);
+});

@@ -1,7 +1,8 @@
-/** What a check with steps was asked for, and has not done. */
+/** What a check with steps was asked for, and has not done, and what any trials of steps have left open. */
 
+import { counted } from "../../core/view/index.js";
 import { hasTrials } from "../../sim/scenario/index.js";
-import type { CheckRow, Trials } from "../search/index.js";
+import { type CheckRow, type Trials, withDoubts } from "../search/index.js";
 import { leftForTime } from "./trials.js";
 import type { Zero } from "./zeros.js";
 
@@ -44,4 +45,22 @@ export function trialZeros({ tally, trials, routes }: CheckRow, isComplete: bool
       ? zerosOf("the routes", routes)
       : []),
   ];
+}
+
+/** What may be a failure that the trials of steps could not show. Routes and upgrades bring their own gaps. */
+export function openTrialZeros({ tally, trials, routes, deploy }: CheckRow): Zero[] {
+  if (trials === undefined || trials === routes || trials === deploy) return [];
+  const { doubts } = withDoubts(trials);
+  // The read that a check has found may be a list with pages, which differs once at each new page.
+  const areChosen = tally.subject.scenario.workload?.steps !== undefined;
+  const unrepeated = areChosen ? (trials.result?.unrepeated ?? 0) : 0;
+  const reason = doubts?.untested[0]?.replace(/\.$/, "") ?? "a program is not deterministic";
+  const texts = [
+    doubts !== undefined && `the trials of the write have no verdict: ${reason}`,
+    unrepeated > 0 &&
+      `${counted(unrepeated, "trial")} ended in a wrong state that did not repeat with a new key; that is a rare bug, or a view of a list with pages`,
+    trials.isCutShort === true &&
+      "the further trials were not run, because the service stayed down after an accepted finding",
+  ];
+  return texts.flatMap((text) => (text ? { name: "trials", text, fails: false } : []));
 }

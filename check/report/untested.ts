@@ -18,7 +18,7 @@ import { releaseZeros } from "./release-zeros.js";
 import { rolloutZeros } from "./rollouts.js";
 import { untestedRoutes } from "./routes.js";
 import { titleOf } from "./tested.js";
-import { droppedZeros, trialZeros } from "./trial-zeros.js";
+import { droppedZeros, openTrialZeros, trialZeros } from "./trial-zeros.js";
 import {
   addonZeros,
   assertionZeros,
@@ -134,6 +134,7 @@ export async function gapsIn(
     allowed.includes(name) || scenario.allowUntested?.includes(name) === true;
   const zeros = [
     ...trialZeros(row, isComplete),
+    ...openTrialZeros(row),
     ...(isOfTrials ? droppedZeros(row) : zerosOfSeeds(row)),
     ...releaseZeros(tally, isUpdateImplied),
     ...propertyZeros(tally),

@@ -49,6 +49,7 @@ export {
   sweepsToEnd,
 } from "./phases/sweep/index.js";
 export { type MeasureSummary, Tally } from "./phases/tally.js";
+export { withDoubts } from "./phases/trials.js";
 export {
   runSuite,
   SUITE_SHRINK_MS,

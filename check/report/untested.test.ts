@@ -41,3 +41,10 @@ test("a test warns if only some histories were decided, because it prints no tot
     warnings: [expect.stringMatching(/^2 of 3 client histories.*seed 2/)],
   });
 });
+
+test("a drill that has not run is a warning", async () => {
+  const drills = [{ name: "all nodes lose power" } as never];
+  const row = { tally: new Tally({ scenario }), findings: [], doubts: null, drills };
+  const { warnings } = await gapsIn(row, { extent: "complete", howToAllow: String });
+  expect(warnings).toEqual([expect.stringContaining('"all nodes lose power" was not run')]);
+});

@@ -128,6 +128,8 @@ export async function gapsIn(
   );
   for (const { name, outcome, text } of drills.map((drill) => drillReport(drill, scenario)))
     if (outcome === "unknown") warnings.push(`the drill "${name}" has no verdict: ${text}`);
+    else if (outcome === "not-run")
+      warnings.push(`the drill "${name}" was not run, because an earlier one met a rate limit`);
   for (const text of tally.standIns)
     warnings.push(`the cluster's health is unknown, because ${text}`);
   const isAllowed = (name: string): boolean =>

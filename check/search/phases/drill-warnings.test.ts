@@ -100,11 +100,12 @@ test.each([
   [
     "a folder whose kill has passed",
     true,
-    PASSED,
+    kept(),
     /^2 confirmed writes were lost.*a\.db; set PRAGMA/,
   ],
   ["a folder whose kill has failed", true, violating("lost"), undefined],
-  ["a Procfile", false, PASSED, undefined],
+  ["a folder whose kill has no verdict", true, audited(PASSED, { outcome: "unknown" }), undefined],
+  ["a Procfile", false, kept(), undefined],
 ])("SQLite's loss in %s has the excuse %s", async (_, alwaysDrills, ofKill, excuse) => {
   const [kill, powerLoss] = drillsFor(alone) as [Drill, Drill];
   const runner = scriptedRunner({
@@ -122,7 +123,7 @@ test.each([
 
 test("beside a dependency, the kill that tells SQLite's default from a bug is a further run", async () => {
   const evidence = evidenceOf("a.db", { "a.db-journal": "returned" });
-  const runner = scriptedRunner(PASSED, { ...PASSED, evidence });
+  const runner = scriptedRunner(kept(), { ...PASSED, evidence });
   const { excuseFor } = new Excuser(runner, { scenario: withDb }, [], { alwaysDrills: true });
   const audit = { outcome: "lost", aftermath: { lost: { count: 1, value: "vq000007" } } };
   const lost = audited(violating("lost"), audit);

@@ -19,7 +19,7 @@ import {
   SLOW_START,
 } from "../../../sim/scenario/index.js";
 import type { DrillEvent } from "./drill-events.js";
-import { type Drill, killInPlaceOf, taskOf, withSlowStarts } from "./drills.js";
+import { type Drill, hasKeptWrites, killInPlaceOf, taskOf, withSlowStarts } from "./drills.js";
 
 const NO_POLICIES =
   "no service has a restart policy, so Docker would start none; for production, add restart: unless-stopped";
@@ -120,7 +120,7 @@ export class Excuser {
     const role = drill.event.strikes[0]?.role;
     if (!limits.alwaysDrills || lost === undefined || role?.kind !== "application")
       return undefined;
-    if ((await this.#verdictOfKill(drill, role))?.failed !== false) return undefined;
+    if (!hasKeptWrites(await this.#verdictOfKill(drill, role))) return undefined;
     const task = { ...taskOf(subject, drill, limits.from), ends: "complete", until: at } as const;
     const { evidence } = await this.runner.run(
       { ...task, wantsRecords: true, followed: lost.value },

@@ -270,9 +270,13 @@ export function readManifests(
       `Correct --without${nearest(name, names) ? `, perhaps to ${nearest(name, names)}` : ""}.`,
     );
   const known = new Set([KINDS.served, KINDS.harmless].flatMap(wordsIn));
+  const unlisted: string[] = [];
   for (const { item, kind, name } of all.filter((each) => isChosen(each) || each.kind === UNLISTED))
-    if (kind === UNLISTED) item.untested(item.get("reason").text(name));
-    else if (!known.has(kind)) item.untested(`${kind} ${name}`);
+    if (kind === UNLISTED) {
+      const reason = item.get("reason").text(name);
+      item.untested(reason);
+      unlisted.push(reason);
+    } else if (!known.has(kind)) item.untested(`${kind} ${name}`);
   const images = version?.images ?? new Images(options.images ?? {});
   const runs = (head: Named): boolean =>
     isChosen(head) && !without.includes(head.name) && !(findsControllers && rebootsNodes(head));
@@ -349,6 +353,7 @@ export function readManifests(
       },
     }),
     untested: findings.untested,
+    ...(unlisted.length > 0 && { unlisted }),
     ...(dotenv.length > 0 && {
       dotenv: dotenv.map((spec) => ({ ...spec, names: [...spec.names] })),
     }),

@@ -2,9 +2,23 @@
 import { selects } from "../../core/models/kubernetes/index.js";
 import { formatDuration, listNames, printable } from "../../core/view/index.js";
 import type { Tested } from "../../sim/runs/index.js";
-import { ENDPOINTS_DELAY, type Scenario } from "../../sim/scenario/index.js";
+import { ENDPOINTS_DELAY, hasTrials, type Scenario } from "../../sim/scenario/index.js";
+import type { Zero } from "./zeros.js";
 
 const HARMS_MAX = 6;
+
+const firstOf = (lines: readonly string[]): readonly string[] =>
+  lines.length <= HARMS_MAX
+    ? lines
+    : [...lines.slice(0, HARMS_MAX), `and ${lines.length - HARMS_MAX} more, which --json has`];
+
+/** Unlike a key that is not simulated, nobody can judge what is missing here: it may be the very object that breaks a drain. */
+export const unlistedZeros = ({ pods }: Scenario): Zero[] =>
+  (pods?.unlisted ?? []).map((reason) => ({
+    name: "listings",
+    text: `${reason}, so the runs lack whatever the cluster has of that kind`,
+    fails: false,
+  }));
 
 /** What went wrong with containers, what the runs assume, and what they lack. */
 export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): string[] {
@@ -13,9 +27,10 @@ export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): stri
   const { harms = [], refusals = [], usesHeadless } = tested.pods ?? {};
   const { low, high } = pods.endpointsDelay ?? ENDPOINTS_DELAY;
   const delay = `${formatDuration(low)} to ${formatDuration(high)}`;
+  const hasDrains = scenario.rehearsal?.hosts.length !== 0 && !hasTrials(scenario);
   return [
-    ...harms.slice(0, HARMS_MAX).map((harm) => `during a rollout, ${harm}`),
-    ...refusals.slice(0, HARMS_MAX),
+    ...firstOf(harms.map((harm) => `during a rollout, ${harm}`)),
+    ...firstOf(refusals),
     ...(pods.services.length > 1 ? [serviceLine(pods)] : []),
     ...(pods.endpointsDelay
       ? []
@@ -27,7 +42,7 @@ export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): stri
           "DNS had no cache, so pods found the members of a headless Service sooner than with CoreDNS's 30 s",
         ]
       : []),
-    ...(scenario.rehearsal?.hosts.length === 0 ? [] : rebooterLines(scenario)),
+    ...(hasDrains ? rebooterLines(scenario) : []),
     ...(pods.untested.length === 0
       ? []
       : [`not simulated, and so untested: ${pods.untested.join(", ")}`]),

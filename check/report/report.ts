@@ -35,6 +35,7 @@ import {
   trialWarningOf,
   warningsOf,
 } from "./listed.js";
+import { podLines } from "./pods.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
 import { folded, routeRows, routesJson, untestedRoutes } from "./routes.js";
 import { storyLines, violationLines } from "./story.js";
@@ -516,6 +517,8 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
       : "";
     const details = [
       ...engineLines(tally.subject.scenario),
+      // An upgrade of manifests has no rollout, whose lines would have these.
+      ...podLines(tally.subject.scenario, tally.tested),
       ...trialLines({ result: trials?.result }),
     ];
     return [

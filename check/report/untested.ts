@@ -13,6 +13,7 @@ import { IO_AT_LOAD, loadPlugins, REFUSED, UNCALLED_EXPORT } from "../../sim/sim
 import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
 import { drillReport } from "./drills.js";
 import { drillWarnings, trialWarnings } from "./listed.js";
+import { unlistedZeros } from "./pods.js";
 import { propertyZeros } from "./property-zeros.js";
 import { releaseZeros } from "./release-zeros.js";
 import { rolloutZeros } from "./rollouts.js";
@@ -140,6 +141,7 @@ export async function gapsIn(
     ...(isOfTrials ? droppedZeros(row) : zerosOfSeeds(row)),
     ...releaseZeros(tally, isUpdateImplied),
     ...propertyZeros(tally),
+    ...unlistedZeros(scenario),
     ...(isAllowed("assertions") ? [] : assertionZeros(tally.tested)),
   ];
   for (const { name, text, fails, isProven } of zeros) {

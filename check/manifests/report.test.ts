@@ -1,0 +1,61 @@
+import { expect, test } from "vitest";
+import { DEPLOY, type Scenario, scenarioFromJson, withTrial } from "../../sim/scenario/index.js";
+import { podLines } from "../report/pods.js";
+import { type CheckReport, reportLines } from "../report/report.js";
+import { gapsIn } from "../report/untested.js";
+import { Tally } from "../search/phases/tally.js";
+import { UNLISTED } from "./context.js";
+import { scenarioOfManifests } from "./scenario.js";
+import { deployment, object, service } from "./testing/objects.js";
+import { manifestReader } from "./testing/reader.js";
+
+const { accepted } = manifestReader();
+
+function scenarioWith(...objects: object[]): Scenario {
+  const made = scenarioOfManifests(accepted([deployment(), service(), ...objects]), {
+    name: "app",
+    faults: "none",
+    workload: { read: "GET /" },
+    failures: 0,
+  });
+  if (!made.ok) throw new Error(JSON.stringify(made.diagnostics));
+  return made.value;
+}
+
+const rowOf = (scenario: Scenario) => ({
+  tally: new Tally({ scenario }),
+  findings: [],
+  doubts: null,
+});
+
+const POLICY = object("NetworkPolicy", "deny", {});
+
+test("a kind that kubectl has not listed is a warning, and one that is not simulated is none", async () => {
+  const reason = "kubectl may not list priorityclasses";
+  const unlisted = { apiVersion: "orrery/v1", kind: UNLISTED, metadata: { name: "any" }, reason };
+  const warningsOf = async (scenario: Scenario, allowed: string[] = []) =>
+    (await gapsIn(rowOf(scenario), { extent: "complete", allowed, howToAllow: String })).warnings;
+  const scenario = scenarioWith(unlisted);
+  expect(await warningsOf(scenario)).toEqual([expect.stringContaining(reason)]);
+  expect(await warningsOf(scenario, ["listings"])).toEqual([]);
+  expect(await warningsOf(scenarioWith(POLICY))).toEqual([]);
+  expect(scenarioFromJson(JSON.parse(JSON.stringify(scenario)), "log")).toMatchObject({ ok: true });
+});
+
+test("the report of an upgrade names what is not simulated, and no driver of drains", () => {
+  const scenario = withTrial(scenarioWith(POLICY), DEPLOY.drills);
+  const row = { ...rowOf(scenario), name: "app", failure: null };
+  const rows = [{ ...row, stories: [], files: [], untested: [], warnings: [] }];
+  const report = { kind: "own", rows, failed: -1, seeds: 1, tookMs: 1, realTime: null };
+  const text = reportLines(report as unknown as CheckReport).join("\n");
+  expect(text).toContain("not simulated, and so untested: NetworkPolicy deny");
+  expect(text).not.toContain("driver");
+});
+
+test("the report counts the harms that it does not list", () => {
+  const harms = Array.from({ length: 8 }, (_, i) => `harm ${i}`);
+  expect(podLines(scenarioWith(), { pods: { harms, fixes: [] } }).slice(5, 7)).toEqual([
+    "during a rollout, harm 5",
+    "and 2 more, which --json has",
+  ]);
+});

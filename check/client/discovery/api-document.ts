@@ -1,6 +1,6 @@
 /** Reads an OpenAPI document, together with the files that its references name. */
 import { posix } from "node:path";
-import { parse } from "yaml";
+import { parseDocument } from "yaml";
 
 /** Gives the text at a place that is relative to the document's folder; undefined if there is none. */
 type Load = (place: string) => Promise<string | undefined>;
@@ -11,12 +11,17 @@ const FILES_MAX = 2_000;
 /** The parser counts what aliases expand to, so this still refuses a text that would fill the memory. */
 const ALIASES_MAX = 100_000;
 
-/** @throws if it is neither JSON nor YAML */
-export function parseDocument(given: string): unknown {
+/**
+ * YAML with a mistake still gives a document, which may lack a part. So the first mistake comes with it.
+ *
+ * @throws if it is neither JSON nor YAML
+ */
+export function parseApi(given: string): { document: unknown; mistake?: string | undefined } {
   const text = given.replace(/^\ufeff/, "");
-  return /^\s*\{\s*"/.test(text)
-    ? JSON.parse(text)
-    : parse(text, { logLevel: "silent", merge: true, maxAliasCount: ALIASES_MAX });
+  if (/^\s*\{\s*"/.test(text)) return { document: JSON.parse(text) };
+  const yaml = parseDocument(text, { logLevel: "silent", merge: true });
+  const mistake = yaml.errors[0]?.message.replace(/:?\n.*/s, "");
+  return { document: yaml.toJS({ maxAliasCount: ALIASES_MAX }), mistake };
 }
 
 export function decodedPart(part: string): string {
@@ -70,7 +75,8 @@ export async function bundle(document: unknown, name: string, load: Load): Promi
 /** The caller names a file that gives nothing. */
 function parsed(text: string | undefined): unknown {
   try {
-    return text === undefined ? undefined : (parseDocument(text) ?? undefined);
+    const { document, mistake } = parseApi(text ?? "");
+    return mistake === undefined ? (document ?? undefined) : undefined;
   } catch {
     return undefined;
   }

@@ -209,7 +209,7 @@ export function operationsOf(document: unknown): Operation[] {
 /** The paths that have no operation, as when their reference leads nowhere. */
 export const emptyPathsOf = (document: unknown): string[] =>
   pathsOf(document).paths.flatMap(([path, item]) =>
-    path.startsWith("/") && Object.keys(item).length === 0 ? path : [],
+    path.startsWith("/") && !Object.values(item).some(isObject) ? path : [],
   );
 
 export function proposalsOfApi(document: unknown, origin: string): Proposal[] {

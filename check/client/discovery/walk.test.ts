@@ -75,3 +75,15 @@ test.each([false, true])(
     expect(JSON.stringify(body).length).toBeLessThan(10_000);
   },
 );
+
+test("a mistake in the YAML of any file is named", async () => {
+  const { walk } = await walked({
+    "api.yaml": "paths:\n  /a: { get: {} }\n  /b: { $ref: b.yaml }\n  /c: { post: [",
+    "b.yaml": "post: [",
+  });
+  expect(Object(walk).gaps).toEqual([
+    expect.stringMatching(/read only in part: .* line 4/),
+    expect.stringMatching(/could not be read: b.yaml$/),
+    expect.stringMatching(/no operation: \/b, \/c$/),
+  ]);
+});

@@ -7,7 +7,7 @@ import type { Exchange, Sender, Server } from "../exchange.js";
 import { inUrl } from "../names.js";
 import { hasStatus, replyText } from "../protocols.js";
 import { Requests } from "../requests.js";
-import { bundle, parseDocument } from "./api-document.js";
+import { bundle, parseApi } from "./api-document.js";
 import { emptyPathsOf, type Operation, operationsOf } from "./openapi.js";
 import { mended, type Proposal, requestOf, VALUE } from "./proposal.js";
 import { statusOf } from "./trials.js";
@@ -226,6 +226,7 @@ export async function walkApi(
     text = reply.body;
   }
   let [operations, unread, empty]: [Operation[], string[], string[]] = [[], [], []];
+  const ofFiles: string[] = [];
   const load = async (other: string): Promise<string | undefined> => {
     const path = posix.join(posix.dirname(place), other);
     // A document that a server has sent must not choose files of this machine.
@@ -233,13 +234,14 @@ export async function walkApi(
     return reply === undefined ? fromFolder(path) : reply.outcome === "ok" ? reply.body : undefined;
   };
   try {
-    const document = parseDocument(text);
+    const { document, mistake } = parseApi(text);
+    if (mistake !== undefined) ofFiles.push(`${place} may have been read only in part: ${mistake}`);
     unread = await bundle(document, posix.basename(place), load);
     [operations, empty] = [operationsOf(document), emptyPathsOf(document)];
   } catch (error) {
     return `--openapi ${place} is neither JSON nor YAML: ${`${error}`.split("\n", 1)}`;
   }
-  const ofFiles = gapAbout(unread, `${place} refers to files that could not be read`);
+  ofFiles.push(...gapAbout(unread, `${place} refers to files that could not be read`));
   if (operations.length === 0) return [`--openapi ${place} has no paths`, ...ofFiles].join("; ");
   const walker = new Walker(ask);
   const wanted = operations.filter(({ method }) => !skipped.includes(method));

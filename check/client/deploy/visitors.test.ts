@@ -1,11 +1,12 @@
-import { expect, onTestFinished, test, vi } from "vitest";
-import * as discovery from "../discovery/index.js";
+import { expect, test } from "vitest";
+import { scratch } from "../../../bin/testing/program.js";
 import { callOf, listening, scriptedCommand } from "../testing/http.js";
 import { replyOf, scriptedClient } from "../testing/scripted.js";
 import { NoVerdict } from "../trials/index.js";
 import { fieldsOf } from "./recorded-reads.js";
 import { fillByRecording, visitsOf } from "./visitors.js";
 
+const { file } = scratch();
 const WRITES = [callOf('POST /a {"title":"rent"}'), callOf("POST /form title=first+note")];
 const idle = async () => {};
 
@@ -150,10 +151,12 @@ test("a command that fails still gives its reads, up to 200", async () => {
 
 test("what a walk through OpenAPI leaves out is a gap of the drills too", async () => {
   scriptedCommand([], async () => null);
-  const walk = vi.spyOn(discovery, "walkApi").mockResolvedValue({ paths: [], gaps: ["no /a"] });
-  onTestFinished(() => walk.mockRestore());
-  const { client } = scriptedClient({ workload: { openapi: "api.yaml" } });
-  expect((await fillByRecording(client, Object(client.servers[0]))).gaps).toContain("no /a");
+  const openapi = file("api.yaml", "paths: { /shutdown: { post: {} } }");
+  const { client } = scriptedClient({
+    workload: { openapi, write: "PUT /", headers: [], setup: [] },
+  });
+  const { gaps } = await fillByRecording(client, Object(client.servers[0]));
+  expect(gaps).toContainEqual(expect.stringMatching(/^not sent.*POST \/shutdown$/));
 });
 
 test("a document of OpenAPI that cannot be read leaves no verdict", async () => {

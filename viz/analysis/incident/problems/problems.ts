@@ -13,7 +13,7 @@ import {
 } from "../../timeline/index.js";
 import { violationAt } from "../../violation/index.js";
 import { violatedProperties } from "../daemon-property.js";
-import { hasSurvived } from "../programs/first-failure.js";
+import { hasSurvived } from "../programs/index.js";
 import { changeProblems } from "../real/changes.js";
 import { memberProblems } from "../real/etcd/index.js";
 import { recentReboots } from "../real/host-boots.js";

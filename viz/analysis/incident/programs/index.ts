@@ -8,6 +8,7 @@
  * ```
  */
 export { conflictsOf } from "./conflicts.js";
+export { hasSurvived } from "./first-failure.js";
 export {
   failedReadIn,
   foldedRows,

@@ -53,7 +53,7 @@ const VALUES: Record<string, fc.Arbitrary<unknown>> = {
     ["allowUntested", "safeguard", "bug", "skipInvariant"].map((key) => [key, some(name)]),
   ),
   limits: fc.constantFrom({ outage: "5s" }, { failures: 0 }, { outage: "1m30s", failures: 7 }),
-  rules: fc.constantFrom(2, 3, 4),
+  rules: fc.constantFrom(2, 3, 4, 5),
   date: days,
   spinAt: some(fc.nat().map((address) => `a@0x${address.toString(16)}`)),
   seeds: port,

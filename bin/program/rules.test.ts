@@ -33,9 +33,9 @@ function stored(log: string) {
 
 test("a search has the newest rules and lives today, and its command names both", async () => {
   const { out, err } = await orrery("check", "--seeds", "2", "--workers", "1", "--out", "out");
-  const [, day] = /--rules 4 --date (\S+)/.exec(out) ?? [];
+  const [, day] = /--rules 5 --date (\S+)/.exec(out) ?? [];
   expect(isSoon(day)).toBe(true);
-  expect(stored("out/failure.orlog")).toEqual({ rules: 4, day });
+  expect(stored("out/failure.orlog")).toEqual({ rules: 5, day });
   expect(err).not.toContain("--rules");
 });
 
@@ -56,7 +56,7 @@ test.each([
   const { err } = await orrery("run", "--out", "run.orlog", "--overwrite", ...options);
   const day = /another day, add --date (\S+)/.exec(err)?.[1];
   expect(isSoon(day)).toBe(true);
-  expect(stored("run.orlog")).toEqual({ rules: 4, day });
+  expect(stored("run.orlog")).toEqual({ rules: 5, day });
 });
 
 test("a scenario file with programs has the newest rules", async () => {
@@ -66,11 +66,11 @@ test("a scenario file with programs has the newest rules", async () => {
   );
   file("own.yaml", String(subject).replace(/^"programs": .*$/m, '"programs": ["app.mjs"],'));
   await orreryIn(folder, "run", "own.yaml", "--out", "own.orlog");
-  expect(stored("own.orlog").rules).toBe(4);
+  expect(stored("own.orlog").rules).toBe(5);
 });
 
 test.each([
-  [[], /--rules 4 --date/],
+  [[], /--rules 5 --date/],
   [["--rules", "2"], /--rules 2\n/],
 ])("a check of one seed with %j prints a command with %s", async (options, words) => {
   expect((await orrery("check", "--seeds", "1", ...options)).out).toMatch(words);
@@ -91,7 +91,7 @@ test("a kept failure has its own rules and day, also one that names none", async
   const check = (...words: string[]) =>
     orrery("check", "--seeds", "2", "--workers", "1", "--failures", "kept", ...words);
   await check("--date", "2031-02-03");
-  expect((await check()).out).toContain("--rules 4 --date 2031-02-03");
+  expect((await check()).out).toContain("--rules 5 --date 2031-02-03");
   const path = at(`kept/${readdirSync(at("kept"))[0]}`);
   const { rules: _rules, date: _date, ...older } = JSON.parse(readFileSync(path, "utf8"));
   writeFileSync(path, JSON.stringify(older));
@@ -100,7 +100,7 @@ test("a kept failure has its own rules and day, also one that names none", async
 });
 
 test.each([
-  ["--rules 5", "Expected 2 to 4. Later rules need a newer Orrery."],
+  ["--rules 6", "Expected 2 to 5. Later rules need a newer Orrery."],
   ["--date 30-02", "Expected a day such as"],
 ])("%s is refused", async (options, reason) => {
   expect(await orrery("run", ...options.split(" "))).toMatchObject({
@@ -114,8 +114,8 @@ test("a test names its rules and its day", async () => {
     .program("app.service", app, { copies: 1 })
     .never("tells the day", (now) => now.said("day").length > 0);
   const messageOf = (options: object) => subject.check(options).catch((error) => error.message);
-  expect(isSoon(/rules: 4, date: "(.*?)"/.exec(await messageOf({ seeds: 2 }))?.[1])).toBe(true);
-  expect(await messageOf({ seed: 1 })).toContain(".check({ seed: 1, rules: 4, date: ");
+  expect(isSoon(/rules: 5, date: "(.*?)"/.exec(await messageOf({ seeds: 2 }))?.[1])).toBe(true);
+  expect(await messageOf({ seed: 1 })).toContain(".check({ seed: 1, rules: 5, date: ");
   expect(await messageOf({ seed: 1, date: "2031-02-03" })).toContain('day "2031-02-03"');
-  expect(await messageOf({ rules: 1 })).toBe("rules: found 1, expected 2 to 4");
+  expect(await messageOf({ rules: 1 })).toBe("rules: found 1, expected 2 to 5");
 });

@@ -5,7 +5,7 @@ import { folded } from "./routes.js";
 test.each([
   ["4", 4, "--trial 4 --rules 4"],
   ["4", 3, "--trial 4 --rules 3"],
-  ["start", 4, "--trial start"],
+  ["start", 5, "--trial start"],
 ] as const)("the trial %s under rules %i is repeated with %s", (trial, programRules, words) => {
   const warning = trialWarningOf({ text: "Twice", trial } as never, { programRules });
   expect(warning).toBe(`Twice. To see it, add ${words}`);

@@ -7,6 +7,7 @@ import {
   dependenciesOf,
   fieldsOfChoices,
   fileSystemChoiceOf,
+  follows,
   hasTrials,
   parseTrial,
   writeDuration,
@@ -373,7 +374,8 @@ function tableLines(row: SubjectReport): string[] {
   const routes = drillLines(folded(routeRows(row.routes?.result, row.findings)));
   const ofUpgrade = deploy?.result?.deploy?.length ?? 0;
   if (ofUpgrade > 0 && table.length + routes.length > ofUpgrade) {
-    table.splice(ofUpgrade, 0, "", "The next version alone, on empty databases:");
+    const version = follows(row.tally.subject.scenario, "tests-next-version") ? "next" : "first";
+    table.splice(ofUpgrade, 0, "", `The ${version} version alone, on empty databases:`);
     if (table.length === ofUpgrade + 2) return [...table, ...routes];
   }
   if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];

@@ -66,7 +66,8 @@ function withServer(host: HostSpec, content: string | undefined): HostSpec {
 export function withNextOnly(scenario: Scenario): Scenario {
   const { procfile, hosts, timeline, rehearsal } = scenario;
   if (procfile?.next === undefined || rehearsal !== undefined) return scenario;
-  if (!hasOwnCheckouts(scenario) || trialOf(scenario)?.kind === "upgrade") return scenario;
+  if (!follows(scenario, "tests-next-version") || trialOf(scenario)?.kind === "upgrade")
+    return scenario;
   const { next, starts: _starts, directories: _directories, ...shared } = procfile;
   const { units, rollback: _rollback, ...version } = next;
   return {

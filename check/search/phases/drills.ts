@@ -74,8 +74,9 @@ const strikesUnit = (kind: Strike["kind"]): boolean => "unit" in faultRow({ kind
 export function whyNoDrills(given: Scenario, survey: Survey = {}): string | null {
   // Its upgrade has replaced the containers as `docker compose up` does, which a drill would contradict.
   const isOfCompose = given.procfile?.next?.services !== undefined;
-  if (given.pods?.next !== undefined || isOfCompose) return "the check has an upgrade";
   const scenario = withNextOnly(given);
+  if ((scenario.pods?.next ?? scenario.procfile?.next) !== undefined || isOfCompose)
+    return "the check has an upgrade";
   if (scenario.pods !== undefined)
     return follows(scenario, "pod-drills") ? null : "the rules are older than 4";
   const reason = whyNoStagedFaults(scenario);

@@ -42,7 +42,7 @@ function config(services: Record<string, string>, options = {}): Scenario {
   );
   const images = Object.fromEntries(Object.keys(services).map((name) => [name, image]));
   const given = { images, workload: REQUESTS, faults: "default", ...options } as const;
-  return withRules(read(scenarioOfConfig(path, given)), { rules: 4 });
+  return withRules(read(scenarioOfConfig(path, given)), { rules: 5 });
 }
 
 const drillsIn = (scenario: Scenario) => drillsOf(scenario, { serving: ["node-1", "node-2"] });
@@ -132,7 +132,7 @@ test("the manual says for each input whether each phase runs, or why not", async
   };
   const rows = Object.entries(inputs).map(([input, scenario]) => {
     const reasons = reasonsOf(
-      withRules(scenario, { rules: 4 }),
+      withRules(scenario, { rules: 5 }),
       { sweeps: true },
       { peers: ["a", "b"] },
     );

@@ -70,8 +70,12 @@ const OF_FIRST_VERSION =
   "the trials have run on the first version, and not on that of --upgrade-to";
 
 /** A single program, or a Procfile under older rules, gets its next version only in a seed. */
-const keepsFirstVersion = (scenario: Scenario): boolean =>
-  withNextOnly(scenario).timeline.some(({ action }) => action.kind === "upgrade-program");
+function keepsFirstVersion(scenario: Scenario): boolean {
+  const { procfile, timeline } = withNextOnly(scenario);
+  return (
+    procfile?.next !== undefined || timeline.some(({ action }) => action.kind === "upgrade-program")
+  );
+}
 
 /** Makes single runs of a subject's trials. */
 export const runOf =

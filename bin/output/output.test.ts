@@ -109,7 +109,7 @@ const names = file("names.txt", "h\n");
 const SSH = `#!/bin/sh
 printf '${SCRIPT_BEGINS}'; printf '${SCRIPT_BEGINS}' >&2
 case $* in *" cat") exec cat;; esac
-printf '@orrery %s\\nb\\n@orrery 0\\n' boot end; printf '@rollout %s\\n' 'folder /d' 'first ' 'note ' 'claim '`;
+printf '@orrery %s\\nb\\n@orrery 0\\n' boot end; printf '@orrery system\\npackages\\n@orrery 0\\n'; printf '@rollout %s\\n' 'folder /d' 'first ' 'note ' 'claim '`;
 
 const rollOut =
   (...words: string[]): Row["run"] =>

@@ -40,7 +40,7 @@ test("a search has the newest rules and lives today, and its command names both"
 });
 
 test.each([
-  ["--date 2031-02-03", 4, "2031-02-03"],
+  ["--date 2031-02-03", 5, "2031-02-03"],
   ["--rules 2", 2, "2017-03-01"],
   ["--rules 3 --date 2031-02-03", 3, "2031-02-03"],
 ])("run %s has rules %i on %s", async (options, rules, day) => {

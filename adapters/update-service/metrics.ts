@@ -16,6 +16,9 @@ import { type ServicePort, Unavailable } from "./port.js";
 // A scrape never visits the hosts, but reads what the machine counted at its last tick. Of the labels, hosts choose only
 // `version`, and a census keeps only the most common ones.
 
+/** The result of a confirmation decides, also if the service knows of no problem by then. */
+const UNCONFIRMED = "This process is a standby: it cannot confirm that it has the lock.";
+
 const PREFIX = "orrery_update_";
 
 /** Samples with the same labels are added up. */
@@ -216,7 +219,7 @@ export function monitoring(
   );
   port.facts.subscribe(({ kind }) => counters.get(kind)?.inc());
   const whileServing: RequestHandler = async (_request, _response, next) => {
-    next((await port.confirm()) ? null : new Unavailable(port.problem ?? ""));
+    next((await port.confirm()) ? null : new Unavailable(port.problem ?? UNCONFIRMED));
   };
   return Router()
     .get("/metrics", async (_, response) => {
@@ -224,8 +227,8 @@ export function monitoring(
       response.type(registry.contentType).end(await current.metrics());
     })
     .get("/health", async (_, response) => {
-      await port.confirm();
-      const { problem } = port;
+      const isConfirmed = await port.confirm();
+      const problem = port.problem ?? (isConfirmed ? null : UNCONFIRMED);
       response
         .status(problem === null ? 200 : 503)
         .type("text")

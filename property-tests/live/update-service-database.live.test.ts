@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { send } from "../../adapters/protocols/web/testing/client.js";
@@ -15,7 +16,7 @@ import {
   scriptFor,
 } from "../../adapters/update-service/testing/served.js";
 import { whyNot } from "./needs.js";
-import { startPooler } from "./postgres-front.js";
+import { startPooler, startRelay } from "./postgres-front.js";
 import { PostgresServer } from "./postgres-server.js";
 import { Orrery, until } from "./program.js";
 
@@ -122,6 +123,22 @@ describe.skipIf(whyNot("postgres") !== null)("an update service on PostgreSQL", 
       ),
     );
     expect(told.sort()).toEqual(["200 true", "503 false", "503 false"]);
+  });
+
+  test("/health is 503 if the connection breaks while it waits, also after the log has begun a new file", async () => {
+    const relay = await startRelay(database("turned"));
+    onTestFinished(() => relay.close());
+    const service = await withRollout(relay.url, ["--snapshot-after", "1"]);
+    // The file turns only when no snapshot is being saved. The pauses give that order; if one is too short, the test still passes.
+    await sleep(300);
+    relay.freeze();
+    const health = send(service.url, "GET /health");
+    await sleep(100);
+    const check = checkIn(service, "b");
+    await sleep(100);
+    relay.reset();
+    expect(await health).toMatchObject({ status: 503, text: expect.stringContaining("standby") });
+    expect(await check).toContain("standby");
   });
 
   // A session that is ended fails anyway. Here it lives on, as behind a pooler that connects again.

@@ -247,6 +247,15 @@ test("a refusal says what was found and expected", async () => {
   await expect(api(`PUT ${APP}/groups/x`, {})).rejects.toThrow("404 There is no group");
 });
 
+test("/health is 503 if the lock cannot be confirmed, even before a problem is known", async () => {
+  Object.assign(service.port, { confirm: async () => false });
+  for (const line of ["GET /health", "GET /api/apps"])
+    expect(await send(service.url, line)).toMatchObject({
+      status: 503,
+      text: expect.stringContaining("standby"),
+    });
+});
+
 test("without a log, changes and /health get 503, and reads still work", async () => {
   expect(await send(service.url, "GET /health")).toMatchObject({ status: 200, text: "OK" });
   const problem = "The disk is full.";

@@ -70,6 +70,8 @@ export class StoredService implements ServicePort {
   #clock: ServiceClock | null = null;
   /** Whether the state is what the storage has. */
   #isLoaded = false;
+  /** How often the state was loaded. On a shared storage, each time begins a term. */
+  #loads = 0;
   /** The data comes from a backup, and the pause of its rollouts is not stored yet. */
   #mustPause = false;
   #segment: Segment | null = null;
@@ -194,6 +196,7 @@ export class StoredService implements ServicePort {
     const setting = { epoch: service.config.epoch, setBack };
     this.#clock = new ServiceClock(() => this.#storage.utc(), setting, this.#position.at, speed);
     this.#isLoaded = true;
+    this.#loads++;
   }
 
   /** Begins to write after the state was loaded. Its first steps come before those of any host. Returns whether they are stored. */
@@ -276,8 +279,11 @@ export class StoredService implements ServicePort {
   }
 
   #persist(segment: Segment): Promise<boolean> {
+    const loads = this.#loads;
     return segment.persist().catch((error) => {
-      this.#rollBack(segment, error);
+      // The log may have begun a new file meanwhile. All files of a term share one connection, so the new file has failed too.
+      const isSameTerm = this.#storage.isShared && loads === this.#loads;
+      this.#rollBack(isSameTerm ? (this.#segment ?? segment) : segment, error);
       return false;
     });
   }

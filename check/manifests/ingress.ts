@@ -17,39 +17,45 @@ export type Backend = Pick<Rule, "namespace" | "service" | "port">;
 /** A path that is rewritten, or is a pattern, does not say what its Service gets. */
 const REWRITES = /rewrite|strip|use-regex|RegularExpression/i;
 
-// biome-ignore lint/suspicious/noExplicitAny: these kinds are not validated, so any key may be missing or wrong
-const listOf = (value: unknown): any[] => (Array.isArray(value) ? value.map(Object) : []);
+/** These kinds are not validated, so any key may be missing or wrong. */
+const mapOf = (value: unknown): Readonly<Record<string, unknown>> => Object(value);
+const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
+const mapsOf = (value: unknown) => listOf(value).map(mapOf);
 
-function rulesOf({ item, kind, namespace }: Named): Rule[] {
-  const { rules, hostnames, defaultBackend } = Object(item.get("spec").value);
-  if (kind === "HTTPRoute")
-    return listOf(rules).flatMap(({ matches = [{}], backendRefs }) =>
-      listOf(matches).flatMap(({ path }) =>
-        listOf(backendRefs).map((to) => ({
-          namespace: to.namespace ?? namespace,
-          hosts: listOf(hostnames).map(String),
-          path: `${path?.value ?? "/"}`,
-          isExact: path?.type === "Exact",
-          service: to.name,
-          port: to.port,
-        })),
-      ),
-    );
-  const paths = listOf(rules).flatMap(({ host, http }) =>
-    listOf(http?.paths).map((each) => ({ ...each, host })),
+function rulesOfHttpRoute({ item, namespace }: Named): Rule[] {
+  const { rules, hostnames } = mapOf(item.get("spec").value);
+  return mapsOf(rules).flatMap(({ matches = [{}], backendRefs }) =>
+    mapsOf(matches).flatMap(({ path }) =>
+      mapsOf(backendRefs).map((to) => ({
+        namespace: `${to.namespace ?? namespace}`,
+        hosts: listOf(hostnames).map(String),
+        path: `${mapOf(path).value ?? "/"}`,
+        isExact: mapOf(path).type === "Exact",
+        service: `${to.name ?? ""}`,
+        port: to.port,
+      })),
+    ),
   );
-  return [...paths, { path: "", backend: defaultBackend }].flatMap(
+}
+
+function rulesOfIngress({ item, namespace }: Named): Rule[] {
+  const { rules, defaultBackend } = mapOf(item.get("spec").value);
+  const paths = mapsOf(rules).flatMap(({ host, http }) =>
+    mapsOf(mapOf(http).paths).map((each) => mapOf({ ...each, host })),
+  );
+  return [...paths, mapOf({ path: "", backend: defaultBackend })].flatMap(
     ({ host, path = "/", pathType, backend }) => {
-      const { name = backend?.serviceName, port } = Object(backend?.service);
-      const rule = {
+      const { service, serviceName, servicePort } = mapOf(backend);
+      const { name = serviceName, port } = mapOf(service);
+      if (!name) return [];
+      return {
         namespace,
         hosts: host ? [`${host}`] : [],
         path: `${path}`,
         isExact: pathType === "Exact",
+        service: `${name}`,
+        port: mapOf(port).number ?? mapOf(port).name ?? servicePort,
       };
-      return name
-        ? { ...rule, service: name, port: port?.number ?? port?.name ?? backend.servicePort }
-        : [];
     },
   );
 }
@@ -79,7 +85,7 @@ export function backendsFor(
     return [];
   const host = headers.map((each) => /^host:\s*([^\s:]+)/i.exec(each)?.[1]).find(Boolean);
   const fitting = routes
-    .flatMap(rulesOf)
+    .flatMap((each) => (each.kind === "Ingress" ? rulesOfIngress(each) : rulesOfHttpRoute(each)))
     .filter((rule) => takes(rule, wanted, host?.toLowerCase()));
   const weightOf = ({ path, isExact }: Rule): number => 2 * path.length + Number(isExact);
   const most = Math.max(...fitting.map(weightOf));

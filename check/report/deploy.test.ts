@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NOTHING } from "../client/trials/index.js";
+import { NO_TRIALS } from "../../sim/runs/index.js";
 import { findingOfTrial } from "../search/phases/findings.js";
 import { findingOf } from "../search/testing/trials.js";
 import { deployRows, deploySentence } from "./deploy.js";
@@ -26,5 +26,5 @@ test.each([
   [[], "The upgrade passed 3 drills."],
   [[findingOf("deploy")], "The upgrade passed 3 drills, with 1 warning."],
 ])("the sentence of a pass counts its drills and warnings: case %#", (warnings, sentence) => {
-  expect(deploySentence({ ...NOTHING, trials: 3, warnings })).toBe(sentence);
+  expect(deploySentence({ ...NO_TRIALS, trials: 3, warnings })).toBe(sentence);
 });

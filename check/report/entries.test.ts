@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NOTHING } from "../client/trials/index.js";
+import { NO_TRIALS } from "../../sim/runs/index.js";
 import { findingOfTrial } from "../search/phases/findings.js";
 import { findingOf } from "../search/testing/trials.js";
 import { entryWarnings } from "./entries.js";
@@ -9,7 +9,7 @@ const ROW = {
     { name: "db is killed", verdict: { audit: { outcome: "kept" } } },
     { name: "db loses power" },
   ],
-  routes: { result: { ...NOTHING, routes: [{ name: "POST /orders" }], rowless: ["GET /"] } },
+  routes: { result: { ...NO_TRIALS, routes: [{ name: "POST /orders" }], rowless: ["GET /"] } },
   findings: [findingOfTrial("warning", findingOf("POST /orders: race", { route: "POST /orders" }))],
 };
 

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import type { RouteResult, TrialsResult } from "../../sim/runs/index.js";
-import { NOTHING } from "../client/trials/index.js";
+import { NO_TRIALS, type RouteResult, type TrialsResult } from "../../sim/runs/index.js";
 import type { CheckFinding } from "../search/index.js";
 import { findingOfTrial } from "../search/phases/findings.js";
 import { findingOf } from "../search/testing/trials.js";
@@ -21,7 +20,7 @@ const routeOf = (fields: Partial<RouteResult> = {}): RouteResult => ({
   notes: [],
   ...fields,
 });
-const resultOf = (...routes: RouteResult[]): TrialsResult => ({ ...NOTHING, routes });
+const resultOf = (...routes: RouteResult[]): TrialsResult => ({ ...NO_TRIALS, routes });
 const UNTESTED = routeOf({ name: "POST /b", untested: "it was refused" });
 
 function found(

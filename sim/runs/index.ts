@@ -112,6 +112,7 @@ export {
   DEPLOY_DRILLS,
   type DeployRow,
   gistOf,
+  NO_TRIALS,
   type RouteProgress,
   type RouteResult,
   type TrialFinding,

@@ -5,6 +5,7 @@ import {
   type AuditResult,
   DEPLOY_DRILLS,
   type DeployRow,
+  NO_TRIALS,
   type TrialFinding,
   type TrialsResult,
 } from "../../../sim/runs/index.js";
@@ -15,7 +16,6 @@ import { awaitPods } from "../pods.js";
 import {
   killAt,
   momentOf,
-  NOTHING,
   NoVerdict,
   resultOf,
   StartWrites,
@@ -106,7 +106,7 @@ export class Deploy {
     const trials = this.#rows.filter(({ outcome }) => outcome !== "not-run").length;
     const gaps = [...this.#gaps, ...this.#witness.gaps];
     const own = { deploy: this.#rows, trials, gaps, ...this.#findings };
-    return { ...NOTHING, ...own, ...(this.#migrates && { writesAtStart: true }) };
+    return { ...NO_TRIALS, ...own, ...(this.#migrates && { writesAtStart: true }) };
   }
 
   /** Null once the old version serves. */

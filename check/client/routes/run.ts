@@ -2,11 +2,12 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import { formatDuration } from "../../../core/view/index.js";
 import { outside } from "../../../sim/programs/runtime/index.js";
-import type {
-  AuditResult,
-  RouteProgress,
-  RouteResult,
-  TrialFinding,
+import {
+  type AuditResult,
+  NO_TRIALS,
+  type RouteProgress,
+  type RouteResult,
+  type TrialFinding,
 } from "../../../sim/runs/index.js";
 import {
   dependenciesOf,
@@ -21,14 +22,7 @@ import type { Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
 import { isFromApplication } from "../protocols.js";
 import { StoreError, Stores } from "../stores/index.js";
-import {
-  HEALING_TIMES,
-  NOTHING,
-  NoVerdict,
-  resultOf,
-  Wire,
-  withoutVerdict,
-} from "../trials/index.js";
+import { HEALING_TIMES, NoVerdict, resultOf, Wire, withoutVerdict } from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Bench, Stuck, Untested } from "./bench.js";
 import { doubtAboutRowless, hiddenIn, storingReads } from "./gaps.js";
@@ -95,7 +89,7 @@ export async function runRoutes(client: Client, lives: Lives): Promise<AuditResu
         [],
         false,
       );
-    return withoutVerdict(client.hide(error.message), NOTHING);
+    return withoutVerdict(client.hide(error.message), NO_TRIALS);
   }
 }
 
@@ -164,7 +158,7 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
   const counts = { trials: sum("trials"), missed: sum("missed"), unrepeated: sum("unrepeated") };
   const rows = tried.map((each) => rowOf(bench, each, limit));
   const result = {
-    ...NOTHING,
+    ...NO_TRIALS,
     ...counts,
     ...findings,
     gaps,

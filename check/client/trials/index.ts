@@ -3,7 +3,7 @@
 export { confirms, NoVerdict } from "./driver.js";
 export { StartWrites } from "./first-start.js";
 export { isWriteReply, isWriteRequest, messages, tellingFileCalls } from "./kinds.js";
-export { NOTHING, resultOf, runTrials, withoutVerdict } from "./run.js";
+export { resultOf, runTrials, withoutVerdict } from "./run.js";
 export { HEALING_STATEMENTS_MAX, HEALING_TIMES } from "./series.js";
 export { Story } from "./story.js";
 export { doFault, FAULTS, killAt, momentOf, quoted, Trap } from "./strike.js";

@@ -2,7 +2,7 @@
 
 import { SECOND } from "../../../core/kernel/index.js";
 import { outside } from "../../../sim/programs/runtime/index.js";
-import type { AuditResult, TrialsResult } from "../../../sim/runs/index.js";
+import { type AuditResult, NO_TRIALS, type TrialsResult } from "../../../sim/runs/index.js";
 import {
   purposeOf,
   startTimeOf,
@@ -25,19 +25,6 @@ import { Wire } from "./wire.js";
 
 class OutOfTime extends NoVerdict {}
 
-export const NOTHING: TrialsResult = {
-  trials: 0,
-  missed: 0,
-  unrepeated: 0,
-  left: 0,
-  statements: 0,
-  fileCalls: 0,
-  varying: [],
-  gaps: [],
-  failures: [],
-  warnings: [],
-};
-
 const NO_POINTS =
   "the steps cause no statement to another host and no change of a file, so nothing could be struck. Give each database or mock its own Procfile entry, reach it by TCP, and leave its port out of --ports";
 
@@ -57,7 +44,7 @@ export async function runTrials(
       : trySteps(driver, lives, range, isOverdue));
   } catch (error) {
     if (!(error instanceof NoVerdict)) throw error;
-    return withoutVerdict(error.message, NOTHING);
+    return withoutVerdict(error.message, NO_TRIALS);
   }
 }
 
@@ -93,7 +80,7 @@ async function tryStart(
   const findings = failure
     ? { [driver.requests.areChosen ? "failures" : "warnings"]: [failure] }
     : {};
-  return resultOf({ ...NOTHING, start: { kills, left }, ...findings });
+  return resultOf({ ...NO_TRIALS, start: { kills, left }, ...findings });
 }
 
 async function trySteps(
@@ -127,7 +114,7 @@ async function trySteps(
     };
   const learned = await learn(driver);
   driver.onBegin = () => {};
-  const about = { ...NOTHING, ...pointsOf(learned), ...(writesAtStart ? { writesAtStart } : {}) };
+  const about = { ...NO_TRIALS, ...pointsOf(learned), ...(writesAtStart ? { writesAtStart } : {}) };
   if (about.statements + about.fileCalls === 0) throw new NoVerdict(NO_POINTS);
   const planned = planTrials(
     learned,
@@ -224,5 +211,5 @@ async function withoutFaults(
       `even without faults, ${driver.nameOf(step)} has another result once it was sent many times: ${evidence}. If a list has pages, read one entry or the newest first. If something is used up, let an earlier step make it for each {key}`,
     );
   }
-  return resultOf(NOTHING);
+  return resultOf(NO_TRIALS);
 }

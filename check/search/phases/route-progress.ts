@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { BroadcastChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
-import type { RouteProgress, TrialsResult } from "../../../sim/runs/index.js";
+import { NO_TRIALS, type RouteProgress, type TrialsResult } from "../../../sim/runs/index.js";
 
 /** Receives what the runs of routes tell on their way. A worker of a queue is another process, so its routes show only at its end. */
 export class RouteWatcher {
@@ -46,17 +46,9 @@ export class RouteWatcher {
       .filter(({ position }) => position % count === index);
     if (routes.length === 0) return undefined;
     return {
+      ...NO_TRIALS,
       routes,
       trials: routes.reduce((sum, { trials }) => sum + trials, 0),
-      missed: 0,
-      unrepeated: 0,
-      left: 0,
-      statements: 0,
-      fileCalls: 0,
-      varying: [],
-      gaps: [],
-      failures: [],
-      warnings: [],
     };
   }
 }

@@ -1,10 +1,11 @@
-import type {
-  AuditResult,
-  RunVerdict,
-  TrialFinding,
-  TrialsResult,
+import {
+  type AuditResult,
+  NO_TRIALS,
+  type RunVerdict,
+  type TrialFinding,
+  type TrialsResult,
 } from "../../../sim/runs/index.js";
-import { NOTHING, resultOf, withoutVerdict } from "../../client/trials/index.js";
+import { resultOf, withoutVerdict } from "../../client/trials/index.js";
 import { PASSED, violating } from "./runner.js";
 
 export const findingOf = (trial: string, fields: Partial<TrialFinding> = {}): TrialFinding => ({
@@ -18,7 +19,7 @@ export const findingOf = (trial: string, fields: Partial<TrialFinding> = {}): Tr
 
 /** A run of trials, which has failed if it has failures. @param limit - why it has no verdict */
 export function verdictWith(fields: Partial<TrialsResult>, limit?: string): RunVerdict {
-  const trials = { ...NOTHING, ...fields };
+  const trials = { ...NO_TRIALS, ...fields };
   const [trial] = trials.failures;
   const audit: AuditResult = limit === undefined ? resultOf(trials) : withoutVerdict(limit, trials);
   return { ...(trial ? violating("wrong", { trial }) : PASSED), audit };

@@ -109,3 +109,17 @@ export interface TrialsResult {
 
 /** Equal for the findings of one kind in one step, however long they have lasted. */
 export const gistOf = ({ what }: TrialFinding): string => what.replace(/, for up to .*/, "");
+
+/** The result before any trial has run. */
+export const NO_TRIALS: TrialsResult = {
+  trials: 0,
+  missed: 0,
+  unrepeated: 0,
+  left: 0,
+  statements: 0,
+  fileCalls: 0,
+  varying: [],
+  gaps: [],
+  failures: [],
+  warnings: [],
+};

@@ -382,6 +382,15 @@ function tableLines(row: SubjectReport): string[] {
   return table.length === 1 && ((failure !== null && !deploy) || untested.length > 0) ? [] : table;
 }
 
+function linesOfTrials({ tally, trials, routes, deploy }: SubjectReport): string[] {
+  if (trials === undefined) return [];
+  const { scenario } = tally.subject;
+  const isOfFoundWrite =
+    scenario.workload?.steps === undefined && trials !== routes && trials !== deploy;
+  // If the check has only trials, their limit is its reason for no verdict.
+  return trialLines(hasTrials(scenario) ? { result: trials.result } : trials, isOfFoundWrite);
+}
+
 /** What the routes add to the totals, if other phases have run too. */
 function linesOfRoutes({ routes, trials }: SubjectReport): string[] {
   if (routes === undefined || routes === trials) return [];
@@ -391,7 +400,7 @@ function linesOfRoutes({ routes, trials }: SubjectReport): string[] {
 
 /** Of the totals, only what the check has changed or left out. */
 function briefTotals(row: SubjectReport): string[] {
-  const { tally, trials, sweep, failure } = row;
+  const { tally, sweep, failure } = row;
   const { scenario } = tally.subject;
   const moved = scenario.programs?.filter(({ reason }) => reason !== undefined);
   const isSweepCut =
@@ -401,7 +410,7 @@ function briefTotals(row: SubjectReport): string[] {
   return [
     ...engineLines({ ...scenario, programs: moved }),
     ...rehearsalLines(tally),
-    ...(trials ? trialLines(hasTrials(scenario) ? { result: trials.result } : trials) : []),
+    ...linesOfTrials(row),
     ...linesOfRoutes(row),
     ...(isSweepCut ? sweepLines(sweep, false).slice(0, 1) : []),
   ].map(printable);
@@ -521,7 +530,7 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
       ...engineLines(tally.subject.scenario),
       // An upgrade of manifests has no rollout, whose lines would have these.
       ...podLines(tally.subject.scenario, tally.tested),
-      ...trialLines({ result: trials?.result }),
+      ...linesOfTrials(row),
     ];
     return [
       `${name}: ${done}${failedText(report, failures.length || Number(failure !== null))}`,
@@ -537,7 +546,7 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
   const details = [
     ...engineLines(tally.subject.scenario),
     ...rehearsalLines(tally),
-    ...(trials ? trialLines(trials) : []),
+    ...linesOfTrials(row),
     ...linesOfRoutes(row),
     ...((tally.firstFailed ?? failure) === null
       ? [...testedLines(withSwept(tally.tested, sweep)), ...fileSystemLines(tally)]

@@ -8,6 +8,7 @@ import type { Trials } from "../search/index.js";
 import { unlessLimited } from "../search/phases/first-run.js";
 import { Tally } from "../search/phases/tally.js";
 import { violating } from "../search/testing/runner.js";
+import { type CheckReport, reportLines } from "./report.js";
 import { trialsSentence } from "./trials.js";
 import { gapsIn } from "./untested.js";
 
@@ -105,4 +106,26 @@ test.each([
 test("a difference that does not repeat is no warning for a found read, and no second one for a route", async () => {
   expect(await warnings(shop(WRITE), UNREPEATED)).toEqual([]);
   expect(await warnings(shop(STEPS), UNREPEATED, true)).toEqual([]);
+});
+
+test("the report states the bounds of trials, and the gaps of a found write, without a warning", async () => {
+  const subject = { scenario: shop(WRITE) };
+  const result = { ...ALL_RUN, bounds: ["a bound"], gaps: ["a gap"] };
+  const trials = { subject, verdict: verdictOf(1, null), result };
+  const row = { tally: new Tally(subject), findings: [], doubts: null, trials };
+  const { warnings } = await gapsIn(row, { extent: "one-seed", howToAllow: String });
+  expect(warnings.join()).not.toMatch(/a bound|a gap/);
+  const rows = [
+    { ...row, name: "shop", failure: null, stories: [], files: [], untested: [], warnings: [] },
+  ];
+  const report = {
+    kind: "own",
+    rows,
+    failed: -1,
+    seeds: 1,
+    tookMs: 1,
+    realTime: null,
+    isBrief: true,
+  };
+  expect(reportLines(report as unknown as CheckReport).join("\n")).toMatch(/a bound\n *a gap/);
 });

@@ -106,14 +106,23 @@ export function trialsSentence(result: TrialsResult): string {
   return `No trial failed: the requests survived ${counted(trials - missed, "fault or race", "faults and races")} at ${pointsText(result)}${but}. ${rest}${hasStarted ? kills : ""}`.trimEnd();
 }
 
-/** The details under the totals. */
-export function trialLines({ result, limit }: Pick<Trials, "result" | "limit">): string[] {
+/**
+ * The details under the totals.
+ *
+ * @param isOfFoundWrite - nobody has asked for its trials, so its gaps are details, and no warnings
+ */
+export function trialLines(
+  { result, limit }: Pick<Trials, "result" | "limit">,
+  isOfFoundWrite = false,
+): string[] {
   if (limit !== undefined) return [`the requests got no trials, because ${limit}`];
   if (result === undefined) return [];
-  const { missed, unrepeated, varying, failures } = result;
+  const { missed, unrepeated, varying, failures, gaps, bounds = [] } = result;
   if (failures.length > 0) return [];
   return [
     ...routeLines(result),
+    ...bounds,
+    ...(isOfFoundWrite ? gaps : []),
     ...(varying.length > 0
       ? [`not compared, because they vary: ${limited(varying).join(", ")}`]
       : []),

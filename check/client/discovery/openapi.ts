@@ -157,7 +157,7 @@ function pathsOf(document: unknown): { api: Node; paths: [path: string, item: No
 
 /** What an operation takes. @param shared - the parameters of its path */
 function inputOf(api: Node, operation: unknown, shared: unknown) {
-  const { requestBody, parameters: own } = Object(operation);
+  const { requestBody, parameters: own, consumes = api.consumes } = Object(operation);
   const parameters = [...listOf(shared), ...listOf(own)].map((each) => resolved(api, each));
   const form = parameters.filter((each) => each.in === "formData" && each.type !== "file");
   const content: Node = Object(resolved(api, requestBody).content);
@@ -165,8 +165,16 @@ function inputOf(api: Node, operation: unknown, shared: unknown) {
     Object.keys(content).find((each) => /json/.test(each)) ??
     Object.keys(content).find((each) => /form/.test(each));
   const body = type ? content[type] : parameters.findLast((each) => each.in === "body");
+  const fields = parameters.filter((each) => each.in === "formData");
+  const types = (fields.length > 0 ? listOf(consumes) : Object.keys(content)).map(String);
+  const sendable = fields.length > 0 ? /urlencoded/i : /json|urlencoded/i;
+  const needsMultipart =
+    fields.some((each) => each.type === "file" && each.required) ||
+    (types.some((each) => /^multipart\//i.test(each)) &&
+      !types.some((each) => sendable.test(each)));
   return {
     parameters,
+    needsMultipart,
     hasBody: body !== undefined || form.length > 0,
     schema: Object(body).schema ?? schemaOfForm(form),
     encoding: type?.includes("form") || form.length > 0 ? "form" : "json",
@@ -182,6 +190,10 @@ export interface Operation {
   readonly encoding: "form" | "json";
   /** Samples, the fullest first. Empty if it takes no body. */
   readonly bodies: readonly unknown[];
+  /** Whether it takes its fields only in a form that the client cannot send. */
+  readonly needsMultipart: boolean;
+  /** The names of its required headers. */
+  readonly headers: readonly string[];
 }
 
 export function operationsOf(document: unknown): Operation[] {
@@ -189,7 +201,11 @@ export function operationsOf(document: unknown): Operation[] {
   return paths.flatMap(([path, { parameters: shared, ...item }]) =>
     Object.entries(item).flatMap(([method, operation]) => {
       if (!isObject(operation) || !/^\/\S*$/.test(path)) return [];
-      const { parameters, hasBody, schema, encoding } = inputOf(api, operation, shared);
+      const { parameters, hasBody, schema, encoding, needsMultipart } = inputOf(
+        api,
+        operation,
+        shared,
+      );
       const pairs = parameters
         .filter((each) => each.in === "query" && each.required)
         .map(
@@ -201,7 +217,18 @@ export function operationsOf(document: unknown): Operation[] {
       );
       const bodies = [...new Map(samples.map((each) => [JSON.stringify(each), each])).values()];
       const query = pairs.length === 0 ? "" : `?${pairs.join("&")}`;
-      return { method: method.toUpperCase(), path, query, encoding, bodies };
+      const headers = parameters
+        .filter((each) => each.in === "header" && each.required)
+        .map(({ name }) => `${name}`);
+      return {
+        method: method.toUpperCase(),
+        path,
+        query,
+        encoding,
+        bodies,
+        needsMultipart,
+        headers,
+      };
     }),
   );
 }

@@ -3,15 +3,15 @@ import { A, replyOf, scriptedClient } from "../testing/scripted.js";
 import { operationsOf } from "./openapi.js";
 import { walkApi } from "./walk.js";
 
-/** Walks `/docs/api.yaml` of a server with these files, which accepts all else. */
-async function walked(files: Record<string, string>) {
+/** Walks `/docs/api.yaml` of a server with these files, which accepts all else but `/refused`. */
+async function walked(files: Record<string, string>, headers: string[] = []) {
   const sent: string[] = [];
-  const { client } = scriptedClient({ workload: { write: "POST /", headers: [] } });
+  const { client } = scriptedClient({ workload: { write: "POST /", headers } });
   async function send(_: unknown, line: string) {
     const name = /^GET \/docs\/(.*)/.exec(line)?.[1];
     if (name !== undefined) return replyOf(name in files ? `200 ${files[name]}` : "404 no");
     sent.push(line.replace(/walked\w+/g, "TEXT"));
-    return replyOf("200 {}");
+    return replyOf(line.includes("/refused") ? "403 no" : "200 {}");
   }
   const sender = { process: client.process, workload: client.workload, send, target: () => null };
   return { sent, walk: await walkApi(sender as never, A, "/docs/api.yaml") };
@@ -85,5 +85,30 @@ test("a mistake in the YAML of any file is named", async () => {
     expect.stringMatching(/read only in part: .* line 4/),
     expect.stringMatching(/could not be read: b.yaml$/),
     expect.stringMatching(/no operation: \/b, \/c$/),
+  ]);
+});
+
+test("a required header is named if it is missing and its operation is refused", async () => {
+  const parameters = "parameters: [{ in: header, name: X-Tenant, required: true }]";
+  const files = {
+    "api.yaml": `paths: { /refused: { get: { ${parameters} } }, /a: { get: { ${parameters} } } }`,
+  };
+  expect(Object((await walked(files)).walk).gaps).toEqual([
+    expect.stringMatching(/required X-Tenant.*: GET \/refused$/),
+  ]);
+  expect((await walked(files, ["x-tenant: 1"])).walk).toMatchObject({ gaps: [] });
+});
+
+test("an operation that takes only multipart is named, even if it is accepted", async () => {
+  const { walk } = await walked({
+    "api.yaml": `paths:
+  /a: { post: { requestBody: { content: { multipart/form-data: {} } } } }
+  /b: { post: { requestBody: { content: { multipart/form-data: {}, application/json: {} } } } }
+  /c: { post: { consumes: [multipart/form-data], parameters: [{ in: formData, name: a }] } }
+  /d: { post: { parameters: [{ in: formData, name: a, type: file, required: true }] } }
+  /e: { post: { parameters: [{ in: formData, name: a }] } }`,
+  });
+  expect(Object(walk).gaps).toEqual([
+    expect.stringMatching(/without multipart.*: POST \/a, POST \/c, POST \/d$/),
   ]);
 });

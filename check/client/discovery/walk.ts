@@ -24,6 +24,8 @@ const METHODS = ["POST", "GET", "PUT", "PATCH", "DELETE"];
 const LOGS_OUT = /\/(?:log|sign)[-_]?out(?:[-_]?all)?(?:\/|$)/i;
 const MAY_END_LOGIN = /\/(?:shutdown|revoke(?:[-_]?(?:all|tokens?))?)(?:\/|$)/i;
 const OWN_ACCOUNT = /\/(?:me|user|account|self)(?:\/[\w-]*password[\w-]*)?\/?$|password/i;
+/** OpenAPI 3 ignores parameters with these names. */
+const OWN_HEADER = /^(?:accept|content-type|authorization)$/i;
 const CANDIDATES_MAX = 3;
 const MENDINGS_MAX = 4;
 const OPERATIONS_MAX = 400;
@@ -78,6 +80,8 @@ function valuesIn(node: unknown, owner: string, depth = 0): Seen[] {
 class Walker {
   /** Those of the things that the walk has made come first, the newest ahead. */
   readonly #seen: Seen[] = [];
+  /** The operations that the server has accepted at least once. */
+  readonly accepted = new Set<Operation>();
   #words = 0;
 
   constructor(private readonly ask: (request: string) => Promise<Exchange>) {}
@@ -151,6 +155,7 @@ class Walker {
         );
         if (statusOf(reply) < 400) {
           this.#learn(operation, reply);
+          this.accepted.add(operation);
           return true;
         }
         if (!hasStatus(reply, 400, 422, 500)) break;
@@ -200,6 +205,30 @@ function gapAbout(names: readonly string[], what: string): string[] {
 const namesOf = (operations: readonly Operation[]): string[] =>
   operations.map(({ method, path }) => `${method} ${path}`);
 
+/** Names the operations that the client could not send as the document asks. @param given - the headers of each request */
+function gapsOfSent(
+  sent: readonly Operation[],
+  accepted: ReadonlySet<Operation>,
+  given: readonly string[],
+): string[] {
+  const isLacking = (name: string): boolean =>
+    !OWN_HEADER.test(name) &&
+    !given.some((each) => each.toLowerCase().startsWith(`${name.toLowerCase()}:`));
+  const refused = sent.filter((each) => !accepted.has(each) && each.headers.some(isLacking));
+  const lacking = new Set(refused.flatMap(({ headers }) => headers.filter(isLacking)));
+  return [
+    // A server may accept the plain form, and ignore its fields.
+    ...gapAbout(
+      namesOf(sent.filter(({ needsMultipart }) => needsMultipart)),
+      "sent without multipart and without files, which only a script of --tests can send",
+    ),
+    ...gapAbout(
+      namesOf(refused),
+      `refused, and sent without the required ${[...lacking].join(" or ")}, which --header adds`,
+    ),
+  ];
+}
+
 /**
  * Gives what is wrong with the document, if it cannot be walked.
  *
@@ -212,7 +241,8 @@ export async function walkApi(
   place: string,
   skipped: readonly string[] = [],
 ): Promise<Walk | string> {
-  const requests = new Requests(withTokenHeaders(sender));
+  const withTokens = withTokenHeaders(sender);
+  const requests = new Requests(withTokens);
   const ask = (request: string): Promise<Exchange> => requests.ask(server, request);
   const [folder = "."] = sender.process.run.simulation.scenario.procfile?.folders ?? [];
   const fromFolder = (path: string): string | undefined =>
@@ -267,5 +297,8 @@ export async function walkApi(
   const lists = ordered.filter(({ method, path }) => method === "GET" && !path.includes("{"));
   for (const each of [...(refused.length > 0 ? lists : []), ...refused, ...ordered])
     await walker.send(each);
+  gaps.push(
+    ...gapsOfSent([...creations, ...ordered], walker.accepted, withTokens.workload.headers),
+  );
   return { paths: operations.map(({ path }) => path), gaps };
 }

@@ -3,6 +3,7 @@ import type { Snapshot } from "../stores/index.js";
 import { callOf } from "../testing/http.js";
 import { flattened } from "../testing/results.js";
 import { A } from "../testing/scripted.js";
+import { VIEW_LENGTH_MAX } from "../trials/index.js";
 import { changesBetween } from "./changes.js";
 import { routesOfCalls } from "./names.js";
 import { Restless } from "./restless.js";
@@ -40,6 +41,24 @@ test.each<[string, Application, object]>([
       },
     },
     { gaps: [expect.stringContaining("not all reads were sent")] },
+  ],
+  [
+    "a note, if a read is too large to be compared",
+    {
+      ...stock,
+      routes: {
+        "POST /stock": async (each) => {
+          await racyCount(each);
+          await addNote(each);
+        },
+        "GET /notes": listOf("notes"),
+        "GET /stock": async (each) => {
+          await listOf("stock")(each);
+          return `200 ${"x".repeat(VIEW_LENGTH_MAX)}`;
+        },
+      },
+    },
+    { gaps: [expect.stringContaining("too large")] },
   ],
   [
     "a write to a table that a timer fills",

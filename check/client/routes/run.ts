@@ -22,7 +22,14 @@ import type { Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
 import { isFromApplication } from "../protocols.js";
 import { StoreError, Stores } from "../stores/index.js";
-import { HEALING_TIMES, NoVerdict, resultOf, Wire, withoutVerdict } from "../trials/index.js";
+import {
+  boundOfLoops,
+  HEALING_TIMES,
+  NoVerdict,
+  resultOf,
+  Wire,
+  withoutVerdict,
+} from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Bench, Stuck, Untested } from "./bench.js";
 import { doubtAboutRowless, hiddenIn, storingReads } from "./gaps.js";
@@ -157,6 +164,7 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     tried.reduce((total, each) => total + each[name], 0);
   const counts = { trials: sum("trials"), missed: sum("missed"), unrepeated: sum("unrepeated") };
   const rows = tried.map((each) => rowOf(bench, each, limit));
+  const bounds = boundOfLoops(routes.flatMap((each) => each.steps).flatMap(({ points }) => points));
   const result = {
     ...NO_TRIALS,
     ...counts,
@@ -164,6 +172,7 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     gaps,
     routes: rows,
     rowless,
+    ...(purposeOf(client.workload, "trials") && bounds.length > 0 && { bounds }),
     ...(stores.hasFiles && { hasUnseenStatements: true as const }),
   };
   if (findings.failures.length > 0) return resultOf(result);
@@ -248,6 +257,10 @@ async function tryRequest(
   else if (lacksViews(step, all, seesStatements))
     tried.gaps.add(
       "a trial has left other rows than usual, and not all reads were sent to judge them",
+    );
+  else if (views.hasOversized)
+    tried.gaps.add(
+      "a trial has left other rows than usual, and a read was too large to judge them",
     );
 }
 

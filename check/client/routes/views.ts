@@ -19,6 +19,8 @@ function withLastId(url: string, ids: ReadonlyMap<string, string>): string {
 }
 
 export class Views {
+  /** Whether a reply was so long that only its status was compared. */
+  hasOversized = false;
   /** The reads whose URLs have no id of a new row. */
   #unmapped: ReadonlySet<Step> = new Set();
   readonly #comparer: Comparer;
@@ -131,7 +133,9 @@ export class Views {
       const call = { ...read, url, headers: { ...read.headers, ...Object.fromEntries(login) } };
       const reply = await bench.send(call);
       if (reply.headers === undefined) await bench.recover(call);
-      after.push(lookOf(bench.short(call), reply, 0, replyText(reply).length <= VIEW_LENGTH_MAX));
+      const comparesBody = replyText(reply).length <= VIEW_LENGTH_MAX;
+      this.hasOversized ||= !comparesBody;
+      after.push(lookOf(bench.short(call), reply, 0, comparesBody));
     }
     return { before: [], after };
   }

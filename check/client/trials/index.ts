@@ -2,7 +2,7 @@
 
 export { confirms, NoVerdict } from "./driver.js";
 export { StartWrites } from "./first-start.js";
-export { isWriteReply, isWriteRequest, messages, tellingFileCalls } from "./kinds.js";
+export { boundOfLoops, isWriteReply, isWriteRequest, messages, tellingFileCalls } from "./kinds.js";
 export { resultOf, runTrials, withoutVerdict } from "./run.js";
 export { HEALING_STATEMENTS_MAX, HEALING_TIMES } from "./series.js";
 export { Story } from "./story.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { pointOf } from "../testing/points.js";
-import { planTrials, restartsProcess, type Trial, tellingFileCalls } from "./kinds.js";
+import { boundsOf, planTrials, restartsProcess, type Trial, tellingFileCalls } from "./kinds.js";
 import type { Learned } from "./learn.js";
 
 const statement = (text: string, fields = {}) => [
@@ -146,4 +146,28 @@ test.each([
 ])("of the file calls %j, kills strike %j", (calls, struck) => {
   const points = [...TRANSACTION, ...calls.map((text) => pointOf("file call", text))];
   expect(tellingFileCalls(points).map((point) => point.statement.text)).toEqual(struck);
+});
+
+test.each<[object, string[]]>([
+  [{}, []],
+  [{ points: statement("SELECT", { visit: 2 }) }, []],
+  [
+    { points: statement("SELECT", { visit: 3 }) },
+    ["a statement that repeats was struck only in its first 2 rounds"],
+  ],
+  [
+    { points: TWELVE.flatMap((n) => statement(`INSERT ${n}`)) },
+    ["only 6 of 12 committed writes got a kill"],
+  ],
+  [
+    { points: TWELVE.map((n) => pointOf("file call", `fsync ${n}`)) },
+    ["only 6 of 12 file calls got a kill"],
+  ],
+  [
+    { viewPoints: TWELVE.flatMap((n) => statement(`SELECT ${n}`)) },
+    ["only 6 of 12 statements of the views were overtaken"],
+  ],
+])("a limit is named if it leaves out a point: %#", (step, bounds) => {
+  const usuals = [{ points: TRANSACTION, viewPoints: [], ...step }];
+  expect(boundsOf({ usuals } as unknown as Learned, ["web"])).toEqual(bounds);
 });

@@ -58,6 +58,11 @@ const spread = <Each>(all: readonly Each[], most: number): Each[] =>
     (_, i) => Math.floor(((i + 1) * most) / all.length) > Math.floor((i * most) / all.length),
   );
 
+const commitsOf = (usual: Usual): Point[] =>
+  messages(usual).filter((each) => isWriteReply(each) && !each.isUncommitted);
+const viewRepliesOf = ({ viewPoints }: Usual): Point[] =>
+  messages({ points: viewPoints }).filter(({ kind }) => kind === "reply");
+
 /** In their order. The ones that restart a process come last, because a check may lack the time for them. */
 const KINDS: readonly Kind[] = [
   // Otherwise a rival would be blamed for what a mere delay does.
@@ -72,11 +77,7 @@ const KINDS: readonly Kind[] = [
   {
     rival: "repeat",
     holdsView: true,
-    points: ({ viewPoints }) =>
-      spread(
-        messages({ points: viewPoints }).filter(({ kind }) => kind === "reply"),
-        VIEW_POINTS_MAX,
-      ),
+    points: (usual) => spread(viewRepliesOf(usual), VIEW_POINTS_MAX),
   },
   {
     fault: "reset",
@@ -100,10 +101,7 @@ const KINDS: readonly Kind[] = [
   {
     fault: "SIGKILL",
     points: (usual, mayKill) => [
-      ...spread(
-        messages(usual).filter((each) => isWriteReply(each) && !each.isUncommitted),
-        KILLS_MAX,
-      ),
+      ...spread(commitsOf(usual), KILLS_MAX),
       ...spread(tellingFileCalls(usual.points.filter(mayKill)), KILLS_MAX),
     ],
   },
@@ -112,11 +110,43 @@ const KINDS: readonly Kind[] = [
 export const restartsProcess = ({ fault }: Kind): boolean =>
   fault === "SIGTERM" || fault === "SIGKILL";
 
+export const strikesConnection = (kind: Kind): boolean =>
+  kind.fault !== undefined && !restartsProcess(kind);
+
+/** A server that only answers stands for someone else's service, which keeps its data. */
+function killableIn(usuals: readonly Usual[], front: readonly string[]): (point: Point) => boolean {
+  const callers = usuals.flatMap(messages).map(({ caller }) => caller.host);
+  return ({ caller }) => [...front, ...callers].includes(caller.host);
+}
+
+/** A sentence if a loop among these points has rounds that get no trial. */
+export const boundOfLoops = (points: readonly Point[]): string[] =>
+  points.some(({ kind, visit }) => kind === "request" && visit > VISITS_MAX)
+    ? [`a statement that repeats was struck only in its first ${VISITS_MAX} rounds`]
+    : [];
+
+/** What the limits of `planTrials` leave out, in sentences. */
+export function boundsOf({ usuals }: Learned, front: readonly string[]): string[] {
+  const mayKill = killableIn(usuals, front);
+  const limits: [most: number, pointsOf: (usual: Usual) => Point[], what: string][] = [
+    [KILLS_MAX, commitsOf, "committed writes got a kill"],
+    [KILLS_MAX, ({ points }) => tellingFileCalls(points.filter(mayKill)), "file calls got a kill"],
+    [VIEW_POINTS_MAX, viewRepliesOf, "statements of the views were overtaken"],
+  ];
+  return [
+    ...boundOfLoops(usuals.flatMap(({ points }) => points)),
+    ...limits.flatMap(([most, pointsOf, what]) => {
+      const counts = usuals.map((usual) => pointsOf(usual).length);
+      const all = counts.reduce((sum, count) => sum + count, 0);
+      const tried = counts.reduce((sum, count) => sum + Math.min(count, most), 0);
+      return tried < all ? `only ${tried} of ${all} ${what}` : [];
+    }),
+  ];
+}
+
 /** @param front - the hosts to which the client sends */
 export function planTrials({ usuals }: Learned, front: readonly string[]): Trial[] {
-  // A server that only answers stands for someone else's service, which keeps its data.
-  const callers = usuals.flatMap(messages).map(({ caller }) => caller.host);
-  const mayKill = ({ caller }: Point): boolean => [...front, ...callers].includes(caller.host);
+  const mayKill = killableIn(usuals, front);
   return KINDS.flatMap((kind) =>
     usuals.flatMap((usual, step) =>
       kind.points(usual, mayKill).map((point) => ({ step, kind, point })),

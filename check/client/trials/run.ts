@@ -16,7 +16,7 @@ import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Driver, NoVerdict } from "./driver.js";
 import { isStartWrite, killFirstStarts } from "./first-start.js";
 import { Judge } from "./judge.js";
-import { planTrials, restartsProcess, tellingFileCalls } from "./kinds.js";
+import { boundsOf, planTrials, restartsProcess, tellingFileCalls } from "./kinds.js";
 import { type Learned, learn, showsEffect } from "./learn.js";
 import { type Obstacle, obstacleWithin } from "./ready.js";
 import { Series } from "./series.js";
@@ -112,14 +112,19 @@ async function trySteps(
     driver.onBegin = () => {
       if (isOverdue()) throw new OutOfTime("the check had no time left; give more with --for");
     };
+  wire.syncedLogs.clear();
   const learned = await learn(driver);
   driver.onBegin = () => {};
   const about = { ...NO_TRIALS, ...pointsOf(learned), ...(writesAtStart ? { writesAtStart } : {}) };
   if (about.statements + about.fileCalls === 0) throw new NoVerdict(NO_POINTS);
-  const planned = planTrials(
-    learned,
-    client.servers.map(({ host }) => host),
-  );
+  const front = client.servers.map(({ host }) => host);
+  const planned = planTrials(learned, front);
+  const bounds = [
+    ...boundsOf(learned, front),
+    ...[...wire.syncedLogs].map(
+      (file) => `${client.hide(file)} was taken for a log, so its syncs got no kill`,
+    ),
+  ];
   const trials = planned.filter(({ number }) => number >= range.first && number <= range.last);
   const [firstTrial] = trials;
   if (firstTrial === undefined)
@@ -144,6 +149,7 @@ async function trySteps(
     last: trials[done - 1]?.number,
     left: trials.length - done,
     ...gapsOf(driver, learned, series.judge),
+    ...(trialLimits && bounds.length > 0 && { bounds }),
   };
   if (failures.length === 0 && 2 * counts.missed > counts.trials)
     return withoutVerdict(

@@ -113,6 +113,16 @@ test.each<[string, Parameters<typeof seriesAfter>[0], object]>([
     { failures: 1, isBroken: true },
   ],
   [
+    "a recovery that is only slow hides no failure",
+    { recovery: { what: "slow", isFinal: true, hasHealed: async () => true } },
+    { failures: 1, warnings: 1 },
+  ],
+  [
+    "a slow recovery alone is a warning",
+    { problems: [], recovery: { what: "slow", isFinal: true, hasHealed: async () => true } },
+    { warnings: 1 },
+  ],
+  [
     "a request must not take effect again minutes later",
     { problems: [], laterCopies: 2 },
     { failures: 1 },
@@ -129,4 +139,13 @@ test.each<[string, Parameters<typeof seriesAfter>[0], object]>([
     isBroken: false,
     ...expected,
   });
+});
+
+test.each<[Fault, true | undefined]>([
+  ["reset", undefined],
+  ["SIGKILL", true],
+])("an outage after %s says whether it has spared the connections", async (fault, spares) => {
+  const recovery = { ...OUTAGE, isFinal: true } as const;
+  const [failure] = (await seriesAfter({ problems: [], recovery, fault })).failures;
+  expect([failure?.staysDown, failure?.sparesConnections]).toEqual([true, spares]);
 });

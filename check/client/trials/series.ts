@@ -7,7 +7,7 @@ import { gistOf } from "../../../sim/runs/index.js";
 import { follows, purposeOf } from "../../../sim/scenario/index.js";
 import type { Driver, Execution } from "./driver.js";
 import { Judge, type Problem } from "./judge.js";
-import type { Trial } from "./kinds.js";
+import { strikesConnection, type Trial } from "./kinds.js";
 import { type Learned, showsEffect } from "./learn.js";
 import { PATIENCE } from "./retries.js";
 import { Story } from "./story.js";
@@ -74,10 +74,11 @@ export class Series {
     if (typeof last === "string" || last.problem.isWarning) return void this.counts.unrepeated++;
     this.#settled.push(trial);
     this.isBroken ||= last.problem.isFinal === true && !last.hasHealed;
-    this.#add(
-      this.#mayFail(last.problem) && !last.hasHealed ? this.failures : this.warnings,
-      last.finding,
-    );
+    this.#add(this.#fails(last) ? this.failures : this.warnings, last.finding);
+  }
+
+  #fails({ problem, hasHealed }: Examined): boolean {
+    return this.#mayFail(problem) && !hasHealed;
   }
 
   #mayFail({ isOutage, isWarning }: Problem): boolean {
@@ -169,9 +170,14 @@ export class Series {
     )
       this.#watched.push({ ...attempt, execution, state: await driver.look(execution) });
     const lasting = kind.fault || own ? await judge.judgeRecovery(step) : null;
-    const told = lasting ? await this.#examine(attempt, lasting, true) : own;
+    const later = lasting && (await this.#examine(attempt, lasting, true));
     undo?.();
-    return told ?? (cause === null ? "missed" : "right");
+    // A slow recovery is only a warning, which must not take the place of a failure.
+    if (later?.hasHealed && own && this.#fails(own)) {
+      this.#add(this.warnings, later.finding);
+      return own;
+    }
+    return later ?? own ?? (cause === null ? "missed" : "right");
   }
 
   /** A job that has stalled may be done again minutes later. Only words that have multiplied since then count, because much else may age. */
@@ -206,6 +212,7 @@ export class Series {
             shown.every((usual) => showsEffect(other, usual)),
           )
         : [];
+    const staysDown = isFinal && driver.client.workload.purpose?.kind === "trials";
     return {
       trial: String(trial.number),
       what,
@@ -213,7 +220,8 @@ export class Series {
       rows: story.rows,
       evidence: [...(evidence ? [evidence] : []), ...lines].map(driver.client.hide),
       ...(ignore.length > 0 && { ignore }),
-      ...(isFinal && driver.client.workload.purpose?.kind === "trials" && { staysDown: true }),
+      ...(staysDown && { staysDown }),
+      ...(staysDown && !strikesConnection(trial.kind) && { sparesConnections: true }),
       ...(isFinal && !isOutage && { executions: driver.executionCount }),
     };
   }

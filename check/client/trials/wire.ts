@@ -70,6 +70,8 @@ export class Wire {
   statementCount = 0;
   /** Whether a request has stored something with a time to live, or has used a protocol that might do so. */
   mayExpire = false;
+  /** The files that give no points because of their names, although a server syncs them as it would its data. */
+  readonly syncedLogs: Set<string> = new Set();
   #isTraced: ((statement: Statement) => boolean) | null = null;
   readonly #idle = new Set<string>();
   readonly #visits = new Map<string, number>();
@@ -163,7 +165,11 @@ export class Wire {
   }
 
   #call(caller: Process, call: string, subject: string, site: () => Site): boolean {
-    if (!isFileCall(call) || !this.#isUsers(caller) || LOG_FILE.test(subject)) return false;
+    if (!isFileCall(call) || !this.#isUsers(caller)) return false;
+    if (LOG_FILE.test(subject)) {
+      if (/^f(?:data)?sync/.test(call)) this.syncedLogs.add(subject);
+      return false;
+    }
     const text = `${call} ${subject}`;
     const shape = text.replace(/[a-z\d]+/gi, (word) => (/\d/.test(word) ? "#" : word));
     if (this.#isPoll(`${caller.host} ${shape}`) || this.onPoint === null) return false;

@@ -86,6 +86,7 @@ test.each([
 
 test.each([
   ["db is killed", { staysDown: true }, true],
+  ["db is killed", { staysDown: true, sparesConnections: true }, false],
   ["db is killed", {}, false],
   ["web loses power", { staysDown: true }, false],
   ["POST /a took effect twice", {}, true],

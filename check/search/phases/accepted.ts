@@ -97,7 +97,7 @@ export class Accepted {
     const own = this.names.find((name) =>
       names.includes(level === "warning" ? withoutLevel(name) : name),
     );
-    if (own !== undefined || !finding.staysDown) return own;
+    if (own !== undefined || !finding.staysDown || finding.sparesConnections) return own;
     return this.#drills.find((drill) => showsLostConnection(scenario, drill))?.name;
   }
 

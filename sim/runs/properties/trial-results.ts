@@ -30,6 +30,8 @@ export interface TrialFinding {
   readonly executions?: number;
   /** Present in a search if the service has not recovered, which ends the trials. */
   readonly staysDown?: true;
+  /** Present with `staysDown` if its trial was a race or has ended a server, and so has not struck a connection. */
+  readonly sparesConnections?: true;
 }
 
 /** What has become of one route. */
@@ -100,6 +102,8 @@ export interface TrialsResult {
   readonly varying: readonly string[];
   /** What else a pass does not cover, in sentences. */
   readonly gaps: readonly string[];
+  /** Present in a search: the fixed limits that have left points without a trial, in sentences. Ordinary services meet them. */
+  readonly bounds?: readonly string[];
   readonly failures: readonly TrialFinding[];
   readonly warnings: readonly TrialFinding[];
   readonly writesAtStart?: true;

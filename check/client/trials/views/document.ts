@@ -41,20 +41,33 @@ function nameOf(element: Element): string {
   return (attribute(element, "name") || own[0] || element.tagName).replaceAll(".", "-");
 }
 
+const isSeen = (element: Element): boolean =>
+  !UNSEEN.test(element.tagName) && attribute(element, "type") !== "hidden";
+
+/** The texts within an element, the outer ones first. It needs no stack. */
+function textWithin(element: Element): string {
+  const nodes = [...element.childNodes];
+  for (const node of nodes)
+    if (isElement(node) && isSeen(node)) for (const child of node.childNodes) nodes.push(child);
+  return textOf(nodes);
+}
+
+const textOf = (nodes: Element["childNodes"]): string =>
+  nodes
+    .map((node) => ("value" in node ? node.value : ""))
+    .join(" ")
+    .trim();
+
 /** What a reader sees of an element. The cells of a row are told apart by their place. */
 function treeOf(element: Element, depth: number): unknown {
   if (element.tagName === "input") {
     const isChoice = /^(?:checkbox|radio)$/.test(attribute(element, "type") ?? "");
     return isChoice ? attribute(element, "checked") !== undefined : attribute(element, "value");
   }
-  const children = element.childNodes
-    .filter(isElement)
-    .filter((child) => !UNSEEN.test(child.tagName) && attribute(child, "type") !== "hidden");
-  const text = element.childNodes
-    .map((node) => ("value" in node ? node.value : ""))
-    .join(" ")
-    .trim();
-  if (children.length === 0 || depth >= DEPTH_MAX) return text || undefined;
+  if (depth >= DEPTH_MAX) return textWithin(element) || undefined;
+  const children = element.childNodes.filter(isElement).filter(isSeen);
+  const text = textOf(element.childNodes);
+  if (children.length === 0) return text || undefined;
   const groups = new Map<string, Element[]>();
   for (const [place, child] of children.entries()) {
     const name = CELL.test(child.tagName) ? `cell-${place + 1}` : nameOf(child);

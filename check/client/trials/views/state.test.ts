@@ -169,3 +169,9 @@ test.each([
 ])("the advice for the surplus %j is to ignore %j", (body, names) => {
   expect(new Comparer().fieldsToIgnore(stateOf(body), [stateOf({})], () => true)).toEqual(names);
 });
+
+test("a text in very deep markup is compared", () => {
+  const pageOf = (text: string) => `${"<div>".repeat(100)}${text}`;
+  expect(areEqual(pageOf("paid"), pageOf("open"))).toBe(false);
+  expect(areEqual(pageOf("paid"), pageOf("paid"))).toBe(true);
+});

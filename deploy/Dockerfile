@@ -5,6 +5,10 @@ ARG CLIENT=docker:28-cli
 FROM ${CLIENT} AS client
 FROM ${BASE}
 
+# Scripts of --tests mostly need these. A base without apt must bring its own.
+RUN if command -v apt-get >/dev/null && ! { command -v curl && command -v jq; } >/dev/null; then \
+  apt-get update && apt-get install -y --no-install-recommends curl jq && rm -rf /var/lib/apt/lists/*; fi
+
 COPY --from=client /usr/local/bin/docker /usr/local/bin/
 COPY --from=client /usr/local/libexec/docker/cli-plugins/docker-compose /usr/local/libexec/docker/cli-plugins/
 

@@ -5,7 +5,7 @@ import { scratch } from "../../bin/testing/program.js";
 import { formatDiagnostic } from "../../core/kernel/index.js";
 import { buildImage } from "../../sim/images/testing.js";
 import { cluster } from "../cluster/index.js";
-import { type ComposeOptions, readCompose } from "./index.js";
+import { type ComposeOptions, readCompose, readComposeVersions } from "./index.js";
 
 const { at, file } = scratch();
 const images = { app: at("app.tar") };
@@ -197,4 +197,40 @@ test("a volume is shared with readers and replicas, but not with a job that has 
     "reader",
     undefined,
   ]);
+});
+
+test.each([
+  ["{ delay: 5s }", false, "no"],
+  ["{ delay: 5s }", true, "always"],
+  ["{ condition: on-failure }", false, "on-failure"],
+])("the restart_policy %s replaces restart; old rules: %s", (given, keepsRestart, policy) => {
+  const text = `services: { web: { image: app, restart: always, deploy: { restart_policy: ${given} } } }`;
+  expect(readCompose(file("compose.yaml", text), { images, keepsRestart })).toMatchObject({
+    value: { containers: [{ service: { policy } }] },
+  });
+});
+
+test("an upgrade warns of a name to leave out that neither version has", () => {
+  const upgradeTo = file("next.yaml", "services: { web: { image: app }, new: { image: app } }");
+  const without = ["new", "typo"];
+  const read = readComposeVersions(file("old.yaml", WEB), { images, upgradeTo, without });
+  const found = read.ok ? read.warnings.map((each) => each.found) : [];
+  expect(found.filter((each) => each.includes("leave out"))).toEqual([
+    "nothing named typo to leave out",
+  ]);
+});
+
+test("an override that the next checkout lacks is a gap of the upgrade", () => {
+  for (const folder of ["merger", "first", "second"]) mkdirSync(at(folder));
+  chmodSync(file("merger/docker", `#!/bin/sh\necho '${WEB}'`), 0o755);
+  file("second/compose.yaml", WEB);
+  const options = { images, upgradeTo: at("second"), overrides: [file("first/more.yaml", WEB)] };
+  const gapsNow = () => {
+    const path = file("first/compose.yaml", WEB);
+    const read = withoutDocker(() => readComposeVersions(path, options), at("merger"));
+    return read.ok ? read.value.upgrade?.version.gaps : read.diagnostics;
+  };
+  expect(gapsNow()).toEqual([expect.stringMatching(/without \S*second\/more.yaml/)]);
+  file("second/more.yaml", WEB);
+  expect(gapsNow()).toBeUndefined();
 });

@@ -7,4 +7,4 @@ export { type ComposeProject, type Container, readCompose } from "./project.js";
 export { roleOf } from "./roles.js";
 export { isJob, type Service, servicesBehind, servicesOf } from "./services.js";
 export { surveyCompose } from "./survey.js";
-export { type ComposeVersions, readComposeVersions } from "./upgrade.js";
+export { type ComposeVersions, readComposeVersions, warningsOnWithout } from "./upgrade.js";

@@ -44,6 +44,8 @@ export interface ComposeProject {
   readonly startMs: number;
   /** The default of the client's ports. */
   readonly ports: readonly number[];
+  /** Of all services, also those that do not run. */
+  readonly names: readonly string[];
 }
 
 const CONTAINERS_MAX = 50;
@@ -54,7 +56,7 @@ export function readCompose(path: string, options: ComposeOptions = {}): Parsed<
   const text = readText(path, "a Compose file");
   if (!text.ok) return text;
   const file = new ComposeFile(text.value, path, options);
-  const nothing = { containers: [], dotenv: [], startMs: 0, ports: [] };
+  const nothing = { containers: [], dotenv: [], startMs: 0, ports: [], names: [] };
   const read = servicesOf(file);
   const count = read.reduce((sum, { replicas }) => sum + replicas, 0);
   if (!file.hasProblems && (count === 0 || count > CONTAINERS_MAX))
@@ -73,7 +75,8 @@ export function readCompose(path: string, options: ComposeOptions = {}): Parsed<
   if (file.hasProblems) return file.result(nothing);
   const startMs = startMsOf(file, services);
   const dotenv = [...file.dotenvs, ...secretFilesOf(file)];
-  return file.result({ containers, dotenv, startMs, ports: frontPortsOf(services) });
+  const names = Object.keys(Object(file.content).services ?? {});
+  return file.result({ containers, dotenv, startMs, ports: frontPortsOf(services), names });
 }
 
 function withImageFiles(file: ComposeFile, services: readonly Service[]): Service[] {

@@ -55,6 +55,13 @@ export function policyOf({ keys }: Service): Pick<ServiceSpec, "policy" | "retri
   return { policy: word, ...(retries > 0 && { retries }) };
 }
 
+/** Compose's `getRestartPolicy` drops `restart` even if the `restart_policy` has no condition. */
+function withOnePolicy(service: Service): Service {
+  if (service.keys.deploy?.restart_policy === undefined) return service;
+  const { restart: _, ...keys } = service.keys;
+  return { ...service, keys };
+}
+
 export const restartOf = (service: Service): ServiceSpec["restart"] =>
   policyOf(service).policy === "always" ? "always" : "on-failure";
 
@@ -93,7 +100,8 @@ export function servicesOf(file: ComposeFile): Service[] {
   const services = active
     .filter((name) => !without.includes(name))
     .flatMap((name) => serviceOf(file, project, name) ?? [])
-    .filter(({ replicas }) => replicas > 0);
+    .filter(({ replicas }) => replicas > 0)
+    .map((service) => (file.options.keepsRestart ? service : withOnePolicy(service)));
   for (const { name, dependencies } of services)
     for (const [other, { required = true }] of Object.entries(dependencies))
       if (required && !active.includes(other) && !without.includes(other))

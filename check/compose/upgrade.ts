@@ -2,7 +2,8 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, posix, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { Parsed } from "../../core/kernel/index.js";
+import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
+import { printable } from "../../core/view/index.js";
 import { describeImage, shortNameOf } from "../../sim/images/index.js";
 import { ANONYMOUS_VOLUME } from "../../sim/runs/index.js";
 import {
@@ -82,15 +83,38 @@ function settingsOf(container: Container, project: ComposeProject): unknown {
 }
 
 /** A folder stands for a second checkout, with its own file and overrides. */
-function filesOfNext(path: string, given: string, overrides: readonly string[]): string[] {
-  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return [given, ...overrides];
+function filesOfNext(
+  path: string,
+  given: string,
+  overrides: readonly string[],
+): { file: string; overrides: readonly string[]; missing: readonly string[] } {
+  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory())
+    return { file: given, overrides, missing: [] };
   const names = [basename(path), ...DEFAULT_NAMES].map((name) => join(given, name));
   const own = overrides.map((each) => join(given, relative(dirname(path), each)));
-  return [
-    names.find((each) => existsSync(each)) ?? join(given, basename(path)),
-    ...own.filter((each) => existsSync(each)),
-  ];
+  return {
+    file: names.find((each) => existsSync(each)) ?? join(given, basename(path)),
+    overrides: own.filter((each) => existsSync(each)),
+    missing: own.filter((each) => !existsSync(each)),
+  };
 }
+
+/** Only one of two versions may have a name, so neither reading can refuse it. @param names - those of both versions */
+export const warningsOnWithout = (
+  without: readonly string[] | undefined,
+  names: readonly string[],
+  file: string,
+): Diagnostic[] =>
+  (without ?? [])
+    .filter((name) => !names.includes(name))
+    .map((name) => ({
+      code: "E_PROGRAM",
+      severity: "warning",
+      position: { file, line: 1, column: 1 },
+      found: printable(`nothing named ${name} to leave out`),
+      expected: "a name that one of the two versions has",
+      advice: "Correct --without.",
+    }));
 
 export function readComposeVersions(
   path: string,
@@ -99,7 +123,7 @@ export function readComposeVersions(
   const { upgradeTo, rollback = true, images = {} } = options;
   const first = readCompose(path, options);
   if (!first.ok || upgradeTo === undefined) return first;
-  const [file = upgradeTo, ...overrides] = filesOfNext(path, upgradeTo, options.overrides ?? []);
+  const { file, overrides, missing } = filesOfNext(path, upgradeTo, options.overrides ?? []);
   const second = readCompose(file, { ...options, overrides });
   if (!second.ok) return second;
   const [old, next] = [first.value, second.value];
@@ -138,7 +162,19 @@ export function readComposeVersions(
       .map((each) => asVersion(each, "-next", formerOf(each, containers))),
     next.dotenv,
   );
-  const version = { hosts, folders: [dirname(file)], services, units: {}, rollback };
+  // Git often ignores an override, so a new checkout lacks it although the deploy would have it.
+  const gaps = missing.map(
+    (each) =>
+      `the next version ran without ${each}, which is missing; copy that of the first version, or give it only the line "services: {}"`,
+  );
+  const version = {
+    hosts,
+    folders: [dirname(file)],
+    services,
+    units: {},
+    rollback,
+    ...(gaps.length > 0 && { gaps }),
+  };
   return {
     ok: true,
     value: {
@@ -148,6 +184,10 @@ export function readComposeVersions(
       startMs: Math.max(old.startMs, next.startMs),
       upgrade: { version, created },
     },
-    warnings: [...first.warnings, ...second.warnings],
+    warnings: [
+      ...first.warnings,
+      ...second.warnings,
+      ...warningsOnWithout(options.without, [...old.names, ...next.names], file),
+    ],
   };
 }

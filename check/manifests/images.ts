@@ -16,6 +16,24 @@ interface Used {
   readonly user: string | undefined;
 }
 
+const repositoryOf = (short: string): string => short.replace(/(?::[^/@]*)?(?:@.*)?$/, "");
+
+/** The most exact one comes first. */
+function namesOfImage(image: string): string[] {
+  const short = shortNameOf(image);
+  return [short, shortNameOf(short.replace(/@.*/, "")), repositoryOf(short)];
+}
+
+/** Whether a name of `--image` is that of an image, a workload or a container of these objects, even if that does not run. */
+export function mayMeanContainer(name: string, objects: readonly { value: unknown }[]): boolean {
+  return objects.some(({ value }) => {
+    const text = JSON.stringify(value) ?? "";
+    const images = [...text.matchAll(/"image":"([^"]+)"/g)].map(([, image = ""]) => image);
+    const isOwner = images.length > 0 && text.includes(`"name":${JSON.stringify(name)}`);
+    return isOwner || images.flatMap(namesOfImage).includes(name);
+  });
+}
+
 /** The images of all containers. Each is one program of the scenario. */
 export class Images {
   readonly programs: PluginSpec[] = [];
@@ -38,17 +56,11 @@ export class Images {
   of(item: Item, owners: readonly string[]): Used {
     const image = item.text();
     const short = shortNameOf(image);
-    const repository = short.replace(/(?::[^/@]*)?(?:@.*)?$/, "");
-    const names = [
-      short,
-      shortNameOf(short.replace(/@.*/, "")),
-      repository,
-      ...owners.toReversed(),
-    ];
+    const names = [...namesOfImage(image), ...owners.toReversed()];
     for (const name of names) this.names.add(name);
     const [file] = names.flatMap((name) => this.#files.get(name) ?? []);
     const key = `${short} ${file}`;
-    const used = this.#used.get(key) ?? this.#add(item, image, repository, file);
+    const used = this.#used.get(key) ?? this.#add(item, image, repositoryOf(short), file);
     this.#used.set(key, used);
     return used;
   }

@@ -12,6 +12,8 @@ const INTEGER_MAX = 2 ** 31 - 1;
 export class Findings {
   readonly problems: Diagnostic[] = [];
   readonly warnings: Diagnostic[] = [];
+  /** The warnings after which a pass may be about something else than the user has meant, in sentences. */
+  readonly gaps: Set<string> = new Set();
   /** By what is untested, its first place. */
   readonly #untested = new Map<string, string>();
 
@@ -100,6 +102,11 @@ export class Item {
 
   warn(found: string, expected: string, advice: string): void {
     this.findings.add("warning", this.object.position(this.path), found, expected, advice);
+  }
+
+  /** Unlike a warning about the input, a gap is in the report, and fails a strict check. */
+  gap(sentence: string): void {
+    this.findings.gaps.add(sentence);
   }
 
   untested(what: string): void {

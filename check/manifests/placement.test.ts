@@ -107,3 +107,23 @@ test("a large cluster keeps the nodes of the chosen pods, and a spare one in eac
   ]);
   expect(`${read.pods.untested}`).toMatch(/^26 further nodes/);
 });
+
+test("a large cluster names the webhooks that it drops", () => {
+  const rules = [
+    { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] },
+  ];
+  const clientConfig = { service: { namespace: "default", name: "hook" } };
+  const hook = {
+    ...object("ValidatingWebhookConfiguration", "hook", {
+      webhooks: [{ name: "check.test", failurePolicy: "Fail", rules, clientConfig }],
+    }),
+    apiVersion: "admissionregistration.k8s.io/v1",
+  };
+  const untestedOn = (length: number) => {
+    const nodes = Array.from({ length }, (_, i) => node(`n${i}`));
+    const hookService = service("hook", { selector: { app: "web" } });
+    return `${accepted([...nodes, ...live(deployment(), ["n0", "n1"]), service(), hookService, hook]).pods.untested}`;
+  };
+  expect(untestedOn(30)).toContain("the webhook check.test");
+  expect(untestedOn(3)).not.toContain("the webhook check.test");
+});

@@ -290,6 +290,7 @@ export function place(site: Site): Placement | null {
     if (id < 0) {
       const placement = placementOf(draft, cluster, hasNodes);
       noteAssumptions(draft, placement, storage, site);
+      noteAdmissions(read, placement);
       return placement;
     }
     if (!hasNodes && count < NODES.most) continue;
@@ -316,4 +317,20 @@ function noteAssumptions(draft: Draft, { nodes }: Placement, storage: Storage, s
     site.all
       .find(({ kind }) => kind === "Node")
       ?.item.untested(`${counted(lacking, "further node")}, and the drains of other workloads`);
+}
+
+/** Names what `withoutDoubts` and `excerptOf` drop about the replacement of a pod. Its other doubts are keys or claims that have their own notes. */
+function noteAdmissions({ snapshot, own }: Draft, { nodes }: Placement): void {
+  const isExcerpt = nodes.length < snapshot.nodes.length;
+  for (const { name, spec } of snapshot.pods) {
+    const workload = own.get(name)?.workload;
+    if (workload === undefined || spec.next === undefined) continue;
+    const { doubts, gates = [] } = spec.next;
+    for (const doubt of doubts.filter((each) => !spec.doubts.includes(each)))
+      workload.object.untested(`whether a pod of ${workload.name} comes back: ${doubt}`);
+    for (const { webhook } of isExcerpt ? gates : [])
+      workload.object.untested(
+        `the webhook ${webhook}, and the admission of new pods of ${workload.name}`,
+      );
+  }
 }

@@ -226,3 +226,19 @@ test("a subfolder with manifests is untested, unless it is given too", () => {
   expect(untested("nested")).toEqual([expect.stringContaining("nested/more")]);
   expect(untested("nested", "nested/more")).toEqual([]);
 });
+
+test("a read that an Ingress leads to another Service than the write is a gap", () => {
+  const gapsOf = (...requests: string[]) =>
+    accepted(
+      [
+        deployment(),
+        ...["web", "api"].map((name) => service(name, { selector: { app: "web" } })),
+        ingress(BOTH),
+      ],
+      { requests },
+    ).pods.gaps;
+  expect(gapsOf("POST /api a", "GET /")).toEqual([
+    expect.stringMatching(/read to web, .* to api$/),
+  ]);
+  expect(gapsOf("POST /api a", "GET /api")).toBeUndefined();
+});

@@ -14,7 +14,7 @@ import {
 } from "../../sim/scenario/index.js";
 import { apiOf, objectsFor } from "./api-objects.js";
 import { UNLISTED } from "./context.js";
-import { Images } from "./images.js";
+import { Images, mayMeanContainer } from "./images.js";
 import { backendsFor } from "./ingress.js";
 import { Findings, Item, type Named } from "./item.js";
 import { KINDS, wordsIn } from "./keys.js";
@@ -170,10 +170,8 @@ function behindIngress(
   });
   const [elsewhere] = others.flatMap((each) => [...each.keys()]).filter((each) => !first.has(each));
   if (first.size > 0)
-    elsewhere?.object.warn(
-      `that an Ingress leads the read to ${elsewhere.spec.name}`,
-      "one Service for the write and the read",
-      `The client sends both to ${[...first.keys()][0]?.spec.name}.`,
+    elsewhere?.object.gap(
+      `an Ingress leads the read to ${elsewhere.spec.name}, but the client has sent all requests to ${[...first.keys()][0]?.spec.name}`,
     );
   return first;
 }
@@ -302,6 +300,8 @@ export function readManifests(
   const unused = count === 0 || version?.event === "install" ? [] : images.unusedNames;
   for (const name of unused.filter((each) => !written.includes(each)))
     refuse(`no use for the image ${name}`, [...images.names].join(" or "), "Correct --image.");
+  for (const name of unused.filter((each) => !mayMeanContainer(each, objects)))
+    findings.gaps.add(`no container is meant by --image ${name}, so that file was not tested`);
   if (findings.problems.length > 0) return failed();
   const placement = place({ workloads, all, keepsPlaces });
   if (placement === null) return failed();
@@ -357,6 +357,7 @@ export function readManifests(
     ...(dotenv.length > 0 && {
       dotenv: dotenv.map((spec) => ({ ...spec, names: [...spec.names] })),
     }),
+    ...(findings.gaps.size > 0 && { gaps: [...findings.gaps] }),
   };
   return {
     ok: true,

@@ -9,7 +9,7 @@ import { scenarioOfManifests } from "./scenario.js";
 import { deployment, object, service } from "./testing/objects.js";
 import { manifestReader } from "./testing/reader.js";
 
-const { accepted } = manifestReader();
+const { accepted, at } = manifestReader();
 
 function scenarioWith(...objects: object[]): Scenario {
   const made = scenarioOfManifests(accepted([deployment(), service(), ...objects]), {
@@ -58,4 +58,18 @@ test("the report counts the harms that it does not list", () => {
     "during a rollout, harm 5",
     "and 2 more, which --json has",
   ]);
+});
+
+test("an image that only a part of some word names is a gap, unlike that of a workload that is left out", async () => {
+  const objects = [deployment(), service(), deployment({}, {}, {}, "worker")];
+  const gapsWith = (name: string) =>
+    accepted(objects, { without: ["worker"], images: { "app:1": at("app.tar"), [name]: "x.tar" } })
+      .pods.gaps;
+  expect(gapsWith("worker")).toBeUndefined();
+  const gaps = gapsWith("we");
+  expect(gaps).toEqual([expect.stringContaining("--image we,")]);
+  const plain = scenarioWith();
+  const row = rowOf({ ...plain, pods: plain.pods && { ...plain.pods, gaps } });
+  const { warnings } = await gapsIn(row, { extent: "complete", howToAllow: String });
+  expect(warnings).toEqual([expect.stringMatching(/--image we,.* manifests$/)]);
 });

@@ -1,4 +1,5 @@
 /** Reads two versions of manifests, and finds what `kubectl apply` or `helm upgrade` would change. */
+
 import { isDeepStrictEqual } from "node:util";
 import type { Parsed } from "../../core/kernel/index.js";
 import {
@@ -17,6 +18,7 @@ import {
   type WorkloadSpec,
   withNextSecrets,
 } from "../../sim/scenario/index.js";
+import { warningsOnWithout } from "../compose/index.js";
 import { Images } from "./images.js";
 import { answerTo, isLive, isMadeAnew, keeps } from "./immutable.js";
 import type { Item, Named } from "./item.js";
@@ -269,8 +271,10 @@ export function readManifestVersions(
       ...service,
       address: service.address && addressOfService(old.pods.services.length + i),
     }));
+  const gaps = [...new Set([old, next].flatMap(({ pods }) => pods.gaps ?? []))];
   const pods = {
     ...old.pods,
+    ...(gaps.length > 0 && { gaps }),
     workloads: before.map(({ spec }) => spec),
     services: [...old.pods.services, ...added],
     untested: untestedIn(old, next),
@@ -286,7 +290,12 @@ export function readManifestVersions(
       rollback,
     },
   };
-  const warnings = [...first.warnings, ...second.warnings];
+  const names = [old, next].flatMap(({ written }) => written.objects.map(({ name }) => name));
+  const warnings = [
+    ...first.warnings,
+    ...second.warnings,
+    ...warningsOnWithout(options.without, names, upgradeTo),
+  ];
   const snapshot = { ...old.snapshot, pods: [...old.snapshot.pods, ...templatesOf(old, next)] };
   return {
     ok: true,

@@ -20,6 +20,10 @@ export const unlistedZeros = ({ pods }: Scenario): Zero[] =>
     fails: false,
   }));
 
+/** A pass may be about another Service or image than the user has meant. */
+export const manifestZeros = ({ pods }: Scenario): Zero[] =>
+  (pods?.gaps ?? []).map((text) => ({ name: "manifests", text, fails: false }));
+
 /** What went wrong with containers, what the runs assume, and what they lack. */
 export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): string[] {
   const { pods } = scenario;

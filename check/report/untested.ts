@@ -8,12 +8,18 @@ import {
   unfitIn,
   wordOf,
 } from "../../sim/runs/index.js";
-import { dependenciesOf, hasTrials, isWholeTrial, trialOf } from "../../sim/scenario/index.js";
+import {
+  dependenciesOf,
+  hasTrials,
+  isWholeTrial,
+  trialOf,
+  warningsOnCheckouts,
+} from "../../sim/scenario/index.js";
 import { IO_AT_LOAD, loadPlugins, REFUSED, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
 import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
 import { drillReport } from "./drills.js";
 import { drillWarnings, trialWarnings } from "./listed.js";
-import { unlistedZeros } from "./pods.js";
+import { manifestZeros, unlistedZeros } from "./pods.js";
 import { propertyZeros } from "./property-zeros.js";
 import { releaseZeros } from "./release-zeros.js";
 import { rolloutZeros } from "./rollouts.js";
@@ -131,6 +137,7 @@ export async function gapsIn(
     if (outcome === "unknown") warnings.push(`the drill "${name}" has no verdict: ${text}`);
     else if (outcome === "not-run")
       warnings.push(`the drill "${name}" was not run, because an earlier one met a rate limit`);
+  warnings.push(...warningsOnCheckouts(scenario));
   for (const text of tally.standIns)
     warnings.push(`the cluster's health is unknown, because ${text}`);
   const isAllowed = (name: string): boolean =>
@@ -142,6 +149,7 @@ export async function gapsIn(
     ...releaseZeros(tally, isUpdateImplied),
     ...propertyZeros(tally),
     ...unlistedZeros(scenario),
+    ...manifestZeros(scenario),
     ...(isAllowed("assertions") ? [] : assertionZeros(tally.tested)),
   ];
   for (const { name, text, fails, isProven } of zeros) {

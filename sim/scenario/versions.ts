@@ -23,6 +23,15 @@ export const hasOwnCheckouts = (scenario: Scenario): boolean =>
   scenario.procfile?.next !== undefined &&
   (follows(scenario, "own-checkouts") || trialOf(scenario)?.kind === "upgrade");
 
+/** A sentence if a command such as `python3 app.py` starts the old code in place of the next version. */
+export function warningsOnCheckouts(scenario: Scenario): string[] {
+  const { folders = [], services } = scenario.procfile ?? {};
+  if (folders.length < 2 || services !== undefined || hasOwnCheckouts(scenario)) return [];
+  return [
+    `the code in ${folders[1]} may not have run, because under rules 2 and 3 the next version starts in the first checkout; leave out --rules`,
+  ];
+}
+
 /** Whether the server that a host starts now is of the next version. A rollback empties the drop-in. */
 export const runsNext = (scenario: Scenario, host: HostState | undefined): boolean =>
   hasOwnCheckouts(scenario) &&
@@ -69,7 +78,7 @@ export function withNextOnly(scenario: Scenario): Scenario {
   if (!follows(scenario, "tests-next-version") || trialOf(scenario)?.kind === "upgrade")
     return scenario;
   const { next, starts: _starts, directories: _directories, ...shared } = procfile;
-  const { units, rollback: _rollback, ...version } = next;
+  const { units, rollback: _rollback, gaps: _gaps, ...version } = next;
   return {
     ...scenario,
     procfile: { ...shared, ...version },

@@ -36,6 +36,7 @@ import {
   OLDEST_RULES,
   type Scenario,
   WORTH_SLEEPING,
+  warningsOnCheckouts,
   withNextOnly,
 } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
@@ -119,6 +120,7 @@ async function runAndReport(
   const { scenario: opened, properties: loaded } = await openWithProperties(path, flags);
   // As in a check, drills and trials test the next version.
   const whole = flags.auditAt !== undefined || hasTrials(opened) ? withNextOnly(opened) : opened;
+  for (const text of warningsOnCheckouts(whole)) console.error(printable(`warning: ${text}`));
   const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
   const plan = choosePlan(whole, flags.seed, flags);
   const { seed, invariants, auditAt } = flags;

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { daemonMachine } from "../../../adapters/daemon/index.js";
 import {
@@ -14,7 +15,7 @@ import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js"
 import { formatTime, isDaemonLog, printable } from "../../../core/view/index.js";
 import { ARCHITECTURE, HAS_NATIVE_ENGINE } from "../../../sim/images/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
-import { accept, collect, EXIT, orRefuse } from "../../flags/scenario.js";
+import { accept, collect, EXIT, orRefuse, refuseIn } from "../../flags/scenario.js";
 import { loadCodeOf, loadCodeOfRun } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
@@ -182,6 +183,15 @@ async function verifyRun(
       summary: `intact, and ${same} records are the same up to where the run was stopped`,
     };
   }
+  // The log has the checkouts of an upgrade as paths from the working directory.
+  const [next] = origin.scenario.procfile?.next?.folders ?? [];
+  if (next !== undefined && !existsSync(next))
+    refuseIn(
+      path,
+      `no folder ${printable(next)}`,
+      "the next version of its upgrade",
+      "Verify it in the folder in which it was written.",
+    );
   const isOther = isOfOtherVersion(reader);
   return {
     verdict: isOther ? "other-version" : "differs",

@@ -67,7 +67,7 @@ export class Deploy {
     else if (procfile?.next) this.#platform = new Hosts(client, lives, procfile.next);
     else throw new Error("the drills of an upgrade need a next version");
     this.#targets = (procfile ?? pods)?.next?.rollback ? ["new", "again", "old"] : ["new", "again"];
-    this.#gaps.push(...(pods?.next?.gaps ?? []));
+    this.#gaps.push(...((pods ?? procfile)?.next?.gaps ?? []));
     this.#trial = client.workload.trial ?? DEPLOY.drills;
     this.#witness = new Witness(client, lives);
     this.#story = new Story(client, this.#trial);

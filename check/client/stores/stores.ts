@@ -1,4 +1,10 @@
-import { dependenciesOf, secretsOf } from "../../../sim/scenario/index.js";
+import { outside } from "../../../sim/programs/runtime/index.js";
+import {
+  type ContainerSpec,
+  dependenciesOf,
+  readText,
+  secretsOf,
+} from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Server } from "../exchange.js";
 import type { Account, Kind } from "./kind.js";
@@ -13,12 +19,40 @@ const KINDS: readonly Kind[] = [mysql, postgres, redis];
 /** MariaDB and SQLite fire their triggers in a rewind too, and a further one undoes that. */
 const REWINDS_MAX = 4;
 
+/** The official images read `POSTGRES_PASSWORD` and its like from the file that such a variable names. */
+const OF_FILE = /^((?:POSTGRES|MYSQL|MARIADB|REDIS)\w*_(?:USER|PASSWORD))_FILE$/;
+
+/** The variables that a container's entrypoint takes from its secrets and mounted files. */
+export function variablesOfFiles({
+  environment = {},
+  files = [],
+  volumes = [],
+}: Pick<ContainerSpec, "environment" | "files" | "volumes">): Record<string, string> {
+  const textAt = (path: string): string | undefined => {
+    const given = files.find(({ target }) => target === path);
+    if (given !== undefined) return given.content;
+    const mount = volumes.findLast(({ target }) => `${path}/`.startsWith(`${target}/`));
+    if (mount?.type !== "bind") return undefined;
+    const real = mount.source + path.slice(mount.target.length);
+    const read = outside(() => readText(real, "a secret"));
+    return read.ok ? read.value : undefined;
+  };
+  const pairs = Object.entries(environment).flatMap(([key, path]) => {
+    const name = OF_FILE.exec(key)?.[1];
+    const text = name === undefined ? undefined : textAt(`${path}`);
+    // As the shell's `$(< file)` does.
+    return text === undefined ? [] : [[name, text.replace(/\n+$/, "")]];
+  });
+  return Object.fromEntries(pairs);
+}
+
 /** The variables of all programs and containers, with their secrets. */
 function variablesOf({ process: { run } }: Client): [name: string, value: string][] {
   const { scenario } = run.simulation;
   const { reveal } = secretsOf(scenario);
   const sets = [
     ...(scenario.programs ?? []).map(({ container }) => container?.environment ?? {}),
+    ...(scenario.programs ?? []).map(({ container }) => variablesOfFiles(container ?? {})),
     ...[...run.processes].map(({ env }) => env),
   ];
   return sets.flatMap(Object.entries).map(([name, value]) => [name, reveal(`${value}`)]);

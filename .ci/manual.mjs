@@ -73,7 +73,7 @@ function shows(output, shown) {
 
 /** Pages with all their files and outputs. */
 const QUICK_PAGES = [
-  ...["test", "write-a-scenario"].map((name) => `tutorials/${name}`),
+  "guides/scenarios",
   "guides/real-logs",
   "guides/rollouts",
   "../README",
@@ -84,7 +84,7 @@ const QUICK_PAGES = [
 /** Their checks take minutes, so only the soak follows them. */
 const LONG_PAGES = [
   "tutorials/shop",
-  "tutorials/service-rollout",
+  "guides/service-rollout",
   "concepts",
   "guides/servers",
   "guides/go",

@@ -9,11 +9,23 @@ import { parseScenario, readBeside } from "../sim/index.js";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
-const pages = [
-  "README.md",
-  "CONTRIBUTING.md",
-  ...readdirSync(join(root, "docs"), { recursive: true }).map((name) => `docs/${name}`),
+const filesIn = (folder: string): string[] =>
+  readdirSync(join(root, folder), { recursive: true }).map((name) => `${folder}/${name}`);
+/** The design notes beside the code. */
+const notes = [
+  "core",
+  "sim",
+  "viz",
+  "adapters",
+  "check",
+  "bin",
+  "property-tests",
+  "bench",
+  "scenarios",
 ]
+  .flatMap(filesIn)
+  .filter((name) => name.endsWith("/README.md"));
+const pages = ["README.md", "CONTRIBUTING.md", ...filesIn("docs"), ...notes]
   .filter((name) => name.endsWith(".md"))
   .map((file) => ({ file, text: read(file) }));
 
@@ -56,7 +68,7 @@ test("every relative link leads to a file, and every anchor to a heading", () =>
 
 test("every relative link leads to a file that the package contains", () => {
   const packed =
-    /^(docs|samples|scenarios)(\/|$)|^(README\.md|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE)$/;
+    /^(docs|samples|scenarios)(\/|$)|(^|\/)README\.md$|^(CHANGELOG\.md|CONTRIBUTING\.md|LICENSE)$/;
   const missing = pages.flatMap(({ file, text }) =>
     linksOf(text)
       .filter((link) => !link.startsWith("#"))
@@ -68,8 +80,8 @@ test("every relative link leads to a file that the package contains", () => {
 
 test("the manual's index links to every page", () => {
   const linked = new Set(linksOf(read("docs/README.md")).map((link) => `docs/${link}`));
-  const missing = pages.map(({ file }) => file).filter((file) => !linked.has(file));
-  expect(missing).toEqual(["README.md", "CONTRIBUTING.md", "docs/README.md"]);
+  const missing = filesIn("docs").filter((file) => file.endsWith(".md") && !linked.has(file));
+  expect(missing).toEqual(["docs/README.md"]);
 });
 
 /** Code as written in a page: blocks, and spans within the text. */
@@ -198,9 +210,7 @@ test("code in the pages is that of the tested examples", () => {
   const blocks = pages.flatMap(({ text }) => [...text.matchAll(FENCE)]);
   const written = blocks.filter(([, language]) => language === "ts").map(([, , body = ""]) => body);
   expect(written.length).toBeGreaterThan(0);
-  for (const name of ["rebooter.mjs", "rebooter.yaml"]) {
-    expect(read("docs/reference/plugins.md")).toContain(read(`property-tests/examples/${name}`));
-  }
+  expect(read("docs/reference/daemons.md")).toContain(read("property-tests/examples/rebooter.mjs"));
   expect(written.filter((code) => !sources.some((source) => source.includes(code)))).toEqual([]);
 });
 

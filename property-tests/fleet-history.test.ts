@@ -5,7 +5,7 @@ import { sampled, scenariosIn } from "../sim/testing/sampled.js";
 /**
  * fleet's functional tests and its historical bugs, as scenarios. The scenario of a bug expects correct behaviour, so it fails
  * in profile `faithful` and passes in `fixed`. `npm run fleet-history` counts the failures over many seeds for
- * docs/reference/known-bugs.md.
+ * scenarios/fleet/history/README.md.
  */
 const FUNCTIONAL = "scenarios/fleet/functional";
 const HISTORY = "scenarios/fleet/history";

@@ -14,7 +14,7 @@ export function interceptRuns(take: (definition: unknown) => void): void {
 }
 
 /**
- * Runs a daemon in this process, which it keeps alive. docs/reference/run-daemon.md has the rules.
+ * Runs a daemon in this process, which it keeps alive. docs/reference/daemons.md has the rules.
  *
  * @returns the daemon after its stimulus `start`. It rejects with a DaemonError if the daemon cannot start; without `await`,
  * Node then prints the error and exits with 1

@@ -34,7 +34,7 @@ This page lists what a run checks, and what a log says. [Checks](check.md#invari
 
 ## Invariants
 
-Every run checks these. Those of etcd's requests and watches need [clients](faults.md#client-histories).
+Every run checks these. Those of etcd's requests and watches need [clients](../../core/clients/README.md#client-histories).
 
 ${table(["name", "what must hold", "on recordings too"], invariants)}
 

@@ -23,8 +23,8 @@ test("a mark with an unknown key is an error", () => {
   expect(() => withKeyTables(marked("hosts.dsk"))).toThrow("no key hosts.dsk");
 });
 
-test("the manual explains the effect of every kind of fault", () => {
-  const [effects = ""] = read("faults.md").split("\n## Plans\n");
+test("the fault model explains the effect of every kind of fault", () => {
+  const effects = read("../../sim/faults/README.md");
   const firstCells = effects.match(/^\|[^|]+/gm)?.join() ?? "";
   const kinds = FAULT_ROWS.map(({ kind }) => kind);
   expect(kinds.filter((kind) => !firstCells.includes(`\`${kind}\``))).toEqual([]);

@@ -19,7 +19,7 @@ const ASK_COUNTER = "cd /var/lib/counter; echo >in; head -n 1 out";
 /** The recipe as the manual prints it. */
 const CRIU_HOOKS = parse(
   /with criu\..*?```yaml\n(.*?)```/s.exec(
-    readFileSync(new URL("../../docs/reference/rollout.md", import.meta.url), "utf8"),
+    readFileSync(new URL("../../core/operate/rollout/README.md", import.meta.url), "utf8"),
   )?.[1] ?? "",
 ).reboot;
 

@@ -173,7 +173,7 @@ async function load(spec: PluginSpec, path: string): Promise<Diagnostic | null> 
       path,
       problem,
       `${EXPECTED}, as the default export`,
-      "docs/reference/plugins.md has an example.",
+      "docs/reference/daemons.md has an example.",
     );
   }
   modules.set(keyOf(spec), plugin as Plugin);

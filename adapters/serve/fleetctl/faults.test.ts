@@ -10,7 +10,7 @@ import { simulatedTransport } from "./simulated.js";
 import { destroy, start, stop, type UnitCommand } from "./units.js";
 
 /**
- * The bugs of fleetctl that docs/reference/fleet.md lists: `--compat` shows them, and the
+ * The bugs of fleetctl that core/models/fleet/README.md lists: `--compat` shows them, and the
  * command as it is does not.
  */
 const path = fileURLToPath(

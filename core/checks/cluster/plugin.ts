@@ -21,7 +21,7 @@ export interface PluginInvariant {
   holds(now: Now, fact: DaemonFact): boolean;
 }
 
-/** What users add to the simulator. docs/reference/plugins.md has an example. */
+/** What users add to the simulator. docs/reference/daemons.md has an example. */
 export interface Plugin {
   readonly daemons?: readonly DaemonDefinition[];
   /**

@@ -461,7 +461,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "reboot.replace",
       means:
-        "with `true`, a new host with the same labels takes the place of the old one, after that is gone. It also decides whether [pools surge](kubernetes.md#pools-that-grow)",
+        "with `true`, a new host with the same labels takes the place of the old one, after that is gone. It also decides whether [pools surge](../../core/models/kubernetes/README.md#pools-that-grow)",
       usual: "`false`",
       ...PLAN_ONLY,
       plan: [NO_PODS],
@@ -552,7 +552,8 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     },
     {
       key: "reboot.method",
-      means: "the [way to reboot](plans.md#ways-to-reboot): `reboot`, `kexec` or `soft-reboot`",
+      means:
+        "the [way to reboot](plans.md#what-a-plan-assumes): `reboot`, `kexec` or `soft-reboot`",
       usual: "`reboot`",
       ...PLAN_ONLY,
     },
@@ -572,7 +573,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
       key: "reboot.checkpoint",
       parts: "units memory dump restore own_files otherwise",
       means:
-        "the units that keep their memory across the reboot, [as in scenarios](operators.md#keeping-an-application-across-an-update)",
+        "the units that keep their memory across the reboot, [as in scenarios](../../core/models/update/README.md#keeping-an-application-across-an-update)",
       ...PLAN_ONLY,
     },
   ],

@@ -2,7 +2,14 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { isExecutable, type LineStep, type PluginSpec } from "../../sim/scenario/index.js";
+import {
+  isExecutable,
+  type LineStep,
+  MARKED_PWD,
+  type PluginSpec,
+  withPlainPwd,
+  withPwdMoved,
+} from "../../sim/scenario/index.js";
 import { executableAt } from "./executables.js";
 import { folderAt, foldersAbove, foldersBelow, textAt } from "./folders.js";
 import { isBuild, listOf } from "./lists.js";
@@ -109,12 +116,11 @@ function commandOfList(line: string, first: Shell, args: readonly string[]): Com
   let shell = first;
   let chain: Step[] = [];
   const wordsAt = (text: string): string[] =>
-    wordsOf(text, { PWD: ".", ...shell.environment }, shell.expanded);
+    wordsOf(text, { PWD: MARKED_PWD, ...shell.environment }, shell.expanded);
   for (const { text, endsChain } of items.slice(0, -1)) {
     const words = wordsAt(text);
     const [verb, ...rest] = words;
-    if (verb === "cd")
-      shell = { ...shell, directory: folderOfCd(rest, shell, [...steps, ...chain]) };
+    if (verb === "cd") shell = movedTo(folderOfCd(rest, shell, [...steps, ...chain]), shell);
     else if (verb === "export")
       shell = { ...shell, environment: exported(rest, shell.environment) };
     else if (verb === "sleep") chain.push({ sleep_seconds: secondsOf(rest.join(" ")) });
@@ -135,8 +141,22 @@ function commandOfList(line: string, first: Shell, args: readonly string[]): Com
     steps.push(...chain.map((step) => ({ ...step, may_fail: true })));
     chain = [];
   }
-  const last = commandOfWords([...wordsAt(items.at(-1)?.text ?? ""), ...args], shell);
+  const last = commandOfWords(
+    [
+      ...wordsAt(items.at(-1)?.text ?? ""),
+      ...args.map((word) => withPwdMoved(word, first.directory, shell.directory)),
+    ],
+    shell,
+  );
   return preceded(last, [...steps, ...chain]);
+}
+
+function movedTo(directory: string, shell: Shell): Shell {
+  const variables = Object.entries(shell.environment).map(([name, value]) => [
+    name,
+    withPwdMoved(value, shell.directory, directory),
+  ]);
+  return { ...shell, directory, environment: Object.fromEntries(variables) };
 }
 
 function folderOfCd(
@@ -196,8 +216,9 @@ function commandOfWords(words: readonly string[], shell: Shell): Command {
   if (/^(?:exec|env|cross-env|npx)$/.test(name)) return commandOfWords(rest, shell);
   if (/^(?:npm|yarn|pnpm)$/.test(name) && depth < SCRIPTS_MAX) {
     const script = scriptOf(name, rest, directory, shell.warn);
-    const inner = { ...shell, directory: script.directory, depth: depth + 1 };
-    return commandOf(script.command, inner, script.args);
+    const inner = { ...movedTo(script.directory, shell), depth: depth + 1 };
+    const args = script.args.map((word) => withPwdMoved(word, directory, script.directory));
+    return commandOf(script.command, inner, args);
   }
   const wrapped = /^(?:.*\/\.?bin\/)?[^/]+$/.test(first)
     ? (unwrapped(name, rest, directory) ??
@@ -216,7 +237,7 @@ function commandOfWords(words: readonly string[], shell: Shell): Command {
 
 /** Drops the options with which Node would read `.env`. */
 function withoutDotenv(words: readonly string[]): string[] {
-  const [first = "", second] = words;
+  const [first = "", second] = words.map(withPlainPwd);
   if (LOADS_DOTENV.test(first)) return withoutDotenv(words.slice(1));
   if (LOADS_DOTENV.test(`${first}=${second}`)) return withoutDotenv(words.slice(2));
   return HARMLESS.test(first) ? [first, ...withoutDotenv(words.slice(1))] : [...words];

@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../core/kernel/index.js";
+import { withPlainPwd } from "../../sim/scenario/index.js";
 
 /** What is wrong with a line, in the parts of a diagnostic. */
 export class LineError extends Error {
@@ -11,7 +12,8 @@ export class LineError extends Error {
   }
 
   at(file: string, line: number, severity: Diagnostic["severity"]): Diagnostic {
-    const { found, expected, advice } = this;
+    const { expected, advice } = this;
+    const found = withPlainPwd(this.found);
     const position = { file, line, column: 1 };
     return { code: "E_PROGRAM", severity, position, found, expected, advice };
   }

@@ -14,6 +14,7 @@ import {
   secretsOf,
   startTimeOf,
   versionOn,
+  withRealPwd,
 } from "../scenario/index.js";
 import { Disks, enterCheckout, hasReturned } from "./files/index.js";
 import { ProgramNetwork } from "./net/index.js";
@@ -80,7 +81,7 @@ function startStep(line: SimulatedProcess, command: Command, parts: readonly Par
   for (const name of Object.keys(process.env))
     if (name !== "PATH" && name !== "HOSTNAME") delete process.env[name];
   for (const [name, value] of Object.entries(command.environment))
-    process.env[name] = secrets.reveal(value);
+    process.env[name] = secrets.reveal(withRealPwd(value, command.directory, scenario));
   process.directory = resolve(command.directory);
   // With a generator of its own it would draw the same ids as the server, whose pid it has.
   process.random = line.random;

@@ -15,6 +15,7 @@ import {
   secretsOf,
   shownRequest,
   versionOn,
+  withRealPwd,
 } from "../../scenario/index.js";
 import { IO_AT_LOAD, REFUSED } from "../../simulation/index.js";
 import type { Clock } from "../../world/index.js";
@@ -140,7 +141,7 @@ export class SimulatedProcess implements Process {
     readonly node: NodeIndex,
     public daemon: Daemon,
     readonly path: string,
-    { args, container }: ProgramCommand,
+    { args, container, directory }: ProgramCommand & { readonly directory?: string },
     readonly engine: Pick<Engine, "isJavaScript" | "isSynchronous" | "runsOutside" | "patience">,
     readonly pod?: PodOfProcess,
   ) {
@@ -152,7 +153,6 @@ export class SimulatedProcess implements Process {
     this.pid = daemon.pid;
     this.container = container;
     this.#secrets = secretsOf(run.simulation.scenario);
-    this.argv = ["/usr/bin/node", path, ...args.map((word) => this.#secrets.reveal(word))];
     this.random = run.generator(`program ${node} ${boots} ${daemon.pid}`);
     this.clock = clocks[node] as Clock;
     this.startedAt = run.at;
@@ -162,6 +162,10 @@ export class SimulatedProcess implements Process {
     const folder = version?.hosts.includes(this.host)
       ? (version.directories?.find(({ host }) => host === this.host)?.path ?? version.folders[0])
       : undefined;
+    const start = directory ?? folder;
+    const given = (text: string): string =>
+      this.#secrets.reveal(start === undefined ? text : withRealPwd(text, start, scenario));
+    this.argv = ["/usr/bin/node", path, ...args.map(given)];
     this.lineFolder = folder;
     this.isOfProcfile = folder !== undefined;
     if (folder !== undefined) this.directory = resolve(folder);
@@ -183,8 +187,7 @@ export class SimulatedProcess implements Process {
           ETCD_ENDPOINTS: this.endpoints.join(),
         }),
     };
-    for (const [name, value] of Object.entries(daemon.environment))
-      this.env[name] = this.#secrets.reveal(value);
+    for (const [name, value] of Object.entries(daemon.environment)) this.env[name] = given(value);
   }
 
   /** The time on the host's wall clock, in whole ms since 1970. */

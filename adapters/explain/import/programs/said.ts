@@ -3,9 +3,16 @@ import type { Entry } from "../entry.js";
 import type { Message, Said } from "../program.js";
 import { withoutSecrets } from "../secrets.js";
 
+/** A tally that counts no trouble, such as `0 errors`, `3 passed, 0 failed` or `failed=0`. In `worker 0 failed`, the zero is a name. */
+const NONE = [
+  String.raw`(?<=(?:^|[\s(])(?:0|no|without) )(?:errors|failures)\b`,
+  String.raw`(?<=, 0 )failed\b`,
+  String.raw`(?:(?:errors|failures)(?:=|: )|failed=)0(?![\w.])`,
+].join("|");
+
 /** Words by which a line without a level reports trouble. */
 export const TROUBLE = new RegExp(
-  String.raw`\b(?:${[
+  String.raw`\b(?!${NONE})(?:${[
     "errors?|(?<!on-)fail(?:ed|ures?|s)?|fatal|panic|emerg|unable|cannot|can't|could(?: not|n't)|invalid|corrupt(?:ed|ion)?",
     "denied|refused|rejected|forbidden|expired|x509|unreachable|timed out|deadline exceeded|unknown (?:flag|option)",
     "not (?:found|defined|permitted|supported)|no (?:such|space|route)|too many|out ?of ?memory\\w*|already in use|read-only file",

@@ -2,11 +2,13 @@ import { EventEmitter } from "node:events";
 import { cleanup, render } from "ink-testing-library";
 import { createElement } from "react";
 import { afterEach, expect, test } from "vitest";
+import { importTexts } from "../../adapters/explain/import/index.js";
 import { Timeline } from "../analysis/timeline/index.js";
 import { PLACED_ROW, withoutColour } from "../testing/ansi.js";
 import { fakeLog } from "../testing/fake-log.js";
 import { frameWriter, modesOnly } from "./frame-writer.js";
 import { Keyboard } from "./keyboard.js";
+import { actionOf } from "./keys.js";
 import { openReplay, parseAddress, wantsColour } from "./open-replay.js";
 import { Player } from "./player.js";
 import { screenLines } from "./screen.js";
@@ -37,6 +39,21 @@ test("the violation on a screen of 200 × 50", () => {
   expect(frame).toContain("invariant.violated");
   expect(lines.length).toBe(49);
   expect(frame).toMatchSnapshot();
+});
+
+test("the axis of the picture is in the time zone of the log", () => {
+  const { header, records } = importTexts({
+    "h1.log": [
+      "2027-01-04T09:01:00+0100 h1 systemd[1]: Started shop.service - Shop.",
+      "2027-01-04T09:04:00+0100 h1 systemd[1]: Started cron.service - Cron.",
+    ].join("\n"),
+  });
+  const origin = { ...header.origin, zoneMinutes: 60 };
+  const player = new Player(Timeline.of({ ...header, origin }, records), initialUi());
+  const picture = actionOf("0", {}, player.ui);
+  if (picture !== null) player.dispatch(picture);
+  const frame = withoutColour(screenLines(player, { columns: 80, rows: 23 }, false).join("\n"));
+  expect(frame).toContain("┬09:02:00");
 });
 
 test("keys reach the player: n, then help, then q leaves", async () => {

@@ -7,7 +7,9 @@ import {
   earlierSentences,
   hasAssumedTimes,
   isImported,
+  linesBesideSteps,
   lineText,
+  QUOTE_MAX,
   readingOf,
   remarksOf,
   type Story,
@@ -20,7 +22,12 @@ import { type Moment, printMoment } from "./moment.js";
 
 /** A moment follows the first sentence, because a long story would push it off the screen. */
 export function printStory(timeline: Timeline, story: Story, moment?: Moment): void {
-  const { problem, sentence, steps, lines = [] } = story;
+  const { problem, sentence, steps } = story;
+  // The quoted lines are the whole story of a complaint.
+  const isTold = steps.every(
+    ({ index }) => index >= 0 && timeline.store.kind(index) === "log.complaint",
+  );
+  const lines = isTold ? (story.lines ?? []) : linesBesideSteps(story);
   console.log(`${printable(sentence)}.`);
   if (moment !== undefined) printMoment(timeline.header, moment);
   if (lines.length > 0) console.log("");
@@ -28,10 +35,6 @@ export function printStory(timeline: Timeline, story: Story, moment?: Moment): v
     const text = lineText(line, (at) => timeIn(timeline, line.file, at));
     console.log(printable(`${timeIn(timeline, line.file, line.from).padStart(14)} " ${text}`));
   }
-  // The lines above are the whole story of a complaint.
-  const isTold = steps.every(
-    ({ index }) => index >= 0 && timeline.store.kind(index) === "log.complaint",
-  );
   if (!isTold) {
     console.log("");
     printSteps(
@@ -74,9 +77,6 @@ export function printReading(timeline: Timeline): void {
   console.log("");
   for (const assumed of reading.assumed) console.log(`assumed: ${printable(assumed)}`);
 }
-
-/** Longest quote of a line of a real log. */
-const QUOTE_MAX = 160;
 
 export function printSteps(timeline: Timeline, steps: readonly StoryStep[]): void {
   const width = Math.max(...steps.map(({ seq }) => String(seq).length + 1));

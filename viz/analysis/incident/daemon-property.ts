@@ -1,5 +1,5 @@
 /** A violated property of users' daemons, as a problem and a story. The moments are those of the failed check. */
-import { daemonStepOf, formatTime, listNames } from "../../../core/view/index.js";
+import { daemonStepOf, formatTime, groupBy, listNames } from "../../../core/view/index.js";
 import {
   facts,
   factsBack,
@@ -43,6 +43,12 @@ function breakingRecord(timeline: Timeline, { from, index }: Problem): number {
   return found?.index ?? index;
 }
 
+/** Says each phrase once, and how often it occurs. */
+const withCounts = (phrases: readonly string[]): string[] =>
+  [...groupBy(phrases, (phrase) => phrase)].map(([phrase, { length }]) =>
+    length === 1 ? phrase : `${phrase} (${length} times)`,
+  );
+
 /** Tells what happened before a violated property, of daemons or of programs. */
 export function storyOfViolatedProperty(timeline: Timeline, problem: Problem): Story {
   if (!isOfDaemons(timeline)) return storyOfProperty(timeline, problem);
@@ -64,7 +70,7 @@ export function storyOfViolatedProperty(timeline: Timeline, problem: Problem): S
   const named =
     faults.length > FAULTS_NAMED_MAX
       ? `${faults.length} faults`
-      : listNames(faults.map((fact) => phraseOf(timeline, fact)));
+      : listNames(withCounts(faults.map((fact) => phraseOf(timeline, fact))));
   const after = faults.length === 0 ? "without any fault" : `after ${named}`;
   return {
     problem,

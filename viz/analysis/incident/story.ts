@@ -380,5 +380,8 @@ function stepsOf(
   const { store } = timeline;
   const at = store.at(index);
   const loss: StoryStep = { index, seq: store.seq(index), at, host: "", text, role: "loss", basis };
-  return [...kept, loss].sort((a, b) => a.at - b.at);
+  // A problem that is one record, such as a kill for lack of memory, would be told twice.
+  const twin = kept.find((step) => step.index === index && step.text.startsWith(text));
+  const last: StoryStep = twin ? { ...twin, role: "loss" } : loss;
+  return [...kept.filter((step) => step !== twin), last].sort((a, b) => a.at - b.at);
 }

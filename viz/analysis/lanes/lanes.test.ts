@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
+import { importTexts } from "../../../adapters/explain/import/index.js";
 import { LOG_VERSION, SECOND } from "../../../core/kernel/index.js";
 import { changesBetween, snapshotOf } from "../../../core/view/index.js";
-import { storyOf } from "../incident/index.js";
+import { type Problem, type StoryStep, storyOf } from "../incident/index.js";
 import { hasSurvived, outageSteps, recoveryIn } from "../incident/programs/first-failure.js";
 import { facts, Timeline } from "../timeline/index.js";
 import { daemonBars } from "./daemon-bars.js";
-import { lanesOf } from "./index.js";
+import { causeIn, lanesOf, viewOf } from "./index.js";
 
 /** A run of the built-in client against the server `web`. Times are seconds. */
 function run(workload = {}, rest = {}) {
@@ -139,7 +140,88 @@ test.each([
   [{ reason: "killed" }, "lost", false],
 ])("after the end %j and the audit %s, a run has survived: %s", (end, outcome, has) => {
   const { add, timeline } = run();
+  add(5, "", "fault.begin", { id: "0", fault: { kind: "kill-process", host: "web" } });
   add(5, "web", "program.ended", end);
   add(32, "client", "program.audited", { outcome });
   expect(hasSurvived(timeline)).toBe(has);
+});
+
+test.each([
+  ["during a fault of its host", "web", 6, true],
+  ["before that fault", "web", 4, false],
+  ["after that fault", "web", 8, false],
+  ["during a fault of another host", "client", 6, false],
+])("a SIGTERM %s is one of the test: %s", (_, host, at, has) => {
+  const { add, timeline } = run();
+  const records: Parameters<typeof add>[] = [
+    [5, "", "fault.begin", { id: "0", fault: { kind: "stop-unit", host } }],
+    [7, "", "fault.end", { id: "0" }],
+    [at, "web", "program.ended", { reason: "signal", signal: "SIGTERM" }],
+    [32, "client", "program.audited", { outcome: "kept" }],
+  ];
+  for (const record of records.sort((a, b) => a[0] - b[0])) add(...record);
+  expect(hasSurvived(timeline)).toBe(has);
+});
+
+test.each(["operator.action", "program.trial", "rollout.started"])(
+  "a stop after %s is one of the test",
+  (kind) => {
+    const { add, timeline } = run();
+    add(5, "client", kind);
+    add(6, "web", "program.ended", { reason: "killed" });
+    add(32, "client", "program.audited", { outcome: "kept" });
+    expect(hasSurvived(timeline)).toBe(true);
+  },
+);
+
+test("the picture shows a race of milliseconds, also if the audit comes long after its verdict", () => {
+  const story = storyOf(run().timeline);
+  const steps = [47, 47.008, 1000].map((at) => ({ at: at * SECOND }) as StoryStep);
+  const problem = { kind: "property", from: 98 * SECOND, to: null } as Problem;
+  const [from, to] = viewOf({ ...story, problem, steps }, 1001 * SECOND);
+  expect([from / SECOND, to / SECOND]).toEqual([
+    expect.closeTo(46.999, 3),
+    expect.closeTo(47.01, 3),
+  ]);
+});
+
+test("without a fault, the cursor is at the first failed request and not at the audit", () => {
+  const story = storyOf(run().timeline);
+  const steps = [5, 6, 69].map(
+    (at, seq) => ({ seq, at: at * SECOND, role: at === 69 ? "loss" : "step" }) as StoryStep,
+  );
+  const problem = { kind: "property", from: 5.9 * SECOND } as Problem;
+  expect(causeIn({ ...story, problem, steps })).toBe(1);
+});
+
+/** The bars of a lane of a pasted journal. Its lines begin with their seconds. */
+function barsOfPaste(name: string, ...lines: readonly string[]) {
+  const journal = lines.map((line) => `Mar 10 06:00:${line.replace(" ", " h1 systemd[1]: ")}`);
+  const { header, records } = importTexts({ "journal.log": journal.join("\n") });
+  const timeline = Timeline.of(header, records);
+  return lanesOf(timeline, [storyOf(timeline)])
+    .lanes.find((lane) => lane.name === name)
+    ?.bars.filter(([, , tone]) => tone === "bad")
+    .map(([from, to, , text]) => `${Math.round((to - from) / SECOND)} s ${text}`);
+}
+
+test.each([
+  ["data.mount", ["09 Failed to mount data.mount - /data."], "0 s failed on h1"],
+  [
+    "shop.service",
+    ["09 shop.service: Failed with result 'exit-code'.", "09 Started shop.service - Shop."],
+    "0 s failed on h1",
+  ],
+  [
+    "shop.service",
+    ["09 Dependency failed for shop.service - Shop.", "12 Started shop.service - Shop."],
+    "3 s failed on h1",
+  ],
+])("%s has a red bar, however short its failure is: %j", (unit, lines, bar) => {
+  expect(barsOfPaste(unit, "00 Started cron.service - Cron.", ...lines)).toEqual([bar]);
+});
+
+test("an optional socket that never starts has no lane", () => {
+  const lines = ["00 Started cron.service - Cron.", "01 Dependency failed for nss.socket - NSS."];
+  expect(barsOfPaste("nss.socket", ...lines)).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import { compareNames, type FactFields, printable } from "../../../core/view/index.js";
+import { isFailedStart, isImported } from "../incident/index.js";
 import { facts, type Timeline, type UnitSpan } from "../timeline/index.js";
 import { overlaid, simplified } from "./bars.js";
 import type { Bar, Lane } from "./lane.js";
@@ -37,11 +38,14 @@ export function hostUnitLanes(
   const { duration, latest } = timeline;
   const units = new Map<string, Record<State, UnitSpan[]>>();
   const open = new Map<string, Map<string, { readonly state: State; readonly span: UnitSpan }>>();
-  for (const { at, fields, host, kind } of facts(timeline, ["systemd.unit", "host.down"])) {
+  for (const fact of facts(timeline, ["systemd.unit", "systemd.job", "host.down"])) {
+    const { at, fields, host, kind } = fact;
+    // The jobs of a run end as its units do, but a real log may have only the job.
+    if (kind === "systemd.job" && !(isImported(timeline) && isFailedStart(fact))) continue;
     const ofHost = open.get(host) ?? new Map();
     open.set(host, ofHost);
     const unit = kind === "host.down" ? "" : fields.unit;
-    const state = kind === "host.down" ? null : stateOf(fields);
+    const state = kind === "host.down" ? null : kind === "systemd.job" ? "failed" : stateOf(fields);
     if (state !== null && ofHost.get(unit)?.state === state) continue;
     for (const name of kind === "host.down" ? [...ofHost.keys()] : [unit]) {
       const last = ofHost.get(name);
@@ -59,7 +63,12 @@ export function hostUnitLanes(
   return [...units]
     .sort(([a], [b]) => compareNames(a, b))
     .map(([name, { active, failed }]): Lane => {
-      const failures = placesOf(failed, duration).map(
+      // A failure has no length in the last line of a log, or if the unit starts again within the precision of its times.
+      const visible = failed.map((span) => ({
+        ...span,
+        to: Math.max(span.to ?? duration, span.from + 1),
+      }));
+      const failures = placesOf(visible, duration).map(
         ([from, to, , where]): Bar => [from, to, "bad", `failed ${where}`],
       );
       return {

@@ -6,12 +6,17 @@ import type { Range } from "./lane.js";
 const LATE = 20;
 
 /** The number of the step at which a story's cause acts. */
-export function causeIn({ rootCause, steps }: Story): number {
+export function causeIn({ problem, rootCause, steps }: Story): number {
   const isEvidence = (seq: number): boolean => rootCause.evidence.some((each) => each.seq === seq);
+  const judgedAt = steps.find(({ role }) => role === "loss")?.at ?? 0;
   const candidates = [
     steps.findIndex(({ role, seq }) => role === "origin" && isEvidence(seq)),
     steps.findIndex(({ role }) => role === "origin"),
     steps.findIndex(({ seq }) => isEvidence(seq)),
+    // A property is judged at the end of a run, long after the first request has failed.
+    steps.findIndex(
+      ({ at }) => problem?.kind === "property" && at >= problem.from && problem.from < judgedAt,
+    ),
     steps.findIndex(({ role }) => role === "loss"),
   ];
   return candidates.find((step) => step >= 0) ?? 0;
@@ -25,12 +30,7 @@ export function viewOf({ problem, steps }: Story, end: Micros): Range {
   const first = Math.min(from, ...moments);
   const last = Math.max(from, ...moments);
   const length = (moments.at(-2) ?? first) - first;
-  if (
-    kind === "property" &&
-    length > 0 &&
-    from === last &&
-    last - first > LATE * Math.max(length, SECOND)
-  )
+  if (kind === "property" && length > 0 && from - first > LATE * Math.max(length, SECOND))
     return [Math.max(0, first - length / 8), first + length * 1.25];
   const story = Math.max(last - first, 20 * SECOND);
   const isSpread = last - first > 2 * SECOND;

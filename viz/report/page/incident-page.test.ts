@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { importTexts } from "../../../adapters/explain/import/index.js";
 import { simplified } from "../../analysis/lanes/bars.js";
 import { hostUnitLanes } from "../../analysis/lanes/unit-lanes.js";
 import { Timeline } from "../../analysis/timeline/index.js";
@@ -30,6 +31,15 @@ test("the page of a long log has less than 1 MB, and says what it leaves out", (
   // The script, which only the built program has, takes less than 100 kB.
   expect(Buffer.byteLength(html)).toBeLessThan(900_000);
   expect(html).toMatch(/The page lacks [\d,]+ others, which are in the log/);
+});
+
+test("a failure in the last line of a log is within the picture", () => {
+  const { header, records } = importTexts({
+    "h1.log": `Mar 10 06:00:00 h1 systemd[1]: Started cron.service - Cron.
+Mar 10 06:02:00 h1 systemd[1]: Failed to mount data.mount - /data.`,
+  });
+  const html = incidentPage(Timeline.of(header, records));
+  expect(html).toMatch(/width="8" height="15" class="bad"><title>failed on h1/);
 });
 
 test("a service of a host has a lane, in which a failure on one host covers the others", () => {

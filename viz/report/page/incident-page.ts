@@ -10,6 +10,7 @@ import {
 import {
   type CauseTests,
   claimText,
+  linesBesideSteps,
   lineText,
   remarksOf,
   type Story,
@@ -238,7 +239,7 @@ function storySection({ earlier, incident, others, stories }: TimelineIncident):
   );
   const more = others > 0 ? tag("p", { class: "faint" }, `and ${others} more`) : "";
   return [
-    ...(worst?.lines ?? []).map((line) =>
+    ...(worst === undefined ? [] : linesBesideSteps(worst)).map((line) =>
       tag("p", {}, tag("samp", {}, plain(lineText(line, (at) => clockText(incident.start, at))))),
     ),
     worst === undefined ? "" : stepsList(worst.steps, incident),

@@ -27,6 +27,9 @@ const BAR = 15;
 const GAP = 5;
 const NAME = 14;
 const MEMBERS = 44;
+/** So many pixels show of a failure at the right edge, beside the cursor. */
+const EDGE = 8;
+
 /** Width of a character, in pixels. */
 export const LETTER = 6.1;
 
@@ -132,7 +135,8 @@ function barOf(
   width: number,
   y: number,
 ): Svg[] {
-  const begin = Math.max(left, x(from));
+  // A failure in the last line of a log would lie beyond the edge.
+  const begin = Math.min(Math.max(left, x(from)), tone === "bad" ? width - EDGE : width);
   const end = Math.min(width, x(to));
   if (x(to) < left || x(from) > width) return [];
   const size = Math.max(tone === "action" ? 3 : 2, end - begin);

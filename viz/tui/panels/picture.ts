@@ -1,5 +1,6 @@
 import { scaleLinear } from "d3";
 import { type Bar, type Lane, type Range, viewOf } from "../../analysis/lanes/index.js";
+import { clockOf } from "../../analysis/timeline/index.js";
 import { startOf, timeTicks } from "../../report/index.js";
 import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
 import { selectedHost } from "../moves.js";
@@ -106,7 +107,10 @@ function axisCells(
 ): Span[] {
   const cells = Array.from({ length: columns }, () => span("─", "dim"));
   let free = 0;
-  for (const { at, text } of timeTicks(range, startOf(timeline.header), columns / 12)) {
+  // The rest of the screen is in the zone of the log.
+  const utc = startOf(timeline.header);
+  const start = utc === null ? null : utc + clockOf(timeline.header).offsetAt(range[0]);
+  for (const { at, text } of timeTicks(range, start, columns / 12)) {
     const cell = cellOf(at);
     if (cell < free || cell + text.length + 1 > columns) continue;
     write(cells, cell, `┬${text}`, "dim");

@@ -59,9 +59,26 @@ export function outageSteps(timeline: Timeline): StoryStep[] {
 
 /** Whether the built-in client has read back all its writes, and only faults have ended its servers. Their outages were then the test. */
 export function hasSurvived(timeline: Timeline): boolean {
-  if (clientOf(timeline.header) === null) return false;
+  if (timeline.header.kind !== "run" || clientOf(timeline.header) === null) return false;
   const [audit] = facts(timeline, ["program.audited"]);
-  const isOfFault = ({ data }: LoggedFact): boolean =>
-    /^(?:host-down|killed)$/.test(`${data.reason}`) || data.signal === "SIGTERM" || data.code === 0;
-  return audit?.data.outcome === "kept" && [...facts(timeline, ["program.ended"])].every(isOfFault);
+  if (audit?.data.outcome !== "kept") return false;
+  // A rollout, a reboot, an upgrade and a trial stop servers without a fault, from their first fact on.
+  const [order] = facts(timeline, [
+    "operator.action",
+    "program.trial",
+    "rollout.started",
+    "host.rebooting",
+    "drain.started",
+  ]);
+  const isInjected = ({ at, host, index }: LoggedFact): boolean =>
+    (order !== undefined && order.index < index) ||
+    timeline.chronicle.faults.some(
+      ({ from, hosts, to }) =>
+        from <= at && at <= (to ?? at) && (hosts.length === 0 || hosts.includes(host)),
+    );
+  return [...facts(timeline, ["program.ended"])].every((end) => {
+    const { code, reason, signal } = end.data;
+    const isStopped = reason === "killed" || signal === "SIGTERM";
+    return code === 0 || reason === "host-down" || (isStopped && isInjected(end));
+  });
 }

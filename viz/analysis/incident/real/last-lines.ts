@@ -1,6 +1,6 @@
 import { fieldsOf, listOf, numberOf } from "../../../../core/view/index.js";
 import type { LoggedFact } from "../../timeline/index.js";
-import type { StoryLine, StoryStep } from "../problems/problem.js";
+import type { Story, StoryLine, StoryStep } from "../problems/problem.js";
 import { sourceOf } from "./imported.js";
 
 /** The lines that a process wrote last, if the fact is the failure of its unit. */
@@ -25,4 +25,20 @@ export function withLastLines(
   const isNew = ({ file, line }: StoryLine): boolean =>
     !shown.some((other) => other.file === file && other.line === line);
   return [...lines, ...last.filter(isNew)];
+}
+
+/** Longest quote below a step. The kernel's line on a kill for lack of memory fits. */
+export const QUOTE_MAX = 240;
+
+/** The quotes of a story that say more than those of its steps, because they are other lines, longer or repeated. */
+export function linesBesideSteps({
+  lines = [],
+  steps,
+}: Pick<Story, "lines" | "steps">): StoryLine[] {
+  return lines.filter(
+    ({ count, file, line, text }) =>
+      count > 1 ||
+      text.length > QUOTE_MAX ||
+      !steps.some(({ source }) => source?.file === file && source.line === line),
+  );
 }

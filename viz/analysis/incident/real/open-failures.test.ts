@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { importTexts } from "../../../../adapters/explain/import/index.js";
 import { Timeline } from "../../timeline/index.js";
-import { storyOf } from "../index.js";
+import { linesBesideSteps, storyOf } from "../index.js";
 import type { Story } from "../problems/problem.js";
 import { openFailures } from "./open-failures.js";
 
@@ -154,4 +154,27 @@ test.each([
     "journal.log": `Mar 10 06:00:00 h1 etcd[7]: ${message}`,
   });
   expect(openFailures(Timeline.of(header, records))).toHaveLength(count);
+});
+
+test.each([
+  "kernel: Out of memory: Killed process 2211 (java) total-vm:8123456kB",
+  "shop.service: Failed with result 'oom-kill'.",
+])("the story of the one line %s has one step, with its source", (line) => {
+  const story = explained(`06:00 ${line}`);
+  expect(story.steps).toMatchObject([{ role: "loss", source: { line: 1 } }]);
+  expect(linesBesideSteps(story)).toEqual([]);
+});
+
+test.each([
+  ["checked the settings, 0 errors", "none"],
+  ["synced without errors", "none"],
+  ["3 sent, 0 failed", "none"],
+  ["done: failed=0 errors=0", "none"],
+  ["checked the settings, 10 errors", "unknown"],
+  ["worker 0 failed", "unknown"],
+  ["done: failed=0 errors=2", "unknown"],
+  ["no errors were stored, because the upload failed", "unknown"],
+])("the tally in %j gives the answer %s", (line, kind) => {
+  const story = explained("06:00 Started shop.service - Shop.", `06:01 shop[7]: ${line}`);
+  expect(story.rootCause.kind).toBe(kind);
 });

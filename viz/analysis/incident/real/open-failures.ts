@@ -17,11 +17,14 @@ interface BadResult {
 const hasRun = ({ kind, data }: LoggedFact): boolean =>
   kind === "systemd.unit" && data.active === "active";
 
+/** Whether a job of a real log, which has only those that failed, matters. Distributions ship optional sockets whose dependency never starts. */
+export const isFailedStart = (job: LoggedFact): boolean =>
+  job.data.result !== "dependency" || !/\bsocket$/i.test(said(job, "unit"));
+
 const BAD_RESULTS: readonly BadResult[] = [
   {
     kinds: ["systemd.job"],
-    // Distributions ship optional sockets whose dependency never starts.
-    isBad: (fact) => fact.data.result !== "dependency" || !/\bsocket$/i.test(said(fact, "unit")),
+    isBad: isFailedStart,
     isOver: (fact) => hasRun(fact) || (fact.data.sub === "dead" && fact.data.result === "success"),
     text: (fact) =>
       fact.data.result === "timeout"

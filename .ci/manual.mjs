@@ -1,4 +1,4 @@
-// Runs the commands of the tables of jobs, the tutorials and the guides as they are printed, in a folder where the package is installed.
+// Runs the commands of the tables of jobs and of the guides as they are printed, in a folder where the package is installed.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -83,7 +83,7 @@ const QUICK_PAGES = [
 ];
 /** Their checks take minutes, so only the soak follows them. */
 const LONG_PAGES = [
-  "tutorials/shop",
+  "guides/steps",
   "guides/service-rollout",
   "concepts",
   "guides/servers",

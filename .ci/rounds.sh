@@ -1,5 +1,5 @@
 # Runs the steps of `.ci/run` in rounds: the installation, then what always runs and what is due, and then the oldest other jobs.
-# property-tests/ci chooses the jobs, and docs/internals/testing.md explains the rules.
+# property-tests/ci chooses the jobs, and property-tests/README.md explains the rules.
 
 USAGE='usage: .ci/run [--due | --all | --minutes N | --list | NAME...]'
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { machine } from "./report.js";
 
 /**
- * Writes sections of docs/internals/figures.md.
+ * Writes sections of bench/README.md.
  *
  *     npm run docs:figures                     measures everything again (half an hour on an idle machine)
  *     npm run docs:figures -- simulation raft  measures only these; the other sections stay as they are
@@ -87,7 +87,7 @@ const FIGURES: readonly Figures[] = [
   },
 ];
 
-const page = fileURLToPath(new URL("../docs/internals/figures.md", import.meta.url));
+const page = fileURLToPath(new URL("README.md", import.meta.url));
 
 /** The columns of a line. `print` of report.ts pads the label to 58 characters; `npm run conformance` prints SUITE PASSED/TOTAL. */
 const rowOf = (line = ""): RegExpExecArray | null =>

@@ -101,5 +101,8 @@ const LONGEST_FIRST = Object.entries(AREAS)
   .flatMap(([area, { paths }]) => words(paths).map((prefix) => ({ area, prefix })))
   .sort((a, b) => b.prefix.length - a.prefix.length);
 
+/** A design note beside the code is text, and makes no test of that code due. */
+const isNote = (path: string): boolean => /^(?!docs\/|samples\/).+\/README\.md$/.test(path);
+
 export const areaOf = (path: string): string | undefined =>
-  LONGEST_FIRST.find(({ prefix }) => path.startsWith(prefix))?.area;
+  isNote(path) ? "internals" : LONGEST_FIRST.find(({ prefix }) => path.startsWith(prefix))?.area;

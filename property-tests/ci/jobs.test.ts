@@ -17,6 +17,11 @@ describe.skipIf(!existsSync(".git") || process.platform !== "linux")("in this ch
     expect(prefixes.filter((prefix) => !files.some((path) => path.startsWith(prefix)))).toEqual([]);
   });
 
+  test("a note beside the code makes no test of that code due", () => {
+    const paths = ["sim/go/README.md", "docs/README.md", "README.md", "sim/go/build.ts"];
+    expect(paths.map(areaOf)).toEqual(["internals", "manual", "manual", "go"]);
+  });
+
   test("each suite of conformance is a job", () => {
     const listed = Object.values(AREAS).flatMap(({ suites }) => words(suites));
     expect(listed.sort()).toEqual(SUITES.map(({ name }) => name).sort());

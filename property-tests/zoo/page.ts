@@ -38,7 +38,7 @@ result shows that the checks work, not how many unknown bugs they find.
 
 \`orrery check --for ${seconds}s --bug NAME\` looked for each bug in all shipped scenarios, on ${machine}.
 It succeeded in ${share}% of ${hunts.length} attempts. The median attempt took ${inSeconds(median(found.map(({ ms }) => ms)))} s and left ${median(found.map(({ faults }) => faults))} faults after shrinking.
-The slowest success took ${inSeconds(Math.max(0, ...found.map(({ ms }) => ms)))} s, and ${found.filter(({ by }) => by.endsWith("-trial")).length} were those of a [trial](testing.md#trials).${missed.size === 0 ? "" : ` It missed ${[...missed].join(", ")}.`}
+The slowest success took ${inSeconds(Math.max(0, ...found.map(({ ms }) => ms)))} s, and ${found.filter(({ by }) => by.endsWith("-trial")).length} were those of a [self-test](../../property-tests/README.md#self-tests).${missed.size === 0 ? "" : ` It missed ${[...missed].join(", ")}.`}
 
 In a checkout, \`npm run zoo\` repeats this, and prints for each bug what found it, in which scenario, and after how many seconds and runs.
 `;

@@ -1,4 +1,4 @@
-/** Trials of requests: each statement that a step causes is interrupted or delayed in turn. `docs/internals/trials.md` has the design. */
+/** Trials of requests: each statement that a step causes is interrupted or delayed in turn. `check/client/trials/README.md` has the design. */
 
 export { confirms, NoVerdict } from "./driver.js";
 export { StartWrites } from "./first-start.js";

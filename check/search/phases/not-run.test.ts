@@ -84,7 +84,7 @@ const PODS = `{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { 
 
 const PAGE = `# Which phases a check has
 
-Beside its seeds, a check of servers has [drills](drills.md), trials of [steps](requests.md) or [routes](routes.md), [the sweep](programs.md#batches) and [the moving outage](replicated-servers.md).
+Beside its seeds, a check of servers has [drills](drills.md), trials of [steps](requests.md) or [routes](routes.md), [the sweep](programs.md#the-sweep) and [the moving outage](replicated-servers.md).
 A pass names each phase that has not run, and \`--json\` lists them under \`notRun\`:
 
 \`\`\`text

@@ -32,7 +32,7 @@ test("a check returns its counts only if asked, because fast-check takes them fo
 });
 
 test.each([
-  ["quorum", 0, "never struck: crash (outside the budget's limits)"],
+  ["quorum", 0, "not tested: crash (none fit the fault budget)"],
   ["nothing", 2, "faults that struck: 2 crash"],
 ])("a budget that keeps %s crashes one of two members %i times", async (keep, struck, line) => {
   const budget = { from: "6s", until: "9s", keep, crash: { count: 1, for: "1s" } };

@@ -100,13 +100,13 @@ function faultLines(faults: readonly TestedFault[]): string[] {
   });
   return [
     `faults that struck: ${struck.join(", ") || "none"}`,
-    ...(groups.length === 0 ? [] : [`never struck: ${groups.join("; ")}`]),
+    ...(groups.length === 0 ? [] : [`not tested: ${groups.join("; ")}`]),
   ];
 }
 
 function whyMissed({ wanted, planned }: TestedFault): string {
-  if (wanted === 0) return "not drawn";
-  return planned === 0 ? "outside the budget's limits" : "found no target";
+  if (wanted === 0) return "not chosen by any seed";
+  return planned === 0 ? "none fit the fault budget" : "found no target";
 }
 
 function rolloutLines(programs: readonly TestedProgram[]): string[] {

@@ -359,9 +359,9 @@ function rollingRows(rolling: Rolling): Row[] {
 function neededRows({ hosts, mostOfOthers }: NonNullable<Rolling["needed"]>): Row[] {
   const lines = hosts
     .slice(0, LOSSES_SHOWN)
-    .map((batch) => `${names(batch.hosts)} cannot go: ${harmText(batch)}`);
+    .map((batch) => `${names(batch.hosts)} cannot be taken down: ${harmText(batch)}`);
   const more = hosts.slice(LOSSES_SHOWN).flatMap((batch) => batch.hosts);
-  if (more.length > 0) lines.push(`${namesText(more)} cannot go either`);
+  if (more.length > 0) lines.push(`${namesText(more)} cannot be taken down either`);
   if (mostOfOthers > 0) lines.push(`of the others, ${counted(mostOfOthers, "host")} at once`);
   return lines.map((line) => ["update", line]);
 }

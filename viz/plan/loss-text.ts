@@ -9,7 +9,7 @@ const FATES: Readonly<Record<Fate, readonly [one: string, several: string]>> = {
   "stays-down": ["stays down", "stay down"],
   "may-stay-down": ["may stay down", "may stay down"],
   "down-for-a-time": ["is down for a time", "are down for a time"],
-  "runs-short": ["runs short", "run short"],
+  "runs-short": ["has too few pods", "have too few pods"],
 };
 
 const CAUSES: Readonly<Record<NonNullable<WorkloadLoss["cause"]>, string>> = {
@@ -20,7 +20,7 @@ const CAUSES: Readonly<Record<NonNullable<WorkloadLoss["cause"]>, string>> = {
   "volume-held": "its volume stays attached to another node",
   "volume-lost": "its volume has no healthy replica left",
   "not-admitted": "the replacement is refused",
-  "no-place": "the replacement has no place",
+  "no-place": "the replacement cannot be scheduled",
 };
 
 const ORDER = Object.keys(FATES) as Fate[];

@@ -24,7 +24,7 @@ export function formatModelComparison(comparison: ModelComparison, source: strin
     ...(settings > 0 ? [counted(settings, "setting")] : []),
   ].join(" and ");
   const answers = {
-    different: `Reality left the model: ${counted(differences.length, "difference")} from ${source}.`,
+    different: `The hosts differ from the simulation: ${counted(differences.length, "difference")} from ${source}.`,
     same: `No difference from ${source}: the invariants hold, and ${counts} ${plural(compared + settings, "fits", "fit")}.`,
     unknown: `Unknown. The invariants hold, but the log has no duration or setting that can be compared with ${source}.`,
   };

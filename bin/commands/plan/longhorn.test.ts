@@ -202,7 +202,7 @@ describe("capacity", () => {
     expect(text).toContain(
       "n1: Deployment shop/photos stays down: its volume has no healthy replica left",
     );
-    expect(text).toContain("stays-down=0: BROKEN: 1 without host n1");
+    expect(text).toContain("stays-down=0: BROKEN: 1 workload stays down if host n1 fails");
     expect(code).toBe(1);
   });
 

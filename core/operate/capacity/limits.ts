@@ -49,11 +49,11 @@ function findingsOf(
 ): Findings {
   const { fit, resize, rolling } = forecast;
   const losses = forecast.losses.flatMap(({ domain, losses: all }) =>
-    all.map((loss) => ({ loss, when: `without ${domain} ${loss.name}` })),
+    all.map((loss) => ({ loss, when: `if ${domain} ${loss.name} fails` })),
   );
   const unplaced = resize?.unplaced.length ?? 0;
   const down = (resize?.down.length ?? 0) + (resize?.gone.length ?? 0);
-  const crowded = unplaced > 0 && "the changed hosts leave pods without a place";
+  const crowded = unplaced > 0 && "some pods cannot be scheduled with the changed hosts";
   const noWorkloads = !hasWorkloads && "only Kubernetes has workloads; try unplaced=0";
   const during = (count: number): Count => [count, count, "during the update"];
   const inLosses = (least: (loss: Loss) => number, most = least): Count[] =>
@@ -67,23 +67,33 @@ function findingsOf(
         down,
         [...counts, update],
         [noWorkloads, ...updateDoubts(rolling)],
+        ["workload goes down", "workloads go down"],
       );
     }
     case "stays-down": {
       const counts = inLosses(having("stays-down"), having("stays-down", "may-stay-down"));
-      return atMost(limit.workloads, down, counts, [noWorkloads]);
+      return atMost(
+        limit.workloads,
+        down,
+        counts,
+        [noWorkloads],
+        ["workload stays down", "workloads stay down"],
+      );
     }
     case "unplaced": {
       const counts = inLosses((loss) => (loss.lostQuorum ? loss.moved : loss.unplaced.pods.length));
       const update = during(rolling && isHarmful(rolling) ? rolling.worst.unplaced.pods.length : 0);
-      return atMost(limit.pods, unplaced, [...counts, update], updateDoubts(rolling));
+      return atMost(limit.pods, unplaced, [...counts, update], updateDoubts(rolling), [
+        "pod cannot be scheduled",
+        "pods cannot be scheduled",
+      ]);
     }
     case "quorum": {
       const { count = 0, most = 0 } = rolling?.members ?? {};
       const isKnown = count > 0 || forecast.losses.some(({ members }) => members);
       return {
         broken: [
-          ...losses.map(({ loss, when }) => loss.lostQuorum && `it is lost ${when}`),
+          ...losses.map(({ loss, when }) => loss.lostQuorum && `etcd loses its quorum ${when}`),
           rolling &&
             Math.min(rolling.asked, count) > most &&
             `only ${most} of its ${count} members may be updated at once`,
@@ -103,7 +113,9 @@ function findingsOf(
       return {
         broken: [
           crowded,
-          ...short.map(({ isAtLeast, pods, when }) => !isAtLeast && `room for ${pods} ${when}`),
+          ...short.map(
+            ({ isAtLeast, pods, when }) => !isAtLeast && `room for only ${pods} ${when}`,
+          ),
         ],
         doubts: [
           fit.doubts?.[0],
@@ -119,8 +131,8 @@ function findingsOf(
       return {
         broken: [
           crowded,
-          stuck && `${stuck} cannot go`,
-          asked > most && `at most ${most} can go at once`,
+          stuck && `${stuck} cannot be taken down`,
+          asked > most && `at most ${most} can be down at once`,
         ],
         doubts: updateDoubts(rolling),
       };
@@ -150,12 +162,16 @@ function updateDoubts(rolling: Rolling | null): Findings["doubts"] {
   ];
 }
 
-/** @param already - what the change of hosts adds to each count */
+/**
+ * @param already - what the change of hosts adds to each count
+ * @param harm - the words after a count of one, and after any other count
+ */
 function atMost(
   allowed: number,
   already: number,
   counts: readonly Count[],
   doubts: Findings["doubts"],
+  harm: readonly [one: string, several: string],
 ): Findings {
   const excess = (end: 0 | 1, prefix: string): string | false => {
     const worst = counts.reduce<Count>(
@@ -163,7 +179,7 @@ function atMost(
       [0, 0, "with the changed hosts"],
     );
     const count = already + worst[end];
-    return count > allowed && `${prefix}${count} ${worst[2]}`;
+    return count > allowed && `${prefix}${count} ${harm[count === 1 ? 0 : 1]} ${worst[2]}`;
   };
   return { broken: [excess(0, "")], doubts: [...doubts, excess(1, "up to ")] };
 }

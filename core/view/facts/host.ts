@@ -136,7 +136,7 @@ export const HOST: Rows<"host" | "cloudinit" | "criu" | "status" | "systemd"> = 
     line: ({ text }) =>
       `${text("by") || "operator"}: ${text("verb")} ${text("unit")}${because(text("error"))}`,
     sentence: ({ host, text }) =>
-      `${text("by") || "an operator"} on ${host} ran \`systemctl ${text("verb")} ${text("unit")}\`${text("error") && ` in vain${because(text("error"))}`}`,
+      `${text("by") || "an operator"} on ${host} ran \`systemctl ${text("verb")} ${text("unit")}\`${text("error") && `, which failed${because(text("error"))}`}`,
   },
   "host.up": {
     about: "A host booted the kernel of an OS slot",

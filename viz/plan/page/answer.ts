@@ -107,7 +107,10 @@ function limitsSentence({ limits }: RolloutForecast): Html {
       ? []
       : [bad(`${title}: ${some.map(({ limit }) => limitText(limit)).join("; ")}.`)];
   const unknown = limits.filter(({ isUnknown }) => isUnknown);
-  return [...sentence("Limits broken", broken), ...sentence("Limits unknown", unknown)].join(" ");
+  return [
+    ...sentence("These limits are not met", broken),
+    ...sentence("It is unknown whether these limits are met", unknown),
+  ].join(" ");
 }
 
 function bad(text: string): Html {

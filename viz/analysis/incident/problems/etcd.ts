@@ -130,5 +130,11 @@ function outsiderProblems(timeline: Timeline): Problem[] {
   const apart = [...times].map(
     ([host, spans]) => [host, spans.filter((span) => isLed(host, span))] as const,
   );
-  return spannedByHost(timeline, "elections", "stood for elections in vain", apart, "leader");
+  return spannedByHost(
+    timeline,
+    "elections",
+    "kept starting elections without winning",
+    apart,
+    "leader",
+  );
 }

@@ -79,7 +79,7 @@ export function failedUpdateProblems(timeline: Timeline): Problem[] {
         times.has(at),
       ).length;
       const count = counted(attempts.length, "attempt");
-      const tried = `(${count}${reboots === 0 ? "" : `, and ${counted(reboots, "reboot")} in vain`})`;
+      const tried = `(${count}${reboots === 0 ? "" : `, and ${counted(reboots, "reboot")} that did not help`})`;
       const text = `${host} could not finish its update ${tried}`;
       const span = { from, to };
       const asks = [{ why: "waits" as const, hosts: [host], name: "", index, ...span }];

@@ -291,7 +291,7 @@ export const byDependency: Rule = (timeline, question) => {
   }
   const other = printable(required.fields.unit);
   if (required.kind === "systemd.job")
-    return { who: [], text: `systemd waited in vain for ${other}`, facts: [required, job], cause };
+    return { who: [], text: `systemd gave up waiting for ${other}`, facts: [required, job], cause };
   const why = question.explain("unit", { name: other, index: required.index });
   const text = `the required ${other} failed${why.text && ` (${why.text})`}`;
   return { ...why, who: [], text, facts: [...why.facts, required, job], cause: why.cause ?? cause };

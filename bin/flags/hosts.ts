@@ -25,7 +25,7 @@ export interface HostsFlags extends SshFlags, ReadingFlags {
 /** The option `--hosts`, which commands add as required or optional. */
 export const HOSTS_OPTION = [
   "--hosts <file>",
-  "a list, a table or any other inventory of docs/reference/inventories.md; - for standard input; or h1,h2",
+  "an inventory file (see docs/reference/inventories.md), - for standard input, or names such as h1,h2",
 ] as const;
 
 /** Adds the options that choose among the hosts, and say how to reach them. */

@@ -16,7 +16,7 @@ export interface ReadingFlags {
 export function readingOptions(command: Command): Command {
   return command
     .addOption(
-      new Option("--as <format>", "format of the inventory (default: recognised)").choices(
+      new Option("--as <format>", "format of the inventory (default: detected)").choices(
         Object.keys(INVENTORY_FORMATS),
       ),
     )

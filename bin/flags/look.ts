@@ -20,7 +20,7 @@ export function lookOptions(command: Command): Command {
     .option("--no-sudo", "don't try sudo; what needs root is then unknown")
     .option(
       "--timeout <duration>",
-      "a host is silent after this time, or after half of it without a connection",
+      "give up on a host after this time, or after half of it if there is no connection",
       "10s",
     )
     .option("--parallel <count>", "logins at once (default: 64, with --jump 8)");

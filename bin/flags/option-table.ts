@@ -83,6 +83,9 @@ export function invalid(message: string): never {
 /** Such as `--out`. */
 export const longOf = ({ flags }: Row<unknown>): string => /--[\w-]+/.exec(flags)?.[0] ?? flags;
 
+/** The heading of the options that a report prints in its command, and that few users type. It comes last in the help. */
+export const REPETITION = "To repeat a run (reports print these):";
+
 /** @param heading - of these options in the help */
 export function addOptions(command: Command, table: Table, heading?: string): Command {
   for (const [name, { flags, help, choices, read, quote }] of Object.entries(table)) {

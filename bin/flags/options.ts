@@ -7,6 +7,7 @@ import {
   addOptions,
   longOf,
   pick,
+  REPETITION,
   single,
   type Table,
   type Values,
@@ -78,7 +79,9 @@ const optionsFile = single(
 export function addSubjectOptions(command: Command, sources: Table = {}): Command {
   addOptions(command, { ...SOURCES, programs: PROGRAM, ...sources, optionsFile }, "What to check:");
   addOptions(command, { ...CLIENT, ...JUDGES }, "What must hold:");
-  addOptions(command, { ...OF_PROGRAM, ...HOW_TO_RUN, ...CHOICES }, "How a program runs:");
+  const { fileSystem, ...printed } = CHOICES;
+  addOptions(command, { ...OF_PROGRAM, ...HOW_TO_RUN, fileSystem }, "How a program runs:");
+  addOptions(command, printed, REPETITION);
   for (const [name, row] of Object.entries(OF_PROGRAM))
     command.on(`option:${longOf(row).slice(2)}`, (text = "") => {
       const { typed = [], programs = [] } = command.opts();

@@ -96,7 +96,7 @@ export const CHANGES = {
   skipInvariant: listed("--skip-invariant <name>", "do not check this invariant"),
   quietTime: oneOf(
     "--quiet-time <mode>",
-    "instead of the scenario's quiet_time: skip lets etcd and fleet sleep while nothing happens, unless they are served; audit reports what that would miss",
+    "override the scenario's quiet_time: skip fast-forwards etcd and fleet while they are idle and not served, and audit reports what skip would miss",
     QUIET_TIMES,
   ),
 };

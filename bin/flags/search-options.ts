@@ -7,7 +7,7 @@ import { type Row, repeated, single, toggle, wholeNumber } from "./option-table.
 
 const time: Row<Micros> = {
   flags: "--for <time>",
-  help: "run as many seeds as there is time for, such as 2m",
+  help: "run seeds for this long, such as 2m",
   read: (text) => readDurationFlag("--for", text),
   write: writeDuration,
 };
@@ -31,10 +31,10 @@ export const SEARCH = {
   keepGoing: toggle("--keep-going", "continue after a failure, and list all seeds that fail"),
   accept: repeated(
     "--accept <finding>",
-    "a known finding, such as 'db is killed'. It is still tried and shown, but neither fails nor ends the check",
+    "accept a known finding, such as 'db is killed'. It is still tested and shown, but does not fail or stop the check",
     String,
   ),
-  strict: toggle("--strict", "let each warning fail the check"),
+  strict: toggle("--strict", "fail the check on any warning"),
   shrink: toggle("--no-shrink", "do not shrink the failure"),
   failures: single(
     "--failures <folder>",
@@ -56,11 +56,11 @@ export const RESULT = {
   ),
   verbose: toggle("--verbose", "also print the statistics in the check of a folder"),
   json: toggle("--json", "print the result as JSON"),
-  junit: single("--junit <file>", "also write it in JUnit's XML", String),
+  junit: single("--junit <file>", "also write the result as JUnit XML", String),
 };
 
 export const EXEC = single(
   "--exec <command>",
-  "run copies of this shell command against a served cluster in real time, for 2 minutes or --for, and judge their lines 'say WHAT VALUE'",
+  "run copies of this shell command against a served cluster in real time, for 2 minutes or --for, and check the claims that they print as 'say WHAT VALUE'",
   String,
 );

@@ -60,7 +60,7 @@ export function findScenario(
     kind === "folder" ? "a folder" : "no such file",
     expected,
     similar.length === 0
-      ? "Check the path, or run `orrery run` to list the scenarios."
+      ? "Check the path, or run `orrery run --list` to list the scenarios."
       : `Did you mean ${similar.join(" or ")}?`,
     "E_FILE_UNREADABLE",
   );

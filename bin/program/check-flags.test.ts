@@ -293,20 +293,6 @@ test("the table has every flag", () => {
   );
 });
 
-test("-h fits on a screen, and names only options that exist", async () => {
-  const { out, code } = await inNewProcess("check", "-h");
-  const lines = out.split("\n");
-  expect([code, lines.length <= 40, lines.filter((line) => line.length > 80)]).toEqual([
-    0,
-    true,
-    [],
-  ]);
-  expect([...Object.keys(FLAGS), "--help"]).toEqual(
-    expect.arrayContaining(out.match(/--[\w-]+/g) ?? ["none"]),
-  );
-  expect((await inNewProcess("check", "--help")).out).toContain("--quiet-time");
-});
-
 /** Stands in for the database of a queue, and hangs up. */
 let connections = 0;
 const database = createServer((socket) => {

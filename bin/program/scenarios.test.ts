@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { FAILS, scratch, smallScenario } from "../testing/program.js";
 import { orreryIn } from "../testing/reused.js";
+import { shellIn } from "../testing/shell.js";
 
 const { folder, file } = scratch();
 const orrery = (...args: readonly string[]) => orreryIn(folder, ...args);
@@ -52,8 +53,35 @@ test.each([
   expect(code).toBe(2);
 });
 
-test("run without an argument lists every scenario with a sentence", async () => {
+test("run without an argument lists only the groups, each with its topic", async () => {
   const { code, out } = await orrery("run");
+  const [, rows = "", next] = out.split("\n\n");
+  expect([code, out.split("\n").length <= 24]).toEqual([0, true]);
+  expect(rows).toMatch(/^ {2}update +\d+ {2}OS updates/m);
+  expect(rows.split("\n").filter((row) => !/^ {2}\S+ +\d+ {2}\w/.test(row))).toEqual([]);
+  expect(next).toMatch(/run --list general\n.*run --list\n/);
+});
+
+test.each([
+  ["general", "first-light", "service/classic"],
+  ["update/", "update/stories/wrong-clock", "first-light"],
+  ["update/stories", "update/stories/wrong-clock", "update/groups"],
+])("run --list %s has %s, but not %s", async (group, listed, other) => {
+  const { code, out } = await orrery("run", "--list", group);
+  expect([code, out.includes(`\n  ${listed} `), out.includes(other)]).toEqual([0, true, false]);
+});
+
+test.each([
+  ["--list updat", "The groups are general, butane, etcd"],
+  ["first-light --list", "takes no scenario"],
+  ["--list --json", "no other option"],
+])("run %s is refused", async (words, message) => {
+  const { code, out, err } = await orrery("run", ...words.split(" "));
+  expect([code, out, err]).toEqual([2, "", expect.stringContaining(message)]);
+});
+
+test("run --list lists every scenario with a sentence", async () => {
+  const { code, out } = await orrery("run", "--list");
   expect(code).toBe(0);
   expect(out).toMatch(/^ {2}first-light +Five hosts/m);
   expect(out).toMatch(/^ {2}service\/classic +[A-Z]/m);
@@ -61,4 +89,12 @@ test("run without an argument lists every scenario with a sentence", async () =>
   const seeded = await orrery("run", "--seed", "3");
   expect(seeded).toMatchObject({ code: 2, out: "" });
   expect(seeded.err).toContain("'-s, --seed <n>' needs a scenario");
+});
+
+test("a bare check in a project points to its check, before and after the report", async () => {
+  file("package.json", '{ "scripts": { "start": "node a.js" } }');
+  const { code, err } = await shellIn(folder, "orrery check --for 1s --workers 1");
+  expect(code).toBe(0);
+  expect(err).toMatch(/^hint: this checks .* check \.\n/);
+  expect(err).toMatch(/hint: this checked only .* check \.\n$/);
 });

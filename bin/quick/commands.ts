@@ -25,6 +25,7 @@ export function scriptOf(command: string): string {
 export function quickCommand(words: readonly string[]): string | null {
   const [first = "", second] = words;
   const isHelp = (word = ""): boolean => word === "--help" || word === "-h";
+  if (words.length === 0) return "help";
   if (words.length === 1 && (isHelp(first) || first === "--version")) return "help";
   const asksForHelp = words.length === 2 && isHelp(second) && HELP_ONLY.includes(first);
   return asksForHelp || WHOLE.includes(first) ? first : null;

@@ -17,6 +17,7 @@ import {
   wholeNumber,
 } from "../../flags/scenario.js";
 import { EXEC, RESULT, SEARCH } from "../../flags/search-options.js";
+import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { findScenario, projectFolder } from "../../input/scenarios.js";
 import { declareOutputs } from "../../output/index.js";
@@ -24,16 +25,16 @@ import { commandLine } from "../../terminal/invocation.js";
 import { FAILURE_FILES } from "./out.js";
 import { looksLikeProject, withProject } from "./project.js";
 import { check } from "./run.js";
-import { CommandWithShortHelp } from "./short-help.js";
+import { SHORT_HELP } from "./short-help.js";
 
 const ARGUMENT =
   "the folder of a project, a scenario file, or the name of a scenario that comes with Orrery";
 
 /** `orrery check [SCENARIO…]`: runs many seeds and shrinks the first failure. */
 export function checkCommand(): Command {
-  const command = new CommandWithShortHelp("check")
+  const command = new CommandWithShortHelp("check", SHORT_HELP)
     .description(
-      "run your servers, programs, Go tests or scenarios with many seeds and faults, and say what broke first: in words, with the few faults that cause it, and the command that reproduces it. A pass says what was tested",
+      "run your servers, programs, Go tests or scenarios with many seeds and faults, and report the first failure: what broke, the few faults that cause it, and a command that reproduces it. A pass lists what was tested",
     )
     .argument(
       "[scenarios...]",
@@ -86,15 +87,22 @@ Examples:
         const hasOption = (inputOf(typed).option ?? typed.context) !== undefined;
         // A mistyped folder would otherwise be refused for the options that only a project takes.
         if (!hasOption && paths.length === 1) accept(findScenario(paths[0] ?? "", ARGUMENT));
-        if (!hasOption && paths.length === 0 && looksLikeProject("."))
-          console.error(
-            `hint: this checks the scenarios that come with Orrery. For the project in this folder, run: ${commandLine("check", ".")}`,
-          );
-        return check(paths, checkedOptions(command, typed, paths)).catch(refuseMistake);
+        const isBesideProject = !hasOption && paths.length === 0 && looksLikeProject(".");
+        if (isBesideProject) pointToProject("checks");
+        await check(paths, checkedOptions(command, typed, paths)).catch(refuseMistake);
+        // The report has pushed the first hint off the screen, and its pass says nothing about the project.
+        if (isBesideProject) pointToProject("checked only");
+        return;
       }
       await check([], checkedOptions(command, withProject(folder, typed), [], true), {
         folder,
         own: typed,
       }).catch(refuseMistake);
     });
+}
+
+function pointToProject(verb: string): void {
+  console.error(
+    `hint: this ${verb} the scenarios that come with Orrery. For the project in this folder, run: ${commandLine("check", ".")}`,
+  );
 }

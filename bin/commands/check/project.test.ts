@@ -6,7 +6,7 @@ import { buildImage } from "../../../sim/images/testing.js";
 import type { Options } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";
 import { scratch } from "../../testing/program.js";
-import { withProject } from "./project.js";
+import { looksLikeProject, withProject } from "./project.js";
 
 const { at, file } = scratch();
 let projects = 0;
@@ -24,6 +24,19 @@ function open(files: Record<string, string>, typed: Options = {}) {
   error.mockRestore();
   return { options, said, folder };
 }
+
+test.each([
+  ["package.json", '{ "scripts": { "start": "node a.js" } }', true],
+  ["Dockerfile", "FROM node", true],
+  ["orrery.yaml", "ports: 80", true],
+  ["package.json", "{ broken", false],
+  ["cluster.yaml", "orrery: 1", false],
+])("a folder with the file %s of %j looks like a project: %s", (name, text, expected) => {
+  const folder = at(`project${++projects}`);
+  mkdirSync(folder);
+  writeFileSync(join(folder, name), text);
+  expect(looksLikeProject(folder)).toBe(expected);
+});
 
 const SERVER = { Procfile: "web: node a.js", "a.js": "" };
 const WITH_TOOL = `services:

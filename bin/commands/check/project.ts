@@ -36,8 +36,7 @@ import { shellLine } from "../../terminal/invocation.js";
 const say = (line: string): void => console.error(printable(line));
 
 export const looksLikeProject = (folder: string): boolean =>
-  composeFileIn(folder) !== undefined ||
-  ["Procfile", OPTIONS_FILE].some((name) => existsSync(join(folder, name)));
+  existsSync(join(folder, OPTIONS_FILE)) || canStart(folder);
 
 export const canStart = (folder: string): boolean =>
   (composeFileIn(folder) ?? startFileIn(folder)) !== undefined ||

@@ -1,6 +1,5 @@
-import { Command, type HelpContext } from "commander";
-
-const SHORT_HELP = `Usage: orrery check [options] [folder | scenarios...]
+/** What `orrery check -h` prints. */
+export const SHORT_HELP = `Usage: orrery check [options] [folder | scenarios...]
 
 Runs your servers with many seeds and faults, and says what broke and why.
 
@@ -12,7 +11,7 @@ What to check:
   node.bu              a Butane config: three hosts with its containers
   --program <file>     three copies of a program, beside etcd
   --go-test <package>  Go tests, with seeded goroutines and simulated time
-  scenarios            files that describe a cluster; 'orrery run' lists samples
+  scenarios            files that describe a cluster; see 'orrery run --list'
   --options <file>     read options from a YAML file
   --prepare <command>  run this once before the server, such as a migration
 
@@ -22,12 +21,12 @@ What must hold:
   --read <request>     how it reads the value back
   --login <user:pass>  an account, if the service has no sign-up
   --client <file>      or a module that does both, for SQL or other protocols
-  --step <request>     a request whose statements are interrupted in turn
-  --view <request>     shows its result, which must be as without faults
+  --step <request>     a request to interrupt at each of its SQL statements
+  --view <request>     a request that reads the result of the steps
   --properties <file>  a module with properties of your own
 
 How long, and what to keep:
-  --for <time>         search for so long, such as 2m (default: 100 seeds)
+  --for <time>         search this long, such as 2m (default: 100 seeds)
   -o, --out <folder>   write the log and the hosts' files of a failure
   --failures <folder>  keep each failure, and run those first next time
 
@@ -39,11 +38,3 @@ Examples:
 
 'orrery check --help' lists all options.
 `;
-
-/** Answers `-h` with one screen, and `--help` with all options. */
-export class CommandWithShortHelp extends Command {
-  override outputHelp(context?: HelpContext | ((text: string) => string)): void {
-    if (this.args.includes("-h")) this.configureOutput().writeOut?.(SHORT_HELP);
-    else super.outputHelp(context as HelpContext | undefined);
-  }
-}

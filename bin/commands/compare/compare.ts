@@ -14,7 +14,9 @@ interface CompareFlags extends DataFlags {
 /** `orrery compare LOG`: says where a log leaves the model. */
 export function compareCommand(): Command {
   return new Command("compare")
-    .description("say where real hosts left the model: invariants, settings and durations")
+    .description(
+      "say how real hosts differ from the simulation: invariants, settings and durations",
+    )
     .argument("<log>", "a recording, an imported log, or the log of a run")
     .option(
       "--scenario <file>",

@@ -16,7 +16,10 @@ import { openRealLogs } from "../import/real-logs.js";
 export function diffCommand(): Command {
   return new Command("diff")
     .description("compare two logs: where they begin to differ, and what each cluster lost")
-    .argument("<log>", "log file of a run or a recording; alone, real logs whose boots to compare")
+    .argument(
+      "<log>",
+      "log file of a run or a recording. With only one argument: real logs, whose boots are compared",
+    )
     .argument("[other]", "the log to compare it with")
     .option("--json", "print the comparison as JSON")
     .addOption(formatOption())

@@ -57,7 +57,9 @@ interface ExplainFlags extends ScenarioFlags, PlanFlags, WhatIfFlags {
 /** `orrery explain LOG`: says why a cluster broke, and why a host, a unit or a record is as it is. */
 export function explainCommand(): Command {
   const command = new Command("explain")
-    .description("say why a cluster broke, or why one of its hosts or units is as it is")
+    .description(
+      "say why a cluster broke, or why one of its hosts or units is in its current state",
+    )
     .argument(
       "[log]",
       "a log, the folder of check --out, the data folder of an update service, a scenario to run, or real logs: files, folders, archives, - for standard input; FILE@TIME explains the state at that time, LOG#SEQ one record",

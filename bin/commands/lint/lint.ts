@@ -57,7 +57,7 @@ a section [X-Fleet] are also checked with fleet's rules.
 Files can set these options in a comment: # orrery-lint os=1000.0.0 ignore=CODE,CODE
 At the top of a file, the comment applies to the whole file. Elsewhere it applies to the next line.
 
-Exit codes: 0 no findings but guesses, 1 findings, 2 a file cannot be read or has an unknown kind.
+Exit codes: 0 no findings or only guesses, 1 findings, 2 a file cannot be read or has an unknown kind.
 
 Codes (scenarios can also have the E_… codes of "orrery run"):
 ${codes.join("\n")}

@@ -67,7 +67,7 @@ export function observeCommand(): Command {
     .option(...HOSTS_OPTION)
     .option(
       "--every <duration>",
-      "time between two looks at a host (default: 2s, more from 40 hosts on)",
+      "time between two polls of a host (default: 2s, more from 40 hosts on)",
     )
     .option("--etcd <urls>", "client URLs of members, separated by commas")
     .requiredOption("-o, --out <file>", "log file; an existing recording is continued")

@@ -15,14 +15,17 @@ export function capacityCommand(): Command {
   const command = new Command("capacity")
     .summary("say what else fits, and what happens if hosts are lost")
     .description(
-      "say how many more pods fit on the hosts, what limits them, and which pods have no place after a host, rack or zone is lost",
+      "say how many more pods fit on the hosts, what limits them, and which pods cannot be scheduled if a host, rack or zone fails",
     );
   inventoryOptions(command)
     .option(
       "--fit <pod>",
       "how many more fit: a size such as cpu=2,memory=4Gi, or a manifest such as pod.yaml",
     )
-    .option("--lose <domains>", "lose any one of these: host, rack, zone, separated by commas")
+    .option(
+      "--lose <domains>",
+      "simulate the failure of each host, rack or zone, separated by commas",
+    )
     .option("--down <n>", "hosts that are updated at the same time", wholeNumber(0, 1_000_000))
     .option(
       "--without <hosts>",

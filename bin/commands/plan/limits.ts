@@ -6,9 +6,9 @@ import { readCount, readDuration, readShare } from "../../../sim/scenario/index.
 export const LIMITS_HELP = `
 Limits (each must hold in 95 % of the runs):
   done=7d       all hosts run the release within this time
-  exposed=5%    at most so many hosts run a bad release when it is found (a number or a share)
-  down=3        at most so many hosts are down at the same time
-  outages=0     at most so many workloads lose their last ready pod, in all runs together
+  exposed=5%    at most this many hosts run a bad release when it is found (a number or a share)
+  down=3        at most this many hosts are down at the same time
+  outages=0     at most this many workloads lose their last ready pod, in all runs together
   quorum        etcd never loses its quorum`;
 
 /** Parses a limit such as `done=7d`, and adds it to those before. */
@@ -50,10 +50,10 @@ function parseLimit(text: string): Limit {
 
 export const CAPACITY_LIMITS_HELP = `
 Limits (one that is unknown fails):
-  outages=0     at most so many workloads lose their last ready pod at once, if only for a time
-  stays-down=0  at most so many get no ready pod again after a loss
-  unplaced=0    at most so many pods lose their place and find no other
-  fit=10        at least so many pods of --fit have room, also after each loss
+  outages=0     at most this many workloads lose their last ready pod at once, if only for a time
+  stays-down=0  at most this many workloads stay down after a failure
+  unplaced=0    at most this many pods cannot be scheduled again
+  fit=10        at least this many pods of --fit have room, also after each loss
   fit           the same for the replicas of its manifest, or else for one pod
   update        an update can take the hosts of --down at once
   quorum        etcd keeps its quorum`;

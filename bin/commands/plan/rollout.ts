@@ -81,7 +81,10 @@ export function rolloutCommand(): Command {
       `policy file, a controller's manifest, or one of ${BUILT_IN_POLICIES.join(", ")}; several are compared (default: the cluster's own controller, or rolling if it has pods)`,
       (name: string, before: readonly string[] = []) => [...before, name],
     )
-    .option("--driver", "predict orrery rollout, as the strategy driver of a policy does")
+    .option(
+      "--driver",
+      "predict what orrery rollout would do, like a policy with the strategy driver",
+    )
     .addOption(
       new RenamedOption(
         "--require <limit>",
@@ -114,7 +117,11 @@ export function rolloutCommand(): Command {
       "time to move a host's work elsewhere, besides evictions (default: 0)",
       span,
     )
-    .option("--reboot <time>", "time from the reboot until all runs again (default: 2m..5m)", span)
+    .option(
+      "--reboot <time>",
+      "time from the reboot until everything runs again (default: 2m..5m)",
+      span,
+    )
     .option("--pod-start <time>", "time until a new pod is ready (default: 10s..1m)", span)
     .option(
       "--pod-stop <time>",
@@ -126,7 +133,7 @@ export function rolloutCommand(): Command {
       "average time between two failures of a host (default: none)",
       time,
     )
-    .addOption(timeOption("--repair <time>", "how long a failed host is away", "1h"))
+    .addOption(timeOption("--repair <time>", "how long a failed host stays down", "1h"))
     .option("-n, --seeds <n>", "number of simulated rollouts", wholeNumber(1, 1_000_000), 200)
     .addOption(
       new RenamedOption("--first-seed <n>", "-s, --seed", "first random seed")

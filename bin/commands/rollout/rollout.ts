@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import {
   checklistOf,
   correctSteps,
@@ -35,6 +35,7 @@ import {
   readUrl,
   refuse,
 } from "../../flags/live.js";
+import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { isSimulated } from "../../flags/simulate.js";
 import { type WebFlags, webOptions } from "../../flags/web.js";
 import { isSample } from "../../input/samples.js";
@@ -51,6 +52,7 @@ import { Notifier } from "./notifier.js";
 import { openPage, type RolloutPage } from "./page.js";
 import { readSaved, saveRehearsal } from "./saved.js";
 import { rehearseLive } from "./screen.js";
+import { SHORT_HELP } from "./short-help.js";
 import { RELEASES, type SimulatedFlags, simulateRollout } from "./simulated.js";
 import { exitCodeOf, printEnd, printJson, printRehearsal, printSteps } from "./text.js";
 import { withoutUnreachable } from "./unreachable.js";
@@ -86,7 +88,10 @@ const asTimerMs = (micros: number): number => Math.min(micros / 1_000, 2 ** 31 -
 
 /** `orrery rollout`: rehearses an OS update of real hosts, and carries it out. */
 export function rolloutCommand(): Command {
-  const command = declareOutputs(new Command("rollout"), { out: "recording", save: "rehearsal" })
+  const command = declareOutputs(new CommandWithShortHelp("rollout", SHORT_HELP), {
+    out: "recording",
+    save: "rehearsal",
+  })
     .description("rehearse an OS update of your hosts, and with --apply carry it out")
     .requiredOption(...HOSTS_OPTION)
     .option("--to <version>", "release to install (default: only reboot hosts that need it)")
@@ -100,21 +105,21 @@ export function rolloutCommand(): Command {
       "--context <name>",
       "drain each host's node in this context of kubectl before its reboot",
     )
-    .option(
-      "--back",
-      "boot the slots that hosts have kept from before the last release; needs no image",
-    )
+    .option("--back", "boot the previous release from each host's other slot; needs no image")
     .option("--allow-downgrade", "also install --to on hosts that run a newer release")
     .addOption(
       new Option(
         "--simulate [release]",
-        "use simulated hosts in place of SSH; with --apply, a release of this kind",
+        "use simulated hosts, and connect to no real host. With --apply, the value chooses how the release behaves",
       )
         .choices(RELEASES)
         .preset("good"),
     )
     .option("--apply", "change the hosts")
-    .option("--accept <risks>", "go on despite these lines of the checklist: gates,drain,unknown")
+    .option(
+      "--accept <risks>",
+      "continue despite these risks in the checklist: gates,drain,unknown",
+    )
     .option("-o, --out <file>", "log of --apply; an existing one is continued", "rollout.orlog")
     .option("--retry", "try again on hosts on which this release has failed")
     .option(
@@ -128,9 +133,15 @@ export function rolloutCommand(): Command {
     )
     .option("--save <file>", "save what was rehearsed")
     .option("--overwrite", "let --save replace a file that Orrery did not write")
-    .option("--rehearsed <file>", "refuse unless hosts, image and policy are as saved there")
+    .option(
+      "--rehearsed <file>",
+      "refuse unless the hosts, image and policy match this file from --save",
+    )
     .option("--timeout <duration>", "time limit for reading the status of a host", "15s")
-    .option("--state-dir <path>", "folder on the hosts that all slots share (default: found there)")
+    .option(
+      "--state-dir <path>",
+      "folder on the hosts that all slots share (default: detected on each host)",
+    )
     .addOption(
       new Option("--webhook <url>", "post to this URL when --apply ends or stalls").env(
         "ORRERY_WEBHOOK",
@@ -139,7 +150,7 @@ export function rolloutCommand(): Command {
     .option("--json", "print lines of JSON: the steps, then each fact");
   return hostsOptions(
     webOptions(command, "the progress of --apply"),
-    "look at all, but change only these hosts and groups",
+    "read all hosts, but change only these hosts and groups",
   )
     .addHelpText(
       "after",
@@ -147,16 +158,16 @@ export function rolloutCommand(): Command {
 Without --apply, nothing is written on any host. Hosts need SSH, and root or sudo without a password.
 
 With --context, your kubectl cordons and drains the node of each host through the eviction API, and uncordons it
-when it is ready again. It waits with the cordon while the drain would hang. Without --apply, it says which would.
+when it is ready again. A node is not cordoned while its drain would hang. The rehearsal names those nodes.
 
-^C begins no further host, and finishes those that have rebooted. So do SIGTERM, a closed terminal and a closed pipe.
-A second ^C ends at once, and may leave a host out of service. The same command goes on from there, on any computer.
+^C finishes the hosts that have rebooted, and starts no others. So do SIGTERM, a closed terminal and a closed pipe.
+A second ^C exits at once, and may leave a host out of service. To resume, run the same command on any computer.
 
 RAUC, plain reboots and the commands of a policy are tested on real hosts. Flatcar, rpm-ostree and bootc are not.
 
 Exit codes:
   0  all hosts are done; without --apply, each code is that of the rehearsal
-  1  halted: a host failed or is silent, or the quorum, a group or a drain stayed in the way
+  1  halted: a host failed or is unreachable, or the quorum, a group or a drain blocked the rollout
   2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
   4  aborted in the web interface, or hosts are left out: by the waves, for a newer release, or by --accept unknown
   129, 130, 143  interrupted

@@ -1,6 +1,7 @@
-import { Command, InvalidArgumentError, Option } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Micros } from "../../../core/kernel/index.js";
 import { readDuration } from "../../../sim/scenario/index.js";
+import { REPETITION } from "../../flags/option-table.js";
 import { addSubjectOptions } from "../../flags/options.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
@@ -12,7 +13,9 @@ import {
   scenarioOptions,
   wholeNumber,
 } from "../../flags/scenario.js";
+import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { formatOption } from "../../terminal/data.js";
+import { SHORT_HELP } from "./short-help.js";
 
 function timeOfRun(text: string): Micros {
   const time = readDuration(text);
@@ -22,25 +25,29 @@ function timeOfRun(text: string): Micros {
 
 /** `orrery run SCENARIO`: runs a scenario once, writes its log and prints a report. */
 export function runCommand(): Command {
-  const command = new Command("run")
+  const command = new CommandWithShortHelp("run", SHORT_HELP)
     .description("run a scenario in the simulator and report what happened")
-    .argument("[scenario]", `${SCENARIO_ARGUMENT}; without it, the command lists these`)
+    .argument("[scenario]", `${SCENARIO_ARGUMENT}; without it, the command lists their groups`)
+    .option("--list [group]", "list the scenarios that come with Orrery, or one group of them")
     .option("-s, --seed <n>", "random seed", wholeNumber(0, SEED_MAX), 1)
     .option("--json", "print the report as JSON")
     .addOption(formatOption())
     .option("-q, --quiet", "hide the progress")
-    .option("--verbose", "on a terminal, print the whole report, as in a pipe")
+    .option("--verbose", "print the whole report (the default in a pipe)")
     .addOption(
-      new Option("--brief", "in a pipe, print one screen, as on a terminal").conflicts([
+      new Option("--brief", "print only one screen (the default on a terminal)").conflicts([
         "verbose",
         "json",
         "format",
       ]),
     )
-    .option(
-      "--audit-at <time>",
-      "the built-in client stops writing then, and the run ends sooner by as much; a check prints it",
-      timeOfRun,
+    .addOption(
+      new Option(
+        "--audit-at <time>",
+        "stop the built-in client's writes at this time, and shorten the run to match",
+      )
+        .argParser(timeOfRun)
+        .helpGroup(REPETITION),
     )
     .addOption(
       new Option(
@@ -56,7 +63,7 @@ export function runCommand(): Command {
       "after",
       `
 Examples:
-  orrery run
+  orrery run --list update
   orrery run first-light --seed 42 --out run.orlog && orrery replay run.orlog
   orrery run --options orrery.yaml --failure failures/seed-1-5f0c2a7e.json
   orrery run etcd-855-update-cascade --counterfactual

@@ -1,5 +1,4 @@
-import { dirname } from "node:path/posix";
-import { type Command, Help } from "commander";
+import type { Command } from "commander";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { type Property, WatchedRun } from "../../../check/cluster/index.js";
 import {
@@ -64,11 +63,11 @@ import { noteOnDate, noteOnSavedCommand, withRuleDefaults } from "../../flags/ru
 import { accept, choosePlan, EXIT, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
-import { scenarioNames, scenarioSummary } from "../../input/scenarios.js";
 import { failAfterResult, isStream } from "../../output/index.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { listGroups, listScenarios } from "./list.js";
 import { diallerOfApiIn, prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
 
@@ -83,6 +82,8 @@ interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
 
 /** The action of `orrery run`. */
 export async function run(command: Command): Promise<void> {
+  const { list } = command.opts<{ list?: string | true }>();
+  if (list !== undefined) return listScenarios(command, list);
   const [paths, typed] = withConfig(command.args, readOptions<RunFlags>(command));
   refuseStartFiles(paths);
   const flags = checkedOptions(command, typed, typed.butane === undefined ? undefined : paths);
@@ -114,7 +115,7 @@ async function runAndReport(
 ): Promise<void> {
   const implied = hasOnlyDrills(typed) ? { trial: DEPLOY.drills } : {};
   const flags = { ...withRuleDefaults({ ...implied, ...typed }, false), ...found };
-  if (path === undefined && !inputOf(flags).hasPrograms) return listScenarios(command);
+  if (path === undefined && !inputOf(flags).hasPrograms) return listGroups(command);
   warnOfAllowedAddons(flags);
   keepHeapSmall();
   const { scenario: opened, properties: loaded } = await openWithProperties(path, flags);
@@ -346,27 +347,6 @@ function reportProperties(
   if (json === true) process.stderr.write(text);
   else process.stdout.write(text);
   if (monitor.broken !== null) process.exitCode = EXIT.violated;
-}
-
-/** Lists the scenarios that come with the package. No option of `run` applies to that. */
-function listScenarios(command: Command): void {
-  const option = command.options.find((candidate) => {
-    return command.getOptionValueSource(candidate.attributeName()) === "cli";
-  });
-  if (option !== undefined) command.error(`error: option '${option.flags}' needs a scenario`);
-  const help = new Help();
-  help.prepareContext({ helpWidth: process.stdout.columns ?? 100 });
-  console.log("Scenarios that come with Orrery:");
-  const all = scenarioNames();
-  for (const folder of [...new Set(all.map(dirname))].sort()) {
-    console.log(folder === "." ? "" : `\n${folder}/`);
-    const names = all.filter((name) => dirname(name) === folder);
-    const width = Math.max(...names.map((name) => name.length));
-    for (const name of names)
-      console.log(help.formatItem(name, width, scenarioSummary(name), help));
-  }
-  console.log(`\nRun one:              ${commandLine("run", "first-light")}`);
-  console.log(`Write your own:       ${commandLine("init")}`);
 }
 
 /** Real time between two checks for signals, in ms. */

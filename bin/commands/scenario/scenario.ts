@@ -43,7 +43,7 @@ const EXPECTED = "a log of `observe --hosts` or `rollout`, or the output of `orr
 /** `orrery scenario`: writes scenarios. */
 export function scenarioCommand(): Command {
   const from = new Command("from")
-    .description("print a scenario that begins as real hosts are")
+    .description("print a scenario that starts from the current state of real hosts")
     .argument(
       "<file>",
       "log of observe --hosts or rollout, output of status --json (- for stdin), or objects of Kubernetes",

@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { listenProblem, PortTaken, reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import {
@@ -39,10 +39,12 @@ import {
   scenarioOptions,
   wholeNumber,
 } from "../../flags/scenario.js";
+import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { openDashboard, type WebFlags, webOptions } from "../../flags/web.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { readPayloads } from "./payload-flag.js";
 import { saveLog } from "./save-log.js";
+import { SHORT_HELP } from "./short-help.js";
 
 interface ServeFlags extends ScenarioFlags, PlanFlags, WebFlags {
   readonly seed: number;
@@ -65,7 +67,7 @@ const WEB_SPEED = 20;
 
 /** `orrery serve SCENARIO`: runs a simulated cluster in real time for real clients. */
 export function serveCommand(): Command {
-  const command = new Command("serve")
+  const command = new CommandWithShortHelp("serve", SHORT_HELP)
     .description("run a scenario in real time and serve its etcd members to real clients")
     .argument("<scenario>", SCENARIO_ARGUMENT)
     .option("-s, --seed <n>", "random seed", wholeNumber(0, SEED_MAX), 1)

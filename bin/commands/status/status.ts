@@ -40,7 +40,7 @@ export function statusCommand(): Command {
     )
     .option(
       "--state-dir <path>",
-      "folder on the hosts that a rollout was given (default: found there)",
+      "folder on the hosts that a rollout was given (default: detected on each host)",
     )
     .option("--simulate", "show the simulated hosts that rollout --simulate begins with")
     .option("--all", "print a row for every host, also if there are more than 20")

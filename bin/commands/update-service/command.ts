@@ -47,12 +47,12 @@ export function updateServiceCommand(): Command {
     .option("--proxy-user-header <name>", "header in which the proxy names the user")
     .option(
       "--proxy-admin <user>",
-      "a user of the proxy who is an admin, and no viewer",
+      "a user of the proxy who is an admin; other users are viewers",
       append,
       [],
     )
     .option("--upstream <url>", "look for new releases at this Omaha server")
-    .option("--upstream-every <duration>", "time between two looks", "1h")
+    .option("--upstream-every <duration>", "time between two polls", "1h")
     .addOption(
       new Option("--upstream-releases <mode>", "what to do with a new release")
         .choices(["wait", "approve", "publish"])
@@ -86,14 +86,19 @@ export function updateServiceCommand(): Command {
       "--ready-timeout <duration>",
       "an updated node and its own pods must be ready after this time, and a reboot over after twice that (default: 10m)",
     )
-    .option("--skip-drain <group>", "a reboot group whose hosts are no nodes", append, [])
+    .option(
+      "--skip-drain <group>",
+      "a reboot group whose hosts are not Kubernetes nodes",
+      append,
+      [],
+    )
     .option("--keep-pod <uid>", "the service's own pod, which no drain evicts")
     .option("--etcd-cacert <file>", "certificate authority of the etcd of reboot groups (PEM)")
     .option("--etcd-cert <file>", "client certificate for that etcd (PEM)")
     .option("--etcd-key <file>", "key of --etcd-cert (PEM)")
     .option(
       "--expire-after <duration>",
-      "forget hosts that are silent for so long",
+      "forget hosts that have not reported for this long",
       `${expireAfter / DAY}d`,
     )
     .option("--max-hosts <n>", "register no more hosts than this", String(hostsMax))

@@ -20,7 +20,10 @@ export function copyCommand(): Command {
     .description("copy log, snapshots and tokens between folders and databases")
     .argument("<from>", "folder or postgres:// URL of a service that is stopped")
     .argument("<to>", "folder or postgres:// URL")
-    .option("--backup", "the service may run; one on the copy starts with its rollouts paused")
+    .option(
+      "--backup",
+      "copy while the service runs. A service that starts from the copy pauses its rollouts",
+    )
     .addHelpText("after", HELP)
     .action((from: string, to: string, flags: { backup?: true }) =>
       guarded(() => withData("copy", () => copy(from, to, flags.backup === true))),

@@ -42,7 +42,7 @@ interface ImportFlags {
 /** `orrery update-service import`. */
 export function importCommand(): Command {
   const command = new Command("import")
-    .description("take over the applications, packages, channels and groups of a Nebraska")
+    .description("import the applications, packages, channels and groups of a Nebraska server")
     .argument("<url>", "address of Nebraska")
     .option("--token-file <file>", "file with a bearer token for Nebraska; a viewer's is enough")
     .option(

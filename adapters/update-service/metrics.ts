@@ -93,23 +93,27 @@ const ofReboots = (
 const oldestSeconds = (now: Micros, starts: readonly Micros[]): number =>
   (now - starts.reduce((a, b) => Math.min(a, b), now)) / SECOND;
 
-const WRITABLE = perService("1 if the log can be written. A standby has 0.", [], ({ problem }) => [
-  [Number(problem === null)],
-]);
+const WRITABLE = perService(
+  "1 if the log can be written. A standby has 0, and only the metrics of the process beside it.",
+  [],
+  ({ problem }) => [[Number(problem === null)]],
+);
 
 const GAUGES: Readonly<Record<string, Metric>> = {
-  hosts_max: perService("Limit of registered hosts.", [], ({ state }) => [
+  hosts_max: perService("Limit of registered hosts, from --max-hosts.", [], ({ state }) => [
     [state.settings.hostsMax],
   ]),
   hosts_registered: perApp("Hosts that have not expired.", [], ({ hosts }) => [[hosts.size]]),
   releases_waiting: perApp("Releases that wait for approval.", [], ({ releases }) => [
     [[...releases.values()].filter(({ approvedBy }) => approvedBy === null).length],
   ]),
-  hosts: perCensus("Hosts heard of within a day.", ["version"], ({ versions }) =>
-    versions.map(([version, hosts]) => [hosts, version || "other"]),
+  hosts: perCensus(
+    "Hosts heard of within a day. Versions beyond eight count as `other`.",
+    ["version"],
+    ({ versions }) => versions.map(([version, hosts]) => [hosts, version || "other"]),
   ),
   rollout_status: perRollout(
-    "1 for the status of the latest rollout.",
+    "1 for the status of the latest rollout, else 0.",
     ["version", "status"],
     ({ version, status }) =>
       ROLLOUT_STATUSES.map((each) => [Number(each === status), version, each]),
@@ -123,7 +127,7 @@ const GAUGES: Readonly<Record<string, Metric>> = {
       .map(([standing, hosts]) => [hosts, standing]),
   ),
   compared_hosts: perComparison(
-    "Hosts with a release, and without it.",
+    "Hosts with a release (side `updated`), and without it (side `others`).",
     ["side"],
     ({ updated, others }) => [
       [updated.hosts, "updated"],
@@ -131,14 +135,14 @@ const GAUGES: Readonly<Record<string, Metric>> = {
     ],
   ),
   compared_silent: perComparison(
-    "Those of them that fell silent or keep rebooting.",
+    "Compared hosts that fell silent or keep rebooting.",
     ["side"],
     ({ updated, others }) => [
       [updated.lost, "updated"],
       [others.lost, "others"],
     ],
   ),
-  reboot_slots: ofReboots("Slots for reboots.", (_, { spec }) => spec.slots),
+  reboot_slots: ofReboots("Slots of FleetLock for reboots.", (_, { spec }) => spec.slots),
   reboot_slots_held: ofReboots("Slots that hosts hold.", (_, { holders }) => holders.size),
   reboot_held_seconds: ofReboots("Age of the oldest slot in use.", (port, { holders }) =>
     oldestSeconds(port.now(), [...holders.values()]),
@@ -163,15 +167,53 @@ const COUNTERS: readonly (readonly [ServerFact["kind"], name: string, help: stri
   ["server.host-expired", "hosts_expired_total", "Hosts that were forgotten after a long silence."],
 ];
 
+/** The only metrics of a standby, whose state is not current. */
+const OF_STANDBY: readonly (readonly [typeof Gauge | typeof Counter, name: string, Metric])[] = [
+  [Gauge, `${PREFIX}writable`, WRITABLE],
+  // prom-client's own metrics of the process would start a timer of 10 ms that cannot be stopped.
+  [
+    Gauge,
+    "process_resident_memory_bytes",
+    perService("Resident memory.", [], () => [[process.memoryUsage.rss()]]),
+  ],
+  [
+    Counter,
+    "process_cpu_seconds_total",
+    perService("User and system time.", [], () =>
+      Object.values(process.cpuUsage()).map((time) => [time / SECOND]),
+    ),
+  ],
+];
+
+type Tasks = Readonly<Record<string, BackgroundTask | null | undefined>>;
+
+function gaugesWith(tasks: Tasks): [name: string, Metric][] {
+  const failing = perService(
+    "1 if the last call to the `webhook`, the `upstream` or `kubernetes` failed, or one of the `payloads` is unusable.",
+    ["peer"],
+    () =>
+      Object.entries(tasks).flatMap(([name, task]): Sample[] =>
+        task ? [[Number(task.problem !== null), name]] : [],
+      ),
+  );
+  return Object.entries({ ...GAUGES, peer_failing: failing });
+}
+
+/** Every metric, for the manual. */
+export function describeMetrics(): (Omit<Metric, "samples"> & { readonly name: string })[] {
+  return [
+    ...OF_STANDBY.map(([, name, metric]) => ({ name, ...metric })),
+    ...gaugesWith({}).map(([name, metric]) => ({ name: PREFIX + name, ...metric })),
+    ...COUNTERS.map(([, name, help]) => ({ name: PREFIX + name, help, labelNames: [] })),
+  ];
+}
+
 /**
  * `/metrics` for Prometheus, and `/health`. A standby refuses all routes that follow them.
  *
  * @param tasks - those of `Service`, by name, as far as they are in use
  */
-export function monitoring(
-  port: ServicePort,
-  tasks: Readonly<Record<string, BackgroundTask | null | undefined>> = {},
-): Router {
+export function monitoring(port: ServicePort, tasks: Tasks = {}): Router {
   const registry = new Registry();
   const registers = [registry];
   const add = (
@@ -185,32 +227,9 @@ export function monitoring(
     };
     const metric = new Type({ name, ...about, registers, collect });
   };
-  const failing = perService(
-    "1 if the last call to another server failed, or a payload is unusable.",
-    ["peer"],
-    () =>
-      Object.entries(tasks).flatMap(([name, task]): Sample[] =>
-        task ? [[Number(task.problem !== null), name]] : [],
-      ),
-  );
-  add(Gauge, `${PREFIX}writable`, WRITABLE);
-  // prom-client's own metrics of the process would start a timer of 10 ms that cannot be stopped.
-  add(
-    Gauge,
-    "process_resident_memory_bytes",
-    perService("Resident memory.", [], () => [[process.memoryUsage.rss()]]),
-  );
-  add(
-    Counter,
-    "process_cpu_seconds_total",
-    perService("User and system time.", [], () =>
-      Object.values(process.cpuUsage()).map((time) => [time / SECOND]),
-    ),
-  );
-  // A standby has only the metrics up to here, because its state is not current.
+  for (const [Type, name, metric] of OF_STANDBY) add(Type, name, metric);
   const ofStandby = Registry.merge([registry]);
-  for (const [name, metric] of Object.entries({ ...GAUGES, peer_failing: failing }))
-    add(Gauge, PREFIX + name, metric);
+  for (const [name, metric] of gaugesWith(tasks)) add(Gauge, PREFIX + name, metric);
   const counters = new Map(
     COUNTERS.map(([kind, name, help]) => [
       kind,

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { wholeProgram } from "../commands/program.js";
+import { catalogue } from "./catalogue.js";
 import { checksReference } from "./checks-reference.js";
 import { cliReference, helpOf } from "./cli-reference.js";
 
@@ -20,6 +21,14 @@ test("docs/reference/invariants-and-facts.md is current", () => {
     "utf8",
   );
   expect(written === checksReference(), "run `npm run docs:cli`").toBe(true);
+});
+
+test("docs/reference/catalogue.md is current", () => {
+  const written = readFileSync(
+    new URL("../../docs/reference/catalogue.md", import.meta.url),
+    "utf8",
+  );
+  expect(written === catalogue(), "a scenario has changed: run `npm run docs:cli`").toBe(true);
 });
 
 test("every command and option has a short description in one style", async () => {

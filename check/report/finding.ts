@@ -54,9 +54,9 @@ export interface FailedRun extends RunOrigin {
   readonly faultsDrawn: number;
   /** Whether the run was tried without each of the faults, and did not fail. */
   readonly minimal: boolean;
-  /** True if one simple fault stands in for those of the seed. */
+  /** True if one simple fault stands in for those of the seed; otherwise absent. */
   readonly replaced?: true | undefined;
-  /** See `ShrunkFailure.fileSystems`. */
+  /** The file systems on which its run fails, its own first. Absent if they cannot matter. */
   readonly fileSystems?: readonly FileSystem[] | undefined;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
@@ -83,18 +83,19 @@ export interface Finding
   readonly seed: number;
   /** When it broke. */
   readonly at: Micros;
+  /** The settings of the run, as in the printed report. */
   readonly settings: RunSettings;
   /** The faults that are left, as scenarios write them. */
   readonly faults: readonly string[];
   /** The faults that had begun when it broke, in words. Null if the run was not repeated, as after a crash. */
   readonly begun: readonly { readonly at: Micros; readonly text: string }[] | null;
-  /** Of a failed test of Go: what it printed. */
+  /** With `--go-test`: what the failed test printed. */
   readonly output?: readonly string[];
   /** Present if its fault is one of the sweep. */
   readonly swept?: true;
   /** Present if Go programs may hang. */
   readonly waits?: Evidence["waits"];
-  /** The calls that had got an error because they are not simulated, with their places. Absent if there is none. */
+  /** The unsupported calls of Go programs before the failure, with their places. Absent if there is none. */
   readonly refused?: readonly string[];
   /** Present if a moving outage has stopped most of the servers together: what happened, and how to leave such faults out. */
   readonly allAtOnce?: string;

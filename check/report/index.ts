@@ -15,6 +15,7 @@ export { entryWarnings } from "./entries.js";
 export { evidenceOf, type FailedRun, findingOf } from "./finding.js";
 export { annotationsOf, summaryOf, withoutCommands } from "./github.js";
 export { testGaps, testLines } from "./go-tests.js";
+export type { RealTimeTotals, WrittenFailure } from "./json.js";
 export { junitXml, unfinishedXml } from "./junit.js";
 export type { ListedFinding } from "./listed.js";
 export { sentenceOf } from "./moments.js";
@@ -24,12 +25,10 @@ export { headerOf, type Recording } from "./replay.js";
 export {
   type CheckReport,
   outcomeOf,
-  type RealTimeTotals,
   reportJson,
   reportLines,
   type SubjectReport,
   USUAL_SEEDS,
-  type WrittenFailure,
 } from "./report.js";
 export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
 export { rowInProgress } from "./routes.js";

@@ -9,6 +9,7 @@ import { trialStory, unkilledText } from "./trials.js";
 
 /** A finding with the command that runs it again. */
 export interface ListedFinding extends CheckFinding {
+  /** The command that runs it again. */
   readonly reproduce: string;
 }
 

@@ -23,7 +23,9 @@ export interface Moment {
 
 /** What broke in one sentence, and the moments that led to it. */
 export interface Explanation {
+  /** What broke, and why. */
   readonly sentence: string;
+  /** What led to it. */
   readonly moments: readonly Moment[];
 }
 

@@ -24,8 +24,14 @@ import { passSentence } from "./answer.js";
 import { type DrillReport, drillLines, writeOf } from "./drills.js";
 import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
-import type { Finding } from "./finding.js";
 import { testLines } from "./go-tests.js";
+import {
+  type CheckJson,
+  type ExplainedFinding,
+  type RealTimeTotals,
+  routesJson,
+  type WrittenFailure,
+} from "./json.js";
 import {
   acceptedSentence,
   acceptLines,
@@ -38,26 +44,12 @@ import {
 } from "./listed.js";
 import { podLines } from "./pods.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
-import { folded, routeRows, routesJson, untestedRoutes } from "./routes.js";
+import { folded, routeRows, untestedRoutes } from "./routes.js";
 import { storyLines, violationLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
 import { trialLines, trialsSentence } from "./trials.js";
 import { type Gaps, gapsOf, sometimesOf } from "./untested.js";
-
-/** What was written to the folder of `--out`. Paths begin with the folder. */
-export interface WrittenFailure {
-  readonly log: string;
-  readonly scenario: string;
-  readonly test: string;
-  /** Hosts of the written scenario. */
-  readonly hosts: readonly string[];
-  /** Length of the run, in µs. */
-  readonly duration: number;
-  /** Whether the test passes without the deliberate bugs; null if there are none. */
-  readonly passesWithoutBugs: boolean | null;
-  readonly reproduce: string;
-}
 
 /** What is reported of one subject. */
 export interface SubjectReport extends CheckRow, Gaps {
@@ -67,11 +59,7 @@ export interface SubjectReport extends CheckRow, Gaps {
   /** That of the first finding that is not accepted; null if the subject has not failed. */
   readonly failure: ShrunkFailure | null;
   /** The findings that are told in full. Damage comes first, then the early warning of it. */
-  readonly stories: readonly (Finding & {
-    readonly name: string;
-    readonly reproduce: string;
-    readonly drill?: string;
-  })[];
+  readonly stories: readonly ExplainedFinding[];
   /** Absent without drills. */
   readonly drilled?: readonly DrillReport[];
   /** The command that runs `failure` again; null without one. */
@@ -84,14 +72,6 @@ export interface SubjectReport extends CheckRow, Gaps {
   readonly log: string | null;
   /** Lines about these files. */
   readonly files: readonly string[];
-}
-
-/** What only runs of real processes have. */
-export interface RealTimeTotals {
-  readonly claims: number;
-  readonly faults: number;
-  /** Limits of the check that are no reason to fail, in sentences. */
-  readonly notes: readonly string[];
 }
 
 /** The result of `orrery check`, in any mode. */
@@ -164,7 +144,7 @@ function unreachedIn(report: CheckReport): readonly string[] {
  *
  * @param hasPlainNames - whether warnings have the names that 0.7.0 gave them
  */
-export function reportJson(report: CheckReport, hasPlainNames = false): object {
+export function reportJson(report: CheckReport, hasPlainNames = false): CheckJson {
   const { rows, failed, failedAfterMs, interrupted, realTime } = report;
   const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
   const { failure = null, tally } = main ?? {};
@@ -191,7 +171,7 @@ export function reportJson(report: CheckReport, hasPlainNames = false): object {
     remedies: main?.remedies,
     fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
     rules: tally?.subject.scenario.programRules,
-    date: tally && fieldsOfChoices(choicesOf(tally.subject.scenario)).date,
+    date: tally && (fieldsOfChoices(choicesOf(tally.subject.scenario)).date as string | undefined),
     untested: main?.untested ?? [],
     difference: main?.doubts?.difference ?? undefined,
     measures: isSuite(report) ? [] : (tally?.measures ?? []),

@@ -3,11 +3,11 @@ import { NO_TRIALS, type RouteResult, type TrialsResult } from "../../sim/runs/i
 import type { CheckFinding } from "../search/index.js";
 import { findingOfTrial } from "../search/phases/findings.js";
 import { findingOf } from "../search/testing/trials.js";
+import { routesJson } from "./json.js";
 import {
   folded,
   routeLines,
   routeRows,
-  routesJson,
   routesSentence,
   staleRoutes,
   untestedRoutes,

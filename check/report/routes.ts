@@ -1,4 +1,5 @@
 /** What the trials of routes have found, as rows of the table and in words. */
+
 import { counted, printable } from "../../core/view/index.js";
 import type { RouteProgress, TrialsResult } from "../../sim/runs/index.js";
 import {
@@ -6,7 +7,6 @@ import {
   type CheckRow,
   entriesOf,
   plainNameOf,
-  type Trials,
   withoutLevel,
 } from "../search/index.js";
 import type { DrillReport } from "./drills.js";
@@ -55,19 +55,6 @@ export function rowInProgress({ row, hasEnded, found }: RouteProgress): DrillRep
     return { name, outcome: "failed", text: `${found.join(", ")}, unless it heals` };
   const [ended] = hasEnded ? routeRows({ routes: [row] }, []) : [];
   return ended ?? { name, outcome: "not-run", text: "" };
-}
-
-/** The field `routes` of `--json`. Each route has the mark of its row in the table. */
-export function routesJson(
-  { result, limit }: Pick<Trials, "result" | "limit">,
-  findings: readonly CheckFinding[],
-): object {
-  const rows = routeRows(result, findings);
-  return {
-    ...result,
-    routes: result?.routes?.map((route, i) => ({ ...route, ...rows[i] })),
-    limit,
-  };
 }
 
 /** A service that refuses each route for one reason would fill screens with it. `--json` and JUnit keep each route. */

@@ -68,7 +68,7 @@ export function explainCluster(
       found.length === 0 && isUncertain(timeline) ? [jsonOfNothing(timeline, past)] : found;
     const earlier = [...past, ...earlierIn(timeline)]
       .flatMap((problem) => jsonOfProblem(timeline, problem, tests))
-      .map((one) => ({ ...one, isEarlier: true }));
+      .map((one): ProblemJson => ({ ...one, isEarlier: true }));
     printProblems(
       [...all, ...earlier].map((one, i) =>
         i === 0
@@ -187,7 +187,22 @@ function storyOfNothing(timeline: Timeline, past: readonly Problem[]): Story {
 }
 
 /** The one element of such a log. */
-function jsonOfNothing(timeline: Timeline, past: readonly Problem[]): object {
+/** An entry of the list that `--json` prints. */
+interface ProblemJson
+  extends Omit<Explanation, "words">,
+    Pick<Problem, "names" | "from" | "to">,
+    Pick<Story, "steps" | "rootCause" | "notKnown"> {
+  /** Of real logs: the most telling complaints of that time, then the last lines of a failed process. */
+  readonly lines?: Story["lines"] | undefined;
+  /** The answer in one sentence. */
+  readonly answer: string;
+  /** The kind of the problem. If none was found but the logs leave doubt, the kind of `rootCause`. */
+  readonly kind: Problem["kind"] | Story["rootCause"]["kind"];
+  /** Present if the problem is an earlier one than those that were asked about. */
+  readonly isEarlier?: boolean;
+}
+
+function jsonOfNothing(timeline: Timeline, past: readonly Problem[]): ProblemJson {
   const { sentence, rootCause, lines, next, notKnown } = storyOfNothing(timeline, past);
   const explanation = {
     host: "",
@@ -202,7 +217,7 @@ function jsonOfNothing(timeline: Timeline, past: readonly Problem[]): object {
 }
 
 /** Hosts that wait have an entry each, with the fields of an explanation; other problems have the same fields. */
-function jsonOfProblem(timeline: Timeline, problem: Problem, tests: CauseTests): object[] {
+function jsonOfProblem(timeline: Timeline, problem: Problem, tests: CauseTests): ProblemJson[] {
   const { kind, names, from, to, text } = problem;
   const story = storyOf(timeline, problem, tests);
   const { sentence, because: cause = "", steps, rootCause, lines, next, notKnown } = story;

@@ -24,7 +24,7 @@ import {
 } from "../../../core/models/kubernetes/index.js";
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
-import { drainPage, drainText, fitted } from "../../../viz/plan/index.js";
+import { drainPage, drainText, fitted, type InputRemarks } from "../../../viz/plan/index.js";
 import { EXIT, refuseIn } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";
@@ -151,7 +151,7 @@ export async function planDrain(paths: string[], typed: DrainFlags): Promise<voi
   // A doubt without a kind is about a change that was not applied. The simulation then answers another question.
   const gaps = lacking.flatMap(({ kind, reason }) => (kind === undefined ? [] : reason));
   const ofDaemonSets = doubts.filter(({ kind }) => options.daemonSets && kind === "daemonset");
-  const input = {
+  const input: InputRemarks = {
     ...(gaps.length > 0 && { gaps }),
     leftOut: timeout > 0 ? [...leftOut, UNTIMED] : leftOut,
     changes,

@@ -2,22 +2,22 @@ import type { Micros } from "../../../core/kernel/index.js";
 import type { PropertyInput } from "../../../core/view/index.js";
 import type { PropertyKind } from "../properties/property.js";
 
-/** What one run has tested, or many together. It is plain JSON, because it passes between threads and machines. */
+/** What one run has tested, or many together. Each count is a sum over all `runs`. It is plain JSON, because it passes between threads and machines. */
 export interface Tested {
   readonly runs: number;
   /** Each kind that the plan or the budget asks for, also if none struck. */
   readonly faults: readonly TestedFault[];
-  /** The runs with a moving outage, and how often it has moved in them. Absent if it never has. */
+  /** The runs with a moving outage, and how often it has moved in them. Absent if it never has. The outage's faults are in `faults`. */
   readonly moves?: { readonly runs: number; readonly count: number };
   /** Each of the user's programs that has started. */
   readonly programs: readonly TestedProgram[];
   /** Each of the user's properties, in order. */
   readonly properties: readonly TestedProperty[];
-  /** Null without clients whose history is checked for linearizability. */
+  /** Null without clients whose history is checked for linearizability, and if there are only explorers. */
   readonly histories: TestedHistories | null;
   /** Absent without the built-in client. */
   readonly workload?: TestedWorkload;
-  /** Absent unless the program is a Go package's tests. */
+  /** Only with `--go-test`: each test. */
   readonly tests?: readonly TestedTest[];
   /** What such tests have left behind, in one sentence for each, which begins with its name. Absent if nothing. */
   readonly leaks?: readonly string[];
@@ -27,11 +27,11 @@ export interface Tested {
   readonly untestedGates?: readonly string[];
   /** Absent without manifests. */
   readonly pods?: TestedPods;
-  /** Those that programs have reported as the SDKs of Antithesis do. Absent if there is none. */
+  /** The assertions that programs have reported as the SDKs of Antithesis do. Absent if there is none. */
   readonly assertions?: readonly TestedAssertion[];
   /** The beginning of the first such report that could not be read. Absent if there is none. */
   readonly unreadAssertion?: string;
-  /** The OS releases that the update service offers. Absent if there is none, or if only expectations judge the scenario. */
+  /** The OS releases that the update service offers. Absent if there is none, or if the scenario has `expect` and no properties. */
   readonly releases?: readonly TestedRelease[];
   /** Runs with properties in which fleet has stopped or moved a unit because of `agent_ttl`. Absent if 0. */
   readonly agentExpiries?: number;
@@ -152,6 +152,7 @@ export interface TestedTest {
 interface TestedWorkload {
   /** Present if it has made no writes. Then nothing is confirmed or audited. */
   readonly onlyReads?: true;
+  /** The writes that the servers confirmed. */
   readonly confirmed: number;
   /** Runs that had confirmed writes, and in which all were read back. */
   readonly audited: number;
@@ -211,8 +212,9 @@ export interface TestedFault {
 export interface TestedProgram {
   /** The name of its file, or its command. */
   readonly name: string;
+  /** The processes that started. */
   readonly started: number;
-  /** Calls of `say`. */
+  /** Its claims, which are calls of `say`. */
   readonly said: number;
   /** Its writes, serializable reads, watches and HTTP requests that a server accepted. Logs have no other requests. */
   readonly requests: number;
@@ -222,7 +224,7 @@ export interface TestedProgram {
   readonly upgrades?: number;
   /** Times that it returned there after another program. Absent if 0. */
   readonly rollbacks?: number;
-  /** Present if it has reached an assertion of the SDKs of Antithesis. */
+  /** Present if it has reached an assertion of the SDKs of Antithesis, which counts as a sign of work. */
   readonly hasAsserted?: true;
   /** Present if its default export was not called, because it has several parameters. */
   readonly hasUncalledExport?: true;
@@ -232,33 +234,35 @@ export interface TestedProgram {
   readonly experimentalCpu?: string;
   /** Present if it could read the real counter of the CPU. */
   readonly hasRealCounter?: true;
-  /** The calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
+  /** Up to 10 calls, with their places, that packages made while they loaded and that are not simulated. Absent if there is none. */
   readonly ioAtLoad?: readonly string[];
-  /** The same for the calls from which a Go program got an error. */
+  /** The same for the unsupported calls of a Go or native program. */
   readonly refused?: readonly string[];
   /** The limit beyond which its output was not recorded. Absent if no run has reached it. */
   readonly outputLimit?: string;
-  /** What a native program has asked for in vain, although programs usually do without it. Absent if there is nothing. */
+  /** The same for the calls, files and options that a native program has asked for in vain, but usually does without. Absent if there is nothing. */
   readonly lacked?: readonly string[];
   /** The loops in which a native program has reached the limit of CPU time. Absent if there is none. */
   readonly spins?: readonly string[];
-  /** The addons of Node that it has loaded, those of them that could reach real files or servers, and those that were kept from loading. */
+  /** The addons of Node that it has loaded. Absent if there is none. */
   readonly addons?: readonly string[];
+  /** Those addons that could reach real files or servers. Absent if there is none. */
   readonly fileAddons?: readonly string[];
+  /** The addons that were kept from loading. Absent if there is none. */
   readonly stoppedAddons?: readonly string[];
-  /** Of a shell: the hosts on which it has started. */
+  /** Of a shell: the hosts on which it has started. Reports name the shell by these hosts. */
   readonly shellHosts?: readonly string[];
-  /** The real files that a line of a Procfile has opened for writing. Absent if there is none. */
+  /** The real files that a line of a Procfile has opened for writing. It changes only its own copy. Absent if there is none. */
   readonly realFiles?: readonly string[];
-  /** The points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
+  /** Up to 1,000 points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
   readonly points?: readonly { readonly name: string; readonly struck: number }[];
   /** The errors, such as `ENOSPC`, that faults of the disk gave its file calls. Absent if there is none. */
   readonly diskErrors?: readonly string[];
   /** Present if it made a claim or did I/O during a fault, or both before and after one. */
   readonly hasMetFault?: true;
-  /** Its copies that failed at each start through the calm end of a run. Absent if there is none. */
+  /** Its copies that failed at each start through the calm end of a run: the first for each way of failing. Absent if there is none. */
   readonly crashLoops?: readonly TestedCrashLoop[];
-  /** A process that lives until the end of its run is not among them. */
+  /** How its processes ended. A process that lives until the end of its run is not among them. */
   readonly endings: readonly TestedEnding[];
 }
 
@@ -300,6 +304,7 @@ export interface TestedProperty {
   readonly satisfied: number;
   /** Runs that ended during an exception, which `within` may still have allowed. */
   readonly pending: number;
+  /** Up to 100 things that it has read. */
   readonly inputs: readonly TestedInput[];
 }
 

@@ -83,17 +83,21 @@ export const DEPLOY_DRILLS = {
 export interface TrialsResult {
   /** Present for the drills of an upgrade. Those after a failure are missing. */
   readonly deploy?: readonly DeployRow[];
-  /** Present if the requests were recorded: the routes that store something or were refused, and those that have changed no row. */
+  /** Present if the requests were recorded: the routes that store something or were refused. */
   readonly routes?: readonly RouteResult[];
+  /** The recorded routes that have changed no row. */
   readonly rowless?: readonly string[];
   /** Present if the routes keep their rows in SQLite, so that no request can be delayed at a statement. */
   readonly hasUnseenStatements?: true;
-  /** Those that have run, with the ones that missed their point, and the ones whose finding did not repeat with a new key. */
+  /** The trials that have run, including `missed` and `unrepeated`. */
   readonly trials: number;
+  /** Trials that missed their point. */
   readonly missed: number;
+  /** Trials whose finding did not repeat with a new key. */
   readonly unrepeated: number;
-  /** The number of the last one that has run, and how many have not. */
+  /** The number of the last trial that has run. */
   readonly last?: number | undefined;
+  /** Trials that have not run. */
   readonly left: number;
   /** Of one execution of all steps. */
   readonly statements: number;

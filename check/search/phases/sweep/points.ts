@@ -25,7 +25,9 @@ export const faultsFor = ({ points }: Sweep): number => points.flatMap(kindsFor)
 /** A point of one host, and the faults that it has survived or failed with. */
 export interface SweptPoint extends Omit<NumberedPoint, "inBatch"> {
   readonly host: string;
+  /** The kinds of faults that it has passed. */
   readonly passed: SweptKind[];
+  /** The kinds of faults that it has failed. */
   readonly failed: { readonly kind: SweptKind; readonly violated: Broken }[];
 }
 
@@ -35,6 +37,7 @@ export interface Sweep {
   runs: number;
   /** How many faults they have tried. A batch tries many in one run. */
   faults: number;
+  /** The points of I/O, each with the outcome of its faults. */
   readonly points: SweptPoint[];
   /** The hosts whose points are not known, because the sweep ended first. */
   readonly unvisited: string[];

@@ -1,0 +1,1 @@
+export { describeMetrics } from "../metrics.js";

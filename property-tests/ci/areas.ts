@@ -81,14 +81,18 @@ export const AREAS: Readonly<Record<string, Area>> = {
       fleet-engine fleet-agent fleet-units linearizability`,
   },
   package: {
-    paths: "bin/build/ bin/make bin/start bin/program/bundle package.json tsconfig typedoc.json",
+    paths:
+      "bin/build/ bin/testing/site/ bin/make bin/start bin/program/bundle package.json tsconfig typedoc.json",
     steps: "install-git api-reference start",
   },
   manual: {
     paths: "README.md docs/ samples/ .ci/manual .ci/program bin/program/samples",
-    steps: "install-tarball",
+    steps: "install-tarball api-reference",
   },
-  internals: { paths: "docs/internals/ CHANGELOG.md CONTRIBUTING.md property-tests/docs" },
+  internals: {
+    paths: "docs/internals/ CHANGELOG.md CONTRIBUTING.md property-tests/docs",
+    steps: "api-reference",
+  },
   tools: {
     paths: `.ci/ bench/ bin/testing/ property-tests/ci/ property-tests/soak/ property-tests/golden/ property-tests/testing/
       property-tests/imports property-tests/arm64/ property-tests/cpython/ property-tests/zoo/`,

@@ -16,6 +16,7 @@ const noteSchema = z.object({
   frames: z.array(z.string()).exactOptional(),
   peer: z.string().exactOptional(),
   arrivedAt: z.int().exactOptional(),
+  until: z.int().exactOptional(),
   value: z.enum(["carries", "answers"]).exactOptional(),
   statement: z.string().exactOptional(),
   answer: z.string().exactOptional(),

@@ -12,6 +12,7 @@ export const TRACE_KINDS = [
   "event",
   "probe",
   "connection",
+  "stall",
 ] as const;
 
 /** Where a host's disk has the followed value. */
@@ -22,7 +23,7 @@ export interface TraceNote {
   readonly id: number;
   readonly at: Micros;
   readonly host: string;
-  /** An `event` is a fault, or the start or end of a host or process. A `connection` is one that has failed. */
+  /** An `event` is a fault, or the start or end of a host or process. A `connection` is one that has failed. A `stall` is that of a native thread. */
   readonly kind: (typeof TRACE_KINDS)[number];
   /** The beginning of a message, a call such as `rename new to log`, or a line. Of a power loss: what was not synced. Of a connection: how it failed. */
   readonly text: string;
@@ -33,6 +34,8 @@ export interface TraceNote {
   /** Of a message: its receiver, and when it arrived there. Of a connection: the host that was dialled. */
   readonly peer?: string;
   readonly arrivedAt?: Micros;
+  /** Of a stall: when its thread ran on. */
+  readonly until?: Micros;
   /** The message has the followed value, or is the first reply to one that has. */
   readonly value?: "carries" | "answers";
   /** Of a message that carries the value to a database: the statement that has it, and the database's answer. */

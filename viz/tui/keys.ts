@@ -128,6 +128,7 @@ const TRACE_HELP: typeof KEY_HELP = [
   ["? q", "this help, quit"],
   ["●─► ●─×", "a message; one that was never read"],
   ["□ ✗ ≡ ! ?", "a file call, the removal, a printed line, a fault or start, a probe"],
+  ["~", "a stall of a native thread"],
 ];
 
 /** Describes the keys that work now. */

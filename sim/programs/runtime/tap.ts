@@ -1,4 +1,4 @@
-import type { Micros } from "../../../core/kernel/index.js";
+import { MILLISECOND, type Micros } from "../../../core/kernel/index.js";
 import type { TraceNote } from "../../../core/view/index.js";
 import { Conversation, gistOf, oneLine, type Statement } from "../statements/index.js";
 import { type Site, tellingFrames } from "./frames.js";
@@ -12,6 +12,8 @@ const NOTES_MAX = 200_000;
 const STACKS_MAX = 3;
 /** So do all messages just before the violation, which may be a wrong reply. */
 const LAST_MOMENTS: Micros = 100_000;
+/** A run has thousands of stalls, so only those of this time before the violation are noted. */
+const LAST_STALLS: Micros = 500_000;
 /** More than any form of a value of the built-in client needs, which may span two writes. */
 export const OVERLAP_BYTES = 64;
 /** V8's strings have a limit. */
@@ -154,6 +156,19 @@ export class Tap {
     const note = this.#ofMessage.get(Object(message));
     if (note !== undefined) note.arrivedAt ??= this.run.at;
     this.cause = note !== undefined && this.notes[note.id] === note ? note.id : undefined;
+  }
+
+  /** Notes that the present thread of a native program stalls. @param thread - its title */
+  stalled(process: Sender, thread: string, length: Micros): void {
+    const { at, inspectedUntil } = this.run;
+    if (at < inspectedUntil - LAST_STALLS) return;
+    this.add({
+      kind: "stall",
+      host: process.host,
+      text: `${this.mask(thread)} on ${process.host} stalled for ${length / MILLISECOND} ms`,
+      until: at + length,
+      frames: tellingFrames(process.siteOfCall()),
+    });
   }
 
   /** Notes once how a connection has failed. */

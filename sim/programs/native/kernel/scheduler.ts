@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { nextBelow } from "../../../../core/kernel/index.js";
 import { follows } from "../../../scenario/index.js";
 import { CALL_NAMES, callNumber, E } from "../abi/index.js";
@@ -7,6 +8,7 @@ import type { CallTrace } from "./call-trace.js";
 import { checkMemory, LIMITS } from "./limits.js";
 import { deliverFault, deliverSignals } from "./signals.js";
 import { armSpins, isPausing, passesSpin, placesOfSpin } from "./spins.js";
+import { hasStalls, Stalls } from "./stalls.js";
 import { type Kernel, NO_RETURN, type Thread } from "./state.js";
 import { beginWait, guarded, settle } from "./waits.js";
 
@@ -38,6 +40,8 @@ export class Scheduler {
   /** The thread that runs, or whose call is served. */
   current: Thread | null = null;
   readonly #runnable: Thread[] = [];
+  /** Null if the line has none. */
+  readonly #stalls: Stalls | null;
   #calls = 0;
   #callsBeforeTurn = 0;
   #turnAt = -1;
@@ -48,7 +52,12 @@ export class Scheduler {
     private readonly kernel: Kernel,
     private readonly calls: Calls,
     private readonly trace: CallTrace,
-  ) {}
+  ) {
+    const { run, unit } = kernel.owner;
+    // A line without a unit is Orrery's own, such as the shell of a visitor.
+    this.#stalls =
+      unit !== "" && hasStalls(run.simulation.scenario, run.seed) ? new Stalls() : null;
+  }
 
   add(thread: Thread): void {
     if (thread.isQueued) return;
@@ -74,14 +83,17 @@ export class Scheduler {
   }
 
   #run(thread: Thread): "preempted" | "stopped" {
+    // The thread's own call may have woken it once more, which must not end its stall.
+    if (thread.isStalled) return "stopped";
     while (this.#lives(thread)) {
       if (thread.hasCall) this.#beginCall(thread);
       if (thread.wait !== null && this.#lives(thread))
         this.#return(thread, settle(thread, thread.wait));
       if (thread.wait !== null || !this.#lives(thread) || this.#rests(thread)) break;
       if (this.#switches()) return "preempted";
+      if (this.#beginsStall(thread)) break;
       deliverSignals(thread);
-      if (this.#runToCall(thread) === "resting") break;
+      if (this.#runToCall(thread) === "resting" || this.#beginsStall(thread)) break;
       if (this.#switches()) return "preempted";
     }
     return "stopped";
@@ -93,6 +105,22 @@ export class Scheduler {
 
   #switches(): boolean {
     return this.#runnable.length > 0 && nextBelow(this.kernel.owner.random, SWITCH_ODDS) === 0;
+  }
+
+  #beginsStall(thread: Thread): boolean {
+    if (this.#stalls === null || !this.#lives(thread)) return false;
+    const { kernel } = this;
+    const { owner } = kernel;
+    const length = this.#stalls.draw(owner.random, owner.uptime);
+    if (length === 0) return false;
+    owner.run.tap?.stalled(owner, titleOf(thread), length);
+    thread.isStalled = true;
+    kernel.imposedNs += length * 1_000;
+    owner.enter(() => {
+      thread.isStalled = false;
+      thread.wake();
+    }, owner.run.at + length);
+    return true;
   }
 
   #rests(thread: Thread): boolean {
@@ -208,6 +236,11 @@ export class Scheduler {
     if (result === "restart") thread.real.rewind();
     else thread.real.answer(result);
   }
+}
+
+/** Such as `process 1004 (postgres)`. A thread has the name of its executable until it sets its own. */
+function titleOf({ id, task, name }: Thread): string {
+  return `${id === task.pid ? "process" : "thread"} ${id} (${name || basename(task.image.path)})`;
 }
 
 function rest(thread: Thread, ns: number): void {

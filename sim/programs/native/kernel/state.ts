@@ -205,6 +205,8 @@ export class Thread {
   /** Whether it is stopped at a call that was not begun. */
   hasCall = false;
   isQueued = false;
+  /** Whether it has lost the CPU for a moment. */
+  isStalled = false;
   isOver = false;
   /** See set_tid_address(2) and set_robust_list(2). */
   clearedAtExit = 0;

@@ -3,7 +3,7 @@ import type { TraceNote } from "../../../../core/view/index.js";
 import { removalIn } from "./lost-value.js";
 import { causesOf, noteText } from "./trace.js";
 
-type Noun = "requests" | "replies" | "messages" | "lines" | "calls" | "connections";
+type Noun = "requests" | "replies" | "messages" | "lines" | "calls" | "connections" | "stalls";
 
 export interface LaneRow {
   readonly note: TraceNote;
@@ -26,6 +26,7 @@ const SIGNS = {
   event: "!",
   probe: "?",
   connection: "●",
+  stall: "~",
 } as const;
 
 /** Where a reader begins: at the removal of the followed value, or else at its last sign, or at the end. */
@@ -61,6 +62,7 @@ const momentOf = ({ at, host }: TraceNote): string => `${at} ${host}`;
 /** @param cause - the message that led to the note */
 function nounOf({ kind, peer }: TraceNote, cause?: { host: string; noun: Noun }): Noun {
   if (kind === "connection") return "connections";
+  if (kind === "stall") return "stalls";
   if (kind !== "message") return kind === "printed" ? "lines" : "calls";
   if (cause === undefined) return "requests";
   if (cause.noun === "requests") return cause.host === peer ? "replies" : "requests";

@@ -3,6 +3,7 @@ import type { Micros } from "../../../../core/kernel/index.js";
 import { fieldsOf, formatDuration, type TraceNote, textOf } from "../../../../core/view/index.js";
 import { facts as factsOf, type LoggedFact, type Timeline } from "../../timeline/index.js";
 import { withoutLeftovers } from "./last-words.js";
+import { overtakenStalls, stallRow } from "./stalls.js";
 import { tellingLines } from "./telling-lines.js";
 import {
   asCause,
@@ -109,11 +110,21 @@ export function staleRead(
     faults.at(-1)?.at ?? timeOf(newer),
     timeOf(read),
   );
+  const lastReply = notes.findLast(
+    ({ at, host, peer }) =>
+      at >= read.call.at && at <= timeOf(read) && host === read.server && peer === read.call.host,
+  );
+  const stalls = overtakenStalls(timeline, {
+    host: read.server,
+    arrivedAt: request?.arrivedAt,
+    answeredAt: (reply ?? lastReply)?.at ?? timeOf(read),
+  }).map(stallRow);
   const rows = [
     ...faults,
     ...damageRows(timeline),
     ...commandRows(timeline, timeOf(newer), timeOf(read)),
     ...printed.map(printedRow),
+    ...stalls,
     ...[older ?? [], newer].flat().map((each) => ({ at: timeOf(each), text: deedOf(each) })),
     asLoss({
       at: timeOf(read),
@@ -122,7 +133,7 @@ export function staleRead(
   ];
   return {
     what: `a stale read: ${deedOf(read)} for the key ${read.key}`,
-    why: `the read began ${read.call.at > timeOf(newer) ? formatDuration(read.call.at - timeOf(newer)) : "right"} after ${deedOf(newer)}${older ? ", which is newer" : ""}`,
+    why: `the read began ${read.call.at > timeOf(newer) ? formatDuration(read.call.at - timeOf(newer)) : "right"} after ${deedOf(newer)}${older ? ", which is newer" : ""}${stalls[0] ? `; meanwhile ${stalls[0].text}` : ""}`,
     rows: rows.sort((a, b) => a.at - b.at),
   };
 }

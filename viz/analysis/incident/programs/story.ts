@@ -17,6 +17,7 @@ import { firstFailure, recoveryIn } from "./first-failure.js";
 import { AFTERMATH, type Focus, focusOf, suspectsOf } from "./focus.js";
 import { withLastWords, withoutLeftovers } from "./last-words.js";
 import { rebootsBehind } from "./reboots.js";
+import { withStalls } from "./stalls.js";
 import { stepsOf } from "./steps.js";
 import { tellingLines } from "./telling-lines.js";
 import { SHRUNK_FAULTS_MAX, tappedFacts } from "./trace.js";
@@ -116,6 +117,15 @@ export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
     ...commandsBetween(timeline, Math.min(from, claims[0]?.at ?? from), until),
     ...(lastWork === undefined ? [] : [lastWork]),
   ];
+  const steps = stepsOf(
+    timeline,
+    judged,
+    hasClient ? facts.filter((fact) => !isRoutine(fact)) : facts,
+    shown,
+    rollout.changes,
+    lastWork?.at ?? from,
+    lastWork !== undefined,
+  );
   const evidence = faults.map(({ fact }) => ({ seq: fact.seq }));
   const versions = versionsText(rollout);
   const because = `${joinClauses(clauses)}${versions && `; by then ${versions}`}`;
@@ -123,15 +133,7 @@ export function storyOfFacts(timeline: Timeline, problem: Problem): Story {
     problem,
     sentence: `${problem.text}${because && `: ${because}`}`,
     because,
-    steps: stepsOf(
-      timeline,
-      judged,
-      hasClient ? facts.filter((fact) => !isRoutine(fact)) : facts,
-      shown,
-      rollout.changes,
-      lastWork?.at ?? from,
-      lastWork !== undefined,
-    ),
+    steps: withStalls(timeline, steps, claims.at(-1)),
     rootCause: { kind: "unknown", hosts: [...new Set(faults.flatMap(victimsOf))], evidence },
     next: "",
     notKnown:

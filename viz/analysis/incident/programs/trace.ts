@@ -49,12 +49,12 @@ export const factRow = (timeline: Timeline, fact: LoggedFact): Row => ({
 export const asCause = (row: Row): Row => ({ ...row, role: "origin" });
 export const asLoss = (row: Row): Row => ({ ...row, role: "loss" });
 
-/** What the tap has seen, in its order, without failed connections, which carry nothing. A saved trace also has the events of the log, and may have probes. */
+const ASIDE: ReadonlySet<TraceNote["kind"]> = new Set(["probe", "connection", "stall"]);
+
+/** What the tap has seen, in its order, without failed connections and stalls, which carry nothing. A saved trace also has the events of the log, and may have probes. */
 export const tappedNotes = ({ trace }: Timeline): TraceNote[] =>
   trace
-    .filter(({ kind, holding }) =>
-      kind === "event" ? holding !== undefined : kind !== "probe" && kind !== "connection",
-    )
+    .filter(({ kind, holding }) => (kind === "event" ? holding !== undefined : !ASIDE.has(kind)))
     .sort((a, b) => a.id - b.id);
 
 /** The facts of some kinds, with the stacks that the trace has for them. */
@@ -148,6 +148,7 @@ export function noteText(note: TraceNote, most = 60): string {
   if (kind === "event") return text;
   if (kind === "printed") return `${host} printed: ${text}`;
   if (kind === "probe") return `${host}${shortSite(note)}: ${text}`;
+  if (kind === "stall") return `${text}${shortSite(note)}`;
   if (kind === "power-loss")
     return `${host} lost power, and had not synced ${text}${shortSite(note)}`;
   return `${peer === undefined ? `${host} called` : `${host} → ${peer}:`} ${text}${shortSite(note)}`;

@@ -19,6 +19,7 @@ import { benchNebraska } from "./service-nebraska.js";
 import { benchDay, benchPrograms, benchSimulation } from "./simulation.js";
 import { benchStatus } from "./status.js";
 import { benchSweep } from "./sweep.js";
+import { benchTransactions } from "./transactions.js";
 import { benchVolumes } from "./volumes.js";
 import { benchWatch } from "./watch.js";
 
@@ -47,6 +48,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   nebraska: benchNebraska,
   status: benchStatus,
   linearizability: benchLinearizability,
+  transactions: benchTransactions,
   consensus: () => benchConsensus(words.slice(names.length)),
 };
 

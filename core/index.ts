@@ -23,6 +23,7 @@
 
 export * as capacity from "./capacity-exports.js";
 export * as linearizability from "./clients/linearizability/index.js";
+export * as transactions from "./clients/transactions/index.js";
 export * as workload from "./clients/workload/index.js";
 export * as cluster from "./cluster-exports.js";
 export * as container from "./container-exports.js";

@@ -110,7 +110,7 @@ const ORDER: Record<string, readonly string[]> = {
     "drain-controller",
   ],
   "core/operate": ["status observe plan capacity", "rollout", "update-server"],
-  "core/clients": ["linearizability", "workload"],
+  "core/clients": ["linearizability transactions", "workload"],
   "core/checks": ["selfcheck guard", "cluster", "compare"],
   "core/checks/selfcheck": ["checks", "trials"],
   "core/models/etcd": [

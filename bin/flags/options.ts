@@ -127,6 +127,7 @@ export const workloadOf = (
   headers: [],
   ...Object(pick(CLIENT, options)),
   registers: wantsRegisters(options),
+  ...(wantsTransactions(options) && { transactions: true }),
 });
 
 /** The options with references in place of the values of `.env`, as the scenario has its requests. */
@@ -166,3 +167,6 @@ export const hasClient = (options: Options): boolean =>
 
 export const wantsRegisters = ({ properties = [] }: Options): boolean =>
   properties.some((name) => /^linearizable(?::call,return)?$/.test(name));
+
+export const wantsTransactions = ({ properties = [] }: Options): boolean =>
+  properties.some((name) => /^isolated(?::|$)/.test(name));

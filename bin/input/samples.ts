@@ -47,6 +47,17 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       },
     ],
     [
+      "postgres-lists",
+      {
+        path: "samples/postgres-lists.mjs",
+        about: "a module for --client with transactions of PostgreSQL",
+      },
+    ],
+    [
+      "mariadb-lists",
+      { path: "samples/mariadb-lists.mjs", about: "the same for MariaDB, with the package mysql2" },
+    ],
+    [
       "program",
       {
         path: "scenarios/programs/payment/wrong.mjs",

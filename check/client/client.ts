@@ -123,6 +123,18 @@ export class Client implements Sender {
     this.process.run.record(this.process.host, kind, { unit: "", ...data });
   }
 
+  /** Makes a claim for a ready-made property. */
+  say(what: string, value: object): void {
+    this.record("program.said", { what, value: JSON.stringify(value) });
+  }
+
+  /** Ends the run without a verdict, because a mistake of the module says nothing about the servers. */
+  blameModule(problem: string): void {
+    const { run, node } = this.process;
+    const text = `the client ${this.workload.client?.module} ${this.hide(problem)}`;
+    run.violate("program-limit", text, node);
+  }
+
   /** Eight letters and digits are valid in URLs, in JSON and as base64. */
   newEntry(): Entry {
     const number = String(++this.#entries).padStart(6, "0");

@@ -1,23 +1,45 @@
 /** Makes writes, reads and commands by calling the user's module, which brings its own driver. */
 import { connect } from "node:net";
 import { pathToFileURL } from "node:url";
-import { inspect } from "node:util";
 import { Modules } from "../../sim/programs/node/process/index.js";
 import type { SimulatedProcess } from "../../sim/programs/runtime/index.js";
 import { follows } from "../../sim/scenario/index.js";
 import type { Access, ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
-import { type Reply, replyFromText, replyText, SILENCE, TIMEOUT_MS } from "./protocols.js";
+import {
+  describeError,
+  type Reply,
+  replyFromText,
+  replyText,
+  SILENCE,
+  TIMEOUT_MS,
+} from "./protocols.js";
+import { readEntry, Sessions, writeEntry } from "./transact/index.js";
 
 type Operation = "write" | "read" | ChangeKind;
 
 const COMMANDS = ["operate", "restore"] as const;
 export type Command = (typeof COMMANDS)[number];
 
+type Export = Operation | Command | "transact";
+
 export class ClientModule implements Access {
   readonly hasReplies = false;
-  #exports: Partial<Record<Operation | Command, (call: object) => unknown>> = {};
+  #exports: Partial<Record<Export, (call: object) => unknown>> = {};
+  readonly sessions: Sessions;
 
-  constructor(private readonly client: Sender) {}
+  constructor(private readonly client: Sender & { blameModule(problem: string): void }) {
+    this.sessions = new Sessions(
+      (server, fields) =>
+        this.#exports.transact?.({
+          ...addressOf(server),
+          servers: client.servers.map(addressOf),
+          // A helper that `write` shares with it may call this.
+          servedBy: () => {},
+          ...fields,
+        }),
+      (problem) => client.blameModule(problem),
+    );
+  }
 
   /** Runs the module. Returns what is wrong with it, or null. */
   async load(): Promise<string | null> {
@@ -26,8 +48,9 @@ export class ClientModule implements Access {
     const url = pathToFileURL(process.path).href;
     const loading = async (): Promise<Reply> => {
       const exports = Object((await new Modules(process.path, process).import(url, url)).namespace);
-      const main = this.client.workload.onlyOperates ? "operate" : "write";
-      this.#exports = exports.default?.[main] === undefined ? exports : exports.default;
+      const main = this.client.workload.onlyOperates ? ["operate"] : ["write", "transact"];
+      const isDefault = main.some((name) => exports.default?.[name] !== undefined);
+      this.#exports = isDefault ? exports.default : exports;
       return { outcome: "ok", body: "" };
     };
     const reply = await inTime(loading().catch(failureOf));
@@ -48,8 +71,14 @@ export class ClientModule implements Access {
       return this.operates && !this.has("write") && !this.has("read")
         ? null
         : "must export the function operate, and neither write nor read, because the client has requests";
-    if (this.has("write") && this.has("read")) return null;
+    if (this.client.workload.transactions && !this.has("transact"))
+      return "must export the function transact, for the property isolated";
+    if (this.#onlyTransacts || (this.has("write") && this.has("read"))) return null;
     return `must export the functions write and read${this.operates ? ", unless you add --write and --read" : ""}`;
+  }
+
+  get #onlyTransacts(): boolean {
+    return this.has("transact") && !this.has("write") && !this.has("read");
   }
 
   get #hasOperator(): boolean {
@@ -61,7 +90,7 @@ export class ClientModule implements Access {
     return this.#hasOperator && this.has("operate");
   }
 
-  has(operation: Operation | Command): boolean {
+  has(operation: Export): boolean {
     return typeof this.#exports[operation] === "function";
   }
 
@@ -103,7 +132,11 @@ export class ClientModule implements Access {
     let { result } = entry;
     let servedBy: string | undefined;
     const calling = async (): Promise<Reply> => {
-      const returned = await this.#exports[operation]?.({
+      const derived = operation === "read" ? readEntry : writeEntry;
+      const call = this.#onlyTransacts
+        ? () => derived(this.sessions, server, entry)
+        : this.#exports[operation]?.bind(this.#exports);
+      const returned = await call?.({
         ...addressOf(server),
         key,
         value,
@@ -140,9 +173,6 @@ function inTime(reply: Promise<Reply>): Promise<Reply> {
 }
 
 const addressOf = ({ host, port }: Server) => ({ host, port, url: `http://${host}:${port}` });
-
-export const describeError = (error: unknown): string =>
-  error instanceof Error ? `${error.name}: ${error.message}` : inspect(error);
 
 const failureOf = (error: unknown): Reply => ({ outcome: "busy", body: describeError(error) });
 

@@ -7,7 +7,7 @@ import {
   trialsIn,
   type WritesAudit,
 } from "../../sim/runs/index.js";
-import { follows, isBatch, parseTrial, secretsOf, startTimeOf } from "../../sim/scenario/index.js";
+import { follows, isBatch, parseTrial, startTimeOf } from "../../sim/scenario/index.js";
 import { AftermathWatch } from "./aftermath.js";
 import { Audit } from "./audit.js";
 import { BatchDriver } from "./batch.js";
@@ -17,15 +17,17 @@ import { discover, tryOtherPorts } from "./discovery/index.js";
 import { FirstRun } from "./first-run.js";
 import { reportsFailure } from "./forms.js";
 import { Lives } from "./lives.js";
-import { ClientModule, describeError } from "./module.js";
+import { ClientModule } from "./module.js";
 import { firstReads } from "./only-reads.js";
 import { Operator } from "./operator.js";
 import { whyReadIsPaged } from "./paged-read.js";
 import { awaitPods } from "./pods.js";
+import { describeError } from "./protocols.js";
 import { Replicas } from "./replicas.js";
 import { RolloutClient } from "./rollout.js";
 import { runRoutes } from "./routes/index.js";
 import { writeUntil } from "./traffic.js";
+import { Transactions } from "./transactions.js";
 import { runTrials } from "./trials/index.js";
 
 /** From the last fault to the audit, so that hosts have booted. */
@@ -43,18 +45,14 @@ export const client: Part = {
     if (workload === undefined) return {};
     const node = run.simulation.nodeNamed(workload.host);
     const { client: spec } = workload;
-    const { hide } = secretsOf(run.simulation.scenario);
-    // A mistake of the module says nothing about the servers, so it leaves the check without a verdict.
-    const giveUp = (problem: string): void =>
-      run.violate("program-limit", `the client ${spec?.module} ${hide(problem)}`, node);
     const guest =
       spec &&
       run.guest(node, spec.module, (error) =>
-        giveUp(
+        own.blameModule(
           `failed outside of its calls (${describeError(error)}); handle that, as with .on("error", …)`,
         ),
       );
-    const own = new Client(guest ?? run.daemon(node), workload);
+    const own: Client = new Client(guest ?? run.daemon(node), workload);
     const lives = new Lives(own);
     const ofOperator = workload.onlyOperates ? new ClientModule(own) : null;
     const module = own.access instanceof ClientModule ? own.access : ofOperator;
@@ -70,7 +68,7 @@ export const client: Part = {
       parseTrial(workload.trial)?.kind === "upgrade" ? new Deploy(own, lives) : undefined;
     own.process.enter(async () => {
       const problem = module && (await module.load());
-      if (problem) return giveUp(problem);
+      if (problem) return own.blameModule(problem);
       const unready = own.pods && deploy === undefined ? await awaitPods(own, own.pods) : null;
       const result =
         unready ?? (await ((deploy ?? rollout)?.run() ?? workOf(own, lives, operator, batch)));
@@ -147,8 +145,14 @@ async function writeAndAudit(
     const resumedAt = isShort && watch?.hasFailover ? watch.resumedAt : undefined;
     return resumedAt === undefined ? Infinity : resumedAt + AFTER_RECOVERY;
   };
+  const writesEnd = (): Micros => Math.min(usualEnd, recoveredBy());
+  const transactions =
+    own.workload.transactions && own.access instanceof ClientModule
+      ? new Transactions(own, own.access.sessions)
+      : null;
+  const transacting = transactions?.sendUntil(writesEnd);
   const writes = await (batch?.writeUntil(usualEnd) ??
-    writeUntil(own, () => Math.min(usualEnd, recoveredBy()), { onReply: watch?.noteWrite }));
+    writeUntil(own, writesEnd, { onReply: watch?.noteWrite }));
   // A batch may stop writing early, and its calm begins then.
   if (operator?.isActive)
     await operator.finish(Math.min(own.now, calmFrom) + (duration - calmFrom) - CALM_MIN);
@@ -164,7 +168,11 @@ async function writeAndAudit(
   const servers = await listening;
   const newAudit = (): Audit => new Audit(own, writes, servers, lives);
   const audit = newAudit();
-  const audited = await audit.run(duration - SECOND, () => isShort && watch?.awaitsServer === true);
+  void transacting?.then(() => transactions?.audit(duration - SECOND));
+  const mustGoOn = (): boolean =>
+    (isShort && watch?.awaitsServer === true) || transactions?.isAudited === false;
+  const audited = await audit.run(duration - SECOND, mustGoOn);
+  transactions?.record();
   const outage = audited.outcome === "unavailable" ? watch?.cause : undefined;
   const found = unlessExcused({ ...audited, ...(outage && { outage }) }, lives, await paged);
   const result =

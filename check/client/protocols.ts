@@ -1,5 +1,6 @@
 import { type IncomingHttpHeaders, request } from "node:http";
 import type { Socket } from "node:net";
+import { inspect } from "node:util";
 import { follows, type Scenario } from "../../sim/scenario/index.js";
 
 /** What came of one request. */
@@ -247,3 +248,6 @@ function endOfValue(text: string, from: number): number {
     end = endOfValue(text, end);
   return end;
 }
+
+export const describeError = (error: unknown): string =>
+  error instanceof Error ? `${error.name}: ${error.message}` : inspect(error);

@@ -123,12 +123,12 @@ async function exerciseRegister(
   if (client.below(2) === 0) {
     const { value } = client.newEntry();
     sent.push(value);
-    say(client, "call", { op: "write", key, value, id: value, at: server.host });
+    client.say("call", { op: "write", key, value, id: value, at: server.host });
     const reply = await client.write(server, { key, value });
     if (reply.outcome !== "ok") return;
     replies.set(value, reply);
     // A write that never returns may or may not have taken effect.
-    if (!client.judgesBodies || forms.confirms(reply)) say(client, "return", { id: value });
+    if (!client.judgesBodies || forms.confirms(reply)) client.say("return", { id: value });
     // A read is most likely stale right after a write.
     if (client.workload.reads !== "everywhere")
       return readRegister(
@@ -142,9 +142,6 @@ async function exerciseRegister(
   } else await readRegister(client, server, key, registers);
 }
 
-const say = (client: Client, what: string, value: object): void =>
-  client.record("program.said", { what, value: JSON.stringify(value) });
-
 async function readRegister(
   client: Client,
   reader: Server,
@@ -152,7 +149,7 @@ async function readRegister(
   { values, replies, forms }: Registers,
 ): Promise<void> {
   const { value: id } = client.newEntry();
-  say(client, "call", { op: "read", key, id, at: reader.host });
+  client.say("call", { op: "read", key, id, at: reader.host });
   const reply = await client.read(reader, { key, value: id });
   if (reply.outcome !== "ok" && reply.outcome !== "missing") return;
   const value = values.get(key)?.findLast((each) => shows(reply, each)) ?? null;
@@ -160,5 +157,5 @@ async function readRegister(
   if (value === null && client.judgesBodies && (isEvasive(reply) || !reportsAbsence(reply))) return;
   const written = value === null ? undefined : replies.get(value);
   if (written !== undefined) forms.learn(written, circumstancesOf(client, written));
-  say(client, "return", { id, value });
+  client.say("return", { id, value });
 }

@@ -92,6 +92,7 @@ export {
 export { type CheckOptions, Cluster, cluster, PropertyViolation } from "./cluster.js";
 export type { DaemonOptions, DaemonRequest } from "./daemons.js";
 export { etcdHistory } from "./etcd-history.js";
+export { isolated } from "./isolated.js";
 export type { ClusterOptions, Settings } from "./options.js";
 export type { ProgramOptions } from "./programs.js";
 export { exclusive, linearizable, oneLeader, unique } from "./ready-made.js";

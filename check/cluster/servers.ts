@@ -34,7 +34,7 @@ export interface WorkloadOptions {
   readonly openapi?: string;
   /** Fields of the views that may differ. */
   readonly ignore?: readonly string[];
-  /** A module that exports `write` and `read`, in place of all requests. It may export `operate`, also alone beside the requests. */
+  /** A module that exports `write` and `read`, or `transact`, in place of all requests. It may export `operate`, also alone beside the requests. */
   readonly client?: string | URL;
   /** Such as `POST /login user=demo`. Later requests get the cookies of the replies, and their fields such as `{token}`. */
   readonly setup?: readonly string[];
@@ -42,6 +42,8 @@ export interface WorkloadOptions {
   readonly headers?: readonly string[];
   /** Whether it also writes and reads shared keys, with the claims that `linearizable()` judges. */
   readonly registers?: boolean;
+  /** Whether it also calls the `transact` of the module `client`, with the claims that `isolated(level)` judges. */
+  readonly transactions?: boolean;
   /** With `everywhere`, it asks all servers after each write of a shared key, and no partition cuts it off. */
   readonly reads?: "one" | "everywhere";
 }

@@ -1,4 +1,4 @@
-import { counted, formatDuration, printable } from "../../core/view/index.js";
+import { capitalised, counted, formatDuration, printable } from "../../core/view/index.js";
 import { type Tested, whenRebooted } from "../../sim/runs/index.js";
 import type { Sweep } from "../search/index.js";
 import { failedShare } from "./rollouts.js";
@@ -13,7 +13,10 @@ export function passSentence(tested: Tested, sweeps: readonly Sweep[] = []): str
   const swept = sweeps.reduce((sum, each) => sum + each.faults, 0);
   const struck = faults.reduce((sum, each) => sum + each.struck, swept);
   const judged = properties.some(({ kind }) => kind !== "sometimes") ? "property" : "invariant";
-  const held = workload ? "No confirmed write was lost" : `No ${judged} was violated`;
+  const isolated = workload?.transactions ? "no transaction showed an anomaly and " : "";
+  const held = capitalised(
+    workload ? `${isolated}no confirmed write was lost` : `no ${judged} was violated`,
+  );
   const moved = moves
     ? ` In ${counted(moves.runs, "run")} an outage made ${counted(moves.count, "move")} between the servers.`
     : "";

@@ -8,6 +8,7 @@ import type {
   TestedInput,
   TestedProgram,
   TestedProperty,
+  TestedTransactions,
 } from "../../sim/runs/index.js";
 
 /** Most errors of a program, and empty inputs of a property, that are printed. */
@@ -59,6 +60,7 @@ export function testedLines({
       : [
           `${counted(workload.commands.calls, "call")} of operate; ${workload.commands.succeeded} succeeded`,
         ]),
+    ...(workload?.transactions === undefined ? [] : [transactionLine(workload.transactions)]),
     ...(assertions === undefined ? [] : [assertionLine(assertions)]),
     ...(histories === null ? [] : [historyLine(histories)]),
     ...properties.filter(({ kind }) => kind !== "sometimes").map(propertyLine),
@@ -84,6 +86,10 @@ export const titleOf = ({ name, shellHosts }: TestedProgram): string =>
 /** `in 3 runs`, or `in no run`. */
 export function inRuns(count = 0): string {
   return count === 0 ? "in no run" : `in ${counted(count, "run")}`;
+}
+
+function transactionLine({ committed, aborted, unknown, audited }: TestedTransactions): string {
+  return `${counted(committed, "transaction")} committed, ${aborted} aborted, ${unknown} with an unknown outcome; all lists were read back ${inRuns(audited)}`;
 }
 
 function assertionLine(assertions: readonly TestedAssertion[]): string {

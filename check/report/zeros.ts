@@ -6,6 +6,7 @@ import {
   type Tested,
   type TestedEnding,
   type TestedFault,
+  type TestedTransactions,
 } from "../../sim/runs/index.js";
 import { dependenciesOf, hasOnlyDeploy, type Scenario } from "../../sim/scenario/index.js";
 import type { Tally } from "../search/index.js";
@@ -253,11 +254,30 @@ export function workloadZeros({ runs, workload }: Tested): Zero[] {
           },
         ]
       : []),
+    ...(workload.transactions ? transactionZeros(workload.transactions, runs) : []),
     ...silent.map((name) => ({
       name,
       text: `${name} gave no reply at the end of a run, while other servers did`,
       fails: false,
     })),
+  ];
+}
+
+function transactionZeros(counts: TestedTransactions, runs: number): Zero[] {
+  const { committed, aborted, servers, committers, audited, error } = counts;
+  const why = error === "" ? "" : `; transact threw ${printable(error)}`;
+  const name = "transactions";
+  if (committed === 0)
+    return [{ name, text: `no transaction committed, and ${aborted} aborted${why}`, fails: true }];
+  const unused = servers.filter((host) => !committers.includes(host));
+  const unread = `in ${runs - audited} of ${counted(runs, "run")} a lost commit could not be ruled out, because not all lists were read after the faults`;
+  return [
+    ...unused.map((host) => ({
+      name,
+      text: `no transaction committed at ${host}, so its isolation is not tested${why}`,
+      fails: true,
+    })),
+    ...(audited >= runs ? [] : [{ name, text: unread, fails: audited === 0 }]),
   ];
 }
 

@@ -54,6 +54,7 @@ export {
   type LivingCopy,
   type ProgramNow,
   type Said,
+  valueSaid,
 } from "./claims.js";
 export {
   changesBetween,
@@ -150,6 +151,7 @@ export {
 } from "./service.js";
 export { type StandInWords, standInWords } from "./stand-ins.js";
 export { type Holding, TRACE_FILE, TRACE_KINDS, type TraceNote } from "./trace.js";
+export { type ClaimedTransaction, transactionsIn } from "./transactions.js";
 export { type UnitVersions, type VersionChange, Versions } from "./versions.js";
 export {
   type ActiveFault,

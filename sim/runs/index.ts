@@ -31,6 +31,7 @@ export {
   type TestedProperty,
   type TestedRequests,
 } from "./counts/tested.js";
+export type { TestedTransactions } from "./counts/transactions.js";
 export { auditOfFact, factOfAudit } from "./judges/audit-fact.js";
 export {
   type AuditAfterFaults,

@@ -81,6 +81,8 @@ export function whyNoDrills(given: Scenario, survey: Survey = {}): string | null
     return follows(scenario, "pod-drills") ? null : "the rules are older than 4";
   const reason = whyNoStagedFaults(scenario);
   if (reason !== null) return reason;
+  // An anomaly needs no fault, but would be blamed on the event of the drill in which it shows.
+  if (scenario.workload?.transactions) return "the seeds test transactions better";
   if (!follows(scenario, "drills")) return "the rules are older than 3";
   if (!rolesOf(scenario).some(({ kind }) => kind === "application"))
     return "they need a Procfile, a Compose file or a Butane config";

@@ -95,6 +95,13 @@ export const PROGRAM_NETWORK = {
       return `${call} ${data.isOk === true ? "succeeded" : "failed"}${text("text") && `: ${text("text")}`}`;
     },
   },
+  "program.transacted": {
+    about:
+      "The built-in client's counts of transactions. `committers` are the `servers` at which one has committed, and `isAudited` says that all lists were read after the faults",
+    sentence: ({ text }) =>
+      `${text("committed")} transactions committed, ${text("aborted")} aborted, and ${text("unknown")} got no outcome`,
+    isMinor: () => true,
+  },
   "program.member": {
     about: "The client's module said that it removes the member `server`, or has added it again",
     sentence: ({ text, data }) =>

@@ -1,6 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { PropertyInput } from "../../../core/view/index.js";
 import type { PropertyKind } from "../properties/property.js";
+import { addTransactions, type TestedTransactions } from "./transactions.js";
 
 /** What one run has tested, or many together. Each count is a sum over all `runs`. It is plain JSON, because it passes between threads and machines. */
 export interface Tested {
@@ -166,6 +167,8 @@ interface TestedWorkload {
   readonly idle?: readonly TestedIdleServer[];
   /** Absent unless its module's `operate` was called. */
   readonly commands?: TestedCommands;
+  /** Absent unless it has sent transactions for `isolated`. */
+  readonly transactions?: TestedTransactions;
 }
 
 /** The calls of `operate`. */
@@ -464,6 +467,9 @@ export function addWorkloads(
     ...sum(one, other, ["confirmed", "audited"]),
     silent: addCalls(one.silent, other.silent),
     ...(other.commands && { commands: addCommands(one.commands, other.commands) }),
+    ...((one.transactions ?? other.transactions) && {
+      transactions: addTransactions(one.transactions, other.transactions),
+    }),
     ...(other.idle && {
       idle: merge(
         one.idle ?? [],

@@ -1,6 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import { addCommands, type Tested, type TestedCommands } from "../counts/tested.js";
+import { type TestedTransactions, transactionsOfFact } from "../counts/transactions.js";
 import type { Broken } from "../properties/broken.js";
 import { auditOfFact } from "./audit-fact.js";
 import { type AuditResult, limitIn, surveyIn, trialsIn } from "./audit-result.js";
@@ -31,6 +32,7 @@ export class Audits implements RunJudge {
   readonly #confirmed = new Map<unknown, number>();
   readonly #sockets = new ForeignSockets();
   #commands: TestedCommands | undefined;
+  #transactions: TestedTransactions | undefined;
   #audit: AuditResult | undefined;
   /** The record of the audit. Unlike the result, it has a sentence for each outcome. */
   #fact: LogRecord | undefined;
@@ -46,6 +48,7 @@ export class Audits implements RunJudge {
       const error = isOk ? "" : textOf(fieldsOf(data), "text");
       this.#commands = addCommands(this.#commands, { calls: 1, succeeded: Number(isOk), error });
     }
+    if (kind === "program.transacted") this.#transactions = transactionsOfFact(fieldsOf(data));
     if (kind === "program.audited") {
       this.#audit = auditOfFact(data);
       this.#fact = record;
@@ -74,7 +77,8 @@ export class Audits implements RunJudge {
     }));
     const doubts = { ...(idle && { idle }), ...(unclear && { unclear }), ...(limit && { limit }) };
     const commands = this.#commands && { commands: this.#commands };
-    return { workload: { confirmed, audited, silent, ...doubts, ...commands } };
+    const transactions = this.#transactions && { transactions: this.#transactions };
+    return { workload: { confirmed, audited, silent, ...doubts, ...commands, ...transactions } };
   }
 
   brokenAt(at: Micros, ends: boolean): Broken | null {

@@ -6,11 +6,12 @@ const READY_MADE: ReadonlyMap<string, readonly [string, readonly string[], strin
   ["one-leader", ["oneLeader", ["leads"], "at most one copy says $0"]],
   ["exclusive", ["exclusive", ["enter", "leave"], "at most one copy is between $0 and $1"]],
   ["linearizable", ["linearizable", ["call", "return"], "$0 and $1 are linearizable"]],
+  ["isolated", ["isolated", ["serializable"], "the isolation level $0 is kept"]],
 ] as const);
 
 /** For messages. */
 export const PROPERTY_NAMES =
-  "unique:WORD, one-leader[:WORD], exclusive[:ENTER,LEAVE] or linearizable[:CALL,RETURN]";
+  "unique:WORD, one-leader[:WORD], exclusive[:ENTER,LEAVE], linearizable[:CALL,RETURN] or isolated[:LEVEL]";
 
 /** The text of the module that a name such as `unique:issued` stands for. Null if it is no such name, or that of a file. */
 export function namedProperty(name: string): string | null {

@@ -65,6 +65,11 @@ export function clientMistake(
       "client",
       `no requests or headers beside it, because it makes all requests; a module that only exports operate needs both ${spell("write")} and ${spell("read")}`,
     ],
+    [
+      others.transactions && (!client || write),
+      "client",
+      "a module that exports transact and makes all requests, for the property isolated",
+    ],
     [client && steps[0], "client", `no ${spell("steps")} beside it, because trials call no module`],
     [
       tests && openapi,

@@ -37,7 +37,7 @@ export function registerHistoryOf(timeline: Timeline): RegisterOperation[] | nul
   const all = new Map<string, RegisterOperation>();
   for (const fact of factsOf(timeline, ["program.said"])) {
     if (fact.seq > blamed) break;
-    if (fact.data.unit !== "") continue;
+    if (fact.data.unit !== "" || !["call", "return"].includes(textOf(fact.data, "what"))) continue;
     const said = saidIn(fact);
     const [id, key, value] = [textOf(said, "id"), textOf(said, "key"), textOf(said, "value")];
     const begun = all.get(id);

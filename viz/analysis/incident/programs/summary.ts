@@ -3,6 +3,7 @@ import { fieldsOf, printable, textOf } from "../../../../core/view/index.js";
 import { factAt, type Timeline, withoutUnits } from "../../timeline/index.js";
 import type { Problem, Story, StoryStep } from "../problems/problem.js";
 import { scenarioOf } from "../settings.js";
+import { anomalyStory } from "./anomaly.js";
 import { firstWordsOf } from "./clause.js";
 import { outageSteps } from "./first-failure.js";
 import { lostPeer } from "./lost-peer.js";
@@ -84,9 +85,10 @@ function explanationOf(timeline: Timeline, verdict: PropertyVerdict, story: Stor
   const notes = tappedNotes(timeline);
   const stepsOf = (rows: readonly Row[]) => rows.map((row) => stepOfRow(timeline, row));
   const told =
-    hasPods(timeline) && verdict.claims?.length
+    anomalyStory(timeline, verdict) ??
+    (hasPods(timeline) && verdict.claims?.length
       ? podFailure(timeline, verdict)
-      : staleRead(timeline, notes);
+      : staleRead(timeline, notes));
   if (told !== null) return { what: told.what, why: told.why, steps: stepsOf(told.rows) };
   const { sentence } = story;
   const isHeadline = verdict.claims?.length && !verdict.needsNoFault;

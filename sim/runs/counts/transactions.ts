@@ -1,0 +1,45 @@
+import { type Fields, listOf, numberOf, textOf } from "../../../core/view/index.js";
+
+/** The transactions of the built-in client. */
+export interface TestedTransactions {
+  readonly committed: number;
+  readonly aborted: number;
+  readonly unknown: number;
+  /** The hosts that were asked, and those of them at which a transaction has committed. */
+  readonly servers: readonly string[];
+  readonly committers: readonly string[];
+  /** Runs that have read all their lists after the faults. */
+  readonly audited: number;
+  /** The first error at a host that has committed nothing in its run; "" if there is none. */
+  readonly error: string;
+}
+
+/** @param fact - the data of `program.transacted` */
+export function transactionsOfFact(fact: Fields): TestedTransactions {
+  return {
+    committed: numberOf(fact, "committed"),
+    aborted: numberOf(fact, "aborted"),
+    unknown: numberOf(fact, "unknown"),
+    servers: listOf(fact, "servers").map(String),
+    committers: listOf(fact, "committers").map(String),
+    audited: Number(fact.isAudited === true),
+    error: textOf(fact, "error"),
+  };
+}
+
+const NONE = transactionsOfFact({});
+
+export function addTransactions(
+  one: TestedTransactions = NONE,
+  other: TestedTransactions = NONE,
+): TestedTransactions {
+  return {
+    committed: one.committed + other.committed,
+    aborted: one.aborted + other.aborted,
+    unknown: one.unknown + other.unknown,
+    servers: [...new Set([...one.servers, ...other.servers])],
+    committers: [...new Set([...one.committers, ...other.committers])],
+    audited: one.audited + other.audited,
+    error: one.error || other.error,
+  };
+}

@@ -106,6 +106,16 @@ describe("linearizable", () => {
     expect(judged(linearizable(), write, ...read("new"), ...read(null))).toMatch(/returned null/);
   });
 
+  test("decides thirty writes that have all waited for the end of an outage", () => {
+    const ids = Array.from({ length: 30 }, (_, id) => id);
+    const writes = [
+      ...ids.map((id) => says(A, "call", { op: "write", key: "k", value: id, id })),
+      ...ids.map((id) => says(A, "return", { id })),
+    ];
+    expect(judged(linearizable(), ...writes, ...read(0))).toBeNull();
+    expect(judged(linearizable(), ...writes, ...read(null))).toMatch(/returned null/);
+  });
+
   test("finds two swaps from the same value", () => {
     const swap = (who: string) => [
       says(who, "call", { op: "cas", from: null, to: who }),

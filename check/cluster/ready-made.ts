@@ -5,6 +5,9 @@ import {
   checkLinearizable,
   type Model,
   type Operation,
+  type RegisterInput,
+  type RegisterOutput,
+  register,
 } from "../../core/clients/linearizability/index.js";
 import { claimsOf, fieldsOf, noteRelevant, printable, type Said } from "../../core/view/index.js";
 import { Breach, type Predicate, PropertyMistake } from "../../sim/runs/index.js";
@@ -93,6 +96,18 @@ const REGISTERS: Model<number | null, Input, CasRegisterOutput> = {
   partition: ({ key }) => key,
 };
 
+type PlainInput = RegisterInput & { readonly key: string };
+
+/** Without swaps, the search can look ahead. Otherwise twenty writes that have waited for the end of an outage are too many. */
+const PLAIN_REGISTERS: Model<number | null, PlainInput, RegisterOutput> = {
+  ...register,
+  init: () => 0,
+  partition: ({ key }) => key,
+};
+
+const isPlain = (step: Step): step is Operation<PlainInput, RegisterOutput> =>
+  step.input.op !== "cas";
+
 /**
  * The operations that programs say have an order that respects real time and explains all results.
  * docs/reference/properties.md has the values of `call` and `return`.
@@ -134,7 +149,10 @@ export function linearizable(call = "call", result = "return"): Predicate {
 }
 
 function isLinearizable(history: readonly Step[]): boolean {
-  const { verdict } = checkLinearizable(REGISTERS, history, { stepsMax: STEPS_MAX });
+  const options = { stepsMax: STEPS_MAX };
+  const { verdict } = history.every(isPlain)
+    ? checkLinearizable(PLAIN_REGISTERS, history, options)
+    : checkLinearizable(REGISTERS, history, options);
   if (verdict !== "unknown") return verdict === "linearizable";
   throw new PropertyMistake("the history is too long to decide; use more keys or fewer operations");
 }

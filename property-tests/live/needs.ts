@@ -22,6 +22,7 @@ type Needs =
   | "python3"
   | "busybox"
   | "patroni"
+  | "socket-tools"
   | "databases";
 
 /**
@@ -43,6 +44,7 @@ function missing(needs: Needs): string | null {
   if (needs === "go") return hasProgram(needs) ? null : "Go is not installed";
   if (["cc", "c++", "rustc", "python3", "busybox", "patroni"].includes(needs))
     return whyNoNative(needs);
+  if (needs === "socket-tools") return whyNoNative("cc", "ss", "netstat", "lsof");
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
   if (needs === "tmux" || needs === "docker-compose" || needs === "actionlint")
     return hasProgram(needs) ? null : `${needs} is not installed`;

@@ -6,7 +6,6 @@ import { AT, fail, ints, MAY, PAGE_BYTES, S, struct, wordAt, words } from "../ab
 import { CPU } from "../cpu/index.js";
 import {
   absent,
-  attached,
   CAP,
   type Calls,
   type Description,
@@ -14,13 +13,13 @@ import {
   full,
   isCapable,
   isInGroup,
-  type Kernel,
   type Named,
   partial,
   type Thread,
 } from "../kernel/index.js";
 import {
   actsAsOwner,
+  anonymousFileOf,
   changeDisk,
   checkAccess,
   checkMountWritable,
@@ -55,17 +54,10 @@ const UTIME = { NOW: 2 ** 30 - 1, OMIT: 2 ** 30 - 2 } as const;
 /** About 100 GB, of which half is free. */
 const SPACE = { blocks: 25e6, files: 6e6, nameBytes: 255, ST_VALID: 0x20 } as const;
 
-const anonymousOf = attached((kernel: Kernel) =>
-  attached((description: Description): Named => {
-    const node = kernel.disk.overlay.create(description.mode);
-    return { node, path: "/dev/fd" };
-  }),
-);
-
 function fileOfOpen(thread: Thread, description: Description): Named {
   if (description instanceof Seekable) return description;
   if (description instanceof SdkDevice) return lookUp(thread, AT.FDCWD, SDK_DEVICE);
-  const file = anonymousOf(thread.kernel)(description);
+  const file = anonymousFileOf(thread.kernel, description);
   // A pipe or socket belongs to the first user who asks, which is milder than Linux.
   if (file.node.nlink === 0) initOwner(thread, file.node);
   file.node.nlink = 1;

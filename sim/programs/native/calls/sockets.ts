@@ -10,14 +10,21 @@ import {
   type Thread,
   type Wait,
 } from "../kernel/index.js";
-import { NetlinkSocket, type Socket, TcpSocket, UdpSocket, UnixSocket } from "../sockets/index.js";
-import { VISITORS } from "../vfs/index.js";
+import {
+  DiagnosticSocket,
+  NetlinkSocket,
+  type Socket,
+  TcpSocket,
+  UdpSocket,
+  UnixSocket,
+} from "../sockets/index.js";
+import { seesSockets, VISITORS } from "../vfs/index.js";
 import { ADDRESS, flagsOf, INT, OF_NEW_DESCRIPTOR, oneOf } from "./kinds.js";
 import { noteConnection } from "./polling.js";
 import { getsockopt, LEVEL, SOCKET, setsockopt } from "./socket-options.js";
 
 const SHUT = { RD: 0, WR: 1, RDWR: 2 } as const;
-const NETLINK_ROUTE = 0;
+const NETLINK = { ROUTE: 0, SOCK_DIAG: 4 } as const;
 const IPPROTO_MPTCP = 262;
 const SOCKADDR_BYTES_MAX = 128;
 
@@ -40,8 +47,10 @@ function createSocket(kernel: Kernel, family: number, type: number, protocol: nu
   const isInet = family === AF.INET || family === AF.INET6;
   if (VISITORS.get(kernel)?.hasNetwork === false) fail("ENETUNREACH");
   if (family === AF.UNIX) return new UnixSocket(kernel, family, type);
-  if (family === AF.NETLINK && protocol === NETLINK_ROUTE)
+  if (family === AF.NETLINK && protocol === NETLINK.ROUTE)
     return new NetlinkSocket(kernel, family, type);
+  if (family === AF.NETLINK && protocol === NETLINK.SOCK_DIAG && seesSockets(kernel))
+    return new DiagnosticSocket(kernel, family, type);
   if (isInet && type === SOCK.STREAM && [0, LEVEL.TCP].includes(protocol))
     return new TcpSocket(kernel, family, type);
   if (isInet && type === SOCK.DGRAM && [0, LEVEL.UDP].includes(protocol))

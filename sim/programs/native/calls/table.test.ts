@@ -3,6 +3,7 @@ import { CPUS } from "../cpu/index.js";
 import { PASSED_CALLS } from "../trace/filter.js";
 import { MACHINE_FILES } from "../vfs/machine.js";
 import { PROCESS_FILES } from "../vfs/proc.js";
+import { SOCKET_TABLES } from "../vfs/proc-net.js";
 import { CALLS_BY_SUBJECT } from "./table.js";
 
 const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(" ");
@@ -42,5 +43,7 @@ Apart from \`/dev/shm\`, and a \`/dev/console\` that drops what a container writ
 ${listed(Object.keys(MACHINE_FILES))}
 
 In \`/proc/PID\`: ${listed(Object.keys(PROCESS_FILES))}, and on arm64 \`smaps\`
+
+In \`/proc/net\` and \`/proc/PID/net\`, for \`ss\`, \`netstat\` and \`lsof\`: ${listed(Object.keys(SOCKET_TABLES))}
 `).toMatchFileSnapshot("../../../../docs/reference/system-calls.md");
 });

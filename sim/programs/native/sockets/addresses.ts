@@ -42,6 +42,12 @@ export function parseAddress(bytes: Buffer): InetAddress {
   };
 }
 
+/** The address and the port in a `sockaddr_in` or `sockaddr_in6`, as they are. */
+export const splitAddress = (bytes: Buffer): { address: Buffer; port: number } => ({
+  address: familyOf(bytes) === AF.INET ? bytes.subarray(4, 8) : bytes.subarray(8, 24),
+  port: bytes.readUInt16BE(2),
+});
+
 export function formatAddress(family: number, { ip, port }: Endpoint, isIpv6: boolean): Buffer {
   const head = Buffer.concat([shorts(family), shorts(port).swap16()]);
   if (family === AF.INET) return struct(SOCKADDR_BYTES[AF.INET], head, bytesOfIp(ip));

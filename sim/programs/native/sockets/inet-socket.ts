@@ -1,7 +1,15 @@
 import { ProgramNetwork } from "../../net/index.js";
 import { AF, fail } from "../abi/index.js";
 import { attached, type Kernel } from "../kernel/index.js";
-import { ANY, familyOf, type InetAddress, parseAddress } from "./addresses.js";
+import type { InetRow } from "../vfs/index.js";
+import {
+  ANY,
+  familyOf,
+  formatAddress,
+  type InetAddress,
+  parseAddress,
+  splitAddress,
+} from "./addresses.js";
 import { Socket } from "./socket.js";
 
 /** SIN6_LEN_RFC2133. */
@@ -40,6 +48,18 @@ export abstract class InetSocket extends Socket {
     const address = parseAddress(bytes);
     if (!this.isExact || familyOf(bytes) === this.family) return address;
     return fail(bytes.length < SOCKADDR_IN6_BYTES_MIN ? "EINVAL" : "EAFNOSUPPORT");
+  }
+
+  /** Its place in /proc/net. @param peer - a `sockaddr`, or null if it has no peer */
+  protected placeIn(
+    protocol: "tcp" | "udp",
+    peer: Buffer | null,
+  ): Pick<InetRow, "table" | "local" | "remote"> {
+    return {
+      table: this.family === AF.INET6 ? `${protocol}6` : protocol,
+      local: splitAddress(this.name),
+      remote: splitAddress(peer ?? formatAddress(this.family, { ip: ANY, port: 0 }, false)),
+    };
   }
 
   /** Chooses a port, unless it has one. */

@@ -81,6 +81,7 @@ const DUMPS: Readonly<Record<number, { readonly type: number; bodies(kernel: Ker
 export class NetlinkSocket extends Socket {
   readonly #id = this.kernel.newId();
   readonly #queue: Buffer[] = [];
+  protected readonly dumps: typeof DUMPS = DUMPS;
 
   get name(): Buffer {
     return addressOf(this.#id);
@@ -105,10 +106,10 @@ export class NetlinkSocket extends Socket {
         ints(bytes.readInt32LE(8), this.#id),
         body,
       ]);
-    const dump = bytes.readUInt16LE(6) & NLM_F.DUMP ? DUMPS[request] : undefined;
+    const dump = bytes.readUInt16LE(6) & NLM_F.DUMP ? this.dumps[request] : undefined;
     if (dump === undefined) {
-      this.kernel.owner.refuse(`the netlink request ${request}`);
-      this.#queue.push(reply(NLMSG.ERROR, 0, struct(4 + HEADER_BYTES, ints(-E.EOPNOTSUPP), bytes)));
+      const error = this.reject(request);
+      this.#queue.push(reply(NLMSG.ERROR, 0, struct(4 + HEADER_BYTES, ints(-error), bytes)));
     } else {
       const isChoice = family === AF.INET || family === AF.INET6;
       for (const body of dump.bodies(this.kernel))
@@ -120,6 +121,12 @@ export class NetlinkSocket extends Socket {
     return bytes.length;
   }
 
+  /** Notes a request that has no answer, and returns its errno. */
+  protected reject(request: number): number {
+    this.kernel.owner.refuse(`the netlink request ${request}`);
+    return E.EOPNOTSUPP;
+  }
+
   receive(_: number, peeks: boolean): Message | null {
     const bytes = peeks ? this.#queue[0] : this.#queue.shift();
     return bytes === undefined ? null : { bytes, address: this.peerName };
@@ -127,5 +134,15 @@ export class NetlinkSocket extends Socket {
 
   override poll(): number {
     return POLL.OUT | (this.#queue.length > 0 ? POLL.IN : 0);
+  }
+}
+
+/** Answers as sock_diag(7) does on a Linux without the modules for it. `ss` then reads /proc/net, and prints no complaint. */
+export class DiagnosticSocket extends NetlinkSocket {
+  protected override readonly dumps: typeof DUMPS = {};
+
+  protected override reject(): number {
+    this.kernel.lacks("netlink's lists of sockets (/proc/net has them)");
+    return E.ENOENT;
   }
 }

@@ -1,7 +1,8 @@
 import { getSystemErrorName } from "node:util";
 import { follows } from "../../../scenario/index.js";
 import { E, type ErrorName, fail, ints, S } from "../abi/index.js";
-import { Description, type Kernel, type Result, type Thread } from "../kernel/index.js";
+import type { Description, Kernel, Result, Thread } from "../kernel/index.js";
+import { ListedSocket } from "../vfs/index.js";
 
 /** What one call sends or receives. Addresses are the bytes of a `sockaddr`. */
 export interface Message {
@@ -20,7 +21,7 @@ export interface Returned extends Message {
 }
 
 /** A socket of any family. As for each description, null means "not now". */
-export abstract class Socket extends Description {
+export abstract class Socket extends ListedSocket {
   override mode = S.IFSOCK | 0o777;
   /** The values that were set, by the names of their options. */
   options = new Map<string, Buffer>();

@@ -37,6 +37,15 @@ describe.skipIf(whyNot("cc"))("sockets", () => {
     expect(life?.ending).toMatchObject({ code: 0 });
   });
 
+  test("are in the tables of /proc/net as on real Linux, but not under rules 4", async () => {
+    const program = compile("tables", folder);
+    const real = onLinux(program);
+    expect(real).toContain("tcp6 0000000000000000FFFF00000100007F:PORT");
+    expect((await runLine(folder, program)).lives[0]?.printed).toBe(real);
+    const earlier = (await runLine(folder, program, { rules: 4 })).lives[0]?.printed;
+    expect(earlier).toMatch(/^(?:\w+: the link is anon_inode:\[simulated\]\n)+$/);
+  });
+
   test("give up a silent peer after TCP_USER_TIMEOUT, no later than real Linux", async () => {
     const program = compile("user-timeout", folder);
     const real = timeoutsIn(onLinux(program));
@@ -48,4 +57,16 @@ describe.skipIf(whyNot("cc"))("sockets", () => {
     expect(await inPartition(program, 0, NEWEST_RULES)).toEqual({});
     expect(await inPartition(program, 1_200, 2)).toEqual({});
   });
+});
+
+test.skipIf(whyNot("socket-tools"))("ss, netstat and lsof find the process of a port", async () => {
+  const script = `${compile("listen", folder)} 0.0.0.0 7000 & sleep 1; echo pid $!
+    ss -nlptH 'sport = :7000'; netstat -nlpt; lsof -nP -i :7000; kill $!; wait`;
+  writeFileSync(at("look.sh"), script);
+  const printed = (await runLine(folder, "sh look.sh")).lives[0]?.printed ?? "";
+  const pid = /^pid (\d+)$/m.exec(printed)?.[1];
+  expect(printed).toMatch(new RegExp(`:7000 .* users:\\(\\("listen",pid=${pid},`));
+  expect(printed).toMatch(new RegExp(`:7000 .* LISTEN +${pid}/listen`));
+  expect(printed).toMatch(new RegExp(`listen +${pid} .*:7000 \\(LISTEN\\)`));
+  expect(printed).not.toMatch(/netlink|Orrery/);
 });

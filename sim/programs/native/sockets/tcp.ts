@@ -2,6 +2,7 @@ import { type SocketOption, StreamSocket } from "../../linux/index.js";
 import { acceptedStream, type ByteStream, connectStream, type Receiver } from "../../net/index.js";
 import { AF, E, fail, ints, O, POLL } from "../abi/index.js";
 import { attached, blocking, type Kernel, type Result, type Thread } from "../kernel/index.js";
+import type { InetRow } from "../vfs/index.js";
 import { ANY, familyOf, formatAddress, isLoopback } from "./addresses.js";
 import { InetSocket } from "./inet-socket.js";
 import { countOf, type Message } from "./socket.js";
@@ -56,6 +57,13 @@ export class TcpSocket extends InetSocket {
   /** For TCP_INFO. */
   get phase(): StreamSocket["phase"] | "LISTEN" {
     return this.backlog === null ? (this.#stream?.phase ?? "CLOSE") : "LISTEN";
+  }
+
+  override get row(): InetRow | null {
+    const { phase: state, backlog } = this;
+    if (state === "CLOSE") return null;
+    const place = this.placeIn("tcp", backlog === null ? this.acceptedName : null);
+    return { ...place, state, queued: backlog?.length ?? this.unreadBytes };
   }
 
   get #established(): StreamSocket {

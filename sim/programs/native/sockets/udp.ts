@@ -2,6 +2,7 @@ import { DatagramSocket, type Endpoint, PAYLOAD_BYTES_MAX, QUEUED_MAX } from "..
 import { isDatagramPortOpen, LOOPBACK } from "../../net/index.js";
 import { AF, E, fail, ints, NO_BYTES, O, POLL } from "../abi/index.js";
 import { attached, type Kernel } from "../kernel/index.js";
+import type { InetRow } from "../vfs/index.js";
 import {
   ANY,
   familyOf,
@@ -60,6 +61,13 @@ export class UdpSocket extends InetSocket {
   get peerName(): Buffer {
     const remote = this.#remote ?? fail("ENOTCONN");
     return formatAddress(this.family, remote, remote.isIpv6);
+  }
+
+  override get row(): InetRow | null {
+    if (this.bound === null) return null;
+    const peer = this.#remote && this.peerName;
+    const state = peer === null ? "CLOSE" : "ESTABLISHED";
+    return { ...this.placeIn("udp", peer), state, queued: this.#queuedBytes };
   }
 
   override bind(address: Buffer): void {

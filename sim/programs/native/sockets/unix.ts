@@ -16,7 +16,7 @@ import {
   textOfName,
 } from "../abi/index.js";
 import { type Description, pidSeenBy, type Task, type Thread } from "../kernel/index.js";
-import { addName, checkAccess, freeLocation, locate, lookUp } from "../vfs/index.js";
+import { addName, checkAccess, freeLocation, locate, lookUp, type UnixRow } from "../vfs/index.js";
 import { familyOf } from "./addresses.js";
 import { type Message, Socket } from "./socket.js";
 
@@ -113,6 +113,17 @@ export class UnixSocket extends Socket {
 
   get peerName(): Buffer {
     return (this.#peer ?? fail("ENOTCONN")).name;
+  }
+
+  override get row(): UnixRow {
+    const unlessListening = this.#peer === null ? "unconnected" : "connected";
+    const state = this.backlog === null ? unlessListening : "listening";
+    return {
+      table: "unix",
+      type: this.type,
+      state,
+      path: pathIn(this.#name).replaceAll("\0", "@"),
+    };
   }
 
   /** @param task - the process that has this socket */

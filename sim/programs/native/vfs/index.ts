@@ -1,5 +1,6 @@
 /** Paths, open files, pipes and the made-up files of the machine, over the disk that all engines share. */
 
+export { anonymousFileOf } from "./anonymous.js";
 export { changeDisk, subjectOfFile, syncFiles, withinCopyLimit } from "./changes.js";
 export {
   type CompiledFiles,
@@ -37,6 +38,7 @@ export {
 export { actsAsOwner, checkAccess, checkMountWritable, initOwner, ownerOf } from "./permissions.js";
 export { PIPE_BYTES, Pipe, PipeEnd } from "./pipe.js";
 export { MachineNode, RESIDENT_KB } from "./proc.js";
+export { type InetRow, ListedSocket, type UnixRow } from "./proc-net.js";
 export {
   checkSharedListing,
   holdShared,
@@ -44,4 +46,4 @@ export {
   noteSharedLock,
 } from "./shared-volumes.js";
 export { Terminal } from "./terminal.js";
-export { taskSeenBy, VISITORS } from "./visitors.js";
+export { seesSockets, taskSeenBy, VISITORS } from "./visitors.js";

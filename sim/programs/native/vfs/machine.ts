@@ -111,6 +111,8 @@ function cpuTimes({ kernel }: Thread): string {
   return `cpu  ${times}\ncpu0 ${times}\nctxt 0\nbtime ${kernel.pages.wallOffset / 1_000_000_000n}\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n`;
 }
 
+export const IF_INET6: string = `${"1".padStart(32, "0")} 01 80 10 80 lo\n`;
+
 /** By path. Their folders exist too. */
 export const MACHINE_FILES: Readonly<Record<string, Entry | ((thread: Thread) => Entry)>> = {
   "/dev/fd": { link: "/proc/self/fd" },
@@ -138,7 +140,7 @@ export const MACHINE_FILES: Readonly<Record<string, Entry | ((thread: Thread) =>
     .map(([name, kb]) => `${name}: ${kb} kB\n`)
     .join(""),
   "/proc/mounts": { link: "self/mounts" },
-  "/proc/net/if_inet6": `${"1".padStart(32, "0")} 01 80 10 80 lo\n`,
+  "/proc/net/if_inet6": IF_INET6,
   "/proc/self": ({ task }) => ({ link: `${task.pid}` }),
   "/proc/stat": cpuTimes,
   "/proc/sys/fs/file-max": "1048576\n",

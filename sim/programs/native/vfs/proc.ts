@@ -11,16 +11,19 @@ import {
   bitOf,
   type Description,
   type Ids,
+  type Kernel,
   limitOf,
   SIG_IGN,
   type Thread,
 } from "../kernel/index.js";
+import { anonymousFileOf } from "./anonymous.js";
 import { SdkDevice } from "./devices.js";
-import { type Entry, MACHINE_FILES, mountsOf } from "./machine.js";
+import { type Entry, IF_INET6, MACHINE_FILES, mountsOf } from "./machine.js";
 import { entryOfNodeLines } from "./node-lines.js";
 import { presentPath, Seekable } from "./open-files.js";
 import { initOwner } from "./permissions.js";
-import { entryForVisitor, pidsSeenBy, taskSeenBy } from "./visitors.js";
+import { ListedSocket, SOCKET_TABLES } from "./proc-net.js";
+import { entryForVisitor, pidsSeenBy, seesSockets, taskSeenBy } from "./visitors.js";
 
 /** The real use of memory differs from run to run. */
 const RESIDENT_PAGES = 4096;
@@ -141,18 +144,31 @@ export const PROCESS_FILES: Readonly<Record<string, (thread: Thread) => Entry>> 
   task: ({ task }) => ({ names: task.threads.map(({ id }) => String(id)) }),
 };
 
-function entryOfProcess(thread: Thread, name: string): Entry | undefined {
-  if (name === "") return { names: Object.keys(PROCESS_FILES) };
+/** The folder `net` and its tables, which are the same in /proc and in /proc/PID. @param name - relative to those */
+function entryOfSockets(kernel: Kernel, name: string): Entry | undefined {
+  if (!/^net(?:\/|$)/.test(name) || !seesSockets(kernel)) return undefined;
+  if (name === "net") return { names: ["if_inet6", ...Object.keys(SOCKET_TABLES)] };
+  const table = name.slice("net/".length);
+  if (table === "if_inet6") return IF_INET6;
+  return Object.hasOwn(SOCKET_TABLES, table) ? SOCKET_TABLES[table]?.(kernel) : undefined;
+}
+
+function linkTo(opened: Description, holder: Kernel, reader: Kernel): string {
+  if (opened instanceof Seekable) return presentPath(holder, opened);
+  if (opened instanceof ListedSocket && seesSockets(reader))
+    return `socket:[${anonymousFileOf(reader, opened).node.ino}]`;
+  return "anon_inode:[simulated]";
+}
+
+/** @param reader - the line that looks, which is another one if it has a visitor */
+function entryOfProcess(thread: Thread, name: string, reader: Kernel): Entry | undefined {
+  if (name === "")
+    return { names: [...Object.keys(PROCESS_FILES), ...(seesSockets(reader) ? ["net"] : [])] };
   if (Object.hasOwn(PROCESS_FILES, name)) return PROCESS_FILES[name]?.(thread);
   if (name === "smaps" && CPU.needsSmaps) return smaps(thread);
   const opened = thread.task.descriptors.get(Number(/^fd\/(\d+)$/.exec(name)?.[1]))?.description;
-  return (
-    opened && {
-      link:
-        opened instanceof Seekable ? presentPath(thread.kernel, opened) : "anon_inode:[simulated]",
-      opened,
-    }
-  );
+  if (opened === undefined) return entryOfSockets(reader, name);
+  return { link: linkTo(opened, thread.kernel, reader), opened };
 }
 
 /** The names in each folder above the machine's files. */
@@ -186,10 +202,11 @@ function entryAt(thread: Thread, path: string): Entry | undefined {
     const task = taskSeenBy(thread.kernel, Number(pid));
     const subject =
       task?.status === null ? task.threads.find(({ id }) => id === Number(tid)) : undefined;
-    return subject && entryOfProcess(subject, name);
+    return subject && entryOfProcess(subject, name, thread.kernel);
   }
   if (isOfSdk(thread.kernel.owner, path)) return entryOfSdk(thread, path);
   const entry =
+    entryOfSockets(thread.kernel, path.replace(/^\/proc\//, "")) ??
     MACHINE_FILES[takesConsole(thread, path) ? "/dev/null" : path] ??
     entryOfNodeLines(thread, path);
   if (entry !== undefined) return typeof entry === "function" ? entry(thread) : entry;

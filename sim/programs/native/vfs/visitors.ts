@@ -3,9 +3,9 @@
 import { basename } from "node:path/posix";
 import { programCommandOf } from "../../../../core/host/index.js";
 import { formatTime } from "../../../../core/view/index.js";
+import { follows } from "../../../scenario/index.js";
 import { CONTAINER_VIEW, TIME_FILE } from "../../../simulation/index.js";
 import type { ContainerRoot } from "../../files/index.js";
-import { ProgramNetwork, type SeenSocket } from "../../net/index.js";
 import type { SimulatedProcess } from "../../runtime/index.js";
 import { type Kernel, type Task, UID } from "../kernel/index.js";
 import type { Terminal } from "./terminal.js";
@@ -22,6 +22,10 @@ export interface Visitor {
 }
 
 export const VISITORS: WeakMap<Kernel, Visitor> = new WeakMap();
+
+/** Whether /proc shows the sockets. A visitor sees them under all rules. */
+export const seesSockets = (kernel: Kernel): boolean =>
+  VISITORS.has(kernel) || follows(kernel.owner.run.simulation.scenario, "lists-sockets");
 
 /** The container that a path leads into, and the path there. */
 export function viewedAt(kernel: Kernel, path: string): [ContainerRoot, string] | undefined {
@@ -53,29 +57,6 @@ function filesOfServer({
   };
 }
 
-const TCP_STATES: Readonly<Record<SeenSocket["state"], string>> = {
-  established: "01",
-  "syn-sent": "02",
-  "fin-wait": "05",
-  "close-wait": "08",
-  listen: "0A",
-};
-const TCP_HEADER =
-  "sl local_address rem_address st tx_queue rx_queue tr tm->when retrnsmt uid timeout inode\n";
-
-/** See proc_net(5). */
-function tcpTable({ owner }: Kernel): string {
-  const hexOf = ({ ip, port }: SeenSocket["local"]): string =>
-    `${Buffer.from(ip.split(".").map(Number).reverse()).toString("hex")}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
-  const rows = ProgramNetwork.of(owner)
-    .socketsSeenBy(owner)
-    .map(
-      ({ local, remote, state }, i) =>
-        `${i}: ${hexOf(local)} ${hexOf(remote)} ${TCP_STATES[state]} 00000000:00000000 00:00000000 00000000 ${UID} 0 ${i + 1} 1 0\n`,
-    );
-  return TCP_HEADER + rows.join("");
-}
-
 /** A file, a folder or a device, as in `Entry`. */
 type VisitorEntry = string | { names: string[] } | { device: number; open(): Terminal };
 
@@ -85,8 +66,6 @@ export function entryForVisitor(kernel: Kernel, path: string): VisitorEntry | un
   const { terminal } = visitor;
   if (path === "/dev/tty" && terminal.isTerminal) return { device: 0x500, open: () => terminal };
   if (path === TIME_FILE) return `${formatTime(kernel.owner.run.at)}\n`;
-  if (path === "/proc/net/tcp") return tcpTable(kernel);
-  if (path === "/proc/net/tcp6") return TCP_HEADER;
   const [, pid, name] = /^\/proc\/(\d+)(?:\/(\w+))?$/.exec(path) ?? [];
   const server = visitor.servers().find((each) => each.pid === Number(pid));
   if (server === undefined || kernel.tasks.has(server.pid)) return undefined;

@@ -1,0 +1,3 @@
+procfile: Procfile
+ports: 3306
+client: client.mjs

@@ -71,6 +71,31 @@ test.each([
   },
 );
 
+test("a moving outage leaves room for damage, and then cuts off the other servers", async () => {
+  const faults = {
+    "damage-file": { count: 1, for: "1s" },
+    "moving-outage": { count: 1, for: "32s" },
+  };
+  file("both.mjs", `export const faults = ${JSON.stringify(faults)};`);
+  const factsOf = async (...flags: string[]) => {
+    const words = ["-q", "--overwrite", "--out", at("both.orlog"), ...flags];
+    await orrery("run", ...flagsFor("repairs"), ...words);
+    const lines = readFileSync(at("both.orlog"), "utf8").split("\n");
+    return lines
+      .filter((line) => /"kind":"(?:program.file-damaged|partition)"/.test(line))
+      .map((line) => JSON.parse(line))
+      .filter(({ type }) => type === "fact");
+  };
+  const facts = await factsOf("--properties", at("both.mjs"));
+  const damage = facts.findIndex(({ kind }) => kind === "program.file-damaged");
+  expect(damage).not.toBe(-1);
+  const victims = facts.slice(damage + 1, damage + 4).map(({ data }) => "abc"[data.fault.from[0]]);
+  const others = ["a", "b", "c"].filter((host) => host !== facts[damage].host);
+  expect([victims.length, [...new Set(victims)].sort()]).toEqual([3, others]);
+  const earlier = await factsOf("--properties", at("both.mjs"), "--rules", "4");
+  expect(earlier.map(({ kind }) => kind)).not.toContain("program.file-damaged");
+});
+
 test("a check of a single server has no verdict", async () => {
   file("faults.mjs", 'export const faults = { "damage-file": { count: 1, for: "1s" } };');
   const server = ["--procfile", "sample:server", "--env", "SYNC=1", "--ports", "5000", ...CLIENT];

@@ -3,6 +3,7 @@ import {
   type Fault,
   type FaultBudget,
   faultRow,
+  follows,
   isAimed,
   type Scenario,
 } from "../scenario/index.js";
@@ -53,7 +54,7 @@ export class FaultLimiter {
   readonly #budget: FaultBudget;
   readonly #minority: number;
   readonly #faults: Fault[] = [];
-  readonly #outages: Outage[] = [];
+  readonly #outages = new Map<Fault, Outage>();
 
   constructor(scenario: Scenario, budget: FaultBudget) {
     this.#scenario = scenario;
@@ -65,15 +66,25 @@ export class FaultLimiter {
   admit(fault: Fault): boolean {
     if (this.#faults.some((other) => collide(fault, other))) return false;
     const outage = outageOf(this.#scenario, fault);
-    if (outage !== null && !this.#survivable(outage)) return false;
+    if (outage !== null && !this.#survivable(fault, outage)) return false;
     this.#faults.push(fault);
-    if (outage !== null) this.#outages.push(outage);
+    if (outage !== null) this.#outages.set(fault, outage);
     return true;
   }
 
+  /** A moving outage counts as taking all hosts, which would leave no room for the damage that it is meant to follow. */
+  #mayOverlap(one: Fault, other: Fault): boolean {
+    const kinds = [one.kind, other.kind];
+    const isPair = kinds.includes("moving-outage") && kinds.includes("damage-file");
+    return isPair && follows(this.#scenario, "outage-follows-damage");
+  }
+
   /** Checks only the start of each outage, because the number of unavailable hosts peaks there. */
-  #survivable(added: Outage): boolean {
-    const beside = this.#outages.filter((o) => o.from < added.until && added.from < o.until);
+  #survivable(fault: Fault, added: Outage): boolean {
+    const beside = [...this.#outages]
+      .filter(([other]) => !this.#mayOverlap(fault, other))
+      .map(([, outage]) => outage)
+      .filter((o) => o.from < added.until && added.from < o.until);
     const moments = [added.from, ...beside.map((o) => o.from).filter((at) => at > added.from)];
     return moments.every((moment) => {
       const away = new Set<NodeIndex>();

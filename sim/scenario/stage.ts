@@ -56,7 +56,7 @@ export interface Stage {
     addDrift(at: Micros, ppm: number): void;
   }[];
   readonly activity: {
-    /** Calls `listener` with each message and each sync of users' programs. Returns the function that ends this. */
+    /** Calls `listener` with each `Activity` of users' programs. Returns the function that ends this. */
     listen(listener: (activity: Activity) => void): () => void;
   };
   /** Begins a fault that the plan does not list, and records it like any other. Returns the function that ends it. */
@@ -104,6 +104,8 @@ export type Activity = { readonly node: NodeIndex; readonly unit: string } & (
   | { readonly kind: "message"; readonly to: NodeIndex; readonly bytes: number }
   /** A sync begins. */
   | { readonly kind: "sync" }
+  /** The fault `damage-file` has changed a file that the unit has written. */
+  | { readonly kind: "damage" }
 );
 
 /** The ordinary faults that another fault can make. `Fault` has the same fields, but it is defined by the faults themselves. */

@@ -4,7 +4,7 @@ import { fieldsOf } from "../../../../core/view/index.js";
 import type { Activity, Stage } from "../../stage.js";
 
 /**
- * Something that the server `node` has just done.
+ * Something that the server `node` has just done, or the damage to one of its files.
  *
  * The `leg` of a message is its place in a chain of messages, each of which answers the one before. A heartbeat and its reply have
  * the legs 1 and 2. A third leg shows that something is being settled: a new leader's first message follows a request for votes and
@@ -12,7 +12,7 @@ import type { Activity, Stage } from "../../stage.js";
  */
 export type ServerEvent = { readonly node: NodeIndex } & (
   | { readonly kind: "message"; readonly leg: number }
-  | { readonly kind: "sync" | "confirmed" }
+  | { readonly kind: "sync" | "confirmed" | "damage" }
 );
 
 /** A message counts as the answer to one that its sender was sent so shortly before. That covers the way and a few usual syncs. */
@@ -66,6 +66,10 @@ export class ServerEvents {
 
   #noteActivity(activity: Activity): void {
     const { node, unit } = activity;
+    if (activity.kind === "damage") {
+      if (this.options.servers.includes(node)) this.options.report({ kind: "damage", node });
+      return;
+    }
     this.units.set(node, unit);
     if (!this.#isAtWork(node)) return;
     if (activity.kind === "sync") this.options.report({ kind: "sync", node });

@@ -94,6 +94,17 @@ const SYNC_DELAYS_MS = [0, 0, 0, 30, 200];
  */
 const BLACKOUT = { every: 10, first: 2, moves: 3 } as const;
 
+/**
+ * Turns a move into one after a damaged file. It cuts off the busiest server after some confirmed writes. That server then lacks the
+ * next writes, so it cannot win against the damaged one when its successor is cut off too.
+ */
+export const asTurn = (move: Move): Move => ({
+  ...move,
+  cue: null,
+  onCalm: { victim: "busiest", outage: "isolate" },
+  restarts: null,
+});
+
 export class Moves {
   /** The most that is added to each sync of the servers. */
   readonly syncDelay: Micros;

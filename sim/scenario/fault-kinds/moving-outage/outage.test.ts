@@ -39,6 +39,9 @@ function stage() {
     send(node: number, to: number, bytes = 10) {
       for (const each of onActivity) each({ kind: "message", node, unit: "a.service", to, bytes });
     },
+    damage(node: number) {
+      for (const each of onActivity) each({ kind: "damage", node, unit: "a.service" });
+    },
     confirm(node: number) {
       for (const each of onFact) each("client", "program.confirmed", { server: `host-${node}` });
     },
@@ -119,6 +122,29 @@ test("an outage that keeps the servers running ends no process", () => {
     const kinds = outageAmong(...given, { keepsRunning: true }).made.map(({ kind }) => kind);
     expect(kinds.filter((kind) => /crash|kill|stop/.test(kind))).toEqual([]);
   });
+});
+
+test("after a damaged file, each of the next moves cuts off a minority of the other servers", () => {
+  const given = fc.tuple(fc.integer({ min: 3, max: 7 }), fc.nat(9999));
+  const holds = ([size, draw]: [number, number]) => {
+    const { world, made, send, confirm, damage, advance } = stage();
+    const hosts = Array.from({ length: size }, (_, i) => i);
+    const settings = { id: 0, at: 0, duration: LENGTH, hosts, draw, skip: 0, moves: size };
+    new MovingOutage({ ...settings, keepsRunning: false }, world);
+    damage(0);
+    for (let at = 1; at < 10 * SECOND; at += SECOND / 50) {
+      advance(at);
+      // The damaged server is the busiest, so an ordinary move would take it.
+      for (const to of hosts.slice(1)) send(0, to);
+      confirm(0);
+    }
+    const outages = made.filter(({ kind }) => kind !== "slow-disk" && kind !== "reset-connections");
+    const victims = outages.map((each) => (each.kind === "partition" ? each.from : []));
+    expect(victims.map(({ length }) => length)).toEqual(hosts.map(() => (size - 1) >> 1));
+    expect(victims.flat()).not.toContain(0);
+    expect(new Set(victims.map(([first]) => first)).size).toBeGreaterThan(1);
+  };
+  fc.assert(fc.property(given, holds), { numRuns: runs(100) });
 });
 
 test("a limit of moves keeps those moves, and ends the outage in place of the next", () => {

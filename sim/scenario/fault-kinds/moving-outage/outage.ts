@@ -8,7 +8,7 @@ import {
 import type { MadeFault, Stage } from "../../stage.js";
 import { ALL_PPM } from "../crash.js";
 import { type ServerEvent, ServerEvents } from "./events.js";
-import { type Action, type Move, Moves, type Outage, type Stop } from "./moves.js";
+import { type Action, asTurn, type Move, Moves, type Outage, type Stop } from "./moves.js";
 import { SilentLinks } from "./silent-links.js";
 
 /** If the servers neither recover nor give the cue, the outage moves after this time. */
@@ -51,6 +51,9 @@ export class MovingOutage {
   /** Null once the outage has ended. */
   #wait: Wait | null = null;
   #made = 0;
+  readonly #damaged = new Set<NodeIndex>();
+  /** How many of the next moves take only undamaged servers away. */
+  #turnsLeft = 0;
 
   constructor(
     private readonly settings: Settings,
@@ -83,13 +86,28 @@ export class MovingOutage {
   }
 
   #awaitMove(): void {
-    const move = this.#moves.at(this.settings.skip + this.#made);
+    const drawn = this.#moves.at(this.settings.skip + this.#made);
+    const move = this.#turnsLeft > 0 ? asTurn(drawn) : drawn;
     const wait = { move, cues: 0, writes: 0, isOver: false };
     this.#wait = wait;
     this.#moveAfter(WAIT_MAX, wait, move.onCalm, -1);
   }
 
+  /** A damaged copy mostly does harm when its server leads, so the others are taken away in turn. */
+  #beginTurns(damaged: NodeIndex): void {
+    const { hosts } = this.settings;
+    // Only a minority is spared, so that a next victim is left.
+    if (2 * new Set([...this.#damaged, damaged]).size >= hosts.length) return;
+    this.#damaged.add(damaged);
+    this.#turnsLeft = hosts.length;
+    this.#awaitMove();
+  }
+
   #observe(event: ServerEvent): void {
+    if (event.kind === "damage") {
+      this.#beginTurns(event.node);
+      return;
+    }
     const wait = this.#wait;
     if (wait === null || wait.isOver) return;
     const { cue, onCue, onCalm, writes, delay } = wait.move;
@@ -134,14 +152,16 @@ export class MovingOutage {
       this.#restart(pick(random, atWork), stop);
       return;
     }
+    const spared = this.#turnsLeft > 0 ? [...this.#damaged] : [];
+    this.#turnsLeft = Math.max(0, this.#turnsLeft - 1);
     const isActor = victim !== "busiest" && atWork.includes(actor);
-    const aimed = isActor ? actor : this.#events.busiestOf(atWork);
+    const aimed = isActor ? actor : this.#events.busiestOf(without(atWork, spared));
     const others = without(atWork, [aimed]);
     const first = victim === "other" && others.length > 0 ? pick(random, others) : aimed;
     const victims = victim === "none" ? [] : [first];
     // The largest minority, so that each server at work is needed.
     while (victims.length > 0 && victims.length < Math.floor((hosts.length - 1) / 2))
-      victims.push(pick(random, without(hosts, victims)));
+      victims.push(pick(random, without(hosts, [...victims, ...spared])));
     this.#healVictims();
     if (victims.length > 0) this.#strike(victims, outage, move);
     const restarted = {

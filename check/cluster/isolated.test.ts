@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cluster, defineDaemon, isolated } from "./index.js";
+import { cluster, defineDaemon, isolated, type Predicate } from "./index.js";
 
 type Claim = readonly [what: string, value: unknown];
 
@@ -39,6 +39,19 @@ test("the transactions that a daemon says are judged", async () => {
   await expect(check(SKEW)).rejects.toThrow(/a write skew \(G2-item\): T\d did not see/);
   const { properties } = await check(SKEW, "snapshot-isolation");
   expect(properties[0]?.judged).toBe(2);
+});
+
+test("the last transactions of a long history are judged at the end of the run", () => {
+  const serial = [11, 12, 13, 14, 15, 16, 17, 18, 19].flatMap((id) => [
+    begin(id, "a", "b"),
+    end(id),
+  ]);
+  const said = [...serial, ...SKEW].map(([what, value], seq) => ({ who: "app", what, value, seq }));
+  const after = (count: number) =>
+    ({ said: (word: string) => said.slice(0, count).filter(({ what }) => what === word) }) as never;
+  const holds = isolated("serializable") as Predicate & { atEnd: Predicate };
+  expect([holds(after(serial.length)), holds(after(said.length))]).toEqual([true, true]);
+  expect(() => holds.atEnd(after(said.length))).toThrow(/write skew/);
 });
 
 test("transactions that never overlap give no verdict", async () => {

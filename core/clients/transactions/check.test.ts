@@ -42,6 +42,7 @@ describe("each anomaly is found from the weakest level that forbids it", () => {
     ["G-nonadjacent", "snapshot-isolation", "x+1 | y+1 | x=1 y= | y=1 x="],
     ["G2-item", "serializable", "x= y+1 | y= x+1"],
     ["stale-read", "strict-serializable", "x+1 | y= @2 | x= @3"],
+    ["stale-read", "strict-serializable", "x+1 | y= | x= @2"],
     ["realtime", "strict-serializable", "x+1 | x+2 @2 | x=2 @3 | x=2,1 @3"],
   ])("%s at %s: %s", (kind, weakest, text) => {
     const from = ISOLATIONS.indexOf(weakest);

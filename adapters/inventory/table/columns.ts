@@ -10,6 +10,8 @@ export const HOST_COLUMNS = {
   zone: "zone az availability_zone",
   rack: "rack",
   group: "group update_group",
+  /** Only tells the members of etcd. As the update group, it would split a rollout that has one. */
+  role: "role roles",
   version: "version os_version",
   member: "member etcd etcd_member",
   model: "gpu_model model",

@@ -91,7 +91,7 @@ export class RecordReader<Field extends string> {
   }
 }
 
-/** The group `etcd`, also in a list of groups. */
+/** The group or role `etcd`, also in a list. */
 const ETCD_GROUP = /(?:^|[\s,;/+])etcd(?:$|[\s,;/+])/i;
 
 /** Makes the row of a host. `sharesGpus`: pods may use parts of a GPU. */
@@ -116,7 +116,7 @@ export function hostOfRecord(
     zone: reader.text(record, "zone") || null,
     ...(reader.isInferred("zone") && { isZoneInferred: true }),
     rack: reader.text(record, "rack") || null,
-    isMember: reader.value(record, "member", readFlag) ?? ETCD_GROUP.test(group),
+    isMember: reader.value(record, "member", readFlag) ?? ETCD_GROUP.test(`${group} ${reader.text(record, "role")}`),
     isOpen: true,
     labels: sharesGpus && model !== "" ? { model } : {},
     taints: [],

@@ -139,6 +139,11 @@ test("the group etcd has the members, unless a column says otherwise", () => {
   ]);
 });
 
+test("the role etcd has the members too, but is no update group", () => {
+  const { hosts } = read('name,Role\na,"control-plane,etcd"\nb,worker\n', PODS);
+  expect(hosts).toMatchObject([{ isMember: true, group: "" }, { isMember: false }]);
+});
+
 test("a zone wins over a datacenter, also in another file", () => {
   const files = ["name,datacenter\na1,ohio\n", HOSTS].map((content) => ({
     file: "hosts",

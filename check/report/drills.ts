@@ -21,6 +21,8 @@ export interface DrillReport {
   readonly isWarning?: true;
   /** Present if the client's requests do not use the dependency, so that the drill says nothing about them. */
   readonly isUntested?: true;
+  /** Present if it has failed before its event. */
+  readonly isBeforeEvent?: true;
   /** From the end of the event to the next confirmed write, in µs. */
   readonly resumedAfter?: number;
   /** Present if a server of the user's has ended by itself, with its error. */
@@ -83,8 +85,13 @@ export function drillReport(drill: Drill, scenario: Scenario): DrillReport {
   const { resumedAt, exit, requests, unmet = [], workers = [] } = aftermathIn(audit);
   const about = { name, ...(exit && { exit }) };
   if (excuse !== undefined) return { ...about, outcome: "passed", text: excuse };
-  if (first !== undefined)
-    return { ...about, outcome: "failed", text: failureText(drill, verdict, scenario) };
+  if (first !== undefined) {
+    const text = failureText(drill, verdict, scenario);
+    // A property such as `linearizable` can fail without any fault, and the event must not get the blame.
+    if (!drill.plan.faults.every((fault) => at < fault.at))
+      return { ...about, outcome: "failed", text };
+    return { ...about, outcome: "failed", text: `before the event: ${text}`, isBeforeEvent: true };
+  }
   if (doubts !== undefined || audit === undefined || !("detail" in audit))
     return { ...about, outcome: "unknown", text: "no verdict" };
   if (!hasComeThrough(audit))

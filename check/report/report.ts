@@ -296,7 +296,7 @@ function verdictLines(report: CheckReport): string[] {
   if (own !== undefined && row.deploy?.result?.deploy?.some(({ name }) => name === own.name))
     return [`The upgrade failed in the drill "${own.name}".`];
   const verdict =
-    own === undefined
+    own === undefined || own.isBeforeEvent
       ? `Failed: ${what}`
       : `Failed ${failed.length} of ${run.length} drills. When ${own.name}, ${story.first.name === SERVES_AGAIN ? "the service takes no more writes" : own.text}.`;
   return [printable(verdict)];

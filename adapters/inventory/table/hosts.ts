@@ -116,7 +116,9 @@ export function hostOfRecord(
     zone: reader.text(record, "zone") || null,
     ...(reader.isInferred("zone") && { isZoneInferred: true }),
     rack: reader.text(record, "rack") || null,
-    isMember: reader.value(record, "member", readFlag) ?? ETCD_GROUP.test(`${group} ${reader.text(record, "role")}`),
+    isMember:
+      reader.value(record, "member", readFlag) ??
+      ETCD_GROUP.test(`${group} ${reader.text(record, "role")}`),
     isOpen: true,
     labels: sharesGpus && model !== "" ? { model } : {},
     taints: [],

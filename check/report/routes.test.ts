@@ -116,6 +116,11 @@ test("only the routes that were tested have survived", () => {
   );
 });
 
+test("the first line of a pass says that races on SQLite are hardly tested", () => {
+  const result = { ...resultOf(routeOf()), hasUnseenStatements: true as const };
+  expect(routesSentence(result)).toMatch(/With SQLite, most races are not found\.$/);
+});
+
 test("a route with a gap has not survived, and a strict check counts it", () => {
   const partly = routeOf({ gaps: ["no read shows it"] });
   expect(routesSentence(resultOf(partly))).toBe(

@@ -68,7 +68,7 @@ export function folded(rows: readonly DrillReport[]): DrillReport[] {
 }
 
 /** For routes without a failure. */
-export function routesSentence({ routes = [] }: TrialsResult): string {
+export function routesSentence({ routes = [], hasUnseenStatements }: TrialsResult): string {
   const tried = routes.filter(({ untested }) => untested === undefined);
   const whole = tried.filter(({ gaps }) => gaps === undefined);
   const trials = whole.reduce((sum, each) => sum + each.trials, 0);
@@ -81,6 +81,7 @@ export function routesSentence({ routes = [] }: TrialsResult): string {
       ? []
       : [`${counted(partly, "route was", "routes were")} tested only in part.`]),
     ...(rest === 0 ? [] : [`${counted(rest, "other route was", "other routes were")} not tested.`]),
+    ...(hasUnseenStatements ? ["With SQLite, most races are not found."] : []),
   ].join(" ");
 }
 

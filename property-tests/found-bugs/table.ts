@@ -101,6 +101,13 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
     words: "--options orrery.yml --whole-sweep",
     seeds: 5,
   }),
+  "mariadb-isolation": server("mariadb", /lost update/, {
+    debian: "mariadb-server",
+    words:
+      "--procfile Procfile --ports 3306 --client samples/mariadb-lists.mjs --properties isolated:snapshot-isolation",
+    seeds: 2,
+  }),
+  "postgres-12": server("postgres-12", /write skew/, { conda: "postgresql=12.3", seeds: 10 }),
   etcd: server("etcd", null, { debian: "etcd-server" }),
   "etcd-rollout": server("etcd", null, {
     debian: "etcd-server",

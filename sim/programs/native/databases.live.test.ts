@@ -1,15 +1,17 @@
 import { execFileSync } from "node:child_process";
-import { chmodSync } from "node:fs";
+import { chmodSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import { cluster } from "../../../check/cluster/index.js";
+import { cluster, isolated } from "../../../check/cluster/index.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { postgresFolder } from "../../../property-tests/live/postgres-server.js";
 import { THIS_THREAD } from "../../runs/index.js";
 
 const { folder, at, file } = scratch();
 const STORE = `/usr/bin/python3 ${fileURLToPath(new URL("testing/sql-store.py", import.meta.url))}`;
+const PG = createRequire(import.meta.url).resolve("pg");
 const HTTP = { ports: [5000], write: "PUT /{key} {value}", read: "GET /{key}" };
 const REDIS = { ports: [6379], write: "SET {key} {value}", read: "GET {key}" };
 const ETCD = {
@@ -94,4 +96,30 @@ describe.skipIf(whyNot("databases"))("after a power loss", () => {
       );
     },
   );
+
+  test("the sample's transactions of PostgreSQL are serializable, but not at repeatable read", async () => {
+    const sample = readFileSync(
+      new URL("../../../samples/postgres-lists.mjs", import.meta.url),
+      "utf8",
+    );
+    const check = (level: string) =>
+      cluster({
+        duration: "36s",
+        faults: { plan: [{ at: "6s", for: "1s", kind: "crash", host: "db" }] },
+      })
+        .procfile(file("Procfile", `db: ${postgresFolder()}/postgres -D pg`))
+        .workload({
+          ports: [5432],
+          transactions: true,
+          client: file(
+            "lists.mjs",
+            sample.replace("SERIALIZABLE", level).replace('"pg"', JSON.stringify(PG)),
+          ),
+        })
+        .always("isolated", isolated("serializable"))
+        .check({ seed: 1, tested: true });
+    const { workload } = await check("SERIALIZABLE");
+    expect(workload?.transactions).toMatchObject({ committers: ["db"], audited: 1 });
+    await expect(check("REPEATABLE READ")).rejects.toThrow(/^a write skew/);
+  });
 });

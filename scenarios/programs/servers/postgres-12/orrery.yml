@@ -1,0 +1,4 @@
+procfile: Procfile
+ports: 5432
+client: samples/postgres-lists.mjs
+properties: isolated:serializable

@@ -125,6 +125,7 @@ export class Disk {
         overwritesKeepSize: follows(scenario, "overwrites-keep-size"),
         writesEarly: follows(scenario, "early-writeback"),
         reusesSentBlocks: follows(scenario, "overwrites-reuse-blocks"),
+        followsCutPages: follows(scenario, "cut-pages"),
       },
     );
     this.#hasExactSyncs = follows(scenario, "exact-syncs");

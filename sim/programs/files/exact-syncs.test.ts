@@ -3,7 +3,12 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
-import { FILE_SYSTEMS, type FileSystem } from "../../scenario/index.js";
+import {
+  FILE_SYSTEMS,
+  type FileSystem,
+  NEWEST_RULES,
+  type ProgramRules,
+} from "../../scenario/index.js";
 import { CERTAIN_PPM, type Sync } from "./disk.js";
 import { Disks } from "./disks.js";
 import { PAGE_BYTES } from "./pages.js";
@@ -14,7 +19,7 @@ import { mappingOf } from "./testing/sync-steps.js";
 const { at, folder } = scratch();
 const { O_CREAT, O_DSYNC, O_RDWR } = fs.constants;
 
-function opened(rules: 2 | 3 = 3, type: FileSystem = "ext4", seed = 1) {
+function opened(rules: ProgramRules = 3, type: FileSystem = "ext4", seed = 1) {
   const owner = newProcess(seed, type, rules);
   const disk = Disks.of(owner);
   const file = disk.open(owner, at("log"), O_RDWR | O_CREAT, 0o666);
@@ -156,10 +161,13 @@ const stepOrChange = fc.record({
   size: fc.integer({ min: 1, max: 6_000 }),
 });
 
+const history = fc.array(stepOrChange, { size: "medium" });
+const anyRules = fc.constantFrom<ProgramRules>(3, NEWEST_RULES);
+
 // Each state that the kernel may leave is drawn from older versions of the file. None may be older than a sync.
 test.each(FILE_SYSTEMS)("on %s, a power loss leaves each synced byte, or a later one", (type) => {
-  const holds = fc.property(fc.array(stepOrChange, { size: "medium" }), fc.nat(), (steps, seed) => {
-    const { owner, disk, file } = opened(3, type, seed);
+  const holds = fc.property(history, anyRules, fc.nat(), (steps, rules, seed) => {
+    const { owner, disk, file } = opened(rules, type, seed);
     let path = at("log");
     /** Each step writes its own number, so a later byte is a larger one. */
     let promised = Buffer.alloc(0);

@@ -13,6 +13,11 @@ export interface Rules {
   readonly datasyncCommitsLinks: boolean;
   /** Whether an append within the last block is committed as a size alone, which leaves zeros (`ext4_da_do_write_end`). */
   readonly commitsEarlySize: boolean;
+  /**
+   * Whether the commit of a truncation writes the page in which it ends (`__ext4_block_zero_page_range`). Otherwise that page
+   * waits for a sync like any other. See `CutPages`.
+   */
+  readonly commitsCutPage: boolean;
   /** See `Interim`. */
   readonly hasInterimStates: boolean;
 }
@@ -25,6 +30,7 @@ const RULES: Readonly<Record<FileSystem, Rules>> = {
     commitsAll: "of-folder",
     datasyncCommitsLinks: false,
     commitsEarlySize: true,
+    commitsCutPage: true,
     hasInterimStates: true,
   },
   // `xfssyncd_centisecs` in admin-guide/xfs.rst, `xfs_file_fsync` and `xfs_dir_fsync`.
@@ -34,6 +40,7 @@ const RULES: Readonly<Record<FileSystem, Rules>> = {
     commitsAll: "none",
     datasyncCommitsLinks: true,
     commitsEarlySize: false,
+    commitsCutPage: false,
     hasInterimStates: true,
   },
 };

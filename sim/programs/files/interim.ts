@@ -49,6 +49,16 @@ export class Interim {
     }
   }
 
+  /** As `cut`, for one of several lost truncations. Only the pages up to the smallest of their sizes still have their old blocks. */
+  cutWithin(durable: Content, data: Content, smallest: number): void {
+    if (smallest === 0) return;
+    this.cut(durable, data.copy(Math.min(data.size, endOfPage(smallest - 1))));
+    // Each cut doubles the states, and copies would push the older ones out.
+    this.#states = this.#states.filter(
+      (state, index, all) => all.findIndex((other) => other.equals(state)) === index,
+    );
+  }
+
   /** A truncation to `size` writes the pages from the old end on. Earlier ones come along only if they share a folio with these. */
   flushed(old: Content, data: Content, size: number): void {
     this.written(data);

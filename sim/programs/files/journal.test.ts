@@ -71,6 +71,7 @@ function syncedAfterRename() {
     overwritesKeepSize: true,
     writesEarly: true,
     reusesSentBlocks: true,
+    followsCutPages: true,
   });
   const inode = new FileData(Buffer.alloc(3 * 4_096, "."));
   const write = (text: string, position: number) => {

@@ -5,11 +5,12 @@
 import { type Generator, type Micros, nextBelow, SECOND } from "../../../core/kernel/index.js";
 import { kept } from "../runtime/index.js";
 import type { Content } from "./content.js";
+import { CutPages, type PageVersion, pageAround } from "./cut-pages.js";
 import { endOf, type Writeback } from "./dirty-pages.js";
 import type { FileData } from "./file-data.js";
 import type { Rules } from "./file-systems.js";
 import { Interim } from "./interim.js";
-import { assertDisk, endOfPage, type Range } from "./pages.js";
+import { assertDisk, endOfPage, PAGE_BYTES, type Range, startOfPage, WHOLE_FILE } from "./pages.js";
 import {
   cutAtPage,
   inOldBlocks,
@@ -56,18 +57,30 @@ export interface NameChange {
   readonly hides: boolean;
 }
 
+interface Truncation {
+  readonly kind: "truncate";
+  readonly inode: FileData;
+  readonly size: number;
+  /** What it has left of the data, if the disk may get that without a sync. */
+  readonly rest?: Content;
+  /** The data before it, if that has overwritten durable pages without a sync. */
+  readonly before?: Content;
+  /** Missing under the rules that do not follow cut pages. */
+  readonly cut?: Cut;
+}
+
+/** Where a truncation has begun to zero a file. */
+interface Cut {
+  /** The smaller of the two sizes. */
+  readonly end: number;
+  /** If that is within a page, the unsynced versions of that page that the kernel may have written before. */
+  readonly uncut: readonly PageVersion[];
+}
+
 /** A change that reaches the disk whole or not at all. */
 export type Change =
   | { readonly kind: "names"; readonly names: readonly NameChange[] }
-  | {
-      readonly kind: "truncate";
-      readonly inode: FileData;
-      readonly size: number;
-      /** What it has left of the data, if the disk may get that without a sync. */
-      readonly rest?: Content;
-      /** The data before it, if that has overwritten durable pages without a sync. */
-      readonly before?: Content;
-    }
+  | Truncation
   /** The data of a file that replaces another one, or its own contents. */
   | { readonly kind: "allocate"; readonly inode: FileData; readonly data: Content };
 
@@ -116,6 +129,8 @@ interface Revision {
   readonly writesEarly: boolean;
   /** Whether an overwrite of data that is on its way to the disk uses the blocks of that data. See `#allocationOf`. */
   readonly reusesSentBlocks: boolean;
+  /** Whether the page in which a truncation ends reaches the disk by itself. See `CutPages`. */
+  readonly followsCutPages: boolean;
 }
 
 const FIRST_REVISION: Revision = {
@@ -123,6 +138,7 @@ const FIRST_REVISION: Revision = {
   overwritesKeepSize: false,
   writesEarly: false,
   reusesSentBlocks: false,
+  followsCutPages: false,
 };
 
 export class Journal {
@@ -140,12 +156,15 @@ export class Journal {
   readonly #interims = new Map<FileData, Interim>();
   /** Data that a close has sent to the disk, and whose size is not committed. */
   readonly #rewrites = new Map<FileData, Sent>();
+  readonly #cutPages: CutPages;
   #now: Micros = 0;
 
   constructor(
     private readonly rules: Rules,
     private readonly revision: Revision = FIRST_REVISION,
-  ) {}
+  ) {
+    this.#cutPages = new CutPages(rules.commitsCutPage);
+  }
 
   add(at: Micros, change: Change): void {
     this.#pending.push({ at, change, isOvertaken: false });
@@ -162,6 +181,7 @@ export class Journal {
       this.revision.writesEarly && isDirty && durable.size > 0
         ? inode.latest.copy(Math.min(inode.size, endOfPage(durable.size - 1)))
         : undefined;
+    const cut = this.revision.followsCutPages ? this.#cutOf(inode, size) : undefined;
     inode.truncate(size);
     const hasRest = this.rules.hasInterimStates && size > 0 && (isDirty || size < durable.size);
     this.add(at, {
@@ -170,10 +190,19 @@ export class Journal {
       size,
       ...(hasRest && { rest: inode.latest.copy() }),
       ...(before && { before }),
+      ...(cut && { cut }),
     });
     this.logged(inode, false);
     this.#stateOf(inode).flight = null;
     this.#rewrites.delete(inode);
+  }
+
+  #cutOf(inode: FileData, size: number): Cut {
+    const sent = this.#rewrites.get(inode)?.data;
+    const versions = sent === undefined ? [inode.latest] : [sent, inode.latest];
+    const end = Math.min(size, inode.size);
+    const isInPage = end % PAGE_BYTES !== 0;
+    return { end, uncut: isInPage ? versions.map((data) => pageAround(data, end)) : [] };
   }
 
   /** A file that was emptied is closed. XFS then begins to write it, but only a later commit has its size. */
@@ -218,6 +247,7 @@ export class Journal {
       if (now - since < DIRTY_EXPIRES) break;
       this.sync(inode);
     }
+    this.#cutPages.expire(now - DIRTY_EXPIRES);
   }
 
   /** What a sync that begins now must commit, of a node that has no data here. */
@@ -234,6 +264,7 @@ export class Journal {
   /** A sync of a whole file, which takes no time. */
   sync(inode: FileData, call: SyncCall = "fsync"): void {
     this.#syncWhole(inode, { needed: this.#stateOf(inode)[call], added: this.#added });
+    this.#cutPages.forget(inode, WHOLE_FILE);
   }
 
   /** The sync will cover the pages of its range and the changes of names, both as they are now. */
@@ -247,9 +278,13 @@ export class Journal {
   endSync(sync: DataSync): void {
     const { inode, writeback } = sync;
     // It may have ended early, and then only its names are left.
-    if (!this.#stateOf(inode).syncs.has(sync)) this.commit(sync);
-    else if (inode.dirty.cleansAll(writeback)) this.#syncWhole(inode, sync);
+    if (!this.#stateOf(inode).syncs.has(sync)) {
+      this.commit(sync);
+      return;
+    }
+    if (inode.dirty.cleansAll(writeback)) this.#syncWhole(inode, sync);
     else this.#syncPages(sync);
+    this.#cutPages.forget(inode, writeback.range);
   }
 
   /** A sync has failed. */
@@ -278,10 +313,14 @@ export class Journal {
     const end = Math.max(endOf(writeback), sent?.data.size ?? 0);
     this.#commitForData(inode, sync, { size: end, filledBytes: end });
     // Those pages were on their way first, and must not land after these.
-    if (sent !== undefined) inode.durable = sent.data;
+    if (sent !== undefined) this.#land(inode, sent.data);
     const oldSize = inode.durable.size;
     inode.flushPages(writeback);
     const { durable, latest, dirty } = inode;
+    // A write beyond the last page zeroes the rest of that page, as a truncation does.
+    const hasLeftPage = durable.size > endOfPage(oldSize);
+    if (this.revision.followsCutPages && this.rules.commitsCutPage && hasLeftPage)
+      this.#writeCutPage(inode, oldSize);
     // A page is written whole, but the size need not follow it beyond the range.
     if (writeback.range[1] <= oldSize && oldSize < durable.size)
       this.#interimOf(inode).written(durable.copy(oldSize));
@@ -374,6 +413,7 @@ export class Journal {
     this.#dirty.clear();
     this.#interims.clear();
     this.#rewrites.clear();
+    this.#cutPages.clear();
     return begun;
   }
 
@@ -381,7 +421,7 @@ export class Journal {
   #loseSome(random: Generator, extra: Generator): Set<FileData> {
     const isBegun = (): boolean => nextBelow(random, 2) === 0;
     this.#commit(isBegun() ? nextBelow(random, this.#pending.length + 1) : 0);
-    const changed = new Set<FileData>();
+    const changed = this.#cutPages.draw(extra);
 
     this.#leaveDataOfLostChanges();
     for (const [inode, interim] of this.#interims) {
@@ -408,7 +448,8 @@ export class Journal {
   /** A truncation or a replacement that is not committed may still have written pages in place. */
   #leaveDataOfLostChanges(): void {
     const renamesWrite = this.rules.writesReplacement && this.revision.writesEarly;
-    const truncated = new Set<FileData>();
+    /** The smallest size that each file was cut to. */
+    const truncated = new Map<FileData, number>();
     const leave = (inode: FileData, data: Content): void => {
       // What was written after a truncation went to other blocks.
       if (truncated.has(inode)) return;
@@ -419,10 +460,12 @@ export class Journal {
       if (change.kind === "allocate" && renamesWrite && !isOvertaken)
         leave(change.inode, change.data);
       if (change.kind !== "truncate") continue;
-      const { inode, before, rest } = change;
+      const { inode, size, before, rest, cut } = change;
+      const smallest = Math.min(size, truncated.get(inode) ?? size);
       if (before) leave(inode, before);
-      if (rest) this.#interimOf(inode).cut(inode.durable, rest);
-      truncated.add(inode);
+      if (rest && cut) this.#interimOf(inode).cutWithin(inode.durable, rest, smallest);
+      else if (rest) this.#interimOf(inode).cut(inode.durable, rest);
+      truncated.set(inode, smallest);
     }
   }
 
@@ -475,7 +518,7 @@ export class Journal {
   #commit(count: number): void {
     for (const { at, change, isOvertaken } of this.#pending.splice(0, count)) {
       if (change.kind === "names") for (const name of change.names) this.keep(name);
-      else if (change.kind === "truncate") this.#commitSize(change.inode, change.size, change.rest);
+      else if (change.kind === "truncate") this.#commitSize(at, change);
       else if (!isOvertaken) this.#commitReplacement(at, change.inode, change.data);
     }
   }
@@ -484,18 +527,43 @@ export class Journal {
   #commitRewrites(time: Micros): void {
     for (const [inode, { at, data }] of this.#rewrites) {
       if (time - at < TICK) continue;
-      inode.durable = data;
+      this.#land(inode, data);
       this.#interims.delete(inode);
       this.#rewrites.delete(inode);
     }
   }
 
-  #commitSize(inode: FileData, size: number, rest: Content | undefined): void {
+  #commitSize(at: Micros, { inode, size, rest, cut }: Truncation): void {
     const old = inode.durable;
     inode.durable = old.copy(size);
     this.#interims.get(inode)?.truncated(size);
     if (rest !== undefined && this.#dirty.has(inode))
       this.#interimOf(inode).flushed(old, rest, size);
+    if (cut === undefined) return;
+    if (this.rules.commitsCutPage) this.#writeCutPage(inode, cut.end);
+    else this.#leaveCutPage(at, inode, old, cut);
+  }
+
+  /** The commit writes the page as it is by now. */
+  #writeCutPage(inode: FileData, end: number): void {
+    const offset = startOfPage(end);
+    this.#cutPages.forget(inode, [offset, Infinity]);
+    if (offset === end || inode.dirty.within([offset, end]).size === 0) return;
+    // The latest page then belongs to a file that this commit does not have.
+    const isCutAgain = this.#pending.some(
+      ({ change }) =>
+        change.kind === "truncate" && change.inode === inode && change.size < offset + PAGE_BYTES,
+    );
+    if (!isCutAgain) this.#cutPages.add(this.#now, inode, pageAround(inode.latest, end));
+  }
+
+  /** The block keeps its bytes beyond the new size. Only a size beyond the one on the disk writes pages (`xfs_setattr_size`). */
+  #leaveCutPage(at: Micros, inode: FileData, old: Content, { end, uncut }: Cut): void {
+    const { size } = inode.durable;
+    this.#cutPages.forget(inode, [size > old.size ? startOfPage(old.size) : size, Infinity]);
+    if (uncut.length === 0) return;
+    const durable = size < old.size ? [pageAround(old, end)] : [];
+    for (const version of [...durable, ...uncut]) this.#cutPages.add(at, inode, version);
   }
 
   #commitReplacement(at: Micros, inode: FileData, data: Content): void {
@@ -510,7 +578,13 @@ export class Journal {
       else if (this.#now - at < TICK && !inode.durable.equals(data))
         this.#interimOf(inode).inFlight(inode.durable.copy(data.size), at);
     }
-    if (writesReplacement) inode.durable = data;
+    if (writesReplacement) this.#land(inode, data);
+  }
+
+  /** All pages that a close or a rename has sent are on the disk. */
+  #land(inode: FileData, data: Content): void {
+    inode.durable = data;
+    this.#cutPages.forget(inode, WHOLE_FILE);
   }
 }
 

@@ -33,7 +33,8 @@ export const SERVERS = {
       write: 'POST /v3/kv/put {"key":"{key}","value":"{value}"}',
       read: 'POST /v3/kv/range {"key":"{key}"}',
     },
-    seeds: 3,
+    // A multiple of four, because one seed in four has no stalls.
+    seeds: 8,
   },
   "PostgreSQL behind Python": {
     lines: `web: ${STORE} postgres\ndb: ${postgresFolder()}/postgres -D pg -k ''`,

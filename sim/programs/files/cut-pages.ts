@@ -30,9 +30,9 @@ interface Cuts {
 }
 
 /**
- * The pages in which files ended at a truncation, or at a write beyond their end. The kernel zeroes the rest of such a page in its cache, and writes the page apart
- * from the file's other data. So the disk may have a version of it that is neither the durable nor the latest one. Unlike the
- * states of `Interim`, these versions outlast a sync of another range.
+ * The pages in which files ended at a truncation, or at a write beyond their end. The kernel zeroes the rest of such a page in its
+ * cache, and writes the page apart from the file's other data. So the disk may have a version of it that is neither the durable nor
+ * the latest one. Unlike the states of `Interim`, these versions outlast a sync of another range.
  */
 export class CutPages {
   /** The oldest first. */

@@ -11,6 +11,7 @@ import {
   type Wait,
 } from "../kernel/index.js";
 import { ADDRESS, anyFlags } from "./kinds.js";
+import { withDoze } from "./sysmon.js";
 import {
   CLOCK,
   CLOCK_ID,
@@ -78,7 +79,8 @@ function clockNanosleep(
     if (result < 0) thread.memory.offer(leftAt, timeLeft(thread, deadline));
   };
   const earliest = thread.repeats < POLLER.repeats ? 0 : thread.kernel.now + POLLER.sleepNsMin;
-  return { deadline: Math.max(deadline + SLACK_NS, earliest), done };
+  const sleep = { deadline: Math.max(deadline + SLACK_NS, earliest), done };
+  return withDoze(thread, deadline - thread.kernel.now, sleep);
 }
 
 export const CLOCK_CALLS: Calls = {

@@ -139,6 +139,7 @@ function load(
   task.threads = [];
   task.credentials = credentials;
   task.image = { ...lists, path, auxiliaryVector };
+  task.sysmon = null;
   task.realActions.clear();
   for (const [signal, { handler }] of task.actions)
     if (handler !== SIG_IGN) task.actions.delete(signal);

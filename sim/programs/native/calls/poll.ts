@@ -212,6 +212,13 @@ function epollWait(
   return { attempt, queues: [epoll], deadline, mask };
 }
 
+/**
+ * Go's netpoller rounds its timeout down, wakes too early, and waits for one more millisecond. One wait reaches the same moment.
+ * A timeout of 1 may already be rounded up. See `netpoll` in runtime/netpoll_epoll.go.
+ */
+const withGoRounding = (thread: Thread, ms: number): number =>
+  ms > 1 && thread.task.sysmon?.isIdle(thread) ? ms + 1 : ms;
+
 const EPOLL_FILE = fileOf(Epoll);
 const MASK = optional(SIGNAL_SET);
 
@@ -250,7 +257,7 @@ export const POLL_CALLS: Calls = {
     epollWait(thread, epoll, at, max, afterMs(thread, ms)),
   ),
   epoll_pwait: full([EPOLL_FILE, ADDRESS, INT, INT, MASK], (thread, epoll, at, max, ms, mask) =>
-    epollWait(thread, epoll, at, max, afterMs(thread, ms), mask),
+    epollWait(thread, epoll, at, max, afterMs(thread, withGoRounding(thread, ms)), mask),
   ),
   epoll_pwait2: full(
     [EPOLL_FILE, ADDRESS, INT, ADDRESS, MASK],

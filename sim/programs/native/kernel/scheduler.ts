@@ -77,6 +77,7 @@ export class Scheduler {
         thread.isQueued = false;
         this.current = thread;
         if (this.#run(thread) === "preempted") this.add(thread);
+        else thread.task.sysmon?.noteStop(thread);
       }
     }
     this.current = null;
@@ -109,12 +110,15 @@ export class Scheduler {
 
   #beginsStall(thread: Thread): boolean {
     if (this.#stalls === null || !this.#lives(thread)) return false;
+    // It would miss the stalls of the others.
+    if (thread === thread.task.sysmon?.thread) return false;
     const { kernel } = this;
     const { owner } = kernel;
     const length = this.#stalls.draw(owner.random, owner.uptime);
     if (length === 0) return false;
     owner.run.tap?.stalled(owner, titleOf(thread), length);
     thread.isStalled = true;
+    thread.task.sysmon?.noteStall(thread, length * 1_000);
     kernel.imposedNs += length * 1_000;
     owner.enter(() => {
       thread.isStalled = false;
@@ -148,6 +152,7 @@ export class Scheduler {
       if (stop === "call") {
         if (this.#answersUncounted(thread)) continue;
         thread.hasCall = true;
+        thread.task.sysmon?.noteCall(thread);
         if (kernel.pages.readingsLeft < 0) thread.calls = POLLING.calls;
         break;
       }

@@ -129,6 +129,24 @@ export interface Image {
   readonly auxiliaryVector: Buffer;
 }
 
+/** A wait that ends by itself. */
+export type Sleep = Wait & { readonly deadline: number };
+
+/** The thread of Go's runtime that watches the others. `calls/sysmon.ts` lets it doze, and the scheduler reports what may rouse it. */
+export interface Sysmon {
+  readonly thread: Thread;
+  /** Prolongs its sleep until a thread needs it. The sleep never ends before its own deadline. */
+  doze(sleep: Sleep): Wait;
+  /** A thread has stopped at a call. Once the call is answered, the registers no longer tell which it was. */
+  noteCall(thread: Thread): void;
+  /** A thread begins a stall. `noteStop` follows. */
+  noteStall(thread: Thread, ns: number): void;
+  /** A thread has stopped running, because it waits, rests or stalls. */
+  noteStop(thread: Thread): void;
+  /** Whether a thread is known to hold no processor of Go in its present call, as in the netpoller's `epoll_pwait`. */
+  isIdle(thread: Thread): boolean;
+}
+
 /** Only in a container is this a process of the line. */
 export const INIT_PID = 1;
 
@@ -154,6 +172,8 @@ export class Task extends WaitQueue {
   image: Image;
   parentDeathSignal = 0;
   isSubreaper = false;
+  /** Of a program in Go, once that thread has slept. */
+  sysmon: Sysmon | null = null;
 
   /** @param parent - null stands for init */
   constructor(

@@ -47,6 +47,11 @@ export class Binary {
     return this.#frames(address) ?? [];
   }
 
+  /** Null if the code is not Go, or older than Go 1.18. */
+  goFunctionAt(address: number): string | null {
+    return tried(() => this.#go()?.functionAt(address)) ?? null;
+  }
+
   #describe(address: number): Frame[] {
     if (STANDARD_LIBRARY.test(this.name)) return [];
     const frames =

@@ -101,6 +101,12 @@ export class GoTable {
     return frames;
   }
 
+  /** The name of the function, such as `runtime.futex`, into which any calls at that address were inlined. Null if it is not Go. */
+  functionAt(address: number): string | null {
+    const func = this.#funcAt(address - this.#textStart);
+    return func && this.#part(HEADER.funcname, func(FUNC.nameOff)).text();
+  }
+
   #describe(name: string, path: string, line: number): Frame[] {
     const isMain = name.startsWith("main.");
     const isStandard =

@@ -6,4 +6,4 @@
 export { offsetOfFunction } from "./code-map.js";
 export { Elf } from "./elf.js";
 export { Reader } from "./reader.js";
-export { siteOf } from "./site.js";
+export { goFunctionsOf, siteOf } from "./site.js";

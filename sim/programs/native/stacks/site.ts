@@ -48,3 +48,18 @@ export function siteOf(thread: Thread | null): Site {
     frames[0];
   return { place: place?.text ?? "", frames: frames.map(({ text }) => text), hidden };
 }
+
+/** The innermost functions of a stopped thread, with those of Go's runtime. The list ends at `depth`, or at code that is not Go. */
+export function goFunctionsOf(thread: Thread, depth: number): string[] {
+  const names: string[] = [];
+  const walk = (): void => {
+    for (const { binary, address } of callersOf(thread)) {
+      const name = binary.goFunctionAt(address);
+      if (name === null) return;
+      names.push(name);
+      if (names.length === depth) return;
+    }
+  };
+  outside(() => tried(walk));
+  return names;
+}

@@ -60,6 +60,12 @@ test("the report counts the harms that it does not list", () => {
   ]);
 });
 
+test("what a run could not simulate is named after what the manifests show", () => {
+  const scenario = scenarioWith(object("NetworkPolicy", "deny", {}));
+  const lines = podLines(scenario, { pods: { harms: [], fixes: [], untested: ["a gate"] } });
+  expect(lines.at(-1)).toMatch(/^not simulated, and so untested: .*NetworkPolicy.*, a gate$/);
+});
+
 test("an image that only a part of some word names is a gap, unlike that of a workload that is left out", async () => {
   const objects = [deployment(), service(), deployment({}, {}, {}, "worker")];
   const gapsWith = (name: string) =>

@@ -31,6 +31,7 @@ export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): stri
   const { harms = [], refusals = [], usesHeadless } = tested.pods ?? {};
   const { low, high } = pods.endpointsDelay ?? ENDPOINTS_DELAY;
   const delay = `${formatDuration(low)} to ${formatDuration(high)}`;
+  const untested = [...new Set([...pods.untested, ...(tested.pods?.untested ?? [])])];
   const hasDrains = scenario.rehearsal?.hosts.length !== 0 && !hasTrials(scenario);
   return [
     ...firstOf(harms.map((harm) => `during a rollout, ${harm}`)),
@@ -47,9 +48,7 @@ export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): stri
         ]
       : []),
     ...(hasDrains ? rebooterLines(scenario) : []),
-    ...(pods.untested.length === 0
-      ? []
-      : [`not simulated, and so untested: ${pods.untested.join(", ")}`]),
+    ...(untested.length === 0 ? [] : [`not simulated, and so untested: ${untested.join(", ")}`]),
   ].map(printable);
 }
 

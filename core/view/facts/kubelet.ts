@@ -26,6 +26,12 @@ export const KUBELET = {
     sentence: ({ text }: Reader) => `in ${text("pod")}, ${text("text")}`,
     isMinor: ({ data }: Reader) => data.reason === "probe-failed",
   },
+  "kubelet.untested": {
+    about: "A kubelet met something that is not simulated. The `text` names it",
+    line: ({ text }: Reader) => text("text"),
+    sentence: ({ text }: Reader) => `the run did not simulate ${text("text")}`,
+    isMinor: () => true,
+  },
 } as const satisfies Readonly<Record<string, Row>>;
 
 /** What programs have done through the real API of Kubernetes. */

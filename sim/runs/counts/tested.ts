@@ -85,6 +85,8 @@ export interface TestedPods {
   readonly refusals?: readonly string[];
   /** The loops in which the real API spins. */
   readonly spins?: readonly string[];
+  /** What kubelets have met in the runs and could not simulate. Each is a noun phrase. Absent if there is none. */
+  readonly untested?: readonly string[];
 }
 
 /** Harms are the same if they differ only in what they quote. */
@@ -394,6 +396,9 @@ export function addTested(earlier: Tested, later: Tested): Tested {
           (fix) => JSON.stringify(fix),
           (first) => first,
         ),
+        ...(later.pods.untested && {
+          untested: [...new Set([...(earlier.pods?.untested ?? []), ...later.pods.untested])],
+        }),
       },
     }),
     ...(later.assertions && {

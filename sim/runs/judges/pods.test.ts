@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { addTested, NOTHING_TESTED } from "../counts/tested.js";
 import { after, type Fact } from "../testing/facts.js";
 import { PodsJudge } from "./pods.js";
 
@@ -61,4 +62,15 @@ test.each([
   expect(judged(failed, failed, audited(outcome, { fixes: ["probe"] })).tested.pods?.fixes).toEqual(
     fixes,
   );
+});
+
+test("what kubelets could not simulate is named once for all runs, also before the rollout", () => {
+  const runOf = (...texts: string[]) => {
+    const facts = texts.map((text): Fact => [0, "n", "kubelet.untested", { text }]);
+    return { ...NOTHING_TESTED, ...judged(...facts).tested };
+  };
+  expect(runOf().pods).not.toHaveProperty("untested");
+  expect(runOf("a", "a").pods?.untested).toEqual(["a"]);
+  const all = [runOf("a", "b"), runOf("c", "b"), runOf()].reduce(addTested);
+  expect(all.pods?.untested).toEqual(["a", "b", "c"]);
 });

@@ -25,6 +25,7 @@ export class PodsJudge implements RunJudge {
     if (kind === "rollout.started") this.#hasStarted = true;
     // Containers often fail at the first start, until those that they need are up.
     if (kind === "kubelet.event" && this.#hasStarted) this.#noteEvent(record, seq);
+    if (kind === "kubelet.untested") this.#noteUntested(textOf(fieldsOf(data), "text"));
     if (kind.startsWith("api.") || kind === "program.spun") this.#noteOfApi(record);
     // Only the client records these kinds.
     if (kind === "program.unserved") this.#noteFixes([(data as Unserved).fix ?? []].flat());
@@ -44,6 +45,12 @@ export class PodsJudge implements RunJudge {
     this.#events.set(textOf(fields, "pod"), seq);
     if (fields.reason !== "probe-failed" && fields.reason !== "struck")
       this.#harms.set(harmKeyOf(text), text);
+  }
+
+  #noteUntested(text: string): void {
+    const { untested = [] } = this.#remarks;
+    if (!untested.includes(text))
+      this.#remarks = { ...this.#remarks, untested: [...untested, text] };
   }
 
   #noteOfApi({ kind, host, data }: LogRecord): void {

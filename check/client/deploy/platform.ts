@@ -28,6 +28,8 @@ export interface Platform {
   /** Of the latest deploy: what an operator would notice although it has worked, and what may explain a failure. */
   readonly warning: string | undefined;
   readonly hints: readonly string[];
+  /** Why a request has just failed during a deploy, as what follows "because". Undefined if that is not known. */
+  whyFailed?(sent: Micros): string | undefined;
   fact?(record: LogRecord): void;
 }
 

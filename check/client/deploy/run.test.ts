@@ -429,14 +429,16 @@ describe("with manifests", () => {
     readonly limits?: object;
     /** The reply to each request until the new pod is ready. */
     readonly meanwhile?: string;
+    readonly rules?: number;
   }
 
-  function roll({ next, web, old: state, fates, limits, meanwhile }: Rollout) {
+  function roll({ next, web, old: state, fates, limits, meanwhile, rules = 5 }: Rollout) {
     const [old, workloads] = [[workloadOf("web")], [workloadOf("web", web)]];
     const reply = (): string | undefined => (pods.areReady ? undefined : meanwhile);
     const service = scriptedService({
       scenario: {
         procfile: undefined,
+        programRules: rules,
         pods: { workloads: old, next: { workloads, secrets: [], ...next } },
       },
       workload: { limits },
@@ -447,7 +449,9 @@ describe("with manifests", () => {
     return resultOf(
       service,
       new Deploy(
-        Object.assign(service.client, { pods: state ? { ...pods, ...state } : pods }),
+        Object.assign(service.client, {
+          pods: state ? Object.create(pods, Object.getOwnPropertyDescriptors(state)) : pods,
+        }),
         service.lives,
       ),
     );
@@ -494,6 +498,16 @@ describe("with manifests", () => {
   ])("%s", async (_, rollout, marks, text) => {
     const result = await roll(rollout);
     expect([result.marks, result.rows[0]?.text]).toEqual([marks, expect.stringMatching(text)]);
+  });
+
+  test("failed requests get their cause, in a pass and in a failure, but not under rules 4", async () => {
+    const causes = { whyLost: () => undefined, whyFailed: () => ({ cause: "web is deaf" }) };
+    const rollout = { meanwhile: "closed", old: { causes } };
+    const because = /; \d+ requests failed because web is deaf$/;
+    expect((await roll(rollout)).rows[0]?.text).toMatch(because);
+    const { failures } = await roll({ ...rollout, limits: { failuresMax: 1 } });
+    expect(failures[0]?.cause).toMatch(because);
+    expect((await roll({ ...rollout, rules: 4 })).rows[0]?.text).toMatch(/in a row$/);
   });
 
   test("an immutable field fails before any pod starts", async () => {

@@ -9,7 +9,7 @@ import {
   type TrialFinding,
   type TrialsResult,
 } from "../../../sim/runs/index.js";
-import { DEPLOY, START_KILLS_MAX, startTimeOf } from "../../../sim/scenario/index.js";
+import { DEPLOY, follows, START_KILLS_MAX, startTimeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Lives } from "../lives.js";
 import { awaitPods } from "../pods.js";
@@ -28,7 +28,7 @@ import { Hosts } from "./hosts.js";
 import { Migrations } from "./migrations.js";
 import { type Change, lastingProblem, type Platform, type Target, within } from "./platform.js";
 import { changedField } from "./recorded-reads.js";
-import { judgeTraffic, trafficDuring, trafficText } from "./traffic.js";
+import { causesOf, judgeTraffic, trafficDuring, trafficText } from "./traffic.js";
 import { fillByRecording, visitsOf } from "./visitors.js";
 import { type Problem, Witness } from "./witness.js";
 import { Workloads } from "./workloads.js";
@@ -227,7 +227,13 @@ export class Deploy {
       });
     const work = this.#platform.deploy(target);
     const traffic =
-      client.pods && (await trafficDuring(client, work, (turn) => witness.askInTurn(turn)));
+      client.pods &&
+      (await trafficDuring(
+        client,
+        work,
+        (turn) => witness.askInTurn(turn),
+        (sent) => this.#platform.whyFailed?.(sent),
+      ));
     const change = await work;
     this.#wire.onPoint = null;
     const problem = await this.#problemAfter(change);
@@ -241,23 +247,20 @@ export class Deploy {
     }
     const ofTraffic = traffic && judgeTraffic(client, traffic, change.overlaps);
     const failure = problem ?? (ofTraffic === undefined ? undefined : { what: ofTraffic });
+    const namesCauses = follows(client.process.run.simulation.scenario, "upgrades-name-causes");
+    const causes = traffic && namesCauses ? causesOf(client, traffic) : [];
+    const cause = [change.what, ...causes].join("; ");
     if (failure !== undefined) {
-      this.#fail(
-        name,
-        failure,
-        change.what,
-        target === "old" ? [NO_ROLLBACK] : [],
-        change.isOfStep,
-      );
+      this.#fail(name, failure, cause, target === "old" ? [NO_ROLLBACK] : [], change.isOfStep);
       return false;
     }
     const warnings = [this.#platform.warning, await look?.(), witness.warning].filter(Boolean);
-    if (warnings.length > 0) this.#warn(name, warnings.join("; "), change.what);
+    if (warnings.length > 0) this.#warn(name, warnings.join("; "), cause);
     else
       this.#rows.push({
         name,
         outcome: "passed",
-        text: `${witness.summary}${traffic ? `; ${trafficText(traffic)}` : ""}`,
+        text: [witness.summary, ...(traffic ? [trafficText(traffic)] : []), ...causes].join("; "),
       });
     return true;
   }

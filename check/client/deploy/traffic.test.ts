@@ -1,14 +1,15 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../core/kernel/index.js";
 import { A, scriptedClient, writeOf } from "../testing/scripted.js";
-import { judgeTraffic, trafficDuring } from "./traffic.js";
+import { causesOf, judgeTraffic, trafficDuring } from "./traffic.js";
 
 const REFUSED = writeOf(1, A, "closed");
 
 function trafficFor(seconds: number, fails: (turn: number) => boolean) {
   const { client, finish } = scriptedClient();
   const ask = async (turn: number) => (fails(turn) ? REFUSED : null);
-  const traffic = () => trafficDuring(client, client.sleep(seconds * SECOND), ask);
+  const traffic = () =>
+    trafficDuring(client, client.sleep(seconds * SECOND), ask, (sent) => `${sent}`);
   return finish(client.sleep(100 * SECOND).then(traffic));
 }
 
@@ -26,4 +27,20 @@ test("traffic that only reaches the limits of --require passes", () => {
     workload: { limits: { outageMax: SECOND, failuresMax: 1 } },
   });
   expect(judgeTraffic(client, { sent: 9, failed: [REFUSED], outage: SECOND })).toBeUndefined();
+});
+
+test("each failed request gets the cause for the time at which it was sent", async () => {
+  const { failed } = await trafficFor(2, (turn) => [1, 5].includes(turn));
+  expect(failed.map(({ cause }) => cause)).toEqual(["100200000", "101000000"]);
+});
+
+test("each cause is said once, the most frequent first, and failures without one last", () => {
+  const { client } = scriptedClient();
+  const causes = [undefined, undefined, undefined, "rare", "usual", "usual"];
+  const failed = causes.map((cause) => ({ ...REFUSED, cause }));
+  expect(causesOf(client, { sent: 9, failed, outage: SECOND })).toEqual([
+    "2 requests failed because usual",
+    "1 request failed because rare",
+    expect.stringMatching(/^3 requests failed without a known cause, first with ".+"$/),
+  ]);
 });

@@ -7,6 +7,7 @@ import { type NextPods, templateNameOf, type WorkloadSpec } from "../../../sim/s
 import type { Client } from "../client.js";
 import { PODS_PATIENCE } from "../pods.js";
 import type { Change, Platform, Target } from "./platform.js";
+import { causeInUpdate } from "./update-cause.js";
 
 /** The watches of a controller take about so long. */
 const SYNC: Micros = SECOND / 10;
@@ -52,6 +53,8 @@ function staysUp({ workload: { kind, strategy }, wanted }: Update): boolean {
 
 export class Workloads implements Platform {
   readonly warning = undefined;
+  /** Those that the present deploy has begun. */
+  #begun: readonly Update[] = [];
 
   constructor(
     private readonly client: Client,
@@ -71,6 +74,14 @@ export class Workloads implements Platform {
       (name) =>
         `the Secret ${name} has changed. If helm template has drawn new passwords, give it fixed values for both versions`,
     );
+  }
+
+  whyFailed(sent: Micros): string | undefined {
+    const found = this.pods.causes.whyFailed(sent);
+    if (found === undefined) return undefined;
+    const { services = [] } = this.client.process.run.simulation.scenario.pods ?? {};
+    const updated = this.#begun.map((each) => ({ ...each, staysUp: staysUp(each) }));
+    return causeInUpdate(found, services, updated);
   }
 
   async stopWorkers(): Promise<boolean> {
@@ -159,6 +170,7 @@ export class Workloads implements Platform {
     for (const wave of ["before", undefined, "after"] as const) {
       const updates = obstacle === undefined ? this.#updatesFor(target, wave) : [];
       done.push(...updates);
+      this.#begun = done;
       if (!(await this.#roll(updates)))
         obstacle = this.pods.whyUnready()[0] ?? "the update does not end";
     }

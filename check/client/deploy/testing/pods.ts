@@ -47,7 +47,7 @@ export function scriptedPods(
   const unready = () => all.filter(({ phase, isReady }) => !isReady && !/Gone|Ended/.test(phase));
   const fake = {
     cluster: { pods: all, initial: { pods: [...all] } },
-    causes: { whyLost: () => undefined },
+    causes: { whyLost: () => undefined, whyFailed: () => undefined },
     isHopeless: false,
     get areReady() {
       return unready().length === 0;

@@ -118,6 +118,7 @@ export const PROCESS_FILES: Readonly<Record<string, (thread: Thread) => Entry>> 
   cgroup: () => "0::/\n",
   cmdline: ({ task }) => listOf(task.image.argv),
   comm: ({ name }) => ({ setting: `${name}\n` }),
+  coredump_filter: () => ({ setting: "00000033\n" }),
   cwd: ({ kernel, task }) => ({ link: presentPath(kernel, task.directory) }),
   environ: ({ task }) => listOf(task.image.environment),
   exe: ({ task }) => ({ link: task.image.path }),
@@ -160,11 +161,18 @@ function linkTo(opened: Description, holder: Kernel, reader: Kernel): string {
   return "anon_inode:[simulated]";
 }
 
+function hasProcessFile({ owner }: Kernel, name: string): boolean {
+  if (name !== "coredump_filter") return Object.hasOwn(PROCESS_FILES, name);
+  return follows(owner.run.simulation.scenario, "has-coredump-filter");
+}
+
 /** @param reader - the line that looks, which is another one if it has a visitor */
 function entryOfProcess(thread: Thread, name: string, reader: Kernel): Entry | undefined {
-  if (name === "")
-    return { names: [...Object.keys(PROCESS_FILES), ...(seesSockets(reader) ? ["net"] : [])] };
-  if (Object.hasOwn(PROCESS_FILES, name)) return PROCESS_FILES[name]?.(thread);
+  if (name === "") {
+    const files = Object.keys(PROCESS_FILES).filter((each) => hasProcessFile(reader, each));
+    return { names: [...files, ...(seesSockets(reader) ? ["net"] : [])] };
+  }
+  if (hasProcessFile(reader, name)) return PROCESS_FILES[name]?.(thread);
   if (name === "smaps" && CPU.needsSmaps) return smaps(thread);
   const opened = thread.task.descriptors.get(Number(/^fd\/(\d+)$/.exec(name)?.[1]))?.description;
   if (opened === undefined) return entryOfSockets(reader, name);

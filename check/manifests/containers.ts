@@ -15,6 +15,7 @@ export interface PodParts {
   readonly volumes: readonly string[];
   readonly settings: Settings;
   readonly images: Images;
+  readonly speaksTls: boolean;
 }
 
 type Ports = PodContainer["ports"];
@@ -39,7 +40,7 @@ function portOf(item: Item, ports: Ports): number {
   return Number(ports[port]) || 0;
 }
 
-function actionOf(item: Item, ports: Ports): PodAction {
+function actionOf(item: Item, ports: Ports, speaksTls: boolean): PodAction {
   const given = item
     .entries()
     .filter(
@@ -53,14 +54,15 @@ function actionOf(item: Item, ports: Ports): PodAction {
   if (kind === "sleep") return { kind, seconds: action.get("seconds").integer() };
   const host = action.get("host").text("");
   const place = { ...(host && { host }), port: portOf(action.get("port"), ports) };
-  const isPlain =
+  if (kind === "tcpSocket") return { kind: "tcp", ...place };
+  const isTls =
     kind === "httpGet" &&
-    action.checked(KEYS.httpGet).get("scheme").oneOf(["HTTP", "HTTPS"]) === "HTTP";
-  if (kind !== "tcpSocket" && !isPlain)
-    action.untested(
-      `the reply to a probe or hook over ${kind === "grpc" ? "gRPC" : "HTTPS"}, which only connects`,
-    );
-  if (!isPlain) return { kind: "tcp", ...place };
+    action.checked(KEYS.httpGet).get("scheme").oneOf(["HTTP", "HTTPS"]) === "HTTPS";
+  if (kind === "grpc" || (isTls && !speaksTls)) {
+    const protocol = isTls ? "HTTPS" : "gRPC";
+    action.untested(`the reply to a probe or hook over ${protocol}, which only connects`);
+    return { kind: "tcp", ...place };
+  }
   const headers = action
     .get("httpHeaders")
     .list()
@@ -76,16 +78,22 @@ function actionOf(item: Item, ports: Ports): PodAction {
     .text("/")
     .replace(/^(?!\/)/, "/")
     .replace(/[^!-~]/gu, encodeURIComponent);
-  return { kind: "http", ...place, path, headers: Object.fromEntries(headers) };
+  return {
+    kind: "http",
+    ...place,
+    path,
+    headers: Object.fromEntries(headers),
+    ...(isTls && { isTls }),
+  };
 }
 
 /** The API replaces a 0 by the default. */
-function probeOf(item: Item, ports: Ports): PodProbe {
+function probeOf(item: Item, ports: Ports, speaksTls: boolean): PodProbe {
   const number = (key: string, usual: number): number => item.get(key).integer(0) || usual;
   const grace = number("terminationGracePeriodSeconds", 0);
   return {
     place: item.place,
-    action: actionOf(item.checked(KEYS.probe), ports),
+    action: actionOf(item.checked(KEYS.probe), ports, speaksTls),
     initialDelaySeconds: number("initialDelaySeconds", 0),
     periodSeconds: number("periodSeconds", 10),
     timeoutSeconds: number("timeoutSeconds", 1),
@@ -161,11 +169,11 @@ export function containerOf(item: Item, isInit: boolean, pod: PodParts): PodCont
       .entries()
       .filter(([key, each]) => keys.includes(key) && role !== "init" && each.entries().length > 0);
   const probes = present(item, ["startupProbe", "livenessProbe", "readinessProbe"]).map(
-    ([key, each]) => [key, probeOf(each, ports)],
+    ([key, each]) => [key, probeOf(each, ports, pod.speaksTls)],
   );
   const hooks = present(lifecycle, ["postStart", "preStop"]).map(([key, each]) => [
     key,
-    { place: each.place, action: actionOf(each.checked(KEYS.hook), ports) },
+    { place: each.place, action: actionOf(each.checked(KEYS.hook), ports, pod.speaksTls) },
   ]);
   const [command, workingDir] = [item.get("command").texts(), item.get("workingDir").text("")];
   // A missing image has been reported, and its user is unknown.

@@ -50,6 +50,8 @@ export interface ManifestOptions {
   readonly keepsPlaces?: boolean | undefined;
   /** False under rules 3, for which a controller of reboots is a workload like any other. */
   readonly findsControllers?: boolean | undefined;
+  /** False up to rules 4, under which a probe or hook over HTTPS only connects. */
+  readonly speaksTls?: boolean | undefined;
   /** `on`: the real API runs. `off`: it runs if a pod dials it. `never`: under rules 3. Default: `off`. */
   readonly api?: "on" | "off" | "never" | undefined;
 }
@@ -127,6 +129,7 @@ function workloadsAmong(
   all: readonly Named[],
   families: readonly Family[],
   images: Images,
+  { speaksTls = true }: ManifestOptions,
 ): Workload[] {
   return families.map((family) => {
     const { namespace, name } = family.head;
@@ -139,7 +142,7 @@ function workloadsAmong(
         other.item.get("spec", "scaleTargetRef", "name").value === name,
     );
     const minReplicas = scaler?.item.get("spec", "minReplicas").integer(1);
-    return workloadOf(family, { namespace, find, images, minReplicas });
+    return workloadOf(family, { namespace, find, images, minReplicas, speaksTls });
   });
 }
 
@@ -279,7 +282,7 @@ export function readManifests(
   const runs = (head: Named): boolean =>
     isChosen(head) && !without.includes(head.name) && !(findsControllers && rebootsNodes(head));
   const families = familiesAmong(all, runs);
-  const workloads = workloadsAmong(chosen, families, images);
+  const workloads = workloadsAmong(chosen, families, images, options);
   const services = chosen
     .filter(({ kind }) => kind === "Service")
     .map(({ item, namespace }, i) => serviceOf(item, namespace, i));

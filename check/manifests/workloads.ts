@@ -29,6 +29,7 @@ export interface Neighbours {
   readonly images: Images;
   /** The `minReplicas` of its autoscaler, if it has one. */
   readonly minReplicas: number | undefined;
+  readonly speaksTls: boolean;
 }
 
 function volumeOf(
@@ -117,6 +118,7 @@ export function workloadOf(family: Family, around: Neighbours): Workload {
     volumes: volumes.map((each) => each.name),
     settings,
     images: around.images,
+    speaksTls: around.speaksTls,
   };
   const containers = [
     ...template

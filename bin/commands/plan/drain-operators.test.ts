@@ -36,8 +36,8 @@ const notReady = (pod: Item | undefined) => ({
   status: { phase: "Running", conditions: [{ type: "Ready", status: "False" }] },
 });
 
-/** Instances with local volumes, of which the first is the primary, and the operator's budgets. */
-function database(on: readonly number[]): Item[] {
+/** Instances, of which the first is the primary, and the operator's budgets. @param isTied - whether their volumes are local */
+function database(on: readonly number[], isTied = true): Item[] {
   const owner = ownedBy("postgresql.cnpg.io/v1", "Cluster");
   const labels = (role: string) => ({ "cnpg.io/cluster": "main", "cnpg.io/instanceRole": role });
   const budgetOf = (role: string, minAvailable: number) =>
@@ -48,7 +48,7 @@ function database(on: readonly number[]): Item[] {
         `db${i}`,
         [node],
         { ...owner, labels: labels(i === 0 ? "primary" : "replica") },
-        tiedTo(node),
+        isTied ? tiedTo(node) : {},
       ),
     ),
     budgetOf("primary", 1),
@@ -61,6 +61,8 @@ test.each([
   [[1, 2], "drains drains drains"],
   [[1, 1], "blocked drains drains"],
   [[1, 2, 3], "drains drains drains"],
+  [[1, 1, 2], "unknown drains drains"],
+  [[1, 2, 2], "drains blocked drains"],
 ])("CloudNativePG with instances on the nodes %j: %s", async (on, expected) => {
   expect(await verdicts(database(on))).toBe(expected);
 });
@@ -69,8 +71,52 @@ test("a primary waits for its standbys, whatever --released says", async () => {
   const [primary, standby, ...rest] = database([1, 2]);
   const items = [primary as Item, notReady(standby), ...rest];
   expect(await verdicts(items, " --node n1 --released *")).toBe("blocked");
-  expect(await verdicts(database([1, 2, 3]), " --node n1,n2 --together")).toBe("blocked");
   expect((await rollout(database([1, 2, 3]))).verdict).toBe("done");
+});
+
+test.each([
+  ["n1,n2", true, "unknown"],
+  ["n1,n2", false, "unknown"],
+  ["n2,n3", true, "blocked"],
+  ["n2,n3", false, "drains"],
+  ["n1,n2,n3", true, "blocked"],
+])(
+  "with the primary on n1, draining %s together (local volumes: %s): %s",
+  async (on, isTied, verdict) => {
+    expect(await verdicts(database([1, 2, 3], isTied), ` --node ${on} --together`)).toBe(verdict);
+  },
+);
+
+test("one node at a time drains, even if it has the primary and a standby that can move", async () => {
+  expect(await verdicts(database([1, 1, 2], false))).toBe("drains drains drains");
+});
+
+test.each([
+  ["a standby", 1, "unknown drains blocked"],
+  ["the primary", 0, "drains unknown unknown"],
+])(
+  "while %s is not ready, only the standbys' budget is sure to hold",
+  async (_, away, expected) => {
+    const items = database([1, 2, 3]).map((item, i) => (i === away ? notReady(item) : item));
+    expect(await verdicts(items)).toBe(expected);
+  },
+);
+
+test("the answer says that a switchover may let a second instance go, and offers no patch", async () => {
+  const a = list(...nodes(3), ...database([1, 2, 3]));
+  const { code, text } = await plan("drain --node n1,n2 --together", { a });
+  expect(code).toBe(1);
+  expect(text.replace(/\s+/g, " ")).toContain(
+    "CloudNativePG may let a second instance be away while it moves the primary from shop/db0",
+  );
+  expect(text).toContain("may block");
+  expect(text).not.toMatch(/--released|kubectl .*patch/);
+});
+
+test("another budget still blocks a drain with a switchover", async () => {
+  const web = [...pods("web", [1]), budget("web", { minAvailable: 1 })];
+  const items = [...database([1, 2, 3]), ...web];
+  expect(await verdicts(items, " --node n1,n2 --together")).toBe("blocked");
 });
 
 test("both budgets of a database can still be named, and neither is said to select no pod", async () => {

@@ -19,6 +19,7 @@ import {
   withDrainTimes,
   withReleasedBudgets,
   withRemedies,
+  withSwitchovers,
   withTimeLimit,
   withWaits,
 } from "../../../core/models/kubernetes/index.js";
@@ -132,7 +133,8 @@ export async function planDrain(paths: string[], typed: DrainFlags): Promise<voi
       progress,
     ),
   );
-  const untimed = inContext(withRemedies(withVerdicts(simulated, runs), snapshot), flags);
+  const verified = withVerdicts(withSwitchovers(simulated, snapshot), runs);
+  const untimed = inContext(withRemedies(verified, snapshot), flags);
   const { timeout = 0 } = flags;
   const limited =
     timeout > 0

@@ -100,6 +100,7 @@ export {
   selectsNode,
   UNREACHABLE,
 } from "./selectors.js";
+export { withSwitchovers } from "./switchovers.js";
 export { withDrainTimes, withTimeLimit } from "./time-limit.js";
 export { overflowsBy, unusedOn, usedBy, usedOn } from "./usage.js";
 export {

@@ -347,6 +347,8 @@ export interface Budget {
   readonly operator?: { readonly rule: string | null };
   /** The failure domain of each pod, by its name. All pods of one domain may be away, while those of the others are ready. */
   readonly domains?: Readonly<Record<string, string>>;
+  /** It covers a database of CloudNativePG, whose primary is this pod. See `withSwitchovers`. */
+  readonly primary?: string;
   /** It covers an instance manager of Longhorn, which deletes it as this policy says. */
   readonly nodeDrainPolicy?: NodeDrainPolicy;
 }

@@ -212,6 +212,7 @@ const budget = z.strictObject({
   releasedAfter: micros.exactOptional(),
   operator: z.strictObject({ rule: text.nullable() }).exactOptional(),
   domains: textMap.exactOptional(),
+  primary: text.exactOptional(),
   nodeDrainPolicy: z.enum(NODE_DRAIN_POLICIES).exactOptional(),
 });
 

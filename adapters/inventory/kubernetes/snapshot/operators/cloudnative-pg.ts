@@ -13,8 +13,8 @@ const selectsPrimary = ({ budget }: Covering): boolean =>
 
 /**
  * The operator never lifts the primary's budget. It switches over when the node is cordoned and the standbys are ready elsewhere
- * (`internal/controller/replicas.go`), and a second budget lets one standby be away. Together they act as one budget for all
- * instances that lets one be away, but never the last.
+ * (`internal/controller/replicas.go`), and a second budget lets one standby be away. They are modelled as one budget for all
+ * instances that lets one be away. The real ones can let a second go during the switchover, which `withSwitchovers` reports.
  */
 export function cloudNativePg(
   own: readonly Covering[],
@@ -30,8 +30,10 @@ export function cloudNativePg(
   const wanted = own.map((each) => (each === primary ? 0 : each.budget.limit.value + 2));
   const value = Math.max(1, Math.max(listed, ...wanted) - 1);
   const limit = { kind: "minAvailable", value, isPercent: false } as const;
+  const [pod] = primary.pods;
+  const merged = { ...primary.budget, selector, limit, operator: { rule: RULE } };
   return [
-    { budget: { ...primary.budget, selector, limit, operator: { rule: RULE } }, allowed: null },
+    { budget: pod === undefined ? merged : { ...merged, primary: pod.name }, allowed: null },
     ...own.flatMap((each) => (each === primary ? [] : retired(each, RULE))),
   ];
 }

@@ -143,6 +143,7 @@ const ORDER: Record<string, readonly string[]> = {
     "verdict",
     "simulation",
     "runs twin",
+    "manifests",
     "programs",
   ],
   "sim/runs": ["properties", "counts", "judges", "runners"],

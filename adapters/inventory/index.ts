@@ -10,6 +10,7 @@
  * needs get into it: the inputs hold passwords.
  */
 
+export { readQuantity } from "../../core/models/kubernetes/index.js";
 export type { HostList, ListedHost } from "./access.js";
 export {
   controllersAmong,
@@ -32,7 +33,6 @@ export {
   UNANSWERED,
 } from "./kubectl.js";
 export { submissionOf } from "./kubernetes/index.js";
-export { readQuantity } from "./quantity.js";
 export type { InventoryFile } from "./read.js";
 export {
   type InventoryOptions,

@@ -1,16 +1,10 @@
 /** Whether the volume of a claim can follow its pod to another node. */
+
+import type { Item, Named, Workload } from "../../sim/manifests/index.js";
+import { DEFAULT_CLASS, isLocalClass, isLocalProvisioner } from "../../sim/manifests/index.js";
 import type { PodVolume } from "../../sim/scenario/index.js";
-import type { Item, Named } from "./item.js";
-import type { Workload } from "./workloads.js";
 
 export type Claim = Extract<PodVolume, { kind: "claim" }>;
-
-/** The usual names of storage classes that make a folder or a logical volume on one node. */
-const LOCAL_CLASS =
-  /^(?:local(?:-path|-storage)?|hostpath|(?:openebs|microk8s)-hostpath|topolvm.*)$/;
-const LOCAL_PROVISIONER =
-  /local-path|hostpath|no-provisioner|topolvm|openebs\.io\/local|^(?:local|zfs)\.csi\.openebs/;
-const DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 
 /** The name of the PersistentVolumeClaim that a pod uses. */
 export const claimNameOf = ({ claim, isPerPod }: Claim, pod: string): string =>
@@ -63,10 +57,10 @@ export class Storage {
     );
     const name = String(spec.get("storageClassName").value ?? usual?.name ?? "");
     const provisioner = classes.find((each) => each.name === name)?.item.get("provisioner").value;
-    if (provisioner !== undefined) return LOCAL_PROVISIONER.test(String(provisioner));
+    if (provisioner !== undefined) return isLocalProvisioner(String(provisioner));
     const offers = this.#all("PersistentVolume").map(({ item }) => item.get("spec"));
     return (
-      LOCAL_CLASS.test(name) ||
+      isLocalClass(name) ||
       offers.some(
         (each) =>
           (each.get("storageClassName").value ?? "") === name && !each.get("local").isMissing,

@@ -133,3 +133,26 @@ function rehearsed(
     ),
   };
 }
+
+/** The model of a controller needs the model of the cluster. So with the real API, Orrery's driver gets its settings, and waits for no moved pod. */
+export function inPlaceOf({ settings, nodes }: Controlled, given: RehearsalSpec): RehearsalSpec {
+  const { drain: own, ...rehearsal } = given;
+  const { pools, drain, drainTimeout, afterTimeout, releaseDelay } = settings;
+  const limits = pools.map(({ max }) =>
+    max.isPercent ? Math.floor((max.value * nodes.length) / 100) : max.value,
+  );
+  const isForced = afterTimeout === "reboot" && drainTimeout !== null;
+  return {
+    ...rehearsal,
+    policy: { ...given.policy, maxReboots: Math.max(1, ...limits), healthyFor: releaseDelay },
+    ...(drain &&
+      own && {
+        drain: {
+          timeout: isForced ? drainTimeout : own.timeout,
+          afterTimeout: isForced ? "reboot" : own.afterTimeout,
+          force: drain.force,
+          deleteEmptyDirData: drain.deleteEmptyDirData,
+        },
+      }),
+  };
+}

@@ -4,8 +4,8 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { readQuantity } from "../../adapters/inventory/index.js";
+import type { Item, Named } from "../../sim/manifests/index.js";
 import { valuesOfSecret } from "../../sim/scenario/index.js";
-import type { Item, Named } from "./item.js";
 
 const OF_CLAIM = "accessModes storageClassName volumeMode volumeName selector dataSource";
 const OF_JOB = "template completions completionMode podFailurePolicy backoffLimitPerIndex";

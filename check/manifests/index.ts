@@ -1,6 +1,6 @@
 /**
  * Makes a scenario of Kubernetes manifests: a few nodes, the pods that controllers would create, and a rollout that drains each node.
- * `keys.ts` says of each kind and key whether it is served, harmless, untested or refused.
+ * `sim/manifests/keys.ts` says of each kind and key whether it is served, harmless, untested or refused.
  */
 export { dumpCluster } from "./context.js";
 export { readManifests } from "./read.js";

@@ -1,5 +1,5 @@
 /** Finds the Services to which an Ingress or an HTTPRoute leads a request. */
-import type { Named } from "./item.js";
+import type { Named } from "../../sim/manifests/index.js";
 
 interface Rule {
   readonly namespace: string;

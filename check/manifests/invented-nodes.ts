@@ -7,7 +7,7 @@ import {
 } from "../../core/models/kubernetes/index.js";
 
 const ALLOCATABLE = { cpu: "1000", memory: "4Ti", pods: "110", "ephemeral-storage": "100Ti" };
-const HOSTNAME = "kubernetes.io/hostname";
+export const HOSTNAME = "kubernetes.io/hostname";
 /** Each real node would fit these. */
 const USUAL_LABEL = /^(?:beta\.)?kubernetes\.io\/(?:os|arch)$/;
 /** Drivers of local volumes have labels of their own for the name of a node. */
@@ -24,9 +24,11 @@ export const inventedNode = (name: string): object => ({
   status: { allocatable: ALLOCATABLE, conditions: [{ type: "Ready", status: "True" }] },
 });
 
+export const isNameLabel = (key: string): boolean =>
+  NAME_LABEL.test(key) && !key.startsWith("node-role.");
+
 const namesNode = ({ key, operator }: Requirement): boolean =>
-  (key === NODE_NAME || (NAME_LABEL.test(key) && !key.startsWith("node-role."))) &&
-  (operator === "In" || operator === "NotIn");
+  (key === NODE_NAME || isNameLabel(key)) && (operator === "In" || operator === "NotIn");
 
 const requirementsOf = ({ nodeAffinity, volumes }: PodSpec): Requirement[] =>
   [...nodeAffinity, ...volumes].flat(2);

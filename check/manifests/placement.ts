@@ -12,11 +12,11 @@ import {
   selectsNode,
 } from "../../core/models/kubernetes/index.js";
 import { counted, homelessText } from "../../core/view/index.js";
+import type { Named, Workload } from "../../sim/manifests/index.js";
 import type { WorkloadSpec } from "../../sim/scenario/index.js";
 import { claimNameOf, claimsOf, Storage } from "./claims.js";
 import { excerptOf, onlyNodes } from "./excerpt.js";
 import { ignoredLabelsOf, inventedNode, namesAskedBy, onInventedNodes } from "./invented-nodes.js";
-import type { Named } from "./item.js";
 import {
   type Dumped,
   dumpedAsGiven,
@@ -25,7 +25,6 @@ import {
   type Slots,
   snapshotOf,
 } from "./snapshot.js";
-import type { Workload } from "./workloads.js";
 
 const NODES = { least: 3, most: 12 } as const;
 /** Each container is a real process. */

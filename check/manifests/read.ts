@@ -5,6 +5,22 @@ import {
 } from "../../adapters/inventory/index.js";
 import type { Parsed } from "../../core/kernel/index.js";
 import {
+  type Family,
+  Findings,
+  familiesAmong,
+  Images,
+  Item,
+  KINDS,
+  mayMeanContainer,
+  type Named,
+  type Service,
+  serviceOf,
+  type Workload,
+  withoutServedByApi,
+  wordsIn,
+  workloadOf,
+} from "../../sim/manifests/index.js";
+import {
   errorIn,
   findApiPrograms,
   nearest,
@@ -12,24 +28,12 @@ import {
   type PodsSpec,
   type WorkloadSpec,
 } from "../../sim/scenario/index.js";
-import { apiOf, objectsFor } from "./api-objects.js";
+import { apiObjectsOf, customAmong, servicesOfWebhooks } from "./api-objects.js";
 import { UNLISTED } from "./context.js";
-import { Images, mayMeanContainer } from "./images.js";
 import { backendsFor } from "./ingress.js";
-import { Findings, Item, type Named } from "./item.js";
-import { KINDS, wordsIn } from "./keys.js";
-import { type Family, familiesAmong } from "./owners.js";
 import { type Placement, PODS_MAX, place } from "./placement.js";
-import {
-  mayGetPods,
-  podsBehind,
-  type Service,
-  serversOf,
-  serviceOf,
-  servicesByRank,
-} from "./services.js";
-import { readSources, skippedFolders } from "./sources.js";
-import { type Workload, workloadOf } from "./workloads.js";
+import { mayGetPods, podsBehind, serversOf, servicesByRank } from "./services.js";
+import { readSources, type Sources, skippedFolders } from "./sources.js";
 
 /** How manifests are read. */
 export interface ManifestOptions {
@@ -218,8 +222,8 @@ function warnOfNoPods({ object, spec }: Service, workloads: readonly WorkloadSpe
     .warn(found, "the labels of a template", "It refuses each connection.");
 }
 
-const INSTALL_API =
-  "Put them on the PATH, or name their folder in ORRERY_KUBERNETES. This installs all: micromamba create -p ~/kubernetes -c conda-forge kubernetes-server kubernetes-client etcd && export ORRERY_KUBERNETES=~/kubernetes/bin. Or leave out the workload that dials the API with --without NAME.";
+export const INSTALL_API =
+  "Put them on the PATH, or name their folder in ORRERY_KUBERNETES. This installs all: micromamba create -p ~/kubernetes -c conda-forge kubernetes-server kubernetes-client etcd && export ORRERY_KUBERNETES=~/kubernetes/bin";
 
 function rebootsNodes({ item, kind }: Named): boolean {
   const pod = kind === "Pod" ? item : item.get("spec", "template");
@@ -238,7 +242,28 @@ function adviceWithoutPods(all: readonly Named[], namespaces: readonly string[] 
     .map(({ namespace }) => namespace);
   return namespaces.length > 0 && others.length > 0
     ? `Correct --namespace, perhaps to ${nearest(namespaces[0] ?? "", others) ?? others[0]}.`
-    : "Add the manifests with a Deployment or a StatefulSet. An operator's custom resources make no pods here.";
+    : "Add the manifests with a Deployment or a StatefulSet. For a custom resource, add those of its operator.";
+}
+
+/** The servers of a Service that an operator is yet to make, beside its custom resource. */
+function awaitedServers(
+  objects: readonly Named[],
+  { service: host, ports = [] }: ManifestOptions,
+): PodsSpec["servers"] {
+  const [{ namespace } = { namespace: "default" }] = [...customAmong(objects).keys(), ...objects];
+  const exists = objects.some(({ kind, name }) => kind === "Service" && name === host);
+  return host === undefined || exists ? [] : ports.map((port) => ({ host, namespace, port }));
+}
+
+/** Names what the real API does not get. */
+function noteUnserved(objects: readonly Named[], all: readonly Named[]): void {
+  for (const { item, kind, name } of objects)
+    if (kind !== UNLISTED) item.untested(`${kind} ${name}`);
+  all
+    .find(({ kind }) => kind === "Node")
+    ?.item.untested(
+      "where the pods run now, and the other pods of the nodes: the real scheduler began with empty nodes",
+    );
 }
 
 export function readManifests(
@@ -248,7 +273,20 @@ export function readManifests(
 ): Parsed<Manifests> {
   const sources = readSources(paths);
   if (!sources.ok) return sources;
-  const { files, objects, dotenv } = sources.value;
+  const read = manifestsIn(sources.value, paths, options, version);
+  // What they lack may be what their operator makes.
+  if (read.ok || (options.api ?? "off") !== "off" || version !== undefined) return read;
+  const items = sources.value.objects.map((each) => new Item(each.value, [], each, new Findings()));
+  const hasOperator = customAmong(namedAmong(items)).size > 0;
+  return hasOperator ? manifestsIn(sources.value, paths, { ...options, api: "on" }) : read;
+}
+
+function manifestsIn(
+  { files, objects, dotenv }: Sources,
+  paths: readonly string[],
+  options: ManifestOptions,
+  version?: Version,
+): Parsed<Manifests> {
   const findings = new Findings();
   for (const folder of skippedFolders(paths, files))
     findings.noteUntested(`the subfolder ${folder}`, "add it with --manifests");
@@ -272,22 +310,35 @@ export function readManifests(
     );
   const known = new Set([KINDS.served, KINDS.harmless].flatMap(wordsIn));
   const unlisted: string[] = [];
+  const custom =
+    api === "on"
+      ? customAmong(
+          all.filter((each) => isChosen(each) || each.kind === "CustomResourceDefinition"),
+        )
+      : undefined;
+  const hasOperator = (custom?.size ?? 0) > 0;
   for (const { item, kind, name } of all.filter((each) => isChosen(each) || each.kind === UNLISTED))
     if (kind === UNLISTED) {
       const reason = item.get("reason").text(name);
       item.untested(reason);
       unlisted.push(reason);
-    } else if (!known.has(kind)) item.untested(`${kind} ${name}`);
+    } else if (!known.has(kind) && api !== "on") item.untested(`${kind} ${name}`);
   const images = version?.images ?? new Images(options.images ?? {});
   const runs = (head: Named): boolean =>
     isChosen(head) && !without.includes(head.name) && !(findsControllers && rebootsNodes(head));
   const families = familiesAmong(all, runs);
   const workloads = workloadsAmong(chosen, families, images, options);
+  // An operator may make them. A pod waits until then, and says so if that never happens.
+  if (hasOperator) findings.forgive(/^no (?:Secret|ConfigMap) /);
   const services = chosen
     .filter(({ kind }) => kind === "Service")
     .map(({ item, namespace }, i) => serviceOf(item, namespace, i));
-  for (const { object, spec } of api === "on" ? [] : services)
-    if (Object.keys(spec.selector).length === 0)
+  for (const { object, spec } of services)
+    if (
+      api === "on"
+        ? object.get("spec", "type").value === "ExternalName"
+        : Object.keys(spec.selector).length === 0
+    )
       object.untested(`what is behind the Service ${spec.name}`);
   const count = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
   if (findings.problems.length === 0 && (count === 0 || count > PODS_MAX))
@@ -298,12 +349,16 @@ export function readManifests(
         ? "Lower the replicas, or choose workloads with --namespace or --without."
         : adviceWithoutPods(all, namespaces),
     );
-  // The image of a workload that is left out, or of one of Helm's tests, is no typing error.
+  // The image of a workload that is left out, or of one of Helm's tests, is no typing error. Nor is one that an operator may use.
   const written = JSON.stringify(objects.map(({ value }) => value));
-  const unused = count === 0 || version?.event === "install" ? [] : images.unusedNames;
-  for (const name of unused.filter((each) => !written.includes(each)))
+  const isForOperators = api === "on" && !images.hasFound;
+  const unused =
+    count === 0 || version?.event === "install" || isForOperators ? [] : images.unusedNames;
+  for (const name of unused.filter((each) => !written.includes(each) && !hasOperator))
     refuse(`no use for the image ${name}`, [...images.names].join(" or "), "Correct --image.");
-  for (const name of unused.filter((each) => !mayMeanContainer(each, objects)))
+  for (const name of unused.filter(
+    (each) => !(hasOperator ? written.includes(each) : mayMeanContainer(each, objects)),
+  ))
     findings.gaps.add(`no container is meant by --image ${name}, so that file was not tested`);
   if (findings.problems.length > 0) return failed();
   const placement = place({ workloads, all, keepsPlaces });
@@ -316,19 +371,41 @@ export function readManifests(
   const getsPods = (service: Service): boolean =>
     (mayUseApi && mayGetPods(service, placement.workloads)) ||
     (api !== "never" && service.spec.name === options.service);
-  const ranked = servicesByRank(services, placement.workloads, routes, getsPods);
+  const isSame = (
+    one: { name?: string; namespace?: string } | undefined,
+    { spec }: Service,
+  ): boolean => one?.name === spec.name && one.namespace === spec.namespace;
+  const ofWebhooks = api === "never" ? [] : all.flatMap(servicesOfWebhooks);
+  const hasOwnKinds = api !== "never" && customAmong(all).size > 0;
+  const offered = services.filter(
+    (each) =>
+      !hasOwnKinds ||
+      each.spec.name === options.service ||
+      !ofWebhooks.some((one) => isSame(one, each)),
+  );
+  const ranked = servicesByRank(offered, placement.workloads, routes, getsPods);
   for (const service of services.filter((each) => without.length === 0 && !getsPods(each)))
     warnOfNoPods(service, placement.workloads);
   const routed = behindIngress(ranked.flat(), chosen, options);
-  const servers = serversFor(ranked, routed, placement.workloads, options);
+  const awaited =
+    api === "on"
+      ? awaitedServers(
+          all.filter((each) => isChosen(each) || each.kind === "CustomResourceDefinition"),
+          options,
+        )
+      : [];
+  const servers =
+    awaited.length > 0 ? awaited : serversFor(ranked, routed, placement.workloads, options);
   if (typeof servers === "string") {
-    const offered = ranked
+    const ports = ranked
       .flat()
       .flatMap(({ spec }) => spec.ports.map(({ port }) => `${spec.name}:${port}`));
     refuse(
       servers,
-      offered.join(" or ") || "one whose selector matches the labels of a template",
-      "--ports means the ports of Services, not those of containers.",
+      ports.join(" or ") || "one whose selector matches the labels of a template",
+      hasOperator
+        ? "Name the Service that the operator makes, with --service NAME --ports PORT."
+        : "--ports means the ports of Services, not those of containers.",
     );
   }
   const { found: programs = {}, missing = [] } = api === "on" ? findApiPrograms() : {};
@@ -336,7 +413,19 @@ export function readManifests(
     refuse(
       `pods that use the API of Kubernetes, and no ${missing.join(" or ")}`,
       "the programs of the real API",
-      INSTALL_API,
+      `${INSTALL_API}. Or leave out the workload that dials the API with --without NAME.`,
+    );
+  const isServed = (service: { name?: string; namespace?: string }): boolean =>
+    services.some(
+      (each) => isSame(service, each) && podsBehind(each.spec, placement.workloads).length > 0,
+    );
+  const real =
+    api === "on" && apiObjectsOf({ all, workloads, nodes: placement.nodes, isChosen, isServed });
+  const table = real && images.tableFor(items[0] as Item);
+  if (real)
+    noteUnserved(
+      chosen.filter((each) => !known.has(each.kind) && !real.served.has(each)),
+      all,
     );
   if (typeof servers === "string" || findings.problems.length > 0) return failed();
   const controllers = findsControllers ? controllersAmong(all.map(({ item }) => item.value)) : [];
@@ -345,17 +434,8 @@ export function readManifests(
     services: services.map(({ spec }) => spec),
     servers,
     ...(placement.arePlaced && { arePlaced: true as const }),
-    ...(api === "on" && {
-      api: {
-        programs,
-        ...apiOf(
-          objectsFor(all, isChosen),
-          workloads,
-          services.map(({ spec }) => spec),
-        ),
-      },
-    }),
-    untested: findings.untested,
+    ...(real && table && { api: { programs, objects: real.objects, images: table } }),
+    untested: real ? withoutServedByApi(findings.untested) : findings.untested,
     ...(unlisted.length > 0 && { unlisted }),
     ...(dotenv.length > 0 && {
       dotenv: dotenv.map((spec) => ({ ...spec, names: [...spec.names] })),

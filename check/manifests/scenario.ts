@@ -12,7 +12,7 @@ import {
   withRollout,
 } from "../../sim/scenario/index.js";
 import type { Settings } from "../cluster/index.js";
-import { chooseController } from "./controller.js";
+import { chooseController, inPlaceOf } from "./controller.js";
 import type { Manifests } from "./read.js";
 
 /** One node at a time, as most controllers do by default. */
@@ -102,12 +102,17 @@ export function scenarioOfManifests(
       ...parsed.value,
       name,
       programs,
-      pods: { ...pods, untested: [...pods.untested, ...(controller?.untested ?? [])] },
+      pods: {
+        ...pods,
+        untested: [...pods.untested, ...(controller?.untested ?? [])],
+        ...(pods.api &&
+          controller && { api: { ...pods.api, controller: controller.settings.name } }),
+      },
       kubernetes: kubernetes && {
         ...kubernetes,
         cluster: storeCluster(snapshot),
         // The rehearsal itself reports a drain that hangs.
-        ...(controller && { settings: controller.settings, stuckAfter: DAY }),
+        ...(controller && !pods.api && { settings: controller.settings, stuckAfter: DAY }),
       },
     },
     {
@@ -122,6 +127,11 @@ export function scenarioOfManifests(
   if (!rehearsed.ok || controller === null || rehearsed.value.rehearsal === undefined)
     return rehearsed;
   const { rehearsal } = rehearsed.value;
+  if (pods.api)
+    return {
+      ...chosen,
+      value: { ...rehearsed.value, rehearsal: inPlaceOf(controller, rehearsal) },
+    };
   const shortened = [...rehearsal.shortened, ...controller.shortened];
   return { ...chosen, value: { ...rehearsed.value, rehearsal: { ...rehearsal, shortened } } };
 }

@@ -2,11 +2,10 @@
 
 import { readInventory } from "../../adapters/inventory/index.js";
 import type { Snapshot } from "../../core/models/kubernetes/index.js";
+import type { Item, Named, Workload } from "../../sim/manifests/index.js";
+import { hasEnded } from "../../sim/manifests/index.js";
 import { labelsOfPod, type WorkloadSpec } from "../../sim/scenario/index.js";
 import { claimNameOf, claimsOf } from "./claims.js";
-import type { Item, Named } from "./item.js";
-import { hasEnded } from "./owners.js";
-import type { Workload } from "./workloads.js";
 
 /** An object for the reader, and where it comes from. */
 export type Dumped = readonly [object: object, origin: Item | undefined];

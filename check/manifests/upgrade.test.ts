@@ -4,7 +4,7 @@ import { deployment, object, service, textOf } from "./testing/objects.js";
 import { manifestReader } from "./testing/reader.js";
 import { readManifestVersions } from "./upgrade.js";
 
-const { at, file } = manifestReader();
+const { at, file, offerApi } = manifestReader();
 
 function read(old: readonly object[], next: readonly object[]) {
   const upgradeTo = file(
@@ -109,8 +109,13 @@ test.each([
     [WEB, service("web", { ports: [{ port: 81 }] })],
   ],
   ["no Deployment mail, which the first version has", [WEB, deployment({}, {}, {}, "mail")], [WEB]],
-])("refuses %s", (found, old, next) => {
-  expect(read(old, next)).toMatchObject({ ok: false, diagnostics: [{ found }] });
+])("%s needs the real control plane", (found, old, next) => {
+  offerApi(false);
+  const advice = expect.stringContaining("micromamba create");
+  expect(read(old, next)).toMatchObject({ ok: false, diagnostics: [{ found, advice }] });
+  offerApi(true);
+  const { api, next: changes } = Object(read(old, next)).value.pods;
+  expect([api.next.length > 0, changes.gaps]).toEqual([true, undefined]);
 });
 
 test.each(CHANGES)("$what, and the refusal is $isRefused", ({ old, next, isRefused }) => {

@@ -8,8 +8,11 @@ import {
   pendingPod,
   type Strategy,
 } from "../../core/models/kubernetes/index.js";
+import type { Item, Named } from "../../sim/manifests/index.js";
+import { addressOfService, Images, KINDS, wordsIn } from "../../sim/manifests/index.js";
 import {
   failedIn,
+  findApiPrograms,
   type NextPods,
   type PodService,
   secretsOf,
@@ -19,12 +22,8 @@ import {
   withNextSecrets,
 } from "../../sim/scenario/index.js";
 import { warningsOnWithout } from "../compose/index.js";
-import { Images } from "./images.js";
 import { answerTo, isLive, isMadeAnew, keeps } from "./immutable.js";
-import type { Item, Named } from "./item.js";
-import { KINDS, wordsIn } from "./keys.js";
-import { type ManifestOptions, type Manifests, readManifests } from "./read.js";
-import { addressOfService } from "./services.js";
+import { INSTALL_API, type ManifestOptions, type Manifests, readManifests } from "./read.js";
 
 const HOOKS = [
   ["before", /pre-upgrade|PreSync/],
@@ -152,7 +151,15 @@ function limitsOf(
     const former = before.find((each) => isSameObject(each, object));
     return former === undefined ? [] : answerTo(former, object, [...after, ...before]);
   });
-  const gaps = [...answers.flatMap(({ doubts }) => doubts), ...gapsBetween(before, after)];
+  const applied = new Set(
+    [old, next]
+      .flatMap(({ pods }) => pods.api?.objects ?? [])
+      .map(({ body }) => `${body.kind} ${Object(body.metadata).name}`),
+  );
+  const [was, is] = [before, after].map((all) =>
+    all.filter(({ kind, name }) => !applied.has(`${kind} ${name}`)),
+  );
+  const gaps = [...answers.flatMap(({ doubts }) => doubts), ...gapsBetween(was ?? [], is ?? [])];
   return {
     refusals: answers.flatMap(({ refusals }) => refusals),
     ...(gaps.length > 0 && { gaps }),
@@ -207,7 +214,7 @@ function templatesOf(old: Manifests, { pods, snapshot }: Manifests): Pod[] {
 const isSameService = (one: PodService, other: PodService): boolean =>
   one.name === other.name && one.namespace === other.namespace;
 
-/** Names the first change that no run could follow. */
+/** Names the first change that the model cannot follow. */
 function unsimulated(
   old: Manifests,
   next: Manifests,
@@ -219,9 +226,8 @@ function unsimulated(
     return former !== undefined && !isDeepStrictEqual(plain(former), plain(service));
   });
   if (changed !== undefined) return `a change of the Service ${changed.name}`;
-  if (removed[0] !== undefined)
-    return `no ${removed[0].spec.kind} ${removed[0].spec.name}, which the first version has`;
-  return old.pods.api && "pods that use the API of Kubernetes";
+  const [first] = removed;
+  return first && `no ${first.spec.kind} ${first.spec.name}, which the first version has`;
 }
 
 export function readManifestVersions(
@@ -245,10 +251,16 @@ export function readManifestVersions(
   const [old, next] = [first.value, second.value];
   const [before, after] = [workloadsIn(old), workloadsIn(next)];
   const removed = before.filter((read) => read.spec.kind !== "Job" && !formerOf(read, after));
-  const obstacle = unsimulated(old, next, removed);
+  const obstacle = old.pods.api ? undefined : unsimulated(old, next, removed);
   if (obstacle !== undefined) {
-    const advice =
-      "Give both versions the same object, or leave the workload out with --without NAME.";
+    const { missing } = findApiPrograms();
+    if (options.api !== "never" && missing.length === 0)
+      return readManifestVersions(paths, { ...options, api: "on" }, { upgradeTo, rollback });
+    const real =
+      options.api === "never"
+        ? ""
+        : ` The real control plane can follow it, but this machine has no ${missing.join(" or ")}. ${INSTALL_API}`;
+    const advice = `Give both versions the same object, or leave the workload out with --without NAME.${real}`;
     return failedIn(
       upgradeTo,
       obstacle,
@@ -257,12 +269,13 @@ export function readManifestVersions(
       "E_PROGRAM",
     );
   }
-  const [workloads, dotenv] = withNextSecrets(
-    after.map((read) => ({
-      ...read.spec,
-      change: changeOf(read, formerOf(read, before)),
-      hook: hookOf(read),
-    })),
+  const changed = after.map((read) => ({
+    ...read.spec,
+    change: changeOf(read, formerOf(read, before)),
+    hook: hookOf(read),
+  }));
+  const [[workloads, objects], dotenv] = withNextSecrets(
+    [changed, next.pods.api?.objects ?? []] as const,
     next.pods.dotenv ?? [],
   );
   const added = next.pods.services
@@ -275,6 +288,7 @@ export function readManifestVersions(
   const pods = {
     ...old.pods,
     ...(gaps.length > 0 && { gaps }),
+    ...(old.pods.api && { api: { ...old.pods.api, next: objects } }),
     workloads: before.map(({ spec }) => spec),
     services: [...old.pods.services, ...added],
     untested: untestedIn(old, next),

@@ -60,7 +60,11 @@ function serviceLine({ servers }: NonNullable<Scenario["pods"]>): string {
 
 /** What the result owes to the way in which the nodes were rebooted. */
 function rebooterLines(scenario: Scenario): string[] {
-  const { kubernetes, rehearsal } = scenario;
+  const { kubernetes, rehearsal, pods } = scenario;
+  if (pods?.api?.controller !== undefined)
+    return [
+      `Orrery's driver stood for ${pods.api.controller}, with its limit of nodes and the options of its drain, and waited for no moved pod; its window, polls and other delays were left out`,
+    ];
   if (kubernetes?.settings === undefined) return [driverLine(scenario)];
   const { name, period } = kubernetes.settings;
   const assumed: Readonly<Record<string, string>> = {

@@ -28,7 +28,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
       sim/programs/native/unit-container sim/programs/native/restarts property-tests/docker/`,
   },
   pods: {
-    paths: "check/manifests/ sim/programs/pods/ core/models/kubelet/ property-tests/kubelets/",
+    paths:
+      "check/manifests/ sim/manifests/ sim/programs/pods/ core/models/kubelet/ property-tests/kubelets/",
   },
   queue: {
     paths: "check/queue/ adapters/clients/postgres/ bin/commands/worker/ property-tests/live/queue",

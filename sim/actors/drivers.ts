@@ -29,6 +29,7 @@ import type { Kubernetes } from "./kubernetes.js";
 import { DISTURBED, ManagedHosts, type Reply, silence } from "./managed-hosts.js";
 import { GATE_LIMIT } from "./program-gates.js";
 import { Promises } from "./promises.js";
+import type { RealApi } from "./real-api.js";
 
 /** Time after which SSH gives up on a host that doesn't answer. */
 const NO_ANSWER: Micros = 5 * SECOND;
@@ -61,6 +62,8 @@ export class Drivers {
   skipped: Micros = 0;
   /** The cluster whose nodes drivers drain; null if the scenario has none. */
   kubernetes: Kubernetes | null = null;
+  /** In place of that, if the real control plane runs. */
+  realApi: RealApi | null = null;
   readonly #world: World;
   readonly #draws: Generator;
   readonly #alive = new Set<Driver>();
@@ -314,7 +317,8 @@ export class Drivers {
     } else if (effect.kind === "node") {
       if (effect.request.kind === "cordon") promises.takesOut(node);
       const answer = launch.drain && this.kubernetes?.answer(node, effect, launch.drain);
-      reply(answer ?? unansweredNode(effect, "the scenario has no Kubernetes"));
+      if (launch.drain && this.realApi) this.realApi.ask(effect, launch.drain, reply);
+      else reply(answer ?? unansweredNode(effect, "the scenario has no Kubernetes"));
     } else if (effect.kind === "renew") hosts.claim(node, effect);
     else changed(hosts.claim(node, effect));
   }

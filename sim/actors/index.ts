@@ -17,6 +17,7 @@ export { NodeOperator } from "./node-operator.js";
 export { Operator } from "./operator.js";
 export { Probe } from "./probe.js";
 export type { GateAnswer, GateQuestion } from "./program-gates.js";
+export { type ApiQuestion, RealApi } from "./real-api.js";
 export { RebootGates } from "./reboot-gates.js";
 export { Rehearser } from "./rehearser.js";
 export { Users } from "./users.js";

@@ -1,12 +1,18 @@
 /** The real programs behind the API of Kubernetes in a simulation. */
 import { accessSync, appendFileSync, constants, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { delimiter, join, resolve } from "node:path";
 import { cacheFolder, sha256 } from "../cache/index.js";
 import type { ApiSpec } from "./spec/pods.js";
 import { SPIN_PLACE } from "./spins.js";
 
 /** `kubectl proxy` spares Orrery a client for TLS, whose real randomness would keep a run from repeating. */
-const NAMES = ["kube-apiserver", "etcd", "kubectl"] as const;
+export const API_PROGRAMS = [
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "etcd",
+  "kubectl",
+] as const;
 
 const hashes = new Map<string, string>();
 
@@ -23,17 +29,23 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** The hashes of those that this machine has, by name, and the names of the others. */
-export function findApiPrograms(): { found: Record<string, string>; missing: string[] } {
+/** The hashes and the paths of those that this machine has, by name, and the names of the others. */
+export function findApiPrograms(): {
+  found: Record<string, string>;
+  paths: Record<string, string>;
+  missing: string[];
+} {
   const folders = apiPath().split(delimiter);
   const found: Record<string, string> = {};
-  for (const name of NAMES) {
+  const paths: Record<string, string> = {};
+  for (const name of API_PROGRAMS) {
     const path = folders.map((folder) => join(folder, name)).find(isExecutable);
     if (path === undefined) continue;
     found[name] = hashes.get(path) ?? sha256(readFileSync(path));
     hashes.set(path, found[name]);
+    paths[name] = resolve(path);
   }
-  return { found, missing: NAMES.filter((name) => !(name in found)) };
+  return { found, paths, missing: API_PROGRAMS.filter((name) => !(name in found)) };
 }
 
 const fileOfSpins = ({ programs }: ApiSpec): string =>

@@ -1,6 +1,13 @@
 import type { HostFact } from "../../core/host/index.js";
 import { createGenerator, type NodeIndex } from "../../core/kernel/index.js";
-import { type Drivers, Kubernetes, NodeOperator, RebootGates, Rehearser } from "../actors/index.js";
+import {
+  type Drivers,
+  Kubernetes,
+  NodeOperator,
+  RealApi,
+  RebootGates,
+  Rehearser,
+} from "../actors/index.js";
 import { EtcdView } from "../verdict/index.js";
 import type { World } from "../world/index.js";
 import type { EtcdHosts } from "./etcd-hosts.js";
@@ -23,7 +30,7 @@ export class Controllers {
     monitor: RunMonitor,
     drivers: Drivers,
   ) {
-    const { hosts, update, kubernetes, rehearsal } = world.scenario;
+    const { hosts, update, kubernetes, rehearsal, pods } = world.scenario;
     this.#gates = hosts.some(({ gate }) => gate !== undefined)
       ? new RebootGates(world, drivers.hosts.programs)
       : null;
@@ -32,8 +39,10 @@ export class Controllers {
         ? null
         : new NodeOperator(world, update.operator, createGenerator(seed, "drain"));
     const etcd = new EtcdView(world.hosts, world.network, etcdNodes);
+    // In stored runs with `specs`, the model stood for the controllers of the real API.
+    if (pods?.api && pods.api.specs === undefined) drivers.realApi = new RealApi(world);
     this.kubernetes =
-      kubernetes === undefined
+      kubernetes === undefined || drivers.realApi !== null
         ? null
         : new Kubernetes(world, kubernetes, {
             random: createGenerator(seed, "kubernetes"),

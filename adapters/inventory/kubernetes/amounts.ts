@@ -1,6 +1,6 @@
 import type { Node, Quantities } from "../../../core/models/kubernetes/index.js";
+import { readQuantity } from "../../../core/models/kubernetes/index.js";
 import type { Field } from "../field.js";
-import { readQuantity } from "../quantity.js";
 import type { Sizes } from "../rows.js";
 
 const GPU = /^(?:(?:nvidia|amd)\.com\/gpu|gpu\.intel\.com\/(?:i915|xe))$/;

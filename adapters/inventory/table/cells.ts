@@ -1,4 +1,4 @@
-import { readQuantity } from "../quantity.js";
+import { readQuantity } from "../../../core/models/kubernetes/index.js";
 
 /** The value of a cell, or what should be there instead. */
 export type Cell<T> =

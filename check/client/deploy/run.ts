@@ -1,6 +1,7 @@
 /** The drills of an upgrade, in one run. The old version is the control: only what has worked with it can fail. */
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { counted } from "../../../core/view/index.js";
+import { ApiPods, type ModelPods } from "../../../sim/programs/pods/index.js";
 import {
   type AuditResult,
   DEPLOY_DRILLS,
@@ -24,6 +25,7 @@ import {
   withoutVerdict,
 } from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
+import { Applied } from "./applied.js";
 import { Hosts } from "./hosts.js";
 import { Migrations } from "./migrations.js";
 import { type Change, lastingProblem, type Platform, type Target, within } from "./platform.js";
@@ -62,8 +64,10 @@ export class Deploy {
     private readonly lives: Lives,
   ) {
     const { procfile, pods } = client.process.run.simulation.scenario;
-    if (client.pods && pods?.next)
-      this.#platform = new Workloads(client, client.pods, pods.workloads, pods.next);
+    if (client.pods instanceof ApiPods && pods?.api && pods.next)
+      this.#platform = new Applied(client, client.pods, pods.api, pods.next);
+    else if (client.pods && pods?.next)
+      this.#platform = new Workloads(client, client.pods as ModelPods, pods.workloads, pods.next);
     else if (procfile?.next) this.#platform = new Hosts(client, lives, procfile.next);
     else throw new Error("the drills of an upgrade need a next version");
     this.#targets = (procfile ?? pods)?.next?.rollback ? ["new", "again", "old"] : ["new", "again"];

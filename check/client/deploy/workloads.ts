@@ -2,7 +2,7 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { isUpdated, type RolledPod, updateStep } from "../../../core/models/kubernetes/index.js";
 import { listNames } from "../../../core/view/index.js";
-import type { Pods } from "../../../sim/programs/pods/index.js";
+import type { ModelPods } from "../../../sim/programs/pods/index.js";
 import { type NextPods, templateNameOf, type WorkloadSpec } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import { PODS_PATIENCE } from "../pods.js";
@@ -12,7 +12,7 @@ import { causeInUpdate } from "./update-cause.js";
 /** The watches of a controller take about so long. */
 const SYNC: Micros = SECOND / 10;
 /** A container without a probe counts as ready until it crashes. */
-const SETTLING: Micros = 4 * SECOND;
+export const SETTLING: Micros = 4 * SECOND;
 const RECREATE = { kind: "Recreate" } as const;
 
 /** One workload on its way to a version. */
@@ -31,7 +31,10 @@ const namesOf = (workload: WorkloadSpec | undefined): string[] =>
   workload?.pods.map((pod) => `${workload.namespace}/${pod}`) ?? [];
 
 /** Whether some of its pods are always ready. */
-function staysUp({ workload: { kind, strategy }, wanted }: Update): boolean {
+export function staysUp({
+  workload: { kind, strategy },
+  wanted,
+}: Pick<Update, "workload" | "wanted">): boolean {
   if (kind === "Job") return true;
   if (strategy?.kind !== "RollingUpdate") return false;
   const pods = wanted.map((name, id) => ({
@@ -51,6 +54,12 @@ function staysUp({ workload: { kind, strategy }, wanted }: Update): boolean {
   return updateStep(strategy, wanted, [...pods, ...starting]).remove.length < pods.length;
 }
 
+export const hintsOn = ({ secrets }: NextPods): string[] =>
+  secrets.map(
+    (name) =>
+      `the Secret ${name} has changed. If helm template has drawn new passwords, give it fixed values for both versions`,
+  );
+
 export class Workloads implements Platform {
   readonly warning = undefined;
   /** Those that the present deploy has begun. */
@@ -58,7 +67,7 @@ export class Workloads implements Platform {
 
   constructor(
     private readonly client: Client,
-    private readonly pods: Pods,
+    private readonly pods: ModelPods,
     private readonly old: readonly WorkloadSpec[],
     private readonly next: NextPods,
   ) {}
@@ -70,10 +79,7 @@ export class Workloads implements Platform {
   }
 
   get hints(): string[] {
-    return this.next.secrets.map(
-      (name) =>
-        `the Secret ${name} has changed. If helm template has drawn new passwords, give it fixed values for both versions`,
-    );
+    return hintsOn(this.next);
   }
 
   whyFailed(sent: Micros): string | undefined {

@@ -1,7 +1,9 @@
+import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { buildImage } from "../../../sim/images/testing.js";
+import { API_PROGRAMS } from "../../../sim/scenario/index.js";
 import { type ManifestOptions, type Manifests, readManifests } from "../read.js";
 import { textOf } from "./objects.js";
 
@@ -13,6 +15,8 @@ interface ManifestReader extends ReturnType<typeof scratch> {
   readonly accepted: Reading<Manifests>;
   /** `LINE: found; expected; advice` */
   readonly refusal: Reading<string>;
+  /** Lets the reader find files in place of the programs of the real API, or none. */
+  offerApi(isThere: boolean): void;
 }
 
 /** Reads objects from a file `app.yaml`. Their image `app:1` has no program. */
@@ -32,6 +36,12 @@ export function manifestReader(): ManifestReader {
   return {
     ...folder,
     read,
+    offerApi(isThere) {
+      mkdirSync(at("bin"), { recursive: true });
+      for (const name of API_PROGRAMS) writeFileSync(at(`bin/${name}`), name, { mode: 0o755 });
+      vi.stubEnv("ORRERY_KUBERNETES", "");
+      vi.stubEnv("PATH", at(isThere ? "bin" : "none"));
+    },
     accepted(...given) {
       const result = read(...given);
       if (!result.ok) throw new Error(JSON.stringify(result.diagnostics));

@@ -2,10 +2,10 @@
 
 import { SECOND } from "../../../core/kernel/index.js";
 import type { DriverPolicy } from "../../../core/operate/rollout/index.js";
+import { withFixes } from "../../../sim/manifests/index.js";
 import type { Runner, Subject } from "../../../sim/runs/index.js";
 import { isAudited, ROLLOUT_IS_DONE, type Tested } from "../../../sim/runs/index.js";
 import { OWN_PORTS, type Scenario } from "../../../sim/scenario/index.js";
-import { withFixes } from "./pod-fixes.js";
 import { runSeeds } from "./seeds.js";
 import type { ShrunkFailure } from "./shrink.js";
 

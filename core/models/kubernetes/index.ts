@@ -86,6 +86,7 @@ export {
 export { ownerKind, ownerOf, replacingOf, waitsForSibling } from "./owners.js";
 export { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 export { findPreemption } from "./preemption.js";
+export { readQuantity } from "./quantity.js";
 export { withRemedies } from "./remedies.js";
 export { isHealthy, isInstanceManager } from "./replica-index.js";
 export { afterRebuilds } from "./replicas.js";

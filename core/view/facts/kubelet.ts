@@ -44,6 +44,16 @@ export const API = {
     about: "The real API of Kubernetes has started",
     sentence: () => "the API of Kubernetes was ready",
   },
+  "api.asked": {
+    about: "A rollout's driver sent the API a request about a node",
+    sentence: ({ host }: Reader) => `the driver asked the API about ${host}`,
+    isMinor: () => true,
+  },
+  "api.answered": {
+    about: "The API gave its `reply` to such a request",
+    sentence: ({ host }: Reader) => `the API answered the driver about ${host}`,
+    isMinor: () => true,
+  },
   "api.forbidden": {
     about:
       "The API refused a request of a pod for lack of a role. Each kind of request is told once",

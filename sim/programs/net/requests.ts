@@ -1,5 +1,5 @@
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { shownRequest } from "../../scenario/index.js";
+import { API_HOST, shownRequest } from "../../scenario/index.js";
 import { interrupt, senderSurvives } from "./intercept.js";
 import type { End } from "./tcp.js";
 
@@ -45,6 +45,9 @@ function record(
   request: Asked & { readonly status?: number },
 ): void {
   const { simulation, at } = run;
+  // The heartbeats of Orrery's own kubelets would look like a service that works.
+  if (unit === "" && simulation.scenario.pods?.api && simulation.name(remote.node) === API_HOST)
+    return;
   const waited = at - request.sent;
   const isTold =
     (request.status === undefined || waited >= LATE) && !simulation.scenario.omitsWaits;

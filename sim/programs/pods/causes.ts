@@ -18,6 +18,7 @@ import {
 import type { Content } from "../files/index.js";
 import { kept, OVERLAP_BYTES, type Process, type ProgramRun } from "../runtime/index.js";
 import { NO_OUTPUT } from "./actions.js";
+import { userOf } from "./keys.js";
 import { Sandbox } from "./sandbox.js";
 
 /** Longer than the client waits for a reply. */
@@ -83,8 +84,10 @@ export class Causes {
   readonly #words = new Map<string, LastWords>();
   /** By value, the latest removal of a file that had it. */
   readonly #removals = new Map<string, string>();
-  /** By workload, the first of its requests that the API has forbidden. */
-  readonly #refusals = new Map<WorkloadSpec, string>();
+  /** By the user of an account, the first of its requests that the API has forbidden. */
+  readonly refusals: Map<string, string> = new Map();
+  /** Set if the real API decides which pods a Service has. */
+  whyEmpty: ((service: PodService) => string) | undefined;
   readonly #kills: { readonly at: Micros; readonly cause: string }[] = [];
 
   constructor(
@@ -96,7 +99,8 @@ export class Causes {
     return kept(this.#histories, `${address} ${container}`, () => ({}));
   }
 
-  #quoted(text: string): string {
+  /** Short, on one line and without secrets. */
+  quoted(text: string): string {
     // Masked first, because a part of a secret would not be recognised.
     const line = secretsOf(this.run.simulation.scenario).mask(text).replace(/\s+/g, " ").trim();
     return `"${line.length > QUOTED_MAX ? `${line.slice(0, QUOTED_MAX)}…` : line}"`;
@@ -123,10 +127,6 @@ export class Causes {
     return this.#words.get(`${pod}/${container}`)?.[this.#namesFirstCause ? "fatal" : "last"];
   }
 
-  forbidden(workloads: readonly WorkloadSpec[], sentence: string): void {
-    for (const workload of workloads) kept(this.#refusals, workload, () => sentence);
-  }
-
   printed(unit: string, text: string): void {
     kept(this.#words, unit, () => new LastWords()).add(text);
   }
@@ -134,6 +134,9 @@ export class Causes {
   /** @param how - `unreachable`: the Service had no endpoint, or the pod is gone */
   missed(dial: Dial, how: "unreachable" | "refused" | "broken"): void {
     const { pod, unit } = dial.process;
+    const running = dial.sandbox?.workload.containers.filter(({ role }) => role !== "init");
+    // The only container of a pod has dialled itself, as for a trace. Stored runs of the model keep their causes.
+    if (this.spec.api && pod === dial.sandbox && running?.length === 1) return;
     const miss = this.#causeOf(dial, how);
     this.#addMiss(pod ? miss : { ...miss, dialledAt: dial.at });
     if (!(pod instanceof Sandbox)) return;
@@ -209,8 +212,8 @@ export class Causes {
   #whyNoEndpoint(service: PodService, port: number): string {
     const subject = `the Service ${service.name}`;
     if (service.ports.every((each) => each.port !== port)) return `${subject} has no port ${port}`;
+    if (this.whyEmpty) return this.whyEmpty(service);
     const [only, second] = this.spec.workloads.filter((workload) => selectsPod(service, workload));
-    if (only === undefined && this.spec.api) return this.#whyNoLeader(service);
     if (only === undefined || second !== undefined) return `${subject} had no ready pod`;
     const homeless = this.spec.arePlaced && this.#whyHomeless(only);
     if (homeless) return `${subject} had no ready pod, and ${homeless}`;
@@ -219,18 +222,6 @@ export class Causes {
     );
     const lack = only.pods.length === 1 ? "only one replica" : !hasBudget && "no disruption budget";
     return `${subject} had no ready pod${lack ? `, and ${only.name} has ${lack} (${only.place})` : ""}`;
-  }
-
-  /** For a Service that gets its pods from a program. */
-  #whyNoLeader({ name, namespace, selector }: PodService): string {
-    const near = this.spec.workloads.filter((workload) => workload.namespace === namespace);
-    const labels = Object.entries(selector)
-      .filter(([key, value]) => near.every((workload) => workload.labels[key] !== value))
-      .map((pair) => pair.join("="));
-    const lack =
-      labels.length === 0 ? "in its Endpoints" : `with the label ${labels.join(" and ")}`;
-    const refusals = near.flatMap((workload) => this.#refusals.get(workload) ?? []);
-    return [`the Service ${name} had no ready pod ${lack}`, ...new Set(refusals)].join(", and ");
   }
 
   /** Undefined unless a pod of the workload waits for a node, and none has one. */
@@ -309,10 +300,10 @@ export class Causes {
       return `${name} did not end at SIGTERM, and got SIGKILL after its grace period of ${event.seconds} s (${container.place})`;
     if (event.reason === "exited") {
       const last = this.#lastLineOf(pod, container.name);
-      return `${name} exited with status ${event.code}${last ? ` after ${this.#quoted(last)}` : ""}`;
+      return `${name} exited with status ${event.code}${last ? ` after ${this.quoted(last)}` : ""}`;
     }
     const action = `the ${TITLES[event.action]} of ${name} (${container[event.action]?.place})`;
-    return `${action} ${event.reason === "killed" ? "killed it" : "failed"}${event.problem === NO_OUTPUT ? "" : `: ${this.#quoted(event.problem)}`}`;
+    return `${action} ${event.reason === "killed" ? "killed it" : "failed"}${event.problem === NO_OUTPUT ? "" : `: ${this.quoted(event.problem)}`}`;
   }
 
   removedVolumes(
@@ -360,7 +351,7 @@ export class Causes {
   lastLinesOf({ name, workload }: Sandbox): string[] {
     return workload.containers.flatMap((container) => {
       const last = this.#lastLineOf(name, container.name);
-      return last ? `${name}/${container.name} printed ${this.#quoted(last)}` : [];
+      return last ? `${name}/${container.name} printed ${this.quoted(last)}` : [];
     });
   }
 
@@ -386,11 +377,11 @@ export class Causes {
       // A probe that fails is only the consequence of these.
       const isFirst = isStale && this.#namesFirstCause;
       return [
-        ...[this.#refusals.get(sandbox.workload) ?? []].flat(),
-        ...(polled ? [`it starts ${this.#quoted(polled)} again and again, without a pause`] : []),
+        ...[this.refusals.get(userOf(sandbox.workload)) ?? []].flat(),
+        ...(polled ? [`it starts ${this.quoted(polled)} again and again, without a pause`] : []),
         ...(isFirst ? [miss, symptom] : [symptom, miss]).filter(Boolean),
-        ...(last && !own.includes(this.#quoted(last))
-          ? [`its last line is ${this.#quoted(last)}`]
+        ...(last && !own.includes(this.quoted(last))
+          ? [`its last line is ${this.quoted(last)}`]
           : []),
       ].join("; ");
     }

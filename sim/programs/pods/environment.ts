@@ -7,7 +7,7 @@ import {
   type PodValue,
 } from "../../scenario/index.js";
 import type { ProgramRun } from "../runtime/index.js";
-import { AUTHORITY, tokenOf } from "./api/index.js";
+import { AUTHORITY, tokenOf } from "./keys.js";
 import type { Sandbox } from "./sandbox.js";
 
 type Variables = Record<string, string>;
@@ -61,17 +61,18 @@ const listed = (map: Variables): string =>
 
 /** The reader of manifests lets only these paths pass. */
 function fieldOf({ simulation }: ProgramRun, sandbox: Sandbox, path: string): string {
-  const { labels, workload, address } = sandbox;
+  const { labels, workload, address, issued } = sandbox;
   const [, map, key = ""] = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(path) ?? [];
   if (map !== undefined) return (map === "labels" ? labels : workload.annotations)[key] ?? "";
   const host = simulation.scenario.hosts[sandbox.node];
   const hasApi = follows(simulation.scenario, "real-api") || simulation.scenario.pods?.api;
   const fields: Readonly<Record<string, string | undefined>> = {
-    token: hasApi ? tokenOf(workload) : "orrery",
+    token: issued?.token ?? (hasApi ? tokenOf(workload) : "orrery"),
     "ca.crt": hasApi ? AUTHORITY : "",
     "metadata.name": sandbox.name,
     "metadata.namespace": sandbox.namespace,
-    "metadata.uid": `00000000-0000-4000-8000-${sandbox.id.toString(16).padStart(12, "0")}`,
+    "metadata.uid":
+      issued?.uid ?? `00000000-0000-4000-8000-${sandbox.id.toString(16).padStart(12, "0")}`,
     "metadata.labels": listed(labels),
     "metadata.annotations": listed(workload.annotations),
     "spec.nodeName": host?.name,
@@ -102,8 +103,14 @@ export const staticVariablesOf = ({ env }: PodContainer): Variables =>
       .map(({ name, value }) => [name, value.kind === "template" ? value.text : ""]),
   );
 
-export function variablesOf(run: ProgramRun, sandbox: Sandbox, { env }: PodContainer): Variables {
-  const linked = (run.simulation.scenario.pods?.services ?? []).filter(
+/** @param services - those that exist by now */
+export function variablesOf(
+  run: ProgramRun,
+  sandbox: Sandbox,
+  { env }: PodContainer,
+  services: readonly PodService[],
+): Variables {
+  const linked = services.filter(
     ({ namespace }) => sandbox.workload.hasServiceLinks && namespace === sandbox.namespace,
   );
   const variables: Variables = Object.fromEntries([API, ...linked].flatMap(linksOf));

@@ -8,7 +8,7 @@ import { shellIn } from "../../../bin/testing/shell.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { HAS_NATIVE_ENGINE } from "../../images/index.js";
 import { buildImage, layerOfMachine } from "../../images/testing.js";
-import { CERTIFICATE, serverKey } from "./api/keys.js";
+import { CERTIFICATE, serverKey } from "./keys.js";
 
 const { folder, at, file } = scratch();
 

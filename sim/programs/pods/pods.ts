@@ -1,3 +1,4 @@
+/** What the kubelets of a run do alike, whether they follow the control plane's model or the real API. */
 import {
   createGenerator,
   type LogRecord,
@@ -6,149 +7,48 @@ import {
   type NodeIndex,
   pick,
 } from "../../../core/kernel/index.js";
-import {
-  type Cluster,
-  ownerOf,
-  type Pod,
-  waitsForSibling,
-} from "../../../core/models/kubernetes/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
-import type { NewPod } from "../../actors/index.js";
 import type { PodRemarks } from "../../runs/index.js";
-import { type Fault, follows, type PodsSpec, type WorkloadSpec } from "../../scenario/index.js";
+import { type Fault, follows, type PodsSpec } from "../../scenario/index.js";
 import { removeLayer } from "../native/index.js";
 import { ProgramNetwork } from "../net/index.js";
 import type { Ending, Extension, Process, ProgramRun } from "../runtime/index.js";
-import { Bridge } from "./api/index.js";
 import { Causes } from "./causes.js";
-import { podNameOf, Sandbox } from "./sandbox.js";
+import { Sandbox } from "./sandbox.js";
 import { Services } from "./services.js";
-import { explainUnready } from "./unready.js";
-import { Volumes } from "./volumes.js";
-import { PodWorker, type Surroundings } from "./worker.js";
+import type { PodWorker } from "./worker.js";
 
-/** A container that has failed so often while nothing else changed will not get ready by waiting. */
-const FAILURES_MAX = 4;
-/** Nor will one whose readiness probe has failed for so long. */
-const QUIET: Micros = 3 * MINUTE;
+/** Pods that have come no further for so long will not get ready by waiting. */
+export const QUIET: Micros = 3 * MINUTE;
 
-/** The kubelets of a run. They follow the pods of the control plane's model. */
-export class Pods implements Extension {
+export abstract class Pods implements Extension {
   readonly causes: Causes;
-  readonly #services: Services;
-  /** Undefined unless the real API runs. */
-  readonly #api: Bridge | undefined;
-  readonly #around: Surroundings;
-  /** By the number of the pod, while the API has it. */
-  readonly #workers = new Map<number, PodWorker>();
-  /** By the name of a pod in the scheduler's snapshot. For a pod that an update has made, its generation follows. */
-  readonly #workloads = new Map<string, WorkloadSpec>();
-  /** How often the containers of a pod have ended, since another workload got ready or a fault ended. */
-  readonly #failures = new Map<Sandbox, number>();
-  /** When a pod last changed its status, or a fault ended. */
-  #changedAt: Micros = 0;
+  protected readonly services: Services;
   /** The nodes that are on their way down, and start nothing any more. */
   readonly #halting = new Set<NodeIndex>();
 
   constructor(
-    private readonly run: ProgramRun,
-    private readonly spec: PodsSpec,
+    protected readonly run: ProgramRun,
+    protected readonly spec: PodsSpec,
   ) {
     this.causes = new Causes(run, spec);
-    this.#api =
-      spec.api &&
-      new Bridge(run, spec, spec.api, {
-        changed: () => run.schedule(run.at, () => this.#sync()),
-        forbidden: (workloads, sentence) => this.causes.forbidden(workloads, sentence),
-      });
-    this.#services = new Services(run, spec, this.causes, this.#api);
-    ProgramNetwork.of(run.daemon(0)).cluster = this.#services;
-    for (const workload of spec.workloads)
-      for (const pod of workload.pods)
-        this.#workloads.set(`${workload.namespace}/${pod}`, workload);
-    this.#around = {
-      run,
-      volumes: new Volumes(run),
-      causes: this.causes,
-      isPresent: ({ id }) => !["Gone", "Ended"].includes(this.cluster.pod(id).phase),
-      report: (worker) => this.#report(worker),
-    };
+    this.services = new Services(run, spec, this.causes);
+    ProgramNetwork.of(run.daemon(0)).cluster = this.services;
   }
 
-  #report({ sandbox: { id, name, node, workload }, status }: PodWorker): void {
-    const { run } = this;
-    run.record(run.simulation.name(node), "kubelet.status", { id, pod: name, status });
-    this.#changedAt = run.at;
-    for (const other of this.#failures.keys())
-      if (status !== "unready" && other.workload !== workload) this.#failures.delete(other);
-  }
-
-  get cluster(): Cluster {
-    const kubernetes = this.run.simulation.operator.drivers.kubernetes;
-    if (kubernetes === null) throw new Error("the scenario has pods, but no Kubernetes");
-    return kubernetes.cluster;
-  }
-
-  /** The cluster of a dump also has pods that only take their room. */
-  get #ownPods(): [id: number, pod: Pod][] {
-    return [...this.cluster.pods.entries()].filter(([, pod]) => this.#findWorkload(pod));
-  }
-
-  /** Takes a step of a rolling update. */
-  update(workload: WorkloadSpec, created: readonly NewPod[], retired: readonly number[]): void {
-    if (created.length + retired.length === 0) return;
-    for (const { name, generation } of created)
-      this.#workloads.set(`${name} ${generation}`, workload);
-    this.#failures.clear();
-    this.run.operate({ kind: "pods", created, retired });
-  }
-
-  /** The pods that should be ready, or have succeeded, and are not. */
-  get #unready(): [id: number, pod: Pod][] {
-    return this.#ownPods.filter(([id, { phase, isReady, isTerminating }]) => {
-      if (phase === "Gone" || isTerminating) return false;
-      const worker = this.#workers.get(id);
-      if (phase === "Ended") return worker?.state.containers.some(hasFailed(worker)) === true;
-      // The API may not have noticed that a node is down.
-      return !isReady || !worker?.sandbox.isOpen || worker.sandbox.workload.kind === "Job";
-    });
-  }
-
-  get areReady(): boolean {
-    return this.#unready.length === 0;
-  }
-
-  /** Whether each pod that is not ready keeps failing, or waits for another one. */
-  get isHopeless(): boolean {
-    const workers = this.#unready.flatMap(([id]) => this.#workers.get(id) ?? []);
-    const isQuiet = this.run.at - this.#changedAt >= QUIET;
-    const isStuck = ({ sandbox, status, unreadyFor }: PodWorker): boolean =>
-      status === "ended" ||
-      (this.#failures.get(sandbox) ?? 0) >= FAILURES_MAX ||
-      (isQuiet && unreadyFor >= QUIET);
-    return (
-      workers.some(isStuck) && workers.every((each) => isStuck(each) || each.obstacle !== null)
-    );
-  }
-
+  /** Those of the pods that exist, also on nodes that are down. */
+  protected abstract get workers(): PodWorker[];
+  abstract get areReady(): boolean;
+  /** Whether waiting will not help the pods that are not ready. */
+  abstract get isHopeless(): boolean;
   /** Says why pods are not ready, once for each workload. */
-  whyUnready(): string[] {
-    const unready = this.#unready.map(([id, pod]) => ({
-      id,
-      pod,
-      name: this.#nameOf(pod),
-      workload: this.#workloadOf(pod),
-      worker: this.#workers.get(id),
-    }));
-    const namesWaiting = follows(this.run.simulation.scenario, "names-first-cause");
-    return explainUnready(unready, this.cluster, this.causes, namesWaiting);
-  }
+  abstract whyUnready(): string[];
 
   /** What the client adds to its last fact. */
   get remarks(): PodRemarks {
     const { simulation } = this.run;
     const { scenario } = simulation;
-    const { usesHeadless, lastServer } = this.#services;
+    const { usesHeadless, lastServer } = this.services;
     const isFirstRun = scenario.workload?.purpose?.kind === "first-run";
     return {
       ...(usesHeadless && follows(scenario, "names-first-cause") && { usesHeadless }),
@@ -158,41 +58,23 @@ export class Pods implements Extension {
 
   /** What has gone wrong with connections since a time, and the last line of each workload. */
   evidenceSince(time: Micros): string[] {
-    const sandboxes = new Map(
-      [...this.#workers.values()].map(({ sandbox }) => [sandbox.workload, sandbox]),
-    );
+    const sandboxes = new Map(this.workers.map(({ sandbox }) => [sandbox.workload, sandbox]));
     return [
       ...this.causes.missesSince(time),
       ...[...sandboxes.values()].flatMap((each) => this.causes.lastLinesOf(each)),
     ];
   }
 
-  fact(record: LogRecord): void {
-    const { kind, host, data, at } = record;
-    this.#api?.fact(record);
-    if (kind === "fault.end") {
-      this.#failures.clear();
-      this.#changedAt = at;
-    }
+  fact({ kind, host, data }: LogRecord): void {
     if (kind === "program.printed")
       this.causes.printed(textOf(fieldsOf(data), "unit"), textOf(fieldsOf(data), "text"));
     else if (kind === "fault.begin") this.#strike(fieldsOf(data).fault as Fault);
     else if (kind.startsWith("host.")) this.#followHost(kind, this.run.simulation.nodeNamed(host));
-    // The control plane has marked the pods of a silent node, so their kubelet corrects that.
-    else if (kind === "kubernetes.node-ready")
-      for (const worker of this.#workersOn(this.run.simulation.nodeNamed(host)))
-        if (worker.status !== "unready") this.#report(worker);
-    if (/^(?:kubernetes\.|kubelet\.status|host\.up)/.test(kind)) this.#sync();
   }
 
   ended(process: Process, _isSilent: boolean, ending: Ending): void {
-    if (!(process.pod instanceof Sandbox)) return;
     const { pod } = process;
-    const isInit = pod.workload.containers.some(
-      ({ name, role }) => role === "init" && process.unit.endsWith(`/${name}`),
-    );
-    if (!(isInit && "code" in ending && ending.code === 0))
-      this.#failures.set(pod, (this.#failures.get(pod) ?? 0) + 1);
+    if (!(pod instanceof Sandbox)) return;
     this.causes.ended(pod, process);
     for (const [folder, contents] of removeLayer(process))
       this.causes.removedFiles(
@@ -200,20 +82,23 @@ export class Pods implements Extension {
         `${pod.workload.name} kept it in ${folder}, which is no volume, and each start of a container has new files (${pod.workload.place})`,
       );
     // systemd ends the containers that a drain has left, and the kubelet is gone by then.
-    if (!this.#halting.has(process.node)) this.#workers.get(process.pod.id)?.ended(process, ending);
+    if (!this.#halting.has(process.node))
+      this.workers.find(({ sandbox }) => sandbox === pod)?.ended(process, ending);
   }
 
-  #workersOn(node: NodeIndex): PodWorker[] {
-    return [...this.#workers.values()].filter(
-      ({ sandbox }) => sandbox.node === node && sandbox.isOpen,
-    );
+  protected isUp(node: NodeIndex): boolean {
+    return this.run.simulation.hosts[node]?.power === "up" && !this.#halting.has(node);
+  }
+
+  protected workersOn(node: NodeIndex): PodWorker[] {
+    return this.workers.filter(({ sandbox }) => sandbox.node === node && sandbox.isOpen);
   }
 
   #followHost(kind: string, node: NodeIndex): void {
     if (kind === "host.up") this.#halting.delete(node);
     if (kind !== "host.rebooting" && kind !== "host.down") return;
     this.#halting.add(node);
-    for (const { sandbox, processes } of this.#workersOn(node)) {
+    for (const { sandbox, processes } of this.workersOn(node)) {
       for (const process of processes) process.kill("SIGTERM");
       if (kind === "host.down") sandbox.isOpen = false;
     }
@@ -221,84 +106,10 @@ export class Pods implements Extension {
 
   #strike(fault: Fault): void {
     if (fault.kind !== "kill-container") return;
-    const running = this.#workersOn(fault.host).flatMap(({ processes }) => processes);
+    const running = this.workersOn(fault.host).flatMap(({ processes }) => processes);
     if (running.length === 0) return;
     const process = pick(createGenerator(fault.id, "container"), running);
     this.causes.struck(process, fault.id);
     process.kill("SIGKILL");
   }
-
-  #findWorkload({ name, generation }: Pod): WorkloadSpec | undefined {
-    for (let earlier = generation; earlier >= 0 && this.spec.next; earlier--) {
-      const workload = this.#workloads.get(`${name} ${earlier}`);
-      if (workload !== undefined) return workload;
-    }
-    return this.#workloads.get(name);
-  }
-
-  #workloadOf(pod: Pod): WorkloadSpec {
-    const workload = this.#findWorkload(pod);
-    if (workload === undefined) throw new Error(`the pod ${pod.name} has no workload`);
-    return workload;
-  }
-
-  #nameOf(pod: Pod): string {
-    return podNameOf(this.#workloadOf(pod), pod.name.replace(/.*\//, ""), pod.generation);
-  }
-
-  /** A first pod of a StatefulSet that has its node from the start. It would not exist yet, because the volumes are empty. */
-  #awaitsItsTurn(pod: Pod): boolean {
-    const cluster = this.cluster;
-    return (
-      this.spec.arePlaced === true &&
-      pod.generation === 0 &&
-      !pod.isTerminating &&
-      ownerOf(cluster, pod)?.isOrdered === true &&
-      waitsForSibling(cluster, pod, cluster.pods.keys())
-    );
-  }
-
-  /** Starts the pods that are new on a node, stops those that were deleted, and updates the endpoints. */
-  #sync(): void {
-    if (this.#api?.isReady === false) return;
-    const { pods, nodes } = this.cluster;
-    const { hosts, scenario } = this.run.simulation;
-    for (const [id, pod] of this.#ownPods) {
-      if (pod.phase === "Gone") this.#workers.delete(id);
-      const node = scenario.kubernetes?.hosts[pod.node ?? -1];
-      if (pod.phase === "Gone" || pod.phase === "Ended" || node === undefined) continue;
-      const known = this.#workers.get(id);
-      if (known === undefined && this.#awaitsItsTurn(pod)) continue;
-      const isUp = hosts[node]?.power === "up" && !this.#halting.has(node);
-      if (isUp && !known?.sandbox.isOpen && known?.status !== "gone") {
-        const sandbox = new Sandbox(
-          id,
-          this.#nameOf(pod),
-          this.#workloadOf(pod),
-          node,
-          this.#services.newAddress(),
-        );
-        this.#services.add(sandbox);
-        this.#workers.set(id, new PodWorker(sandbox, this.#around));
-      }
-      const worker = this.#workers.get(id);
-      if (!pod.isTerminating || worker?.sandbox.isTerminating !== false) continue;
-      this.run.record(this.run.simulation.name(node), "kubelet.stopping", {
-        pod: worker.sandbox.name,
-      });
-      worker.terminate();
-    }
-    const endpoints = [...this.#workers].flatMap(([id, { sandbox }]) => {
-      const { phase, isReady, isTerminating } = pods[id] as Pod;
-      return phase === "Ended" ? [] : { sandbox, isServing: isReady, isTerminating };
-    });
-    this.#api?.mirror(nodes, endpoints);
-    this.#services.publish(endpoints);
-  }
 }
-
-/** The exit of a sidecar says nothing about the work of its pod. */
-const hasFailed =
-  ({ sandbox }: PodWorker) =>
-  ({ exitCode }: { readonly exitCode: number }, i: number): boolean =>
-    exitCode !== 0 && sandbox.workload.containers[i]?.role !== "sidecar";

@@ -22,13 +22,17 @@ export class Sandbox implements PodOfProcess {
   isOpen = true;
   isTerminating = false;
 
-  /** @param id - its number in the control plane's model */
+  /**
+   * @param id - the number of its pod, which is that in the control plane's model if there is one
+   * @param issued - what the real API has given to its pod
+   */
   constructor(
     readonly id: number,
     readonly name: string,
     readonly workload: WorkloadSpec,
     readonly node: NodeIndex,
     readonly address: string,
+    readonly issued?: { readonly uid: string; readonly token: string },
   ) {
     this.namespace = workload.namespace;
     this.labels = labelsOfPod(workload, name);
@@ -58,6 +62,6 @@ export interface Endpoint {
   readonly sandbox: Sandbox;
   readonly isServing: boolean;
   readonly isTerminating: boolean;
-  /** By their names in the Service, if a program has written this endpoint. */
+  /** By their names in the Service, if it comes from the real API. */
   readonly ports?: Readonly<Record<string, number>>;
 }

@@ -9,23 +9,23 @@ import {
 } from "../../../core/kernel/index.js";
 import {
   API_ADDRESS,
+  API_HOST,
   drawFrom,
   ENDPOINTS_DELAY,
   follows,
   type PodService,
   type PodsSpec,
-  selectsPod,
 } from "../../scenario/index.js";
 import { type Address, type ClusterNetwork, LOOPBACK, type TcpError } from "../net/index.js";
 import { kept, type Process, type ProgramRun } from "../runtime/index.js";
-import type { Bridge } from "./api/index.js";
 import type { Causes, Dial } from "./causes.js";
 import { CLUSTER_DOMAIN, type Endpoint, portOf, Sandbox } from "./sandbox.js";
 
 /** What one node knows, and when it will know the latest change. */
 interface View {
   dueAt: Micros;
-  endpoints: ReadonlyMap<PodService, readonly Endpoint[]>;
+  /** By `namespace/name` of a Service. */
+  endpoints: ReadonlyMap<string, readonly Endpoint[]>;
 }
 
 type Place = Omit<Address, "port">;
@@ -34,6 +34,8 @@ const API_NAME = `kubernetes.default.${CLUSTER_DOMAIN}`;
 /** `10-244-1-2.default.pod.cluster.local`, or such a name below a Service. */
 const DASHED = /^(\d+-\d+-\d+-\d+)\.(?:[^.]+\.pod|[^.]+\.[^.]+\.svc)\.cluster\.local$/;
 const OF_SERVICE = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)\.svc\.cluster\.local$/;
+
+const titleOf = ({ namespace, name }: PodService): string => `${namespace}/${name}`;
 
 const placeOf = ({ node, address }: Sandbox): Place => ({ node, ip: address, inside: address });
 
@@ -45,7 +47,10 @@ export class Services implements ClusterNetwork {
   readonly #affinities = new Map<string, Sandbox>();
   readonly #dials = new WeakMap<Address, Dial>();
   readonly #random: Generator;
-  #published = "";
+  /** The host of the real API, if that runs. */
+  readonly #api: NodeIndex | undefined;
+  /** The Services that exist. With the real API they come and go. */
+  all: readonly PodService[];
   /** The pod to which the client last connected. */
   lastServer: Sandbox | undefined;
   /** Whether a pod has looked up a headless Service. */
@@ -55,9 +60,10 @@ export class Services implements ClusterNetwork {
     private readonly run: ProgramRun,
     private readonly spec: PodsSpec,
     private readonly causes: Causes,
-    private readonly api: Bridge | undefined,
   ) {
     this.#random = run.generator("proxies");
+    this.#api = spec.api && run.simulation.nodeNamed(API_HOST);
+    this.all = spec.api ? [] : spec.services;
   }
 
   get servers(): PodsSpec["servers"] {
@@ -77,30 +83,16 @@ export class Services implements ClusterNetwork {
     return this.#sandboxes.get(address)?.isOpen === false;
   }
 
-  /** With the real API, programs decide with their labels and Endpoints which pods a Service has. */
-  #endpointsOf(service: PodService, pods: readonly Endpoint[]): Endpoint[] {
-    const { api } = this;
-    if (api === undefined) return pods.filter(({ sandbox }) => selectsPod(service, sandbox));
-    // Nothing takes such an address out when its pod is gone.
-    const written = api.writtenFor(service).flatMap(({ ip, ports }) => {
-      const sandbox = this.#sandboxes.get(ip);
-      return sandbox ? { sandbox, ports, isServing: true, isTerminating: false } : [];
-    });
-    return [...pods.filter(({ sandbox }) => api.selects(service, sandbox)), ...written];
+  at(address: string): Sandbox | undefined {
+    return this.#sandboxes.get(address);
   }
 
-  publish(pods: readonly Endpoint[]): void {
+  /** Lets some nodes learn of the endpoints of all Services. */
+  publish(nodes: readonly NodeIndex[], endpointsOf: (service: PodService) => Endpoint[]): void {
     const { run } = this;
-    const endpoints = new Map(
-      this.spec.services.map((each) => [each, this.#endpointsOf(each, pods)]),
-    );
-    const keyOf = (some: readonly Endpoint[]): string =>
-      `${some.map((each) => [each.sandbox.address, each.isServing, each.isTerminating])}`;
-    const key = [pods, ...(this.api ? endpoints.values() : [])].map(keyOf).join(" ");
-    if (key === this.#published) return;
-    this.#published = key;
-    for (const { index } of run.simulation.scenario.hosts) {
-      const view = kept(this.#views, index, (): View => ({ dueAt: 0, endpoints: new Map() }));
+    const endpoints = new Map(this.all.map((each) => [titleOf(each), endpointsOf(each)]));
+    for (const node of nodes) {
+      const view = kept(this.#views, node, (): View => ({ dueAt: 0, endpoints: new Map() }));
       const delay = drawFrom(this.#random, this.spec.endpointsDelay ?? ENDPOINTS_DELAY);
       view.dueAt = Math.max(view.dueAt, run.at + delay);
       run.schedule(view.dueAt, () => {
@@ -116,7 +108,10 @@ export class Services implements ClusterNetwork {
     if (sandbox !== undefined) return [placeOf(sandbox)];
     if (name === API_NAME || name === API_ADDRESS) return [{ node, ip: API_ADDRESS }];
     const [, member, own] = OF_SERVICE.exec(name) ?? [];
-    const service = this.#named(name) ?? this.spec.services.find(({ address }) => address === name);
+    const service = this.#named(name) ?? this.all.find(({ address }) => address === name);
+    // An operator has yet to make the client's Service, or has deleted it.
+    if (service === undefined && !pod && this.servers.some(({ host }) => host === given))
+      return [{ node, ip: LOOPBACK, inside: given }];
     // A guess of the search list, or the short name of a member that is not ready, is no name outside of the simulation.
     if (service === undefined)
       return name.endsWith(".cluster.local") || this.#completed(name) ? [] : undefined;
@@ -138,13 +133,12 @@ export class Services implements ClusterNetwork {
   /** The Service of a whole name, which may be that of a member. */
   #named(name: string): PodService | undefined {
     const [, , own, namespace] = OF_SERVICE.exec(name) ?? [];
-    return this.spec.services.find((each) => each.name === own && each.namespace === namespace);
+    return this.all.find((each) => each.name === own && each.namespace === namespace);
   }
 
   /** The whole name for `web`, `db-0.db` or `web.shop.svc`; undefined if no Service has it. The client's namespaces come first. */
   #completed(name: string): string | undefined {
-    const { servers, services } = this.spec;
-    const domains = [...servers, ...services].map(
+    const domains = [...this.servers, ...this.all].map(
       ({ namespace }) => `${namespace}.${CLUSTER_DOMAIN}`,
     );
     return [...domains, CLUSTER_DOMAIN, "cluster.local"]
@@ -153,7 +147,7 @@ export class Services implements ClusterNetwork {
   }
 
   #endpoints(node: NodeIndex, service: PodService): readonly Endpoint[] {
-    return this.#views.get(node)?.endpoints.get(service) ?? [];
+    return this.#views.get(node)?.endpoints.get(titleOf(service)) ?? [];
   }
 
   #ready(node: NodeIndex, service: PodService): Sandbox[] {
@@ -198,9 +192,9 @@ export class Services implements ClusterNetwork {
       });
       return own;
     }
-    if (to.ip === API_ADDRESS && this.api) return { ...to, node: this.api.server.node };
+    if (to.ip === API_ADDRESS && this.#api !== undefined) return { ...to, node: this.#api };
     if (to.ip === API_ADDRESS) this.#giveUp(process);
-    const service = this.spec.services.find(({ address }) => address === to.ip);
+    const service = this.all.find(({ address }) => address === to.ip);
     const { name = "", target } =
       service?.ports.find((each) => each.port === to.port && each.protocol === protocol) ?? {};
     const sandbox = service ? target && this.#choose(process, service) : this.#sandboxes.get(to.ip);
@@ -213,13 +207,15 @@ export class Services implements ClusterNetwork {
           port: written ? (written[name] ?? 0) : portOf(sandbox, target ?? to.port),
         }
       : { ...to, ...((service || to.ip === API_ADDRESS) && { node, inside: to.ip }) };
+    // The API server calls a webhook. It reports a failure itself, and is not the client.
+    if (node === this.#api) return address;
     const dial = {
       at: this.run.at,
       process,
       service,
       sandbox: sandbox || undefined,
       port: address.port,
-      isListed: this.spec.services.some((each) =>
+      isListed: this.all.some((each) =>
         this.#endpoints(node, each).some((endpoint) => endpoint.sandbox === sandbox),
       ),
     };

@@ -19,6 +19,7 @@ import {
 } from "../files/index.js";
 import { outside, type ProgramRun } from "../runtime/index.js";
 import { textOfValue } from "./environment.js";
+import { create, provide, remove } from "./node-files.js";
 import type { Sandbox } from "./sandbox.js";
 
 const { S_IFDIR, S_IFREG } = fs.constants;
@@ -29,6 +30,7 @@ const MODES = { emptyDir: 0o777, files: 0o1777, claim: 0o755, hostPath: 0o755 } 
 
 type Mount = NonNullable<ContainerSpec["volumes"]>[number];
 type Claim = Extract<PodVolume, { kind: "claim" }>;
+type Files = Extract<PodVolume, { kind: "files" }>;
 
 /** Scripts write their last words there. */
 const TERMINATION_LOG: Mount = {
@@ -37,8 +39,8 @@ const TERMINATION_LOG: Mount = {
   target: "/dev/termination-log",
 };
 
-const claimOf = ({ name, namespace }: Sandbox, { claim, isPerPod }: Claim): string =>
-  `claim.${namespace}.${isPerPod ? `${claim}-${name}` : claim}`;
+const claimOf = ({ name, namespace }: Sandbox, { claim, isPerPod, volume }: Claim): string =>
+  `claim.${namespace}.${volume ?? (isPerPod ? `${claim}-${name}` : claim)}`;
 const folderOfPod = ({ id }: Sandbox): string => `${CONTAINER_FOLDERS.volumes}/pod.${id}`;
 
 function folderOf(sandbox: Sandbox, volume: PodVolume): string {
@@ -47,27 +49,6 @@ function folderOf(sandbox: Sandbox, volume: PodVolume): string {
     return posix.resolve(CONTAINER_FOLDERS.host + posix.resolve("/", volume.path));
   return `${folderOfPod(sandbox)}/${volume.name}`;
 }
-
-const create = (overlay: Overlay, mode: number): FileNode =>
-  Object.assign(overlay.create(mode), { uid: 0, gid: 0 });
-
-/** Makes the folders that are missing. @param make - makes the last part instead */
-function provide(
-  overlay: Overlay,
-  path: string,
-  make = (): FileNode => create(overlay, S_IFDIR | 0o755),
-): FileNode {
-  if (path === "/") return overlay.root;
-  const [parent, name] = [provide(overlay, posix.dirname(path)), posix.basename(path)];
-  const known = overlay.child(parent, name);
-  if (known !== null) return known;
-  const node = make();
-  overlay.attach(parent, name, node);
-  return node;
-}
-
-const remove = (overlay: Overlay, path: string): void =>
-  overlay.attach(provide(overlay, posix.dirname(path)), posix.basename(path), null);
 
 /** The data of the files below a folder. */
 export const contentsBelow = (overlay: Overlay, folder: FileNode): Content[] =>
@@ -117,16 +98,20 @@ export class Volumes {
       const folder = folderOf(sandbox, volume);
       const top = provide(overlay, folder, () => create(overlay, S_IFDIR | MODES[volume.kind]));
       if (volume.kind === "files") this.#fill(sandbox, volume, folder);
-      const { fsGroup } = sandbox.workload;
-      if (fsGroup === undefined || volume.kind === "hostPath") continue;
-      if (volume.kind === "claim" && this.#keepsModes(sandbox, top)) continue;
-      // `changeFilePermission` in pkg/volume/volume_linux.go.
-      for (const [, node] of overlay.tree(folder, top)) {
-        if (node.isLink) continue;
-        node.gid = fsGroup;
-        node.mode |=
-          (volume.kind === "files" ? 0o440 : 0o660) | (node.isDirectory ? SET_GROUP_ID | 0o110 : 0);
-      }
+      this.#giveToGroup(sandbox, volume, top);
+    }
+  }
+
+  /** `changeFilePermission` in pkg/volume/volume_linux.go. */
+  #giveToGroup(sandbox: Sandbox, volume: PodVolume, top: FileNode): void {
+    const { fsGroup } = sandbox.workload;
+    if (fsGroup === undefined || volume.kind === "hostPath") return;
+    if (volume.kind === "claim" && this.#keepsModes(sandbox, top)) return;
+    for (const [, node] of this.#diskOf(sandbox).overlay.tree(folderOf(sandbox, volume), top)) {
+      if (node.isLink) continue;
+      node.gid = fsGroup;
+      node.mode |=
+        (volume.kind === "files" ? 0o440 : 0o660) | (node.isDirectory ? SET_GROUP_ID | 0o110 : 0);
     }
   }
 
@@ -137,7 +122,16 @@ export class Volumes {
     return isAsked === true && gid === fsGroup && (mode & wanted) === wanted;
   }
 
-  #fill(sandbox: Sandbox, { files }: Extract<PodVolume, { kind: "files" }>, folder: string): void {
+  /** Replaces the files of a volume, after a change of a ConfigMap or a Secret. Call it within a turn. */
+  refresh(sandbox: Sandbox, former: Files, volume: Files): void {
+    const { overlay } = this.#diskOf(sandbox);
+    const folder = folderOf(sandbox, volume);
+    for (const { path } of former.files) remove(overlay, posix.join(folder, path));
+    this.#fill(sandbox, volume, folder);
+    this.#giveToGroup(sandbox, volume, provide(overlay, folder));
+  }
+
+  #fill(sandbox: Sandbox, { files }: Files, folder: string): void {
     const { overlay } = this.#diskOf(sandbox);
     const secrets = secretsOf(this.run.simulation.scenario);
     for (const { path, mode, value } of files) {

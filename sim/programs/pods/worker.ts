@@ -16,6 +16,7 @@ import { act, type Target } from "./actions.js";
 import type { Causes } from "./causes.js";
 import { expand, staticVariablesOf, variablesOf } from "./environment.js";
 import type { Sandbox } from "./sandbox.js";
+import type { Services } from "./services.js";
 import type { Volumes } from "./volumes.js";
 
 /** The times of a kubelet and its runtime, with all images on the node. docs/internals/figures.md has their measurements. */
@@ -40,9 +41,12 @@ export interface Surroundings {
   readonly run: ProgramRun;
   readonly volumes: Volumes;
   readonly causes: Causes;
+  readonly services: Services;
   /** Whether the API still has this pod. */
   isPresent(sandbox: Sandbox): boolean;
   report(worker: PodWorker): void;
+  /** The state of a container may have changed. */
+  stepped(worker: PodWorker): void;
 }
 
 /** Does what the kubelet's machine decides for one pod, during one boot of its node. */
@@ -120,6 +124,7 @@ export class PodWorker {
     const { at } = this.around.run;
     if (!sandbox.isOpen) return;
     for (const effect of stepPod(sandbox.workload, state, stimulus, at)) this.#perform(effect);
+    this.around.stepped(this);
     const due = nextDue(sandbox.workload, state);
     if (due >= this.#wakeAt) return;
     this.#wakeAt = due;
@@ -193,7 +198,7 @@ export class PodWorker {
     const { run, volumes } = this.around;
     const { command, workingDir, user, stopSignal } = container;
     const { fsGroup, supplementalGroups, sharesProcesses } = sandbox.workload;
-    const variables = variablesOf(run, sandbox, container);
+    const variables = variablesOf(run, sandbox, container, this.around.services.all);
     this.around.causes.began(sandbox, container);
     const expanded = (words: readonly string[]): string[] =>
       words.map((word) => expand(word, variables));

@@ -1,6 +1,6 @@
 import type { Node, Pod, Snapshot } from "../../../../core/models/kubernetes/index.js";
+import { readQuantity } from "../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../field.js";
-import { readQuantity } from "../../quantity.js";
 import { fullName } from "../names.js";
 import { nameOf } from "./values.js";
 

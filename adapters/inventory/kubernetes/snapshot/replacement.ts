@@ -1,5 +1,5 @@
+import { readQuantity } from "../../../../core/models/kubernetes/index.js";
 import { type Field, isObject } from "../../field.js";
-import { readQuantity } from "../../quantity.js";
 import { withoutCommand } from "./pre-stop.js";
 
 export type Json = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 /** The pods of manifests without a simulation. A new pod is ready after a second, and a removed one is gone at once. */
 import { MINUTE, SECOND } from "../../../../core/kernel/index.js";
-import type { Pods } from "../../../../sim/programs/pods/index.js";
+import type { ModelPods } from "../../../../sim/programs/pods/index.js";
 import { templateNameOf, type WorkloadSpec } from "../../../../sim/scenario/index.js";
 import type { Client } from "../../client.js";
 
@@ -73,5 +73,5 @@ export function scriptedPods(
       }
     },
   };
-  return { pods: fake as unknown as Pods, events, created };
+  return { pods: fake as unknown as ModelPods, events, created };
 }

@@ -24,9 +24,7 @@ function run(script: string, verbs: readonly string[], flags = "") {
     "-ec",
     `${script}; exec redis-server --port 80 --protected-mode no --hz 1`,
   ];
-  const rules = [
-    { apiGroups: ["", "apps"], resources: ["pods", "endpoints", "deployments/scale"], verbs },
-  ];
+  const rules = [{ apiGroups: ["", "apps"], resources: ["pods", "pods/log"], verbs }];
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "web" };
   const subjects = [{ kind: "ServiceAccount", name: "default" }];
   const selector = { matchLabels: { app: "web" } };
@@ -72,7 +70,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
       expect.stringMatching(/^web connects to the API .* starting again/),
     ]);
     const log = readFileSync(at("api.orlog"), "utf8");
-    expect(log).toMatch(/"api.label".*"pod":"web-0b"/);
+    expect(log).toMatch(/"api.label".*"pod":"web-\w+-\w{5}"/);
     expect(log).toMatch(/nodeName.{3,5}node-\d/);
     expect((await shellIn(folder, "orrery verify api.orlog")).code).toBe(0);
   });
@@ -80,13 +78,14 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
   test("a request that no role allows is named as the cause", async () => {
     const { code, out } = await run(LABEL, ["get"], "--api");
     const cause =
-      /^Even without faults, web-0a is not ready, because the API forbade web to patch pods\/web-0a/;
+      /^Even without faults, web-\S+ is not ready, because the API forbade web to patch pods\/web-/;
     expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
   });
 
-  test("a request for a controller leaves no verdict", async () => {
-    const { code, out } = await run(`kubectl delete --raw ${POD}`, ["delete"], "--api");
-    const limit = /^No verdict, because web asked the API to delete pods\/web-0a .* --without/;
+  test("a request that only a real kubelet serves leaves no verdict", async () => {
+    const { code, out } = await run(`kubectl get --raw ${POD}/log`, ["get"], "--api");
+    const limit =
+      /^No verdict, because web asked the API to get pods\/web-\S+\/log .* do not serve log/;
     expect([code, out]).toEqual([1, expect.stringMatching(limit)]);
   });
 });

@@ -1,54 +1,46 @@
-/** Reads the API's audit log, for the requests of pods that were forbidden, and for those on which a controller would have to act. */
-import { listNames } from "../../../../core/view/index.js";
+/** Reads the API's audit log, which has each request of a pod. */
 import type { WorkloadSpec } from "../../../scenario/index.js";
-import { userOf } from "./keys.js";
 
-/** A request of a pod that matters. */
-export interface Noted {
-  readonly kind: "forbidden" | "needs-controller";
-  /** The workloads that have its account. */
-  readonly workloads: readonly WorkloadSpec[];
-  /** Such as `update leases/web in default`. */
-  readonly request: string;
+export interface Request {
+  /** Of the pod that has sent it. */
+  readonly address: string;
+  readonly verb: string;
+  readonly resource: string;
+  /** Such as `status` or `exec`; "" for the object itself. */
+  readonly part: string;
+  readonly name: string | undefined;
+  readonly namespace: string | undefined;
+  readonly status: number;
 }
 
-const READING = /^(?:get|list|watch)$/;
-/** Our controllers, scheduler and kubelets follow the manifests, and would not see such a change. */
-const OF_CONTROLLERS =
-  /^(?:deployments|statefulsets|daemonsets|replicasets|replicationcontrollers|jobs|cronjobs|poddisruptionbudgets|persistentvolumeclaims|persistentvolumes|nodes|endpointslices)$/;
-/** A GET of these runs or reaches something in a pod, and a real kubelet would answer it. */
-const OF_KUBELETS = /^(?:exec|attach|portforward|proxy|log)$/;
+/** These run or reach something in a pod or on a node, and a real kubelet would answer them. */
+const OF_KUBELETS = /^(?:pods\/(?:exec|attach|portforward|log|ephemeralcontainers)|nodes\/proxy)$/;
 
-function needsController(verb: string, resource: string, part: string, status: number): boolean {
-  if (OF_KUBELETS.test(part)) return true;
-  if (READING.test(verb) || status >= 300) return false;
-  // The labels of a pod are followed.
-  if (resource === "pods") return part !== "" || !/^(?:patch|update)$/.test(verb);
-  return OF_CONTROLLERS.test(resource);
-}
-
-/** Undefined for any other line. */
-export function noteOf(line: string, all: readonly WorkloadSpec[]): Noted | undefined {
+export function requestIn(line: string): Request {
   // A long line is cut off, so it is not parsed whole. These keys come early.
   const field = (pattern: RegExp): string => pattern.exec(line)?.[1] ?? "";
-  const status = Number(field(/"responseStatus":\{.*?"code":(\d+)/));
-  const [verb, user] = [field(/"verb":"(\w+)"/), field(/"username":"([^"]+)"/)];
   const target = JSON.parse(field(/"objectRef":(\{[^{}]*\})/) || "{}");
   const { resource = field(/"requestURI":"([^"?]*)/), subresource = "", name, namespace } = target;
-  const isForbidden = status === 403;
-  if (!isForbidden && !needsController(verb, resource, subresource, status)) return undefined;
-  const path = [resource, name, subresource].filter(Boolean).join("/");
   return {
-    kind: isForbidden ? "forbidden" : "needs-controller",
-    workloads: all.filter((workload) => userOf(workload) === user),
-    request: `${verb} ${path}${namespace ? ` in ${namespace}` : ""}`,
+    address: field(/"sourceIPs":\["([^"]+)"/),
+    verb: field(/"verb":"(\w+)"/),
+    resource,
+    part: subresource,
+    name,
+    namespace,
+    status: Number(field(/"responseStatus":\{.*?"code":(\d+)/)),
   };
 }
 
-export function sentenceOf({ kind, workloads, request }: Noted): string {
-  const names = workloads.map(({ name }) => name);
-  const who = names.join(" or ");
-  if (kind === "forbidden")
-    return `the API forbade ${who} to ${request}, because no role of the account ${workloads[0]?.serviceAccount ?? "default"} allows that`;
-  return `${who} asked the API to ${request}, and Orrery's controllers and kubelets do not follow the API; leave ${listNames(names)} out with --without`;
+/** Undefined unless the request was forbidden, or needs a real kubelet. @param workload - that of its pod */
+export function sentenceOf(
+  { verb, resource, part, name, namespace, status }: Request,
+  workload: Pick<WorkloadSpec, "name" | "serviceAccount">,
+): string | undefined {
+  const path = [resource, name, part].filter(Boolean).join("/");
+  const request = `${verb} ${path}${namespace ? ` in ${namespace}` : ""}`;
+  if (status === 403)
+    return `the API forbade ${workload.name} to ${request}, because no role of the account ${workload.serviceAccount ?? "default"} allows that`;
+  if (!OF_KUBELETS.test(`${resource}/${part}`)) return undefined;
+  return `${workload.name} asked the API to ${request}, and Orrery's kubelets do not serve ${part}`;
 }

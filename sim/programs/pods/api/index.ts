@@ -1,3 +1,5 @@
-/** The real API of Kubernetes, for pods that dial it. Read `bridge.ts` first. */
-export { Bridge } from "./bridge.js";
-export { AUTHORITY, tokenOf } from "./keys.js";
+/**
+ * The real control plane of Kubernetes, for pods that dial its API. The API is then the only truth, and Orrery supplies what a cluster
+ * has outside of its control plane. Read `api-pods.ts` first.
+ */
+export { ApiPods } from "./api-pods.js";

@@ -2,7 +2,7 @@ import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
 import { expect, test } from "vitest";
-import { CERTIFICATE, serverKey } from "../api/keys.js";
+import { CERTIFICATE, serverKey } from "../keys.js";
 import { NO_TLS_BUT_HTTP, TlsClient } from "./client.js";
 
 /** Replies with the name that was asked for, and the size of the request, which ends with a dot. */

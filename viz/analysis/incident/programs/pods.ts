@@ -6,6 +6,8 @@ import type { PropertyVerdict } from "./violation.js";
 
 const STEPS_MAX = 12;
 const LEADERS_MAX = 3;
+/** What the model or a real controller adds to the name of a workload: `-0a`, `-1`, `-x7k2p` or `-5d9c8b7f6-x7k2p`. */
+const POD_SUFFIX = /(?:-[bcdfghj-np-tv-xz24-9]{6,10})?-[bcdfghj-np-tv-xz24-9]{5}$|-\d+[a-z]*$/;
 
 /** Those of the rollout, the pods and their containers. */
 function isTelling({ kind, data }: LoggedFact): boolean {
@@ -34,7 +36,9 @@ export function podFailure(
   // The pod that the cause names matters more than its neighbours.
   const about = between.filter(({ kind, data }) => {
     const { pod, unit } = data;
-    const workload = String(pod ?? unit ?? "").replace(/-\d+[a-z]*(?:\/.*)?$|\/.*/, "");
+    const workload = String(pod ?? unit ?? "")
+      .replace(/\/.*/, "")
+      .replace(POD_SUFFIX, "");
     return kind.startsWith("api.") || `${detail} ${cause}`.includes(workload);
   });
   const rows = [...new Set([...leadersBefore(facts, from), ...about.slice(0, STEPS_MAX), ...shown])]

@@ -1,5 +1,5 @@
+import { readQuantity } from "../../../../../core/models/kubernetes/index.js";
 import type { Field } from "../../../field.js";
-import { readQuantity } from "../../../quantity.js";
 import { readAmounts } from "../../amounts.js";
 import { containersOf, type Json, listOf, mapOf, type PodJson } from "../replacement.js";
 import { nameOf } from "../values.js";

@@ -1,11 +1,11 @@
 import {
   type Labels,
+  readQuantity,
   type Selector,
   selects,
 } from "../../../../../core/models/kubernetes/index.js";
 import type { Manifest } from "../../../../../core/operate/capacity/index.js";
 import type { Field } from "../../../field.js";
-import { readQuantity } from "../../../quantity.js";
 import { containersOf, listOf, mapOf, type PodJson } from "../replacement.js";
 import { nameOf, readTexts, readWord } from "../values.js";
 import { type Amounts, resourcesOf, totalsOf } from "./resources.js";

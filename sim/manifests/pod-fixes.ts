@@ -1,12 +1,12 @@
 /** The changes of manifests that a check tries after a failure. What kubelets and proxies have seen suggests them. */
-import { SECOND } from "../../../core/kernel/index.js";
-import type { PodFix } from "../../../sim/runs/index.js";
+import { SECOND } from "../../core/kernel/index.js";
+import type { PodFix } from "../runs/index.js";
 import {
   ENDPOINTS_DELAY,
   type PodContainer,
   type PodsSpec,
   type WorkloadSpec,
-} from "../../../sim/scenario/index.js";
+} from "../scenario/index.js";
 
 const SLEEP_SECONDS_MIN = 5;
 const STARTUP_SECONDS = 300;
@@ -96,5 +96,7 @@ export function withFixes(
     }
     return workload;
   });
-  return { pods: { ...given, workloads }, changes };
+  // The pods of the real API are read during the run, and changed then.
+  const api = given.api && { api: { ...given.api, fixes: [...fixes] } };
+  return { pods: { ...given, workloads, ...api }, changes };
 }

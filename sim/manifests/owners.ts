@@ -1,5 +1,5 @@
 /** A dump has each workload several times: as its Deployment, its ReplicaSets and its Pods. Only the topmost object runs. */
-import type { WorkloadSpec } from "../../sim/scenario/index.js";
+import type { WorkloadSpec } from "../scenario/index.js";
 import type { Named } from "./item.js";
 
 /** By the kind of an object, the controller that it behaves as. */

@@ -1,6 +1,6 @@
 /** ConfigMaps, Secrets and the downward API, as the variables and the files of a container. */
 
-import { readQuantity } from "../../adapters/inventory/index.js";
+import { readQuantity } from "../../core/models/kubernetes/index.js";
 import {
   KUBERNETES_SECRET,
   type PodContainer,
@@ -8,12 +8,15 @@ import {
   type PodVolume,
   referenceTo,
   valuesOfSecret,
-} from "../../sim/scenario/index.js";
+} from "../scenario/index.js";
 import type { Item } from "./item.js";
 import { KEYS } from "./keys.js";
 
 /** The object of a kind and a name, in the namespace of the pod. */
 export type Finder = (kind: string, name: string) => Item | undefined;
+
+/** What a variable or a file gets for a value of a Secret. */
+export type TextOfSecret = (value: { readonly name: string; readonly text: string }) => string;
 
 type Kind = "ConfigMap" | "Secret";
 type Files = Extract<PodVolume, { kind: "files" }>["files"];
@@ -36,6 +39,8 @@ export class Settings {
   constructor(
     private readonly find: Finder,
     private readonly pod: Item,
+    private readonly textOfSecret: TextOfSecret = ({ name }) =>
+      referenceTo(KUBERNETES_SECRET, name),
   ) {}
 
   /** Empty if the object is missing. @param reference - has its name, and whether it is optional */
@@ -57,9 +62,9 @@ export class Settings {
     if (kind === "Secret") {
       const values = valuesOfSecret(object.value);
       return new Map(
-        values.map(({ key, name: own, isBinary }) => [
-          key,
-          { kind: isBinary ? "base64" : "text", text: referenceTo(KUBERNETES_SECRET, own) },
+        values.map((each) => [
+          each.key,
+          { kind: each.isBinary ? "base64" : "text", text: this.textOfSecret(each) },
         ]),
       );
     }

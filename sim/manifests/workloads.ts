@@ -1,11 +1,11 @@
 /** A Deployment, a StatefulSet or another owner of pods. */
-import type { PodVolume, WorkloadSpec } from "../../sim/scenario/index.js";
+import type { PodVolume, WorkloadSpec } from "../scenario/index.js";
 import { containerOf } from "./containers.js";
 import type { Images } from "./images.js";
 import type { Item } from "./item.js";
 import { KEYS } from "./keys.js";
 import type { Family } from "./owners.js";
-import { ACCOUNT_FILES, type Finder, Settings } from "./settings.js";
+import { ACCOUNT_FILES, type Finder, Settings, type TextOfSecret } from "./settings.js";
 
 const ACCOUNT = {
   volume: "kube-api-access.",
@@ -26,7 +26,8 @@ export interface Workload extends Omit<WorkloadSpec, "pods"> {
 export interface Neighbours {
   readonly namespace: string;
   readonly find: Finder;
-  readonly images: Images;
+  readonly images: Pick<Images, "of">;
+  readonly textOfSecret?: TextOfSecret;
   /** The `minReplicas` of its autoscaler, if it has one. */
   readonly minReplicas: number | undefined;
   readonly speaksTls: boolean;
@@ -104,7 +105,7 @@ export function workloadOf(family: Family, around: Neighbours): Workload {
   const replicas = spec
     .get(kind === "Job" ? "parallelism" : "replicas")
     .integer(around.minReplicas ?? 1);
-  const settings = new Settings(around.find, template);
+  const settings = new Settings(around.find, template, around.textOfSecret);
   const volumes = volumesOf(
     spec,
     template,

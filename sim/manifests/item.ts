@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import type { Diagnostic, Position } from "../../core/kernel/index.js";
 import { listNames, printable } from "../../core/view/index.js";
-import { nearest, type Path, type WrittenObject } from "../../sim/scenario/index.js";
+import { nearest, type Path, type WrittenObject } from "../scenario/index.js";
 import { DEFAULTS, type Keys, wordsIn } from "./keys.js";
 
 const PROBLEMS_MAX = 50;
@@ -39,6 +39,11 @@ export class Findings {
       });
   }
 
+  /** Drops the problems of a kind, by what was found. */
+  forgive(found: RegExp): void {
+    this.problems.splice(0, Infinity, ...this.problems.filter((each) => !found.test(each.found)));
+  }
+
   noteUntested(what: string, place: string): void {
     if (!this.#untested.has(what)) this.#untested.set(what, place);
   }
@@ -60,7 +65,7 @@ export class Item {
   constructor(
     readonly value: unknown,
     private readonly path: Path,
-    private readonly object: WrittenObject,
+    private readonly object: WrittenObject & { readonly place?: string },
     private readonly findings: Findings,
   ) {}
 
@@ -72,7 +77,7 @@ export class Item {
   /** Such as `app.yaml:12`. Logs have it, so it lacks the folder. */
   get place(): string {
     const { file, line } = this.object.position(this.path);
-    return `${basename(file)}:${line}`;
+    return this.object.place ?? `${basename(file)}:${line}`;
   }
 
   get file(): string {

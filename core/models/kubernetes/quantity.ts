@@ -1,4 +1,4 @@
-import { remembered } from "../../core/kernel/index.js";
+import { remembered } from "../../kernel/index.js";
 
 /** What a resource is counted in: thousandths, or whole bytes and pieces. */
 export type Scale = "milli" | "whole";

@@ -4,8 +4,8 @@ import {
   ImageError,
   needsArchive,
   shortNameOf,
-} from "../../sim/images/index.js";
-import { containerProgramOf, type PluginSpec } from "../../sim/scenario/index.js";
+} from "../images/index.js";
+import { type ApiSpec, containerProgramOf, type PluginSpec } from "../scenario/index.js";
 import type { Item } from "./item.js";
 
 /** An image as a container uses it. */
@@ -34,6 +34,23 @@ export function mayMeanContainer(name: string, objects: readonly { value: unknow
   });
 }
 
+type Table = NonNullable<ApiSpec["images"]>;
+
+/** Chooses as {@link Images.of} does, for a pod that is made during a run. */
+export function imageIn(
+  table: Table | undefined,
+  image: string,
+  owners: readonly string[],
+): Used | undefined {
+  const at = (map: Table["given"] = {}, name: string): Used[] =>
+    Object.hasOwn(map, name) ? [map[name] as Used] : [];
+  const names = [...namesOfImage(image), ...owners.toReversed()];
+  return [
+    ...names.flatMap((name) => at(table?.given, name)),
+    ...at(table?.found, shortNameOf(image)),
+  ][0];
+}
+
 /** The images of all containers. Each is one program of the scenario. */
 export class Images {
   readonly programs: PluginSpec[] = [];
@@ -41,15 +58,31 @@ export class Images {
   readonly names = new Set<string>();
   readonly #files: ReadonlyMap<string, string>;
   readonly #used = new Map<string, Used>();
+  readonly #table: Table = { given: {}, found: {} };
 
   /** @param files - by the name of an image, a workload or a container */
   constructor(files: Readonly<Record<string, string>>) {
     this.#files = new Map(Object.entries(files).map(([name, file]) => [shortNameOf(name), file]));
   }
 
+  /** Whether some image has come from an engine. */
+  get hasFound(): boolean {
+    return Object.keys(this.#table.found).length > 0;
+  }
+
   /** After a typing error, the engine's image would be tested in place of the file. */
   get unusedNames(): string[] {
     return [...this.#files.keys()].filter((name) => !this.names.has(name));
+  }
+
+  /** All images, also those of `--image` that no container has yet. @param item - gets the mistakes of those */
+  tableFor(item: Item): Table {
+    for (const [name, file] of this.#files) {
+      if (Object.hasOwn(this.#table.given, name)) continue;
+      const { program, user = "" } = this.#add(item, name, repositoryOf(name), file);
+      this.#table.given[name] = { program, user };
+    }
+    return this.#table;
   }
 
   /** @param owners - the names of its workload and its container */
@@ -58,10 +91,15 @@ export class Images {
     const short = shortNameOf(image);
     const names = [...namesOfImage(image), ...owners.toReversed()];
     for (const name of names) this.names.add(name);
-    const [file] = names.flatMap((name) => this.#files.get(name) ?? []);
+    const given = names.find((name) => this.#files.has(name));
+    const file = this.#files.get(given ?? "");
     const key = `${short} ${file}`;
     const used = this.#used.get(key) ?? this.#add(item, image, repositoryOf(short), file);
     this.#used.set(key, used);
+    this.#table[given ? "given" : "found"][given ?? short] = {
+      program: used.program,
+      user: used.user ?? "",
+    };
     return used;
   }
 

@@ -114,3 +114,11 @@ export const DEFAULTS: Readonly<Record<string, unknown>> = {
 };
 
 export const wordsIn = (list = ""): string[] => list.split(/\s+/).filter(Boolean);
+
+/** Drops the notes on keys that only the model lacks. The real scheduler and controllers serve them. */
+export function withoutServedByApi(untested: readonly string[]): string[] {
+  const served = wordsIn(
+    `${KEYS.workload.untested} nodeName schedulerName schedulingGates readinessGates`,
+  );
+  return untested.filter((each) => !served.includes(each.replace(/ \(.*/s, "")));
+}

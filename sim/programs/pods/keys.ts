@@ -3,7 +3,7 @@
  * SHA-256 of its name. The key of the authority was dropped after it had signed these two certificates, which last from 1970 to 2999.
  */
 import { createECDH, createHash, createPrivateKey } from "node:crypto";
-import type { WorkloadSpec } from "../../../scenario/index.js";
+import type { WorkloadSpec } from "../../scenario/index.js";
 
 export const AUTHORITY = `-----BEGIN CERTIFICATE-----
 MIIBbzCCARWgAwIBAgIBATAKBggqhkjOPQQDAjAeMRwwGgYDVQQDDBNvcnJlcnkt

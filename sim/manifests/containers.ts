@@ -1,6 +1,6 @@
 /** One container of a pod's template. */
 import { posix } from "node:path";
-import type { PodAction, PodContainer, PodProbe } from "../../sim/scenario/index.js";
+import type { PodAction, PodContainer, PodProbe } from "../scenario/index.js";
 import type { Images } from "./images.js";
 import type { Item } from "./item.js";
 import { KEYS } from "./keys.js";
@@ -14,7 +14,7 @@ export interface PodParts {
   readonly security: Item;
   readonly volumes: readonly string[];
   readonly settings: Settings;
-  readonly images: Images;
+  readonly images: Pick<Images, "of">;
   readonly speaksTls: boolean;
 }
 

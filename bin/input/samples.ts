@@ -33,6 +33,10 @@ export const SAMPLES: ReadonlyMap<string, { readonly path: string; readonly abou
       { path: "samples/patroni", about: "manifests of PostgreSQL with Patroni, and their client" },
     ],
     [
+      "cloudnative-pg",
+      { path: "samples/cloudnative-pg", about: "a database for that operator, and its client" },
+    ],
+    [
       "sentinel",
       {
         path: "samples/sentinel-client.mjs",

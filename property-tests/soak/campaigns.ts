@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { whyNoArm64 } from "../arm64/needs.js";
 import { whyNoCpythonTests } from "../cpython/python.js";
 import { hasProgram, whyNoLab, whyNoVm } from "../lab/index.js";
@@ -48,6 +49,16 @@ const whyNoNamespaces = (): string | null =>
 const whyNoKubelets = (): string | null =>
   whyNoNamespaces() ?? needs("micromamba", "apt-get", "etcd", "ip", "openssl")();
 
+/** No code of an operator is in this tree, so ORRERY_CNPG names a folder with these. docs/guides/patroni.md says how to get them. */
+const CNPG_FILES = ["operator.yaml", "operator.tar", "postgres.tar"];
+
+function whyNoCnpg(): string | null {
+  const folder = process.env.ORRERY_CNPG;
+  if (!folder) return `ORRERY_CNPG names no folder with ${CNPG_FILES.join(", ")}`;
+  const missing = CNPG_FILES.find((name) => !existsSync(join(folder, name)));
+  return missing === undefined ? whyNoKubernetes() : `${folder} has no ${missing}`;
+}
+
 /** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `manual`, `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   // CI has only a sample of the random cases of some files.
@@ -89,6 +100,16 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   kubernetes: {
     command: oracle("kubernetes --clusters 300 --rollouts 30"),
     whyNot: whyNoKubernetes,
+  },
+  "cloudnative-pg": {
+    command: [
+      `operator=$(awk '$1 == "image:" && $2 { print $2 }' "$ORRERY_CNPG/operator.yaml") &&`,
+      'node dist/bin/orrery.js run --api --manifests "$ORRERY_CNPG/operator.yaml"',
+      '--image "$operator=$ORRERY_CNPG/operator.tar" --image "postgres:15=$ORRERY_CNPG/postgres.tar"',
+      "--manifests samples/cloudnative-pg/db.yaml --client samples/cloudnative-pg/client.mjs",
+      "--service db-rw --ports 5432 --seed $SEED",
+    ].join(" "),
+    whyNot: whyNoCnpg,
   },
   systemd: { command: oracle("systemd --sets 39 --files 200 --calendars 5000"), whyNot: whyNoLab },
   manual: {

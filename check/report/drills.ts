@@ -5,6 +5,7 @@ import {
   limitIn,
   type OutageCause,
   SERVES_AGAIN,
+  type Tested,
 } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { type CheckFinding, type Drill, plainNameOf } from "../search/index.js";
@@ -77,6 +78,17 @@ function failureText(
   return [outage.text, additions[outage.kind]].filter(Boolean).join("; ");
 }
 
+/** What the run of a drill that kills an operator has shown, if nothing has failed in it. */
+function outcomeOfKill(tested: Tested | undefined): Pick<DrillReport, "outcome" | "text"> {
+  if (!tested?.faults.some(({ kind, struck }) => kind === "kill-operator" && struck > 0))
+    return { outcome: "unknown", text: "not tested, because that write did not come again" };
+  const { requests, outage, done } = tested.rollouts ?? {};
+  const cost = requests?.failed
+    ? `${failedShare(requests)} in the rollout${outage ? `; the longest outage was ${formatDuration(outage.time)}` : ""}`
+    : "no request failed";
+  return { outcome: "passed", text: done ? cost : `${cost}; the rollout did not update all nodes` };
+}
+
 /** The row of a drill, but for its warning, which the list of findings has. */
 export function drillReport(drill: Drill, scenario: Scenario): DrillReport {
   const { name, event, calmFrom, verdict, excuse } = drill;
@@ -96,6 +108,7 @@ export function drillReport(drill: Drill, scenario: Scenario): DrillReport {
     return { ...about, outcome: "unknown", text: "no verdict" };
   if (!hasComeThrough(audit))
     return { ...about, outcome: "unknown", text: limitIn(audit) ?? audit.detail };
+  if (event.kind === "operator-kill") return { ...about, ...outcomeOfKill(verdict.tested) };
   const resumedAfter = Math.max(0, (resumedAt ?? at) - calmFrom);
   if (requests !== undefined) {
     const { failed, outage } = requests;

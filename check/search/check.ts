@@ -59,7 +59,7 @@ function newCheck({ seeds, again }: Runners, given: Iterable<Subject>, limits: C
     subjects: limits.hasOneSubject ? [...given] : given,
     limits,
     // Saved commands with one seed mean that run and no other, and one more run could not finish a single point.
-    isSearch: limits.sweeps === true && limits.seeds !== 1,
+    isSearch: limits.sweeps === true && (limits.seeds !== 1 || limits.hasSlowSeeds === true),
     beganMs: Date.now(),
     firstRun: null,
     drills: [],

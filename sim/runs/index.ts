@@ -11,7 +11,7 @@ export { allocateYoung, keepHeapSmall } from "../threads/index.js";
 export { ProgramCounter } from "./counts/count-programs.js";
 export { Excuses } from "./counts/excuses.js";
 export { LastWords } from "./counts/last-words.js";
-export type { PodFix, ProgramDoubts } from "./counts/tested.js";
+export type { PodFix, ProgramDoubts, TestedOperators } from "./counts/tested.js";
 export {
   type AssertionOutcome,
   type AssertionType,
@@ -81,6 +81,7 @@ export {
   verdictOf,
   verdictOfCrash,
 } from "./judges/judge.js";
+export type { WriteFact } from "./judges/operator-writes.js";
 export { PropertyMonitor } from "./judges/property-monitor.js";
 export { GATES_PASS, ROLLOUT_IS_DONE, whenRebooted } from "./judges/rollouts.js";
 export { NONE_STAYS_DOWN } from "./judges/stays-down.js";

@@ -29,7 +29,8 @@ export interface DrillEvent {
     | "replacement"
     | "reboot"
     | "restart"
-    | "node-loss";
+    | "node-loss"
+    | "operator-kill";
   readonly strikes: readonly Strike[];
 }
 

@@ -107,7 +107,7 @@ test("containers are also replaced in their order, and rebooted together, but jo
 
 test("the client writes for 4 s before a drill, and for 4 s after its longest fault, but for 100 s after a failover", () => {
   const times = drillsFor(scenario, { readyAt: 19.2 * SECOND }).map(({ plan, calmFrom, auditAt }) =>
-    [...plan.faults.map((fault) => fault.at), calmFrom, auditAt].map((time) => time / SECOND),
+    [...plan.faults.map((fault) => fault.at), calmFrom, auditAt ?? 0].map((time) => time / SECOND),
   );
   expect(times).toEqual([
     [24, 27, 31],

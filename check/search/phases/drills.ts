@@ -39,7 +39,7 @@ import {
   type Strike,
 } from "./drill-events.js";
 import { Repeats } from "./drill-repeats.js";
-import { endingWhenKept, withAuditAt } from "./early-audit.js";
+import { endingWhenKept, withAuditAt, withLimitsFor } from "./early-audit.js";
 import { unlessLimited } from "./first-run.js";
 
 /** A drill, and its verdict once it has run. */
@@ -49,7 +49,9 @@ export interface Drill {
   readonly plan: FaultPlan;
   /** When its faults have ended. */
   readonly calmFrom: Micros;
-  readonly auditAt: Micros;
+  /** Absent if it has a whole rollout. It then repeats the run of `seed` until its event. */
+  readonly auditAt?: Micros;
+  readonly seed?: number;
   verdict?: RunVerdict;
   /** Present if its run has failed, but that is only worth this warning. */
   excuse?: string | undefined;
@@ -123,6 +125,7 @@ export function drillAt(scenario: Scenario, at: Micros, event: DrillEvent): Dril
 
 /** A service that stays down after a drill cannot show what the drill has lost. This drill restarts it afterwards, as an operator would. */
 export function withRestart(scenario: Scenario, { name, plan, auditAt }: Drill): Drill {
+  if (auditAt === undefined) throw new Error(`no restart can follow the drill "${name}"`);
   const event = restartOf(scenario);
   const restart = drillAt(scenario, auditAt, { ...event, name: `${name} and ${event.name}` });
   const faults = [...plan.faults, ...restart.plan.faults].map((fault, id) => ({ ...fault, id }));
@@ -152,7 +155,15 @@ export const seedOfDrills = (from: number): number =>
   from + ([2, 4, 6, 8, 12].find((last) => last >= from % 10) ?? 2) - (from % 10);
 
 /** @param from - the first seed of the check */
-export function taskOf(subject: Subject, { plan, auditAt }: Drill, from = 1): RunTask {
+export function taskOf(subject: Subject, { plan, auditAt, seed }: Drill, from = 1): RunTask {
+  if (seed !== undefined)
+    return {
+      ...subject,
+      scenario: withLimitsFor(plan, subject.scenario),
+      seed,
+      plan,
+      ends: "failure",
+    };
   const short = endingWhenKept({ ...subject, scenario: withAuditAt(subject.scenario, auditAt) });
   return { ...short, seed: seedOfDrills(from), plan, ends: "failure" };
 }

@@ -1,7 +1,7 @@
 import type { Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
 import { nextMidnight, OLDEST_RULES, type Scenario } from "../../../sim/scenario/index.js";
 import type { Accepted } from "./accepted.js";
-import { withAuditAt } from "./early-audit.js";
+import { withAuditAt, withLimitsFor } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
 import { type Repetition, withChoices } from "./repetition.js";
 import { type ShrunkFailure, singleFaultFailure } from "./shrink.js";
@@ -31,7 +31,7 @@ export async function repeatEarlier(
     const subject = { ...given, scenario };
     const task = {
       ...subject,
-      scenario: withAuditAt(subject.scenario, auditAt),
+      scenario: withLimitsFor(plan, withAuditAt(subject.scenario, auditAt)),
       seed,
       plan,
       ends: "failure",

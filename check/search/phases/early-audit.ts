@@ -29,6 +29,22 @@ export const mayAuditEarly = ({ workload, faults, timeline, rehearsal }: Scenari
   timeline.length === 0 &&
   rehearsal === undefined;
 
+type Rehearsal = NonNullable<Scenario["rehearsal"]>;
+
+function withoutLimits(rehearsal: Rehearsal): Rehearsal {
+  const { outageMax: _outage, failuresMax: _failures, ...rest } = rehearsal;
+  return rest;
+}
+
+/** Lifts the limits of `--require` if the plan kills an operator, because even a correct one needs time to start again. */
+export function withLimitsFor({ faults }: FaultPlan, scenario: Scenario): Scenario {
+  const { rehearsal } = scenario;
+  const killsOperator = faults.some(({ kind }) => kind === "kill-operator");
+  return rehearsal && killsOperator
+    ? { ...scenario, rehearsal: withoutLimits(rehearsal) }
+    : scenario;
+}
+
 /** The client stops writing at this time. The servers keep all their time to recover, so a failure proves as much as in a whole run. */
 export function withAuditAt(given: Scenario, auditAt: Micros | undefined): Scenario {
   if (auditAt === undefined) return given;
@@ -38,7 +54,7 @@ export function withAuditAt(given: Scenario, auditAt: Micros | undefined): Scena
   if (workload === undefined) return scenario;
   if (pods !== undefined && rehearsal !== undefined) {
     // A drill of pods has no rollout, and no limits, because a correct Deployment also fails requests while a node is lost.
-    const { outageMax: _outage, failuresMax: _failures, ...rest } = rehearsal;
+    const rest = withoutLimits(rehearsal);
     return { ...scenario, rehearsal: { ...rest, hosts: [] }, workload: { ...workload, auditAt } };
   }
   if (faults.kind !== "budget") return scenario;

@@ -124,7 +124,8 @@ export function findingsOfDrills(
     const { name, plan, auditAt, verdict } = drill;
     const text = warningOf(scenario, drill);
     if (verdict === undefined || (!verdict.failed && text === undefined)) return [];
-    const run = withShortRun(singleFaultFailure(subject, verdict, plan), auditAt);
+    const whole = singleFaultFailure(subject, verdict, plan);
+    const run = auditAt === undefined ? whole : withShortRun(whole, auditAt);
     const names = text === undefined ? { name } : namesOfWarning(name);
     const isAccepted = entriesOf(names).some((entry) => accepted.includes(entry));
     if (text !== undefined)

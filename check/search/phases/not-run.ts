@@ -5,6 +5,7 @@ import { distinctRolesOf, hasOnlyDeploy, type Scenario } from "../../../sim/scen
 import { acceptedDrillOf, isBlocked } from "./deploy.js";
 import { whyNoDrills } from "./drills.js";
 import { changesFiles } from "./file-systems.js";
+import { untriedKills } from "./operator-drills.js";
 import type { Check, CheckLimits, CheckRow, NotRun } from "./state.js";
 import { whyNoSweep } from "./sweep/index.js";
 import { whyNoTrials } from "./trials.js";
@@ -60,6 +61,12 @@ export function notRunIn({ limits, isSearch }: Check, row: CheckRow): NotRun[] {
   );
   if (acceptedDrillOf(row.deploy) !== undefined)
     notRun.push({ phase: "the rollbacks of the seeds", reason: known });
+  if (row.drills !== undefined) notRun.push(...untriedKills(tested));
+  if (limits.hasSlowSeeds)
+    notRun.push({
+      phase: "further seeds",
+      reason: "each takes minutes with custom resources; ask for more with --seeds",
+    });
   if (row.hasOnlyDrills) notRun.push({ phase: "the seeds", reason: late });
   for (const { name, unit, kind, restarts } of servers)
     if (!restarts && (kind === "dependency" ? row.drills : row.sweep) !== undefined)

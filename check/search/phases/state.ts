@@ -48,6 +48,8 @@ export interface CheckLimits extends SeedOptions, Omit<ShrinkLimits, "signal"> {
   readonly accepted?: readonly string[] | undefined;
   /** Whether it has drills although it has only one seed. */
   readonly alwaysDrills?: boolean | undefined;
+  /** Whether its one seed is a default, because each takes minutes. It is a search all the same. */
+  readonly hasSlowSeeds?: boolean | undefined;
   /** Whether `timeMs` is a default, which does not end the trials that the user has chosen. */
   readonly hasUsualTime?: boolean | undefined;
   readonly exploration?: Exploration | undefined;

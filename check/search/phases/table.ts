@@ -25,7 +25,14 @@ import { differenceIn } from "./confirm.js";
 import { acceptedDrillOf, hasDeploy, isBlocked, leaveOutRollbacks, runDeploy } from "./deploy.js";
 import { lanesAfter, slowDrillsMs, warmUp } from "./drill-pace.js";
 import { Excuser } from "./drill-warnings.js";
-import { drillsOf, hasKeptWrites, runDrills, seedOfDrills, whyNoDrills } from "./drills.js";
+import {
+  type Drill,
+  drillsOf,
+  hasKeptWrites,
+  runDrills,
+  seedOfDrills,
+  whyNoDrills,
+} from "./drills.js";
 import { repeatEarlier } from "./earlier.js";
 import { asSeed } from "./early-audit.js";
 import { withFitterEngine } from "./engines.js";
@@ -33,6 +40,7 @@ import { onBothFileSystems } from "./file-systems.js";
 import { findingOfRun, findingOfTrial, findingsOfDrills, mainFailureOf } from "./findings.js";
 import { explore, exploringTask, unlessLimited, withFirstRun } from "./first-run.js";
 import { unlessAborted } from "./interruption.js";
+import { operatorDrillsOf } from "./operator-drills.js";
 import { tryRemedies } from "./remedies.js";
 import { areRoutesChosen, runRoutes } from "./routes.js";
 import { addFinding, findingsAt, isDecided } from "./rows.js";
@@ -153,15 +161,15 @@ async function firstRunOfDrills(check: Check, runner: Runner): Promise<Check["fi
   return null;
 }
 
-/** Runs the drills, and adds their findings. Returns their verdicts. */
-async function runAllDrills(check: Check): Promise<RunVerdict[]> {
+/** Runs the drills, and adds their findings. Returns their verdicts. @param further - those that the seeds have led to */
+async function runAllDrills(check: Check, further: readonly Drill[] = []): Promise<RunVerdict[]> {
   const { again, limits } = check;
   if (!mayDrill(check) || !again) return [];
   const firstRun = await firstRunOfDrills(check, again);
   const audit = firstRun?.verdict.failed === false ? firstRun.verdict.audit : undefined;
   if (!firstRun || !audit) return [];
   const { subject } = firstRun;
-  const drills = drillsOf(subject.scenario, surveyIn(audit));
+  const drills = [...drillsOf(subject.scenario, surveyIn(audit)), ...further];
   if (drills.length === 0) return [];
   const found = () => findingsOfDrills(subject, drills, limits.accepted);
   const [lanes, beganMs] = [lanesAfter(again, firstRun.tookMs), Date.now()];
@@ -190,7 +198,8 @@ async function drillPods(check: Check): Promise<undefined> {
   const [tally] = check.found.tallies;
   if (tally?.subject.scenario.pods === undefined || tally.doubts !== null) return;
   if (tally.firstFailed !== null || check.limits.signal?.aborted) return;
-  const { doubts } = (await runAllDrills(check)).find((each) => each.doubts) ?? {};
+  const kills = operatorDrillsOf(tally.subject.scenario, tally.tested);
+  const { doubts } = (await runAllDrills(check, kills)).find((each) => each.doubts) ?? {};
   if (doubts !== undefined) check.afterSeeds.set(tally, { doubts });
   check.tookMs = Date.now() - check.beganMs;
 }

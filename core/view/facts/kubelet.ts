@@ -60,6 +60,17 @@ export const API = {
     line: ({ text }: Reader) => text("text"),
     sentence: ({ text }: Reader) => text("text"),
   },
+  "api.wrote": {
+    about:
+      "The `workload` of an operator made its first `write` of a kind in a drain, or the write after which a `fault` killed it",
+    sentence: ({ text, data }: Reader) => {
+      const write = `the write "${text("write")}"${text("name") && ` (${text("name")})`}`;
+      return data.fault === undefined
+        ? `${text("workload")} made ${write}`
+        : `${text("workload")} made ${write}, and was killed before it had the reply`;
+    },
+    isMinor: ({ data }: Reader) => data.fault === undefined,
+  },
   "api.lease": {
     about: "A `lease` got another `holder`, or none",
     sentence: ({ text }: Reader) =>

@@ -87,6 +87,21 @@ export interface TestedPods {
   readonly spins?: readonly string[];
   /** What kubelets have met in the runs and could not simulate. Each is a noun phrase. Absent if there is none. */
   readonly untested?: readonly string[];
+  /** Of the first run in which an operator has written to the API during the rollout. */
+  readonly operators?: TestedOperators;
+}
+
+/** The writes of operators in one drain, after which a check kills them. */
+export interface TestedOperators {
+  readonly seed: number;
+  /** When the drain began. */
+  readonly since: Micros;
+  /** The first write of each kind, such as `patch pods`, in their order. */
+  readonly writes: readonly {
+    readonly workload: string;
+    readonly write: string;
+    readonly at: Micros;
+  }[];
 }
 
 /** Harms are the same if they differ only in what they quote. */
@@ -389,6 +404,7 @@ export function addTested(earlier: Tested, later: Tested): Tested {
       pods: {
         ...earlier.pods,
         ...later.pods,
+        ...(earlier.pods?.operators && { operators: earlier.pods.operators }),
         harms: merge(earlier.pods?.harms ?? [], later.pods.harms, harmKeyOf, (first) => first),
         fixes: merge(
           earlier.pods?.fixes ?? [],

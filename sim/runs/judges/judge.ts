@@ -207,6 +207,8 @@ export class JudgedRun {
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     const failed = summary === null ? findings.broken.length > 0 : summary.verdict === "violated";
     const { made, moves } = this.#faults;
+    const isDrill =
+      workload?.auditAt || simulation.plan.faults.some(({ kind }) => kind === "kill-operator");
     return {
       seed: this.#seed,
       failed,
@@ -220,7 +222,7 @@ export class JudgedRun {
       ...(found.strikes.length === 0 ? {} : { strikes: found.strikes }),
       ...(failed && made.length > 0 && { made }),
       ...(found.audit &&
-        (workload?.purpose || workload?.auditAt || workload?.trial) && { audit: found.audit }),
+        (workload?.purpose || isDrill || workload?.trial) && { audit: found.audit }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
       ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),

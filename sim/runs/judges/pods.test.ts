@@ -3,7 +3,7 @@ import { addTested, NOTHING_TESTED } from "../counts/tested.js";
 import { after, type Fact } from "../testing/facts.js";
 import { PodsJudge } from "./pods.js";
 
-const judged = (...facts: Fact[]) => after(new PodsJudge(), facts);
+const judged = (...facts: Fact[]) => after(new PodsJudge(1), facts);
 const STARTED: Fact = [0, "", "rollout.started"];
 const event = (pod: string, reason: string, text = reason): Fact => [
   0,
@@ -73,4 +73,32 @@ test("what kubelets could not simulate is named once for all runs, also before t
   expect(runOf("a", "a").pods?.untested).toEqual(["a"]);
   const all = [runOf("a", "b"), runOf("c", "b"), runOf()].reduce(addTested);
   expect(all.pods?.untested).toEqual(["a", "b", "c"]);
+});
+
+const wrote = (write: string, since: number, movesService = false): Fact => [
+  since + 1,
+  "kube-api",
+  "api.wrote",
+  { workload: "boss", write, since, movesService },
+];
+const KILLED: Fact = [0, "kube-api", "api.wrote", { workload: "boss", write: "z", fault: 0 }];
+
+test.each<[string, Fact[], string[] | undefined]>([
+  [
+    "the first drain that moves the Service",
+    [wrote("a", 10), wrote("b", 20, true), wrote("c", 20, true), wrote("d", 30, true)],
+    ["b", "c"],
+  ],
+  ["the first drain, if none moves it", [KILLED, wrote("a", 10), wrote("b", 20)], ["a"]],
+  ["no drain, if none has any", [KILLED], undefined],
+])("an operator is killed after the writes of %s", (_, facts, writes) => {
+  const { operators } = judged(...facts).tested.pods ?? {};
+  expect(operators?.writes.map(({ write }) => write)).toEqual(writes);
+});
+
+test("of several seeds, the first one with writes of an operator counts", () => {
+  const all = [[], [wrote("a", 10)], [wrote("b", 20)]]
+    .map((facts, i) => ({ ...NOTHING_TESTED, ...after(new PodsJudge(i + 1), facts).tested }))
+    .reduce(addTested);
+  expect(all.pods?.operators).toMatchObject({ seed: 2, since: 10, writes: [{ write: "a" }] });
 });

@@ -5,6 +5,7 @@ import { harmKeyOf, type PodFix, type Tested, type TestedPods } from "../counts/
 import type { Broken } from "../properties/broken.js";
 import { auditOfFact } from "./audit-fact.js";
 import type { Unserved } from "./failed-requests.js";
+import { chooseWrites } from "./operator-writes.js";
 import type { RunJudge } from "./run-judge.js";
 
 const PODS_ARE_READY = "all pods are ready again";
@@ -16,9 +17,12 @@ export class PodsJudge implements RunJudge {
   readonly #fixes = new Map<string, PodFix>();
   /** The latest event of each pod. */
   readonly #events = new Map<string, number>();
+  readonly #writes: LogRecord[] = [];
   #unready: LogRecord | null = null;
   #hasStarted = false;
   #remarks: Omit<TestedPods, "harms" | "fixes"> = {};
+
+  constructor(private readonly seed: number) {}
 
   record(record: LogRecord): void {
     const { kind, seq, data } = record;
@@ -26,6 +30,7 @@ export class PodsJudge implements RunJudge {
     // Containers often fail at the first start, until those that they need are up.
     if (kind === "kubelet.event" && this.#hasStarted) this.#noteEvent(record, seq);
     if (kind === "kubelet.untested") this.#noteUntested(textOf(fieldsOf(data), "text"));
+    if (kind === "api.wrote") this.#writes.push(record);
     if (kind.startsWith("api.") || kind === "program.spun") this.#noteOfApi(record);
     // Only the client records these kinds.
     if (kind === "program.unserved") this.#noteFixes([(data as Unserved).fix ?? []].flat());
@@ -71,7 +76,8 @@ export class PodsJudge implements RunJudge {
 
   get tested(): Partial<Tested> {
     const [harms, fixes] = [[...this.#harms.values()], [...this.#fixes.values()]];
-    return { pods: { harms, fixes, ...this.#remarks } };
+    const operators = chooseWrites(this.#writes, this.seed);
+    return { pods: { harms, fixes, ...this.#remarks, ...(operators && { operators }) } };
   }
 
   brokenAt(at: Micros, ends: boolean): Broken | null {

@@ -38,7 +38,7 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
     // The client judges a start that it has killed, and may only warn of it. It also judges the starts of an upgrade.
     ...(trial?.kind === "start" || trial?.kind === "upgrade"
       ? []
-      : [scenario.pods ? new PodsJudge() : new StaysDown(scenario)]),
+      : [scenario.pods ? new PodsJudge(seed) : new StaysDown(scenario)]),
     ...(scenario.rehearsal ? [new Rollouts(scenario, seed, audits)] : []),
     ...(audits ? [audits] : []),
     // The client's verdict comes first, because it says more.

@@ -42,6 +42,8 @@ const COMMON_KEYS = [
   "file",
   "damage",
   "sync",
+  "workload",
+  "write",
 ] as const;
 
 /** The keys of all kinds of faults in a plan. The types of their rows lack the keys, so a test compares this list with the schema. */

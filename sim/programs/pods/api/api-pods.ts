@@ -22,6 +22,7 @@ import { Drain } from "./drain.js";
 import { type Held, Kubelet, type Shared } from "./kubelet.js";
 import { News } from "./news.js";
 import { type ApiObject, hasEnded, keyOf } from "./objects.js";
+import { Operators } from "./operators.js";
 import { Provisioner } from "./provisioner.js";
 import { type ReadPod, readPod, readService } from "./reader.js";
 import { Readiness } from "./readiness.js";
@@ -41,6 +42,7 @@ export class ApiPods extends Pods {
   readonly #provisioner: Provisioner;
   readonly #drain: Drain;
   readonly #news: News;
+  readonly #operators: Operators;
   readonly #readiness: Readiness;
   /** Whether the applier has got the objects other than the nodes. */
   #hasBegun = false;
@@ -77,6 +79,9 @@ export class ApiPods extends Pods {
     this.#provisioner = new Provisioner(watcher, view);
     this.#drain = new Drain(draining, view);
     this.#news = new News(run, view, services);
+    const processesOf = (sandbox: Sandbox) =>
+      this.workers.find((each) => each.sandbox === sandbox)?.processes ?? [];
+    this.#operators = new Operators({ run, view, services, causes, processesOf });
     const heldOf = (pod: ApiObject): Held | undefined => this.#heldOf(pod.metadata.uid);
     this.#readiness = new Readiness({ spec, view, causes, services, applier, heldOf });
     causes.whyEmpty = (service) => this.#readiness.whyEmpty(service);
@@ -143,6 +148,7 @@ export class ApiPods extends Pods {
   override fact(record: LogRecord): void {
     const { kind, host, data } = record;
     super.fact(record);
+    this.#operators.fact(record);
     if (kind === "fault.end") this.noteProgress();
     if (kind === "api.asked") {
       const { id, effect, policy } = data as ApiQuestion;
@@ -176,6 +182,7 @@ export class ApiPods extends Pods {
   #follow(kind: string, object: ApiObject, former: ApiObject): void {
     this.#news.follow(kind, object, former);
     if (kind === "Node") this.#beginIfReady();
+    if (kind === "EndpointSlice") this.#operators.noteEndpoints();
     if (kind === "PersistentVolumeClaim" && object !== undefined) this.#provisioner.serve(object);
     if (kind === "Secret" || kind === "ConfigMap" || kind === "PersistentVolumeClaim")
       for (const kubelet of this.#kubelets) if (this.isUp(kubelet.node)) kubelet.refreshSoon();
@@ -237,6 +244,7 @@ export class ApiPods extends Pods {
 
   #audit(line: string): void {
     const request = requestIn(line);
+    this.#operators.audit(request);
     const workload = this.services.at(request.address)?.workload;
     const text = workload && sentenceOf(request, workload);
     if (workload === undefined || text === undefined) return;

@@ -26,22 +26,29 @@ export function podFailure(
   { detail, cause = "", claims = [] }: PropertyVerdict,
 ): { readonly what: string; readonly why: string; readonly rows: Row[] } {
   const facts = Array.from({ length: timeline.length }, (_, i) => factAt(timeline, i));
-  const began = facts.find(({ kind }) => kind === "rollout.started")?.seq ?? 0;
+  const kills = facts.filter(({ kind, data }) => kind === "api.wrote" && data.fault !== undefined);
+  // The drains before the kill of an operator have gone well, and would leave no room for what follows it.
+  const start = kills[0]
+    ? facts.findLast(({ kind, seq }) => kind === "fault.begin" && seq < (kills[0]?.seq ?? 0))
+    : facts.find(({ kind }) => kind === "rollout.started");
+  const began = start?.seq ?? 0;
   const shown = facts.filter(({ seq }) => claims.includes(seq));
   const [from = began, to = Infinity] = [
     shown[0] && /^(?:rollout|kubernetes)\./.test(shown[0].kind) ? shown[0].seq : began,
     shown.at(-1)?.seq,
   ];
   const between = facts.filter((fact) => fact.seq >= from && fact.seq < to && isTelling(fact));
-  // The pod that the cause names matters more than its neighbours.
+  // The pod that the cause names matters more than its neighbours, and so does an operator that was killed.
+  const named = [detail, cause, ...kills.map(({ data }) => data.workload)].join(" ");
   const about = between.filter(({ kind, data }) => {
     const { pod, unit } = data;
     const workload = String(pod ?? unit ?? "")
       .replace(/\/.*/, "")
       .replace(POD_SUFFIX, "");
-    return kind.startsWith("api.") || `${detail} ${cause}`.includes(workload);
+    return kind.startsWith("api.") || named.includes(workload);
   });
-  const rows = [...new Set([...leadersBefore(facts, from), ...about.slice(0, STEPS_MAX), ...shown])]
+  const steps = [...leadersBefore(facts, from), ...about.slice(0, STEPS_MAX), ...kills];
+  const rows = [...new Set([...steps, ...shown])]
     .sort((a, b) => a.seq - b.seq)
     .map((fact): Row => {
       const { at, host, index, kind } = fact;

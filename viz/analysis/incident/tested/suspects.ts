@@ -47,6 +47,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   hang: "process-hung",
   "kill-after-write": "process-killed",
   "kill-at-call": "process-killed",
+  "kill-operator": "process-killed",
   "kill-process": "process-killed",
   "member-change": "member-replaced",
   "out-of-memory": "oom-kill",

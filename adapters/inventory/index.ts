@@ -28,6 +28,7 @@ export {
   listCluster,
   listForDrains,
   listForRehearsal,
+  listResource,
   namespaceOf,
   REFUSED_BY_SERVER,
   UNANSWERED,

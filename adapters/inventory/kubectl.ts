@@ -164,6 +164,21 @@ export function listForRehearsal(
   );
 }
 
+/**
+ * Like {@link listCluster}, for one resource that a rehearsal can do without.
+ *
+ * @param namespace - default: all
+ * @throws KubectlError
+ */
+export function listResource(
+  context: string,
+  resource: string,
+  namespace?: string,
+): Generator<InventoryFile | Doubt> {
+  const listing: Listing = { resource, kind: resource, about: "pods" };
+  return listCluster(context, "kubectl", [], [{ ...listing, ...(namespace && { namespace }) }]);
+}
+
 /** The namespace in which kubectl works by default. It reads only the kubeconfig. */
 export function namespaceOf(context: string): string {
   const words = [

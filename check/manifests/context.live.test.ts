@@ -9,7 +9,9 @@ import { whyNot } from "../../property-tests/live/needs.js";
 import { isReady } from "../../property-tests/oracles/kubernetes/api.js";
 import { KubernetesLab } from "../../property-tests/oracles/kubernetes/lab.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
+import { apiPath } from "../../sim/scenario/index.js";
 import { boundClaim, deployment, node, object, service, textOf } from "./testing/objects.js";
+import { customOf, definitionOf, inNamespace, madeBy, operatorOf } from "./testing/operator.js";
 
 const { folder, at, file } = scratch();
 const CHECK = "--namespace shop --image app:1=box.tar --read PING --seeds 2 --workers 1";
@@ -43,13 +45,48 @@ function objectsOfShop(): object[] {
   ];
 }
 
+/** The operator is a shell with kubectl. Once the Site exists, it creates the objects of its ConfigMap. */
+function objectsOfOperator(): object[] {
+  const selector = { matchLabels: { app: "made" } };
+  const items = [deployment({ command }, {}, { selector, replicas: 2 }, "made"), service("made")];
+  const data = { "site.json": JSON.stringify({ apiVersion: "v1", kind: "List", items }) };
+  const script = `until kubectl get --raw /apis/example.org/v1/namespaces/blog/sites/web; do sleep 2; done
+    kubectl create -n blog --validate=false -f /settings/site.json; exec ${command.join(" ")}`;
+  const container = {
+    command: ["sh", "-c", script],
+    volumeMounts: [{ name: "settings", mountPath: "/settings" }],
+  };
+  const pod = { volumes: [{ name: "settings", configMap: { name: "settings" } }] };
+  return [
+    ...["blog", "sites"].map((name) => object("Namespace", name, {})),
+    definitionOf("Site"),
+    ...operatorOf("sites", "operator", ["", "apps", "example.org"], { container, pod }),
+    // Nobody has this image, so the check fails if it runs.
+    ...operatorOf("sites", "neighbour", [""], { container: { image: "neighbour:1" } }),
+    inNamespace("sites", object("ConfigMap", "settings", { data })),
+    inNamespace("sites", object("Secret", "key", { stringData: { password: "correct-horse" } })),
+  ];
+}
+
+/** What the operator would have made in the live cluster, where no pod runs a program. */
+function objectsOfSite(uid: string): object[] {
+  const selector = { matchLabels: { app: "made" } };
+  return [deployment({ command }, {}, { selector, replicas: 2 }, "made"), service("made")].map(
+    (each) => inNamespace("blog", each, madeBy("Site", "web", uid)),
+  );
+}
+
 describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("check --context", () => {
   let lab: KubernetesLab;
   const shell = (line: string) => shellIn(folder, `${line} 2>&1`);
 
   beforeAll(async () => {
     vi.stubEnv("XDG_CACHE_HOME", at("cache"));
-    await buildImage(at("box.tar"), { layers: [layerOfMachine("redis-server")] });
+    vi.stubEnv("PATH", apiPath());
+    const layer = layerOfMachine("redis-server", "sh", "sleep", "kubectl");
+    const kubectl = Object.keys(layer).find((path) => path.endsWith("/kubectl")) ?? "";
+    const settings = { Env: [`PATH=/usr/bin:${dirname(kubectl)}`, "HOME=/tmp"] };
+    await buildImage(at("box.tar"), { layers: [layer, { "/tmp": {} }], settings });
     lab = await KubernetesLab.start({ hasRoles: true });
     lab.startOwners();
     for (const [name, value] of Object.entries(lab.env)) vi.stubEnv(name, value);
@@ -64,9 +101,24 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("check --context", 
       kubectl create clusterrolebinding reader --clusterrole orrery-reader --user reader`);
     expect(made.code, made.out + made.err).toBe(0);
     await lab.until("three pods", () => [...lab.pods.values()].filter(isReady).length === 3, 100);
+    file("operator.yaml", textOf(objectsOfOperator()));
+    file("site.yaml", textOf([customOf("Site", "web", { namespace: "blog" })]));
+    // The user `wide` has followed the manual's advice to add the operator's group.
+    file(
+      "wide.yaml",
+      role.replace("orrery-reader", "wide").replace("postgresql.cnpg.io", "example.org"),
+    );
+    const site = await shell(`kubectl apply -f operator.yaml -f wide.yaml >/dev/null &&
+      kubectl create clusterrolebinding wide --clusterrole wide --user wide >/dev/null &&
+      kubectl wait --for condition=established crd --all >/dev/null &&
+      kubectl create -f site.yaml -o 'jsonpath={.metadata.uid}'`);
+    expect(site.code, site.out + site.err).toBe(0);
+    file("made.yaml", textOf(objectsOfSite(site.out.trim())));
+    expect((await shell("kubectl apply -f made.yaml")).code).toBe(0);
+    await lab.until("seven pods", () => [...lab.pods.values()].filter(isReady).length === 7, 100);
     const own = JSON.parse(readFileSync(lab.env.KUBECONFIG, "utf8"));
     const [{ user }] = own.users;
-    const names = ["reader", "nobody"];
+    const names = ["reader", "wide", "nobody"];
     const cluster = own.clusters[0].cluster;
     const crt = join(dirname(lab.env.KUBECONFIG), "crt");
     const config = {
@@ -102,6 +154,31 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("check --context", 
     expect(readFileSync(dump, "utf8")).not.toMatch(/"Secret"|Y29ycmVjdC/);
     const again = await shell(`KUBECONFIG=none orrery ${words} -q`);
     expect([again.code, again.out]).toEqual([1, expect.stringMatching(cause)]);
+  });
+
+  const BLOG = "--namespace blog --image app:1=box.tar --read PING";
+
+  test("with --api the operator of another namespace makes the pods, also in the printed command", async () => {
+    const { code, out } = await shell(
+      `orrery check --context wide --api ${BLOG} --seeds 1 --workers 1 --require failures=0`,
+    );
+    // The pods have no preStop hook, and their workload has no line in the file.
+    const cause = /failed \d+ requests?, because .*made through the API/;
+    expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
+    expect(out).not.toMatch(/operator of the Site/);
+    const [, words = "", dump = ""] =
+      /^reproduce:\n.*? (run --manifests (\S+) .*)/m.exec(out) ?? [];
+    expect(readFileSync(dump, "utf8")).not.toMatch(/"Secret"|Y29ycmVjdC|of-yesterday/);
+    const again = await shell(`KUBECONFIG=none orrery ${words} -q`);
+    expect([again.code, again.out]).toEqual([1, expect.stringMatching(cause)]);
+  });
+
+  test.each([
+    ["wide", "", "to run it, add --api to --context"],
+    ["reader", "--api", "kubectl may not list sites.example.org"],
+  ])("as %s with '%s', the operator's Deployment runs alone", async (context, flag, why) => {
+    const { code, out } = await shell(`orrery run --context ${context} ${flag} ${BLOG}`);
+    expect([code, out]).toEqual([0, expect.stringContaining(`operator of the Site web: ${why}`)]);
   });
 
   test.each([

@@ -28,8 +28,8 @@ import {
   type PodsSpec,
   type WorkloadSpec,
 } from "../../sim/scenario/index.js";
-import { apiObjectsOf, customAmong, servicesOfWebhooks } from "./api-objects.js";
-import { UNLISTED } from "./context.js";
+import { apiObjectsOf, customAmong, ownedBy, servicesOfWebhooks } from "./api-objects.js";
+import { OF_OPERATOR, UNLISTED } from "./context.js";
 import { backendsFor } from "./ingress.js";
 import { type Placement, PODS_MAX, place } from "./placement.js";
 import { mayGetPods, podsBehind, serversOf, servicesByRank } from "./services.js";
@@ -233,6 +233,12 @@ function rebootsNodes({ item, kind }: Named): boolean {
     .some(({ value }) => isController(Object(value)));
 }
 
+/** The pods that are missing may be those of an operator that `--context` has not read. */
+function adviceOnOperator(all: readonly Named[]): string | undefined {
+  const unread = all.find(({ kind, item }) => kind === UNLISTED && item.get("isOperator").flag());
+  return unread && `Orrery has not read ${unread.item.get("reason").text()}.`;
+}
+
 function adviceWithoutPods(all: readonly Named[], namespaces: readonly string[] = []): string {
   const others = all
     .filter(
@@ -321,11 +327,17 @@ function manifestsIn(
     if (kind === UNLISTED) {
       const reason = item.get("reason").text(name);
       item.untested(reason);
-      unlisted.push(reason);
+      if (item.get("isOperator").isMissing) unlisted.push(reason);
     } else if (!known.has(kind) && api !== "on") item.untested(`${kind} ${name}`);
   const images = version?.images ?? new Images(options.images ?? {});
+  // Their operator makes them again, so they are not untested.
+  const owned = [...ownedBy([...(custom?.keys() ?? [])], chosen)];
+  const remade = new Set(owned.filter(({ kind }) => kind === "Pod" || kind === "Job"));
   const runs = (head: Named): boolean =>
-    isChosen(head) && !without.includes(head.name) && !(findsControllers && rebootsNodes(head));
+    isChosen(head) &&
+    !remade.has(head) &&
+    !without.includes(head.name) &&
+    !(findsControllers && rebootsNodes(head));
   const families = familiesAmong(all, runs);
   const workloads = workloadsAmong(chosen, families, images, options);
   // An operator may make them. A pod waits until then, and says so if that never happens.
@@ -347,7 +359,7 @@ function manifestsIn(
       `1 to ${PODS_MAX}`,
       count > 0
         ? "Lower the replicas, or choose workloads with --namespace or --without."
-        : adviceWithoutPods(all, namespaces),
+        : (adviceOnOperator(all) ?? adviceWithoutPods(all, namespaces)),
     );
   // The image of a workload that is left out, or of one of Helm's tests, is no typing error. Nor is one that an operator may use.
   const written = JSON.stringify(objects.map(({ value }) => value));
@@ -381,7 +393,8 @@ function manifestsIn(
     (each) =>
       !hasOwnKinds ||
       each.spec.name === options.service ||
-      !ofWebhooks.some((one) => isSame(one, each)),
+      (!ofWebhooks.some((one) => isSame(one, each)) &&
+        each.object.get("metadata", "annotations", OF_OPERATOR).isMissing),
   );
   const ranked = servicesByRank(offered, placement.workloads, routes, getsPods);
   for (const service of services.filter((each) => without.length === 0 && !getsPods(each)))
@@ -405,7 +418,7 @@ function manifestsIn(
       ports.join(" or ") || "one whose selector matches the labels of a template",
       hasOperator
         ? "Name the Service that the operator makes, with --service NAME --ports PORT."
-        : "--ports means the ports of Services, not those of containers.",
+        : `--ports means the ports of Services, not those of containers. ${adviceOnOperator(all) ?? ""}`.trim(),
     );
   }
   const { found: programs = {}, missing = [] } = api === "on" ? findApiPrograms() : {};

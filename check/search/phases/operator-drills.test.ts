@@ -1,11 +1,14 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../core/kernel/index.js";
 import { drawFaultPlan, writeFaultPlan } from "../../../sim/faults/index.js";
-import { NOTHING_TESTED, type Tested } from "../../../sim/runs/index.js";
+import { NOTHING_TESTED, type Runner, type Tested } from "../../../sim/runs/index.js";
 import { API_HOST, NO_FAULTS, parseFaultPlan, type Scenario } from "../../../sim/scenario/index.js";
+import { runCheck } from "../check.js";
+import { PASSED, violating } from "../testing/runner.js";
 import { scenarioWith } from "../testing/servers.js";
 import { taskOf } from "./drills.js";
 import { withLimitsFor } from "./early-audit.js";
+import type { CheckLimits } from "./state.js";
 import { hasSlowSeeds, operatorDrillsOf, untriedKills } from "./operator-drills.js";
 
 const withFaults = scenarioWith(["web", API_HOST]);
@@ -78,4 +81,39 @@ test.each([
   ["no API", {}, 5, false],
 ])("whether one seed is the default with %s (case %#)", (_, pods, programRules, isSlow) => {
   expect(hasSlowSeeds({ pods, programRules } as never)).toBe(isSlow);
+});
+
+/** A check with one seed, in which an operator makes six kinds of writes. Only a run that kills it after `fatal` fails. */
+async function checked(limits: CheckLimits, fatal?: string) {
+  const tested = testedWith([..."abcdef"].map((resource) => `create ${resource}`));
+  const runner: Runner = {
+    size: 1,
+    async run({ plan, scenario: { workload, rehearsal } }) {
+      if (workload?.purpose) return { ...PASSED, audit: { outcome: "ready" } as never };
+      const isFatal = plan?.faults.some((each) => "write" in each && each.write === fatal);
+      const exceedsLimit = plan?.faults.length && rehearsal?.failuresMax !== undefined;
+      return isFatal || exceedsLimit ? violating("the service works") : { ...PASSED, tested };
+    },
+  };
+  const ofPods = { ...scenario, pods: { workloads: [] } } as unknown as Scenario;
+  const all = { seeds: 1, sweeps: true, hasOneSubject: true, ...limits };
+  const { rows } = await runCheck({ seeds: runner, again: runner }, [{ scenario: ofPods }], all);
+  return rows[0];
+}
+
+test("the drills follow one seed only if that number is the default", async () => {
+  expect((await checked({}))?.drills).toBeUndefined();
+  const row = await checked({ hasSlowSeeds: true });
+  expect(row?.findings).toEqual([]);
+  expect(row?.notRun?.map(({ phase }) => phase).slice(-2)).toEqual([
+    'the drill "the operator boss is killed after it creates f"',
+    "further seeds",
+  ]);
+});
+
+test("a failed drill is a finding, whose command has the whole rollout", async () => {
+  const { findings = [] } = (await checked({ hasSlowSeeds: true }, "create b")) ?? {};
+  expect(findings.map(({ name, failure }) => [name, failure?.auditAt])).toEqual([
+    ["the operator boss is killed after it creates b", undefined],
+  ]);
 });

@@ -8,8 +8,8 @@ import { PASSED, violating } from "../testing/runner.js";
 import { scenarioWith } from "../testing/servers.js";
 import { taskOf } from "./drills.js";
 import { withLimitsFor } from "./early-audit.js";
-import type { CheckLimits } from "./state.js";
 import { hasSlowSeeds, operatorDrillsOf, untriedKills } from "./operator-drills.js";
+import type { CheckLimits } from "./state.js";
 
 const withFaults = scenarioWith(["web", API_HOST]);
 const scenario = {

@@ -95,6 +95,8 @@ export class ApiPods extends Pods {
       newId: () => ++count,
       read: (pod) => this.#read(pod),
       giveUp: (detail) => server.giveUp(detail),
+      noteUntested: (text, node) =>
+        this.#news.tell(text, text, "kubelet.untested", { text }, run.simulation.name(node)),
       isPresent: (sandbox) => this.#isPresent(sandbox),
       report: (worker) => this.#report(worker),
     };

@@ -18,7 +18,7 @@ const { folder, at, file } = scratch();
 const RBAC = "rbac.authorization.k8s.io/v1";
 
 /** The pod runs this script before its server. Its Service has only the pods with the label `role=primary`. */
-function run(script: string, verbs: readonly string[], flags = "") {
+function manifestsOf(script: string, verbs: readonly string[], role = "primary"): string {
   const command = [
     "sh",
     "-ec",
@@ -34,11 +34,15 @@ function run(script: string, verbs: readonly string[], flags = "") {
       {},
       { selector },
     ),
-    service("web", { selector: { app: "web", role: "primary" } }),
+    service("web", { selector: { app: "web", role } }),
     object("Role", "web", { rules }, RBAC),
     object("RoleBinding", "web", { roleRef, subjects }, RBAC),
   ];
-  file("app.yaml", textOf(objects));
+  return textOf(objects);
+}
+
+function run(script: string, verbs: readonly string[], flags = "") {
+  file("app.yaml", manifestsOf(script, verbs));
   return shellIn(
     folder,
     `orrery run -q --manifests app.yaml --image app:1=box.tar --read PING ${flags} 2>&1`,
@@ -61,7 +65,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
 
   test("it starts once a pod dials it, a label leads the Service to that pod, and the log verifies", async () => {
     const { code, out } = await run(
-      `kubectl get --raw ${POD}; ${LABEL}`,
+      `kubectl get pod $HOSTNAME -o go-template="on {{.spec.nodeName}}"; echo; ${LABEL}`,
       ["get", "patch"],
       "--out api.orlog",
     );
@@ -71,7 +75,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
     ]);
     const log = readFileSync(at("api.orlog"), "utf8");
     expect(log).toMatch(/"api.label".*"pod":"web-\w+-\w{5}"/);
-    expect(log).toMatch(/nodeName.{3,5}node-\d/);
+    expect(log).toMatch(/"text":"on node-\d"/);
     expect((await shellIn(folder, "orrery verify api.orlog")).code).toBe(0);
   });
 
@@ -87,5 +91,34 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
     const limit =
       /^No verdict, because web asked the API to get pods\/web-\S+\/log .* do not serve log/;
     expect([code, out]).toEqual([1, expect.stringMatching(limit)]);
+  });
+
+  test("a partition cuts a kubelet off until it ends, and the run ignores the PATH", async () => {
+    const plan =
+      "[{at: 12s, for: 60s, kind: partition, between: [[node-1, node-2], [node-3, kube-api, client]]}]";
+    const flags = (log: string) =>
+      `--api --date 2027-01-05 --fault-plan '${plan}' --audit-at 80s --out ${log}`;
+    const first = await run(LABEL, ["get", "patch"], flags("first.orlog"));
+    vi.stubEnv("PATH", `${process.env.PATH}:/no/such/folder`);
+    const second = await run(LABEL, ["get", "patch"], flags("second.orlog"));
+    const [one, other] = [first, second].map(({ out }) => /log hash +(\w+)/.exec(out)?.[1]);
+    expect([first.code, one?.length, other]).toEqual([0, 16, one]);
+    const news = readFileSync(at("first.orlog"), "utf8").matchAll(
+      /"host":"(node-.)".*"kubernetes\.node-([\w-]+)"/g,
+    );
+    expect([...news].map(([, node, state]) => `${node} ${state}`).sort()).toEqual([
+      "node-1 not-ready",
+      "node-1 ready",
+      "node-2 not-ready",
+      "node-2 ready",
+    ]);
+  });
+
+  test("an upgrade that changes a Service fails requests until a new pod has its label", async () => {
+    const verbs = ["get", "patch"];
+    file("next.yaml", manifestsOf(LABEL.replace("primary", "main"), verbs, "main"));
+    const { code, out } = await run(LABEL, verbs, "--upgrade-to next.yaml --require failures=0");
+    const cause = /the Service web had no ready pod with the label role=main/;
+    expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
   });
 });

@@ -21,6 +21,7 @@ export interface Shared extends Omit<Surroundings, "stepped"> {
   newId(): number;
   read(pod: ApiObject): ReadPod;
   giveUp(detail: string): void;
+  noteUntested(text: string, node: NodeIndex): void;
 }
 
 /** A pod that the API has bound to this node. */
@@ -172,15 +173,14 @@ export class Kubelet {
 
   #start(held: Held): void {
     const { pod, boot, past } = held;
-    const { run, services } = this.shared;
+    const { services } = this.shared;
     if (boot.token === undefined) this.#askForToken(held);
     if (!boot.token) return;
     const { workload, obstacle, limit, untested } = this.shared.read(pod);
     if (limit !== undefined) this.shared.giveUp(limit);
     held.obstacle = limit ?? obstacle;
     if (held.obstacle !== undefined) return;
-    for (const text of untested)
-      run.record(run.simulation.name(this.node), "kubelet.untested", { text });
+    for (const text of untested) this.shared.noteUntested(text, this.node);
     const starts = held.worker?.state.containers.map(
       (each, i) => each.starts + (past.starts[i] ?? 0),
     );

@@ -160,7 +160,18 @@ export class Readiness {
         ? causes.lastLinesOf(sandbox)
         : [];
     });
-    return [...causes.refusals.values(), ...lines.slice(0, 2)].map((line) => `; ${line}`).join("");
+    const ignored = view.customKinds.flatMap((kind) =>
+      view
+        .all(kind)
+        .filter(({ status }) => status === undefined)
+        .map(
+          (each) =>
+            `no operator has written a status for the ${kind} ${each.metadata.name} (${view.placeOf(kind, each)})`,
+        ),
+    );
+    return [...causes.refusals.values(), ...ignored.slice(0, 1), ...lines.slice(0, 2)]
+      .map((line) => `; ${line}`)
+      .join("");
   }
 
   /** Why a connection has found no pod behind a Service. */

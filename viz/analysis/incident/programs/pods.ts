@@ -12,7 +12,7 @@ const POD_SUFFIX = /(?:-[bcdfghj-np-tv-xz24-9]{6,10})?-[bcdfghj-np-tv-xz24-9]{5}
 /** Those of the rollout, the pods and their containers. */
 function isTelling({ kind, data }: LoggedFact): boolean {
   if (kind === "rollout.node") return data.step === "cordoned";
-  return /^(?:kubelet\.|api\.(?:lease|label|endpoints)|kubernetes\.cordoned|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
+  return /^(?:kubelet\.(?!untested)|api\.(?:lease|label|endpoints)|kubernetes\.cordoned|fault\.begin|host\.rebooting|program\.(?:started|ended)|rollout\.ended)/.test(
     kind,
   );
 }

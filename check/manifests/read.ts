@@ -29,7 +29,7 @@ import {
   type WorkloadSpec,
 } from "../../sim/scenario/index.js";
 import { apiObjectsOf, customAmong, ownedBy, servicesOfWebhooks } from "./api-objects.js";
-import { OF_OPERATOR, UNLISTED } from "./context.js";
+import { OF_OPERATOR, UNLISTED } from "./cluster-operators.js";
 import { backendsFor } from "./ingress.js";
 import { type Placement, PODS_MAX, place } from "./placement.js";
 import { mayGetPods, podsBehind, serversOf, servicesByRank } from "./services.js";

@@ -4,7 +4,7 @@ import { podLines } from "../report/pods.js";
 import { type CheckReport, reportLines } from "../report/report.js";
 import { gapsIn } from "../report/untested.js";
 import { Tally } from "../search/phases/tally.js";
-import { UNLISTED } from "./context.js";
+import { UNLISTED } from "./cluster-operators.js";
 import { scenarioOfManifests } from "./scenario.js";
 import { deployment, object, service } from "./testing/objects.js";
 import { manifestReader } from "./testing/reader.js";

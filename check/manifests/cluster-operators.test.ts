@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Listed, type Scope, UNLISTED, withOperators } from "./context.js";
+import { type Listed, type Scope, UNLISTED, withOperators } from "./cluster-operators.js";
 import { deployment, object, service } from "./testing/objects.js";
 import { customOf, definitionOf, inNamespace, madeBy, operatorOf } from "./testing/operator.js";
 import { manifestReader } from "./testing/reader.js";

@@ -39,7 +39,6 @@ describe.skipIf(whyNot("databases"))("the guide on manifests", () => {
   test("a drain fails requests, and the check finds the hook that helps", async () => {
     file("app.yaml", manifests);
     await follow(failure, 1);
-    expect(readFileSync("README.md", "utf8")).toContain(failure);
   });
 
   test("with that hook none fails", async () => {

@@ -51,7 +51,10 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     vi.stubEnv("XDG_CACHE_HOME", at("cache"));
     const own = { "/etc/nsswitch.conf": "hosts: files dns\n", "/data": {} };
     await buildImage(at("box.tar"), {
-      layers: [layerOfMachine("redis-server", "redis-cli", "sh", "sleep", "cat", "id"), own],
+      layers: [
+        layerOfMachine("redis-server", "redis-cli", "sh", "sleep", "cat", "id", "stat", "sync"),
+        own,
+      ],
       name: "box",
     });
   });
@@ -106,6 +109,20 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       /correct-horse/.test(log),
     ]).toEqual([true, true, false]);
     expect((await shellIn(folder, "orrery verify pods.orlog")).code).toBe(0);
+  });
+
+  test("a private file in an emptyDir stays private when its node boots again", async () => {
+    const script = `[ -e /data/key ] || (umask 77; echo >/data/key; sync); echo mode $(stat -c %a /data/key); exec ${REDIS}`;
+    const pod = {
+      securityContext: { runAsUser: 1001, fsGroup: 2002 },
+      volumes: [{ name: "data", emptyDir: {} }],
+      containers: [shell("redis", script, { ...mounted, ...probed })],
+    };
+    const plan = [1, 2, 3].map((i) => `{at: 10s, for: 2s, kind: crash, host: node-${i}}`);
+    const flags = `--read PING --fault-plan '[${plan}]' --audit-at 16s --out modes.orlog`;
+    await orrery("run -q", [workload("Deployment", "db", pod), service("db")], flags);
+    const modes = readFileSync(at("modes.orlog"), "utf8").match(/(?<="text":"mode )\d+/g);
+    expect(modes).toEqual(["600", "600"]);
   });
 
   test("a write in an emptyDir is lost, and the report names the volume", async () => {

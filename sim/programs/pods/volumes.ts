@@ -96,9 +96,18 @@ export class Volumes {
     const { overlay } = this.#diskOf(sandbox);
     for (const volume of sandbox.workload.volumes) {
       const folder = folderOf(sandbox, volume);
-      const top = provide(overlay, folder, () => create(overlay, S_IFDIR | MODES[volume.kind]));
+      // A Secret or a ConfigMap may have changed while the node was down.
+      if (volume.kind === "files" && sandbox.issued) remove(overlay, folder);
+      let isNew = false;
+      const top = provide(overlay, folder, () => {
+        isNew = true;
+        return create(overlay, S_IFDIR | MODES[volume.kind]);
+      });
       if (volume.kind === "files") this.#fill(sandbox, volume, folder);
-      this.#giveToGroup(sandbox, volume, top);
+      // `SetUpAt` in empty_dir.go leaves one alone that an earlier boot has made.
+      const staysAsIs = volume.kind === "emptyDir" && !isNew;
+      if (!(staysAsIs && follows(this.run.simulation.scenario, "empty-dirs-keep-modes")))
+        this.#giveToGroup(sandbox, volume, top);
     }
   }
 

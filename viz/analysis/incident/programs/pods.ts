@@ -31,7 +31,8 @@ export function podFailure(
   const start = kills[0]
     ? facts.findLast(({ kind, seq }) => kind === "fault.begin" && seq < (kills[0]?.seq ?? 0))
     : facts.find(({ kind }) => kind === "rollout.started");
-  const began = start?.seq ?? 0;
+  // A drill of nodes has no rollout.
+  const began = (start ?? facts.find(({ kind }) => kind === "fault.begin"))?.seq ?? 0;
   const shown = facts.filter(({ seq }) => claims.includes(seq));
   const [from = began, to = Infinity] = [
     shown[0] && /^(?:rollout|kubernetes)\./.test(shown[0].kind) ? shown[0].seq : began,

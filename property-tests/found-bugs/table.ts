@@ -58,7 +58,7 @@ export const FOUND_BUGS: Readonly<Record<string, FoundBug>> = {
     1,
     /the lock has one holder/,
   ),
-  "etcd-leader": npm("etcd-leader.mjs --properties one-leader", 12, /led at the same time/),
+  "etcd-leader": npm("etcd-leader.mjs --properties one-leader", 40, /led at the same time/),
   "etcd-14370": etcd(
     "3.5.4",
     ". --copies 1 --arg=-members=1 --properties properties.mjs",

@@ -35,12 +35,13 @@ export function savedWords(command: Command, words: readonly string[]): string[]
     command.options.some(
       ({ long, short, required }) => required && (word === long || word === short),
     );
-  const folder = projectFolder(
-    words.filter((word, i) => i > 0 && !word.startsWith("-") && !takesValue(words[i - 1])),
+  const paths = words.filter(
+    (word, i) => i > 0 && !word.startsWith("-") && !takesValue(words[i - 1]),
   );
+  const folder = command.name() === "record" ? (paths[0] ?? ".") : projectFolder(paths);
   const file = join(folder ?? "", OPTIONS_FILE);
   const isImplied =
-    command.name() === "check" &&
+    command.name() !== "run" &&
     folder !== undefined &&
     existsSync(file) &&
     !words.some((word) => /^--options\b/.test(word));
@@ -106,6 +107,10 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         "Name scenarios on the command line, beside --options.",
       );
     if (command.name() === "run" && OF_SEARCH.includes(`--${name}`)) return [];
+    // `record` only starts the application.
+    const isOfCheck =
+      OF_SEARCH.includes(`--${name}`) || !command.options.some(({ long }) => long === `--${name}`);
+    if (command.name() === "record" && isOfCheck) return [];
     const option =
       command.options.find(({ long }) => long === `--${name}` && name !== "options") ??
       wrong(`the key ${key}`, "the name of a long option");

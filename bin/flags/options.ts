@@ -61,6 +61,8 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
   readonly beforeTests?: Options;
   /** Whether the check of a folder has added `prepare` after a table was missing. */
   readonly hasGuessedPrepare?: true;
+  /** For `orrery record`: the channel through which the browser reaches the first run. */
+  readonly door?: string;
   readonly optionsFile?: string | undefined;
   /** The words that this file has added. */
   readonly wordsOfFile?: readonly string[];

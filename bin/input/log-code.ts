@@ -37,7 +37,9 @@ export async function loadCodeOf(
 
 /** The command that a run starts again when it is repeated. */
 export const commandOfRun = (scenario: Scenario): string | undefined =>
-  trialOf(scenario)?.kind === "routes" ? scenario.workload?.tests : undefined;
+  trialOf(scenario)?.kind === "routes" || scenario.workload?.replay
+    ? scenario.workload?.tests
+    : undefined;
 
 /** `loadCodeOf` for a run that has been read from the log at `path`. */
 export async function loadCodeOfRun(

@@ -15,5 +15,5 @@ export {
   saveOutput,
   writeOutputs,
 } from "./command.js";
-export { isSameFile, isStream, standardStream, statusOf } from "./file.js";
+export { isSameFile, isStream, standardStream, statusOf, writeFiles } from "./file.js";
 export type { Output } from "./kinds.js";

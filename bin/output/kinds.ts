@@ -14,6 +14,7 @@ export const BEGINNINGS = {
   rehearsal: /^\{\n {2}"orrery": "rehearsal",\n/,
   "imported log": /^\{"orrery":\d+,"kind":"recording","origin":\{"program":"import",/,
   "JUnit report": /^<\?xml [^\n]+\n<testsuites name="orrery">/,
+  visit: /^\{\n "log": \{\n {2}"version": "1\.2",\n {2}"creator": \{\n {3}"name": "orrery",/,
   file: null,
 } as const satisfies Readonly<Record<string, RegExp | null>>;
 

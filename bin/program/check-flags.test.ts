@@ -256,6 +256,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--step": { words: ["POST /{key}"], refused: NEEDS_PORTS },
   "--view": { words: ["GET /{key}"], refused: NEEDS_PORTS },
   "--tests": { words: ["sh smoke.sh"], refused: NEEDS_PORTS },
+  "--replay": { words: [], refused: OF_CLIENT },
   "--openapi": { words: ["/openapi.json"], refused: NEEDS_PORTS },
   "--ignore": { words: ["id"], refused: OF_CLIENT },
   "--trial": { words: ["start:2"], refused: NEEDS_STEPS },

@@ -191,7 +191,9 @@ test("a server that sheds load finds its event loop idle", async () => {
 test("a service that stores nothing has no verdict, and an empty folder is refused", async () => {
   expect(await check("--env STYLE=nothing")).toMatchObject({
     code: 1,
-    out: expect.stringMatching(/No write was found that can be read back.*the best guess: "P/s),
+    out: expect.stringMatching(
+      /No write was found that can be read back.*in your browser.*\n {2}\S.* record \w+ --env STYLE=nothing\n/s,
+    ),
   });
   expect(await check("", {})).toMatchObject({
     code: 2,
@@ -203,7 +205,7 @@ test("a login without a sign-up asks for one option, whose password is never sho
   const ask = (words: string) => check(`--env STYLE=members --env LAZY=1 ${words}`);
   const blocked = await ask("");
   expect(blocked.out).toMatch(
-    /has a login at \/door.*\n {2}\S.* --env LAZY=1 --login USER:PASSWORD\n/s,
+    /has a login at \/door.*\n {2}\S.* record \w+ .*--env LAZY=1 --prepare 'COMMAND THAT CREATES THE ACCOUNT'\n/s,
   );
   expect(blocked.out).not.toContain("guess");
   expect((await ask("--login ann:mistaken")).out).toContain("The login at /door has refused ann.");
@@ -241,7 +243,7 @@ test("the check finds the login for requests that the user has given", async () 
 
 test.each([
   ["json", /^# Stores a value.*\nwrite: POST \/api\/plants/m, 0],
-  ["members", /^# MISSING: The service has a login.*^# login: USER .*ORRERY_PASSWORD$/ms, 1],
+  ["members", /^# MISSING: The service has a login.*^# .* record members --prepare/ms, 1],
 ])("init writes the options of a service in the style %s", async (style, text, code) => {
   mkdirSync(at(style));
   cpSync(SHOP, at(`${style}/shop.mjs`));

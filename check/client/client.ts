@@ -8,6 +8,7 @@ import {
   follows,
   mapRequests,
   parseTrial,
+  purposeOf,
   secretsOf,
   startTimeOf,
   type Workload,
@@ -47,8 +48,10 @@ export class Client implements Sender {
   /** Masks secrets. Requests and replies are judged as they are, and each text that is recorded goes through this. */
   readonly hide: (text: string) => string;
   readonly network: ProgramNetwork;
-  readonly requests: Requests;
-  readonly access: Access;
+  /** Present if the write and the read are those of `--tests`. `obstacle` says why they fail through no fault of the servers. */
+  replay: { readonly requests: Requests; readonly obstacle: string | undefined } | undefined;
+  readonly #requests: Requests;
+  readonly #module: ClientModule | undefined;
   readonly excuses: Excuses = new Excuses();
   /** The latest write that each host has confirmed. */
   readonly latestWrites = new Map<string, Exchange>();
@@ -72,17 +75,27 @@ export class Client implements Sender {
     this.workload = mapRequests(workload, (text) => secrets.reveal(text));
     // These trials quote the requests of a script, whose passwords are known only by the names of their fields.
     const kind = parseTrial(workload.trial)?.kind;
-    const quotesScript = kind === "routes" || kind === "upgrade";
+    const quotesScript =
+      kind === "routes" ||
+      kind === "upgrade" ||
+      workload.replay ||
+      purposeOf(workload, "first-run")?.discovery?.source === "tests";
     this.hide = quotesScript ? (text) => withoutPasswords(secrets.hide(text)) : secrets.hide;
     this.network = ProgramNetwork.of(process);
     this.pods = podsOf(process.run);
     this.startTime = startTimeOf(process.run.simulation.scenario);
-    this.requests = new Requests(this);
-    this.access =
-      workload.client === undefined || workload.onlyOperates
-        ? this.requests
-        : new ClientModule(this);
+    this.#requests = new Requests(this);
+    if (workload.client !== undefined && !workload.onlyOperates)
+      this.#module = new ClientModule(this);
     this.#random = process.run.generator("workload");
+  }
+
+  get requests(): Requests {
+    return this.replay?.requests ?? this.#requests;
+  }
+
+  get access(): Access {
+    return this.#module ?? this.requests;
   }
 
   get now(): Micros {

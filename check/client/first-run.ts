@@ -99,6 +99,7 @@ export class FirstRun {
 
   #lackIn(exchanges: readonly Exchange[]): Lack | undefined {
     if (exchanges.some(isForeign)) return "client";
+    if (this.client.replay !== undefined) return undefined;
     const isDenied = exchanges.some((reply) => isDenial(reply) || leadsToPage(reply));
     const hasLogin = this.client.workload.setup?.some((step) => !step.startsWith("GET "));
     return isDenied && !hasLogin ? "setup" : undefined;
@@ -180,6 +181,8 @@ export class FirstRun {
     const { servers, network, process } = this.client;
     const { allowUntested = [] } = process.run.simulation.scenario;
     if (this.lives.problem !== null) return this.lives.problem;
+    const obstacle = this.client.replay?.obstacle;
+    if (obstacle !== undefined && this.#confirmed.length === 0) return obstacle;
     const ofPorts = problemOfPorts(this.client, [...this.#writes.values()]);
     if (ofPorts !== null) return ofPorts;
     if (this.#confirmed.length === 0 && [...this.#writes.values()].some(isForeign))
@@ -208,7 +211,7 @@ export class FirstRun {
     const { write, headers } = this.client.workload;
     const refusal = [...latest.values()].find((reply) => isDenial(reply) || leadsToPage(reply));
     if (refusal === undefined) return undefined;
-    if (!this.client.access.hasReplies) return undefined;
+    if (!this.client.access.hasReplies || this.client.replay) return undefined;
     if (refusal.status === undefined) return "log in with --setup 'AUTH password'";
     const { session } = refusal;
     if (session === undefined)

@@ -3,3 +3,13 @@
  * afterwards. It is no unit, so no fault kills it. `sim/runs/judges/audits.ts` judges its facts.
  */
 export { client } from "./part.js";
+export { DROPPED } from "./recording/index.js";
+export {
+  type DoorMessage,
+  type HarEntry,
+  isAsset,
+  proposalsIn,
+  readHar,
+  Visit,
+  visitFileOf,
+} from "./visit/index.js";

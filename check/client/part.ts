@@ -29,6 +29,7 @@ import { runRoutes } from "./routes/index.js";
 import { writeUntil } from "./traffic.js";
 import { Transactions } from "./transactions.js";
 import { runTrials } from "./trials/index.js";
+import { Replay } from "./visit/index.js";
 
 /** From the last fault to the audit, so that hosts have booted. */
 const RECOVERY: Micros = 5 * SECOND;
@@ -53,6 +54,7 @@ export const client: Part = {
         ),
       );
     const own: Client = new Client(guest ?? run.daemon(node), workload);
+    if (workload.replay) own.replay = new Replay(own, own.workload);
     const lives = new Lives(own);
     const ofOperator = workload.onlyOperates ? new ClientModule(own) : null;
     const module = own.access instanceof ClientModule ? own.access : ofOperator;
@@ -174,7 +176,11 @@ async function writeAndAudit(
   const audited = await audit.run(duration - SECOND, mustGoOn);
   transactions?.record();
   const outage = audited.outcome === "unavailable" ? watch?.cause : undefined;
-  const found = unlessExcused({ ...audited, ...(outage && { outage }) }, lives, await paged);
+  const found = unlessExcused(
+    { ...audited, ...(outage && { outage }) },
+    lives.stuckDependency ?? own.replay?.obstacle,
+    await paged,
+  );
   const result =
     found.outcome === "kept" || found.outcome === "unknown"
       ? await replicas.awaitLaggards(audit.laggards, found, (end) => newAudit().run(end))
@@ -200,10 +206,14 @@ async function nextConfirmed(own: Client, until: Micros): Promise<Micros | undef
 }
 
 /** Leaves a run undecided if its failure is not that of the user's servers, or not that of a fault. */
-function unlessExcused(result: WritesAudit, lives: Lives, paged: string | null): WritesAudit {
+function unlessExcused(
+  result: WritesAudit,
+  obstacle: string | undefined,
+  paged: string | null,
+): WritesAudit {
   const excuses: Partial<Record<WritesAudit["outcome"], string | null | undefined>> = {
-    unavailable: lives.stuckDependency,
-    unknown: lives.stuckDependency,
+    unavailable: obstacle,
+    unknown: obstacle,
     lost: paged,
   };
   const limit = excuses[result.outcome];

@@ -51,9 +51,15 @@ export class Session {
 
   /** Leaves out a header whose name has no value yet, because servers refuse a bad token even at their login. */
   headers(templates: readonly string[]): string[] {
-    const headers = templates
-      .filter((header) => namesIn(header).every((name) => this.names(name) !== undefined))
-      .map((header) => fillHeader(header, this.names));
+    return this.withCookies(
+      templates
+        .filter((header) => namesIn(header).every((name) => this.names(name) !== undefined))
+        .map((header) => fillHeader(header, this.names)),
+    );
+  }
+
+  /** Adds a last header with all cookies, those of the given headers too. */
+  withCookies(headers: string[]): string[] {
     if (this.#cookies.size === 0) return headers;
     const cookies = [...this.#cookies].map(([name, value]) => `${name}=${value}`).join("; ");
     const given = headers.findLast((header) => /^cookie:/i.test(header));

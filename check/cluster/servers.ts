@@ -28,8 +28,10 @@ export interface WorkloadOptions {
   readonly steps?: readonly string[];
   /** Requests that show the result of the steps, such as `GET /payments/{key}`. */
   readonly views?: readonly string[];
-  /** A command that sends requests, such as `sh smoke.sh`. A check tries each that stores something again, with faults and rivals. */
+  /** A command that sends requests, such as `sh smoke.sh`, or a HAR file. A check tries each that stores something again, with faults and rivals. */
   readonly tests?: string;
+  /** Whether `write` and `read` only name two requests of `tests`, as the check of a folder prints them. */
+  readonly replay?: boolean;
   /** In place of `tests`: an OpenAPI document, as a file of the project or a path of the server. */
   readonly openapi?: string;
   /** Fields of the views that may differ. */

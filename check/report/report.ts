@@ -94,7 +94,7 @@ export interface CheckReport extends CheckResult {
     | { readonly optionsFile: string | undefined; readonly hadUsualTime: boolean }
     | undefined;
   /** For a folder without a verdict: the command with the one option that is missing. */
-  readonly nextCommand?: string | undefined;
+  readonly nextCommand?: { readonly heading: string; readonly line: string } | undefined;
 }
 
 /** So many seeds must be enough to reach the situations that a scenario names. */
@@ -166,7 +166,7 @@ export function reportJson(report: CheckReport, hasPlainNames = false): CheckJso
     trials: main?.trials && { ...main.trials.result, limit: main.trials.limit },
     routes: main?.routes && routesJson(main.routes, main.findings),
     optionsFile: report.project?.optionsFile,
-    nextCommand: report.nextCommand,
+    nextCommand: report.nextCommand?.line,
     sweep: main?.sweep,
     remedies: main?.remedies,
     fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
@@ -413,7 +413,7 @@ function projectLines(report: CheckReport): string[] {
   return [
     ...(nextCommand === undefined
       ? []
-      : ["", "Next, replace the words in capitals, and run:", printable(`  ${nextCommand}`)]),
+      : ["", nextCommand.heading, printable(`  ${nextCommand.line}`)]),
     ...(lines === undefined || nextCommand !== undefined ? [] : ["", heading, ...lines]),
     ...(accept.length === 0 ? [] : ["", ...accept]),
     ...(hadUsualTime && outcomeOf(report) === "passed"

@@ -36,6 +36,8 @@ export interface Discovery {
   readonly hasMigration?: boolean | undefined;
   /** With `--tests` and without a request of the user's: the only source of the write. The guesses get a run of their own, with empty disks. */
   readonly source?: "tests" | "guesses" | undefined;
+  /** For `orrery record`: the channel through which a real browser reaches the servers. Nothing is looked for then. */
+  readonly door?: string | undefined;
 }
 
 /** A write that was read back, and the servers that took it. */
@@ -45,6 +47,8 @@ export interface FoundRequests {
   readonly read: string;
   readonly setup: readonly string[];
   readonly headers: readonly string[];
+  /** Whether the write and the read name requests of `--tests`. */
+  readonly replay?: true;
   /** Where the guess came from, such as `the form at /notes/new`. */
   readonly origin: string;
   /** Where the service's OpenAPI document is, as `--openapi` takes it. */

@@ -26,3 +26,4 @@ export {
   type TokenList,
   type TokenStore,
 } from "./tokens.js";
+export { foreignName, foreignOrigin } from "./trust.js";

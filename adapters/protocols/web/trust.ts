@@ -21,7 +21,10 @@ export function isRead({ method }: IncomingMessage): boolean {
  * Refuses a request to a name that a foreign site may have pointed at this server (DNS rebinding). No public domain can be an
  * IP address, `localhost` or a name without a dot.
  */
-export function foreignName({ publicUrl }: Trust, request: IncomingMessage): HttpProblem | null {
+export function foreignName(
+  { publicUrl }: Pick<Trust, "publicUrl">,
+  request: IncomingMessage,
+): HttpProblem | null {
   const name = (request.headers.host ?? "").replace(/:\d*$/, "").toLowerCase();
   const isLocal = !name.includes(".") || isIP(name) !== 0 || name.endsWith(".localhost");
   if (isLocal || name === publicUrl?.hostname) return null;
@@ -32,7 +35,10 @@ export function foreignName({ publicUrl }: Trust, request: IncomingMessage): Htt
 }
 
 /** Refuses a request that a browser sends for a page of another origin. Other programs send neither header. */
-export function foreignOrigin({ publicUrl }: Trust, request: IncomingMessage): HttpProblem | null {
+export function foreignOrigin(
+  { publicUrl }: Pick<Trust, "publicUrl">,
+  request: IncomingMessage,
+): HttpProblem | null {
   const { origin, host, "sec-fetch-site": site } = request.headers;
   // Browsers only send Sec-Fetch-Site over HTTPS and on loopback. It stays true if a proxy changes the host.
   const isOwn =

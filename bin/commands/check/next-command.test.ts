@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Unfit } from "../../../sim/runs/index.js";
 import type { Options } from "../../flags/options.js";
-import { questionAfter, wordsWith } from "./next-command.js";
+import { nextCommandAfter } from "./next-command.js";
 
 test.each<[Partial<Unfit>, Options, string | undefined]>([
   [{}, {}, undefined],
@@ -14,12 +14,17 @@ test.each<[Partial<Unfit>, Options, string | undefined]>([
     { login: "ann:secret", prepare: "migrate" },
     "--login ann --prepare migrate && COMMAND THAT CREATES THE ACCOUNT",
   ],
+  [{ lacks: "requests" }, { write: "PUT /wrong", env: ["A=1"] }, "record . --env A=1"],
   [
-    { lacks: "requests", guessedPath: "/notes" },
-    { write: "PUT /wrong" },
-    '--write POST /notes {"FIELD":"{value}"} --read GET /notes',
+    { lacks: "requests-and-account" },
+    { prepare: "migrate" },
+    "record . --prepare migrate && COMMAND THAT CREATES THE ACCOUNT",
   ],
 ])("after %j with %j, the next command has: %s", (audit, typed, expected) => {
-  const question = questionAfter(typed, { outcome: "unfit", detail: "", ...audit });
-  expect(question && wordsWith(typed, question).join(" ")).toBe(expected);
+  const next = nextCommandAfter("check", ".", typed, typed, {
+    outcome: "unfit",
+    detail: "",
+    ...audit,
+  });
+  expect(next?.line.replace(/^.*?(?:check \. |(?=record \.))|'/g, "")).toBe(expected);
 });

@@ -6,6 +6,8 @@ export interface Missing {
   readonly why: string;
   /** YAML with words in capitals; "" if no option is known to help. */
   readonly options: string;
+  /** The command that adds what is missing, if there is one. */
+  readonly next?: { readonly heading: string; readonly line: string };
 }
 
 const ABOUT: Readonly<Record<string, string>> = {
@@ -22,6 +24,7 @@ const ABOUT: Readonly<Record<string, string>> = {
   ports: "Where the client sends its requests.",
   write: "Stores a value. The client replaces {value} by a new text each time.",
   read: "Must show that value again, also after a fault. Other names in braces come from replies.",
+  tests: "A visit or a command. Each of its requests that stores something is tried with faults.",
   setup: "Sent first, such as a login. Later requests get the cookies.",
   header: "Sent with each request.",
   "max-writes": "A list with pages or a rate limit leaves room for only so many writes.",
@@ -40,8 +43,9 @@ export function commentedOptions(found: string, missing?: Missing): string {
     const about = ABOUT[entry.slice(0, entry.indexOf(":"))];
     return about === undefined ? entry.trimEnd() : `${comment(about)}\n${entry.trimEnd()}`;
   });
-  const how =
-    missing?.options && "\nReplace the words in capitals, and remove the # before these lines:\n";
+  const how = missing?.next
+    ? `\n${missing.next.heading}\n  ${missing.next.line}`
+    : missing?.options && "\nReplace the words in capitals, and remove the # before these lines:\n";
   const gap = missing && comment(`MISSING: ${missing.why}${how}${missing.options}`);
   return `${[comment(HEAD), ...options, gap ?? [], comment(TAIL)].flat().join("\n\n")}\n`;
 }

@@ -1,18 +1,15 @@
 /** `orrery init FOLDER`: finds what the check of a folder would find, and writes it down for the owner to edit. */
 import { join } from "node:path";
-import { explore } from "../../../check/search/index.js";
 import { printable } from "../../../core/view/index.js";
-import { Pool, type RunVerdict, surveyIn } from "../../../sim/runs/index.js";
-import { type Scenario, withMaxWrites } from "../../../sim/scenario/index.js";
+import { surveyIn } from "../../../sim/runs/index.js";
+import { withMaxWrites } from "../../../sim/scenario/index.js";
 import type { Options } from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
-import { withRuleDefaults } from "../../flags/rules.js";
 import { failAfterResult, saveOutput, writeOutputs } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
-import { questionAfter } from "../check/next-command.js";
+import { nextCommandAfter, questionAfter } from "../check/next-command.js";
 import { canStart, firstLineOf, optionsFileText, withProject } from "../check/project.js";
-import { Round } from "../check/rounds.js";
-import { openSubjects } from "../check/subjects.js";
+import { lastRound } from "../check/rounds.js";
 import { commentedOptions, type Missing } from "./options-text.js";
 
 const say = (line: string): void => console.error(printable(line));
@@ -25,32 +22,6 @@ const NOT_STARTED: Missing = {
   why: "The service has not been started yet, so no requests are known.",
   options: "",
 };
-
-/** Makes first runs until one finds nothing more. */
-async function lastRound(
-  folder: string,
-  first: Options,
-): Promise<{ options: Options; scenario: Scenario; verdict: RunVerdict }> {
-  const pool = new Pool(1);
-  try {
-    for (let [options, number] = [first, 1]; ; number++) {
-      const round = new Round(options, folder, say, number);
-      const [subject] = await openSubjects([], withRuleDefaults(round.options, true));
-      if (subject === undefined) throw new Error("a project has no subject");
-      const { scenario, invariants } = subject;
-      const verdict = await explore(
-        pool,
-        { scenario, invariants, seed: 1 },
-        { exploration: round },
-      );
-      round.beginsAgain(verdict, scenario);
-      if (round.next === null) return { options, scenario, verdict };
-      options = round.next;
-    }
-  } finally {
-    await pool.close();
-  }
-}
 
 /** The file is meant to be committed, so it must not ask for a password. */
 function missingOptions(folder: string, question: Options): string {
@@ -67,10 +38,12 @@ export async function initProject(folder: string): Promise<void> {
   const fileWith = (found: string, missing?: Missing) =>
     ({ path, kind: "file", content: commentedOptions(found, missing) }) as const;
   const conclude = (missing?: Missing): void => {
-    const todo = missing
-      ? `${missing.why.split("\n", 1)}\nFill in what is marked MISSING, and then run`
-      : "Run it";
-    console.log(`Wrote ${path}. ${todo}:\n\n  ${commandLine("check", folder)}`);
+    const { heading, line } = missing?.next ?? {
+      heading: missing ? "Fill in what is marked MISSING, and then run:" : "Run it:",
+      line: commandLine("check", folder),
+    };
+    const why = missing ? `${missing.why.split("\n", 1)}\n` : "";
+    console.log(`Wrote ${path}. ${why}${heading}\n\n  ${line}`);
   };
   if (!canStart(folder)) {
     if (saveOutput(fileWith("procfile: Procfile\n", NO_START))) conclude(NO_START);
@@ -80,13 +53,15 @@ export async function initProject(folder: string): Promise<void> {
   // A missing image or command ends the program, and the user should still have what is known.
   if (!saveOutput(fileWith(optionsFileText(folder, given), NOT_STARTED))) return;
   say(firstLineOf(given));
-  const { options, scenario, verdict } = await lastRound(folder, given);
-  const { failed, first, audit } = verdict;
+  const { options, scenario, verdict } = await lastRound(folder, given, say);
+  const { failed, first, audit } = verdict ?? {};
   const question = questionAfter(options, audit) ?? {};
+  const record = question.tests && nextCommandAfter("check", folder, {}, options, audit);
   const missing = failed
     ? {
         why: (first?.detail ?? "The first run has failed.").split("\n").map(printable).join("\n"),
-        options: missingOptions(folder, question),
+        options: record ? "" : missingOptions(folder, question),
+        ...(record && { next: record }),
       }
     : undefined;
   const found = optionsFileText(

@@ -5,8 +5,9 @@ import { walkApi } from "../discovery/index.js";
 import type { Exchange, Server } from "../exchange.js";
 import { fillRequest } from "../names.js";
 import { hasStatusBetween, type Reply } from "../protocols.js";
-import { type Call, lineOf, Recorder, runTests, sendCall } from "../recording/index.js";
+import { type Call, lineOf, Recorder, sendCall } from "../recording/index.js";
 import { NoVerdict } from "../trials/index.js";
+import { type Recording, Replay, recordTests } from "../visit/index.js";
 import { differenceIn, fieldsOf, pathOf } from "./recorded-reads.js";
 
 /**
@@ -40,7 +41,8 @@ function failureOf(reply: Reply): "broken" | "silent" | undefined {
 
 /** The client logs in again after any error, but a browser keeps its cookie. A 401 or a login page is right. */
 export function visitWithSessionOf(client: Client, write: Exchange | undefined): Visit[] {
-  if (write?.session === undefined) return [];
+  // The recorded reads of a replay have the session of its visit.
+  if (write?.session === undefined || client.replay !== undefined) return [];
   const { scenario } = client.process.run.simulation;
   const line = fillRequest(client.requests.readOf(write), write.session.names, scenario);
   const headers = write.session.headers(client.workload.headers);
@@ -81,28 +83,45 @@ async function writeAgain(
   return reads.map(moved);
 }
 
+async function recordWalk(
+  client: Client,
+  server: Server,
+  openapi: string,
+): Promise<Omit<Recording, "visit">> {
+  const calls: Recording["calls"][number][] = [];
+  const recorder = new Recorder(client, async (call, send) => {
+    const reply = await send();
+    if (reply !== null) calls.push({ ...call, reply });
+  });
+  await recorder.listen(client.servers);
+  const walked = await walkApi(recorder.sender, server, openapi, ["DELETE"]);
+  await recorder.close();
+  if (typeof walked === "string") throw new NoVerdict(walked);
+  return { calls, ending: null, gaps: new Set([...recorder.gaps, ...walked.gaps]) };
+}
+
 /** Lets `--tests` or a walk through OpenAPI fill the tables. */
 export async function fillByRecording(client: Client, server: Server): Promise<Recorded> {
   const { tests, openapi = "" } = client.workload;
   if (!hasRoutes(client)) return { reads: [], writes: [], gaps: [] };
-  const served = new Map<Call, Reply>();
-  const recorder = new Recorder(client, async (call, send) => {
-    const reply = await send();
-    if (reply !== null && isServed(reply)) served.set(call, reply);
-  });
-  await recorder.listen(client.servers);
-  const ending = tests === undefined ? null : await runTests(recorder, tests);
-  const walked =
-    tests === undefined ? await walkApi(recorder.sender, server, openapi, ["DELETE"]) : undefined;
-  await recorder.close();
-  if (typeof walked === "string") throw new NoVerdict(walked);
+  const recording =
+    tests === undefined
+      ? await recordWalk(client, server, openapi)
+      : await (client.replay instanceof Replay
+          ? client.replay.recording
+          : recordTests(client, client.servers, tests));
+  const { ending } = recording;
+  if (ending?.isFatal) throw new NoVerdict(ending.problem);
+  const served = new Map<Call, Reply>(
+    recording.calls.filter(({ reply }) => isServed(reply)).map((call) => [call, call.reply]),
+  );
   const calls = [...served.keys()];
   const gets = calls.filter(({ method }) => method === "GET");
   const hasDeleted = calls.some(({ method }) => method === "DELETE");
   const current = hasDeleted ? await writeAgain(served, gets) : gets;
   const reads = [...new Map(current.map((call) => [call.url, call])).values()];
-  const gaps = [...recorder.gaps, ...(walked?.gaps ?? [])];
-  const problem = ending ?? (calls.length === 0 ? "got no request served" : null);
+  const gaps = [...recording.gaps];
+  const problem = ending?.how ?? (calls.length === 0 ? "got no request served" : null);
   const source = tests === undefined ? "the walk through OpenAPI" : "the command of --tests";
   if (problem !== null) gaps.push(`${source} ${problem}`);
   if (reads.length > READS_MAX)

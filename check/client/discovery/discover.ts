@@ -12,10 +12,10 @@ import type { Client } from "../client.js";
 import type { Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
 import { splitRequest } from "../protocols.js";
-import { Recorder, runTests } from "../recording/index.js";
+import type { Requests } from "../requests.js";
 import { lacksTable, needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
+import { holdDoor, proposalsIn, Replay, recordTests } from "../visit/index.js";
 import { Explorer } from "./explorer.js";
-import { type Answered, pairsIn } from "./recorded.js";
 import { servedApi } from "./sources.js";
 import { type Pair, Trials } from "./trials.js";
 
@@ -24,7 +24,8 @@ const NO_WRITE = {
   problem: "No write was found that can be read back.",
 } as const;
 
-const RECORDED_PAIRS_MAX = 12;
+/** Each costs a few requests. */
+const PROPOSALS_MAX = 30;
 
 interface Search {
   readonly found: FoundRequests | null;
@@ -49,7 +50,7 @@ export async function discover(
   await settle(client, lives);
   const explorers: Explorer[] = [];
   const { found, tried } = await search(client, lives, entrances, (trials) => {
-    if (discovery.source === "tests") return Promise.resolve(null);
+    if (discovery.source === "tests" || discovery.door) return Promise.resolve(null);
     if (trials.speaksRedis) return trials.verified(ofRedis);
     const explorer = new Explorer(trials, discovery);
     explorers.push(explorer);
@@ -57,6 +58,24 @@ export async function discover(
   });
   if (found !== null)
     return discovered({ ...found, ...(await apiOf(client, lives, found, discovery)) });
+  const served = tried.filter((each) => !each.speaksRedis && !each.isOnlyProxy);
+  if (discovery.door !== undefined && served.length > 0) {
+    const servers = served.map(({ server }) => server);
+    await holdDoor(
+      client,
+      discovery.door,
+      servers,
+      () => needsHelp(client, lives) || lacksTable(lives),
+    );
+    return unfit(
+      client,
+      lives,
+      `${lives.problem ?? "The application has failed"}.`,
+      [],
+      true,
+      "variable",
+    );
+  }
   const recorded = await fromTests(client, lives, tried, entrances, discovery);
   if (recorded !== null) return recorded;
   if (tried.length === 0) {
@@ -67,14 +86,8 @@ export async function discover(
   if (proxy !== undefined && tried.every(({ isOnlyProxy }) => isOnlyProxy))
     return unfit(client, lives, onlyProxyAt(proxy), [], false, "variable");
   const [{ lacks, problem } = NO_WRITE] = explorers.flatMap(({ obstacle }) => obstacle ?? []);
-  // Behind a login, only a server's own failure says more than that the guesses were denied.
-  const guessers = tried.filter(({ hasSeenFailure }) => lacks === "requests" || hasSeenFailure);
-  const guesses = guessers.flatMap(({ bestGuess }) => bestGuess);
-  const [guessedPath] = tried.flatMap(({ bestPath }) => bestPath ?? []);
-  return {
-    ...unfit(client, lives, problem, guesses, true, lacks),
-    ...(guessedPath && { guessedPath }),
-  };
+  const failures = tried.flatMap(({ failure }) => failure ?? []);
+  return unfit(client, lives, problem, failures, true, lacks);
 }
 
 const onlyProxyAt = ({ server: { host, port }, greeting }: Trials): string =>
@@ -112,20 +125,19 @@ async function fromTests(
   const [first] = servers;
   if ((tests ?? openapi) === undefined || first === undefined) return null;
   if (needsHelp(client, lives) || lacksTable(lives)) return null;
-  const calls: Answered[] = [];
-  const recorder = new Recorder(client, async (call, send) => {
-    const reply = await send();
-    if (reply !== null) calls.push({ ...call, reply });
-  });
-  await recorder.listen(servers);
-  if (tests !== undefined) await runTests(recorder, tests);
+  if (tests === undefined) return { outcome: "only-routes", server: first };
+  const recording = await recordTests(client, servers, tests);
+  const { visit, calls, ending } = recording;
   if (needsHelp(client, lives) || lacksTable(lives)) return null;
-  const pairs = source === "guesses" ? [] : [...pairsIn(calls)].slice(0, RECORDED_PAIRS_MAX);
-  for (const { server, ...pair } of pairs) {
-    const trials = new Trials(client, lives, server);
-    if (!(await trials.verified(pair))) continue;
+  if (ending?.isFatal) return unfit(client, lives, `${ending.problem}.`, [], true, "requests");
+  const proposals = source === "guesses" ? [] : proposalsIn(visit).slice(0, PROPOSALS_MAX);
+  for (const { step, ...templates } of proposals) {
+    const pair = { ...templates, setup: [], headers: [], origin: "--tests", replay: true } as const;
+    const visitor = (): Requests => new Replay(client, templates, recording).requests;
+    const trials = new Trials(client, lives, calls[step.index]?.server ?? first);
+    if (!(await trials.verified(pair, visitor()))) continue;
     const groups = entrances.flatMap((entrance) => entrance.groups);
-    return discovered({ ...pair, servers: await replicasOf(pair, trials, tried, groups) });
+    return discovered({ ...pair, servers: await replicasOf(pair, trials, tried, groups, visitor) });
   }
   return { outcome: "only-routes", server: calls[0]?.server ?? first };
 }
@@ -237,6 +249,7 @@ async function replicasOf(
   first: Trials,
   all: readonly Trials[],
   groups: Entrance["groups"],
+  visitor?: () => Requests,
 ): Promise<Server[]> {
   const group = groups.find((hosts) => hosts.includes(first.server.host));
   const peers = all.filter(({ server }) => group?.includes(server.host));
@@ -245,7 +258,7 @@ async function replicasOf(
     const isNew =
       serving.every(({ host }) => host !== trials.server.host) &&
       trials.speaksRedis === first.speaksRedis;
-    if (isNew && (await trials.verified(pair))) serving.push(trials.server);
+    if (isNew && (await trials.verified(pair, visitor?.()))) serving.push(trials.server);
   }
   return serving;
 }

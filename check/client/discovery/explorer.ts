@@ -90,6 +90,10 @@ export class Explorer {
     if (exact !== null) return exact;
     // If a page or a document has a login, guesses without it would mostly be in vain.
     if (!(await this.#logIn())) {
+      // Guesses cannot get past a login on the first page, and would only use up time and rate limits.
+      const isLocked = this.trials.greeting >= 300 && this.trials.greeting !== 404;
+      if (!this.#hasLogin && isLocked && this.#accounts.surestLogin?.page !== undefined)
+        return null;
       const requestsMax = this.#hasLogin ? undefined : GUEST_REQUESTS_MAX;
       const guessed = await this.#search(looseProposals, requestsMax);
       if (guessed !== null || !(await this.#logIn())) return guessed;
@@ -105,7 +109,9 @@ export class Explorer {
   get obstacle(): { readonly lacks: Lack; readonly problem: string } | undefined {
     if (this.#hasLogin) return undefined;
     const form = this.#accounts.surestLogin;
-    const { login, hints } = this.given;
+    const { login, hints, write } = this.given;
+    // A user who has given nothing can show the login and the write in one visit.
+    const isOpen = (login ?? write) === undefined;
     const mayLackForm = form === undefined || form.isLoose || login !== undefined;
     if (mayLackForm && this.#denied !== undefined && hints.apis.some(takesBasic))
       return {
@@ -115,14 +121,17 @@ export class Explorer {
     if (form === undefined) {
       const asker = login ? "--login is given" : this.#denied && "The service asks for a login";
       return asker
-        ? { lacks: "setup", problem: `${asker}, but no form or route for a login was found.` }
+        ? {
+            lacks: isOpen ? "requests" : "setup",
+            problem: `${asker}, but no form or route for a login was found.`,
+          }
         : undefined;
     }
     const place = withoutQuery(form.page ?? form.path);
     if (login === undefined)
       return {
-        lacks: "login",
-        problem: `The service has a login at ${place}, and the check has no account for it.`,
+        lacks: isOpen ? "requests-and-account" : "login",
+        problem: `The service has a login at ${place}, and the check has no account for it.${isOpen ? " If it has a sign-up or a wizard, the next command needs no --prepare for the account." : ""}`,
       };
     const problem = `The login at ${place} has refused ${login.user}. Each run begins with empty databases, so the service or --prepare must create that account.`;
     return { lacks: "account", problem };
@@ -356,7 +365,7 @@ export class Explorer {
       const opening = proposal.page === undefined ? [] : [`GET ${proposal.page}`];
       const guest = this.trials.visitor({ ...this.#login, setup: opening });
       const { accepted, reply } = await this.#send(guest, proposal, () => USER);
-      if (statusOf(reply) >= 500) this.trials.consider(reply);
+      this.trials.consider(reply);
       // A form that is refused comes back. Only a sign-up may lead on to the login.
       const isBack =
         (reply.status === 200 && /type=["']?password/i.test(reply.body)) ||

@@ -4,13 +4,7 @@ import { type FoundRequests, purposeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
 import type { Lives } from "../lives.js";
-import {
-  hasStatusBetween,
-  isFromApplication,
-  type Reply,
-  shows,
-  splitRequest,
-} from "../protocols.js";
+import { hasStatusBetween, isFromApplication, type Reply, shows } from "../protocols.js";
 import { Requests } from "../requests.js";
 import { lacksDatabase, lacksTable } from "../unfit.js";
 
@@ -30,9 +24,6 @@ const NO_STATUS = 999;
 
 export const statusOf = ({ status }: Reply): number => status ?? NO_STATUS;
 
-const isPage = (reply: Reply): boolean =>
-  hasStatusBetween(reply, 100, 499) && /^\s*</.test(reply.body);
-
 export class Trials {
   speaksRedis = false;
   /** The status of its reply to `GET /`. */
@@ -40,9 +31,10 @@ export class Trials {
   requests = 0;
   /** Whether only a proxy has replied so far, as it does while the application behind it starts. */
   isOnlyProxy = false;
+  /** A guess that has made the server fail, with the reply. */
+  failure: string | undefined;
   #silences = 0;
   #needsMigration = false;
-  #best: { readonly rank: number; readonly write: Exchange } | null = null;
 
   constructor(
     readonly client: Client,
@@ -114,40 +106,16 @@ export class Trials {
     return reply;
   }
 
-  /** Remembers a write that led to no pair, if it came closer than the others. */
+  /** Remembers the first write at which the server has failed. It leaves out the guessed fields, of which there can be dozens. */
   consider(write: Exchange): void {
-    const status = statusOf(write);
-    if (status === 404 || status === 405 || this.isOver) return;
-    // A server that fails says more about the obstacle than one that merely repeats a request.
-    // A page comes back for any method, so it is no sign of a write.
-    const isAccepted = status < 400 && !isPage(write);
-    const rank = status >= 500 ? 4 : isAccepted ? 3 : status === 401 || status === 403 ? 1 : 2;
-    if (rank > (this.#best?.rank ?? 0)) this.#best = { rank, write };
-  }
-
-  get hasSeenFailure(): boolean {
-    return this.#best !== null && statusOf(this.#best.write) >= 500;
-  }
-
-  get bestPath(): string | undefined {
-    return splitRequest(this.#best?.write.request ?? "")?.path;
-  }
-
-  /** It leaves out the guessed fields, of which there can be dozens, and a page that is no error. */
-  get bestGuess(): string[] {
-    const { host, port } = this.server;
-    const tried = `${this.requests} requests to ${host}:${port} were tried`;
-    if (this.#best === null) return [`${tried}, and none found a route that takes a write`];
-    const { write } = this.#best;
+    if (statusOf(write) < 500 || this.isOver) return;
     const request = this.client.hide(write.request.split(" ", 2).join(" "));
-    const reply = isPage(write) ? statusOf(write) : this.client.quote(write);
-    return [`${tried}; the best guess: "${request}" got ${reply}`];
+    this.failure ??= `the guess "${request}" got ${this.client.quote(write)}`;
   }
 
   /** Returns the pair if a new visitor reads back two values, also a second time. That rules out an echo, a flash message and a setting. */
-  async verified(pair: Pair): Promise<Pair | null> {
+  async verified(pair: Pair, visitor: Requests = this.visitor(pair, pair)): Promise<Pair | null> {
     const { client, server } = this;
-    const visitor = this.visitor(pair, pair);
     const writes: Exchange[] = [];
     for (const entry of [client.newEntry(), client.newEntry()]) {
       const write = await visitor.write(server, entry);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { A, replyOf, scriptedClient } from "../testing/scripted.js";
-import { operationsOf } from "./openapi.js";
-import { walkApi } from "./walk.js";
+import { type Operation, operationsOf } from "./openapi.js";
+import { inWalkingOrder, walkApi } from "./walk.js";
 
 /** Walks `/docs/api.yaml` of a server with these files, which accepts all else but `/refused`. */
 async function walked(files: Record<string, string>, headers: string[] = []) {
@@ -111,4 +111,22 @@ test("an operation that takes only multipart is named, even if it is accepted", 
   expect(Object(walk).gaps).toEqual([
     expect.stringMatching(/without multipart.*: POST \/a, POST \/c, POST \/d$/),
   ]);
+});
+
+test("a walk makes parents first, deletes them last, and leaves the own account to the end", () => {
+  const order = [
+    "POST /a",
+    "POST /a/{id}/b",
+    "GET /me",
+    "PUT /a/{id}",
+    "DELETE /a/{id}/b/{b}",
+    "DELETE /a/{id}",
+    "PATCH /users/me",
+  ];
+  const operations = ["POST /logout", ...order]
+    .reverse()
+    .map((line) => ({ method: line.split(" ")[0], path: line.split(" ")[1] }));
+  expect(
+    inWalkingOrder(operations as Operation[]).map(({ method, path }) => `${method} ${path}`),
+  ).toEqual(order);
 });

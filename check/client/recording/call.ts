@@ -22,6 +22,7 @@ export const lineOf = ({ method, url, body }: Call): string =>
 export function sendCall(
   { server, method, url, headers, body }: Call,
   passOn?: (reply: IncomingMessage) => void,
+  timeoutMs: number = TIMEOUT_MS,
 ): Promise<Reply> {
   return new Promise((resolve) => {
     const socket = connect(server.port, server.host);
@@ -34,7 +35,7 @@ export function sendCall(
       done({ outcome: code === "ECONNREFUSED" ? "closed" : "silent", body: code ?? message });
     const timer = passOn
       ? undefined
-      : setTimeout(() => fail(new Error(`no reply within ${TIMEOUT_MS / 1000} s`)), TIMEOUT_MS);
+      : setTimeout(() => fail(new Error(`no reply within ${timeoutMs / 1000} s`)), timeoutMs);
     const length = body.length > 0 ? { "content-length": body.length } : {};
     const options = { method, path: url, headers: { ...headers, ...length } };
     const sent = request({ ...options, createConnection: () => socket }, (reply) => {

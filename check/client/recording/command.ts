@@ -14,7 +14,7 @@ const LAST_LINES = 3;
 const LINE_LENGTH_MAX = 160;
 
 /** Runs the user's command on the client's host, in the project's folder. Null if it succeeds, and otherwise how it has ended. */
-export async function runTests(recorder: Recorder, command: string): Promise<string | null> {
+export async function runCommand(recorder: Recorder, command: string): Promise<string | null> {
   const { client } = recorder;
   const { run, node } = client.process;
   const [folder = "."] = run.simulation.scenario.procfile?.folders ?? [];
@@ -37,7 +37,7 @@ export async function runTests(recorder: Recorder, command: string): Promise<str
   });
   if (obstacle !== null) return `cannot run, because ${obstacle}`;
   recorder.latestAt = beganAt;
-  while (ending === undefined && recorder.failure === null) {
+  while (ending === undefined && recorder.failure === null && !recorder.isClosed) {
     await client.sleep(SECOND / 4);
     const limits: readonly (readonly [isReached: boolean, text: string])[] = [
       [

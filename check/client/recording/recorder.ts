@@ -5,7 +5,7 @@ import { type Micros, SECOND } from "../../../core/kernel/index.js";
 import { LOOPBACK } from "../../../sim/programs/net/index.js";
 import type { Client } from "../client.js";
 import type { Sender, Server } from "../exchange.js";
-import type { Reply } from "../protocols.js";
+import { type Reply, SILENCE } from "../protocols.js";
 import { type Call, sendCall } from "./call.js";
 
 /** Does what belongs to one call. `send` gives null if the reply stays open. */
@@ -14,7 +14,7 @@ type Around = (call: Call, send: () => Promise<Reply | null>) => Promise<void>;
 /** A long poll would keep all later requests waiting. */
 const OPEN_AFTER: Micros = 10 * SECOND;
 /** These belong to one connection, or would leave a reply unreadable or empty. */
-const DROPPED =
+export const DROPPED =
   /^(?:connection|keep-alive|upgrade|http2-settings|transfer-encoding|expect|accept-encoding|if-none-match|if-modified-since)$/;
 
 /** Stands between the programs on the client's host and the servers. */
@@ -26,7 +26,9 @@ export class Recorder {
   /** What `around` has thrown. Nothing is passed on after it. */
   failure: { readonly error: unknown } | null = null;
   #queue: Promise<void> = Promise.resolve();
-  #isClosed = false;
+  /** Nothing is passed on once this is set. */
+  isClosed = false;
+  servers: readonly Server[] = [];
   /** By `host:port`, the recorder's port for that server. */
   readonly #ports = new Map<string, number>();
 
@@ -40,6 +42,7 @@ export class Recorder {
   /** Its ports are chosen by the kernel, so that nothing takes it for one of the servers. */
   async listen(servers: readonly Server[]): Promise<void> {
     const { network, process: own } = this.client;
+    this.servers = servers;
     for (const server of servers) {
       const listener = createServer((incoming, response) => this.#take(server, incoming, response))
         .on("upgrade", (incoming, socket, head) => this.#upgrade(server, incoming, socket, head))
@@ -80,9 +83,19 @@ export class Recorder {
     };
   }
 
+  /** Records a call of the client itself. */
+  async send(call: Call): Promise<Reply> {
+    let reply = SILENCE;
+    await this.around(call, async () => {
+      reply = await sendCall(call);
+      return reply;
+    });
+    return reply;
+  }
+
   /** Waits for the calls under way. */
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.isClosed = true;
     await this.#queue;
     if (this.failure !== null) throw this.failure.error;
   }
@@ -93,7 +106,7 @@ export class Recorder {
     const kept = Object.entries(incoming.headers).filter(([name]) => !DROPPED.test(name));
     incoming.on("error", () => {}).on("data", (part: Buffer) => parts.push(part));
     incoming.on("end", () => {
-      if (this.#isClosed) return void response.destroy();
+      if (this.isClosed) return void response.destroy();
       const headers = Object.fromEntries(kept);
       const call = { server, method, url, headers, body: Buffer.concat(parts) };
       this.#queue = this.#queue.then(() => this.#pass(call, response));

@@ -2,9 +2,10 @@
 import { walkApi } from "../discovery/index.js";
 import type { Server } from "../exchange.js";
 import type { Reply } from "../protocols.js";
-import { type Call, Recorder, runTests } from "../recording/index.js";
+import { type Call, Recorder } from "../recording/index.js";
 import type { Snapshot } from "../stores/index.js";
 import { NoVerdict, type Point } from "../trials/index.js";
+import { runTests } from "../visit/index.js";
 import { type Bench, WATCH } from "./bench.js";
 import { type Change, changesBetween, unquoted } from "./changes.js";
 import { routesOfCalls } from "./names.js";
@@ -62,7 +63,8 @@ export async function record(bench: Bench, servers: readonly Server[]): Promise<
     calls.push({ ...call, reply, points, before, after, changes, schema });
   });
   await recorder.listen(servers);
-  const problem = tests === undefined ? null : await runTests(recorder, tests);
+  const ending = tests === undefined ? null : await runTests(recorder, tests);
+  if (ending?.isFatal) throw new NoVerdict(ending.problem);
   const [server = servers[0]] = client.servers;
   const walk =
     tests === undefined && openapi !== undefined && server !== undefined
@@ -70,15 +72,11 @@ export async function record(bench: Bench, servers: readonly Server[]): Promise<
       : { paths: [], gaps: [] };
   await recorder.close();
   if (typeof walk === "string") throw new NoVerdict(walk);
-  const gaps = [
-    ...(problem === null ? [] : [`the command of --tests ${problem}`]),
-    ...recorder.gaps,
-    ...walk.gaps,
-  ];
+  const gaps = [...(ending === null ? [] : [ending.problem]), ...recorder.gaps, ...walk.gaps];
   if (calls.length === 0) {
     const ports = [...new Set(servers.map(({ port }) => `localhost:${port}`))].join(" or ");
-    const ending = problem === null ? "" : `, and ${problem}`;
-    const nothing = `the command of --tests has sent no request to ${ports}${ending}`;
+    const how = ending === null ? "" : `, and ${ending.how}`;
+    const nothing = `the command of --tests has sent no request to ${ports}${how}`;
     throw new NoVerdict([nothing, ...recorder.gaps].join("; "));
   }
   const schema = await stores.survey();

@@ -42,6 +42,8 @@ import { Views } from "./views.js";
 
 class OutOfTime extends Error {}
 
+const NO_STORE =
+  "no rows could be put back: the servers have no PostgreSQL, MariaDB or Redis, and no file of SQLite in the project's folder";
 const UNJUDGED = "a trial has left other rows than usual, and no read shows its effect; add one";
 
 /** A route, with what has become of it. */
@@ -110,9 +112,13 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     const [refusal] = [...stores.refusals].map(
       ([host, text]) => `${host} cannot be rewound (${text})`,
     );
-    throw new NoVerdict(
-      `${refusal ?? "no rows could be put back: the servers have no PostgreSQL, MariaDB or Redis, and no file of SQLite in the project's folder"}; give --step and --view, which need none`,
-    );
+    // A visit to an application that keeps files has still given the drills and the steps their write.
+    if (refusal === undefined && client.workload.replay)
+      return resultOf({
+        ...NO_TRIALS,
+        gaps: [`of the requests of --tests, only the write was tried, because ${NO_STORE}`],
+      });
+    throw new NoVerdict(`${refusal ?? NO_STORE}; give --step and --view, which need none`);
   }
   const { steps, gaps } = await record(bench, servers);
   const obstacles = storingReads(bench, steps);

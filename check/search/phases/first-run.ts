@@ -120,6 +120,8 @@ export interface Exploration extends Pick<Workload, "suppliablePorts"> {
 
 /** Most guesses take milliseconds, but one that gets no reply takes seconds. */
 const DISCOVERY_TIME: Micros = 10 * MINUTE;
+/** A user may leave `orrery record` open for a whole day. */
+const VISIT_TIME: Micros = 24 * 60 * MINUTE;
 
 /** The first run of a check, which also looks for what the caller lacks. */
 export function exploringTask(origin: RunOrigin, exploration: Exploration | undefined): RunTask {
@@ -128,7 +130,8 @@ export function exploringTask(origin: RunOrigin, exploration: Exploration | unde
   const { discovery, entrances, suppliablePorts } = exploration ?? {};
   const scenario = {
     ...task.scenario,
-    duration: duration + (discovery || entrances ? DISCOVERY_TIME : 0),
+    duration:
+      duration + (discovery?.door ? VISIT_TIME : discovery || entrances ? DISCOVERY_TIME : 0),
     workload: workload && {
       ...workload,
       purpose: { kind: "first-run", discovery, entrances } as const,

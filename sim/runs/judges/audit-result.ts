@@ -57,8 +57,6 @@ export interface Unfit {
   readonly refusal?: string;
   /** What the user must give next. */
   readonly lacks?: Lack;
-  /** The path of the best guess of a write. */
-  readonly guessedPath?: string;
 }
 
 /** A search has found a write and a read. The check begins again with them. */
@@ -168,7 +166,7 @@ interface NodeLines {
   readonly lacksNodeLines?: true;
 }
 
-/** The one thing without which a first run cannot go on. `login` is the name of an account, `account` its creation, and `basic` its header for HTTP Basic. */
+/** The one thing without which a first run cannot go on. `login` is the name of an account, `account` its creation, `basic` its header for HTTP Basic, and `requests` a visit that fits the application. */
 export type Lack =
   | "command"
   | "service"
@@ -179,7 +177,8 @@ export type Lack =
   | "account"
   | "basic"
   | "setup"
-  | "requests";
+  | "requests"
+  | "requests-and-account";
 
 /** How a batch of the sweep has gone. */
 interface BatchResult {

@@ -76,6 +76,11 @@ export function clientMistake(
       "tests",
       `no ${spell("openapi")} beside it, because each gives all requests`,
     ],
+    [
+      others.replay && (!tests || !write || client || setup[0] || others.update || others.delete),
+      "replay",
+      `${spell("tests")}, ${spell("write")} and ${spell("read")}, and no other requests`,
+    ],
     [steps[0] && !views[0], "steps", `${spell("views")}, a request that shows their result`],
     [views[0] && !steps[0], "views", `${spell("steps")}, a request that changes something`],
     [needsWrites && !write, "write", `a request, unless there is ${spell("client")}`],

@@ -1,0 +1,25 @@
+import { existsSync } from "node:fs";
+import { dirname, relative } from "node:path";
+import { readHar, visitFileOf } from "../../check/client/index.js";
+import { commandLine } from "../terminal/invocation.js";
+import type { Options } from "./options.js";
+import { refuseIn } from "./scenario.js";
+
+/** Ends the program if `--tests` names a HAR file that cannot be replayed. That file is in the project's folder, or else in this one. */
+export function withCheckedVisit<Given extends Options>(options: Given): Given {
+  const folder = dirname(options.procfile ?? options.compose ?? ".");
+  const paths = [folder, "."].flatMap((each) => visitFileOf(options.tests, each) ?? []);
+  const path = paths.find((each) => existsSync(each)) ?? paths[0];
+  if (path === undefined) return options;
+  const har = readHar(path);
+  if (typeof har === "string")
+    refuseIn(
+      relative(".", path),
+      `a file that ${har}`,
+      "a HAR file of a visit to localhost",
+      `Record one with: ${commandLine("record", folder)}`,
+    );
+  return visitFileOf(options.tests, folder) === path
+    ? options
+    : { ...options, tests: relative(folder, path) };
+}

@@ -87,7 +87,9 @@ function chosenIn(visit: Visit, templates: Templates): Chosen | undefined {
       if (!/^\{(?:key|value)\}$/.test(field.value)) continue;
       const own = isInUrl(field)
         ? write.fields.slice(i, i + 1)
-        : typed.filter(({ name }) => name === field.name);
+        : (field.value === "{key}" ? write.fields : typed).filter(
+            ({ name }) => name === field.name,
+          );
       for (const { value } of own) names.set(value, field.value);
     }
     const texts = [...names].flatMap(([text, name]) => (name === "{value}" ? text : []));

@@ -53,6 +53,17 @@ test.each<[string, string, Row[]]>([
   expect(visit.steps.filter((step) => matches(read, step))).toHaveLength(1);
 });
 
+test("a page that each write replaces is also proposed under a new name", () => {
+  const rows: Row[] = [
+    ["GET /", '200 <a href="/?id=start">'],
+    ["POST /?id=start text=hello", "302 "],
+    ["GET /?id=start", "200 hello"],
+  ];
+  expect(proposalsIn(visitOf(...rows))).toContainEqual(
+    expect.objectContaining({ write: "POST /?id={key} text={value}", read: "GET /?id={key}" }),
+  );
+});
+
 test("a write that has failed, or that no page shows, is not proposed", () => {
   const rows: Row[] = [
     ["POST /a text=hello", "422 "],

@@ -90,10 +90,14 @@ function* namingsOf(
   const texts = typed.filter(
     (field) => field.place === "body" && !keys.includes(field) && read.text.includes(field.value),
   );
+  // A page of a wiki is written and read under one name, which the user may have typed or picked.
   const last = write.fields.findLast(({ place }) => place === "path");
-  const inRead = typed.filter(
+  const inRead = write.fields.filter(
     (field) =>
-      (field.place === "body" || (field === last && write.method === "PUT")) &&
+      (field.place === "path"
+        ? field === last && write.method === "PUT"
+        : field.place !== "header") &&
+      /\p{L}/u.test(field.value) &&
       read.fields.some((each) => isInUrl(each) && each.value === field.value),
   );
   const naming = (values: readonly Field[], own: readonly Field[]): Map<string, string> =>
@@ -101,12 +105,16 @@ function* namingsOf(
       ...values.map(({ value }) => [value, "{value}"] as const),
       ...own.map(({ value }) => [value, "{key}"] as const),
     ]);
-  const contents = texts.filter((field) => !inRead.includes(field));
-  if (inRead.length > 0 && contents.length > 0) yield naming(contents, [...keys, ...inRead]);
+  const named = (own: readonly Field[]): Map<string, string>[] => {
+    const contents = texts.filter(({ value }) => own.every((each) => each.value !== value));
+    return own.length > 0 && contents.length > 0 ? [naming(contents, [...keys, ...own])] : [];
+  };
+  yield* named(inRead.filter((field) => typed.includes(field)));
   const longest = texts.toSorted((a, b) => b.value.length - a.value.length);
   for (const text of longest.slice(0, 1)) yield naming([text], keys);
   if (texts.length > 1) yield naming(texts, keys);
   for (const text of longest.slice(1, 4)) yield naming([text], keys);
+  for (const field of inRead.filter(({ value }) => !looksMadeUp(value))) yield* named([field]);
 }
 
 /**

@@ -222,3 +222,28 @@ test.each([
     ),
   ).toEqual(names);
 });
+
+test.each([
+  ["a login", "POST /login password=a", "stock", undefined],
+  ["a sign-up", "POST /login password=a", "orders", [expect.stringContaining("no read shows")]],
+  [
+    "a request without a password",
+    "POST /login a=b",
+    "stock",
+    [expect.stringContaining("no read shows")],
+  ],
+])(
+  "what %s leaves half done is a gap only if it does more than log in",
+  async (_, line, table, gaps) => {
+    const login: Handler = async ({ insert, update }) => {
+      await (table === "stock" ? update(table, "seen") : insert(table));
+      await insert("sessions");
+    };
+    const { routes } = await tried({
+      ...stock,
+      routes: { "POST /login": login },
+      recording: [line],
+    });
+    expect([routes?.[0]?.notes.length, routes?.[0]?.gaps]).toEqual([1, gaps]);
+  },
+);

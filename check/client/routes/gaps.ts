@@ -1,5 +1,6 @@
 /** Says what the trials of a route do not cover. `ok` is only for a route whose effects were compared and judged. */
 import { isWriteRequest } from "../trials/index.js";
+import { fieldsOf, isPassword } from "../visit/index.js";
 import type { Bench } from "./bench.js";
 import { differsAtAll } from "./changes.js";
 import { isConfirmed, isSafe } from "./plan.js";
@@ -35,6 +36,14 @@ export function doubtAboutRowless(bench: Bench, step: Step): string | undefined 
   );
   return write && `it changed no row that can be read, although it sent "${write.statement.text}"`;
 }
+
+/** Whether a request only logs in: it has a password, makes a session, and elsewhere only updates rows, such as the time of the last login. */
+export const onlyLogsIn = (step: Step): boolean =>
+  fieldsOf(step).some(isPassword) &&
+  step.changes.some(({ table }) => OF_VISITORS.test(table.name)) &&
+  step.changes.every(
+    ({ table, added, removed }) => OF_VISITORS.test(table.name) || added.length === removed.length,
+  );
 
 /** By route, why each read that stores something is not tested. */
 export function storingReads({ stores }: Bench, all: readonly Step[]): Map<string, string> {

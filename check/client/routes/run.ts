@@ -32,7 +32,7 @@ import {
 } from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Bench, Stuck, Untested } from "./bench.js";
-import { doubtAboutRowless, hiddenIn, storingReads } from "./gaps.js";
+import { doubtAboutRowless, hiddenIn, onlyLogsIn, storingReads } from "./gaps.js";
 import { isConfirmed, lacksViews, type Route, rivalOf, routesOf, viewsOf } from "./plan.js";
 import { sendProgress } from "./progress.js";
 import { record, type Step } from "./record.js";
@@ -258,7 +258,8 @@ async function tryRequest(
   tried.isSeen ||= isSeen;
   const series = new Series(bench, usual, views, tried, isDue);
   await series.run();
-  if (!series.hasNote) return;
+  // No read shows a session that a failed login has left, and the user simply logs in again.
+  if (!series.hasNote || (!isSeen && onlyLogsIn(step))) return;
   if (!isSeen) tried.gaps.add(UNJUDGED);
   else if (lacksViews(step, all, seesStatements))
     tried.gaps.add(

@@ -75,7 +75,8 @@ test("a write that has failed, or that no page shows, is not proposed", () => {
 
 test.each([
   ["buy some tea", "buy NEWsome tea"],
-  ["https://a.io/b", "https://a.NEWio/b"],
+  ["https://a.io/b", "https://a.io/bNEW"],
+  ["https://a.io", "https://a.io/NEW"],
   ["ann@example.com", "ann@NEWexample.com"],
   ["<strong>tea</strong>", "<strong>NEWtea</strong>"],
 ])("%s stays valid with a new word", (text, expected) => {

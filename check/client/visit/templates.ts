@@ -42,7 +42,9 @@ export function matches(template: string, { method, url }: Pick<Step, "method" |
 export function withWord(text: string, word: string): string {
   if (UUID.test(text))
     return text.slice(0, -12) + createHash("sha256").update(word).digest("hex").slice(0, 12);
-  const words = [...text.matchAll(/(?<![<\p{L}]|<\/)\p{L}+(?!\p{L}|:\/\/|"\s*:)/gu)];
+  // A server may check the name of a URL's host.
+  if (/^https?:\/\/\S+$/.test(text)) return `${text}${/\/\/.*[/?#]/.test(text) ? "" : "/"}${word}`;
+  const words = [...text.matchAll(/(?<![<\p{L}]|<\/)\p{L}+(?!\p{L}|"\s*:)/gu)];
   const at = words.sort((a, b) => b[0].length - a[0].length)[0]?.index ?? 0;
   return text.slice(0, at) + word + text.slice(at);
 }

@@ -15,7 +15,7 @@ const time: Row<Micros> = {
 export const SEARCH = {
   seeds: single(
     "-n, --seeds <n>",
-    "number of seeds of each scenario (default: 100, with --rollout 20, with custom resources 1, with --for no limit)",
+    "number of seeds of each scenario (default: 100, with --rollout or --manifests 20, with custom resources 1, with --for no limit)",
     wholeNumber(1, 10_000_000),
   ),
   for: time,

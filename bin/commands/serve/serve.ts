@@ -126,7 +126,7 @@ With --web, a scenario that has an update service runs at --speed ${WEB_SPEED} u
 Examples:
   orrery serve serve-three
   etcdctl --endpoints 127.0.0.1:2379,127.0.0.1:2389,127.0.0.1:2399 put greeting hello
-  orrery ctl partition n1 --for 20s
+  orrery ctl partition n-1 --for 20s
   orrery serve update/groups --web
   orrery serve first-light --speed 10 --out served.orlog && orrery verify served.orlog`,
     )

@@ -25,7 +25,7 @@ Examples:
   orrery serve update/groups --web
   orrery serve serve-three
   etcdctl --endpoints 127.0.0.1:2379 put greeting hello
-  orrery ctl partition n1 --for 20s
+  orrery ctl partition n-1 --for 20s
 
 'orrery serve --help' lists all options.
 `;

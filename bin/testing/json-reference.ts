@@ -39,7 +39,7 @@ const OUTPUTS: readonly Output[] = [
     title: "plan rollout",
     file: "bin/commands/plan/rollout.ts",
     call: "printData(",
-    remark: "`rollouts` has one forecast for each policy.",
+    remark: "",
     depth: 2,
   },
   {
@@ -317,7 +317,13 @@ class TypeTables {
   }
 
   private commentOf(symbol: ts.Symbol): string {
-    const text = ts.displayPartsToString(symbol.getDocumentationComment(this.checker));
+    // The compiler takes all words after `@internal` for the text of that tag.
+    const internal = symbol.getJsDocTags(this.checker).find(({ name }) => name === "internal");
+    const comment = ts.displayPartsToString(symbol.getDocumentationComment(this.checker));
+    const text =
+      comment === "" && internal !== undefined
+        ? `Internal, and may change. ${ts.displayPartsToString(internal.text)}`.trim()
+        : comment;
     return plain(text.replace(/\{@link ([^}\s]+)\s*\}/g, "`$1`"));
   }
 }

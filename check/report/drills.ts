@@ -13,6 +13,7 @@ import { failedShare } from "./rollouts.js";
 
 /** What became of one drill. */
 export interface DrillReport {
+  /** Such as `db is killed`. */
   readonly name: string;
   /** `unknown`: nothing failed, but not all writes could be read back. */
   readonly outcome: "passed" | "failed" | "unknown" | "not-run";

@@ -77,9 +77,15 @@ export interface Finding
   /** An early warning is a broken rule of which users notice nothing yet. */
   readonly kind: "damage" | "early-warning" | "crash";
   /** Violated invariants with their meaning, failed expectations, and a violated property. */
-  readonly violated: readonly { readonly name: string; readonly meaning: string }[];
+  readonly violated: readonly {
+    /** The name of what was violated. */
+    readonly name: string;
+    /** What it demands, in words. */
+    readonly meaning: string;
+  }[];
   /** Only self-checks failed, and without a deliberate bug: the mistake is in Orrery. */
   readonly isOrrerysFault: boolean;
+  /** The seed of the run. */
   readonly seed: number;
   /** When it broke. */
   readonly at: Micros;
@@ -88,7 +94,14 @@ export interface Finding
   /** The faults that are left, as scenarios write them. */
   readonly faults: readonly string[];
   /** The faults that had begun when it broke, in words. Null if the run was not repeated, as after a crash. */
-  readonly begun: readonly { readonly at: Micros; readonly text: string }[] | null;
+  readonly begun:
+    | readonly {
+        /** When the fault began. */
+        readonly at: Micros;
+        /** The fault in words. */
+        readonly text: string;
+      }[]
+    | null;
   /** With `--go-test`: what the failed test printed. */
   readonly output?: readonly string[];
   /** Present if its fault is one of the sweep. */

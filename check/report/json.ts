@@ -64,7 +64,12 @@ export interface CheckJson extends Partial<RealTimeTotals> {
   /** The verdict of the failed run, and its faults before and after shrinking. */
   readonly failure: ShrunkFailure | null;
   /** What broke; null if nothing did. */
-  readonly violated: (ShrunkFailure["first"] & { readonly seed: number }) | null;
+  readonly violated:
+    | (ShrunkFailure["first"] & {
+        /** The seed of the failed run. */
+        readonly seed: number;
+      })
+    | null;
   /** The command that runs `failure` again. */
   readonly reproduce: string | null;
   /** The explanations of the failures that are told in full. */
@@ -128,8 +133,11 @@ type RouteJson = NonNullable<TrialsResult["routes"]>[number] &
 
 /** What was written to the folder of `--out`. Paths begin with the folder. */
 export interface WrittenFailure {
+  /** The log of the failed run. */
   readonly log: string;
+  /** The smaller scenario. */
   readonly scenario: string;
+  /** The test for `node --test`. */
   readonly test: string;
   /** Hosts of the written scenario. */
   readonly hosts: readonly string[];
@@ -137,6 +145,7 @@ export interface WrittenFailure {
   readonly duration: number;
   /** Whether the test passes without the deliberate bugs; null if there are none. */
   readonly passesWithoutBugs: boolean | null;
+  /** The command that runs the written scenario. */
   readonly reproduce: string;
 }
 

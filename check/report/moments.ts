@@ -15,9 +15,13 @@ import type { Replay } from "./replay.js";
 
 /** A record of a failed run, in words. */
 export interface Moment {
+  /** The number of the record. */
   readonly seq: number;
+  /** Its time. */
   readonly at: Micros;
+  /** Its host. */
   readonly host: string;
+  /** The record in words. */
   readonly text: string;
 }
 

@@ -4,12 +4,17 @@ import { runsEtcd, type Scenario, settle, writeDuration } from "../../sim/scenar
 
 /** What a maintainer asks for first. Durations are in µs. */
 export interface RunSettings {
+  /** The names of the hosts. */
   readonly hosts: readonly string[];
+  /** The OS releases of the hosts. */
   readonly osVersions: readonly string[];
   /** Null without etcd members. */
   readonly etcd: {
+    /** The version of etcd. */
     readonly version: string;
+    /** The time between two heartbeats. */
     readonly heartbeat: Micros;
+    /** The election timeout. */
     readonly election: Micros;
   } | null;
 }

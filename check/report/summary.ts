@@ -7,10 +7,17 @@ import type { Explanation } from "./moments.js";
 
 /** The failure of a server, for a reader who knows nothing of the simulated hosts. */
 export interface Summary {
+  /** What went wrong, in one line. */
   readonly what: string;
   /** "" if nothing is known. */
   readonly why: string;
-  readonly steps: readonly { readonly at: Micros; readonly text: string }[];
+  /** What led to it. */
+  readonly steps: readonly {
+    /** When it happened. */
+    readonly at: Micros;
+    /** What happened. */
+    readonly text: string;
+  }[];
   /** Which server runs which version, if there are two. */
   readonly versions: readonly string[];
 }

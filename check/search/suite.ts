@@ -41,6 +41,7 @@ export const SUITE_SHRINK_MS = 20_000;
 export interface SuiteRow {
   /** Number of seeds that ran, from the first on. */
   readonly runs: number;
+  /** The events of those runs. */
   readonly events: number;
   /** Simulated time of all runs, in µs. */
   readonly simulated: Micros;

@@ -26,13 +26,17 @@ export interface ShrinkOptions {
 
 /** The result of `shrinkFaultPlan`. */
 export interface Shrunk {
+  /** The smallest plan that was found to fail. */
   readonly plan: FaultPlan;
   /** Number of runs that it took. */
   readonly runs: number;
+  /** The number of faults in the original plan. */
   readonly faultsBefore: number;
+  /** The number of faults in `plan`. */
   readonly faultsAfter: number;
   /** Total duration of the faults, in µs. */
   readonly durationBefore: number;
+  /** The same for `plan`. */
   readonly durationAfter: number;
   /** Whether every fault is necessary: the run was tried without each of them and did not fail. */
   readonly minimal: boolean;

@@ -32,9 +32,11 @@ export interface InputRemarks extends Required<Pick<Inventory, "changes" | "left
   readonly gaps?: readonly string[];
   /** What else it lacks, in clauses, and the command that collects all. */
   readonly unchecked: readonly string[];
+  /** The command that collects all objects. */
   readonly collect: string;
   /** With `--gate`, whose flags the drain has. */
   readonly controller?: string;
+  /** With `--verify`, what the API server has answered. */
   readonly verification?: Verification;
   /** With `--require outages=N`. */
   readonly limits?: readonly LimitResult[];

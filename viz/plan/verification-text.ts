@@ -5,11 +5,17 @@ import { counted, namesText, printable } from "../../core/view/index.js";
 export interface Verification {
   /** The numbers of pods for which it has decided these. */
   readonly evictions: number;
+  /** The pods whose replacement it has decided. */
   readonly replacements: number;
+  /** The dry runs that it has refused, or that were not checked. */
   readonly findings: readonly {
+    /** Which dry run it was. */
     readonly of: "eviction" | "replacement";
+    /** `refused-now` may pass later. */
     readonly result: keyof typeof LABELS;
+    /** The reason. */
     readonly message: string;
+    /** The pods that got this answer. */
     readonly pods: readonly string[];
   }[];
 }

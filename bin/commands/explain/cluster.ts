@@ -237,6 +237,7 @@ function jsonOfProblem(timeline: Timeline, problem: Problem, tests: CauseTests):
 }
 
 export const jsonOfHost = ({ words: _, ...why }: Explanation) => ({
+  /** The answer in one sentence. */
   answer: sentenceOf(why),
   ...why,
 });

@@ -232,7 +232,13 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     };
     saveOutput({ path: flags.html, kind: "page", content: rolloutPage(forecasts, origin) });
   }
-  if (flags.json === true) printData({ format: 1, rollouts: forecasts }, flags);
+  const json = {
+    /** The version of this format. */
+    format: 1,
+    /** One forecast for each policy. */
+    rollouts: forecasts,
+  };
+  if (flags.json === true) printData(json, flags);
   else console.log(forecasts.map(rolloutText).join("\n\n"));
   const isBroken = forecasts.some(
     ({ hangs, limits }) => hangs.length > 0 || limits.some(({ holds }) => !holds),

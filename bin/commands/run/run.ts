@@ -382,7 +382,11 @@ function report(
   const value = reportOf(timeline, context);
   const colour = wantsColour(process.stdout);
   const isBrief = flags.brief ?? (process.stdout.isTTY === true && flags.verbose !== true);
-  if (flags.json === true) printData({ ...value, ...(requests && { requests }) }, flags);
+  const ofRehearsal = requests && {
+    /** In a rehearsal, the requests of the built-in client. */
+    requests,
+  };
+  if (flags.json === true) printData({ ...value, ...ofRehearsal }, flags);
   else if (!isBrief) {
     const hidesOs =
       (flags.procfile ?? flags.compose ?? flags.manifests ?? flags.ports) !== undefined &&

@@ -13,6 +13,7 @@ import type { ShrunkFailure } from "./shrink.js";
 export interface Remedy {
   /** What differs from the user's policy, with its keys, or from the manifests. */
   readonly changes: readonly string[];
+  /** The number of seeds that were tried. */
   readonly seeds: number;
   /** Why it is no remedy; null if all seeds have passed. */
   readonly failure: string | null;

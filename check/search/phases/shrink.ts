@@ -26,9 +26,11 @@ import { recordMoves } from "./moves.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
 export interface ShrunkFailure {
+  /** The verdict with all faults of the seed. */
   readonly verdict: RunVerdict;
   /** Fault plan of the seed. */
   readonly drawn: FaultPlan;
+  /** The smaller plan, and what it took to find it. */
   readonly shrunk: Shrunk;
   /** What breaks with the smaller plan, and when. That may be at another time than in `verdict`. */
   readonly first: Broken;

@@ -86,6 +86,7 @@ export interface Trials {
 
 /** A phase that was left out. */
 export interface NotRun {
+  /** Its name, such as `the sweep`. */
   readonly phase: string;
   /** It follows "because". */
   readonly reason: string;

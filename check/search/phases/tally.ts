@@ -6,10 +6,15 @@ import type { Measurement } from "../../../sim/verdict/index.js";
 
 /** The measured values of one expectation over all runs, in the unit of `Measurement.value`. */
 export interface MeasureSummary {
+  /** The line of the expectation in the scenario's file. */
   readonly line: number;
+  /** What is measured. */
   readonly kind: Measurement["kind"];
+  /** The lowest value of any run. */
   readonly least: number;
+  /** The median of all runs. */
   readonly median: number;
+  /** The highest value of any run. */
   readonly most: number;
 }
 

@@ -9,6 +9,7 @@ export interface WorkloadDrains {
   readonly name: string;
   /** Its pods before any drain, ready or not. */
   readonly replicas?: number;
+  /** The nodes whose drain it blocks. */
   readonly blocks: readonly string[];
   /** Where that depends on chance, or on something unknown. */
   readonly mayBlock: readonly string[];

@@ -32,13 +32,19 @@ import { overflowsBy } from "./usage.js";
 
 /** The answer of `orrery plan drain`. */
 export interface DrainForecast {
+  /** The version of this format. */
   readonly format: 1;
+  /** The flags of the simulated drain. */
   readonly options: DrainOptions;
+  /** The number of pods in the input. */
   readonly pods: number;
+  /** The number of disruption budgets in the input. */
   readonly budgets: number;
   /** How often a drain that waits for a budget was tried with other choices. */
   readonly tries: number;
+  /** The answer for each node, or for the nodes that are drained together. */
   readonly drains: readonly NodeDrain[];
+  /** The same answers by workload. */
   readonly workloads: readonly WorkloadDrains[];
   /** Budgets that select no pod. */
   readonly idleBudgets: readonly string[];

@@ -9,11 +9,13 @@ import { selects } from "./selectors.js";
 export interface DrainOptions {
   /** Evicts pods without a controller too. */
   readonly force: boolean;
+  /** Evicts pods with an emptyDir too. */
   readonly deleteEmptyDirData: boolean;
   /** Deletes pods without asking their budgets. */
   readonly disableEviction: boolean;
   /** `--skip-wait-for-delete-timeout`: doesn't wait for pods that never finish terminating. */
   readonly skipsStuckPods: boolean;
+  /** Only the pods that it matches are evicted. */
   readonly podSelector: Selector;
   /** Namespaces whose pods stay. */
   readonly spares: readonly string[];

@@ -25,7 +25,9 @@ export interface DrainTime {
 
 /** What happens if some nodes are drained, and all others stay as they are. */
 export interface NodeDrain {
+  /** The nodes that are drained. */
   readonly nodes: readonly string[];
+  /** Whether the drain ends. */
   readonly verdict: DrainVerdict;
   /** The verdict for the objects that the input has. Present if only its gaps make the verdict `unknown`. */
   readonly apparent?: DrainVerdict;
@@ -55,6 +57,7 @@ export interface NodeDrain {
   readonly added?: readonly string[];
   /** Commands after which the drain ends in the simulation, and what it then does. See `withRemedies`. */
   readonly remedy?: Pick<NodeDrain, "homeless" | "interrupted"> & {
+    /** Each command, as a list of words. */
     readonly commands: readonly (readonly string[])[];
   };
   /** Pods that may never leave, and for which the drain would then wait. */
@@ -64,7 +67,12 @@ export interface NodeDrain {
   /** Pods that tolerate the cordon, so that their replacements can start on these nodes again. */
   readonly returning?: readonly string[];
   /** Pods whose replacements may have fewer places than assumed, and why. */
-  readonly unsure: readonly { readonly pod: string; readonly doubt: string }[];
+  readonly unsure: readonly {
+    /** The name of the pod. */
+    readonly pod: string;
+    /** The reason, as a clause. */
+    readonly doubt: string;
+  }[];
   /** It ends with the default scheduler, but not with one that prefers the fullest node. No object shows which one a cluster has. */
   readonly hangsIfPacked?: true;
 }

@@ -44,9 +44,11 @@ export type CapacityLimit =
   | { readonly kind: "quorum" | "update" };
 
 export interface JudgedLimit {
+  /** The limit that was asked for. */
   readonly limit: CapacityLimit;
   /** False also if it is unknown. */
   readonly holds: boolean;
+  /** Whether missing data could change the result. */
   readonly isUnknown: boolean;
   /** Absent if it holds. */
   readonly why?: string;
@@ -54,8 +56,15 @@ export interface JudgedLimit {
 
 /** A change of hosts, and what it does to the pods. All other answers are about the cluster after it. */
 export interface Resize {
+  /** The names of the removed hosts. */
   readonly removed: readonly string[];
-  readonly added: readonly { readonly name: string; readonly like: string }[];
+  /** The added hosts. */
+  readonly added: readonly {
+    /** The name of the new host. */
+    readonly name: string;
+    /** The host of which it is a copy. */
+    readonly like: string;
+  }[];
   /** Pods that had a place before, and can start nowhere now. */
   readonly unplaced: readonly string[];
   /** Workloads that are left without a ready pod. */
@@ -72,7 +81,9 @@ export interface Resize {
 
 /** The hosts of one pool in one zone. */
 export interface PoolUse extends Pick<HostUse, "zone" | "capacity" | "used"> {
+  /** The name of the pool; null for hosts without one. */
   readonly pool: string | null;
+  /** The number of its hosts in this zone. */
   readonly hosts: number;
 }
 
@@ -81,23 +92,35 @@ export type Room = Pick<Fit, "pods" | "isAtLeast">;
 
 /** The answer of `orrery plan capacity`. Amounts are in the units of `resources`, and in their order. */
 export interface CapacityForecast {
+  /** The version of this format. */
   readonly format: 1;
   /** How pods are placed. Other modes give other figures, so reports show it. */
   readonly mode: string;
+  /** The rule of `--packing`. */
   readonly packing: Packing;
+  /** The resources that are counted. */
   readonly resources: readonly Resource[];
+  /** The size and use of each host. */
   readonly hosts: readonly HostUse[];
   /** Hosts of unknown size, which no answer counts. */
   readonly unsized: readonly string[];
+  /** The number of pods. */
   readonly pods: number;
   /** Pods that have no place even with all hosts. */
   readonly waiting: Unplaced;
+  /** The answer to `--fit`; null without it. */
   readonly fit: Fit | null;
+  /** The answer for each domain of `--lose`. */
   readonly losses: readonly DomainLosses[];
+  /** The answer to `--down`; null without it. */
   readonly rolling: Rolling | null;
+  /** The fewest hosts that are enough. */
   readonly fewest: Fewest;
+  /** For each resource, the free amount that cannot be used. */
   readonly stranded: readonly Stranded[];
+  /** The parts of the input that no answer counts. */
   readonly leftOut: readonly string[];
+  /** The size and use of each pool in each zone. */
   readonly pools?: readonly PoolUse[];
   /** Present for Kubernetes. */
   readonly memory?: MemoryUse;
@@ -127,12 +150,17 @@ export interface MemoryUse {
 }
 
 export interface HostUse {
+  /** The name of the host. */
   readonly name: string;
+  /** The zone; null if it is unknown. */
   readonly zone: string | null;
+  /** The rack; null if it is unknown. */
   readonly rack: string | null;
   /** False if it is cordoned. */
   readonly isOpen: boolean;
+  /** The amount of each resource that pods may request. */
   readonly capacity: Amounts;
+  /** The amount that pods do request. */
   readonly used: Amounts;
   /** The free part that an average pod of this cluster can't use. See {@link Stranded}. */
   readonly stranded: Amounts;
@@ -144,9 +172,15 @@ export interface HostUse {
 
 /** Pods without a place, and why. */
 export interface Unplaced {
+  /** The names of the pods. */
   readonly pods: readonly string[];
   /** What most of them lack, first. */
-  readonly reasons: readonly { readonly reason: Lack; readonly pods: number }[];
+  readonly reasons: readonly {
+    /** What they lack. */
+    readonly reason: Lack;
+    /** How many pods lack it. */
+    readonly pods: number;
+  }[];
 }
 
 /** Why a pod has no place. */
@@ -160,10 +194,17 @@ export type Lack =
 
 /** How many more pods of one size fit. */
 export interface Fit {
+  /** The requests of one pod. */
   readonly size: Amounts;
+  /** How many more pods fit. */
   readonly pods: number;
   /** How many hosts take how many pods, most pods first. */
-  readonly spread: readonly { readonly pods: number; readonly hosts: number }[];
+  readonly spread: readonly {
+    /** The pods that each of these hosts takes. */
+    readonly pods: number;
+    /** The number of such hosts. */
+    readonly hosts: number;
+  }[];
   /** What limits the number, most important first. */
   readonly limits: readonly FitLimit[];
   /** Hosts that take none because they are cordoned or tainted. */
@@ -173,7 +214,12 @@ export interface Fit {
   /** How many pods the manifest asks for, if it says so. */
   readonly replicas?: number;
   /** Present if admission is the limit: why it refuses the next pod, and for how many the hosts have room. */
-  readonly admission?: { readonly refusal: string; readonly otherwise: number };
+  readonly admission?: {
+    /** Why admission refuses the next pod. */
+    readonly refusal: string;
+    /** For how many pods the hosts have room. */
+    readonly otherwise: number;
+  };
   /** Why the manifest's pods may have fewer places. */
   readonly doubts?: readonly string[];
   /** In Kubernetes, the hosts on which the first pod may be placed. */
@@ -194,6 +240,7 @@ export interface FitLimit {
 
 /** What happens if any one host, rack or zone is lost. */
 export interface DomainLosses {
+  /** What is lost. */
   readonly domain: Domain;
   /** Worst first: a lost quorum, most workloads down, most pods without a place, then most pods to move. */
   readonly losses: readonly Loss[];
@@ -252,17 +299,33 @@ export interface Rolling {
   readonly isAllDown?: true;
   /** Most hosts at once for which all pods still have a place, or in Kubernetes no batch has a `harm`; 0 if one is too many. */
   readonly most: number;
+  /** The number of `--down`. */
   readonly asked: number;
   /** The worst batch of the size that was asked for. */
   readonly worst: Batch;
   /** In Kubernetes, the longest `interrupted` among the batches of that size. */
   readonly interrupted?: readonly string[];
   /** In Kubernetes, the hosts that cannot even go alone, and `most` for the others. Absent if there is none. */
-  readonly needed?: { readonly hosts: readonly Batch[]; readonly mostOfOthers: number };
+  readonly needed?: {
+    /** The batches of one host that fail. */
+    readonly hosts: readonly Batch[];
+    /** How many of the other hosts can go at once. */
+    readonly mostOfOthers: number;
+  };
   /** Members of etcd, and how many may be away without losing the quorum. Null if there are none. */
-  readonly members: { readonly count: number; readonly most: number } | null;
+  readonly members: {
+    /** The number of members. */
+    readonly count: number;
+    /** How many may be away at once. */
+    readonly most: number;
+  } | null;
   /** Hosts that can't be drained, because a disruption budget never lets one of their pods go. */
-  readonly blocked: readonly { readonly budget: string; readonly hosts: readonly string[] }[];
+  readonly blocked: readonly {
+    /** The name of the budget. */
+    readonly budget: string;
+    /** The hosts of its pods. */
+    readonly hosts: readonly string[];
+  }[];
   /** In Kubernetes, the drains that may not finish: of single hosts, and of batches whose hosts each drain alone. */
   readonly drains?: readonly NodeDrain[];
   /** Why pods may have no place after all. */
@@ -284,8 +347,12 @@ export interface Fewest {
  * an amount on a host that no pod fits on counts in full.
  */
 export interface Stranded {
+  /** The name of the resource. */
   readonly resource: string;
+  /** Its total amount. */
   readonly capacity: number;
+  /** The amount that no pod requests. */
   readonly free: number;
+  /** The part of `free` that cannot be used. */
   readonly stranded: number;
 }

@@ -43,7 +43,9 @@ export interface Doubt {
  * `gpu` in thousandths of a card, `pods` and the rest as a number of pieces.
  */
 export interface Resource {
+  /** Such as `cpu` or `memory`. */
   readonly name: string;
+  /** The unit of its amounts. */
   readonly unit: "milli" | "bytes" | "pieces";
   /** Its name in Kubernetes, if that is another one: `nvidia.com/gpu` for `gpu`. */
   readonly alias?: string;

@@ -4,8 +4,11 @@ import type { Downtime } from "./downtime.js";
 
 /** The values of a quantity in many possible futures: 5 % are below `low`, half below `middle`, and 95 % below `high`. */
 export interface Range {
+  /** The 5th percentile. */
   readonly low: number;
+  /** The median. */
   readonly middle: number;
+  /** The 95th percentile. */
   readonly high: number;
 }
 
@@ -33,7 +36,9 @@ export type PlannedWait =
 
 /** The answer of `orrery plan rollout`. Times are in µs since the release was published; null is later than the horizon. */
 export interface RolloutForecast {
+  /** The version of this format. */
   readonly format: 1;
+  /** Whether the rollout ends. With `incomplete`, some hosts never get the release, although no drain hangs. */
   readonly verdict: PlanVerdict;
   /** Why the answer may be wrong: what a plan leaves out, and could change it. */
   readonly unknown: readonly string[];
@@ -42,14 +47,23 @@ export interface RolloutForecast {
   /** What else goes wrong in drains. */
   readonly troubles: readonly Trouble[];
   /** Workloads that are without a ready pod for some time, with the share of such futures; the most likely first. */
-  readonly interrupted?: readonly { readonly workload: string; readonly ppm: number }[];
+  readonly interrupted?: readonly {
+    /** The name of the workload. */
+    readonly workload: string;
+    /** The share of the futures, in ppm. */
+    readonly ppm: number;
+  }[];
   /** "" for plain reboots. */
   readonly version: string;
+  /** The name of the policy. */
   readonly policy: string;
   /** UTC, in µs since 1970. */
   readonly start: Micros;
+  /** The number of simulated rollouts, which are called futures. */
   readonly futures: number;
+  /** The seed of the first future. */
   readonly seed: number;
+  /** The number of hosts. */
   readonly hosts: number;
   /** Those of the inventory. */
   readonly pods: number;
@@ -57,43 +71,75 @@ export interface RolloutForecast {
   readonly done: number;
   /** Hosts that the release is not for, because they run another OS. They are neither `done` nor `missing`. Absent if there are none. */
   readonly skipped?: readonly string[];
+  /** The time after which a simulated rollout is cut off. */
   readonly horizon: Micros;
   /** When half of the hosts run the release (the horizon if they never do), and when all do that ever will. */
   readonly half: Range;
+  /** When all hosts run the release that ever will. */
   readonly all: Range;
   /** Share of the futures in which some hosts are still missing at the horizon, in ppm. */
   readonly unfinishedPpm: number;
   /** Hosts that are missing then. */
   readonly missing: Range;
   /** Null if updates can't fail, and no rule halts the rollout. */
-  readonly failures: { readonly hosts: Range; readonly haltedPpm: number } | null;
+  readonly failures: {
+    /** The hosts on which the update fails. */
+    readonly hosts: Range;
+    /** The share of the futures in which the rollout halts, in ppm. */
+    readonly haltedPpm: number;
+  } | null;
   /** Reboot windows in which hosts rebooted; null without a window. */
   readonly windows: Range | null;
+  /** How far a bad release gets before it is found. */
   readonly bad: BadRelease;
+  /** The rollout without each of the policy's rules. */
   readonly without: readonly WithoutRule[];
   /** Shares of the hosts' time in ppm, largest first. */
-  readonly waits: readonly { readonly wait: PlannedWait; readonly ppm: number }[];
+  readonly waits: readonly {
+    /** What hosts wait for. */
+    readonly wait: PlannedWait;
+    /** Its share of their time. */
+    readonly ppm: number;
+  }[];
+  /** How many hosts are away at once. */
   readonly away: Away;
   /** The ways to reboot. Absent unless the policy names a method, a checkpoint or a warm-up. */
   readonly downtime?: readonly Downtime[];
+  /** How the quorum of etcd fares; null if no host is known to be a member. */
   readonly quorum: Quorum | null;
-  readonly never: readonly { readonly hosts: readonly string[]; readonly why: string }[];
+  /** Hosts that never get the release. */
+  readonly never: readonly {
+    /** Their names. */
+    readonly hosts: readonly string[];
+    /** The reason. */
+    readonly why: string;
+  }[];
   /** Why the policy behaves in a way that its author may not expect, in sentences. */
   readonly remarks: readonly string[];
+  /** The result of each limit of `--require`. */
   readonly limits: readonly LimitResult[];
+  /** When each share of the hosts reaches each stage. */
   readonly curves: Curves;
   /** One of the futures, host by host: the first that hangs or is incomplete, if one is. */
   readonly example: Example;
   /** Kubernetes restarts on each host, in place of a reboot. */
   readonly isRestart?: true;
+  /** The durations and rates that the plan assumes. */
   readonly assumptions: readonly Assumption[];
+  /** What the plan does not simulate. */
   readonly leftOut: readonly string[];
   /** Parts of the policy that have no effect. */
   readonly warnings: readonly string[];
   /** The policy with its defaults, in words. */
-  readonly rules: readonly { readonly what: string; readonly value: string }[];
+  readonly rules: readonly {
+    /** The subject of the rule. */
+    readonly what: string;
+    /** The rule in words. */
+    readonly value: string;
+  }[];
   /** Name of the time zone of the reboot window. */
   readonly timezone: string;
+  /** Present if the plan predicts `orrery rollout` without being asked to. */
   readonly impliedDriver?: ImpliedDriver;
 }
 
@@ -124,6 +170,7 @@ export interface Trouble {
    * - `lost`: they are evicted, and nothing replaces them
    */
   readonly kind: "hang" | "skipped" | "forced" | "no-place" | "lost";
+  /** The host that is drained. */
   readonly host: string;
   /** By the names that they, or the pods that they replace, have in the inventory. */
   readonly pods: readonly TroubledPod[];
@@ -141,6 +188,7 @@ export type TroubledPod =
 
 /** A release that turns out to be bad some time after the first host runs it. */
 export interface BadRelease {
+  /** The time of `--found-after`. */
   readonly foundAfter: Micros;
   /** Hosts that run it then. */
   readonly running: Range;
@@ -150,6 +198,7 @@ export interface BadRelease {
 
 /** The rollout without one of the policy's rules, in the median. */
 export interface WithoutRule {
+  /** The rule that is left out. */
   readonly rule: Rule;
   /** When all hosts run the release. */
   readonly all: Micros;
@@ -163,16 +212,23 @@ export type Rule =
 
 /** Hosts that are away for a reboot, or were down before. */
 export interface Away {
+  /** The most hosts that are away at once. */
   readonly most: Range;
+  /** The same for each zone. */
   readonly zones: readonly {
+    /** The name of the zone. */
     readonly zone: string;
+    /** The number of its hosts. */
     readonly hosts: number;
+    /** The most of them that are away at once. */
     readonly most: Range;
   }[];
 }
 
 export interface Quorum {
+  /** The number of members. */
   readonly members: number;
+  /** How many of them are a quorum. */
   readonly needed: number;
   /** Members that are down before the rollout. */
   readonly down: readonly string[];
@@ -188,33 +244,50 @@ export interface Quorum {
 export type Curve = readonly { readonly [K in keyof Range]: Range[K] | null }[];
 
 export interface Curves {
+  /** When hosts were granted the release. */
   readonly granted: Curve;
+  /** When hosts had installed it. */
   readonly installed: Curve;
+  /** When hosts ran it. */
   readonly running: Curve;
 }
 
 /** Times of each host, in the order of `names`. Null: not within the horizon. */
 export interface Example {
+  /** The seed of this future. */
   readonly seed: number;
+  /** The names of the hosts. */
   readonly names: readonly string[];
+  /** The zone of each host; null if it is unknown. */
   readonly zones: readonly (string | null)[];
+  /** When it was granted the release. */
   readonly granted: readonly (Micros | null)[];
+  /** When it had installed the release. */
   readonly installed: readonly (Micros | null)[];
   /** When its last drain began. */
   readonly drained: readonly (Micros | null)[];
+  /** When it went down for its reboot. */
   readonly down: readonly (Micros | null)[];
+  /** When it ran the release. */
   readonly up: readonly (Micros | null)[];
   /** The wave in which it began, counted from 0. Absent unless the plan predicts `orrery rollout`. */
   readonly waves?: readonly (number | null)[];
 }
 
 export interface Assumption {
+  /** What is assumed, such as `reboot`. */
   readonly what: string;
+  /** The value in words. */
   readonly value: string;
   /** The flag that changes it; "" if there is none. */
   readonly flag: string;
   /** Present if the value is from a log. */
-  readonly measured?: { readonly source: string; readonly samples: number };
+  readonly measured?: {
+    /** The log. */
+    readonly source: string;
+    /** The number of measurements in it. */
+    readonly samples: number;
+  };
 }
 
 /** What the user demands of a rollout. Each holds if it does in 95 % of the futures. */
@@ -232,7 +305,9 @@ export type Limit =
   | { readonly kind: "quorum" };
 
 export interface LimitResult {
+  /** The limit that was asked for. */
   readonly limit: Limit;
+  /** False also if it is unknown. */
   readonly holds: boolean;
   /** It doesn't hold because nobody can tell. */
   readonly isUnknown: boolean;

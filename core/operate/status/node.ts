@@ -18,7 +18,9 @@ export type HostIdentity = Pick<HostStatus, "name" | "machineId" | "bootId">;
 
 /** The node of a host; null if it is none, or if `error` says why that is unknown. */
 export interface NodeReading {
+  /** The node; null if the host is none, or if that is unknown. */
   readonly node: NodeStatus | null;
+  /** Why the node is unknown; "" if it is known. */
   readonly error: string;
 }
 

@@ -109,9 +109,11 @@ export interface UnitStatus {
 
 /** A lock that limits how many hosts reboot at once. */
 export interface LockStatus {
+  /** The program that keeps the lock. */
   readonly kind: "locksmith" | "kured";
   /** locksmith's group, or kured's DaemonSet. "" for the default group. */
   readonly group: string;
+  /** How many hosts may hold it at once. */
   readonly max: number;
   /** Machine IDs for locksmith, names of nodes for kured. */
   readonly holders: readonly string[];
@@ -140,28 +142,37 @@ export interface RolloutTrace {
 
 /** What one look at a host showed. Real and simulated hosts give the same. */
 export interface HostStatus {
+  /** The name of the host in the inventory. */
   readonly name: string;
+  /** The content of `/etc/machine-id`. */
   readonly machineId: string;
   /** Changes with each boot. */
   readonly bootId: string;
+  /** The time since its boot. */
   readonly uptime: Micros;
   /** `ID` of os-release. */
   readonly os: string;
   /** The running release. */
   readonly version: string;
+  /** The system that installs its OS updates. */
   readonly system: UpdateSystem;
+  /** Its root slots or deployments. */
   readonly slots: readonly SlotStatus[];
+  /** Whether an update is being installed. */
   readonly isInstalling: boolean;
   /** Why the last installation failed; "" if it didn't. */
   readonly installError: string;
+  /** Whether it is known to need a reboot. */
   readonly needsReboot: boolean;
   /** Why the host may need a reboot although `needsReboot` is false. Absent if that is known. */
   readonly rebootDoubt?: string;
+  /** The agents that update or reboot it. */
   readonly agents: readonly AgentStatus[];
   /** Timers that are no known agent, but may update or reboot the host, going by their names. Absent if there is none. */
   readonly unknownTimers?: readonly string[];
   /** Null if the host has no member. */
   readonly etcd: MemberStatus | null;
+  /** The systemd units that have failed. */
   readonly failedUnits: readonly string[];
   /** The units of etcd and of the agents, and those that were asked for, sorted by name. */
   readonly units?: readonly UnitStatus[];

@@ -32,10 +32,13 @@ export type HostState =
   | "idle";
 
 export interface SurveyedHost {
+  /** The name of the host in the inventory. */
   readonly name: string;
+  /** Its state in one word. */
   readonly state: HostState;
   /** One sentence on why it is in this state; "" if there is nothing to say. */
   readonly why: string;
+  /** What was read; null if the host did not answer. */
   readonly status: HostStatus | null;
   /** Absent unless Kubernetes was asked. */
   readonly kubernetes?: SurveyedNode;
@@ -43,6 +46,7 @@ export interface SurveyedHost {
 
 /** An etcd cluster, as its members on the hosts describe it. */
 export interface SurveyedCluster {
+  /** The ID of the cluster. */
   readonly id: string;
   /** Null if no member could say. */
   readonly voters: number | null;
@@ -52,6 +56,7 @@ export interface SurveyedCluster {
   readonly troubled?: readonly string[];
   /** Such as `NOSPACE`. Absent if there is none. */
   readonly alarms?: readonly string[];
+  /** The leader; null if none is known. */
   readonly leader: string | null;
   /** How many more members may fail; negative without a quorum, and 0 during an alarm. Null if some members were not asked. */
   readonly margin: number | null;
@@ -61,10 +66,13 @@ export interface SurveyedCluster {
 export interface Survey {
   /** `unknown`: there is no warning, but a host is silent or could not be read whole. */
   readonly verdict: "ok" | "warning" | "unknown";
+  /** Each host that was asked. */
   readonly hosts: readonly SurveyedHost[];
+  /** The etcd clusters that have members on these hosts. */
   readonly clusters: readonly SurveyedCluster[];
   /** With the names of hosts as holders, where they are known. */
   readonly locks: readonly LockStatus[];
+  /** What needs attention. */
   readonly warnings: readonly Warning[];
 }
 

@@ -14,6 +14,7 @@ import {
 
 /** Something that does no harm yet, or that nobody would notice. Hosts with the same text share a warning. */
 export interface Warning {
+  /** The kind of the warning, for scripts. */
   readonly kind:
     | "no-quorum"
     | "no-leader"
@@ -36,7 +37,9 @@ export interface Warning {
     | "node"
     | "drain"
     | "unknown";
+  /** The hosts that it concerns. */
   readonly hosts: readonly string[];
+  /** The warning in words. */
   readonly text: string;
 }
 

@@ -5,11 +5,17 @@ import { addTransactions, type TestedTransactions } from "./transactions.js";
 
 /** What one run has tested, or many together. Each count is a sum over all `runs`. It is plain JSON, because it passes between threads and machines. */
 export interface Tested {
+  /** The number of runs. */
   readonly runs: number;
   /** Each kind that the plan or the budget asks for, also if none struck. */
   readonly faults: readonly TestedFault[];
   /** The runs with a moving outage, and how often it has moved in them. Absent if it never has. The outage's faults are in `faults`. */
-  readonly moves?: { readonly runs: number; readonly count: number };
+  readonly moves?: {
+    /** The runs in which it has moved. */
+    readonly runs: number;
+    /** The moves in all of them. */
+    readonly count: number;
+  };
   /** Each of the user's programs that has started. */
   readonly programs: readonly TestedProgram[];
   /** Each of the user's properties, in order. */
@@ -40,8 +46,11 @@ export interface Tested {
 
 /** The runs in which a host has booted into a release from another one, and the hosts that have in any run. */
 export interface TestedRelease {
+  /** The release. */
   readonly version: string;
+  /** The runs in which a host has booted into it. */
   readonly booted: number;
+  /** The hosts that have, in any run. */
   readonly hosts: readonly string[];
 }
 
@@ -53,7 +62,9 @@ export type AssertionOutcome = "declared" | "true" | "false" | "violated";
 
 /** All assertions with one type and message. */
 export interface TestedAssertion {
+  /** The type of the assertion. */
   readonly type: AssertionType;
+  /** Its message. */
   readonly message: string;
   /** Of the first, such as `store.py:24`; "" if that is not known. */
   readonly place: string;
@@ -67,15 +78,28 @@ export interface TestedAssertion {
 const ASSERTIONS_MAX = 10_000;
 
 /** A change of a workload that may help. */
-export type PodFix = { readonly workload: string } & (
-  | { readonly kind: "preStop"; readonly replacesHook?: true }
+export type PodFix = {
+  /** The name of the workload. */
+  readonly workload: string;
+} & (
+  | {
+      /** The hook or probe to add. */
+      readonly kind: "preStop";
+      /** Present if the container already has a preStop hook. */
+      readonly replacesHook?: true;
+    }
   | { readonly kind: "startupProbe" }
-  | { readonly kind: "readinessProbe"; readonly port: number }
+  | {
+      readonly kind: "readinessProbe";
+      /** The port to probe. */
+      readonly port: number;
+    }
 );
 
 export interface TestedPods {
   /** What has gone wrong with containers during the rollouts, such as a SIGKILL or a hook that failed. Each is a sentence. */
   readonly harms: readonly string[];
+  /** Changes of workloads that may help. */
   readonly fixes: readonly PodFix[];
   /** Present if a pod has looked up a headless Service. */
   readonly usesHeadless?: true;
@@ -93,13 +117,17 @@ export interface TestedPods {
 
 /** The writes of operators in one drain, after which a check kills them. */
 export interface TestedOperators {
+  /** The seed of that run. */
   readonly seed: number;
   /** When the drain began. */
   readonly since: Micros;
   /** The first write of each kind, such as `patch pods`, in their order. */
   readonly writes: readonly {
+    /** The operator. */
     readonly workload: string;
+    /** The kind of the write. */
     readonly write: string;
+    /** When it came. */
     readonly at: Micros;
   }[];
 }
@@ -109,8 +137,11 @@ export const harmKeyOf = (text: string): string => text.replace(/".*/s, "");
 
 /** How long something took, the hosts that rebooted then, and the seed. */
 interface TestedTime {
+  /** How long it took. */
   readonly time: Micros;
+  /** The hosts that rebooted then. */
   readonly hosts: readonly string[];
+  /** The seed of the run. */
   readonly seed: number;
   /** Present if an outage had not ended when its run did. */
   readonly isOpen?: true;
@@ -118,10 +149,13 @@ interface TestedTime {
 
 /** The rollouts of a rehearsal. */
 export interface TestedRollouts {
+  /** The rollouts that have finished. */
   readonly done: number;
+  /** The rollouts that have halted. */
   readonly halted: number;
   /** The longest time without a confirmed write: in the worst run, and in the best. Null without the built-in client. */
   readonly outage: TestedTime | null;
+  /** The longest such time in the best run. */
   readonly leastOutage: TestedTime | null;
   /** The longest time that a program took to stop for a reboot. */
   readonly stop: TestedTime | null;
@@ -133,13 +167,19 @@ export interface TestedRollouts {
 
 /** The requests that the built-in client has sent from the start of each rollout on. */
 export interface TestedRequests {
+  /** The requests of all runs. */
   readonly sent: number;
+  /** Those that have failed. */
   readonly failed: number;
   /** The first of the runs in which the most have failed. Its largest group comes first. */
   readonly worst: {
+    /** The seed of that run. */
     readonly seed: number;
+    /** Its requests. */
     readonly sent: number;
+    /** Those that have failed. */
     readonly failed: number;
+    /** The failed requests, in groups by their cause. */
     readonly groups: readonly FailureGroup[];
   };
 }
@@ -159,8 +199,11 @@ export interface FailureGroup {
 
 /** A test of Go, and the runs in which it passed and failed. */
 export interface TestedTest {
+  /** The name of the test. */
   readonly name: string;
+  /** The runs in which it passed. */
   readonly passed: number;
+  /** The runs in which it failed. */
   readonly failed: number;
   /** Why some run has no result for it. */
   readonly unsimulated?: string;
@@ -190,7 +233,9 @@ interface TestedWorkload {
 
 /** The calls of `operate`. */
 export interface TestedCommands {
+  /** The number of calls. */
   readonly calls: number;
+  /** Those that have succeeded. */
   readonly succeeded: number;
   /** Of the first call that has failed; "" if none has. */
   readonly error: string;
@@ -206,6 +251,7 @@ export function addCommands(
 }
 
 interface TestedIdleServer {
+  /** The host of the server. */
   readonly host: string;
   /** From the earliest such run. */
   readonly evidence: string;
@@ -217,6 +263,7 @@ interface TestedIdleServer {
 
 /** The faults of one kind. Each count is a part of the one before it. */
 export interface TestedFault {
+  /** The kind, such as `crash`. */
   readonly kind: string;
   /** Faults that the seeds chose to have. It can be 0 by chance. */
   readonly wanted: number;
@@ -275,7 +322,12 @@ export interface TestedProgram {
   /** The real files that a line of a Procfile has opened for writing. It changes only its own copy. Absent if there is none. */
   readonly realFiles?: readonly string[];
   /** Up to 1,000 points at which it changed a file or sent, such as `write log-*`, and how often a fault struck there. Absent if there is none. */
-  readonly points?: readonly { readonly name: string; readonly struck: number }[];
+  readonly points?: readonly {
+    /** The name of the point. */
+    readonly name: string;
+    /** How often a fault struck there. */
+    readonly struck: number;
+  }[];
   /** The errors, such as `ENOSPC`, that faults of the disk gave its file calls. Absent if there is none. */
   readonly diskErrors?: readonly string[];
   /** Present if it made a claim or did I/O during a fault, or both before and after one. */
@@ -288,7 +340,9 @@ export interface TestedProgram {
 
 /** The first of the copies that kept failing in the same way. */
 export interface TestedCrashLoop {
+  /** The host of the copy. */
   readonly host: string;
+  /** When it began to fail. */
   readonly since: Micros;
   /** How its last process ended. */
   readonly ending: TestedEnding;
@@ -306,7 +360,9 @@ export interface TestedEnding {
   readonly detail: string;
   /** Where the error was thrown, such as `app.mjs:6`; "" if that is not known. */
   readonly place: string;
+  /** The number of such processes. */
   readonly count: number;
+  /** The seed of the first. */
   readonly seed: number;
   /** The uncaught error with its message and place; else "". */
   readonly error: string;
@@ -316,7 +372,9 @@ export interface TestedEnding {
 
 /** What one property had to judge. */
 export interface TestedProperty {
+  /** The kind, such as `always`. */
   readonly kind: PropertyKind;
+  /** The name of the property. */
   readonly name: string;
   /** Runs in which its inputs gave it something to judge. */
   readonly judged: number;
@@ -330,6 +388,7 @@ export interface TestedProperty {
 
 /** Something that a property has read, such as `said("sold")`. */
 export interface TestedInput {
+  /** What kind of thing it has read. */
   readonly kind: PropertyInput;
   /** The word, unit, field or prefix; else "". */
   readonly name: string;
@@ -343,9 +402,11 @@ export interface TestedInput {
 
 /** The histories of a scenario's clients. A run without any request has none. */
 export interface TestedHistories {
+  /** Histories whose check came to a result. */
   readonly decided: number;
   /** Histories whose check reached its search limit. */
   readonly undecided: number;
+  /** The requests in all histories. */
   readonly requests: number;
   /** Requests that succeeded. */
   readonly succeeded: number;

@@ -2,11 +2,15 @@ import { type Fields, listOf, numberOf, textOf } from "../../../core/view/index.
 
 /** The transactions of the built-in client. */
 export interface TestedTransactions {
+  /** Those that have committed. */
   readonly committed: number;
+  /** Those that have surely aborted. */
   readonly aborted: number;
+  /** Those whose outcome is unknown. */
   readonly unknown: number;
   /** The hosts that were asked, and those of them at which a transaction has committed. */
   readonly servers: readonly string[];
+  /** The hosts at which a transaction has committed. */
   readonly committers: readonly string[];
   /** Runs that have read all their lists after the faults. */
   readonly audited: number;

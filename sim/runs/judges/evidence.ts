@@ -10,7 +10,12 @@ export interface Evidence {
   readonly disks: readonly KeptDisk[];
   readonly trace: readonly TraceNote[];
   /** Where the goroutines of each Go process wait at the end of a complete run. */
-  readonly waits: readonly { readonly host: string; readonly lines: readonly string[] }[];
+  readonly waits: readonly {
+    /** The host of the process. */
+    readonly host: string;
+    /** Where its goroutines wait, in lines. */
+    readonly lines: readonly string[];
+  }[];
 }
 
 /** The files of a host, as its first process after the last fault found them. Without a restart, they are those of the end. */
@@ -56,9 +61,13 @@ export function keptPath(root: string, path: string): string {
 
 /** The data of the fact `program.reached`. */
 export interface NumberedPoint {
+  /** The number of the point, as a fault's `point` takes it. */
   readonly number: number;
+  /** The call and its file, such as `write log-*`. */
   readonly point: string;
+  /** Whether the write crosses the boundary of a page. */
   readonly isAcrossPages: boolean;
+  /** The source lines of the call. */
   readonly frames: readonly string[];
   /** How the `points` of a batch name it. Only the runs of a search have that. */
   readonly inBatch?: string;

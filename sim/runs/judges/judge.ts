@@ -24,9 +24,17 @@ import { WatchedRun } from "./watched-run.js";
 /** The verdict on a run, as campaigns collect it. */
 export interface RunVerdict {
   /** @internal In a run with a purpose: the first call that only the native engine could have served. */
-  readonly beyondEngine?: { readonly host: string; readonly what: string };
+  readonly beyondEngine?: {
+    /** The host of the program. */
+    readonly host: string;
+    /** What the program has asked for. */
+    readonly what: string;
+  };
+  /** The seed of the run. */
   readonly seed: number;
+  /** Whether the run has failed. */
   readonly failed: boolean;
+  /** The number of simulated events. */
   readonly events: number;
   /** Violated invariants by name, failed expectations in words, and a violated property as `KIND: NAME`. */
   readonly broken: readonly string[];

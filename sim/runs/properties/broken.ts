@@ -5,10 +5,13 @@ import type { TrialFinding } from "./trial-results.js";
 
 /** What a run violated first. */
 export interface Broken {
+  /** The kind of the property, or what else has failed. */
   readonly kind: Property["kind"] | "invariant" | "expectation" | "crash";
+  /** The name of the property, the invariant or the expectation. */
   readonly name: string;
   /** More about it, such as the message of a failed assertion; "" if there is no more to say. */
   readonly detail: string;
+  /** When it was violated. */
   readonly at: Micros;
   /** Of a ready-made or built-in property: the numbers of the records that show it, such as claims that contradict each other. */
   readonly claims?: readonly number[];

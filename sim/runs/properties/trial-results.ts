@@ -2,7 +2,9 @@
 import type { Micros } from "../../../core/kernel/index.js";
 
 export interface TrialRow {
+  /** When it happened. */
   readonly at: Micros;
+  /** The request, statement or fault in words. */
   readonly text: string;
 }
 
@@ -14,7 +16,9 @@ export interface TrialFinding {
   readonly route?: string;
   /** Present if a drill of an upgrade has found it: the name of that drill, and whether a command before a server has failed. */
   readonly row?: string;
+  /** With `row`: whether a command that runs before a server has failed. */
   readonly isOfStep?: boolean;
+  /** What went wrong, in one line. */
   readonly what: string;
   /** The fault or the race, with its statement and the user's line. */
   readonly cause: string;
@@ -40,6 +44,7 @@ export interface RouteResult {
   readonly name: string;
   /** Its place among all routes, by their first requests. */
   readonly position: number;
+  /** The number of its trials. */
   readonly trials: number;
   /** Differences of rows that no read shows. */
   readonly notes: readonly string[];
@@ -65,10 +70,15 @@ export interface RouteProgress {
 
 /** A drill of an upgrade, or a table that none has tested. */
 export interface DeployRow {
+  /** Such as `old comes back`. */
   readonly name: string;
+  /** `unknown` means no verdict. */
   readonly outcome: "passed" | "failed" | "unknown" | "not-run";
+  /** The result in a few words. */
   readonly text: string;
+  /** Present if it has passed, but `text` is a warning. */
   readonly isWarning?: true;
+  /** Present for a table that no drill has tested. */
   readonly isUntested?: true;
 }
 
@@ -101,6 +111,7 @@ export interface TrialsResult {
   readonly left: number;
   /** Of one execution of all steps. */
   readonly statements: number;
+  /** The file calls of that execution. */
   readonly fileCalls: number;
   /** The fields of the views whose values were not compared. */
   readonly varying: readonly string[];
@@ -108,11 +119,21 @@ export interface TrialsResult {
   readonly gaps: readonly string[];
   /** Present in a search: the fixed limits that have left points without a trial, in sentences. Ordinary services meet them. */
   readonly bounds?: readonly string[];
+  /** The trials that have failed. */
   readonly failures: readonly TrialFinding[];
+  /** The trials whose finding is only a warning. */
   readonly warnings: readonly TrialFinding[];
+  /** Present if a start makes a lasting change, as a migration does. */
   readonly writesAtStart?: true;
   /** The kills of the first start, and its writes that got none. */
-  readonly start?: { readonly kills: number; readonly left: number } | undefined;
+  readonly start?:
+    | {
+        /** The kills that were tried. */
+        readonly kills: number;
+        /** The writes that got no kill. */
+        readonly left: number;
+      }
+    | undefined;
 }
 
 /** Equal for the findings of one kind in one step, however long they have lasted. */

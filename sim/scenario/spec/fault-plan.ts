@@ -29,6 +29,7 @@ export function isAimed(fault: Fault): boolean {
 
 /** The faults of a run, sorted by `at`, then `id`. IDs are unique. Log headers contain the plan. */
 export interface FaultPlan {
+  /** The faults, sorted by their time. */
   readonly faults: readonly Fault[];
 }
 

@@ -4,10 +4,15 @@ import { inLogOrder } from "../timeline/index.js";
 
 /** A fact that is a part of the story. */
 export interface Moment {
+  /** When it happened. */
   readonly at: Micros;
+  /** The number of its record. */
   readonly seq: number;
+  /** The host that it concerns. */
   readonly host: string;
+  /** The kind of the fact. */
   readonly kind: string;
+  /** The fields of the fact. */
   readonly data: Fields;
 }
 
@@ -16,6 +21,7 @@ export type Cause = Predicate | { readonly it: Predicate };
 
 /** An answer to "why?" about a host. */
 export interface Explanation {
+  /** The name of the host. */
   readonly host: string;
   /** What the host is like, such as "has installed 1010.0.0, but has not rebooted". */
   readonly state: string;

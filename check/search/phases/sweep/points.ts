@@ -24,14 +24,21 @@ export const faultsFor = ({ points }: Sweep): number => points.flatMap(kindsFor)
 
 /** A point of one host, and the faults that it has survived or failed with. */
 export interface SweptPoint extends Omit<NumberedPoint, "inBatch"> {
+  /** The host that has reached the point. */
   readonly host: string;
   /** The kinds of faults that it has passed. */
   readonly passed: SweptKind[];
   /** The kinds of faults that it has failed. */
-  readonly failed: { readonly kind: SweptKind; readonly violated: Broken }[];
+  readonly failed: {
+    /** The kind of the fault. */
+    readonly kind: SweptKind;
+    /** What it has broken. */
+    readonly violated: Broken;
+  }[];
 }
 
 export interface Sweep {
+  /** The seed of all its runs. */
   readonly seed: number;
   /** Without the one run for each host that lists its points. */
   runs: number;

@@ -53,9 +53,11 @@ export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 
 /** Something that went wrong, with its beginning and its end. */
 export interface Problem {
+  /** The kind of the problem. */
   readonly kind: ProblemKind;
   /** The units, hosts or members that had it; empty for the cluster as a whole. */
   readonly names: readonly string[];
+  /** When it began. */
   readonly from: Micros;
   /** Null if it lasts to the end of the log. */
   readonly to: Micros | null;
@@ -85,7 +87,9 @@ export interface Problem {
 export interface StoryStep {
   /** Index of its record in the log. */
   readonly index: number;
+  /** The number of its record. */
   readonly seq: number;
+  /** When it happened. */
   readonly at: Micros;
   /** "" if it concerns no host in particular. */
   readonly host: string;
@@ -93,6 +97,7 @@ export interface StoryStep {
   readonly text: string;
   /** `origin`: a fault or an operator began it. `loss`: the problem itself. */
   readonly role: "origin" | "step" | "loss";
+  /** Whether the log states it, or it is inferred. */
   readonly basis: Basis;
   /** The line of a real log that shows it. */
   readonly source?: Source;
@@ -115,6 +120,7 @@ export interface ToldTest {
 export interface ToldCause {
   /** `unknown` if the evidence ends before a cause; `none` if nothing went wrong. */
   readonly kind: string;
+  /** The hosts on which the cause lay. */
   readonly hosts: readonly string[];
   /** Absent for `none` and `unknown`, which name no cause. */
   readonly basis?: Basis;
@@ -124,17 +130,24 @@ export interface ToldCause {
   readonly test?: ToldTest;
   /** Lines of real logs, or records of a run or recording. */
   readonly evidence: readonly {
+    /** The number of the record. */
     readonly seq: number;
+    /** In real logs, the file of the line. */
     readonly file?: string;
+    /** In real logs, the number of the line. */
     readonly line?: number;
   }[];
 }
 
 /** A line of real logs that reports trouble, and stands for all of its template. */
 export interface StoryLine extends Source {
+  /** The host that logged it. */
   readonly host: string;
+  /** How many lines have this template. */
   readonly count: number;
+  /** When the first of them was logged. */
   readonly from: Micros;
+  /** When the last of them was logged. */
   readonly to: Micros;
   /** Absent if the line is no complaint, but only among the last of its log or process. */
   readonly course?: Course;
@@ -152,6 +165,7 @@ export interface Story {
   readonly ending?: string;
   /** What led to the problem, in order of time: at most nine moments, or more with the steps of daemons. */
   readonly steps: readonly StoryStep[];
+  /** The cause as data, for scripts. */
   readonly rootCause: ToldCause;
   /** Of real logs: the most telling complaints of that time, whether they belong to the story or not, then the last lines of a failed process. */
   readonly lines?: readonly StoryLine[];

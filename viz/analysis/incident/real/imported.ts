@@ -3,8 +3,11 @@ import type { LoggedFact, Timeline } from "../../timeline/index.js";
 
 /** The line of a real log that a fact was read from. */
 export interface Source {
+  /** The file of the line. */
   readonly file: string;
+  /** The number of the line. */
   readonly line: number;
+  /** The text of the line. */
   readonly text: string;
 }
 

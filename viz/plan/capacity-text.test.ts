@@ -84,3 +84,26 @@ test("a report on hosts without pods says how to add the pods", () => {
   const [title] = capacityText(capacityForecast({ ...cluster, pods: [] }, question)).split("\n");
   expect(title).toContain("--workload");
 });
+
+const titleOf = (inventory: Inventory, lose: readonly "host"[]): string | undefined => {
+  const question = { fit: null, lose, down: null, packing: "best-fit", seed: 1 } as const;
+  return capacityText(capacityForecast(inventory, question)).split("\n")[0];
+};
+
+const onePod = (cpu: number): Inventory["pods"] => [
+  { name: "db", host: null, requests: [cpu, 0], isBound: false, budgets: [], rules },
+];
+
+test("the title does not leave out a pod that fits on no host", () => {
+  const inventory = { ...cluster, pods: onePod(5_000) };
+  expect(titleOf(inventory, ["host"])).toBe("1 pod has no place even without a loss");
+  expect(titleOf(inventory, [])).toContain("except for 1 without a place");
+});
+
+test("a lost quorum does not hide another loss that leaves a pod without a place", () => {
+  const hosts = cluster.hosts.map((host, i) =>
+    i === 2 ? { ...host, isMember: false, capacity: [8_000, 0] } : host,
+  );
+  const title = titleOf({ ...cluster, hosts, pods: onePod(5_000) }, ["host"]);
+  expect(title).toMatch(/^Some pods have no place.*etcd loses its quorum/);
+});

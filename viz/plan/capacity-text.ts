@@ -235,8 +235,11 @@ function answerOf(forecast: CapacityForecast): string {
   }
   const known = losses.filter((each) => each.losses.length > 0);
   if (known[0]?.losses[0]?.workloads !== undefined) return lossTitle(known);
+  const waiting = forecast.waiting.pods.length;
+  if (known.length > 0 && waiting > 0)
+    return `${counted(waiting, "pod")} ${plural(waiting, "has", "have")} no place even without a loss`;
   if (known.length > 0) {
-    const bad = known.filter((each) => unplacedIn(each.losses[0]) > 0);
+    const bad = known.filter((each) => each.losses.some((loss) => unplacedIn(loss) > 0));
     const safe = known.filter((each) => !bad.includes(each));
     const any = (each: readonly DomainLosses[]): string =>
       each.map(({ domain }) => `any one ${domain}`).join(" or ");
@@ -250,7 +253,8 @@ function answerOf(forecast: CapacityForecast): string {
     if (members.most === 0) return `${answer}, but etcd has no quorum while a member is away`;
     return `${answer}, but only ${counted(members.most, "member")} of etcd`;
   }
-  return `${fewest.hosts} of ${counted(hosts.length, "host")} ${plural(fewest.hosts, "is", "are")} enough for the pods`;
+  const but = waiting === 0 ? "" : `, except for ${waiting} without a place today`;
+  return `${fewest.hosts} of ${counted(hosts.length, "host")} ${plural(fewest.hosts, "is", "are")} enough for the pods${but}`;
 }
 
 const refusalText = (pods: number, refusal: string): string =>

@@ -66,7 +66,12 @@ function plainRules({ nodeAffinity, tolerations }: PodSpec): PlacementRules {
 /** Adds the pods of a table to the rows, and to their snapshot if they have one. There a ReplicaSet owns them. */
 export function withTablePods(rows: Rows, added: readonly PodRow[]): Rows {
   const { gpu = "gpu", kubernetes } = rows;
-  const pods = [...rows.pods, ...added];
+  // Kubernetes knows by itself what becomes of the pods of a dead node.
+  const down = new Set(
+    rows.hosts.flatMap(({ isDown, name }) => (isDown && !kubernetes ? name : [])),
+  );
+  const placed = added.map((pod) => (down.has(pod.host ?? "") ? { ...pod, host: null } : pod));
+  const pods = [...rows.pods, ...placed];
   if (kubernetes === undefined || added.length === 0) return { ...rows, pods };
   const numbers = new Map(kubernetes.nodes.map(({ name }, i) => [name, i]));
   const specs = new Map<string, PodSpec>();

@@ -117,3 +117,16 @@ export function readFlag(cell: string): Cell<boolean> {
   if (YES.test(text)) return { ok: true, value: true };
   return NO.test(text) ? { ok: true, value: false } : { ok: false, expected: "true or false" };
 }
+
+const UP =
+  /^(?:up|ok|active|ready|running|on(?:line)?|powered ?on|enabled|healthy|live|present|in (?:service|use)|prod(?:uction)?|aktiv)$/;
+const DOWN =
+  /^(?:down|off(?:line)?|powered ?off|shut ?off|stopped|not ?ready|inactive|disabled|dead|failed|broken|maintenance|decommission(?:ed|ing)|retired|planned|defekt)$/;
+
+/** Whether a host is in service. */
+export function readStatus(cell: string): Cell<boolean> {
+  const text = cell.normalize("NFKC").trim().toLowerCase();
+  if (UP.test(text) || YES.test(text)) return { ok: true, value: true };
+  if (DOWN.test(text) || NO.test(text)) return { ok: true, value: false };
+  return { ok: false, expected: "up or down, or ignore the column with --columns ignore=NAME" };
+}

@@ -14,6 +14,7 @@ export const HOST_COLUMNS = {
   role: "role roles",
   version: "version os_version",
   member: "member etcd etcd_member",
+  status: "",
   model: "gpu_model model",
   /** Beside a name, `host` is often the hypervisor. */
   address: "ansible_host ssh_host address ip ip_address ipv4 internal_ip private_ip fqdn hostname",
@@ -64,6 +65,7 @@ const INFERRED = new Map<Names, Names>([
     {
       ...AMOUNTS,
       name: "servername machinename instancename vmname rechner rechnername serveur servidor nom nombre nome naam имя",
+      status: "status state powerstate zustand active enabled online",
       zone: "availabilityzone failuredomain zona datacenter datacentre dc rechenzentrum rz",
     },
   ],

@@ -1,7 +1,15 @@
 import { accessOf } from "../access.js";
 import { quoted, type Spot } from "../problems.js";
 import type { Flaw, HostRow } from "../rows.js";
-import { type Cell, type Decimals, readCount, readCpu, readFlag, readMemory } from "./cells.js";
+import {
+  type Cell,
+  type Decimals,
+  readCount,
+  readCpu,
+  readFlag,
+  readMemory,
+  readStatus,
+} from "./cells.js";
 import type { Columns, FoundColumn, HostColumn } from "./columns.js";
 
 /** A host with its values, by the index of their column. */
@@ -109,6 +117,7 @@ export function hostOfRecord(
   const target = accessOf(reader.raw(record, "address") || name, group);
   const user = reader.raw(record, "user") || target.user;
   const port = reader.raw(record, "port") || target.port;
+  const isUp = reader.value(record, "status", readStatus) ?? true;
   return {
     name,
     group,
@@ -119,7 +128,8 @@ export function hostOfRecord(
     isMember:
       reader.value(record, "member", readFlag) ??
       ETCD_GROUP.test(`${group} ${reader.text(record, "role")}`),
-    isOpen: true,
+    isOpen: isUp,
+    ...(!isUp && { isDown: true }),
     labels: sharesGpus && model !== "" ? { model } : {},
     taints: [],
     sizes: sizesOf(reader, record, gpu, decimals),

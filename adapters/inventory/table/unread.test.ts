@@ -161,3 +161,27 @@ test.each([
 ])("the workload %j is refused", (pods, words) => {
   expect(() => read(HOSTS, pods)).toThrow(words);
 });
+
+test.each([
+  ["Site", "fra"],
+  ["Anti-affinity", "yes"],
+  ["Max per host", "1"],
+])("the pods' column %s may be a rule for their places", (header, cell) => {
+  expect(verdict(HOSTS, withColumn(PODS, header, cell))).toMatch(/^unknown.*where pods run/);
+  expect(verdict(HOSTS, withColumn(PODS, header, "none"))).toBe("holds");
+});
+
+test("a host that is out of service has no room, and an unknown status is named", () => {
+  const hosts = (status: string) => withColumn(HOSTS, "Status", "Active").replace("Active", status);
+  expect(verdict(hosts("up"), PODS)).toBe("holds");
+  expect(verdict(hosts("Decommissioned"), PODS)).toMatch(/^broken.*zone b fails/);
+  expect(verdict(hosts("RMA"), PODS)).toMatch(/^unknown.*"RMA" as status/);
+  const { pods } = read(hosts("down"), withColumn(PODS, "host", "a1"));
+  expect(pods.map(({ host }) => host)).toEqual([null, null, null, null]);
+});
+
+test("a pod that fits on no host breaks a limit, although no loss moves it", () => {
+  expect(verdict(HOSTS, `${PODS}big,1,99Gi\n`)).toBe(
+    "broken: 1 pod cannot be scheduled even without a loss",
+  );
+});

@@ -32,6 +32,11 @@ const TOTAL = /\b(?:total|sum|gesamt|summe)/;
 const TAKEN = /\b(?:reserved|used)\b/;
 const PLACE = /\b(?:site|location|region|room|standort|ort|hall|building|facility|zones?|az)\b/;
 
+/** Words by which a table of pods says where they may run. */
+const RULE =
+  /affinit|\b(?:anti|spread|constraints?|selector|placement|pin(?:ned)?|pools?|racks?|dc|data ?cent(?:er|re)s?|tolerations?|dedicated|exclusive|per (?:host|node)|hosts|nodes)\b/;
+const NO_RULE = /^(?:|-|no|none|false|any|all|n\/a)$/i;
+
 /** A number, a range or a product, perhaps with a unit: `4`, `2-6`, `~3`, `x2`, `16 GB`. A date or an address is none. */
 const AMOUNT =
   /^[~≈<>≤≥x×]? ?(?:\d{1,3}(?:[ ',]\d{3})+|\d+)(?:[.,]\d+)?(?:e[+-]?\d+)?(?: ?(?:[-–x×*/]|\.\.|to) ?\d{1,3})? ?[\p{L}×+]{0,10}\.?$/iu;
@@ -49,6 +54,8 @@ function suspectedField(sheet: Sheet, index: number): string | null {
   const cells = records.map(({ cells }) => cells[index] ?? "").filter((cell) => cell !== "");
   const amounts = cells.filter((cell) => cell.length <= CELL_MAX && AMOUNT.test(cell));
   const [named] = SUGGESTED.find(([, form]) => form.test(text)) ?? [];
+  const isRule = of === "pods" && (RULE.test(text) || PLACE.test(text));
+  if (isRule && !cells.every((cell) => NO_RULE.test(cell))) return "placement";
   if (cells.length === 0 || (named !== "replicas" && amounts.length === 0)) return null;
   const lacking = ["cpu", "memory"].find((field) => !columns.has(field));
   // A host's disk limits nothing unless pods ask for one, and then their column has the doubt.
@@ -80,6 +87,12 @@ function suspectedField(sheet: Sheet, index: number): string | null {
 /** How `--columns` names a header. It needs no quotes in a shell. */
 const flagName = (header: string): string => partsOf(header).name || "-";
 
+const MEANINGS: Readonly<Record<string, string>> = {
+  other: "a count or a resource",
+  replicas: "a count",
+  placement: "a rule for where pods run",
+};
+
 function doubtAbout(
   header: string,
   field: string,
@@ -88,10 +101,9 @@ function doubtAbout(
 ): ColumnDoubt {
   const name = flagName(header);
   const ignore = `--columns ignore=${name}`;
-  const meaning =
-    field === "other" ? "a count or a resource" : field === "replicas" ? "a count" : field;
+  const meaning = MEANINGS[field] ?? field;
   let advice = `Pass --columns ${of === "pods" ? "workload." : ""}${field}=${name}, or ${ignore}`;
-  if (field === "other") advice = `If it limits nothing, pass ${ignore}`;
+  if (field === "other" || field === "placement") advice = `If it limits nothing, pass ${ignore}`;
   else if (field === "replicas" && of !== "pods")
     advice = `Write a row for each host, or pass ${ignore}`;
   else if (columns.has(field)) {
@@ -105,7 +117,7 @@ function doubtAbout(
   return { about: "pods", field, reason: `${what} was not read, and may be ${meaning}. ${advice}` };
 }
 
-/** Names the columns that were not read. Those that may be a count or a resource also get a doubt. */
+/** Names the columns that were not read. Those that may be a count, a resource or a rule for placement also get a doubt. */
 export function unreadColumns(
   sheets: readonly Sheet[],
   choice: ColumnChoice,

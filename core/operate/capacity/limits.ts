@@ -83,10 +83,16 @@ function findingsOf(
     case "unplaced": {
       const counts = inLosses((loss) => (loss.lostQuorum ? loss.moved : loss.unplaced.pods.length));
       const update = during(rolling && isHarmful(rolling) ? rolling.worst.unplaced.pods.length : 0);
-      return atMost(limit.pods, unplaced, [...counts, update], updateDoubts(rolling), [
-        "pod cannot be scheduled",
-        "pods cannot be scheduled",
-      ]);
+      // In Kubernetes, a pending pod has not lost a place. A table says what must run.
+      const already = hasWorkloads ? unplaced : forecast.waiting.pods.length;
+      return atMost(
+        limit.pods,
+        already,
+        [...counts, update],
+        updateDoubts(rolling),
+        ["pod cannot be scheduled", "pods cannot be scheduled"],
+        resize ? undefined : "even without a loss",
+      );
     }
     case "quorum": {
       const { count = 0, most = 0 } = rolling?.members ?? {};
@@ -163,8 +169,9 @@ function updateDoubts(rolling: Rolling | null): Findings["doubts"] {
 }
 
 /**
- * @param already - what the change of hosts adds to each count
+ * @param already - what the change of hosts, or a lack of room today, adds to each count
  * @param harm - the words after a count of one, and after any other count
+ * @param base - when `already` applies, if no count adds to it
  */
 function atMost(
   allowed: number,
@@ -172,12 +179,10 @@ function atMost(
   counts: readonly Count[],
   doubts: Findings["doubts"],
   harm: readonly [one: string, several: string],
+  base = "with the changed hosts",
 ): Findings {
   const excess = (end: 0 | 1, prefix: string): string | false => {
-    const worst = counts.reduce<Count>(
-      (a, b) => (b[end] > a[end] ? b : a),
-      [0, 0, "with the changed hosts"],
-    );
+    const worst = counts.reduce<Count>((a, b) => (b[end] > a[end] ? b : a), [0, 0, base]);
     const count = already + worst[end];
     return count > allowed && `${prefix}${count} ${harm[count === 1 ? 0 : 1]} ${worst[2]}`;
   };

@@ -127,6 +127,8 @@ export const joinFailures: HostPass = (facts) => {
     const position = positions.get(unit) ?? -1;
     const before = out[position];
     const [was, is] = [before?.data.active, fact.data.active];
+    if (fact.data.isSignalled === true && (isLeaving || was === "deactivating"))
+      fact = amended(fact, { isSignalled: false });
     if (before !== undefined && is === "failed") {
       // A process that ends badly when it is told to stop has done no harm.
       const isStopped =

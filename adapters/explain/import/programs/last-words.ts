@@ -31,6 +31,15 @@ function wordsOf(unit: string, { at }: Entry, context: Context): readonly Entry[
   return words.filter((one) => (isYoung || LAUNCHER.test(one.program)) && at - one.at <= SECOND);
 }
 
+const SIGNAL = /\bSIG(?:TERM|INT)\b|\b(?:received|caught|got|on) signal\b|\bsignal received\b/i;
+
+/** Whether the process of a unit said just before its end that it had got a signal. */
+export function reportsSignal(unit: string, end: Entry, context: Context): boolean {
+  return tagsOf(unit)
+    .flatMap((program) => context.lastWords({ unit, program }))
+    .some(({ at, message }) => Math.abs(end.at - at) <= WORDS_MAX && SIGNAL.test(message));
+}
+
 const LAST_LINES = 3;
 
 /**

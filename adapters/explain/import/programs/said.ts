@@ -16,6 +16,7 @@ export const TROUBLE = new RegExp(
     "errors?|(?<!on-)fail(?:ed|ures?|s)?|fatal|panic|emerg|unable|cannot|can't|could(?: not|n't)|invalid|corrupt(?:ed|ion)?",
     "denied|refused|rejected|forbidden|expired|x509|unreachable|timed out|deadline exceeded|unknown (?:flag|option)",
     "not (?:found|defined|permitted|supported)|no (?:such|space|route)|too many|out ?of ?memory\\w*|already in use|read-only file",
+    "not responding|table full|link (?:is|status definitely) down|no server available",
   ].join("|")})\b`,
   "i",
 );

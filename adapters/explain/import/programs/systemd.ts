@@ -1,7 +1,7 @@
 import { type Fields, textOf } from "../../../../core/view/index.js";
 import type { Entry } from "../entry.js";
 import type { Message, Program, Said } from "../program.js";
-import { lastLines, lastWords } from "./last-words.js";
+import { lastLines, lastWords, reportsSignal } from "./last-words.js";
 import { quoted, quoting, row } from "./said.js";
 
 const NAME = String.raw`[\w:@.\\-]{1,255}\.(?:service|socket|target|device|mount|automount|swap|timer|path|slice|scope)`;
@@ -100,6 +100,18 @@ function exit(groups: Readonly<Record<string, string>>, entry: Entry): Said | nu
   return { kind: "systemd.unit", data };
 }
 
+/** systemd takes an end by SIGTERM for a success, whoever sent it. Only the last words of the process show the signal. */
+const CLEAN_END: Message = {
+  match: about(String.raw`(?:Deactivated successfully|Succeeded)\.`),
+  says: (groups, entry, context) => {
+    const who = subject(groups, entry);
+    if (who === null) return null;
+    const signal = reportsSignal(groups.unit ?? "", entry, context) && { isSignalled: true };
+    const data = { ...who, active: "inactive", sub: "dead", result: "success", ...signal };
+    return { kind: "systemd.unit", data };
+  },
+};
+
 /** The target, its shell, and the greeting of that shell, which is all that a quiet console shows. */
 const EMERGENCY = new RegExp(
   String.raw`${STATUS}(?:(?:Reached target|Started) (?:emergency\.(?:target|service)|Emergency (?:Mode|Shell))|(?:You are in|Welcome to|Entering) emergency mode)`,
@@ -145,7 +157,7 @@ export const SYSTEMD: Program = {
     state(titled("Finished"), "inactive", "dead"),
     state(titled("Stopping"), "deactivating", "stop"),
     state(titled("Stopped"), "inactive", "dead"),
-    state(about(String.raw`(?:Deactivated successfully|Succeeded)\.`), "inactive", "dead"),
+    CLEAN_END,
     withWords({
       match: about(
         String.raw`(?:[Mm]ain|[Cc]ontrol|[Mm]ount) process exited, code=(?<code>exited|killed|dumped),? status=(?<status>\d+)(?:/(?<name>\w+))?`,

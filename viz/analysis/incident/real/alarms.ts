@@ -50,7 +50,8 @@ const DOUBTS: Readonly<Record<Writer, readonly Alarm[]>> = {
     [AFTER_START, "recent", "loud"],
   ],
   member: [],
-  kernel: OF_BYSTANDERS,
+  // The kernel reports a lost disk, link or file server only once, so its silence afterwards shows no recovery.
+  kernel: [...OF_BYSTANDERS, [AFTER_START, "new", "error", "unlisted"]],
   other: OF_BYSTANDERS,
 };
 

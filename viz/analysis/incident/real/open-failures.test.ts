@@ -178,3 +178,36 @@ test.each([
   const story = explained("06:00 Started shop.service - Shop.", `06:01 shop[7]: ${line}`);
   expect(story.rootCause.kind).toBe(kind);
 });
+
+const BEGUN = "05:00 Started shop.service - Shop.";
+const SIGNALLED = [
+  "06:00 shop[7]: SIGTERM received, shutting down",
+  "06:00 shop.service: Deactivated successfully.",
+];
+
+test("a service that ends after a signal is no all-clear, unless systemd stopped it or it runs again", () => {
+  expect(explained(BEGUN, ...SIGNALLED, LATER).sentence).toContain("shop.service on h1 ended");
+  const stopped = explained(BEGUN, "06:00 Stopping shop.service - Shop...", ...SIGNALLED, LATER);
+  expect(stopped.rootCause.kind).toBe("none");
+  const again = explained(BEGUN, ...SIGNALLED, "06:01 Started shop.service - Shop.", LATER);
+  expect(again.rootCause.kind).toBe("none");
+});
+
+test.each([
+  "md/raid1:md0: Disk failure on sdb1, disabling device.",
+  "nfs: server filer-1 not responding, still trying",
+])("one new error of the kernel is no all-clear, unless it came with the boot: %s", (line) => {
+  const story = explained(BEGUN, `07:00 kernel: ${line}`, LATER);
+  expect(story.rootCause.kind).toBe("unknown");
+  expect(story.lines?.[0]?.text).toBe(line);
+  expect(explained(BEGUN, ...REBOOT, `06:03 kernel: ${line}`, LATER).rootCause.kind).toBe("none");
+});
+
+test("a new error of another program is named, and quoted before the usual noise", () => {
+  const noise = ["05:01", "05:06", "05:11"].flatMap((time) =>
+    ["sshd", "smtpd", "named"].map((tag) => `${time} ${tag}[1]: ${tag} refused a stranger`),
+  );
+  const story = explained(BEGUN, ...noise, "07:00 backup[9]: cannot reach the archive", LATER);
+  expect(story.sentence).toContain("but have errors of backup");
+  expect(story.lines?.[0]?.text).toBe("cannot reach the archive");
+});

@@ -42,6 +42,13 @@ const BAD_RESULTS: readonly BadResult[] = [
     text: (fact) => `${said(fact, "unit")} on ${fact.host} did not stop until it was killed`,
   },
   {
+    kinds: ["systemd.unit"],
+    isBad: ({ data }) => data.isSignalled === true,
+    isOver: hasRun,
+    text: (fact) =>
+      `${said(fact, "unit")} on ${fact.host} ended after a signal that systemd had not sent`,
+  },
+  {
     kinds: ["etcd.failed", "etcd.cluster-mismatch"],
     // A member that an operator has replaced ends with an error, and is not meant to come back.
     isBad: ({ data }) => data.failure !== "removed",

@@ -37,6 +37,17 @@ const PASTED_LINES_MAX = 12;
 const unusualComplaints = (timeline: Timeline): Complaint[] =>
   complaintsOf(timeline).filter(({ fact }) => fact.fields.standing !== "routine");
 
+/** An error that began while its host was running. */
+const isNewError = ({ course, marks }: Complaint): boolean =>
+  marks.new && marks.error && course !== "start";
+
+/** Without a problem, what keeps the all-clear back comes first, and what is new comes before the host's usual noise. */
+function byNews(a: Complaint, b: Complaint): number {
+  const rank = (one: Complaint): number =>
+    concernOf(one) !== "none" ? 2 : Number(isNewError(one));
+  return rank(b) - rank(a) || byWeight(a, b);
+}
+
 /** What is not known because a paste has more different errors than an answer without a cause quotes. */
 export function unquotedErrors(timeline: Timeline): string[] {
   if (!isPaste(timeline)) return [];
@@ -65,7 +76,7 @@ export function bestLines(
     (one.fact.index === problem?.index || cited.has(JSON.stringify(sourceOf(one.fact))) ? 20 : 0);
   const near =
     problem === null
-      ? unusualComplaints(timeline).sort(byWeight)
+      ? unusualComplaints(timeline).sort(byNews)
       : complaintsNear(timeline, problem)
           .filter(
             (one) =>
@@ -235,8 +246,18 @@ export function quietVerdict(timeline: Timeline): NoProblemFound {
   const programs = [...new Set(logs.flatMap(({ fields }) => fields.programs))]
     .filter((name) => !name.startsWith("systemd-"))
     .sort();
+  // The rules for a known program have judged its errors.
+  const writers = [
+    ...new Set(complaints.filter(isNewError).flatMap(({ program }) => program || [])),
+  ]
+    .filter((name) => !programs.includes(name) && !others.has(name))
+    .sort();
+  const reporters = listNames(writers.map(printable));
+  if (writers.length > 0) notKnown.push(`whether the new errors of ${reporters} did harm`);
   if (programs.length > 0) {
-    const quiet = `these logs show no incident in ${listNames(programs.map(printable))}`;
+    const but =
+      writers.length === 0 ? "" : `, but have errors of ${reporters} that Orrery cannot judge`;
+    const quiet = `these logs show no incident in ${listNames(programs.map(printable))}${but}`;
     const sentence = ready ? `${ready.sentence}, and ${quiet}` : capitalised(quiet);
     return { kind: "none", sentence, notKnown };
   }

@@ -18,6 +18,7 @@ import {
 import type { Content } from "../files/index.js";
 import { kept, OVERLAP_BYTES, type Process, type ProgramRun } from "../runtime/index.js";
 import { NO_OUTPUT } from "./actions.js";
+import { messageOfLine } from "./json-line.js";
 import { userOf } from "./keys.js";
 import { Sandbox } from "./sandbox.js";
 
@@ -128,7 +129,7 @@ export class Causes {
   }
 
   printed(unit: string, text: string): void {
-    kept(this.#words, unit, () => new LastWords()).add(text);
+    kept(this.#words, unit, () => new LastWords()).add(messageOfLine(text));
   }
 
   /** @param how - `unreachable`: the Service had no endpoint, or the pod is gone */

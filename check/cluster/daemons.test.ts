@@ -435,3 +435,34 @@ test("the failure of an impure daemon names that, and shows no other run in its 
   expect(error).toContain("at 0:00:01.000 on impure-1");
   expect(error).not.toContain("What happened before");
 });
+
+test("a daemon whose copies share a variable does not pass", async () => {
+  let last = 0;
+  const tickets = defineDaemon<null>({
+    program: "tickets",
+    create: () => null,
+    step: (_state, _stimulus, _now, { facts }) =>
+      void facts.push({ kind: "issued", value: ++last }),
+  });
+  const check = planned([])
+    .daemon(tickets)
+    .always(
+      "unique",
+      (now) =>
+        new Set(now.said("issued").map(({ value }) => value)).size === now.said("issued").length,
+    )
+    .check({ seeds: 1 });
+  await expect(check).rejects.toThrow("The daemon tickets is not deterministic");
+});
+
+test("a daemon that keeps time from passing is named, and does not hang the check", async () => {
+  const busy = defineDaemon<null>({
+    program: "busy",
+    create: () => null,
+    step: (_state, _stimulus, _now, { effects }) =>
+      void effects.push({ kind: "arm-timer", timer: "again", delay: 0 }),
+  });
+  await expect(planned([]).daemon(busy).check({ seeds: 1 })).rejects.toThrow(
+    "the daemon busy took thousands of steps",
+  );
+});

@@ -231,6 +231,11 @@ describe("a property", () => {
     ["finds its word", (now) => now.said("sold").every(({ value }) => value === 1), QUIET],
     ["misspells a word", once, /^fails.*no said\("slod"\).*programs said sold/],
     [
+      "misspells the word on which all must agree",
+      (now) => new Set(now.said("slod").map(({ value }) => value)).size <= 1,
+      /^fails.*no said\("slod"\)/,
+    ],
+    [
       "misspells a field",
       (now) => now.programs.filter(({ laeds }) => laeds).length <= 1,
       /^fails.*\.laeds/,

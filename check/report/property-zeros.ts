@@ -120,19 +120,19 @@ const shortLived: Rule = (_, { inputs }) => {
 };
 
 /**
- * Whether a property accepts one item in its empty inputs, but not two equal ones. Counts cannot tell "at most one copy",
- * which needs a copy, from "nobody says panic", for which zero is the wanted result. So the function is asked.
+ * Whether a property accepts one item in its empty inputs, but not two equal or two different ones. Counts cannot tell "at most one copy"
+ * or "all agree", which need items, from "nobody says panic", for which zero is the wanted result. So the function is asked.
  */
 function allowsOne({ kind, holds }: Property, empty: readonly TestedInput[]): boolean {
   // Its inputs may have had items before the end.
   if (kind === "eventually") return false;
   const fields = Object.fromEntries(empty.filter(isWord).map(({ name }) => [name, true]));
-  const holdsWith = (hosts: readonly string[]): boolean => {
+  const holdsWith = (hosts: readonly string[], values = [1, 1]): boolean => {
     const now: unknown = {
       seconds: Number.MAX_SAFE_INTEGER,
       running: () => [...hosts],
       lockHolders: [...hosts],
-      said: () => hosts.map((who) => ({ who, value: 1, seconds: 0 })),
+      said: () => hosts.map((who, i) => ({ who, value: values[i], seconds: 0 })),
       stored: (prefix = "") => hosts.map((host) => ({ key: prefix + host, value: "1" })),
       programs: hosts.map((name) => ({ ...fields, name })),
     };
@@ -143,7 +143,10 @@ function allowsOne({ kind, holds }: Property, empty: readonly TestedInput[]): bo
       return false;
     }
   };
-  return holdsWith(["host-1"]) && holdsWith(["host-2"]) && !holdsWith(["host-1", "host-2"]);
+  const both = ["host-1", "host-2"];
+  const rejectsPair = (second: number): boolean =>
+    holdsWith(["host-2"], [second]) && !holdsWith(both, [1, second]);
+  return holdsWith(["host-1"]) && (rejectsPair(1) || rejectsPair(2));
 }
 
 const isWord = ({ kind }: TestedInput): boolean => kind === "said" || kind === "field";

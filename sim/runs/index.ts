@@ -132,7 +132,8 @@ export {
 export { inOrder, type Job } from "./runners/in-order.js";
 export { Pool } from "./runners/pool.js";
 export { execute, type Runner, type RunTask, type Subject, THIS_THREAD } from "./runners/runner.js";
-export { hashOfBeginning, hashOfFacts } from "./runners/try-programs.js";
+export { impurityText } from "./runners/try-daemons.js";
+export { hashOfBeginning, hashOfFacts, hasOwnCode } from "./runners/try-programs.js";
 export {
   evidenceFromThread,
   factsFromThread,

@@ -2,6 +2,7 @@
 
 import { withPeers } from "../../../sim/faults/index.js";
 import {
+  hasOwnCode,
   type Runner,
   type RunTask,
   type RunVerdict,
@@ -370,7 +371,7 @@ async function runFirstSeeds(check: Check): Promise<undefined> {
   const { from = 1, triesPrograms = false, timeMs } = limits;
   // The drills have shown that the programs repeat, at a fraction of the cost.
   const isTried = ({ scenario, seed }: RunTask) =>
-    triesPrograms && scenario.programs !== undefined && seed === from && drills.length === 0;
+    triesPrograms && hasOwnCode(scenario) && seed === from && drills.length === 0;
   const made = new Map(
     firstRun ? [[firstRun.subject.scenario, Promise.resolve(firstRun.verdict)]] : [],
   );

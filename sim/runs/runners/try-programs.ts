@@ -8,11 +8,12 @@ import {
   SECOND,
 } from "../../../core/kernel/index.js";
 import { describe, fieldsOf, formatTime, printable, textOf } from "../../../core/view/index.js";
-import { imageOfProgram, NO_FAULTS, runsGoTests } from "../../scenario/index.js";
+import { imageOfProgram, NO_FAULTS, runsGoTests, type Scenario } from "../../scenario/index.js";
 import { strideOf } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import type { RunVerdict } from "../judges/judge.js";
 import { createSimulation, type RunOrigin } from "../run.js";
+import { tryDaemons } from "./try-daemons.js";
 import { factsFromThread, type KeptFacts } from "./whole-run.js";
 
 function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
@@ -95,6 +96,10 @@ function differenceInCalls(seed: number, call: string): string {
   ].join("\n");
 }
 
+/** Whether a check runs the first seed of a scenario twice. */
+export const hasOwnCode = (scenario: Scenario): boolean =>
+  scenario.programs !== undefined || scenario.recordsDaemons === true;
+
 /** Returns the error that ended a process of the module last, if none of its processes said anything or exited well. */
 function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
   const units = new Set<string>();
@@ -113,7 +118,7 @@ function onlyCrash(facts: readonly LogRecord[], module: string): string | null {
 }
 
 /**
- * Runs one seed twice, to see that the scenario's programs run at all, and that they repeat. Returns null if they do.
+ * Runs one seed twice, to see that the scenario's programs run at all, and that they or its daemons repeat. Returns null if they do.
  *
  * @param onProgress - called after each simulated second
  * @param first - the first run, if the caller has made it
@@ -124,7 +129,8 @@ export function tryPrograms(
   first?: KeptFacts,
 ): ProgramDoubts | null {
   const { programs } = origin.scenario;
-  if (programs === undefined) return null;
+  if (programs === undefined)
+    return hasOwnCode(origin.scenario) ? tryDaemons(origin, onProgress) : null;
   const known = first ?? factsFromThread(origin, onProgress);
   const facts = known.facts ?? factsOf(origin, onProgress);
   // Where a spin is noticed depends on the machine, and the run has no verdict anyway.

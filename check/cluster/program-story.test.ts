@@ -116,3 +116,30 @@ test("a copy that was not upgraded is told with the upgrade of its peer", () => 
     `"it" was false: app-2 was upgraded from v1.js to v2.js, and app-1 said issued 9; by then app-1 had v1.js, and app-2 had v2.js`,
   );
 });
+
+test("a program that dies of SIGTERM without a stop is an incident, although systemd reports a success", () => {
+  const unit = "app.service";
+  const state = (second: number, active: string, sub: string): Fact => [
+    second,
+    "app-1",
+    "systemd.unit",
+    { unit, active, sub, result: "success" },
+  ];
+  const sentenceAfter = (end: object): string => {
+    const facts: Fact[] = [
+      [0, "app-1", "host.up", {}],
+      state(1, "active", "running"),
+      [20, "app-1", "program.ended", { unit, ...end }],
+      state(20, "inactive", "dead"),
+      state(21, "active", "running"),
+    ];
+    const records = facts.map(([second, host, kind, data], seq) => {
+      return { seq, at: second * 1e6, host, type: "fact", kind, data, cause: null } as LogRecord;
+    });
+    return storyOf(Timeline.of(header, records)).sentence;
+  };
+  expect(sentenceAfter({ reason: "signal", signal: "SIGTERM" })).toMatch(
+    /app.service was down.*got SIGTERM/,
+  );
+  expect(sentenceAfter({ reason: "exit", code: 0 })).not.toContain("app.service");
+});

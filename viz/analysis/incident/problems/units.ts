@@ -208,12 +208,23 @@ function isHarm(timeline: Timeline, lapse: Lapse): boolean {
         (text) => text.unit === unit.replace(/@.*\./, "@.") || text.unit === unit,
       )
     );
+  if (straySignal(timeline, lapse) !== null) return true;
   if (length < RESTART_MAX || (!lapse.isByJob && mayComplete(timeline, host))) return false;
   const restart = unitSetting(timeline, host, unit, "Restart").at(-1) ?? "no";
   // Restart=always after an exit without an error is how some units poll.
   return (
     lapse.isByJob || detaches(timeline, host, unit) || (restart !== "no" && restart !== "always")
   );
+}
+
+/** systemd takes an end by SIGTERM for a success. Returns the end of a program that died of such a signal although no job stopped it. */
+export function straySignal(
+  timeline: Timeline,
+  { fact, host, isByJob, unit }: Lapse,
+): LoggedFact | null {
+  if (isByJob || fact.data.active !== "inactive") return null;
+  const [end] = factsBack(timeline, ["program.ended"], fact.index, { host });
+  return end?.at === fact.at && end.data.unit === unit && end.data.reason === "signal" ? end : null;
 }
 
 /** Whether a host has a container of Compose that may be a job: one whose end is awaited, or that nothing takes for a server. */

@@ -27,7 +27,7 @@ import {
   lastFact,
 } from "../../timeline/index.js";
 import { disturbancesWithin, faultOn } from "../disturbances.js";
-import { stopCommand } from "../problems/units.js";
+import { stopCommand, straySignal } from "../problems/units.js";
 import { processOf, skippedFloor, unitSetting, unitsNamed, unitTexts } from "../settings.js";
 import { lapseAt } from "../unit-history.js";
 import { restoreFailed } from "./checkpoints.js";
@@ -53,6 +53,15 @@ import { exited, lastWords, usesEtcd } from "./why-unit-exited.js";
 const hostDown: Rule = (timeline, question) => {
   const view = timeline.at(question.index).hosts.find(({ name }) => name === question.host);
   return view?.power === "up" ? null : question.ask("down");
+};
+
+/** No fault or operator has sent the signal, so a process of the host has. */
+const signalled: Rule = (timeline, question) => {
+  const lapse = lapseAt(timeline, question.host, question.name, question.index);
+  const end = lapse && straySignal(timeline, lapse);
+  if (end === null) return null;
+  const signal = printable(textOf(end.data, "signal"));
+  return unitDid(question, `got ${signal} from itself or another process`, "process-killed", end);
 };
 
 const killed: Rule = (timeline, question) => {
@@ -467,6 +476,7 @@ export const UNIT: readonly Rule[] = [
   dockerStopped,
   slowStart,
   notStarted,
+  signalled,
   exited,
 ];
 

@@ -45,16 +45,21 @@ interface LoadedModule extends PropertyModule {
  */
 export async function loadProperties(path: string, hasOthers = false): Promise<LoadedModule> {
   const expected = `a module of properties${path.includes(".") ? "" : `, or ${PROPERTY_NAMES}`}`;
-  const module = pluginSpecOf(path, namedProperty(path) ?? accept(readText(path, expected)));
-  const { properties: list, exported } = await importProperties(module).catch((error: unknown) =>
-    badModule(
+  const readyMade = namedProperty(path);
+  const module = pluginSpecOf(path, readyMade ?? accept(readText(path, expected)));
+  const { properties: list, exported } = await importProperties(module).catch((error: unknown) => {
+    const message = error instanceof Error ? error.message : String(error);
+    // The user has written no module, so its form is not the mistake.
+    if (typeof readyMade === "string")
+      refuseMistake(new PropertyMistake(`error: in --properties ${path}, ${message}`));
+    return badModule(
       path,
-      error instanceof Error ? error.message : String(error),
+      message,
       Object(error).code === "ERR_UNKNOWN_FILE_EXTENSION" && isTypeScript(path)
         ? NEEDS_TSX
         : EXAMPLE,
-    ),
-  );
+    );
+  });
   if (list.length === 0 && !(hasOthers && (exported.faults ?? exported.calmEnd) !== undefined)) {
     badModule(path, `a module that exports ${Object.keys(exported).join(", ") || "nothing"}`);
   }

@@ -122,3 +122,11 @@ test("a fault that cannot strike is no pass, until the printed option allows it"
   const allowed = await orrery(...words, ...option.split(" "), "--json");
   expect([allowed.code, JSON.parse(allowed.out).warnings]).toEqual([0, []]);
 });
+
+test("a wrong word of a ready-made property is not taken for a wrong module", async () => {
+  const { code, err } = await orrery("check", "first-light", "--properties", "isolated:repeatable");
+  expect([code, err]).toEqual([
+    2,
+    expect.stringMatching(/^error: in --properties isolated:repeatable, the level/),
+  ]);
+});

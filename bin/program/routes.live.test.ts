@@ -155,18 +155,18 @@ describe.skipIf(whyNot("databases"))("the write of a folder with --tests", () =>
     return shellIn(folder, `orrery check . -w 1 -n 1 --no-shrink ${TESTS} ${words}`);
   }
 
-  test("is the script's, although a guess would find a durable one", async () => {
-    const { code, out, err } = await check(`${ORDER}; ${READ}`, "--env START=15");
-    expect(err).toContain("writing with POST /orders, reading with GET /orders (from the requests");
+  test.each([
+    ["a guess would find a durable one", "--env START=15"],
+    ["it needs an earlier request", "--env CLOSED=1"],
+  ])("is the script's, although %s", async (_, words) => {
+    const { code, out, err } = await check(`${ORDER}; ${READ}`, words);
+    expect(err).toContain("writing with POST /orders, reading with GET /orders (from --tests)");
     expect([code, out]).toEqual([1, expect.stringMatching(/^FAIL +web is killed/m)]);
   });
 
-  test.each([
-    ["is never read", ORDER, "", /has no write that can be repeated/],
-    ["needs an earlier request", `${ORDER}; ${READ}`, "--env CLOSED=1", /without the rest of/],
-  ])("is a guess with a warning if the script's %s", async (_, script, words, reason) => {
-    const { out, err } = await check(script, `${words} --json`);
-    expect(err).toMatch(reason);
+  test("is a guess with a warning if the script's is never read", async () => {
+    const { out, err } = await check(ORDER, "--json");
+    expect(err).toMatch(/has no write that can be repeated/);
     expect(JSON.parse(out).warnings).toContainEqual(expect.stringContaining("a guess, POST /,"));
   });
 });

@@ -108,8 +108,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
       );
     if (command.name() === "run" && OF_SEARCH.includes(`--${name}`)) return [];
     // `record` only starts the application.
-    const isOfCheck =
-      OF_SEARCH.includes(`--${name}`) || !command.options.some(({ long }) => long === `--${name}`);
+    const isOfCheck = name === "out" || !command.options.some(({ long }) => long === `--${name}`);
     if (command.name() === "record" && isOfCheck) return [];
     const option =
       command.options.find(({ long }) => long === `--${name}` && name !== "options") ??

@@ -71,7 +71,7 @@ export interface Options extends Omit<Values<typeof ROWS>, "programs">, Scenario
 /** An option of `OF_PROGRAM` as it was typed, after so many programs. */
 type Typed = readonly [name: keyof OfProgram, text: string, programsBefore: number];
 
-const optionsFile = single(
+export const optionsFile = single(
   "--options <file>",
   "read options from this YAML file, whose keys are their long names",
   String,

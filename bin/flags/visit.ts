@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { dirname, relative } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { readHar, visitFileOf } from "../../check/client/index.js";
 import { commandLine } from "../terminal/invocation.js";
 import type { Options } from "./options.js";
@@ -19,7 +19,10 @@ export function withCheckedVisit<Given extends Options>(options: Given): Given {
       "a HAR file of a visit to localhost",
       `Record one with: ${commandLine("record", folder)}`,
     );
-  return visitFileOf(options.tests, folder) === path
-    ? options
-    : { ...options, tests: relative(folder, path) };
+  const tests =
+    visitFileOf(options.tests, folder) === path ? options.tests : relative(folder, path);
+  // The runs of the next version look in its checkout, which lacks a visit that is not committed.
+  const isLacking =
+    options.upgradeTo !== undefined && !existsSync(resolve(options.upgradeTo, tests ?? ""));
+  return { ...options, tests: isLacking ? path : tests };
 }

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
@@ -72,6 +72,17 @@ test("a recorded visit gives the drills a write behind a wizard and a login", as
   );
   expect((await shellIn(folder, "grep -rlE 'c0rrect' kept --exclude-dir=disks")).out).toBe("");
 }, 120_000);
+
+test("a visit fills the old version of an upgrade, and also tests a next one that lacks its file", async () => {
+  cpSync(at("site"), at("next"), { recursive: true, filter: (path) => !path.endsWith(".har") });
+  appendFileSync(at("next/boards.mjs"), "// next\n");
+  const { code, out } = await check("site", "--upgrade-to next");
+  expect([code, out]).toEqual([
+    0,
+    expect.stringMatching(/^ok +new replaces old.*recorded reads served/m),
+  ]);
+  expect(out).toMatch(/^ok +web loses power/m);
+});
 
 test("a login that worked before a fault must work after it", async () => {
   const { code, out } = await check("site", "--env LAZY=users");

@@ -8,6 +8,7 @@ export {
   type DoorMessage,
   type HarEntry,
   isAsset,
+  isRead,
   proposalsIn,
   readHar,
   Visit,

@@ -20,6 +20,7 @@ import { type DoorMessage, DROPPED, type HarEntry, isAsset } from "../../../chec
 interface Hooks {
   /** Called after each start of the application, whose databases are then empty. */
   onOpen(urls: readonly string[]): void;
+  /** Also called if the application has hung up without a reply. */
   onReply(entry: HarEntry): void;
 }
 
@@ -155,7 +156,11 @@ export class Door {
       const options = { method, path: url, headers, createConnection: () => this.#tunnel(port) };
       const sent = request(options, (reply) => this.#answer(entry, url, reply, response));
       response.on("close", () => response.writableEnded || sent.destroy());
-      sent.on("error", () => response.destroy()).end(body);
+      sent.on("error", () => {
+        response.destroy();
+        this.hooks.onReply(entry);
+      });
+      sent.end(body);
     });
   }
 

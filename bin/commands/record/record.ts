@@ -2,17 +2,11 @@ import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { Command } from "commander";
 import { parse, parseDocument } from "yaml";
-import { proposalsIn, readHar, Visit } from "../../../check/client/index.js";
+import { isRead, proposalsIn, readHar, Visit } from "../../../check/client/index.js";
 import { counted, printable, shortened } from "../../../core/view/index.js";
 import { type Scenario, withoutPasswords } from "../../../sim/scenario/index.js";
-import { longOf } from "../../flags/option-table.js";
-import {
-  addSubjectOptions,
-  type OptionName,
-  type Options,
-  ROWS,
-  readOptions,
-} from "../../flags/options.js";
+import { addOptions } from "../../flags/option-table.js";
+import { type OptionName, type Options, optionsFile, ROWS } from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
 import { checkedOptions } from "../../flags/refusals.js";
 import { refuseIn } from "../../flags/scenario.js";
@@ -61,9 +55,9 @@ export function recordCommand(): Command {
       "start a project in the simulation, serve it on localhost, and save what you do in your browser. orrery check then replays that visit with faults",
     )
     .argument("[folder]", "the folder of the project", ".");
-  addSubjectOptions(command);
-  const shown = [...OF_START.map((name) => longOf(ROWS[name])), "--options"];
-  for (const option of command.options) option.hideHelp(!shown.includes(option.long ?? ""));
+  const rows = Object.fromEntries(OF_START.map((name) => [name, ROWS[name]]));
+  const ports = { ...ROWS.ports, help: "the ports to serve. Default: all that answer HTTP" };
+  addOptions(command, { ...rows, ports, optionsFile }, "How the project starts:");
   command
     .optionsGroup("The result:")
     .option("--out <file>", `where to save the visit (default: ${VISIT_FILE} in the folder)`)
@@ -88,7 +82,7 @@ Examples:
 }
 
 async function record(command: Command, folder: string): Promise<void> {
-  const { out = "", ...typed } = readOptions(command);
+  const { out = "", ...typed } = command.opts<Options>();
   const own = startOf(typed);
   const given = checkedOptions(command, withProject(folder, own), [], true);
   say(firstLineOf(given));
@@ -99,8 +93,8 @@ async function record(command: Command, folder: string): Promise<void> {
       ),
     onReply({ request: { method, url }, response }) {
       const path = withoutPasswords(shortened(url.replace(/^http:\/\/[^/]*/, ""), 90));
-      if (method !== "GET" || (response?.status ?? 0) >= 500)
-        console.log(printable(`  ${response?.status} ${method} ${path}`));
+      if (!isRead({ method }) || (response?.status ?? 0) >= 500)
+        console.log(printable(`  ${response?.status ?? "no reply to"} ${method} ${path}`));
     },
   });
   const interruption = new Interruption({ outlivesTerminal: true });
@@ -117,7 +111,7 @@ async function record(command: Command, folder: string): Promise<void> {
     if (next !== undefined) console.error(`\n${next.heading}\n  ${printable(next.line)}`);
     process.exitCode = EXIT.violated;
   }
-  if (!door.entries.some(({ request, response }) => request.method !== "GET" && response)) {
+  if (!door.entries.some(({ request, response }) => !isRead(request) && response)) {
     if (verdict !== undefined) return;
     console.error(
       "\nNothing was saved, because no request has sent any data. Create something before you press Ctrl+C.",
@@ -142,7 +136,7 @@ function worthOf(path: string): string {
   if (typeof har === "string") return `warning: the file ${har}.`;
   const visit = new Visit();
   for (const request of har.requests) visit.add(request);
-  const writes = visit.steps.filter(({ method }) => method !== "GET").length;
+  const writes = visit.steps.filter((step) => !isRead(step)).length;
   const counts = `It has ${counted(visit.steps.length, "request")}, of which ${writes} sent data.`;
   return proposalsIn(visit).length > 0
     ? counts

@@ -5,4 +5,4 @@ export { runTests } from "./file.js";
 export { type HarEntry, isAsset, readHar, visitFileOf } from "./har.js";
 export { type Recording, Replay, recordTests } from "./replay.js";
 export { proposalsIn } from "./templates.js";
-export { Visit } from "./visit.js";
+export { isRead, Visit } from "./visit.js";

@@ -15,7 +15,7 @@ import { Requests } from "../requests.js";
 import { type Change, isInUrl, isPassword } from "./fields.js";
 import { type Ending, runTests } from "./file.js";
 import { type Place, placeAt, positionsOf, textOf } from "./places.js";
-import { fieldsOfLine, labelAt, matches, type Templates, withWord } from "./templates.js";
+import { fieldsOfLine, labelAt, matches, mayShow, type Templates, withWord } from "./templates.js";
 import { Browser, isAsRecorded, isRead, type Step, Visit } from "./visit.js";
 
 /** What `--tests` has sent in this run. */
@@ -97,7 +97,7 @@ function chosenIn(visit: Visit, templates: Templates): Chosen | undefined {
       (step) =>
         step.index > write.index &&
         matches(templates.read, step) &&
-        texts.some((text) => step.text.includes(text)),
+        texts.some((text) => mayShow(step, text)),
     );
     if (read === undefined) continue;
     const ids = ofRead.flatMap(({ value: name }, i) =>

@@ -64,6 +64,14 @@ test("a page that each write replaces is also proposed under a new name", () => 
   );
 });
 
+test("a text is found although the page renders it", () => {
+  const rows: Row[] = [
+    ['POST /notes {"text":"some **green**\\ntea"}', "201 "],
+    ["GET /notes", "200 some <b>green</b><br>tea"],
+  ];
+  expect(proposalsIn(visitOf(...rows))).toMatchObject([{ write: "POST /notes text={value}" }]);
+});
+
 test("a write that has failed, or that no page shows, is not proposed", () => {
   const rows: Row[] = [
     ["POST /a text=hello", "422 "],

@@ -38,14 +38,27 @@ export function matches(template: string, { method, url }: Pick<Step, "method" |
   );
 }
 
+/** It is no tag of HTML, and no key of JSON. */
+const longestWordIn = (text: string): RegExpExecArray | undefined =>
+  [...text.matchAll(/(?<![<\p{L}]|<\/)\p{L}+(?!\p{L}|"\s*:)/gu)].sort(
+    (a, b) => b[0].length - a[0].length,
+  )[0];
+
+/** Whether a page may show a text. One word is enough, because pages escape quotes, break lines and render Markdown. */
+export function mayShow({ text: page }: Step, text: string): boolean {
+  const word = longestWordIn(text)?.[0] ?? "";
+  return (
+    page.includes(text) || (/[^\p{L} ]/u.test(text) && word.length >= 3 && page.includes(word))
+  );
+}
+
 /** A text with a new word in it. The rest stays, so that an address or a piece of HTML is still valid. */
 export function withWord(text: string, word: string): string {
   if (UUID.test(text))
     return text.slice(0, -12) + createHash("sha256").update(word).digest("hex").slice(0, 12);
   // A server may check the name of a URL's host.
   if (/^https?:\/\/\S+$/.test(text)) return `${text}${/\/\/.*[/?#]/.test(text) ? "" : "/"}${word}`;
-  const words = [...text.matchAll(/(?<![<\p{L}]|<\/)\p{L}+(?!\p{L}|"\s*:)/gu)];
-  const at = words.sort((a, b) => b[0].length - a[0].length)[0]?.index ?? 0;
+  const at = longestWordIn(text)?.index ?? 0;
   return text.slice(0, at) + word + text.slice(at);
 }
 
@@ -90,7 +103,7 @@ function* namingsOf(
 ): Generator<Map<string, string>> {
   const keys = typed.filter(({ value }) => UUID.test(value));
   const texts = typed.filter(
-    (field) => field.place === "body" && !keys.includes(field) && read.text.includes(field.value),
+    (field) => field.place === "body" && !keys.includes(field) && mayShow(read, field.value),
   );
   // A page of a wiki is written and read under one name, which the user may have typed or picked.
   const last = write.fields.findLast(({ place }) => place === "path");

@@ -39,7 +39,8 @@ export class Browser {
   constructor(readonly texts = new Map<Step, string>()) {}
 }
 
-export const isRead = ({ method }: Request): boolean => /^(?:GET|HEAD|OPTIONS)$/.test(method);
+export const isRead = ({ method }: Pick<Request, "method">): boolean =>
+  /^(?:GET|HEAD|OPTIONS)$/.test(method);
 
 export const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 

@@ -26,11 +26,11 @@ test.each(["", "check", "run", "rollout", "serve"])(
   },
 );
 
-test("-h lists twelve commands, and --help all", async () => {
+test("-h lists the common commands, and --help all", async () => {
   const commandsIn = async (flag: string) =>
     (await orrery(flag)).out.match(/(?<=^ {2})[a-z-]+(?= {2})/gm);
   expect((await commandsIn("-h"))?.join(" ")).toBe(
-    "init check run serve explain replay report plan status rollout update-service samples",
+    "init check record run serve explain replay report plan status rollout update-service samples",
   );
   const all = (await wholeProgram()).commands.map((command) => command.name());
   expect(await commandsIn("--help")).toEqual([...all, "help"]);

@@ -300,7 +300,8 @@ test("every option that names an output is in the table", async () => {
       .map(({ long }) => `${name}${long}`),
     ...command.commands.flatMap((child) => paths(child, `${name}${child.name()} `)),
   ];
-  const options = Object.keys(OUTPUTS).filter((name) => name.includes("--"));
+  // `record` ends only at Ctrl+C, so bin/program/visit.test.ts has its file.
+  const options = [...Object.keys(OUTPUTS).filter((name) => name.includes("--")), "record --out"];
   expect(paths(await wholeProgram(), "").sort()).toEqual(options.sort());
 });
 

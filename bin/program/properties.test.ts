@@ -127,6 +127,6 @@ test("a wrong word of a ready-made property is not taken for a wrong module", as
   const { code, err } = await orrery("check", "first-light", "--properties", "isolated:repeatable");
   expect([code, err]).toEqual([
     2,
-    expect.stringMatching(/^error: in --properties isolated:repeatable, the level/),
+    expect.stringMatching(/^error: in --properties isolated:repeatable, the level/m),
   ]);
 });

@@ -148,3 +148,9 @@ test("a file that is no visit is refused before any run", async () => {
     err: expect.stringMatching(/empty.har.*is no complete JSON.* record \S*site/s),
   });
 });
+
+test("a HAR file of another tool is not replaced", async () => {
+  writeFileSync(at("other.har"), '{"log":{"entries":[]}}');
+  const { code, err } = await shellIn(folder, "orrery record site --out other.har");
+  expect([code, err]).toEqual([2, expect.stringContaining("--overwrite")]);
+});

@@ -169,7 +169,9 @@ function noteInOptions(folder: string, options: Options, scenario: Scenario): vo
   const replaced = earlier !== undefined && earlier !== options.tests ? [`tests: ${earlier}`] : [];
   const gone = [...replaced, ...removed];
   console.log(
-    printable(`${path} now names it${gone.length > 0 ? ` in place of ${gone.join(", ")}` : ""}, and has the options of this start.`),
+    printable(
+      `${path} now names it${gone.length > 0 ? ` in place of ${gone.join(", ")}` : ""}, and has the options of this start.`,
+    ),
   );
   if (document.has("write"))
     console.log(

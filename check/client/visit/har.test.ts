@@ -72,6 +72,28 @@ test("assets are left out in silence, and each write that is left out is named",
   });
 });
 
+test("a form may have its fields in place of its text, and a missing body is named", () => {
+  const post = (path: string, more: object) => {
+    const { request, response } = entry(`POST http://localhost${path}`);
+    return { request: { ...request, ...more }, response };
+  };
+  const params = [{ name: "text", value: "a & b" }, { name: "empty" }];
+  const har = read(
+    harOf(
+      post("/form", { postData: { mimeType: "application/x-www-form-urlencoded", params } }),
+      post("/logout", { headers: [{ name: "Content-Length", value: "0" }] }),
+      post("/parts", { postData: { mimeType: "multipart/form-data; boundary=x", params } }),
+      post("/upload", { headers: [{ name: "Content-Length", value: "912" }] }),
+    ),
+  );
+  expect(har).toMatchObject({
+    requests: [{ body: Buffer.from("text=a+%26+b&empty=") }, { url: "/logout" }],
+    gaps: ["/parts", "/upload"].map(
+      (url) => `POST ${url} has no body in the file, so it was not replayed`,
+    ),
+  });
+});
+
 test.each(["utf8", "utf16le"] as const)(
   "a file in %s with a byte order mark is read",
   (encoding) => {

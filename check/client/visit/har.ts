@@ -29,8 +29,11 @@ const content = z.object({
   text: z.string().optional(),
   encoding: z.string().optional(),
 });
+const posted = content.extend({
+  params: z.array(z.object({ name: z.string(), value: z.string().optional() })).optional(),
+});
 const entry = z.object({
-  request: z.object({ method: z.string(), url: z.string(), headers, postData: content.optional() }),
+  request: z.object({ method: z.string(), url: z.string(), headers, postData: posted.optional() }),
   response: z.object({ status: z.number(), headers, content: content.optional() }).optional(),
   /** Of `orrery record`: the application's port, if that was taken on the real machine. */
   _port: z.number().optional(),
@@ -54,6 +57,19 @@ export function visitFileOf(tests: string | undefined, folder: string): string |
 
 const bytesOf = (given?: z.infer<typeof content>): Buffer =>
   Buffer.from(given?.text ?? "", given?.encoding === "base64" ? "base64" : "utf8");
+
+/** Returns null if the file lacks the body that was sent, as it does for uploads in some browsers. */
+function bodyOf({ postData, headers: pairs }: z.infer<typeof entry>["request"]): Buffer | null {
+  const bytes = bytesOf(postData);
+  if (bytes.length > 0) return bytes;
+  const { mimeType = "", params = [] } = postData ?? {};
+  const fields = params.map(({ name, value = "" }): [string, string] => [name, value]);
+  // The format lets a form have its fields in place of its text.
+  if (fields.length > 0 && /x-www-form-urlencoded/i.test(mimeType))
+    return Buffer.from(new URLSearchParams(fields).toString());
+  const length = pairs.find(({ name }) => name.toLowerCase() === "content-length")?.value;
+  return params.length > 0 || Number(length) > 0 ? null : bytes;
+}
 
 function headersOf(pairs: z.infer<typeof headers>): IncomingHttpHeaders {
   const all = pairs.map(({ name, value }) => [name.toLowerCase(), value] as const);
@@ -85,39 +101,41 @@ export function readHar(path: string): Har | string {
   const gaps = new Set<string>();
   const sites = new Set<string>();
   let hasBodies = false;
-  const requests = entries.flatMap(
-    ({ request: { method, postData, ...sent }, response, _port }) => {
-      if (/^wss?:/.test(sent.url))
-        gaps.add(
-          `the messages of the WebSocket ${sent.url.replace(/^\w+:..[^/]*|\?.*/g, "")} were not replayed`,
-        );
-      if (!/^https?:/.test(sent.url) || !URL.canParse(sent.url)) return [];
-      const { host, hostname, port, pathname, search } = new URL(sent.url);
-      const { status = 0, content: received } = response ?? {};
-      const request = { method, url: pathname + search, body: bytesOf(postData) };
-      const own = { ...request, headers: { ...headersOf(sent.headers), host } };
-      const type = received?.mimeType ?? "";
-      const isStream = STREAM.test(pathname) || type.includes("event-stream");
-      const why = !LOOPBACK.test(hostname)
-        ? `went to ${host}`
-        : isStream || status < 200
-          ? "has no reply of its own"
+  const requests = entries.flatMap(({ request: sent, response, _port }) => {
+    if (/^wss?:/.test(sent.url))
+      gaps.add(
+        `the messages of the WebSocket ${sent.url.replace(/^\w+:..[^/]*|\?.*/g, "")} were not replayed`,
+      );
+    if (!/^https?:/.test(sent.url) || !URL.canParse(sent.url)) return [];
+    const { host, hostname, port, pathname, search } = new URL(sent.url);
+    const { status = 0, content: received } = response ?? {};
+    const { method } = sent;
+    const sentBody = bodyOf(sent);
+    const request = { method, url: pathname + search, body: sentBody ?? Buffer.alloc(0) };
+    const own = { ...request, headers: { ...headersOf(sent.headers), host } };
+    const type = received?.mimeType ?? "";
+    const isStream = STREAM.test(pathname) || type.includes("event-stream");
+    const why = !LOOPBACK.test(hostname)
+      ? `went to ${host}`
+      : isStream || status < 200
+        ? "has no reply of its own"
+        : sentBody === null
+          ? "has no body in the file"
           : undefined;
-      if (!LOOPBACK.test(hostname)) sites.add(host);
-      if (why !== undefined && !isRead(own))
-        gaps.add(`${method} ${pathname} ${why}, so it was not replayed`);
-      if (why !== undefined || status === 304 || isAsset(method, own.url, type, status)) return [];
-      hasBodies ||= received?.text !== undefined;
-      const body = bytesOf(received).toString();
-      const reply = {
-        outcome: outcomeOf(status),
-        status,
-        body,
-        headers: headersOf(response?.headers ?? []),
-      };
-      return { ...own, reply, port: _port ?? Number(port || 80) };
-    },
-  );
+    if (!LOOPBACK.test(hostname)) sites.add(host);
+    if (why !== undefined && !isRead(own))
+      gaps.add(`${method} ${pathname} ${why}, so it was not replayed`);
+    if (why !== undefined || status === 304 || isAsset(method, own.url, type, status)) return [];
+    hasBodies ||= received?.text !== undefined;
+    const body = bytesOf(received).toString();
+    const reply = {
+      outcome: outcomeOf(status),
+      status,
+      body,
+      headers: headersOf(response?.headers ?? []),
+    };
+    return { ...own, reply, port: _port ?? Number(port || 80) };
+  });
   if (requests.length === 0)
     return sites.size === 0
       ? "has no request"

@@ -86,7 +86,7 @@ export const KEYS = {
     refused: `nfs csi image iscsi fc cephfs rbd glusterfs gitRepo flexVolume awsElasticBlockStore gcePersistentDisk azureDisk
       azureFile cinder vsphereVolume portworxVolume`,
   },
-  emptyDir: { harmless: "medium", untested: "sizeLimit" },
+  emptyDir: { served: "medium", untested: "sizeLimit" },
   projection: {
     served: "configMap secret downwardAPI serviceAccountToken",
     refused: "clusterTrustBundle podCertificate",

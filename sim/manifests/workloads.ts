@@ -53,8 +53,9 @@ function volumeOf(
     return { kind: "claim", ...own, claim, ...(isShared && { isShared }) };
   }
   // An ephemeral claim also goes with its pod, and a volume without a source is an emptyDir.
-  item.get("emptyDir").checked(KEYS.emptyDir);
-  return { kind: "emptyDir", ...own };
+  const medium = item.get("emptyDir").checked(KEYS.emptyDir).get("medium");
+  const isInMemory = !medium.isMissing && medium.text() !== "";
+  return { kind: "emptyDir", ...own, ...(isInMemory && { isInMemory }) };
 }
 
 function volumesOf(

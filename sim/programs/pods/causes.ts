@@ -310,12 +310,13 @@ export class Causes {
   removedVolumes(
     { workload, node }: Sandbox,
     removed: ReadonlyMap<PodVolume, readonly Content[]>,
+    endOf: "pod" | "boot",
   ): void {
+    const host = this.run.simulation.name(node);
+    const ofEmptyDir =
+      endOf === "pod" ? "was removed with its pod" : `was in memory when ${host} went down`;
     for (const [{ kind, name, place }, contents] of removed) {
-      const fate =
-        kind === "emptyDir"
-          ? "was removed with its pod"
-          : `stayed on ${this.run.simulation.name(node)} when its pod left`;
+      const fate = kind === "emptyDir" ? ofEmptyDir : `stayed on ${host} when its pod left`;
       this.removedFiles(
         contents,
         `${workload.name} kept it in the ${kind} ${name} (${place}), which ${fate}`,

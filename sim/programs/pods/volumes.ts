@@ -85,6 +85,27 @@ export class Volumes {
     return null;
   }
 
+  /** Removes the emptyDirs that were in memory during an earlier boot, and returns their data. Call it before `mount`. */
+  emptyMemory(sandbox: Sandbox): Map<PodVolume, Content[]> {
+    if (!follows(this.run.simulation.scenario, "boots-empty-memory")) return new Map();
+    const volumes = sandbox.workload.volumes.filter(
+      (each) => each.kind === "emptyDir" && each.isInMemory,
+    );
+    const contents = this.#contentsOf(sandbox, volumes);
+    for (const volume of volumes) remove(this.#diskOf(sandbox).overlay, folderOf(sandbox, volume));
+    return contents;
+  }
+
+  #contentsOf(sandbox: Sandbox, volumes: readonly PodVolume[]): Map<PodVolume, Content[]> {
+    const { overlay } = this.#diskOf(sandbox);
+    return new Map(
+      volumes.map((volume) => [
+        volume,
+        contentsBelow(overlay, provide(overlay, folderOf(sandbox, volume))),
+      ]),
+    );
+  }
+
   /** Call it within a turn, for the times of new files. */
   mount(sandbox: Sandbox): void {
     for (const claim of this.#claimsOf(sandbox)) {
@@ -204,14 +225,12 @@ export class Volumes {
     const { overlay } = disk;
     // The unmount of a claim syncs it.
     if (this.#claimsOf(sandbox).length > 0) outside(() => disk.writeBack());
-    const removed = sandbox.workload.volumes
-      .filter(({ kind }) => kind === "emptyDir" || kind === "hostPath")
-      .map(
-        (volume) =>
-          [volume, contentsBelow(overlay, provide(overlay, folderOf(sandbox, volume)))] as const,
-      );
+    const removed = this.#contentsOf(
+      sandbox,
+      sandbox.workload.volumes.filter(({ kind }) => kind === "emptyDir" || kind === "hostPath"),
+    );
     remove(overlay, folderOfPod(sandbox));
     disk.removedContainer();
-    return new Map(removed);
+    return removed;
   }
 }

@@ -115,6 +115,7 @@ export class PodWorker {
       this.#after(SECOND, () => this.#mount());
       return;
     }
+    around.causes.removedVolumes(sandbox, around.volumes.emptyMemory(sandbox), "boot");
     around.volumes.mount(sandbox);
     this.#step({ kind: "sandbox-ready" });
   }
@@ -188,7 +189,7 @@ export class PodWorker {
     }
     this.#after(drawFrom(this.#random, TIMES.teardown), () => {
       sandbox.isOpen = false;
-      around.causes.removedVolumes(sandbox, around.volumes.unmount(sandbox));
+      around.causes.removedVolumes(sandbox, around.volumes.unmount(sandbox), "pod");
       tell();
     });
   }

@@ -52,7 +52,7 @@ import {
   withChoices,
   withFileSystems,
 } from "../search/index.js";
-import { DAEMON_SEEDS, hasOnlyDaemons } from "./daemons.js";
+import { DAEMON_SEEDS, hasOnlyDaemons, idleWarnings } from "./daemons.js";
 import { agentTtlWarnings, type Implied, NOTHING_IMPLIED } from "./implied.js";
 
 /** Which runs to check. */
@@ -249,6 +249,8 @@ export async function reportOn(
       ...gaps.warnings,
       ...partlyUndecided(tally),
       ...agentTtlWarnings(implied, tally.tested),
+      // fast-check may draw no request for one seed.
+      ...(extent === "complete" ? idleWarnings(tally.subject.scenario, tally.tested) : []),
     ],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
   };

@@ -1,6 +1,7 @@
 /** `cluster().daemon(…)`: copies of a user's reducer, each on a host of its own, and the faults that suit them. */
 import type { DaemonDefinition } from "../../core/host/index.js";
 import type { Micros } from "../../core/kernel/index.js";
+import type { Tested } from "../../sim/runs/index.js";
 import {
   groupOfDaemon,
   plainHost,
@@ -39,6 +40,14 @@ export const DAEMON_SEEDS = 1_000;
 
 export const hasOnlyDaemons = ({ withoutEtcd, plugins, programs }: Scenario): boolean =>
   withoutEtcd === true && plugins !== undefined && programs === undefined;
+
+/** A step that does nothing keeps every `always`. JavaScript and Vitest do not notice a wrong field of the stimulus. */
+export const idleWarnings = (scenario: Scenario, { runs, idleRuns }: Tested): string[] =>
+  hasOnlyDaemons(scenario) && idleRuns === runs
+    ? [
+        'no daemon got a timer, a message or a request, and none said anything, so only their first state was tested. See that step reacts to stimulus.kind === "start"',
+      ]
+    : [];
 
 export const unitOfDaemon = ({ definition }: ClusterDaemon): string =>
   `${groupOfDaemon(definition)}.service`;

@@ -42,6 +42,8 @@ export interface Tested {
   readonly releases?: readonly TestedRelease[];
   /** Runs with properties in which fleet has stopped or moved a unit because of `agent_ttl`. Absent if 0. */
   readonly agentExpiries?: number;
+  /** Runs with properties in which your daemons got no stimulus but their start, and said nothing. Absent if 0. */
+  readonly idleRuns?: number;
 }
 
 /** The runs in which a host has booted into a release from another one, and the hosts that have in any run. */
@@ -500,6 +502,7 @@ export function addTested(earlier: Tested, later: Tested): Tested {
     ...(later.agentExpiries && {
       agentExpiries: (earlier.agentExpiries ?? 0) + later.agentExpiries,
     }),
+    ...(later.idleRuns && { idleRuns: (earlier.idleRuns ?? 0) + later.idleRuns }),
     ...(later.unreadAssertion && {
       unreadAssertion: earlier.unreadAssertion ?? later.unreadAssertion,
     }),

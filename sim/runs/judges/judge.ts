@@ -215,6 +215,9 @@ export class JudgedRun {
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     const failed = summary === null ? findings.broken.length > 0 : summary.verdict === "violated";
     const { made, moves } = this.#faults;
+    const { daemonStarts, hasDaemonSaid } = found;
+    // Each start is one step.
+    const isIdle = daemonStarts > 0 && simulation.daemonSteps === daemonStarts && !hasDaemonSaid;
     const isDrill =
       workload?.auditAt || simulation.plan.faults.some(({ kind }) => kind === "kill-operator");
     return {
@@ -244,6 +247,7 @@ export class JudgedRun {
         histories: countHistory(simulation, found.isHistoryDecided),
         ...(found.releases && { releases: found.releases.counts }),
         ...(watched !== null && found.hasAgentExpired && { agentExpiries: 1 }),
+        ...(watched !== null && isIdle && { idleRuns: 1 }),
         ...Object.assign({}, ...(watched?.judges ?? []).map(({ tested }) => tested)),
       },
       crash: null,
@@ -301,6 +305,8 @@ class Findings implements RunObserver {
   readonly programs: ProgramCounter;
   readonly releases: ReleaseCounter | null;
   hasAgentExpired = false;
+  daemonStarts = 0;
+  hasDaemonSaid = false;
   readonly points: NumberedPoint[] = [];
   readonly strikes: Strike[] = [];
   audit: AuditResult | null = null;
@@ -335,6 +341,8 @@ class Findings implements RunObserver {
     this.programs.record(record);
     this.releases?.record(record);
     this.hasAgentExpired ||= isAgentExpiry(record);
+    if (record.kind === "host.daemon-started") this.daemonStarts++;
+    this.hasDaemonSaid ||= record.kind === "host.daemon-said";
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
     if (record.kind === "program.audited") this.audit = auditOfFact(record.data);
     if (record.kind === "program.struck") {

@@ -3,4 +3,5 @@ import { scenarioJsonSchema } from "./json-schema.js";
 
 /** The build runs this, so that editors find the JSON Schema beside the scenarios. */
 const file = new URL("../../../scenarios/schema.json", import.meta.url);
-writeFileSync(file, `${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`);
+// Indentation would double its size in the package.
+writeFileSync(file, `${JSON.stringify(scenarioJsonSchema())}\n`);

@@ -29,6 +29,11 @@ test("a table gives each host its sizes, places, group and version", () => {
   ]);
 });
 
+test("a table of workloads in place of the hosts gets the name of its option", () => {
+  expect(refusal("Service;Replicas;CPU\ndns;2;1\n")).toContain("give the file with --workload");
+  expect(refusal("a,b\n1,2\n")).not.toContain("--workload");
+});
+
 const german = TABLE.replaceAll(",", ";").replace("2.5", "2,5").replace("7.5", "7,5");
 const latin = Uint8Array.from(german, (character) => character.charCodeAt(0));
 

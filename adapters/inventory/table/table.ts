@@ -140,7 +140,10 @@ export function readHostTable(
   const nothing: Rows = { hosts: [], pods: [], budgets: [], leftOut: [] };
   const header = findHeader(text, HOST_COLUMNS, choice);
   if (header === null) {
-    refuseHeader(text, "the hosts", "name the column with --columns name=COLUMN", problems);
+    const instead = isPodTable(whole, choice)
+      ? "name the column with --columns name=COLUMN. If these are workloads, give the file with --workload"
+      : "name the column with --columns name=COLUMN";
+    refuseHeader(text, "the hosts", instead, problems);
     return nothing;
   }
   const { cells: headers, line } = header.row;

@@ -7,6 +7,10 @@ import { delimiter, resolve } from "node:path";
 const env = { ...process.env, PATH: resolve("node_modules/.bin") + delimiter + process.env.PATH };
 const page = (path) => readFileSync(`node_modules/orrery/${path}`, "utf8");
 
+const HOME = /http:\/\/127\.0\.0\.1:\d+/;
+/** By the command of a server, a page that it prints. The home page of discovery redirects to another site. */
+const PAGES = { "update-service": HOME, serve: HOME, discovery: /http:\S+\/[0-9a-f]{32}/ };
+
 /** Runs a command line. A server is stopped when its page has loaded. */
 async function run(line, cwd) {
   const child = spawn("sh", ["-c", `exec ${line} 2>&1`], {
@@ -18,8 +22,7 @@ async function run(line, cwd) {
   let [text, visit] = ["", null];
   child.stdout.setEncoding("utf8").on("data", (more) => {
     text += more;
-    const url =
-      /^orrery (update-service|serve)/.test(line) && /http:\/\/127\.0\.0\.1:\d+/.exec(text);
+    const url = PAGES[line.split(" ")[1]]?.exec(text);
     if (url) visit ??= fetch(url[0]).finally(() => child.kill());
   });
   const [code] = await once(child, "close");
@@ -129,7 +132,7 @@ const INPUTS = {
 
 /** Commands that need a project, hosts, a server or a terminal, or that run for minutes. */
 const NEEDS_MORE =
-  /^orrery (serve|ctl|update-service|worker|check \.( |$))|--(hosts|context|etcd|queue|exec|follow) |--for \d+m/;
+  /^orrery (serve|ctl|update-service|worker|record|check \.( |$))|--(hosts|context|etcd|queue|exec|follow) |--for \d+m/;
 
 /** Whether a command reads a file that neither the guide nor a sample provides. */
 function lacksInput(line, cwd) {

@@ -18,6 +18,9 @@ test("only locks that block a shutdown count", () => {
   ]);
 });
 
-test("locks that can't be listed are unknown", () => {
-  expect(statusWith("echo no bus; exit 1")?.unknown).toContain("inhibitor locks: no bus");
+test("locks that can't be listed are unknown, and block", () => {
+  expect(statusWith("echo no bus; exit 1")).toMatchObject({
+    unknown: expect.arrayContaining(["inhibitor locks: no bus"]),
+    inhibitors: { length: 1 },
+  });
 });

@@ -14,13 +14,18 @@ const BLOCKING = `[0-9] "[a-z:-]*shutdown[a-z:-]*" ${TEXT} ${TEXT} "block(-weak)
 
 export const INHIBITOR_SCRIPT: string = `${HAS_LOCKS} && part inhibitors ${LIST}`;
 
-/** A command that succeeds if a lock blocks the reboot. */
-export const IS_INHIBITED: string = `{ ${HAS_LOCKS} && ${LIST} 2>/dev/null | grep -qE '${BLOCKING}'; }`;
+/** A command that succeeds if a lock blocks the reboot, or if there are locks that cannot be listed. */
+export const IS_INHIBITED: string = `{ ${HAS_LOCKS} && { ! locks=$(${LIST} 2>/dev/null) || printf '%s\\n' "$locks" | grep -qE '${BLOCKING}'; }; }`;
 
-/** Each lock as `who (why)`, sorted. */
+const UNLISTED = "an unknown program (logind has locks, but does not list them)";
+
+/** Each lock as `who (why)`, sorted. Locks that cannot be listed count as one that blocks. */
 export function inhibitorsOf(look: Look): string[] {
   const text = look.text("inhibitors");
-  if (look.has("inhibitors") && text === "") look.miss("inhibitor locks", "inhibitors");
+  if (look.has("inhibitors") && text === "") {
+    look.miss("inhibitor locks", "inhibitors");
+    return [UNLISTED];
+  }
   return [...text.matchAll(new RegExp(BLOCKING, "g"))]
     .map(([, who, , why]) => withoutSecrets(`${who} (${why})`.replace(/\\(["'\\])/g, "$1")))
     .sort();

@@ -15,8 +15,12 @@ import { EXTENSIONS, REMOVE_OLD_UPLOADS, UPLOAD } from "./uploads.js";
 /** Begins the line with the result of a script, or with a file of the state folder. */
 export const MARK = "@rollout";
 
-const show = (name: string, file: string) =>
-  `printf '\\n${MARK} ${name} %s\\n' "$(cat "$d/${file}" 2>/dev/null)"`;
+/** A file that exists and cannot be read counts as damaged, and not as missing. */
+function show(name: string, file: string): string {
+  const isMissing = `[ ! -e "$d/${file}" ]`;
+  const read = `${isMissing} || cat "$d/${file}" 2>/dev/null || ${isMissing} || echo unreadable`;
+  return `printf '\\n${MARK} ${name} %s\\n' "$(${read})"`;
+}
 
 /** Reads the note before and after the status, to show whether the two belong together. It writes nothing. */
 export function lookScript(status: string): string {

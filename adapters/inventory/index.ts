@@ -18,20 +18,18 @@ export {
   isController,
   settingsIn,
 } from "./controllers/index.js";
+export { isOfServer, REFUSED_BY_SERVER, UNANSWERED } from "./discovery.js";
 export { type Archives, filesOf, nameOf, wholeFile } from "./files.js";
 export { INVENTORY_FORMATS, type InventoryFormat, inventoryBytesMax } from "./formats.js";
 export { readHostList } from "./host-list.js";
 export {
   COLLECT_COMMAND,
-  isOfServer,
   KubectlError,
   listCluster,
   listForDrains,
   listForRehearsal,
   listResource,
   namespaceOf,
-  REFUSED_BY_SERVER,
-  UNANSWERED,
 } from "./kubectl.js";
 export { submissionOf } from "./kubernetes/index.js";
 export type { InventoryFile } from "./read.js";

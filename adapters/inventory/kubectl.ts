@@ -1,14 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { closeSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
+import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { Doubt } from "../../core/operate/capacity/index.js";
+import { absenceOf, type Failure, isOfServer } from "./discovery.js";
 import { AUTOSCALER_STATUS, LIVE_LISTING, NODE_DRAIN_POLICY } from "./kubernetes/index.js";
 import type { InventoryFile } from "./read.js";
 
-/** kubectl could not be run, or could not list the nodes. The message is its own. */
+/** kubectl could not be run, or could not list a kind that is needed. */
 export class KubectlError extends Error {}
 
 interface Listing {
@@ -17,6 +18,8 @@ interface Listing {
   readonly about: Doubt["about"] | null;
   /** A cluster without this custom resource doesn't have its controller either. */
   readonly isCustom?: true;
+  /** It protects no data and no quorum, so a role need not allow it. Any failure but that refusal still keeps a node in service. */
+  readonly isOptional?: true;
   /** Only objects of this name are listed, because the others may be large or secret. */
   readonly name?: string;
   /** Default: all. */
@@ -27,23 +30,28 @@ interface Listing {
   readonly followers?: readonly Listing[];
 }
 
-const BUDGETS = "poddisruptionbudgets.policy";
-const REPLICAS = "replicas.longhorn.io";
-
 /** Pods and budgets come right after each other, so that they agree as far as possible. */
 const LISTINGS: readonly Listing[] = [
   { resource: "nodes", about: null },
   { resource: "pods", about: "pods" },
-  { resource: BUDGETS, about: "evictions" },
-  { resource: "replicasets.apps", about: "evictions" },
-  { resource: "deployments.apps", about: "evictions" },
-  { resource: "statefulsets.apps", about: "evictions" },
-  { resource: "replicationcontrollers", about: "evictions" },
-  { resource: "validatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
-  { resource: "mutatingwebhookconfigurations.admissionregistration.k8s.io", about: "evictions" },
+  { resource: "poddisruptionbudgets.policy", about: "evictions" },
+  { resource: "replicasets.apps", about: "evictions", isOptional: true },
+  { resource: "deployments.apps", about: "evictions", isOptional: true },
+  { resource: "statefulsets.apps", about: "evictions", isOptional: true },
+  { resource: "replicationcontrollers", about: "evictions", isOptional: true },
+  {
+    resource: "validatingwebhookconfigurations.admissionregistration.k8s.io",
+    about: "evictions",
+    isOptional: true,
+  },
+  {
+    resource: "mutatingwebhookconfigurations.admissionregistration.k8s.io",
+    about: "evictions",
+    isOptional: true,
+  },
   { resource: "virtualmachineinstances.kubevirt.io", about: "evictions", isCustom: true },
   {
-    resource: REPLICAS,
+    resource: "replicas.longhorn.io",
     about: "evictions",
     isCustom: true,
     followers: [
@@ -56,17 +64,17 @@ const LISTINGS: readonly Listing[] = [
       },
     ],
   },
-  { resource: "services", about: "placement" },
-  { resource: "resourcequotas", about: "placement" },
-  { resource: "limitranges", about: "placement" },
+  { resource: "services", about: "placement", isOptional: true },
+  { resource: "resourcequotas", about: "placement", isOptional: true },
+  { resource: "limitranges", about: "placement", isOptional: true },
   { resource: "persistentvolumeclaims", about: "placement" },
   { resource: "persistentvolumes", about: "placement" },
-  { resource: "csinodes.storage.k8s.io", about: "placement" },
-  { resource: "namespaces", about: "placement" },
-  { resource: "priorityclasses.scheduling.k8s.io", about: "placement" },
-  { resource: "nodepools.karpenter.sh", about: "placement", isCustom: true },
-  { resource: "configmaps", about: "placement", name: AUTOSCALER_STATUS },
-  { resource: "daemonsets.apps", about: "policy" },
+  { resource: "csinodes.storage.k8s.io", about: "placement", isOptional: true },
+  { resource: "namespaces", about: "placement", isOptional: true },
+  { resource: "priorityclasses.scheduling.k8s.io", about: "placement", isOptional: true },
+  { resource: "nodepools.karpenter.sh", about: "placement", isCustom: true, isOptional: true },
+  { resource: "configmaps", about: "placement", name: AUTOSCALER_STATUS, isOptional: true },
+  { resource: "daemonsets.apps", about: "policy", isOptional: true },
   {
     resource: "machineconfigpools.machineconfiguration.openshift.io",
     about: "policy",
@@ -113,15 +121,27 @@ export function* listCluster(
   connection: readonly string[] = [],
   listings: readonly Listing[] = [...LISTINGS, METRICS],
 ): Generator<InventoryFile | Doubt> {
+  const flags = [`--context=${context}`, REQUEST_TIMEOUT, ...connection];
+  const discovered = new Map<string, string | Failure>();
+  function isAbsent({ isCustom, resource }: Listing, failure: Failure): boolean {
+    if (!isCustom) return false;
+    const asking = absenceOf(resource, failure);
+    for (let step = asking.next(); ; ) {
+      if (step.done) return step.value;
+      const reply = discovered.get(step.value) ?? run(program, [...rawWords(step.value), ...flags]);
+      discovered.set(step.value, reply);
+      step = asking.next(reply);
+    }
+  }
   function* list(listing: Listing): Generator<InventoryFile | Doubt> {
-    const flags = [`--context=${context}`, REQUEST_TIMEOUT, ...connection];
     const output = namelessFile();
     try {
-      const failure = run(program, wordsOf(listing, flags), output);
+      const reply = run(program, wordsOf(listing, flags), output);
+      const failure = typeof reply === "string" ? flawOf(...endsOf(output)) : reply;
       if (failure === null) {
         yield fileOf(listing, partsOf(output));
         for (const follower of listing.followers ?? []) yield* list(follower);
-      } else yield* doubtsOf(listing, failure);
+      } else if (!isAbsent(listing, failure)) yield doubtOf(listing, failure);
     } finally {
       closeSync(output);
     }
@@ -198,29 +218,36 @@ const LISTINGS_AT_ONCE = 3;
  * Lists what drains depend on, in memory. Unlike `listCluster` it doesn't block, so a caller can renew its claims meanwhile.
  *
  * @param kubectl - returns the output, or rejects with kubectl's complaint
- * @param only - the resources to list, if not all. Each is needed, unless it is forbidden
- * @throws KubectlError
+ * @param only - the resources to list, if not all
+ * @returns the lists, and a doubt for each optional kind that the role may not list
+ * @throws KubectlError for any other failure, because a missing list may hide a budget or a rebuild
  */
 export async function listForDrains(
   kubectl: (words: readonly string[]) => Promise<string>,
   only?: readonly string[],
 ): Promise<(InventoryFile | Doubt)[]> {
+  const discovered = new Map<string, Promise<string | Failure>>();
+  async function isAbsent({ isCustom, resource }: Listing, failure: Failure): Promise<boolean> {
+    if (!isCustom) return false;
+    const asking = absenceOf(resource, failure);
+    for (let step = asking.next(); ; ) {
+      if (step.done) return step.value;
+      const reply =
+        discovered.get(step.value) ?? kubectl(rawWords(step.value)).catch((error: Error) => error);
+      discovered.set(step.value, reply);
+      step = asking.next(await reply);
+    }
+  }
   const list = (listing: Listing): Promise<(InventoryFile | Doubt)[]> =>
     pagesOf(kubectl, listing).then(
       (pages) => {
         left.push(...(listing.followers ?? []));
         return [fileOf(listing, pages)];
       },
-      (error: Error) => {
-        const { message } = error;
-        // One lost request must not hide the budget or the rebuild that holds a cordon, or make a workload look deleted.
-        const isNeeded =
-          only !== undefined ||
-          listing.about === "pods" ||
-          listing.resource === BUDGETS ||
-          (listing.resource === REPLICAS && isOfServer(error) && !/not ?found/i.test(message));
-        if (isNeeded && !/forbidden/i.test(message)) throw new KubectlError(message);
-        return doubtsOf(listing, message);
+      async (failure: Error) => {
+        if (await isAbsent(listing, failure)) return [];
+        if (listing.isOptional && isForbidden(failure)) return [doubtOf(listing, failure)];
+        throw new KubectlError(reasonOf(listing.resource, failure));
       },
     );
   const left = LISTINGS.filter(
@@ -234,14 +261,6 @@ export async function listForDrains(
   return found;
 }
 
-/** How kubectl begins a line with the API server's refusal, and one that says that there was no answer. */
-export const REFUSED_BY_SERVER = /^(?:Error from server|The .* is invalid)/m;
-export const UNANSWERED = /^(?:Unable to connect|The connection to|kubectl got no answer)/m;
-
-/** Whether the API server has refused a request or has not answered, so that other words for it would fail too. */
-export const isOfServer = ({ message, stderr = message }: Error & { stderr?: string }): boolean =>
-  REFUSED_BY_SERVER.test(stderr) || UNANSWERED.test(stderr);
-
 /** Larger pages cost memory, and smaller ones more processes. */
 const PAGE_OBJECTS = 250;
 
@@ -251,7 +270,12 @@ async function pagesOf(
   listing: Listing,
 ): Promise<Iterable<Uint8Array>> {
   // Only kubectl's discovery knows the version of a custom resource. All others have v1.
-  const whole = async (): Promise<Uint8Array[]> => [Buffer.from(await kubectl(wordsOf(listing)))];
+  const whole = async (): Promise<Uint8Array[]> => {
+    const text = await kubectl(wordsOf(listing));
+    const flaw = flawOf(text.slice(0, END_BYTES), text.slice(-END_BYTES));
+    if (flaw !== null) throw new KubectlError(flaw.message);
+    return [Buffer.from(text)];
+  };
   if (listing.isCustom) return whole();
   const [plural, ...group] = listing.resource.split(".");
   const path = `${group.length === 0 ? "/api" : `/apis/${group.join(".")}`}/v1/${plural}`;
@@ -259,15 +283,14 @@ async function pagesOf(
   if (listing.name !== undefined) query.set("fieldSelector", `metadata.name=${listing.name}`);
   const pages: Uint8Array[] = [];
   do {
-    const page = await kubectl(["get", `--raw=${path}?${query}`]).catch((error: Error) => {
+    const page = await kubectl(rawWords(`${path}?${query}`)).catch((error: Error) => {
       if (pages.length > 0 || isOfServer(error)) throw error;
       return "";
     });
     const token = continueToken(page);
     // A wrapper around kubectl may not pass on --raw.
     if (token === null && pages.length === 0) return whole();
-    if (token === null || token === query.get("continue"))
-      throw new KubectlError(`kubectl get ${plural} printed no list of them`);
+    if (token === null || token === query.get("continue")) throw new KubectlError(NO_LIST);
     // All pages are kept until the last listing ends, and they are very repetitive.
     pages.push(deflateRawSync(page, { level: 1 }));
     query.set("continue", token);
@@ -291,6 +314,32 @@ function continueToken(page: string): string | null {
   }
 }
 
+const NO_LIST = "it printed no whole list";
+
+/** So much of each end of a list has all fields but the items. */
+const END_BYTES = 4_096;
+
+/**
+ * What is wrong with the output of a kubectl that has succeeded; null if it begins and ends like a list without a further page.
+ * The reader of the items finds any other damage.
+ */
+function flawOf(start: string, end: string): Failure | null {
+  const [head] = /^\s*\{.*?"items"\s*:/s.exec(start) ?? [];
+  const [tail] = /(?:\]|\bnull\b)[^\]]*\}\s*$/.exec(end) ?? [];
+  const isWhole = head && tail && !/"continue"\s*:\s*"[^"]/.test(head + tail);
+  return isWhole ? null : { message: NO_LIST };
+}
+
+function endsOf(descriptor: number): [start: string, end: string] {
+  const read = (position: number): string => {
+    const part = Buffer.alloc(END_BYTES);
+    return part.toString("utf8", 0, readSync(descriptor, part, 0, END_BYTES, position));
+  };
+  return [read(0), read(Math.max(0, fstatSync(descriptor).size - END_BYTES))];
+}
+
+const rawWords = (path: string): string[] => ["get", `--raw=${path}`];
+
 function wordsOf({ resource, name, namespace }: Listing, flags: readonly string[] = []): string[] {
   const only = name === undefined ? [] : [`--field-selector=metadata.name=${name}`];
   const scope = namespace === undefined ? "--all-namespaces" : `--namespace=${namespace}`;
@@ -308,20 +357,31 @@ function fileOf(listing: Listing, parts: Iterable<Uint8Array>): InventoryFile {
   return { file: LIVE_LISTING + plural, kind, content: { parts } };
 }
 
+/** Whether the API server itself has answered with 403. A proxy on the way may use the same word. */
+const isForbidden = ({ message, stderr = message }: Failure): boolean =>
+  /^Error from server \(Forbidden\)/m.test(stderr);
+
+const reasonOf = (name: string, failure: Failure): string =>
+  isForbidden(failure)
+    ? `kubectl may not list ${name}`
+    : `kubectl could not list ${name} (${failure.message})`;
+
 /** What a failed listing leaves open. @throws KubectlError if there is no plan without it */
-function doubtsOf(listing: Listing, failure: string): Doubt[] {
-  const { about, isCustom } = listing;
+function doubtOf(listing: Listing, failure: Failure): Doubt {
+  const { about, isOptional } = listing;
   const { plural, kind } = namesOf(listing);
-  if (about === null) throw new KubectlError(failure);
-  if (/forbidden/i.test(failure))
-    return [{ about, kind, reason: `kubectl may not list ${plural}` }];
-  if (isCustom && /doesn't have a resource type/.test(failure)) return [];
-  return [{ about, kind, reason: `kubectl could not list ${plural} (${failure})` }];
+  if (about === null) throw new KubectlError(failure.message);
+  const reason = reasonOf(plural, failure);
+  return { about, kind, reason, ...(isOptional && isForbidden(failure) && { isOptional }) };
 }
 
-/** Returns the last line of its complaint, or null if it succeeds. It keeps the terminal's input, for plugins that log in. */
-function run(program: string, args: readonly string[], output: number): string | null {
-  const { error, signal, status, stderr } = spawnSync(program, args, {
+/** Returns its output, or "" if that goes to a file. It keeps the terminal's input, for plugins that log in. */
+function run(
+  program: string,
+  args: readonly string[],
+  output: number | "pipe" = "pipe",
+): string | Failure {
+  const { error, signal, status, stderr, stdout } = spawnSync(program, args, {
     stdio: [isatty(0) ? "inherit" : "ignore", output, "pipe"],
     encoding: "utf8",
     timeout: TIMEOUT_MS,
@@ -330,8 +390,9 @@ function run(program: string, args: readonly string[], output: number): string |
     const isMissing = "code" in error && error.code === "ENOENT";
     throw new KubectlError(isMissing ? `no program ${program} on the PATH` : error.message);
   }
-  if (status === 0) return null;
-  return stderr.trim().split("\n").at(-1)?.slice(0, 300) || `exit with ${signal ?? status}`;
+  if (status === 0) return stdout ?? "";
+  const message = stderr.trim().split("\n").at(-1)?.slice(0, 300);
+  return { message: message || `exit with ${signal ?? status}`, stderr };
 }
 
 /** The output may be too large for memory and has passwords, so it goes to a file that is deleted before it is written. */

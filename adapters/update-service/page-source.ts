@@ -7,7 +7,7 @@ import {
   serviceOverview,
   versionView,
 } from "../../core/dashboard/index.js";
-import { type Change, isFull } from "../../core/operate/update-server/index.js";
+import { type Change, isFull, unreadNodes } from "../../core/operate/update-server/index.js";
 import type { ServiceForecaster } from "../../sim/plan/index.js";
 import { type DashboardSource, OPERATOR_CHANGES } from "../protocols/web/index.js";
 import type { BackgroundTask } from "./background.js";
@@ -41,6 +41,7 @@ export function troublesOf({ port, tasks, policyProblems = [] }: Service): strin
         `The node ${node} may still be cordoned. Start the service with --context or --service-account, or uncordon it and free its slot.`,
     ),
     ...[...(port.state.rebootWatch?.alarms.values() ?? [])].map(({ text }) => `The ${text}.`),
+    ...unreadNodes(port.state),
     ...Object.values(tasks).flatMap(({ problem }) => problem ?? []),
   ];
 }

@@ -10,7 +10,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: orrery-gate
-# The gate stays shut if it may not list a kind that the cluster has. Kinds that the cluster lacks do no harm.
+# The gate stays shut if it may not list pods, budgets, workloads, webhooks, storage or controllers. Kinds that the cluster lacks do no harm.
 rules:
   - apiGroups: [""]
     resources:

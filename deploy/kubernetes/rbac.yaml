@@ -20,7 +20,7 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # To forecast a drain. Without one of these, a node may be cordoned for a drain that hangs.
+  # To forecast a drain. Without budgets, volumes or claims, no node reboots. Without another of these, a drain may hang.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [list]
@@ -54,10 +54,10 @@ rules:
   - apiGroups: [karpenter.sh]
     resources: [nodepools]
     verbs: [list]
+  # If the cluster has these kinds, no node reboots without them.
   - apiGroups: [kubevirt.io]
     resources: [virtualmachineinstances]
     verbs: [list]
-  # Without these, a node may reboot while a volume is rebuilt from it.
   - apiGroups: [longhorn.io]
     resources: [replicas, volumes]
     verbs: [list]

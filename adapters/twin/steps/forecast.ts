@@ -35,7 +35,7 @@ export function snapshotOf(
   };
 }
 
-/** Forecasts the drain of a node in the cluster as it is now. It changes nothing. @throws KubectlFailure */
+/** Forecasts the drain of a node in the cluster as it is now. It changes nothing. @throws KubectlFailure if a listing fails */
 export async function forecastDrain(
   kubectl: Kubectl,
   node: string,
@@ -43,8 +43,13 @@ export async function forecastDrain(
   policy: Pick<DrainPolicy, "released">,
   moved: readonly MovedWorkload[] = [],
 ): Promise<Outlook> {
-  const { snapshot, gaps } = await liveSnapshot(kubectl, policy);
-  if (snapshot === null) return { verdict: "unknown", reasons: gaps };
+  const { snapshot, gaps, unlisted } = await liveSnapshot(kubectl, policy);
+  if (!snapshot.nodes.some(({ name }) => name === node))
+    throw new KubectlFailure(`the list of nodes lacks ${node}`);
+  const short = shortWorkloads(snapshot, moved);
+  const unproven = shortWorkloads(snapshot, moved, unlisted).find((each) => !short.includes(each));
+  if (unproven !== undefined)
+    throw new KubectlFailure(`${unproven}, and kubectl may not list its controller`);
   return outlookBeforeCordon(snapshot, node, away, gaps, Date.now(), moved);
 }
 
@@ -62,13 +67,14 @@ export async function listShort(
   kubectl: Kubectl,
   moved: readonly MovedWorkload[],
 ): Promise<string[]> {
-  const { snapshot, gaps } = await liveSnapshot(kubectl, {}, CENSUS).catch((error: unknown) => {
-    if (error instanceof KubectlFailure) return { snapshot: null, gaps: [error.message] };
+  try {
+    const { snapshot, unlisted } = await liveSnapshot(kubectl, {}, CENSUS);
+    return shortWorkloads(snapshot, moved, unlisted);
+  } catch (error) {
+    if (error instanceof KubectlFailure)
+      return [`its workloads cannot be counted: ${error.message}`];
     throw error;
-  });
-  return snapshot === null
-    ? [`its workloads cannot be counted: ${gaps.join("; ")}`]
-    : shortWorkloads(snapshot, moved);
+  }
 }
 
 const labelledSchema = z.object({
@@ -84,18 +90,28 @@ export async function forecastReboot(
   const nodes = (await listed(kubectl, labelledSchema, "nodes")).map(({ metadata }) => metadata);
   if (!membersAmong(nodes).some((id) => nodes[id]?.name === node))
     return { verdict: "drains", reasons: [] };
-  const { snapshot, gaps } = await liveSnapshot(kubectl, {}, ["nodes", "pods"]);
-  if (snapshot === null) throw new KubectlFailure(`etcd's quorum is unknown: ${gaps.join("; ")}`);
+  const { snapshot } = await liveSnapshot(kubectl, {}, ["nodes", "pods"]);
   return outlookBeforeReboot(snapshot, node, away);
 }
 
-async function liveSnapshot(
+interface LiveSnapshot {
+  readonly snapshot: Snapshot;
+  readonly gaps: readonly string[];
+  /** The optional kinds that the role may not list, in lower case. */
+  readonly unlisted: readonly string[];
+}
+
+/** Reads what drains depend on. @throws KubectlFailure unless it has all that protects data or quorum */
+export async function liveSnapshot(
   kubectl: Kubectl,
   policy: Pick<DrainPolicy, "released">,
   only?: readonly string[],
-): Promise<ReturnType<typeof snapshotOf>> {
+): Promise<LiveSnapshot> {
   const listings = await listForDrains(kubectl, only).catch((error: unknown) => {
     throw error instanceof KubectlError ? new KubectlFailure(error.message) : error;
   });
-  return snapshotOf(listings, "the cluster", policy);
+  const { snapshot, gaps } = snapshotOf(listings, "the cluster", policy);
+  if (snapshot === null) throw new KubectlFailure(`the cluster cannot be read: ${gaps.join("; ")}`);
+  const unlisted = listings.flatMap((each) => ("about" in each ? (each.kind ?? []) : []));
+  return { snapshot, gaps, unlisted };
 }

@@ -50,8 +50,10 @@ export async function listed<Item>(
 ): Promise<Item[]> {
   const output = await kubectl(["get", ...words, "--output=json"]);
   try {
-    return item.array().parse(JSON.parse(output).items);
+    const { items, metadata } = JSON.parse(output);
+    if (!metadata?.continue) return item.array().parse(items);
   } catch {
-    throw new KubectlFailure(`kubectl get ${words[0]} printed no list of them`);
+    // Neither the output nor the parser's message is shown, because objects may hold secrets.
   }
+  throw new KubectlFailure(`kubectl get ${words[0]} printed no whole list of them`);
 }

@@ -160,8 +160,12 @@ test.each([
     /\b(?:nodes|pods)\b/.test(words.join(" "))
       ? podless(1)(words)
       : Promise.reject(new Error("Error from server (Forbidden): no"));
-  for (const after of [podless(0), podless(1, { deletionTimestamp: ago(1) }), cluster(), forbidden])
+  for (const after of [podless(0), podless(1, { deletionTimestamp: ago(1) }), cluster()])
     expect(await listShort(after, moves)).toEqual([]);
+  expect(await listShort(forbidden, moves)).toEqual([clause]);
+  const withoutControllers: Kubectl = (words) =>
+    /sets|deployments|controllers/.test(words.join()) ? forbidden(words) : podless(1)(words);
+  await expect(forecastDrain(withoutControllers, "b", [], {}, moves)).rejects.toThrow(clause);
   const losesOwners: Kubectl = (words) =>
     /\b(?:nodes|pods)\b/.test(words.join(" "))
       ? podless(1)(words)

@@ -6,8 +6,7 @@ import {
 } from "../../../core/models/kubernetes/index.js";
 import type { DrainPolicy } from "../../../core/operate/rollout/index.js";
 import { type HostReading, nodeOf, type SurveyedNode } from "../../../core/operate/status/index.js";
-import { KubectlError, listCluster } from "../../inventory/index.js";
-import { snapshotOf } from "./forecast.js";
+import { liveSnapshot } from "./forecast.js";
 import { KubectlFailure, kubectlFor } from "./kubectl.js";
 import { listNodes } from "./nodes.js";
 
@@ -19,10 +18,7 @@ export async function surveyNodes(
   readings: readonly HostReading[],
   consent: Consent = {},
 ): Promise<Map<string, SurveyedNode>> {
-  const nodes = await listNodes(kubectlFor(context)).catch((error: unknown) => {
-    if (error instanceof KubectlFailure) return error.message;
-    throw error;
-  });
+  const nodes = await listNodes(kubectlFor(context)).catch(messageOf);
   const found = readings.map(({ name, status }) => ({
     name,
     reading:
@@ -31,7 +27,7 @@ export async function surveyNodes(
         : nodeOf(status ?? { name, machineId: "", bootId: "" }, nodes),
   }));
   const names = found.flatMap(({ reading }) => reading.node?.name ?? []);
-  const drainOf = names.length === 0 ? null : forecast(context, names, consent);
+  const drainOf = names.length === 0 ? null : await forecast(context, names, consent);
   return new Map(
     found.map(({ name, reading }) => {
       const drain = (reading.node && drainOf?.(reading.node.name)) ?? null;
@@ -40,21 +36,23 @@ export async function surveyNodes(
   );
 }
 
-const unknown = (...reasons: string[]): Outlook => ({ verdict: "unknown", reasons });
-
-function readCluster(context: string, consent: Consent) {
-  try {
-    return snapshotOf(listCluster(context), `context ${context}`, consent);
-  } catch (error) {
-    if (error instanceof KubectlError) return { snapshot: null, gaps: [error.message] };
-    throw error;
-  }
+function messageOf(error: unknown): string {
+  if (error instanceof KubectlFailure) return error.message;
+  throw error;
 }
 
-function forecast(context: string, names: readonly string[], consent: Consent) {
+const unknown = (...reasons: string[]): Outlook => ({ verdict: "unknown", reasons });
+
+async function forecast(
+  context: string,
+  names: readonly string[],
+  consent: Consent,
+): Promise<(node: string) => Outlook> {
   const { force = false, deleteEmptyDirData = false } = consent;
-  const { snapshot, gaps } = readCluster(context, consent);
-  if (snapshot === null || gaps.length > 0) return () => unknown(...gaps);
+  const live = await liveSnapshot(kubectlFor(context), consent).catch(messageOf);
+  if (typeof live === "string") return () => ({ ...unknown(live), isUnread: true });
+  const { snapshot, gaps } = live;
+  if (gaps.length > 0) return () => unknown(...gaps);
   const wanted = new Set(names);
   const lists = snapshot.nodes.flatMap(({ name }, i) => (wanted.has(name) ? [[i]] : []));
   const { drains } = drainForecast(snapshot, lists, {

@@ -41,7 +41,7 @@ import {
   optionsOf,
   skipAfterOf,
 } from "./drain-flags.js";
-import { gateOf, withoutGatePods } from "./gate.js";
+import { gateOf, shutsGate, withoutGatePods } from "./gate.js";
 import { clusterWords, inventoryOptions, openInventory, originRows } from "./inventory.js";
 
 const UNTIMED =
@@ -90,11 +90,8 @@ export async function planDrain(paths: string[], typed: DrainFlags): Promise<voi
   const flags = gate?.flags ?? typed;
   const kubernetes =
     gate && inventory.kubernetes ? withoutGatePods(inventory.kubernetes) : inventory.kubernetes;
-  // A gate must not open on a cluster of which it sees only a part. Usage can only make a limit unknown.
   const lacking = gate
-    ? [...doubts, ...unchecked].filter(
-        ({ kind = "" }) => flags.require || !kind.endsWith("metrics"),
-      )
+    ? [...doubts, ...unchecked].filter((doubt) => shutsGate(doubt, flags))
     : doubts.filter(({ about }) => about !== "policy");
   if (kubernetes === undefined) {
     const found = `${hosts.length} hosts without objects of Kubernetes`;

@@ -11,27 +11,9 @@ import {
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { KubernetesLab } from "../../../property-tests/oracles/kubernetes/lab.js";
 import { PROGRAM, ROOT, scratch } from "../../testing/program.js";
-import type { Item } from "./testing/cluster.js";
+import { complete, definition } from "./testing/real-objects.js";
 
 const MANIFEST = join(ROOT, "deploy/kubernetes/gate.yaml");
-
-const definition = (group: string, version: string, kind: string, scope: string): object => {
-  const plural = `${kind.toLowerCase()}s`;
-  const schema = {
-    openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
-  };
-  return {
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: `${plural}.${group}` },
-    spec: {
-      group,
-      scope,
-      names: { kind, plural },
-      versions: [{ name: version, served: true, storage: true, schema }],
-    },
-  };
-};
 
 describe.skipIf(whyNot("kubernetes") !== null)("the gate in a pod", { timeout: 180_000 }, () => {
   const { at, folder } = scratch();
@@ -63,26 +45,6 @@ describe.skipIf(whyNot("kubernetes") !== null)("the gate in a pod", { timeout: 1
         resolve({ code: error?.code ?? 0, out: out + err }),
       );
     });
-  }
-
-  /** Adds the fields that the real server demands, and that no plan reads. */
-  function complete(item: Item): object {
-    const storage = { storage: "1Gi" };
-    const more = {
-      Pod: { containers: [{ name: "main", image: "none" }] },
-      PersistentVolume: { capacity: storage },
-      PersistentVolumeClaim: { accessModes: ["ReadWriteOnce"], resources: { requests: storage } },
-    }[item.kind];
-    const { ownerReferences: owners, ...metadata } = item.metadata as {
-      ownerReferences?: object[];
-    };
-    const ownerReferences = owners?.map((owner) => ({ ...owner, uid: "1" }));
-    return {
-      apiVersion: "v1",
-      ...item,
-      metadata: { ...metadata, ownerReferences },
-      spec: { ...(item.spec as object), ...more },
-    };
   }
 
   beforeAll(async () => {

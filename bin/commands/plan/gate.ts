@@ -2,6 +2,7 @@
 import type { WholeInventory } from "../../../adapters/inventory/index.js";
 import { CONTROLLERS, type Procedure } from "../../../core/models/drain-controller/index.js";
 import type { Snapshot } from "../../../core/models/kubernetes/index.js";
+import type { Doubt } from "../../../core/operate/capacity/index.js";
 import type { DrainFlags } from "./drain-flags.js";
 
 /** A controller, and the flags of its drain together with those that the user has typed. */
@@ -41,6 +42,15 @@ export function gateOf({ controllers = [], upgrades }: WholeInventory, typed: Dr
     ...typed,
   };
   return { controller: controllers.map(({ source }) => source).join(", ") || "Talos", flags };
+}
+
+/**
+ * A gate must not open on a cluster of which it sees only a part. Usage can only make a limit unknown. A role may leave out an
+ * optional kind that only limits the places of pods, such as quotas.
+ */
+export function shutsGate({ about, isOptional, kind = "" }: Doubt, flags: DrainFlags): boolean {
+  if (flags.require) return true;
+  return !kind.endsWith("metrics") && !(isOptional && about === "placement");
 }
 
 /** The pod of deploy/kubernetes/gate.yaml ends with its answer, so its emptyDir must not hold up that answer. */

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { listCluster, readInventories, readInventory } from "../../../adapters/inventory/index.js";
 import type { CapacityForecast, Inventory } from "../../../core/operate/capacity/index.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
+import { shutsGate } from "./gate.js";
 import { openInventory, originRows } from "./inventory.js";
 
 const top = mkdtempSync(join(tmpdir(), "orrery-inventories-"));
@@ -126,7 +127,7 @@ describe("files and folders", () => {
 
   test("kubectl is only asked to get, and a forbidden kind is a doubt", () => {
     const script = `#!/bin/sh
-echo "$1 $5" >> ${top}/calls
+echo "$1" $(printf '%s\\n' "$@" | grep -e --context) >> ${top}/calls
 case $2 in
   nodes) cat ${save("live.json", nodes)} ;;
   pods) echo 'Error from server (Forbidden): pods is forbidden' >&2; exit 1 ;;
@@ -140,6 +141,31 @@ esac`;
     });
     const calls = readFileSync(join(top, "calls"), "utf8").trim().split("\n");
     expect([...new Set(calls)]).toEqual(["get --context=prod"]);
+  });
+
+  test.each([
+    ["prints nothing", ":", true],
+    ["is cut", `printf '{"items": [{"a'`, true],
+    [
+      "is unknown to kubectl",
+      `echo "error: the server doesn't have a resource type" >&2; exit 1`,
+      true,
+    ],
+    ["is forbidden", "echo 'Error from server (Forbidden): no' >&2; exit 1", false],
+  ])("a gate shuts if a listing %s, and for quotas: %s", (_, reply, isShutByQuotas) => {
+    const script = `#!/bin/sh
+case $2 in
+  replicas.longhorn.io|resourcequotas) ${reply} ;;
+  --raw=/apis) echo '{"groups": [{"name": "longhorn.io", "versions": [{"groupVersion": "longhorn.io/v1"}]}]}' ;;
+  --raw=*) echo 'Error from server (ServiceUnavailable): later' >&2; exit 1 ;;
+  *) echo '{"apiVersion": "v1", "items": [], "kind": "List"}' ;;
+esac`;
+    const program = join(top, "kubectl");
+    writeFileSync(program, script, { mode: 0o755 });
+    const shutting = [...listCluster("prod", program)].flatMap((each) =>
+      "about" in each && shutsGate(each, {}) ? each.kind : [],
+    );
+    expect(shutting).toEqual(isShutByQuotas ? ["replica", "resourcequota"] : ["replica"]);
   });
 });
 

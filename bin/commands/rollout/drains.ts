@@ -22,9 +22,12 @@ export async function forecastDrains(
   return nodes;
 }
 
-/** The hosts that `--accept drain` covers. A drain that begins to hang later was not in the checklist, so it is not accepted. */
+/**
+ * The hosts that `--accept drain` covers. A drain that begins to hang later was not in the checklist, so it is not accepted. Nor is
+ * what a failed listing has hidden.
+ */
 export function doubtedDrains(nodes: ReadonlyMap<string, SurveyedNode>): string[] {
   return [...nodes].flatMap(([host, { drain }]) =>
-    drain === null || drain.verdict === "drains" ? [] : host,
+    drain === null || drain.verdict === "drains" || drain.isUnread ? [] : host,
   );
 }

@@ -50,15 +50,31 @@ export function workloadsMovedBy(snapshot: Snapshot, node: string): MovedWorkloa
 /**
  * A clause for each one that has fewer ready pods than before, unless it was scaled down or deleted. Only its own object shows
  * that a workload without pods still exists, because a quota or a webhook may refuse all of them.
+ *
+ * @param unlisted - kinds that could not be listed, in lower case. Nothing shows that such a workload wants fewer pods now
  */
-export function shortWorkloads(snapshot: Snapshot, moved: readonly MovedWorkload[]): string[] {
+export function shortWorkloads(
+  snapshot: Snapshot,
+  moved: readonly MovedWorkload[],
+  unlisted: readonly string[] = [],
+): string[] {
   if (moved.length === 0) return [];
   const all = censusOf(snapshot);
   const clauses = moved.flatMap(({ name, ready: before }) => {
     const { ready = 0, wanted = snapshot.podless?.[name] ?? 0 } = all.get(name) ?? {};
-    return ready < Math.min(before, wanted)
+    return ready < (isUnlisted(name, unlisted) ? before : Math.min(before, wanted))
       ? `${name} has ${counted(ready, "ready pod")}, and had ${before} before the last drain`
       : [];
   });
   return [...new Set(clauses)];
+}
+
+/** All other workloads have their pods through ReplicaSets. */
+const OWN_THEIR_PODS: readonly string[] = ["statefulset", "replicationcontroller"];
+
+function isUnlisted(workload: string, unlisted: readonly string[]): boolean {
+  const kind = workload.slice(0, workload.indexOf(" ")).toLowerCase();
+  return (
+    unlisted.includes(kind) || (!OWN_THEIR_PODS.includes(kind) && unlisted.includes("replicaset"))
+  );
 }

@@ -20,6 +20,8 @@ export interface Outlook {
   readonly beside?: readonly string[];
   /** It is `blocked` because the cluster cannot spare the node now, although its drain may well end. */
   readonly isNeeded?: true;
+  /** It is `unknown` because the cluster could not be read, so it says nothing about this node. */
+  readonly isUnread?: true;
   /** The workloads that must be whole again before the next drain. Absent if there is none. */
   readonly moves?: readonly MovedWorkload[];
 }
@@ -150,6 +152,9 @@ function neededFor(costs: readonly string[]): Outlook {
   return { verdict: "blocked", reasons: firstOf(costs), isNeeded: true };
 }
 
-/** Whether the cordon has to wait. A doubt is worth a wait only if the return of other nodes may end it. */
+/**
+ * Whether the cordon has to wait. A doubt is worth a wait only if the return of other nodes may end it. A look at a cluster that
+ * cannot be read has an error and no outlook.
+ */
 export const forbidsCordon = ({ verdict, beside }: Outlook): boolean =>
   verdict === "blocked" || (verdict === "depends" && beside !== undefined);

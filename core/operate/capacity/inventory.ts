@@ -36,6 +36,8 @@ export interface Doubt {
   readonly reason: string;
   /** The kind of objects that is missing, in lower case. A list of them in another file ends the doubt. */
   readonly kind?: string;
+  /** Present if the role may not list the kind, and the kind protects no data and no quorum. */
+  readonly isOptional?: true;
 }
 
 /**

@@ -151,3 +151,25 @@ test.each([
     expect(drainWaits(driver).some((wait) => wait.includes("2 ready pods, and had 3"))).toBe(waits);
   },
 );
+
+test.each([
+  ["before the installation", "retry", false],
+  ["before the cordon", "retry", true],
+  ["before the cordon", "reboot", true],
+] as const)(
+  "a listing that fails %s holds all hosts and halts the rollout, with after_timeout %s",
+  (_, afterTimeout, hasBegun) => {
+    const world = worldOf(planeOf(NAMES));
+    const detail = "kubectl may not list replicas.longhorn.io";
+    if (!hasBegun) world.nodes.forecastError = detail;
+    const driver = start(world, { afterTimeout, timeout: MINUTE });
+    if (hasBegun) world.runUntil(() => world.hosts.some(({ next, booted }) => next !== booted));
+    world.nodes.forecastError = detail;
+    expect(driver.finish()).toMatchObject({
+      outcome: "halted",
+      cause: "blocked",
+      detail: expect.stringContaining(detail),
+    });
+    expect([rebooted(world), world.nodes.writes]).toEqual(["", []]);
+  },
+);

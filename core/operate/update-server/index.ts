@@ -61,7 +61,7 @@ export {
   lostNodesText,
   plainId,
 } from "./readiness/index.js";
-export { nodeNameOf } from "./reboot-alarms.js";
+export { nodeNameOf, unreadNodes } from "./reboot-alarms.js";
 export { lookForSlot, slotRequestOf } from "./reboots.js";
 export { type LoggedStep, recall, upgradeState } from "./recall.js";
 export { actionsOf } from "./rollouts.js";

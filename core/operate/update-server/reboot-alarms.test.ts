@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../../kernel/index.js";
+import { unreadNodes } from "./reboot-alarms.js";
 import { FCOS, FLATCAR, fleetLock, graph, omaha } from "./testing/questions.js";
 import { Service } from "./testing/service.js";
 
@@ -53,6 +54,23 @@ test("refused hosts share one alarm, and only once no other host reboots", () =>
   expect(service.watch(70, "a", "b")).toEqual([
     expect.stringMatching(/a, like 1 other host,.*store/),
   ]);
+});
+
+test("a cluster that cannot be read is named at once, and raises the alarm after two hours", () => {
+  const service = new Watched();
+  const error = "kubectl may not list replicas.longhorn.io";
+  const request = fleetLock("pre-reboot", "a", { failing: [], etcd: null });
+  const node = { sight: { node: null, error, pods: [] }, away: [] };
+  service.watch(1);
+  service.ask<"fleet-lock">({ ...request, node: null });
+  expect(unreadNodes(service.state)).toEqual([]);
+  for (let minutes = 0; minutes < 120; minutes += 5) {
+    service.ask<"fleet-lock">({ ...request, node });
+    expect(unreadNodes(service.state)).toEqual([expect.stringContaining(error)]);
+    expect(service.watch(5)).toEqual([]);
+  }
+  service.ask<"fleet-lock">({ ...request, node });
+  expect(service.watch(1)).toEqual([expect.stringContaining(error)]);
 });
 
 test("hosts that reboot in a loop share one alarm, which ends when they stop", () => {

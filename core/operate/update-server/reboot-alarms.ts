@@ -1,9 +1,9 @@
 /** Notices reboots that don't advance, with or without a rollout. */
 
 import { HOUR, type Micros } from "../../kernel/index.js";
-import { loggedRefusal, type Refusal } from "../../rules/waits/index.js";
+import { loggedRefusal, type Refusal, waitCause } from "../../rules/waits/index.js";
 import { counted } from "../../text/words/index.js";
-import { isBeforeGrant, STALE_READINESS } from "./drains/index.js";
+import { isBeforeGrant, NOT_LOOKED, STALE_READINESS } from "./drains/index.js";
 import type { AlarmFact, Question } from "./messages.js";
 import { nodeOfHost } from "./readiness/index.js";
 import { endSeries, loopingHosts, WATCHED_HOSTS_MAX } from "./reboot-loops.js";
@@ -171,6 +171,17 @@ function blockedGroups(state: ServerState, { waits }: RebootWatch): AlarmFact[] 
   const overdue = [...waits].filter(([, wait]) => isOverdue(wait));
   return firstOfEachGroup(state, overdue).map(({ group, who, reason }) =>
     alarmOf(group, `${who} has been refused for hours, now because ${reason}`),
+  );
+}
+
+/** A sentence for each group whose hosts wait because the cluster cannot be read. A missing right should not wait for the alarm. */
+export function unreadNodes(state: ServerState): string[] {
+  const unread = [...(state.rebootWatch?.waits ?? [])].filter(
+    ([, { reason }]) =>
+      loggedRefusal(reason).rule === "node-unknown" && reason !== waitCause(NOT_LOOKED),
+  );
+  return firstOfEachGroup(state, unread).map(
+    ({ group, who, reason }) => `In the group ${group}, ${who} may not reboot, because ${reason}.`,
   );
 }
 

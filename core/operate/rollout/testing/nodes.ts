@@ -62,6 +62,8 @@ export function planeOf(
 export class TestNodes {
   /** "" while the API answers. */
   error = "";
+  /** "" while it also lists all that a forecast needs. */
+  forecastError = "";
   plane: ControlPlane;
   /** Hosts that are no nodes. */
   readonly others = new Set<string>();
@@ -98,6 +100,8 @@ export class TestNodes {
   perform(effect: NodeEffect, policy: DrainPolicy, now: Micros): RolloutStimulus {
     const { host, request } = effect;
     if (this.error !== "" || this.others.has(host)) return unansweredNode(effect, this.error);
+    if (this.forecastError !== "" && request.kind === "look" && request.forecast !== undefined)
+      return unansweredNode(effect, this.forecastError);
     if (request.kind !== "look") this.writes.push(`${host} ${request.kind}`);
     this.plane.advance(now);
     const kubelet = { node: this.#hosts.indexOf(host), bootId: this.boots.get(host) ?? "boot-0" };

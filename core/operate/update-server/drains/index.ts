@@ -10,4 +10,4 @@
  */
 export { dueLook, followDrain, STALE_READINESS } from "./follow.js";
 export { applyDrainFact, beginReturn, enter, isBeforeGrant } from "./phases.js";
-export { drainProblem, lookForDrain } from "./requests.js";
+export { drainProblem, lookForDrain, NOT_LOOKED } from "./requests.js";

@@ -13,7 +13,11 @@ const nodesAway = ({ drains }: ServerState): string[] =>
 
 const isEmptied = ({ phase }: Drain): boolean => phase === "drained" || phase === "granted";
 
-const NOT_LOOKED: Refusal = { rule: "node-unknown", error: "there was no fresh look at it" };
+/** The next request gets a look, so nobody has to act. */
+export const NOT_LOOKED = {
+  rule: "node-unknown",
+  error: "there was no fresh look at it",
+} as const satisfies Refusal;
 
 /** The look that `drainProblem` needs; null if it refuses anyway. */
 export function lookForDrain(state: ServerState, host: string): LookRequest | null {

@@ -1,6 +1,6 @@
 import type { InventoryHost } from "../../core/operate/capacity/index.js";
 import type { AgentStatus, LockStatus } from "../../core/operate/status/index.js";
-import { readDestination } from "../clients/ssh/index.js";
+import { readDestination, type SshRoute } from "../clients/ssh/index.js";
 import { type Problems, quoted, type Spot } from "./problems.js";
 
 /** A host and how SSH reaches it. What is absent is left to `~/.ssh/config`. */
@@ -10,6 +10,8 @@ export interface ListedHost {
   readonly address: string;
   readonly user?: string;
   readonly port?: number;
+  /** What an inventory of Ansible adds to the arguments of ssh. */
+  readonly route?: SshRoute;
   /** Groups of an Ansible inventory, or the roles of a node, sorted. */
   readonly groups: readonly string[];
   /** Agents that a node's annotations show. */
@@ -35,6 +37,8 @@ export interface Access extends Omit<ListedHost, "name" | "user" | "port"> {
   readonly port: string;
   /** `ansible_connection` */
   readonly connection?: string;
+  /** Present if Orrery cannot tell which machine Ansible reaches: what was found, such as "a template in ansible_host". */
+  readonly obstacle?: string;
 }
 
 /** The access to a target such as `core@web-1:22`. @param group - "" for none */
@@ -57,7 +61,14 @@ export function checked(
   written: Access & { readonly name: string; readonly spot: Spot },
   problems: Problems,
 ): ListedHost | null {
-  const { spot, user, port, ...host } = written;
+  const { spot, user, port, obstacle, ...host } = written;
+  if (obstacle !== undefined) {
+    const advice =
+      "Orrery could reach another machine than Ansible. Write the value itself, or move the setting to ~/.ssh/config.";
+    const found = `${obstacle} of ${quoted(host.name)}`;
+    problems.refuse(spot, "E_INVENTORY_VALUE", found, "a setting that ssh can be given", advice);
+    return null;
+  }
   const refuse = (found: string, expected: string): null => {
     const advice = found.includes("{{")
       ? "Templates are not rendered. Write the value itself."

@@ -31,7 +31,7 @@ export const isDocument = (text: string): boolean => JSON_START.test(text) || YA
 
 /** A section of INI, or the top of an inventory in YAML. */
 const ANSIBLE_FILE =
-  /^[ \t]*\[[a-z_][\w:.-]*\][ \t]*(?:[#;].*)?\r?$|^(?:all|ungrouped):\s*$|^[^\s,;|"#]+[ \t]+ansible_\w+=/im;
+  /^[ \t]*\[[a-z_][\w:.-]*\][ \t]*(?:[#;].*)?\r?$|^(?:all|ungrouped):\s*$|^[^\s,;|"#]+[ \t](?:.*[ \t])?ansible_\w+=/im;
 
 /** So much of a text tells its format. */
 const SHOWN_START = 10_000;

@@ -123,7 +123,7 @@ test.each([
   ['{"items": [{"metadata": {}}]}', "1: no hosts"],
   ["a b c", "1: 3 words"],
   ["a 10.0.0.1\na 10.0.0.2", '2: "a" with a second address'],
-  ['a ansible_host="{{ ip }}"', '1: "{{ ip }}"'],
+  ['a ansible_host="{{ ip }}"', '1: a template in ansible_host of "a"'],
   ["h[1:999999999]", "1: more hosts"],
 ])("%j is refused", (text, message) => {
   expect(() => read(text)).toThrow(message);

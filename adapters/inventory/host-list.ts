@@ -3,6 +3,7 @@ import { hasEtcdLabel, membersDown } from "../../core/models/kubernetes/index.js
 import type { Doubt } from "../../core/operate/capacity/index.js";
 import type { LockStatus } from "../../core/operate/status/index.js";
 import { accessOf, checked, type HostList } from "./access.js";
+import type { AnsibleProject } from "./ansible/index.js";
 import { type Field, isObject } from "./field.js";
 import { KubernetesReader, lockOf } from "./kubernetes/index.js";
 import { Problems, quoted, START } from "./problems.js";
@@ -12,6 +13,9 @@ import { HOST_COLUMNS } from "./table/index.js";
 
 /** Most hosts that one command connects to. */
 const HOSTS_MAX = 10_000;
+
+/** Ansible's names for it. Other plugins, such as `paramiko_ssh` or `sshjail`, have other settings or reach something else. */
+const OPENSSH = /^(?:|smart|(?:ansible\.(?:builtin|legacy)\.)?ssh)$/;
 
 /** Of all pods, only those of etcd say something about a host. */
 function isAboutHosts(kind: string, { value }: Field): boolean {
@@ -27,7 +31,7 @@ function isAboutHosts(kind: string, { value }: Field): boolean {
  */
 export function readHostList(
   files: Iterable<InventoryFile | Doubt>,
-  given: InventoryOptions,
+  given: InventoryOptions & { readonly ansible?: AnsibleProject },
   nowMs: number = Date.now(),
 ): Parsed<HostList> {
   const problems = new Problems(given.file);
@@ -41,13 +45,14 @@ export function readHostList(
     ...given,
     unneeded: Object.keys(HOST_COLUMNS).filter((field) => field !== "name"),
   };
-  const reading = { options, sharesGpus: false, objects, inDoubt: "list" } as const;
+  const { ansible } = given;
+  const reading = { options, sharesGpus: false, objects, inDoubt: "list", ansible } as const;
   const rows = readAllRows(files, reading, problems)?.rows;
   const inventory = rows && assemble(rows, problems);
   if (!rows || !inventory) return refusal;
   const hosts = rows.hosts.flatMap(({ access, group, name, spot }) => {
     const { connection = "", ...own } = access ?? accessOf(name, group);
-    if (/^$|ssh|smart/.test(connection)) return checked({ ...own, name, spot }, problems) ?? [];
+    if (OPENSSH.test(connection)) return checked({ ...own, name, spot }, problems) ?? [];
     const found = `${quoted(name)} with the connection ${quoted(connection)}`;
     problems.warn(spot, "E_INVENTORY_VALUE", found, "ssh", "This host is skipped.");
     return [];

@@ -12,6 +12,7 @@
 
 export { readQuantity } from "../../core/models/kubernetes/index.js";
 export type { HostList, ListedHost } from "./access.js";
+export { AnsibleProject } from "./ansible/index.js";
 export {
   controllersAmong,
   type FoundController,

@@ -1,7 +1,7 @@
 import type { Parsed } from "../../core/kernel/index.js";
 import type { Doubt, Inventory, Manifest } from "../../core/operate/capacity/index.js";
 import { checked } from "./access.js";
-import { isAnsible, readAnsible } from "./ansible.js";
+import { type AnsibleProject, isAnsible, readAnsible } from "./ansible/index.js";
 import { ControllerReader, type FoundController, type UpgradeNotes } from "./controllers/index.js";
 import { readDocuments, YAML_MAX } from "./documents.js";
 import { type Field, isObject } from "./field.js";
@@ -207,6 +207,8 @@ interface Reading {
   readonly objects: KubernetesReader;
   /** How a list is read whose first line could be a header. Each command keeps its released meaning. */
   readonly inDoubt: "csv" | "list";
+  /** Present if the hosts are read for a login, which must reach the machines that Ansible reaches. */
+  readonly ansible?: AnsibleProject | undefined;
 }
 
 /** `kubectl cluster-info dump` prints logs between its lists. */
@@ -296,7 +298,9 @@ function readRows(text: string, reading: Reading, problems: Problems): Rows | nu
     case "fleet":
       return readMachineList(text, columns, problems);
     case "list": {
-      const rows = readHostLines(text, columns, problems);
+      // To Ansible, a list of names is an inventory too.
+      const isAnsibles = as === undefined && reading.ansible?.isAround === true;
+      const rows = readHostLines(text, columns, problems, isAnsibles ? reading.ansible : undefined);
       // Any text has lines, so they must look like hosts.
       for (const { access, name, spot } of rows.hosts)
         if (access) checked({ ...access, name, spot }, problems);
@@ -311,7 +315,7 @@ function readRows(text: string, reading: Reading, problems: Problems): Rows | nu
     case "documents":
       if (format === "kubernetes" && isNodeList(text)) return readNodeList(text, problems);
       if (format === "ansible" && !isDocument(text)) {
-        return readHostLines(text, columns, problems);
+        return readHostLines(text, columns, problems, reading.ansible);
       }
       return readObjects(text, format, reading, problems);
     case null:
@@ -339,20 +343,21 @@ function readScenario(
 function readObjects(
   text: string,
   format: "kubernetes" | "ansible" | "documents",
-  { objects, options: { columns = {} } }: Reading,
+  { objects, options: { columns = {} }, ansible }: Reading,
   problems: Problems,
 ): Rows | null {
   const documents = readDocuments(text, problems);
   const [first] = documents ?? [];
   if (documents === null) return null;
   if (first !== undefined && format !== "kubernetes" && isAnsible(first)) {
-    return readAnsible(first, columns, problems);
+    return readAnsible(first, columns, problems, ansible?.defaults());
   }
   if (format !== "ansible" && documents.some(isKubernetes)) {
     for (const document of documents) objects.add(document, "", problems);
     return null;
   }
-  const rows = format === "kubernetes" ? null : readHostDocuments(documents, columns, problems);
+  const rows =
+    format === "kubernetes" ? null : readHostDocuments(documents, columns, problems, ansible);
   if (rows === null) refuseFormat(text, problems);
   return rows;
 }

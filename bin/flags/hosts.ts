@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { OpenSshShell } from "../../adapters/clients/ssh/index.js";
 import { InputError } from "../../adapters/files/input/index.js";
 import {
+  AnsibleProject,
   filesOf,
   type HostList,
   type ListedHost,
@@ -62,11 +63,11 @@ export function readHosts(flags: HostsFlags, connectMs = 10_000, isSimulated = f
     ...read.value,
     hosts,
     all: read.value.hosts,
-    shellOf: ({ address, user, port }, shared) => {
+    shellOf: ({ address, user, port, route }, shared) => {
       if (ssh === null) throw new Error("a simulated host has no shell");
       return new OpenSshShell(
         { host: address, ...(user !== undefined && { user }), ...(port !== undefined && { port }) },
-        { ...ssh, shared, connectMs },
+        { ...ssh, ...route, shared, connectMs },
       );
     },
   };
@@ -90,7 +91,9 @@ function readList(flags: HostsFlags): ReturnType<typeof readHostList> {
     if (path !== "-") keepInput(path);
     // Not all flags: here `--context` adds no hosts.
     const files = filesOf([path], { ...(flags.as && { as: flags.as }) }, keepInput);
-    return readHostList(files, readingOf(path, flags));
+    const around = { cwd: process.cwd(), env: process.env, user: flags.sshUser };
+    const ansible = new AnsibleProject(path === "-" ? null : path, around);
+    return readHostList(files, { ...readingOf(path, flags), ansible });
   } catch (error) {
     throw error instanceof InputError ? new FlagError(error.diagnostic) : error;
   }

@@ -15,6 +15,7 @@ type Needs =
   | "tmux"
   | "docker-compose"
   | "actionlint"
+  | "ansible"
   | "go"
   | "cc"
   | "c++"
@@ -46,7 +47,7 @@ function missing(needs: Needs): string | null {
     return whyNoNative(needs);
   if (needs === "socket-tools") return whyNoNative("cc", "ss", "netstat", "lsof");
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
-  if (needs === "tmux" || needs === "docker-compose" || needs === "actionlint")
+  if (["tmux", "docker-compose", "actionlint", "ansible"].includes(needs))
     return hasProgram(needs) ? null : `${needs} is not installed`;
   if (needs === "loop-disks") return whyNoLoopDisks();
   if (needs === "postgres") return whyNoQueue();

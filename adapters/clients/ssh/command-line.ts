@@ -24,7 +24,12 @@ export interface OpenSshOptions {
   readonly connectMs?: number;
   /** Methods of key exchange, as in ssh_config(5). */
   readonly kexAlgorithms?: string;
+  /** Further lines of ssh_config(5), as `KEYWORD=VALUE`. They don't apply to jump hosts, and cannot make ssh ask or trust an unknown key. */
+  readonly settings?: readonly string[];
 }
+
+/** The way to one host, which replaces these options. */
+export type SshRoute = Pick<OpenSshOptions, "config" | "jump" | "settings">;
 
 // ssh passes both to a shell in ProxyCommand and Match exec (CVE-2023-51385).
 const HOST = /^[\w:][\w.:%-]*$/;
@@ -97,10 +102,12 @@ export function sshArguments(destination: SshDestination, options: OpenSshOption
   if (kexAlgorithms !== undefined) settings.push(`KexAlgorithms=${kexAlgorithms}`);
   const last = jump.at(-1);
   if (last !== undefined) {
-    const { user: _, ...shared } = options;
+    const { user: _user, settings: _settings, ...shared } = options;
     const hop = sshArguments(last, { ...shared, jump: jump.slice(0, -1) }).map(shellWord);
     settings.push(`ProxyCommand=ssh -W '[%h]:%p' ${hop.join(" ").replaceAll("%", "%%")}`);
   }
+  // The first value of a keyword wins.
+  settings.push(...(options.settings ?? []));
   return [
     // No terminal: a login with one delays the reboots of Zincati.
     "-T",

@@ -14,6 +14,7 @@ export {
   readDestination,
   SCRIPT_BEGINS,
   type SshDestination,
+  type SshRoute,
   shellWord,
 } from "./command-line.js";
 export {

@@ -1,4 +1,5 @@
 import { splitTarget } from "../access.js";
+import type { Listing } from "../ansible/index.js";
 import { Field, isObject, type Path } from "../field.js";
 import { type Place, type Problems, quoted, type Spot, START } from "../problems.js";
 
@@ -13,11 +14,18 @@ interface Group {
   readonly vars: Variables;
 }
 
+interface Host {
+  readonly vars: Variables;
+  readonly spot: Spot;
+  /** Ansible's name for it, which has the user but not the port. */
+  readonly listedAs: string;
+}
+
 /** Collects an inventory of Ansible, from any of its formats. */
 export class Groups {
   readonly #problems: Problems;
   readonly #groups = new Map<string, Group>();
-  readonly #hosts = new Map<string, { readonly vars: Variables; readonly spot: Spot }>();
+  readonly #hosts = new Map<string, Host>();
 
   constructor(problems: Problems) {
     this.#problems = problems;
@@ -42,7 +50,7 @@ export class Groups {
       const { address, user, port } = splitTarget(target);
       // Hosts that differ only in their ports need different names.
       const name = port === "" ? address : target.slice(target.lastIndexOf("@") + 1);
-      const known = this.#hosts.get(name) ?? { vars: {}, spot };
+      const known: Omit<Host, "listedAs"> = this.#hosts.get(name) ?? { vars: {}, spot };
       const own = {
         ...(user && { ansible_user: user }),
         ...(port && { ansible_port: port }),
@@ -56,7 +64,8 @@ export class Groups {
         const found = `${quoted(name)} with a second address`;
         this.#problems.refuse(spot, "E_INVENTORY_DUPLICATE", found, "one address", "Rename one.");
       }
-      this.#hosts.set(name, { vars: { ...known.vars, ...own }, spot: known.spot });
+      const listedAs = user === "" ? address : `${user}@${address}`;
+      this.#hosts.set(name, { vars: { ...known.vars, ...own }, spot: known.spot, listedAs });
       this.group(group).hosts.push(name);
     }
   }
@@ -94,6 +103,26 @@ export class Groups {
       group.children.push(child);
       if (own !== undefined) this.addTree(child, own);
     }
+  }
+
+  /** Whether a line is `NAME ADDRESS`, so that the file is not Ansible's. */
+  get hasOwnSyntax(): boolean {
+    return [...this.#hosts.values()].some(({ vars }) => "orrery_target" in vars);
+  }
+
+  /** Takes over the variables that Ansible gives each host. @returns the difference, if Ansible has other hosts */
+  adopt(listing: Listing): string | undefined {
+    const own = [...this.#hosts.values()].map(({ listedAs }) => listedAs);
+    const known = new Set(own);
+    const other =
+      own.find((name) => !listing.has(name)) ??
+      [...listing.keys()].find((name) => !known.has(name));
+    if (other !== undefined) return `ansible-inventory reads the host ${quoted(other)} differently`;
+    // Ansible keeps only one of `h:2201` and `h:2202`.
+    if (known.size < own.length) return "ansible-inventory reads two hosts as one";
+    for (const { vars, listedAs } of this.#hosts.values())
+      Object.assign(vars, listing.get(listedAs));
+    return undefined;
   }
 
   /** All that was collected, as `ansible-inventory --list --export` prints it. */

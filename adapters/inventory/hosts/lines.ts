@@ -1,11 +1,12 @@
 import { isIP } from "node:net";
 import { splitTarget } from "../access.js";
+import { shlexWords } from "../ansible/index.js";
 import { type Problems, quoted, type Spot } from "../problems.js";
 import { findColumns, HOST_COLUMNS } from "../table/index.js";
 import type { Groups } from "./groups.js";
 
 const SECTION = /^\[([A-Za-z_][\w.-]*)(?::(vars|children|hosts))?\]\s*(?:[#;].*)?$/;
-const WORD = /(?:[^\s"']|"[^"]*"|'[^']*')+/g;
+const WORD = /(?:[^\s"']|"(?:[^"\\]|\\.)*"|'[^']*')+/g;
 const unquoted = (text: string): string => text.replace(/^(["'])(.*)\1$/, "$2");
 
 /** The mark of an item in YAML or Markdown, and the prefix of `kubectl get nodes -o name`. */
@@ -64,7 +65,8 @@ function readHost(
   const words = wordsOf(line);
   const pairs = words.flatMap((word) => {
     const at = word.indexOf("=");
-    return at < 0 ? [] : [[word.slice(0, at), unquoted(word.slice(at + 1))] as const];
+    const value = word.slice(at + 1);
+    return at < 0 ? [] : [[word.slice(0, at), shlexWords(value)?.[0] ?? value] as const];
   });
   const vars = Object.fromEntries(pairs);
   const [first, second, ...more] = words.filter((word) => !word.includes("=")).map(unquoted);

@@ -1,6 +1,6 @@
-import { readAnsible } from "../ansible.js";
+import { type AnsibleProject, readAnsible } from "../ansible/index.js";
 import { type Field, isObject } from "../field.js";
-import type { Problems } from "../problems.js";
+import { type Problems, START } from "../problems.js";
 import { type Described, describedHosts, plainValues } from "../records.js";
 import type { Rows } from "../rows.js";
 import { type ColumnChoice, findColumns, HOST_COLUMNS } from "../table/index.js";
@@ -8,10 +8,15 @@ import { Groups } from "./groups.js";
 import { readLines } from "./lines.js";
 
 /** Reads a plain list, or Ansible's INI format. */
-export function readHostLines(text: string, choice: ColumnChoice, problems: Problems): Rows {
+export function readHostLines(
+  text: string,
+  choice: ColumnChoice,
+  problems: Problems,
+  project?: AnsibleProject,
+): Rows {
   const groups = new Groups(problems);
   readLines(text, groups, problems);
-  return readAnsible(groups.listed(), choice, problems, groups.names);
+  return rowsOf(groups, choice, problems, project);
 }
 
 /** Reads Ansible's tree of groups, or a list of names or of records. Null if the documents are something else. */
@@ -19,6 +24,7 @@ export function readHostDocuments(
   documents: readonly Field[],
   choice: ColumnChoice,
   problems: Problems,
+  project?: AnsibleProject,
 ): Rows | null {
   const trees = documents.flatMap((each) =>
     isObject(each.value) ? each.entries() : [["ungrouped", each] as const],
@@ -31,7 +37,31 @@ export function readHostDocuments(
   }
   const groups = new Groups(problems);
   for (const [name, group] of trees) groups.addTree(name, group);
-  return readAnsible(groups.listed(), choice, problems, groups.names);
+  return rowsOf(groups, choice, problems, isTree(trees) ? project : undefined);
+}
+
+/** Ansible takes no list of names in YAML. */
+const isTree = (trees: readonly (readonly [string, Field])[]): boolean =>
+  trees.some(([, { value }]) => isObject(value));
+
+/** Ansible has the last word on the variables. The file alone serves only if it has them all. */
+function rowsOf(
+  groups: Groups,
+  choice: ColumnChoice,
+  problems: Problems,
+  given: AnsibleProject | undefined,
+): Rows {
+  const project = groups.hasOwnSyntax || problems.errors.length > 0 ? undefined : given;
+  const listing = project?.list();
+  const failure = typeof listing === "object" ? groups.adopt(listing) : listing;
+  const folder = project?.variableFolder;
+  if (failure !== undefined && folder !== undefined) {
+    const found = `the folder ${folder}, which may name other machines, and ${failure}`;
+    const advice =
+      "Run ansible-inventory -i FILE --list > hosts.json where it works, with --ask-vault-pass for a vault, and pass that file.";
+    problems.refuse(START, "E_INVENTORY_MISSING", found, "Ansible's answer", advice);
+  }
+  return readAnsible(groups.listed(), choice, problems, project?.defaults(), groups.names);
 }
 
 const isRecord = (value: unknown): boolean => isObject(value) && !("__ansible_unsafe" in value);

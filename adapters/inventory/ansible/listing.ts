@@ -1,9 +1,10 @@
-import { type Access, splitTarget } from "./access.js";
-import { type Field, isObject } from "./field.js";
-import { type Problems, quoted } from "./problems.js";
-import { type Described, describedHosts } from "./records.js";
-import type { Rows } from "./rows.js";
-import type { ColumnChoice } from "./table/index.js";
+import type { Access } from "../access.js";
+import { type Field, isObject } from "../field.js";
+import { type Problems, quoted } from "../problems.js";
+import { type Described, describedHosts } from "../records.js";
+import type { Rows } from "../rows.js";
+import type { ColumnChoice } from "../table/index.js";
+import { loginOf } from "./login.js";
 
 /** Whether a document is what `ansible-inventory --list` prints. */
 export const isAnsible = ({ value }: Field): boolean =>
@@ -18,12 +19,14 @@ const COMMON_GROUPS = ["all", "ungrouped", "_meta"];
  * Reads `ansible-inventory --list`. Only variables that are named like the columns of a table are read, because others hold passwords.
  * The update group is the variable `group`, or the only group of the host.
  *
+ * @param defaults - the values of variables for the login that no host or group sets
  * @param order - the hosts as their file has them, because a rollout begins with the first
  */
 export function readAnsible(
   document: Field,
   choice: ColumnChoice,
   problems: Problems,
+  defaults: ReadonlyMap<string, string> = new Map(),
   order: readonly string[] = [],
 ): Rows {
   const groups = new Map(document.entries().filter(([name]) => name !== "_meta"));
@@ -68,7 +71,8 @@ export function readAnsible(
     }
     const spot = (key: string) => (fields.get(key) ?? described).spot;
     const all = named.flatMap(([group, names]) => (names.has(name) ? group : []));
-    return { name, values, literal, unreadable, spot, access: accessIn(name, fields, all) };
+    const login = loginOf(name, (key) => textOf(fields.get(key)) ?? defaults.get(key));
+    return { name, values, literal, unreadable, spot, access: { ...login, groups: all } };
   });
   const read = describedHosts(hosts, choice, problems);
   const rows = read.hosts.map((row, i) => {
@@ -100,28 +104,10 @@ export function readAnsible(
   return { ...read, hosts: managed };
 }
 
-function accessIn(
-  name: string,
-  variables: ReadonlyMap<string, Field>,
-  groups: readonly string[],
-): Access {
-  const text = (key: string): string => {
-    const field = [`ansible_${key}`, `ansible_ssh_${key}`]
-      .map((each) => variables.get(each))
-      .find((each) => each?.isMissing === false);
-    const value = field && plain(field).value;
-    if (!isObject(value)) return String(value ?? "");
-    // The name may lead to another machine, so such an address is refused. SSH's own settings can supply the rest.
-    return key === "host" ? kindOf(value) : "";
-  };
-  const { address, port, user } = splitTarget(name);
-  return {
-    address: text("host") || address,
-    user: text("user") || user,
-    port: text("port") || port,
-    groups,
-    connection: text("connection"),
-  };
+function textOf(field: Field | undefined): string | { readonly kind: string } | undefined {
+  if (field === undefined || field.isMissing) return undefined;
+  const { value } = plain(field);
+  return typeof value === "object" ? { kind: kindOf(value) } : String(value);
 }
 
 /** Ansible wraps a text that must not be rendered, such as one tagged `!unsafe` or one from a cloud's API. */

@@ -36,3 +36,18 @@ test.each([
     expect(parseStatus("h", lookAt({ files, programs }))?.installError).toBe(error);
   },
 );
+
+test.each([
+  [
+    "USEC=1893808800000000\nWARN_WALL=1\nMODE=reboot\n",
+    ["scheduled a reboot for 2030-01-05 02:00 UTC"],
+  ],
+  ["USEC=1893808800000000\nMODE=poweroff\n", ["scheduled a poweroff for 2030-01-05 02:00 UTC"]],
+  ["", ["scheduled a shutdown for an unknown time"]],
+  ["USEC=1893808800000000\nMODE=dry-reboot\n", []],
+])("logind's schedule %j is an agent that reboots", (text, states) => {
+  const status = parseStatus("h", lookAt({ files: { "run/systemd/shutdown/scheduled": text } }));
+  expect(status?.agents).toMatchObject(
+    states.map((state) => ({ name: "logind", state, reboots: true })),
+  );
+});

@@ -1,5 +1,5 @@
 import { HOUR, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
-import type { AgentStatus } from "../../../core/operate/status/index.js";
+import { type AgentStatus, LOGIND } from "../../../core/operate/status/index.js";
 import { type Look, settingsOf, withoutSecrets } from "./look.js";
 import { isInUse, spanOf, type Unit } from "./units.js";
 
@@ -49,6 +49,7 @@ export const AGENT_UNITS: readonly string[] = AGENTS.map(({ unit }) => unit);
 
 /** Zincati's socket sends its metrics to whoever connects. Of its settings, each file gives its name and `updates.enabled`. */
 export const AGENT_SCRIPT = `[ -n "$(pids kured)" ] && part kured true
+any "$R"/run/systemd/shutdown/scheduled && part scheduled cat "$R/run/systemd/shutdown/scheduled"
 s=$R/run/zincati/public/metrics.promsock
 if any "$s"; then
   if have socat; then part zincati socat -u "UNIX-CONNECT:$s" -; else part zincati nc -U "$s" </dev/null; fi
@@ -103,7 +104,23 @@ export function agentsOf(look: Look, units: ReadonlyMap<string, Unit>): AgentSta
     ];
   });
   const kured = { name: "kured", state: "active", reboots: true, askedAgo: null };
-  return look.has("kured") ? [...agents, kured] : agents;
+  return [...scheduledShutdown(look), ...agents, ...(look.has("kured") ? [kured] : [])];
+}
+
+/**
+ * `shutdown -r TIME` leaves a reboot with logind, and so does unattended-upgrades. The file is logind's copy of its property
+ * `ScheduledShutdown`, and can be read without a bus. One that cannot be read still means a shutdown.
+ */
+function scheduledShutdown(look: Look): AgentStatus[] {
+  const settings = look.settings("scheduled");
+  const mode = settings.get("MODE") ?? "shutdown";
+  // `shutdown -k` only warns the users.
+  if (!look.has("scheduled") || mode.startsWith("dry-")) return [];
+  const at = new Date(Number(settings.get("USEC")) / 1_000).toJSON();
+  const when = at === null ? "an unknown time" : `${at.slice(0, 16).replace("T", " ")} UTC`;
+  return [
+    { name: LOGIND, state: `scheduled a ${mode} for ${when}`, reboots: true, askedAgo: null },
+  ];
 }
 
 function updateEngine(look: Look): Partial<AgentStatus> {

@@ -1,4 +1,4 @@
-import type { AgentStatus } from "../status/index.js";
+import { type AgentStatus, type HostStatus, LOGIND } from "../status/index.js";
 
 /** A mask also holds against an image that pulls the unit in, which `systemctl disable` doesn't. */
 const mask = (unit: string): string => `systemctl mask --now ${unit}`;
@@ -29,7 +29,15 @@ const SWITCHES: Readonly<Record<string, string>> = {
 /** These fetch the release into which they reboot. */
 const UPDATERS: readonly string[] = ["zincati", "bootc-timer", "rpm-ostree-timer", "hawkbit"];
 
-function harmOf({ reboots, rebootsAfterBoot, installs }: AgentStatus, version: string): string {
+/** Says that a host will go down at a time that the driver has not chosen; "" if it won't. */
+export function scheduledShutdown(status: HostStatus | null): string {
+  const logind = status?.agents.find(({ name }) => name === LOGIND);
+  return logind === undefined ? "" : hindrance(logind, "");
+}
+
+function harmOf(agent: AgentStatus, version: string): string {
+  const { name, state, reboots, rebootsAfterBoot, installs } = agent;
+  if (name === LOGIND) return `has ${state}`;
   if (reboots) return "reboots it by itself";
   if (rebootsAfterBoot) return "starts again with the next boot, and then reboots it by itself";
   return installs && version !== ""
@@ -45,6 +53,7 @@ export function hindrance(agent: AgentStatus, version: string): string {
 
 /** Says that an agent may undo a way back; "" if it can't. Where `/etc` belongs to the slot, a switch is lost with the reboot. */
 export function threatToWayBack(agent: AgentStatus): string {
+  if (agent.name === LOGIND) return hindrance(agent, "");
   if (!agent.installs && !agent.reboots && !agent.rebootsAfterBoot) return "";
   const harm =
     UPDATERS.includes(agent.name) || agent.installs
@@ -54,6 +63,7 @@ export function threatToWayBack(agent: AgentStatus): string {
 }
 
 function adviceOn({ name }: AgentStatus): string {
+  if (name === LOGIND) return "cancel it with `shutdown -c`";
   const command = SWITCHES[name];
   return command === undefined ? "switch it off" : `switch it off with \`${command}\``;
 }

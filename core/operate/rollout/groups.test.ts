@@ -55,3 +55,28 @@ test("an unhealthy host goes first if the group needs the others", () => {
   world.gate = ({ name, booted }) => (name === "h3" && booted === "A" ? "web is down" : "");
   expect([world.start(web(2)).finish().outcome, rebooted(world)]).toEqual(["done", "h3 h1 h2"]);
 });
+
+test.each([
+  ["a member of its etcd", () => new FakeHosts(3), {}, "h2"],
+  ["a host of its group", () => withoutEtcd(3), { groups: web(1).groups }, "h1"],
+  ["an unrelated host", () => withoutEtcd(3), {}, "h1 h2 h3"],
+])(
+  "a host waits for a reboot that logind schedules on %s only if they share something",
+  (_, create, policy, reboots) => {
+    const world = create();
+    const driver = world.start({ ...policy, blockedAfter: 2 * MINUTE });
+    world.runUntil(() => world.reboots.length === 1);
+    const logind = {
+      name: "logind",
+      state: "scheduled a reboot for 02:00",
+      reboots: true,
+      askedAgo: null,
+    };
+    world.host(rebooted(world)).overrides = { agents: [logind] };
+    const { outcome, detail } = driver.finish();
+    expect(rebooted(world)).toBe(reboots);
+    if (reboots.includes(" ")) expect(outcome).toBe("done");
+    else
+      expect(detail).toContain(`on ${reboots}, logind has scheduled a reboot for 02:00; cancel it`);
+  },
+);

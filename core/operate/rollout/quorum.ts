@@ -28,7 +28,7 @@ function isVoter(status: HostStatus | null): status is HostStatus {
 }
 
 /** The voters of a host's cluster. One that doesn't name its cluster counts against every cluster. */
-function peersOf(hosts: readonly Tracked[], host: Tracked): Tracked[] {
+export function peersOf(hosts: readonly Tracked[], host: Tracked): Tracked[] {
   const own = host.status?.etcd?.cluster;
   return hosts.filter(({ status }) => {
     const cluster = status?.etcd?.cluster;

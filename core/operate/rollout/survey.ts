@@ -1,8 +1,9 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
+import { scheduledShutdown } from "./agents.js";
 import { returnsAll } from "./back.js";
 import type { WaitReason } from "./events.js";
 import { groupProblem, groupsOf } from "./groups.js";
-import { alarmProblem, isAway, isLost, quorumProblem } from "./quorum.js";
+import { alarmProblem, isAway, isLost, peersOf, quorumProblem } from "./quorum.js";
 import { follows } from "./revision.js";
 import { type Context, type DriverState, isObserved, isOpen, look, standingOf } from "./state.js";
 import { isBackUnfinished, isClaimHung, isRecovering } from "./stranded.js";
@@ -25,10 +26,15 @@ export function beginSurvey({ state, now }: Context, examined: readonly Tracked[
   return { from: state.looks + 1, since: now, examined: [...names], membersFrom: null };
 }
 
+/** The hosts of the groups of `host`, with itself. */
+function matesOf(state: DriverState, host: Tracked): Tracked[] {
+  const names = new Set(groupsOf(state, host).flatMap(({ machines }) => machines));
+  return state.hosts.filter(({ name }) => names.has(name));
+}
+
 /** The hosts whose health decides whether `host` may go. */
 export function witnessesOf(state: DriverState, host: Tracked, isSweep: boolean): Tracked[] {
-  const names = new Set(groupsOf(state, host).flatMap(({ machines }) => machines));
-  const mates = state.hosts.filter(({ name }) => names.has(name));
+  const mates = matesOf(state, host);
   const watched = state.hosts.filter((other) => isWatched(state, other));
   // On the way back, a host's own health says whether it has to wait.
   const own = state.config.back ? [host] : [];
@@ -131,6 +137,8 @@ export function objectionTo(
           (each) => isTaken(each) || wouldBeUnasked(each) || isOutOfService(each),
         ),
     ],
+    ["quorum", keepsQuorum && !isReturning && firstShutdown(host, peersOf(hosts, host))],
+    ["group", !isReturning && firstShutdown(host, matesOf(state, host))],
     [
       "done-host",
       unhealthy !== undefined && `on ${unhealthy.name}, ${unhealthy.soak.unhealthy?.detail}`,
@@ -138,6 +146,15 @@ export function objectionTo(
   ];
   const [reason, detail] = objections.find(([, each]) => each) ?? [];
   return reason !== undefined && detail ? { reason, detail } : null;
+}
+
+/** A scheduled shutdown waits for nobody, so it could come while `host` is down. That matters only within its own set of hosts. */
+function firstShutdown(host: Tracked, set: readonly Tracked[]): string | false {
+  if (!set.some(({ name }) => name === host.name)) return false;
+  const other = set.find(
+    ({ name, status }) => name !== host.name && scheduledShutdown(status) !== "",
+  );
+  return other !== undefined && `on ${other.name}, ${scheduledShutdown(other.status)}`;
 }
 
 /** A host that is done, and whose health the next one waits for. */

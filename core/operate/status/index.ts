@@ -25,6 +25,7 @@ export {
   isAnswering,
   isSameReading,
   isUnconfirmed,
+  LOGIND,
   type LockStatus,
   type MemberStatus,
   type MemberTrouble,

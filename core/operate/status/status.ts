@@ -63,6 +63,9 @@ export interface AgentStatus {
   readonly trouble?: string;
 }
 
+/** The name of the agent that stands for a scheduled shutdown. Its state is such as "scheduled a reboot for 2030-01-05 02:00 UTC". */
+export const LOGIND = "logind";
+
 /** The etcd member on a host. IDs have 16 hex digits, and are "" if the member doesn't answer. */
 export interface MemberStatus {
   readonly id: string;

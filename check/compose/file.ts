@@ -3,6 +3,7 @@ import { homedir } from "node:os";
 import { basename, dirname, isAbsolute, relative, resolve } from "node:path";
 import type * as z from "zod";
 import type { Diagnostic, Parsed, Position } from "../../core/kernel/index.js";
+import { quoteWord } from "../../core/models/shell/index.js";
 import {
   type DotenvSpec,
   InterpolationError,
@@ -299,7 +300,7 @@ export class ComposeFile {
         [],
         `${others.join(" and ")}, which docker compose up would read`,
         "only the files that are named",
-        `The run is without that. To merge the files as Compose does, run: orrery check ${dirname(this.path)}`,
+        `The run is without that. To merge the files as Compose does, run: orrery check ${quoteWord(dirname(this.path))}`,
       );
   }
 }

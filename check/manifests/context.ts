@@ -2,6 +2,7 @@
 
 import { KubectlError, listForRehearsal, listResource } from "../../adapters/inventory/index.js";
 import type { Parsed } from "../../core/kernel/index.js";
+import { quoteWord } from "../../core/models/shell/index.js";
 import { failedIn } from "../../sim/scenario/index.js";
 import { type Listed, type Scope, unlistedOf, withOperators } from "./cluster-operators.js";
 
@@ -9,7 +10,7 @@ function adviceOn(failure: string, context: string): string {
   if (/^no program/.test(failure)) return "Install kubectl, or pass a dump with --manifests.";
   if (/forbidden/i.test(failure))
     return "Ask for a role that may list this kind, as docs/reference/clusters.md shows, or pass a dump with --manifests.";
-  return `Check that this works: kubectl --context ${context} get nodes`;
+  return `Check that this works: kubectl --context ${quoteWord(context)} get nodes`;
 }
 
 function objectsIn(listings: ReturnType<typeof listForRehearsal>): Listed[] {

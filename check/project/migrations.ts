@@ -1,6 +1,8 @@
 /** The commands with which frameworks make their tables. Each run begins with empty databases. */
+
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { quoteWord } from "../../core/models/shell/index.js";
 import { readText } from "../../sim/scenario/index.js";
 import { defaultLineOf, type Entries } from "../procfile/index.js";
 import { filesIn, orNothing } from "./files.js";
@@ -51,7 +53,7 @@ function scriptIn(folder: string): string | undefined {
   const name = Object.keys(scripts).find(
     (each) => SCRIPT.test(each) && !/migrate dev/.test(scripts[each]),
   );
-  return name && `npm run ${name}`;
+  return name && `npm run ${quoteWord(name)}`;
 }
 
 const folderOf = (path: string, entries?: Entries): string =>

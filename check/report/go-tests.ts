@@ -1,3 +1,4 @@
+import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import type { Tested } from "../../sim/runs/index.js";
 import type { Gaps } from "./untested.js";
@@ -35,7 +36,7 @@ export function testGaps(
   );
   const untested = open.map(({ name }) =>
     printable(
-      `${name} needs something that is not simulated. To accept that, pass --allow-untested ${name}`,
+      `${name} needs something that is not simulated. To accept that, pass --allow-untested ${quoteWord(name)}`,
     ),
   );
   if (open.length === 0 && !hasOthers && tests.every(({ passed }) => passed === 0))

@@ -1,5 +1,6 @@
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import type { Parsed } from "../../../core/kernel/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { ImageError, type ImageSource, imageIdOf } from "../../../sim/images/index.js";
 import {
   failedIn,
@@ -40,7 +41,7 @@ export function locateModule(
             ? "no such module beside the log or in the working directory"
             : `${other} with another content`,
           spec.engine === "native" && other === undefined
-            ? `A log may not start installed programs by itself. If you trust it: orrery verify LOG --plugin ${resolve(spec.module)}`
+            ? `A log may not start installed programs by itself. If you trust it: orrery verify LOG --plugin ${quoteWord(resolve(spec.module))}`
             : "Put that version beside the log, or name it with --plugin FILE.",
         ];
   const expected =
@@ -72,7 +73,7 @@ function locateImage(
     }
   }
   const expected = `the run's image ${image}, with the ID sha256:${hash}`;
-  const advice = `If you trust the log, name that image: orrery verify LOG --plugin ${file === undefined ? image : "FILE"}`;
+  const advice = `If you trust the log, name that image: orrery verify LOG --plugin ${file === undefined ? quoteWord(image) : "FILE"}`;
   return failedIn(log, found, expected, advice, "E_PLUGIN");
 }
 

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { MINUTE } from "../../../core/kernel/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { quietTimeLines } from "../../../sim/scenario/index.js";
 import { coreos } from "./coreos.js";
 import { flatcar } from "./flatcar.js";
@@ -28,9 +29,9 @@ export function scenarioText(
   const parts = [
     `# ${system.summary}${schema === null ? "" : `\n# yaml-language-server: $schema=${schema}`}
 #
-#   orrery run ${file}             run it
-#   orrery run ${file} --seed 2    run it with other random choices, such as boot times
-#   orrery check ${file}           run it with 100 seeds
+#   orrery run ${quoteWord(file)}             run it
+#   orrery run ${quoteWord(file)} --seed 2    run it with other random choices, such as boot times
+#   orrery check ${quoteWord(file)}           run it with 100 seeds
 #
 # docs/reference/scenarios.md explains every key.
 orrery: 1 # version of the file format

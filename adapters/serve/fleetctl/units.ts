@@ -4,6 +4,7 @@ import {
   type JobState,
   type Reason,
 } from "../../../core/models/fleet/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import type { FleetClient } from "../../protocols/fleet/index.js";
 import type { Voice } from "./context.js";
 import { CommandFailure, type CreatingCommand, createUnits } from "./create.js";
@@ -249,7 +250,7 @@ async function settled(
   const [first] = left;
   if (first === undefined) return true;
   const why = `timed out waiting for unit ${first} to report state ${state}`;
-  const explain = command.explainLine?.(first) ?? `orrery fleet explain ${first}`;
+  const explain = command.explainLine?.(first) ?? `orrery fleet explain ${quoteWord(first)}`;
   voice.err(
     `Error waiting for units: ${why}; for the reason, run ${explain} with the same options`,
   );

@@ -10,6 +10,7 @@ import {
 } from "../../../adapters/protocols/fleet/index.js";
 import { simulatedTransport } from "../../../adapters/serve/fleetctl/index.js";
 import { MILLISECOND } from "../../../core/kernel/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import { readCountFlag, readDurationFlag, readEndpoints, refuse } from "../../flags/live.js";
 import { refusePrograms } from "../../flags/program.js";
 import { choosePlan, openScenario } from "../../flags/scenario.js";
@@ -93,7 +94,7 @@ async function streamTo(place: FleetEndpoint, tunnel: SshConnection) {
     return await tunnel.openSocket(place.path);
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
-    return tunnel.openCommand(`fleetctl fd-forward ${place.path}`);
+    return tunnel.openCommand(`fleetctl fd-forward ${quoteWord(place.path)}`);
   }
 }
 

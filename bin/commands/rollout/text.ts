@@ -23,6 +23,7 @@ import {
 import type { Rehearsal } from "../../../sim/twin/index.js";
 import { nameRanges } from "../../../viz/status/index.js";
 import { EXIT } from "../../terminal/exit.js";
+import { shellLine } from "../../terminal/invocation.js";
 
 const CODES = {
   done: EXIT.held,
@@ -186,7 +187,10 @@ export function printEnd(
   const time = timed === undefined || outcome === "refused" ? "" : `It ${tookText(timed)}. `;
   if (log !== null)
     lines.push(
-      time + (outcome === "halted" ? `More: orrery explain ${log}` : `The log is ${log}.`),
+      time +
+        (outcome === "halted"
+          ? `More: ${shellLine("orrery", "explain", log)}`
+          : `The log is ${log}.`),
     );
   console.log(`\n${lines.map(printable).join("\n")}`);
 }

@@ -1,3 +1,4 @@
+import { quoteWord } from "../../models/shell/index.js";
 import { isNewer, quorumOf } from "../../rules/policy/index.js";
 import { type Wait, waitCause } from "../../rules/waits/index.js";
 import { groupBy } from "../../text/words/index.js";
@@ -299,7 +300,8 @@ function lockWarnings(
   const { kind, holders, max } = lock;
   const gone = holders.filter((holder) => !statuses.some(({ name }) => name === holder));
   const warnings = gone.map((holder): Warning => {
-    const unlock = kind === "locksmith" ? `locksmithctl unlock ${holder}` : "remove its annotation";
+    const unlock =
+      kind === "locksmith" ? `locksmithctl unlock ${quoteWord(holder)}` : "remove its annotation";
     const who = silent.includes(holder)
       ? "which is silent"
       : isPartial || (kind === "locksmith" && silent.length > 0)

@@ -1,3 +1,4 @@
+import { quoteWord } from "../../../core/models/shell/index.js";
 import {
   type ClusterView,
   formatDuration,
@@ -138,7 +139,7 @@ function takes(
 function stateOf(inquiry: Inquiry, view: ClusterView, holder: string): string {
   const host = view.hosts.find(({ name }) => name === holder);
   if (host === undefined) {
-    return `No host is named ${holder}: \`locksmithctl unlock ${holder}\` releases its lock.`;
+    return `No host is named ${holder}: \`locksmithctl unlock ${quoteWord(holder)}\` releases its lock.`;
   }
   if (host.terminatedAt !== null) {
     return `${holder} was removed, so an operator has to unlock it.`;

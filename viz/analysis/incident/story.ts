@@ -1,4 +1,5 @@
 import { MEANINGS } from "../../../core/checks/cluster/index.js";
+import { quoteWord } from "../../../core/models/shell/index.js";
 import {
   compareNames,
   formatDuration,
@@ -132,7 +133,8 @@ export const earlierSentences = (timeline: Timeline): string[] =>
 function withRestart(advice: string, { kind, names: [unit], to }: Problem, why: Reason): string {
   const isStuck = kind === "unit" && to === null && why.isAtStartLimit;
   if (!isStuck || (why.cause && advisesRestart(why.cause))) return advice;
-  return [advice, `\`systemctl reset-failed ${unit}; systemctl start ${unit}\``]
+  const word = quoteWord(unit ?? "");
+  return [advice, `\`systemctl reset-failed ${word}; systemctl start ${word}\``]
     .filter(Boolean)
     .join("; then ");
 }

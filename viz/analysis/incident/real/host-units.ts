@@ -1,4 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
+import { quoteWord } from "../../../../core/models/shell/index.js";
 import {
   errorNamed,
   formatDuration,
@@ -213,7 +214,7 @@ export const byFailureOfUnit: Rule = (timeline, question) => {
   const missing = [
     signal === "KILL"
       ? `what killed ${unit}: see \`journalctl -k\` on ${host}`
-      : `what made ${unit} fail: see \`journalctl -u ${unit}\` on ${host}, before its first failure`,
+      : `what made ${unit} fail: see \`journalctl -u ${quoteWord(unit)}\` on ${host}, before its first failure`,
   ];
   if (words === undefined || signal === "KILL")
     return { who: [], text: signal && `it was killed by SIG${signal}`, facts: shown, missing };
@@ -286,7 +287,9 @@ export const byDependency: Rule = (timeline, question) => {
   const required = requiredBy(timeline, job);
   const cause = { ...rootCause("dependency-failed", [host], required ?? job), unit: name };
   if (required === undefined) {
-    const missing = [`which unit that was: see \`systemctl list-dependencies ${name}\` on ${host}`];
+    const missing = [
+      `which unit that was: see \`systemctl list-dependencies ${quoteWord(name)}\` on ${host}`,
+    ];
     return { who: [], text: "a required unit failed", facts: [job], cause, missing };
   }
   const other = printable(required.fields.unit);

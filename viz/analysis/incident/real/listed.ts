@@ -1,4 +1,5 @@
 import { SECOND } from "../../../../core/kernel/index.js";
+import { quoteWord } from "../../../../core/models/shell/index.js";
 import {
   counted,
   formatDuration,
@@ -110,7 +111,7 @@ export const byListedState: Rule = (timeline, { index, hosts }) => {
 function whyPodWaits(fact: LoggedFact, hosts: readonly string[]): Reason {
   const field = (name: string): string => said(fact, name);
   const container = field("container");
-  const pod = `-n ${field("pod").replace("/", " ")}`;
+  const pod = `-n ${field("pod").split("/").map(quoteWord).join(" ")}`;
   const answer = (kind: string, text: string, command: string): Reason => {
     const next = `see \`kubectl ${command}\``;
     const reason = { who: [], text, facts: [fact] };
@@ -124,7 +125,11 @@ function whyPodWaits(fact: LoggedFact, hosts: readonly string[]): Reason {
     const restarts = counted(numberOf(fact.data, "restarts"), "restart");
     const previous = field("reason") === "CrashLoopBackOff" ? " --previous" : "";
     const text = `the container ${container} ${how} (${restarts})`;
-    return answer(isOom ? "oom-kill" : "unknown", text, `logs ${pod} -c ${container}${previous}`);
+    return answer(
+      isOom ? "oom-kill" : "unknown",
+      text,
+      `logs ${pod} -c ${quoteWord(container)}${previous}`,
+    );
   }
   const words = [field("reason"), field("message")].filter(Boolean).join(": ");
   const kind = /Image/.test(field("reason")) ? "image-pull-failed" : "unknown";

@@ -211,3 +211,26 @@ test("a new error of another program is named, and quoted before the usual noise
   expect(story.sentence).toContain("but have errors of backup");
   expect(story.lines?.[0]?.text).toBe("cannot reach the archive");
 });
+
+test.each([
+  ["a failure", []],
+  [
+    "a start limit",
+    [
+      "06:01 UNIT: Start request repeated too quickly.",
+      "06:01 UNIT: Failed with result 'exit-code'.",
+    ],
+  ],
+])("the commands that follow %s quote the unit", (_, more) => {
+  const unit = String.raw`backup@my\x2ddata.service`;
+  const lines = [
+    "06:00 Starting UNIT...",
+    "06:00 UNIT: Main process exited, code=exited, status=1/FAILURE",
+    "06:00 UNIT: Failed with result 'exit-code'.",
+    ...more,
+  ];
+  const story = JSON.stringify(explained(...lines.map((line) => line.replace("UNIT", unit))));
+  const commands = story.match(/`[^`]*backup[^`]*`/g);
+  expect(commands).not.toBeNull();
+  for (const command of commands ?? []) expect(command).not.toMatch(/ backup@/);
+});

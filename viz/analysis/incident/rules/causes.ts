@@ -1,3 +1,5 @@
+import { quoteWord } from "../../../../core/models/shell/index.js";
+
 /** A kind of root cause. */
 interface Cause {
   /**
@@ -291,10 +293,12 @@ export function nextStep(
   const peers = left === "impossible" ? "" : "the other members";
   const words: Readonly<Record<string, string>> = { HOST: hosts, UNIT: unit, PEERS: peers };
   const isKnown = (text: string): boolean => (text.match(WORDS) ?? []).every((word) => words[word]);
+  const inCommand = (word: string): string => quoteWord(words[word] ?? "");
   return (instead ?? (restarts ? `${step}, then ${RESTART}` : step))
     .replace(/\{(.*?)\}/g, (_, choices: string) => choices.split("|").find(isKnown) ?? "")
     .replace(/ o[nf] HOST/g, (phrase) => (hosts === "" ? "" : phrase))
-    .replace(WORDS, (word) => words[word] ?? "");
+    .replace(COMMAND_OR_WORD, (text) => words[text] ?? text.replace(WORDS, inCommand));
 }
 
 const WORDS = /HOST|UNIT|PEERS/g;
+const COMMAND_OR_WORD = new RegExp(`\`.*?\`|${WORDS.source}`, "g");

@@ -1,3 +1,4 @@
+import { quoteWord } from "../../../../core/models/shell/index.js";
 import { notStartedAtBoot } from "../problems/containers.js";
 import { leaseExpired } from "../problems/leases.js";
 import { byRebootLoop } from "../problems/reboot-loops.js";
@@ -84,7 +85,8 @@ export const QUESTIONS: Readonly<Record<Why, Answers>> = {
       byFailureOfUnit,
       ...ofRuns([unseen, ...FLEET_UNIT, ...UNIT, byFailedRelease]),
     ],
-    missing: (hosts, unit) => `why ${unit} did not run: see \`journalctl -u ${unit}\` on ${hosts}`,
+    missing: (hosts, unit) =>
+      `why ${unit} did not run: see \`journalctl -u ${quoteWord(unit)}\` on ${hosts}`,
   },
   waits: {
     rules: [byFailedAttempt, ...ofRuns(WAITS)],

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import type { Button, SimulatedCluster, SimulatedHost } from "../../../../core/dashboard/index.js";
+import { quoteWord } from "../../../../core/models/shell/index.js";
 import { capitalised } from "../../../../core/view/index.js";
 import { addressOf } from "../address.js";
 import { useAction } from "../parts/dialog.js";
@@ -21,7 +22,7 @@ function Control({
   return (
     <button
       type="button"
-      title={`orrery ctl ${words.join(" ")}`}
+      title={`orrery ctl ${words.map(quoteWord).join(" ")}`}
       aria-label={about && `${label}: ${about}`}
       aria-pressed={isPressed}
       onClick={() => run(send)}

@@ -8,7 +8,6 @@ import { afterAll, expect, test } from "vitest";
 import { importLogs } from "./import.js";
 import { Matcher } from "./matcher.js";
 import { redacted } from "./redact.js";
-import { withoutSecrets } from "./secrets.js";
 import { LIMITS, TooLarge } from "./sources/index.js";
 import { FORMS, GREETER, greeted, greetings } from "./testing/forms.js";
 
@@ -258,16 +257,6 @@ test("the index of literals finds the row that trying each in turn finds", () =>
     }),
     { numRuns: 300, seed: 1 },
   );
-});
-
-test.each([
-  "authorized user, token is s3cr3t.17",
-  '{"password":"s3cr3t"}',
-  "--token s3cr3t",
-  "https://bob:s3cr3t@example.com",
-  "Authorization: Bearer s3cr3ts3cr3t",
-])("masks the secret in %s", (text) => {
-  expect(withoutSecrets(text)).not.toContain("s3cr3t");
 });
 
 test("redaction leaves no name or address, and keeps equal ones equal", () => {

@@ -67,8 +67,22 @@ const COMMON =
 
 const DOMAIN = String.raw`(?:[a-z0-9][a-z0-9-]{0,62}\.){1,8}(?:com|net|org|io|dev|cloud|local|lan|internal|intern|corp|home|localdomain|example|test|svc|edu|gov|eu|de|uk|fr|nl|ch|cn|jp|ru|us|ca|au|br)(?![\w-]|\.\w)`;
 
+const IN_STATEMENT = String.raw`\b(?:VALUES|WHERE|SET|values ?\(|where|set)[^"]{0,300}(?:"[^"]{0,300}){0,40}`;
+
+/** The values in a statement, with their quotes, and where PostgreSQL repeats them in an error. A cut line may end within one. */
+const LITERALS: readonly string[] = [
+  // The result of a unit is one of systemd's own words.
+  String.raw`(?<!with result )[ENXb]?'(?:[^'\\]|''|\\.|'(?=[a-z]))*(?:'|$)`,
+  String.raw`\$(?<tag>[a-z]*)\$.+?(?:\$\k<tag>\$|$)`,
+  // MySQL takes double quotes too. Elsewhere those enclose names and whole messages.
+  String.raw`(?=")(?<=(?:[(,]|\s=|LIKE)\s?|\x60=)(?<=${IN_STATEMENT})"[^"]+"(?!\.)`,
+  String.raw`(?<=invalid input (?:syntax|value) for [\w ]{1,60}: )"[^"]+"`,
+  String.raw`(?<=\)=\(|Failing row contains \().+(?=\)(?: already| is | conflicts|\.))`,
+];
+
 /** What is recognised by its form. */
 const FORMS: readonly (readonly [what: string, pattern: string])[] = [
+  ["literal", LITERALS.join("|")],
   [
     "email",
     String.raw`[\w.+-]{1,64}@[\w-]{1,63}(?:\.[\w-]{1,63}){0,5}\.(?!service|mount|socket|timer|slice|scope|target)[a-z]{2,12}\b`,
@@ -84,6 +98,9 @@ const FORMS: readonly (readonly [what: string, pattern: string])[] = [
   ["secret", String.raw`(?=[A-Za-z+]{0,99}\d)(?=[a-z\d+]{0,99}[A-Z])[A-Za-z\d+]{24,}={0,2}`],
   ["key", String.raw`(?<=\b(?:key|range_end|value):\\?")[^"\\]+|/registry/[^\s"\\]+`],
 ];
+
+const QUOTED = /^([ENXb]?'|"|\$[a-z]*\$)(.*?)(['"]|\$[a-z]*\$)?$/s;
+const UNIT = /^[\w@.-]+\.(?:service|target|mount|socket|timer|scope|slice)$/;
 
 const escaped = (text: string): string => text.replace(/[^\w\s]/g, "\\$&");
 
@@ -116,7 +133,7 @@ const SHAPES: Readonly<Record<string, (number: number) => string>> = {
 };
 
 /**
- * Replaces the names of hosts, members, users, pods and files, addresses, IDs, keys of etcd and whatever looks like a secret. Equal names
+ * Replaces the names of hosts, members, users, pods and files, addresses, IDs, keys of etcd, quoted literals and whatever looks like a secret. Equal names
  * get equal substitutes, so the explanation stays the same. A name in free text that nothing marks as one is not found.
  */
 export function redacted({ header, records, unusual }: Imported): Imported {
@@ -181,6 +198,11 @@ function hider(
       const name = textOf(groups, "name");
       if (name !== "") return substitutes.known.get(name) ?? files.get(name) ?? found;
       const [what = ""] = FORMS.find(([form]) => groups[form] !== undefined) ?? [];
+      if (what === "literal") {
+        const [, open = "", inner = found, close = ""] = QUOTED.exec(found) ?? [];
+        const isKept = ["", "[secret]"].includes(inner) || UNIT.test(inner);
+        return isKept ? found : open + substitutes.of(inner, what) + close;
+      }
       const isKept =
         /^(?:127\.0\.0\.1|0\.0\.0\.0|::1)$/.test(found) || (what === "ipv6" && !isIPv6(found));
       return isKept ? found : substitutes.of(found, what);

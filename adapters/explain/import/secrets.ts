@@ -1,34 +1,9 @@
+import { replacePasswords } from "../../../core/view/index.js";
+
 const MASK = "[secret]";
 
-const KEY = `(?:passw(?:or)?d|secret(?:[-_]?(?:access[-_]?)?key)?|token|api[-_]?key|private[-_]?key|credentials?|authorization|[?&]sig|(?<=-)signature)`;
-
-/** Each has a group for what stays before the secret. */
-const SECRETS: readonly RegExp[] = [
-  /(\b(?:Bearer|Basic) )(?=[\w.~+/-]{0,99}[\dA-Z])[\w.~+/=-]{8,}/g,
-  new RegExp(String.raw`(${KEY}(?:\\?" ?: ?|=)\\?["'])[^"'\\]+`, "gi"),
-  new RegExp(
-    String.raw`(${KEY}=|--[\w-]{0,30}(?:password|token) |token is (?![a-z]{2,12}(?:[\s,;:"]|\.?$))|password: |(?:token|secret): (?=\S{0,99}\d))[^\s"'\\&,]+`,
-    "gi",
-  ),
-  /(--user[= ][^\s:]{1,64}:)[^\s"']+/g,
-  /(:\/\/[^\s/:@"]{0,64}:)[^\s/@"]{1,256}(?=@)/g,
-  /(discovery[\w.-]{0,64}(?::\d{1,5})?\/(?:[\w/-]{0,64}\/)?)[0-9a-f-]{32,36}/g,
-  /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^-]*/g,
-  // JSON web tokens, and those of k3s, kubeadm, AWS, GitHub, GitLab and Slack.
-  /(^|[^\w.-])(?:eyJ[\w-]{8,}(?:\.[\w-]*){0,2}|K10[0-9a-f]{64}::[^\s"']+|(?=[a-z]{0,5}\d)[a-z0-9]{6}\.[a-z0-9]{16}(?![\w.-])|A[KS]IA[A-Z0-9]{16}|(?:gh[pousr]_|glpat-|xox[a-z]-)[\w-]{16,})/g,
-];
-
-const HINT = new RegExp(
-  String.raw`${KEY}|Bearer |Basic |--user|@|discovery|BEGIN |eyJ|K10|\.[a-z0-9]{16}|A[KS]IA|gh[pousr]_|glpat-|xox`,
-  "i",
-);
-
 /** Replaces passwords, tokens and keys in a text. */
-export function withoutSecrets(text: string): string {
-  return HINT.test(text)
-    ? SECRETS.reduce((each, secret) => each.replace(secret, `$1${MASK}`), text)
-    : text;
-}
+export const withoutSecrets = (text: string): string => replacePasswords(text, () => MASK);
 
 const ENV_KEY = /^[\s-]*(?="?[eE]nv"?: ?\[?\s*$)/;
 const VALUE_KEY = /^([\s-]*)"?[vV]alue"?: ?/;

@@ -2,13 +2,13 @@ import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { Command, Option } from "commander";
 import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
-import { readText } from "../../sim/scenario/index.js";
+import { readText, withKeptValues } from "../../sim/scenario/index.js";
 import { projectFolder } from "../input/scenarios.js";
 import { longOf, type Row } from "./option-table.js";
 import type { Options } from "./options.js";
 import { accept, refuse } from "./scenario.js";
 import { RESULT, SEARCH } from "./search-options.js";
-import { CLIENT, HOW_TO_RUN } from "./subject-options.js";
+import { CLIENT, HOW_TO_RUN, OF_PROGRAM } from "./subject-options.js";
 
 const isTyped = (words: readonly string[], { long, short }: Option): boolean =>
   words.some(
@@ -133,7 +133,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
       const [pair, ...others] = isMap(node) && /^(?:accept|header)$/.test(name) ? node.items : [];
       return pair && others.length === 0 ? `${pair.key}: ${textOf(pair.value)}` : textOf(node);
     };
-    const row = Object.values<Row<unknown>>({ ...HOW_TO_RUN, ...CLIENT }).find(
+    const row = Object.values<Row<unknown>>({ ...OF_PROGRAM, ...HOW_TO_RUN, ...CLIENT }).find(
       ({ flags }) => flags === option.flags,
     );
     const separator = /<name([=:])/.exec(option.flags)?.[1];
@@ -171,11 +171,13 @@ export function withOptionsFile(
   const count = (groups: readonly string[][], name: string): number =>
     groups.filter(([word = ""]) => word.split("=")[0] === name).length;
   // A typed option replaces that of the file, except that variables add up. So a list that the check has extended is printed whole.
-  const isOfFile = ([word = "", value]: readonly string[]): boolean =>
+  const isOfFile = ([word = "", value = ""]: readonly string[]): boolean =>
     ofFile.some(
-      ([name = "", own]) =>
+      ([name = "", own = ""]) =>
         name === word.split("=")[0] &&
-        (name === "--env" ? own === value : count(printed, name) <= count(ofFile, name)),
+        (name === "--env"
+          ? withKeptValues(own) === withKeptValues(value)
+          : count(printed, name) <= count(ofFile, name)),
     );
   const left = printed.filter((group) => !isOfFile(group));
   const scenario = words[0]?.startsWith("--") ? [] : left.splice(0, 1).flat();

@@ -30,7 +30,7 @@ const days = fc.integer({ min: 10_000, max: 40_000 }).map((day) => day * 86_400e
 
 const VALUES: Record<string, fc.Arbitrary<unknown>> = {
   procfile: name,
-  env: some(text.map((value) => `A=${value}`)),
+  env: some(text).map((values) => values.map((value, i) => `A${i}=${value}`)),
   copies: fc.integer({ min: 1, max: 50 }),
   serves: some(port),
   images: some(name.map((file) => `db=${file}`)),

@@ -2,7 +2,13 @@
 
 import type { Command } from "commander";
 import type { Cluster, ProgramOptions, Settings } from "../../check/cluster/index.js";
-import { concealRequest, mapRequests, type Scenario, secretsOf } from "../../sim/scenario/index.js";
+import {
+  concealRequests,
+  mapRequests,
+  revealKept,
+  type Scenario,
+  StartSecrets,
+} from "../../sim/scenario/index.js";
 import {
   addOptions,
   longOf,
@@ -14,7 +20,7 @@ import {
   wordsOf,
 } from "./option-table.js";
 import { warnReplaced } from "./repeated.js";
-import type { ScenarioFlags } from "./scenario.js";
+import { accept, type ScenarioFlags } from "./scenario.js";
 import { EXEC, RESULT, SEARCH } from "./search-options.js";
 import {
   CHOICES,
@@ -110,7 +116,7 @@ export function readOptions<Own>(command: Command): Options & Own {
       warnReplaced(longOf(row).slice(2), `${before}`, `${value}`);
     owner[name] = value;
   }
-  return (programs.length === 0 ? options : { ...options, programs }) as Options & Own;
+  return withSecrets((programs.length === 0 ? options : { ...options, programs }) as Options & Own);
 }
 
 /** The words that give another command the same programs and the same client. */
@@ -132,11 +138,44 @@ export const workloadOf = (
   ...(wantsTransactions(options) && { transactions: true }),
 });
 
-/** The options with references in place of the values of `.env`, as the scenario has its requests. */
-export const withoutSecrets = (options: Options, scenario: Scenario): Options => ({
-  ...options,
-  ...mapRequests(pick(CLIENT, options), (text) => concealRequest(text, secretsOf(scenario))),
-});
+/** The options with references in place of their secrets, for a printed command or an options file. */
+export function withoutSecrets(options: Options, scenario?: Scenario): Options {
+  const { programs, prepare } = options;
+  const secrets = new StartSecrets([options, ...(programs ?? [])].map(({ env }) => pairsOf(env)));
+  const concealed = <Own extends OfProgram>(own: Own): Own => ({
+    ...own,
+    ...(own.args && { args: secrets.words(own.args) }),
+    ...(own.env && {
+      env: Object.entries(pairsOf(own.env)).map(
+        ([name, value]) => `${name}=${secrets.variable(name, value)}`,
+      ),
+    }),
+  });
+  return {
+    ...concealed(options),
+    ...concealRequests(pick(CLIENT, options), scenario ?? {}),
+    ...(programs && { programs: programs.map(concealed) }),
+    ...(prepare && { prepare: secrets.text(prepare) }),
+  };
+}
+
+/** Undoes `withoutSecrets` for the values of the private store. Ends the program if this machine lacks one. */
+export function withSecrets<Given extends OfProgram & Pick<Options, "programs">>(
+  options: Given,
+): Given {
+  const { env, programs } = options;
+  // A typed variable replaces that of an options file, whose value is then not needed.
+  const last = env && { env: Object.entries(pairsOf(env)).map((pair) => pair.join("=")) };
+  const revealed = mapRequests({ ...options, ...last, wordsOfFile: undefined }, (text) =>
+    accept(revealKept(text)),
+  );
+  const changed = Object.entries(revealed).filter(([name]) => name in ROWS);
+  return {
+    ...options,
+    ...Object.fromEntries(changed),
+    ...(programs && { programs: programs.map(withSecrets) }),
+  };
+}
 
 /** Splits texts such as `NAME=VALUE`. */
 export const pairsOf = (texts: readonly string[] = []): Record<string, string> =>

@@ -1,4 +1,5 @@
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { scratch } from "../testing/program.js";
 import { leaksIn } from "../testing/secrets.js";
@@ -74,5 +75,86 @@ test.skipIf(process.platform === "win32")(
     expect(leaksIn(at("results"), ["planted", BASIC.slice(4, 14)])).toEqual([]);
     expect(readFileSync(at("results/out/disks/web/plain.json"), "utf8")).toBe("{}");
     expect(out).toMatch(/cp -f \S+settings\.json \.\/settings\.json/);
+  },
+);
+
+const PLACES = [
+  "env",
+  "saved",
+  "inline",
+  "argument",
+  "url",
+  "prepare",
+  "header",
+  "cookie",
+  "setup",
+  "query",
+] as const;
+
+/** It prints all that it is given, takes writes only from a client with the real values, and keeps them in memory. */
+const ECHO = `
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+console.log(JSON.stringify([process.env, process.argv]));
+const values = new Map();
+createServer(async (request, reply) => {
+  const { method, url, headers } = request;
+  const body = await text(request);
+  console.log(url, JSON.stringify(headers), body);
+  if (JSON.stringify([process.env, process.argv, url, headers, body]).includes("KEPT_")) return reply.writeHead(403).end();
+  if (method === "GET") return reply.writeHead(values.has(url) ? 200 : 404).end(values.get(url) ?? "a lost-write of " + process.env.STRIPE);
+  values.set(url, body);
+  reply.end();
+}).listen(5000);`;
+
+test.skipIf(process.platform === "win32")(
+  "a marked value in any option or line is only in the private store, from which a printed command takes it",
+  async () => {
+    const value = fc.stringMatching(/^[a-z]{2}Zq7x[0-9]{4}[A-Za-z0-9]{4,12}$/);
+    const values = fc.uniqueArray(value, { minLength: PLACES.length, maxLength: PLACES.length });
+    const [drawn = []] = fc.sample(values, { seed: 1, numRuns: 1 });
+    const of = Object.fromEntries(PLACES.map((place, i) => [place, drawn[i]]));
+    mkdirSync(at("given/results"), { recursive: true });
+    file("given/server.mjs", ECHO);
+    file("given/prepare.mjs", "console.log(process.argv[2]);");
+    file(
+      "given/Procfile",
+      `web: INLINE=${of.inline} URL=amqp://app:${of.url}@queue node server.mjs --api-key ${of.argument} $STRIPE`,
+    );
+    file("given/options.yaml", `env:\n  SAVED: ${of.saved}\nheader:\n  - "Cookie: a=${of.cookie}"`);
+    const run = (line: string, cache = "cache") =>
+      shellIn(at("given"), `export XDG_CACHE_HOME=${at(cache)}; ${line}`);
+    const { code, out, err } = await run(
+      `export GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=results/summary.md
+      orrery check --options options.yaml --procfile Procfile --ports 5000 --env STRIPE=${of.env} --env BUG=lost-write \
+        --prepare 'node prepare.mjs ${of.prepare}' --setup 'POST /login {"user":"ann","phrase":"${of.setup}","key":"${of.header}"}' \
+        --write 'PUT /{key}?sig=${of.query} {value}' --read 'GET /{key}?sig=${of.query}' \
+        --seeds 1 --workers 1 --no-shrink --failures results/failures --out results/out --junit results/junit.xml`,
+    );
+    expect([code, out]).toEqual([
+      1,
+      expect.stringMatching(/a lost-write of \$\{KEPT_STRIPE_.*--env BUG=lost-write/s),
+    ]);
+    file("given/results/printed", out + err);
+
+    const [line = ""] = /(?<= )run --options .*/.exec(out) ?? [];
+    const again = await run(`orrery ${line} --out results/again.orlog`);
+    expect([again.code, again.out]).toEqual([1, expect.stringContaining("was lost")]);
+    file("given/results/again", again.out + again.err);
+    const elsewhere = await run(`orrery ${line}`, "other-cache");
+    expect([elsewhere.code, elsewhere.err]).toEqual([
+      2,
+      expect.stringMatching(/has not kept.* the variable KEPT_[A-Z]+,/),
+    ]);
+    const more = await run(
+      `orrery report results/out/failure.orlog --html results/page.html >results/report 2>&1 &&
+      orrery verify results/out/failure.orlog >results/verified 2>&1`,
+    );
+    expect(more.code).toBe(0);
+
+    expect(leaksIn(at("given/results"), ["Zq7x"])).toEqual([]);
+    const store = at("cache/orrery/logins/values");
+    const modes = readdirSync(store).map((name) => statSync(`${store}/${name}`).mode & 0o777);
+    expect(new Set(modes)).toEqual(new Set([0o600]));
   },
 );

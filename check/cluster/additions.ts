@@ -10,6 +10,8 @@ export interface Additions {
   readonly programs: readonly Program[];
   readonly daemons?: readonly ClusterDaemon[];
   readonly procfile?: Servers["procfile"];
+  /** The variables that were given for that Procfile or Compose file. */
+  readonly environment?: Program["environment"];
   readonly ports?: Servers["ports"];
   readonly candidates?: Servers["candidates"];
   readonly workload?: WorkloadOptions;

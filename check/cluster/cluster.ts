@@ -159,7 +159,7 @@ export class Cluster {
    * @throws TypeError with the line that cannot run
    */
   procfile(file: string | URL, options: ProcfileOptions = {}): Cluster {
-    return this.#withServers("procfile", serversOf(pathOf(file), options));
+    return this.#withServers("procfile", serversOf(pathOf(file), options), options.environment);
   }
 
   /**
@@ -173,10 +173,15 @@ export class Cluster {
     return this.#withServers(
       "compose",
       read.ok ? { ...read, value: serversOfCompose(path, read.value) } : read,
+      options.environment,
     );
   }
 
-  #withServers(call: string, read: Parsed<Servers>): Cluster {
+  #withServers(
+    call: string,
+    read: Parsed<Servers>,
+    environment: Additions["environment"],
+  ): Cluster {
     if (this.#additions.procfile !== undefined)
       throw new TypeError(`${call}: a cluster can have only one Procfile or Compose file`);
     const servers = accepted(read);
@@ -187,7 +192,7 @@ export class Cluster {
     const programs = [...this.#additions.programs, ...servers.programs];
     return new Cluster(
       { ...this.#options, etcd: false },
-      { ...this.#additions, ...servers, programs },
+      { ...this.#additions, ...servers, programs, environment },
       this.#properties,
     );
   }

@@ -22,6 +22,7 @@ import {
   readProgram,
   readText,
   type Scenario,
+  StartSecrets,
   startTimeOf,
   withClient,
   withRealPaths,
@@ -84,7 +85,19 @@ export function scenarioOf(
   const all = hasLock
     ? { ...additions, cloudConfigs: lockEndpoints(additions, members) }
     : additions;
-  return { ...fileOf(updated ?? options, all), implied };
+  return { ...fileOf(updated ?? options, withKeptSecrets(all)), implied };
+}
+
+/** The scenario becomes part of every log, so it gets references in place of the secrets with which its programs start. */
+function withKeptSecrets(additions: Additions): Additions {
+  const { programs, procfile, environment = {} } = additions;
+  const own = programs.filter(({ host }) => host === undefined);
+  const secrets = new StartSecrets([environment, ...own.map((each) => each.environment ?? {})]);
+  return {
+    ...additions,
+    programs: secrets.within(programs),
+    ...(procfile && { procfile: secrets.within(procfile) }),
+  };
 }
 
 function fileOf(options: ClusterOptions, additions: Additions): ScenarioFile {
@@ -322,7 +335,7 @@ function withServers(
   return withClient(
     { ...all, ...(dependencies.length > 0 && { procfile: { ...procfile, dependencies } }) },
     { ...workload, ports, ...(client && { client }) },
-    { host, position: programs.length, secrets: { procfile } },
+    { host, position: programs.length, secrets: { procfile, programs } },
   );
 }
 

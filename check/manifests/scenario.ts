@@ -7,6 +7,7 @@ import {
   REHEARSED_RELEASE,
   readClient,
   type Scenario,
+  StartSecrets,
   storeCluster,
   withClient,
   withRollout,
@@ -103,7 +104,8 @@ export function scenarioOfManifests(
       name,
       programs,
       pods: {
-        ...pods,
+        // The objects of the real API keep their own texts.
+        ...(pods.api ? pods : new StartSecrets().within(pods)),
         untested: [...pods.untested, ...(controller?.untested ?? [])],
         ...(pods.api &&
           controller && { api: { ...pods.api, controller: controller.settings.name } }),

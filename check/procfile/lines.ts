@@ -11,6 +11,7 @@ import {
   readText,
   referenceTo,
   Secrets,
+  withKeptValues,
 } from "../../sim/scenario/index.js";
 import { type Checkout, type Command, commandOf } from "./commands.js";
 import { defaultLineOf } from "./default-lines.js";
@@ -145,7 +146,7 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
     ]);
     const ofEntries = Object.assign({}, ...(entries?.servers ?? []).map(revealed).reverse());
     const supplied = (options.databases ?? []).map((each) =>
-      suppliedFor(known.reveal(each), { ...ofEntries, ...given }),
+      suppliedFor(withKeptValues(known.reveal(each)), { ...ofEntries, ...given }),
     );
     const defaults = Object.assign({}, ...supplied.map(({ variables }) => variables).reverse());
     const common = { ...defaults, ...given };

@@ -6,8 +6,10 @@ import { printable } from "../../core/view/index.js";
 import { CONTAINER_FOLDERS, type KeptDisk, keptPath } from "../../sim/runs/index.js";
 import {
   type ContainerSpec,
+  dotenvsOf,
   isGoProgram,
   isOnlyMasked,
+  KEPT,
   loadedDotenv,
   type Scenario,
   type Secrets,
@@ -20,7 +22,7 @@ export const DOTENV_READER = "dotenv.mjs";
 /** dash has no `$'\n'`, and a substitution drops a line break at its end. */
 const LINE_BREAK = { definition: "nl=$(printf '\\n.')", use: `"$\{nl%.}"` } as const;
 
-/** One line of sh that starts the real program on a host's kept files. It reads the values of `.env` when it runs. */
+/** One line of sh that starts the real program on a host's kept files. It reads the values of secrets when it runs. */
 export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk): string {
   const paths = scenario.programs?.map((each) => each.module) ?? [];
   const program = scenario.programs?.[programNames(paths).indexOf(disk.module)];
@@ -46,12 +48,20 @@ export function startCommand(folder: string, scenario: Scenario, disk: KeptDisk)
     const read = command("node", `../${DOTENV_READER}`, loadedDotenv(spec).path, spec.prefix);
     return `values=$(${read}) && eval "$values"`;
   });
+  const kept = dotenvsOf(scenario)
+    .filter(({ prefix }) => prefix === KEPT)
+    .map((spec) => {
+      // The dot keeps a line break at the end of the value.
+      const name = `${KEPT}_${spec.names}`;
+      return `${name}=$(${command("cat", loadedDotenv(spec).path)} && echo .) && ${name}=$\{${name}%.}`;
+    });
   const withheld = disk.withheld.map(({ source, path, mayBeData }) =>
     command(...(mayBeData ? ["cp", "-f"] : ["ln", "-sf"]), source, `./${path}`),
   );
   const steps = [
     command("cd", folder),
     ...reads,
+    ...kept,
     ...(program?.container
       ? dockerSteps({ ...program.container, ...disk.launch }, disk, secrets)
       : [

@@ -2,6 +2,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { getHeapStatistics } from "node:v8";
 import { formatDiagnostic } from "../../core/kernel/index.js";
 import type { WholeRun } from "../runs/index.js";
+import { loadDotenvs } from "../scenario/index.js";
 import {
   loadPlugins,
   loadTrials,
@@ -39,14 +40,18 @@ const isWorn = (): boolean => getHeapStatistics().used_heap_size > HEAP_BYTES_MA
 
 async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
   await loadTrials(scenario, "cluster");
-  const loaded = await loadPlugins(
-    { ...scenario, programs: undefined, workload: undefined },
-    ({ module }) => ({
-      ok: true,
-      value: paths[module] ?? module,
-      warnings: [],
-    }),
-  );
+  // The secrets of the programs and of the client must be read before the files of this thread are simulated.
+  const secrets = loadDotenvs(scenario, ({ module }) => [paths[module] ?? module]);
+  const loaded = secrets.ok
+    ? await loadPlugins(
+        { ...scenario, programs: undefined, workload: undefined },
+        ({ module }) => ({
+          ok: true,
+          value: paths[module] ?? module,
+          warnings: [],
+        }),
+      )
+    : secrets;
   if (!loaded.ok) throw new Error(loaded.diagnostics.map(formatDiagnostic).join("\n"));
 }
 

@@ -1,6 +1,7 @@
 /** What each kind of input gets once its servers are read: the built-in client, and a rollout. */
 import type { Parsed } from "../../core/kernel/index.js";
 import { secretsOf } from "./dotenv/files.js";
+import { keepRequests } from "./dotenv/given.js";
 import { concealRequest, mapRequests } from "./dotenv/requests.js";
 import { readProgram, readText } from "./load.js";
 import { plainHost } from "./plain-host.js";
@@ -18,6 +19,13 @@ export function readClient(path: string | undefined): Parsed<PluginSpec | undefi
   return text.ok ? { ...text, value: pluginSpecOf(path, text.value) } : text;
 }
 
+/** Puts references in place of the known secrets in the requests of a workload, and keeps their other secrets. */
+export const concealRequests = <Requests extends object>(
+  workload: Requests,
+  known: Parameters<typeof secretsOf>[0],
+): Requests =>
+  keepRequests(mapRequests(workload, (text) => concealRequest(text, secretsOf(known))));
+
 /** Where the client runs. */
 interface ClientPlace {
   /** Default: `client`. */
@@ -34,7 +42,9 @@ export function withClient(
   workload: Parameters<typeof mapRequests>[0] & Keys,
   { host = "client", position, secrets = {} }: ClientPlace,
 ): Keys {
-  const requests = mapRequests(workload, (text) => concealRequest(text, secretsOf(secrets)));
+  // The secret of one request may also be in another one, where nothing marks it.
+  const kept = concealRequests(workload, secrets);
+  const requests = concealRequests(kept, { ...secrets, workload: kept });
   return {
     ...keys,
     hosts: [keys.hosts, { name: host, ...plainHost(position, []) }].flat(),

@@ -11,7 +11,7 @@ import { formatDiagnostic } from "../../../core/kernel/index.js";
 import { addTested, NOTHING_TESTED } from "../../../sim/runs/index.js";
 import { loadPlugins } from "../../../sim/simulation/index.js";
 import { scenarioOfTests, testedPackages } from "../../flags/go-tests.js";
-import { type Options, wordsOfPrograms } from "../../flags/options.js";
+import { type Options, withoutSecrets, wordsOfPrograms } from "../../flags/options.js";
 import { accept } from "../../flags/scenario.js";
 import type { NamedSubject } from "./subjects.js";
 
@@ -19,7 +19,7 @@ import type { NamedSubject } from "./subjects.js";
 function subjectOf(folder: string, flags: Options, skipped: readonly string[] = []): NamedSubject {
   const skips = skipped.map((name) => `-test.skip=^${name}$`);
   const words = [
-    ...wordsOfPrograms({ ...flags, goTest: folder }),
+    ...wordsOfPrograms({ ...withoutSecrets(flags), goTest: folder }),
     ...(flags.allowUntested ?? []).flatMap((name) => ["--allow-untested", name]),
     ...skips.map((word) => `--arg=${word}`),
   ];

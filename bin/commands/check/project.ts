@@ -199,7 +199,7 @@ function withCompose(compose: string, options: Options, startFile: string | unde
 /** The text of an `orrery.yaml` in the folder, with which a check needs to find nothing out. */
 export function optionsFileText(folder: string, given: Options, scenario?: Scenario): string {
   const options: Readonly<Record<string, unknown>> = {
-    ...(scenario ? withoutSecrets(given, scenario) : given),
+    ...withoutSecrets(given, scenario),
   };
   const fromFolder = (path: string): string =>
     isAbsolute(path) && relative(folder, path).startsWith("..")
@@ -238,6 +238,6 @@ export function optionsFileText(folder: string, given: Options, scenario?: Scena
 /** Says at once what the check is about to start. */
 export function firstLineOf(options: Options): string {
   const { databases, prepare } = HOW_TO_RUN;
-  const added = shellLine(...wordsOf({ databases, prepare }, options));
+  const added = shellLine(...wordsOf({ databases, prepare }, withoutSecrets(options)));
   return `found ${options.procfile ?? options.compose ?? "the programs"}; starting it${added && ` with ${added}`}`;
 }

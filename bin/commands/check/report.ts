@@ -32,6 +32,7 @@ import {
   lacksRollbacks,
   parseTrial,
   type Scenario,
+  StartSecrets,
   withTrial,
 } from "../../../sim/scenario/index.js";
 import { lostValueOf } from "../../../viz/analysis/incident/index.js";
@@ -307,7 +308,14 @@ function reproduction(
   const { exec } = flags;
   const seed = String(verdict.seed);
   if (exec !== undefined)
-    return commandLine("check", ...words, "--exec", exec, "--first-seed", seed);
+    return commandLine(
+      "check",
+      ...words,
+      "--exec",
+      new StartSecrets().text(exec),
+      "--first-seed",
+      seed,
+    );
   const faults = faultOption(scenario, drawn, shrunk.plan);
   const mode = modeWords(scenarioOfFailure(scenario, { fileSystems, auditAt }), invariants);
   // The file may name all packages, and `run` takes only one.

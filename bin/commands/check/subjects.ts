@@ -1,5 +1,10 @@
 import { affordableInvariants, type Subject, suiteInvariants } from "../../../sim/runs/index.js";
-import { counterfactual, type Scenario, variantOf } from "../../../sim/scenario/index.js";
+import {
+  counterfactual,
+  type Scenario,
+  StartSecrets,
+  variantOf,
+} from "../../../sim/scenario/index.js";
 import { INPUTS, inputOf, SERVED } from "../../flags/inputs.js";
 import { wordsOf } from "../../flags/option-table.js";
 import { type Options, withoutSecrets, wordsOfPrograms } from "../../flags/options.js";
@@ -51,7 +56,7 @@ export async function openSubjects(
     ({ file, upgradeTo }) =>
       upgradeTo === undefined ? asTyped(file) : `${asTyped(file)} to ${asTyped(upgradeTo)}`,
   );
-  const name = exec ?? (versions.join(" and ") || scenario.name);
+  const name = (exec && new StartSecrets().text(exec)) ?? (versions.join(" and ") || scenario.name);
   return [{ scenario, invariants, properties, name, words, variant: flags }];
 }
 

@@ -4,9 +4,16 @@ import { Command } from "commander";
 import { parse, parseDocument } from "yaml";
 import { isRead, proposalsIn, readHar, Visit } from "../../../check/client/index.js";
 import { counted, printable, shortened } from "../../../core/view/index.js";
-import { type Scenario, withoutPasswords } from "../../../sim/scenario/index.js";
+import { type Scenario, withKeptValues, withoutPasswords } from "../../../sim/scenario/index.js";
 import { addOptions } from "../../flags/option-table.js";
-import { type OptionName, type Options, optionsFile, ROWS } from "../../flags/options.js";
+import {
+  type OptionName,
+  type Options,
+  optionsFile,
+  ROWS,
+  withoutSecrets,
+  withSecrets,
+} from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
 import { checkedOptions } from "../../flags/refusals.js";
 import { refuseIn } from "../../flags/scenario.js";
@@ -83,7 +90,7 @@ Examples:
 
 async function record(command: Command, folder: string): Promise<void> {
   const { out = "", ...typed } = command.opts<Options>();
-  const own = startOf(typed);
+  const own = withSecrets(startOf(typed));
   const given = checkedOptions(command, withProject(folder, own), [], true);
   say(firstLineOf(given));
   const door = new Door({
@@ -107,7 +114,13 @@ async function record(command: Command, folder: string): Promise<void> {
   if (verdict !== undefined) {
     for (const line of (verdict.first?.detail ?? "The application has ended.").split("\n"))
       say(line);
-    const next = nextCommandAfter("record", folder, own, options, verdict.audit);
+    const next = nextCommandAfter(
+      "record",
+      folder,
+      withoutSecrets(own, scenario),
+      options,
+      verdict.audit,
+    );
     if (next !== undefined) console.error(`\n${next.heading}\n  ${printable(next.line)}`);
     process.exitCode = EXIT.violated;
   }
@@ -126,7 +139,12 @@ async function record(command: Command, folder: string): Promise<void> {
     `\nWrote ${out}. It contains the passwords that you typed, so commit it only if they are made up.`,
   );
   console.log(printable(worthOf(out)));
-  noteInOptions(folder, { ...startOf(options), tests: relative(folder, out) }, scenario);
+  const { wordsOfFile = [] } = typed;
+  noteInOptions(
+    folder,
+    { ...startOf(options), tests: relative(folder, out), wordsOfFile },
+    scenario,
+  );
   console.log(`Run it:\n\n  ${commandLine("check", folder)}`);
 }
 
@@ -155,7 +173,15 @@ function noteInOptions(folder: string, options: Options, scenario: Scenario): vo
     (key) => document.has(key) && document.delete(key),
   );
   const earlier = document.get("tests");
-  for (const [key, value] of Object.entries(parse(optionsFileText(folder, options, scenario))))
+  // The file may have the only copy of a secret, so its own texts stay as they are.
+  const asWritten = (_: unknown, value: unknown): unknown =>
+    typeof value === "string"
+      ? (options.wordsOfFile?.find((word) => withKeptValues(word) === withKeptValues(value)) ??
+        value)
+      : value;
+  for (const [key, value] of Object.entries(
+    parse(optionsFileText(folder, options, scenario), asWritten),
+  ))
     if (JSON.stringify(document.toJS()?.[key]) !== JSON.stringify(value))
       document.set(key, document.createNode(value, { schema: "core" } as object));
   // The file is also an input of this command, which `saveOutput` would refuse to replace.

@@ -55,7 +55,10 @@ function copyLog(from: string, to: string, overwrite: boolean): ControlAnswer {
       closeSync(source);
     }
   };
-  const problem = writeOutputs([{ path: to, kind: "copy of a log", content }], overwrite);
+  const problem = writeOutputs(
+    [{ path: to, kind: "copy of a log", content, isPrivate: true }],
+    overwrite,
+  );
   return {
     ok: problem === null,
     text: problem === null ? `saved ${to}` : formatDiagnostic(problem),

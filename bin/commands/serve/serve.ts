@@ -330,7 +330,9 @@ function openOutput(flags: ServeFlags, scenario: Scenario, plan: FaultPlan): Log
   if (flags.out === undefined) return null;
   const origin = { program: "serve", scenario, seed: flags.seed, plan };
   const header: LogHeader = { orrery: 1, kind: "run", origin };
-  return accept(LogWriter.create(flags.out, header, { overwrite: flags.overwrite === true }));
+  // It has all that the clients store.
+  const options = { overwrite: flags.overwrite === true, private: true };
+  return accept(LogWriter.create(flags.out, header, options));
 }
 
 /** The line that is printed for a record; null if none is. */

@@ -1,4 +1,5 @@
 /** A guess of a write, and the values of its fields. */
+import { MADE_UP } from "../../../sim/scenario/index.js";
 import { inUrl } from "../names.js";
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -26,7 +27,7 @@ export interface Proposal {
   readonly spare?: readonly string[];
 }
 
-export const PASSWORD = "Kt7-vast-Lamp9";
+export const PASSWORD: string = MADE_UP.password;
 export const VALUE = "{value}";
 const DAY = "2030-01-01";
 
@@ -36,18 +37,18 @@ const SAMPLES: readonly (readonly [pattern: RegExp, value: unknown])[] = [
   [/e-?mail/i, `${VALUE}@example.com`],
   [/\bbool|^(?:is[A-Z_]|(?:completed?|done|active|published|public|enabled)\b)/, true],
   [/^age\b/, 30],
-  [/date-?time|timestamp/i, `${DAY}T12:00:00Z`],
+  [/date-?time|timestamp/i, MADE_UP.time],
   [/\bdate\b|[a-z]Date\b|_date\b|deadline/, DAY],
   [
     /\b(?:integer|number)\b|_id\b|[a-z]Id\b|^(?:year|count|rating|stock|priority)\b|price|amount|quantity/,
     1,
   ],
-  [/\buuid\b/, "3f2b8c1e-5a47-4d09-9c3e-7b1a6d2f4e80"],
+  [/\buuid\b/, MADE_UP.uuid],
   [
     /(?:\b|_)(?:ur[li]|link|target|website|homepage)\b|[a-z]Ur[li]\b/,
     `https://example.com/${VALUE}`,
   ],
-  [/phone|\btel\b/i, "2025550123"],
+  [/phone|\btel\b/i, MADE_UP.phone],
   [/\barray\b|^(?:tags|tagList)\b/, []],
 ];
 

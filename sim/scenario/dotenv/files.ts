@@ -5,9 +5,10 @@ import type { Parsed } from "../../../core/kernel/index.js";
 import { failedIn } from "../file-error.js";
 import type { Scenario } from "../scenario.js";
 import { type DotenvScope, readComposeDotenv } from "./compose.js";
+import { KEPT, keptKeysIn, readKept, withKeptValues } from "./kept.js";
 import { KUBERNETES_SECRET, secretsInFile } from "./manifests.js";
 import { readDotenv, type Variables } from "./read.js";
-import { Secrets, shortSecretsOf } from "./secrets.js";
+import { referenceTo, Secrets, shortSecretsOf } from "./secrets.js";
 import { secretsOfVariant, variantsIn } from "./variants.js";
 
 /** What a scenario knows of a `.env`. */
@@ -116,19 +117,58 @@ function contentOf(path: string): string {
   }
 }
 
-/** The files whose values a scenario refers to. */
-export const dotenvsOf = ({
-  procfile,
-  pods,
-}: Pick<Scenario, "procfile" | "pods">): readonly DotenvSpec[] =>
-  procfile?.dotenv ?? pods?.dotenv ?? NO_FILES;
+/** A scenario, or those of its parts that are known so far. */
+type Referring = Pick<Scenario, "procfile" | "pods"> & {
+  readonly programs?: readonly object[] | undefined;
+  readonly workload?: object | undefined;
+};
+
+const specsByScenario = new WeakMap<Referring, readonly DotenvSpec[]>();
+
+/** A kept value is a file of its own, and its reference says all about it. */
+const keptSpecOf = (key: string): DotenvSpec => ({
+  module: referenceTo(KEPT, key),
+  prefix: KEPT,
+  names: [key],
+  hash: "",
+  masks_forms: true,
+  shows_common: true,
+  masks_short: true,
+});
+
+/** The files whose values a scenario refers to, with those of the private store. */
+export function dotenvsOf(scenario: Referring): readonly DotenvSpec[] {
+  const files = scenario.procfile?.dotenv ?? scenario.pods?.dotenv ?? NO_FILES;
+  if ((scenario.programs ?? scenario.workload) === undefined) return files;
+  let specs = specsByScenario.get(scenario);
+  if (specs === undefined) {
+    const kept = keptKeysIn(JSON.stringify(scenario)).sort().map(keptSpecOf);
+    specs = kept.length === 0 ? files : [...files, ...kept];
+    specsByScenario.set(scenario, specs);
+  }
+  return specs;
+}
+
+function loadKept(spec: DotenvSpec, elsewhere: readonly string[]): Parsed<unknown> {
+  const key = spec.names.join();
+  const read = readKept(key, elsewhere);
+  if (read.ok)
+    loaded.set(keyOf(spec), { path: read.value.path, values: { [key]: read.value.value } });
+  return read;
+}
 
 /** Reads the values of a scenario again, and returns the paths of their files. @param elsewhere - more paths to try */
 export function loadDotenvs(
-  scenario: Pick<Scenario, "procfile" | "pods">,
+  scenario: Referring,
   elsewhere: (spec: DotenvSpec) => readonly string[] = () => [],
 ): Parsed<string[]> {
   const specs = dotenvsOf(scenario);
+  // The other files may use these values.
+  for (const spec of specs) {
+    if (spec.prefix !== KEPT || loaded.has(keyOf(spec))) continue;
+    const read = loadKept(spec, elsewhere(spec));
+    if (!read.ok) return read;
+  }
   for (const spec of specs) {
     const known = loaded.get(keyOf(spec));
     if (known !== undefined && (!known.isSubstitute || isOptional(spec, scenario))) continue;
@@ -167,7 +207,9 @@ export function scopeOf(
     before.map((spec) => ({ prefix: spec.prefix, values: loadedDotenv(spec).values })),
   );
   const revealed = (variables: Variables = {}): Variables =>
-    Object.fromEntries(Object.entries(variables).map(([name, text]) => [name, known.reveal(text)]));
+    Object.fromEntries(
+      Object.entries(variables).map(([name, text]) => [name, withKeptValues(known.reveal(text))]),
+    );
   const [first] = before;
   const ofDotenv = first && kindOf(first) === "DOTENV" ? loadedDotenv(first).values : {};
   return { outer: { ...ofDotenv, ...revealed(compose) }, earlier: revealed(earlier), isRaw };
@@ -203,13 +245,14 @@ function refusal(spec: DotenvSpec, other: string | undefined): Parsed<never> {
 
 /** @throws Error if this thread has not read it */
 export function loadedDotenv(spec: DotenvSpec): LoadedDotenv {
+  if (spec.prefix === KEPT && !loaded.has(keyOf(spec))) loadKept(spec, []);
   const file = loaded.get(keyOf(spec));
   if (file !== undefined) return file;
   throw new Error(`${spec.module} is not loaded; call \`await loadPlugins(scenario)\` first`);
 }
 
 /** The values behind the references of a scenario. Logs up to 0.4.0 have no references. @throws as `loadedDotenv` */
-export function secretsOf(scenario: Pick<Scenario, "procfile" | "pods">): Secrets {
+export function secretsOf(scenario: Referring): Secrets {
   const specs = dotenvsOf(scenario);
   const all = secrets.get(specs) ?? sharedSecrets(specs);
   secrets.set(specs, all);

@@ -15,7 +15,7 @@ export const isCommon = (value: string): boolean =>
   COMMON_VALUES.some((pattern) => pattern.test(value));
 
 /** A common value is masked anyway if a variable with such a name has it. */
-const OF_SECRET = /PASS|PWD|SECRET|KEY|TOKEN|LOGIN/i;
+export const OF_SECRET = /PASS|PWD|SECRET|KEY|TOKEN|LOGIN/i;
 
 /** The values of one `.env`, and the prefix of their references. */
 interface SecretFile {
@@ -31,8 +31,8 @@ interface SecretFile {
 
 /** The short secrets of a file, in all their forms. */
 export function shortSecretsOf({ prefix, values }: SecretFile): ShortForm[] {
-  // The prefix of a file that is a secret as a whole.
-  const isSecret = /^(?:NEXT_)?SECRET$/.test(prefix);
+  // The prefixes of a file that is a secret as a whole.
+  const isSecret = /^(?:(?:NEXT_)?SECRET|KEPT)$/.test(prefix);
   return Object.entries(values).flatMap(([name, value]) =>
     shortFormsOf(name, value, isSecret).map(([suffix, text]) => ({
       reference: referenceTo(prefix, name + suffix),

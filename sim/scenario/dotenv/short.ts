@@ -8,9 +8,9 @@ import { formsOf } from "./forms.js";
 export const MASKED_LENGTH_MIN = 8;
 
 /** Only the end of a name counts, because `TOKEN_TTL` and `PASSWORD_LENGTH` are settings. */
-const SECRET_VARIABLE =
+export const SECRET_VARIABLE =
   /(?:PASS(?:WORD|WD|PHRASE|CODE)?|PWD|SECRET|KEY|TOKEN|(?:^|_)(?:PW|PIN|AUTH))\d*$/i;
-const SWITCH = /^(?:true|false|yes|no|on|off|none|null)$/i;
+export const SWITCH = /^(?:true|false|yes|no|on|off|none|null)$/i;
 const ORDINARY = /^(?:.{0,3}|[A-Z]?[a-z]+|[A-Z]+|[\d.]+)$/s;
 /** A text of this length that is not ordinary occurs in no other word by chance. */
 const UNMISTAKABLE_LENGTH = 6;

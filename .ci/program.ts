@@ -1,8 +1,8 @@
 // A program of a user: .ci/run type-checks and runs it beside the installed package.
 import fc from "fast-check";
-import { update } from "orrery/core";
+import { kernel } from "orrery/core";
 import { faultPlans } from "orrery/property-tests";
-import { parseScenario, Simulation } from "orrery/sim";
+import { createSimulation, parseScenario } from "orrery/sim";
 
 export * as orrery from "orrery";
 // Every entry point must pass strict checks, with nothing but the package's own dependencies.
@@ -18,12 +18,10 @@ const scenario = parsed.value;
 
 fc.assert(
   fc.property(fc.nat(), faultPlans(scenario, { faultsMax: 2 }), (seed, plan) => {
-    const run = new Simulation({ scenario, seed, plan });
-    while (run.advance(run.at + 1_000_000));
+    const run = createSimulation({ scenario, seed, plan });
+    while (run.advance(run.at + kernel.SECOND));
     return run.finish().violations.length === 0;
   }),
   { numRuns: 5 },
 );
-const held = update.lock(update.NEW_SEMAPHORE, "a");
-if (!held.ok) throw new Error("a free lock must be had");
 console.log("the program ran");

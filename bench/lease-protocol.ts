@@ -1,5 +1,5 @@
 /** A lease by majority, which relies on the hosts' clocks. `peers/lease` has the same protocol in Rust. */
-import type { DaemonDefinition } from "../check/cluster/index.js";
+import type { DaemonDefinition } from "../core/host/index.js";
 
 const SECOND = 1_000_000;
 const LEASE = 5 * SECOND;

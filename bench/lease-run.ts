@@ -1,11 +1,9 @@
 /** `lease-run.ts SEEDS none|faults` checks the lease with the built package, as a user's test does, and prints its CPU seconds. */
-import { fileURLToPath } from "node:url";
-import type * as Orrery from "../check/cluster/index.js";
-import { entryPoint } from "./entry-point.js";
+import type * as Orrery from "../check/index.js";
 import { lease } from "./lease-protocol.js";
 
 const { cluster }: typeof Orrery = await import(
-  entryPoint(fileURLToPath(new URL("..", import.meta.url)), ".")
+  new URL("../dist/check/index.js", import.meta.url).href
 );
 
 /** This lease does not survive the clock steps of the default faults. */

@@ -1,21 +1,17 @@
-/** Runs seeds with the build of a checkout, as `orrery check` does, and prints its usage after each. A byte on its input begins the next. */
+/** Runs seeds as `orrery check` does, and prints its usage after each. A byte on its input begins the next. */
 import { readSync, writeSync } from "node:fs";
-import type * as Orrery from "../check/cluster/index.js";
-import type * as Sim from "../check/sim-exports.js";
+import { cluster } from "../check/index.js";
+import { runCampaign } from "../check/search/testing/campaign.js";
 import { usage } from "../sim/programs/native/testing/usage.js";
 import { allocateYoung } from "../sim/threads/index.js";
-import { entryPoint } from "./entry-point.js";
 
 export interface SeedJob {
-  readonly checkout: string;
   readonly procfile: string;
   readonly workload: { readonly ports: number[]; readonly write: string; readonly read: string };
   readonly seeds: number;
 }
 
-const { checkout, procfile, workload, seeds }: SeedJob = JSON.parse(String(process.argv[2]));
-const { cluster }: typeof Orrery = await import(entryPoint(checkout, "."));
-const { runCampaign }: typeof Sim = await import(entryPoint(checkout, "./sim"));
+const { procfile, workload, seeds }: SeedJob = JSON.parse(String(process.argv[2]));
 
 allocateYoung();
 await runCampaign({

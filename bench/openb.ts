@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { readInventory } from "../adapters/index.js";
+import { readInventory } from "../adapters/inventory/index.js";
 import {
   Cluster,
   type Inventory,

@@ -1,6 +1,6 @@
 import { DAY, HOUR, MINUTE, SECOND } from "../core/kernel/index.js";
 import { UTC_TABLE } from "../core/models/update/index.js";
-import { digestsOf, type RolloutPlan } from "../sim/index.js";
+import { digestsOf, type RolloutPlan } from "../sim/plan/index.js";
 import { measureOpenb } from "./openb.js";
 import { measureDrain, measureDrainingRollouts, measureLosses } from "./plan-drain.js";
 import { figure, print } from "./report.js";

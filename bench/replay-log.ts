@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { LogWriter } from "../adapters/files/orlog/index.js";
 import { type LogCause, type LogRecord, MINUTE } from "../core/kernel/index.js";
-import { createSimulation, NO_FAULTS, parseScenario, runHeader } from "../sim/index.js";
+import { createSimulation, NO_FAULTS, parseScenario } from "../sim/index.js";
+import { runHeader } from "../sim/runs/index.js";
 
 const HOSTS = 100;
 const DURATION = 12 * MINUTE;

@@ -1,10 +1,10 @@
 /** The real servers of the benchmarks `native` and `sweep`. */
+
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { buildSync } from "esbuild";
 import { postgresFolder } from "../property-tests/live/postgres-server.js";
 
 export const ROOT: string = fileURLToPath(new URL("..", import.meta.url));
@@ -43,20 +43,12 @@ export const SERVERS = {
   },
 };
 
-/** Bundles a script of this folder, because the child process of a loader would slow the stops of some builds. Returns its path. */
-export function bundled(name: string): string {
-  const outfile = join(ROOT, `dist/bench/${name}.js`);
-  const entryPoints = [join(ROOT, `bench/${name}.ts`)];
-  buildSync({
-    entryPoints,
-    outfile,
-    bundle: true,
-    platform: "node",
-    format: "esm",
-    packages: "external",
-  });
-  return outfile;
-}
+/** The arguments with which Node runs a script of this folder as a bundle, in the folder `ROOT`. */
+export const bundled = (name: string): string[] => [
+  "--import=tsx",
+  "bin/testing/run-bundled.ts",
+  `bench/${name}.ts`,
+];
 
 /** Calls `task` with the path for a Procfile, beside which PostgreSQL has its folder. */
 export async function withProcfile(

@@ -5,14 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LogWriter } from "../adapters/files/orlog/index.js";
 import { DAY, HOUR, MINUTE, SECOND } from "../core/kernel/index.js";
-import {
-  createSimulation,
-  keepHeapSmall,
-  NO_FAULTS,
-  parseScenario,
-  runHeader,
-  type Scenario,
-} from "../sim/index.js";
+import { createSimulation, NO_FAULTS, parseScenario, type Scenario } from "../sim/index.js";
+import { keepHeapSmall, runHeader } from "../sim/runs/index.js";
 import { figure, print } from "./report.js";
 
 const root = fileURLToPath(new URL("..", import.meta.url));

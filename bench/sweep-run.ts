@@ -1,11 +1,10 @@
-/** Sweeps servers with the build of a checkout for some CPU time, and prints what a fault has cost. */
+/** Sweeps servers for some CPU time, and prints what a fault has cost. */
 import { writeSync } from "node:fs";
-import type * as Orrery from "../check/cluster/index.js";
+import { cluster } from "../check/index.js";
 import type { CheckLimits } from "../check/search/index.js";
-import type * as Sim from "../check/sim-exports.js";
+import { runCampaign } from "../check/search/testing/campaign.js";
 import { usage } from "../sim/programs/native/testing/usage.js";
 import { allocateYoung } from "../sim/threads/index.js";
-import { entryPoint } from "./entry-point.js";
 import type { SeedJob } from "./native-seeds.js";
 
 export interface SweepJob extends Omit<SeedJob, "seeds"> {
@@ -19,11 +18,7 @@ export interface SweepCost {
   readonly secondsPerFault: number;
 }
 
-const { checkout, procfile, workload, cpuSeconds, isAlone }: SweepJob = JSON.parse(
-  String(process.argv[2]),
-);
-const { cluster }: typeof Orrery = await import(entryPoint(checkout, "."));
-const { runCampaign }: typeof Sim = await import(entryPoint(checkout, "./sim"));
+const { procfile, workload, cpuSeconds, isAlone }: SweepJob = JSON.parse(String(process.argv[2]));
 
 let first: { readonly passed: number; readonly seconds: number } | undefined;
 let cost: SweepCost | undefined;

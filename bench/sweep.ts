@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { whyNot } from "../property-tests/live/needs.js";
 import { print } from "./report.js";
 import { bundled, ROOT, SERVERS, withProcfile } from "./servers.js";
@@ -19,7 +18,7 @@ const SUBJECTS = {
   },
 };
 
-/** The CPU time of a fault of the sweep in batches, beside that in runs of their own: of this build, or of the checkout in ORRERY_BESIDE. */
+/** The CPU time of a fault of the sweep in batches, beside that in runs of their own. */
 export async function benchSweep(): Promise<void> {
   const obstacle = whyNot("databases");
   if (obstacle) {
@@ -30,20 +29,14 @@ export async function benchSweep(): Promise<void> {
   const script = bundled("sweep-run");
   const measure = (job: SweepJob): SweepCost =>
     JSON.parse(
-      String(execFileSync(process.execPath, [script, JSON.stringify(job)], { cwd: ROOT })),
+      String(execFileSync(process.execPath, [...script, JSON.stringify(job)], { cwd: ROOT })),
     );
-  const beside = resolve(process.env.ORRERY_BESIDE ?? ROOT);
   await withProcfile((procfile) => {
     for (const [name, { lines, workload, cpuSeconds }] of Object.entries(SUBJECTS)) {
       writeFileSync(procfile, lines);
       const job = { procfile, workload };
-      const own = measure({ ...job, checkout: ROOT, cpuSeconds, isAlone: false });
-      const alone = measure({
-        ...job,
-        checkout: beside,
-        cpuSeconds: cpuSeconds / 5,
-        isAlone: true,
-      });
+      const own = measure({ ...job, cpuSeconds, isAlone: false });
+      const alone = measure({ ...job, cpuSeconds: cpuSeconds / 5, isAlone: true });
       const [batched, single] = [own.secondsPerFault, alone.secondsPerFault];
       print(
         name,

@@ -87,7 +87,7 @@ function makePackage() {
   rmSync(DIST, { recursive: true, force: true });
   // `npm run typecheck` checks the types, which would take as long again here.
   node("node_modules/tsc7/bin/tsc", "-p", "tsconfig.build.json", "--noCheck");
-  bundle("--mark-internal");
+  bundle("--prune-types");
   writeFileSync(stampOf("types"), hash);
   writeFileSync(stampOf("program"), hash);
 }

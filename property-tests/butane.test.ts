@@ -1,18 +1,17 @@
 import { expect, test } from "vitest";
 import { cluster } from "../check/cluster/index.js";
 import { translateButane } from "../core/models/butane/index.js";
+import { drawFaultPlan } from "../sim/faults/index.js";
 import {
   counterfactual,
   createSimulation,
-  drawFaultPlan,
   judge,
-  kindOf,
-  lintText,
   loadScenario,
   parseScenario,
-  runHeader,
   type Scenario,
 } from "../sim/index.js";
+import { kindOf, lintText } from "../sim/lint/index.js";
+import { runHeader } from "../sim/runs/index.js";
 import { problemsIn, storyOf } from "../viz/analysis/incident/index.js";
 import { Timeline } from "../viz/analysis/timeline/index.js";
 

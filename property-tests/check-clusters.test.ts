@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Cluster, PropertyViolation } from "../check/cluster/index.js";
 import { saying, small, withProgram } from "../check/cluster/testing.js";
-import { parseFaultPlan, writeFaultPlan } from "../sim/index.js";
+import { writeFaultPlan } from "../sim/faults/index.js";
+import { parseFaultPlan } from "../sim/scenario/index.js";
 import { checkClusters, faultPlans } from "./index.js";
 
 const sizes = fc.integer({ min: 1, max: 4 });

@@ -6,14 +6,9 @@ import type { Plugin } from "../core/checks/cluster/index.js";
 import type { DaemonDefinition } from "../core/host/index.js";
 import { type LogRecord, SECOND } from "../core/kernel/index.js";
 import { fieldsOf } from "../core/view/index.js";
-import {
-  drawFaultPlan,
-  loadPlugins,
-  loadScenario,
-  runHeader,
-  runToEnd,
-  withPlugins,
-} from "../sim/index.js";
+import { drawFaultPlan } from "../sim/faults/index.js";
+import { loadPlugins, loadScenario, withPlugins } from "../sim/index.js";
+import { runHeader, runToEnd } from "../sim/runs/index.js";
 import { scenarioOf } from "../sim/scenario/testing.js";
 import { problemsIn, storyOf } from "../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../viz/analysis/timeline/index.js";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { faultPlan, loadScenario, type Scenario } from "../sim/index.js";
+import { loadScenario, type Scenario } from "../sim/index.js";
+import { faultPlan } from "../sim/scenario/index.js";
 import { sampled } from "../sim/testing/sampled.js";
 import { runnersAgree } from "./checks/hosts-again.js";
 import { headerBringsBack, runsAlike } from "./checks/replay.js";

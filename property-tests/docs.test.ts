@@ -5,7 +5,8 @@ import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { wholeProgram } from "../bin/commands/program.js";
 import { scenarioNames } from "../bin/input/scenarios.js";
-import { parseScenario, readBeside } from "../sim/index.js";
+import { parseScenario } from "../sim/index.js";
+import { readBeside } from "../sim/scenario/index.js";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
@@ -199,8 +200,8 @@ function examples(): string[] {
   const folder = join(root, "property-tests/examples");
   return readdirSync(folder).map((name) =>
     readFileSync(join(folder, name), "utf8")
+      .replaceAll('"../../check/index.js"', '"orrery"')
       .replace(/"\.\.\/\.\.\/(\w+)\/index\.js"/g, '"orrery/$1"')
-      .replaceAll('"../../check/cluster/index.js"', '"orrery"')
       .replaceAll('"../index.js"', '"orrery/property-tests"'),
   );
 }
@@ -216,7 +217,7 @@ test("code in the pages is that of the tested examples", () => {
 
 test("each entry point begins with an example that compiles", () => {
   const sources = examples();
-  const entries = ["core", "sim", "adapters", "viz", "property-tests", "check/cluster"];
+  const entries = ["core", "sim", "adapters", "viz", "property-tests", "check"];
   const untested = entries.filter((entry) => {
     const [comment = ""] = /^\/\*\*[\s\S]*?\*\//.exec(read(`${entry}/index.ts`)) ?? [];
     const [, , code = ""] = [...comment.replace(/^ \* ?/gm, "").matchAll(FENCE)][0] ?? [];

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../core/kernel/index.js";
-import { createSimulation, loadScenario, NO_FAULTS, runHeader } from "../sim/index.js";
+import { createSimulation, loadScenario, NO_FAULTS } from "../sim/index.js";
+import { runHeader } from "../sim/runs/index.js";
 import { explainHost, explainStuckHosts, sentenceOf } from "../viz/analysis/explain/index.js";
 import { Timeline } from "../viz/analysis/timeline/index.js";
 

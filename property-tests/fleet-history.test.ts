@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type FleetProfile, judge, loadScenario, type Scenario, variantOf } from "../sim/index.js";
+import { judge, loadScenario, type Scenario, variantOf } from "../sim/index.js";
+import type { FleetProfile } from "../sim/scenario/index.js";
 import { sampled, scenariosIn } from "../sim/testing/sampled.js";
 
 /**

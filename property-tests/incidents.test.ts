@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { createSimulation, drawFaultPlan, loadScenario, runHeader } from "../sim/index.js";
+import { drawFaultPlan } from "../sim/faults/index.js";
+import { createSimulation, loadScenario } from "../sim/index.js";
+import { runHeader } from "../sim/runs/index.js";
 import { sampled } from "../sim/testing/sampled.js";
 import { storyOf } from "../viz/analysis/incident/index.js";
 import { Timeline } from "../viz/analysis/timeline/index.js";

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
+import { drawFaultPlan } from "../sim/faults/index.js";
 import {
   counterfactual,
   createSimulation,
-  drawFaultPlan,
   judge,
   loadScenario,
   parseScenario,
-  runHeader,
   type Scenario,
 } from "../sim/index.js";
+import { runHeader } from "../sim/runs/index.js";
 import { problemsIn, storyOf } from "../viz/analysis/incident/index.js";
 import { Timeline } from "../viz/analysis/timeline/index.js";
 

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { cluster } from "../check/cluster/index.js";
-import { createSimulation, NO_FAULTS, runHeader } from "../sim/index.js";
+import { createSimulation, NO_FAULTS } from "../sim/index.js";
+import { runHeader } from "../sim/runs/index.js";
 import { problemsIn } from "../viz/analysis/incident/index.js";
 import { Timeline } from "../viz/analysis/timeline/index.js";
 

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../core/kernel/index.js";
-import { createSimulation, type Fault, parseFaultPlan, type Scenario } from "./index.js";
+import { createSimulation, type Scenario } from "./index.js";
+import { type Fault, parseFaultPlan } from "./scenario/index.js";
 import { scenarioOf } from "./scenario/testing.js";
 
 const URLS = [1, 2, 3].map((n) => `etcd-${n}=http://10.3.0.${n}:2380`).join(",");

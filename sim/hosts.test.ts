@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { DAY, MILLISECOND, MINUTE, SECOND } from "../core/kernel/index.js";
-import { drawFaultPlan, judge } from "./index.js";
+import { drawFaultPlan } from "./faults/index.js";
+import { judge } from "./index.js";
 import { START } from "./scenario/index.js";
 import { scenarioOf } from "./scenario/testing.js";
 import { Simulation } from "./simulation/index.js";

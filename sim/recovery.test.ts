@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { createSimulation, drawFaultPlan, type Scenario } from "./index.js";
+import { drawFaultPlan } from "./faults/index.js";
+import { createSimulation, type Scenario } from "./index.js";
 import { scenarioOf } from "./scenario/testing.js";
 
 const URLS = [1, 2, 3].map((n) => `etcd-${n}=http://10.3.0.${n}:2380`).join(",");

@@ -41,5 +41,3 @@ export {
   readInventory,
   type WholeInventory,
 } from "./read.js";
-export type { ScenarioCluster, ScenarioHost } from "./scenario.js";
-export { HOST_FIELDS as INVENTORY_COLUMNS } from "./table/index.js";

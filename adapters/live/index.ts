@@ -13,36 +13,28 @@
  * A `Rederiver` gives the recorded inputs to the same machines again: to check a recording, or to continue it.
  */
 export { type LiveClock, realClock } from "./clock.js";
-export { type Seat, type Told, tell, untell } from "./deprecated.js";
 export {
   LINK_DEFAULTS,
-  type LinkConfig,
   type LinkEffect,
   type LinkFact,
-  type LinkState,
   type LinkStimulus,
   link,
 } from "./link.js";
 export { chatText, post, reasonOf, splitLogin } from "./post.js";
 export {
   contentOf,
-  type Kinded,
-  type RecordContent,
   Recorder,
   type RecordSink,
   type Segments,
   splitKind,
-  WORLD_CREATED,
   WORLD_STARTED,
 } from "./record.js";
 export {
   type Divergence,
-  LIVE_MACHINES,
-  type RederiveCounts,
   type Rederived,
   Rederiver,
   rederive,
 } from "./rederive.js";
 export { packRoutine, unpackRoutine, WORLD_ROUTINE } from "./routine.js";
 export { stateFromJson, stateToJson } from "./snapshot.js";
-export { type LiveMachine, LiveWorld, type Perform, type RunningMachine } from "./world.js";
+export { LiveWorld, type RunningMachine } from "./world.js";

@@ -91,17 +91,6 @@ export class LiveWorld {
     return this.#start(host, machine, machine.create(config), perform, heard);
   }
 
-  /** @deprecated Use `run`. */
-  seat<Config, State, Stimulus extends Kinded, Fact extends Kinded, Effect extends Kinded>(
-    host: string,
-    machine: LiveMachine<Config, State, Stimulus, Fact, Effect>,
-    config: Config,
-    perform: Perform<Effect>,
-    heard?: (fact: Fact, seq: number) => void,
-  ): RunningMachine<Stimulus | TimerFired> {
-    return this.run(host, machine, config, perform, heard);
-  }
-
   /**
    * Continues a machine of an existing recording. `state` comes from a `Rederiver`, whose `untold` facts
    * and effects must have been recorded.

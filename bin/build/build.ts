@@ -8,7 +8,6 @@ import { bundleQuick } from "../quick/build.js";
 import { licencesOf, OPTIONAL_PARTS, packageOf, withCommonJs } from "./bundled-packages.js";
 import { pruneDeclarations } from "./declarations.js";
 import { enclose } from "./enclose.js";
-import { entryPoints, markInternal } from "./public-api.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -27,7 +26,9 @@ const SIMULATING = /^(core|sim|check\/client)\//;
 
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
   readonly bin: Readonly<Record<string, string>>;
-  readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
+  readonly exports: Readonly<
+    Record<string, string | { readonly default: string; readonly types: string }>
+  >;
   readonly dependencies: Readonly<Record<string, string>>;
 };
 
@@ -123,11 +124,11 @@ function publicFiles(): Record<string, string> {
 if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
   const dist = join(ROOT, "dist");
   bundle(dist);
-  if (process.argv.includes("--mark-internal")) {
-    markInternal(dist);
+  if (process.argv.includes("--prune-types")) {
+    const entries = Object.values(MANIFEST.exports).filter((target) => typeof target !== "string");
     pruneDeclarations(
       dist,
-      entryPoints().map(([, path]) => join(dist, `${path}.d.ts`)),
+      entries.map(({ types }) => join(ROOT, types)),
     );
   }
 }

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { findingOf } from "../../check/report/index.js";
-import { drawFaultPlan, judge, loadScenario } from "../../sim/index.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
+import { judge, loadScenario } from "../../sim/index.js";
 import { inProcess, startInProcess } from "../testing/in-process.js";
 import { scratch, smallScenario } from "../testing/program.js";
 

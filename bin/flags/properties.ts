@@ -1,7 +1,7 @@
 import { Console } from "node:console";
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { ownBudget, type Settings } from "../../check/cluster/index.js";
+import type { Settings } from "../../check/cluster/index.js";
 import { sentenceOf } from "../../check/report/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { isFields, printable } from "../../core/view/index.js";
@@ -20,6 +20,7 @@ import {
 } from "../../sim/runs/index.js";
 import {
   nearest,
+  ownBudget,
   pluginSpecOf,
   readDuration,
   readText,

@@ -17,7 +17,8 @@ import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { LogWriter, openLog } from "../../adapters/files/orlog/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
-import { createSimulation, NO_FAULTS, parseScenario, runHeader } from "../../sim/index.js";
+import { createSimulation, NO_FAULTS, parseScenario } from "../../sim/index.js";
+import { runHeader } from "../../sim/runs/index.js";
 import { Timeline } from "../../viz/analysis/timeline/index.js";
 import { indexLog, openTimeline } from "./open-timeline.js";
 

@@ -21,7 +21,7 @@ const run = (name: string, text: string) =>
 
 test("the guide's example for fast-check passes in a folder with the package", async () => {
   const example = readFileSync("property-tests/examples/generated.ts", "utf8")
-    .replace("../../check/cluster/index.js", "orrery")
+    .replace("../../check/index.js", "orrery")
     .replace("../index.js", "orrery/property-tests");
   const text = example.replace("numRuns: 20", `numRuns: ${runs(20)}`);
   expect(await run("generated.mjs", text)).toMatchObject({ code: 0 });
@@ -29,7 +29,7 @@ test("the guide's example for fast-check passes in a folder with the package", a
 
 test("the example of the guide passes in a folder with the package, and fails with a bug switched on", async () => {
   const example = readFileSync("property-tests/examples/cluster.ts", "utf8")
-    .replace("../../check/cluster/index.js", "orrery")
+    .replace("../../check/index.js", "orrery")
     .replace("seeds: 100", "seeds: 2");
   expect(await run("holds.mjs", example)).toMatchObject({ code: 0 });
   const bug = example.replace("seeds: 2", 'seeds: 20, bug: "raft-append-truncates"');

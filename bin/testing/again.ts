@@ -1,5 +1,6 @@
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
-import { interventionFromJson, NO_FAULTS, type Scenario, Simulation } from "../../sim/index.js";
+import { NO_FAULTS, type Scenario, Simulation } from "../../sim/index.js";
+import { interventionFromJson } from "../../sim/simulation/index.js";
 
 /** What a served run of seed 1 gives when it is executed again with all that came from outside. For tests. */
 export function servedAgain(

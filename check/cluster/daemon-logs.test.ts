@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
+import { defineDaemon } from "../../core/host/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { runToEnd } from "../../sim/runs/index.js";
 import { problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
 import { daemonHistoryOf, Timeline } from "../../viz/analysis/timeline/index.js";
 import { headerOf } from "../report/index.js";
-import { cluster, defineDaemon, type PropertyViolation, type Settings } from "./index.js";
+import { cluster, type PropertyViolation, type Settings } from "./index.js";
 
 /** The first copy sends the same beat to the second one in each second. */
 const beater = defineDaemon<{ to: string | null; beats: number }, "beat">({

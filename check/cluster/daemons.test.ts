@@ -1,10 +1,12 @@
 import { describe, expect, test, vi } from "vitest";
+import type { Plugin } from "../../core/checks/cluster/index.js";
 import type { DaemonEffect, DaemonFact, DaemonStimulus } from "../../core/host/index.js";
+import { defineDaemon } from "../../core/host/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { DaemonStates, snapshotOf } from "../../core/view/index.js";
 import { createSimulation, runToEnd } from "../../sim/runs/index.js";
 import { statesOf } from "../../sim/simulation/index.js";
-import { cluster, defineDaemon, oneLeader, type Plugin, type Settings, unique } from "./index.js";
+import { cluster, oneLeader, type Settings, unique } from "./index.js";
 
 const SECOND = 1_000_000;
 

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { cluster, defineDaemon, isolated, type Predicate } from "./index.js";
+import { defineDaemon } from "../../core/host/index.js";
+import type { Predicate } from "../../sim/runs/index.js";
+import { cluster, isolated } from "./index.js";
 
 type Claim = readonly [what: string, value: unknown];
 

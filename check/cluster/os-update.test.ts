@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
-import { type ClusterOptions, cluster, type Now } from "./index.js";
+import type { Now } from "../../core/view/index.js";
+import { type ClusterOptions, cluster } from "./index.js";
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -1,14 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { Tested } from "../../sim/runs/index.js";
 import { testedLines } from "../report/index.js";
-import {
-  type Cluster,
-  linearizable,
-  oneLeader,
-  PropertyViolation,
-  type Tested,
-  unique,
-} from "./index.js";
+import { type Cluster, linearizable, oneLeader, PropertyViolation, unique } from "./index.js";
 import { saying, small, withProgram } from "./testing.js";
 
 /** The counts of two runs that violate nothing, whether or not they have tested enough for a pass. */

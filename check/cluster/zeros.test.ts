@@ -1,13 +1,13 @@
 import { createRequire } from "node:module";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
+import type { Predicate } from "../../sim/runs/index.js";
 import {
   type CheckOptions,
   type Cluster,
   type ClusterOptions,
   exclusive,
   linearizable,
-  type Predicate,
   PropertyViolation,
   unique,
 } from "./index.js";

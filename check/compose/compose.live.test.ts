@@ -1,8 +1,9 @@
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { orrery, scratch } from "../../bin/testing/program.js";
 import { whyNot } from "../../property-tests/live/needs.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
-import { drawFaultPlan, loadPlugins, Simulation } from "../../sim/index.js";
+import { loadPlugins, Simulation } from "../../sim/index.js";
 import { cluster } from "../cluster/index.js";
 
 const { at, file } = scratch();

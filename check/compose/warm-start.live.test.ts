@@ -3,8 +3,9 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { SECOND } from "../../core/kernel/index.js";
 import { whyNot } from "../../property-tests/live/needs.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
-import { drawFaultPlan, loadPlugins, Simulation } from "../../sim/index.js";
+import { loadPlugins, Simulation } from "../../sim/index.js";
 import { withRules } from "../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
 

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { cluster, defineDaemon, type Plugin, type PluginInvariant } from "../cluster/index.js";
+import type { Plugin, PluginInvariant } from "../../core/checks/cluster/index.js";
+import { defineDaemon } from "../../core/host/index.js";
+import { cluster } from "../cluster/index.js";
 
 /** host-1 takes the token after 5 s, and host-2 after 20 s. All hosts tick twice a second. */
 const daemon = defineDaemon<{ readonly takesAt: number; ticks: number }>({

@@ -1,19 +1,8 @@
 /**
  * The search: `runCheck` goes through the phases of a check, which ask `sim/runs` for runs and shrink what fails. Begin with
- * `phases/table.ts`. `runCampaign` and `runSuite` are checks of one and of many scenarios in threads:
- *
- * ```ts
- * const result = await runCampaign({ scenario, from: 1, seeds: 1000 });
- * if (result.failure !== null) console.log(`orrery run cluster.yaml ${result.failure.flags}`);
- * ```
+ * `phases/table.ts`.
  */
 
-export {
-  type CampaignOptions,
-  type CampaignResult,
-  runCampaign,
-  type WorkerTask,
-} from "./campaign.js";
 export { type CheckResult, runCheck } from "./check.js";
 export { acceptedDrillOf, isBlocked } from "./phases/deploy.js";
 export { harmIn } from "./phases/drill-warnings.js";
@@ -49,13 +38,10 @@ export {
   type SweptKind,
   sweepsToEnd,
 } from "./phases/sweep/index.js";
-export { type MeasureSummary, Tally } from "./phases/tally.js";
+export { Tally } from "./phases/tally.js";
 export { withDoubts } from "./phases/trials.js";
 export {
-  runSuite,
   SUITE_SHRINK_MS,
-  type SuiteOptions,
-  type SuiteResult,
   type SuiteRow,
   suiteResultOf,
 } from "./suite.js";

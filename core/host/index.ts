@@ -16,8 +16,7 @@
  */
 export { ARCHITECTURE, OS_VARIANT } from "./agent.js";
 export { receiveAlone, syncAlone } from "./alone.js";
-export { pendingCloudConfig, USER_DATA } from "./cloudinit.js";
-export type { ContainerHost, HostContainerConfig, Program } from "./container-state.js";
+export { USER_DATA } from "./cloudinit.js";
 export type { DaemonTable } from "./context.js";
 export { APP_ID, createHost } from "./create.js";
 export {
@@ -49,9 +48,8 @@ export type {
   SlotCommand,
   TimerOwner,
 } from "./events.js";
-export { FAMILIES, type Family, familyOf, isAgentless, slotRulesOf } from "./family.js";
+export { FAMILIES, type Family, isAgentless, slotRulesOf } from "./family.js";
 export { FOLDER_MARK, isFileCommand } from "./file-commands.js";
-export { isHealthy } from "./health.js";
 export { completeStep, hostMachine, hostMachineWith, stepFully } from "./host.js";
 export { MemberOutput } from "./member-output.js";
 export type { Surroundings } from "./member-status.js";
@@ -61,39 +59,23 @@ export {
   type AgentRequest,
   isClientTraffic,
   isNeverDuplicated,
-  /** @deprecated Use `isNeverDuplicated`. */
-  isNeverDuplicated as comesOnce,
   type Packet,
   packetBytes,
 } from "./packet.js";
 export { type ProgramCommand, programCommandOf } from "./program-command.js";
 export { sourceOf } from "./programs.js";
-export { messagesIfQuiet, receiveIfQuiet, tickIfQuiet, tickOf } from "./quiet.js";
+export { receiveIfQuiet, tickIfQuiet, tickOf } from "./quiet.js";
 export { engineOf } from "./real-containers.js";
 export { rebootCauseOf } from "./reboot-reason.js";
 export { serviceOfContainer } from "./services.js";
 export type {
-  CloudInitRun,
   Daemon,
-  DaemonName,
-  EtcdClientCall,
-  EtcdOwner,
   EtcdProcess,
-  HostAgentConfig,
-  HostBugs,
   HostConfig,
   HostDefect,
-  HostEtcdConfig,
-  HostFleetConfig,
   HostPlantedBugs,
-  HostSafeguards,
   HostState,
-  HostUpdateConfig,
   InstallFailure,
-  MemberClient,
-  OsFamily,
-  QuorumProbe,
-  UpdateAgent,
 } from "./state.js";
 export { slotLabel, statusOf, storedKey, UNKNOWN_VERSION } from "./status.js";
 export { stockUnit } from "./stock-units.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { recordDeliveries } from "../../property-tests/checks/hosts-again.js";
-import { drawFaultPlan } from "../../sim/index.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
 import { hashState } from "../kernel/index.js";
 import { receiveAlone, syncAlone } from "./alone.js";

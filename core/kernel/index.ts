@@ -51,7 +51,6 @@ export {
   hashWord,
 } from "./hash.js";
 export {
-  type DecodedLine,
   isTornLine,
   LOG_VERSION,
   type LogCause,
@@ -59,7 +58,6 @@ export {
   LogDecoder,
   LogEncoder,
   type LogHeader,
-  type LogKind,
   type LogPlace,
   type LogRecord,
   type RecordType,
@@ -77,7 +75,6 @@ export {
   DAY,
   type Flavored,
   HOUR,
-  MICROSECOND,
   MILLISECOND,
   MINUTE,
   type Micros,

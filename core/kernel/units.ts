@@ -12,8 +12,6 @@ export type NodeIndex = Flavored<number, "node">;
 
 /** A size in bytes. */
 export type Bytes = Flavored<number, "B">;
-
-export const MICROSECOND: Micros = 1;
 export const MILLISECOND: Micros = 1_000;
 export const SECOND: Micros = 1_000_000;
 export const MINUTE: Micros = 60 * SECOND;

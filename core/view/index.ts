@@ -77,7 +77,6 @@ export {
   changeText,
   clientName,
   describe,
-  describeFault,
   ETCD_FAILURES,
   ETCD_UNIT,
   FACT_DESCRIPTIONS,
@@ -116,7 +115,7 @@ export {
   withoutPurpose,
 } from "./facts/index.js";
 export { type Fields, fieldsOf, isFields, listOf, numberOf, textOf, textsOf } from "./fields.js";
-export { applyRecord, foldRecord } from "./fold.js";
+export { applyRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";
 export { downtimeAt } from "./fold-units.js";
 export { HostNames, headerHosts } from "./host-names.js";
@@ -155,13 +154,9 @@ export { type Holding, TRACE_FILE, TRACE_KINDS, type TraceNote } from "./trace.j
 export { type ClaimedTransaction, transactionsIn } from "./transactions.js";
 export { type UnitVersions, type VersionChange, Versions } from "./versions.js";
 export {
-  type ActiveFault,
   type ClusterView,
-  type EtcdRole,
-  type EtcdView,
   type HostView,
   isTerminated,
-  type LogEnding,
   type MemberView,
   type RoleLabel,
   roleLabel,
@@ -170,5 +165,5 @@ export {
   type UnitInstance,
   type UnitView,
 } from "./view.js";
-export { describeFields, fieldsInWords } from "./words.js";
+export { fieldsInWords } from "./words.js";
 export { offsetOfZone } from "./zones.js";

@@ -1,11 +1,6 @@
 import fc from "fast-check";
-import {
-  type Fault,
-  type FaultKind,
-  type FaultPlan,
-  faultPlan,
-  type Scenario,
-} from "../../sim/index.js";
+import type { FaultPlan, Scenario } from "../../sim/index.js";
+import { type Fault, type FaultKind, faultPlan } from "../../sim/scenario/index.js";
 
 /** Limits of generated fault plans. */
 export interface FaultLimits {

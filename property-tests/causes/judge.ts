@@ -1,6 +1,8 @@
 import { testCauses } from "../../adapters/explain/what-if/index.js";
 import { MINUTE, SECOND } from "../../core/kernel/index.js";
-import { createSimulation, drawFaultPlan, parseScenario, runHeader } from "../../sim/index.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
+import { createSimulation, parseScenario } from "../../sim/index.js";
+import { runHeader } from "../../sim/runs/index.js";
 import {
   lengthOf,
   type Problem,

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
+import { drawFaultPlan } from "../../sim/faults/index.js";
 import {
   counterfactual,
   createSimulation,
-  drawFaultPlan,
   judge,
   loadScenario,
   parseScenario,
-  runHeader,
 } from "../../sim/index.js";
+import { runHeader } from "../../sim/runs/index.js";
 import { scenariosIn } from "../../sim/testing/sampled.js";
 import { problemsIn, storyOf } from "../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../viz/analysis/timeline/index.js";

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { LogWriter, openLog } from "../../adapters/files/orlog/index.js";
-import { createSimulation, type RunOrigin, runHeader } from "../../sim/index.js";
+import { createSimulation, type RunOrigin } from "../../sim/index.js";
+import { runHeader } from "../../sim/runs/index.js";
 import type { Finding } from "./finding.js";
 
 /** Runs a scenario and writes its log to a file, as `orrery run --out` does. */

@@ -2,13 +2,11 @@ import type { LogRecord } from "../../core/kernel/index.js";
 import {
   createSimulation,
   type FaultPlan,
-  faultPlan,
-  faultPlanFromJson,
   type RunOrigin,
-  runHeader,
   type Scenario,
-  scenarioFromJson,
 } from "../../sim/index.js";
+import { runHeader } from "../../sim/runs/index.js";
+import { faultPlan, faultPlanFromJson, scenarioFromJson } from "../../sim/scenario/index.js";
 import { type Finding, firstDifference } from "./finding.js";
 
 /** The records of a run, the same as JSON texts, and the hash of its final state. */

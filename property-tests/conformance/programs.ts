@@ -2,13 +2,9 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import {
-  checkProperties,
-  cluster,
-  propertiesOf,
-  runWatched,
-  sentenceOf,
-} from "../../check/cluster/index.js";
+import { checkProperties, cluster } from "../../check/cluster/index.js";
+import { sentenceOf } from "../../check/report/index.js";
+import { propertiesOf, runWatched } from "../../sim/runs/index.js";
 import { loadPlugins } from "../../sim/simulation/index.js";
 import type { Report, Suite } from "./suite.js";
 

@@ -1,5 +1,5 @@
 import test from "node:test";
-import { cluster } from "../../check/cluster/index.js";
+import { cluster } from "../../check/index.js";
 
 const web = cluster({ hosts: 3 })
   .unit("web.service", "[Service]\nExecStart=/bin/web")

@@ -1,6 +1,6 @@
 import test from "node:test";
 import fc from "fast-check";
-import { cluster } from "../../check/cluster/index.js";
+import { cluster } from "../../check/index.js";
 import { checkClusters, faultPlans } from "../index.js";
 
 const shapes = fc.record({

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { cluster, defineDaemon, unique } from "../../check/cluster/index.js";
+import { cluster, defineDaemon, unique } from "../../check/index.js";
 import { checkClusters, daemonRequests } from "../index.js";
 import { lease } from "./lease.js";
 

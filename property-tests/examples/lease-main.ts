@@ -1,4 +1,4 @@
-import { runDaemon } from "../../check/cluster/index.js";
+import { runDaemon } from "../../check/index.js";
 import { lease } from "./lease.js";
 
 const host = process.argv[2] ?? "a";

@@ -1,4 +1,4 @@
-import { defineDaemon } from "../../check/cluster/index.js";
+import { defineDaemon } from "../../check/index.js";
 
 type Message = { kind: "ask" | "grant"; round: number };
 

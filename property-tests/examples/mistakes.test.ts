@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { assert, expect, test, vi } from "vitest";
-import { cluster, propertiesOf, runWatched } from "../../check/cluster/index.js";
+import { cluster } from "../../check/index.js";
 import { runCheck } from "../../check/search/index.js";
 import { loadPlugins } from "../../sim/index.js";
-import { THIS_THREAD } from "../../sim/runs/index.js";
+import { propertiesOf, runWatched, THIS_THREAD } from "../../sim/runs/index.js";
 
-vi.mock("orrery", () => import("../../check/cluster/index.js"));
+vi.mock("orrery", () => import("../../check/index.js"));
 
 const fileOf = (name: string) => new URL(`../../scenarios/programs/${name}`, import.meta.url);
 

@@ -1,5 +1,5 @@
 import { test } from "vitest";
-import { cluster } from "../../check/cluster/index.js";
+import { cluster } from "../../check/index.js";
 
 test("the rebooter keeps etcd's quorum", () =>
   cluster({ faults: "none", plugins: [new URL("./rebooter.mjs", import.meta.url)] })

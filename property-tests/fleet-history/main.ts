@@ -1,11 +1,7 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import {
-  type FleetProfile,
-  loadScenario,
-  runCampaign,
-  type Scenario,
-} from "../../check/sim-exports.js";
+import { runCampaign } from "../../check/search/testing/campaign.js";
+import { type FleetProfile, loadScenario, type Scenario } from "../../sim/scenario/index.js";
 import { integer, runCommand } from "../command-line.js";
 
 const FOLDER = "scenarios/fleet/history";

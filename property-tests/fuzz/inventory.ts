@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { readInventory } from "../../adapters/index.js";
+import { readInventory } from "../../adapters/inventory/index.js";
 import { LogEncoder } from "../../core/kernel/index.js";
 import type { Inventory } from "../../core/operate/capacity/index.js";
 import { parseScenario } from "../../sim/index.js";

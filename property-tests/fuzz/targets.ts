@@ -29,7 +29,8 @@ import {
   readConfig,
   type UnitName,
 } from "../../core/models/systemd/index.js";
-import { lintText, parseScenario } from "../../sim/index.js";
+import { parseScenario } from "../../sim/index.js";
+import { lintText } from "../../sim/lint/index.js";
 import {
   type Corpus,
   cloudConfigCorpus,

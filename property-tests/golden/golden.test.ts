@@ -5,7 +5,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { originOf } from "../../adapters/explain/rerun/index.js";
 import { LogWriter, openLog } from "../../adapters/files/orlog/index.js";
 import type { LogHeader, Parsed } from "../../core/kernel/index.js";
-import { runHeader } from "../../sim/index.js";
+import { runHeader } from "../../sim/runs/index.js";
 import { sampled } from "../../sim/testing/sampled.js";
 import { goldenNames, goldenRuns, hashesOf, loadRun, readGolden } from "./golden.js";
 

@@ -7,13 +7,8 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
-import {
-  type BugName,
-  loadScenario,
-  type RunOrigin,
-  runHeader,
-  runToEnd,
-} from "../../sim/index.js";
+import { type BugName, loadScenario, type RunOrigin } from "../../sim/index.js";
+import { runHeader, runToEnd } from "../../sim/runs/index.js";
 import { programRuns } from "./programs.js";
 
 const SCENARIOS = "scenarios";

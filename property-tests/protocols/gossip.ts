@@ -1,5 +1,6 @@
 /** Anti-entropy for a map whose last writer wins. Each copy makes a few changes, and keeps sending its map to a random peer. */
-import { type Cluster, cluster, defineDaemon } from "../../check/cluster/index.js";
+import { type Cluster, cluster } from "../../check/cluster/index.js";
+import { defineDaemon } from "../../core/host/index.js";
 import { nextBelow, pick } from "../../core/kernel/index.js";
 import { type Copy, copyOf, Deeds } from "./kit.js";
 

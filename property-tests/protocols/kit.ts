@@ -1,5 +1,5 @@
 /** What the textbook protocols in this folder share. Each takes the name of a mistake, or null for its correct form. */
-import type { DaemonEffect } from "../../check/cluster/index.js";
+import type { DaemonEffect } from "../../core/host/index.js";
 import {
   createGenerator,
   type Generator,

@@ -1,5 +1,6 @@
 /** Paxos for one value, after Lamport's "Paxos Made Simple". Each copy proposes its own name until it has learned the choice. */
-import { type Cluster, cluster, defineDaemon } from "../../check/cluster/index.js";
+import { type Cluster, cluster } from "../../check/cluster/index.js";
+import { defineDaemon } from "../../core/host/index.js";
 import { type Copy, copyOf, Deeds, isMajority, type Letter, toAll } from "./kit.js";
 
 export type PaxosMistake = "breaks its promise" | "replies before its state is durable";

@@ -1,5 +1,6 @@
 /** A primary that appends to a log, and confirms an entry once its backup has it on the disk too. */
-import { type Cluster, cluster, defineDaemon } from "../../check/cluster/index.js";
+import { type Cluster, cluster } from "../../check/cluster/index.js";
+import { defineDaemon } from "../../core/host/index.js";
 import { nextBelow } from "../../core/kernel/index.js";
 import { type Copy, copyOf, Deeds } from "./kit.js";
 

@@ -1,5 +1,6 @@
 /** Two-phase commit with presumed abort. The first copy coordinates one transaction after the other, and the others take part. */
-import { type Cluster, cluster, defineDaemon } from "../../check/cluster/index.js";
+import { type Cluster, cluster } from "../../check/cluster/index.js";
+import { defineDaemon } from "../../core/host/index.js";
 import { nextBelow } from "../../core/kernel/index.js";
 import { type Copy, copyOf, Deeds } from "./kit.js";
 

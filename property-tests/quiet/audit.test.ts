@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { createSimulation, drawFaultPlan } from "../../sim/index.js";
+import { drawFaultPlan } from "../../sim/faults/index.js";
+import { createSimulation } from "../../sim/index.js";
 import { firstLightWith } from "./scenarios.js";
 
 // In this seed a member's locksmithd asks for the lock while its etcd is syncing, in what would be a sleep.

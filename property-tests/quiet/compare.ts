@@ -1,6 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../core/view/index.js";
-import { createSimulation, runToEnd, type Scenario } from "../../sim/index.js";
+import { createSimulation, type Scenario } from "../../sim/index.js";
+import { runToEnd } from "../../sim/runs/index.js";
 
 /** What a run has shown. */
 export interface Outcome {

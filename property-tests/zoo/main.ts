@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs
 import { cpus } from "node:os";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { BUGS } from "../../sim/index.js";
+import { BUGS } from "../../sim/scenario/index.js";
 import { integer, runCommand } from "../command-line.js";
 import { type Hunt, page, table } from "./page.js";
 

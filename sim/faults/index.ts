@@ -10,7 +10,6 @@
  * ```
  */
 
-export { drawFrom } from "../scenario/index.js";
 export { drawFaultPlan, wantedFaults, withoutExtras } from "./draw.js";
 export {
   faultFlag,
@@ -18,24 +17,14 @@ export {
   keepFaults,
   readFaultIds,
   writeFault,
-  writeFaultIds,
   writeFaultPlan,
 } from "./encode.js";
-export {
-  FaultLimiter,
-  /** @deprecated Use `FaultLimiter`. */
-  FaultLimiter as Atlas,
-  minorityOf,
-  type Outage,
-  outageOf,
-} from "./limits.js";
+export { outageOf } from "./limits.js";
 export { type Obstacle, obstacleTo } from "./obstacle.js";
 export { ALL_AT_ONCE, hasMovingOutage, whyNoMovingOutage, withPeers } from "./peers.js";
 export { requestedGlobs } from "./requested-globs.js";
 export {
-  type ShrinkOptions,
   type Shrunk,
-  type StillFails,
   shrinkFaultPlan,
   shrunkPlan,
 } from "./shrink.js";

@@ -12,7 +12,7 @@
  * `LINT_CODES` explains the code of each finding. A comment in the file or the `LintOptions` can leave
  * codes out, or state the OS version that the file is for.
  */
-export { isCode as isLintCode, type LintOptions } from "./comments.js";
-export { formatFinding, LINT_CODES, type LintCode, type LintFinding } from "./finding.js";
+export { isCode as isLintCode } from "./comments.js";
+export { formatFinding, LINT_CODES, type LintFinding } from "./finding.js";
 export { kindOf, LINT_KINDS, type LintKind } from "./kind.js";
 export { lintText } from "./text.js";

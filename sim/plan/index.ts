@@ -7,23 +7,17 @@
  * - `ServiceForecaster`: the same for a group of a running update service, from its hosts as they are now
  */
 
-export type { HostWait, SampledRollout } from "./course.js";
-export type { Digest, Failures, Questions } from "./digest.js";
 export { FINDABLE, type Findable, type Found, findFastest, withValues } from "./find-fastest.js";
-export { digestsOf, type ForecastOptions, HORIZON } from "./forecast.js";
+export { digestsOf, HORIZON } from "./forecast.js";
 export { forecastRollout } from "./forecast-rollout.js";
 export type { MeasuredSpan, MeasuredTimes } from "./measured.js";
 export { isInPool, settingsOf as controllerOfPolicy } from "./plan-drains.js";
 export { planRollout, TIME_MAX } from "./plan-rollout.js";
 export { PlanRunner } from "./plan-runner.js";
-export type { PlannedRollout, RolloutRequest } from "./request.js";
+export type { RolloutRequest } from "./request.js";
 export type {
-  PlannedFamily,
   PlannedGroup,
-  PlannedHost,
   PlannedSpan,
-  PlannedTimes,
-  RebootPolicy,
   RolloutPlan,
 } from "./rollout-plan.js";
 export { ServiceForecaster } from "./service-forecaster.js";

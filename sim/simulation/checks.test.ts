@@ -4,8 +4,8 @@ import { rebootLockCheck } from "../../core/checks/selfcheck/checks/reboot-lock/
 import { TRIALS } from "../../core/checks/selfcheck/trials/index.js";
 import { Timeline } from "../../viz/analysis/timeline/index.js";
 import { formatReport, reportOf } from "../../viz/report/index.js";
-import { createSimulation, loadScenario, runHeader, type Scenario } from "../index.js";
-import { affordableInvariants, suiteInvariants } from "../runs/index.js";
+import { createSimulation, loadScenario, type Scenario } from "../index.js";
+import { affordableInvariants, runHeader, suiteInvariants } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 afterEach(() => {

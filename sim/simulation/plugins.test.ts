@@ -11,10 +11,10 @@ import {
   loadPlugins,
   loadScenario,
   NO_FAULTS,
-  runToEnd,
   type Scenario,
   withPlugins,
 } from "../index.js";
+import { runToEnd } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 /** One host that starts /bin/mine twice, and restarts the first copy after 3 s. */

@@ -13,33 +13,17 @@ export { asciicast } from "./asciicast.js";
 export type {
   Report,
   ReportContext,
-  ReportEvent,
-  ReportFault,
-  ReportHealth,
-  ReportHost,
-  ReportInterval,
-  /** @deprecated Use `ReportInterval`. */
-  ReportInterval as ReportStretch,
-  ReportLeader,
-  /** @deprecated Use `ReportLeader`. */
-  ReportLeader as ReportReign,
-  ReportLoss,
-  ReportProblem,
-  ReportService,
-  ReportUnit,
 } from "./data.js";
 export { formatFirstScreen } from "./first-screen.js";
 export type { TextOptions } from "./layout.js";
 export { formatMarkdown } from "./markdown.js";
 export {
-  HOST_LANES_MAX,
   type IncidentPageContext,
   incidentPage,
   type SpaceTimeOptions,
   spaceTime,
   startOf,
   timeTicks,
-  UNIT_LANES_MAX,
   type WhatIfRun,
   type WhatIfRuns,
 } from "./page/index.js";

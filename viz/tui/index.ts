@@ -11,9 +11,6 @@ export {
   openReplay,
   openReplayWithFiles,
   parseAddress,
-  type ReplayLog,
-  type ReplayOptions,
-  type ReplayResult,
   wantsColour,
 } from "./open-replay.js";
 export type { Note } from "./ui-state.js";

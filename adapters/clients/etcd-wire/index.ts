@@ -3,7 +3,7 @@
  * a command that only reads messages does not load gRPC.
  */
 
-export type { Call, CallName, CallRequest, CallResult } from "./calls.js";
+export type { CallName, CallRequest, CallResult } from "./calls.js";
 export { codeNumber, failureOf, statusOf, WireRefusal } from "./error.js";
 export {
   bytes,

@@ -12,48 +12,23 @@
  * to compare a real member with a simulated one.
  */
 
-export { readSnapshotFile, SnapshotFileError, writeDatabase, writeSnapshotFile } from "./bbolt.js";
-export type { NoAnswer } from "./deprecated.js";
+export { readSnapshotFile, writeSnapshotFile } from "./bbolt.js";
 export { etcdMethods, etcdPackage, methodTypes, type TypeJson, typeNamed } from "./proto.js";
 export { isZero, withoutZeros } from "./proto-zero.js";
-export { EtcdV2Client, type EtcdV2Options, type V2Call } from "./v2-client.js";
-export { readV2, type V2Http, v2Http } from "./v2-render.js";
+export { EtcdV2Client, type V2Call } from "./v2-client.js";
+export { readV2, v2Http } from "./v2-render.js";
 export {
   type Credentials,
   EtcdCallError,
   EtcdV3Client,
-  type EtcdV3Options,
   isUnreachable,
   type TlsFiles,
-  type WatchListener,
   type WatchStream,
 } from "./v3-client.js";
-export {
-  EtcdGrpcClient,
-  type GrpcCallOptions,
-  type GrpcWatchListener,
-  type GrpcWatchStream,
-  type NoReply,
-} from "./v3-grpc.js";
-export {
-  COMPARE,
-  type Compare,
-  type DeleteRangeRequest,
-  type DeleteRangeResponse,
-  type Int64,
-  type KeyValue,
-  type LeaseGrantResponse,
-  type PutRequest,
-  type PutResponse,
-  type RangeRequest,
-  type RangeResponse,
-  type RequestOp,
-  type ResponseHeader,
-  type StatusResponse,
-  TARGET,
-  type TxnRequest,
-  type TxnResponse,
-  type WatchCreateRequest,
-  type WatchEvent,
-  type WatchResponse,
+export { EtcdGrpcClient } from "./v3-grpc.js";
+export type {
+  Int64,
+  KeyValue,
+  WatchEvent,
+  WatchResponse,
 } from "./v3-types.js";

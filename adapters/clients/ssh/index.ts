@@ -25,11 +25,8 @@ export {
 } from "./connection.js";
 export { SshError } from "./error.js";
 export {
-  type HostKey,
   hostKeyAlgorithms,
-  type KnownHost,
   knownHost,
-  knownName,
 } from "./known-hosts.js";
 export { OpenSshShell } from "./openssh.js";
 export {

@@ -10,14 +10,9 @@
  * Requests and replies are those of the modelled systemd in `core/models/systemd`, so a machine works with either.
  */
 export {
-  BUS_GONE,
-  BUS_NO_REPLY,
-  type BusCall,
   BusError,
   type BusSignal,
   SystemBus,
 } from "./bus.js";
-export { UNIT_FILE_BYTES_MAX } from "./files.js";
 export { LiveSystemd } from "./manager.js";
-export { HostFiles } from "./sftp-files.js";
 export { readStatus, unitOfPath } from "./status.js";

@@ -7,11 +7,10 @@ import type {
   SystemdRequest,
   UnitStatus,
 } from "../../../core/models/systemd/index.js";
-import { type SshConnection, SshError, type StreamingShell } from "../ssh/index.js";
+import { SshError, type StreamingShell } from "../ssh/index.js";
 import { BusError, daemonCall, SystemBus } from "./bus.js";
 import { filesThrough, type UnitFiles } from "./files.js";
 import { type UnitFailure, UnitFollower } from "./follower.js";
-import { HostFiles } from "./sftp-files.js";
 import { readStatus } from "./status.js";
 
 const SYSTEMD = "org.freedesktop.systemd1";
@@ -84,14 +83,6 @@ export class LiveSystemd {
       kill();
       throw error;
     }
-  }
-
-  /** @deprecated Use `over`. This needs a user who may manage units, SFTP, and the forwarding of sockets. */
-  static async connect(ssh: SshConnection): Promise<LiveSystemd> {
-    const uid = Number((await ssh.exec("id -u")).trim());
-    const stream = await ssh.openSocket("/run/dbus/system_bus_socket");
-    const bus = await SystemBus.over(stream, uid, DEADLINE.daemon);
-    return LiveSystemd.#subscribed(bus, new HostFiles(await ssh.sftp()));
   }
 
   static async #subscribed(bus: SystemBus, files: UnitFiles): Promise<LiveSystemd> {

@@ -26,6 +26,6 @@ export {
   openLog,
   openLogBytes,
 } from "./reader.js";
-export { type IfExists, type LogSink, openSink, syncFolder } from "./sink.js";
+export { type LogSink, syncFolder } from "./sink.js";
 export { checkNoWriter, writeProblem } from "./write-problem.js";
-export { type LogResumeOptions, LogWriter, type LogWriterOptions } from "./writer.js";
+export { LogWriter } from "./writer.js";

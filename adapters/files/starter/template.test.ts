@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { lintText, parseScenario } from "../../../sim/index.js";
+import { parseScenario } from "../../../sim/index.js";
+import { lintText } from "../../../sim/lint/index.js";
 import { type Answers, FAULTS, SYSTEMS } from "./system.js";
 import { scenarioText } from "./template.js";
 

@@ -8,7 +8,6 @@ export {
   checkColumns,
   findColumns,
   HOST_COLUMNS,
-  HOST_FIELDS,
   POD_COLUMNS,
   splitChoice,
 } from "./columns.js";

@@ -9,6 +9,6 @@
  *
  * `orrery discovery` and `orrery serve` show complete uses.
  */
-export { DiscoveryFront, RegistryDesk } from "./deprecated.js";
+
 export { LocalRegistry, type Registry } from "./local.js";
 export { DiscoveryServer } from "./server.js";

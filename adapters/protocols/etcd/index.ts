@@ -12,15 +12,14 @@
  */
 
 export type { HttpAccess } from "./access.js";
-export { type AskOptions, type Conversation, cannotBeHad, MemberFront } from "./deprecated.js";
 export { encoderOf, readMessage } from "./grpc.js";
 export { Exchange } from "./http.js";
-export type { HttpHandler, HttpServerOptions } from "./http-server.js";
+export type { HttpServerOptions } from "./http-server.js";
 export { HttpService, LoopbackService } from "./http-service.js";
-export { httpPort, LoopbackPort, resetSocket, type WantedPort } from "./loopback.js";
+export { resetSocket, type WantedPort } from "./loopback.js";
 export type { MemberCall, MemberCallOptions, MemberPort } from "./port.js";
 export { listenProblem, PortTaken, reservePorts } from "./ports.js";
-export { MemberServer, type MemberServerOptions, memberHttpServer } from "./server.js";
+export { MemberServer, memberHttpServer } from "./server.js";
 export { MemberService } from "./service.js";
 export type { CallFailure } from "./status.js";
 export { failureOf, type StreamHandle } from "./stream.js";

@@ -16,13 +16,11 @@ export {
   MACHINES_PATH,
   type UnitMessage,
 } from "./client.js";
-export { FleetFront, type FleetWay } from "./deprecated.js";
-export { type FleetPort, FleetServer } from "./server.js";
+export { FleetServer } from "./server.js";
 export {
   etcdTransport,
   type FleetEndpoint,
   type FleetTransport,
-  type FleetTransportOptions,
   httpTransport,
   readFleetEndpoint,
   Unreachable,

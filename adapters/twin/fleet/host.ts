@@ -16,12 +16,7 @@ import {
   type LinkStimulus,
   link,
 } from "../../live/index.js";
-import {
-  connectHost,
-  type DrivenHost,
-  type HostConnection,
-  type OpenSshHost,
-} from "./connection.js";
+import { connectHost, type HostConnection, type OpenSshHost } from "./connection.js";
 import type { Custody } from "./custody.js";
 import { Fence, REMOVE_FENCE } from "./fence.js";
 import type { StartGate } from "./gate.js";
@@ -55,7 +50,7 @@ interface Fleetd {
 
 /** Keeps the connection to one host and runs its fleetd, until it is stopped. */
 export class HostSession {
-  readonly #host: OpenSshHost | DrivenHost;
+  readonly #host: OpenSshHost;
   readonly #setting: DriveSetting;
   readonly #link: RunningMachine<LinkStimulus>;
   readonly #closed: (leavesFence: boolean) => void;
@@ -69,11 +64,7 @@ export class HostSession {
   #fleetd: Fleetd | null = null;
 
   /** @param closed - called once, when the session has ended. A fence that is left will stop the units. */
-  constructor(
-    host: OpenSshHost | DrivenHost,
-    setting: DriveSetting,
-    closed: (leavesFence: boolean) => void,
-  ) {
+  constructor(host: OpenSshHost, setting: DriveSetting, closed: (leavesFence: boolean) => void) {
     this.#host = host;
     this.#setting = setting;
     this.#closed = closed;
@@ -151,7 +142,7 @@ export class HostSession {
 
   async #setFence({ shell, machine }: HostConnection): Promise<void> {
     const { fence, fleet, custody } = this.#setting;
-    if (shell === null || fence === undefined) return;
+    if (fence === undefined) return;
     if (fence === "remove") {
       await shell.run(REMOVE_FENCE, { timeoutMs: 120_000, root: true });
       return;

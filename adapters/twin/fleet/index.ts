@@ -12,15 +12,15 @@
  */
 
 export { withChanges } from "./changes.js";
-export type { DrivenHost, OpenSshHost } from "./connection.js";
+export type { OpenSshHost } from "./connection.js";
 export { Custody, type HeldUnit, LOST_HOST_POLICIES, type LostHostPolicy } from "./custody.js";
 export { EtcdShadow } from "./etcd-shadow.js";
 export { StartGate } from "./gate.js";
 export { type DriveSetting, HostSession } from "./host.js";
 export { DriverLock, driverKey } from "./lock.js";
 export { DriveOutcome } from "./outcome.js";
-export { FleetPerformer, type FleetWorldEffect } from "./perform.js";
-export { type EtcdPort, isChange, isWrite, type SystemdPort } from "./ports.js";
+export { FleetPerformer } from "./perform.js";
+export type { EtcdPort, SystemdPort } from "./ports.js";
 export { changesSchedule, isRoutine } from "./routine.js";
 export { SystemdShadow } from "./systemd-shadow.js";
 export { withTakeover } from "./takeover.js";

@@ -20,20 +20,13 @@ export {
   sourcesOf,
   stateOf,
 } from "./follow.js";
-export {
-  type EtcdObserveEffect,
-  ObservePerformer,
-  type ObserveWorld,
-  prefixEnd,
-} from "./perform.js";
+export { prefixEnd } from "./perform.js";
 export { pollHosts } from "./poll.js";
 export {
   keyBytes,
-  renderChange,
   renderKey,
   renderPair,
   renderValue,
-  revisionOf,
 } from "./render.js";
 export { Secrets } from "./secrets.js";
 export { ObserveV2Performer } from "./v2.js";

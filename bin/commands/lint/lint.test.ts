@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { lintText } from "../../../sim/index.js";
+import { lintText } from "../../../sim/lint/index.js";
 
 /** `LINE:COLUMN CODE` of each finding in a unit file. */
 const unit = (name: string, text: string): string[] =>

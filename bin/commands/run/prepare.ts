@@ -1,9 +1,15 @@
-import { headerOf, type Property, runWatched } from "../../../check/cluster/index.js";
+import { headerOf } from "../../../check/report/index.js";
 import { afterFirstRun, withNativeAddons } from "../../../check/search/index.js";
 import type { LogHeader } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
-import { type Broken, judge, type RunOrigin } from "../../../sim/runs/index.js";
+import {
+  type Broken,
+  judge,
+  type Property,
+  type RunOrigin,
+  runWatched,
+} from "../../../sim/runs/index.js";
 import { type Scenario, withSpins } from "../../../sim/scenario/index.js";
 import { SharedActs } from "../../../sim/simulation/index.js";
 

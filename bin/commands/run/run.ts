@@ -1,6 +1,5 @@
 import type { Command } from "commander";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
-import { type Property, WatchedRun } from "../../../check/cluster/index.js";
 import {
   findingOf,
   podLines,
@@ -25,9 +24,11 @@ import {
   keepHeapSmall,
   limitIn,
   NOTHING_TESTED,
+  type Property,
   type RunOrigin,
   runHeader,
   type TestedRequests,
+  WatchedRun,
 } from "../../../sim/runs/index.js";
 import {
   DEPLOY,

@@ -10,21 +10,10 @@
  *
  * `INVARIANTS` describes each one. With mode `every-step` the monitor also checks the states of raft after each step.
  */
-export {
-  type Check,
-  type CheckDefinition,
-  type CheckedFact,
-  type Findings,
-  isEarlyWarning,
-  type Place,
-  type RolloutOrder,
-  SITUATIONS,
-  type SituationName,
-} from "../selfcheck/checks/index.js";
-export type { CommittedEntry, CommittedLog } from "./committed-log.js";
+
+export type { CommittedLog } from "./committed-log.js";
 export {
   FACT_INVARIANTS,
-  type LoggedViolation,
   SEVERAL_COPIES,
   SHARED_SUBNET,
   violationsIn,
@@ -53,4 +42,4 @@ export {
   type PluginInvariant,
   problemOfPlugin,
 } from "./plugin.js";
-export { clusterIdOf, type HostReplica, raftClustersOf, raftStatesOf } from "./raft-states.js";
+export { clusterIdOf, raftClustersOf, raftStatesOf } from "./raft-states.js";

@@ -14,37 +14,21 @@
 export {
   checkHistory,
   HISTORY_CHECKS,
-  type HistoryCheckName,
-  type HistoryCheckOptions,
-  type HistoryFinding,
-  type HistoryVerdict,
 } from "./check.js";
-export { type ClientConfig, type ClientState, definite, trafficClient } from "./client.js";
-export {
-  type Endpoint,
-  type Range,
-  type WorkloadEffect,
-  type WorkloadStimulus,
-  widthOf,
-  within,
+export { type ClientState, definite, trafficClient } from "./client.js";
+export type {
+  Endpoint,
+  WorkloadEffect,
+  WorkloadStimulus,
 } from "./events.js";
 export {
   accessChangeFor,
   checkExploration,
   EXPLORED_APIS,
   EXPLORER_CHECKS,
-  type Exploration,
   type ExploredApi,
-  type ExploredRequest,
-  /** @deprecated Use `ExploredRequest`. */
-  type ExploredRequest as Trial,
-  ExploredRequests,
-  /** @deprecated Use `ExploredRequests`. */
   ExploredRequests as Trials,
-  type ExplorerCheckName,
-  type ExplorerConfig,
   type ExplorerFact,
-  type ExplorerFinding,
   type ExplorerState,
   emptyV3,
   explorerClient,
@@ -52,15 +36,7 @@ export {
   performV3,
   type V3State,
 } from "./explore/index.js";
-/** @deprecated Use ReceivedWatchResponse. */
-export type { ReceivedWatchResponse as WatchTold } from "./facts.js";
-export {
-  isWorkloadFact,
-  type ReceivedWatchResponse,
-  type Unknown,
-  type WatchRequest,
-  type WorkloadFact,
-} from "./facts.js";
+export type { WorkloadFact } from "./facts.js";
 export {
   type ClientCall,
   type ClientHistory,
@@ -70,18 +46,6 @@ export {
 } from "./history.js";
 export { type ClockError, overdueLeases } from "./leases.js";
 export { misfitIn } from "./misfit.js";
-export { type Mix, NO_REQUESTS, WORKLOAD_OPS, type WorkloadOp } from "./mix.js";
-/** @deprecated Use KnownChanges. */
-export type { KnownChanges as ToldChanges } from "./model.js";
-/** @deprecated Use changedNothing. */
-export {
-  changedNothing,
-  changedNothing as toldNoChange,
-  changeName,
-  type KnownChanges,
-  type StoreOutput,
-  sameKeyValue,
-  sameResult,
-  storeModel,
-} from "./model.js";
+export { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "./mix.js";
+export { sameResult } from "./model.js";
 export { type WatcherConfig, type WatcherState, watchClient } from "./watcher.js";

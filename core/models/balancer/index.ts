@@ -8,7 +8,6 @@
  */
 export type { Backend } from "./backend.js";
 export {
-  type ConfdConfig,
   type ConfdEffect,
   type ConfdFact,
   type ConfdState,

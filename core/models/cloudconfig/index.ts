@@ -13,51 +13,31 @@
  * }
  * ```
  */
-export { type ApplyEnvironment, applySteps } from "./apply.js";
+export { applySteps } from "./apply.js";
 export { CLOUD_CONFIG_BUGS, type CloudConfigBug } from "./bugs.js";
-export type {
-  CloudConfig,
-  CoreOS,
-  DropIn,
-  Oem,
-  ServiceOptions,
-  Unit,
-  Update,
-  User,
-  WriteFile,
-} from "./config.js";
+export type { CloudConfig } from "./config.js";
 export { decodeContent } from "./content.js";
 export { lineBeyondDepth } from "./depth.js";
 export { foreignFormat, formerFormat, otherFormat } from "./format.js";
 export { gunzip } from "./gzip.js";
 export { CLOUD_CONFIG_MAX_CHARS, parseCloudConfig } from "./parse.js";
 export { resolvePlain } from "./scalar.js";
-export type { FileToWrite, Step, UnitCommand } from "./step.js";
+export type { FileToWrite, Step } from "./step.js";
 export {
-  type SubstitutionSource,
   substitute,
-  substituteInOrder,
   VARIABLES,
   type Variable,
-  variableValues,
 } from "./substitute.js";
 export {
-  type EmbeddedUnit,
   embeddedUnits,
   findTraps,
-  TRAPS,
-  type Trap,
-  type TrapFinding,
 } from "./traps.js";
 export { checkUpdate, renderUpdateConf } from "./update-conf.js";
 export { userDataSteps } from "./userdata.js";
 export { fromUtf8, utf8 } from "./utf8.js";
 export {
   classifyUserData,
-  type Entry,
   formatEntry,
-  type Report,
-  type UserDataKind,
   validateCloudConfig,
 } from "./validate.js";
 export { readYaml, YamlError, type YamlNode, type YamlTree } from "./yaml.js";

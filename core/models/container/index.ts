@@ -18,7 +18,6 @@ export { CONTAINER_BUGS, type ContainerBug } from "./bugs.js";
 export {
   type ContainerSetup,
   type DockerCommand,
-  type DockerLine,
   type DockerRun,
   type EngineCommand,
   type ModernLine,
@@ -37,13 +36,10 @@ export {
 } from "./engine.js";
 export type { ContainerEffect, ContainerFact, ContainerStimulus, ProcessEffect } from "./events.js";
 export {
-  type ContainerProcess,
   type Image,
   imageReference,
-  type Layer,
-  type Range,
   shortImageName,
 } from "./image.js";
 export { type Launch, type RealContainer, readLaunch } from "./launch.js";
-export { parseRkt, type RktCommand } from "./rkt-command.js";
+export { parseRkt } from "./rkt-command.js";
 export type { Container, ContainerConfig, ContainerState } from "./state.js";

@@ -27,27 +27,15 @@ export {
   type ConfChangeTransition,
   type ConfChangeType,
   type ConfChangeV1,
-  type ConfChangeV2,
   changesOf,
-  confChangeSize,
-  entersJoint,
-  leavesJoint,
 } from "./conf-change.js";
+export type { RaftConfig } from "./config.js";
 export {
-  type RaftConfig,
-  type ReadOnlyOption,
-  type ResolvedConfig,
-  resolveConfig,
-} from "./config.js";
-export {
-  type ConfChangeEntryV1,
-  type ConfChangeEntryV2,
   confChangeEntry,
   confChangeOf,
   EMPTY_SNAPSHOT,
   type Entry,
   entrySize,
-  type NormalEntry,
   placedEntry,
   proposedEntry,
   type Snapshot,
@@ -57,34 +45,28 @@ export {
   STEP_ERROR_TEXT,
   STORAGE_ERROR_TEXT,
   type StepError,
-  type StorageError,
 } from "./errors.js";
-export type { ConfChangeRefusal, LogEnd, RaftFact } from "./facts.js";
-export { type AppliedPosition, GroupHistory, type PastViolation } from "./invariant-history.js";
+export type { ConfChangeRefusal, RaftFact } from "./facts.js";
+export { GroupHistory, type PastViolation } from "./invariant-history.js";
 export {
   checkInvariants,
-  type InvariantName,
-  type InvariantOptions,
   RAFT_INVARIANTS,
   type Replica,
   type Violation,
 } from "./invariants.js";
 export { entriesFrom, firstIndex, lastIndex, lastTerm, type RaftLog, termAt } from "./log.js";
-export { isLocalMessage, isResponseMessage, type Message, type MessageType } from "./message.js";
-export { judgeNode, MODEL_RULES, type ModelRule, type NodeJudge } from "./model/index.js";
+export type { Message } from "./message.js";
+export { judgeNode, MODEL_RULES, type NodeJudge } from "./model/index.js";
 export type { RawNode } from "./node.js";
-export { type NodeObserver, observeNode, observingWithin } from "./observer.js";
+export { observingWithin } from "./observer.js";
 export { type Progress, type ProgressState, type ProgressView, progressView } from "./progress.js";
 export { isIdle, receiveQuietly, tickQuietly } from "./quiet.js";
 export {
-  type AckedIndex,
   INFINITE_INDEX,
   jointCommitted,
   jointVote,
   majorityCommitted,
   majorityVote,
-  nthHighest,
-  type VoteOf,
   type VoteResult,
 } from "./quorum.js";
 export {
@@ -105,9 +87,8 @@ export {
   tick,
   transferLeader,
 } from "./rawnode.js";
-export type { ReadState } from "./read-only.js";
 export { hasReady, ready } from "./ready.js";
-export { type BasicStatus, basicStatus, type Status, status } from "./status.js";
+export { status } from "./status.js";
 export {
   append,
   applySnapshot,
@@ -118,13 +99,11 @@ export {
   setHardState,
   storageEntries,
   storageFirstIndex,
-  storageLastIndex,
-  storageSnapshot,
   storageTerm,
 } from "./storage.js";
 export { traceJson } from "./trace.js";
-export type { TraceEvent, TraceEventName } from "./trace-event.js";
-export { confStateOf, createTracker, type ProgressTracker, type TrackerConfig } from "./tracker.js";
+export type { TraceEvent } from "./trace-event.js";
+export { confStateOf, createTracker } from "./tracker.js";
 export {
   APPEND_THREAD,
   APPLY_THREAD,
@@ -135,12 +114,10 @@ export {
   isEmptyHardState,
   isLocalTarget,
   type LogIndex,
-  type Mutable,
   NO_LIMIT,
   NONE,
   type RaftId,
   type Role,
-  type SoftState,
   type Term,
 } from "./types.js";
 export { RAFT_DETAILS, raftDetailOf } from "./violation-details.js";

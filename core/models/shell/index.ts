@@ -11,6 +11,6 @@
  * continueShell(shell, 4); // { move: "run", argv: ["sleep", "1"], replaces: false }
  * ```
  */
-export { type Instruction, parseScript, type Script } from "./parse.js";
+export { type Instruction, parseScript } from "./parse.js";
 export { quoteWord } from "./quote.js";
-export { continueShell, type ShellMove, type ShellState, startShell } from "./shell.js";
+export { continueShell, type ShellState, startShell } from "./shell.js";

@@ -21,7 +21,6 @@ export type { HaltCause, HaltRules, Throttle, Wave } from "../../rules/policy/in
 export {
   durationToStartNs,
   nextPeriod,
-  type ParsedWindow,
   type Period,
   parseWindow,
   previousPeriod,
@@ -32,48 +31,40 @@ export {
   type ZoneTable,
   zoneOf,
 } from "../../rules/policy/index.js";
-export { type GoDuration, parseGoDuration } from "../../text/go/index.js";
-export { type BootChoice, type BootOutcome, bootOutcome, nextBoot } from "./bootloader.js";
+export { parseGoDuration } from "../../text/go/index.js";
+export { bootOutcome, nextBoot } from "./bootloader.js";
 export * as bottlerocket from "./bottlerocket/index.js";
 export { UPDATE_BUGS, type UpdateBug } from "./bugs.js";
 export { updateEngine } from "./engine.js";
 export type {
   PayloadVerdict,
-  Preferences,
-  Stage,
   UpdateConfig,
   UpdateEffect,
   UpdateFact,
   UpdateState,
   UpdateStatus,
   UpdateStimulus,
-  UpdateTimer,
   WriteVerdict,
 } from "./engine-state.js";
 export * as fcosGraph from "./fcos-graph/index.js";
 export * as fleetlock from "./fleetlock/index.js";
 export {
-  type BlockWrite,
   createTable,
   decodeSlotFlags,
   encodeSlotFlags,
   type Partition,
   type PartitionTable,
   readTable,
-  type TableCopies,
   USR_PARTITION_TYPE,
   writeBlocks,
   writesOf,
 } from "./gpt/index.js";
 export {
-  formatStatus,
   type LocksmithctlCommand,
-  type LocksmithctlStep,
   locksmithctl,
 } from "./locksmithctl.js";
 export { locksmithd } from "./locksmithd.js";
 export type {
-  LockAttempt,
   LocksmithConfig,
   LocksmithEffect,
   LocksmithFact,
@@ -85,20 +76,12 @@ export type {
 export {
   createPayloadState,
   downloadCompleted,
-  downloadProgressed,
-  type PayloadState,
-  setResponse,
-  shouldBackOff,
-  updateFailed,
 } from "./payload.js";
 export {
   changeFor,
   createSemaphoreRequest,
-  describeFailure,
   getSemaphoreRequest,
-  type ReadSemaphore,
   readSemaphore,
-  semaphoreCreated,
   setSemaphoreRequest,
 } from "./reboot-lock.js";
 export {
@@ -123,7 +106,6 @@ export {
 export {
   type CheckSchedule,
   type CheckTimes,
-  FIRST_CHECK_SECONDS,
   firstCheckDelay,
   nextCheckDelay,
 } from "./schedule.js";
@@ -133,7 +115,6 @@ export {
   lock,
   NEW_SEMAPHORE,
   type Semaphore,
-  type SemaphoreResult,
   semaphoreKey,
   setMax,
   unlock,
@@ -145,10 +126,8 @@ export { nextPackage, pathTo, targetOf, wavesSince } from "./service/floors.js";
 export { haltCauseOf, newTrial } from "./service/halt.js";
 export { stateForHash } from "./service/hash.js";
 export { giveUp, unregister } from "./service/instances.js";
-export { isOfficeHour, nextOfficeHour } from "./service/office-hours.js";
 export {
   ERROR_CODE,
-  ERROR_FLAG_RESUMED,
   ERROR_FLAG_TEST_SERVER,
   EVENT_RESULT,
   EVENT_TYPE,
@@ -166,35 +145,24 @@ export {
 export {
   type GroupView,
   needsCanary,
-  type PolicyCase,
   type PolicyVerdict,
   rolloutPolicy,
   UNCOUNTED_UPDATES,
 } from "./service/policy.js";
 export { recallRequest } from "./service/recall.js";
 export { offer, offerAll } from "./service/reply.js";
-export {
-  hasRolledBack,
-  /** @deprecated Use `hasRolledBack`. */
-  hasRolledBack as cameBack,
-} from "./service/request.js";
 export { createApplication, createChannel, createGroup, updateService } from "./service/service.js";
 export type {
   Advice,
   Application,
-  ApplicationConfig,
-  Channel,
   DenialReason,
   Dialect,
   Following,
   Group,
-  GroupConfig,
   Instance,
   InstanceStatus,
   NebraskaPolicy,
-  NebraskaPolicy as RolloutPolicy,
   Package,
-  PendingGrant,
   ServiceConfig,
   ServiceEffect,
   ServiceFact,
@@ -208,10 +176,8 @@ export { placeOf, turnOf } from "./service/turn.js";
 export { peekVerdict } from "./service/verdict.js";
 export {
   compareNebraskaVersions,
-  compareNebraskaVersions as compareVersions,
   isVersion,
   parseVersion,
-  type SemanticVersion,
 } from "./service/version.js";
 export {
   activate,
@@ -238,7 +204,6 @@ export {
   SLOT_ORDER,
   type Slot,
   type SlotFlags,
-  type SlotFlagsChange,
   type SlotName,
   type Slots,
   type SlotVariant,
@@ -246,5 +211,5 @@ export {
   UPDATE_ENGINE_SLOTS,
   viewSlots,
 } from "./slots.js";
-export { compareUtf8, utf8 } from "./utf8.js";
+export { compareUtf8 } from "./utf8.js";
 export * as zincati from "./zincati/index.js";

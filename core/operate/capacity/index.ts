@@ -8,23 +8,20 @@
  * pods, and the packings (`fits.ts`, `fragmentation.ts`) say how well a host suits a pod.
  */
 export { capacityForecast } from "./capacity-forecast.js";
-export { Cluster, type Move } from "./cluster.js";
+export { Cluster } from "./cluster.js";
 export {
   type CapacityForecast,
   type CapacityLimit,
   type CapacityQuestion,
   type Domain,
   type DomainLosses,
-  type Fewest,
   type Fit,
-  type FitLimit,
   type HostUse,
   type Lack,
   type Loss,
   PACKINGS,
   type Packing,
   type Rolling,
-  type Stranded,
   type Unplaced,
 } from "./forecast.js";
 export { hostsMatching } from "./groups.js";
@@ -38,8 +35,6 @@ export type {
   PlacementRules,
   Pod,
   Resource,
-  Taint,
-  Toleration,
 } from "./inventory.js";
 export { lossesOf } from "./losses.js";
 export { PUBLISHED_MODE, packAsPublished } from "./published.js";

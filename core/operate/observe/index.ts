@@ -9,10 +9,7 @@
  * `observer` reads all keys page by page, then watches from the next revision. Its world sends the requests to etcd
  * and steps the replies. Facts: `observed.put`, `observed.delete`, and `observe.gap` for lost revisions.
  */
-/** @deprecated Use ChangeOrigin. */
 export type {
-  ChangeOrigin,
-  ChangeOrigin as Told,
   LeaseHex,
   ObservedChange,
   ObservedKey,
@@ -25,10 +22,7 @@ export type {
 } from "./events.js";
 export { observer } from "./observer.js";
 export {
-  keyId,
-  keyOfId,
   OBSERVER_DEFAULTS,
   type ObserverConfig,
   type ObserverState,
-  type RangeProgress,
 } from "./state.js";

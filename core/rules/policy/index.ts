@@ -17,7 +17,6 @@ export { type Seat, type Turn, WaveSchedule } from "./waves.js";
 export {
   durationToStartNs,
   nextPeriod,
-  type ParsedWindow,
   type Period,
   parseWindow,
   previousPeriod,

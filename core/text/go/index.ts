@@ -23,7 +23,7 @@ export {
 } from "./bytes.js";
 export { crc32 } from "./crc32.js";
 export { GoDecoder } from "./decoder.js";
-export { type GoDuration, parseGoDuration } from "./duration.js";
+export { parseGoDuration } from "./duration.js";
 export {
   type GoJson,
   goJson,

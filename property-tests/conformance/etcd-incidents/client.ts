@@ -1,6 +1,7 @@
 import { createGenerator, nextBelow, SECOND } from "../../../core/kernel/index.js";
 import type { ClientReply, ClientRequest } from "../../../core/models/etcd/index.js";
-import { drawFaultPlan, type Scenario, Simulation } from "../../../sim/index.js";
+import { drawFaultPlan } from "../../../sim/faults/index.js";
+import { type Scenario, Simulation } from "../../../sim/index.js";
 import { BORN, type Observation, type Recording, secondsOf } from "./recording.js";
 import { firstLeader } from "./scenario.js";
 

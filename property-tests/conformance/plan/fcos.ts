@@ -1,5 +1,5 @@
 import { MINUTE, type Micros } from "../../../core/kernel/index.js";
-import { PlanRunner } from "../../../sim/index.js";
+import { PlanRunner } from "../../../sim/plan/index.js";
 import type { Report, Suite } from "../suite.js";
 import { witnessFile } from "../witness.js";
 import { openPlan } from "./staged-plan.js";

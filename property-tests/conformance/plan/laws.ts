@@ -1,5 +1,5 @@
 import { DAY, HOUR, MINUTE } from "../../../core/kernel/index.js";
-import { digestsOf, type RolloutPlan } from "../../../sim/index.js";
+import { digestsOf, type RolloutPlan } from "../../../sim/plan/index.js";
 import type { Report, Suite } from "../suite.js";
 import { openPlan } from "./staged-plan.js";
 

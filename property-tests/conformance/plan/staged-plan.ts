@@ -1,6 +1,6 @@
 import { DAY, MINUTE, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { type NebraskaPolicy, UTC_TABLE } from "../../../core/models/update/index.js";
-import type { RolloutPlan } from "../../../sim/index.js";
+import type { RolloutPlan } from "../../../sim/plan/index.js";
 
 const POLICY: NebraskaPolicy = {
   updatesEnabled: true,

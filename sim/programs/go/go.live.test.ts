@@ -5,7 +5,8 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { cluster } from "../../../check/cluster/index.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
-import { drawFaultPlan, loadPlugins, Simulation } from "../../index.js";
+import { drawFaultPlan } from "../../faults/index.js";
+import { loadPlugins, Simulation } from "../../index.js";
 
 const PROBE = fileURLToPath(new URL("testing/probe", import.meta.url));
 const { at } = scratch();

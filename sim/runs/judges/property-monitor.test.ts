@@ -6,7 +6,7 @@ import { runs } from "../../../core/kernel/testing/sample.js";
 import { viewUnit } from "../../../core/models/systemd/index.js";
 import type { Now } from "../../../core/view/now.js";
 import { cases } from "../../../property-tests/arbitraries/case.js";
-import { runHeader } from "../../index.js";
+import { runHeader } from "../index.js";
 import { property } from "../properties/property.js";
 import { PropertyMonitor } from "./property-monitor.js";
 import { WatchedRun } from "./watched-run.js";

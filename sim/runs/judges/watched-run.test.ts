@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { drawFaultPlan, parseScenario } from "../../index.js";
+import { drawFaultPlan } from "../../faults/index.js";
+import { parseScenario } from "../../index.js";
 import { property } from "../properties/property.js";
 import { runWatched } from "./watched-run.js";
 

@@ -84,8 +84,6 @@ export const SAFEGUARDS = {
   agent_ttl: "how long a machine can miss heartbeats before fleet moves its units",
 } as const;
 
-export type SafeguardName = keyof typeof SAFEGUARDS;
-
 /**
  * The real system's behaviour. Its election settings depend on its version: see `electionDefaults`.
  */

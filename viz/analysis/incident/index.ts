@@ -21,7 +21,7 @@ export {
   requestOutages,
   unobservedTime,
 } from "./problems/outages.js";
-export type { Problem, ProblemKind, Story, StoryStep } from "./problems/problem.js";
+export type { Problem, Story, StoryStep } from "./problems/problem.js";
 export { earlierIn, problemsIn } from "./problems/problems.js";
 export { lengthOf } from "./problems/spanned.js";
 export { completedUnits, neverScheduled } from "./problems/units.js";

@@ -10,21 +10,14 @@
  */
 export { cached } from "./cached.js";
 export { monthNamed } from "./calendar-names.js";
-export { type Cause, CauseIndex } from "./causes.js";
+export type { Cause } from "./causes.js";
 export {
   CHRONICLE_ITEMS_MAX,
-  Chronicle,
   type FaultSpan,
   type HostHistory,
-  type LockSpan,
   type Notice,
-  type PowerSpan,
-  type Reign,
-  type RoleSpan,
   type Span,
-  type UnitHistory,
   type UnitSpan,
-  type VersionSpan,
 } from "./chronicle.js";
 export { type Clock, clockOf } from "./clock.js";
 export { cutShort } from "./cut-short.js";
@@ -57,7 +50,6 @@ export {
   withNames,
 } from "./facts.js";
 export { factsAbout, type Whose } from "./facts-about.js";
-export type { Marks } from "./history.js";
 export { TimelineIndexer } from "./indexer.js";
 export { Indexes } from "./indexes.js";
 export { programHistoryOf } from "./program-history.js";

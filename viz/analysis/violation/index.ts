@@ -12,6 +12,5 @@
  */
 export { daemonMoments, daemonStateLines } from "./daemons.js";
 export { breakingFact, ownFacts } from "./own-facts.js";
-export type { ViolationMoment, ViolationStory } from "./story.js";
 export { violationAt } from "./story.js";
 export { storyOfViolation } from "./tell.js";

@@ -6,7 +6,7 @@
  * for (const { invariant, detail } of violationsIn(header, records)) console.log(invariant, detail);
  * ```
  */
-export { FactMonitor, type LoggedViolation, violationsIn } from "./fact-monitor.js";
+export { FactMonitor, violationsIn } from "./fact-monitor.js";
 export type { Invariant } from "./invariant.js";
 export { SEVERAL_COPIES } from "./single-copy.js";
 export { SHARED_SUBNET } from "./subnets.js";

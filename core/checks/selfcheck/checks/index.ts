@@ -6,12 +6,8 @@
  * The trials use some of the same rules, which are exported for them.
  */
 export {
-  type Check,
-  type CheckDefinition,
   type CheckedFact,
   defineCheck,
-  type Findings,
-  type Place,
   type RolloutOrder,
 } from "./check.js";
 export { inconsistencyOf, RetainedHistory } from "./etcd/index.js";

@@ -20,5 +20,5 @@ export {
   tryEtcd,
   tryRace,
 } from "./etcd/index.js";
-export { FLEET_RACES, FLEET_TRIALS, tryFleet, tryFleetRace } from "./fleet/index.js";
+export { FLEET_RACES, tryFleet, tryFleetRace } from "./fleet/index.js";
 export { RAFT_TRIALS, tryRaft } from "./raft/index.js";

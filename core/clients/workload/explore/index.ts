@@ -15,17 +15,13 @@ export { accessChangeFor } from "./auth-requests.js";
 export {
   checkExploration,
   EXPLORER_CHECKS,
-  type Exploration,
-  type ExplorerCheckName,
-  type ExplorerFinding,
 } from "./check.js";
 export {
   EXPLORED_APIS,
   type ExploredApi,
-  type ExplorerConfig,
   type ExplorerState,
   explorerClient,
 } from "./client.js";
-export { type ExploredRequest, ExploredRequests } from "./explored-request.js";
+export { ExploredRequests } from "./explored-request.js";
 export type { ExplorerFact } from "./facts.js";
 export { emptyV3, performV3, type V3State } from "./v3-model.js";

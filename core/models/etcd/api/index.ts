@@ -48,7 +48,7 @@ export type {
   V2Request,
   V2Response,
 } from "./v2.js";
-export { V2_ERROR_MESSAGE, type V2ErrorCode, type V2Failure, v2Failure } from "./v2-error.js";
+export { type V2Failure, v2Failure } from "./v2-error.js";
 export type {
   CompactRequest,
   Compare,
@@ -65,4 +65,4 @@ export type {
   V3Request,
   V3Write,
 } from "./v3.js";
-export type { Event, WatchMessage, WatchResponse, WatchStreamRequest } from "./watch.js";
+export type { Event, WatchMessage, WatchResponse } from "./watch.js";

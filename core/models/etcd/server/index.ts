@@ -48,10 +48,8 @@ export type {
   ClientRequest,
   EtcdEffect,
   EtcdFact,
-  EtcdRole,
   EtcdStimulus,
   PeerMessage,
-  PeerNote,
   RaftMessage,
 } from "./events.js";
 export type { LeaseCall, LeaseCallRequest, LeaseCalls, Stage } from "./lease-call.js";
@@ -86,7 +84,7 @@ export {
   v2Answer,
   v3Answer,
 } from "./reply.js";
-export type { MaintenanceResult, V3Response, V3Result } from "./response.js";
+export type { V3Response, V3Result } from "./response.js";
 export {
   type AfterApply,
   type Compactor,
@@ -98,11 +96,10 @@ export {
   type ReadRequest,
   type Running,
   reconfigureEtcd,
-  type ServerStats,
   type Stopping,
   type WaitingRead,
 } from "./state.js";
-export { type MemberView, membersOf, memberView, nameOf, peerUrlsOf, roleOf } from "./view.js";
+export { membersOf, nameOf, peerUrlsOf, roleOf } from "./view.js";
 export {
   type Batch,
   CHANNEL_SIZE,

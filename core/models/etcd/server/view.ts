@@ -1,43 +1,8 @@
-import type { LogIndex, RaftId, Term } from "../../raft/index.js";
+import type { RaftId } from "../../raft/index.js";
 import type { Member } from "../api/index.js";
-import type { Applied } from "../storage/index.js";
 import { listMembers, memberByRaftId, raftIdOf } from "../storage/index.js";
 import type { EtcdRole } from "./events.js";
 import type { EtcdState, Running } from "./state.js";
-
-/** A running member as invariants and displays see it. */
-export interface MemberView {
-  readonly id: RaftId;
-  readonly role: EtcdRole;
-  readonly term: Term;
-  readonly lead: RaftId;
-  readonly commit: LogIndex;
-  readonly applied: Readonly<Applied>;
-  readonly v2Index: number;
-  readonly v3Revision: number;
-  /** Whether it serves clients. */
-  readonly ready: boolean;
-}
-
-/**
- * The view of a running member; null while its process is down. Read `state.run` if you need a single number.
- */
-export function memberView(state: EtcdState): MemberView | null {
-  const { run } = state;
-  if (run === null) return null;
-  const { node, stores } = run;
-  return {
-    id: run.id,
-    role: roleOf(run),
-    term: node.term,
-    lead: node.lead,
-    commit: node.log.committed,
-    applied: { ...stores.applied },
-    v2Index: stores.v2.index,
-    v3Revision: stores.mvcc.revision,
-    ready: run.ready,
-  };
-}
 
 export function roleOf(run: Running): EtcdRole {
   return run.node.isLearner && run.node.role === "follower" ? "learner" : run.node.role;

@@ -44,7 +44,6 @@ export {
   listMembers,
   MEMBERSHIP_ERROR,
   type MemberChange,
-  type Membership,
   mayAddVoter,
   mayPromote,
   mayRemoveVoter,
@@ -57,7 +56,6 @@ export {
 export { idField, kvBytes, messageField, numberField, textField } from "./proto-size.js";
 export { backupOf, restoredDisk } from "./restore.js";
 export {
-  type Applied,
   createStores,
   imageOfStores,
   restoreStores,

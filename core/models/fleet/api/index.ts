@@ -14,9 +14,7 @@
  */
 
 export {
-  type ApiConfig,
   type ApiRun,
-  type ApiStep,
   beginRequest,
   nextCall,
   nextStep,

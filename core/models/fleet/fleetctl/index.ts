@@ -12,5 +12,5 @@
  * Neither waits until the unit has reached its state (`--no-block`).
  */
 
-export { type FleetctlApiSession, fleetctlApi } from "./api.js";
-export { type FleetctlCommand, type FleetctlSession, fleetctl } from "./fleetctl.js";
+export { fleetctlApi } from "./api.js";
+export { type FleetctlCommand, fleetctl } from "./fleetctl.js";

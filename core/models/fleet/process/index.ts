@@ -17,23 +17,14 @@ export type { CallOwner, TimerName } from "./calls.js";
 export { FLEET_DEFAULTS, type FleetConfig, presenceOf } from "./config.js";
 export type {
   FleetEffect,
-  FleetExit,
   FleetFact,
-  FleetHangUp,
   FleetHttpCall,
   FleetHttpClient,
   FleetHttpReply,
-  FleetOrder,
-  FleetOrdered,
   FleetRpcAsk,
-  FleetRpcCall,
   FleetRpcClosed,
-  FleetRpcHangup,
   FleetRpcReplied,
-  FleetRpcResponse,
-  FleetStart,
   FleetStimulus,
-  FleetStop,
 } from "./events.js";
 export { cancelCalls, exit, stopServer } from "./exit.js";
 export {
@@ -59,21 +50,14 @@ export type {
 export { countFailures, countTask, metricsText, passFailures } from "./metrics.js";
 export type { Order } from "./order.js";
 export {
-  type AgentLoop,
   type ApiRequest,
   type CachedUnit,
   createState,
   type EngineLoop,
-  type FleetPhase,
   type FleetState,
-  type GeneratorState,
   type JobEntry,
-  type PublisherState,
   type PublishWorker,
   type PurgeStep,
-  type RegistryCache,
-  type Reload,
-  type ServerState,
   type TaskCall,
   type UnitsRead,
 } from "./state.js";

@@ -45,14 +45,12 @@ export type { JobState } from "./job-state.js";
 export type { MachineState } from "./machine.js";
 export {
   hasGrpc,
-  type MachineCapabilities,
   type MachinePresence,
   parseMachine,
   publicIpOf,
 } from "./machine-record.js";
 export {
   type FleetPicture,
-  type PicturedEngine,
   type PicturedMachine,
   type PicturedUnit,
   pictureOfApi,
@@ -73,14 +71,11 @@ export {
   isTrigger,
   type JobDirectory,
   type Lease,
-  parseBusyUnits,
   parseJobObject,
   parseLease,
-  parseUnitState,
   parseUnitValue,
   type RegisteredState,
   readEngineVersion,
-  readHeartbeat,
   readJobDirectory,
   readJobs,
   readLease,

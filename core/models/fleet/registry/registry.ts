@@ -5,7 +5,7 @@ import type { FleetBug } from "../bugs.js";
 import type { RegistryReply } from "./grpc-calls.js";
 import { type MachinePresence, machineJson } from "./machine-record.js";
 import type { UnitReport } from "./unit-report.js";
-import { baseName, KNOWN_MAX, parseObject, textOf } from "./value.js";
+import { KNOWN_MAX, parseObject, textOf } from "./value.js";
 
 /**
  * fleet's keys and values in etcd (package registry), as requests and as parsers of the replies.
@@ -324,23 +324,6 @@ export function watchJobs(prefix: string, from: Revision | null = null): V2Reque
 /** Deletes a unit file. Fails if the file was written again since `index`. */
 export function deleteUnitFile(prefix: string, hash: string, index: Revision): V2Request {
   return { op: "delete", key: `${prefix}/unit/${hash}`, prevIndex: index };
-}
-
-/**
- * Units below `/states` that are not inactive on some machine, each with these machines.
- *
- * @deprecated A state may be a second old, so the engine no longer relies on `inactive`.
- */
-export function parseBusyUnits(node: V2Node): Map<string, string[]> {
-  const busy = new Map<string, string[]>();
-  for (const unit of node.nodes ?? []) {
-    const machines = (unit.nodes ?? []).flatMap(({ key, value }) => {
-      const active = parseObject(value ?? "")?.activeState;
-      return active === "inactive" || active === "failed" ? [] : [baseName(key)];
-    });
-    busy.set(baseName(unit.key), machines);
-  }
-  return busy;
 }
 
 /** Whether a change below `/job` can concern an agent. Heartbeats don't. */

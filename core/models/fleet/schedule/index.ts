@@ -16,20 +16,8 @@
 
 export {
   ableToRun,
-  anyGlobMatches,
-  areContested,
-  conflict,
-  conflictReason,
   hasMetadata,
-  isGlob,
-  METADATA_REASON,
-  matchesMachine,
-  missingPeerReason,
   type NamedUnit,
-  type PlacementDecision,
-  replaceReason,
-  replacesOneWay,
-  wrongMachineReason,
 } from "./able-to-run.js";
 export type { AgentTaskType } from "./agent-task-type.js";
 export {
@@ -46,12 +34,8 @@ export {
   type JobCounts,
   listedOrder,
   orderCounts,
-  orderMatters,
-  type PassOrder,
-  passDraws,
   passOrder,
   reconcilePass,
-  secondVisit,
   wholeEngine,
 } from "./engine.js";
 export { type EngineChange, IncrementalEngine } from "./engine-incremental.js";
@@ -67,7 +51,6 @@ export {
   explainUnit,
   type MachineExplanation,
   type Reason,
-  type ReasonCode,
   type UnitExplanation,
 } from "./explain.js";
-export { passOutcomes, type Reach, reachableSchedules } from "./outcomes.js";
+export { passOutcomes, reachableSchedules } from "./outcomes.js";

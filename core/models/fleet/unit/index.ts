@@ -22,12 +22,9 @@ export {
 } from "./requirements.js";
 export {
   hasSection,
-  type ParsedUnitFile,
   parseUnit,
   parseUnitBytes,
   parseUnitHash,
-  type Section,
-  serializeOptions,
   type UnitFile,
   unitContents,
   unitFromOptions,
@@ -37,7 +34,6 @@ export type { UnitOption } from "./unit-lexer.js";
 export {
   isTemplate,
   recognizedUnitType,
-  type UnitNameInfo,
   unitNameInfo,
   validateUnitName,
   withServiceSuffix,

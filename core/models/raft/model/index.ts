@@ -3,4 +3,4 @@
  * after every call, so a mistake shows at the first wrong decision, not when it has broken something.
  */
 export { judgeNode, type NodeJudge } from "./judge.js";
-export { MODEL_RULES, type ModelRule } from "./rules.js";
+export { MODEL_RULES } from "./rules.js";

@@ -76,7 +76,6 @@ export type {
   KillProcess,
   ProcessExited,
   ProcessForked,
-  ProcessNotified,
   ProcessReady,
 } from "./process.js";
 export type {
@@ -96,22 +95,14 @@ export type {
 export type { Timed } from "./timed.js";
 export type {
   Boot,
-  ClockChanged,
-  FileChanged,
-  HostnameChanged,
   JobRequest,
   JobResult,
   JobType,
   ServiceResult,
-  Shutdown,
-  ShutdownComplete,
-  SocketDrained,
-  SocketTraffic,
   SystemdConfig,
   SystemdEffect,
   SystemdFact,
   SystemdStimulus,
-  UnitFileSource,
   UnitResult,
 } from "./types.js";
-export { type UnitView, viewUnit } from "./view.js";
+export { viewUnit } from "./view.js";

@@ -14,9 +14,7 @@
 
 export { BASE_UNITS } from "./base-units.js";
 export {
-  type CalendarField,
   type CalendarSpec,
-  type CalendarTerm,
   formatCalendar,
   isUtc,
   parseCalendar,

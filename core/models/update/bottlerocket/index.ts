@@ -18,27 +18,19 @@ export {
   availableUpdates,
   chooseUpdate,
   type HostSettings,
-  type UpdateDecision,
-  type UpdateRule,
 } from "./choose.js";
-export { formatInstant, type Instant, instantOf, microsOf, parseInstant } from "./instant.js";
+export { formatInstant, instantOf, microsOf, parseInstant } from "./instant.js";
 export {
   formatManifest,
-  type Images,
   type Manifest,
   type ManifestResult,
-  type Migration,
   parseManifest,
-  type Update,
   type WaveStart,
 } from "./manifest.js";
-export { findMigrations, type MigrationPlan } from "./migrations.js";
+export { findMigrations } from "./migrations.js";
 export { updateOperator } from "./operator.js";
-export { type BeginDecision, mayBegin } from "./operator-decision.js";
+export { mayBegin } from "./operator-decision.js";
 export type {
-  Node,
-  NodeAction,
-  NodeStep,
   OperatorConfig,
   OperatorEffect,
   OperatorFact,
@@ -56,14 +48,12 @@ export {
 export { bottlerocketUpdater } from "./updater.js";
 export {
   BOTTLEROCKET_SLOTS,
-  type CommandError,
   type UpdaterCommand,
   type UpdaterConfig,
   type UpdaterEffect,
   type UpdaterFact,
-  type UpdaterPhase,
   type UpdaterState,
   type UpdaterStimulus,
 } from "./updater-state.js";
 export { compareReleases, isVersion } from "./version.js";
-export { isReady, readyFrom, SEED_MAX, type Wave, type WaveProfile, waveOf } from "./waves.js";
+export { isReady, readyFrom, SEED_MAX, waveOf } from "./waves.js";

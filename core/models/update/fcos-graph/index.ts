@@ -16,8 +16,8 @@
  * Source: coreos/fedora-coreos-cincinnati, 95388bdf. Its temporary replacement of known wrong OCI
  * digests is missing.
  */
-export { explainUpdate, type UpdateVerdict } from "./explain.js";
-export { buildGraph, type Graph, type GraphNode, type GraphScope, METADATA } from "./graph.js";
+export { explainUpdate } from "./explain.js";
+export { buildGraph, type Graph, type GraphNode, METADATA } from "./graph.js";
 export { graphResponse, readGraphQuery } from "./http.js";
 export {
   commitOf,
@@ -33,10 +33,8 @@ export {
   type GraphFact,
   type GraphQuery,
   type GraphReply,
-  type GraphServerConfig,
   type GraphServerEffect,
   type GraphServerState,
-  type GraphServerStimulus,
   graphServer,
 } from "./server.js";
-export { clientWariness, parseFloat64, releaseWariness } from "./wariness.js";
+export { clientWariness, releaseWariness } from "./wariness.js";

@@ -7,7 +7,7 @@
  *
  * Source: coreos/airlock at a3585ed.
  */
-export { CONFLICT, changeSlots, type SlotChange } from "./change.js";
+export { CONFLICT } from "./change.js";
 export {
   type FleetLockAnswer,
   type FleetLockConfig,

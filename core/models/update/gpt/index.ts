@@ -8,12 +8,10 @@
  */
 export { decodeSlotFlags, encodeSlotFlags, USR_PARTITION_TYPE } from "./flags.js";
 export {
-  type BlockWrite,
   createTable,
   type Partition,
   type PartitionTable,
   readTable,
-  type TableCopies,
   writeBlocks,
   writesOf,
 } from "./table.js";

@@ -17,8 +17,6 @@
  */
 export { pauseOf, zincati } from "./agent.js";
 export type {
-  AgentDenial,
-  AgentPhase,
   Strategy,
   ZincatiConfig,
   ZincatiEffect,
@@ -26,24 +24,20 @@ export type {
   ZincatiState,
   ZincatiStimulus,
 } from "./agent-state.js";
-export { type Choice, chooseRelease, deadEndReason, type LocalRelease } from "./choose.js";
+export { chooseRelease, deadEndReason } from "./choose.js";
 export { finalizeDeployment, releaseOf } from "./deployments.js";
 export { isFragment, readFragments } from "./fragments.js";
 export {
   graphQuery,
-  type HostIdentity,
-  type Identity,
   type IdentitySettings,
-  type ReadIdentity,
   readIdentity,
 } from "./identity.js";
-export { type ReadSettings, readSettings, type ZincatiSettings } from "./settings.js";
+export { readSettings, type ZincatiSettings } from "./settings.js";
 export {
   describeNextWindow,
   isOpen,
   nextTime,
   type PeriodicSettings,
-  type ReadSchedule,
   readSchedule,
   type WeeklySchedule,
 } from "./weekly.js";

@@ -3,7 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cluster, type Settings } from "../../../../check/cluster/index.js";
-import { drawFaultPlan, loadPlugins, type Scenario, Simulation } from "../../../index.js";
+import { drawFaultPlan } from "../../../faults/index.js";
+import { loadPlugins, type Scenario, Simulation } from "../../../index.js";
 import { NEWEST_RULES, type ProgramRules, withRules } from "../../../scenario/index.js";
 import { programThread } from "../../../simulation/index.js";
 

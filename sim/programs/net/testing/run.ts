@@ -1,7 +1,8 @@
 import type { Settings } from "../../../../check/cluster/options.js";
 import { programOf } from "../../../../check/cluster/programs.js";
 import { scenarioOf } from "../../../../check/cluster/scenario-file.js";
-import { drawFaultPlan, loadPlugins, Simulation } from "../../../index.js";
+import { drawFaultPlan } from "../../../faults/index.js";
+import { loadPlugins, Simulation } from "../../../index.js";
 import { readDate, withRules } from "../../../scenario/index.js";
 
 /** A fact of a run; `seconds` is its time. */

@@ -1,10 +1,7 @@
 import { expect, test } from "vitest";
-import {
-  createSimulation,
-  drawFaultPlan,
-  parseScenario,
-  runHeader,
-} from "../../../../sim/index.js";
+import { drawFaultPlan } from "../../../../sim/faults/index.js";
+import { createSimulation, parseScenario } from "../../../../sim/index.js";
+import { runHeader } from "../../../../sim/runs/index.js";
 import { Timeline } from "../../timeline/index.js";
 import { leaderOutages, quorumOutages } from "./outages.js";
 

@@ -7,5 +7,5 @@
  * ```
  */
 export { fleetTrialsCheck } from "./check.js";
-export { FLEET_TRIALS, tryFleet } from "./fleet.js";
+export { tryFleet } from "./fleet.js";
 export { FLEET_RACES, tryFleetRace } from "./races.js";

@@ -2,7 +2,8 @@ import { execSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { cluster } from "../../../../../check/cluster/index.js";
-import { drawFaultPlan, loadPlugins, Simulation } from "../../../../index.js";
+import { drawFaultPlan } from "../../../../faults/index.js";
+import { loadPlugins, Simulation } from "../../../../index.js";
 import { programThread } from "../../../../simulation/index.js";
 import type { Site } from "../../../runtime/index.js";
 

@@ -1,17 +1,17 @@
-import type { InvariantMode } from "../../core/checks/cluster/index.js";
-import type { RunVerdict } from "../../sim/runs/index.js";
-import { Pool } from "../../sim/runs/index.js";
+import type { InvariantMode } from "../../../core/checks/cluster/index.js";
+import type { RunVerdict } from "../../../sim/runs/index.js";
+import { Pool } from "../../../sim/runs/index.js";
 import {
   choicesOf,
   type FaultPlan,
   type Scenario,
   withRules,
   wordsOfChoices,
-} from "../../sim/scenario/index.js";
-import { runCheck } from "./check.js";
-import { mainFailureOf } from "./phases/findings.js";
-import type { ShrunkFailure } from "./phases/shrink.js";
-import { type MeasureSummary, Tally } from "./phases/tally.js";
+} from "../../../sim/scenario/index.js";
+import { runCheck } from "../check.js";
+import { mainFailureOf } from "../phases/findings.js";
+import type { ShrunkFailure } from "../phases/shrink.js";
+import { type MeasureSummary, Tally } from "../phases/tally.js";
 
 /** Options of `runCampaign`. */
 export interface CampaignOptions {
@@ -76,14 +76,4 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   };
   const { runs, events, situations: reached, measures, failedSeeds, undecidedSeeds } = tally;
   return { runs, events, reached, measures, failedSeeds, undecidedSeeds, failure };
-}
-
-/**
- * Settings that all runs of a campaign share.
- *
- * @deprecated Nothing uses it.
- */
-export interface WorkerTask {
-  readonly scenario: Scenario;
-  readonly invariants: InvariantMode;
 }

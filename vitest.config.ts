@@ -2,9 +2,8 @@ import { posix } from "node:path";
 import { configDefaults, defineConfig } from "vitest/config";
 import { BaseSequencer, parseCLI, type TestSpecification } from "vitest/node";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
-import { LEFT_OUT, SAMPLED_IN_CI, SLOW_TESTS } from "./bin/testing/levels.js";
-import { IS_CI, IS_FULL } from "./core/kernel/testing/sample.js";
-import { skipLateFiles } from "./property-tests/ci/vitest.js";
+import { LEFT_OUT, SLOW_TESTS } from "./bin/testing/levels.js";
+import { IS_FULL } from "./core/kernel/testing/sample.js";
 import "./bin/testing/environment.js";
 
 /** Whether this is the quick level. Other tools read this file too, and their arguments are not Vitest's. */
@@ -17,7 +16,6 @@ if (IS_QUICK) process.once("exit", () => console.error(LEFT_OUT));
 const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ? SLOW_TESTS : [])];
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 
-const SAMPLED = IS_CI ? [...SAMPLED_IN_CI] : [];
 const SETUP = ["property-tests/testing/seed.ts"];
 const SHARING = {
   isolate: false,
@@ -33,12 +31,9 @@ const KINDS = {
   program: { include: [PROGRAM_TESTS] },
   shared: {
     include: ["{core,sim,adapters,viz,check,property-tests,bench,bin}/**/*.test.{ts,tsx}"],
-    exclude: [...EXCLUDED, PROGRAM_TESTS, ...SAMPLED],
+    exclude: [...EXCLUDED, PROGRAM_TESTS],
     ...SHARING,
   },
-  ...(IS_CI && {
-    sampled: { include: SAMPLED, env: { ORRERY_TESTS: "sample" }, ...SHARING },
-  }),
 };
 
 /**
@@ -79,14 +74,14 @@ const COMMON = {
 
 export default defineConfig({
   test: {
-    // Each worker compiles the simulator. In CI a third one pays, because many tests wait for real programs.
+    // Each worker compiles the simulator. At the full level a third one pays, because many tests wait for real programs.
     maxWorkers: IS_FULL ? 3 : 2,
     // What the code that is tested prints is shown for tests that fail.
     silent: "passed-only",
     sequence: { sequencer: LongestFirst },
     // Projects that extended this configuration would ignore `--maxWorkers`.
     projects: Object.entries(KINDS).map(([name, kind]) => ({
-      plugins: [importBuilt(import.meta.dirname), skipLateFiles],
+      plugins: [importBuilt(import.meta.dirname)],
       test: { ...COMMON, name, ...kind },
     })),
   },

@@ -1,6 +1,5 @@
 import { configDefaults, defineConfig } from "vitest/config";
 import { BUILT_FILES, importBuilt } from "./bin/testing/built.js";
-import { skipLateFiles } from "./property-tests/ci/vitest.js";
 import "./bin/testing/environment.js";
 
 /** These share a process, and with it the thread of the programs. So they start no real server, and change no variable. */
@@ -23,7 +22,7 @@ export default defineConfig({
   test: {
     maxWorkers: 1,
     projects: Object.entries(KINDS).map(([name, kind], groupOrder) => ({
-      plugins: [importBuilt(import.meta.dirname), skipLateFiles],
+      plugins: [importBuilt(import.meta.dirname)],
       test: {
         name,
         globalSetup: ["bin/testing/build.ts"],

@@ -9,11 +9,7 @@ permissions:
   contents: read
 
 jobs:
-  node-only:
-    strategy:
-      fail-fast: false
-      matrix:
-        group: [code, recorded]
+  code:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -21,13 +17,13 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
-      - run: .ci/run ${{ matrix.group }}
+      - run: .ci/run code
 
   real:
     strategy:
       fail-fast: false
       matrix:
-        group: [real-tests, real-live, real-peers]
+        group: [real-tests, real-live]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The comparisons expect the versions of Debian 12. The lab makes namespaces and mounts.

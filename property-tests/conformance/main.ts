@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { isLate, reportResult } from "../ci/results.js";
 import { runCommand } from "../command-line.js";
 import { unpackRecordings } from "./recordings.js";
 import { type Outcome, runSuite, type Suite } from "./suite.js";
@@ -72,19 +71,13 @@ async function run({ values, positionals }: ReturnType<typeof parse>): Promise<n
     return 2;
   }
   const demands = {
-    // CI names its suites too, but a checkout alone lacks the data of some.
-    areNamed: positionals.length > 0 && process.env.ORRERY_CI_RESULTS === undefined,
+    areNamed: positionals.length > 0,
     needsAllData: outside !== undefined && process.env.ORRERY_WITNESS_REQUIRED === "1",
   };
   const outcomes: Outcome[] = [];
   for (const suite of chosen) {
-    if (isLate()) break;
-    const beganMs = Date.now();
     const outcome = await runSuite(suite, dataDir, values.full);
     outcomes.push(outcome);
-    const unlessFailed = outcome.total > 0 ? "passed" : "skipped";
-    const result = verdictOf([outcome], demands).code === 0 ? unlessFailed : "failed";
-    reportResult(`conformance/${suite.name}`, result, (Date.now() - beganMs) / 1_000);
     if (!values.json) console.log(describe(outcome));
   }
   if (values.json) console.log(JSON.stringify(outcomes));

@@ -61,7 +61,7 @@ function whyNoCnpg(): string | null {
 
 /** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `manual`, `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
-  // CI has only a sample of the random cases of some files.
+  // CI has only a sample of the random cases.
   tests: { command: "ORRERY_TESTS=full npm test --silent" },
   trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
@@ -113,7 +113,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   },
   systemd: { command: oracle("systemd --sets 39 --files 200 --calendars 5000"), whyNot: whyNoLab },
   manual: {
-    command: "ORRERY_ALL_EXAMPLES=1 .ci/run old-go build install-tarball",
+    command: "ORRERY_ALL_EXAMPLES=1 .ci/run conda build install-tarball",
     whyNot: () => (process.getuid?.() === 0 ? needs("go", "micromamba")() : "namespaces need root"),
   },
   pages: { command: `ORRERY_ALL_EXAMPLES=1 ${live("incident-pages")}`, whyNot: needs("chromium") },

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { readRecord, writeRecord } from "../ci/records.js";
 import { integer, runCommand } from "../command-line.js";
 import { CAMPAIGNS } from "./campaigns.js";
+import { readRecord, writeRecord } from "./records.js";
 import { type Machine, type Soak, soak } from "./soak.js";
 
 const USAGE = `usage: npm run soak -- [--minutes N] [--only NAME,…] [--seed S]

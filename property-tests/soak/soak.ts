@@ -1,5 +1,5 @@
-import type { JobRecord } from "../ci/records.js";
 import type { Campaign } from "./campaigns.js";
+import type { CampaignRecord } from "./records.js";
 
 /** More than a campaign uses in one round. */
 const SEEDS_PER_ROUND = 100_000;
@@ -19,8 +19,8 @@ export interface Machine {
   run(command: string, seed: number): boolean;
   nowMs(): number;
   print(line: string): void;
-  readRecord(job: string): JobRecord | undefined;
-  writeRecord(job: string, record: JobRecord): void;
+  readRecord(campaign: string): CampaignRecord | undefined;
+  writeRecord(campaign: string, record: CampaignRecord): void;
 }
 
 /** Runs campaigns in turn, beginning with the one that has waited longest, and goes on after a failure. Returns whether some have run and all of those have passed. */

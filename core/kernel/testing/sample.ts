@@ -1,16 +1,13 @@
 import { env } from "node:process";
 
-/** `npm test` runs a fixed sample of whatever has many cases, and `ORRERY_TESTS=full` runs them all. `ci` is `full`, except for the files of `sampled-in-ci.txt`. */
+/** `npm test` runs a fixed sample of whatever has many cases, and `ORRERY_TESTS=full` runs them all. */
 const level = env.ORRERY_TESTS ?? "sample";
-if (!["sample", "ci", "full"].includes(level)) {
-  throw new Error(`ORRERY_TESTS must be sample, ci or full, not ${level}`);
+if (!["sample", "full"].includes(level)) {
+  throw new Error(`ORRERY_TESTS must be sample or full, not ${level}`);
 }
 
 /** Whether all files run, and properties get all their random cases. */
-export const IS_FULL = level !== "sample";
-
-/** Whether the files with the most random cases get only the sample. */
-export const IS_CI = level === "ci";
+export const IS_FULL = level === "full";
 
 /** The sample has one case in so many. */
 const ONE_IN = 10;

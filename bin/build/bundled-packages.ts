@@ -8,7 +8,6 @@ import { join } from "node:path";
 /** Native addons and tools that bundled packages look for, and work without. */
 export const OPTIONAL_PARTS: readonly string[] = [
   "*.node",
-  "cpu-features",
   "ioredis",
   "msgpackr-extract",
   "pg-native",

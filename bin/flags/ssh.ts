@@ -80,7 +80,7 @@ function checkIdentity(key: Buffer): void {
 }
 
 /** True if a private key needs a passphrase. PEM files say so; OpenSSH's own format names a cipher. */
-export function isLocked(text: string): boolean {
+function isLocked(text: string): boolean {
   if (text.includes("ENCRYPTED")) return true;
   const [, base64] = /BEGIN OPENSSH PRIVATE KEY-----([^-]*)-----END/.exec(text) ?? [];
   if (base64 === undefined) return false;

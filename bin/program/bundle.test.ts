@@ -43,7 +43,7 @@ test.each(["bin/commands/run/run.ts", "bin/commands/check/check.ts"])(
 test("each bundled package comes with its licence", () => {
   const licences = readFileSync(join(dist, "THIRD-PARTY-LICENSES.txt"), "utf8");
   const packages = new Set(sources.map((path) => /^((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1]));
-  expect(packages).toContain("ssh2");
+  expect(packages).toContain("ink");
   expect([...packages].filter((name) => !licences.includes(`== ${name} `))).toEqual([]);
 });
 

@@ -5,17 +5,7 @@ import { type BuildOptions, buildSync } from "esbuild";
 import { QUICK_COMMANDS, scriptOf } from "./commands.js";
 
 /** Packages that the quick commands load only for work that the script doesn't do. */
-const LATE = [
-  "@grpc/*",
-  "bullmq",
-  "dbus-native",
-  "ink",
-  "pg",
-  "react",
-  "react/*",
-  "ssh2",
-  "undici",
-];
+const LATE = ["@grpc/*", "bullmq", "dbus-native", "ink", "pg", "react", "react/*", "undici"];
 
 /** Actions that a command loads late, and that its help doesn't need. */
 const ACTIONS = ["bin/commands/run/run.ts"];

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
-import { SshConnection } from "../../adapters/clients/ssh/index.js";
+import { OpenSshShell } from "../../adapters/clients/ssh/index.js";
 import { SECOND } from "../../core/kernel/index.js";
 import {
   type NamedUnit,
@@ -67,18 +67,12 @@ afterAll(async () => {
 
 /** The running test units on a host, according to its systemd: name to InvocationID, which changes with every start. */
 async function running({ address }: LabHost): Promise<Record<string, string>> {
-  const ssh = await SshConnection.open(
-    { user: "root", host: address, port: 22 },
-    {
-      identities: [readFileSync(paths.identity)],
-      knownHosts: [readFileSync(paths.knownHosts, "utf8")],
-      connectMs: 5_000,
-      keepaliveMs: 2_000,
-    },
-  );
+  const { identity, knownHosts } = paths;
+  const ssh = new OpenSshShell({ user: "root", host: address }, { identity, knownHosts });
   try {
     const names = Object.keys(UNITS);
-    const shown = await ssh.exec(`systemctl show -p ActiveState,InvocationID ${names.join(" ")}`);
+    const script = `systemctl show -p ActiveState,InvocationID ${names.join(" ")}`;
+    const { stdout: shown } = await ssh.run(script, { timeoutMs: 20_000 });
     const blocks = shown.trim().split("\n\n");
     return Object.fromEntries(
       blocks.flatMap((block, index) => {
@@ -87,7 +81,7 @@ async function running({ address }: LabHost): Promise<Record<string, string>> {
       }),
     );
   } finally {
-    ssh.close();
+    await ssh.close();
   }
 }
 

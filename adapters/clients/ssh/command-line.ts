@@ -91,9 +91,7 @@ const UNATTENDED = [
 /** The arguments of ssh, up to the destination. @throws SshError if a name is invalid */
 export function sshArguments(destination: SshDestination, options: OpenSshOptions): string[] {
   const { config, identity, knownHosts, kexAlgorithms, jump = [], connectMs = 10_000 } = options;
-  const { host, port, user = options.user } = destination;
-  const flaw = flawOf({ ...destination, ...(user === undefined ? {} : { user }) });
-  if (flaw !== null) throw new SshError(flaw);
+  const { user = options.user } = destination;
   const settings = [...UNATTENDED, `ConnectTimeout=${Math.ceil(connectMs / 1000)}`];
   if (identity !== undefined) settings.push(`IdentityFile=${configPath(identity)}`);
   if (knownHosts !== undefined) {
@@ -103,8 +101,7 @@ export function sshArguments(destination: SshDestination, options: OpenSshOption
   const last = jump.at(-1);
   if (last !== undefined) {
     const { user: _user, settings: _settings, ...shared } = options;
-    const hop = sshArguments(last, { ...shared, jump: jump.slice(0, -1) }).map(shellWord);
-    settings.push(`ProxyCommand=ssh -W '[%h]:%p' ${hop.join(" ").replaceAll("%", "%%")}`);
+    settings.push(proxyCommand(sshArguments(last, { ...shared, jump: jump.slice(0, -1) })));
   }
   // The first value of a keyword wins.
   settings.push(...(options.settings ?? []));
@@ -112,6 +109,20 @@ export function sshArguments(destination: SshDestination, options: OpenSshOption
     // No terminal: a login with one delays the reboots of Zincati.
     "-T",
     ...(config === undefined ? [] : ["-F", resolve(config)]),
+    ...loginArguments({ ...destination, ...(user === undefined ? {} : { user }) }, settings),
+  ];
+}
+
+/** The setting that leads through the host which these arguments of ssh log in to. */
+export const proxyCommand = (hop: readonly string[]): string =>
+  `ProxyCommand=ssh -W '[%h]:%p' ${hop.map(shellWord).join(" ").replaceAll("%", "%%")}`;
+
+/** The last arguments of ssh before a command. @throws SshError if a name is invalid */
+export function loginArguments(destination: SshDestination, settings: readonly string[]): string[] {
+  const { host, port, user } = destination;
+  const flaw = flawOf(destination);
+  if (flaw !== null) throw new SshError(flaw);
+  return [
     ...settings.flatMap((setting) => ["-o", setting]),
     ...(user === undefined ? [] : ["-l", user]),
     ...(port === undefined ? [] : ["-p", String(port)]),

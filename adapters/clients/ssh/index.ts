@@ -5,10 +5,12 @@
  *     const { stdout } = await shell.run("rauc status", { timeoutMs: 10_000, root: true });
  *     await shell.close();
  *
- * `OpenSshShell` runs the system's ssh. `SshConnection` is a client in this process, for the tunnels and
- * terminals of `orrery fleet`, which like fleetctl has its own known hosts and reads no `~/.ssh/config`.
+ * All of them run the system's ssh. `OpenSshShell` never asks a question. `runAttended` and `SshTunnel` may, for `orrery fleet`.
  */
+
+export { runAttended, type SshLogin, type SshTerminal, SshTunnel } from "./attended.js";
 export {
+  configPath,
   destinationText,
   type OpenSshOptions,
   readDestination,
@@ -17,17 +19,7 @@ export {
   type SshRoute,
   shellWord,
 } from "./command-line.js";
-export {
-  SshConnection,
-  type SshOptions,
-  type SshTarget,
-  type SshTerminal,
-} from "./connection.js";
 export { SshError } from "./error.js";
-export {
-  hostKeyAlgorithms,
-  knownHost,
-} from "./known-hosts.js";
 export { OpenSshShell } from "./openssh.js";
 export {
   collectResult,

@@ -11,6 +11,8 @@ const ECHO_MS = 3_000;
 /** The path of a socket has at most 104 bytes on macOS, and ssh appends 17 while it creates one. */
 const TMPDIR_LENGTH_MAX = 60;
 
+export const socketParent = (): string => (tmpdir().length > TMPDIR_LENGTH_MAX ? "/tmp" : tmpdir());
+
 const folders = new Set<string>();
 
 /**
@@ -34,8 +36,7 @@ export class ControlMaster {
     signal: AbortSignal,
     gone: () => void,
   ): Promise<ControlMaster> {
-    const parent = tmpdir().length > TMPDIR_LENGTH_MAX ? "/tmp" : tmpdir();
-    const folder = mkdtempSync(join(parent, "orrery-ssh-"));
+    const folder = mkdtempSync(join(socketParent(), "orrery-ssh-"));
     if (folders.size === 0) process.on("exit", removeAll);
     folders.add(folder);
     const path = ["-o", `ControlPath=${configPath(join(folder, "s"))}`];

@@ -42,12 +42,15 @@ export async function runCommand(
   const { stdout, stderr } = context.terminal;
   const output = isBinary && !stdout.isTTY ? stdout : printableStream(stdout);
   const errors = printableStream(stderr);
-  const run = ({ input, size }: Pick<SshTerminal, "input" | "size">): Promise<number> =>
-    runWith(context, machine, words, port, { input, output, errors, size });
+  const run = ({
+    input,
+    isInteractive,
+  }: Pick<SshTerminal, "input" | "isInteractive">): Promise<number> =>
+    runWith(context, machine, words, port, { input, output, errors, isInteractive });
   // Only sudo gets a terminal, to ask for a password. systemctl would start a pager in it.
   return words[0] === "sudo"
     ? context.terminal.attach(run)
-    : run({ input: new PassThrough().end(), size: null });
+    : run({ input: new PassThrough().end(), isInteractive: false });
 }
 
 async function runWith(
@@ -119,7 +122,7 @@ export async function capture(run: (terminal: SshTerminal) => Promise<number>): 
   errors.on("data", (chunk: Buffer) => {
     texts.errors += chunk.toString("utf8");
   });
-  const exit = await run({ input, output, errors, size: null });
+  const exit = await run({ input, output, errors, isInteractive: false });
   // The last chunk arrives in the next turn of the event loop.
   await sleep(0);
   return { exit, ...texts };

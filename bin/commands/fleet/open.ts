@@ -1,5 +1,6 @@
+import type { Duplex } from "node:stream";
 import { EtcdV2Client } from "../../../adapters/clients/etcd/index.js";
-import { type SshConnection, SshError } from "../../../adapters/clients/ssh/index.js";
+import type { SshTunnel } from "../../../adapters/clients/ssh/index.js";
 import {
   etcdTransport,
   type FleetEndpoint,
@@ -80,25 +81,22 @@ function openApi(
   name: string,
   place: FleetEndpoint,
   flags: FleetFlags,
-  tunnel: SshConnection | null,
+  tunnel: SshTunnel | null,
 ): FleetTransport {
   const stream = tunnel === null ? {} : { stream: () => streamTo(place, tunnel) };
   const timeoutMs = readSeconds(flags, "requestTimeout", 3);
   return httpTransport(name, place, { timeoutMs, tls: readFleetTls(flags), ...stream });
 }
 
-/** Connects to a socket on the tunnel's host: through OpenSSH, otherwise through the host's fleetctl. */
-async function streamTo(place: FleetEndpoint, tunnel: SshConnection) {
+/** Connects to a socket on the tunnel's host: through that host's fleetctl, as fleetctl does, or else through OpenSSH. */
+async function streamTo(place: FleetEndpoint, tunnel: SshTunnel): Promise<Duplex> {
   if (place.kind === "tcp") return tunnel.openPort(place.host, place.port);
-  try {
-    return await tunnel.openSocket(place.path);
-  } catch (error) {
-    if (!(error instanceof SshError)) throw error;
-    return tunnel.openCommand(`fleetctl fd-forward ${quoteWord(place.path)}`);
-  }
+  return (await tunnel.hasProgram("fleetctl"))
+    ? tunnel.openCommand(`fleetctl fd-forward ${quoteWord(place.path)}`)
+    : tunnel.openSocket(place.path);
 }
 
-function openEtcd(urls: string, flags: FleetFlags, tunnel: SshConnection | null): FleetTransport {
+function openEtcd(urls: string, flags: FleetFlags, tunnel: SshTunnel | null): FleetTransport {
   const client = new EtcdV2Client({
     endpoints: readEndpoints(urls),
     tls: readFleetTls(flags),

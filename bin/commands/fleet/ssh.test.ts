@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server as HttpServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
@@ -18,8 +19,7 @@ import { runOnMachine } from "./ssh.js";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-fleet-ssh-"));
 const socketPath = join(folder, "fleet.sock");
-const home = process.env.HOME;
-const agent = process.env.SSH_AUTH_SOCK;
+const SSH = spawnSync("sh", ["-c", "command -v ssh"], { encoding: "utf8" }).stdout?.trim();
 
 const ID = "25f045986f4cbbc507b27123ec2f5d4f";
 
@@ -53,7 +53,7 @@ const keys = {
 class FakeHost {
   readonly commands: string[] = [];
   status = 0;
-  forwardsSockets = true;
+  hasFleetctl = false;
   readonly #server = new ssh2.Server(
     { ident: "OpenSSH_9.2", hostKeys: [keys.host.private] },
     (client) => this.#serve(client),
@@ -89,14 +89,18 @@ class FakeHost {
       socket.once("connect", () => socket.pipe(accept()).pipe(socket));
       socket.once("error", () => reject());
     });
-    client.on("openssh.streamlocal", (accept, reject, info) => {
-      if (!this.forwardsSockets) return reject();
+    client.on("openssh.streamlocal", (accept, _reject, info) => {
       const socket = connect((info as { socketPath: string }).socketPath);
       socket.once("connect", () => socket.pipe(accept()).pipe(socket));
     });
   }
 
   #run(command: string, channel: ServerChannel): void {
+    if (command === "command -v fleetctl") {
+      channel.exit(this.hasFleetctl ? 0 : 1);
+      channel.end();
+      return;
+    }
     this.commands.push(command);
     const forward = /^fleetctl fd-forward (.*)$/.exec(command)?.[1];
     if (forward !== undefined) {
@@ -111,17 +115,20 @@ class FakeHost {
   }
 }
 
-describe("machines that are reached by SSH", () => {
+describe.runIf(SSH)("machines that are reached by SSH", () => {
   const host = new FakeHost();
   const [tcp, unix] = [fakeApi(), fakeApi()];
   let endpoint = "";
   let tunnel = "";
 
   beforeAll(async () => {
-    process.env.HOME = folder;
-    delete process.env.SSH_AUTH_SOCK;
-    mkdirSync(join(folder, ".ssh"));
-    writeFileSync(join(folder, ".ssh", "id_ed25519"), keys.user.private, { mode: 0o600 });
+    vi.stubEnv("HOME", folder);
+    vi.stubEnv("SSH_AUTH_SOCK", undefined);
+    // ssh looks for the user's files in the folder that /etc/passwd names.
+    vi.stubEnv("PATH", `${folder}:${process.env.PATH}`);
+    const wrapper = `#!/bin/sh\nexec ${SSH} -F /dev/null -i ${folder}/key "$@"`;
+    writeFileSync(join(folder, "ssh"), wrapper, { mode: 0o755 });
+    writeFileSync(join(folder, "key"), keys.user.private, { mode: 0o600 });
     await host.open();
     await new Promise<void>((resolve) => tcp.listen(0, "127.0.0.1", resolve));
     await new Promise<void>((resolve) => unix.listen(socketPath, resolve));
@@ -133,12 +140,11 @@ describe("machines that are reached by SSH", () => {
   beforeEach(() => {
     host.commands.length = 0;
     host.status = 0;
-    host.forwardsSockets = true;
+    host.hasFleetctl = false;
   });
 
   afterAll(() => {
-    if (home !== undefined) process.env.HOME = home;
-    if (agent !== undefined) process.env.SSH_AUTH_SOCK = agent;
+    vi.unstubAllEnvs();
     host.close();
     tcp.close();
     unix.close();
@@ -212,7 +218,7 @@ describe("machines that are reached by SSH", () => {
     const flags = { endpoint: `unix://${socketPath}`, tunnel };
     expect(await machines(flags)).toEqual([ID]);
     expect(host.commands).toEqual([]);
-    host.forwardsSockets = false;
+    host.hasFleetctl = true;
     expect(await machines(flags)).toEqual([ID]);
     expect(host.commands).toEqual([`fleetctl fd-forward ${socketPath}`]);
   });
@@ -232,7 +238,7 @@ describe("machines that are reached by SSH", () => {
     const flags = { endpoint, tunnel: "127.0.0.1:1", strictHostKeyChecking: "false" };
     await expect(machines(flags)).rejects.toThrow(/failed initializing SSH client: 127.0.0.1:1/);
     await expect(machines({ endpoint, tunnel, sshUsername: "root" })).rejects.toThrow(
-      /authentication/,
+      /accepted none of the keys/,
     );
   });
 
@@ -297,7 +303,7 @@ describe("machines that are reached by SSH", () => {
   test("without a command there is a shell, and what it says goes where it should", async () => {
     const machine: ApiMachine = { id: ID, publicIp: "127.0.0.1", metadata: {} };
     const [input, output, errors] = [new PassThrough(), new PassThrough(), new PassThrough()];
-    const terminal = { input, output, errors, size: null };
+    const terminal = { input, output, errors, isInteractive: false };
     expect(await runOnMachine({ tunnel }, machine, null, { port: host.port, terminal })).toBe(0);
     expect(String(output.read())).toBe("ran a shell\n");
     expect(String(errors.read())).toBe("said something\n");
@@ -308,7 +314,7 @@ describe("machines that are reached by SSH", () => {
     const flags = { lines: 1, output: "short", sshPort: 1 };
     const said = await run(lax, (context) => journal(context, "web", flags));
     expect(said.exit).toBe(255);
-    expect(said.err.join("\n")).toMatch(/^Unable to SSH to remote host: .*ECONNREFUSED/);
+    expect(said.err.join("\n")).toMatch(/^Unable to SSH to remote host: .*Connection refused/);
     const shell = await run(lax, (context) => ssh(context, ["web"], { sshPort: 1 }));
     expect(shell.exit).toBe(1);
     expect(shell.err.join("\n")).toMatch(/^Failed building SSH client: /);

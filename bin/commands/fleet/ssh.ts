@@ -1,46 +1,33 @@
-import { createHash } from "node:crypto";
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { createInterface } from "node:readline/promises";
 import {
-  SshConnection,
+  configPath,
+  readDestination,
+  runAttended,
+  type SshDestination,
   SshError,
-  type SshOptions,
-  type SshTarget,
+  type SshLogin,
   type SshTerminal,
+  SshTunnel,
 } from "../../../adapters/clients/ssh/index.js";
 import { Unreachable } from "../../../adapters/protocols/fleet/index.js";
 import type { MachineRun } from "../../../adapters/serve/fleetctl/index.js";
 import type { ApiMachine } from "../../../core/models/fleet/index.js";
-import { printable } from "../../../core/view/index.js";
-import { readFileFlag, refuse } from "../../flags/live.js";
-import { isLocked } from "../../flags/ssh.js";
+import { refuse } from "../../flags/live.js";
 import { type FleetFlags, given, readSeconds, readStrict } from "./flags.js";
 
 /** Cannot reach the fleet, because the SSH tunnel host is unreachable. */
 export class TunnelFailed extends Unreachable {}
 
-/**
- * Opens the connection for `--tunnel`. Null if the flag isn't set. @throws FlagError, TunnelFailed
- */
-export async function openTunnel(flags: FleetFlags): Promise<SshConnection | null> {
-  const address = given(flags, "tunnel");
-  if (address === undefined) return null;
-  const target = targetOf(flags, address, 22);
-  if (target === null) {
-    refuse(
-      "E_FLAG",
-      "--tunnel",
-      JSON.stringify(address),
-      "HOST or HOST:PORT",
-      "Write --tunnel 10.0.0.1",
-    );
-  }
+/** Opens the connection for `--tunnel`. Null if the flag isn't set. @throws FlagError, TunnelFailed */
+export async function openTunnel(flags: FleetFlags): Promise<SshTunnel | null> {
+  const login = tunnelLogin(flags);
   try {
-    return await SshConnection.open(target, sshOptions(flags, true));
+    return login && (await SshTunnel.open(login));
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
+    const address = given(flags, "tunnel");
     throw new TunnelFailed(`failed initializing SSH client: ${address}: ${error.message}`);
   }
 }
@@ -55,87 +42,57 @@ export async function runOnMachine(
   command: string | null,
   { port, forwardAgent = false, terminal }: MachineRun,
 ): Promise<number> {
-  const target = targetOf(flags, publicIp, port);
-  if (target === null) throw new SshError("the machine has not published an IP address");
-  const options = sshOptions(flags, forwardAgent);
-  const tunnel = await openTunnel(flags);
-  try {
-    const through = await tunnel?.openPort(target.host, target.port);
-    const connection = await SshConnection.open(target, options, undefined, through);
-    try {
-      return await connection.run(command, terminal);
-    } finally {
-      connection.close();
-    }
-  } finally {
-    tunnel?.close();
-  }
+  const address = readDestination(publicIp);
+  if (address === null) throw new SshError("the machine has not published an IP address");
+  const { destination, settings } = loginOf(flags, { port, ...address });
+  const agent = `ForwardAgent=${forwardAgent ? "yes" : "no"}`;
+  const through = tunnelLogin(flags);
+  const login = { destination, settings: [agent, ...settings], ...(through && { through }) };
+  return runAttended(login, command, terminal);
 }
 
-/** Runs a function with the terminal of this process, in raw mode if it is a TTY. */
-export async function inTerminal(run: (terminal: SshTerminal) => Promise<number>): Promise<number> {
+/** Runs a function with the streams of this process. */
+export function inTerminal(run: (terminal: SshTerminal) => Promise<number>): Promise<number> {
   const { stdin: input, stdout: output, stderr: errors } = process;
-  const isTerminal = input.isTTY === true && output.isTTY === true;
-  const size = isTerminal ? { columns: output.columns, rows: output.rows } : null;
-  if (isTerminal) input.setRawMode(true);
-  try {
-    return await run({ input, output, errors, size });
-  } finally {
-    if (isTerminal) input.setRawMode(false);
-    input.pause();
-  }
+  const isInteractive = input.isTTY === true && output.isTTY === true;
+  return run({ input, output, errors, isInteractive }).finally(() => input.pause());
 }
 
-function targetOf(flags: FleetFlags, address: string, port: number): SshTarget | null {
-  const user = given(flags, "sshUsername") ?? "core";
-  const [, bracketed, plain, own] =
-    /^(?:\[(.+)\]|([^:@/\s]+))(?::([0-9]{1,5}))?$/.exec(address) ?? [];
-  const host = bracketed ?? plain ?? (/^[0-9a-f:]+$/i.test(address) ? address : undefined);
-  return host === undefined ? null : { user, host, port: own === undefined ? port : Number(own) };
+function tunnelLogin(flags: FleetFlags): SshLogin | null {
+  const address = given(flags, "tunnel");
+  if (address === undefined) return null;
+  const destination = readDestination(address);
+  if (destination !== null) return loginOf(flags, destination);
+  const advice = "Write --tunnel 10.0.0.1";
+  return refuse("E_FLAG", "--tunnel", JSON.stringify(address), "HOST or HOST:PORT", advice);
 }
 
-/** Private keys and known hosts from the places where ssh(1) looks. The agent is used after the keys. */
-function standardSsh(): Omit<SshOptions, "connectMs"> {
-  const read = (...paths: string[]): Buffer[] =>
-    paths.filter(existsSync).map((path) => readFileSync(path));
-  const own = (name: string): string => join(homedir(), ".ssh", name);
-  const keys = read(own("id_ed25519"), own("id_ecdsa"), own("id_rsa"));
-  const agent = process.env.SSH_AUTH_SOCK ?? "";
+function loginOf(flags: FleetFlags, destination: SshDestination): SshLogin {
+  const mayAsk = process.stdin.isTTY === true;
   return {
-    identities: keys.filter((key) => !isLocked(key.toString("latin1"))),
-    knownHosts: read(own("known_hosts"), "/etc/ssh/ssh_known_hosts").map(String),
-    keepaliveMs: 3_000,
-    ...(agent === "" ? {} : { agent }),
+    destination: { user: given(flags, "sshUsername") ?? "core", ...destination },
+    settings: [
+      `BatchMode=${mayAsk ? "no" : "yes"}`,
+      `ConnectTimeout=${Math.ceil(readSeconds(flags, "sshTimeout", 10) / 1_000)}`,
+      "ServerAliveInterval=3",
+      ...hostKeySettings(flags, mayAsk),
+    ],
   };
 }
 
-function sshOptions(flags: FleetFlags, forwardAgent: boolean): SshOptions {
-  const standard = standardSsh();
-  const named = given(flags, "knownHostsFile");
-  const file = named?.replace(/^~(?=\/)/, homedir()) ?? join(homedir(), ".fleetctl", "known_hosts");
-  const own = existsSync(file) ? [readFileFlag("--known-hosts-file", file).toString("utf8")] : [];
-  return {
-    ...standard,
-    knownHosts: named === undefined ? [...own, ...standard.knownHosts] : own,
-    connectMs: readSeconds(flags, "sshTimeout", 10),
-    checkHosts: readStrict(flags),
-    forwardAgent: forwardAgent && standard.agent !== undefined,
-    ...(process.stdin.isTTY ? { unknownHost: askToTrust.bind(null, file) } : {}),
-  };
-}
-
-/** Asks the user whether to trust a host key, in fleetctl's words, and stores it if so. */
-async function askToTrust(file: string, host: string, key: Buffer): Promise<boolean> {
-  const type = key.subarray(4, 4 + key.readUInt32BE(0)).toString("latin1");
-  const hash = createHash("sha256").update(key).digest("base64").replace(/=+$/, "");
-  const asking = createInterface({ input: process.stdin, output: process.stderr });
-  const question = `The authenticity of host '${printable(host)}' can't be established.
-${printable(type)} key fingerprint is SHA256:${hash}.
-Are you sure you want to continue connecting (yes/no)? `;
-  const answer = (await asking.question(question)).toLowerCase();
-  asking.close();
-  if (answer !== "yes" && answer !== "y") return false;
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  appendFileSync(file, `${host} ${type} ${key.toString("base64")}\n`, { mode: 0o600 });
-  return true;
+/** ssh adds a key that the user accepts to the first file, which is fleetctl's. */
+function hostKeySettings(flags: FleetFlags, mayAsk: boolean): string[] {
+  const noGlobalFile = "GlobalKnownHostsFile=/dev/null";
+  if (!readStrict(flags))
+    return ["StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", noGlobalFile];
+  const named = given(flags, "knownHostsFile")?.replace(/^~(?=\/)/, homedir());
+  const own = named ?? join(homedir(), ".fleetctl", "known_hosts");
+  if (mayAsk) mkdirSync(dirname(own), { recursive: true, mode: 0o700 });
+  const files = named === undefined ? [own, join(homedir(), ".ssh", "known_hosts")] : [own];
+  return [
+    `StrictHostKeyChecking=${mayAsk ? "ask" : "yes"}`,
+    `UserKnownHostsFile=${files.map(configPath).join(" ")}`,
+    "UpdateHostKeys=no",
+    ...(named === undefined ? [] : [noGlobalFile]),
+  ];
 }

@@ -1,3 +1,4 @@
+import { textOfBytes } from "../../core/text/words/index.js";
 import { YAML_MAX } from "./documents.js";
 import { isMachineList } from "./fleet.js";
 import { isListLine, linesOf } from "./hosts/index.js";
@@ -109,7 +110,7 @@ export function refuseFormat(text: string, problems: Problems): void {
 
 /** The largest size of an inventory that begins with these bytes, so that a larger file need not be read. */
 export function inventoryBytesMax(start: Uint8Array): number {
-  const text = new TextDecoder().decode(start);
+  const text = textOfBytes(start);
   const format = formatOf(text, {});
   const isYaml = format === "scenario" || (format === "documents" && !JSON_START.test(text));
   return isYaml || format === "list" ? YAML_MAX : INVENTORY_BYTES_MAX;

@@ -1,3 +1,4 @@
+import { encodingOf, textOfBytes } from "../../core/text/words/index.js";
 import { type Problems, placeOf, START } from "./problems.js";
 
 /** Largest input, in bytes. A cluster of 1,000 hosts with 30,000 pods has about 200 MB. */
@@ -18,7 +19,7 @@ export function decodeInput(content: string | Uint8Array, problems: Problems): s
   if (text === null) return null;
   const nul = text.indexOf("\0");
   if (nul >= 0) {
-    const advice = "Check that this is the right file, and save it again.";
+    const advice = "Check that this is the right file, and save it as UTF-8.";
     problems.refuse(placeOf(text, nul), "E_FILE_NOT_TEXT", "a NUL character", "text", advice);
     return null;
   }
@@ -42,28 +43,14 @@ function decodeBytes(bytes: Uint8Array, problems: Problems): string | null {
     problems.refuse(START, "E_FILE_NOT_TEXT", other[1], "text", other[2]);
     return null;
   }
-  if (start.startsWith("fffe") || isWide(bytes, 1)) return decodeAs("utf-16le", bytes);
-  if (start.startsWith("feff") || isWide(bytes, 0)) return decodeAs("utf-16be", bytes);
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    const text = decodeAs("windows-1252", bytes);
+  const text = textOfBytes(bytes);
+  if (encodingOf(bytes) === "windows-1252") {
     const found = "bytes that are not UTF-8, read as Windows-1252";
     const advice = "If names look wrong, save the file as UTF-8.";
     const at = text.search(/[\x80-\uffff]/);
     problems.warn(placeOf(text, Math.max(0, at)), "E_FILE_NOT_TEXT", found, "UTF-8 text", advice);
-    return text;
   }
-}
-
-const decodeAs = (encoding: string, bytes: Uint8Array): string =>
-  new TextDecoder(encoding).decode(bytes);
-
-/** Whether every other byte is 0: UTF-16 without its mark. */
-function isWide(bytes: Uint8Array, from: 0 | 1): boolean {
-  if (bytes.length < 8) return false;
-  for (let i = from; i < 8; i += 2) if (bytes[i] !== 0 || bytes[i ^ 1] === 0) return false;
-  return true;
+  return text;
 }
 
 /** Empties the first and last line of a text that was copied with its Markdown fence. */

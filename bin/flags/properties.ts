@@ -23,7 +23,7 @@ import {
   ownBudget,
   pluginSpecOf,
   readDuration,
-  readText,
+  readVerbatim,
   type Scenario,
   withBootTime,
 } from "../../sim/scenario/index.js";
@@ -47,7 +47,7 @@ interface LoadedModule extends PropertyModule {
 export async function loadProperties(path: string, hasOthers = false): Promise<LoadedModule> {
   const expected = `a module of properties${path.includes(".") ? "" : `, or ${PROPERTY_NAMES}`}`;
   const readyMade = namedProperty(path);
-  const module = pluginSpecOf(path, readyMade ?? accept(readText(path, expected)));
+  const module = pluginSpecOf(path, readyMade ?? accept(readVerbatim(path, expected)));
   const { properties: list, exported } = await importProperties(module).catch((error: unknown) => {
     const message = error instanceof Error ? error.message : String(error);
     // The user has written no module, so its form is not the mistake.

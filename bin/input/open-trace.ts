@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
+import { textOfBytes } from "../../core/text/words/index.js";
 import { printable, TRACE_FILE, TRACE_KINDS, type TraceNote } from "../../core/view/index.js";
 import { withEvents } from "../../viz/analysis/incident/index.js";
 import { facts, type Timeline } from "../../viz/analysis/timeline/index.js";
@@ -32,14 +33,14 @@ export function openTrace(log: string, timeline: Timeline): TraceNote[] {
   const notes: TraceNote[] = [];
   let number = 1;
   try {
-    for (const line of readFileSync(path, "utf8").split("\n")) {
+    for (const line of textOfBytes(readFileSync(path)).split("\n")) {
       if (line.trim() !== "") notes.push(noteSchema.parse(JSON.parse(line.trim())));
       number++;
     }
   } catch {
     console.error(
       printable(
-        `warning: ${path}:${number}: expected a note as JSON in UTF-8, so the trace is left out. "orrery log LOG --trace --json" prints it again.`,
+        `warning: ${path}:${number}: expected a note as JSON, so the trace is left out. "orrery log LOG --trace --json" prints it again.`,
       ),
     );
     return [];

@@ -1,6 +1,7 @@
 import { describeMetrics } from "../../adapters/update-service/testing/metrics.js";
 import { ROUTES } from "../../adapters/update-service/testing/routes.js";
-import { plain, table } from "./markdown.js";
+import { markdownTable } from "../../core/text/words/index.js";
+import { plain } from "./markdown.js";
 
 const BLOCK =
   /^(<!-- npm run docs:cli writes (?:routes (\w+)|metrics) -->)\n[\s\S]*?^<!-- end -->$/gm;
@@ -19,7 +20,7 @@ const codes = (words: readonly string[]): string => words.map((word) => `\`${wor
 function routeTable(section: string): string {
   const routes = ROUTES[section];
   if (routes === undefined) throw new Error(`ROUTES has no section ${section}`);
-  return table(
+  return markdownTable(
     ["methods", "path", "effect"],
     routes.map(([methods, path, effect]) => [
       codes(methods.split(" ")),
@@ -38,7 +39,7 @@ const shortened = (path: string): string =>
     .replace(/:\w+/g, "ID");
 
 const metricTable = (): string =>
-  table(
+  markdownTable(
     ["metric", "labels", "value"],
     describeMetrics().map(({ name, labelNames, help }) => [
       codes([name]),

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { parse } from "yaml";
+import { markdownTable } from "../../core/text/words/index.js";
 import { scenarioNames, scenarioSummary } from "../input/scenarios.js";
-import { generatedFrom, page, plain, table } from "./markdown.js";
+import { generatedFrom, page, plain } from "./markdown.js";
 
 interface Sourced {
   readonly source?: readonly { readonly url: string }[];
@@ -18,7 +19,7 @@ export function catalogue(): string {
     `Orrery comes with ${names.length} scenarios. Each command that takes a scenario also takes one of these names, as in \`orrery run first-light\`. A scenario's file lists the \`facts\` that it takes from each source, and the \`assumptions\` that it adds.`,
     ...groups.flatMap((group) => [
       `## ${group === "." ? "General" : group}`,
-      table(
+      markdownTable(
         ["scenario", "what happens", "source"],
         names.filter((name) => posix.dirname(name) === group).map(rowOf),
       ),

@@ -5,16 +5,17 @@ import {
   MEANINGS,
 } from "../../core/checks/cluster/index.js";
 import { RETIRED_INVARIANTS } from "../../core/checks/selfcheck/checks/index.js";
+import { markdownTable } from "../../core/text/words/index.js";
 import { FACT_DESCRIPTIONS } from "../../core/view/index.js";
 
 type Row = readonly [name: string, ...cells: string[]];
 
 function table(head: readonly string[], rows: readonly Row[]): string {
   const sorted = [...rows].sort(([left], [right]) => (left < right ? -1 : 1));
-  const lines = [head, ...sorted.map(([name, ...cells]) => [`\`${name}\``, ...cells])].map(
-    (cells) => `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`,
+  return markdownTable(
+    head,
+    sorted.map(([name, ...cells]) => [`\`${name}\``, ...cells]),
   );
-  return [lines[0], `|${"---|".repeat(head.length)}`, ...lines.slice(1)].join("\n");
 }
 
 /** The text of docs/reference/invariants-and-facts.md. */

@@ -1,6 +1,7 @@
 import type { Command, Option } from "commander";
+import { markdownTable } from "../../core/text/words/index.js";
 import { wholeProgram } from "../commands/program.js";
-import { generatedFrom, page, plain, table } from "./markdown.js";
+import { generatedFrom, page, plain } from "./markdown.js";
 
 /** Columns of the help texts, whatever the terminal. */
 const WIDTH = 100;
@@ -87,7 +88,7 @@ function sectionOf(command: Command): string[] {
     `${isNested ? "###" : "##"} ${pathOf(command)}`,
     `${plain(description.charAt(0).toUpperCase() + description.slice(1))}.`,
     fenced(`Usage: ${help.commandUsage(command)}`),
-    ...(argumentRows.length === 0 ? [] : [table(["argument", "meaning"], argumentRows)]),
+    ...(argumentRows.length === 0 ? [] : [markdownTable(["argument", "meaning"], argumentRows)]),
     ...groupedTables(subcommandsOf(command), {
       head: ["command", "purpose"],
       headingOf: (child) => child.helpGroup(),
@@ -124,7 +125,7 @@ function groupedTables<T>(items: readonly T[], { head, headingOf, rowOf }: Layou
     (headingOf(item) ?? "").replace(/^(?:Commands|Options):|:$/g, "").trim();
   return [...new Set(items.map(titleOf))].flatMap((title) => [
     ...(title === "" ? [] : [`**${plain(title)}**`]),
-    table(head, items.filter((item) => titleOf(item) === title).map(rowOf)),
+    markdownTable(head, items.filter((item) => titleOf(item) === title).map(rowOf)),
   ]);
 }
 

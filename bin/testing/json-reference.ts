@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
-import { generatedFrom, page, plain, table } from "./markdown.js";
+import { markdownTable } from "../../core/text/words/index.js";
+import { generatedFrom, page, plain } from "./markdown.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -202,7 +203,7 @@ class TypeTables {
       comment,
     ]);
     if (rows.length === 0) throw new Error(`${this.checker.typeToString(type)} has no fields`);
-    return table(["field", "type", "content"], rows);
+    return markdownTable(["field", "type", "content"], rows);
   }
 
   /** The type of a list's items. */

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { markdownTable } from "../../core/text/words/index.js";
 import { scenarioJsonSchema } from "../../sim/scenario/schema/json-schema.js";
 
 type Schema = z.core.JSONSchema.JSONSchema;
@@ -105,11 +106,6 @@ function linked(path: string, name: string): string {
   return link === undefined ? code(name) : `[${code(name)}](${link})`;
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
-  return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n");
-}
-
 /** Longer lists, such as that of the deliberate bugs, have a page of their own. */
 const MOST_VALUES = 12;
 
@@ -125,7 +121,7 @@ function cellsOf(schema: Schema): [content: string, byDefault: string] {
 }
 
 function keyTable(path: string, keys: readonly Key[]): string {
-  return table(
+  return markdownTable(
     ["key", "content", "default"],
     keys.map(([name, schema]) => [linked(path, name), ...cellsOf(schema)]),
   );
@@ -185,10 +181,10 @@ function shareKeys(kinds: readonly Kind[]): { shared: Key[]; cellOf: (kind: Kind
 function joinAlike(rows: readonly (readonly string[])[]): string[][] {
   const names = new Map<string, string[]>();
   for (const [name = "", ...cells] of rows) {
-    const rest = cells.join(" | ");
+    const rest = JSON.stringify(cells);
     names.set(rest, [...(names.get(rest) ?? []), name]);
   }
-  return [...names].map(([rest, alike]) => [alike.join(", "), rest]);
+  return [...names].map(([rest, alike]) => [alike.join(", "), ...JSON.parse(rest)]);
 }
 
 function kindTables(
@@ -204,7 +200,7 @@ function kindTables(
     `${path}.${kind.names[0]}` in LINKS ? "see there" : cellOf(kind),
   ]);
   const head = [code(tag), ...(hasEffects ? ["effect"] : []), "further keys"];
-  return `${keyTable(path, shared)}\n\n${table(head, joinAlike(rows))}`;
+  return `${keyTable(path, shared)}\n\n${markdownTable(head, joinAlike(rows))}`;
 }
 
 /** The keys of a planned fault that a budget has under other names. Those without one are drawn. */

@@ -17,11 +17,4 @@ export function plain(text: string): string {
     .join("");
 }
 
-/** A table whose cells are Markdown. */
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`;
-  return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n");
-}
-
 export const page = (paragraphs: readonly string[]): string => `${paragraphs.join("\n\n")}\n`;

@@ -1,5 +1,5 @@
 /** Draws screens of a terminal as one SVG, which shows them in turn. It has no script, so it also moves in a README. */
-import { widthOf } from "../../viz/tui/cells.js";
+import { widthOf } from "../../core/text/words/index.js";
 
 export interface Shot {
   /** Lines with the escape sequences of colours. */

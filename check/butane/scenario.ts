@@ -13,7 +13,7 @@ import {
   readBeside,
   readClient,
   readIn,
-  readText,
+  readVerbatim,
   type Scenario,
   startsIn,
   unitsOfFirstBoot,
@@ -71,7 +71,7 @@ interface Plan {
 
 /** Makes equal hosts of a Butane or Ignition config, on which its containers really run. */
 export function scenarioOfConfig(path: string, options: ConfigOptions): Parsed<Scenario> {
-  const text = readText(path, "a Butane or Ignition config");
+  const text = readVerbatim(path, "a Butane or Ignition config");
   if (!text.ok) return text;
   const config = new Config(path, text.value, options);
   // Which images and units there are is only known after the first boot.

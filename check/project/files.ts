@@ -1,6 +1,8 @@
 /** The files of a project that its own authors have written for its service. */
+
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { textOfBytes } from "../../core/text/words/index.js";
 
 const SKIPPED =
   /^(?:\..*|node_modules|vendor|venv|env|site-packages|__pycache__|target|dist|build|obj|coverage|(?:__)?tests?(?:__)?|spec|e2e|migrations?|static\w*|assets|client|frontend|locales?|translations)$/;
@@ -21,7 +23,7 @@ export function* filesIn(
       if (!entry.isFile() || !names.test(entry.name)) continue;
       const text =
         orNothing(() =>
-          statSync(path).size > LIMITS.fileBytes ? "" : readFileSync(path, "utf8"),
+          statSync(path).size > LIMITS.fileBytes ? "" : textOfBytes(readFileSync(path)),
         ) ?? "";
       bytes += text.length;
       yield { path, text };

@@ -20,7 +20,7 @@ export interface Diagnostic {
 /** All codes of diagnostics, with their meaning. */
 export const DIAGNOSTIC_CODES = {
   E_FILE_UNREADABLE: "the file cannot be opened or read",
-  E_FILE_NOT_TEXT: "the file is not UTF-8 text",
+  E_FILE_NOT_TEXT: "the file is no text, or not in the encoding that its program needs",
   E_FILE_TOO_LARGE: "the file is larger than the stated limit",
   E_YAML_SYNTAX: "the text is not YAML",
   E_YAML_ALIASES: "aliases expand to more than the stated limit",

@@ -444,7 +444,7 @@ test("files are loaded from disk, and nothing outside the folder through a link"
       ok: false,
       diagnostics: [{ code: "E_FILE_TOO_LARGE" }],
     });
-    writeFileSync(path, Uint8Array.of(0x6f, 0x0a, 0x6f, 0xc3, 0x28));
+    writeFileSync(path, Uint8Array.of(0x6f, 0x0a, 0x6f, 0x00, 0x28));
     expect(loadScenario(path)).toMatchObject({
       ok: false,
       diagnostics: [{ code: "E_FILE_NOT_TEXT", position: { line: 2, column: 2 } }],

@@ -15,7 +15,7 @@ import {
   nearest,
   type PluginSpec,
   pluginSpecOf,
-  readText,
+  readVerbatim,
   type Scenario,
 } from "../scenario/index.js";
 import { programsStartedIn } from "./daemons.js";
@@ -49,7 +49,7 @@ export function withPlugins(
 function specOf(plugin: Plugin | string | URL): PluginSpec {
   if (typeof plugin === "string" || plugin instanceof URL) {
     const path = typeof plugin === "string" ? plugin : fileURLToPath(plugin);
-    const text = readText(path, "a plugin's module");
+    const text = readVerbatim(path, "a plugin's module");
     if (text.ok) return pluginSpecOf(path, text.value);
     throw new PluginError(text.diagnostics.map(formatDiagnostic).join("\n"));
   }
@@ -144,7 +144,7 @@ async function load(spec: PluginSpec, path: string): Promise<Diagnostic | null> 
       "Other threads need its path or URL.",
     );
   }
-  const text = readText(path, "a plugin's module");
+  const text = readVerbatim(path, "a plugin's module");
   if (!text.ok) return text.diagnostics[0] ?? null;
   if (pluginSpecOf(path, text.value).hash !== spec.hash) {
     return refusal(

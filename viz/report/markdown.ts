@@ -1,4 +1,5 @@
 import { DAY } from "../../core/kernel/index.js";
+import { markdownTable } from "../../core/text/words/index.js";
 import { capitalised, formatDuration, printable } from "../../core/view/index.js";
 import {
   type CauseTests,
@@ -94,12 +95,9 @@ export function formatMarkdown(
 }
 
 function table(heads: readonly string[], rows: readonly string[][], max: number): string[] {
-  const line = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
   const more = rows.length - max;
   return [
-    line(heads),
-    line(heads.map(() => "---")),
-    ...rows.slice(0, max).map(line),
+    markdownTable(heads, rows.slice(0, max)),
     ...(more > 0 ? ["", `and ${more} more`] : []),
     "",
   ];

@@ -9,6 +9,7 @@ import {
 } from "node:fs";
 import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { textOfBytes } from "../../../core/text/words/index.js";
 import type { Note, NoteBook } from "../../../viz/tui/index.js";
 import { readInput } from "../../files/input/index.js";
 import { followLinks } from "../../files/orlog/index.js";
@@ -123,7 +124,7 @@ function ageOf(path: string): number {
 function load(path: string): StoredNotes | { readonly problem: string } {
   let text: string;
   try {
-    text = readInput(path).toString("utf8");
+    text = textOfBytes(readInput(path));
   } catch (error) {
     return codeOf(error) === "ENOENT"
       ? { notes: [] }

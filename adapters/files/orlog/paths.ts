@@ -1,5 +1,6 @@
 import { closeSync, openSync, readlinkSync, readSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
+import { textOfBytes } from "../../../core/text/words/index.js";
 
 /** As many as Linux follows. */
 const LINKS_MAX = 40;
@@ -27,7 +28,7 @@ export function startOfFile(path: string): string {
     const file = openSync(path, "r");
     try {
       const bytes = Buffer.alloc(65_536);
-      return bytes.toString("utf8", 0, readSync(file, bytes, 0, bytes.length, 0));
+      return textOfBytes(bytes.subarray(0, readSync(file, bytes, 0, bytes.length, 0)));
     } finally {
       closeSync(file);
     }

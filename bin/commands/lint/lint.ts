@@ -12,8 +12,9 @@ import {
   type LintKind,
   lintText,
 } from "../../../sim/lint/index.js";
-import { errorIn, readText } from "../../../sim/scenario/index.js";
+import { errorIn, readText, readVerbatim } from "../../../sim/scenario/index.js";
 import { RenamedOption } from "../../flags/renamed.js";
+import { fileKind } from "../../input/file-kind.js";
 import { fileOrScenario } from "../../input/scenarios.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { EXIT } from "../../terminal/exit.js";
@@ -121,7 +122,8 @@ function lint(paths: readonly string[], flags: LintFlags): void {
 const isCertain = ({ isGuess }: LintFinding): boolean => isGuess !== true;
 
 function lintFile({ path, asked }: LintFile, flags: LintFlags): Outcome {
-  const text = readText(path);
+  // All other kinds are files of other programs.
+  const text = (flags.as ?? fileKind(path)) === "scenario" ? readText(path) : readVerbatim(path);
   if (!text.ok) {
     // A folder may contain pictures and archives.
     const binary = text.diagnostics.every(({ code }) => code !== "E_FILE_UNREADABLE");

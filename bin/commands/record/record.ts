@@ -3,6 +3,7 @@ import { join, relative } from "node:path";
 import { Command } from "commander";
 import { parse, parseDocument } from "yaml";
 import { isRead, proposalsIn, readHar, Visit } from "../../../check/client/index.js";
+import { textOfBytes } from "../../../core/text/words/index.js";
 import { counted, printable, shortened } from "../../../core/view/index.js";
 import { type Scenario, withKeptValues, withoutPasswords } from "../../../sim/scenario/index.js";
 import { addOptions } from "../../flags/option-table.js";
@@ -164,7 +165,7 @@ function worthOf(path: string): string {
 /** The check must start the application in the same way. The user's other options and comments stay. */
 function noteInOptions(folder: string, options: Options, scenario: Scenario): void {
   const path = join(folder, OPTIONS_FILE);
-  const document = parseDocument(statusOf(path) ? readFileSync(path, "utf8") : "", {
+  const document = parseDocument(statusOf(path) ? textOfBytes(readFileSync(path)) : "", {
     schema: "failsafe",
   });
   // These name the requests of an earlier visit, and `--tests` does not go together with `--openapi`.

@@ -3,6 +3,7 @@ import type { Image } from "../../../adapters/twin/steps/index.js";
 import { imageName } from "../../../adapters/twin/steps/index.js";
 import type { RehearsedTime } from "../../../core/checks/compare/index.js";
 import type { RolloutConfig } from "../../../core/operate/rollout/index.js";
+import { textOfBytes } from "../../../core/text/words/index.js";
 import { readFileFlag, refuse } from "../../flags/live.js";
 import { saveOutput } from "../../output/index.js";
 
@@ -51,7 +52,7 @@ export function saveRehearsal(
 
 /** Returns a saved rehearsal. @throws FlagError unless it is one of this subject */
 export function readSaved(path: string, subject: Subject): z.output<typeof schema> {
-  const saved = parse(new TextDecoder().decode(readFileFlag("--rehearsed", path)));
+  const saved = parse(textOfBytes(readFileFlag("--rehearsed", path)));
   if (saved === null) {
     return refuse(
       "E_FLAG",

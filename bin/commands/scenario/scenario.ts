@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { readInput } from "../../../adapters/files/input/index.js";
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
 import type { Diagnostic, Micros } from "../../../core/kernel/index.js";
+import { textOfBytes } from "../../../core/text/words/index.js";
 import { parseTime } from "../../../core/view/index.js";
 import {
   errorIn,
@@ -94,11 +95,7 @@ async function write(path: string, flags: FromFlags): Promise<void> {
   const kind = isFile ? fileKind(path) : null;
   if (kind === "scenario") reject(path, "a scenario", `Run it with: ${commandLine("run", path)}`);
   const isFolder = path !== "-" && statusOf(path)?.isDirectory() === true;
-  // Without its zeros, UTF-16 reads as ASCII.
-  if (
-    isFolder ||
-    (isFile && kind !== "log" && KUBERNETES.test(startOfFile(path).replaceAll("\0", "")))
-  ) {
+  if (isFolder || (isFile && kind !== "log" && KUBERNETES.test(startOfFile(path)))) {
     if (flags.at !== undefined) reject("--at", "a time for an inventory", "Remove it.", "a log");
     const { writeCluster } = await import("./from-cluster.js");
     writeCluster(path, flags, (...problem) => reject(path, ...problem));
@@ -144,9 +141,7 @@ function readStatus(path: string, { at }: FromFlags): Found {
   } catch (error) {
     refuse([unreadable(file, error, EXPECTED)]);
   }
-  // PowerShell saves output as UTF-16.
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
-  const text = new TextDecoder(encoding).decode(bytes);
+  const text = textOfBytes(bytes);
   if (text.startsWith('{"orrery":')) reject(file, "a log in a pipe", "Give the path of its file.");
   if (at !== undefined) reject("--at", "a time for a single status", "Remove it.", "a log");
   return accept(parseStatusFile(text, file));

@@ -11,7 +11,7 @@ import type { LogHeader } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
-import { readText } from "../../../sim/scenario/index.js";
+import { readVerbatim } from "../../../sim/scenario/index.js";
 import { importUserModule, prepareTypeScript, withPlugins } from "../../../sim/simulation/index.js";
 import { accept, refuseIn } from "../../flags/scenario.js";
 
@@ -108,7 +108,7 @@ async function pluginsIn(files: readonly string[]): Promise<Plugin[]> {
 
 /** What a module exports, and what it passes to `runDaemon`. */
 async function exportsOf(file: string): Promise<unknown[]> {
-  const text = accept(readText(file, "a module that exports a daemon"));
+  const text = accept(readVerbatim(file, "a module that exports a daemon"));
   const url = pathToFileURL(resolve(file)).href;
   const passed: unknown[] = [];
   // The interception stays, because the module may call `runDaemon` at any later time.

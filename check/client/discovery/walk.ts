@@ -1,6 +1,8 @@
 /** Sends each operation of an OpenAPI document once, so that a recorder sees all routes. A name in a path gets a value from an earlier reply. */
+
 import { readFileSync, statSync } from "node:fs";
 import { posix, resolve } from "node:path";
+import { textOfBytes } from "../../../core/text/words/index.js";
 import { counted } from "../../../core/view/index.js";
 import { outside } from "../../../sim/programs/runtime/index.js";
 import type { Exchange, Sender, Server } from "../exchange.js";
@@ -184,7 +186,9 @@ function withTokenHeaders(sender: Sender): Sender {
 
 function fileAt(path: string): string | undefined {
   return outside(() =>
-    statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, "utf8") : undefined,
+    statSync(path, { throwIfNoEntry: false })?.isFile()
+      ? textOfBytes(readFileSync(path))
+      : undefined,
   );
 }
 

@@ -2,7 +2,7 @@ import { outside } from "../../../sim/programs/runtime/index.js";
 import {
   type ContainerSpec,
   dependenciesOf,
-  readText,
+  readVerbatim,
   secretsOf,
 } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
@@ -34,7 +34,7 @@ export function variablesOfFiles({
     const mount = volumes.findLast(({ target }) => `${path}/`.startsWith(`${target}/`));
     if (mount?.type !== "bind") return undefined;
     const real = mount.source + path.slice(mount.target.length);
-    const read = outside(() => readText(real, "a secret"));
+    const read = outside(() => readVerbatim(real, "a secret"));
     return read.ok ? read.value : undefined;
   };
   const pairs = Object.entries(environment).flatMap(([key, path]) => {

@@ -1,8 +1,10 @@
 /** Reads a HAR file, as `orrery record`, Playwright and the developer tools of browsers write it. */
+
 import { existsSync, readFileSync, statSync } from "node:fs";
 import type { IncomingHttpHeaders } from "node:http";
 import { resolve } from "node:path";
 import { z } from "zod";
+import { textOfBytes } from "../../../core/text/words/index.js";
 import { counted } from "../../../core/view/index.js";
 import { outcomeOf } from "../protocols.js";
 import { DROPPED } from "../recording/index.js";
@@ -84,9 +86,7 @@ function parsed(path: string): z.infer<typeof entry>[] | string {
   if (status.size > MEGABYTES_MAX * 1e6)
     return `has ${Math.ceil(status.size / 1e6)} MB, and the limit is ${MEGABYTES_MAX} MB`;
   try {
-    const bytes = readFileSync(path);
-    const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-    const { data, error } = har.safeParse(JSON.parse(new TextDecoder(encoding).decode(bytes)));
+    const { data, error } = har.safeParse(JSON.parse(textOfBytes(readFileSync(path))));
     return data?.log.entries ?? `lacks the field ${error?.issues[0]?.path.join(".") || "log"}`;
   } catch (error) {
     // The parser's message would quote the file, which has passwords.

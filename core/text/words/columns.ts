@@ -1,3 +1,5 @@
+import { widthOf } from "./width.js";
+
 type Rows = readonly (readonly string[])[];
 
 interface Alignment {
@@ -7,11 +9,11 @@ interface Alignment {
   readonly widths?: readonly number[];
 }
 
-/** The length of the longest cell in each column. */
+/** The width of the widest cell in each column. */
 export function columnWidths(rows: Rows): number[] {
   const widths: number[] = [];
   for (const row of rows)
-    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
+    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, widthOf(cell));
   return widths;
 }
 
@@ -20,9 +22,18 @@ export function aligned(
   rows: Rows,
   { right = [], widths = columnWidths(rows) }: Alignment = {},
 ): string[] {
-  const pad = (cell: string, i: number): string =>
-    right.includes(i) ? cell.padStart(widths[i] ?? 0) : cell.padEnd(widths[i] ?? 0);
+  const pad = (cell: string, i: number): string => {
+    const spaces = " ".repeat(Math.max(0, (widths[i] ?? 0) - widthOf(cell)));
+    return right.includes(i) ? spaces + cell : cell + spaces;
+  };
   return rows.map((row) => row.map(pad).join("  ").trimEnd());
+}
+
+/** A table whose cells are Markdown. */
+export function markdownTable(head: readonly string[], rows: Rows): string {
+  const line = (cells: readonly string[]): string =>
+    `| ${cells.map((cell) => cell.replace(/(?<!\\)\|/g, "\\|")).join(" | ")} |`;
+  return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n");
 }
 
 const LABEL_WIDTH = 12;

@@ -1,5 +1,5 @@
 /**
- * The one way to write a duration, a count, a list of names or a table. `core/view` exports these again.
+ * The one way to write a duration, a count, a list of names or a table, and to turn the bytes of a file into text. `core/view` exports most of these again.
  *
  * ```ts
  * `${listNames(hosts)} ${plural(hosts.length, "was", "were")} down for ${formatDuration(span)}`;
@@ -7,7 +7,8 @@
  *
  * Formats of other programs, such as Go's durations, are with the models of these programs.
  */
-export { aligned, columnWidths, labelled } from "./columns.js";
+export { aligned, columnWidths, labelled, markdownTable } from "./columns.js";
+export { type Encoding, encodingOf, textOfBytes } from "./encoding.js";
 export { groupBy } from "./group-by.js";
 export { compareNames, listNames } from "./names.js";
 export {
@@ -25,4 +26,5 @@ export {
 } from "./predicate.js";
 export { capitalised, counted, formatCount, plural, printable, shortened } from "./text.js";
 export { exactDuration, formatDuration, formatTime, parseTime, roughDuration } from "./time.js";
+export { take, widthOf } from "./width.js";
 export { wording } from "./wording.js";

@@ -1,3 +1,4 @@
+import { markdownTable } from "../../../core/text/words/index.js";
 import { clausesOf, type Engine, KEY_ROWS, NEEDS_DRIVER, POLICY_KEYS } from "./keys.js";
 
 /** The page is written by hand up to this line. */
@@ -5,12 +6,7 @@ const MARK = "<!-- `npm run docs:policy` writes the rest from sim/scenario/polic
 
 const code = (name: string): string => `\`${name}\``;
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
-  return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n");
-}
-
-type Exception = readonly [keys: string, verdictAndReason: string];
+type Exception = readonly [keys: string, verdict: string, reason: string];
 
 /** The keys that an engine doesn't always obey. Those with the same reason share a row, and refusals come first. */
 function exceptionsOf(engine: Engine): Exception[] {
@@ -19,12 +15,15 @@ function exceptionsOf(engine: Engine): Exception[] {
     for (const row of KEY_ROWS) {
       for (const { verdict, when, text } of clausesOf(row, engine)) {
         if (verdict !== wanted) continue;
-        const cells = `${when ? `${verdict} ${when[0]}` : verdict} | ${text}`;
+        const cells = `${when ? `${verdict} ${when[0]}` : verdict}\n${text}`;
         rows.set(cells, [...(rows.get(cells) ?? []), code(row.key)]);
       }
     }
   }
-  return [...rows].map(([cells, keys]) => [keys.join(", "), cells]);
+  return [...rows].map(([cells, keys]) => {
+    const [verdict = "", reason = ""] = cells.split("\n");
+    return [keys.join(", "), verdict, reason];
+  });
 }
 
 /** The driver and its plan have most exceptions in common, and the page lists those once. */
@@ -36,21 +35,21 @@ function exceptionSections(): string[] {
   return [
     "## In a rollout",
     "All keys apply, with some exceptions. These hold for the driver and for a plan of it:",
-    table(head, driven.filter(isShared)),
+    markdownTable(head, driven.filter(isShared)),
     "These hold only for the driver itself:",
-    table(
+    markdownTable(
       head,
       driven.filter((row) => !isShared(row)),
     ),
     "## In a plan of the driver",
     "Such a plan has the exceptions that it [shares with the driver](#in-a-rollout), and these:",
-    table(
+    markdownTable(
       head,
       predicted.filter((row) => !isShared(row)),
     ),
     "## In other plans",
     "All keys apply, with these exceptions.",
-    table(head, exceptionsOf("plan")),
+    markdownTable(head, exceptionsOf("plan")),
   ];
 }
 
@@ -64,7 +63,7 @@ export function policyPage(page: string): string {
     MARK,
     ...Object.entries(POLICY_KEYS).flatMap(([title, rows]) => [
       `## ${title}`,
-      table(
+      markdownTable(
         ["key", "content", "default"],
         rows.map(({ key, means, usual = "" }) => [code(key), means, usual]),
       ),
@@ -72,7 +71,7 @@ export function policyPage(page: string): string {
     ...exceptionSections(),
     "## In the update service",
     "Only these keys apply, as fields of a group's policy.",
-    table(["key", "field"], fields),
+    markdownTable(["key", "field"], fields),
     "## Keys that imply the driver",
     `These keys make a plan [predict the driver](#who-obeys-it): ${implying.map(({ key }) => code(key)).join(", ")}.`,
   ];

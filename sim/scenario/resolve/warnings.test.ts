@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseScenario } from "../index.js";
 import { problemsOf, SMALL } from "../testing.js";
-import { decodeText } from "../yaml/text.js";
+import { decodeText, decodeVerbatim } from "../yaml/text.js";
 
 /** Found and expected of each warning, with its line. */
 function warningsOf(text: string): string[] {
@@ -147,9 +147,13 @@ test("values of another type get the right spelling", () => {
   expect(problemsOf(SMALL.replace("orrery: 1", 'orrery: "1"'))).toEqual([]);
 });
 
-test("UTF-16 is named as the cause, and old Mac line ends are read", () => {
+test("UTF-16 and old Mac line ends are read, but a file for another program must be UTF-8", () => {
   const utf16 = new Uint8Array(Buffer.from(`\ufeff${SMALL}`, "utf16le"));
-  expect(decodeText(utf16, "t")).toMatchObject({ diagnostics: [{ found: "UTF-16" }] });
+  expect(decodeText(utf16, "t")).toMatchObject({ value: SMALL });
+  expect(decodeVerbatim(utf16, "t")).toMatchObject({ diagnostics: [{ found: "UTF-16" }] });
+  expect(decodeVerbatim(Uint8Array.of(0x6f, 0x0a, 0x6f, 0xc3, 0x28), "t")).toMatchObject({
+    diagnostics: [{ code: "E_FILE_NOT_TEXT", position: { line: 2, column: 2 } }],
+  });
   expect(problemsOf(SMALL.replaceAll("\n", "\r"))).toEqual([]);
   expect(problemsOf(`\ufeff${SMALL}`)).toEqual([]);
 });

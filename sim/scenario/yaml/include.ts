@@ -1,7 +1,7 @@
 import type { FilesDir } from "../../../core/models/butane/index.js";
 import { ImageError, type ImageSource } from "../../images/index.js";
 import { excerpt, type Path, type SourceDocument } from "./document.js";
-import { decodeText, FILE_BYTES_MAX } from "./text.js";
+import { decodeVerbatim, FILE_BYTES_MAX } from "./text.js";
 
 /** Reads a file in the scenario's folder or below. `path` is relative and uses `/`. */
 export type ReadFile = ((
@@ -142,7 +142,7 @@ export class Includes {
       );
       return null;
     }
-    const decoded = decodeText(read.bytes, file, FILE_BYTES_MAX);
+    const decoded = decodeVerbatim(read.bytes, file, FILE_BYTES_MAX);
     if (decoded.ok) return decoded.value;
     for (const problem of decoded.diagnostics) this.#source.problems.push(problem);
     return null;

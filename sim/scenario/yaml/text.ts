@@ -1,103 +1,56 @@
+import { isUtf8 } from "node:buffer";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
+import { encodingOf, textOfBytes } from "../../../core/text/words/index.js";
+import { failedIn } from "../file-error.js";
 
 /** Largest scenario or included file, in bytes. */
 export const FILE_BYTES_MAX = 1024 * 1024;
 
-/**
- * Decodes a file: UTF-8 without NUL characters. A byte-order mark is kept, because coreos-cloudinit
- * doesn't recognize a file that begins with one.
- */
+/** Decodes a file that Orrery itself interprets, in whichever way an editor or a shell has saved it. */
 export function decodeText(
   bytes: Uint8Array,
   file: string,
   bytesMax = FILE_BYTES_MAX,
 ): Parsed<string> {
-  if (bytes.length > bytesMax) {
-    return refuse(
-      file,
-      1,
-      1,
-      "E_FILE_TOO_LARGE",
-      "a larger file",
-      `at most ${bytesMax} bytes`,
-      "Check that this is the right file.",
-    );
-  }
-  let text: string;
-  try {
-    text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    const { line, column } = firstMalformed(bytes);
-    return refuse(
-      file,
-      line,
-      column,
-      "E_FILE_NOT_TEXT",
-      /^(?:254,255|255,254)$/.test(bytes.slice(0, 2).join())
-        ? "UTF-16"
-        : "bytes that are not UTF-8",
-      "UTF-8 text",
-      "Save the file as UTF-8. If it is not a text file, check the file name.",
-    );
-  }
-  return checkText(text, file);
+  if (bytes.length <= bytesMax) return checkText(textOfBytes(bytes), file);
+  const advice = "Check that this is the right file.";
+  return failedIn(file, "a larger file", `at most ${bytesMax} bytes`, advice, "E_FILE_TOO_LARGE");
+}
+
+/**
+ * Decodes a file for another program, such as a unit or a script, which takes only UTF-8. A byte-order mark is kept, because
+ * coreos-cloudinit doesn't recognize a file that begins with one.
+ */
+export function decodeVerbatim(
+  bytes: Uint8Array,
+  file: string,
+  bytesMax = FILE_BYTES_MAX,
+): Parsed<string> {
+  if (bytes.length > bytesMax) return decodeText(bytes, file, bytesMax);
+  const text = Buffer.from(bytes).toString();
+  if (isUtf8(bytes)) return checkText(text, file);
+  const found = encodingOf(bytes).startsWith("utf-16") ? "UTF-16" : "bytes that are not UTF-8";
+  const advice = "Save the file as UTF-8. If it is not a text file, check the file name.";
+  return notText(file, text, text.indexOf("\ufffd"), { found, expected: "UTF-8 text", advice });
 }
 
 /** Refuses a text with NUL characters, which only binary files have. */
 export function checkText(text: string, file: string): Parsed<string> {
   const nul = text.indexOf("\0");
-  if (nul >= 0) {
-    const { line, column } = lineAndColumn(text, nul);
-    return refuse(
-      file,
-      line,
-      column,
-      "E_FILE_NOT_TEXT",
-      "a NUL character",
-      "text",
-      "This looks like a binary file. Check the file name.",
-    );
-  }
-  return { ok: true, value: text, warnings: [] };
+  if (nul < 0) return { ok: true, value: text, warnings: [] };
+  const advice = "Check the file name. If it is a text file, save it as UTF-8.";
+  return notText(file, text, nul, { found: "a NUL character", expected: "text", advice });
 }
 
-function refuse(
+function notText(
   file: string,
-  line: number,
-  column: number,
-  code: Diagnostic["code"],
-  found: string,
-  expected: string,
-  advice: string,
+  text: string,
+  offset: number,
+  problem: Pick<Diagnostic, "found" | "expected" | "advice">,
 ): Parsed<never> {
-  const position = { file, line, column };
-  return {
-    ok: false,
-    diagnostics: [{ code, severity: "error", position, found, expected, advice }],
-  };
-}
-
-/** Returns the position of the first byte that is not valid UTF-8, which the decoder does not tell. */
-function firstMalformed(bytes: Uint8Array): { line: number; column: number } {
-  // Binary search: in stream mode a prefix decodes if and only if it ends before the invalid byte.
-  let good = 0;
-  let bad = bytes.length;
-  while (bad - good > 1) {
-    const middle = (good + bad) >>> 1;
-    if (decodes(bytes.subarray(0, middle))) good = middle;
-    else bad = middle;
-  }
-  const text = new TextDecoder("utf-8").decode(bytes.subarray(0, good), { stream: true });
-  return lineAndColumn(text, text.length);
-}
-
-function decodes(bytes: Uint8Array): boolean {
-  try {
-    new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: true });
-    return true;
-  } catch {
-    return false;
-  }
+  const position = { file, ...lineAndColumn(text, offset) };
+  const diagnostic = { code: "E_FILE_NOT_TEXT", severity: "error", position, ...problem } as const;
+  return { ok: false, diagnostics: [diagnostic] };
 }
 
 function lineAndColumn(text: string, offset: number): { line: number; column: number } {

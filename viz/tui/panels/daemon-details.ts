@@ -1,4 +1,6 @@
 /** The details of a daemon's step and of the states of the copies. Nothing is cut here. */
+
+import { take } from "../../../core/text/words/index.js";
 import {
   changeText,
   daemonStepOf,
@@ -9,7 +11,7 @@ import {
   valueText,
 } from "../../../core/view/index.js";
 import { type CopyAt, daemonHistoryOf } from "../../analysis/timeline/index.js";
-import { type Line, lineOf, span, take } from "../cells.js";
+import { type Line, lineOf, span } from "../cells.js";
 import { selectedHost } from "../moves.js";
 import { copyName } from "./daemons.js";
 import type { Scene } from "./scene.js";

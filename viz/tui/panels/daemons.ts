@@ -1,7 +1,9 @@
 /** The view of users' daemons: the state of each copy, and the messages between the copies. */
+
+import { widthOf } from "../../../core/text/words/index.js";
 import { daemonStepOf, printable, valueText } from "../../../core/view/index.js";
 import { type CopyAt, daemonHistoryOf } from "../../analysis/timeline/index.js";
-import { type Line, lineOf, type Span, span, toWidth, widthOf } from "../cells.js";
+import { type Line, lineOf, type Span, span, toWidth } from "../cells.js";
 import { selectedHost } from "../moves.js";
 import { scrollTo } from "./host-table.js";
 import { rule, type Scene } from "./scene.js";

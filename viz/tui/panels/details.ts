@@ -1,3 +1,4 @@
+import { widthOf } from "../../../core/text/words/index.js";
 import { fieldsOf, formatDuration, isServiceLog, printable } from "../../../core/view/index.js";
 import { lastLinesOf, sourceOf } from "../../analysis/incident/index.js";
 import {
@@ -7,7 +8,7 @@ import {
   eventSentence,
   factAt,
 } from "../../analysis/timeline/index.js";
-import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
+import { type Line, lineOf, type Span, span, wrapText } from "../cells.js";
 import { EFFECTS_AHEAD_MAX } from "../moves.js";
 import { stateDetails, stepDetails } from "./daemon-details.js";
 import { hostDetails } from "./host-details.js";

@@ -1,6 +1,7 @@
+import { widthOf } from "../../../core/text/words/index.js";
 import { printable } from "../../../core/view/index.js";
 import { subjectsOf } from "../../analysis/timeline/index.js";
-import { type Line, lineOf, type Span, span, widthOf, wrapText } from "../cells.js";
+import { type Line, lineOf, type Span, span, wrapText } from "../cells.js";
 import { keyHelp } from "../keys.js";
 import type { UiState } from "../ui-state.js";
 import type { Scene } from "./scene.js";

@@ -1,3 +1,4 @@
+import { widthOf } from "../../../core/text/words/index.js";
 import { formatDuration, formatTime, isTerminated, printable } from "../../../core/view/index.js";
 import { isImported } from "../../analysis/incident/index.js";
 import {
@@ -10,7 +11,7 @@ import {
   ServiceHistory,
   subjectsOf,
 } from "../../analysis/timeline/index.js";
-import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
+import { type Line, lineOf, type Span, type Style, span, toWidth } from "../cells.js";
 import type { Membership } from "../findings.js";
 import type { Scene } from "./scene.js";
 

@@ -1,14 +1,6 @@
+import { widthOf } from "../../../core/text/words/index.js";
 import type { HostView } from "../../../core/view/index.js";
-import {
-  type Line,
-  lineOf,
-  restyle,
-  type Span,
-  type Style,
-  span,
-  toWidth,
-  widthOf,
-} from "../cells.js";
+import { type Line, lineOf, restyle, type Span, type Style, span, toWidth } from "../cells.js";
 import type { Scene } from "./scene.js";
 
 /** A column of a table with a row for each host. Columns are separated by one space. */

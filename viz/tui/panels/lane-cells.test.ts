@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { widthOf } from "../../../core/text/words/index.js";
 import type { Bar } from "../../analysis/lanes/index.js";
-import { textOfLine, widthOf } from "../cells.js";
+import { textOfLine } from "../cells.js";
 import { cellsOf } from "./lane-cells.js";
 
 const row = (bars: readonly Bar[], width = 20) => textOfLine(cellsOf(bars, (at) => at, width));

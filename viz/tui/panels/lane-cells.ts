@@ -1,6 +1,8 @@
 /** Turns the bars of a lane into the cells of a row. Signs and words say all that the colours do. */
+
+import { take, widthOf } from "../../../core/text/words/index.js";
 import type { Bar, Lane, Range, Tone } from "../../analysis/lanes/index.js";
-import { type Span, type Style, span, take, widthOf } from "../cells.js";
+import { type Span, type Style, span } from "../cells.js";
 
 /** From the most ordinary to the worst. If bars share a cell, the worse one shows, so that no failure hides behind a success. */
 const LOOKS: Readonly<Record<Tone, readonly [sign: string, style: Style]>> = {

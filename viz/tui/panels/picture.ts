@@ -1,8 +1,9 @@
 import { scaleLinear } from "d3";
+import { widthOf } from "../../../core/text/words/index.js";
 import { type Bar, type Lane, type Range, viewOf } from "../../analysis/lanes/index.js";
 import { clockOf } from "../../analysis/timeline/index.js";
 import { startOf, timeTicks } from "../../report/index.js";
-import { type Line, lineOf, type Span, type Style, span, toWidth, widthOf } from "../cells.js";
+import { type Line, lineOf, type Span, type Style, span, toWidth } from "../cells.js";
 import { selectedHost } from "../moves.js";
 import { barsIn, cellsOf, troubleOf, write } from "./lane-cells.js";
 import { rule, type Scene } from "./scene.js";

@@ -1,6 +1,7 @@
+import { widthOf } from "../../../core/text/words/index.js";
 import type { ClusterView } from "../../../core/view/index.js";
 import type { Clock, Timeline } from "../../analysis/timeline/index.js";
-import { type Line, lineOf, type Style, span, widthOf } from "../cells.js";
+import { type Line, lineOf, type Style, span } from "../cells.js";
 import type { Matches } from "../filter.js";
 import type { Findings } from "../findings.js";
 import type { Panel, UiState } from "../ui-state.js";

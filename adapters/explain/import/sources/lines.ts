@@ -1,4 +1,5 @@
 import { StringDecoder } from "node:string_decoder";
+import { type Encoding, textOfBytes } from "../../../../core/text/words/index.js";
 
 /** Longer lines are cut. The first may be a whole list of events in JSON. */
 const LINE_MAX = 1_000_000;
@@ -6,35 +7,29 @@ const FIRST_LINE_MAX = 30_000_000;
 /** So much of an unfinished line is offered as a part. */
 const PART = 60_000;
 
-type Encoding = "utf8" | "latin1" | "utf16le" | "utf16be";
-
-/** The encoding of a file by its first bytes; null if it is no text. */
-export function encodingOf(head: Buffer): Encoding | null {
-  const start = head.toString("hex", 0, 2);
-  if (start === "fffe" || isWide(head, 1)) return "utf16le";
-  if (start === "feff" || isWide(head, 0)) return "utf16be";
+/** Whether a file that begins with these bytes is no text. */
+export function isBinary(head: Buffer): boolean {
   // A power cut leaves a run of NULs in a log, and so does logrotate's copytruncate.
-  const text = head.toString("utf8", 0, 4_096).replace(/\0{16,}/g, "");
+  const text = textOfBytes(head.subarray(0, 4_096)).replace(/\0{16,}/g, "");
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they show that it is no text
   const strange = text.match(/[\0-\x08\x0e-\x1a\ufffd]/g)?.length ?? 0;
-  if (strange > 8 && strange > text.length / 8) return null;
-  const isLatin = text.slice(0, -1).includes("\ufffd") && !/[\x80-\ufffc]/.test(text);
-  return isLatin ? "latin1" : "utf8";
+  return strange > 8 && strange > text.length / 8;
 }
 
-/** Whether every other byte is 0: UTF-16 without its mark. */
-function isWide(bytes: Buffer, from: 0 | 1): boolean {
-  if (bytes.length < 8) return false;
-  for (let i = from; i < 8; i += 2) if (bytes[i] !== 0 || bytes[i ^ 1] === 0) return false;
-  return true;
+/** Decodes a stream piece by piece. `StringDecoder` is several times faster on ASCII, which most logs are. */
+function decoderOf(encoding: Encoding): Pick<StringDecoder, "write" | "end"> {
+  if (encoding === "utf-8") return new StringDecoder();
+  const decoder = new TextDecoder(encoding);
+  return {
+    write: (bytes: Buffer) => decoder.decode(bytes, { stream: true }),
+    end: () => decoder.decode(),
+  };
 }
 
 /** Splits bytes into lines, whatever their ends. */
 export class LineSplitter {
-  readonly #decoder: StringDecoder;
-  readonly #isSwapped: boolean;
+  readonly #decoder: ReturnType<typeof decoderOf>;
   readonly #line: (text: string) => void;
-  #odd = Buffer.alloc(0);
   #end: "\n" | "\r" | null = null;
   #rest = "";
   #max = FIRST_LINE_MAX;
@@ -46,13 +41,12 @@ export class LineSplitter {
     line: (text: string) => void,
     private readonly takesPart?: (text: string) => boolean,
   ) {
-    this.#isSwapped = encoding === "utf16be";
-    this.#decoder = new StringDecoder(encoding === "utf16be" ? "utf16le" : encoding);
+    this.#decoder = decoderOf(encoding);
     this.#line = line;
   }
 
   push(bytes: Buffer): void {
-    const text = this.#decoder.write(this.#isSwapped ? this.#swapped(bytes) : bytes);
+    const text = this.#decoder.write(bytes);
     this.#end ??= !text.includes("\n") && /\r./.test(text) ? "\r" : "\n";
     let from = 0;
     for (let to = text.indexOf(this.#end); to >= 0; to = text.indexOf(this.#end, from)) {
@@ -77,11 +71,5 @@ export class LineSplitter {
   #emit(line: string): void {
     this.#max = LINE_MAX;
     this.#line(line.charCodeAt(line.length - 1) === 13 ? line.slice(0, -1) : line);
-  }
-
-  #swapped(bytes: Buffer): Buffer {
-    const all = Buffer.concat([this.#odd, bytes]);
-    this.#odd = all.subarray(all.length & ~1);
-    return all.subarray(0, all.length & ~1).swap16();
   }
 }

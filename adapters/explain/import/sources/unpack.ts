@@ -1,7 +1,8 @@
 import { pipeline, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { encodingOf } from "../../../../core/text/words/index.js";
 import { NO_LOG } from "../../../../core/view/index.js";
-import { encodingOf, LineSplitter } from "./lines.js";
+import { isBinary, LineSplitter } from "./lines.js";
 import { type Member, type Name, problemOf, type Source } from "./walk.js";
 
 /** Limits of one import. Only what comes out of archives counts towards `bytes`. */
@@ -110,7 +111,6 @@ export class Unpacker<Lines extends LineSink> {
     const start = head.toString("latin1", 0, 262);
     const packing = packingOf(file, head);
     const other = OTHERS.find(([magic]) => start.startsWith(magic));
-    const encoding = encodingOf(head);
     if (packing !== null && depth >= DEPTH_MAX)
       this.#sink.skip(file, "it is inside too many archives");
     else if (packing === "gzip") await this.#readGzip(source, input, depth);
@@ -119,11 +119,11 @@ export class Unpacker<Lines extends LineSink> {
     else if (packing === "zip") await this.#readZip(source, input, depth);
     else if ("take" in this.#sink) await this.#sink.take(file, input.chunks());
     else if (other !== undefined) this.#sink.skip(file, other[1]);
-    else if (encoding === null) this.#sink.skip(file, NO_LOG.binary);
+    else if (isBinary(head)) this.#sink.skip(file, NO_LOG.binary);
     else if (head.length > 0 || input.failure === null) {
       const lines = this.#sink.open(source);
       const splitter = new LineSplitter(
-        encoding,
+        encodingOf(head),
         (line) => lines.push(line),
         lines.pushPart?.bind(lines),
       );

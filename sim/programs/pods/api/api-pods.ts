@@ -6,6 +6,7 @@
  *                       ├──▶ View ──▶ Provisioner, Readiness, News
  *                       └──▶ a Kubelet on each node ──▶ PodWorker
  */
+
 import { type LogRecord, MINUTE, type Micros } from "../../../../core/kernel/index.js";
 import type { ApiQuestion } from "../../../actors/index.js";
 import { API_HOST, type ApiSpec, type PodsSpec } from "../../../scenario/index.js";
@@ -19,9 +20,10 @@ import { Applier } from "./applier.js";
 import { requestIn, sentenceOf } from "./audit.js";
 import { ApiClient } from "./client.js";
 import { Drain } from "./drain.js";
+import type { ApiNode, Change, Pod } from "./kinds.js";
 import { type Held, Kubelet, type Shared } from "./kubelet.js";
 import { News } from "./news.js";
-import { type ApiObject, hasEnded, keyOf } from "./objects.js";
+import { hasEnded, keyOf } from "./objects.js";
 import { Operators } from "./operators.js";
 import { Provisioner } from "./provisioner.js";
 import { type ReadPod, readPod, readService } from "./reader.js";
@@ -66,9 +68,7 @@ export class ApiPods extends Pods {
       newClient(),
       newClient(),
     ];
-    const view = new View(watcher, api, (kind, object, former) =>
-      this.#follow(kind, object, former),
-    );
+    const view = new View(watcher, api, (change) => this.#follow(change));
     const applier = new Applier(run, applying);
     [this.#server, this.#clients, this.#view, this.applier] = [
       server,
@@ -82,7 +82,7 @@ export class ApiPods extends Pods {
     const processesOf = (sandbox: Sandbox) =>
       this.workers.find((each) => each.sandbox === sandbox)?.processes ?? [];
     this.#operators = new Operators({ run, view, services, causes, processesOf });
-    const heldOf = (pod: ApiObject): Held | undefined => this.#heldOf(pod.metadata.uid);
+    const heldOf = (pod: Pod): Held | undefined => this.#heldOf(pod.metadata.uid);
     this.#readiness = new Readiness({ spec, view, causes, services, applier, heldOf });
     causes.whyEmpty = (service) => this.#readiness.whyEmpty(service);
     let count = 0;
@@ -181,8 +181,9 @@ export class ApiPods extends Pods {
     });
   }
 
-  #follow(kind: string, object: ApiObject, former: ApiObject): void {
-    this.#news.follow(kind, object, former);
+  #follow(change: Change): void {
+    const { kind, object } = change;
+    this.#news.follow(change);
     if (kind === "Node") this.#beginIfReady();
     if (kind === "EndpointSlice") this.#operators.noteEndpoints();
     if (kind === "PersistentVolumeClaim" && object !== undefined) this.#provisioner.serve(object);
@@ -198,8 +199,8 @@ export class ApiPods extends Pods {
 
   /** Before the controller has taken the taints from all nodes, each pod would go to the first of them. */
   #beginIfReady(): void {
-    const isOpen = ({ spec }: ApiObject): boolean =>
-      !spec.taints?.some(({ key }: ApiObject) => key === "node.kubernetes.io/not-ready");
+    const isOpen = ({ spec }: ApiNode): boolean =>
+      !spec.taints?.some(({ key }) => key === "node.kubernetes.io/not-ready");
     if (this.#hasBegun || this.#view.all("Node").filter(isOpen).length < this.#kubelets.length)
       return;
     this.#hasBegun = true;
@@ -232,7 +233,7 @@ export class ApiPods extends Pods {
     return pod !== undefined && pod.metadata.uid === issued?.uid && !hasEnded(pod);
   }
 
-  #read(pod: ApiObject): ReadPod {
+  #read(pod: Pod): ReadPod {
     const view = this.#view;
     return readPod(this.spec, pod, view.ownerOf(pod), (kind, name) =>
       view.get(kind, pod.metadata.namespace, name),

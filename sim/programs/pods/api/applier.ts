@@ -1,10 +1,12 @@
 /** Does what `kubectl apply` and `helm upgrade` do. It has a client of its own, because a webhook that is not up holds up the queue. */
+
 import { isDeepStrictEqual } from "node:util";
 import { type Micros, SECOND } from "../../../../core/kernel/index.js";
 import { type ApiManifest, secretsOf } from "../../../scenario/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
 import type { ApiClient, ApiRequest } from "./client.js";
-import { type ApiObject, keyOf, patchBetween, timeOf } from "./objects.js";
+import type { ApiReply } from "./kinds.js";
+import { keyOfManifest, patchBetween, timeOf } from "./objects.js";
 
 /** The server needs a moment until it calls a new webhook, and until it serves a new definition. */
 const BEFORE_CUSTOM: Micros = 2 * SECOND;
@@ -12,7 +14,7 @@ const BEFORE_CUSTOM: Micros = 2 * SECOND;
 /** A cluster keeps these when a release no longer has them. */
 const STAYS = /^(?:Node|Namespace|CustomResourceDefinition|StorageClass)$/;
 
-const titleOf = ({ body }: ApiManifest): string => `${body.kind} ${keyOf(body)}`;
+const titleOf = (object: ApiManifest): string => `${object.body.kind} ${keyOfManifest(object)}`;
 const pathOf = ({ path, body }: ApiManifest): string => `${path}/${Object(body.metadata).name}`;
 
 export class Applier {
@@ -98,7 +100,7 @@ export class Applier {
     this.#applied.set(titleOf(object), object);
   }
 
-  #bodyOf({ body }: ApiManifest): ApiObject {
+  #bodyOf({ body }: ApiManifest): ApiManifest["body"] {
     if (body.kind !== "Secret") return body;
     const { reveal } = secretsOf(this.run.simulation.scenario);
     const { stringData, data, ...rest } = body;
@@ -112,7 +114,7 @@ export class Applier {
     const { mask } = secretsOf(this.run.simulation.scenario);
     const what = `the ${body.kind} ${Object(body.metadata).name}${place ? ` (${place})` : ""}`;
     this.#open++;
-    const onReply = (status: number, reply: ApiObject): boolean => {
+    const onReply = (status: number, reply: ApiReply): boolean => {
       const why = mask(`${reply.message ?? status}`);
       const isPassing =
         status >= 500 || (status === 404 && isCustom === true && request.method === "POST");

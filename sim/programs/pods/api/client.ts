@@ -1,8 +1,10 @@
 /** Orrery's own client of the real API. It runs on one host, so whatever cuts that host off also cuts off the client. */
+
 import { MINUTE, type Micros, type NodeIndex, SECOND } from "../../../../core/kernel/index.js";
 import { connectStream } from "../../net/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
-import { type ApiObject, keyOf } from "./objects.js";
+import type { ApiObject, ApiReply } from "./kinds.js";
+import { keyOf } from "./objects.js";
 import { PROXY_PORT } from "./server.js";
 
 export interface ApiRequest {
@@ -12,7 +14,7 @@ export interface ApiRequest {
   /** Whether a PATCH merges lists by their keys. Only the kinds of Kubernetes itself have those. */
   readonly isStrategic?: true;
   /** Returns true to send it again after a pause. Without this, that is done after each error of the server. */
-  readonly onReply?: (status: number, reply: ApiObject) => boolean | undefined;
+  readonly onReply?: (status: number, reply: ApiReply) => boolean | undefined;
 }
 
 const RETRY: Micros = SECOND / 2;
@@ -21,7 +23,13 @@ const TIMEOUT_OF_NODES: Micros = 10 * SECOND;
 /** On the API's own host, only a webhook can be slow. */
 const TIMEOUT_OF_HOST: Micros = 2 * MINUTE;
 
-function parsed(line: string): ApiObject {
+/** A line of a watch. After an error, its object is a `Status`, which has no name. */
+interface WatchEvent {
+  readonly type: string;
+  readonly object?: ApiObject;
+}
+
+function parsed<Value>(line: string): Value | undefined {
   try {
     return JSON.parse(line);
   } catch {
@@ -30,36 +38,36 @@ function parsed(line: string): ApiObject {
 }
 
 /** `object` is undefined after a deletion, and `former` for a new one. */
-type OnChange = (object: ApiObject, former: ApiObject) => void;
+type OnChange<Item> = (object: Item | undefined, former: Item | undefined) => void;
 
 /** The objects of a collection, as a client last saw them. */
-export class Mirror {
+export class Mirror<Item extends ApiObject> {
   /** Whether it has been listed since its client last connected. */
   isSynced = false;
-  readonly #objects = new Map<string, ApiObject>();
+  readonly #objects = new Map<string, Item>();
 
   constructor(
     readonly path: string,
-    private readonly onChange: OnChange,
+    private readonly onChange: OnChange<Item>,
   ) {}
 
-  get all(): ApiObject[] {
+  get all(): Item[] {
     return [...this.#objects.values()];
   }
 
-  get(namespace: string, name: string): ApiObject {
+  get(namespace: string, name: string): Item | undefined {
     return this.#objects.get(`${namespace}/${name}`);
   }
 
   /** What has been deleted while no watch was open shows only by its absence. */
-  listed(objects: readonly ApiObject[]): void {
+  listed(objects: readonly Item[]): void {
     const keys = new Set(objects.map(keyOf));
     for (const [key, object] of this.#objects) if (!keys.has(key)) this.changed("DELETED", object);
     for (const object of objects) this.changed("ADDED", object);
     this.isSynced = true;
   }
 
-  changed(type: string, object: ApiObject): void {
+  changed(type: string, object: Item): void {
     const former = this.#objects.get(keyOf(object));
     if (type === "DELETED") this.#objects.delete(keyOf(object));
     else this.#objects.set(keyOf(object), object);
@@ -67,12 +75,15 @@ export class Mirror {
   }
 }
 
+/** The path of a mirror decides which kind it gets. */
+type Followed = Pick<Mirror<ApiObject>, "path" | "isSynced" | "listed" | "changed">;
+
 export class ApiClient {
   /** Whether the server has answered since the last loss of a connection. */
   isConnected = false;
   /** The first is under way. One at a time keeps their order. */
   readonly #queue: ApiRequest[] = [];
-  readonly #mirrors: Mirror[] = [];
+  readonly #mirrors: Followed[] = [];
   /** Closes each open connection. */
   readonly #closers = new Set<() => void>();
   /** Counts the losses of its connections, so that what belongs to an earlier one is dropped. */
@@ -118,7 +129,7 @@ export class ApiClient {
   }
 
   /** Follows a collection. That of a custom resource need not be served yet. */
-  mirror(path: string, onChange: OnChange = () => {}): Mirror {
+  mirror<Item extends ApiObject>(path: string, onChange: OnChange<Item>): Mirror<Item> {
     const mirror = new Mirror(path, onChange);
     this.#mirrors.push(mirror);
     return mirror;
@@ -141,24 +152,26 @@ export class ApiClient {
     });
   }
 
-  #ask(request: ApiRequest, onReply: (status: number, reply: ApiObject) => void): void {
-    let reply: ApiObject;
+  #ask(request: ApiRequest, onReply: (status: number, reply: ApiReply) => void): void {
+    let reply: ApiReply | undefined;
     const onLine = (line: string): void => {
-      reply ??= parsed(line);
+      reply ??= parsed<ApiReply>(line);
     };
     // The proxy answers with a plain text while the server is away.
-    this.#exchange(request, onLine, (status) => onReply(reply === undefined ? 0 : status, reply));
+    this.#exchange(request, onLine, (status) =>
+      onReply(reply === undefined ? 0 : status, reply ?? {}),
+    );
   }
 
-  #list(mirror: Mirror): void {
+  #list(mirror: Followed): void {
     const again = (): void => this.#later(() => this.#list(mirror), 2 * RETRY);
     this.#ask({ method: "GET", path: mirror.path }, (status, reply) => {
       if (status !== 200) return again();
       mirror.listed(reply.items ?? []);
-      const query = `watch=1&resourceVersion=${reply.metadata.resourceVersion}`;
+      const query = `watch=1&resourceVersion=${reply.metadata?.resourceVersion}`;
       const path = `${mirror.path}${mirror.path.includes("?") ? "&" : "?"}${query}`;
       const onLine = (line: string): void => {
-        const { type, object } = parsed(line) ?? {};
+        const { type = "", object } = parsed<WatchEvent>(line) ?? {};
         if (object?.metadata?.name !== undefined) mirror.changed(type, object);
       };
       this.#exchange({ method: "GET", path }, onLine, again, true);

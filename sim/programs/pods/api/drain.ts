@@ -1,4 +1,5 @@
 /** Answers the requests of a rollout's driver from the real API. Both are facts, because the driver runs outside of the programs' thread. */
+
 import type { MovedWorkload, Outlook } from "../../../../core/models/kubernetes/index.js";
 import {
   type DrainPolicy,
@@ -10,7 +11,8 @@ import {
 } from "../../../../core/operate/rollout/index.js";
 import { counted } from "../../../../core/view/index.js";
 import type { ApiClient } from "./client.js";
-import { type ApiObject, controllerOf, hasEnded, holds, isDeleted, keyOf } from "./objects.js";
+import type { ApiNode, ApiReply, Pod } from "./kinds.js";
+import { controllerOf, hasEnded, holds, isDeleted, isReady, keyOf } from "./objects.js";
 import type { View } from "./view.js";
 
 /** As `checkAndDecrement` in eviction.go words it. */
@@ -23,9 +25,9 @@ interface Census {
   readonly nodes: Set<string>;
 }
 
-function leavingPod(pod: ApiObject, { force, deleteEmptyDirData }: DrainPolicy): NodePod {
+function leavingPod(pod: Pod, { force, deleteEmptyDirData }: DrainPolicy): NodePod {
   const name = keyOf(pod);
-  const hasEmptyDir: boolean = pod.spec.volumes?.some(({ emptyDir }: ApiObject) => emptyDir);
+  const hasEmptyDir = pod.spec.volumes?.some(({ emptyDir }) => emptyDir !== undefined);
   const lack =
     !force && !controllerOf(pod)
       ? "no-controller"
@@ -34,7 +36,7 @@ function leavingPod(pod: ApiObject, { force, deleteEmptyDirData }: DrainPolicy):
   return { name, uid: pod.metadata.uid, isTerminating: isDeleted(pod), obstacle };
 }
 
-function refusalOf(pod: string, { details, message }: ApiObject): string {
+function refusalOf(pod: string, { details, message = "" }: ApiReply): string {
   const cause = details?.causes?.[0]?.message ?? message;
   const [, budget, desired, healthy] = BUDGET.exec(cause) ?? [];
   if (budget === undefined) return `${pod}: ${cause}`;
@@ -60,7 +62,7 @@ export class Drain {
   #look(
     { host, machineId }: NodeEffect,
     { withPods, forecast, moved }: Extract<NodeEffect["request"], { kind: "look" }>,
-    node: ApiObject,
+    node: ApiNode,
     policy: DrainPolicy,
   ): NodeReply {
     const status = {
@@ -118,9 +120,9 @@ export class Drain {
       const census = all.get(title) ?? { ready: 0, wanted: replicas ?? 0, nodes: new Set() };
       all.set(title, census);
       if (replicas === undefined) census.wanted++;
-      if (isDeleted(pod) || !holds(pod, "Ready")) continue;
+      if (!isReady(pod)) continue;
       census.ready++;
-      census.nodes.add(pod.spec.nodeName);
+      census.nodes.add(pod.spec.nodeName ?? "");
     }
     return all;
   }
@@ -156,7 +158,7 @@ export class Drain {
         },
         onReply(status, answer) {
           // With 409, the pod of this name is already its successor.
-          if (status < 300 || status === 404 || (status === 409 && /UID/.test(answer.message)))
+          if (status < 300 || status === 404 || (status === 409 && answer.message?.includes("UID")))
             evicted.push(title);
           else refusals.push(refusalOf(title, answer));
           return false;

@@ -3,6 +3,7 @@ import { bootIdOf } from "../../../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../../../core/kernel/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
 import type { ApiClient, Mirror } from "./client.js";
+import type { ApiNode } from "./kinds.js";
 import { holds, timeOf } from "./objects.js";
 
 const PERIOD: Micros = 10 * SECOND;
@@ -16,7 +17,7 @@ const CONDITIONS = {
 
 export class Heartbeat {
   readonly #name: string;
-  readonly #own: Mirror;
+  readonly #own: Mirror<ApiNode>;
   /** The requests that wait or are under way. None is added to them while the API is away. */
   readonly #open = new Set<"lease" | "status">();
 

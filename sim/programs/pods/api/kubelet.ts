@@ -1,4 +1,5 @@
 /** The kubelet and the proxy of one node. They know only what their own client hears, so a partition or a power loss cuts them off. */
+
 import { type Micros, type NodeIndex, SECOND } from "../../../../core/kernel/index.js";
 import type { PodVolume } from "../../../scenario/index.js";
 import { kept } from "../../runtime/index.js";
@@ -6,7 +7,8 @@ import { Sandbox } from "../sandbox.js";
 import { PodWorker, type Surroundings } from "../worker.js";
 import { ApiClient, type ApiRequest, type Mirror } from "./client.js";
 import { Heartbeat } from "./heartbeat.js";
-import { type ApiObject, hasEnded, holds, isDeleted, pathOfPod, timeOf } from "./objects.js";
+import type { ApiReply, EndpointSlice, Pod } from "./kinds.js";
+import { hasEnded, holds, isDeleted, pathOfPod, timeOf } from "./objects.js";
 import { LOST, type Past, patchOf, type Report, reportOf } from "./pod-status.js";
 import type { ReadPod } from "./reader.js";
 import { endpointsIn, SLICES } from "./view.js";
@@ -19,7 +21,7 @@ const TOKEN_SECONDS = 24 * 3_600;
 export interface Shared extends Omit<Surroundings, "stepped"> {
   readonly server: NodeIndex;
   newId(): number;
-  read(pod: ApiObject): ReadPod;
+  read(pod: Pod): ReadPod;
   giveUp(detail: string): void;
   noteUntested(text: string, node: NodeIndex): void;
 }
@@ -28,7 +30,7 @@ export interface Shared extends Omit<Surroundings, "stepped"> {
 export interface Held {
   readonly id: number;
   /** The latest version that was heard of. */
-  pod: ApiObject;
+  pod: Pod;
   worker?: PodWorker;
   past: Past;
   /** Why it has not started. */
@@ -45,17 +47,17 @@ export interface Held {
   };
 }
 
-const versionOf = (pod: ApiObject): number => Number(pod?.metadata?.resourceVersion ?? 0);
-const imagesOf = ({ spec }: ApiObject): string =>
-  `${spec.containers.map(({ image }: ApiObject) => image)}`;
+const versionOf = (pod: Pod): number => Number(pod.metadata.resourceVersion);
+const imagesOf = ({ spec }: Pod): string => `${spec.containers.map(({ image }) => image)}`;
+const isPod = (reply: ApiReply): reply is ApiReply & Pod => reply.kind === "Pod";
 
 export class Kubelet {
   /** By uid. A pod that the API has lost stays until its containers have stopped. */
   readonly held: Map<string, Held> = new Map();
   readonly #client: ApiClient;
   readonly #heartbeat: Heartbeat;
-  readonly #pods: Mirror;
-  readonly #slices: Mirror;
+  readonly #pods: Mirror<Pod>;
+  readonly #slices: Mirror<EndpointSlice>;
   readonly #around: Surroundings;
   /** The tasks that are scheduled. Many changes of one moment need only one of each. */
   readonly #due = new Set<string>();
@@ -153,7 +155,7 @@ export class Kubelet {
         `the image of the running pod ${pod.metadata.name} was changed, which is not simulated`,
       );
     if (worker !== undefined && isDeleted(pod))
-      this.#stop(worker, pod.metadata.deletionGracePeriodSeconds);
+      this.#stop(worker, pod.metadata.deletionGracePeriodSeconds ?? 0);
     if (worker !== undefined) this.#tell(held, reportOf(this.shared.run, pod, worker, held.past));
     else if ((isLost || isDeleted(pod)) && !hasEnded(pod)) this.#tell(held, LOST);
     if (!isDeleted(pod) || worker?.sandbox.isOpen || boot.isTelling || boot.isRemoved) return;
@@ -205,7 +207,7 @@ export class Kubelet {
         body: { spec: { expirationSeconds: TOKEN_SECONDS, boundObjectRef } },
       },
       (reply) => {
-        boot.token = reply.status?.token;
+        boot.token = typeof reply.status === "object" ? reply.status.token : undefined;
         if (boot.token !== undefined) return this.#syncSoon();
         held.obstacle = `it gets no token: ${reply.message}`;
         this.refreshSoon();
@@ -227,18 +229,18 @@ export class Kubelet {
       { method: "PATCH", path: `${pathOfPod(pod)}/status`, body, isStrategic: true },
       (reply) => {
         boot.isTelling = false;
-        if (reply.code === 422 && !/metadata\.uid/.test(reply.message))
+        if (reply.code === 422 && !reply.message?.includes("metadata.uid"))
           this.shared.giveUp(
             `the real API refused the status of ${pod.metadata.name}: ${reply.message}`,
           );
-        if (reply.kind === "Pod" && versionOf(reply) > versionOf(held.pod)) held.pod = reply;
+        if (isPod(reply) && versionOf(reply) > versionOf(held.pod)) held.pod = reply;
         this.#syncSoon();
       },
     );
   }
 
   /** Tries again after an error of the server. */
-  #send(request: ApiRequest, done: (reply: ApiObject) => void): void {
+  #send(request: ApiRequest, done: (reply: ApiReply) => void): void {
     this.#client.send({
       ...request,
       onReply: (status, reply) => status >= 500 || void done(reply),

@@ -1,8 +1,10 @@
 /** Records the changes of objects that explain a failure: who leads, where a Service goes, and which nodes are ready. */
+
 import { API_HOST, secretsOf } from "../../../scenario/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
 import type { Services } from "../services.js";
-import { type ApiObject, conditionOf, keyOf } from "./objects.js";
+import type { ApiNode, Change, EndpointSlice, Lease, Pod } from "./kinds.js";
+import { conditionOf, keyOf } from "./objects.js";
 import { endpointsIn, type View } from "./view.js";
 
 export class News {
@@ -29,8 +31,9 @@ export class News {
     return true;
   }
 
-  follow(kind: string, object: ApiObject, former: ApiObject): void {
-    if (kind === "EndpointSlice") this.#ofSlice(object ?? former);
+  follow({ kind, object, former }: Change): void {
+    const slice = kind === "EndpointSlice" ? (object ?? former) : undefined;
+    if (slice !== undefined) this.#ofSlice(slice);
     if (object === undefined) return;
     if (kind === "Pod" && former?.metadata.uid === object.metadata.uid)
       this.#ofLabels(object, former);
@@ -38,14 +41,14 @@ export class News {
     if (kind === "Node") this.#ofNode(object);
   }
 
-  #ofLabels({ metadata: { name: pod, labels = {} } }: ApiObject, former: ApiObject): void {
+  #ofLabels({ metadata: { name: pod, labels = {} } }: Pod, former: Pod): void {
     const before = former.metadata.labels ?? {};
     for (const label of Object.keys({ ...before, ...labels }))
       if (before[label] !== labels[label])
         this.run.record(API_HOST, "api.label", { pod, label, value: labels[label] ?? "" });
   }
 
-  #ofLease(lease: ApiObject): void {
+  #ofLease(lease: Lease): void {
     const { metadata, spec = {} } = lease;
     // The server has one of its own.
     if (metadata.labels?.["apiserver.kubernetes.io/identity"] !== undefined) return;
@@ -53,7 +56,7 @@ export class News {
     this.tell(`Lease ${keyOf(lease)}`, holder, "api.lease", { lease: metadata.name, holder });
   }
 
-  #ofNode(node: ApiObject): void {
+  #ofNode(node: ApiNode): void {
     const { name } = node.metadata;
     const isSilent = conditionOf(node, "Ready")?.status === "Unknown";
     const kind = isSilent ? "kubernetes.node-not-ready" : "kubernetes.node-ready";
@@ -63,8 +66,8 @@ export class News {
   }
 
   /** The pods behind a selector have facts of their own. */
-  #ofSlice({ metadata: { namespace, labels = {} } }: ApiObject): void {
-    const name = labels["kubernetes.io/service-name"];
+  #ofSlice({ metadata: { namespace, labels = {} } }: EndpointSlice): void {
+    const name = labels["kubernetes.io/service-name"] ?? "";
     const service = this.view.get("Service", namespace, name);
     if (service === undefined || service.spec.selector !== undefined) return;
     const endpoints = endpointsIn(

@@ -1,9 +1,11 @@
 /** The status that a kubelet writes for a pod: `generateAPIPodStatus` in kubelet_pods.go. */
+
 import type { PodState } from "../../../../core/models/kubelet/index.js";
 import type { PodContainer } from "../../../scenario/index.js";
 import type { ProgramRun } from "../../runtime/index.js";
 import type { PodWorker } from "../worker.js";
-import { type ApiObject, conditionOf, holds, timeOf } from "./objects.js";
+import type { Pod } from "./kinds.js";
+import { conditionOf, holds, timeOf } from "./objects.js";
 
 /** What a kubelet has to say about a pod, without the times of its conditions. */
 export interface Report {
@@ -33,7 +35,7 @@ function statesOf(run: ProgramRun, container: PodState["containers"][number]): o
 
 export function reportOf(
   run: ProgramRun,
-  pod: ApiObject,
+  pod: Pod,
   { sandbox, state }: PodWorker,
   past: Past,
 ): Report {
@@ -43,7 +45,7 @@ export function reportOf(
     const hasSucceeded = container.phase === "exited" && container.exitCode === 0;
     const status = {
       name,
-      image: images[i].image,
+      image: images[i]?.image,
       imageID: "",
       restartCount: Math.max(0, container.starts - 1) + (past.starts[i] ?? 0),
       started: container.hasStarted,
@@ -57,7 +59,7 @@ export function reportOf(
   const isOver = state.status === "ended" || state.status === "gone";
   const end = mains.every(({ hasSucceeded }) => hasSucceeded) ? "Succeeded" : "Failed";
   const areReady = state.status === "ready";
-  const gates: ApiObject[] = pod.spec.readinessGates ?? [];
+  const gates = pod.spec.readinessGates ?? [];
   const hostIP = run.simulation.scenario.hosts[sandbox.node]?.address;
   return {
     conditions: {
@@ -86,7 +88,7 @@ export const LOST: Report = {
 };
 
 /** The strategic patch for a report. A condition keeps its time while it keeps its value. */
-export function patchOf(run: ProgramRun, pod: ApiObject, report: Report): object {
+export function patchOf(run: ProgramRun, pod: Pod, report: Report): object {
   const conditions = Object.entries(report.conditions).flatMap(([type, isTrue]) => {
     const status = isTrue ? "True" : "False";
     return conditionOf(pod, type)?.status === status

@@ -1,7 +1,8 @@
 /** Makes a volume for each claim whose pod has got its node. The real controller then binds the two. */
+
 import { isLocalClass, OWN_LOCAL_PROVISIONER, storageClassOf } from "../../../manifests/index.js";
 import type { ApiClient } from "./client.js";
-import type { ApiObject } from "./objects.js";
+import type { Claim } from "./kinds.js";
 import type { View } from "./view.js";
 
 export class Provisioner {
@@ -14,7 +15,7 @@ export class Provisioner {
   ) {}
 
   /** Call it after each change of a claim. */
-  serve({ metadata: { name, namespace, uid, annotations = {} }, spec }: ApiObject): void {
+  serve({ metadata: { name, namespace, uid, annotations = {} }, spec }: Claim): void {
     const { storageClassName, accessModes, volumeMode, resources } = spec;
     if (!storageClassName || spec.volumeName) return;
     const storageClass = this.view.get("StorageClass", "", storageClassName);

@@ -1,4 +1,5 @@
 /** Reads the pods and Services of the real API during a run, with the readers of the manifests. */
+
 import { adviceOnMissing } from "../../../images/index.js";
 import type { TextOfSecret } from "../../../manifests/index.js";
 import {
@@ -20,7 +21,7 @@ import {
   secretsOf,
   type WorkloadSpec,
 } from "../../../scenario/index.js";
-import type { ApiObject } from "./objects.js";
+import type { ObjectOf, Pod, Service } from "./kinds.js";
 
 /** The workload that a pod belongs to, or else the custom resource that owns it. */
 export interface Owner extends Pick<WorkloadSpec, "kind" | "name" | "place"> {
@@ -45,7 +46,7 @@ export interface ReadPod {
 const UNSIMULATED = /^one that (?:Orrery can simulate|Kubernetes)/;
 
 /** An object has no lines, so all its parts have the place of its owner. */
-const itemOf = (value: ApiObject, place: string, findings: Findings): Item =>
+const itemOf = (value: object, place: string, findings: Findings): Item =>
   new Item(
     value,
     [],
@@ -56,9 +57,9 @@ const itemOf = (value: ApiObject, place: string, findings: Findings): Item =>
 /** @param get - gives an object of the pod's namespace */
 export function readPod(
   spec: PodsSpec,
-  pod: ApiObject,
+  pod: Pod,
   owner: Owner,
-  get: (kind: string, name: string) => ApiObject,
+  get: <Kind extends string>(kind: Kind, name: string) => ObjectOf<Kind> | undefined,
 ): ReadPod {
   const { name, namespace } = pod.metadata;
   const findings = new Findings();
@@ -125,7 +126,7 @@ export function readPod(
   };
 }
 
-export function readService(service: ApiObject): PodService {
+export function readService(service: Service): PodService {
   const { clusterIP } = service.spec;
   const item = itemOf(service, "", new Findings());
   const { address: _, ...own } = serviceOf(item, service.metadata.namespace, 0).spec;

@@ -1,11 +1,13 @@
 /** Says what the cluster still lacks, from the objects of the API and from what the kubelets have seen. The first cause comes first. */
+
 import { counted } from "../../../../core/view/index.js";
 import { type PodService, type PodsSpec, selectsPod } from "../../../scenario/index.js";
 import type { Causes } from "../causes.js";
 import type { Services } from "../services.js";
 import type { Applier } from "./applier.js";
+import type { Pod, Workload } from "./kinds.js";
 import type { Held } from "./kubelet.js";
-import { type ApiObject, conditionOf, hasEnded, holds, isDeleted } from "./objects.js";
+import { conditionOf, hasEnded, holds, isDeleted, isReady } from "./objects.js";
 import { endpointsIn, type View, WORKLOADS } from "./view.js";
 
 interface Parts {
@@ -14,23 +16,23 @@ interface Parts {
   readonly causes: Causes;
   readonly services: Services;
   readonly applier: Applier;
-  heldOf(pod: ApiObject): Held | undefined;
+  heldOf(pod: Pod): Held | undefined;
 }
 
 /** What keeps a workload from being as its spec says; undefined if nothing does. */
-function lackOf(kind: string, object: ApiObject): string | undefined {
+export function lackOf(kind: string, object: Workload): string | undefined {
   const { metadata, spec, status } = object;
   if (kind === "Job")
     return spec.suspend || holds(object, "Complete") ? undefined : "does not complete";
   const isSet = kind === "DaemonSet";
   const wanted = (isSet ? status.desiredNumberScheduled : spec.replicas) ?? 0;
   const ready = (isSet ? status.numberAvailable : status.availableReplicas) ?? 0;
-  if (ready < wanted || (status.observedGeneration ?? 0) < metadata.generation)
+  if (ready < wanted || (status.observedGeneration ?? 0) < (metadata.generation ?? 0))
     return `has ${ready} of ${counted(wanted, "pod")} available`;
   const { type, rollingUpdate } = spec.updateStrategy ?? {};
   const due = type === "OnDelete" || spec.paused ? 0 : wanted - (rollingUpdate?.partition ?? 0);
   const updated = (isSet ? status.updatedNumberScheduled : status.updatedReplicas) ?? 0;
-  return updated < due || (!isSet && status.replicas > wanted)
+  return updated < due || (!isSet && (status.replicas ?? 0) > wanted)
     ? `has updated ${updated} of ${counted(wanted, "pod")}`
     : undefined;
 }
@@ -39,7 +41,7 @@ export class Readiness {
   constructor(private readonly parts: Parts) {}
 
   /** The pods that should be ready, or should end, and have not. */
-  get unreadyPods(): ApiObject[] {
+  get unreadyPods(): Pod[] {
     const { view, heldOf } = this.parts;
     return view.all("Pod").filter((pod) => {
       if (isDeleted(pod)) return false;
@@ -74,7 +76,7 @@ export class Readiness {
     return [...own, ...others];
   }
 
-  #whyPodLacks(pod: ApiObject): string {
+  #whyPodLacks(pod: Pod): string {
     const { view, causes, heldOf } = this.parts;
     const { name } = pod.metadata;
     const { worker, obstacle } = heldOf(pod) ?? {};
@@ -89,9 +91,7 @@ export class Readiness {
     if (worker === undefined)
       return `${what}, because ${obstacle ?? "its node has not reported it"} (${place})`;
     const { sandbox, state, processes, status } = worker;
-    const gate = pod.spec.readinessGates?.find(
-      ({ conditionType }: ApiObject) => !holds(pod, conditionType),
-    );
+    const gate = pod.spec.readinessGates?.find(({ conditionType }) => !holds(pod, conditionType));
     if (!sandbox.isOpen) return `${what}, because its node is down`;
     if (gate && status === "ready")
       return `${what}, because nothing has set its condition ${gate.conditionType} (${place})`;
@@ -126,7 +126,7 @@ export class Readiness {
       view.all(kind).flatMap((object) => {
         const ready = conditionOf(object, "Ready");
         if (ready === undefined || ready.status === "True") return [];
-        const { phase, phaseReason } = object.status;
+        const { phase, phaseReason } = object.status ?? {};
         const words = [phase, phaseReason, ready.message ?? ready.reason].filter(
           (each) => typeof each === "string",
         );
@@ -186,7 +186,7 @@ export class Readiness {
     if (wanted.length === 0) return `${subject} in its Endpoints`;
     const ready = this.parts.view.all("Pod").flatMap((pod) => {
       const { namespace, labels = {} } = pod.metadata;
-      return holds(pod, "Ready") && !isDeleted(pod) ? { namespace, labels } : [];
+      return isReady(pod) ? { namespace, labels } : [];
     });
     // Some ready pod lacks only this one.
     const [key, value] =

@@ -19,7 +19,7 @@ const PROGRAM_TESTS = "bin/program/**/*.test.ts";
 const SETUP = ["property-tests/testing/seed.ts"];
 const SHARING = {
   isolate: false,
-  setupFiles: [...SETUP, "property-tests/testing/trials.ts"],
+  setupFiles: SETUP,
 };
 
 /**

@@ -6,7 +6,7 @@ export default defineConfig({
   test: {
     // These need the built program.
     exclude: [...configDefaults.exclude, "**/*.live.test.ts", "bin/program/**"],
-    setupFiles: ["property-tests/testing/seed.ts", "property-tests/testing/trials.ts"],
+    setupFiles: ["property-tests/testing/seed.ts"],
     isolate: false,
     maxWorkers: 1,
     experimental: { fsModuleCache: true },

@@ -10,8 +10,7 @@ import type { FaultPlan, Scenario } from "../sim/index.js";
 import type { Tested } from "../sim/runs/index.js";
 
 /** Options of `checkClusters`. */
-export interface CheckClustersOptions
-  extends Pick<CheckOptions, "bug" | "invariants" | "out" | "rules" | "date"> {
+export interface CheckClustersOptions extends Pick<CheckOptions, "bug" | "out" | "rules" | "date"> {
   /** Number of generated clusters, each with one run. Default: that of `fc.configureGlobal`, or 100. */
   readonly numRuns?: number;
   /** The seed of fast-check. Default: that of `fc.configureGlobal`, or 1. */
@@ -20,7 +19,7 @@ export interface CheckClustersOptions
   readonly faults?: (scenario: Scenario) => fc.Arbitrary<FaultPlan>;
 }
 
-const OPTIONS = ["numRuns", "seed", "faults", "invariants", "bug", "out", "rules", "date"];
+const OPTIONS = ["numRuns", "seed", "faults", "bug", "out", "rules", "date"];
 
 /** Least number of seeds that a smaller value must pass before shrinking gives it up. */
 const TRIES_MIN = 20;

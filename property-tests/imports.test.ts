@@ -111,8 +111,7 @@ const ORDER: Record<string, readonly string[]> = {
   ],
   "core/operate": ["status observe plan capacity", "rollout", "update-server"],
   "core/clients": ["linearizability transactions", "workload"],
-  "core/checks": ["selfcheck guard", "cluster", "compare"],
-  "core/checks/selfcheck": ["checks", "trials"],
+  "core/checks": ["guard", "cluster", "compare"],
   "core/models/etcd": [
     "api",
     "lease v2store auth",
@@ -262,7 +261,7 @@ test("only the thread of programs, its client and etcd's members enter the simul
 });
 
 test("the build's fingerprint covers each file that a run loads", () => {
-  const loaded = reachedFrom(["sim/runs/runners/worker.ts", "check/thread/thread.ts"], () => true);
+  const loaded = reachedFrom(["sim/runs/runners/worker.ts", "check/thread/thread.ts"]);
   expect(loaded).toContain("sim/programs/files/disk.ts");
   const isCovered = (file: string) => DECISIVE.some((folder) => file.startsWith(`${folder}/`));
   expect(loaded.filter((file) => !isCovered(file))).toEqual([]);
@@ -324,25 +323,15 @@ test("no file imports itself through others, types included", () => {
   expect(circles([pair("a", "b"), pair("b", "c"), pair("c", "b")])).toEqual(["b -> c -> b"]);
 });
 
-/** These files, and all that they import through the imports that `counts` accepts. */
-function reachedFrom(files: readonly string[], counts: (i: Import) => boolean): string[] {
+/** These files, and all that they import. */
+function reachedFrom(files: readonly string[]): string[] {
   const reached = new Set(files);
   // A set's iterator also visits what is added meanwhile.
   for (const file of reached) {
     for (const i of importsOf(file)) {
       const source = i.target.replace(/\.js$/, ".ts");
-      if (i.specifier.startsWith(".") && existsSync(join(root, source)) && counts(i))
-        reached.add(source);
+      if (i.specifier.startsWith(".") && existsSync(join(root, source))) reached.add(source);
     }
   }
   return [...reached];
 }
-
-test("no command loads the trials before it runs them", () => {
-  const isStatic = ({ from, specifier }: Import) =>
-    !readFileSync(join(root, from), "utf8").includes(`import("${specifier}")`);
-  const commands = sources("bin/commands").filter((file) => !isTest(file));
-  const reached = reachedFrom([...commands, "sim/runs/runners/worker.ts"], isStatic);
-  expect(reached).toContain("core/checks/cluster/monitor.ts");
-  expect(reached.filter((file) => file.startsWith("core/checks/selfcheck/trials/"))).toEqual([]);
-});

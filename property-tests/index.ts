@@ -31,5 +31,4 @@ export { converges } from "./checks/convergence.js";
 export type { Finding } from "./checks/finding.js";
 export { runnersAgree, slotsStaySafe } from "./checks/hosts-again.js";
 export { holdsInvariants, violationsOf } from "./checks/invariants.js";
-export { holdsRaftInStates } from "./checks/raft-states.js";
 export { runsAlike } from "./checks/replay.js";

@@ -62,7 +62,7 @@ faults:
   plan:
     - { at: 15s, for: 30s, kind: partition, isolate: m-1 }
     - { at: 18s, for: 20s, kind: clock-step, host: m-1, by: -1h }`);
-  expect(judge({ scenario, seed: 1, invariants: "events" })).toMatchObject({
+  expect(judge({ scenario, seed: 1 })).toMatchObject({
     broken: [],
     crash: null,
   });
@@ -82,7 +82,7 @@ timeline: [{ at: 1m, do: systemctl, verb: restart, unit: locksmithd.service, hos
 expect:
   - { facts: service.granted, count: 1, during: 0s.. }
   - { hosts_on: 1.0.0, count: 1, at: 20m }`);
-  expect(judge({ scenario, seed: 1, invariants: "events" })).toMatchObject({
+  expect(judge({ scenario, seed: 1 })).toMatchObject({
     failed: false,
     crash: null,
   });

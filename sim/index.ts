@@ -15,11 +15,6 @@
  *
  * @module orrery/sim
  */
-import { TRIALS } from "../core/checks/selfcheck/trials/index.js";
-import { provideTrials } from "./simulation/index.js";
-
-provideTrials(TRIALS);
-
 export {
   createSimulation,
   type JudgeOptions,

@@ -99,7 +99,7 @@ expect: [{ quorum: held, during: 4s.. }]
   );
   const loaded = loadScenario(path);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.diagnostics));
-  const run = { scenario: loaded.value, seed: 1, invariants: "events" } as const;
+  const run = { scenario: loaded.value, seed: 1 } as const;
   const { first, broken } = judge(run);
   if (first === undefined) throw new Error("the run holds");
   const faults = { plan: drawFaultPlan(run.scenario, 1), faultsDrawn: 2, minimal: false };

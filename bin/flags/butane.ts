@@ -38,5 +38,5 @@ export function openConfig(flags: Options, faults: Settings | "default"): Promis
     workload: hasClient(flags) ? workload : undefined,
     faults: isOrderly ? "none" : faults,
   });
-  return loadCode(withFlags(accept(scenario), flags), flags.invariants);
+  return loadCode(withFlags(accept(scenario), flags));
 }

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { scratch } from "../testing/program.js";
 import { addOptions } from "./option-table.js";
 import { savedWords } from "./options-file.js";
@@ -16,4 +16,13 @@ test("an entry or a header with a colon needs no quotes", () => {
     ...accept.flatMap((entry) => ["--accept", entry]),
     ...["--header", "Accept: text/html"],
   ]);
+});
+
+test("the key invariants of an earlier release adds no option, and gets a warning", () => {
+  const printed = vi.spyOn(console, "error").mockImplementation(() => {});
+  onTestFinished(() => printed.mockRestore());
+  file("old.yaml", "invariants: trials\nseeds: 3\n");
+  const command = addOptions(new Command("check"), SEARCH);
+  expect(savedWords(command, ["check", "--options", at("old.yaml")])).toEqual(["--seeds", "3"]);
+  expect(printed.mock.calls.join()).toContain("the key invariants, which is no longer checked");
 });

@@ -6,7 +6,7 @@ import { readText, withKeptValues } from "../../sim/scenario/index.js";
 import { projectFolder } from "../input/scenarios.js";
 import { longOf, type Row } from "./option-table.js";
 import type { Options } from "./options.js";
-import { accept, refuse } from "./scenario.js";
+import { accept, refuse, warnOfRetired } from "./scenario.js";
 import { RESULT, SEARCH } from "./search-options.js";
 import { CLIENT, HOW_TO_RUN, OF_PROGRAM } from "./subject-options.js";
 
@@ -106,6 +106,10 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         "only options",
         "Name scenarios on the command line, beside --options.",
       );
+    if (name === "invariants") {
+      warnOfRetired(file, `the key ${key}`);
+      return [];
+    }
     if (command.name() === "run" && OF_SEARCH.includes(`--${name}`)) return [];
     // `record` only starts the application.
     const isOfCheck = name === "out" || !command.options.some(({ long }) => long === `--${name}`);

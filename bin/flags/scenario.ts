@@ -1,12 +1,6 @@
 import { type Command, Option } from "commander";
-import {
-  badValue,
-  INVARIANT_MODES,
-  InputError,
-  readSafeguard,
-  SEED_MAX,
-} from "../../adapters/files/input/index.js";
-import { INVARIANTS, type InvariantMode, MEANINGS } from "../../core/checks/cluster/index.js";
+import { badValue, InputError, readSafeguard, SEED_MAX } from "../../adapters/files/input/index.js";
+import { INVARIANTS, RETIRED_BUGS, RETIRED_CHECKS } from "../../core/checks/cluster/index.js";
 import { programNames } from "../../core/host/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds, withoutExtras } from "../../sim/faults/index.js";
@@ -25,6 +19,7 @@ import {
   parseFaultPlan,
   parseTrial,
   QUIET_TIMES,
+  retiredWarning,
   SAFEGUARDS,
   type Scenario,
   SPINS_MAX,
@@ -35,7 +30,7 @@ import {
   withTrial,
   wordsOfChoices,
 } from "../../sim/scenario/index.js";
-import { defaultInvariants, loadPlugins, loadTrials } from "../../sim/simulation/index.js";
+import { loadPlugins } from "../../sim/simulation/index.js";
 import { wrongKind } from "../input/file-kind.js";
 import { findScenario } from "../input/scenarios.js";
 import { declareOutputs, keepInput } from "../output/index.js";
@@ -105,7 +100,6 @@ export const CHANGES = {
 export interface ScenarioFlags extends Values<typeof VARIANTS & typeof CHANGES & typeof CHOICES> {
   /** More names for the `allow_untested` of the scenario. */
   readonly allowUntested?: readonly string[] | undefined;
-  readonly invariants?: InvariantMode | undefined;
 }
 
 /** The argument of commands that take a scenario. */
@@ -206,16 +200,21 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
     const advice = "Give the scenario the key date instead.";
     refuseIn("--date", found, expected, advice);
   }
-  const bugs = (flags.bug ?? []).map((name) => known(BUGS, "--bug", name));
+  const { bug: bugs = [] } = flags;
+  for (const name of bugs) {
+    if (RETIRED_BUGS.has(name)) warnOfRetired("--bug", name);
+    else requireKnown(BUGS, "--bug", name);
+  }
   let { safeguards } = scenario;
   for (const text of flags.safeguard ?? [])
     safeguards = { ...safeguards, ...accept(readSafeguard(text)) };
   const { skipInvariant: skipped = [], spinAt = [] } = flags;
   if (spinAt.length > SPINS_MAX)
     badFlag("--spin-at", `${spinAt.length} places`, `up to ${SPINS_MAX}`, []);
-  // Plugins may add names, which are checked when they are loaded.
-  if (scenario.plugins === undefined) {
-    for (const name of skipped) known(Object.fromEntries(MEANINGS), "--skip-invariant", name);
+  for (const name of skipped) {
+    if (RETIRED_CHECKS.has(name)) warnOfRetired("--skip-invariant", name);
+    // Plugins may add names, which are checked when they are loaded.
+    else if (scenario.plugins === undefined) requireKnown(INVARIANTS, "--skip-invariant", name);
   }
   const excused = excusedPrograms(scenario, flags);
   const skipInvariants = [...(scenario.skipInvariants ?? []), ...skipped];
@@ -248,15 +247,14 @@ export function excusedPrograms(
   );
 }
 
-/** Loads what the runs of a scenario need: its plugins, and the trials if it has them. Ends the program if it can't. */
-export async function loadCode(scenario: Scenario, mode?: InvariantMode): Promise<Scenario> {
-  await loadTrials(scenario, mode);
+/** Loads the plugins of a scenario. Ends the program if it can't. */
+export async function loadCode(scenario: Scenario): Promise<Scenario> {
   return accept(await loadPlugins(scenario));
 }
 
 /** {@link readScenario}, and then {@link loadCode}. */
 export function openScenario(argument: string, flags: ScenarioFlags): Promise<Scenario> {
-  return loadCode(readScenario(argument, flags), flags.invariants);
+  return loadCode(readScenario(argument, flags));
 }
 
 /** The scenario itself, its counterfactual, or one of its variants. */
@@ -275,14 +273,14 @@ function variantFor(
   return counterfactual(scenario) ?? badFlag("--counterfactual", scenario.name, expected, []);
 }
 
-function known<Name extends string>(
-  catalogue: Readonly<Record<Name, string>>,
-  flag: string,
-  name: string,
-): Name {
-  const names = Object.keys(catalogue) as Name[];
-  const found = names.find((candidate) => candidate === name);
-  return found ?? badFlag(flag, name, "a known name", names);
+function requireKnown(catalogue: object, flag: string, name: string): void {
+  const names = Object.keys(catalogue);
+  if (!names.includes(name)) badFlag(flag, name, "a known name", names);
+}
+
+/** Prints that a file or an option names something that is no longer checked. */
+export function warnOfRetired(place: string, name: string): void {
+  console.error(diagnosticText(retiredWarning(place, name)));
 }
 
 function badFlag(flag: string, found: string, expected: string, names: readonly string[]): never {
@@ -320,27 +318,7 @@ export function choosePlan(
   return accept(keepFaults(drawn, accept(readFaultIds(flags.faults))));
 }
 
-/**
- * The option `--invariants` of commands that run scenarios.
- *
- * @param shipped - what applies without it to the scenarios that come with Orrery, in words
- */
-export function invariantsOption(shipped = "events"): Option {
-  const description =
-    "how much to check: cluster checks the invariants, events adds self-checks of Orrery's models, trials also tests the " +
-    "models on their own, and every-step also checks raft's full specification after every step (slowest). " +
-    `Default: cluster; with --bug and for scenarios that come with Orrery ${shipped}`;
-  return new Option("--invariants <when>", description).choices(INVARIANT_MODES);
+/** The words that make `orrery run` run a scenario with what a check has chosen for it. */
+export function choiceWords(scenario: Scenario): readonly string[] {
+  return wordsOfChoices(choicesOf(scenario));
 }
-
-/** The words that make `orrery run` check a scenario in this mode, and with what a check has chosen for it. */
-export function modeWords(
-  scenario: Scenario,
-  mode = defaultInvariants(scenario),
-): readonly string[] {
-  return [...invariantWords(scenario, mode), ...wordsOfChoices(choicesOf(scenario))];
-}
-
-/** Only those for the mode. */
-export const invariantWords = (scenario: Scenario, mode = defaultInvariants(scenario)): string[] =>
-  mode === defaultInvariants(scenario) ? [] : ["--invariants", mode];

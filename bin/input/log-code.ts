@@ -13,7 +13,7 @@ import { printable } from "../../core/view/index.js";
 import type { RunOrigin } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { loadDotenvs, type PluginSpec, trialOf } from "../../sim/scenario/index.js";
-import { loadPlugins, loadTrials } from "../../sim/simulation/index.js";
+import { loadPlugins } from "../../sim/simulation/index.js";
 import { accept, orRefuse, refuseIn } from "../flags/scenario.js";
 import { keepInput } from "../output/index.js";
 import { packagedCopies } from "./samples.js";
@@ -43,7 +43,7 @@ export const commandOfRun = (scenario: Scenario): string | undefined =>
 
 /** `loadCodeOf` for a run that has been read from the log at `path`. */
 export async function loadCodeOfRun(
-  { scenario, invariants }: Required<RunOrigin>,
+  { scenario }: Required<RunOrigin>,
   path: string,
   given: readonly string[],
   tests: string | undefined,
@@ -70,7 +70,6 @@ export async function loadCodeOfRun(
     ...moves.map(({ from, to }) => join(to, relative(from, module))),
   ]);
   for (const file of accept(dotenvs)) keepInput(file);
-  await loadTrials(scenario, invariants);
   accept(await loadPlugins(scenario, (spec) => locateCode(spec, path, given)));
 }
 

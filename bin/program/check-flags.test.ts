@@ -136,11 +136,6 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     refused: Object.fromEntries(Object.keys(MODES).map((mode) => [mode, "needs '--go-test"])),
   },
   "--overwrite": { words: [], works: ({ origin }) => expect(origin.seed).toBe(7) },
-  "--invariants": {
-    words: ["trials"],
-    refused: { exec: "only the invariants" },
-    works: ({ origin }) => expect(origin.invariants).toBe("trials"),
-  },
   "--variant": {
     words: ["other"],
     refused: { program: "a scenario that has variants" },
@@ -151,8 +146,8 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     works: ({ origin }) => expect(origin.scenario.safeguards.maxReboots).toBe(3),
   },
   "--bug": {
-    words: ["update-good-too-early"],
-    works: ({ origin }) => expect(origin.scenario.bugs).toEqual(["update-good-too-early"]),
+    words: ["etcd-14370"],
+    works: ({ origin }) => expect(origin.scenario.bugs).toEqual(["etcd-14370"]),
   },
   "--skip-invariant": {
     words: ["raft-election-safety"],

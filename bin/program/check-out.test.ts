@@ -29,7 +29,6 @@ test("check tells how two leaders were elected, and writes a test that fails wit
   expect(checked.out).toMatch(
     /^two leaders in term 2: voter-2 voted for voter-1, lost power before the vote was synced, then voted for voter-3\n/,
   );
-  expect(checked.out).toContain("early warning in seed 2");
   expect(checked.out).toContain("3 of 3 hosts, 12s");
   expect(checked.code).toBe(1);
 

@@ -28,8 +28,8 @@ test("bash completes commands, options, their values, scenarios and files", asyn
     ["check first", "first-light"],
     ["plan capacity package-l", "package-lock.json"],
     ["fleet --scenario first", "first-light"],
-    ["run --inv", "--invariants"],
-    ["run --invariants eve", "events every-step"],
+    ["run --quiet-t", "--quiet-time"],
+    ["run --quiet-time au", "audit"],
     ["run --bug raft-vote-no", "raft-vote-not-persisted"],
     ["log package-l", "package-lock.json"],
   ];

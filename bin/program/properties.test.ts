@@ -27,16 +27,16 @@ test("the guide's example for fast-check passes in a folder with the package", a
   expect(await run("generated.mjs", text)).toMatchObject({ code: 0 });
 });
 
-test("the example of the guide passes in a folder with the package, and fails with a bug switched on", async () => {
+test("the example of the guide passes in a folder with the package, and a failure names the bug that was switched on", async () => {
   const example = readFileSync("property-tests/examples/cluster.ts", "utf8")
     .replace("../../check/index.js", "orrery")
     .replace("seeds: 100", "seeds: 2");
   expect(await run("holds.mjs", example)).toMatchObject({ code: 0 });
-  const bug = example.replace("seeds: 2", 'seeds: 20, bug: "raft-append-truncates"');
+  const bug = example.replace("<= 1", "<= 0").replace("seeds: 2", 'seeds: 2, bug: "etcd-14370"');
   const failed = await run("fails.mjs", bug);
   expect(failed.code).toBe(1);
-  expect(failed.out).toContain("the self-check etcd-no-panic was violated");
-  expect(failed.out).toContain('bug: "raft-append-truncates" })');
+  expect(failed.out).toContain('"one copy" was false');
+  expect(failed.out).toContain('bug: "etcd-14370" })');
 });
 
 test("run and check take the properties of a module, and print what repeats a violation", async () => {

@@ -48,15 +48,6 @@ describe.concurrent("a run", () => {
     expect(verified.code).toBe(0);
   });
 
-  test("looked at after every step says so in its log, which verify then does too", async () => {
-    const path = at("every-step.orlog");
-    const run = await orrery("run", small, "--invariants", "every-step", "--out", path, "-q");
-    expect(run.code).toBe(0);
-    expect(readFileSync(path, "utf8").split("\n")[0]).toContain('"invariants":"every-step"');
-    expect(readFileSync(log, "utf8").split("\n")[0]).toContain('"invariants":"cluster"');
-    expect(await orrery("verify", path)).toMatchObject({ code: 0, err: "" });
-  });
-
   test("is traced for etcd's TLA+ specification, an event a line, in order", async () => {
     const path = at("small.ndjson");
     const { code, err } = await orrery("log", log, "--tla-trace", path, "--to", "20s");

@@ -1,11 +1,6 @@
-import {
-  CLUSTER_INVARIANTS,
-  FACT_INVARIANTS,
-  isSelfCheck,
-  MEANINGS,
-} from "../../core/checks/cluster/index.js";
-import { RETIRED_INVARIANTS } from "../../core/checks/selfcheck/checks/index.js";
+import { FACT_INVARIANTS, INVARIANTS } from "../../core/checks/cluster/index.js";
 import { markdownTable } from "../../core/text/words/index.js";
+
 import { FACT_DESCRIPTIONS } from "../../core/view/index.js";
 
 type Row = readonly [name: string, ...cells: string[]];
@@ -20,29 +15,20 @@ function table(head: readonly string[], rows: readonly Row[]): string {
 
 /** The text of docs/reference/invariants-and-facts.md. */
 export function checksReference(): string {
-  const invariants = Object.entries<string>(CLUSTER_INVARIANTS).map(
+  const invariants = Object.entries<string>(INVARIANTS).map(
     ([name, about]): Row => [name, about, name in FACT_INVARIANTS ? "yes" : ""],
   );
-  const selfChecks = [...MEANINGS.keys()].filter(
-    (name) => isSelfCheck(name) && !(name in RETIRED_INVARIANTS),
-  );
-  const areas = new Set(selfChecks.map((name) => `\`${name.split("-")[0]}-\``));
   return `# Invariants and facts
 
 <!-- Written by \`npm run docs:cli\`. -->
 
-This page lists what a run checks, and what a log says. [Checks](check.md#invariants-and-self-checks) explains which checks a run has.
+This page lists what a run checks, and what a log says. [Checks](check.md#invariants) explains which checks a run has.
 
 ## Invariants
 
 Every run checks these. Those of etcd's requests and watches need [clients](../../core/clients/README.md#client-histories).
 
 ${table(["name", "what must hold", "on recordings too"], invariants)}
-
-## Self-checks
-
-${selfChecks.length} self-checks watch Orrery's own models. Their names begin with one of ${[...areas].sort().join(", ")}.
-If one fails, \`orrery check\` prints its name and the rule that was broken.
 
 ## Facts
 

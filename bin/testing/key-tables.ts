@@ -47,7 +47,7 @@ const LINKS: Readonly<Record<string, string>> = {
   localhost: "programs.md#network",
   quiet_time: "#long-runs",
   allow_untested: "../troubleshooting.md#the-runs-tested-too-little",
-  skip_invariants: "check.md#invariants-and-self-checks",
+  skip_invariants: "check.md#invariants",
   sometimes: "../guides/scenarios.md#situations",
   expect: "#expectations",
   kubernetes: "kubernetes.md#in-scenarios",
@@ -59,7 +59,6 @@ const LINKS: Readonly<Record<string, string>> = {
   "hosts.reboot": "updates.md#reboots",
   "hosts.package_updates": "updates.md#updates-without-a-reboot",
   "hosts.boot_setup": "updates.md#updates-without-a-reboot",
-  "clients.explore": "../../core/clients/README.md#explored-apis",
   "faults.budget.optional": "../troubleshooting.md#the-runs-tested-too-little",
 
   "timeline.rollout": "../../core/models/update/README.md#rollouts-by-a-driver",
@@ -106,7 +105,7 @@ function linked(path: string, name: string): string {
   return link === undefined ? code(name) : `[${code(name)}](${link})`;
 }
 
-/** Longer lists, such as that of the deliberate bugs, have a page of their own. */
+/** Longer lists have a page of their own. */
 const MOST_VALUES = 12;
 
 function cellsOf(schema: Schema): [content: string, byDefault: string] {

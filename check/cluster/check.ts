@@ -1,4 +1,4 @@
-import { type InvariantMode, PluginError } from "../../core/checks/cluster/index.js";
+import { PluginError } from "../../core/checks/cluster/index.js";
 import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import {
   drawFaultPlan,
@@ -67,8 +67,6 @@ export interface Seeds {
   readonly seed?: number;
   /** With `seed`: only these faults of its plan (`1,4`, `none` or `all`), a plan as in a scenario file, or one of `faultPlans`. */
   readonly faults?: string | FaultPlan;
-  /** How much is checked, as with `--invariants`. Default: `cluster`, and `events` with a bug. */
-  readonly invariants?: InvariantMode | undefined;
   /** The rules by which programs are simulated and judged. Default: the newest. */
   readonly rules?: ProgramRules | undefined;
   /** The day on which the hosts of programs live, such as `2027-01-15`. Default: tomorrow. */
@@ -99,8 +97,6 @@ export interface PropertyFailure {
   readonly fileSystems?: readonly FileSystem[] | undefined;
   /** Units that the properties ask for. */
   readonly units: readonly string[];
-  /** How much was checked, if not the default. */
-  readonly invariants?: InvariantMode | undefined;
 }
 
 /** The result of checking properties over many seeds. */
@@ -137,7 +133,7 @@ export async function checkProperties(
   options: Seeds & { readonly signal?: AbortSignal; readonly implied?: Implied } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
-  const { invariants, signal, seed } = options;
+  const { signal, seed } = options;
   const faults = options.faults === "all" ? undefined : options.faults;
   const loaded = await loadWithFittingEngines(withChosen(scenario, options));
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
@@ -157,7 +153,6 @@ export async function checkProperties(
   const runner = faults === undefined ? THIS_THREAD : planned;
   const subject = {
     scenario: loaded.value,
-    invariants,
     properties: { list: properties, modules: null },
   };
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
@@ -201,7 +196,6 @@ export async function checkProperties(
     ...(fileSystems && { fileSystems }),
     broken: failure.first,
     units: [...tally.units.keys()],
-    invariants,
   };
   return { ...report, failure: { ...about, drawn, ...plans } };
 }
@@ -316,7 +310,7 @@ export function againOf(scenario: Scenario, { seed, drawn, plan }: PropertyFailu
 /** Tells what a failure is, the faults behind it, the events before it, and the state of the cluster at that time. */
 export function storyOf(checked: Scenario, failure: PropertyFailure): string {
   const { scenario = checked } = failure;
-  const { seed, broken: first, plan, drawn, shrunk, units, invariants } = failure;
+  const { seed, broken: first, plan, drawn, shrunk, units } = failure;
   const faults = {
     plan,
     faultsDrawn: drawn.faults.length,
@@ -325,6 +319,6 @@ export function storyOf(checked: Scenario, failure: PropertyFailure): string {
     fileSystems: failure.fileSystems,
   };
   const broken = first.kind === "crash" ? [] : [labelOf(first)];
-  const finding = findingOf({ scenario, seed, invariants, ...faults, first, broken, units });
+  const finding = findingOf({ scenario, seed, ...faults, first, broken, units });
   return [...storyLines(finding), ...engineLines(scenario)].join("\n");
 }

@@ -49,7 +49,7 @@ import { readAction, type TimelineAction } from "./words.js";
 
 /** Options of `check`. */
 export interface CheckOptions extends Seeds {
-  /** Deliberate bugs to switch on, to see that the properties find them. `orrery run --help` lists them. */
+  /** Deliberate bugs to switch on, to see that the properties find them. `orrery bugs` lists them. */
   readonly bug?: BugName | readonly BugName[];
   /**
    * True: a check that passes resolves with what it has tested. By default it resolves with nothing, because fast-check
@@ -66,7 +66,6 @@ const CHECK_OPTIONS = [
   "from",
   "seed",
   "faults",
-  "invariants",
   ...CHOICE_NAMES,
   "bug",
   "tested",
@@ -390,13 +389,11 @@ function repetition(
   bugs: readonly BugName[],
 ): string[] {
   const { faults, options } = againOf(scenario, failure);
-  const { invariants } = failure;
   const choices = failure.scenario ? choicesOf(failure.scenario) : {};
   const fields = {
     seed: failure.seed,
     ...(faults === null ? {} : { faults }),
     ...fieldsOfChoices(choices),
-    ...(invariants === undefined ? {} : { invariants }),
     ...(bugs.length === 0 ? {} : { bug: bugs.length === 1 ? bugs[0] : bugs }),
   };
   const written = Object.entries(fields).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
@@ -406,7 +403,6 @@ function repetition(
     path,
     ...options,
     ...wordsOfChoices(choices),
-    ...(invariants === undefined ? [] : ["--invariants", invariants]),
     ...bugs.flatMap((name) => ["--bug", name]),
   ];
   const quoted = words.map((word) => (/^[\w./,=-]+$/.test(word) ? word : `'${word}'`));

@@ -17,8 +17,8 @@ export function saveLog(out: string | URL, checked: Scenario, failure: PropertyF
     const path = join(folder, "failure.orlog");
     mkdirSync(folder, { recursive: true });
     writeLog(path, scenario, failure);
-    const { seed, plan, invariants, broken } = failure;
-    const origin = { scenario, seed, plan, invariants };
+    const { seed, plan, broken } = failure;
+    const origin = { scenario, seed, plan };
     const evidence = evidenceOf(origin, broken);
     const files =
       evidence === null
@@ -33,8 +33,8 @@ export function saveLog(out: string | URL, checked: Scenario, failure: PropertyF
 }
 
 function writeLog(path: string, scenario: Scenario, failure: PropertyFailure): void {
-  const { seed, plan, invariants, broken } = failure;
-  const origin = { scenario, seed, plan, invariants };
+  const { seed, plan, broken } = failure;
+  const origin = { scenario, seed, plan };
   // A test runs again and again, so its latest log replaces the one before.
   const log = LogWriter.create(path, headerOf(origin, broken), { overwrite: true, sync: "close" });
   if (!log.ok) throw new Error(log.diagnostics.map(formatDiagnostic).join("\n"));

@@ -13,7 +13,7 @@ import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./clus
 import type { Implied } from "./implied.js";
 
 /** The options of `check` that apply to a series. */
-type SeriesOptions = Pick<CheckOptions, "bug" | "invariants" | "out" | "rules" | "date">;
+type SeriesOptions = Pick<CheckOptions, "bug" | "out" | "rules" | "date">;
 
 interface Run {
   readonly subject: Subject;
@@ -85,12 +85,11 @@ export class ClusterSeries {
     given: FaultPlan | null,
     triesPrograms: boolean,
   ): Promise<Run> {
-    const { bug, invariants } = this.options;
+    const { bug } = this.options;
     const own = cluster.subject(bug);
     const subject = {
       ...own,
       scenario: withChosen(own.scenario, this.options),
-      invariants,
     };
     const plan = given === null ? null : checkedPlan(subject.scenario, given);
     const task = { ...subject, seed, plan, ends: "failure", triesPrograms } as const;

@@ -64,7 +64,7 @@ export class RealRun {
     const { seed, properties } = options;
     const plan = drawFaultPlan(options.scenario, seed);
     const scenario = withoutEnd(options.scenario);
-    const origin = { scenario, seed, plan, invariants: "cluster" } as const;
+    const origin = { scenario, seed, plan } as const;
     this.#options = options;
     this.#leases = new Leases(options.ttls);
     this.#memberPorts = scenario.hosts.filter(runsEtcd).flatMap(({ index }) => ports[index] ?? []);

@@ -63,7 +63,7 @@ export class Crew {
     { from, seeds, signal, onVerdict }: SeedRange,
   ): Promise<void> {
     const { pool, subjects } = team;
-    const key = JSON.stringify([task.scenario, task.search, task.invariants, task.properties]);
+    const key = JSON.stringify([task.scenario, task.search, task.properties]);
     const subject = subjects.get(key) ?? subjectOf(name, task, this.#options);
     subjects.set(key, subject);
     team.builds ??= buildsOf(subject.scenario);

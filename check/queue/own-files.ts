@@ -74,7 +74,6 @@ export function subjectOf(name: string, task: QueueTask, own: OwnFiles): Subject
   );
   return {
     scenario: { ...read, programs, ...(workload && { workload }) },
-    invariants: task.invariants,
     properties: modules && joinProperties(modules),
   };
 }

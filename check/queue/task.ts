@@ -1,5 +1,4 @@
 /** How a run travels through the queue. */
-import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { RunEnd, RunTask } from "../../sim/runs/index.js";
 import type { FaultPlan, PluginSpec, Workload } from "../../sim/scenario/index.js";
 import { buildsOf } from "./builds.js";
@@ -12,7 +11,6 @@ export interface QueueTask extends Pick<RunTask, "until" | "tracedWord"> {
   /** A scenario as JSON. */
   readonly scenario: unknown;
   readonly search?: Pick<Workload, (typeof SEARCH_KEYS)[number]>;
-  readonly invariants: InvariantMode | undefined;
   readonly ends: RunEnd;
   /** In place of the faults that a seed draws. */
   readonly plan?: FaultPlan | null;
@@ -24,7 +22,7 @@ export interface QueueTask extends Pick<RunTask, "until" | "tracedWord"> {
 
 /** All of a run but its seed. */
 export async function queueTaskOf(task: RunTask): Promise<QueueTask> {
-  const { scenario, invariants, ends, plan, until, tracedWord, properties } = task;
+  const { scenario, ends, plan, until, tracedWord, properties } = task;
   const entries = Object.entries(scenario.workload ?? {});
   const isOfSearch = ([key]: [string, unknown]): boolean =>
     SEARCH_KEYS.some((each) => each === key);
@@ -33,7 +31,6 @@ export async function queueTaskOf(task: RunTask): Promise<QueueTask> {
   return {
     scenario: { ...scenario, workload },
     search: Object.fromEntries(entries.filter(isOfSearch)),
-    invariants,
     ends,
     plan,
     until: until ?? null,

@@ -1,5 +1,4 @@
-import { isSelfCheck, MEANINGS } from "../../core/checks/cluster/index.js";
-import { isEarlyWarning } from "../../core/checks/selfcheck/checks/index.js";
+import { MEANINGS } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import {
   type Claims,
@@ -74,8 +73,8 @@ export interface FailedRun extends RunOrigin {
 export interface Finding
   extends Explanation,
     Pick<FailedRun, "first" | "faultsDrawn" | "minimal" | "replaced" | "fileSystems"> {
-  /** An early warning is a broken rule of which users notice nothing yet. */
-  readonly kind: "damage" | "early-warning" | "crash";
+  /** `crash` if the simulator itself has crashed. */
+  readonly kind: "damage" | "crash";
   /** Violated invariants with their meaning, failed expectations, and a violated property. */
   readonly violated: readonly {
     /** The name of what was violated. */
@@ -83,8 +82,6 @@ export interface Finding
     /** What it demands, in words. */
     readonly meaning: string;
   }[];
-  /** Only self-checks failed, and without a deliberate bug: the mistake is in Orrery. */
-  readonly isOrrerysFault: boolean;
   /** The seed of the run. */
   readonly seed: number;
   /** When it broke. */
@@ -145,7 +142,6 @@ export function findingOf(run: FailedRun): Finding {
   const about = {
     first,
     violated: broken.map((name) => ({ name, meaning: meaningOf(name, scenario) })),
-    isOrrerysFault: scenario.bugs.length === 0 && broken.length > 0 && broken.every(isSelfCheck),
     seed,
     at: first.at,
     settings: settingsOf(scenario, seed),
@@ -189,7 +185,7 @@ export function findingOf(run: FailedRun): Finding {
       ? summaryOf(timeline, explanation, outage)
       : undefined;
   return {
-    kind: broken.every(isEarlyWarning) ? "early-warning" : "damage",
+    kind: "damage",
     ...explanation,
     ...(summary && { summary, sentence: `${summary.what}${summary.why && `: ${summary.why}`}` }),
     ...about,

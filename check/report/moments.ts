@@ -1,4 +1,3 @@
-import { isSelfCheck } from "../../core/checks/cluster/index.js";
 import { type Micros, nameMatches } from "../../core/kernel/index.js";
 import { formatTime } from "../../core/view/index.js";
 import { type Broken, isProperty } from "../../sim/runs/index.js";
@@ -46,7 +45,7 @@ export function sentenceOf({ kind, name, at }: Broken): string {
     case "sometimes":
       return `"${name}" was never true`;
     case "invariant":
-      return `the ${isSelfCheck(name) ? "self-check" : "invariant"} ${name} was violated at ${time}`;
+      return `the invariant ${name} was violated at ${time}`;
     case "expectation":
       return `the scenario's expectation failed at ${time}: ${name}`;
     case "crash":

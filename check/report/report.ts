@@ -1,4 +1,4 @@
-import { SITUATIONS } from "../../core/checks/selfcheck/checks/index.js";
+import { RETIRED_SITUATIONS, SITUATIONS } from "../../core/checks/cluster/index.js";
 import { SECOND } from "../../core/kernel/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import { addTested, NOTHING_TESTED, SERVES_AGAIN, type Tested } from "../../sim/runs/index.js";
@@ -45,7 +45,7 @@ import {
 import { podLines } from "./pods.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
 import { folded, routeRows, untestedRoutes } from "./routes.js";
-import { storyLines, violationLines } from "./story.js";
+import { storyLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
 import { trialLines, trialsSentence } from "./trials.js";
@@ -58,14 +58,12 @@ export interface SubjectReport extends CheckRow, Gaps {
   readonly findings: readonly ListedFinding[];
   /** That of the first finding that is not accepted; null if the subject has not failed. */
   readonly failure: ShrunkFailure | null;
-  /** The findings that are told in full. Damage comes first, then the early warning of it. */
+  /** The findings that are told in full. */
   readonly stories: readonly ExplainedFinding[];
   /** Absent without drills. */
   readonly drilled?: readonly DrillReport[];
   /** The command that runs `failure` again; null without one. */
   readonly reproduce: string | null;
-  /** Runs in which damage was looked for after an early warning. */
-  readonly searched: number;
   /** Null without `--out`, and if it keeps only a log. */
   readonly written: WrittenFailure | null;
   /** The log that `--out` has written; null if it has written none. */
@@ -135,7 +133,9 @@ function unreachedIn(report: CheckReport): readonly string[] {
   const isWhole = kind === "packaged" && failed < 0 && !interrupted;
   const named = isSuite(report) ? [] : (rows[0]?.tally.subject.scenario.sometimes ?? []);
   const reached: readonly string[] = suiteResultOf(report).reached;
-  return (isWhole ? Object.keys(SITUATIONS) : named).filter((name) => !reached.includes(name));
+  return (isWhole ? Object.keys(SITUATIONS) : named).filter(
+    (name) => !RETIRED_SITUATIONS.has(name) && !reached.includes(name),
+  );
 }
 
 /**
@@ -423,7 +423,7 @@ function projectLines(report: CheckReport): string[] {
 }
 
 function failureLines(
-  { stories, searched, drilled = [] }: SubjectReport,
+  { stories, drilled = [] }: SubjectReport,
   { realTime }: CheckReport,
 ): string[] {
   const [main, ...others] = stories;
@@ -436,26 +436,14 @@ function failureLines(
       ? "reproduce:"
       : "Real processes do not repeat exactly. The same seed tries the same faults, and may need several runs:",
     `  ${main.reproduce}`,
-    ...(main.kind === "early-warning" && searched > 0
-      ? [`early warning: users notice nothing yet, and no damage followed in ${searched} runs`]
-      : []),
-    ...others.flatMap((other) =>
-      other.swept || other.drill
-        ? [
-            "",
-            other.drill ? printable(`When ${other.drill}:`) : "The sweep also found:",
-            ...storyLines(other),
-            "",
-            "reproduce:",
-            `  ${other.reproduce}`,
-          ]
-        : [
-            "",
-            `early warning in seed ${other.seed}: ${printable(other.sentence)}`,
-            ...violationLines(other).map((line) => `  ${printable(line)}`),
-            `  ${other.reproduce}`,
-          ],
-    ),
+    ...others.flatMap((other) => [
+      "",
+      other.drill ? printable(`When ${other.drill}:`) : "The sweep also found:",
+      ...storyLines(other),
+      "",
+      "reproduce:",
+      `  ${other.reproduce}`,
+    ]),
   ];
 }
 

@@ -1,4 +1,3 @@
-import { SELF_CHECK_ADVICE } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { formatTime, plural, printable } from "../../core/view/index.js";
 import { isProperty } from "../../sim/runs/index.js";
@@ -16,16 +15,7 @@ const WAITING_HOSTS_MAX = 3;
 
 /** The story of a failure: what broke and why, the faults behind it, what happened before, and the state of the cluster. */
 export function storyLines(finding: Finding): string[] {
-  const {
-    summary,
-    first,
-    settings,
-    state,
-    isOrrerysFault,
-    refused,
-    allAtOnce,
-    waits = [],
-  } = finding;
+  const { summary, first, settings, state, refused, allAtOnce, waits = [] } = finding;
   if (first.trial !== undefined) return trialStory(first.trial);
   if (finding.output !== undefined)
     return [
@@ -49,7 +39,6 @@ export function storyLines(finding: Finding): string[] {
       "The cluster at that time:",
       ...[settingsText(settings), ...state].map(indented),
     ],
-    isOrrerysFault ? [SELF_CHECK_ADVICE] : [],
   ];
   return paragraphs
     .flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines.map(printable)]))

@@ -1,4 +1,3 @@
-import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { meaningOf } from "./finding.js";
 
@@ -6,7 +5,6 @@ import { meaningOf } from "./finding.js";
 export interface TestedFailure {
   readonly scenario: Scenario;
   readonly seed: number;
-  readonly invariants: InvariantMode;
   /** Invariants and expectations that must not be broken. */
   readonly names: readonly string[];
   /** What broke, in words. */
@@ -18,7 +16,7 @@ export interface TestedFailure {
 
 /** Returns a test for `node --test` that runs `failure.yaml` beside it, and fails if an invariant is broken again. */
 export function testText(tested: TestedFailure): string {
-  const { scenario, seed, invariants, names, sentence, variant, isSafer } = tested;
+  const { scenario, seed, names, sentence, variant, isSafer } = tested;
   const { bugs, safeguards } = scenario;
   const plugins = scenario.plugins ?? scenario.programs;
   const title = names.map((name) => meaningOf(name, scenario) || name).join(", and ");
@@ -64,7 +62,7 @@ export function testText(tested: TestedFailure): string {
     "  assert.ok(read.ok, JSON.stringify(read));",
     `  const scenario = { ${changes.join(", ")} };`,
     ...(plugins === undefined ? [] : ["  assert.ok((await loadPlugins(scenario)).ok);"]),
-    `  const { broken, crash } = judge({ scenario, seed: ${seed}, invariants: ${JSON.stringify(invariants)} });`,
+    `  const { broken, crash } = judge({ scenario, seed: ${seed} });`,
     "  assert.equal(crash, null);",
     `  const unwanted = ${JSON.stringify(names)};`,
     "  assert.deepEqual(broken.filter((name) => unwanted.includes(name)), []);",

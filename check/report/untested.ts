@@ -12,6 +12,8 @@ import {
   dependenciesOf,
   hasTrials,
   isWholeTrial,
+  retiredIn,
+  type Scenario,
   trialOf,
   warningsOnCheckouts,
 } from "../../sim/scenario/index.js";
@@ -149,6 +151,7 @@ export async function gapsIn(
     ...releaseZeros(tally, isUpdateImplied),
     ...propertyZeros(tally),
     ...unlistedZeros(scenario),
+    ...retiredZeros(scenario),
     ...manifestZeros(scenario),
     ...(isAllowed("assertions") ? [] : assertionZeros(tally.tested)),
   ];
@@ -173,6 +176,15 @@ export async function gapsIn(
     warnings: [...drillWarnings(findings), ...ofTrials, ...warnings.map(printable), ...ofMachine],
   };
 }
+
+/** A pass says nothing about a bug that is no longer planted, or about requests that are no longer made. */
+const retiredZeros = (scenario: Scenario): Zero[] =>
+  retiredIn(scenario).map((name) => ({
+    name,
+    text: `${name} is no longer checked; remove it`,
+    fails: true,
+    isProven: true,
+  }));
 
 /**
  * The faults of a seed do not wait for a service that starts slowly, and may leave it no time for a write. The drills do wait.

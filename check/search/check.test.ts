@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { runs } from "../../core/kernel/testing/sample.js";
 import { verdictOf } from "../../sim/runs/judges/judge.js";
 import { property } from "../../sim/runs/properties/property.js";
-import { suiteInvariants } from "../../sim/runs/run.js";
 import { Pool } from "../../sim/runs/runners/pool.js";
 import { type Runner, THIS_THREAD } from "../../sim/runs/runners/runner.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
@@ -22,11 +21,6 @@ ${more}`);
 
 const here = { seeds: THIS_THREAD, again: THIS_THREAD };
 const BROKEN = { kind: "invariant", name: "any", detail: "", at: 1 } as const;
-
-test("a suite runs trials in long scenarios too, and checks every step of short ones", () => {
-  const modes = [quiet("short"), quiet("long", "", "61s")].map(suiteInvariants);
-  expect(modes).toEqual(["every-step", "trials"]);
-});
 
 test("every scenario runs its seeds, and a failure ends the suite with its scenario", async () => {
   const good = { scenario: quiet("good") };

@@ -21,7 +21,7 @@ export {
 } from "./phases/findings.js";
 export type { Exploration } from "./phases/first-run.js";
 export { afterFirstRun, explore } from "./phases/first-run.js";
-export { type Investigation, investigate } from "./phases/investigate.js";
+export { investigate } from "./phases/investigate.js";
 export { hasSlowSeeds } from "./phases/operator-drills.js";
 export type { Remedy } from "./phases/remedies.js";
 export { type Repetition, repetitionOf, withChoices } from "./phases/repetition.js";

@@ -1,4 +1,4 @@
-import type { SituationName } from "../../core/checks/selfcheck/checks/index.js";
+import type { SituationName } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import type { CheckResult } from "./check.js";
 import { mainFailureOf } from "./phases/findings.js";

@@ -34,7 +34,7 @@ export function loadSlot(step: HostStep): void {
   const { host, out } = step;
   if (host.power !== "off") return;
   const method = host.rebootMethod;
-  const choice = nextBoot(host.slots, host.config.plantedBugs);
+  const choice = nextBoot(host.slots);
   if (choice !== null) applySlotFlags(host.slots, choice.changes);
   if (choice !== null && host.config.agentless !== undefined) {
     if (slotRulesOf(host.config).countsEveryBoot) host.slots[choice.slot].successful = false;

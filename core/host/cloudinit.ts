@@ -16,7 +16,6 @@ import {
 import { armTimer, type HostStep } from "./context.js";
 import { writeFile } from "./file-commands.js";
 import { versionOf } from "./image.js";
-import { planted } from "./planted-bugs.js";
 import type { CloudInitRun, Daemon, HostState } from "./state.js";
 import { FLATCAR_UPDATE_CONF, OEM_CLOUDINIT } from "./vendor.js";
 
@@ -40,7 +39,6 @@ export function startCloudInit(step: HostStep, daemon: Daemon): void {
     hostname: config.name,
     osVersion: versionOf(host),
     ...(isLinked(host) ? { updateConf: host.files.get(FLATCAR_UPDATE_CONF) ?? "" } : {}),
-    ...planted(config),
   };
   const serial = classifyUserData(text) === "script" ? drawSerial(step) : "";
   host.cloudInit = {

@@ -1,6 +1,5 @@
 import { afterPowerLoss, answersOn, containerEngine } from "../models/container/index.js";
 import type { ContainerHost } from "./container-state.js";
-import { planted } from "./planted-bugs.js";
 import type { HostConfig } from "./state.js";
 
 /** Returns the initial container state of a host, or undefined for a host without engines. */
@@ -11,7 +10,7 @@ export function newContainers(host: HostConfig): ContainerHost | undefined {
     config.realImages &&
     Object.fromEntries(config.realImages.map(({ name, image }) => [name, image]));
   return {
-    engine: containerEngine.create({ ...config.engine, ...planted(host) }),
+    engine: containerEngine.create({ ...config.engine }),
     ...(images && {
       podman: { ...containerEngine.create({ ...config.engine, images }), daemon: "up" },
     }),

@@ -9,7 +9,6 @@ import {
 } from "../models/update/index.js";
 import { newAgent } from "./agent.js";
 import { newContainers } from "./containers.js";
-import { planted } from "./planted-bugs.js";
 import type { HostConfig, HostState } from "./state.js";
 
 /** Returns a newly installed host: powered off, with one good slot and no configuration. */
@@ -53,7 +52,7 @@ function newSlots({ osVersion, firstSlot }: HostConfig): Slots {
 
 /** Returns a systemd without configuration in /etc. */
 export function newSystemd(config: HostConfig): SystemdState {
-  return systemd.create({ hostname: config.name, machineId: config.machineId, ...planted(config) });
+  return systemd.create({ hostname: config.name, machineId: config.machineId });
 }
 
 /** Returns an update_engine without stored preferences. */
@@ -69,7 +68,6 @@ export function newUpdateEngine(config: HostConfig): UpdateState {
     ...(config.safeguards.markGoodGate ? { markGoodGate: true } : {}),
     checks: { first: config.update.firstCheck, every: config.update.period },
     seed: config.seed,
-    ...planted(config),
   });
 }
 

@@ -22,7 +22,6 @@ import { nodesOfUrls, ownMember, parseInitialCluster } from "./etcd-peers.js";
 import { etcdConfigOf } from "./etcd-setup.js";
 import { memberSettings } from "./etcdsettings.js";
 import { type Packet, packetBytes } from "./packet.js";
-import { planted } from "./planted-bugs.js";
 import type { EtcdProcess } from "./state.js";
 
 export const isJoining = (environment: Environment): boolean =>
@@ -190,7 +189,6 @@ function memberConfig(
     ...(installed.stopsWithoutHandover === true && { quirks: { stopsWithoutHandover: true } }),
     bugs: config.etcd.bugs,
     trace: config.etcd.trace ?? false,
-    ...planted(config),
   };
 }
 

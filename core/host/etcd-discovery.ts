@@ -17,7 +17,6 @@ import { bootstrap, runProxy } from "./etcd-bootstrap.js";
 import { noteNotListening } from "./etcd-listeners.js";
 import { groupPeers, ownMember } from "./etcd-peers.js";
 import { packetBytes } from "./packet.js";
-import { planted } from "./planted-bugs.js";
 
 export function stepDiscovery(step: HostStep, stimulus: DiscoveryStimulus): void {
   const discovery = step.host.etcd?.discovery ?? null;
@@ -58,7 +57,6 @@ export function discover(step: HostStep, url: string, observer: boolean): void {
     name: me.name,
     peerUrls: me.peerUrls,
     observer,
-    ...planted(host.config),
   });
   stepDiscovery(step, { kind: "start" });
 }

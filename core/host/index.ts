@@ -73,7 +73,6 @@ export type {
   EtcdProcess,
   HostConfig,
   HostDefect,
-  HostPlantedBugs,
   HostState,
   InstallFailure,
 } from "./state.js";
@@ -83,6 +82,5 @@ export { isOfStore, pendingStores } from "./stores.js";
 export { isSystemctl } from "./systemctl-command.js";
 export { CERTIFICATE_FLAWS, type CertificateFlaw, type Trouble } from "./trouble-state.js";
 export { type UnseenUnits, unseenUnits } from "./unseen-units.js";
-export { updateGroupOf } from "./update-effects.js";
 export { bootIdOf } from "./updater.js";
 export { FLATCAR_UPDATE_CONF, vendorUnits } from "./vendor.js";

@@ -1,11 +1,11 @@
-import type { Bugs, Generator, Micros, NodeIndex } from "../kernel/index.js";
-import type { CloudConfigBug, Step as CloudInitStep } from "../models/cloudconfig/index.js";
-import type { ContainerBug, DockerRun } from "../models/container/index.js";
-import type { DiscoveryBug, DiscoveryRequest, DiscoveryState } from "../models/discovery/index.js";
-import type { EtcdBug, EtcdBugs, EtcdState } from "../models/etcd/index.js";
-import type { FleetBug, FleetProfile, FleetState } from "../models/fleet/index.js";
+import type { Generator, Micros, NodeIndex } from "../kernel/index.js";
+import type { Step as CloudInitStep } from "../models/cloudconfig/index.js";
+import type { DockerRun } from "../models/container/index.js";
+import type { DiscoveryRequest, DiscoveryState } from "../models/discovery/index.js";
+import type { EtcdBugs, EtcdState } from "../models/etcd/index.js";
+import type { FleetProfile, FleetState } from "../models/fleet/index.js";
 import type { FirstBoot } from "../models/ignition/index.js";
-import type { ExecProcess, SystemdBug, SystemdState } from "../models/systemd/index.js";
+import type { ExecProcess, SystemdState } from "../models/systemd/index.js";
 import type {
   bottlerocket,
   CheckpointSettings,
@@ -14,7 +14,6 @@ import type {
   RestoreObstacle,
   SlotName,
   Slots,
-  UpdateBug,
   UpdateState,
   ZoneTable,
   zincati,
@@ -74,8 +73,6 @@ export interface HostConfig {
   /** Defects of releases, by version. */
   readonly defects: Readonly<Record<string, readonly HostDefect[]>>;
   readonly seed: number;
-  /** Deliberate bugs of the host's programs; absent without any. */
-  readonly plantedBugs?: HostPlantedBugs;
   /** Absent on hosts without container engines. */
   readonly containers?: HostContainerConfig;
   /** Absent if no timer updates its packages. */
@@ -114,11 +111,6 @@ export interface HostEtcdConfig {
   /** Record raft's events as facts. Default: false. */
   readonly trace?: boolean;
 }
-
-/** Deliberate bugs, each of which the program it belongs to gets in its configuration. */
-export type HostPlantedBugs = Bugs<
-  CloudConfigBug | ContainerBug | DiscoveryBug | EtcdBug | FleetBug | SystemdBug | UpdateBug
->;
 
 /** Deliberate bugs of the etcd process. */
 export interface HostBugs extends Required<EtcdBugs> {

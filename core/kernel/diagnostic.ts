@@ -31,6 +31,8 @@ export const DIAGNOSTIC_CODES = {
   E_SCENARIO_VALUE: "the value is out of range or not one of the allowed ones",
   E_SCENARIO_REFERENCE: "the name refers to nothing in the scenario",
   E_SCENARIO_DUPLICATE: "the name is used twice",
+  E_RETIRED:
+    "the name is that of a check, a bug or an option of an earlier release, and has no effect",
   E_CLOUD_CONFIG: "the cloud-config of a group is not valid",
   E_IGNITION:
     "a Butane or Ignition config is not valid, or needs something that the scenario lacks",

@@ -19,7 +19,6 @@
  * units of time (`units.ts`), timers (`timer.ts`), seeded randomness (`generator.ts`), hashes of
  * states (`hash.ts`), the log's text format (`log.ts`) and messages about bad input (`diagnostic.ts`).
  */
-export type { Bugs } from "./bugs.js";
 export { alwaysByReference, byReference } from "./by-reference.js";
 export {
   DIAGNOSTIC_CODES,

@@ -5,7 +5,6 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
-import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { type BugName, loadScenario, type RunOrigin } from "../../sim/index.js";
 import { runHeader, runToEnd } from "../../sim/runs/index.js";
@@ -18,20 +17,13 @@ const FILE = "property-tests/golden/hashes.json";
 export interface GoldenRun {
   /** Path below `scenarios`, without `.yaml`. */
   readonly scenario: string;
-  readonly invariants: InvariantMode;
   readonly bug?: BugName;
 }
 
-/** Runs that take the paths of bugs and of the thorough modes. */
+/** Runs that take the paths of the deliberate bugs. */
 const SPECIAL: readonly GoldenRun[] = [
-  { scenario: "vote-twice", invariants: "events", bug: "raft-vote-not-persisted" },
-  { scenario: "etcd/members", invariants: "every-step", bug: "raft-half-elects" },
-  { scenario: "etcd/v3-faults", invariants: "every-step", bug: "etcd-put-keeps-lease" },
-  { scenario: "etcd-histories", invariants: "events", bug: "etcd-stale-read" },
-  { scenario: "systemd/operators", invariants: "events", bug: "systemd-restart-by-hand-waits" },
-  { scenario: "update/reboot-lock", invariants: "events", bug: "update-good-too-early" },
-  { scenario: "etcd/compaction", invariants: "every-step" },
-  { scenario: "fleet/cases/operators", invariants: "trials" },
+  { scenario: "vote-twice", bug: "raft-vote-not-persisted" },
+  { scenario: "etcd-histories", bug: "etcd-stale-read" },
 ];
 
 /** Returns all runs by their names in `hashes.json`. */
@@ -40,22 +32,21 @@ export function goldenRuns(): ReadonlyMap<string, GoldenRun> {
     .filter((file) => file.endsWith(".yaml"))
     .map((file) => file.slice(0, -".yaml".length).replaceAll(sep, "/"))
     .sort()
-    .map((scenario): GoldenRun => ({ scenario, invariants: "events" }));
+    .map((scenario): GoldenRun => ({ scenario }));
   return new Map([...shipped, ...SPECIAL].map((run) => [nameOf(run), run]));
 }
 
-function nameOf({ scenario, invariants, bug }: GoldenRun): string {
-  const mode = invariants === "events" ? "" : ` --invariants ${invariants}`;
-  return `${scenario}${mode}${bug === undefined ? "" : ` --bug ${bug}`}`;
+function nameOf({ scenario, bug }: GoldenRun): string {
+  return `${scenario}${bug === undefined ? "" : ` --bug ${bug}`}`;
 }
 
 /** Loads a run. A shipped scenario must have no warnings. */
-export function loadRun({ scenario: name, invariants, bug }: GoldenRun): RunOrigin {
+export function loadRun({ scenario: name, bug }: GoldenRun): RunOrigin {
   const loaded = loadScenario(join(SCENARIOS, `${name}.yaml`));
   const [problem] = loaded.ok ? loaded.warnings : loaded.diagnostics;
   if (!loaded.ok || problem !== undefined) throw new Error(`${name}: ${problem?.found}`);
   const scenario = bug === undefined ? loaded.value : { ...loaded.value, bugs: [bug] };
-  return { scenario, seed: 1, invariants };
+  return { scenario, seed: 1 };
 }
 
 /** Executes a run. Returns its verdict, and the hashes of its fault plan, its records and its final state. */

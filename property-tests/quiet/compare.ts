@@ -13,13 +13,13 @@ export interface Outcome {
   readonly missed: readonly string[];
 }
 
-/** Executes a run with the self-checks. An audit changes nothing in a run, so it stands for the full mode too. */
+/** Executes a run. An audit changes nothing in a run, so it stands for the full mode too. */
 export function outcomeOf(scenario: Scenario, quietTime: "skip" | "audit", seed: number): Outcome {
   const broken = new Set<string>();
   const missed: string[] = [];
   let sleeps = 0;
   const { events } = runToEnd(
-    { scenario: { ...scenario, quietTime }, seed, invariants: "events" },
+    { scenario: { ...scenario, quietTime }, seed },
     {
       skipsHosts: true,
       record({ kind, data, at }) {

@@ -59,11 +59,11 @@ function whyNoCnpg(): string | null {
   return missing === undefined ? whyNoKubernetes() : `${folder} has no ${missing}`;
 }
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `manual`, `found-bugs`, `servers`, `consensus`, `zoo`, `lab`, `vm`, `arm64` and `kubelets`. */
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `manual`, `found-bugs`, `servers`, `consensus`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   // CI has only a sample of the random cases.
   tests: { command: "ORRERY_TESTS=full npm test --silent" },
-  trials: { command: tests("property-tests/trials/all property-tests/fleet-history") },
+  models: { command: tests("property-tests/models/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
   determinism: { command: tests("property-tests/determinism") },
   properties: { command: tests("core/ adapters/ viz/ sim/faults sim/scenario/ plan.test") },
@@ -117,7 +117,6 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
     whyNot: () => (process.getuid?.() === 0 ? needs("go", "micromamba")() : "namespaces need root"),
   },
   pages: { command: `ORRERY_ALL_EXAMPLES=1 ${live("incident-pages")}`, whyNot: needs("chromium") },
-  zoo: { command: "npm run --silent zoo -- --repeat 1" },
   fleet: { command: live("live/fleet-"), whyNot: needs("go", "etcd") },
   drive: { command: live("live/drive live/partial-partition"), whyNot: whyNoLab },
   lab: {

@@ -49,8 +49,6 @@ timeline:
   - { at: 4s, do: move-leader, to: etcd-1 }
   - { at: 5s, do: move-leader, to: etcd-2 }
 
-sometimes: [etcd-auto-compaction]
-
 expect:
   - { leader: exactly-one, by: 1s }
   - { leader: exactly-one, at: 11s }

@@ -22,7 +22,7 @@ network:
   default: { latency: 200us..4ms }
 
 clients:
-  - { group: app, count: 3, explore: v3, from: 900ms, until: 6s, pause: 20ms..80ms, timeout: 500ms }
+  - { group: app, count: 3, mix: { session: 2, lease-put: 2, get: 1 }, from: 900ms, until: 6s, pause: 20ms..80ms, timeout: 500ms }
 
 timeline:
   - { at: 2500ms, do: move-leader, to: etcd-1 }

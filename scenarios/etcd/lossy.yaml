@@ -22,8 +22,7 @@ network:
   default: { latency: 200us..4ms }
 
 clients:
-  - { group: app, count: 3, members: one, explore: v3, from: 2s, until: 7s, pause: 20ms..80ms, timeout: 500ms }
-  - { group: legacy, count: 2, members: one, explore: v2, from: 2s, until: 7s, pause: 50ms..150ms, timeout: 500ms }
+  - { group: app, count: 3, members: one, mix: { get: 3, put: 3, session: 1 }, from: 2s, until: 7s, pause: 20ms..80ms, timeout: 500ms }
 
 faults:
   plan:

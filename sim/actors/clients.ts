@@ -1,12 +1,7 @@
-import type { CommittedLog } from "../../core/checks/cluster/index.js";
 import {
   type ClientState,
   type Endpoint,
-  type ExplorerFact,
-  type ExplorerState,
-  explorerClient,
   HistoryBuilder,
-  Trials,
   trafficClient,
   type WatcherState,
   type WorkloadEffect,
@@ -31,8 +26,7 @@ interface Client {
   readonly spec: ClientSpec;
   readonly machine:
     | { readonly does: "requests"; readonly state: ClientState }
-    | { readonly does: "watches"; readonly state: WatcherState }
-    | { readonly does: "explores"; readonly state: ExplorerState };
+    | { readonly does: "watches"; readonly state: WatcherState };
   /** A stream of its own, so that delays of other clients do not change its choices. */
   readonly draws: Generator;
   readonly timers: Map<string, number>;
@@ -41,10 +35,6 @@ interface Client {
 /** The etcd clients outside the hosts, each on its own node with an exact clock, and their history. */
 export class Clients {
   readonly history = new HistoryBuilder();
-  /** What the explorers among them did, with the times of their exact clocks. */
-  readonly trials = new Trials();
-  /** The log of the cluster, if there are explorers. */
-  readonly committed: CommittedLog | null;
   readonly #world: World;
   readonly #clients = new Map<NodeIndex, Client>();
   /** Connections on which a packet to the client was lost, by node and call. */
@@ -54,8 +44,6 @@ export class Clients {
 
   constructor(world: World, seed: number) {
     this.#world = world;
-    const explores = world.scenario.clients.some(({ does }) => does.kind === "explores");
-    this.committed = explores ? world.invariants.keepCommitted() : null;
     for (const spec of world.scenario.clients) {
       const client = createClient(world, spec, seed);
       this.#clients.set(spec.node, client);
@@ -99,31 +87,14 @@ export class Clients {
   #step(client: Client, stimulus: WorkloadStimulus, cause: number): void {
     const world = this.#world;
     const { machine, spec } = client;
-    if (machine.does === "explores") {
-      const out: Outcome<ExplorerFact, WorkloadEffect> = { facts: [], effects: [] };
-      explorerClient.step(machine.state, stimulus, world.at, out);
-      const now = world.clocks[spec.node]?.read(world.at) ?? world.at;
-      for (const fact of out.facts) this.trials.add(fact, now);
-      this.#conclude(client, out, cause);
-      return;
-    }
     const out: Outcome<WorkloadFact, WorkloadEffect> = { facts: [], effects: [] };
     if (machine.does === "requests") trafficClient.step(machine.state, stimulus, world.at, out);
     else watchClient.step(machine.state, stimulus, world.at, out);
     for (const fact of out.facts) this.history.add(spec.name, world.at, fact);
-    this.#conclude(client, out, cause);
-  }
-
-  /** Records the facts of a step, and carries out its effects. */
-  #conclude(
-    client: Client,
-    { facts, effects }: Outcome<WorkloadFact | ExplorerFact, WorkloadEffect>,
-    cause: number,
-  ): void {
-    for (const { kind, ...data } of facts) {
-      this.#world.record(client.spec.name, kind, data, cause < 0 ? null : cause);
+    for (const { kind, ...data } of out.facts) {
+      world.record(spec.name, kind, data, cause < 0 ? null : cause);
     }
-    for (const effect of effects) this.#perform(client, effect, cause);
+    for (const effect of out.effects) this.#perform(client, effect, cause);
   }
 
   #perform(client: Client, effect: WorkloadEffect, cause: number): void {
@@ -215,14 +186,6 @@ function machineFor(spec: ClientSpec, members: readonly Endpoint[]): Client["mac
           ...(does.stalls === true ? { stalls: true } : {}),
         }),
       };
-    case "explores": {
-      const pause = [does.pause.low, does.pause.high] as const;
-      const { api } = does;
-      return {
-        does: "explores",
-        state: explorerClient.create({ name, api, members, pause, timeout }),
-      };
-    }
     default:
       return unreachable(does);
   }

@@ -5,7 +5,6 @@ import type { WholeRun } from "../runs/index.js";
 import { loadDotenvs } from "../scenario/index.js";
 import {
   loadPlugins,
-  loadTrials,
   type ProgramReply,
   type ProgramRequest,
   type ProgramSetup,
@@ -39,7 +38,6 @@ const HEAP_BYTES_MAX = 400_000_000;
 const isWorn = (): boolean => getHeapStatistics().used_heap_size > HEAP_BYTES_MAX;
 
 async function loadCode({ scenario, paths }: ProgramSetup): Promise<void> {
-  await loadTrials(scenario, "cluster");
   // The secrets of the programs and of the client must be read before the files of this thread are simulated.
   const secrets = loadDotenvs(scenario, ({ module }) => [paths[module] ?? module]);
   const loaded = secrets.ok

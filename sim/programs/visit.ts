@@ -88,7 +88,7 @@ export class Visit {
 
   /** Returns null if a program is stuck. */
   async reach(
-    { at, place, kinds, invariants }: Reach,
+    { at, place, kinds }: Reach,
     begin: (checks: Checks) => Run,
   ): Promise<Arrival | null> {
     const facts: LogRecord[] = [];
@@ -97,7 +97,7 @@ export class Visit {
       if (this.#command !== null) this.#tell(each);
       else if (kinds.includes(each.kind)) facts.push(each);
     };
-    const run = begin({ invariants, observer: { record } });
+    const run = begin({ observer: { record } });
     this.#run = run;
     run.simulation.prolong(at + VISIT_MAX);
     do {

@@ -155,10 +155,7 @@ async function startAndStop(setup: ProgramSetup, begin: Begin): Promise<Prepared
   const record = ({ kind, data }: LogRecord): void => {
     hasFailed ||= !isCompose && kind === "program.ended" && fieldsOf(data).code !== 0;
   };
-  const run = begin(
-    { ...setup, scenario },
-    isCompose ? undefined : { invariants: "cluster", observer: { record } },
-  );
+  const run = begin({ ...setup, scenario }, isCompose ? undefined : { observer: { record } });
   const end = startTimeOf(scenario) + (isCompose ? 0 : LINES_START);
   if (!(await advanceUntil(run, () => hasFailed || run.at >= end)) || hasFailed) return null;
   const jobs = startOrder().completedJobs(scenario.procfile?.services ?? []);
@@ -179,7 +176,7 @@ async function servesClient(setup: ProgramSetup, begin: Begin): Promise<boolean>
   const record = ({ kind, data }: LogRecord): void => {
     if (kind === "program.audited") outcome = fieldsOf(data).outcome;
   };
-  const run = begin(setup, { invariants: "cluster", observer: { record } });
+  const run = begin(setup, { observer: { record } });
   return (await advanceUntil(run, () => outcome !== undefined)) && outcome === "ready";
 }
 

@@ -122,12 +122,10 @@ export {
   type TrialsResult,
 } from "./properties/trial-results.js";
 export {
-  affordableInvariants,
   createSimulation,
   type RunOrigin,
   runHeader,
   runToEnd,
-  suiteInvariants,
 } from "./run.js";
 export { inOrder, type Job } from "./runners/in-order.js";
 export { Pool } from "./runners/pool.js";

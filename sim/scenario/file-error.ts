@@ -17,3 +17,13 @@ export const failedIn = (...error: Parameters<typeof errorIn>): Parsed<never> =>
   ok: false,
   diagnostics: [errorIn(...error)],
 });
+
+/** The warning about a name of an earlier release that still parses, but has no effect. */
+export function retiredWarning(file: string, name: string): Diagnostic {
+  const found = `${name}, which is no longer checked`;
+  const advice = "It served the tests of Orrery's own models. Remove it.";
+  return {
+    ...errorIn(file, found, "a name of this release", advice, "E_RETIRED"),
+    severity: "warning",
+  };
+}

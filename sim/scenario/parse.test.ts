@@ -159,7 +159,7 @@ test.each([
     "an unknown bug",
     "expect:",
     "bugs: [raft-vote-not-persited]\nexpect:",
-    "E_SCENARIO_VALUE",
+    "E_SCENARIO_REFERENCE",
     "raft-vote-not-persisted",
   ],
   [

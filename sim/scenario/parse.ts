@@ -2,6 +2,7 @@ import type { Diagnostic, NodeIndex, Parsed } from "../../core/kernel/index.js";
 import { failedIn } from "./file-error.js";
 import { type PlacedUnit, unitsOfCloudConfig, warnOfImages } from "./resolve/check-programs.js";
 import { checkUnitFile } from "./resolve/check-texts.js";
+import { resolveChecks } from "./resolve/checks.js";
 import { resolveClient } from "./resolve/client.js";
 import { nameClients, resolveClients } from "./resolve/clients.js";
 import { resolveContainers, resolveUsers } from "./resolve/containers.js";
@@ -15,7 +16,7 @@ import { resolveKubernetes } from "./resolve/kubernetes.js";
 import { lockGroups } from "./resolve/lock-groups.js";
 import { Names } from "./resolve/names.js";
 import { resolveOperators } from "./resolve/operators.js";
-import { clientSpecOf, resolvePlugins, resolveSkipped } from "./resolve/plugins.js";
+import { clientSpecOf, resolvePlugins } from "./resolve/plugins.js";
 import { resolveStart } from "./resolve/start.js";
 import { resolveTimeZones } from "./resolve/time-zones.js";
 import { resolveTimeline } from "./resolve/timeline.js";
@@ -155,6 +156,7 @@ function resolve(
   warnOfUpdateGroups(source, raw, hosts, update, warnings);
   // Plugins may add names, which are checked when they are loaded.
   const invariants = raw.plugins.length === 0 ? options.invariants : undefined;
+  const { bugs, ...skipped } = resolveChecks(source, raw, names, invariants);
   return {
     orrery: SCENARIO_VERSION,
     name: raw.name,
@@ -196,10 +198,10 @@ function resolve(
     ...resolveOperators(source, raw.operators, names, raw.duration),
     faults: resolveFaults(source, raw, names),
     safeguards,
-    bugs: [...new Set(raw.bugs)].sort(),
+    bugs,
     ...resolvePlugins(raw, includes, options.file),
     ...(raw.allow_untested.length === 0 ? {} : { allowUntested: raw.allow_untested }),
-    ...resolveSkipped(raw, names, invariants),
+    ...skipped,
     clients,
     probe: raw.probe ?? null,
     expect: resolveExpectations(source, ["expect"], raw.expect, {

@@ -37,10 +37,10 @@ expect:
   - {leader: exactly-one, by: 1m}
 `;
 
-/** The scenario of a text that has no problems. It counts as one of Orrery's own, so that its runs have self-checks. */
+/** The scenario of a text that has no problems. */
 export function scenarioOf(text: string, files: Readonly<Record<string, string>> = {}): Scenario {
   const parsed = parseScenario(text, { file: "test.yaml", readFile: folder(files) });
-  if (parsed.ok) return { ...parsed.value, shipped: true };
+  if (parsed.ok) return parsed.value;
   throw new Error(
     parsed.diagnostics.map((d) => `${d.position.line}: ${d.code} ${d.found}`).join("\n"),
   );

@@ -160,9 +160,6 @@ export class Dispatcher {
     const stream = packet.kind !== "peer" && isClientTraffic(packet);
     const delay = this.#run.network.delay(from, to, bytes, this.#agenda.at, stream);
     if (delay === LOST) {
-      if (isNeverDuplicated(packet) && !this.#run.network.isCut(from, to)) {
-        this.#run.invariants.observeService("network.request-lost", {}, this.#agenda.at, -1);
-      }
       this.#run.clients.lose(from, to, packet);
       return;
     }

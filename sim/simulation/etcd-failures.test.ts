@@ -39,7 +39,6 @@ function run(
     seed,
     plan: drawFaultPlan(scenario, seed),
     observer,
-    invariants: "events",
   });
   simulation.advance(seconds * SECOND);
   const summary = simulation.finish(false);

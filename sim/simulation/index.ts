@@ -11,7 +11,6 @@
  * while it runs, and the log contains them.
  */
 
-export { defaultInvariants, loadTrials, provideTrials } from "./checks.js";
 export { peersOf, statesOf } from "./daemons.js";
 export { NO_ETCD } from "./no-etcd.js";
 export { latestEndOf } from "./overtime.js";

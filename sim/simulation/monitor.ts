@@ -134,10 +134,7 @@ export class RunMonitor {
    */
   conclude(complete: boolean): Pick<RunSummary, "verdict" | "violations" | "failedExpectations"> {
     concludeHistory(this.#run, complete);
-    if (complete) {
-      this.#progress.conclude(this.#run, this.#availability);
-      this.#invariants.finish(this.#run.at);
-    }
+    if (complete) this.#progress.conclude(this.#run, this.#availability);
     this.reportViolations();
     const { violations } = this.#invariants;
     if (complete) {

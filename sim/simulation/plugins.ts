@@ -6,6 +6,7 @@ import {
   type Plugin,
   PluginError,
   problemOfPlugin,
+  RETIRED_CHECKS,
 } from "../../core/checks/cluster/index.js";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import { FACT_DESCRIPTIONS, FACT_KINDS } from "../../core/view/index.js";
@@ -194,7 +195,11 @@ function problemOfAll(scenario: Scenario): Diagnostic | null {
           ...expect.flatMap((each) => (each.kind === "invariant" ? each.name : [])),
           ...skipInvariants,
         ],
-        known: [...MEANINGS.keys(), ...Object.keys(combinePlugins(plugins).invariants)],
+        known: [
+          ...MEANINGS.keys(),
+          ...RETIRED_CHECKS,
+          ...Object.keys(combinePlugins(plugins).invariants),
+        ],
       },
       {
         what: "kind of fact",

@@ -1,5 +1,4 @@
-import type { InvariantMode, Violation } from "../../core/checks/cluster/index.js";
-import type { SituationName } from "../../core/checks/selfcheck/checks/index.js";
+import type { SituationName, Violation } from "../../core/checks/cluster/index.js";
 import type { Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/models/raft/index.js";
@@ -33,8 +32,6 @@ export interface SimulationOptions {
   readonly seed: number;
   readonly plan: FaultPlan;
   readonly observer?: RunObserver;
-  /** How much is checked. Default: `events` for scenarios that come with Orrery and with bugs, else `cluster`. */
-  readonly invariants?: InvariantMode | undefined;
   /** Called with each reply to a packet of `intervene`, synchronously within the step. */
   readonly outside?: (from: NodeIndex, packet: Packet) => void;
   /** @internal `here`: the caller runs the scenario's programs, and passes what they do to `act`. */

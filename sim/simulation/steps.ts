@@ -116,7 +116,7 @@ export class HostSteps {
     const seq = this.#journal.stimulus(at, this.#world.name(node), stimulus, cause);
     this.count++;
     this.#wasQuiet[node] = 1;
-    this.#invariants.afterQuietStep(node, at, seq);
+    this.#invariants.afterQuietStep(at, seq);
     this.#hardware.arm(node, timer, tickOf(host), seq);
     this.#sendAll(node, host, messages, seq);
     this.#conclude();
@@ -145,7 +145,7 @@ export class HostSteps {
     }
     this.count++;
     this.#wasQuiet[node] = 1;
-    this.#invariants.afterQuietStep(node, at, seq);
+    this.#invariants.afterQuietStep(at, seq);
     this.#sendAll(node, host, messages, seq);
     this.#conclude();
   }

@@ -1,6 +1,5 @@
 /** What `orrery shell` and the programs' thread say to each other. A visit is a user's command in a run that was executed again. */
 
-import type { InvariantMode } from "../../core/checks/cluster/index.js";
 import type { LogRecord, Micros } from "../../core/kernel/index.js";
 
 export interface TerminalSize {
@@ -10,7 +9,6 @@ export interface TerminalSize {
 
 /** Executes a run up to a moment. The reply is an `Arrival`. */
 export interface Reach {
-  readonly invariants: InvariantMode | undefined;
   readonly at: Micros;
   /** A host, a pod, `pod/container` or `host/unit`. */
   readonly place: string;

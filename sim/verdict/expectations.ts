@@ -1,4 +1,4 @@
-import type { Violation } from "../../core/checks/cluster/index.js";
+import { RETIRED_CHECKS, type Violation } from "../../core/checks/cluster/index.js";
 import type { HostFact, HostState } from "../../core/host/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { globMatches, nameMatches } from "../../core/kernel/index.js";
@@ -161,6 +161,8 @@ export class ExpectationMonitor {
     const broken = new Set<string>(violations.map((violation) => violation.invariant));
     return this.#decide((expectation) => {
       if (expectation.kind === "invariant") {
+        // Nothing has looked, so neither `held` nor `violated` is known.
+        if (RETIRED_CHECKS.has(expectation.name)) return "failed";
         return broken.has(expectation.name) === (expectation.is === "violated") ? "met" : "failed";
       }
       const { when } = expectation;
@@ -283,7 +285,9 @@ export class ExpectationMonitor {
       case "quorum":
         return this.#etcd.hasQuorum() ? "held" : "lost";
       case "invariant":
-        return expectation.is;
+        return RETIRED_CHECKS.has(expectation.name)
+          ? "that it is no longer checked"
+          : expectation.is;
       case "leads": {
         const leaders = this.#etcd.leaders().map((node) => this.#scenario.hosts[node]?.name ?? "");
         return leaders.length === 0 ? "none" : leaders.join(", ");

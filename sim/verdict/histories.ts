@@ -8,7 +8,6 @@ import type { HostState } from "../../core/host/index.js";
 import { hashState, type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
 import { rowsSince, v2Digest } from "../../core/models/etcd/index.js";
 import { type ConcludedRun, clockErrorOf } from "./concluded-run.js";
-import { concludeExploration } from "./exploration.js";
 import { leasesRunSince } from "./leases.js";
 import { hostsAway } from "./progress.js";
 
@@ -30,7 +29,6 @@ export interface HistorySummary {
  * client has made a request.
  */
 export function concludeHistory(run: ConcludedRun, complete: boolean): void {
-  concludeExploration(run);
   const seq = run.clients.history.isEmpty ? -1 : concludeCalls(run, complete);
   if (complete && run.scenario.clients.length > 0) reportUnequalStores(run, seq);
 }

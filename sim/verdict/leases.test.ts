@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { judge } from "../runs/index.js";
-import { type BugName, parseScenario } from "../scenario/index.js";
+import { SECOND } from "../../core/kernel/index.js";
+import { createSimulation, judge } from "../runs/index.js";
+import { parseScenario, type Scenario } from "../scenario/index.js";
 
 const CONFIG = JSON.stringify(readFileSync("scenarios/etcd/three.cloud-config", "utf8"));
 
@@ -9,14 +10,13 @@ const MEMBERS = "members: [etcd-1, etcd-2, etcd-3]";
 const OTHER_CONFIG = CONFIG.replaceAll("etcd-", "other-").replaceAll("10.3.", "10.4.");
 const OTHER_CLUSTER = `  - { group: other, count: 3, address: 10.4.0.1, os: { version: 1000.0.0 }, boot: 100ms, cloud_config: ${OTHER_CONFIG} }`;
 
-/** The broken invariants of a cluster without faults, whose clients give up their leases after 40 s. */
-function brokenBy(
+/** A cluster without faults, whose clients give up their leases after 40 s. */
+function clusterWith(
   actions: readonly string[],
   duration: string,
-  bugs: readonly BugName[] = [],
   moreHosts = "",
   does = `${MEMBERS}, mix: { session: 1 }`,
-) {
+): Scenario {
   const parsed = parseScenario(
     `orrery: 1
 name: late-leader
@@ -32,7 +32,24 @@ timeline: [${actions.map((action) => `{ ${action} }`).join(", ")}]
     { file: "late-leader.yaml" },
   );
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
-  return judge({ scenario: { ...parsed.value, bugs }, seed: 1 }).broken;
+  return parsed.value;
+}
+
+function brokenBy(...settings: Parameters<typeof clusterWith>): readonly string[] {
+  return judge({ scenario: clusterWith(...settings), seed: 1 }).broken;
+}
+
+/** The broken invariants if the leaders of the first cluster forget to let leases expire. */
+function brokenIfForgotten(...settings: Parameters<typeof clusterWith>): readonly string[] {
+  const scenario = clusterWith(...settings);
+  const simulation = createSimulation({ scenario, seed: 1 });
+  for (let at = 40 * SECOND; at <= scenario.duration; at += SECOND / 10) {
+    simulation.advance(at);
+    for (const { member } of simulation.hosts.slice(0, 3)) {
+      if (member?.run) member.run.stores.lessor.primary = false;
+    }
+  }
+  return simulation.finish(false).violations.map(({ invariant }) => invariant);
 }
 
 const TRANSFERS = [44, 46, 55].map((at, i) => `at: ${at}s, do: move-leader, to: etcd-${i + 1}`);
@@ -45,9 +62,7 @@ test.each(["60s", "67s", "73s"])(
 );
 
 test("leases that a new leader forgets are overdue", () => {
-  expect(brokenBy(TRANSFERS, "73s", ["etcd-lease-forgotten-by-new-leader"])).toContain(
-    "etcd-lease-expiry",
-  );
+  expect(brokenIfForgotten(TRANSFERS, "73s")).toContain("etcd-lease-expiry");
 });
 
 const QUORUM_LOSS = [1, 2].map((i) => `at: 41s, do: power-off, hosts: etcd-${i}`);
@@ -57,25 +72,20 @@ test("leases are not overdue while nobody leads", () => {
 });
 
 test("a second cluster may hold other data", () => {
-  expect(brokenBy([], "60s", [], OTHER_CLUSTER)).toEqual([]);
+  expect(brokenBy([], "60s", OTHER_CLUSTER)).toEqual([]);
 });
 
 test("two clusters that the same clients ask must hold the same data", () => {
-  expect(brokenBy([], "60s", [], OTHER_CLUSTER, "members: any")).toContain("etcd-equal-stores");
+  expect(brokenBy([], "60s", OTHER_CLUSTER, "members: any")).toContain("etcd-equal-stores");
 });
 
 test("the leader of a second cluster makes no lease overdue", () => {
-  expect(brokenBy(QUORUM_LOSS, "90s", [], OTHER_CLUSTER)).toEqual([]);
+  expect(brokenBy(QUORUM_LOSS, "90s", OTHER_CLUSTER)).toEqual([]);
 });
 
 test("a new leader of a second cluster excuses no lease", () => {
   const late = [1, 2].map((i) => `at: ${68 + i}s, do: move-leader, to: other-${i}`);
-  expect(
-    brokenBy([...TRANSFERS, ...late], "73s", ["etcd-lease-forgotten-by-new-leader"], OTHER_CLUSTER),
-  ).toContain("etcd-lease-expiry");
-});
-
-test("explorers are compared with their own cluster, although another began first", () => {
-  const earlier = OTHER_CLUSTER.replace("100ms", "1ms");
-  expect(brokenBy([], "60s", [], earlier, `${MEMBERS}, explore: v3`)).toEqual([]);
+  expect(brokenIfForgotten([...TRANSFERS, ...late], "73s", OTHER_CLUSTER)).toContain(
+    "etcd-lease-expiry",
+  );
 });

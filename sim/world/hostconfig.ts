@@ -1,9 +1,4 @@
-import {
-  type HostConfig,
-  type HostDefect,
-  type HostPlantedBugs,
-  isAgentless,
-} from "../../core/host/index.js";
+import { type HostConfig, type HostDefect, isAgentless } from "../../core/host/index.js";
 import { interned, type Micros } from "../../core/kernel/index.js";
 import { parseCloudConfig } from "../../core/models/cloudconfig/index.js";
 import {
@@ -96,7 +91,6 @@ export function hostConfig(
         defectsOf(release, host.index).flatMap((defect) => hostDefect(defect, scenario)),
       ]),
     ),
-    ...plantedBugs(scenario),
     ...(host.packageUpdates && { packageUpdates: host.packageUpdates }),
     ...(host.bootSetup && { bootSetup: host.bootSetup }),
     ...describedOf(scenario, host),
@@ -214,12 +208,6 @@ function scheduleOf(
 }
 
 const WEEK = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
-
-/** Returns the deliberate bugs of a scenario, as configurations of machines have them. */
-export function plantedBugs({ bugs }: Scenario): { readonly plantedBugs?: HostPlantedBugs } {
-  if (bugs.length === 0) return {};
-  return { plantedBugs: Object.fromEntries(bugs.map((name) => [name, true])) };
-}
 
 /** Returns the configuration of a host's container engines; empty if the scenario has none. */
 function containersOf(

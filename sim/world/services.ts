@@ -1,4 +1,3 @@
-import type { RolloutOrder } from "../../core/checks/selfcheck/checks/index.js";
 import {
   type AgentRequest,
   APP_ID,
@@ -21,7 +20,6 @@ import {
   type RegistryState,
 } from "../../core/models/discovery/index.js";
 import {
-  type NebraskaPolicy,
   type OmahaReply,
   type ServiceEffect,
   type ServiceFact,
@@ -34,7 +32,6 @@ import {
   changedPolicy,
   type PolicyChange,
   type Scenario,
-  servicePolicy,
   updateGroups,
 } from "../scenario/index.js";
 import { type AgentServerFact, AgentServers, isForAgents } from "./agent-servers.js";
@@ -62,12 +59,6 @@ interface PendingRequest {
   readonly stream: boolean;
 }
 
-/** What the operators have set for an update group. */
-interface Order {
-  readonly channel: string;
-  readonly policy: NebraskaPolicy;
-}
-
 /** Sees each step of the update service. It must not change the run. */
 interface UpdateWatcher {
   before(stimulus: ServiceStimulus): void;
@@ -87,10 +78,6 @@ export class Services {
   /** Pending requests, by the number that the service uses. */
   readonly #requests = new Map<number, PendingRequest>();
   #nextRequest = 1;
-  /** What the operators have set for each update group. */
-  readonly #orders = new Map<string, Order>();
-  /** The release of each channel, and since when. */
-  readonly #published = new Map<string, { readonly version: string; readonly since: Micros }>();
   #watcher: UpdateWatcher | null = null;
 
   constructor(world: World) {
@@ -184,14 +171,6 @@ export class Services {
     // The age of the first releases counts from now on.
     const start = { kind: "timer", timer: "start" } as const;
     updateService.step(this.#update, start, this.#now(update.node), { facts: [], effects: [] });
-    for (const { channel, version } of update.channels) {
-      this.#published.set(channel, { version, since: 0 });
-    }
-    for (const { group, channel, policy } of updateGroups(update)) {
-      const first = changedPolicy(servicePolicy(policy), policy, this.#world.scenario.hosts);
-      this.#orders.set(group, { channel, policy: first });
-      this.#show(group, policy.enabled);
-    }
   }
 
   /** Points a channel at a release. */
@@ -204,38 +183,9 @@ export class Services {
     this.#watcher = watcher;
   }
 
-  /** @internal Delivers an operator's stimulus to the update service, and tells the checks what it asks for. */
+  /** @internal Delivers an operator's stimulus to the update service, if the scenario has one. */
   order(stimulus: ServiceStimulus, cause: number): void {
-    const { at, scenario } = this.#world;
-    const app = this.#update?.applications.get(APP_ID);
-    if (app === undefined || scenario.update === null) return;
-    const versionOf = (id: string | null): string => app.packages.get(id ?? "")?.version ?? "";
-    const amend = (group: string, fields: Partial<Order>, enabled: boolean | null): void => {
-      const order = this.#orders.get(group);
-      if (order !== undefined) this.#orders.set(group, { ...order, ...fields });
-      this.#show(group, enabled);
-    };
-    if (stimulus.kind === "set-channel") {
-      const version = versionOf(stimulus.packageId);
-      if (this.#published.get(stimulus.channelId)?.version !== version)
-        this.#published.set(stimulus.channelId, { version, since: at });
-    } else if (stimulus.kind === "set-group-channel") {
-      amend(stimulus.groupId, { channel: stimulus.channelId ?? "" }, null);
-    } else if (stimulus.kind === "set-updates") {
-      amend(stimulus.groupId, {}, stimulus.enabled);
-    } else if (stimulus.kind === "set-policy") {
-      const { groupId, policy } = stimulus;
-      const isSwitched = policy.updatesEnabled !== app.groups.get(groupId)?.policy.updatesEnabled;
-      amend(groupId, { policy }, isSwitched ? policy.updatesEnabled : null);
-    } else if (stimulus.kind === "steer-group") {
-      const { isPaused, since, pinned } = stimulus.steering;
-      this.#show(stimulus.groupId, null, {
-        isPaused,
-        since: since - (this.#now(scenario.update.node) - at),
-        pinned: pinned === undefined ? null : versionOf(pinned),
-      });
-    }
-    this.#stepUpdate(stimulus, cause);
+    if (this.#update?.applications.has(APP_ID)) this.#stepUpdate(stimulus, cause);
   }
 
   /** Lets a channel never offer a release. */
@@ -250,12 +200,10 @@ export class Services {
   /** Keeps a group on a release, whatever its channel gets; with null, it follows its channel again. */
   pin(version: string | null, group = this.#world.scenario.update?.group ?? ""): void {
     const { update } = this.#world.scenario;
-    const order = this.#orders.get(group);
-    if (update === null || order === undefined) return;
-    const own = updateGroups(update).find((each) => each.group === group)?.channel ?? "";
+    const own = update && updateGroups(update).find((each) => each.group === group)?.channel;
+    if (update === null || typeof own !== "string") return;
     const channelId = version === null ? own : `pinned to ${version}`;
-    if (version !== null && !this.#published.has(channelId)) {
-      this.#published.set(channelId, { version, since: this.#world.at });
+    if (version !== null && !this.#update?.applications.get(APP_ID)?.channels.has(channelId)) {
       const packageId = version;
       this.#stepUpdate({ kind: "add-channel", appId: APP_ID, channelId, packageId }, -1);
       const { floors } = update;
@@ -264,8 +212,6 @@ export class Services {
       }
     }
     this.#stepUpdate({ kind: "set-group-channel", appId: APP_ID, groupId: group, channelId }, -1);
-    this.#orders.set(group, { ...order, channel: channelId });
-    this.#show(group, null);
   }
 
   /** Changes the policy of an update group; by default, of the first one. */
@@ -281,46 +227,12 @@ export class Services {
     if (change.enabled === true && isHalted) {
       this.#stepUpdate({ kind: "set-updates", appId: APP_ID, groupId, enabled: true }, -1);
     }
-    const order = this.#orders.get(name);
-    if (order === undefined) return;
-    this.#orders.set(name, {
-      ...order,
-      policy: changedPolicy(order.policy, change, scenario.hosts),
-    });
-    this.#show(name, change.enabled);
   }
 
   /** Stops the updates of the group to which the service has assigned a machine. */
   haltGroupOf(machineId: string): void {
     const group = this.#update?.applications.get(APP_ID)?.instances.get(machineId)?.groupId;
     if (group !== undefined) this.setPolicy({ ...NO_CHANGE, enabled: false }, group);
-  }
-
-  /**
-   * Shows the checks what the scenario and the operators have set. They compare it with what the service does.
-   *
-   * @param enabled - whether updates are enabled or disabled now; null if neither
-   */
-  #show(group: string, enabled: boolean | null, steering?: RolloutOrder["steering"]): void {
-    const { scenario, at, invariants } = this.#world;
-    const order = this.#orders.get(group);
-    if (order === undefined || scenario.update === null) return;
-    const { channel } = order;
-    const { updatesEnabled: _, timezone, periodInterval: period, ...rules } = order.policy;
-    const zone = this.#update?.config.zones.find(({ name }) => name === timezone)?.table ?? null;
-    const shown: RolloutOrder = {
-      kind: "operator.rollout",
-      profile: scenario.safeguards.updateProfile ?? "faithful",
-      group,
-      channel,
-      ...(this.#published.get(channel) ?? { version: "", since: 0 }),
-      policy: { ...rules, period, ...(timezone === "UTC" ? {} : { zone }) },
-      ...(steering === undefined ? {} : { steering }),
-      enabled,
-      floors: scenario.update.floors ?? [],
-      epoch: this.#now(scenario.update.node) - at,
-    };
-    invariants.observeService(shown.kind, shown, at, 0);
   }
 
   #note(node: NodeIndex, id: number, stream = false): number {

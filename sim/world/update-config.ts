@@ -1,7 +1,6 @@
 import { APP_ID } from "../../core/host/index.js";
 import type { ServiceConfig } from "../../core/models/update/index.js";
 import { type Scenario, servicePolicy, updateGroups } from "../scenario/index.js";
-import { plantedBugs } from "./hostconfig.js";
 
 /** Returns the configuration of a scenario's update service. */
 export function serviceConfig(scenario: Scenario): ServiceConfig {
@@ -9,7 +8,6 @@ export function serviceConfig(scenario: Scenario): ServiceConfig {
   if (update === null) throw new Error("no update service in this scenario");
   return {
     profile: scenario.safeguards.updateProfile ?? "faithful",
-    ...plantedBugs(scenario),
     grantLatency: update.grantDelay ?? 0,
     epoch: 0,
     zones: scenario.timeZones ?? [],

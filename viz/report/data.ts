@@ -277,8 +277,6 @@ export interface Report {
   readonly skippedInvariants?: readonly string[];
   /** Missing unless the scenario skips or audits quiet time. */
   readonly quiet?: ReportQuiet;
-  /** Only self-checks failed, and no deliberate bug or expectation explains it: the mistake is in Orrery. Missing otherwise. */
-  readonly isOrrerysFault?: true;
   /** The result of each expectation of the scenario. */
   readonly expectations: readonly (ReportEvent & {
     /** Whether the run has met it. */

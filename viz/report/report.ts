@@ -1,4 +1,4 @@
-import { isSelfCheck, violationsIn } from "../../core/checks/cluster/index.js";
+import { violationsIn } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/models/shell/index.js";
 import {
@@ -148,9 +148,7 @@ function hasOnlyServers(timeline: Timeline): boolean {
   );
 }
 
-function checksOf(
-  timeline: Timeline,
-): Pick<Report, "violations" | "skippedInvariants" | "isOrrerysFault"> {
+function checksOf(timeline: Timeline): Pick<Report, "violations" | "skippedInvariants"> {
   const { header, chronicle } = timeline;
   if (header.kind !== "run") {
     const found = violationsIn(header, recordsOf(timeline)).map(
@@ -169,19 +167,9 @@ function checksOf(
   }
   const scenario = fieldsOf(header.origin.scenario);
   const skipped = textsOf(scenario, "skipInvariants");
-  const expected = listOf(scenario, "expect")
-    .map(fieldsOf)
-    .filter(({ is }) => is === "violated")
-    .map(({ name }) => name);
-  const unexpected = [...facts(timeline, ["invariant.violated"])]
-    .map(({ fields }) => fields.invariant)
-    .filter((name) => !expected.includes(name));
-  const isOrrerysFault =
-    listOf(scenario, "bugs").length === 0 && unexpected.length > 0 && unexpected.every(isSelfCheck);
   return {
     violations: chronicle.violations.map(event),
     ...(skipped.length === 0 ? {} : { skippedInvariants: skipped }),
-    ...(isOrrerysFault ? { isOrrerysFault } : {}),
   };
 }
 

@@ -1,4 +1,3 @@
-import { SELF_CHECK_ADVICE } from "../../core/checks/cluster/index.js";
 import type { Micros } from "../../core/kernel/index.js";
 import {
   counted,
@@ -215,8 +214,7 @@ function violations(report: Report, tone: Toner, time: Time): string[] {
     lines.push(...paragraph(`  ✗ ${violation.text}`, 4).map((line) => tone(line, "bad")));
     lines.push(...paragraph(`    ${where(violation, time)}`, 4));
   }
-  const advice = report.isOrrerysFault === true ? paragraph(`  ${SELF_CHECK_ADVICE}`, 2) : [];
-  return [...lines, ...rest(report.violations.length), ...advice];
+  return [...lines, ...rest(report.violations.length)];
 }
 
 function where(event: ReportEvent, time: Time): string {

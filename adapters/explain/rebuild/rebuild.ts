@@ -112,7 +112,7 @@ export function rebuild(
 /** The longest time without a write, for each seed. Chance matters less in a long outage, and its runs cost more. */
 function outages(scenario: Scenario, { lasted, electionTimeout }: Incident): Micros[] {
   return (lasted > 15 * electionTimeout ? [1, 2, 3] : [1, 2, 3, 4, 5]).map((seed) => {
-    const { measured, crash } = judge({ scenario, seed, invariants: "cluster" }, false);
+    const { measured, crash } = judge({ scenario, seed }, false);
     if (crash !== null) throw new Error(crash);
     return measured[0]?.value ?? 0;
   });

@@ -1,14 +1,21 @@
 import type { LogRecord, Micros, NodeIndex, Parsed } from "../../../core/kernel/index.js";
 import type { TraceEvent } from "../../../core/models/raft/index.js";
+import { printable } from "../../../core/view/index.js";
 import { createSimulation, type RunOrigin } from "../../../sim/runs/index.js";
-import { errorIn, faultPlanFromJson, scenarioFromJson } from "../../../sim/scenario/index.js";
+import {
+  errorIn,
+  faultPlanFromJson,
+  retiredIn,
+  retiredWarning,
+  scenarioFromJson,
+} from "../../../sim/scenario/index.js";
 import {
   interventionFromJson,
   latestEndOf,
   type RunObserver,
   type Simulation,
 } from "../../../sim/simulation/index.js";
-import { INVARIANT_MODES, InputError, SEED_MAX } from "../../files/input/index.js";
+import { InputError, SEED_MAX } from "../../files/input/index.js";
 import {
   describeProgram,
   isSameBuild,
@@ -169,18 +176,17 @@ export function originOf(
   if (!scenario.ok) return scenario;
   const plan = faultPlanFromJson(origin.plan, scenario.value, path);
   if (!plan.ok) return plan;
-  const { seed, invariants = "events" } = origin;
+  const { seed, invariants } = origin;
   if (typeof seed !== "number" || !Number.isSafeInteger(seed) || seed < 0 || seed > SEED_MAX) {
     const found = `the seed ${JSON.stringify(seed) ?? "missing"}`;
     return invalid(notARun(path, found, `a whole number from 0 to ${SEED_MAX}`));
   }
-  const mode = INVARIANT_MODES.find((known) => known === invariants);
-  if (mode === undefined) {
-    const found = `invariants ${JSON.stringify(invariants)}`;
-    return invalid(notARun(path, found, INVARIANT_MODES.join(" or ")));
-  }
-  const value = { scenario: scenario.value, seed, plan: plan.value, invariants: mode };
-  return { ok: true, value, warnings: [] };
+  const value = { scenario: scenario.value, seed, plan: plan.value };
+  // Earlier releases stored how much a run checked. Only `cluster` is what every run checks now.
+  const hadSelfChecks = invariants !== undefined && invariants !== "cluster";
+  const modes = hadSelfChecks ? [`invariants: ${printable(String(invariants))}`] : [];
+  const retired = [...modes, ...retiredIn(scenario.value)];
+  return { ok: true, value, warnings: retired.map((name) => retiredWarning(path, name)) };
 }
 
 function invalid(diagnostic: ReturnType<typeof notARun>): Parsed<never> {

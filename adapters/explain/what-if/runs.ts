@@ -24,8 +24,7 @@ export class Runs {
     onProgress: WhatIfOptions["onProgress"],
   ) {
     this.#timeline = timeline;
-    // Self-checks take time, and change nothing in a run.
-    this.#origin = { ...origin, invariants: "events" };
+    this.#origin = origin;
     this.#onProgress = onProgress;
     this.suspects = suspectsOf(origin, timeline);
   }

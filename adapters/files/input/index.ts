@@ -7,4 +7,4 @@ export { FileTooLarge, isWhole, readInput, readParts, readRest, readStart } from
 export { type JsonPiece, type JsonSink, JsonSplitter } from "./json-splitter.js";
 export { filesOf, type LintFile } from "./lint-files.js";
 export { badValue, InputError } from "./problems.js";
-export { INVARIANT_MODES, readSafeguard, SEED_MAX } from "./run-options.js";
+export { readSafeguard, SEED_MAX } from "./run-options.js";

@@ -1,18 +1,9 @@
-import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { readDuration, SAFEGUARDS, type Safeguards } from "../../../sim/scenario/index.js";
 import { badValue } from "./problems.js";
 
 /** The largest seed. Hosts' random streams have seeds derived from it, which must be safe integers too. */
 export const SEED_MAX = 2 ** 40;
-
-/** Values of `--invariants`: how much a run checks. */
-export const INVARIANT_MODES: readonly InvariantMode[] = [
-  "cluster",
-  "events",
-  "trials",
-  "every-step",
-];
 
 type Change = Parsed<Partial<Safeguards>>;
 

@@ -5,7 +5,7 @@ import {
   runsEtcd,
   type Scenario,
 } from "../../../sim/scenario/index.js";
-import type { RunObserver, SimulationOptions } from "../../../sim/simulation/index.js";
+import type { RunObserver } from "../../../sim/simulation/index.js";
 import { DiscoveryServer, type Registry } from "../../protocols/discovery/index.js";
 import {
   type HttpAccess,
@@ -26,7 +26,6 @@ export interface ServedClusterOptions {
   readonly scenario: Scenario;
   readonly seed: number;
   readonly plan: FaultPlan;
-  readonly invariants?: SimulationOptions["invariants"];
   readonly speed: number;
   /** Client port of each member, by the index of its host. */
   readonly ports: readonly number[];

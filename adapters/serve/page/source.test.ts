@@ -32,11 +32,11 @@ update:
   groups: { stable: { channel: stable, version: 1.0.0 }, other: { channel: beta, version: 2.0.0 } }
 `;
 
-/** Serves a scenario without ports, with all self-checks, on a clock that the test moves. */
+/** Serves a scenario without ports, on a clock that the test moves. */
 function serve(text: string, hasPlanner = false) {
   const parsed = parseScenario(text, { file: "test", invariants: Object.keys(INVARIANTS) });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
-  const scenario = { ...withoutEnd(parsed.value), shipped: true as const };
+  const scenario = withoutEnd(parsed.value);
   const records: LogRecord[] = [];
   const [ignore, forbidden] = [(): void => {}, (why?: unknown) => expect.unreachable(String(why))];
   const world = new ServedWorld({

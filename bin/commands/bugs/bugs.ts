@@ -11,8 +11,8 @@ export function bugsCommand(): Command {
       "after",
       `
 Examples:
-  orrery bugs lease
-  orrery check --for 1m --bug etcd-stale-read`,
+  orrery bugs vote
+  orrery check etcd-histories --bug etcd-stale-read`,
     )
     .action((words: readonly string[]) => {
       const wanted = words.map((word) => word.toLowerCase());

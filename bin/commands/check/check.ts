@@ -10,7 +10,6 @@ import { RenamedOption } from "../../flags/renamed.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
   accept,
-  invariantsOption,
   SCENARIO_ARGUMENT,
   SEED_MAX,
   scenarioOptions,
@@ -52,12 +51,7 @@ export function checkCommand(): Command {
     "replace the files of an earlier check in the folder",
   );
   warnIfRepeated(command, ["exec", "variant"]);
-  return scenarioOptions(command.optionsGroup("Scenarios, self-checks and safeguards:"))
-    .addOption(
-      invariantsOption(
-        "every-step in scenarios of up to a minute; in longer ones events, or trials with --for or several scenarios",
-      ),
-    )
+  return scenarioOptions(command.optionsGroup("Scenarios and safeguards:"))
     .addHelpText(
       "after",
       `

@@ -25,7 +25,6 @@ function subjectOf(folder: string, flags: Options, skipped: readonly string[] = 
   ];
   return {
     scenario: scenarioOfTests(folder, flags, skips),
-    invariants: flags.invariants,
     name: folder,
     words,
     variant: {},
@@ -84,10 +83,10 @@ async function checkPackage(
     const subject = subjectOf(folder, flags, [...endless.keys()]);
     subjects.splice(-1, 1, subject);
     const abort = new AbortController();
-    const { scenario, invariants } = subject;
+    const { scenario } = subject;
     const {
       rows: [row],
-    } = await runCheck(runners, [{ scenario, invariants }], {
+    } = await runCheck(runners, [{ scenario }], {
       ...limits,
       signal: AbortSignal.any([abort.signal, limits.signal ?? []].flat()),
       onVerdict(_, verdict, tally) {

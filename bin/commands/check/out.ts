@@ -16,8 +16,7 @@ import { printable, TRACE_FILE } from "../../../core/view/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
 import { type Broken, judge, type RunOrigin, runToEnd } from "../../../sim/runs/index.js";
 import { type Scenario, writeDuration } from "../../../sim/scenario/index.js";
-import { defaultInvariants } from "../../../sim/simulation/index.js";
-import { accept, modeWords } from "../../flags/scenario.js";
+import { accept, choiceWords } from "../../flags/scenario.js";
 import { failAfterResult, type Output, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
@@ -52,7 +51,7 @@ export const FAILURE_FILES: readonly string[] = [
  */
 export function writeFailure(folder: string, written: FailureToWrite): Files | null {
   const { subject, source, smaller, sentence } = written;
-  const { words, variant, invariants = defaultInvariants(subject.scenario) } = subject;
+  const { words, variant } = subject;
   const { seed, broken: names, plan } = written.run;
   const [path = "", ...options] = words;
   const faults = plan.faults.map((fault) => writeFault(subject.scenario, fault));
@@ -69,7 +68,7 @@ export function writeFailure(folder: string, written: FailureToWrite): Files | n
     scenario: join(folder, `${NAME}.yaml`),
     test: join(folder, `${NAME}.test.mjs`),
   };
-  const run = { scenario, seed, invariants };
+  const run = { scenario, seed };
   const test = testText({
     ...run,
     names,
@@ -91,11 +90,18 @@ export function writeFailure(folder: string, written: FailureToWrite): Files | n
   const passesWithoutBugs =
     scenario.bugs.length === 0
       ? null
-      : !judge({ scenario: { ...scenario, bugs: [] }, seed, invariants }).broken.some((name) =>
+      : !judge({ scenario: { ...scenario, bugs: [] }, seed }).broken.some((name) =>
           names.includes(name),
         );
-  const mode = modeWords(scenario, invariants);
-  const reproduce = commandLine("run", files.scenario, "--seed", String(seed), ...mode, ...options);
+  const choices = choiceWords(scenario);
+  const reproduce = commandLine(
+    "run",
+    files.scenario,
+    "--seed",
+    String(seed),
+    ...choices,
+    ...options,
+  );
   const hosts = settingsOf(scenario, seed).hosts;
   const before = settingsOf(subject.scenario, seed).hosts.length;
   const { duration } = scenario;
@@ -158,11 +164,11 @@ export function saveInFolders(outputs: readonly Output[]): boolean {
 
 function writeRun(
   path: string,
-  { scenario, seed, plan, invariants }: RunOrigin,
+  { scenario, seed, plan }: RunOrigin,
   broken: Broken | null,
   write: (bytes: Uint8Array) => void,
 ): null {
-  const origin = { scenario, seed, invariants, ...(plan === undefined ? {} : { plan }) };
+  const origin = { scenario, seed, ...(plan === undefined ? {} : { plan }) };
   return writeLog(path, headerOf(origin, broken), write, (record) => {
     runToEnd(origin, { causes: true, record });
   });

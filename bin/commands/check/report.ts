@@ -18,7 +18,6 @@ import {
 import {
   type CheckFinding,
   type CheckRow,
-  type Investigation,
   investigate,
   mainFailureOf,
   type ShrunkFailure,
@@ -39,7 +38,7 @@ import { lostValueOf } from "../../../viz/analysis/incident/index.js";
 import { inputOf } from "../../flags/inputs.js";
 import type { Options } from "../../flags/options.js";
 import { withOptionsFile } from "../../flags/options-file.js";
-import { invariantWords, loadCode, modeWords } from "../../flags/scenario.js";
+import { choiceWords, loadCode } from "../../flags/scenario.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
 import { shellAtCause } from "../shell/at-cause.js";
@@ -64,9 +63,7 @@ export interface Reporting {
   readonly hasPassedTest: boolean;
 }
 
-const NOTHING_MORE: Investigation = { damage: null, searched: 0, smaller: null };
-
-const NO_FAILURE = { failure: null, stories: [], reproduce: null, searched: 0 } as const;
+const NO_FAILURE = { failure: null, stories: [], reproduce: null } as const;
 
 const NO_FILES = { written: null, log: null, files: [] } as const;
 
@@ -113,14 +110,14 @@ function rollbackWords(scenario: Scenario, { rollback }: Options): string[] {
 function commandOf(finding: CheckFinding, subject: NamedSubject, flags: Options): string {
   const { failure, run = failure, trial, scenario = subject.scenario } = finding;
   if (run !== undefined) return reproduction({ ...subject, scenario }, run, flags);
-  const mode = modeWords(withTrial(scenario, trial), subject.invariants);
+  const choices = choiceWords(withTrial(scenario, trial));
   return commandLine(
     "run",
     ...withOptionsFile(subject.words, flags),
     ...(parseTrial(trial)?.kind === "upgrade" ? [] : rollbackWords(scenario, flags)),
     "--seed",
     String(flags.from ?? 1),
-    ...mode,
+    ...choices,
   );
 }
 
@@ -130,12 +127,11 @@ async function reportOnFailure(
   reporting: Reporting,
 ): Promise<Omit<SubjectReport, "findings">> {
   const { flags, out, runners, timeMs, screen, signal, grace } = reporting;
-  const { scenario, invariants, name, words, variant } = subject;
+  const { scenario, name, words, variant } = subject;
   const { tally } = row;
   const failure = mainFailureOf(row);
   const [mainFinding, ...others] = toldFailures(row);
   const further = others.map((each) => each.failure);
-  // The damage that follows an early warning belongs to the same finding.
   const nameOf = (each: ShrunkFailure): string =>
     (others.find((other) => other.failure === each) ?? mainFinding)?.name ?? "";
   const recording = runners.realTime?.recording ?? undefined;
@@ -158,7 +154,7 @@ async function reportOnFailure(
     ];
     return { ...row, name, ...NO_FAILURE, ...recorded, ...gaps, untested };
   }
-  await loadCode(scenario, invariants);
+  await loadCode(scenario);
   const untested = runners.again === null || signal.aborted ? [] : await unrepeatedIn(row);
   if (untested.length > 0)
     return { ...row, name, ...NO_FAILURE, ...NO_FILES, untested, warnings: [] };
@@ -168,10 +164,10 @@ async function reportOnFailure(
   const source =
     out !== undefined && hasFile ? sourceOf(words[0] ?? "", variant, scenario) : undefined;
   const onProgress = (title: string) => screen.show({ title });
-  const { damage, searched, smaller } =
-    runners.again === null
-      ? NOTHING_MORE
-      : await investigate(runners.again, subject, failure, {
+  const smaller =
+    runners.again === null || source === undefined
+      ? null
+      : await investigate(runners.again, failure, {
           shrink: flags.shrink !== false,
           source,
           timeMs,
@@ -193,7 +189,6 @@ async function reportOnFailure(
       scenario: scenarioOfFailure(scenario, { fileSystems, auditAt }),
       fileSystems,
       seed,
-      invariants,
       plan,
       first,
       broken,
@@ -228,19 +223,16 @@ async function reportOnFailure(
     name,
     failure,
     reproduce,
-    searched,
     untested,
     warnings: machineWarnings(tally.tested.programs),
   };
-  const warnings = damage === null ? [] : [await told(failure)];
-  const worst = damage ?? failure;
   if (out === undefined || source === undefined) {
-    const stories = [await told(worst), ...warnings];
+    const stories = [await told(failure)];
     for (const each of further) stories.push(await told(each));
     const files =
       out === undefined || recording !== undefined
         ? recorded
-        : ((await inTime(() => writeLogOnly(out, runOf(worst)))) ?? NO_FILES);
+        : ((await inTime(() => writeLogOnly(out, runOf(failure)))) ?? NO_FILES);
     const isTraced =
       files.log !== null &&
       recording === undefined &&
@@ -255,13 +247,13 @@ async function reportOnFailure(
     return { ...about, stories, ...files, files: [...files.files, ...disks, ...shell, ...cut] };
   }
   // The story is that of the run that is written.
-  const run = smaller === null ? runOf(worst) : smallerRun(runOf(worst), smaller);
+  const run = smaller === null ? runOf(failure) : smallerRun(runOf(failure), smaller);
   const main = findingOf(run);
   const files = writeFailure(out, { subject, source, run, smaller, sentence: main.sentence });
-  const again = files?.written?.reproduce ?? reproduction(subject, worst, flags);
+  const again = files?.written?.reproduce ?? reproduction(subject, failure, flags);
   return {
     ...about,
-    stories: [{ ...main, name: nameOf(worst), reproduce: again }, ...warnings],
+    stories: [{ ...main, name: nameOf(failure), reproduce: again }],
     ...(files ?? NO_FILES),
   };
 }
@@ -269,10 +261,10 @@ async function reportOnFailure(
 /** The thread that found a failure of programs repeats it in a fraction of the time that this one would need. */
 async function evidenceFrom(
   { runners: { again }, grace }: Reporting,
-  { scenario, seed, invariants, plan, first }: FailedRun,
+  { scenario, seed, plan, first }: FailedRun,
 ): Promise<FailedRun["evidence"]> {
   if (again === null || scenario.programs === undefined || !isProperty(first)) return undefined;
-  const task = { scenario, seed, invariants, plan, ends: "complete", until: first.at } as const;
+  const task = { scenario, seed, plan, ends: "complete", until: first.at } as const;
   const wishes = { wantsRecords: true, followed: lostValueOf(first) };
   return (await grace.wait((signal) => again.run({ ...task, ...wishes }, signal)))?.evidence;
 }
@@ -284,8 +276,8 @@ async function saveEvidence(
   run: FailedRun,
   known: FailedRun["evidence"],
 ): Promise<string[]> {
-  const { scenario, seed, invariants, plan, first } = run;
-  const origin = { scenario, seed, invariants, plan };
+  const { scenario, seed, plan, first } = run;
+  const origin = { scenario, seed, plan };
   const evidence =
     known ??
     (await evidenceFrom(reporting, run)) ??
@@ -301,7 +293,7 @@ function smallerRun(run: FailedRun, { scenario, verdict }: ShrunkScenario): Fail
 
 /** The command that runs a failure again. */
 function reproduction(
-  { scenario, invariants, words }: NamedSubject,
+  { scenario, words }: NamedSubject,
   { verdict, drawn, shrunk, fileSystems, auditAt }: NonNullable<CheckFinding["run"]>,
   flags: Options,
 ): string {
@@ -317,7 +309,7 @@ function reproduction(
       seed,
     );
   const faults = faultOption(scenario, drawn, shrunk.plan);
-  const mode = modeWords(scenarioOfFailure(scenario, { fileSystems, auditAt }), invariants);
+  const choices = choiceWords(scenarioOfFailure(scenario, { fileSystems, auditAt }));
   // The file may name all packages, and `run` takes only one.
   const own = flags.goTest === undefined ? withOptionsFile(words, flags) : words;
   return commandLine(
@@ -327,24 +319,22 @@ function reproduction(
     "--seed",
     seed,
     ...faults,
-    ...mode,
+    ...choices,
   );
 }
 
 /** The shorter command for a failure that is kept in a file; null unless the check has an options file too. */
 export function keptReproduction(
-  { scenario, invariants, words }: NamedSubject,
+  { scenario, words }: NamedSubject,
   path: string,
   flags: Options,
 ): string | null {
   if (flags.optionsFile === undefined) return null;
-  const mode = invariantWords(scenario, invariants);
   return commandLine(
     "run",
     ...withOptionsFile(words, flags),
     ...rollbackWords(scenario, flags),
     "--failure",
     path,
-    ...mode,
   );
 }

@@ -1,4 +1,4 @@
-import { affordableInvariants, type Subject, suiteInvariants } from "../../../sim/runs/index.js";
+import type { Subject } from "../../../sim/runs/index.js";
 import {
   counterfactual,
   type Scenario,
@@ -49,15 +49,13 @@ export async function openSubjects(
     ...wordsOf({ ...VARIANTS, ...CHANGES }, flags),
     ...excusedPrograms(scenario, flags).flatMap((name) => ["--allow-untested", name]),
   ];
-  const invariants =
-    exec === undefined ? (flags.invariants ?? affordableInvariants(scenario)) : "cluster";
   const file = flags.procfile ?? flags.compose ?? flags.butane;
   const versions = (file === undefined ? (flags.programs ?? []) : [{ ...flags, file }]).map(
     ({ file, upgradeTo }) =>
       upgradeTo === undefined ? asTyped(file) : `${asTyped(file)} to ${asTyped(upgradeTo)}`,
   );
   const name = (exec && new StartSecrets().text(exec)) ?? (versions.join(" and ") || scenario.name);
-  return [{ scenario, invariants, properties, name, words, variant: flags }];
+  return [{ scenario, properties, name, words, variant: flags }];
 }
 
 /** Scenarios in which fleet's bugs show. They hold once the bugs are fixed. */
@@ -92,8 +90,7 @@ function openEntries(path: string, flags: ScenarioFlags): readonly NamedSubject[
   const subjectOf = (chosen: Scenario | null, variant: NamedSubject["variant"]): NamedSubject[] => {
     if (chosen === null) return [];
     const words = [...common, ...wordsOf(VARIANTS, variant)];
-    const { invariants = suiteInvariants(chosen) } = flags;
-    return [{ scenario: chosen, invariants, name: words.join(" "), words, variant }];
+    return [{ scenario: chosen, name: words.join(" "), words, variant }];
   };
   if (wordsOf(VARIANTS, flags).length > 0) return subjectOf(scenario, flags);
   return [

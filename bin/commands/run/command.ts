@@ -5,7 +5,6 @@ import { REPETITION } from "../../flags/option-table.js";
 import { addSubjectOptions } from "../../flags/options.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
-  invariantsOption,
   logOptions,
   planOptions,
   SCENARIO_ARGUMENT,
@@ -54,8 +53,7 @@ export function runCommand(): Command {
         "--failure <file>",
         "repeat a failure that 'check --failures' has kept, with its seed, faults and rules",
       ).conflicts(["seed", "faults", "faultPlan", "auditAt"]),
-    )
-    .addOption(invariantsOption());
+    );
   addSubjectOptions(command);
   warnIfRepeated(command, ["variant", "faults", "fault-plan"]);
   return planOptions(scenarioOptions(logOptions(command)))

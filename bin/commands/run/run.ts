@@ -125,7 +125,7 @@ async function runAndReport(
   for (const text of warningsOnCheckouts(whole)) console.error(printable(`warning: ${text}`));
   const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
   const plan = choosePlan(whole, flags.seed, flags);
-  const { seed, invariants, auditAt } = flags;
+  const { seed, auditAt } = flags;
   if (auditAt !== undefined && !mayAuditEarly(whole) && whole.pods === undefined)
     command.error(
       "error: option '--audit-at <time>' needs the built-in client with random faults, and no upgrade or rollout",
@@ -137,7 +137,7 @@ async function runAndReport(
   const progress = new Progress(flags.quiet !== true && flags.json !== true);
   const started = process.hrtime.bigint();
   const { origin, header, acts, unfit } = await prepare(
-    { scenario: withAuditAt(whole, auditAt), seed, plan, invariants },
+    { scenario: withAuditAt(whole, auditAt), seed, plan },
     properties,
   );
   const dialler = acts && diallerOfApiIn(acts);
@@ -270,8 +270,8 @@ async function compareWithOriginal(
 ): Promise<void> {
   const { counterfactual: _, ...others } = flags;
   const scenario = await openScenario(path, others);
-  const { seed, invariants } = flags;
-  const origin = { scenario, seed, plan: choosePlan(scenario, seed, others), invariants };
+  const { seed } = flags;
+  const origin = { scenario, seed, plan: choosePlan(scenario, seed, others) };
   const original = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => original.append(record) });
   simulation.advance(latestEndOf(scenario));

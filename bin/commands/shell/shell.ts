@@ -153,7 +153,7 @@ async function openShell(
   const run = readStoredRun(logInFolder(given));
   checkFlags(run, flags);
   await loadCodeOfRun(run.origin, run.path, flags.plugin ?? [], flags.tests);
-  const { scenario, seed, plan, invariants } = run.origin;
+  const { scenario, seed, plan } = run.origin;
   const setup = { scenario, seed, plan, paths: pathsOf(scenario), suspects: [], reseeds: [] };
   const size = terminalSize();
   const isInteractive = words.length === 0 && size !== null;
@@ -162,7 +162,7 @@ async function openShell(
   const arrival = ask<Arrival>({
     kind: "reach",
     setup,
-    reach: { invariants, at, place, kinds: COMPARED },
+    reach: { at, place, kinds: COMPARED },
   });
   const count = checkSameRun(run, arrival, at);
   const { state, container } = arrival;

@@ -161,7 +161,7 @@ export async function explore(
   };
 }
 
-function firstRunOf({ scenario, seed, invariants }: RunTask | RunOrigin): RunTask {
+function firstRunOf({ scenario, seed }: RunTask | RunOrigin): RunTask {
   const workload = scenario.workload && {
     ...scenario.workload,
     purpose: { kind: "first-run" } as const,
@@ -170,7 +170,6 @@ function firstRunOf({ scenario, seed, invariants }: RunTask | RunOrigin): RunTas
   return {
     scenario: { ...scenario, workload, timeline, rehearsal: undefined, expect: [] },
     seed,
-    invariants,
     plan: NO_FAULTS,
     ends: "failure",
   };

@@ -10,7 +10,7 @@ const runner: Runner = {
   size: 2,
   run({ scenario: { hosts, bugs }, seed }) {
     const fails = bugs.length > 0 && hosts.some(({ name }) => name === "db");
-    const broken = fails ? ["update-slots"] : [];
+    const broken = fails ? ["update-bootable-slot"] : [];
     return Promise.resolve({ ...verdictOfCrash(seed, ""), crash: null, at: 1_999_500, broken });
   },
 };
@@ -35,7 +35,7 @@ variants:
 
 function read(text: string): Scenario | null {
   const parsed = parseScenario(text, { file: "late.yaml" });
-  return parsed.ok ? { ...parsed.value, bugs: ["update-good-once"] } : null;
+  return parsed.ok ? { ...parsed.value, bugs: ["etcd-14370"] } : null;
 }
 
 const NO_FAULTS: FaultPlan = { faults: [] };

@@ -1,4 +1,3 @@
-import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
 import type { Runner, RunVerdict } from "../../../sim/runs/index.js";
@@ -17,7 +16,6 @@ export interface ScenarioLimits {
   readonly source: ScenarioSource;
   /** The faults of the failed run. */
   readonly plan: FaultPlan;
-  readonly invariants?: InvariantMode | undefined;
   /** Most runs. */
   readonly runsMax: number;
   /** Returns whether the time is over. */
@@ -225,7 +223,6 @@ class Search {
   /** Runs a scenario up to the failure. `broken` has only the reasons to keep. */
   async #judge(scenario: Scenario): Promise<RunVerdict> {
     const { seed, broken: reasons } = this.#verdict;
-    const { invariants } = this.#limits;
     const until = this.#isFoundAtEnd ? null : scenario.duration;
     const run = await this.#pool.run({
       scenario,
@@ -233,7 +230,6 @@ class Search {
       plan: null,
       ends: reasons,
       until,
-      invariants,
     });
     return { ...run, broken: run.broken.filter((name) => reasons.includes(name)) };
   }

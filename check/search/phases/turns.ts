@@ -41,12 +41,11 @@ export function areaOf({ hosts, update, clients }: Scenario): Area {
 }
 
 /** Measured on two slow cores, in ms. What matters is how scenarios compare. */
-const COST = { run: 20, member: 80, heartbeat: 0.01, fleet: 200, client: 40, explorer: 200 };
+const COST = { run: 20, member: 80, heartbeat: 0.01, fleet: 200, client: 40 };
 
 /** Estimates the real time of a run, to order scenarios before any has run. */
 export function estimatedMs({ duration, hosts, clients, etcd }: Scenario): number {
   const members = hosts.filter((host) => host.member && runs("etcd2.service")(host)).length;
-  const explorers = clients.filter(({ does }) => does.kind === "explores").length;
   return (
     COST.run +
     // Hosts that only wait for updates have little to do, however long a run is.
@@ -54,8 +53,7 @@ export function estimatedMs({ duration, hosts, clients, etcd }: Scenario): numbe
     (members > 0 ? COST.member : 0) +
     (COST.heartbeat * members * duration) / etcd.heartbeat +
     (hosts.some(runs("fleet.service")) ? COST.fleet : 0) +
-    COST.client * (clients.length - explorers) +
-    COST.explorer * explorers
+    COST.client * clients.length
   );
 }
 

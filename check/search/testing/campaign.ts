@@ -1,4 +1,3 @@
-import type { InvariantMode } from "../../../core/checks/cluster/index.js";
 import type { RunVerdict } from "../../../sim/runs/index.js";
 import { Pool } from "../../../sim/runs/index.js";
 import {
@@ -20,8 +19,6 @@ export interface CampaignOptions {
   readonly from: number;
   /** Number of consecutive seeds. */
   readonly seeds: number;
-  /** How much is checked. Default: `events` for scenarios that come with Orrery and with bugs, else `cluster`. */
-  readonly invariants?: InvariantMode;
   /** Number of worker threads. Default: one per core. */
   readonly workers?: number;
   /** Whether to continue after a failure, to count failures. */
@@ -59,9 +56,9 @@ export interface CampaignResult {
  * number of workers does not affect the verdicts, because a run depends only on scenario, seed and plan.
  */
 export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
-  const { scenario: given, invariants, workers, onVerdict, ...limits } = options;
+  const { scenario: given, workers, onVerdict, ...limits } = options;
   const scenario = withRules(given, {});
-  const subject = { scenario, invariants };
+  const subject = { scenario };
   const pool = new Pool(workers);
   const { rows } = await runCheck({ seeds: pool, again: pool }, [subject], {
     ...limits,

@@ -8,33 +8,22 @@
  * for (const violation of monitor.news()) report(violation);
  * ```
  *
- * `INVARIANTS` describes each one. With mode `every-step` the monitor also checks the states of raft after each step.
+ * `INVARIANTS` describes each one. `SITUATIONS` lists the cases that a scenario can require of its runs.
  */
-
-export type { CommittedLog } from "./committed-log.js";
+export { clusterIdOf } from "./cluster-id.js";
 export {
   FACT_INVARIANTS,
   SEVERAL_COPIES,
   SHARED_SUBNET,
   violationsIn,
 } from "./invariants/index.js";
+export { InvariantMonitor, type Violation } from "./monitor.js";
 export {
-  hasTrials,
-  type InvariantMode,
-  InvariantMonitor,
-  type MonitorOptions,
-  type Violation,
-} from "./monitor.js";
-export {
-  CLUSTER_INVARIANTS,
   INVARIANTS,
   type InvariantName,
-  isSelfCheck,
   MEANINGS,
-  SELF_CHECK_ADVICE,
 } from "./names.js";
 export {
-  type CombinedPlugins,
   combinePlugins,
   definePlugin,
   type Plugin,
@@ -42,4 +31,5 @@ export {
   type PluginInvariant,
   problemOfPlugin,
 } from "./plugin.js";
-export { clusterIdOf, raftClustersOf, raftStatesOf } from "./raft-states.js";
+export { RETIRED_BUGS, RETIRED_CHECKS, RETIRED_SITUATIONS } from "./retired.js";
+export { SITUATIONS, type SituationName } from "./situations/index.js";

@@ -1,6 +1,5 @@
-import { EXPLORER_CHECKS, HISTORY_CHECKS } from "../../clients/workload/index.js";
+import { HISTORY_CHECKS } from "../../clients/workload/index.js";
 import { RAFT_INVARIANTS } from "../../models/raft/index.js";
-import { CHECKED_INVARIANTS } from "../selfcheck/checks/index.js";
 import { FACT_INVARIANTS } from "./invariants/index.js";
 
 const ABOUT_FACTS = Object.fromEntries(
@@ -8,7 +7,7 @@ const ABOUT_FACTS = Object.fromEntries(
 ) as Readonly<Record<keyof typeof FACT_INVARIANTS, string>>;
 
 /** What every run checks about its cluster, by name. */
-export const CLUSTER_INVARIANTS = {
+export const INVARIANTS = {
   ...ABOUT_FACTS,
   "raft-log-matching": RAFT_INVARIANTS["log-matching"],
   "raft-leader-completeness": RAFT_INVARIANTS["leader-completeness"],
@@ -36,29 +35,7 @@ export const CLUSTER_INVARIANTS = {
   ...HISTORY_CHECKS,
 } as const;
 
-/** Invariants and self-checks, by name. Scenarios can expect any of them. */
-export const INVARIANTS = {
-  ...CLUSTER_INVARIANTS,
-  "raft-commit-of-own-term": RAFT_INVARIANTS["commit-of-own-term"],
-  ...EXPLORER_CHECKS,
-  ...CHECKED_INVARIANTS,
-} as const;
-
-/** The other `RAFT_INVARIANTS` are checked only with `every-step`. */
-export type InvariantName = keyof typeof INVARIANTS | `raft-${keyof typeof RAFT_INVARIANTS}`;
+export type InvariantName = keyof typeof INVARIANTS;
 
 /** The meaning of every name that Orrery can report. */
-export const MEANINGS: ReadonlyMap<string, string> = new Map([
-  ...Object.entries<string>(INVARIANTS),
-  ...Object.entries<string>(RAFT_INVARIANTS).map(([name, text]) => [`raft-${name}`, text] as const),
-]);
-
-/** Whether a name is that of a check of Orrery's own models, and not of an invariant, a plugin's one or an expectation. */
-export function isSelfCheck(name: string): boolean {
-  return MEANINGS.has(name) && !Object.hasOwn(CLUSTER_INVARIANTS, name);
-}
-
-/** What users are told when a self-check fails in a run without a deliberate bug. */
-export const SELF_CHECK_ADVICE =
-  "This is a self-check of Orrery's models: Orrery is at fault, not your cluster. Please report it to Orrery's " +
-  "maintainers, with the scenario, the seed and the output of `orrery --version`. `--invariants cluster` runs without self-checks.";
+export const MEANINGS: ReadonlyMap<string, string> = new Map(Object.entries<string>(INVARIANTS));

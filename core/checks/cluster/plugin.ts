@@ -12,6 +12,7 @@ import { type Now, type NowOptions, nowOf } from "../../view/index.js";
 import { guarded, mistakeOf, type StepRecords } from "../guard/index.js";
 import type { Invariant } from "./invariants/index.js";
 import { MEANINGS } from "./names.js";
+import { RETIRED_CHECKS } from "./retired.js";
 
 /** An invariant of a plugin. */
 export interface PluginInvariant {
@@ -75,7 +76,7 @@ export function combinePlugins(
   for (const [name, invariant] of plugins.flatMap((each) =>
     Object.entries(each.invariants ?? {}),
   )) {
-    if (MEANINGS.has(name)) taken.add(`invariant ${name}`);
+    if (MEANINGS.has(name) || RETIRED_CHECKS.has(name)) taken.add(`invariant ${name}`);
     take(`invariant ${name}`);
     invariants[name] = invariantOf(invariant, world?.statesOf);
   }

@@ -21,21 +21,7 @@ export type {
   WorkloadEffect,
   WorkloadStimulus,
 } from "./events.js";
-export {
-  accessChangeFor,
-  checkExploration,
-  EXPLORED_APIS,
-  EXPLORER_CHECKS,
-  type ExploredApi,
-  ExploredRequests as Trials,
-  type ExplorerFact,
-  type ExplorerState,
-  emptyV3,
-  explorerClient,
-  loginRefusal,
-  performV3,
-  type V3State,
-} from "./explore/index.js";
+/** @deprecated Use ReceivedWatchResponse. */
 export type { WorkloadFact } from "./facts.js";
 export {
   type ClientCall,
@@ -47,5 +33,4 @@ export {
 export { type ClockError, overdueLeases } from "./leases.js";
 export { misfitIn } from "./misfit.js";
 export { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "./mix.js";
-export { sameResult } from "./model.js";
 export { type WatcherConfig, type WatcherState, watchClient } from "./watcher.js";

@@ -12,7 +12,6 @@ import { callEtcd, cancelEtcd, clientGone } from "../etcdlink.js";
 import { durationOf } from "../etcdsettings.js";
 import { answerCall, callEngine, hangUp } from "../fleetlink.js";
 import { type Packet, packetBytes } from "../packet.js";
-import { planted } from "../planted-bugs.js";
 import type { Daemon } from "../state.js";
 
 /** fleetd, with its engine and its agent. */
@@ -138,7 +137,6 @@ function fleetConfig(step: HostStep, daemon: Daemon): FleetConfig {
     disableEngine: environment.FLEET_DISABLE_ENGINE === "true",
     enableGrpc: config.fleet.enableGrpc || environment.FLEET_ENABLE_GRPC === "true",
     profile: config.fleet.profile,
-    ...planted(config),
   };
 }
 

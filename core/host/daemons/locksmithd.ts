@@ -17,7 +17,6 @@ import {
 } from "../context.js";
 import { callEtcd, clientGone } from "../etcdlink.js";
 import { askQuorum, isHealthy } from "../health.js";
-import { planted } from "../planted-bugs.js";
 import type { Daemon } from "../state.js";
 
 /** locksmithd, which reboots the host after an update. */
@@ -49,7 +48,6 @@ function start(step: HostStep, daemon: Daemon): void {
     etcdTimeout: 5_000_000,
     healthGate: host.config.safeguards.rebootHealthGate,
     quorumGate: host.config.safeguards.quorumGate,
-    ...planted(host.config),
   });
   stepLocksmith(step, {
     kind: "start",

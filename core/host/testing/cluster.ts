@@ -305,12 +305,3 @@ export class TestCluster {
 function exited(pid: number, code: number | null, signal: string | null): HostStimulus {
   return { kind: "process-exited", pid, code, signal };
 }
-
-/** Three hosts whose etcd members form a cluster. */
-export function threeMembers(): HostConfig[] {
-  return [0, 1, 2].map((i) =>
-    hostConfigOf(i, {
-      cloudConfig: etcdConfig({ name: `h${i}`, "initial-cluster": initialCluster([0, 1, 2]) }),
-    }),
-  );
-}

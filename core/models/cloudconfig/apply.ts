@@ -1,5 +1,3 @@
-import type { Bugs } from "../../kernel/index.js";
-import type { CloudConfigBug } from "./bugs.js";
 import type { CloudConfig, Oem, ServiceOptions, Unit, User, WriteFile } from "./config.js";
 import { decodeContent } from "./content.js";
 import { quote } from "./scalar.js";
@@ -19,8 +17,6 @@ export interface ApplyEnvironment {
   readonly hostname?: string;
   /** Version of the OS, such as `1000.0.0`. Its coreos-cloudinit decides which values are valid. */
   readonly osVersion?: string;
-  /** Deliberate bugs. */
-  readonly plantedBugs?: Bugs<CloudConfigBug>;
 }
 
 const ETC_UNITS = "/etc/systemd/system";
@@ -44,7 +40,7 @@ export function applySteps(config: CloudConfig, environment: ApplyEnvironment = 
       steps.push({ step: "authorize-keys", user: "core", keys: config.sshAuthorizedKeys });
     }
     fileSteps(config, environment, steps);
-    unitSteps(allUnits(config), steps, environment.plantedBugs);
+    unitSteps(allUnits(config), steps);
   } catch (error) {
     if (!(error instanceof ApplyFailure)) throw error;
     steps.push({ step: "fail", error: error.message });
@@ -224,9 +220,9 @@ export const isNetwork = (name: string): boolean =>
   NETWORK_TYPES.has(name.slice(name.lastIndexOf(".") + 1)) && name.includes(".");
 
 /** @throws ApplyFailure on a command that systemd does not have, when that command is reached */
-function unitSteps(units: readonly Unit[], steps: Step[], bugs?: Bugs<CloudConfigBug>): void {
+function unitSteps(units: readonly Unit[], steps: Step[]): void {
   const named = units.filter((candidate) => candidate.name !== "");
-  for (const item of named) placeUnit(item, steps, bugs);
+  for (const item of named) placeUnit(item, steps);
   const placed = named.some(
     (item) => item.content !== "" || item.dropIns.some((d) => d.name !== "" && d.content !== ""),
   );
@@ -243,23 +239,21 @@ function unitSteps(units: readonly Unit[], steps: Step[], bugs?: Bugs<CloudConfi
   }
 }
 
-function placeUnit(item: Unit, steps: Step[], bugs?: Bugs<CloudConfigBug>): void {
+function placeUnit(item: Unit, steps: Step[]): void {
   const { name, runtime } = item;
   const network = isNetwork(name);
-  const base = runtime && !bugs?.["cloudinit-runtime-unit-kept"] ? RUN_UNITS : ETC_UNITS;
+  const base = runtime ? RUN_UNITS : ETC_UNITS;
   const directory = network ? base.replace(/system$/, "network") : base;
   if (item.content !== "") {
     steps.push({ step: "write-unit", unit: name, text: item.content, directory });
   }
   for (const dropIn of item.dropIns) {
     if (dropIn.name === "" || dropIn.content === "") continue;
-    if (bugs?.["cloudinit-drop-in-lost"] && item.content !== "") continue;
     const { name: file, content: text } = dropIn;
     steps.push({ step: "write-drop-in", unit: name, name: file, text, directory });
   }
   if (item.mask) steps.push({ step: "mask", unit: name, runtime });
   else if (runtime) steps.push({ step: "unmask", unit: name, runtime });
-  if (bugs?.["cloudinit-enable-needs-command"] && item.command === "") return;
   if (item.enable && !network) steps.push({ step: "enable", unit: name, runtime });
 }
 

@@ -14,7 +14,6 @@
  * ```
  */
 export { applySteps } from "./apply.js";
-export { CLOUD_CONFIG_BUGS, type CloudConfigBug } from "./bugs.js";
 export type { CloudConfig } from "./config.js";
 export { decodeContent } from "./content.js";
 export { lineBeyondDepth } from "./depth.js";

@@ -14,7 +14,6 @@
  * containerEngine.step(engine, run, 0, out);
  * ```
  */
-export { CONTAINER_BUGS, type ContainerBug } from "./bugs.js";
 export {
   type ContainerSetup,
   type DockerCommand,

@@ -53,7 +53,6 @@ export function createContainer(
 
 /** Returns a host port that another running container uses, or null if this one may start. */
 export function portInUse(state: ContainerState, container: Container): number | null {
-  if (state.config.plantedBugs?.["docker-port-taken-twice"]) return null;
   for (const other of state.containers.values()) {
     if (other === container || other.id === container.id || other.status !== "running") continue;
     const port = container.ports.find((each) => other.ports.includes(each));
@@ -116,7 +115,6 @@ export function signalContainer(
 export function stopContainer(step: ContainerStep, container: Container, grace: Micros): void {
   container.stopped = true;
   signalContainer(step, container, "SIGTERM");
-  if (step.state.config.plantedBugs?.["docker-stop-without-kill"]) return;
   arm(step, `grace ${container.id}`, grace);
 }
 
@@ -148,8 +146,7 @@ function mayRestart(
   state: ContainerState,
   { policy, stopped, exitCode, restarts }: Container,
 ): boolean {
-  const isWanted = !stopped || state.config.plantedBugs?.["docker-restart-after-stop"] === true;
-  if (!isWanted || state.daemon !== "up") return false;
+  if (stopped || state.daemon !== "up") return false;
   switch (policy.name) {
     case "no":
       return false;

@@ -1,5 +1,4 @@
-import type { Bugs, Generator, Micros, Out, TimerEffect } from "../../kernel/index.js";
-import type { ContainerBug } from "./bugs.js";
+import type { Generator, Micros, Out, TimerEffect } from "../../kernel/index.js";
 import type { DockerCommand, RestartPolicy } from "./docker-command.js";
 import type { ContainerEffect, ContainerFact } from "./events.js";
 import type { ContainerProcess, Image, Range } from "./image.js";
@@ -16,8 +15,6 @@ export interface ContainerConfig {
   /** Images on disk from the start. */
   readonly images: Readonly<Record<string, Image>>;
   readonly seed: number;
-  /** Deliberate bugs; absent without any. */
-  readonly plantedBugs?: Bugs<ContainerBug>;
 }
 
 /** Images on disk and pulls in progress. Docker and rkt have one store each. */

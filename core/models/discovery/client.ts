@@ -1,13 +1,5 @@
-import {
-  type Bugs,
-  type Machine,
-  type Micros,
-  type Out,
-  SECOND,
-  unreachable,
-} from "../../kernel/index.js";
+import { type Machine, type Micros, type Out, SECOND, unreachable } from "../../kernel/index.js";
 import type { V2Node, V2Request } from "../etcd/index.js";
-import type { DiscoveryBug } from "./bugs.js";
 import type {
   DiscoveredPeer,
   DiscoveryClientConfig,
@@ -39,7 +31,6 @@ export interface DiscoveryState {
   readonly requestTimeout: Micros;
   readonly maxRetries: number;
   readonly observer: boolean;
-  readonly plantedBugs?: Bugs<DiscoveryBug>;
   phase: DiscoveryPhase;
   registered: boolean;
   call: number;
@@ -70,7 +61,6 @@ function create(config: DiscoveryClientConfig): DiscoveryState {
     requestTimeout: config.requestTimeout ?? 5 * SECOND,
     maxRetries: config.maxRetries ?? RETRIES_MAX,
     observer: config.observer ?? false,
-    ...(config.plantedBugs === undefined ? {} : { plantedBugs: config.plantedBugs }),
     phase: "idle",
     registered: false,
     call: 0,
@@ -182,15 +172,13 @@ function readSize(text: string): number | null {
 }
 
 function onList(state: DiscoveryState, directory: V2Node, index: number, out: Sinks): void {
-  const bugs = state.plantedBugs;
   const nodes = [...(directory.nodes ?? [])]
     .filter((node) => baseName(node.key) !== "_config")
     .sort((a, b) => a.createdIndex - b.createdIndex);
-  if (bugs?.["discovery-order-by-name"]) nodes.sort((a, b) => (a.key < b.key ? -1 : 1));
   const own = nodes.findIndex((node) => baseName(node.key) === state.memberId);
   // Full if the first `size` members are others. Size 0 is never reached.
   const others = own < 0 ? nodes.length : own;
-  const full = state.size > 0 && others >= state.size && !bugs?.["discovery-late-members-join"];
+  const full = state.size > 0 && others >= state.size;
   if (full && !state.observer) {
     fail(state, "full-cluster", "cluster is full", out);
     return;
@@ -203,9 +191,8 @@ function onList(state: DiscoveryState, directory: V2Node, index: number, out: Si
   }
   const before = new Set(state.found.map((peer) => peer.key));
   state.found = [];
-  const members = bugs?.["discovery-late-members-join"] ? nodes : nodes.slice(0, state.size);
-  for (const node of members) addFound(state, node, out, before);
-  state.watchIndex = index + (bugs?.["discovery-watch-too-late"] ? 2 : 1);
+  for (const node of nodes.slice(0, state.size)) addFound(state, node, out, before);
+  state.watchIndex = index + 1;
   waitForMembers(state, out);
 }
 
@@ -294,8 +281,7 @@ function describe(reply: DiscoveryReply): string {
 }
 
 function retry(state: DiscoveryState, detail: string, out: Sinks): void {
-  const limit = state.plantedBugs?.["discovery-gives-up"] ? 1 : state.maxRetries;
-  if (state.retries >= limit) {
+  if (state.retries >= state.maxRetries) {
     fail(state, "too-many-retries", detail, out);
     return;
   }

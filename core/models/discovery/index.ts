@@ -8,7 +8,6 @@
  * stepInPlace(discoveryRegistry, state, { kind: "registry-request", id: 1, request }, now); // replies with the URL of a token
  * ```
  */
-export { DISCOVERY_BUGS, type DiscoveryBug } from "./bugs.js";
 export {
   type DiscoveryState,
   discoveryClient,

@@ -1,6 +1,5 @@
-import type { Bugs, Micros, TimerEffect, TimerFired } from "../../kernel/index.js";
+import type { Micros, TimerEffect, TimerFired } from "../../kernel/index.js";
 import type { V2Request, V2Response } from "../etcd/index.js";
-import type { DiscoveryBug } from "./bugs.js";
 
 /**
  * A request to the discovery service. Keys are as on the wire: `/<token>`, `/<token>/<member id>`,
@@ -72,8 +71,6 @@ export interface DiscoveryClientConfig {
   readonly requestTimeout?: Micros;
   /** Attempts before giving up. The default is etcd's, which is practically unlimited. */
   readonly maxRetries?: number;
-  /** Deliberate bugs. */
-  readonly plantedBugs?: Bugs<DiscoveryBug>;
 }
 
 export type DiscoveryStimulus = { readonly kind: "start" } | DiscoveryReplied | TimerFired;

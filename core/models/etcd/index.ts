@@ -15,8 +15,6 @@
 export {
   type AlarmRequest,
   type AlarmType,
-  type AuthHeader,
-  type AuthRead,
   type AuthRequest,
   type AuthResult,
   type AuthWrite,
@@ -53,14 +51,11 @@ export {
   type V2Response,
   type V3Failure,
   type V3Request,
-  type V3Write,
   v2Failure,
   v3Failure,
   type WatchMessage,
   type WatchResponse,
 } from "./api/index.js";
-export { permissionsOf } from "./auth/index.js";
-export { ETCD_BUGS, type EtcdBug } from "./bugs.js";
 export { etcd } from "./member.js";
 export {
   answerHashKv,
@@ -94,7 +89,6 @@ export {
   type PeerMessage,
   peerUrlsOf,
   type RaftMessage,
-  type Running,
   reconfigureEtcd,
   timingRefusal,
   type V3Response,
@@ -108,16 +102,11 @@ export {
   backupOf,
   bucketsOf,
   contentOf,
-  type Disk,
-  type Durable,
-  type LogData,
   memberByRaftId,
   memberIdOf,
-  type Origin,
   pendingWrites,
   raftIdOf,
   type StoreImage,
-  type Stores,
 } from "./storage/index.js";
 export type { SparedKey, SparedKeys } from "./v2store/index.js";
 export {
@@ -125,7 +114,6 @@ export {
   createV2Store,
   parseV2Request,
   removeWatcher,
-  type V2Command,
   type V2Notice,
   type V2Store,
   v2Create,

@@ -15,8 +15,7 @@ import {
 } from "../raft/index.js";
 import { answerRound, applyEntry, confirmRound, failReadsOfOldLeader } from "./apply/index.js";
 import { enableTokens, keepPermissions } from "./auth/index.js";
-import { attachKey, demoteLessor } from "./lease/index.js";
-import { liveKvs } from "./mvcc/index.js";
+import { demoteLessor } from "./lease/index.js";
 import type { EtcdState, Running } from "./server/index.js";
 import {
   bareAnswer,
@@ -153,10 +152,9 @@ function applyCommitted(
   out: EtcdOut,
 ): void {
   const entries: readonly Entry<LogData>[] = rd.committedEntries;
-  const repeated = state.config.plantedBugs?.["etcd-entry-applied-twice"] ? 1 : 0;
   for (let i = 0; i < entries.length; i++) {
     const entry = entries[i];
-    if (entry === undefined || entry.index <= run.stores.applied.index - repeated) continue;
+    if (entry === undefined || entry.index <= run.stores.applied.index) continue;
     if (before !== null && entry.index >= before) break;
     applyEntry(state, run, entry, now, out);
   }
@@ -181,20 +179,14 @@ function restore(
   run.applier = applierFor(run.stores.alarms);
   if (run.stores.auth.enabled) enableTokens(run.tokens, now);
   out.facts.push({ kind: "etcd.restored", index, from: nameOf(run, run.node.lead) });
-  const { plantedBugs } = state.config;
-  if (plantedBugs?.["etcd-snapshot-loses-lease-keys"]) {
-    for (const { key } of liveKvs(run.stores.mvcc)) attachKey(run.stores.lessor, key, "");
-  }
-  if (!plantedBugs?.["etcd-snapshot-forgets-watches"]) catchUpWatches(run);
+  catchUpWatches(run);
   answerRound(state, run, now, out);
 }
 
 /** Begins a snapshot every `snapshotCount` applied entries, so that the log can be compacted. */
 function beginSnapshot(state: EtcdState, run: Running, out: EtcdOut): void {
-  const { snapshotCount, catchUpEntries, plantedBugs } = state.config;
-  const index = plantedBugs?.["etcd-snapshot-too-new"]
-    ? run.node.log.committed
-    : run.stores.applied.index;
+  const { snapshotCount, catchUpEntries } = state.config;
+  const index = run.stores.applied.index;
   if (index - run.snapshotIndex <= snapshotCount || run.snapshotting !== null) return;
   const { storage, committed } = run.node.log;
   if (index > committed) return;

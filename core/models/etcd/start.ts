@@ -144,7 +144,7 @@ function newRunning(state: EtcdState, identity: DiskIdentity, now: Micros, out: 
   const { config, disk } = state;
   const { snapshot, hardState } = disk.durable;
   const id = raftIdOf(identity.memberId);
-  const stores = createStores(config.plantedBugs);
+  const stores = createStores();
   if (snapshot !== null && snapshot.data !== null) {
     restoreStores(stores, snapshot.data);
     out.facts.push({ kind: "etcd.restored", index: snapshot.index, from: "disk" });
@@ -160,7 +160,6 @@ function newRunning(state: EtcdState, identity: DiskIdentity, now: Micros, out: 
       checkQuorum: config.checkQuorum,
       preVote: config.preVote,
       trace: config.trace,
-      ...(config.plantedBugs !== undefined && { plantedBugs: config.plantedBugs }),
     },
     storage,
     // Every start draws its own election timeouts.

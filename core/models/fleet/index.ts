@@ -22,7 +22,6 @@ export {
   type FleetHttpResponse,
   nextStep,
 } from "./api/index.js";
-export { FLEET_BUGS, type FleetBug } from "./bugs.js";
 export { engineReplied, ordered, runEngine } from "./engine/index.js";
 export {
   type FleetctlCommand,
@@ -71,7 +70,6 @@ export {
   saveUnitState,
   schedule,
   writeJob,
-  writeLease,
   writeMachine,
   writeMachineMetadata,
   writeTargetState,
@@ -79,7 +77,6 @@ export {
 export {
   ableToRun,
   agentTasks,
-  BALANCE_REASON,
   type ClusterState,
   type CurrentUnit,
   countJobs,
@@ -88,11 +85,11 @@ export {
   type EngineJob,
   type EngineTask,
   explainUnit,
+  HASH_DIFFERS,
   IncrementalEngine,
   listedOrder,
   type MachineExplanation,
   type NamedUnit,
-  orderCounts,
   passOrder,
   passOutcomes,
   type Reason,
@@ -106,7 +103,6 @@ export {
   parseUnit,
   parseUnitBytes,
   parseUnitHash,
-  type Requirements,
   recognizedUnitType,
   requirements,
   type UnitFile,

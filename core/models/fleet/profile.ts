@@ -1,6 +1,3 @@
-import type { Bugs } from "../../kernel/index.js";
-import type { FleetBug } from "./bugs.js";
-
 /**
  * The behaviour of fleet. `faithful` is fleet 1.0 with its bugs. `documented` follows fleet's
  * documentation where that differs. `fixed` removes the bugs. Each difference is one of
@@ -87,8 +84,6 @@ export interface FleetFixes {
   readonly collectsGarbage: boolean;
   /** When nothing else is to be done, units move to machines that have at least two fewer. */
   readonly rebalances: boolean;
-  /** Deliberate bugs of the engine's decisions. */
-  readonly plantedBugs?: Bugs<FleetBug>;
 }
 
 /** The differences of the profile `documented`. */
@@ -162,13 +157,3 @@ export const FLEET_FIXES: Readonly<Record<FleetProfile, FleetFixes>> = {
   documented: { ...FAITHFUL, ...AS_DOCUMENTED },
   fixed: FIXED,
 };
-
-/** The differences of a fleetd, with its deliberate bugs. */
-export function fixesWithBugs(config: {
-  readonly profile: FleetProfile;
-  readonly plantedBugs?: Bugs<FleetBug>;
-}): FleetFixes {
-  const fixes = FLEET_FIXES[config.profile];
-  const { plantedBugs } = config;
-  return plantedBugs === undefined ? fixes : { ...fixes, plantedBugs };
-}

@@ -1,5 +1,4 @@
-import type { Bugs, Bytes } from "../../kernel/index.js";
-import type { RaftBug } from "./bugs.js";
+import type { Bytes } from "../../kernel/index.js";
 import { raftPanic } from "./errors.js";
 import { isLocalTarget, type LogIndex, NO_LIMIT, NONE, type RaftId } from "./types.js";
 
@@ -35,12 +34,10 @@ export interface RaftConfig {
   readonly stepDownOnRemoval?: boolean;
   /** Emits a `raft.trace` fact for every event that etcd's TLA+ specification validates (`trace.ts`). */
   readonly trace?: boolean;
-  readonly plantedBugs?: Bugs<RaftBug>;
 }
 
 /** Settings with their defaults filled in. */
-export type ResolvedConfig = Required<Omit<RaftConfig, "plantedBugs">> &
-  Pick<RaftConfig, "plantedBugs">;
+export type ResolvedConfig = Required<RaftConfig>;
 
 /**
  * Checks settings and fills in defaults, like etcd's Config.validate.
@@ -83,6 +80,5 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
     disableConfChangeValidation: config.disableConfChangeValidation ?? false,
     stepDownOnRemoval: config.stepDownOnRemoval ?? false,
     trace: config.trace ?? false,
-    ...(config.plantedBugs !== undefined && { plantedBugs: config.plantedBugs }),
   };
 }

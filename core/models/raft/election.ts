@@ -64,13 +64,9 @@ export function becomeLeader<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): 
   becomeReplicate(own);
   own.recentActive = true;
   // The uncommitted entries may contain a conf change, so no other is accepted until all of them are applied.
-  if (!node.config.plantedBugs?.["raft-new-leader-forgets-change"]) {
-    node.pendingConfIndex = lastIndex(node.log);
-  }
+  node.pendingConfIndex = lastIndex(node.log);
   if (node.config.trace) trace(node, "BecomeLeader", facts);
-  const first = node.config.plantedBugs?.["raft-leader-appends-nothing"]
-    ? []
-    : [proposedEntry<D>(null, 0)];
+  const first = [proposedEntry<D>(null, 0)];
   if (!appendOwn(node, first, facts)) raftPanic("empty entry was dropped");
   facts.push({ kind: "raft.became-leader", term: node.term });
 }
@@ -85,8 +81,7 @@ export function hup<D, S>(node: RawNode<D, S>, type: CampaignType, facts: Sink<R
     facts.push({ kind: "raft.election-skipped-as-unpromotable" });
     return;
   }
-  const ignoresChanges = node.config.plantedBugs?.["raft-campaign-before-change"];
-  if (!ignoresChanges && hasUnappliedConfChanges(node)) {
+  if (hasUnappliedConfChanges(node)) {
     facts.push({ kind: "raft.election-blocked-by-conf-change", term: node.term });
     return;
   }
@@ -172,7 +167,5 @@ export function poll<D, S>(
     granted: tally.granted,
     rejected: tally.rejected,
   });
-  const { incoming } = node.tracker.config;
-  const halfIsEnough = node.config.plantedBugs?.["raft-half-elects"];
-  return halfIsEnough && 2 * tally.granted >= incoming.length ? "won" : tally.result;
+  return tally.result;
 }

@@ -5,7 +5,6 @@ import { EMPTY_SNAPSHOT } from "./entry.js";
 import type { StepError } from "./errors.js";
 import type { RaftFact } from "./facts.js";
 import {
-  appendToLog,
   commitTo,
   findConflictByTerm,
   lastIndex,
@@ -107,10 +106,7 @@ export function stepCandidate<D, S>(
     case "MsgVoteResp":
     case "MsgPreVoteResp":
       // Late answers to the pre-vote may still arrive during the election.
-      if (
-        (message.type === "MsgPreVoteResp") === (node.role === "pre-candidate") ||
-        node.config.plantedBugs?.["raft-pre-vote-counts-as-vote"]
-      ) {
+      if ((message.type === "MsgPreVoteResp") === (node.role === "pre-candidate")) {
         countVote(node, message, facts);
       }
       return null;
@@ -198,9 +194,7 @@ function handleAppend<D, S>(
   }
   const last = maybeAppend(log, index, logTerm, message.entries, message.commit, facts);
   if (last !== null) {
-    const { plantedBugs } = node.config;
-    if (plantedBugs?.["raft-append-truncates"]) appendToLog(log, message.entries, 0, facts);
-    response.index = plantedBugs?.["raft-acknowledges-own-end"] ? lastIndex(log) : last;
+    response.index = last;
     send(node, response, facts);
     return;
   }
@@ -243,8 +237,7 @@ function restoreSnapshot<D, S>(
 ): boolean {
   const { log, id } = node;
   const { index, term, confState } = snapshot;
-  const { plantedBugs } = node.config;
-  if (index <= log.committed && !plantedBugs?.["raft-old-snapshot"]) return false;
+  if (index <= log.committed) return false;
   if (node.role !== "follower") {
     facts.push({ kind: "raft.snapshot-as-leader-ignored" });
     becomeFollower(node, node.term + 1, NONE, facts);
@@ -269,7 +262,7 @@ function restoreSnapshot<D, S>(
     return false;
   }
   restoreLog(log, snapshot, facts);
-  if (!plantedBugs?.["raft-snapshot-keeps-voters"]) restoreConfState(node, confState, facts);
+  restoreConfState(node, confState, facts);
   facts.push({
     kind: "raft.snapshot-restored",
     index,

@@ -1,12 +1,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  type Event,
-  happen,
-  heal,
-  MODELLED,
-  optionsOf,
-} from "../../checks/selfcheck/trials/raft/events.js";
+import { hashState } from "../../kernel/index.js";
+import { runs } from "../../kernel/testing/sample.js";
+import { RaftPanic } from "./index.js";
+import { type Event, happen, heal, optionsOf } from "./testing/events.js";
 import {
   crash,
   createGroup,
@@ -20,10 +17,7 @@ import {
   restart,
   settle,
   violationsOf,
-} from "../../checks/selfcheck/trials/raft/group.js";
-import { hashState } from "../../kernel/index.js";
-import { runs } from "../../kernel/testing/sample.js";
-import { RaftPanic } from "./index.js";
+} from "./testing/group.js";
 
 const event: fc.Arbitrary<Event> = fc.tuple(fc.nat(99), fc.nat(1_000), fc.nat(1_000));
 
@@ -53,40 +47,6 @@ test("lost, duplicated and reordered messages, crashes, partitions and conf chan
     }),
     { numRuns: runs(60) },
   );
-});
-
-test("in each call a member does exactly what the rules say", () => {
-  fc.assert(
-    fc.property(groups, ({ size, bits, seed, events }) => {
-      const group = run(optionsOf(size, bits & MODELLED, "in-place", seed), events);
-      heal(group);
-      expect(group.judges.map(({ difference }) => difference).filter(Boolean)).toEqual([]);
-    }),
-    { numRuns: runs(30) },
-  );
-});
-
-/** Bugs after which a group may run for a long time before anything breaks. */
-const SUBTLE_BUGS = [
-  "raft-commit-earlier-term",
-  "raft-heartbeat-confirms-later-reads",
-  "raft-new-leader-forgets-change",
-  "raft-term-not-synced",
-  "raft-transfer-never-ends",
-] as const;
-
-test.each(SUBTLE_BUGS)("the rules show the first wrong decision of %s", (bug) => {
-  const { failed } = fc.check(
-    fc.property(groups, ({ bits, seed, events }) => {
-      const options = optionsOf(3, bits & MODELLED, "in-place", seed);
-      const config = { ...options.config, plantedBugs: { [bug]: true } };
-      const group = createGroup({ ...options, config });
-      for (const item of events) happen(group, item);
-      return group.judges.every(({ difference }) => difference === null);
-    }),
-    { numRuns: 40, seed: 1, endOnFailure: true },
-  );
-  expect(failed).toBe(true);
 });
 
 test("after all faults have ended there is a leader, and every voter applies a proposal", () => {

@@ -16,10 +16,9 @@
  * ```
  *
  * Call `tick` at regular intervals, `step` for every message received, `propose` for a write, `readIndex` for a read.
- * Entries and snapshots carry any immutable values. `checkInvariants` and `GroupHistory` check a whole group.
+ * Entries and snapshots carry any immutable values. `GroupHistory` checks a whole group.
  */
 export type { Ready } from "./batch.js";
-export { RAFT_BUGS, type RaftBug } from "./bugs.js";
 export { type Changed, enterJoint, leaveJoint, simpleChange } from "./changer.js";
 export {
   type ConfChange,
@@ -47,18 +46,10 @@ export {
   type StepError,
 } from "./errors.js";
 export type { ConfChangeRefusal, RaftFact } from "./facts.js";
-export { GroupHistory, type PastViolation } from "./invariant-history.js";
-export {
-  checkInvariants,
-  RAFT_INVARIANTS,
-  type Replica,
-  type Violation,
-} from "./invariants.js";
-export { entriesFrom, firstIndex, lastIndex, lastTerm, type RaftLog, termAt } from "./log.js";
+export { GroupHistory, type PastViolation, RAFT_INVARIANTS } from "./invariant-history.js";
+export { firstIndex, lastIndex, type RaftLog, termAt } from "./log.js";
 export type { Message } from "./message.js";
-export { judgeNode, MODEL_RULES, type NodeJudge } from "./model/index.js";
 export type { RawNode } from "./node.js";
-export { observingWithin } from "./observer.js";
 export { type Progress, type ProgressState, type ProgressView, progressView } from "./progress.js";
 export { isIdle, receiveQuietly, tickQuietly } from "./quiet.js";
 export {

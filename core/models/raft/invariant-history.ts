@@ -1,8 +1,15 @@
-import type { Violation } from "./invariants.js";
 import { lastIndex, termAt } from "./log.js";
 import type { RawNode } from "./node.js";
 import type { LogIndex, Term } from "./types.js";
 import { RAFT_DETAILS } from "./violation-details.js";
+
+/** The safety properties of the Raft paper (figure 3) that a run checks. */
+export const RAFT_INVARIANTS = {
+  "election-safety": "at most one leader in a term, ever",
+  "log-matching": "logs that have an entry with the same index and term are equal up to it",
+  "leader-completeness": "a leader has all entries that were committed before its term",
+  "state-machine-safety": "members apply the same entry at an index",
+} as const;
 
 /**
  * How far a member has applied its log, and a hash in two 32-bit integers: of the last entry or, which
@@ -16,8 +23,12 @@ export interface AppliedPosition {
 }
 
 /** A violation. Members have the numbers that the caller uses. */
-export interface PastViolation extends Omit<Violation, "members"> {
+export interface PastViolation {
+  readonly invariant: keyof typeof RAFT_INVARIANTS;
   readonly members: readonly number[];
+  readonly index: LogIndex;
+  readonly term: Term;
+  readonly detail: string;
 }
 
 /** Default number of positions to keep. */
@@ -31,8 +42,6 @@ const KEPT = 65_536;
  */
 export class GroupHistory {
   readonly #leaders = new Map<Term, number>();
-  /** What a leader had committed when it was elected, by its term. */
-  readonly #committed = new Map<Term, LogIndex>();
   /** A ring by index, with what the first member applied there. */
   readonly #index: Float64Array;
   readonly #term: Float64Array;
@@ -71,7 +80,6 @@ export class GroupHistory {
       violations.push({ invariant: "election-safety", members, index: 0, term, detail });
     }
     this.#leaders.set(term, member);
-    if (!this.#committed.has(term)) this.#committed.set(term, node.log.committed);
     const index = this.#lastIndex;
     const held = termAt(node.log, index);
     if (index === 0 || this.#lastTerm > term || held === "compacted" || held === this.#lastTerm) {
@@ -86,20 +94,6 @@ export class GroupHistory {
     const members = [member];
     violations.push({ invariant: "leader-completeness", members, index, term, detail });
     return violations;
-  }
-
-  /**
-   * Should be called when a leader has applied entries. Checks that it has committed one of its own term, if
-   * it has committed any.
-   */
-  recordCommit<D, S>(member: number, { log, term }: RawNode<D, S>): PastViolation | null {
-    const before = this.#committed.get(term);
-    const index = log.committed;
-    if (before === undefined || index <= before) return null;
-    const found = termAt(log, index);
-    if (typeof found !== "number" || found === term) return null;
-    const detail = `the leader of term ${term} committed entry ${index} of term ${found}`;
-    return { invariant: "commit-of-own-term", members: [member], index, term, detail };
   }
 
   /**

@@ -1,27 +1,19 @@
 import { expect, test } from "vitest";
-import {
-  createGroup,
-  type Group,
-  memberOf,
-  type Node,
-  perform,
-  settle,
-} from "../../checks/selfcheck/trials/raft/group.js";
 import { createGenerator } from "../../kernel/index.js";
 import {
   advance,
   append,
   bootstrap,
-  checkInvariants,
   createMemoryStorage,
   createRawNode,
   type Entry,
   GroupHistory,
   NO_LIMIT,
   type RaftId,
-  type Replica,
   ready,
 } from "./index.js";
+import { createGroup, type Group, memberOf, type Node, perform, settle } from "./testing/group.js";
+import { checkInvariants, type Replica } from "./testing/invariants.js";
 
 /** Three members, of which 1 leads in term 1, with four applied entries after the snapshot at 1. */
 function healthy(): Group {

@@ -17,7 +17,7 @@ import {
   type Progress,
   progressView,
 } from "./progress.js";
-import { acknowledgeReads, readPosition } from "./read-only.js";
+import { acknowledgeReads } from "./read-only.js";
 import { answerConfirmedReads, handleRead, releasePendingReads } from "./reads.js";
 import {
   appendOwn,
@@ -62,7 +62,6 @@ export function stepLeader<D, S>(
       handleHeartbeatResponse(node, peer, message, facts);
       return null;
     case "MsgSnapStatus":
-      if (message.reject && node.config.plantedBugs?.["raft-lost-snapshot"]) return null;
       handleSnapshotStatus(peer, message.reject, facts);
       return null;
     case "MsgUnreachable":
@@ -84,7 +83,6 @@ export function checkQuorum<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): v
     facts.push({ kind: "raft.quorum-lost" });
     becomeFollower(node, node.term, NONE, facts);
   }
-  if (node.config.plantedBugs?.["raft-peers-stay-active"]) return;
   for (const peer of node.tracker.progress) {
     if (peer.id !== node.id) peer.recentActive = false;
   }
@@ -148,7 +146,7 @@ function admitConfChange<D, S>(
 
 function refusalOf<D, S>(node: RawNode<D, S>, change: ConfChange<D>): ConfChangeRefusal | null {
   const { pendingConfIndex, log, tracker } = node;
-  if (pendingConfIndex > log.applied && !node.config.plantedBugs?.["raft-two-changes"]) {
+  if (pendingConfIndex > log.applied) {
     return { check: "pending", pendingIndex: pendingConfIndex, applied: log.applied };
   }
   const joint = tracker.config.outgoing.length > 0;
@@ -169,7 +167,6 @@ function handleRejection<D, S>(
   facts: Sink<RaftFact>,
 ): void {
   const { index, rejectHint, logTerm, from } = message;
-  if (peer.state === "replicate" && node.config.plantedBugs?.["raft-lost-append"]) return;
   facts.push({
     kind: "raft.append-rejected",
     from,
@@ -237,10 +234,7 @@ function handleHeartbeatResponse<D, S>(
   // A probed peer gets an append even if it is up to date, because its answer ends probing.
   if (peer.match < lastIndex(node.log) || peer.state === "probe") sendAppend(node, peer, facts);
   if (node.config.readOnlyOption !== "safe" || message.readPosition === 0) return;
-  const confirmed = node.config.plantedBugs?.["raft-heartbeat-confirms-later-reads"]
-    ? readPosition(node.readOnly)
-    : message.readPosition;
-  acknowledgeReads(node.readOnly, message.from, confirmed);
+  acknowledgeReads(node.readOnly, message.from, message.readPosition);
   answerConfirmedReads(node, facts);
 }
 
@@ -286,8 +280,7 @@ function startTransfer<D, S>(node: RawNode<D, S>, peer: Progress, facts: Sink<Ra
   // The transfer fails after one election timeout.
   node.electionElapsed = 0;
   node.leadTransferee = transferee;
-  const waits = !node.config.plantedBugs?.["raft-transfer-to-lagging"];
-  if (peer.match === lastIndex(node.log) || !waits) {
+  if (peer.match === lastIndex(node.log)) {
     send(node, blankMessage("MsgTimeoutNow", transferee), facts);
     facts.push({ kind: "raft.timeout-now-sent", to: transferee, after: "request" });
   } else {

@@ -73,7 +73,7 @@ export function promotable<D, S>(node: RawNode<D, S>): boolean {
 export function reset<D, S>(node: RawNode<D, S>, term: Term): void {
   if (node.term !== term) {
     node.term = term;
-    if (!node.config.plantedBugs?.["raft-vote-kept-in-new-term"]) node.vote = NONE;
+    node.vote = NONE;
   }
   node.lead = NONE;
   node.electionElapsed = 0;

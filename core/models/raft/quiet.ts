@@ -2,7 +2,6 @@ import { freeInflights } from "./inflights.js";
 import { lastIndex } from "./log.js";
 import { blankMessage, type Message, NO_MESSAGES } from "./message.js";
 import type { RawNode } from "./node.js";
-import { observerOf } from "./observer.js";
 import { canBumpCommit, type Progress } from "./progress.js";
 import { hasReady } from "./ready.js";
 import { broadcastHeartbeat } from "./replication.js";
@@ -40,7 +39,6 @@ export function tickQuietly<D, S>(
       broadcastHeartbeat(node, NO_FACTS);
     }
   }
-  observerOf(node)?.ticked();
   return isWriting || node.messages.length === 0 ? NO_MESSAGES : takeMessages(node);
 }
 
@@ -61,12 +59,7 @@ export function receiveQuietly<D, S>(
       response.from = node.id;
       response.term = node.term;
       response.readPosition = message.readPosition;
-      const responses = [response];
-      const observer = observerOf(node);
-      if (observer === undefined) return responses;
-      node.messages = responses;
-      observer.stepped(message, null);
-      return takeMessages(node);
+      return [response];
     }
     case "MsgHeartbeatResp":
     case "MsgAppResp": {
@@ -83,7 +76,6 @@ export function receiveQuietly<D, S>(
         peer.msgAppFlowPaused = false;
       }
       peer.recentActive = true;
-      observerOf(node)?.stepped(message, null);
       return NO_MESSAGES;
     }
     default:
@@ -115,8 +107,8 @@ const NO_FACTS = { push: (): void => {} };
 
 /** Whether the member has no work that the application would take now. */
 export function isIdle<D, S>(node: RawNode<D, S>, isWriting: boolean): boolean {
-  const { plantedBugs, trace, asyncStorageWrites } = node.config;
-  if (plantedBugs !== undefined || trace || asyncStorageWrites) return false;
+  const { trace, asyncStorageWrites } = node.config;
+  if (trace || asyncStorageWrites) return false;
   return isWriting || !hasReady(node);
 }
 
@@ -124,6 +116,5 @@ export function isIdle<D, S>(node: RawNode<D, S>, isWriting: boolean): boolean {
 function takeMessages<D, S>(node: RawNode<D, S>): readonly Message<D, S>[] {
   const { messages } = node;
   node.messages = NO_MESSAGES;
-  observerOf(node)?.tookMessages();
   return messages;
 }

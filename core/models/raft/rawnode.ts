@@ -15,7 +15,6 @@ import {
   NO_MESSAGES,
 } from "./message.js";
 import { hardStateOf, type RawNode } from "./node.js";
-import { observerOf } from "./observer.js";
 import { createReadOnlyQueue } from "./read-only.js";
 import { campaignFor, stepNode, tickNode } from "./step.js";
 import { type MemoryStorage, storageLastIndex } from "./storage.js";
@@ -143,7 +142,6 @@ export function bootstrap<D, S>(
 /** Advances the member's clock by one tick: a leader may send heartbeats, other members may campaign. */
 export function tick<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): void {
   tickNode(node, facts);
-  observerOf(node)?.ticked();
 }
 
 /** Handles a message from another member, or from the member's storage threads. */
@@ -152,9 +150,7 @@ export function step<D, S>(
   message: Message<D, S>,
   facts: Sink<RaftFact>,
 ): StepError | null {
-  const error = refusalOf(node, message) ?? stepNode(node, message, facts);
-  observerOf(node)?.stepped(message, error);
-  return error;
+  return refusalOf(node, message) ?? stepNode(node, message, facts);
 }
 
 function refusalOf<D, S>(node: RawNode<D, S>, message: Message<D, S>): StepError | null {
@@ -168,21 +164,9 @@ function refusalOf<D, S>(node: RawNode<D, S>, message: Message<D, S>): StepError
   return null;
 }
 
-/** Handles a request of the application. */
-function stepLocal<D, S>(
-  node: RawNode<D, S>,
-  message: Message<D, S>,
-  facts: Sink<RaftFact>,
-): StepError | null {
-  const error = stepNode(node, message, facts);
-  observerOf(node)?.stepped(message, error);
-  return error;
-}
-
 /** Campaigns now, without waiting for a timeout. */
 export function campaign<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): void {
   campaignFor(node, facts);
-  observerOf(node)?.stepped(blankMessage("MsgHup", NONE), null);
 }
 
 /**
@@ -211,7 +195,7 @@ export function proposeEntries<D, S>(
   const message = blankMessage<D, S>("MsgProp", NONE);
   message.from = node.id;
   message.entries = entries;
-  return stepLocal(node, message, facts);
+  return stepNode(node, message, facts);
 }
 
 /** Proposes a conf change; null leaves a joint configuration. A refused change becomes an empty entry. */
@@ -222,7 +206,7 @@ export function proposeConfChange<D, S>(
 ): StepError | null {
   const message = blankMessage<D, S>("MsgProp", NONE);
   message.entries = [confChangeEntry(change)];
-  return stepLocal(node, message, facts);
+  return stepNode(node, message, facts);
 }
 
 /**
@@ -234,9 +218,7 @@ export function applyConfChange<D, S>(
   change: ConfChange<D>,
   facts: Sink<RaftFact>,
 ): ConfState {
-  const config = applyChange(node, change, facts);
-  observerOf(node)?.changedConfig(change);
-  return config;
+  return applyChange(node, change, facts);
 }
 
 /**
@@ -254,14 +236,13 @@ export function advance<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): void 
     const message = steps[i];
     if (message !== undefined) stepNode(node, message, facts);
   }
-  observerOf(node)?.advanced();
 }
 
 /** Requests an index at which a read may be served. It is returned with `context` in a Ready, or never. */
 export function readIndex<D, S>(node: RawNode<D, S>, context: D, facts: Sink<RaftFact>): void {
   const message = blankMessage<D, S>("MsgReadIndex", NONE);
   message.entries = [proposedEntry(context, 0)];
-  stepLocal(node, message, facts);
+  stepNode(node, message, facts);
 }
 
 /** Asks the leader to transfer the lead to `transferee`. */
@@ -272,12 +253,12 @@ export function transferLeader<D, S>(
 ): void {
   const message = blankMessage<D, S>("MsgTransferLeader", NONE);
   message.from = transferee;
-  stepLocal(node, message, facts);
+  stepNode(node, message, facts);
 }
 
 /** Makes a follower forget its leader, so that it may vote for another one within the lease. */
 export function forgetLeader<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): StepError | null {
-  return stepLocal(node, blankMessage("MsgForgetLeader", NONE), facts);
+  return stepNode(node, blankMessage("MsgForgetLeader", NONE), facts);
 }
 
 /** Reports that the last message to `peer` was not delivered. */
@@ -288,7 +269,7 @@ export function reportUnreachable<D, S>(
 ): void {
   const message = blankMessage<D, S>("MsgUnreachable", NONE);
   message.from = peer;
-  stepLocal(node, message, facts);
+  stepNode(node, message, facts);
 }
 
 /** Reports whether a snapshot was delivered to `peer`. */
@@ -301,5 +282,5 @@ export function reportSnapshot<D, S>(
   const message = blankMessage<D, S>("MsgSnapStatus", NONE);
   message.from = peer;
   message.reject = outcome === "failed";
-  stepLocal(node, message, facts);
+  stepNode(node, message, facts);
 }

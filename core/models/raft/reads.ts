@@ -20,8 +20,7 @@ export function handleRead<D, S>(
     return;
   }
   // A new leader does not know what is committed until an entry of its own term is.
-  const waits = !node.config.plantedBugs?.["raft-read-before-own-commit"];
-  if (waits && !committedInCurrentTerm(node)) node.pendingReads.push(request);
+  if (!committedInCurrentTerm(node)) node.pendingReads.push(request);
   else startRead(node, request, facts);
 }
 

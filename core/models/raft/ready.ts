@@ -15,7 +15,6 @@ import {
 } from "./log.js";
 import { blankMessage, type Message, NO_MESSAGES } from "./message.js";
 import { hardStateOf, type RawNode } from "./node.js";
-import { observerOf } from "./observer.js";
 import { trace } from "./trace.js";
 import { APPEND_THREAD, APPLY_THREAD, type HardState, isEmptyHardState } from "./types.js";
 import { acceptInProgress } from "./unstable.js";
@@ -56,13 +55,12 @@ export function ready<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): Ready<D
     mustSync:
       entries.length > 0 ||
       reportedHardState.vote !== node.vote ||
-      (reportedHardState.term !== node.term && !node.config.plantedBugs?.["raft-term-not-synced"]),
+      reportedHardState.term !== node.term,
   };
   if (async) queueStorageMessages(node, result);
   else queueAfterAppend(node, result);
   accept(node, result);
   if (node.config.trace) trace(node, "Ready", facts);
-  observerOf(node)?.readied(result);
   return result;
 }
 

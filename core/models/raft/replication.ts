@@ -11,22 +11,14 @@ import {
   logSnapshot,
   maybeCommitTo,
   termAt,
-  termOrZero,
 } from "./log.js";
 import { blankMessage } from "./message.js";
 import type { RawNode } from "./node.js";
-import {
-  becomeSnapshot,
-  isPaused,
-  maybeUpdate,
-  type Progress,
-  progressView,
-  sentEntries,
-} from "./progress.js";
+import { becomeSnapshot, isPaused, type Progress, progressView, sentEntries } from "./progress.js";
 import { readPosition } from "./read-only.js";
 import { send } from "./send.js";
 import { trace, traceReplicate } from "./trace.js";
-import { committedIndex, findProgress } from "./tracker.js";
+import { committedIndex } from "./tracker.js";
 
 const NO_ENTRIES: readonly never[] = [];
 
@@ -129,9 +121,7 @@ export function broadcastHeartbeat<D, S>(node: RawNode<D, S>, facts: Sink<RaftFa
     const peer = progress[i];
     if (peer === undefined || peer.id === node.id) continue;
     const message = blankMessage<D, S>("MsgHeartbeat", peer.id);
-    message.commit = node.config.plantedBugs?.["raft-heartbeat-commits-all"]
-      ? committed
-      : Math.min(peer.match, committed);
+    message.commit = Math.min(peer.match, committed);
     message.readPosition = position;
     send(node, message, facts);
     peer.sentCommit = message.commit;
@@ -141,10 +131,7 @@ export function broadcastHeartbeat<D, S>(node: RawNode<D, S>, facts: Sink<RaftFa
 /** Advances the leader's commit index to what a quorum has; returns whether it changed. */
 export function maybeCommit<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): boolean {
   const index = committedIndex(node.tracker);
-  const term = node.config.plantedBugs?.["raft-commit-earlier-term"]
-    ? termOrZero(node.log, index)
-    : node.term;
-  const moved = maybeCommitTo(node.log, term, index);
+  const moved = maybeCommitTo(node.log, node.term, index);
   if (node.config.trace) trace(node, "Commit", facts);
   return moved;
 }
@@ -170,10 +157,6 @@ export function appendOwn<D, S>(
   }
   if (node.config.trace) traceReplicate(node, placed, facts);
   appendToLog(node.log, placed, 0, facts);
-  if (node.config.plantedBugs?.["raft-leader-counts-unwritten"]) {
-    const own = findProgress(node.tracker, node.id);
-    if (own !== undefined) maybeUpdate(own, lastIndex(node.log));
-  }
   const message = blankMessage<D, S>("MsgAppResp", node.id);
   message.index = lastIndex(node.log);
   send(node, message, facts);

@@ -30,9 +30,7 @@ export function tickNode<D, S>(node: RawNode<D, S>, facts: Sink<RaftFact>): void
     node.electionElapsed = 0;
     if (node.config.checkQuorum) checkQuorum(node, facts);
     // The transfer took too long and has failed; the leader stays.
-    if (isLeader(node) && !node.config.plantedBugs?.["raft-transfer-never-ends"]) {
-      node.leadTransferee = NONE;
-    }
+    if (isLeader(node)) node.leadTransferee = NONE;
   }
   if (isLeader(node) && node.heartbeatElapsed >= node.config.heartbeatTick) {
     node.heartbeatElapsed = 0;
@@ -58,7 +56,7 @@ export function stepNode<D, S>(
   if (node.config.trace) traceReceive(node, message, facts);
   const { term } = message;
   if (term !== 0 && term !== node.term) {
-    if (term < node.term && !countsLate(node, message)) {
+    if (term < node.term) {
       answerLowerTerm(node, message, facts);
       return null;
     }
@@ -94,14 +92,6 @@ export function stepNode<D, S>(
   }
 }
 
-/** Whether a deliberate bug makes the member accept an answer that belongs to an earlier term. */
-function countsLate<D, S>({ config }: RawNode<D, S>, { type }: Message<D, S>): boolean {
-  const { plantedBugs } = config;
-  if (plantedBugs === undefined) return false;
-  if (type === "MsgAppResp") return plantedBugs["raft-late-acknowledgement"] === true;
-  return type === "MsgVoteResp" && plantedBugs["raft-late-vote"] === true;
-}
-
 function stepAsLeader<D, S>(
   node: RawNode<D, S>,
   message: Message<D, S>,
@@ -129,7 +119,7 @@ function acceptHigherTerm<D, S>(
   if (type === "MsgVote" || type === "MsgPreVote") {
     const { checkQuorum: leases, electionTick } = node.config;
     const inLease = leases && node.lead !== NONE && node.electionElapsed < electionTick;
-    if (inLease && !message.campaignTransfer && !node.config.plantedBugs?.["raft-vote-in-lease"]) {
+    if (inLease && !message.campaignTransfer) {
       facts.push({
         kind: "raft.vote-ignored-in-lease",
         ...voteAnswer(node, message),
@@ -139,8 +129,7 @@ function acceptHigherTerm<D, S>(
     }
   }
   // A pre-vote is for a future term that may never begin.
-  const adopts = node.config.plantedBugs?.["raft-pre-vote-raises-term"];
-  if (type === "MsgPreVote" && !adopts) return true;
+  if (type === "MsgPreVote") return true;
   if (type === "MsgPreVoteResp" && !message.reject) return true;
   facts.push({
     kind: "raft.higher-term-received",
@@ -209,9 +198,7 @@ function answerVoteRequest<D, S>(
     node.vote === from ||
     (node.vote === NONE && node.lead === NONE) ||
     (type === "MsgPreVote" && term > node.term);
-  const sameTermIsEnough =
-    node.config.plantedBugs?.["raft-vote-ignores-length"] && logTerm === lastTerm(node.log);
-  const granted = canVote && (sameTermIsEnough || isUpToDate(node.log, logTerm, index));
+  const granted = canVote && isUpToDate(node.log, logTerm, index);
   facts.push({
     kind: granted ? "raft.vote-cast" : "raft.vote-rejected",
     ...voteAnswer(node, message),

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { createGroup, perform, settle } from "../../checks/selfcheck/trials/raft/group.js";
 import { createGenerator } from "../../kernel/index.js";
 import {
   campaign,
@@ -10,6 +9,7 @@ import {
   type TraceEvent,
   traceJson,
 } from "./index.js";
+import { createGroup, perform, settle } from "./testing/group.js";
 
 const CONFIG: Omit<RaftConfig, "id"> = {
   electionTick: 10,

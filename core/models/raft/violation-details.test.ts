@@ -3,8 +3,7 @@ import { RAFT_DETAILS, raftDetailOf } from "./violation-details.js";
 
 // Catches a wording that takes the detail of another one for its own.
 test("each detail is read back by the wording that wrote it", () => {
-  const members = { voter: "11", one: "12", other: "13", leader: "14", votes: "1", voters: "3" };
-  const parts = { ...members, term: "7", index: "40", last: "39", entryTerm: "5", otherTerm: "6" };
+  const parts = { term: "7", index: "40", last: "39", entryTerm: "5", otherTerm: "6" };
   for (const { read, write } of Object.values(RAFT_DETAILS)) {
     const found = raftDetailOf(write(parts));
     expect(found).toEqual(read(write(parts)));

@@ -104,9 +104,7 @@ type InstallRequest = Extract<SystemdRequest, { readonly runtime?: boolean }>;
 
 function install(dispatch: Dispatch, request: InstallRequest): SystemdReply {
   const { state } = dispatch;
-  const persists =
-    state.plantedBugs?.["systemd-runtime-enable-persists"] && request.call === "enable";
-  const directory = request.runtime === true && !persists ? RUN : ETC;
+  const directory = request.runtime === true ? RUN : ETC;
   const result = ((): InstallResult => {
     switch (request.call) {
       case "enable":

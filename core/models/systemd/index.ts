@@ -19,7 +19,6 @@
  * bottom: `unitfile` (syntax), `config` (settings), `state`, `unit` (what each type does), `job`.
  */
 
-export { SYSTEMD_BUGS, type SystemdBug } from "./bugs.js";
 export {
   DEPENDENCIES,
   type EmergencyAction,
@@ -34,7 +33,6 @@ export {
   type ActiveState,
   type Boot,
   type ExecProcess,
-  type Job,
   type KillProcess,
   type KillWho,
   type LoadState,
@@ -48,7 +46,6 @@ export {
   type SystemdRequest,
   type SystemdState,
   type SystemdStimulus,
-  type Unit,
   type UnitChanged,
   type UnitStatus,
   viewUnit,

@@ -67,7 +67,6 @@ function create(config: SystemdConfig): SystemdState {
     ...(config.serviceWatchdogs === true ? { serviceWatchdogs: true } : {}),
     ...(config.reloadForgetsLimits === true ? { reloadForgetsLimits: true } : {}),
     ...(config.hashKey === undefined ? {} : { hashKey: config.hashKey }),
-    ...(config.plantedBugs === undefined ? {} : { plantedBugs: config.plantedBugs }),
     files,
     links: new Map(),
     units: new Map(),

@@ -1,5 +1,3 @@
-import type { Bugs } from "../../kernel/index.js";
-import type { UpdateBug } from "./bugs.js";
 import { SLOT_ORDER, type SlotFlagsChange, type SlotName, type Slots } from "./slots.js";
 
 /**
@@ -18,15 +16,13 @@ export interface BootChoice {
  *
  * A slot that was marked good once keeps booting, whatever happens to it later. Its tries are 0, so
  * its failures are not counted.
- *
- * @param bugs - deliberate bugs
  */
-export function nextBoot(slots: Slots, bugs?: Bugs<UpdateBug>): BootChoice | null {
+export function nextBoot(slots: Slots): BootChoice | null {
   let best: SlotName | null = null;
   let bestPriority = 0;
   for (const name of SLOT_ORDER) {
     const slot = slots[name];
-    const mayBoot = slot.tries > 0 || slot.successful || bugs?.["update-boots-failed-slot"];
+    const mayBoot = slot.tries > 0 || slot.successful;
     if (mayBoot && slot.priority > bestPriority) {
       best = name;
       bestPriority = slot.priority;
@@ -34,7 +30,7 @@ export function nextBoot(slots: Slots, bugs?: Bugs<UpdateBug>): BootChoice | nul
   }
   if (best === null) return null;
   const { priority, tries, successful } = slots[best];
-  if (tries === 0 || bugs?.["update-try-not-spent"]) return { slot: best, changes: [] };
+  if (tries === 0) return { slot: best, changes: [] };
   return { slot: best, changes: [{ slot: best, priority, tries: tries - 1, successful }] };
 }
 

@@ -77,7 +77,6 @@ export function downloaded(
     return;
   }
   downloadCompleted(state.prefs.payload, manifest, now, state.generator);
-  if (state.config.plantedBugs?.["update-slot-chosen-early"]) selectSlot(state, running, out);
   setStatus(state, running, "FINALIZING", out);
   state.stage = "report-download-finished";
   sendEvent(state, running, EVENT_TYPE.downloadFinished, out);
@@ -95,7 +94,6 @@ export function downloadFailed(
   }
   state.resumes += 1;
   state.stage = "download-pause";
-  if (state.config.plantedBugs?.["update-download-not-resumed"]) return;
   arm("download-resume", RESUME_DELAY, out);
 }
 
@@ -121,9 +119,7 @@ export function written(
   }
   finishSlotWrite(state.slots, running, otherSlot(running));
   selectSlot(state, running, out);
-  if (!state.config.plantedBugs?.["update-origin-forgotten"]) {
-    state.prefs.previousVersion = state.slots[running].version;
-  }
+  state.prefs.previousVersion = state.slots[running].version;
   state.stage = "report-complete";
   sendEvent(state, running, EVENT_TYPE.updateComplete, out);
 }
@@ -134,12 +130,10 @@ export function written(
  */
 function selectSlot(state: UpdateState, running: SlotName, out: UpdateOut): void {
   const slot = otherSlot(running);
-  const { plantedBugs, slots } = state.config;
+  const { slots } = state.config;
   const flags = { successful: false, tries: slots.tries };
   writeFlags(state, "install", addFlags(state.slots, slot, flags), out);
-  if (!plantedBugs?.["update-slot-not-preferred"]) {
-    writeFlags(state, "prioritize", prioritize(state.slots, slot), out);
-  }
+  writeFlags(state, "prioritize", prioritize(state.slots, slot), out);
   out.facts.push(slotsFact(state, running));
 }
 

@@ -1,5 +1,4 @@
-import type { ArmTimer, Bugs, CancelTimer, Generator, TimerFired } from "../../kernel/index.js";
-import type { UpdateBug } from "./bugs.js";
+import type { ArmTimer, CancelTimer, Generator, TimerFired } from "../../kernel/index.js";
 import type { PayloadState } from "./payload.js";
 import type { CheckSchedule, CheckTimes } from "./schedule.js";
 import type { OmahaManifest, OmahaReply, OmahaRequest } from "./service/omaha.js";
@@ -43,8 +42,6 @@ export interface UpdateConfig {
   readonly checks?: CheckTimes;
   /** Seed for the random part of its timers. */
   readonly seed: number;
-  /** Deliberate bugs. */
-  readonly plantedBugs?: Bugs<UpdateBug>;
 }
 
 /** What update_engine is waiting for. Only one update runs at a time. */

@@ -59,8 +59,6 @@ export function idle(state: UpdateState, running: SlotName, out: UpdateOut): voi
   state.stage = "none";
   state.manifest = null;
   setStatus(state, running, "IDLE", out);
-  const { httpStatus } = state.schedule;
-  if (httpStatus !== 200 && state.config.plantedBugs?.["update-check-lost"]) return;
   scheduleNext(state, out);
 }
 

@@ -137,8 +137,8 @@ function start(
   // The marker of a finished update is in /var/run. It survives a restart of the daemon, not a
   // reboot.
   const installed = bootId === state.bootId && state.status === "UPDATED_NEED_REBOOT";
-  const { enabled, plantedBugs } = state.config;
-  if (!plantedBugs?.["update-good-once"]) state.markedGood = false;
+  const { enabled } = state.config;
+  state.markedGood = false;
   state.running = running;
   state.slots = copySlots(slots);
   state.bootId = bootId;
@@ -156,8 +156,7 @@ function start(
     state.schedule.scheduled = true;
     arm("check", firstCheckDelay(state.schedule, state.generator, state.config.checks), out);
   }
-  const early = plantedBugs?.["update-good-too-early"];
-  arm("mark-good", early ? 0 : state.config.slots.markGoodDelay, out);
+  arm("mark-good", state.config.slots.markGoodDelay, out);
 }
 
 function timerFired(state: UpdateState, running: SlotName, timer: string, out: UpdateOut): void {
@@ -197,8 +196,8 @@ function isMarkedGood(state: UpdateState, running: SlotName): boolean {
 
 function beginCheck(state: UpdateState, running: SlotName, out: UpdateOut): void {
   if (state.stage !== "none") return;
-  const { markGoodGate, plantedBugs } = state.config;
-  if (state.status === "UPDATED_NEED_REBOOT" && !plantedBugs?.["update-installs-again"]) {
+  const { markGoodGate } = state.config;
+  if (state.status === "UPDATED_NEED_REBOOT") {
     state.stage = "ping";
     sendOmaha(state, running, { events: [], updateCheck: false }, out);
     return;

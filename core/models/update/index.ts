@@ -17,7 +17,7 @@
  * ```
  */
 
-export type { HaltCause, HaltRules, Throttle, Wave } from "../../rules/policy/index.js";
+export type { HaltCause, Wave } from "../../rules/policy/index.js";
 export {
   durationToStartNs,
   nextPeriod,
@@ -34,7 +34,6 @@ export {
 export { parseGoDuration } from "../../text/go/index.js";
 export { bootOutcome, nextBoot } from "./bootloader.js";
 export * as bottlerocket from "./bottlerocket/index.js";
-export { UPDATE_BUGS, type UpdateBug } from "./bugs.js";
 export { updateEngine } from "./engine.js";
 export type {
   PayloadVerdict,
@@ -42,7 +41,6 @@ export type {
   UpdateEffect,
   UpdateFact,
   UpdateState,
-  UpdateStatus,
   UpdateStimulus,
   WriteVerdict,
 } from "./engine-state.js";
@@ -68,7 +66,6 @@ export type {
   LocksmithConfig,
   LocksmithEffect,
   LocksmithFact,
-  LocksmithPhase,
   LocksmithState,
   LocksmithStimulus,
   RebootStrategy,

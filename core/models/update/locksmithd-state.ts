@@ -1,7 +1,6 @@
-import type { ArmTimer, Bugs, CancelTimer, Micros, TimerFired } from "../../kernel/index.js";
+import type { ArmTimer, CancelTimer, Micros, TimerFired } from "../../kernel/index.js";
 import type { ZoneTable } from "../../rules/policy/index.js";
 import type { EtcdCall, EtcdReplied, Revision } from "../etcd/index.js";
-import type { UpdateBug } from "./bugs.js";
 import type { UpdateStatus } from "./engine-state.js";
 import type { Semaphore } from "./semaphore.js";
 
@@ -14,8 +13,6 @@ export type RebootStrategy = "reboot" | "etcd-lock" | "off" | "best-effort" | "u
 
 export interface LocksmithConfig {
   readonly strategy: RebootStrategy;
-  /** Deliberate bugs. */
-  readonly plantedBugs?: Bugs<UpdateBug>;
   /** The machine id, which the daemon writes into the semaphore. */
   readonly holder: string;
   /** Hosts of one group share a semaphore. "" is the default group. */

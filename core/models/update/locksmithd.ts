@@ -201,9 +201,8 @@ function rebootNeeded(state: LocksmithState, now: Micros, out: LocksmithOut): vo
 function waitForWindow(state: LocksmithState, now: Micros, out: LocksmithOut): void {
   const { config } = state;
   const parsed = parseWindow(config.windowStart, config.windowLength);
-  const anyDay = config.plantedBugs?.["update-window-any-day"] ? { dayOfWeek: -1 } : {};
   const delayNs = parsed.ok
-    ? durationToStartNs({ ...parsed.window, ...anyDay }, config.epoch + now, zoneOf(config.zone))
+    ? durationToStartNs(parsed.window, config.epoch + now, zoneOf(config.zone))
     : 0;
   if (delayNs <= 0) {
     planReboot(state, out);
@@ -240,8 +239,7 @@ function quorumChecked(state: LocksmithState, ok: boolean, out: LocksmithOut): v
 }
 
 function retryLock(state: LocksmithState, reason: string, out: LocksmithOut): void {
-  const unlimited = state.config.plantedBugs?.["update-lock-wait-grows"];
-  state.lockInterval = unlimited ? 2 * state.lockInterval : doubled(state.lockInterval);
+  state.lockInterval = doubled(state.lockInterval);
   waiting(reason, out);
   arm("lock-retry", state.lockInterval, out);
 }
@@ -267,7 +265,7 @@ function replied(
   now: Micros,
   out: LocksmithOut,
 ): void {
-  const { group, holder, plantedBugs } = state.config;
+  const { group, holder } = state.config;
   switch (attempt.step) {
     case "create": {
       const error = semaphoreCreated(reply);
@@ -286,16 +284,13 @@ function replied(
         return;
       }
       const purpose = attempt.purpose === "lock" ? "lock" : "unlock";
-      const wrong = plantedBugs?.["update-lock-of-another"] && purpose === "unlock";
-      const permit = wrong ? read.semaphore.holders?.[0] : holder;
-      const change = changeFor(purpose, read.semaphore, permit ?? holder);
-      const ignored = change.change === "refused" && plantedBugs?.["update-lock-full-ignored"];
-      if (change.change === "already" || ignored) attemptDone(state, attempt, false, now, out);
+      const change = changeFor(purpose, read.semaphore, holder);
+      if (change.change === "already") attemptDone(state, attempt, false, now, out);
       else if (change.change === "refused") attemptFailed(state, attempt, change.error, now, out);
       else {
         attempt.step = "set";
         attempt.written = change.semaphore;
-        attempt.prevIndex = plantedBugs?.["update-lock-not-compared"] ? 0 : read.index;
+        attempt.prevIndex = read.index;
         const request = setSemaphoreRequest(group, change.semaphore, attempt.prevIndex);
         attempt.callId = call(state, request, out);
       }
@@ -328,7 +323,6 @@ function attemptDone(
     case "release":
       if (wrote) out.facts.push({ kind: "lock.released", holder });
       state.releasing = false;
-      if (state.config.plantedBugs?.["update-reboot-forgotten"]) return;
       if (state.rebootNeeded) waitForWindow(state, now, out);
       return;
     case "clear":
@@ -363,7 +357,6 @@ function attemptFailed(
       }
       state.releaseInterval = doubled(state.releaseInterval);
       waiting(`release: ${error}`, out);
-      if (state.config.plantedBugs?.["update-lock-kept"]) return;
       arm("release", state.releaseInterval, out);
       return;
     case "clear":

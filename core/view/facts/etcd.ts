@@ -29,10 +29,7 @@ function stopSentence({ host, data, text }: Reader<"reason">): string {
 }
 
 /** Facts of etcd's members, of their discovery and of their clients. */
-export const ETCD: Omit<
-  Rows<"etcd" | "discovery" | "client" | "explorer">,
-  keyof typeof ETCD_HEALTH
-> = {
+export const ETCD: Omit<Rows<"etcd" | "discovery" | "client">, keyof typeof ETCD_HEALTH> = {
   "client.invoked": plain("A client of the workload sent a request"),
   "client.returned": plain("A client of the workload received a response"),
   "client.unknown": plain("A client does not know whether its request took effect"),
@@ -116,9 +113,6 @@ export const ETCD: Omit<
     sentence: stopSentence,
     isMinor: ({ text }) => text("reason") === "crashed",
   },
-  "explorer.asked": plain("A client that explores etcd's API sent a request"),
-  "explorer.hung-up": plain("A client that explores etcd's API no longer waits for its reply"),
-  "explorer.told": plain("A client that explores etcd's API received a reply"),
   "etcd.v2-refused": {
     about: "A member without the v2 API answered its first v2 request with 404",
     sentence: ({ host }) => `etcd on ${host} answered a v2 request with 404`,

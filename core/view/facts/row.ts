@@ -1,4 +1,4 @@
-import type { ExplorerFact, WorkloadFact } from "../../clients/workload/index.js";
+import type { WorkloadFact } from "../../clients/workload/index.js";
 import type { HostFact } from "../../host/index.js";
 import type { RegistryFact } from "../../models/discovery/index.js";
 import type { KubernetesFact } from "../../models/drain-controller/index.js";
@@ -23,8 +23,7 @@ type MachineFact =
   | RegistryFact
   | RolloutFact
   | KubernetesFact
-  | WorkloadFact
-  | ExplorerFact;
+  | WorkloadFact;
 
 /** Leaves out `string`, which stands for the facts of plugins and would hide all other kinds. */
 type KindOf<Fact> = Fact extends { readonly kind: infer Kind extends string }

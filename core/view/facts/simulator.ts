@@ -22,6 +22,9 @@ export const CUT_LIST = "part of its list is cut off or damaged; save it again w
 
 /** Facts that the simulator records. No machine gives them a type, so their rows define the kinds. */
 export const SIMULATOR = {
+  "explorer.asked": plain("Up to 0.8: a client that explored etcd's API sent a request"),
+  "explorer.hung-up": plain("Up to 0.8: such a client no longer waited for its reply"),
+  "explorer.told": plain("Up to 0.8: such a client received a reply"),
   "cluster.leader": {
     about: "An etcd cluster lost or regained its leader",
     sentence: ({ text }) => `etcd ${text("is") === "lost" ? "lost" : "regained"} its leader`,

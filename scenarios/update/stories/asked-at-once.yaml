@@ -10,7 +10,6 @@ update: { version: 1010.0.0, max_updates_per_period: 1, period: 1h, first_check:
 timeline: [{ at: 5m, do: attempt-update, hosts: web }]
 expect:
   - { facts: service.granted, count: 2.., during: 0s.. }
-  - { invariant: rollout-policy-kept, is: violated }
 counterfactual:
   about: The service decides and grants in one step.
   safeguards: { update_profile: fixed }

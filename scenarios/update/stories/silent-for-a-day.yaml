@@ -17,7 +17,6 @@ faults:
 expect:
   - { hosts_on: 1010.0.0, count: 1, at: 25h }
   - { facts: update.failed, count: 1.., during: 26h7m10s.. }
-  - { invariant: rollout-refusals-justified, is: violated }
 counterfactual:
   about: The service believes the version that a host reports, however long it was silent.
   safeguards: { update_profile: fixed }

@@ -65,7 +65,6 @@ type Done = (acts: readonly TimedAct[], isStuck: boolean) => void;
 
 /** What watches a run that the caller does not follow. */
 export interface Checks {
-  readonly invariants: SimulationOptions["invariants"];
   readonly observer?: SimulationOptions["observer"];
 }
 
@@ -124,7 +123,7 @@ export class Run implements ProcessRun {
     setup: ProgramSetup,
     parts: readonly Part[],
     shared: Int32Array,
-    { observer, invariants }: Checks = { invariants: "cluster" },
+    { observer }: Checks = {},
   ) {
     const { scenario, seed, plan } = setup;
     this.#setup = setup;
@@ -135,7 +134,6 @@ export class Run implements ProcessRun {
       scenario,
       seed,
       plan,
-      invariants,
       hasPrograms: "here",
       observer: {
         record: (record) => {

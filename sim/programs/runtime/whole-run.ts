@@ -10,12 +10,11 @@ import {
   type WholeRunResult,
 } from "../../runs/index.js";
 import { runsGoTests, secretsOf } from "../../scenario/index.js";
-import { loadTrials, SHARED, strideOf } from "../../simulation/index.js";
+import { SHARED, strideOf } from "../../simulation/index.js";
 import { CallHashes } from "./call-hashes.js";
 import { setProbes } from "./probes.js";
 import { loadProperties, takePrinted } from "./properties.js";
 import type { Checks, Run } from "./run.js";
-import { whileLoading } from "./strays.js";
 import { Tap } from "./tap.js";
 import { outside } from "./turn.js";
 
@@ -45,13 +44,12 @@ export async function runWhole(
   shared: Int32Array,
   begin: Begin,
 ): Promise<WholeRunResult | null> {
-  const { scenario, invariants } = origin;
-  await whileLoading(() => loadTrials(scenario, invariants));
+  const { scenario } = origin;
   const facts: LogRecord[] = [];
   const record = (each: LogRecord) =>
     void ((isInspected || each.type === "fact") && facts.push(each));
   if (options === null) {
-    const run = begin({ invariants, observer: { record } });
+    const run = begin({ observer: { record } });
     if (callHashes !== undefined) run.callHashes = new CallHashes(callHashes);
     if (isInspected) run.inspectedUntil = until;
     if (isInspected && !runsGoTests(scenario))
@@ -82,7 +80,7 @@ export async function runWhole(
       communicated: (...given) => observer?.communicated?.(...given),
       reachedPoint: (...given) => observer?.reachedPoint?.(...given),
     };
-    run = begin({ invariants, observer: needsFacts ? keeping : observer });
+    run = begin({ observer: needsFacts ? keeping : observer });
     if (needsCalls)
       run.callHashes = new CallHashes([], options.keepsFacts ? undefined : hashesBefore);
     return run.simulation;

@@ -2,7 +2,7 @@ import type { Simulation } from "../../simulation/index.js";
 import type { TestedHistories } from "./tested.js";
 
 /**
- * Counts the requests of a run's clients. Explorers are left out, because they have checks of their own.
+ * Counts the requests of a run's clients.
  *
  * @param isDecided - whether the check of the history had a result; null if there was no check
  */
@@ -10,7 +10,7 @@ export function countHistory(
   { scenario, clients }: Simulation,
   isDecided: boolean | null,
 ): TestedHistories | null {
-  if (scenario.clients.every(({ does }) => does.kind === "explores")) return null;
+  if (scenario.clients.length === 0) return null;
   const { calls } = clients.history.history();
   const succeeded = calls.filter(({ response }) => response?.ok === true);
   return {

@@ -20,7 +20,7 @@ export interface Tested {
   readonly programs: readonly TestedProgram[];
   /** Each of the user's properties, in order. */
   readonly properties: readonly TestedProperty[];
-  /** Null without clients whose history is checked for linearizability, and if there are only explorers. */
+  /** Null without clients whose history is checked for linearizability. */
   readonly histories: TestedHistories | null;
   /** Absent without the built-in client. */
   readonly workload?: TestedWorkload;

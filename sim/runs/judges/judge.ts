@@ -1,4 +1,4 @@
-import { isEarlyWarning, type SituationName } from "../../../core/checks/selfcheck/checks/index.js";
+import type { SituationName } from "../../../core/checks/cluster/index.js";
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, standInWords } from "../../../core/view/index.js";
 import type { ClaimSite } from "../../faults/index.js";
@@ -94,10 +94,10 @@ export interface Strike {
 
 /**
  * When a run ends: with its scenario (`complete`), at the first violation or failed expectation that the scenario does
- * not expect (`failure`), at the first one that is more than an early warning (`damage`), or at the first of these.
+ * not expect (`failure`), or at the first of these.
  * A violated property ends it in any case.
  */
-export type RunEnd = "complete" | "failure" | "damage" | readonly string[];
+export type RunEnd = "complete" | "failure" | readonly string[];
 
 /** Options of `judge`. */
 export interface JudgeOptions {
@@ -262,8 +262,6 @@ function isEnd(ends: RunEnd, broken: string): boolean {
       return false;
     case "failure":
       return true;
-    case "damage":
-      return !isEarlyWarning(broken);
     default:
       return ends.includes(broken);
   }

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
-import { type InvariantMode, PluginError } from "../../../core/checks/cluster/index.js";
+import { PluginError } from "../../../core/checks/cluster/index.js";
 import { formatDiagnostic, type Micros } from "../../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../../scenario/index.js";
-import { latestEndOf, loadPlugins, loadTrials } from "../../simulation/index.js";
+import { latestEndOf, loadPlugins } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import { judging, type RunEnd, type RunVerdict, verdictOf } from "../judges/judge.js";
 import type { PropertySet } from "../properties/property-module.js";
@@ -12,8 +12,6 @@ import { evidenceFromThread, verdictFromThread } from "./whole-run.js";
 /** What is checked with many seeds. */
 export interface Subject {
   readonly scenario: Scenario;
-  /** How much is checked. Default: `events` for scenarios that come with Orrery and with bugs, else `cluster`. */
-  readonly invariants?: InvariantMode | undefined;
   readonly properties?: PropertySet | undefined;
 }
 
@@ -86,11 +84,10 @@ export async function execute(
   task: RunTask,
   { onProgress = () => {}, signal, mayDelegate = false }: Execution,
 ): Promise<RunVerdict> {
-  const { scenario, seed, plan, invariants, ends, until = null, properties, tracedWord } = task;
-  await loadTrials(scenario, invariants);
+  const { scenario, seed, plan, ends, until = null, properties, tracedWord } = task;
   const loaded = await loadPlugins(scenario);
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
-  const origin = { scenario, seed, invariants, ...(plan === null ? {} : { plan }) };
+  const origin = { scenario, seed, ...(plan === null ? {} : { plan }) };
   if (mayDelegate && task.wantsRecords === true) {
     const evidence = evidenceFromThread(origin, onProgress, until ?? latestEndOf(scenario), {
       followed: task.followed,

@@ -1,32 +1,11 @@
-import { type Mix, NO_REQUESTS, WORKLOAD_OPS } from "../../../core/clients/workload/index.js";
+import { NO_REQUESTS, WORKLOAD_OPS } from "../../../core/clients/workload/index.js";
 import type { ClientSpec } from "../scenario.js";
 import type { RawClientGroup } from "../schema/clients.js";
 import type { HostSpec } from "../spec/host.js";
+import { MIXES } from "../spec/mixes.js";
 import { writeDuration } from "../values/quantity.js";
 import type { Path, SourceDocument } from "../yaml/document.js";
 import type { Names } from "./names.js";
-
-/** Named mixes of requests. `etcd` is the default. */
-const MIXES = {
-  /** After `EtcdPutDeleteLease` of etcd's robustness tests (tests/robustness/traffic/etcd.go). */
-  etcd: {
-    get: 15,
-    list: 4,
-    "stale-get": 10,
-    "stale-list": 3,
-    "past-get": 5,
-    put: 25,
-    delete: 5,
-    txn: 10,
-    update: 10,
-    create: 3,
-    "lease-put": 6,
-    revoke: 3,
-    compact: 1,
-  },
-  /** After `Kubernetes` (traffic/kubernetes.go): list objects, then update them if they are unchanged. */
-  kubernetes: { list: 20, "stale-list": 5, get: 5, update: 60, create: 5, remove: 5 },
-} as const satisfies Record<string, Partial<Mix>>;
 
 /** The name of a client, with the index of its group and its place in the group. */
 export interface ClientName {
@@ -72,6 +51,7 @@ export function resolveClients(
       );
     }
     taken.add(name);
+    if (group.explore !== undefined) source.warnOfRetired([...path, "explore"], "explore");
     const until = group.until ?? duration;
     if (group.from > until || until > duration) {
       source.report(
@@ -93,6 +73,7 @@ export function resolveClients(
         timeout: group.timeout,
         ...(group.value_size === undefined ? {} : { valueBytes: group.value_size.low }),
         does: taskOf(source, group, path),
+        ...(group.explore !== undefined && { explored: true as const }),
       },
     ];
   });
@@ -110,8 +91,8 @@ function membersOf(group: RawClientGroup, names: Names, path: Path, place: numbe
 const isMember = (host: HostSpec): boolean => host.member && host.present;
 
 function taskOf(source: SourceDocument, group: RawClientGroup, path: Path): ClientSpec["does"] {
-  const { watch, mix = "etcd", explore, pause } = group;
-  const tasks = (["mix", "watch", "explore"] as const).filter((key) => group[key] !== undefined);
+  const { watch, mix = "etcd", pause } = group;
+  const tasks = (["mix", "watch"] as const).filter((key) => group[key] !== undefined);
   if (tasks.length > 1) {
     source.report(
       [...path, tasks[1] ?? "watch"],
@@ -122,7 +103,6 @@ function taskOf(source: SourceDocument, group: RawClientGroup, path: Path): Clie
       "key",
     );
   }
-  if (explore !== undefined) return { kind: "explores", api: explore, pause };
   if (watch !== undefined) {
     const { from, before, after, lasts, progress, stalls } = watch;
     const task = { kind: "watches", from, before, after, lasts, progressEvery: progress } as const;

@@ -1,3 +1,4 @@
+import { RETIRED_CHECKS } from "../../../core/checks/cluster/index.js";
 import { FACT_KINDS } from "../../../core/view/index.js";
 import type { RawExpectation } from "../schema/timeline.js";
 import type { Expectation, ExpectationKind, Moment } from "../spec/expectation.js";
@@ -170,7 +171,9 @@ function resolveKind(
     return { kind: measure, value };
   }
   const name = entry.invariant ?? "";
-  if (invariants !== undefined && !invariants.includes(name)) {
+  if (RETIRED_CHECKS.has(name)) {
+    source.warnOfRetired([...path, "invariant"], name);
+  } else if (invariants !== undefined && !invariants.includes(name)) {
     names.unknown([...path, "invariant"], "invariant", name, invariants);
   }
   if (entry.is === undefined) return missing(source, path, "is", "held or violated");

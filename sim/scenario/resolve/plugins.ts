@@ -8,7 +8,6 @@ import type { RawScenario } from "../schema/schema.js";
 import type { Path } from "../yaml/document.js";
 import type { Includes } from "../yaml/include.js";
 import { programOfImage } from "./containers.js";
-import type { Names } from "./names.js";
 
 /** Describes the module at `path`, whose content is `text`. Its line ends don't count, because checkouts change them. */
 export function pluginSpecOf(path: string, text: string): PluginSpec {
@@ -98,17 +97,4 @@ export function clientSpecOf(
 ): PluginSpec | undefined {
   const text = includes.file(["workload", "client"], name);
   return text === null ? undefined : pluginSpecOf(join(dirname(file), name), text);
-}
-
-/** @param known - names of all invariants; without them, any name is accepted */
-export function resolveSkipped(
-  raw: RawScenario,
-  names: Names,
-  known: readonly string[] | undefined,
-): Pick<Scenario, "skipInvariants"> {
-  for (const [i, name] of raw.skip_invariants.entries()) {
-    if (known?.includes(name) === false)
-      names.unknown(["skip_invariants", i], "invariant", name, known);
-  }
-  return raw.skip_invariants.length === 0 ? {} : { skipInvariants: raw.skip_invariants };
 }

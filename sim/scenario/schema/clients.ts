@@ -1,5 +1,4 @@
 import * as z from "zod";
-import { EXPLORED_APIS } from "../../../core/clients/workload/index.js";
 import {
   duration,
   durationSpan,
@@ -62,10 +61,7 @@ export const clientGroupSchema = keys({
     .union([z.enum(["etcd", "kubernetes"]), mixSchema])
     .optional()
     .describe("Requests to make: etcd (default), kubernetes, or a weight for each request"),
-  explore: z
-    .enum(EXPLORED_APIS)
-    .optional()
-    .describe("Random requests of a whole API instead. Each reply is compared with a model of it"),
+  explore: z.string().optional().describe("No longer checked. The clients make the usual requests"),
   watch: keys({
     from: z
       .enum(["record", "list", "revision"])

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { SITUATIONS, type SituationName } from "../../../core/checks/selfcheck/checks/index.js";
+import { SITUATIONS } from "../../../core/checks/cluster/index.js";
 import { RESTORE_OBSTACLES } from "../../../core/models/update/index.js";
 import { FILE_SYSTEM_CHOICES } from "../file-systems.js";
 import { BUGS, QUIET_TIMES, SAFEGUARDS } from "../spec/catalogue.js";
@@ -41,7 +41,9 @@ import { procfileSchema, workloadSchema } from "./servers.js";
 import { expectSchema, operatorSchema, timelineSchema } from "./timeline.js";
 import { updateSchema } from "./update.js";
 
-const situationNames = Object.keys(SITUATIONS) as [SituationName, ...SituationName[]];
+/** Editors offer these names. They are checked when the scenario is resolved, because retired ones must parse too. */
+const nameIn = (catalogue: object): z.ZodString =>
+  z.string().meta({ enum: Object.keys(catalogue) });
 
 const ipv4 = z.ipv4("an IPv4 address such as 10.0.0.11");
 
@@ -245,8 +247,6 @@ const unitSchema = z.union([
   keys({ file: text.describe("Unit file, in the scenario's folder or below") }),
 ]);
 
-const bugNames = Object.keys(BUGS).filter((bug): bug is keyof typeof BUGS => bug in BUGS);
-
 const safeguardsSchema = keys({
   reboot_health_gate: z.boolean().optional().describe(SAFEGUARDS.reboot_health_gate),
   quorum_gate: z.boolean().optional().describe(SAFEGUARDS.quorum_gate),
@@ -393,7 +393,7 @@ const runFields = {
     .prefault({})
     .describe("Protections that the real systems lacked, or had switched off"),
   bugs: z
-    .array(z.enum(bugNames))
+    .array(nameIn(BUGS))
     .max(100)
     .default([])
     .describe("Deliberate bugs, to see that the invariants find them"),
@@ -406,7 +406,7 @@ const runFields = {
     .optional()
     .describe("A client that writes to every member, so that outages can be measured"),
   sometimes: z
-    .array(z.enum(situationNames))
+    .array(nameIn(SITUATIONS))
     .default([])
     .describe(
       "Situations that some runs must reach. `orrery check` fails if none of 100 or more seeds does",

@@ -1,11 +1,4 @@
 import { HOUR, type Micros } from "../../../core/kernel/index.js";
-import { CLOUD_CONFIG_BUGS } from "../../../core/models/cloudconfig/index.js";
-import { CONTAINER_BUGS } from "../../../core/models/container/index.js";
-import { DISCOVERY_BUGS } from "../../../core/models/discovery/index.js";
-import { ETCD_BUGS } from "../../../core/models/etcd/index.js";
-import { FLEET_BUGS } from "../../../core/models/fleet/index.js";
-import { SYSTEMD_BUGS } from "../../../core/models/systemd/index.js";
-import { UPDATE_BUGS } from "../../../core/models/update/index.js";
 
 /** Deliberate protocol bugs that a run can contain, with descriptions. */
 export const BUGS = {
@@ -21,13 +14,6 @@ export const BUGS = {
   "etcd-stale-read":
     "a linearizable read is answered from the member's own store, which may be stale",
   "etcd-watch-lost-event": "one event in 64 is not sent to a watch",
-  ...DISCOVERY_BUGS,
-  ...ETCD_BUGS,
-  ...FLEET_BUGS,
-  ...SYSTEMD_BUGS,
-  ...UPDATE_BUGS,
-  ...CLOUD_CONFIG_BUGS,
-  ...CONTAINER_BUGS,
 } as const;
 
 export type BugName = keyof typeof BUGS;

@@ -15,6 +15,7 @@ import {
 } from "yaml";
 import type { Diagnostic, DiagnosticCode, Position } from "../../../core/kernel/index.js";
 import { lineBeyondDepth } from "../../../core/models/cloudconfig/index.js";
+import { retiredWarning } from "../file-error.js";
 
 /** Deepest nesting of lists and maps. */
 export const DEPTH_MAX = 40;
@@ -97,6 +98,12 @@ export class SourceDocument {
     );
     if (!isKnown)
       this.warnings.push({ code, severity: "warning", position, found, expected, advice });
+  }
+
+  /** Warns that the name at `path` is no longer checked. */
+  warnOfRetired(path: Path, name: string): void {
+    const { code, found, expected, advice } = retiredWarning("", name);
+    this.warn(path, code, found, expected, advice);
   }
 
   /** Whether the limit of reported problems is reached, so that the search can stop. */

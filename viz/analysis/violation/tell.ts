@@ -1,12 +1,6 @@
 import type { Timeline } from "../timeline/index.js";
 import { lockHeldByTooMany, sharedSubnet, unitTwice } from "./copies.js";
-import {
-  electedByFew,
-  twoLeaders,
-  unsavedVote,
-  votedTwice,
-  voteForShorterLog,
-} from "./elections.js";
+import { twoLeaders } from "./elections.js";
 import { lostEntry, replacedEntry } from "./entries.js";
 import { otherViolation } from "./hosts.js";
 import { impossibleReply } from "./replies.js";
@@ -18,18 +12,12 @@ type Teller = (timeline: Timeline, violation: Violation) => ViolationStory | nul
 /** Invariants with stories of their own. */
 const TELLERS: Readonly<Record<string, Teller>> = {
   "raft-election-safety": twoLeaders,
-  "raft-one-leader-per-term": twoLeaders,
-  "raft-one-vote": votedTwice,
-  "raft-vote-on-disk": unsavedVote,
   "raft-leader-completeness": lostEntry,
   "raft-state-machine-safety": replacedEntry,
-  "raft-committed-logs-agree": replacedEntry,
   "etcd-linearizability": impossibleReply,
   "reboot-lock-bound": lockHeldByTooMany,
   "fleet-single-copy": unitTwice,
   "flannel-unique-subnet": sharedSubnet,
-  "raft-vote-up-to-date": voteForShorterLog,
-  "raft-elected-by-quorum": electedByFew,
 };
 
 /**

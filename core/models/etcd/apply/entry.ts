@@ -128,9 +128,8 @@ function applyData(
     }
     case "v2-sync": {
       const notices: V2Notice[] = [];
-      const isOwnClock = state.config.plantedBugs?.["etcd-v2-expiry-by-own-clock"];
       spareKeys(stores.v2.expiry, stores.v2.root, data.cutoff, data.spared);
-      v2Expire(stores.v2, isOwnClock ? now : data.cutoff, now, notices);
+      v2Expire(stores.v2, data.cutoff, now, notices);
       notifyV2Watchers(run, notices, out);
       return;
     }
@@ -259,9 +258,7 @@ function applyMembership(
   const { membership, v2 } = run.stores;
   const wanted = context.change;
   const refusal = refusalOf(membership, wanted, state.config.learnersMax);
-  const takesEffect =
-    refusal === null || state.config.plantedBugs?.["etcd-refused-change-reaches-raft"];
-  applyConfChange(run.node, takesEffect ? change : { ...change, nodeId: 0 }, out.facts);
+  applyConfChange(run.node, refusal === null ? change : { ...change, nodeId: 0 }, out.facts);
   if (refusal === null) {
     countHiddenChanges(v2, applyMemberChange(membership, wanted));
     if (wanted.change === "remove") removeMember(state, run, wanted.id, now);
@@ -289,7 +286,6 @@ function removeMember(state: EtcdState, run: Running, id: string, now: Micros): 
   run.removed.add(raftId);
   run.connections.delete(raftId);
   if (raftId !== run.id || run.stopsAt !== null) return;
-  if (state.config.plantedBugs?.["etcd-removed-member-stays"]) return;
   run.stopsAt = now + REMOVED_STOP_TICKS * state.config.tick;
 }
 

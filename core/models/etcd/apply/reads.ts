@@ -24,9 +24,7 @@ const READ_RETRY: Micros = 500 * MILLISECOND;
  */
 export function queueRead(run: Running, read: WaitingRead, now: Micros, out: EtcdOut): void {
   const { current, next } = run.reads;
-  const joins = run.stores.mvcc.plantedBugs?.["etcd-read-joins-round"];
-  if (joins && current !== null) current.waiting.push(read);
-  else next.push(read);
+  next.push(read);
   if (current === null) beginRound(run, now, out);
 }
 
@@ -56,8 +54,7 @@ export function confirmRound(run: Running, context: LogData | null, index: numbe
 export function answerRound(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void {
   const { current } = run.reads;
   if (current === null || current.index === null) return;
-  const missing = state.config.plantedBugs?.["etcd-read-one-entry-early"] ? 1 : 0;
-  if (run.stores.applied.index + missing < current.index) return;
+  if (run.stores.applied.index < current.index) return;
   for (const { caller, request } of current.waiting) {
     if (caller === null) continue;
     if (isHeld(request)) {

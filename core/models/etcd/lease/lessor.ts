@@ -1,6 +1,5 @@
-import { type Bugs, type Micros, SECOND } from "../../../kernel/index.js";
+import { type Micros, SECOND } from "../../../kernel/index.js";
 import type { LeaseId } from "../api/index.js";
-import type { EtcdBug } from "../bugs.js";
 import { type LeaseQueue, popDue, pushLease } from "./queue.js";
 
 /** A lease, as every member knows it. */
@@ -35,7 +34,6 @@ export interface Lessor {
   /** Has at least one entry for every clock, at or before its `lookAt`. */
   expiries: LeaseQueue;
   checkpoints: LeaseQueue;
-  readonly plantedBugs?: Bugs<EtcdBug>;
 }
 
 /** Leases in a snapshot. Their keys are restored from the key space. */
@@ -113,7 +111,7 @@ export function keysOfLease(lessor: Lessor, id: LeaseId): string[] {
 /** Attaches a key to a lease, or ("") detaches it. */
 export function attachKey(lessor: Lessor, key: string, id: LeaseId): void {
   const old = lessor.byKey.get(key);
-  if (old !== undefined && !(id === "" && lessor.plantedBugs?.["etcd-put-keeps-lease"])) {
+  if (old !== undefined) {
     lessor.keys.get(old)?.delete(key);
     lessor.byKey.delete(key);
   }
@@ -133,7 +131,6 @@ export function promoteLessor(
   now: Micros,
 ): void {
   lessor.primary = true;
-  if (lessor.plantedBugs?.["etcd-lease-forgotten-by-new-leader"]) return;
   for (const lease of lessor.leases.values()) {
     refresh(lessor, lease, extend, now);
     planCheckpoint(lessor, lease, settings, now);
@@ -228,8 +225,6 @@ export function expiredLeases(
     if (clock.lookAt <= now) {
       clock.lookAt = now + retry;
       if (clock.expiresAt <= now) expired.push(due.id);
-    } else if (lessor.plantedBugs?.["etcd-lease-expires-at-first-deadline"]) {
-      expired.push(due.id);
     }
     pushLease(lessor.expiries, { id: due.id, at: clock.lookAt });
   }

@@ -25,9 +25,8 @@ export function compactMvcc(
     const entry = findKey(store.index, key);
     if (entry === undefined) continue;
     const { rows } = entry;
-    const last = store.plantedBugs?.["etcd-compaction-one-too-far"] ? revision + 1 : revision;
-    const found = survivorOf(rows, last, profile);
-    const upTo = rowsUpTo(rows, last);
+    const found = survivorOf(rows, revision, profile);
+    const upTo = rowsUpTo(rows, revision);
     const isKept = found >= 0 && keeps(rows[found], revision, profile);
     if (isKept) loseRows(store, rows, found + 1, upTo);
     for (const row of rows.splice(0, isKept ? found : upTo)) removeRow(store.log, row);

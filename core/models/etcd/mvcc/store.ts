@@ -1,6 +1,4 @@
-import type { Bugs } from "../../../kernel/index.js";
 import type { EtcdProfile, KeyValue, LeaseId, Revision } from "../api/index.js";
-import type { EtcdBug } from "../bugs.js";
 import {
   addToIndex,
   createKeyIndex,
@@ -35,7 +33,6 @@ export interface Mvcc {
   log: RowLog;
   /** Hashes computed by compactions, by revision. etcd keeps them since 3.5, in memory only. */
   hashes: KvHash[];
-  readonly plantedBugs?: Bugs<EtcdBug>;
 }
 
 /** The key space in a snapshot. */
@@ -268,9 +265,7 @@ export function imageOfMvcc(store: Mvcc): MvccImage {
 /** Replaces the content of the store. As in etcd, the hashes of compactions stay. */
 export function restoreMvcc(store: Mvcc, image: MvccImage): void {
   store.revision = image.revision;
-  if (!store.plantedBugs?.["etcd-snapshot-forgets-compaction"]) {
-    store.compactRevision = image.compactRevision;
-  }
+  store.compactRevision = image.compactRevision;
   store.index = createKeyIndex();
   store.log = createRowLog();
   for (const row of image.rows) keepRow(store, row);

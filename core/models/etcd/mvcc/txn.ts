@@ -86,9 +86,7 @@ interface Cursor {
  * (etcd's compareToPath).
  */
 function choosePaths(store: Mvcc, txn: TxnRequest, choices: boolean[]): void {
-  const succeeded = store.plantedBugs?.["etcd-txn-any-comparison"]
-    ? txn.compare.some((compare) => holds(store, compare))
-    : txn.compare.every((compare) => holds(store, compare));
+  const succeeded = txn.compare.every((compare) => holds(store, compare));
   choices.push(succeeded);
   for (const op of succeeded ? txn.success : txn.failure) {
     if (op.op === "kv-txn") choosePaths(store, op, choices);
@@ -230,9 +228,7 @@ function writeOp(
 ): OpResponse {
   switch (request.op) {
     case "kv-range": {
-      const current = store.plantedBugs?.["etcd-txn-reads-old-state"]
-        ? store.revision
-        : txnRevision(store, txn);
+      const current = txnRevision(store, txn);
       const response = rangeOp(store, request, current);
       if ("ok" in response)
         throw new ApplyPanic(`unexpected error during txn: ${response.message}`);

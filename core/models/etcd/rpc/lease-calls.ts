@@ -202,8 +202,7 @@ function perform(
   if (request.op === "lease-time-to-live") return timeToLive(state, run, call, lease, now);
   if (!lessor.primary) return notPrimary(call, now);
   if (lease === undefined) return notFound(run, call);
-  const isLenient = state.config.plantedBugs?.["etcd-lease-renewed-after-expiry"];
-  if ((expiryOf(lessor, lease.id) ?? now) <= now && !isLenient) {
+  if ((expiryOf(lessor, lease.id) ?? now) <= now) {
     call.stage = { at: "revoke" };
     return null;
   }
@@ -232,9 +231,7 @@ function renewed(
   if (lease === undefined && !state.config.profile.leaseRenewedOnceRevoked) {
     return notFound(run, call);
   }
-  const forgets =
-    call.caller.peer !== 0 && state.config.plantedBugs?.["etcd-forwarded-renewal-forgotten"];
-  if (lease !== undefined && run.stores.lessor.primary && !forgets) {
+  if (lease !== undefined && run.stores.lessor.primary) {
     renewLease(run.stores.lessor, lease, now);
   }
   return aliveFor(call, found.ttl);

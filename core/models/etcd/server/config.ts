@@ -1,7 +1,5 @@
-import type { Bugs } from "../../../kernel/index.js";
 import { type Bytes, MILLISECOND, MINUTE, type Micros, SECOND } from "../../../kernel/index.js";
 import { type EtcdProfile, profileOf } from "../api/index.js";
-import type { EtcdBug } from "../bugs.js";
 import type { BackendContent } from "../storage/index.js";
 
 /** --quota-backend-bytes, unless it is set. */
@@ -134,7 +132,6 @@ export interface EtcdConfig {
   /** --auto-compaction-mode and --auto-compaction-retention; absent: only clients compact. */
   readonly autoCompaction?: AutoCompaction;
   readonly bugs?: EtcdBugs;
-  readonly plantedBugs?: Bugs<EtcdBug>;
   /** Raft's events as facts (`RaftConfig.trace`); default false. */
   readonly trace?: boolean;
 }
@@ -154,8 +151,7 @@ type OptionalSetting =
   | "txnOpsMax"
   | "learnersMax"
   | "authTokenTtl"
-  | "autoCompaction"
-  | "plantedBugs";
+  | "autoCompaction";
 
 /** Settings with their defaults filled in, except those of `OptionalSetting`. */
 export type ResolvedEtcdConfig = Required<
@@ -204,7 +200,6 @@ export function resolveEtcdConfig(config: EtcdConfig): ResolvedEtcdConfig {
     ...(config.learnersMax !== undefined && { learnersMax: config.learnersMax }),
     ...(config.authTokenTtl !== undefined && { authTokenTtl: config.authTokenTtl }),
     ...(config.autoCompaction !== undefined && { autoCompaction: config.autoCompaction }),
-    ...(config.plantedBugs !== undefined && { plantedBugs: config.plantedBugs }),
     bugs: {
       voteNotPersisted: config.bugs?.voteNotPersisted ?? false,
       ackBeforeSync: config.bugs?.ackBeforeSync ?? false,

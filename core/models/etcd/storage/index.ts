@@ -28,7 +28,6 @@ export {
   type Disk,
   type DiskIdentity,
   type DiskRecord,
-  type Durable,
   loseUnsynced,
   pendingWrites,
   recordBytes,

@@ -1,4 +1,4 @@
-import type { Bugs, Bytes } from "../../../kernel/index.js";
+import type { Bytes } from "../../../kernel/index.js";
 import type { Alarm } from "../api/index.js";
 import {
   type AuthImage,
@@ -7,7 +7,6 @@ import {
   createAuthStore,
   imageOfAuth,
 } from "../auth/index.js";
-import type { EtcdBug } from "../bugs.js";
 import {
   attachKey,
   createLessor,
@@ -86,8 +85,8 @@ export interface StoreImage {
   readonly bytes: Bytes;
 }
 
-export function createStores(plantedBugs?: Bugs<EtcdBug>): Stores {
-  const stores: Stores = {
+export function createStores(): Stores {
+  return {
     v2: createV2Store(),
     mvcc: createMvcc(),
     lessor: createLessor(),
@@ -98,14 +97,6 @@ export function createStores(plantedBugs?: Bugs<EtcdBug>): Stores {
     clusterVersion: "",
     downgradeTarget: "",
     applied: { index: 0, term: 0, hashX: 0, hashY: 0 },
-  };
-  if (plantedBugs === undefined) return stores;
-  const { v2, mvcc, lessor } = stores;
-  return {
-    ...stores,
-    v2: { ...v2, plantedBugs },
-    mvcc: { ...mvcc, plantedBugs },
-    lessor: { ...lessor, plantedBugs },
   };
 }
 

@@ -61,8 +61,7 @@ export function restoreV2(store: V2Store, image: V2Image): void {
         ? directoryNode(node.key, node.createdIndex)
         : fileNode(node.key, node.value, node.createdIndex);
     made.shown = { ...made.shown, modifiedIndex: node.modifiedIndex };
-    const keepsTtl = !store.plantedBugs?.["etcd-v2-snapshot-loses-ttl"];
-    setDeadline(fresh.expiry, made, keepsTtl ? node.expiresAt : null);
+    setDeadline(fresh.expiry, made, node.expiresAt);
     const parent = findNode(fresh.root, parentKey(node.key), 0);
     if (!isFailure(parent)) parent.children?.set(keyName(node.key), made);
   }

@@ -1,7 +1,6 @@
-import type { Bugs, Micros, Sink } from "../../../kernel/index.js";
+import type { Micros, Sink } from "../../../kernel/index.js";
 import type { Revision, V2Action, V2Node, V2Response } from "../api/index.js";
 import { v2Failure } from "../api/index.js";
-import type { EtcdBug } from "../bugs.js";
 import {
   createExpiry,
   firstToExpire,
@@ -37,7 +36,6 @@ export interface V2Store {
   expiry: V2Expiry;
   watchers: V2Watchers;
   stats: V2Stats;
-  readonly plantedBugs?: Bugs<EtcdBug>;
 }
 
 /** How long a written node lasts. */
@@ -167,10 +165,7 @@ export function v2CompareAndSwap(
   const found = findNode(store.root, key, store.index);
   if (isFailure(found)) return found;
   if (found.children !== null) return v2Failure(102, key, store.index);
-  const condition = store.plantedBugs?.["etcd-v2-swap-ignores-index"]
-    ? { ...expected, prevIndex: 0 }
-    : expected;
-  const difference = compare(found.shown, condition);
+  const difference = compare(found.shown, expected);
   if (difference !== null) return v2Failure(101, difference, store.index);
   return rewrite(store, "compareAndSwap", found, value, life, now, notices);
 }
@@ -247,8 +242,7 @@ export function v2Watch(
   sinceIndex: Revision,
 ): V2Response | null {
   const startIndex = store.index;
-  const skips = sinceIndex !== 0 && store.plantedBugs?.["etcd-v2-watch-skips-first"] ? 1 : 0;
-  const since = sinceIndex === 0 ? startIndex + 1 : sinceIndex + skips;
+  const since = sinceIndex === 0 ? startIndex + 1 : sinceIndex;
   const past = scanHistory(store.history, startIndex, key, recursive, since);
   if (past === null) {
     addWatcher(store.watchers, key, { id, recursive, stream, sinceIndex: since, startIndex });
@@ -379,9 +373,7 @@ function conclude(
 ): V2Response {
   store.index++;
   remember(store.history, store.index, event);
-  const isSilent =
-    event.action === "expire" && store.plantedBugs?.["etcd-v2-expiry-is-silent"] === true;
-  if (!event.refresh && !isSilent) notifyAll(store.watchers, event, notices);
+  if (!event.refresh) notifyAll(store.watchers, event, notices);
   trimDeadlines(store.expiry);
   return answer(event.action, event.node, event.prevNode, status, store.index);
 }

@@ -179,9 +179,7 @@ function createWatch(
   stream.watches.set(watcher.watchId, watcher.number);
   const { revision } = run.stores.mvcc;
   const { startRevision } = watcher;
-  const { plantedBugs } = run.stores.mvcc;
-  const last = plantedBugs?.["etcd-watch-skips-current-revision"] ? revision - 1 : revision;
-  if (startRevision === 0 || startRevision > last) {
+  if (startRevision === 0 || startRevision > revision) {
     watcher.minRevision = Math.max(revision + 1, startRevision);
     place(watches, watcher, "synced");
   } else {

@@ -162,7 +162,7 @@ export function queueProgress(
   const { watchForgetsFutureStart } = run.watches.profile;
   if (watchers.length === 0 || stream.channel.length >= CHANNEL_SIZE) return;
   for (const watcher of watchers) {
-    if (watcher.place !== "synced" && !mvcc.plantedBugs?.["etcd-watch-progress-too-early"]) return;
+    if (watcher.place !== "synced") return;
     if (!watchForgetsFutureStart && revision < watcher.startRevision) return;
   }
   stream.channel.push({ watchId, revision, compactRevision: 0, rows: [] });
@@ -192,7 +192,7 @@ function eventOf(store: Mvcc, row: Row, wantsPrev: boolean): Event {
     kv === null ? { type: "delete", kv: tombstone(key, main) } : { type: "put", kv };
   if (!wantsPrev || (kv !== null && kv.createRevision === main)) return event;
   // Looked up when the response is sent; a compaction may have removed it by then.
-  const before = store.plantedBugs?.["etcd-watch-wrong-previous-value"] ? main - 2 : main - 1;
+  const before = main - 1;
   const prevKv = before < store.compactRevision ? null : valueAt(store, key, before);
   return prevKv === null ? event : { ...event, prevKv };
 }

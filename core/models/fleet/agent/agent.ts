@@ -32,7 +32,6 @@ import {
   agentTasks,
   type CurrentUnit,
   desiredUnits,
-  HASH_DIFFERS,
   hasMetadata,
 } from "../schedule/index.js";
 import { hasEnded, noteStart, takeOrders } from "./endings.js";
@@ -218,12 +217,9 @@ function reconcile(step: Step, machine: MachineState): void {
     return;
   }
   const current = currentUnits(step);
-  const seen = config.plantedBugs?.["fleet-static-metadata"]
-    ? { ...machine, metadata: config.metadata }
-    : machine;
-  const units = candidates(step, seen);
+  const units = candidates(step, machine);
   let desired = desiredUnits(
-    seen,
+    machine,
     inactiveIsNowhere ? units.filter(({ targetState }) => targetState !== "inactive") : units,
   );
   if (statesAreKnown) {
@@ -233,9 +229,6 @@ function reconcile(step: Step, machine: MachineState): void {
   agent.tasks = agentTasks(desired, current).filter(
     ({ type, unit }) => type !== "StartUnit" || !hasEnded(step, unit),
   );
-  if (config.plantedBugs?.["fleet-old-process-stays"]) {
-    agent.tasks = agent.tasks.filter(({ reason }) => reason !== HASH_DIFFERS);
-  }
   const unloads = agent.tasks.filter(({ type }) => type === "UnloadUnit").length;
   if (gone && unloads > 0) {
     step.out.facts.push({ kind: "fleet.unloaded-all", machine: config.machineId, units: unloads });
@@ -264,11 +257,10 @@ function candidates(step: Step, machine: MachineState): AgentUnit[] {
  * inactive.
  */
 function currentUnits(step: Step): Map<string, CurrentUnit> {
-  const { agent, config } = step.state;
-  const unknown = config.plantedBugs?.["fleet-restart-trusts-files"] ? "launched" : "inactive";
+  const { agent } = step.state;
   const current = new Map<string, CurrentUnit>();
   for (const [name, hash] of agent.files)
-    current.set(name, { hash, state: agent.cache.get(name) ?? unknown });
+    current.set(name, { hash, state: agent.cache.get(name) ?? "inactive" });
   return current;
 }
 

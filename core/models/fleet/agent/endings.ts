@@ -28,7 +28,6 @@ export function takeOrders(step: Step, reply: EtcdReply): void {
 export function hasEnded(step: Step, unit: string): boolean {
   const order = step.state.agent.orders.get(unit);
   if (order === undefined) return false;
-  if (step.state.config.plantedBugs?.["fleet-ended-forever"] && order.ended !== "") return true;
   return order.ended === String(order.index) || step.state.agent.endings.get(unit) === order.index;
 }
 

@@ -160,9 +160,8 @@ function sameReport(left: UnitReport | null, right: UnitReport | null): boolean 
 /** Writes every state again before its TTL ends, and removes the states of missing units again. */
 export function republish(step: Step): void {
   const { publisher } = step.state;
-  const once = step.state.config.plantedBugs?.["fleet-states-once"];
   for (const [unit, last] of publisher.cache) {
-    if (!once) enqueue(step, unit, last, false);
+    enqueue(step, unit, last, false);
     if (last === null) publisher.cache.delete(unit);
   }
   markDirty(step);

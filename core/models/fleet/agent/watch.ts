@@ -44,14 +44,14 @@ export function watchReplied(step: Step, reply: EtcdReply): boolean {
   const { state } = step;
   if (state.phase !== "running") return false;
   if (!fixesOf(step).watchesMissNothing) {
-    state.watchTriggered = reply.ok && isTrigger(reply.node.key, state.config.plantedBugs);
+    state.watchTriggered = reply.ok && isTrigger(reply.node.key);
     arm(step, "watch", PAUSE);
   } else if (reply.ok) {
     const { key, modifiedIndex } = reply.node;
     if (isNews(key)) state.agent.upToDate = false;
     state.watchFrom = modifiedIndex + 1;
     poll(step, state.watchFrom);
-    return isTrigger(key, state.config.plantedBugs);
+    return isTrigger(key);
   } else {
     // Later changes are unknown, so the whole registry must be read.
     state.agent.upToDate = false;

@@ -1,5 +1,5 @@
 import type { FleetState, JobEntry } from "../process/index.js";
-import { type FleetFixes, fixesWithBugs } from "../profile.js";
+import { FLEET_FIXES, type FleetFixes } from "../profile.js";
 import type { MachineState } from "../registry/index.js";
 import type { EngineJob } from "../schedule/index.js";
 import { type Engine, IncrementalEngine, wholeEngine } from "../schedule/index.js";
@@ -128,7 +128,7 @@ const memories = new WeakMap<object, EngineMemory>();
 function memoryOf({ engine, config }: Pick<FleetState, "engine" | "config">): EngineMemory {
   const known = memories.get(engine);
   if (known !== undefined) return known;
-  const memory = new EngineMemory(fixesWithBugs(config));
+  const memory = new EngineMemory(FLEET_FIXES[config.profile]);
   memories.set(engine, memory);
   return memory;
 }
@@ -154,7 +154,7 @@ export function registryView({ engine, config }: FleetState, demands: Demands): 
   const { entries } = engine.units;
   const memory = memoryOf({ engine, config });
   if (memory.take(entries, engine.machines, demands)) return memory;
-  const fixes = fixesWithBugs(config);
+  const fixes = FLEET_FIXES[config.profile];
   memories.delete(engine);
   const units = entries
     .map((entry) => engineUnit(entry, demands(entry)))

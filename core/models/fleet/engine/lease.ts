@@ -1,4 +1,4 @@
-import { MILLISECOND, type Micros, SECOND } from "../../../kernel/index.js";
+import { type Micros, SECOND } from "../../../kernel/index.js";
 import type { EtcdReply, V2Request } from "../../etcd/index.js";
 import { engineChanged, enginesIn, requestStatus } from "../grpc/index.js";
 import type { FleetState } from "../process/index.js";
@@ -33,8 +33,7 @@ export function leaseTtl({ config, grpc }: FleetState): Micros {
 }
 
 function leaseSeconds(state: FleetState): number {
-  const unit = state.config.plantedBugs?.["fleet-lease-in-milliseconds"] ? MILLISECOND : SECOND;
-  return Math.max(1, Math.floor(leaseTtl(state) / unit));
+  return Math.max(1, Math.floor(leaseTtl(state) / SECOND));
 }
 
 /**
@@ -117,10 +116,6 @@ function renewalFailed(
 ): Leadership {
   const { engine, config } = step.state;
   const over = step.now - engine.leasedAt >= leaseTtl(step.state);
-  if (at === "acquire" && config.plantedBugs?.["fleet-lost-race-leads"]) {
-    setLease(step, { machine: config.machineId, version: ENGINE_VERSION, index: 0 });
-    return "leads";
-  }
   if (at !== "renew" || !fixesOf(step).leaseLasts || over) {
     setLease(step, null);
     return "over";

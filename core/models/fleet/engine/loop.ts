@@ -312,10 +312,9 @@ function exceptMissing(step: Step, view: RegistryView, tasks: readonly EngineTas
   // Units are on few of many machines.
   const absent = new Set(view.targets());
   for (const { id } of engine.machines) if (absent.size > 0) absent.delete(id);
-  const remembers = config.plantedBugs?.["fleet-absence-remembered"];
   // A machine that the engine has not seen for a TTL may have been back, and have expired again.
   if (step.now - (engine.missedAt ?? step.now) >= config.agentTtl) engine.missing.clear();
-  const missing = new Map<string, Micros>(remembers ? engine.missing : []);
+  const missing = new Map<string, Micros>();
   for (const machine of absent) missing.set(machine, engine.missing.get(machine) ?? step.now);
   engine.missing = missing;
   if (missing.size === 0) return [...tasks];

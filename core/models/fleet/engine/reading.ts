@@ -247,10 +247,7 @@ export function demandsOf(
   const unit = files.get(entry.hash) ?? parsedUnit(state, entry.hash);
   files.set(entry.hash, unit);
   const { valuesPart, fullMachineId } = FLEET_FIXES[state.config.profile];
-  const all = requirements(entry.name, unit, valuesPart);
-  const found = state.config.plantedBugs?.["fleet-metadata-first-only"]
-    ? { ...all, metadata: all.metadata.slice(0, 1) }
-    : all;
+  const found = requirements(entry.name, unit, valuesPart);
   // No machine then matches a short ID.
   const demanded =
     fullMachineId && found.requiredTarget?.length === 8 ? { ...found, requiredTarget: "" } : found;

@@ -82,8 +82,7 @@ function beginRegistering(step: Step): void {
  */
 function register(step: Step): void {
   const { restarted } = step.state.server;
-  const takesOver = step.state.config.plantedBugs?.["fleet-registers-over-others"] === true;
-  const takesBack = restarted || fixesOf(step).presenceIsOwn || takesOver;
+  const takesBack = restarted || fixesOf(step).presenceIsOwn;
   step.state.server.presenceSentAt = step.now;
   writePresence(step, takesBack ? "register" : "register-create", takesBack);
 }
@@ -129,7 +128,7 @@ export function registerReplied(step: Step, reply: EtcdReply, created: boolean):
  */
 function presenceWritten(step: Step): void {
   const { config, server } = step.state;
-  if (!config.plantedBugs?.["fleet-stays-fenced"]) server.fenced = false;
+  server.fenced = false;
   if (!fixesOf(step).fences) return;
   const deadline = server.presenceSentAt + Math.floor((config.agentTtl * 5) / 6);
   arm(step, "fence", Math.max(0, deadline - step.now));
@@ -154,8 +153,7 @@ export function startComponents(step: Step): void {
 /** The monitor's tick: starts a round of heartbeats. If one is running, another follows it. */
 export function monitorTick(step: Step): void {
   const { config, server } = step.state;
-  const beats = config.plantedBugs?.["fleet-presence-at-expiry"] ? 1 : 2;
-  arm(step, "beat", Math.floor(config.agentTtl / beats));
+  arm(step, "beat", Math.floor(config.agentTtl / 2));
   if (server.beating) server.beatDue = true;
   else beginBeating(step);
 }
@@ -192,8 +190,6 @@ export function beatReplied(step: Step, reply: EtcdReply, created: boolean): voi
     presenceWritten(step);
     server.beating = false;
     if (server.beatDue) beginBeating(step);
-  } else if (step.state.config.plantedBugs?.["fleet-impatient-monitor"]) {
-    presenceLost(step);
   } else if (!created && (!patientBeats || isNotFound(reply))) {
     writePresence(step, "beat-create", false);
   } else if (server.beatLimitPassed) {
@@ -386,7 +382,6 @@ function purgeSteps(step: Step): PurgeStep[] {
   if (isLeading(state) && engine.lease !== null) {
     steps.push({ kind: "etcd", request: releaseLease(keyPrefix, engine.lease.index) });
   }
-  if (config.plantedBugs?.["fleet-presence-stays"]) return steps;
   steps.push({ kind: "etcd", request: deleteMachine(keyPrefix, machineId) });
   return steps;
 }

@@ -116,8 +116,7 @@ function* handle(step: Step, server: RpcServer, request: RpcRequest): RegistryRe
     case "DestroyUnit": {
       // fleet also treats it as an error if the key is already gone, so the unit stays in memory.
       if (!(yield deleteJob(keyPrefix, request.unit)).ok) return rpcError("failed");
-      if (config.plantedBugs?.["fleet-grpc-schedule-kept"]) memory.units.delete(request.unit);
-      else destroy(memory, request.unit);
+      destroy(memory, request.unit);
       return DONE;
     }
     case "SetUnitTargetState": {

@@ -1,6 +1,4 @@
-import type { Bugs } from "../../../kernel/index.js";
 import { type Micros, SECOND } from "../../../kernel/index.js";
-import type { FleetBug } from "../bugs.js";
 import type { FleetProfile } from "../profile.js";
 import type { MachinePresence } from "../registry/index.js";
 
@@ -28,8 +26,6 @@ export interface FleetConfig {
   readonly unitsDirectory: string;
   /** Root of fleet's keys in etcd, without a trailing slash. */
   readonly keyPrefix: string;
-  /** Deliberate bugs. */
-  readonly plantedBugs?: Bugs<FleetBug>;
 }
 
 /** fleet's defaults for everything except the host's identity. */

@@ -88,8 +88,7 @@ export function ttlSeconds(state: FleetState): number {
 
 /** How often heartbeats and unit states are written again. */
 export function republishInterval(state: FleetState): Micros {
-  const { agentTtl, plantedBugs } = state.config;
-  if (plantedBugs?.["fleet-heartbeat-after-expiry"]) return Math.floor((agentTtl * 5) / 4);
+  const { agentTtl } = state.config;
   return agentTtl > 10 * SECOND ? Math.floor((agentTtl * 4) / 5) : Math.floor(agentTtl / 2);
 }
 

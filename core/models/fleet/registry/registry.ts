@@ -1,7 +1,6 @@
-import { type Bugs, interned, remembered } from "../../../kernel/index.js";
+import { interned, remembered } from "../../../kernel/index.js";
 import { goJson } from "../../../text/go/index.js";
 import type { EtcdReply, Revision, V2Node, V2Request } from "../../etcd/index.js";
-import type { FleetBug } from "../bugs.js";
 import type { RegistryReply } from "./grpc-calls.js";
 import { type MachinePresence, machineJson } from "./machine-record.js";
 import type { UnitReport } from "./unit-report.js";
@@ -332,8 +331,7 @@ export function isNews(key: string): boolean {
 }
 
 /** Whether an event wakes agents and engines: a write or delete of a schedule or a target state. */
-export function isTrigger(key: string, plantedBugs?: Bugs<FleetBug>): boolean {
-  if (plantedBugs?.["fleet-target-state-unwatched"]) return key.endsWith("/target");
+export function isTrigger(key: string): boolean {
   return key.endsWith("/target") || key.endsWith("/target-state");
 }
 

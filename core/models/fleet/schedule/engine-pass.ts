@@ -1,7 +1,5 @@
-import type { Bugs } from "../../../kernel/index.js";
-import type { FleetBug } from "../bugs.js";
 import type { FleetFixes } from "../profile.js";
-import { isTemplate, type Requirements } from "../unit/index.js";
+import { isTemplate } from "../unit/index.js";
 import {
   ableToRun,
   anyGlobMatches,
@@ -76,7 +74,6 @@ export class Pass {
     const id = job === undefined ? null : placement.targetOf(unit);
     if (job === undefined || id === null) return true;
     if (job.targetState === "inactive") {
-      if (this.#fixes.plantedBugs?.["fleet-unloaded-stays-scheduled"]) return true;
       this.#unschedule(unit, job, id, INACTIVE_REASON);
       return false;
     }
@@ -172,8 +169,7 @@ export class Pass {
     const from = placement.mostLoaded();
     if (to === null || from === null) return;
     const units = placement.unitsOn(from);
-    const difference = this.#fixes.plantedBugs?.["fleet-balance-off-by-one"] ? 1 : 2;
-    if (units.length - placement.unitsOn(to).length < difference) return;
+    if (units.length - placement.unitsOn(to).length < 2) return;
     for (const unit of units) {
       const job = placement.job(unit);
       if (job === undefined || job.requirements.peers.length > 0) continue;
@@ -199,7 +195,7 @@ export class Pass {
     const { id } = placement.machine(machine);
     const reason = unscheduledReason(job.targetState);
     this.tasks.push({ type: "AttemptScheduleUnit", unit: job.name, machine: id, reason });
-    if (!this.#fixes.plantedBugs?.["fleet-pass-forgets-placements"]) placement.move(unit, id);
+    placement.move(unit, id);
   }
 
   #machineFor(job: EngineJob, unit: number): number | null {
@@ -229,11 +225,7 @@ export class Pass {
   /** AbleToRun without replaces and without a reason. */
   #fits(job: EngineJob, unit: number, machine: number): boolean {
     const placement = this.#placement;
-    const bugs = this.#fixes.plantedBugs;
-    const { requiredTarget, metadata, peers, conflicts } =
-      bugs !== undefined && placement.targetOf(unit) !== null
-        ? checkedAgain(job.requirements, bugs)
-        : job.requirements;
+    const { requiredTarget, metadata, peers, conflicts } = job.requirements;
     const state = placement.machine(machine);
     if (requiredTarget !== null && !matchesMachine(state.id, requiredTarget)) return false;
     if (metadata.length > 0 && !hasMetadata(state, metadata)) return false;
@@ -242,7 +234,6 @@ export class Pass {
       if (peer === undefined || !placement.isOn(peer, machine)) return false;
     }
     if (conflicts.length > 0 && placement.repelsOn(unit, machine)) return false;
-    if (bugs?.["fleet-conflict-one-way"]) return true;
     return !placement.anyRepels(machine) || !placement.isRepelledOn(unit, machine);
   }
 
@@ -251,15 +242,6 @@ export class Pass {
     if (job.requirements.replaces.length === 0 && !placement.anyReplaces(machine)) return false;
     return placement.unitsOn(machine).some((unit) => replacesOneWay(job, placement.unit(unit)));
   }
-}
-
-/** The requirements of a scheduled unit, without those that a deliberate bug checks only once. */
-function checkedAgain(requirements: Requirements, bugs: Bugs<FleetBug>): Requirements {
-  return {
-    ...requirements,
-    ...(bugs["fleet-metadata-checked-once"] ? { metadata: [] } : {}),
-    ...(bugs["fleet-peer-checked-once"] ? { peers: [] } : {}),
-  };
 }
 
 function takesPlaceOf(job: NamedUnit, other: NamedUnit): boolean {

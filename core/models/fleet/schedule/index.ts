@@ -33,7 +33,6 @@ export {
   type Engine,
   type JobCounts,
   listedOrder,
-  orderCounts,
   passOrder,
   reconcilePass,
   wholeEngine,

@@ -211,7 +211,6 @@ function edgeSet(unit: Unit, kind: Dependency): Set<string> {
  * or the reverse order is configured.
  */
 function addTargetOrder(state: SystemdState): void {
-  if (state.plantedBugs?.["systemd-target-too-early"]) return;
   for (const target of state.units.values()) {
     if (target.load !== "loaded" || !target.name.endsWith(".target")) continue;
     if (!target.config.defaultDependencies) continue;

@@ -95,7 +95,6 @@ export function compareJobs(a: Ordered, b: Ordered, kind: "before" | "after"): n
 /** Whether the job can run now, because no job of an ordered unit has to run first. */
 export function isRunnable(dispatch: Dispatch, job: Job): boolean {
   if (job.ignoreOrder || job.type === "nop") return true;
-  if (dispatch.state.plantedBugs?.["systemd-stop-unordered"] && job.type === "stop") return true;
   const unit = dispatch.state.units.get(job.unit);
   if (unit === undefined) return false;
   for (const kind of ["after", "before"] as const) {
@@ -249,8 +248,6 @@ export function triggerAll(dispatch: Dispatch, unit: Unit, kind: "onFailure" | "
 }
 
 function failDependents(dispatch: Dispatch, unit: Unit, type: JobType, result: JobResult): void {
-  if (dispatch.state.plantedBugs?.["systemd-failed-dependency-ignored"] && result === "failed")
-    return;
   if (result !== "done") {
     if (type === "start" || type === "verify-active") {
       failJobs(dispatch, unit, "propagateStartFailure");
@@ -274,7 +271,6 @@ function failJobs(dispatch: Dispatch, unit: Unit, effect: Effect): void {
 
 function wakeNeighbours(dispatch: Dispatch, unit: Unit): void {
   for (const kind of ["after", "before"] as const) {
-    if (dispatch.state.plantedBugs?.["systemd-lost-wakeup"] && kind === "after") continue;
     for (const name of edges(unit, kind)) {
       const job = dispatch.state.units.get(name)?.job ?? 0;
       if (job !== 0) dispatch.state.runQueue.add(job);

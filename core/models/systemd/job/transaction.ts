@@ -130,9 +130,6 @@ export class Transaction {
     flags: Flags,
   ): void {
     const { state } = this.#dispatch;
-    if (state.plantedBugs?.["systemd-conflict-one-way"] && effect === "pullInStopIgnored") return;
-    if (state.plantedBugs?.["systemd-restart-not-propagated"] && effect === "propagateRestart")
-      return;
     for (const other of affected(state, unit, effect)) {
       const plain = collapseType(type, activeState(other));
       if (type === "try-restart" && plain === "nop") continue;

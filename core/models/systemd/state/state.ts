@@ -1,5 +1,4 @@
-import type { Bugs, Micros } from "../../../kernel/index.js";
-import type { SystemdBug } from "../bugs.js";
+import type { Micros } from "../../../kernel/index.js";
 import type { CommandList, Dependency, SocketCommandList, UnitConfig } from "../config/index.js";
 import type { LoadState } from "./client.js";
 import type { ExecProcess } from "./process.js";
@@ -218,8 +217,6 @@ export interface SystemdState {
   /** A daemon-reload resets the start limits of units. */
   readonly reloadForgetsLimits?: true;
   readonly hashKey?: number;
-  /** Deliberate bugs; absent without any. */
-  readonly plantedBugs?: Bugs<SystemdBug>;
   /** Unit files and drop-ins by path, and other files that units refer to. */
   files: Map<string, string>;
   /** Symbolic links by path: masks, aliases, linked units, `.wants/` and `.requires/`. */

@@ -1,5 +1,4 @@
-import type { Bugs, Micros, TimerEffect, TimerFired } from "../../../kernel/index.js";
-import type { SystemdBug } from "../bugs.js";
+import type { Micros, TimerEffect, TimerFired } from "../../../kernel/index.js";
 import type { HostAction, JobMode } from "../config/index.js";
 import type { LoadState, SystemdCall, SystemdReplied, UnitChanged } from "./client.js";
 import type {
@@ -28,8 +27,6 @@ export interface SystemdConfig {
   readonly hostname: string;
   /** The machine ID (`%m`): 32 lowercase hex digits. */
   readonly machineId: string;
-  /** Deliberate bugs. */
-  readonly plantedBugs?: Bugs<SystemdBug>;
   /** Files in /etc before the first boot. The vendor's units are part of `boot`. */
   readonly unitFiles?: readonly UnitFileSource[];
   /** DefaultTimeoutStartSec. Default: 90 s. */

@@ -56,11 +56,10 @@ function mayStart(dispatch: Dispatch, unit: Unit): boolean {
   const { service, timer, path, socket, mount, config } = unit;
   if ((service ?? timer ?? path ?? socket ?? mount) === null) return true;
   const { startLimitInterval, startLimitBurst } = config;
-  const { plantedBugs } = dispatch.state;
   unit.startLimitHit = !belowLimit(
     unit.startLimit,
-    plantedBugs?.["systemd-start-limit-forever"] ? startLimitInterval * 1000 : startLimitInterval,
-    plantedBugs?.["systemd-start-limit-off-by-one"] ? startLimitBurst + 1 : startLimitBurst,
+    startLimitInterval,
+    startLimitBurst,
     dispatch.now,
   );
   if (!unit.startLimitHit) return true;

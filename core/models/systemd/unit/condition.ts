@@ -13,7 +13,6 @@ export function conditionsHold(dispatch: Dispatch, unit: Unit, assert: boolean):
     const holds = isTrue(dispatch, condition) !== condition.negated;
     if (condition.trigger) {
       triggers++;
-      if (dispatch.state.plantedBugs?.["systemd-last-condition-counts"]) triggered = false;
       triggered ||= holds;
     } else if (!holds) return false;
   }

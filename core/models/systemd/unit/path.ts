@@ -158,7 +158,6 @@ export function checkPaths(dispatch: Dispatch, unit: Unit): void {
   const triggered = triggeredUnit(dispatch, unit);
   if (path === null || triggered === undefined) return;
   if (path.state !== "waiting" && path.state !== "running") return;
-  if (dispatch.state.plantedBugs?.["systemd-path-looks-once"]) return;
   if (needsLook(path, triggered)) enterWaiting(dispatch, unit, false, true);
 }
 

@@ -136,8 +136,6 @@ export function killProcesses(
   for (const child of [...dispatch.state.processes.values()]) {
     if (child.unit !== unit.name) continue;
     if (!own.includes(child.pid) && !all) continue;
-    if (dispatch.state.plantedBugs?.["systemd-control-process-survives"] && child.role === "stop")
-      continue;
     kill(dispatch, child.pid, signal);
     if (reloadConfig) kill(dispatch, child.pid, "SIGHUP");
     wait = true;

@@ -48,12 +48,10 @@ export function processExited(
   code: number | null,
   signal: string | null,
 ): void {
-  const { runtime, config, dispatch } = service;
+  const { runtime, config } = service;
   const control = pid === runtime.controlPid;
   const daemon =
-    config.type !== "oneshot" &&
-    !(control && runtime.controlCommand?.list !== "ExecStart") &&
-    !dispatch.state.plantedBugs?.["systemd-sigterm-is-failure"];
+    config.type !== "oneshot" && !(control && runtime.controlCommand?.list !== "ExecStart");
   const result = resultOf(config, code, signal, daemon);
   if (pid === runtime.mainPid) {
     // A daemon can continue under another pid if it announced that before it exited.
@@ -132,10 +130,8 @@ function mainExitedInStart(service: Service, result: ServiceResult): void {
 }
 
 function controlExited(service: Service, raw: ServiceResult, code: number | null): void {
-  const { runtime, config, dispatch } = service;
-  const ignored =
-    controlCommand(service)?.ignoreFailure === true &&
-    !dispatch.state.plantedBugs?.["systemd-minus-ignored"];
+  const { runtime, config } = service;
+  const ignored = controlCommand(service)?.ignoreFailure === true;
   let result = ignored ? "success" : raw;
   if (runtime.state === "condition" && result === "exit-code" && code !== null && code < 255) {
     result = "exec-condition";

@@ -215,9 +215,8 @@ function afterFailedSpawn(service: Service): void {
  * Runs the next ExecStart= of a oneshot. Returns false if there is none (service_run_next_main).
  */
 export function runNextMain(service: Service): boolean {
-  const { runtime, config, dispatch } = service;
+  const { runtime, config } = service;
   if (runtime.mainCommand === null || config.type !== "oneshot") return false;
-  if (dispatch.state.plantedBugs?.["systemd-oneshot-first-command"]) return false;
   const index = runtime.mainCommand + 1;
   if (config.commands.ExecStart[index] === undefined) return false;
   runtime.mainCommand = index;
@@ -284,10 +283,7 @@ export function enterStart(service: Service): void {
     enterStartPost(service);
     return;
   }
-  const untimed =
-    type === "simple" ||
-    type === "idle" ||
-    (dispatch.state.plantedBugs?.["systemd-ready-too-early"] === true && type === "notify");
+  const untimed = type === "simple" || type === "idle";
   if (type === "forking") {
     runtime.mainCommand = null;
     runtime.controlCommand = { list: "ExecStart", index: 0 };
@@ -336,8 +332,6 @@ export function enterStartPost(service: Service): void {
  */
 function isGood({ runtime, config, dispatch, unit }: Service): boolean {
   if (runtime.mainPidKnown && runtime.mainPid > 0) return true;
-  if (runtime.mainPidKnown && dispatch.state.plantedBugs?.["systemd-active-without-process"])
-    return true;
   if (runtime.mainPidKnown && config.exitType !== "cgroup") return false;
   return hasProcesses(dispatch, unit);
 }
@@ -394,8 +388,8 @@ export function enterStopByNotify(service: Service): void {
 
 /** Stops a service (service_stop). */
 export function stopService(service: Service): StartOutcome {
-  const { runtime, dispatch } = service;
-  runtime.forbidRestart = !dispatch.state.plantedBugs?.["systemd-restart-by-hand-waits"];
+  const { runtime } = service;
+  runtime.forbidRestart = true;
   if (runtime.state === "auto-restart") {
     // The service was waiting for its restart, which is canceled.
     setState(service, "dead");
@@ -431,13 +425,6 @@ export function enterStop(service: Service, result: ServiceResult): void {
 /** Runs ExecStopPost=, or continues if there is none. */
 export function enterStopPost(service: Service, result: ServiceResult): void {
   note(service, result);
-  if (
-    service.dispatch.state.plantedBugs?.["systemd-stop-post-skipped"] &&
-    service.runtime.result !== "success"
-  ) {
-    enterSignal(service, "final-sigterm", "success");
-    return;
-  }
   const entered = enterControl(service, "ExecStopPost", "stop-post", service.config.timeoutStop);
   if (entered === "none") enterSignal(service, "final-sigterm", "success");
   else if (entered === "failed") enterSignal(service, "final-sigterm", "resources");
@@ -477,10 +464,7 @@ export function enterSignal(service: Service, state: SignalState, result: Servic
   const purpose = purposeOf(service, state);
   if (killProcesses(dispatch, unit, [runtime.mainPid, runtime.controlPid], config, purpose)) {
     const timeout = purpose === "watchdog" ? config.timeoutAbort : config.timeoutStop;
-    armTimer(
-      service,
-      dispatch.state.plantedBugs?.["systemd-stop-never-times-out"] ? FOREVER : timeout,
-    );
+    armTimer(service, timeout);
     setState(service, state);
     return;
   }
@@ -513,9 +497,8 @@ export function enterDead(service: Service, result: ServiceResult, allowRestart:
   setState(service, clean ? "dead" : "failed");
   if (runtime.willRestart) {
     runtime.willRestart = false;
-    const { plantedBugs, bootedAt } = dispatch.state;
-    const delay = plantedBugs?.["systemd-restart-sec-ignored"] ? 100_000 : config.restartDelay;
-    armTimer(service, delayOnGrid(dispatch.now - bootedAt, delay));
+    const { bootedAt } = dispatch.state;
+    armTimer(service, delayOnGrid(dispatch.now - bootedAt, config.restartDelay));
     setState(service, "auto-restart");
   } else runtime.flushRestarts = true;
   runtime.forbidRestart = false;

@@ -154,8 +154,6 @@ function baseOf(dispatch: Dispatch, unit: Unit, base: TimerBase): Micros | null 
     case "OnStartupSec":
       return dispatch.state.bootedAt;
     case "OnUnitActiveSec":
-      if (dispatch.state.plantedBugs?.["systemd-timer-counts-from-end"])
-        return later(triggered?.inactiveEnter);
       return later(triggered?.inactiveExit);
     case "OnUnitInactiveSec":
       return later(triggered?.inactiveEnter);
@@ -205,7 +203,7 @@ function enterRunning(
     return;
   }
   timer.lastTrigger = dispatch.now;
-  if (config.persistent && !dispatch.state.plantedBugs?.["systemd-persistent-timer-repeats"]) {
+  if (config.persistent) {
     dispatch.state.timerStamps?.set(unit.name, dispatch.now);
   }
   setTimerState(dispatch, unit, "running");

@@ -61,15 +61,12 @@ function bootReported(
   out: ServiceOut,
 ): void {
   const { app, request, now } = context;
-  const { plantedBugs, profile } = state.config;
+  const { profile } = state.config;
   const fixed = profile === "fixed";
   const isBack = previousVersion === request.version;
   const hasRebooted = instance.grantBootId !== request.bootId;
   if (fixed && isBack) cameBack(state, context, instance, out);
   else if (previousVersion === "" || previousVersion === "0.0.0.0") {
-    if (plantedBugs?.["update-stuck-in-progress"]) return;
-    if (plantedBugs?.["update-grant-outlives-policy"] && instance.status === "UpdateGranted")
-      return;
     // A host that checks without reporting an update is not updating. With `fixed` it keeps its place, because this request
     // may be older than the one that got the grant.
     if (!fixed) setStatus(state, app, instance, "Undefined", now, out);

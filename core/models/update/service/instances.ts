@@ -170,8 +170,7 @@ export function setStatus(
     status === "Complete" ||
     status === "Error" ||
     status === "Undefined" ||
-    status === "OnHold" ||
-    (status === "Downloaded" && state.config.plantedBugs?.["update-place-freed-early"])
+    status === "OnHold"
   ) {
     instance.updateInProgress = false;
     closeTrial(app, instance, isGood);

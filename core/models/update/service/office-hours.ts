@@ -12,7 +12,7 @@ export function isOfficeHour(config: ServiceConfig, policy: NebraskaPolicy, now:
   const table = tableOf(config, policy);
   if (table === null) return false;
   const seconds = Math.floor((config.epoch + now) / SECOND);
-  return isOpen(config, seconds + zoneOf(table)(seconds));
+  return isOpen(seconds + zoneOf(table)(seconds));
 }
 
 /** Returns the beginning of the next office hours, or `now` within them. Null in an unknown zone. */
@@ -28,7 +28,7 @@ export function nextOfficeHour(
   // The offset is constant between two changes.
   for (const end of [...changes.map(({ from }) => from), Number.POSITIVE_INFINITY]) {
     const offset = zoneOf(table)(at);
-    const opening = nextOpening(config, at + offset) - offset;
+    const opening = nextOpening(at + offset) - offset;
     if (opening < end) return Math.max(opening * SECOND - config.epoch, now);
     at = end;
   }
@@ -36,24 +36,22 @@ export function nextOfficeHour(
 }
 
 function tableOf(config: ServiceConfig, { timezone }: NebraskaPolicy): ZoneTable | null {
-  if (timezone === "UTC" || config.plantedBugs?.["update-office-in-utc"]) return UTC_TABLE;
+  if (timezone === "UTC") return UTC_TABLE;
   return config.zones.find(({ name }) => name === timezone)?.table ?? null;
 }
 
 /** `local` is in seconds since 1970, by the clocks of the zone. */
-function isOpen({ plantedBugs }: ServiceConfig, local: number): boolean {
+function isOpen(local: number): boolean {
   const day = Math.floor(local / DAY_SECONDS);
   const weekday = (((day + 4) % 7) + 7) % 7;
   const hour = Math.floor(((local - day * DAY_SECONDS) * SECOND) / HOUR);
-  const lastDay = plantedBugs?.["update-office-on-saturday"] ? 6 : 5;
-  const end = plantedBugs?.["update-office-hours-late"] ? 18 : 17;
-  return weekday >= 1 && weekday <= lastDay && hour >= 9 && hour < end;
+  return weekday >= 1 && weekday <= 5 && hour >= 9 && hour < 17;
 }
 
-function nextOpening(config: ServiceConfig, local: number): number {
-  if (isOpen(config, local)) return local;
+function nextOpening(local: number): number {
+  if (isOpen(local)) return local;
   const nine = Math.floor(local / DAY_SECONDS) * DAY_SECONDS + (9 * HOUR) / SECOND;
   let opening = nine > local ? nine : nine + DAY_SECONDS;
-  while (!isOpen(config, opening)) opening += DAY_SECONDS;
+  while (!isOpen(opening)) opening += DAY_SECONDS;
   return opening;
 }

@@ -37,7 +37,6 @@ const ALLOWED: PolicyVerdict = { allowed: true };
 /** Nebraska's rules in its order, with the others between those that need no counts and those that do. */
 export function rolloutPolicy(question: PolicyCase, now: Micros): PolicyVerdict {
   const { config, policy, group, turnAt } = question;
-  const { plantedBugs } = config;
   if (!policy.updatesEnabled) return denied("updates-disabled", null);
   if (question.hasFailed) return denied("failed-before", null);
   if (question.isHalted) return denied("rollout-halted", null);
@@ -48,15 +47,13 @@ export function rolloutPolicy(question: PolicyCase, now: Micros): PolicyVerdict 
   }
   if (policy.maxUpdatesPerPeriod >= UNCOUNTED_UPDATES && !policy.safeMode) return ALLOWED;
   const stats = group.stats();
-  const isCanary = needsCanary(config, policy, stats) && !plantedBugs?.["update-all-canaries"];
+  const isCanary = needsCanary(config, policy, stats);
   const max = isCanary ? 1 : policy.maxUpdatesPerPeriod;
-  const perPeriod = plantedBugs?.["update-one-too-many"] ? max + 1 : max;
-  if (stats.grantedInLastPeriod >= perPeriod) {
-    return denied("max-updates-per-period", group.periodFreeAt(perPeriod));
+  if (stats.grantedInLastPeriod >= max) {
+    return denied("max-updates-per-period", group.periodFreeAt(max));
   }
   if (stats.inProgress >= max) return denied("max-concurrent", group.placeFreeAt(max));
-  const halts = policy.safeMode && !plantedBugs?.["update-safe-mode-goes-on"];
-  if (halts && stats.timedOut >= max) return denied("max-timed-out", null);
+  if (policy.safeMode && stats.timedOut >= max) return denied("max-timed-out", null);
   return ALLOWED;
 }
 

@@ -26,7 +26,6 @@ import type {
   Instance,
   Package,
   PendingGrant,
-  ServiceConfig,
   ServiceState,
   ServiceStimulus,
 } from "./state.js";
@@ -70,7 +69,7 @@ function groupOf(app: Application, track: string): Group | null {
 /** Nebraska's GetUpdatePackage and GetUpdatePackagesForSyncer, with their checks in order. */
 function checkForUpdate(state: ServiceState, context: RequestContext, out: ServiceOut): void {
   const { app, group, request, id } = context;
-  const { plantedBugs, profile } = state.config;
+  const { profile } = state.config;
   const registration = register(state, context, out);
   if (registration === null) {
     deny(state, id, request, "registration-failed", null, out);
@@ -79,10 +78,6 @@ function checkForUpdate(state: ServiceState, context: RequestContext, out: Servi
   const { instance, isOverlooked } = registration;
   if (profile === "fixed") observe(state, context, instance, out);
   const status = isOverlooked ? null : instance.status;
-  if (status === "OnHold" && plantedBugs?.["update-hold-forever"]) {
-    deny(state, id, request, "max-concurrent", null, out);
-    return;
-  }
   const isBusy = status === "Downloading" || status === "Downloaded" || status === "Installed";
   // A client that restarts forgets its download. With `fixed`, it may begin again after the timeout.
   if (isBusy && !(profile === "fixed" && isOverdue(context, instance))) {
@@ -103,9 +98,8 @@ function checkForUpdate(state: ServiceState, context: RequestContext, out: Servi
   const path = pathTo(profile, app, group, target, request.version);
   const hops = isHost ? path.slice(0, 1) : path;
   if (
-    isCurrent(state.config, request.version, target.version) ||
-    (!plantedBugs?.["update-skipped-release"] &&
-      hops.some(({ item }) => isBlacklisted(group, item)))
+    isCurrent(request.version, target.version) ||
+    hops.some(({ item }) => isBlacklisted(group, item))
   ) {
     freePlace(state, context, instance, out);
     respond(id, request.appId, "ok", { status: "noupdate" }, out);
@@ -131,10 +125,7 @@ function freePlace(
 }
 
 /** Whether a host on `version` needs no update to `target`. */
-function isCurrent({ plantedBugs }: ServiceConfig, version: string, target: string): boolean {
-  if (plantedBugs?.["update-version-as-text"]) return version >= target;
-  if (plantedBugs?.["update-offers-running-version"])
-    return compareNebraskaVersions(version, target) > 0;
+function isCurrent(version: string, target: string): boolean {
   return compareNebraskaVersions(version, target) >= 0;
 }
 
@@ -212,9 +203,7 @@ function isAllowed(
   const { app, group, request, id, now } = context;
   const fixed = state.config.profile === "fixed";
   const versions = hops.map(({ item }) => item.version);
-  const isHalted =
-    !state.config.plantedBugs?.["update-halt-ignored"] &&
-    versions.some((version) => checkHalt(group, version, now, out));
+  const isHalted = versions.some((version) => checkHalt(group, version, now, out));
   const verdict = verdictOf(state, context, instance.host, { versions, target, isHalted });
   if (verdict.allowed) {
     const hold = context.advice?.hold ?? null;

@@ -1,4 +1,4 @@
-import type { ArmTimer, Bugs, Micros, TimerFired } from "../../../kernel/index.js";
+import type { ArmTimer, Micros, TimerFired } from "../../../kernel/index.js";
 import type {
   HaltCause,
   HaltRules,
@@ -6,7 +6,6 @@ import type {
   Wave,
   ZoneTable,
 } from "../../../rules/policy/index.js";
-import type { UpdateBug } from "../bugs.js";
 import type { UpdateOutcomes } from "./halt.js";
 import type { OmahaRequest, OmahaResponse } from "./omaha.js";
 
@@ -230,8 +229,6 @@ export interface ApplicationConfig {
 
 export interface ServiceConfig {
   readonly profile: ServiceProfile;
-  /** Deliberate bugs. */
-  readonly plantedBugs?: Bugs<UpdateBug>;
   readonly applications: readonly ApplicationConfig[];
   /**
    * Time between reading the statistics and writing the grant. Requests in between see the old

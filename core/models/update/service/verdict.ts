@@ -4,14 +4,7 @@ import { denialKey } from "./events.js";
 import { nextPackage, targetOf, wavesSince } from "./floors.js";
 import type { RequestContext } from "./instances.js";
 import { type PolicyVerdict, rolloutPolicy } from "./policy.js";
-import type {
-  Application,
-  Group,
-  Instance,
-  Package,
-  ServiceConfig,
-  ServiceState,
-} from "./state.js";
+import type { Application, Group, Instance, Package, ServiceState } from "./state.js";
 import { turnOf } from "./turn.js";
 
 /** The versions that a host would be granted on its way to the target. */
@@ -40,7 +33,7 @@ export function verdictOf(
         versions.some((version) => denied.has(denialKey(host, version))),
       isHalted,
       isPaused: group.steering?.isPaused === true,
-      turnAt: turnAt(config, turnOf(policy, host, target.version), wavesSince(app, group, now)),
+      turnAt: turnAt(turnOf(policy, host, target.version), wavesSince(app, group, now)),
       // With `fixed`, a host that asks again takes its own place.
       group: viewGroup(state, app, group, fixed ? host : null, now),
     },
@@ -67,7 +60,6 @@ export function peekVerdict(
   });
 }
 
-function turnAt({ plantedBugs }: ServiceConfig, turn: Micros | null, since: Micros): Micros | null {
-  if (plantedBugs?.["update-waves-ignored"]) return since;
+function turnAt(turn: Micros | null, since: Micros): Micros | null {
   return turn === null ? null : since + turn;
 }

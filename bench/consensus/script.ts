@@ -4,7 +4,7 @@ import { MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
 import { fieldsOf } from "../../core/view/index.js";
 import { createSimulation, loadPlugins } from "../../sim/index.js";
 import { type RunVerdict, type Subject, THIS_THREAD } from "../../sim/runs/index.js";
-import { withRules } from "../../sim/scenario/index.js";
+import { withRulesAndDate } from "../../sim/scenario/index.js";
 
 export type Host = "a" | "b" | "c";
 const HOSTS: readonly Host[] = ["a", "b", "c"];
@@ -222,7 +222,7 @@ export class Script {
           : { read: "GET {key}" }),
       });
     const subject = (isRead ? servers.always("linearizable", linearizable()) : servers).subject();
-    const scenario = withRules(subject.scenario, { rules: 3 });
+    const scenario = withRulesAndDate(subject.scenario);
     // As with --audit-at, the client stops writing early, and a power loss takes all that is not durable.
     const workload = scenario.workload && { ...scenario.workload, auditAt: end + TAIL };
     const chosen = {

@@ -1,7 +1,7 @@
 /** The file in which `check --failures` keeps a failure, and which `run --failure` repeats. */
 import { z } from "zod";
 import type { Repetition } from "../../check/search/index.js";
-import { readChoices, readText } from "../../sim/scenario/index.js";
+import { OLDEST_RULES, readChoices, readText } from "../../sim/scenario/index.js";
 import { accept, refuseIn, SEED_MAX } from "./scenario.js";
 
 /** A repetition whose plan is a text, because only its scenario knows the hosts. */
@@ -23,7 +23,7 @@ export function readKeptFailure(file: string): KeptFailure {
   const text = accept(readText(file));
   try {
     const { seed, faults, ...fields } = schema.parse(JSON.parse(text.trim()));
-    return { seed, faults, ...readChoices(Object(fields), "stored") };
+    return { seed, faults, rules: OLDEST_RULES, ...readChoices(Object(fields), "stored") };
   } catch {
     const found = "a damaged file, or one of a later version";
     const expected = "a failure as --failures has written it";

@@ -211,3 +211,12 @@ export const wantsRegisters = ({ properties = [] }: Options): boolean =>
 
 export const wantsTransactions = ({ properties = [] }: Options): boolean =>
   properties.some((name) => /^isolated(?::|$)/.test(name));
+
+/** Fills in the options whose defaults depend on other options. */
+export function withDefaults<Given extends Options>(options: Given): Given {
+  return {
+    ...(wantsRegisters(options) && hasClient(options) && { reads: "everywhere" }),
+    ...(options.goTest !== undefined && { switches: "all" }),
+    ...options,
+  };
+}

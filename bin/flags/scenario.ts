@@ -1,16 +1,14 @@
 import { type Command, Option } from "commander";
 import { badValue, InputError, readSafeguard, SEED_MAX } from "../../adapters/files/input/index.js";
 import { INVARIANTS, RETIRED_BUGS, RETIRED_CHECKS } from "../../core/checks/cluster/index.js";
-import { programNames } from "../../core/host/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
-import { drawFaultPlan, keepFaults, readFaultIds, withoutExtras } from "../../sim/faults/index.js";
+import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";
 import {
   BUGS,
   choicesOf,
   counterfactual,
   errorIn,
   type FaultPlan,
-  follows,
   hasNextVersion,
   hasRoutes,
   hasTrials,
@@ -26,7 +24,7 @@ import {
   trialOf,
   variantOf,
   withMaxWrites,
-  withRules,
+  withRulesAndDate,
   withTrial,
   wordsOfChoices,
 } from "../../sim/scenario/index.js";
@@ -166,7 +164,7 @@ export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
 /** Applies the options to a scenario. Ends the program if one is invalid. */
 export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   const scenario = withTrial(
-    withMaxWrites(withRules(variantFor(given, flags), flags), flags.maxWrites),
+    withMaxWrites(withRulesAndDate(variantFor(given, flags), flags.date), flags.maxWrites),
     flags.trial,
   );
   const trial = parseTrial(flags.trial);
@@ -237,14 +235,10 @@ export function excusedPrograms(
   scenario: Scenario,
   { allowUntested = [] }: ScenarioFlags,
 ): string[] {
-  const { programs = [], hosts } = scenario;
+  const { programs = [] } = scenario;
   if (programs.length === 0) return [];
   // Any name may be that of an executable which a script starts.
-  if (follows(scenario, "crashes-fail")) return [...new Set(allowUntested)];
-  const files = programNames(programs.map(({ module }) => module));
-  return [...new Set([...files, ...hosts.map(({ name }) => name), "ports"])].filter((name) =>
-    allowUntested.includes(name),
-  );
+  return [...new Set(allowUntested)];
 }
 
 /** Loads the plugins of a scenario. Ends the program if it can't. */
@@ -296,24 +290,12 @@ export interface PlanFlags {
 }
 
 /** The fault plan of a run: the one drawn from the seed, a part of it, or the one in `--fault-plan`. */
-export function choosePlan(
-  scenario: Scenario,
-  seed: number,
-  flags: PlanFlags & { readonly programs?: readonly object[] | undefined },
-): FaultPlan {
+export function choosePlan(scenario: Scenario, seed: number, flags: PlanFlags): FaultPlan {
   if (flags.faultPlan !== undefined) {
     return accept(parseFaultPlan(flags.faultPlan, flags.failure ?? "--fault-plan", scenario));
   }
   const drawn = drawFaultPlan(scenario, seed);
-  if (flags.faults === undefined) {
-    // A saved command must repeat its run, although the default faults of programs have grown.
-    const { faults } = scenario;
-    const hasDefaults =
-      flags.programs !== undefined && faults.kind === "budget" && faults.budget.optional === true;
-    const isSaved = hasDefaults && !follows(scenario, "runs-as-in-a-search");
-    return isSaved ? drawFaultPlan(withoutExtras(scenario), seed) : drawn;
-  }
-  if (flags.faults === "all") return drawn;
+  if (flags.faults === undefined || flags.faults === "all") return drawn;
   if (flags.faults === "none") return NO_FAULTS;
   return accept(keepFaults(drawn, accept(readFaultIds(flags.faults))));
 }

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_FULL } from "../../core/kernel/testing/sample.js";
+import { RULES } from "../../sim/scenario/index.js";
 import { checkCommand } from "../commands/check/check.js";
 import { orrery as inNewProcess, scratch } from "../testing/program.js";
 import { orrery } from "../testing/reused.js";
@@ -159,8 +160,9 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     works: ({ origin }) => expect(origin.scenario.fileSystem).toBe("xfs"),
   },
   "--rules": {
-    words: ["2"],
-    works: ({ origin: { scenario } }) => expect(scenario.programRules).toBe(scenario.programs && 2),
+    words: [String(RULES)],
+    works: ({ origin: { scenario } }) =>
+      expect(scenario.programRules).toBe(scenario.programs && RULES),
   },
   "--date": {
     words: ["2030-05-06"],

@@ -21,7 +21,7 @@ createServer(async (request, reply) => {
 test("a server that stays down is explained by the fault that has emptied its lock", async () => {
   const { out } = await orreryIn(
     folder,
-    ..."run --procfile Procfile --ports 5000 --rules 4".split(" "),
+    ..."run --procfile Procfile --ports 5000".split(" "),
     ...["--write", "PUT /{key} {value}", "--read", "GET /{key}"],
     "--fault-plan",
     "[{id: 0, at: 9s, for: 1s, kind: crash, host: db}]",

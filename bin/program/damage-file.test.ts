@@ -92,8 +92,6 @@ test("a moving outage leaves room for damage, and then cuts off the other server
   const victims = facts.slice(damage + 1, damage + 4).map(({ data }) => "abc"[data.fault.from[0]]);
   const others = ["a", "b", "c"].filter((host) => host !== facts[damage].host);
   expect([victims.length, [...new Set(victims)].sort()]).toEqual([3, others]);
-  const earlier = await factsOf("--properties", at("both.mjs"), "--rules", "4");
-  expect(earlier.map(({ kind }) => kind)).not.toContain("program.file-damaged");
 });
 
 test("a check of a single server has no verdict", async () => {

@@ -34,7 +34,7 @@ test("a write that all servers lose with their power is found, and told as ordin
   expect(out).toMatch(/all servers lost power at once\. .* --allow-untested all-at-once/);
   const plan = /--fault-plan '(.*?)'/.exec(out)?.[1] ?? "";
   expect(plan.match(/kind: [\w-]+/g)).toEqual(["kind: crash", "kind: crash", "kind: crash"]);
-  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2", "--rules", "4"];
+  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2"];
   const again = await warmOrrery(
     "run",
     "-q",
@@ -51,7 +51,7 @@ test("without shrinking, the command names the outage, and its log repeats", asy
   const { out } = await check(PEERS, "--env", "LATE=1", "--no-shrink");
   const plan = /--fault-plan '(.*?)'/.exec(out)?.[1] ?? "";
   expect(plan).toBe("[{id: 0, at: 8s, for: 32s, kind: moving-outage, hosts: [a, b, c], draw: 2}]");
-  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2", "--rules", "4"];
+  const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2"];
   const again = await warmOrrery(
     "run",
     "-q",
@@ -82,7 +82,7 @@ test("servers that exchange no data keep the usual faults", async () => {
 
 test("an outage of the user's own budget spares the client, and one host is too few", async () => {
   file("faults.mjs", 'export const faults = { "moving-outage": { count: 1, for: "5s" } };');
-  const flags = [...flagsOf(PEERS), "-q", "--rules", "4", "--out", at("c.orlog")];
+  const flags = [...flagsOf(PEERS), "-q", "--out", at("c.orlog")];
   expect((await warmOrrery("run", ...flags, "--properties", at("faults.mjs"))).code).toBe(0);
   const { out } = await warmOrrery("log", at("c.orlog"), "--kind", "fault.begin", "--json");
   expect(JSON.parse(out.split("\n")[0] ?? "").data.fault.hosts).toHaveLength(3);

@@ -33,7 +33,7 @@ function flagsFor(trait: string, module: string | null, requests = REQUESTS): st
   return ["--procfile", at("Procfile"), "--ports", "5000,5100,5200", ...requests, ...client];
 }
 
-const run = (flags: string[], plan = killAll(), rules = "3") =>
+const run = (flags: string[], plan = killAll()) =>
   warmOrrery(
     "run",
     "-q",
@@ -44,8 +44,6 @@ const run = (flags: string[], plan = killAll(), rules = "3") =>
     "8s",
     "--fault-plan",
     plan,
-    "--rules",
-    rules,
     ...flags,
   );
 
@@ -66,11 +64,6 @@ test("a bug in a snapshot is found only with the command, whatever the IDs of th
   const first = calls();
   await run(flagsFor("hasty", SNAPSHOT + READ_AND_WRITE, []), killAll(7));
   expect(calls()).toEqual(first);
-});
-
-test("a saved command ignores the export", async () => {
-  const flags = flagsFor("hasty", SNAPSHOT + READ_AND_WRITE, []);
-  expect([(await run(flags, killAll(), "2")).code, calls()]).toEqual([0, []]);
 });
 
 test.each([
@@ -108,19 +101,16 @@ test("calls that never return prove nothing, come one at a time, and give a warn
     at("client.mjs"),
     "--seeds",
     "1",
-    "--rules",
-    "3",
   );
   expect([code, out]).toEqual([0, expect.stringMatching(/\d+ calls of operate; 0 succeeded/)]);
   expect(out + err).toMatch(/no call of operate succeeded.*no result within 5 s/);
 });
 
 test.each([
-  ["export const operate = 1;", REQUESTS, "3", /exports operate, which is not a function/],
-  [SNAPSHOT, [], "3", /must export the functions write and read, unless you add --write/],
-  [READ_AND_WRITE, REQUESTS, "3", /must export the function operate, and neither write nor read/],
-  [SNAPSHOT, REQUESTS, "2", /is only called under --rules 3/],
-])("an unfit module is named: %#", async (module, requests, rules, message) => {
-  const { code, out, err } = await run(flagsFor("", module, requests), "[]", rules);
+  ["export const operate = 1;", REQUESTS, /exports operate, which is not a function/],
+  [SNAPSHOT, [], /must export the functions write and read, unless you add --write/],
+  [READ_AND_WRITE, REQUESTS, /must export the function operate, and neither write nor read/],
+])("an unfit module is named: %#", async (module, requests, message) => {
+  const { code, out, err } = await run(flagsFor("", module, requests), "[]");
   expect([code, out + err]).toEqual([1, expect.stringMatching(message)]);
 });

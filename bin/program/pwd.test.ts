@@ -16,12 +16,11 @@ const AFTER_CD =
   "export DATA=$PWD/d; node step.mjs $PWD && cd api && node $PWD/app.mjs file://$PWD";
 
 test.each([
-  ["cd", AFTER_CD, "5", ["/top /top/d", "file:///top/api /top/d"]],
-  ["npm", "DATA=$PWD/d npm start --prefix api -- $PWD/a", "5", ["/top/a /top/d"]],
-  ["released", AFTER_CD, "4", [". ./d", "file://. ./d"]],
-])("%s: $PWD in %s under rules %s", async (log, line, rules, expected) => {
+  ["cd", AFTER_CD, ["/top /top/d", "file:///top/api /top/d"]],
+  ["npm", "DATA=$PWD/d npm start --prefix api -- $PWD/a", ["/top/a /top/d"]],
+])("%s: $PWD in %s ", async (log, line, expected) => {
   file("Procfile", `web: ${line}`);
-  await orreryIn(folder, "run", "--procfile", "Procfile", "--rules", rules, "--out", log);
+  await orreryIn(folder, "run", "--procfile", "Procfile", "--out", log);
   const { out } = await orreryIn(folder, "log", log);
   const got = [...out.matchAll(/GOT (.*)/g)].map(([, text = ""]) => text.replaceAll(top, "/top"));
   expect([...new Set(got)]).toEqual(expected);

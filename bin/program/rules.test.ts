@@ -1,6 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { cluster } from "../../check/cluster/index.js";
+import { ClusterSeries } from "../../check/cluster/series.js";
+import { judge } from "../../sim/runs/index.js";
+import { scenarioFromJson } from "../../sim/scenario/index.js";
+import { loadPlugins } from "../../sim/simulation/index.js";
 import { scratch } from "../testing/program.js";
 import { orreryIn } from "../testing/reused.js";
 
@@ -31,7 +35,7 @@ function stored(log: string) {
   return { rules: programRules, day: /\b(\d{4}-\d\d-\d\d)\b/.exec(text)?.[1] };
 }
 
-test("a search has the newest rules and lives today, and its command names both", async () => {
+test("a search has the rules of this version and lives today, and its command names both", async () => {
   const { out, err } = await orrery("check", "--seeds", "2", "--workers", "1", "--out", "out");
   const [, day] = /--rules 5 --date (\S+)/.exec(out) ?? [];
   expect(isSoon(day)).toBe(true);
@@ -41,8 +45,7 @@ test("a search has the newest rules and lives today, and its command names both"
 
 test.each([
   ["--date 2031-02-03", 5, "2031-02-03"],
-  ["--rules 2", 2, "2017-03-01"],
-  ["--rules 3 --date 2031-02-03", 3, "2031-02-03"],
+  ["--rules 3 --date 2031-02-03", 5, "2031-02-03"],
 ])("run %s has rules %i on %s", async (options, rules, day) => {
   const { err } = await orrery("run", "--out", "run.orlog", "--overwrite", ...options.split(" "));
   expect(stored("run.orlog")).toEqual({ rules, day });
@@ -69,11 +72,49 @@ test("a scenario file with programs has the newest rules", async () => {
   expect(stored("own.orlog").rules).toBe(5);
 });
 
-test.each([
-  [[], /--rules 5 --date/],
-  [["--rules", "2"], /--rules 2\n/],
-])("a check of one seed with %j prints a command with %s", async (options, words) => {
-  expect((await orrery("check", "--seeds", "1", ...options)).out).toMatch(words);
+test.each([[[]], [["--rules", "2"]]])(
+  "a check of one seed with %j fails, and its command names the rules that have run it",
+  async (options) => {
+    const { code, out } = await orrery("check", "--seeds", "1", ...options);
+    expect([code, out]).toEqual([1, expect.stringMatching(/--rules 5 --date/)]);
+  },
+);
+
+const OTHER_VERSION = "came from another version of Orrery (rules 4, and this one has 5)";
+file(
+  "holds.mjs",
+  "export const faults = {};\nexport const always = { holds: (now) => now.said('day').length < 99 };",
+);
+const passing = (command: string, ...words: string[]) =>
+  orreryIn(
+    folder,
+    command,
+    ..."--program app.mjs --copies 1 --no-etcd --properties holds.mjs".split(" "),
+    ...words,
+  );
+
+test("a run under another number exits with 1 if it fails, and with 3 if it passes", async () => {
+  const failed = await orrery("run", "--rules", "4");
+  expect([failed.code, failed.err]).toEqual([1, expect.not.stringContaining(OTHER_VERSION)]);
+  expect((await passing("run", "--rules", "5")).code).toBe(0);
+  const passed = await passing("run", "--rules", "4");
+  expect([passed.code, passed.err]).toEqual([3, expect.stringContaining(OTHER_VERSION)]);
+});
+
+test("a check that passes under another number has no verdict in any form of its report", async () => {
+  const check = (...words: string[]) => passing("check", "--seeds", "1", ...words);
+  expect((await check("--rules", "5")).code).toBe(0);
+  const { code, out } = await check(
+    "--options",
+    file("old.yaml", "rules: 4"),
+    "--junit",
+    "old.xml",
+  );
+  expect([code, out]).toEqual([3, expect.stringMatching(/^No verdict, because this command came/)]);
+  expect(out).toContain("#the-command-came-from-another-version");
+  expect(readFileSync(at("old.xml"), "utf8")).toContain(OTHER_VERSION);
+  const json = await check("--rules", "4", "--json");
+  expect([json.code, JSON.parse(json.out)]).toMatchObject([3, { outcome: "untested", rules: 5 }]);
 });
 
 test.each([
@@ -81,22 +122,34 @@ test.each([
   ["--faults 0 --rules 4", false],
   ["--faults 0 --properties fails.mjs", false],
   ["--seed 2", false],
-])("a run with %s says that a saved command may need older rules: %s", async (options, says) => {
+])("a run with %s says that it may be a saved command without rules: %s", async (options, says) => {
   const words = `run --program app.mjs --no-etcd ${options}`.split(" ");
   const { err } = await orreryIn(folder, ...words);
-  expect(err.includes("add --rules 2 to repeat its run exactly")).toBe(says);
+  expect(err.includes("if an earlier version of Orrery has printed")).toBe(says);
 });
 
-test("a kept failure has its own rules and day, also one that names none", async () => {
-  const check = (...words: string[]) =>
-    orrery("check", "--seeds", "2", "--workers", "1", "--failures", "kept", ...words);
-  await check("--date", "2031-02-03");
-  expect((await check()).out).toContain("--rules 5 --date 2031-02-03");
-  const path = at(`kept/${readdirSync(at("kept"))[0]}`);
-  const { rules: _rules, date: _date, ...older } = JSON.parse(readFileSync(path, "utf8"));
-  writeFileSync(path, JSON.stringify(older));
-  await check("--out", "older");
-  expect(stored("older/failure.orlog")).toEqual({ rules: 2, day: "2017-03-01" });
+test("a kept failure has its own day, and passes now only if this version has kept it", async () => {
+  const search = ["--seeds", "2", "--workers", "1", "--failures", "kept"];
+  await orrery("check", ...search, "--date", "2031-02-03");
+  expect((await orrery("check", ...search)).out).toContain("--rules 5 --date 2031-02-03");
+  expect((await passing("check", ...search)).out).toContain("passes now");
+
+  const path = `kept/${readdirSync(at("kept"))[0]}`;
+  const kept = JSON.parse(readFileSync(at(path), "utf8"));
+  // 0.5.0 has stored neither field.
+  for (const [rules, fields] of [
+    [4, { rules: 4 }],
+    [2, { rules: undefined, date: undefined }],
+  ] as const) {
+    writeFileSync(at(path), JSON.stringify({ ...kept, ...fields }));
+    expect((await orrery("check", ...search)).out).toContain(`${path} still fails`);
+    const doubt = `${path} came from another version of Orrery (rules ${rules},`;
+    const { out } = await passing("check", ...search);
+    expect(out).toContain(doubt);
+    expect(out).not.toContain("passes now");
+    const { code, err } = await passing("run", "--failure", path);
+    expect([code, err]).toEqual([3, expect.stringContaining(doubt)]);
+  }
 });
 
 test.each([
@@ -118,4 +171,38 @@ test("a test names its rules and its day", async () => {
   expect(await messageOf({ seed: 1 })).toContain(".check({ seed: 1, rules: 5, date: ");
   expect(await messageOf({ seed: 1, date: "2031-02-03" })).toContain('day "2031-02-03"');
   expect(await messageOf({ rules: 1 })).toBe("rules: found 1, expected 2 to 5");
+});
+
+test("a test under another number fails if its run does, and has no verdict otherwise", async () => {
+  const options = { etcd: false, faults: "none", duration: "20s" } as const;
+  const subject = (days: number) =>
+    cluster(options)
+      .program("app.service", app, { copies: 1 })
+      .always("tells few days", (now) => now.said("day").length < days);
+  await expect(subject(1).check({ seed: 1, rules: 4 })).rejects.toThrow("{ seed: 1, rules: 5,");
+  await subject(99).check({ seed: 1, rules: 5 });
+  await expect(subject(99).check({ seed: 1, rules: 4 })).rejects.toThrow(OTHER_VERSION);
+  const series = new ClusterSeries({ rules: 4 });
+  await series.add(subject(99), 1, null);
+  await expect(series.conclude()).rejects.toThrow(OTHER_VERSION);
+
+  // The test that `--out` writes names its number in the scenario.
+  const { scenario } = subject(99);
+  expect((await loadPlugins(scenario)).ok).toBe(true);
+  expect(judge({ scenario, seed: 1 }).failed).toBe(false);
+  expect(() => judge({ scenario: { ...scenario, programRules: 4 }, seed: 1 })).toThrow(
+    OTHER_VERSION,
+  );
+});
+
+test("the scenario of a log opens with the switches of earlier versions", () => {
+  const { scenario } = cluster({ etcd: false }).procfile(file("Procfile", "web: node app.mjs"));
+  const switches = { masks_forms: true, shows_common: true, masks_short: true };
+  const dotenv = [{ module: ".env", prefix: "DOTENV", names: [], hash: "", ...switches }];
+  const old = { programRules: 3, corrections: 4, recordsDaemons: true };
+  const stored = { ...scenario, ...old, procfile: { ...scenario.procfile, dotenv } };
+  expect(scenarioFromJson(JSON.parse(JSON.stringify(stored)), "old.orlog")).toMatchObject({
+    ok: true,
+    value: { programRules: 3 },
+  });
 });

@@ -202,15 +202,6 @@ test.each<[string, string, Script]>([
   ["a damaged server that does not listen again", "kept", { ...always(B, "closed"), damaged: "b" }],
   ["a removed server that does not listen again", "kept", { ...always(B, "closed"), removed: "b" }],
   ["a service whose only server was removed", "unknown", { removed: "a" }],
-  [
-    "a refusal with the status 200 under rules 1",
-    "lost",
-    {
-      ...firstGets(NOT_FOUND),
-      writes: [writeOf(1, A, "200 error")],
-      scenario: { programRules: 1 },
-    },
-  ],
 ])("%s gives the outcome %j", async (_, outcome, script) => {
   expect(await resultOf(script)).toMatchObject({ outcome });
 });
@@ -246,12 +237,6 @@ test.each<[string, Script, silent: string[], idle?: string[] | undefined]>([
   ["that only refuses is named as idle", always(B, "503 alone"), [], ["b"]],
   ["with a rate limit is not idle", always(B, "429 slow"), [], undefined],
   ["with a damaged file is not idle", { ...always(B, "503 alone"), damaged: "b" }, [], undefined],
-  [
-    "is not idle under rules 1",
-    { ...always(B, "503 alone"), scenario: { programRules: 1 } },
-    [],
-    undefined,
-  ],
 ])("a second server %s", async (_, script, silent, idle) => {
   const result = (await resultOf(script)) as NoLoss;
   expect(result).toMatchObject({ outcome: "kept", servers: silent });

@@ -12,7 +12,6 @@ import type {
   Unavailable,
   WritesAudit,
 } from "../../sim/runs/index.js";
-import { follows } from "../../sim/scenario/index.js";
 import { type Client, hostOf } from "./client.js";
 import { Contacts } from "./contacts.js";
 import type { Exchange, Server } from "./exchange.js";
@@ -213,13 +212,11 @@ export class Audit {
   #isConfirmed(write: Exchange): boolean {
     // `Changes` has judged these.
     if (write.kind !== undefined || write.possibleUpdate !== undefined) return true;
-    if (!this.client.judgesBodies) return write.outcome === "ok";
-    const trustsClaims = follows(this.client.process.run.simulation.scenario, "claims-confirm");
-    return this.#forms.confirms(write) || (trustsClaims && this.#forms.claimsSuccess(write));
+    return this.#forms.confirms(write) || this.#forms.claimsSuccess(write);
   }
 
   #isLimited(reply: Exchange | null): boolean {
-    if (!this.client.judgesBodies || reply === null) return false;
+    if (reply === null) return false;
     return reply.isCut === true || isRateLimit(reply) || this.#isFull(reply);
   }
 
@@ -282,7 +279,7 @@ export class Audit {
         if (!ANSWERS.includes(reply.outcome)) continue;
         // An error is the right reply to a read of a damaged record.
         if (reply.outcome === "error" && this.#isDamaged(witness)) continue;
-        if ((client.judgesBodies && isEvasive(reply)) || this.#isFull(reply)) continue;
+        if (isEvasive(reply) || this.#isFull(reply)) continue;
         absent.set(write, { since: absent.get(write)?.since ?? reply.at, reply });
       }
       if (wasKnown) return;
@@ -328,7 +325,6 @@ export class Audit {
 
   /** The servers that reply, but show no new write and have no contact with those that do. */
   #idleServers(): IdleServer[] {
-    if (!follows(this.client.process.run.simulation.scenario, "reports-idle-servers")) return [];
     const replies = new Map<string, Exchange>();
     for (const { server, last } of this.#witnesses.values()) {
       if (last === null || last.outcome === "silent" || last.outcome === "closed") continue;
@@ -346,11 +342,9 @@ export class Audit {
   #limit(): Pick<NoLoss, "limit" | "room"> {
     const { client, writes } = this;
     if (this.#limited === null) return {};
-    const adapts =
-      isRateLimit(this.#limited) && follows(client.process.run.simulation.scenario, "drills");
     return {
       limit: describeLimit(client, this.#limited),
-      ...(adapts && { room: roomUnderRateLimit(writes.length) }),
+      ...(isRateLimit(this.#limited) && { room: roomUnderRateLimit(writes.length) }),
     };
   }
 
@@ -359,8 +353,7 @@ export class Audit {
     const last = blamed.at(-1)?.last;
     this.blamedReply = last ?? undefined;
     if (!last || last.outcome === "silent" || last.outcome === "closed") return {};
-    const { scenario } = client.process.run.simulation;
-    return follows(scenario, "audits-keep-last-reply") ? { lastReply: client.quote(last) } : {};
+    return { lastReply: client.quote(last) };
   }
 
   #result(): WritesAudit {
@@ -406,9 +399,7 @@ export class Audit {
         missing.length === 1
           ? ""
           : `; ${missing.length - 1} more of ${confirmed} were not ${this.client.changeKinds.length > 0 ? "kept" : "found"}`;
-      const before = this.client.judgesBodies
-        ? `, although the ${kind} got ${this.client.quote(write)}`
-        : "";
+      const before = `, although the ${kind} got ${this.client.quote(write)}`;
       const cause = this.client.pods?.causes.whyLost(write.value, at);
       return {
         ...(cause && { cause }),

@@ -6,13 +6,7 @@
 import { type LogRecord, type Micros, nameMatches, SECOND } from "../../core/kernel/index.js";
 import { type Batch, outside, type Process } from "../../sim/programs/runtime/index.js";
 import type { WritesAudit } from "../../sim/runs/index.js";
-import {
-  type BatchFault,
-  follows,
-  purposeOf,
-  readBatchPoint,
-  rolesOf,
-} from "../../sim/scenario/index.js";
+import { type BatchFault, purposeOf, readBatchPoint, rolesOf } from "../../sim/scenario/index.js";
 import type { Audit } from "./audit.js";
 import type { Client } from "./client.js";
 import type { Exchange, Server } from "./exchange.js";
@@ -123,10 +117,7 @@ export class BatchDriver {
 
   get #hasStartLimit(): boolean {
     const { scenario } = this.client.process.run.simulation;
-    return (
-      follows(scenario, "batches-mind-start-limit") &&
-      rolesOf(scenario).some(({ supervisor }) => supervisor === "systemd")
-    );
+    return rolesOf(scenario).some(({ supervisor }) => supervisor === "systemd");
   }
 
   get #isActive(): boolean {

@@ -5,7 +5,6 @@ import { type Pods, podsOf } from "../../sim/programs/pods/index.js";
 import type { Process } from "../../sim/programs/runtime/index.js";
 import { Excuses } from "../../sim/runs/index.js";
 import {
-  follows,
   mapRequests,
   parseTrial,
   purposeOf,
@@ -80,7 +79,7 @@ export class Client implements Sender {
       kind === "upgrade" ||
       workload.replay ||
       purposeOf(workload, "first-run")?.discovery?.source === "tests";
-    this.hide = quotesScript ? (text) => withoutPasswords(secrets.hide(text)) : secrets.hide;
+    this.hide = quotesScript ? (text) => withoutPasswords(secrets.mask(text)) : secrets.mask;
     this.network = ProgramNetwork.of(process);
     this.pods = podsOf(process.run);
     this.startTime = startTimeOf(process.run.simulation.scenario);
@@ -117,11 +116,6 @@ export class Client implements Sender {
   /** Whether one read is sure to return all values. */
   get readsList(): boolean {
     return !this.requests.usesReplies && !/\{(?:key|value)\}/.test(this.workload.read);
-  }
-
-  /** False for the run of a log in which the status alone confirmed a write. */
-  get judgesBodies(): boolean {
-    return follows(this.process.run.simulation.scenario, "replies-must-look-successful");
   }
 
   below(limit: number): number {
@@ -240,7 +234,7 @@ export class Client implements Sender {
 
   async send({ host, port }: Server, line: string, headerLines: readonly string[]): Promise<Reply> {
     const socket = connect(port, host);
-    const given = headersFor(line, headerLines, this.process.run.simulation.scenario);
+    const given = headersFor(line, headerLines);
     const headers = { host: `localhost:${port}`, ...given };
     let timer: NodeJS.Timeout | undefined;
     let isUnconnected = true;

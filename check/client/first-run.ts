@@ -1,6 +1,6 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { AuditResult, IdleServer, Lack, Room } from "../../sim/runs/index.js";
-import { dependenciesOf, follows } from "../../sim/scenario/index.js";
+import { dependenciesOf } from "../../sim/scenario/index.js";
 import { type Client, hostOf } from "./client.js";
 import { Contacts } from "./contacts.js";
 import type { Exchange, Server } from "./exchange.js";
@@ -42,19 +42,14 @@ export class FirstRun {
   readonly #reads = new Map<Server, Exchange>();
   #readyAt: Micros | undefined;
   #room: Room | undefined;
-  /** Whether it may say more than a log of 0.5.0 has. */
-  readonly #adapts: boolean;
   readonly #peers: Peers | null;
 
   constructor(
     private readonly client: Client,
     private readonly lives: Lives,
   ) {
-    const { scenario } = client.process.run.simulation;
-    this.#adapts = follows(scenario, "drills");
     // A node of Kubernetes is no server, and a pod may move to another one.
-    const hasPeers = follows(scenario, "moving-outage") && client.pods === undefined;
-    this.#peers = hasPeers ? new Peers(client, lives) : null;
+    this.#peers = client.pods === undefined ? new Peers(client, lives) : null;
   }
 
   get #deadline(): Micros {
@@ -77,9 +72,7 @@ export class FirstRun {
       const problem = this.#problemOfServers();
       const refusals = [...this.#writes.values()].map(kindOfRefusal);
       equal =
-        this.#adapts && refusals.length > 0 && refusals.every(Boolean) && `${refusals}` === replies
-          ? equal + 1
-          : 1;
+        refusals.length > 0 && refusals.every(Boolean) && `${refusals}` === replies ? equal + 1 : 1;
       replies = `${refusals}`;
       if (problem !== null && client.now < this.#deadline && !needsHelp(client, lives)) continue;
       const contacts = new Contacts(client);
@@ -93,7 +86,7 @@ export class FirstRun {
         ({ outcome }) => outcome !== "closed" && outcome !== "silent",
       );
       const sentence = `Even without faults, ${cause}.`;
-      return unfit(client, lives, sentence, this.#evidence(), hasReplied, this.#lackIn(exchanges));
+      return unfit(lives, sentence, this.#evidence(), hasReplied, this.#lackIn(exchanges));
     }
   }
 
@@ -110,13 +103,12 @@ export class FirstRun {
     const peers = this.#peers?.hosts ?? [];
     const { network, process } = this.client;
     const { scenario } = process.run.simulation;
-    const unused = follows(scenario, "more-drills")
-      ? dependenciesOf(scenario).filter((host) => !network.hasPeer(host))
-      : [];
+    const unused = dependenciesOf(scenario).filter((host) => !network.hasPeer(host));
     return {
       outcome: "ready",
       ...(idle.length > 0 && { idle }),
-      ...(this.#adapts && { serving, readyAt: this.#readyAt ?? 0 }),
+      serving,
+      readyAt: this.#readyAt ?? 0,
       ...(peers.length > 0 && { peers }),
       ...(unused.length > 0 && { unused }),
       ...(this.#room && { room: this.#room }),
@@ -251,12 +243,12 @@ export class FirstRun {
       count++
     ) {
       const write = await client.write(first.server);
-      if (this.#adapts && isRateLimit(write)) return this.#limit(roomUnderRateLimit(count - 1));
+      if (isRateLimit(write)) return this.#limit(roomUnderRateLimit(count - 1));
       if (!forms.confirms(write)) continue;
       last = write;
       const isDue =
         count <= FIRST_PAGES || Number.isInteger(Math.log2(count)) || count === maxWrites;
-      if (!this.#adapts || !isList() || !isDue) continue;
+      if (!isList() || !isDue) continue;
       const list = await client.read(read.server, write);
       if (isRateLimit(list)) return this.#limit(roomUnderRateLimit(count));
       shownMax = Math.max(shownMax, valuesIn(list));

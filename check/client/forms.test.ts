@@ -48,12 +48,11 @@ test.each(["calm", "before-faults"] as const)(
 );
 
 test.each([
-  [4, 9, "before-faults"],
-  [4, 10, "faults"],
-  [4, 99, "faults"],
-  [3, 10, "before-faults"],
-])("under rules %i, with a fault at 10, a reply at %i counts as %s", (programRules, at, wanted) => {
-  const simulation = { scenario: { programRules }, plan: { faults: [{ at: 10, duration: 1 }] } };
+  [9, "before-faults"],
+  [10, "faults"],
+  [99, "faults"],
+])("with a fault at 10, a reply at %i counts as %s", (at, wanted) => {
+  const simulation = { plan: { faults: [{ at: 10, duration: 1 }] } };
   expect(circumstancesOf({ process: { run: { simulation } } } as never, { at } as never)).toBe(
     wanted,
   );

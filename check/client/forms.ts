@@ -2,7 +2,6 @@
  * Tells a success from a refusal where both have the status 200, as in GraphQL and JSON-RPC. No protocol is assumed:
  * a reply confirms its write if it has the form of a reply whose write was read back.
  */
-import { follows } from "../../sim/scenario/index.js";
 import type { Exchange, Sender } from "./exchange.js";
 import { hasJsonObject, type Reply } from "./protocols.js";
 
@@ -35,9 +34,9 @@ type Circumstances = "calm" | "before-faults" | "faults";
 
 /** Of a write of the ordinary traffic. A server may refuse writes long after a fault has ended, so only the first fault counts. */
 export function circumstancesOf({ process }: Sender, reply: Exchange): Circumstances {
-  const { scenario, plan } = process.run.simulation;
+  const { plan } = process.run.simulation;
   const isLate = plan.faults.some(({ at }) => at <= reply.at);
-  return isLate && follows(scenario, "learns-forms-without-faults") ? "faults" : "before-faults";
+  return isLate ? "faults" : "before-faults";
 }
 
 /** The forms of the replies to writes. */

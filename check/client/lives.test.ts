@@ -97,7 +97,6 @@ test.each<[string, boolean, Fact[], Script]>([
   ["no start", false, [], { servers: [] }],
   ["two equal failures", false, fails(2), { servers: [] }],
   ["three equal failures", true, fails(3), {}],
-  ["three equal failures under rules 2", false, fails(3), { scenario: { programRules: 2 } }],
   ["failures that differ in numbers", true, failsWith("pid 1", "pid 2", "pid 3"), {}],
   ["different failures", false, failsWith("one", "two", "two"), {}],
   [

@@ -6,7 +6,6 @@ import { LastWords, type OutageCause } from "../../sim/runs/index.js";
 import {
   dependenciesOf,
   type Fault,
-  follows,
   hasTrials,
   type Scenario,
   startTimeOf,
@@ -128,9 +127,8 @@ export class Lives {
     if (kind === "program.step") life.step = fields.isLast ? "" : textOf(fields, "module");
     if (kind === "program.printed") {
       const printed = textOf(fields, "text");
-      // Many loggers print colours without a terminal too. Older logs quote them.
-      const isPlain = !printed.includes("\x1b") || !follows(this.#scenario, "names-one-cause");
-      const text = isPlain ? printed : stripVTControlCharacters(printed);
+      // Many loggers print colours without a terminal too.
+      const text = printed.includes("\x1b") ? stripVTControlCharacters(printed) : printed;
       life.words.add(text);
       life.complaints.add(text);
       if (ERROR.test(text)) life.error ||= life.words.last;
@@ -153,7 +151,7 @@ export class Lives {
     const error = textOf(fields, "error");
     const status = `status ${fields.code ?? fields.signal}`;
     const last = life.words.last && `"${life.words.last}"`;
-    const cause = follows(this.#scenario, "drills") ? life.complaints.latest || last : last;
+    const cause = life.complaints.latest || last;
     const ending = error || `${status}${cause && ` after ${cause}`}`;
     const isEqual = ending.replace(/\d+/g, "") === life.ending.replace(/\d+/g, "");
     life.isRunning = false;
@@ -171,7 +169,6 @@ export class Lives {
 
   #isOwnExit(host: string, { reason, code }: Fields): boolean {
     if (reason !== "error" && reason !== "exit") return false;
-    if (!follows(this.#scenario, "watches-aftermath")) return reason === "error" || code !== 0;
     // A server may give up with the status 0 too.
     return !this.#stopping.has(host) && (code !== 0 || !this.#repeating.has(host));
   }
@@ -303,7 +300,6 @@ export class Lives {
     if (all.length === 0 || this.#unstarted !== undefined) return false;
     if (this.client.servers.length === 0 && all.every(({ failures }) => failures >= FAILURES_MAX))
       return true;
-    if (!follows(this.#scenario, "drills")) return false;
     const own = this.#own.filter(([host]) => !this.isDone(host)).map(([, life]) => life);
     const stuck = own.filter(
       (life) => life.equalFailures >= FAILURES_MAX && !this.#isSettled(life),
@@ -436,11 +432,7 @@ export class Lives {
       ? `${host} ended with ${ending}`
       : `${host} ${words.last === "" ? "printed nothing" : `last printed "${words.last}"`}`;
     const isNew = !["", words.last, ...beforeEnding].includes(error);
-    const complaint =
-      follows(this.#scenario, "drills") &&
-      !isDown &&
-      !complaints.latest.includes(words.last) &&
-      complaints.latest;
+    const complaint = !isDown && !complaints.latest.includes(words.last) && complaints.latest;
     return [
       state,
       ...(complaint ? [`  its error: ${complaint}`] : isNew ? [`  its first error: ${error}`] : []),

@@ -3,7 +3,6 @@ import { connect } from "node:net";
 import { pathToFileURL } from "node:url";
 import { Modules } from "../../sim/programs/node/process/index.js";
 import type { SimulatedProcess } from "../../sim/programs/runtime/index.js";
-import { follows } from "../../sim/scenario/index.js";
 import type { Access, ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
 import {
   describeError,
@@ -60,8 +59,6 @@ export class ClientModule implements Access {
   }
 
   #problemOfCommands(): string | null {
-    if (!this.#hasOperator)
-      return this.client.workload.onlyOperates ? "is only called under --rules 3 or later" : null;
     const unfit = COMMANDS.find((name) => this.#exports[name] !== undefined && !this.has(name));
     return unfit === undefined ? null : `exports ${unfit}, which is not a function`;
   }
@@ -81,13 +78,9 @@ export class ClientModule implements Access {
     return this.has("transact") && !this.has("write") && !this.has("read");
   }
 
-  get #hasOperator(): boolean {
-    return follows(this.client.process.run.simulation.scenario, "operator-commands");
-  }
-
-  /** Whether it has commands of an operator, and the rules let them run. */
+  /** Whether it has commands of an operator. */
   get operates(): boolean {
-    return this.#hasOperator && this.has("operate");
+    return this.has("operate");
   }
 
   has(operation: Export): boolean {

@@ -19,11 +19,9 @@ test.each([
   ],
   ["GET {id}", "GET {id}"],
 ])("%s is sent as %s", (line, sent) => {
-  expect(fillRequest(line, (name) => (name === "id" ? 'a"b' : undefined), {})).toBe(sent);
+  expect(fillRequest(line, (name) => (name === "id" ? 'a"b' : undefined))).toBe(sent);
 });
 
-test("a token in a form with brackets is escaped under rules 4", () => {
-  const filled = (programRules: 3 | 4) =>
-    fillRequest("POST / a[b]={token}", () => "+&", { programRules });
-  expect([filled(3), filled(4)]).toEqual(["POST / a[b]=+&", "POST / a[b]=%2B%26"]);
+test("a token in a form with brackets is escaped", () => {
+  expect(fillRequest("POST / a[b]={token}", () => "+&")).toBe("POST / a[b]=%2B%26");
 });

@@ -1,5 +1,5 @@
 /** Finds the values of names such as `{token}` in replies, and puts them into requests. */
-import { isFormWithBrackets, type Reply, type Rules, splitRequest, typeOf } from "./protocols.js";
+import { isFormWithBrackets, type Reply, splitRequest, typeOf } from "./protocols.js";
 
 /** The value of a name, if it has one. */
 export type Names = (name: string) => string | undefined;
@@ -87,13 +87,13 @@ export function fillPath(path: string, names: Names, base = "/"): string {
 }
 
 /** Fills the path and the body, each in its own encoding. A command of Redis stays as it is. */
-export function fillRequest(line: string, names: Names, rules: Rules): string {
+export function fillRequest(line: string, names: Names): string {
   const parts = splitRequest(line);
   if (parts === null) return line;
   const type = typeOf(parts.body);
   const body = fill(parts.body, names, (value) => {
     if (type === "application/json") return JSON.stringify(value).slice(1, -1);
-    return type === "text/plain" && !isFormWithBrackets(parts.body, rules) ? value : inUrl(value);
+    return type === "text/plain" && !isFormWithBrackets(parts.body) ? value : inUrl(value);
   });
   return `${parts.method} ${fillPath(parts.path, names)} ${body}`;
 }

@@ -31,7 +31,7 @@ export async function firstReads(client: Client, lives: Lives): Promise<AuditRes
     if (client.now < deadline && !needsHelp(client, lives)) continue;
     const hasReplied = reads.some(({ outcome }) => outcome !== "closed" && outcome !== "silent");
     const evidence = reads.map((read) => client.describe(read));
-    return unfit(client, lives, `Even without faults, ${problem}.`, evidence, hasReplied);
+    return unfit(lives, `Even without faults, ${problem}.`, evidence, hasReplied);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Decides when the client may write, if it cannot simply write all the time. */
 import { type Micros, SECOND } from "../../core/kernel/index.js";
-import { type Fault, follows, isBatch } from "../../sim/scenario/index.js";
+import { type Fault, isBatch } from "../../sim/scenario/index.js";
 import type { Client } from "./client.js";
 import type { Exchange } from "./exchange.js";
 
@@ -23,15 +23,11 @@ export class Pace {
   #hasResumed = false;
   readonly #faults: readonly Fault[];
   readonly #calmFrom: Micros;
-  /** Whether the time until the next confirmed write is reported, and must not be that of the client's own pause. */
-  readonly #timesRecovery: boolean;
 
   constructor(private readonly client: Client) {
-    const { scenario, plan } = client.process.run.simulation;
+    const { plan } = client.process.run.simulation;
     this.#faults = plan.faults;
     this.#calmFrom = Math.max(0, ...plan.faults.map(({ at, duration }) => at + duration));
-    this.#timesRecovery =
-      client.workload.auditAt !== undefined && follows(scenario, "watches-aftermath");
   }
 
   /** Each fault gets an equal share of `maxWrites`, most of it just before it begins. */
@@ -45,8 +41,9 @@ export class Pace {
     const lead = Math.max(AROUND_FAULT.before, (share / WRITES_PER_SECOND) * SECOND);
     const parts = this.#faults.map(({ at }) => (now - at + lead) / (lead + AROUND_FAULT.after));
     const due = parts.reduce((sum, part) => sum + share * Math.min(Math.max(part, 0), 1), 0);
-    if (!this.#timesRecovery) return Math.min(Math.ceil(due), budget);
-    // One write is kept for the end of the faults.
+    if (workload.auditAt === undefined) return Math.min(Math.ceil(due), budget);
+    // A short run reports the time until the next confirmed write, which must not be that of the client's own pause.
+    // So one write is kept for the end of the faults.
     if (now >= this.#calmFrom && !this.#hasResumed) return Number.POSITIVE_INFINITY;
     return Math.min(Math.ceil(due), Math.max(1, budget - 1));
   }
@@ -65,13 +62,12 @@ export class Pace {
 
   /** The pause after a write. A short run slows down during a long outage, until its faults end. */
   pause(usual: Micros): Micros {
-    const { now, workload, process } = this.client;
-    const isShort =
-      workload.auditAt !== undefined && follows(process.run.simulation.scenario, "drills");
+    const { now, workload } = this.client;
+    const isShort = workload.auditAt !== undefined;
     // A batch skips the writes of its outages, and needs the next one right after them.
     if (this.#faults.some(isBatch)) return usual;
     if (!isShort || now - (this.#failingSince ?? now) < OUTAGE.after) return usual;
-    if (this.#timesRecovery && now >= this.#calmFrom + OUTAGE.after) return RECOVERY_PAUSE;
+    if (now >= this.#calmFrom + OUTAGE.after) return RECOVERY_PAUSE;
     return Math.max(usual, Math.min(OUTAGE.pause, this.#calmFrom - now));
   }
 }

@@ -7,7 +7,7 @@ import {
   trialsIn,
   type WritesAudit,
 } from "../../sim/runs/index.js";
-import { follows, isBatch, parseTrial, startTimeOf } from "../../sim/scenario/index.js";
+import { isBatch, parseTrial, startTimeOf } from "../../sim/scenario/index.js";
 import { AftermathWatch } from "./aftermath.js";
 import { Audit } from "./audit.js";
 import { BatchDriver } from "./batch.js";
@@ -96,8 +96,7 @@ export const client: Part = {
 function lackOfLines({ process: { run } }: Client, result: AuditResult): { lacksNodeLines?: true } {
   const wantsLine = outageIn(result) !== undefined || Boolean(trialsIn(result)?.failures.length);
   const hasNode = [...run.processes].some(({ hasRealNode }) => hasRealNode);
-  const isNew = follows(run.simulation.scenario, "watches-aftermath");
-  return wantsLine && hasNode && isNew ? { lacksNodeLines: true } : {};
+  return wantsLine && hasNode ? { lacksNodeLines: true } : {};
 }
 
 function workOf(
@@ -132,13 +131,13 @@ async function writeAndAudit(
     (faults.kind === "budget" ? faults.budget.until : Math.floor((start + duration) / 2));
   const calmFrom = Math.max(usual, ...plan.faults.map((fault) => fault.at + fault.duration));
   const firstFault = Math.min(usual, ...plan.faults.map(({ at }) => at));
-  const watches = follows(scenario, "watches-aftermath") && plan.faults.length > 0 && !own.pods;
+  const watches = plan.faults.length > 0 && !own.pods;
   const watch = watches ? new AftermathWatch(own, lives) : null;
   const listening = own.sleep(firstFault).then(() => own.servers.length);
   if (start > 0) await own.sleep(Math.min(start, firstFault - LEAD));
   const replicas = new Replicas(own);
-  if (follows(scenario, "replicas-catch-up")) void replicas.watch(calmFrom);
-  const isShort = own.workload.auditAt !== undefined && follows(scenario, "drills");
+  void replicas.watch(calmFrom);
+  const isShort = own.workload.auditAt !== undefined;
   const paged = isShort && own.access.hasReplies ? whyReadIsPaged(own, firstFault) : null;
   const usualEnd = Math.min(calmFrom, duration - CALM_MIN);
   if (operator?.isActive) void operator.work(usualEnd);

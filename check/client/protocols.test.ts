@@ -15,18 +15,13 @@ import {
   withPath,
 } from "./protocols.js";
 
-test.each(["note[text]=a", "a[b][]=c&d=e", "note%5Btext%5D=a"])(
-  "%s is a form under rules 4",
-  (body) => {
-    expect(headersFor(`POST / ${body}`, [], { programRules: 4 })["content-type"]).toMatch(/form/);
-    expect(headersFor(`POST / ${body}`, [], { programRules: 3 })).toEqual({});
-  },
-);
+test.each(["note[text]=a", "a[b][]=c&d=e", "note%5Btext%5D=a"])("%s is a form", (body) => {
+  expect(headersFor(`POST / ${body}`, [])["content-type"]).toMatch(/form/);
+});
 
-test("under rules 4 the client asks for no compression", () => {
+test("the client asks for no compression", () => {
   const lines = ["Accept-Encoding: gzip", "A: b"];
-  expect(headersFor("GET /", lines, { programRules: 4 })).toEqual({ A: "b" });
-  expect(headersFor("GET /", lines, { programRules: 3 })).toHaveProperty("Accept-Encoding");
+  expect(headersFor("GET /", lines)).toEqual({ A: "b" });
 });
 
 /** Sends a line into a stream that gives one answer to each request, and ends when it has none left. A `|` divides packets. */

@@ -1,7 +1,6 @@
 import { type IncomingHttpHeaders, request } from "node:http";
 import type { Socket } from "node:net";
 import { inspect } from "node:util";
-import { follows, type Scenario } from "../../sim/scenario/index.js";
 
 /** What came of one request. */
 export interface Reply {
@@ -167,21 +166,13 @@ const FORM = "application/x-www-form-urlencoded";
 /** Such as `note[text]=a` or `tags[]=a`. A browser escapes the brackets. */
 const FORM_WITH_BRACKETS = /^[\w.-]+(?:(?:\[|%5B)[\w.{}-]*(?:\]|%5D))+=\S*$/i;
 
-export type Rules = Pick<Scenario, "programRules">;
+export const isFormWithBrackets = (body: string): boolean => FORM_WITH_BRACKETS.test(body);
 
-export const isFormWithBrackets = (body: string, rules: Rules): boolean =>
-  follows(rules, "forms-with-brackets") && FORM_WITH_BRACKETS.test(body);
-
-/** The headers of a request under these rules. @param headerLines - such as `Accept: text/html` */
-export function headersFor(
-  line: string,
-  headerLines: readonly string[],
-  rules: Rules,
-): Record<string, string> {
-  const sent = follows(rules, "asks-for-plain-replies")
-    ? headerLines.filter((header) => !/^accept-encoding:/i.test(header))
-    : headerLines;
-  const isForm = isFormWithBrackets(splitRequest(line)?.body ?? "", rules);
+/** The headers of a request. @param headerLines - such as `Accept: text/html` */
+export function headersFor(line: string, headerLines: readonly string[]): Record<string, string> {
+  // The client cannot read a compressed reply.
+  const sent = headerLines.filter((header) => !/^accept-encoding:/i.test(header));
+  const isForm = isFormWithBrackets(splitRequest(line)?.body ?? "");
   return {
     ...(isForm && { "content-type": FORM }),
     ...Object.fromEntries(sent.map((header) => header.split(/:\s*(.*)/s, 2))),

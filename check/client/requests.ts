@@ -2,7 +2,7 @@
 import { SECOND } from "../../core/kernel/index.js";
 import type { Access, ChangeKind, Entry, Exchange, Sender, Server } from "./exchange.js";
 import { Forms, refusesInJson, reportsAbsence, reportsFailure } from "./forms.js";
-import { fillPath, fillRequest, type Names, namesIn, valueIn } from "./names.js";
+import { fillPath, fillRequest, namesIn, valueIn } from "./names.js";
 import {
   hasStatusBetween,
   isDenial,
@@ -58,10 +58,6 @@ export class Requests implements Access {
     this.#ids = namesIn(this.#readPath).filter((name) => !others.includes(name));
   }
 
-  #fill(line: string, names: Names): string {
-    return fillRequest(line, names, this.client.process.run.simulation.scenario);
-  }
-
   /** Empty for Redis, whose commands have braces of their own. */
   #pathOf(template: string): string {
     return (
@@ -104,7 +100,7 @@ export class Requests implements Access {
     const path = this.#pathOf(template);
     const base = splitRequest(write.request)?.path;
     const filled = fillPath(path, (name) => idOf(name) ?? write.session?.names(name), base);
-    const request = this.#fill(
+    const request = fillRequest(
       template.replace(path, () => filled),
       idOf,
     ).trim();
@@ -175,8 +171,8 @@ export class Requests implements Access {
     }
     // A later setup may have made another list or guest account than the one that has the write.
     if (!shows(reply, value) && receipt?.session && receipt.session !== reply.session) {
-      const original = this.#fill(request, receipt.session.names);
-      if (reply.session && original !== this.#fill(request, reply.session.names)) {
+      const original = fillRequest(request, receipt.session.names);
+      if (reply.session && original !== fillRequest(request, reply.session.names)) {
         const atOrigin = await this.#ask(server, original, entry);
         if (shows(atOrigin, value) || isUnanswered(atOrigin)) return atOrigin;
       }
@@ -234,7 +230,7 @@ export class Requests implements Access {
       const failure = round && (await round.failure);
       if (failure !== null) return { ...failure, key, value };
       const session = given ?? round?.session;
-      const filled = session ? this.#fill(line, session.names) : line;
+      const filled = session ? fillRequest(line, session.names) : line;
       const reply = await client.send(server, filled, session?.headers(headers) ?? headers);
       session?.keepCookies(reply);
       const next = redirects < REDIRECTS_MAX ? client.target(server, reply) : null;

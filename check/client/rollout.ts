@@ -1,7 +1,7 @@
 import { type LogRecord, MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatDuration } from "../../core/view/index.js";
 import type { Aftermath, AuditAfterFaults, AuditResult } from "../../sim/runs/index.js";
-import { AFTERMATH, countsRequests } from "../../sim/scenario/index.js";
+import { AFTERMATH } from "../../sim/scenario/index.js";
 import { Audit } from "./audit.js";
 import type { Client } from "./client.js";
 import type { Exchange, Server } from "./exchange.js";
@@ -22,8 +22,7 @@ const AUDIT: Micros = 20 * SECOND;
 /** The client of a rehearsed rollout. It sends at a steady rate and does not wait for replies, so that a gap is the service's. */
 export class RolloutClient {
   readonly #writes: Exchange[] = [];
-  /** Null under rules that do not count them. */
-  readonly #failures: Failures | null;
+  readonly #failures: Failures;
   #lastRefusal: Exchange | null = null;
   #hasStarted = false;
   #isIdle = false;
@@ -39,8 +38,7 @@ export class RolloutClient {
     private readonly client: Client,
     private readonly lives: Lives,
   ) {
-    const { scenario } = client.process.run.simulation;
-    this.#failures = countsRequests(scenario) ? new Failures(client, TICK) : null;
+    this.#failures = new Failures(client, TICK);
     if (this.#isDrill) this.#endedAt = 0;
   }
 
@@ -121,7 +119,7 @@ export class RolloutClient {
   async #send(turn: number): Promise<void> {
     const { client } = this;
     const { servers, now: sent } = client;
-    const number = this.#hasStarted && this.#failures !== null ? turn : undefined;
+    const number = this.#hasStarted ? turn : undefined;
     const first = turn % servers.length;
     const refusals: Exchange[] = [];
     let success: Exchange | undefined;
@@ -137,7 +135,7 @@ export class RolloutClient {
       this.#lastRefusal = reply;
       if (client.now - sent >= TICK) break;
     }
-    this.#failures?.note({ number, sent, refusals, success });
+    this.#failures.note({ number, sent, refusals, success });
     if (this.#isDrill && this.#listening > 0)
       this.#turns.push({ sent, isServed: success !== undefined });
   }

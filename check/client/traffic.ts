@@ -1,5 +1,5 @@
 import { MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
-import { dependenciesOf, follows, isBatch } from "../../sim/scenario/index.js";
+import { dependenciesOf, isBatch } from "../../sim/scenario/index.js";
 import { Changes } from "./changes.js";
 import type { Client } from "./client.js";
 import type { Exchange, Server } from "./exchange.js";
@@ -97,8 +97,8 @@ export async function writeUntil(
  * there while its successor gets no write. A batch paces its writes itself.
  */
 function goesOn({ process, servers }: Client): boolean {
-  const { scenario, plan } = process.run.simulation;
-  if (!follows(scenario, "client-goes-on") || plan.faults.some(isBatch)) return false;
+  const { plan } = process.run.simulation;
+  if (plan.faults.some(isBatch)) return false;
   return servers.some(({ host }) => host !== servers[0]?.host);
 }
 
@@ -128,7 +128,7 @@ async function exerciseRegister(
     if (reply.outcome !== "ok") return;
     replies.set(value, reply);
     // A write that never returns may or may not have taken effect.
-    if (!client.judgesBodies || forms.confirms(reply)) client.say("return", { id: value });
+    if (forms.confirms(reply)) client.say("return", { id: value });
     // A read is most likely stale right after a write.
     if (client.workload.reads !== "everywhere")
       return readRegister(
@@ -154,7 +154,7 @@ async function readRegister(
   if (reply.outcome !== "ok" && reply.outcome !== "missing") return;
   const value = values.get(key)?.findLast((each) => shows(reply, each)) ?? null;
   if (value === null && reply.isDiverted) return;
-  if (value === null && client.judgesBodies && (isEvasive(reply) || !reportsAbsence(reply))) return;
+  if (value === null && (isEvasive(reply) || !reportsAbsence(reply))) return;
   const written = value === null ? undefined : replies.get(value);
   if (written !== undefined) forms.learn(written, circumstancesOf(client, written));
   client.say("return", { id, value });

@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
 import type { Lives } from "./lives.js";
-import { scriptedClient } from "./testing/scripted.js";
 import { unfit } from "./unfit.js";
 
 function resultAfter(ending: string, status = 1) {
   const evidence = [`web ended with status ${status} after "${ending}"`];
   const lives = { evidence, evidenceOfCause: evidence, hasFailingServer: true } as unknown as Lives;
-  return unfit(scriptedClient().client, lives, "web does not stay up.", [], false);
+  return unfit(lives, "web does not stay up.", [], false);
 }
 
 test("a server that fails at its start is taken to lack a variable", () => {

@@ -1,7 +1,6 @@
 /** Ends a first run in which the servers do not work. */
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import type { Lack, Unfit } from "../../sim/runs/index.js";
-import { follows } from "../../sim/scenario/index.js";
 import type { Client } from "./client.js";
 import { type Lives, SETTLED } from "./lives.js";
 
@@ -63,7 +62,6 @@ export const needsHelp = (client: Client, lives: Lives): boolean =>
  * @param lacks - what the problem asks for, unless the servers show a deeper cause
  */
 export function unfit(
-  client: Client,
   lives: Lives,
   problem: string,
   exchanges: readonly string[],
@@ -71,18 +69,17 @@ export function unfit(
   lacks?: Lack,
 ): Unfit {
   const { vainPorts, refusal, evidence } = lives;
-  const { scenario } = client.process.run.simulation;
-  const isNew = follows(scenario, "drills");
   const lines = [problem, ...exchanges, ...evidence];
-  const known = follows(scenario, "names-one-cause") ? [...ADVICE, ...NOT_INSTALLED] : ADVICE;
-  const advice = known.filter(([sign]) => isNew && lines.some((line) => sign.test(line)));
+  const known = [...ADVICE, ...NOT_INSTALLED];
+  const advice = known.filter(([sign]) => lines.some((line) => sign.test(line)));
   const texts = advice.map(([, text]) => text);
   const result = {
     outcome: "unfit",
     detail: [...lines, ...texts].join("\n"),
-    ...(isNew && { hasReplied, vainPorts, refusal }),
+    hasReplied,
+    vainPorts,
+    refusal,
   } as const;
-  if (!follows(scenario, "names-one-cause")) return result;
   const [[sign, text, deeper] = []] = advice;
   // Servers that have answered the search for requests have the right ports.
   const isPastStart = lacks !== undefined && hasReplied && lacks !== "client";

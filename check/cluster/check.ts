@@ -21,13 +21,12 @@ import {
   type FaultPlan,
   type FileSystem,
   type FileSystemChoice,
-  NEWEST_RULES,
   NO_FAULTS,
-  type ProgramRules,
   parseFaultPlan,
   readChoices,
   type Scenario,
   takesAnyDate,
+  whyPassProvesNoFix,
 } from "../../sim/scenario/index.js";
 import {
   type Extent,
@@ -63,12 +62,12 @@ export interface Seeds {
   readonly seeds?: number;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
-  /** Check this seed only. In `cluster().check`, the default faults at calls then need `faults`, such as `all`. */
+  /** Check this seed only.  */
   readonly seed?: number;
   /** With `seed`: only these faults of its plan (`1,4`, `none` or `all`), a plan as in a scenario file, or one of `faultPlans`. */
   readonly faults?: string | FaultPlan;
-  /** The rules by which programs are simulated and judged. Default: the newest. */
-  readonly rules?: ProgramRules | undefined;
+  /** The number of the simulator that has printed this call. Under another number than its own, a pass has no verdict. */
+  readonly rules?: number | undefined;
   /** The day on which the hosts of programs live, such as `2027-01-15`. Default: tomorrow. */
   readonly date?: string | undefined;
   /** That of the programs' disks. Default: `both`. */
@@ -173,7 +172,7 @@ export async function checkProperties(
   const failure = mainFailureOf(row);
   const extent = signal?.aborted ? "interrupted" : seed === undefined ? "complete" : "one-seed";
   const report = await reportOn(row, extent, options.implied);
-  if (failure === null) return report;
+  if (failure === null) return withDoubtOfVersion(report, scenario, options);
   const { verdict, drawn, shrunk } = failure;
   const plans =
     faults === undefined
@@ -200,6 +199,18 @@ export async function checkProperties(
   return { ...report, failure: { ...about, drawn, ...plans } };
 }
 
+/** A pass under the rules of another version must not let a test pass. */
+export function withDoubtOfVersion(
+  report: PropertyReport,
+  scenario: Scenario,
+  { rules }: Seeds,
+): PropertyReport {
+  const reason = whyPassProvesNoFix(scenario, { rules }, "this call");
+  if (reason === null) return report;
+  const advice = "to search for the failure again, leave out rules, seed and faults";
+  return { ...report, untested: [...report.untested, `${reason}; ${advice}`] };
+}
+
 function usualSeeds(scenario: Scenario): number {
   if (scenario.rehearsal !== undefined) return ROLLOUT_SEEDS;
   return hasOnlyDaemons(scenario) ? DAEMON_SEEDS : USUAL_SEEDS;
@@ -214,7 +225,7 @@ export function withChosen(scenario: Scenario, options: Seeds): Scenario {
     );
   if (choices.auditAt !== undefined && !mayAuditEarly(scenario))
     throw new TypeError("auditAt needs a workload with random faults, and no upgrade or rollout");
-  return withChoices(scenario, { ...choices, rules: choices.rules ?? NEWEST_RULES });
+  return withChoices(scenario, choices);
 }
 
 /** Reports what the runs have tested, and leaves their failure out. */

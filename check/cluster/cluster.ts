@@ -1,7 +1,6 @@
 import type { DaemonDefinition } from "../../core/host/index.js";
 import { formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
 import { printable } from "../../core/view/index.js";
-import { drawFaultPlan, withoutExtras } from "../../sim/faults/index.js";
 import {
   type Predicate,
   type Property,
@@ -18,7 +17,6 @@ import {
   choicesOf,
   clientMistake,
   fieldsOfChoices,
-  follows,
   nearest,
   type Scenario,
   wordsOfChoices,
@@ -290,11 +288,7 @@ export class Cluster {
     });
     const bugs = knownBugs(bug);
     const file = this.#load();
-    const { scenario: whole } = this.subject(bugs);
-    const scenario = this.#omitsExtras(seeds) ? withoutExtras(whole) : whole;
-    // The repetition names rules, and with those a seed has all default faults. So it must also name the ones that this run has had.
-    const amongAll = (failure: PropertyFailure): PropertyFailure =>
-      scenario === whole ? failure : { ...failure, drawn: drawFaultPlan(whole, failure.seed) };
+    const { scenario } = this.subject(bugs);
     const report = await checkProperties(scenario, this.#properties, {
       ...Object.fromEntries(given),
       implied: file.implied,
@@ -317,21 +311,12 @@ export class Cluster {
       ...notes.flatMap((note) => ["", printable(note)]),
       ...(errors.length === 0 ? [] : ["", ...errors]),
       ...(report.remedies === undefined ? [] : ["", ...remedyLines(report.remedies)]),
-      ...(failure === null ? [] : ["", ...repetition(file, scenario, amongAll(failure), bugs)]),
+      ...(failure === null ? [] : ["", ...repetition(file, scenario, failure, bugs)]),
       ...(failure === null || out === undefined ? [] : ["", ...saveLog(out, scenario, failure)]),
     ].join("\n");
     const violation = new PropertyViolation(message, report);
     violation.stack = `${violation.name}: ${message}\n${place}`;
     throw violation;
-  }
-
-  /** Whether the default faults at calls are left out. A saved `check({ seed })` is older than those, and must keep its faults. */
-  #omitsExtras({ seed, faults, rules, date }: Seeds): boolean {
-    const { faults: chosen, scenario: file } = this.#options;
-    const hasDefaults = chosen === undefined ? file === undefined : chosen === "default";
-    if (!hasDefaults || seed === undefined || faults !== undefined) return false;
-    if (rules === undefined) return date === undefined;
-    return !follows({ programRules: rules }, "runs-as-in-a-search");
   }
 
   /** @internal What a check runs. From now on its properties count as checked. */

@@ -1,8 +1,6 @@
 import { expect, test } from "vitest";
-import { SECOND } from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../../sim/faults/index.js";
 import type { Fault } from "../../sim/scenario/index.js";
-import { programFaults } from "../../sim/scenario/index.js";
 import { PropertyViolation } from "./cluster.js";
 import type { Settings } from "./options.js";
 import { ClusterSeries } from "./series.js";
@@ -26,18 +24,17 @@ async function drawnBy(check: Promise<unknown>) {
   return error.report.failure?.drawn.faults;
 }
 
-test("a seed alone has the default faults that it had before those at calls", async () => {
+test("a seed alone has all default faults", async () => {
   const { app, seed, all } = failing("default");
-  expect(await drawnBy(app.check({ seed }))).toEqual(all.filter((fault) => !isExtra(fault)));
+  expect(await drawnBy(app.check({ seed }))).toEqual(all);
 });
 
-test("the repetition of a seed alone names its faults, because its rules would add those at calls", async () => {
-  const { app, seed, all } = failing("default");
+test("the repetition of a seed alone has the same faults", async () => {
+  const { app, seed } = failing("default");
   const error = await app.check({ seed }).catch((thrown) => thrown);
   const written = /\.check\((.*)\)/.exec(error.message)?.[1];
   const again = await app.check(new Function(`return ${written}`)()).catch((thrown) => thrown);
   expect(again.report.failure.plan).toEqual(error.report.failure.plan);
-  expect(again.report.failure.plan.faults.length).toBeLessThan(all.length);
 });
 
 test("a search has all default faults, and so has its repetition", async () => {
@@ -45,9 +42,4 @@ test("a search has all default faults, and so has its repetition", async () => {
   expect(await drawnBy(app.check({ from: seed, seeds: 1 }))).toEqual(all);
   expect(await drawnBy(app.check({ seed, faults: "all" }))).toEqual(all);
   expect(await drawnBy(new ClusterSeries({}).explain(app, seed, null))).toEqual(all);
-});
-
-test("a seed alone has all faults of a user's own budget", async () => {
-  const { app, seed, all } = failing(programFaults(70 * SECOND, ["app.service"]));
-  expect(await drawnBy(app.check({ seed }))).toEqual(all);
 });

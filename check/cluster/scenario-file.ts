@@ -10,12 +10,12 @@ import {
   ignitionFormat,
   imageOfProgram,
   jobsOf,
-  NEWEST_RULES,
   type PluginSpec,
   parseScenario,
   pluginSpecOf,
   programFaults,
   REHEARSED_RELEASE,
+  RULES,
   readBeside,
   readClient,
   readDuration,
@@ -172,7 +172,7 @@ function withoutPlugins(
     );
     const whole = text.replace(/^"programs": .*\n/m, "").replace("\n", `\n"programs": ${paths},\n`);
     return {
-      scenario: { ...parsed.value, programs, programRules: NEWEST_RULES },
+      scenario: { ...parsed.value, programs, programRules: RULES },
       text: whole,
       path: null,
     };

@@ -8,7 +8,7 @@ import {
 import type { FaultPlan } from "../../sim/scenario/index.js";
 import { gapsOf, uncaughtLines } from "../report/index.js";
 import { Tally } from "../search/index.js";
-import { checkedPlan, reportOn, withChosen } from "./check.js";
+import { checkedPlan, reportOn, withChosen, withDoubtOfVersion } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
 import type { Implied } from "./implied.js";
 
@@ -65,12 +65,13 @@ export class ClusterSeries {
    */
   async conclude(): Promise<Tested> {
     const tally = tallyOf(this.#runs);
-    const report = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", {
+    const found = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", {
       update: this.#runs.some(({ implied }) => implied.update),
       agentTtl: this.#runs.some(
         ({ implied, verdict }) => implied.agentTtl && verdict.tested?.agentExpiries !== undefined,
       ),
     });
+    const report = withDoubtOfVersion(found, tally.subject.scenario, this.options);
     const errors = uncaughtLines(report.tested);
     if (report.untested.length > 0) {
       throw new PropertyViolation([gapsOf(report), ...errors].join("\n"), report);

@@ -182,30 +182,12 @@ test("a published port makes its service the one that is tested, and the others 
   );
 });
 
-test("a volume is shared with readers and replicas, but not with a job that has ended", () => {
-  const volumes = ["data:/data"];
-  const depends_on = { job: { condition: "service_completed_successfully" } };
-  const othersOf = (services: Record<string, object>): unknown[] =>
-    containersOf(services).map((each) => Object(each.volumes?.[0]).shared_with);
-  const [job, web] = [
-    { image: "a", volumes },
-    { image: "a", volumes, depends_on },
-  ];
-  expect(othersOf({ job, web })).toEqual(["web", undefined]);
-  expect(othersOf({ web: { ...job, scale: 2 } })).toEqual(["its replicas", "its replicas"]);
-  expect(othersOf({ job, reader: { image: "a", volumes: ["data:/d:ro"] } })).toEqual([
-    "reader",
-    undefined,
-  ]);
-});
-
 test.each([
-  ["{ delay: 5s }", false, "no"],
-  ["{ delay: 5s }", true, "always"],
-  ["{ condition: on-failure }", false, "on-failure"],
-])("the restart_policy %s replaces restart; old rules: %s", (given, keepsRestart, policy) => {
+  ["{ delay: 5s }", "no"],
+  ["{ condition: on-failure }", "on-failure"],
+])("the restart_policy %s replaces restart with %s", (given, policy) => {
   const text = `services: { web: { image: app, restart: always, deploy: { restart_policy: ${given} } } }`;
-  expect(readCompose(file("compose.yaml", text), { images, keepsRestart })).toMatchObject({
+  expect(readCompose(file("compose.yaml", text), { images })).toMatchObject({
     value: { containers: [{ service: { policy } }] },
   });
 });

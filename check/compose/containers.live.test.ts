@@ -8,7 +8,7 @@ import { whyNot } from "../../property-tests/live/needs.js";
 import { drawFaultPlan } from "../../sim/faults/index.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 import { loadPlugins, Simulation } from "../../sim/index.js";
-import { withRules } from "../../sim/scenario/index.js";
+import { withRulesAndDate } from "../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
 import type { ComposeOptions } from "./index.js";
 
@@ -20,7 +20,7 @@ async function run(text: string, options: ComposeOptions = {}, plan: object[] = 
     file("compose.yaml", text),
     { images: { app: at("app.tar") }, ...options },
   );
-  const scenario = withRules(written, {});
+  const scenario = withRulesAndDate(written);
   expect((await loadPlugins(scenario)).ok).toBe(true);
   const lines: string[] = [];
   const simulation = new Simulation({

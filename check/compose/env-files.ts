@@ -39,7 +39,10 @@ export class EnvFiles {
   constructor(private readonly given: Variables) {}
 
   get secrets(): Secrets {
-    return new Secrets(this.specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })));
+    return new Secrets(
+      this.specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })),
+      { showsCommon: true },
+    );
   }
 
   /** The values of `.env`. */

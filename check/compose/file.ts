@@ -36,8 +36,6 @@ export interface ComposeOptions {
   readonly upgradeTo?: string | undefined;
   /** Whether the first version is then brought back, true. */
   readonly rollback?: boolean | undefined;
-  /** @internal Under rules 4 and before, a `restart_policy` without a condition leaves `restart` in force. */
-  readonly keepsRestart?: boolean | undefined;
 }
 
 /** Only processes read these keys of a service or a config, so they can have references in place of secrets. */

@@ -23,7 +23,6 @@ import { frontPortsOf, portsOf } from "./ports.js";
 import { withPrepare } from "./prepare.js";
 import { secretFilesOf } from "./secret-files.js";
 import { hostsOf, policyOf, restartOf, type Service, servicesOf } from "./services.js";
-import { withSharing } from "./sharing.js";
 import { startMsOf } from "./start.js";
 
 /** One replica of a service. */
@@ -67,7 +66,7 @@ export function readCompose(path: string, options: ComposeOptions = {}): Parsed<
       "Choose services with --without or COMPOSE_PROFILES.",
     );
   if (file.hasProblems) return file.result(nothing);
-  const services = withImageFiles(file, withPrepare(file, withSharing(read)));
+  const services = withImageFiles(file, withPrepare(file, read));
   const ids = imageIdsOf(file, services);
   const containers = services.flatMap((service) =>
     containersOf(file, service, services, ids.get(service) ?? ""),

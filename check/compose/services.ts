@@ -101,7 +101,7 @@ export function servicesOf(file: ComposeFile): Service[] {
     .filter((name) => !without.includes(name))
     .flatMap((name) => serviceOf(file, project, name) ?? [])
     .filter(({ replicas }) => replicas > 0)
-    .map((service) => (file.options.keepsRestart ? service : withOnePolicy(service)));
+    .map(withOnePolicy);
   for (const { name, dependencies } of services)
     for (const [other, { required = true }] of Object.entries(dependencies))
       if (required && !active.includes(other) && !without.includes(other))

@@ -74,11 +74,7 @@ function settingsOf(container: Container, project: ComposeProject): unknown {
   const hashed = Object.fromEntries(Object.entries(keys).filter(([key]) => HASHED.has(key)));
   const all = [{ ...service, needs: [], names: [] }, program.hash, specOf(container), args, hashed];
   return JSON.parse(JSON.stringify(all), (key, value) =>
-    key === "file" || key === "shared_with"
-      ? undefined
-      : typeof value === "string"
-        ? secrets.reveal(value)
-        : value,
+    key === "file" ? undefined : typeof value === "string" ? secrets.reveal(value) : value,
   );
 }
 

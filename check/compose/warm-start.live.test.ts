@@ -6,7 +6,7 @@ import { whyNot } from "../../property-tests/live/needs.js";
 import { drawFaultPlan } from "../../sim/faults/index.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 import { loadPlugins, Simulation } from "../../sim/index.js";
-import { withRules } from "../../sim/scenario/index.js";
+import { withRulesAndDate } from "../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
 
 const { at, file } = scratch();
@@ -103,7 +103,7 @@ describe.skipIf(whyNot("databases"))("after a costly first start", () => {
         images: { app: at("app.tar") },
       })
       .workload({ write: "SET {key} {value}", read: "GET {key}" });
-    const scenario = withRules(check.scenario, { rules: 4 });
+    const scenario = withRulesAndDate(check.scenario);
     expect((await loadPlugins(scenario)).ok).toBe(true);
     const kinds: string[] = [];
     const observer = { record: ({ kind }: { kind: string }) => void kinds.push(kind) };

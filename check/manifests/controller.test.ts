@@ -31,7 +31,7 @@ function scenarioOf(objects: readonly object[], policy?: string) {
     policy: policy && file("policy.yaml", policy),
   });
   if (!made.ok) throw new Error(JSON.stringify(made.diagnostics));
-  return { ...made.value, programRules: 4 as const };
+  return made.value;
 }
 
 test.each([
@@ -117,5 +117,4 @@ test("the drills take the power from the node that has served, and from all, and
   ]);
   const { hosts, failuresMax } = withAuditAt(scenario, drills[0]?.auditAt).rehearsal ?? {};
   expect([hosts, failuresMax]).toEqual([[], undefined]);
-  expect(drillsOf({ ...scenario, programRules: 3 }, firstRun)).toEqual([]);
 });

@@ -43,20 +43,20 @@ export const namesAskedBy = (specs: readonly PodSpec[]): string[] => [
 ];
 
 /** Nobody knows how many real nodes have these labels, so the invented ones ignore them. */
-export const ignoredLabelsOf = (spec: PodSpec, obeysNames: boolean): string[] =>
+export const ignoredLabelsOf = (spec: PodSpec): string[] =>
   requirementsOf(spec)
-    .filter((each) => !USUAL_LABEL.test(each.key) && !(obeysNames && namesNode(each)))
+    .filter((each) => !USUAL_LABEL.test(each.key) && !namesNode(each))
     .map(({ key }) => (key === NODE_NAME ? "metadata.name" : key));
 
 /** Leaves out the rules that only real nodes can answer. */
-export function onInventedNodes(given: PodSpec, obeysNames: boolean): PodSpec {
+export function onInventedNodes(given: PodSpec): PodSpec {
   const { startDelay: _, next: _next, preferences, ...spec } = given;
   const byName = (all: readonly NodeTerms[]): NodeTerms[] =>
     all
       .map((terms) =>
         terms.map((term) => term.filter(namesNode).map((each) => ({ ...each, key: NODE_NAME }))),
       )
-      .filter((terms) => obeysNames && terms.every((term) => term.length > 0));
+      .filter((terms) => terms.every((term) => term.length > 0));
   const hasPreferences = preferences && preferences.pods.length + preferences.spread.length > 0;
   return {
     ...spec,
@@ -65,7 +65,6 @@ export function onInventedNodes(given: PodSpec, obeysNames: boolean): PodSpec {
       Object.entries(spec.requests).filter(([name]) => name in ALLOCATABLE),
     ),
     priority: 0,
-    tolerations: obeysNames ? spec.tolerations : [],
     nodeAffinity: byName(spec.nodeAffinity),
     volumes: byName(spec.volumes),
   };

@@ -48,8 +48,6 @@ export interface Site {
   readonly workloads: readonly Workload[];
   /** All objects of the manifests. */
   readonly all: readonly Named[];
-  /** False for the three equal nodes of rules 3, on which each disk follows its pod. */
-  readonly keepsPlaces: boolean;
 }
 
 /** A pod that runs its containers. */
@@ -89,7 +87,7 @@ const nodeNameOf = (pod: Named | undefined): string | undefined =>
   pod?.item.get("spec", "nodeName").text("") || undefined;
 
 /** The objects beside the workloads that the scheduler and a drain look at. */
-function surroundingsOf({ all, workloads, keepsPlaces }: Site, hasNodes: boolean): Dumped[] {
+function surroundingsOf({ all, workloads }: Site, hasNodes: boolean): Dumped[] {
   const running = new Set(workloads.flatMap(({ family }) => family.members));
   const namespaces = new Set(workloads.map(({ namespace }) => namespace));
   return all.flatMap((object): Dumped[] => {
@@ -100,7 +98,7 @@ function surroundingsOf({ all, workloads, keepsPlaces }: Site, hasNodes: boolean
         : [];
     const isRead = hasNodes
       ? !running.has(object) && !/^(?:Node|Secret|ConfigMap|CustomResourceDefinition)$/.test(kind)
-      : keepsPlaces && OF_VOLUMES.test(kind);
+      : OF_VOLUMES.test(kind);
     return isRead && (kind !== "Pod" || nodeNameOf(object)) ? [dumpedAsGiven(object, true)] : [];
   });
 }
@@ -150,14 +148,14 @@ const withoutDoubts = ({ next, ...spec }: PodSpec): PodSpec => ({
 });
 
 /** Binds the pods that have a home. A DaemonSet has no pod on a node that it does not select or tolerate. */
-function atHome(draft: Draft, keepsPlaces: boolean): Draft {
+function atHome(draft: Draft, hasNodes: boolean): Draft {
   const { snapshot, own } = draft;
   const cluster = new Cluster(snapshot);
   const pods = snapshot.pods.flatMap((pod) => {
     const { home, workload } = own.get(pod.name) ?? {};
     const node = snapshot.nodes.findIndex(({ name }) => name === home);
     if (workload?.kind !== "DaemonSet") return node < 0 ? pod : { ...pod, node };
-    const live = keepsPlaces ? livePodsOf(workload).map(nodeNameOf) : [];
+    const live = hasNodes ? livePodsOf(workload).map(nodeNameOf) : [];
     const isWanted =
       node >= 0 &&
       (live.includes(home) ||
@@ -238,13 +236,12 @@ function draftOnInventedNodes(count: number, site: Site): Draft | null {
   };
   const first = draftWith([]);
   const asked = namesAskedBy(first?.snapshot.pods.map(({ spec }) => spec) ?? []);
-  const draft =
-    site.keepsPlaces && asked.length > 0 ? draftWith(asked.slice(0, NODES.most)) : first;
+  const draft = asked.length > 0 ? draftWith(asked.slice(0, NODES.most)) : first;
   if (draft === null) return null;
   for (const { name, spec } of draft.snapshot.pods)
-    for (const label of ignoredLabelsOf(spec, site.keepsPlaces))
+    for (const label of ignoredLabelsOf(spec))
       draft.own.get(name)?.workload.template.untested(`which nodes have the label ${label}`);
-  return withOwnSpecs(draft, (spec) => onInventedNodes(spec, site.keepsPlaces));
+  return withOwnSpecs(draft, onInventedNodes);
 }
 
 /** @param cluster - the draft when it has settled */
@@ -269,10 +266,10 @@ function placementOf(draft: Draft, cluster: Cluster, hasNodes: boolean): Placeme
 
 /** Takes the nodes of the input, or else three, or as many as the rules of the pods need. Null after a mistake, which it has reported. */
 export function place(site: Site): Placement | null {
-  const { all, keepsPlaces } = site;
-  const storage = new Storage(keepsPlaces ? all : []);
+  const { all } = site;
+  const storage = new Storage(all);
   const nodes = all.filter(({ kind, item }) => {
-    const isUsable = keepsPlaces && !item.get("status", "allocatable").isMissing;
+    const isUsable = !item.get("status", "allocatable").isMissing;
     if (kind === "Node" && !isUsable) item.untested("the Nodes of the manifests");
     return kind === "Node" && isUsable;
   });
@@ -281,7 +278,7 @@ export function place(site: Site): Placement | null {
     const read = hasNodes ? draftOnGivenNodes(nodes, site) : draftOnInventedNodes(count, site);
     if (read === null) return null;
     const free = atHome(withOwnSpecs(read, withoutDoubts), hasNodes);
-    const draft = keepsPlaces ? withLocalClaims(free, storage) : free;
+    const draft = withLocalClaims(free, storage);
     const cluster = settled(draft);
     const id = draft.snapshot.pods.findIndex(
       ({ name }, i) => draft.own.has(name) && cluster.pod(i).node === null,
@@ -305,7 +302,7 @@ export function place(site: Site): Placement | null {
 }
 
 function noteAssumptions(draft: Draft, { nodes }: Placement, storage: Storage, site: Site): void {
-  for (const { workload, name } of site.keepsPlaces ? draft.own.values() : [])
+  for (const { workload, name } of draft.own.values())
     for (const claim of claimsOf(workload))
       if (storage.kindOf(workload, claim, name) === "unknown")
         workload.object.untested(

@@ -50,14 +50,8 @@ export interface ManifestOptions {
   readonly headers?: readonly string[] | undefined;
   /** Only the workloads of these namespaces run. An object without a namespace belongs to the first. */
   readonly namespaces?: readonly string[] | undefined;
-  /** False for the three equal nodes of rules 3, on which each disk follows its pod. */
-  readonly keepsPlaces?: boolean | undefined;
-  /** False under rules 3, for which a controller of reboots is a workload like any other. */
-  readonly findsControllers?: boolean | undefined;
-  /** False up to rules 4, under which a probe or hook over HTTPS only connects. */
-  readonly speaksTls?: boolean | undefined;
-  /** `on`: the real API runs. `off`: it runs if a pod dials it. `never`: under rules 3. Default: `off`. */
-  readonly api?: "on" | "off" | "never" | undefined;
+  /** `on`: the real API runs. `off`: it runs if a pod dials it. Default: `off`. */
+  readonly api?: "on" | "off" | undefined;
 }
 
 export interface Manifests extends Omit<Placement, "workloads" | "arePlaced"> {
@@ -133,7 +127,6 @@ function workloadsAmong(
   all: readonly Named[],
   families: readonly Family[],
   images: Images,
-  { speaksTls = true }: ManifestOptions,
 ): Workload[] {
   return families.map((family) => {
     const { namespace, name } = family.head;
@@ -146,7 +139,7 @@ function workloadsAmong(
         other.item.get("spec", "scaleTargetRef", "name").value === name,
     );
     const minReplicas = scaler?.item.get("spec", "minReplicas").integer(1);
-    return workloadOf(family, { namespace, find, images, minReplicas, speaksTls });
+    return workloadOf(family, { namespace, find, images, minReplicas });
   });
 }
 
@@ -281,7 +274,7 @@ export function readManifests(
   if (!sources.ok) return sources;
   const read = manifestsIn(sources.value, paths, options, version);
   // What they lack may be what their operator makes.
-  if (read.ok || (options.api ?? "off") !== "off" || version !== undefined) return read;
+  if (read.ok || options.api === "on" || version !== undefined) return read;
   const items = sources.value.objects.map((each) => new Item(each.value, [], each, new Findings()));
   const hasOperator = customAmong(namedAmong(items)).size > 0;
   return hasOperator ? manifestsIn(sources.value, paths, { ...options, api: "on" }) : read;
@@ -300,8 +293,7 @@ function manifestsIn(
     findings.problems.push(errorIn(paths[0] ?? "", found, expected, advice, "E_PROGRAM"));
   };
   const failed = (): Parsed<never> => ({ ok: false, diagnostics: findings.problems });
-  const { without = [], namespaces, keepsPlaces = true, findsControllers = true } = options;
-  const { api = "off" } = options;
+  const { without = [], namespaces, api = "off" } = options;
   const items = objects.map((object) => new Item(object.value, [], object, findings));
   const all = namedAmong(items, namespaces?.[0], version?.event);
   const isChosen = ({ namespace }: Pick<Named, "namespace">): boolean =>
@@ -334,12 +326,9 @@ function manifestsIn(
   const owned = [...ownedBy([...(custom?.keys() ?? [])], chosen)];
   const remade = new Set(owned.filter(({ kind }) => kind === "Pod" || kind === "Job"));
   const runs = (head: Named): boolean =>
-    isChosen(head) &&
-    !remade.has(head) &&
-    !without.includes(head.name) &&
-    !(findsControllers && rebootsNodes(head));
+    isChosen(head) && !remade.has(head) && !without.includes(head.name) && !rebootsNodes(head);
   const families = familiesAmong(all, runs);
-  const workloads = workloadsAmong(chosen, families, images, options);
+  const workloads = workloadsAmong(chosen, families, images);
   // An operator may make them. A pod waits until then, and says so if that never happens.
   if (hasOperator) findings.forgive(/^no (?:Secret|ConfigMap) /);
   const services = chosen
@@ -373,22 +362,21 @@ function manifestsIn(
   ))
     findings.gaps.add(`no container is meant by --image ${name}, so that file was not tested`);
   if (findings.problems.length > 0) return failed();
-  const placement = place({ workloads, all, keepsPlaces });
+  const placement = place({ workloads, all });
   if (placement === null) return failed();
   const routes = JSON.stringify(
     chosen.flatMap(({ kind, item }) => (ROUTES.test(kind) ? [item.get("spec").value] : [])),
   );
-  const mayUseApi =
-    api === "on" || (api === "off" && all.some(({ kind }) => /RoleBinding$/.test(kind)));
+  const mayUseApi = api === "on" || all.some(({ kind }) => /RoleBinding$/.test(kind));
   const getsPods = (service: Service): boolean =>
     (mayUseApi && mayGetPods(service, placement.workloads)) ||
-    (api !== "never" && service.spec.name === options.service);
+    service.spec.name === options.service;
   const isSame = (
     one: { name?: string; namespace?: string } | undefined,
     { spec }: Service,
   ): boolean => one?.name === spec.name && one.namespace === spec.namespace;
-  const ofWebhooks = api === "never" ? [] : all.flatMap(servicesOfWebhooks);
-  const hasOwnKinds = api !== "never" && customAmong(all).size > 0;
+  const ofWebhooks = all.flatMap(servicesOfWebhooks);
+  const hasOwnKinds = customAmong(all).size > 0;
   const offered = services.filter(
     (each) =>
       !hasOwnKinds ||
@@ -441,7 +429,7 @@ function manifestsIn(
       all,
     );
   if (typeof servers === "string" || findings.problems.length > 0) return failed();
-  const controllers = findsControllers ? controllersAmong(all.map(({ item }) => item.value)) : [];
+  const controllers = controllersAmong(all.map(({ item }) => item.value));
   const pods = {
     workloads: [...placement.workloads],
     services: services.map(({ spec }) => spec),

@@ -254,12 +254,9 @@ export function readManifestVersions(
   const obstacle = old.pods.api ? undefined : unsimulated(old, next, removed);
   if (obstacle !== undefined) {
     const { missing } = findApiPrograms();
-    if (options.api !== "never" && missing.length === 0)
+    if (missing.length === 0)
       return readManifestVersions(paths, { ...options, api: "on" }, { upgradeTo, rollback });
-    const real =
-      options.api === "never"
-        ? ""
-        : ` The real control plane can follow it, but this machine has no ${missing.join(" or ")}. ${INSTALL_API}`;
+    const real = ` The real control plane can follow it, but this machine has no ${missing.join(" or ")}. ${INSTALL_API}`;
     const advice = `Give both versions the same object, or leave the workload out with --without NAME.${real}`;
     return failedIn(
       upgradeTo,

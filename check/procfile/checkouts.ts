@@ -19,7 +19,7 @@ export interface ProcfileOptions extends ReleaseOptions {
   readonly upgradeTo?: string | undefined;
   /** Whether that upgrade is also rolled back, true. */
   readonly rollback?: boolean | undefined;
-  /** @internal A rollout, and a run under rules 3, can neither add an entry nor remove one. */
+  /** @internal A rollout can neither add an entry nor remove one. */
   readonly keepsEntries?: boolean | undefined;
 }
 

@@ -35,8 +35,6 @@ export interface ProcfileLine extends Command {
 
 /** What runs before the servers, and beside them. */
 export interface ReleaseOptions {
-  /** Whether the line `release` is a server with a host of its own. */
-  readonly keepsRelease?: boolean | undefined;
   /** A command that runs as the line `release` does, and before it. */
   readonly prepare?: string | undefined;
   /** Databases to add, each on a host of its own: `postgres`, `mysql`, `mongodb` or `redis`, or a URL that also names the user and the database. */
@@ -141,7 +139,7 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
   try {
     // A check learns the name of a database from masked output, so the URL may have references.
     const known = new Secrets([
-      { prefix, values: dotenv.value, masks_forms: true, masks_short: true },
+      { prefix, values: dotenv.value },
       ...[...(entries?.dotenv ?? []), ...keepVariants([dirname(path)])].map(withValues),
     ]);
     const ofEntries = Object.assign({}, ...(entries?.servers ?? []).map(revealed).reverse());
@@ -192,7 +190,7 @@ export function readProcfile(path: string, options: ReadOptions = {}): Parsed<Pr
       1,
       new LineError(`no entry ${unknown} to run natively`, hosts.join(" or "), "Correct the name."),
     );
-  const released = options.keepsRelease ? lines : withRelease(lines, options.ports);
+  const released = withRelease(lines, options.ports);
   const prepared = firsts.reduceRight((later, first) => precededBy(first, later), released);
   return { ok: true, value: [...prepared, ...databases], warnings };
 }

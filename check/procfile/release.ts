@@ -23,7 +23,7 @@ export function migrates(line: Line): boolean {
   return line.steps?.some(({ once }) => once) === true || MIGRATION.test(texts.join(" "));
 }
 
-/** Up to 0.4.0 `release` was a name like any other. */
+/** A Procfile that is not written for Heroku may call a server `release`. */
 function isServer({ file, args, engine, environment }: Line, ports: readonly number[]): boolean {
   const numbers = args.flatMap((word) => word.match(/\d+$/) ?? []);
   if (numbers.some((each) => each === environment.PORT || ports.includes(Number(each))))

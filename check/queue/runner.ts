@@ -19,7 +19,7 @@ export interface QueueRunnerOptions extends Pick<CampaignSpec, "from" | "seeds">
 
 /** After so long without a worker, the user is told to start one. */
 const HINT_MS = 3_000;
-/** Up to 0.5.0 a check ran containers itself, so a saved command may have no worker that can. It waits so long for one. */
+/** The queue may have no worker that can run containers. A check waits so long for one. */
 const UNATTENDED_SECONDS_MAX = 20;
 
 /**

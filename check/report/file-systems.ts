@@ -15,9 +15,6 @@ export function whereItFails(failing: readonly FileSystem[]): string {
 
 /** What a pass has assumed of the disks. */
 export function fileSystemLines({ subject, tested }: Tally): string[] {
-  const fileSystem = fileSystemChoiceOf(subject.scenario);
   if (!changesFiles(tested) || tested.faults.length === 0) return [];
-  return [
-    `file system: ${fileSystem === undefined ? "a milder one than ext4; choose a real one with --file-system" : NAMES[fileSystem]}`,
-  ];
+  return [`file system: ${NAMES[fileSystemChoiceOf(subject.scenario)]}`];
 }

@@ -43,9 +43,9 @@ export interface CheckJson extends Partial<RealTimeTotals> {
   readonly sweep: CheckRow["sweep"];
   /** The more careful policies that were tried after a rehearsal had failed. */
   readonly remedies: CheckRow["remedies"];
-  /** `ext4`, `xfs` or `both`, unless older rules have given the run another disk. */
+  /** `ext4`, `xfs` or `both`. */
   readonly fileSystem: string | undefined;
-  /** The rules of programs, as `--rules` takes them. */
+  /** The number of the simulator that has run the programs, as `--rules` takes it. */
   readonly rules: number | undefined;
   /** The day that programs see, as `--date` takes it. */
   readonly date: string | undefined;
@@ -101,7 +101,7 @@ export interface ExplainedFinding extends Finding {
 /** A failure or a warning, in brief. */
 interface FindingJson
   extends Pick<ListedFinding, "name" | "level" | "phase" | "text" | "isAccepted" | "reproduce"> {
-  /** The name without `: warning`, as `drills` has it. With `--rules 4` or lower, `name` is that too. */
+  /** The name without `: warning`, as `drills` has it.  */
   readonly plainName: string;
 }
 

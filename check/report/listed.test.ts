@@ -3,8 +3,7 @@ import { trialWarningOf } from "./listed.js";
 import { folded } from "./routes.js";
 
 test.each([
-  ["4", 4, "--trial 4 --rules 4"],
-  ["4", 3, "--trial 4 --rules 3"],
+  ["4", 5, "--trial 4 --rules 5"],
   ["start", 5, "--trial start"],
 ] as const)("the trial %s under rules %i is repeated with %s", (trial, programRules, words) => {
   const warning = trialWarningOf({ text: "Twice", trial } as never, { programRules });

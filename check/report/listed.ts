@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import type { TrialsResult } from "../../sim/runs/index.js";
-import { NEWEST_RULES, type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
+import { type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
 import { type CheckFinding, type CheckRow, plainNameOf } from "../search/index.js";
 import { trialStory, unkilledText } from "./trials.js";
 
@@ -55,8 +55,7 @@ export const drillWarnings = (findings: readonly CheckFinding[]): string[] =>
 /** A numbered trial names its rules, because later rules may number the trials differently. */
 export function trialWarningOf(finding: CheckFinding, { programRules }: Rules): string {
   const { text, trial = "", ofRoute } = finding;
-  const isImplied =
-    programRules === undefined || (programRules === NEWEST_RULES && !/\d/.test(trial));
+  const isImplied = programRules === undefined || !/\d/.test(trial);
   const words = `${ofRoute ? quoteWord(trial) : trial}${isImplied ? "" : ` --rules ${programRules}`}`;
   return printable(`${text}. To see it, add --trial ${words}`);
 }

@@ -7,7 +7,6 @@ import {
   dependenciesOf,
   fieldsOfChoices,
   fileSystemChoiceOf,
-  follows,
   hasTrials,
   parseTrial,
   writeDuration,
@@ -78,6 +77,8 @@ export interface CheckReport extends CheckResult {
   /** `one`: a scenario. `own`: one with a user's properties or program. `suite`: several. `packaged`: all of Orrery's. */
   readonly kind: "one" | "own" | "suite" | "packaged";
   readonly interrupted: boolean;
+  /** Whether it has no verdict only because its command names the rules of another version. */
+  readonly isOfOtherVersion?: boolean | undefined;
   /** Whether a warning fails the check. */
   readonly isStrict?: boolean | undefined;
   /** Whether the text leaves out the statistics. */
@@ -141,10 +142,8 @@ function unreachedIn(report: CheckReport): readonly string[] {
 /**
  * The report as data. Every mode has the same fields, which are those of the subject that failed first. A suite adds
  * `scenarios` and `failedAfterMs`, and real time its totals.
- *
- * @param hasPlainNames - whether warnings have the names that 0.7.0 gave them
  */
-export function reportJson(report: CheckReport, hasPlainNames = false): CheckJson {
+export function reportJson(report: CheckReport): CheckJson {
   const { rows, failed, failedAfterMs, interrupted, realTime } = report;
   const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
   const { failure = null, tally } = main ?? {};
@@ -184,7 +183,7 @@ export function reportJson(report: CheckReport, hasPlainNames = false): CheckJso
     findings: main?.stories ?? [],
     allFindings: (main?.findings ?? []).map(
       ({ name, plainName = name, level, phase, text, isAccepted, reproduce }) => ({
-        name: hasPlainNames ? plainName : name,
+        name,
         plainName,
         level,
         phase,
@@ -220,7 +219,9 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
       row.stories.map(({ name }) => name),
     );
     const parts = [
-      gapLines(row),
+      report.isOfOtherVersion
+        ? row.untested.map((why) => `No verdict, because ${why}`)
+        : gapLines(row),
       tableLines(row),
       failureLines(row, report),
       remedyLines(row.remedies),
@@ -354,8 +355,7 @@ function tableLines(row: SubjectReport): string[] {
   const routes = drillLines(folded(routeRows(row.routes?.result, row.findings)));
   const ofUpgrade = deploy?.result?.deploy?.length ?? 0;
   if (ofUpgrade > 0 && table.length + routes.length > ofUpgrade) {
-    const version = follows(row.tally.subject.scenario, "tests-next-version") ? "next" : "first";
-    table.splice(ofUpgrade, 0, "", `The ${version} version alone, on empty databases:`);
+    table.splice(ofUpgrade, 0, "", "The next version alone, on empty databases:");
     if (table.length === ofUpgrade + 2) return [...table, ...routes];
   }
   if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];

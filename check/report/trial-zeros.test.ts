@@ -1,8 +1,5 @@
-import { cpSync } from "node:fs";
-import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { scratch } from "../../bin/testing/program.js";
 import { type TrialsResult, WORKS_WITHOUT_FAULTS } from "../../sim/runs/index.js";
 import { verdictOf } from "../../sim/runs/judges/judge.js";
 import { type Scenario, withTrial } from "../../sim/scenario/index.js";
@@ -15,7 +12,6 @@ import { type CheckReport, reportLines } from "./report.js";
 import { trialsSentence } from "./trials.js";
 import { gapsIn } from "./untested.js";
 
-const { at } = scratch();
 const PROCFILE = fileURLToPath(new URL("../../samples/shop/Procfile", import.meta.url));
 const STEPS = { steps: ["PUT /items/{key} 1"], views: ["GET /items/{key}"] };
 const WRITE = { write: "PUT /items/{key} {value}", read: "GET /items/{key}" };
@@ -133,24 +129,3 @@ test("the report states the bounds of trials, and the gaps of a found write, wit
   };
   expect(reportLines(report as unknown as CheckReport).join("\n")).toMatch(/a bound\n *a gap/);
 });
-
-test.each([
-  [3, 1],
-  [4, 0],
-] as const)(
-  "under rules %i, an upgrade has %i warnings of its checkout",
-  async (programRules, count) => {
-    const upgradeTo = at(`next-${programRules}`);
-    cpSync(dirname(PROCFILE), upgradeTo, { recursive: true });
-    const { scenario } = cluster()
-      .procfile(PROCFILE, { upgradeTo })
-      .workload({ ports: [5000], ...WRITE });
-    const row = {
-      tally: new Tally({ scenario: { ...scenario, programRules } }),
-      findings: [],
-      doubts: null,
-    };
-    const { warnings } = await gapsIn(row, { extent: "one-seed", howToAllow: String });
-    expect(warnings.filter((each) => each.includes("may not have run"))).toHaveLength(count);
-  },
-);

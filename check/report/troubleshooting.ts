@@ -43,6 +43,8 @@ export function gapKindOf({ doubts, tally }: Pick<SubjectReport, "doubts" | "tal
 /** The page and anchor for the first gap of a check; null if the check has a verdict, or was interrupted. */
 export function troubleshootingOf(report: CheckReport): string | null {
   if (outcomeOf(report) !== "untested") return null;
+  if (report.isOfOtherVersion)
+    return `${TROUBLESHOOTING_PAGE}#the-command-came-from-another-version`;
   const row = report.rows.find(({ untested }) => untested.length > 0);
   // Without such a row, a scenario got no time, or a situation was not reached.
   const kind = row === undefined ? "too-little" : gapKindOf(row);

@@ -15,7 +15,6 @@ import {
   retiredIn,
   type Scenario,
   trialOf,
-  warningsOnCheckouts,
 } from "../../sim/scenario/index.js";
 import { IO_AT_LOAD, loadPlugins, REFUSED, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
 import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
@@ -104,7 +103,7 @@ export async function gapsIn(
     const spared = unfit?.lacks ? dependenciesOf(tally.subject.scenario) : [];
     const suspects = programs.filter((program) => !spared.includes(titleOf(program)));
     const after = hasReplied ? [] : suspects.flatMap(lacksOf);
-    // Only older rules end like this, and their logs have the sentence.
+    // A pod that dials the API gets the real one, but the client does not.
     const ofApi = doubts.untested.some((line) => line.includes("connects to the API of Kubernetes"))
       ? ["Or add --api, which runs the real one in the simulation."]
       : [];
@@ -139,7 +138,6 @@ export async function gapsIn(
     if (outcome === "unknown") warnings.push(`the drill "${name}" has no verdict: ${text}`);
     else if (outcome === "not-run")
       warnings.push(`the drill "${name}" was not run, because an earlier one met a rate limit`);
-  warnings.push(...warningsOnCheckouts(scenario));
   for (const text of tally.standIns)
     warnings.push(`the cluster's health is unknown, because ${text}`);
   const isAllowed = (name: string): boolean =>

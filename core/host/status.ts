@@ -36,24 +36,19 @@ const WRITING: readonly string[] = ["UPDATE_AVAILABLE", "DOWNLOADING", "VERIFYIN
  *
  * @param uptime - the time since its boot, which a host doesn't keep
  * @param around - needed to tell whether its member is behind, or cannot read
- * @param tellsFallbacks - false for the driver of an older log, which saw a fallback as an armed slot except on Flatcar
  */
 export function statusOf(
   host: HostState,
   uptime: Micros = 0,
   around?: Surroundings,
-  tellsFallbacks = true,
 ): HostStatus | null {
   const { config, running, installer } = host;
   if (host.power !== "up" || running === null) return null;
   const { system, id } = FAMILIES[familyOf(config)];
   const isUpdating = host.updateRunning && WRITING.includes(host.update.status);
   const hasSlots = system !== "packages" && system !== "unknown";
-  const slots = hasSlots ? SLOT_ORDER.flatMap((name) => slotOf(host, name, tellsFallbacks)) : [];
-  const isQueued =
-    tellsFallbacks && hasSlots
-      ? armedSlot({ slots }) !== undefined
-      : isArmed(host.slots, running) && (system !== "flatcar" || host.slots[running].successful);
+  const slots = hasSlots ? SLOT_ORDER.flatMap((name) => slotOf(host, name)) : [];
+  const isQueued = hasSlots ? armedSlot({ slots }) !== undefined : isArmed(host.slots, running);
   const lock = lockOf(host);
   return {
     name: config.name,
@@ -86,7 +81,7 @@ export function slotLabel({ config, slots }: HostState, name: SlotName): string 
 }
 
 /** Partitions are listed even if they are empty; deployments are not. */
-function slotOf(host: HostState, name: SlotName, tellsFallbacks: boolean): SlotStatus[] {
+function slotOf(host: HostState, name: SlotName): SlotStatus[] {
   const slot = host.slots[name];
   const { labels, system } = FAMILIES[familyOf(host.config)];
   if (labels === undefined && slot.version === null) return [];
@@ -99,9 +94,7 @@ function slotOf(host: HostState, name: SlotName, tellsFallbacks: boolean): SlotS
   let state = healthOf(slot, isBooted);
   if (system === "rauc") {
     const isFallback =
-      tellsFallbacks &&
-      next !== undefined &&
-      host.slots[next].priority < host.slots[otherSlot(next)].priority;
+      next !== undefined && host.slots[next].priority < host.slots[otherSlot(next)].priority;
     // RAUC tells only whether a slot has attempts left.
     if (isEligible(slot)) state = isNext && !isBooted && !isFallback ? state : "good";
     else state = isBooted && (next === undefined || isFallback) ? "trying" : "bad";

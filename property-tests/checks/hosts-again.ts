@@ -57,7 +57,7 @@ function hostMachineOf(scenario: Scenario): ReturnType<typeof hostMachineWith> {
   const { daemons } = combinePlugins(pluginsOf(scenario), scenario.programs, {
     peersOf: (program) => peersOf(scenario, program),
     statesOf: () => [],
-    steps: "none",
+    steps: "counted",
   });
   return hostMachineWith(daemons);
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { cluster } from "../../check/cluster/index.js";
 import { runLives } from "../../sim/programs/native/testing/run.js";
-import { NEWEST_RULES, withRules } from "../../sim/scenario/index.js";
+import { withRulesAndDate } from "../../sim/scenario/index.js";
 import { integer, runCommand } from "../command-line.js";
 import { KNOWN_DIFFERENCES } from "./known.js";
 import { type Outcome, outcomesIn, surpriseOf } from "./outcomes.js";
@@ -49,11 +49,7 @@ async function simulate({ python, names, seed }: Options): Promise<Outcome[]> {
     const { scenario } = cluster({ faults: "none", duration: "3h" }).procfile(
       join(folder, "Procfile"),
     );
-    const { lives, violations } = await runLives(
-      withRules(scenario, { rules: NEWEST_RULES }),
-      seed,
-      1,
-    );
+    const { lives, violations } = await runLives(withRulesAndDate(scenario), seed, 1);
     const { printed = "", ending } = lives[0] ?? {};
     const outcomes = outcomesIn(printed);
     const name = names[outcomes.length];

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openLog } from "../../adapters/files/orlog/index.js";
 
-/** The options of `orrery run`. They name their rules, so that newer rules change no hash. */
+/** The options of `orrery run`. They name their date, so that the hashes hold on each day. */
 export interface ProgramRun {
   readonly options: readonly string[];
   /** Its hashes hold for one version of Go, which is recorded with them. */
@@ -17,7 +17,6 @@ export interface ProgramRun {
 }
 
 const DATE = ["--date", "2027-01-16"];
-const RULES_4 = ["--rules", "4", ...DATE];
 
 const KEYS = ["--write", "PUT /{key} {value}", "--read", "GET /{key}"];
 const SYNCED_STORE = ["--procfile", "sample:server", "--env", "SYNC=1", "--ports", "5000", ...KEYS];
@@ -60,41 +59,39 @@ const BATCH = faults(
 );
 
 const NODE_RUNS: Readonly<Record<string, readonly string[]>> = {
-  "rules 2": [...POWER_LOSS_DRILL, "--rules", "2"],
-  "rules 3": [...POWER_LOSS_DRILL, "--rules", "3", ...DATE],
-  "rules 4": [...POWER_LOSS_DRILL, ...RULES_4],
-  "power losses on ext4": [...DISK, "--file-system", "ext4", ...RULES_4],
-  "power losses on xfs": [...DISK, "--file-system", "xfs", ...RULES_4],
-  updates: [...SYNCED_STORE, "--update", "PUT /{key} {value}", ...RULES_4],
-  "a batch": [...SYNCED_STORE, ...BATCH, "--audit-at", "29s", ...RULES_4],
+  "a power loss of a database": [...POWER_LOSS_DRILL, ...DATE],
+  "power losses on ext4": [...DISK, "--file-system", "ext4", ...DATE],
+  "power losses on xfs": [...DISK, "--file-system", "xfs", ...DATE],
+  updates: [...SYNCED_STORE, "--update", "PUT /{key} {value}", ...DATE],
+  "a batch": [...SYNCED_STORE, ...BATCH, "--audit-at", "29s", ...DATE],
   "a drill": [
     ...NOTES,
     ...faults("{at: 9s, for: 1ms, kind: reset-connections, host: db}"),
-    ...["--audit-at", "13s", ...RULES_4],
+    ...["--audit-at", "13s", ...DATE],
   ],
-  trials: [...SHOP, "--trial", "all", ...RULES_4],
+  trials: [...SHOP, "--trial", "all", ...DATE],
   "a moving outage": [
     ...REPLICAS,
     ...faults("{at: 8s, for: 32s, kind: moving-outage, hosts: [a, b, c], draw: 2}"),
-    ...RULES_4,
+    ...DATE,
   ],
-  "a rollout": [...REPLICAS, "--rollout", "sample:policy", ...RULES_4],
-  "a torn record": [...program("torn-record", "wrong.mjs"), ...RULES_4],
-  "a replaced file": [...program("replaced-file", "wrong.mjs"), "--seed", "2", ...RULES_4],
-  "HTTP between programs": [...program("payment", "right.mjs"), ...RULES_4],
-  "a lock on etcd's gRPC": [...program("lock", "right.mjs"), ...RULES_4],
-  "a leader on etcd's gRPC": [...program("leader", "wrong.mjs"), "--seed", "2", ...RULES_4],
+  "a rollout": [...REPLICAS, "--rollout", "sample:policy", ...DATE],
+  "a torn record": [...program("torn-record", "wrong.mjs"), ...DATE],
+  "a replaced file": [...program("replaced-file", "wrong.mjs"), "--seed", "2", ...DATE],
+  "HTTP between programs": [...program("payment", "right.mjs"), ...DATE],
+  "a lock on etcd's gRPC": [...program("lock", "right.mjs"), ...DATE],
+  "a leader on etcd's gRPC": [...program("leader", "wrong.mjs"), "--seed", "2", ...DATE],
   "an upgrade and its rollback": [
     ...["--program", "scenarios/programs/rollback/v1.mjs"],
     ...["--upgrade-to", "scenarios/programs/rollback/right.mjs"],
-    ...["--properties", "scenarios/programs/rollback/properties.mjs", ...RULES_4],
+    ...["--properties", "scenarios/programs/rollback/properties.mjs", ...DATE],
   ],
 };
 
 const GO_RUNS: Readonly<Record<string, readonly string[]>> = {
-  "Go on ext4": [...TICKETS, "--file-system", "ext4", ...RULES_4],
-  "Go on xfs": [...TICKETS, "--seed", "2", "--file-system", "xfs", ...RULES_4],
-  "Go's tests": ["--go-test", "sim/programs/go/testing/suite", ...RULES_4],
+  "Go on ext4": [...TICKETS, "--file-system", "ext4", ...DATE],
+  "Go on xfs": [...TICKETS, "--seed", "2", "--file-system", "xfs", ...DATE],
+  "Go's tests": ["--go-test", "sim/programs/go/testing/suite", ...DATE],
 };
 
 /** Returns all runs by their names in `hashes.json`. */

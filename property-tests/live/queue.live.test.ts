@@ -311,7 +311,7 @@ date: 2027-01-16`;
   });
   afterAll(() => void vi.unstubAllEnvs());
 
-  test("is checked without any worker, as it was by 0.5.0", async () => {
+  test("is checked without any worker", async () => {
     const options = project("check", "always");
     const check = new Orrery(
       "check",

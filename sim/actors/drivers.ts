@@ -9,7 +9,6 @@ import {
 import {
   type ChangeResult,
   type DriverState,
-  follows,
   type GateResult,
   type HostEffect,
   type NodeEffect,
@@ -82,7 +81,7 @@ export class Drivers {
     const name = `driver-${++this.#started}`;
     const nodes = new Map(launch.hosts.map((node) => [world.name(node), node]));
     const epoch = world.scenario.date ?? START;
-    const { limit, back, allowsDowngrade, drain, skipsWaits, revision } = launch;
+    const { limit, back, allowsDowngrade, drain, skipsWaits } = launch;
     const observed = [...nodes].flatMap(([host, node]) =>
       limit?.includes(node) === false ? host : [],
     );
@@ -94,7 +93,6 @@ export class Drivers {
       epoch,
       retry,
       rehearsed: [],
-      ...(revision !== undefined && { revision }),
       ...(observed.length > 0 && { observed }),
       ...(back && { back }),
       ...(allowsDowngrade && { allowsDowngrade }),
@@ -105,7 +103,7 @@ export class Drivers {
       returnsAll(asked) && version === ""
         ? wayBackOf(
             asked,
-            launch.hosts.map((node) => this.hosts.look(node, follows(asked, "tells-fallbacks"))),
+            launch.hosts.map((node) => this.hosts.look(node)),
           )
         : asked;
     const driver: Driver = {
@@ -145,8 +143,7 @@ export class Drivers {
     if (ended?.outcome === "done") driver.promises.endsDone();
     if (ended?.outcome === "halted" && returnsAll(driver.state.config))
       driver.promises.haltsWayBack();
-    if (ended?.cause === "failed-late" && follows(driver.state.config, "stores-verdicts"))
-      driver.promises.haltsLate(ended);
+    if (ended?.cause === "failed-late") driver.promises.haltsLate(ended);
     for (const { kind, ...data } of out.facts) {
       world.record("host" in data && kind !== "rollout.ended" ? data.host : "", kind, data, null);
     }
@@ -185,9 +182,7 @@ export class Drivers {
       if (left > 0 && driver.awaited > 0) this.#arm(driver, timer, left);
       else {
         this.skipped += left;
-        if (left > 0 && follows(driver.state.config, "soaks-in-skipped-waits")) {
-          driver.promises.skips(left);
-        }
+        if (left > 0) driver.promises.skips(left);
         this.#step(driver, { kind: "timer", timer });
       }
     });
@@ -240,7 +235,7 @@ export class Drivers {
         const hung = this.#hang(driver, node, effect, reply);
         if (reply?.kind === "changed" && (reply.result === "failed" || this.hosts.isLocked(node)))
           driver.promises.cannotChange(node);
-        const isTimedOut = hung >= GATE_LIMIT && follows(driver.state.config, "repeats-probes");
+        const isTimedOut = hung >= GATE_LIMIT;
         if (reply === null || isLost()) after(NO_ANSWER, unanswered(effect));
         else
           after(
@@ -281,8 +276,7 @@ export class Drivers {
     const { host } = effect;
     const changed: Reply = (result, error = errorOf(result)) =>
       reply(result === "unknown" ? null : { kind: "changed", host, result, error });
-    const tellsFallbacks = follows(state.config, "tells-fallbacks");
-    if (effect.kind === "look") reply({ kind: "looked", ...hosts.look(node, tellsFallbacks) });
+    if (effect.kind === "look") reply({ kind: "looked", ...hosts.look(node) });
     else if (effect.kind === "check")
       hosts.probe(node, effect.gate, (result) => reply({ kind: "checked", host, ...result }));
     else if (effect.kind === "change") {
@@ -294,7 +288,7 @@ export class Drivers {
         changed,
       );
     } else if (effect.kind === "hook") {
-      const isOut = hosts.isOut(node) && follows(state.config, "hooks-take-out-once");
+      const isOut = hosts.isOut(node);
       const result = hosts.hook(
         node,
         effect,

@@ -1,7 +1,6 @@
 import type { HostFact } from "../../core/host/index.js";
 import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
 import type { Gate, GateResult, Hook } from "../../core/operate/rollout/index.js";
-import { follows } from "../scenario/index.js";
 import type { World } from "../world/index.js";
 
 /** The time limit of a gate on a host. */
@@ -39,8 +38,7 @@ export class ProgramGates {
   }
 
   observe(node: NodeIndex, { kind }: HostFact): void {
-    if (kind === "program.started" && follows(this.#world.scenario, "gates-ask-programs"))
-      this.#hosts.add(node);
+    if (kind === "program.started") this.#hosts.add(node);
     if (kind !== "host.down") return;
     for (const [id, open] of this.#open)
       if (open.node === node) this.#close(id, { problem: "no answer", isUnknown: true });

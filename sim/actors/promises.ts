@@ -3,7 +3,6 @@ import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js"
 import { isEligible, nextBoot, otherSlot } from "../../core/models/update/index.js";
 import {
   type Change,
-  follows,
   gatesOf,
   type RolloutConfig,
   type RolloutEnded,
@@ -182,7 +181,7 @@ export class Promises {
   #wouldLoseRelease(node: NodeIndex): boolean {
     const { version, back, driver } = this.#config;
     const [runs, note] = [this.#versionOf(node), this.#hosts.noteOf(node)];
-    if (runs === null || !follows(this.#config, "reads-marks-back")) return false;
+    if (runs === null) return false;
     if ((version === "" || back) && (note?.driver !== driver || note.version !== version))
       return false;
     // Somebody else's reboot may have used up the mark since the last look.
@@ -195,7 +194,7 @@ export class Promises {
 
   #expectRelease(node: NodeIndex): void {
     const { running, slots } = this.#host(node);
-    if (running === null || !follows(this.#config, "tells-fallbacks")) return;
+    if (running === null) return;
     const [own, other] = [slots[running], slots[otherSlot(running)]];
     const isChosen = isEligible(other) && other.priority > own.priority;
     this.#expected.set(node, (isChosen ? other : own).version);
@@ -233,8 +232,7 @@ export class Promises {
     if (this.#hasLasted(node, "works", false)) return false;
     // If the reply to `after` is lost and its repeat fails, the host serves, but no driver can know that.
     const seemsOut = (other: NodeIndex): boolean =>
-      this.#hosts.isOut(other) ||
-      (follows(this.#config, "out-until-confirmed") && this.#hosts.noteOf(other)?.isOut === true);
+      this.#hosts.isOut(other) || this.#hosts.noteOf(other)?.isOut === true;
     const serving = others("works").filter(([, other]) => !seemsOut(other));
     return groups.some(
       ({ machines, min }) =>
@@ -287,7 +285,7 @@ export class Promises {
         note?.phase === "confirmed" && (this.#versionOf(other) ?? version) !== version;
       const isOver = note?.phase === "failed" || hasFallenBack;
       const isRetried = retry && isOver && note?.driver !== driver;
-      if (isRetried && follows(this.#config, "retries-begin-anew")) return null;
+      if (isRetried) return null;
       if (note?.version === version) return note.hostAt;
       return this.#versionOf(other) === version ? 0 : null;
     };

@@ -99,14 +99,6 @@ function drawSwarm({ allowances }: FaultBudget, seed: number): ReadonlySet<Fault
   return new Set(kept.map(({ kind }) => kind));
 }
 
-/** Returns the scenario with the budget that it had before the extra kinds joined the default faults. */
-export function withoutExtras(scenario: Scenario): Scenario {
-  if (scenario.faults.kind === "plan") return scenario;
-  const { budget } = scenario.faults;
-  const allowances = budget.allowances.filter((each) => !faultRow(each).extra);
-  return { ...scenario, faults: { kind: "budget", budget: { ...budget, allowances } } };
-}
-
 function drawWithin(
   scenario: Scenario,
   budget: FaultBudget,

@@ -10,7 +10,7 @@
  * ```
  */
 
-export { drawFaultPlan, wantedFaults, withoutExtras } from "./draw.js";
+export { drawFaultPlan, wantedFaults } from "./draw.js";
 export {
   faultFlag,
   faultOption,

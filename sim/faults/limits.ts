@@ -3,7 +3,6 @@ import {
   type Fault,
   type FaultBudget,
   faultRow,
-  follows,
   isAimed,
   type Scenario,
 } from "../scenario/index.js";
@@ -75,8 +74,7 @@ export class FaultLimiter {
   /** A moving outage counts as taking all hosts, which would leave no room for the damage that it is meant to follow. */
   #mayOverlap(one: Fault, other: Fault): boolean {
     const kinds = [one.kind, other.kind];
-    const isPair = kinds.includes("moving-outage") && kinds.includes("damage-file");
-    return isPair && follows(this.#scenario, "outage-follows-damage");
+    return kinds.includes("moving-outage") && kinds.includes("damage-file");
   }
 
   /** Checks only the start of each outage, because the number of unavailable hosts peaks there. */

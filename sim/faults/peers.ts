@@ -3,7 +3,6 @@ import {
   type Fault,
   type FaultBudget,
   type FaultPlan,
-  follows,
   type Scenario,
   whyNoStagedFaults,
 } from "../scenario/index.js";
@@ -21,7 +20,6 @@ export function whyNoMovingOutage(
 ): string | null {
   const reason = whyNoStagedFaults(scenario);
   if (reason !== null) return reason;
-  if (!follows(scenario, "moving-outage")) return "the rules are older than 3";
   if (scenario.allowUntested?.includes("moving-outage")) return "it is allowed as untested";
   if (peers.length < 2) return "no servers replicate";
   return scenario.workload?.maxWrites === undefined ? null : "the client has too few writes";

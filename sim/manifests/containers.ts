@@ -15,7 +15,6 @@ export interface PodParts {
   readonly volumes: readonly string[];
   readonly settings: Settings;
   readonly images: Pick<Images, "of">;
-  readonly speaksTls: boolean;
 }
 
 type Ports = PodContainer["ports"];
@@ -40,7 +39,7 @@ function portOf(item: Item, ports: Ports): number {
   return Number(ports[port]) || 0;
 }
 
-function actionOf(item: Item, ports: Ports, speaksTls: boolean): PodAction {
+function actionOf(item: Item, ports: Ports): PodAction {
   const given = item
     .entries()
     .filter(
@@ -58,9 +57,8 @@ function actionOf(item: Item, ports: Ports, speaksTls: boolean): PodAction {
   const isTls =
     kind === "httpGet" &&
     action.checked(KEYS.httpGet).get("scheme").oneOf(["HTTP", "HTTPS"]) === "HTTPS";
-  if (kind === "grpc" || (isTls && !speaksTls)) {
-    const protocol = isTls ? "HTTPS" : "gRPC";
-    action.untested(`the reply to a probe or hook over ${protocol}, which only connects`);
+  if (kind === "grpc") {
+    action.untested("the reply to a probe or hook over gRPC, which only connects");
     return { kind: "tcp", ...place };
   }
   const headers = action
@@ -88,12 +86,12 @@ function actionOf(item: Item, ports: Ports, speaksTls: boolean): PodAction {
 }
 
 /** The API replaces a 0 by the default. */
-function probeOf(item: Item, ports: Ports, speaksTls: boolean): PodProbe {
+function probeOf(item: Item, ports: Ports): PodProbe {
   const number = (key: string, usual: number): number => item.get(key).integer(0) || usual;
   const grace = number("terminationGracePeriodSeconds", 0);
   return {
     place: item.place,
-    action: actionOf(item.checked(KEYS.probe), ports, speaksTls),
+    action: actionOf(item.checked(KEYS.probe), ports),
     initialDelaySeconds: number("initialDelaySeconds", 0),
     periodSeconds: number("periodSeconds", 10),
     timeoutSeconds: number("timeoutSeconds", 1),
@@ -169,11 +167,11 @@ export function containerOf(item: Item, isInit: boolean, pod: PodParts): PodCont
       .entries()
       .filter(([key, each]) => keys.includes(key) && role !== "init" && each.entries().length > 0);
   const probes = present(item, ["startupProbe", "livenessProbe", "readinessProbe"]).map(
-    ([key, each]) => [key, probeOf(each, ports, pod.speaksTls)],
+    ([key, each]) => [key, probeOf(each, ports)],
   );
   const hooks = present(lifecycle, ["postStart", "preStop"]).map(([key, each]) => [
     key,
-    { place: each.place, action: actionOf(each.checked(KEYS.hook), ports, pod.speaksTls) },
+    { place: each.place, action: actionOf(each.checked(KEYS.hook), ports) },
   ]);
   const [command, workingDir] = [item.get("command").texts(), item.get("workingDir").text("")];
   // A missing image has been reported, and its user is unknown.

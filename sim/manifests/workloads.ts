@@ -30,7 +30,6 @@ export interface Neighbours {
   readonly textOfSecret?: TextOfSecret;
   /** The `minReplicas` of its autoscaler, if it has one. */
   readonly minReplicas: number | undefined;
-  readonly speaksTls: boolean;
 }
 
 function volumeOf(
@@ -120,7 +119,6 @@ export function workloadOf(family: Family, around: Neighbours): Workload {
     volumes: volumes.map((each) => each.name),
     settings,
     images: around.images,
-    speaksTls: around.speaksTls,
   };
   const containers = [
     ...template

@@ -81,7 +81,7 @@ function startStep(line: SimulatedProcess, command: Command, parts: readonly Par
   for (const name of Object.keys(process.env))
     if (name !== "PATH" && name !== "HOSTNAME") delete process.env[name];
   for (const [name, value] of Object.entries(command.environment))
-    process.env[name] = secrets.reveal(withRealPwd(value, command.directory, scenario));
+    process.env[name] = secrets.reveal(withRealPwd(value, command.directory));
   process.directory = resolve(command.directory);
   // With a generator of its own it would draw the same ids as the server, whose pid it has.
   process.random = line.random;

@@ -7,15 +7,7 @@ import fs from "node:fs";
 import { resolve } from "node:path";
 import { type LogRecord, MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import { fieldsOf } from "../../core/view/index.js";
-import {
-  follows,
-  hasRoutes,
-  NO_FAULTS,
-  purposeOf,
-  START,
-  startTimeOf,
-  trialOf,
-} from "../scenario/index.js";
+import { hasRoutes, NO_FAULTS, purposeOf, START, startTimeOf, trialOf } from "../scenario/index.js";
 import type { ProgramSetup } from "../simulation/index.js";
 import { Disks, type Overlay } from "./files/index.js";
 import { type CompiledFiles, compiledIn, inheritCompiled, startOrder } from "./native/index.js";
@@ -66,8 +58,7 @@ function mayBeWarm({ scenario, seed, plan }: ProgramSetup): boolean {
   const trial = trialOf(scenario);
   return (
     procfile !== undefined &&
-    (procfile.start_ms !== undefined ||
-      (procfile.migrates === true && follows(scenario, "drills"))) &&
+    (procfile.start_ms !== undefined || procfile.migrates === true) &&
     workload !== undefined &&
     // The trials of steps make one long run, which must see what the first start writes. A command expects no rows of a first run.
     (trial === undefined ||

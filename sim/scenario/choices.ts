@@ -3,13 +3,7 @@
 import * as z from "zod";
 import { DAY, type Micros } from "../../core/kernel/index.js";
 import { FILE_SYSTEM_CHOICES, type FileSystemChoice } from "./file-systems.js";
-import {
-  NEWEST_RULES,
-  OLDEST_RULES,
-  PROGRAM_RULES,
-  type RulesChoice,
-  takesAnyDate,
-} from "./program-rules.js";
+import { OLDEST_RULES, RULES, type RulesChoice, takesAnyDate } from "./program-rules.js";
 import type { Scenario } from "./scenario.js";
 import { SPIN_PLACE, SPINS_MAX } from "./spins.js";
 import { TRIAL, TRIAL_EXPECTED } from "./trial-choice.js";
@@ -38,7 +32,7 @@ interface Kind {
 const micros = z.int().min(0);
 
 const KINDS: Readonly<Record<keyof Choices, Kind>> = {
-  rules: { schema: z.literal(PROGRAM_RULES), expected: `${OLDEST_RULES} to ${NEWEST_RULES}` },
+  rules: { schema: z.int().min(OLDEST_RULES).max(RULES), expected: `${OLDEST_RULES} to ${RULES}` },
   date: {
     schema: micros,
     expected: 'a day such as "2027-01-15"',

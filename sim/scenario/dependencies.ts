@@ -16,12 +16,9 @@ export function sparingDependencies(scenario: Scenario): Scenario {
   return { ...scenario, faults: { ...faults, budget: { ...faults.budget, allowances } } };
 }
 
-/** The scenario as 0.5.0 had it, for which all hosts were the subject, and each run made its own first start. */
-export function withoutDependencies(scenario: Scenario): Scenario {
-  if (!scenario.procfile?.dependencies && !scenario.procfile?.migrates) return scenario;
-  const { dependencies: _, migrates: _migrates, ...procfile } = scenario.procfile;
-  return { ...scenario, procfile };
-}
+/** The hosts whose code is not the user's. */
+export const dependenciesOf = ({ procfile }: Pick<Scenario, "procfile">): readonly string[] =>
+  procfile?.dependencies ?? [];
 
 /** The hosts of the containers whose completion another one waits for. */
 export const jobsOf = (

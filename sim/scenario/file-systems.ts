@@ -1,3 +1,4 @@
+import type { Scenario } from "./scenario.js";
 import type { FaultPlan } from "./spec/fault-plan.js";
 import { isSwept } from "./swept-faults.js";
 
@@ -9,12 +10,12 @@ export type FileSystem = (typeof FILE_SYSTEMS)[number];
 export const FILE_SYSTEM_CHOICES = [...FILE_SYSTEMS, "both"] as const;
 export type FileSystemChoice = (typeof FILE_SYSTEM_CHOICES)[number];
 
+export const fileSystemChoiceOf = ({
+  fileSystem,
+}: Pick<Scenario, "fileSystem">): FileSystemChoice => fileSystem ?? "both";
+
 /** That of one run. The sweep strikes each point only once, so it takes XFS, which promises less. */
-export function fileSystemOf(
-  choice: FileSystemChoice | undefined,
-  seed: number,
-  plan: FaultPlan,
-): FileSystem | undefined {
+export function fileSystemOf(choice: FileSystemChoice, seed: number, plan: FaultPlan): FileSystem {
   if (choice !== "both") return choice;
   return seed % 2 === 0 || plan.faults.some(isSwept) ? "xfs" : "ext4";
 }

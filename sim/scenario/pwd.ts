@@ -4,8 +4,6 @@
  */
 
 import { relative, resolve } from "node:path";
-import { follows } from "./program-rules.js";
-import type { Scenario } from "./scenario.js";
 
 const MARKED = /\.\/\/\/(.+?)\/\/\/\./g;
 
@@ -22,11 +20,6 @@ export const withPwdMoved = (text: string, from: string, to: string): string =>
 export const withPlainPwd = (text: string): string => text.replace(MARKED, "$1");
 
 /** An argument or a variable, as a process that starts in `folder` gets it. */
-export function withRealPwd(
-  text: string,
-  folder: string,
-  scenario: Pick<Scenario, "programRules">,
-): string {
-  const isAbsolute = follows(scenario, "absolute-pwd");
-  return text.replace(MARKED, (_, path: string) => (isAbsolute ? resolve(folder, path) : "."));
+export function withRealPwd(text: string, folder: string): string {
+  return text.replace(MARKED, (_, path: string) => resolve(folder, path));
 }

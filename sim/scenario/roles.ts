@@ -3,8 +3,7 @@
  * Pods are not in it, because they move between hosts.
  */
 import { isDatabase } from "./databases.js";
-import { jobsOf } from "./dependencies.js";
-import { dependenciesOf } from "./program-rules.js";
+import { dependenciesOf, jobsOf } from "./dependencies.js";
 import { lacksPolicies } from "./restart-policy.js";
 import type { Scenario } from "./scenario.js";
 import type { ServiceSpec } from "./schema/servers.js";

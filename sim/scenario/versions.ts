@@ -1,7 +1,6 @@
 /** An application with a next version, and which version a host runs. */
 import type { HostState } from "../../core/host/index.js";
 import { dropInOf } from "./actions/index.js";
-import { follows } from "./program-rules.js";
 import { SERVER_UNIT } from "./roles.js";
 import type { Scenario, Workload } from "./scenario.js";
 import type { HostSpec } from "./spec/host.js";
@@ -18,23 +17,8 @@ export function hasOnlyDeploy({ procfile, pods }: Pick<Scenario, "procfile" | "p
   return services !== undefined || `${hosts.toSorted()}` !== `${next.hosts.toSorted()}`;
 }
 
-/** Under older rules, the next version starts in the first checkout. */
-export const hasOwnCheckouts = (scenario: Scenario): boolean =>
-  scenario.procfile?.next !== undefined &&
-  (follows(scenario, "own-checkouts") || trialOf(scenario)?.kind === "upgrade");
-
-/** A sentence if a command such as `python3 app.py` starts the old code in place of the next version. */
-export function warningsOnCheckouts(scenario: Scenario): string[] {
-  const { folders = [], services } = scenario.procfile ?? {};
-  if (folders.length < 2 || services !== undefined || hasOwnCheckouts(scenario)) return [];
-  return [
-    `the code in ${folders[1]} may not have run, because under rules 2 and 3 the next version starts in the first checkout; leave out --rules`,
-  ];
-}
-
 /** Whether the server that a host starts now is of the next version. A rollback empties the drop-in. */
 export const runsNext = (scenario: Scenario, host: HostState | undefined): boolean =>
-  hasOwnCheckouts(scenario) &&
   scenario.procfile?.next?.units[host?.config.name ?? ""] !== undefined &&
   Boolean(host?.files.get(dropInOf(SERVER_UNIT)));
 
@@ -75,8 +59,7 @@ function withServer(host: HostSpec, content: string | undefined): HostSpec {
 export function withNextOnly(scenario: Scenario): Scenario {
   const { procfile, hosts, timeline, rehearsal } = scenario;
   if (procfile?.next === undefined || rehearsal !== undefined) return scenario;
-  if (!follows(scenario, "tests-next-version") || trialOf(scenario)?.kind === "upgrade")
-    return scenario;
+  if (trialOf(scenario)?.kind === "upgrade") return scenario;
   const { next, starts: _starts, directories: _directories, ...shared } = procfile;
   const { units, rollback: _rollback, gaps: _gaps, ...version } = next;
   return {

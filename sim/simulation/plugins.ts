@@ -44,7 +44,7 @@ export function withPlugins(
 ): Scenario {
   if (plugins.length === 0) return scenario;
   const all = [...(scenario.plugins ?? []), ...plugins.map(specOf)];
-  return { ...scenario, plugins: all, recordsDaemons: true };
+  return { ...scenario, plugins: all };
 }
 
 function specOf(plugin: Plugin | string | URL): PluginSpec {

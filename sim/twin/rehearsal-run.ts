@@ -11,7 +11,6 @@ import {
   SECOND,
 } from "../../core/kernel/index.js";
 import {
-  DRIVER_REVISION,
   type DriverPolicy,
   gatesOf,
   type HostLook,
@@ -218,7 +217,6 @@ export class RehearsalModel {
     const action = {
       ...({ kind: "rollout", to, hosts: nodes, retry, losePpm: 0, skipsWaits: true } as const),
       policy: this.#policyFor(name),
-      revision: DRIVER_REVISION,
       delay: time("command"),
       ...(observed && { limit: own }),
       ...(allowsDowngrade && { allowsDowngrade }),

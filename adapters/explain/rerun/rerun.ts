@@ -77,7 +77,7 @@ export function rerun(
   let exhausted = false;
   // A warm-up writes records while the simulation is constructed.
   let stop = (): void => {};
-  const simulation = createSimulation(asRecorded(origin, reader), {
+  const simulation = createSimulation(origin, {
     causes,
     ...(options.stimulus === undefined ? {} : { stimulus: options.stimulus }),
     ...(trace === undefined ? {} : { trace: (node, event) => trace(simulation, node, event) }),
@@ -114,13 +114,6 @@ export function rerun(
   if (isWhole) simulation.finish();
   const left = !isWhole || divergence !== null || exhausted ? null : expected.next();
   return { same, divergence, left: left?.done === false ? left.value : null, simulation };
-}
-
-/** A new kind of fact would change the numbers of all later records, so the run of an older log leaves it out. */
-function asRecorded(origin: RunOrigin, { createdBy }: LogReader): RunOrigin {
-  const isOlder =
-    origin.scenario.programs !== undefined && /^0\.[0-3]\./.test(createdBy?.version ?? "0.1.0");
-  return isOlder ? { ...origin, scenario: { ...origin.scenario, omitsWaits: true } } : origin;
 }
 
 /** The text of a record as far as it is compared. A log keeps only what JSON can hold. */

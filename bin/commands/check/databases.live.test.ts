@@ -44,7 +44,7 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
     const client = "--ports 5000 --write 'PUT /{key}?{value}' --read 'GET /{key}'";
     const { code, out } = await shellIn(
       folder,
-      `orrery run --procfile Procfile --database redis ${client} --faults none --rules 4 -q --out r.orlog`,
+      `orrery run --procfile Procfile --database redis ${client} --faults none -q --out r.orlog`,
     );
     expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
     const server = '--plugin "$(command -v redis-server)" --plugin /bin/sh';
@@ -76,7 +76,7 @@ test.skipIf(whyNot("databases"))(
     const client = `--ports 5000 --write 'POST /api/plants {"species":"{value}","height":1}' --read 'GET /api/plants'`;
     const { code, out } = await shellIn(
       folder,
-      `orrery run --procfile stack.yaml ${databases} ${client} --faults none --rules 4 -q`,
+      `orrery run --procfile stack.yaml ${databases} ${client} --faults none -q`,
     );
     expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
   },

@@ -6,7 +6,7 @@ import { type EarlierFailure, repetitionOf } from "../../../check/search/index.j
 import { printable } from "../../../core/view/index.js";
 import { writeFaultPlan } from "../../../sim/faults/index.js";
 import type { RunVerdict } from "../../../sim/runs/index.js";
-import { parseFaultPlan, type Scenario } from "../../../sim/scenario/index.js";
+import { parseFaultPlan, type Scenario, whyPassProvesNoFix } from "../../../sim/scenario/index.js";
 import { keptFailureText, readKeptFailure } from "../../flags/kept-failure.js";
 import { refuseIn } from "../../flags/scenario.js";
 import { statusOf } from "../../output/index.js";
@@ -18,6 +18,8 @@ const NAME = /^seed-.*\.json$/;
 export class FailureFolder {
   readonly #verdicts = new Map<string, RunVerdict>();
   readonly #unfit: string[] = [];
+  /** Why the pass of a file would prove nothing, if another version has kept it. */
+  readonly #doubts = new Map<string, string | null>();
 
   constructor(private readonly folder: string) {}
 
@@ -33,6 +35,7 @@ export class FailureFolder {
       .flatMap((name) => {
         const path = join(folder, name);
         const { faults, ...kept } = readKeptFailure(path);
+        this.#doubts.set(path, whyPassProvesNoFix(scenario, kept, path));
         const plan = parseFaultPlan(faults, path, scenario);
         if (plan.ok)
           return {
@@ -56,8 +59,10 @@ export class FailureFolder {
     const lines: string[] = [];
     const warnings = [...this.#unfit];
     for (const [path, { failed, doubts, tested }] of this.#verdicts) {
+      const ofVersion = this.#doubts.get(path);
       if (failed) lines.push(`${path} still fails`);
       else if (doubts !== undefined) warnings.push(`${path} got no verdict`);
+      else if (ofVersion) warnings.push(ofVersion);
       else if (tested?.faults.some(({ planned, struck }) => struck < planned))
         warnings.push(`a fault of ${path} did not strike, so its pass proves no fix`);
       else lines.push(`${path} passes now`);

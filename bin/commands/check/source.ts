@@ -6,7 +6,7 @@ import {
   readText,
   type Scenario,
   variantOf,
-  withRules,
+  withRulesAndDate,
 } from "../../../sim/scenario/index.js";
 import { accept, type ScenarioFlags } from "../../flags/scenario.js";
 import { findScenario } from "../../input/scenarios.js";
@@ -47,7 +47,7 @@ export function sourceOf(
         },
       });
       const chosen = parsed.ok ? choose(parsed.value, flags) : null;
-      return chosen && { ...withRules(chosen, { rules: opened.programRules, date }), ...changes };
+      return chosen && { ...withRulesAndDate(chosen, date), ...changes };
     },
   };
 }

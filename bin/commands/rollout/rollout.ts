@@ -10,7 +10,6 @@ import {
 } from "../../../adapters/twin/checklist/index.js";
 import { DrivenHost, DrivenNodes, kubectlFor, pinOf } from "../../../adapters/twin/steps/index.js";
 import {
-  DRIVER_REVISION,
   fingerprint,
   type HostLook,
   preview,
@@ -241,7 +240,6 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
   const saved = flags.rehearsed === undefined ? null : readSaved(flags.rehearsed, subject);
   const asked: RolloutConfig = {
     driver: `${hostname()}:${process.pid}:${randomBytes(3).toString("hex")}`,
-    revision: DRIVER_REVISION,
     hosts: names,
     version,
     policy,

@@ -33,10 +33,8 @@ import {
 import {
   DEPLOY,
   hasTrials,
-  OLDEST_RULES,
   type Scenario,
   WORTH_SLEEPING,
-  warningsOnCheckouts,
   withNextOnly,
 } from "../../../sim/scenario/index.js";
 import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
@@ -57,10 +55,10 @@ import { withConfig } from "../../flags/butane.js";
 import { inputOf } from "../../flags/inputs.js";
 import { readKeptFailure } from "../../flags/kept-failure.js";
 import { startsApi } from "../../flags/manifests.js";
-import { hasOnlyDrills, type Options, readOptions } from "../../flags/options.js";
+import { hasOnlyDrills, type Options, readOptions, withDefaults } from "../../flags/options.js";
 import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
-import { noteOnDate, noteOnSavedCommand, withRuleDefaults } from "../../flags/rules.js";
+import { noteOnDate, noteOnSavedCommand, whyCommandProvesNoFix } from "../../flags/rules.js";
 import { accept, choosePlan, EXIT, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
@@ -105,7 +103,7 @@ function withKeptFailure(flags: RunFlags): RunFlags {
   if (flags.failure === undefined) return flags;
   const { faults: faultPlan, ...kept } = readKeptFailure(flags.failure);
   const fileSystem = flags.fileSystem ?? kept.fileSystem;
-  return { ...flags, rules: OLDEST_RULES, ...kept, faultPlan, fileSystem };
+  return { ...flags, ...kept, faultPlan, fileSystem };
 }
 
 async function runAndReport(
@@ -115,14 +113,13 @@ async function runAndReport(
   found: Pick<Options, "api"> = {},
 ): Promise<void> {
   const implied = hasOnlyDrills(typed) ? { trial: DEPLOY.drills } : {};
-  const flags = { ...withRuleDefaults({ ...implied, ...typed }, false), ...found };
+  const flags = { ...withDefaults({ ...implied, ...typed }), ...found };
   if (path === undefined && !inputOf(flags).hasPrograms) return listGroups(command);
   warnOfAllowedAddons(flags);
   keepHeapSmall();
   const { scenario: opened, properties: loaded } = await openWithProperties(path, flags);
   // As in a check, drills and trials test the next version.
   const whole = flags.auditAt !== undefined || hasTrials(opened) ? withNextOnly(opened) : opened;
-  for (const text of warningsOnCheckouts(whole)) console.error(printable(`warning: ${text}`));
   const properties = loaded?.list ?? (whole.programs === undefined ? null : []);
   const plan = choosePlan(whole, flags.seed, flags);
   const { seed, auditAt } = flags;
@@ -235,6 +232,11 @@ async function runAndReport(
   if (watched !== null) warnOfIdleServers(watched, scenario);
   for (const line of notes?.lines(watched?.monitor.broken != null) ?? []) console.error(line);
   const hasPassed = summary.verdict === "held" && !process.exitCode;
+  const doubt = hasPassed ? whyCommandProvesNoFix(typed, scenario) : null;
+  if (doubt !== null) {
+    console.error(printable(`No verdict, because ${doubt}`));
+    process.exitCode = EXIT.otherVersion;
+  }
   const note = (hasPassed && noteOnSavedCommand(typed, scenario)) || noteOnDate(typed, scenario);
   if (note !== null) console.error(note);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);

@@ -50,8 +50,7 @@ export async function originsWithObjects(
   });
   const plugins = await pluginsIn(files.filter((file) => !located.includes(file)));
   const exported = new Set(plugins.flatMap(programsOf));
-  // The logs of 0.7.0 and before do not say which daemons have started.
-  const started = scenario.recordsDaemons ? programsStarted(reader) : [...exported];
+  const started = programsStarted(reader);
   const missing = started.find((program) => !exported.has(program));
   if (plugins.length === 0 || (missing !== undefined && modules.length === 0))
     refuseWithout(missing ? `the daemon ${missing}` : "the run's plugin", path, files, plugins);

@@ -1,10 +1,9 @@
 import { dirname } from "node:path";
 import type { Subject } from "../../../sim/runs/index.js";
 import { inputOf } from "../../flags/inputs.js";
-import { readOptions } from "../../flags/options.js";
+import { readOptions, withDefaults } from "../../flags/options.js";
 import { savedWords } from "../../flags/options-file.js";
 import { checkedOptions } from "../../flags/refusals.js";
-import { withRuleDefaults } from "../../flags/rules.js";
 import { withSample } from "../../input/samples.js";
 import { checkCommand } from "../check/check.js";
 import { withProject } from "../check/project.js";
@@ -20,7 +19,7 @@ export async function openOptionsFile(
   const read = readOptions(command);
   // The orrery.yaml of a project may leave its start file and its requests to the check.
   const given = inputOf(read).hasPrograms ? read : withProject(dirname(file), read);
-  const options = withRuleDefaults(checkedOptions(command, given, [], true), true);
+  const options = withDefaults(checkedOptions(command, given, [], true));
   const hasRequests = ![
     options.write ?? options.client,
     options.ports ?? options.compose ?? options.manifests,

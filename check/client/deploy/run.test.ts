@@ -429,16 +429,14 @@ describe("with manifests", () => {
     readonly limits?: object;
     /** The reply to each request until the new pod is ready. */
     readonly meanwhile?: string;
-    readonly rules?: number;
   }
 
-  function roll({ next, web, old: state, fates, limits, meanwhile, rules = 5 }: Rollout) {
+  function roll({ next, web, old: state, fates, limits, meanwhile }: Rollout) {
     const [old, workloads] = [[workloadOf("web")], [workloadOf("web", web)]];
     const reply = (): string | undefined => (pods.areReady ? undefined : meanwhile);
     const service = scriptedService({
       scenario: {
         procfile: undefined,
-        programRules: rules,
         pods: { workloads: old, next: { workloads, secrets: [], ...next } },
       },
       workload: { limits },
@@ -500,14 +498,13 @@ describe("with manifests", () => {
     expect([result.marks, result.rows[0]?.text]).toEqual([marks, expect.stringMatching(text)]);
   });
 
-  test("failed requests get their cause, in a pass and in a failure, but not under rules 4", async () => {
+  test("failed requests get their cause, in a pass and in a failure", async () => {
     const causes = { whyLost: () => undefined, whyFailed: () => ({ cause: "web is deaf" }) };
     const rollout = { meanwhile: "closed", old: { causes } };
     const because = /; \d+ requests failed because web is deaf$/;
     expect((await roll(rollout)).rows[0]?.text).toMatch(because);
     const { failures } = await roll({ ...rollout, limits: { failuresMax: 1 } });
     expect(failures[0]?.cause).toMatch(because);
-    expect((await roll({ ...rollout, rules: 4 })).rows[0]?.text).toMatch(/in a row$/);
   });
 
   test("an immutable field fails before any pod starts", async () => {

@@ -10,7 +10,7 @@ import {
   type TrialFinding,
   type TrialsResult,
 } from "../../../sim/runs/index.js";
-import { DEPLOY, follows, START_KILLS_MAX, startTimeOf } from "../../../sim/scenario/index.js";
+import { DEPLOY, START_KILLS_MAX, startTimeOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Lives } from "../lives.js";
 import { awaitPods } from "../pods.js";
@@ -128,13 +128,7 @@ export class Deploy {
     const problem =
       lives.problem ?? "the old version serves no request; check the ports and the requests";
     const exchanges = refusal ? [client.describe(refusal)] : [];
-    return unfit(
-      client,
-      lives,
-      `Even without faults, ${problem}.`,
-      exchanges,
-      refusal !== undefined,
-    );
+    return unfit(lives, `Even without faults, ${problem}.`, exchanges, refusal !== undefined);
   }
 
   async #fillOld(): Promise<void> {
@@ -251,8 +245,7 @@ export class Deploy {
     }
     const ofTraffic = traffic && judgeTraffic(client, traffic, change.overlaps);
     const failure = problem ?? (ofTraffic === undefined ? undefined : { what: ofTraffic });
-    const namesCauses = follows(client.process.run.simulation.scenario, "upgrades-name-causes");
-    const causes = traffic && namesCauses ? causesOf(client, traffic) : [];
+    const causes = traffic ? causesOf(client, traffic) : [];
     const cause = [change.what, ...causes].join("; ");
     if (failure !== undefined) {
       this.#fail(name, failure, cause, target === "old" ? [NO_ROLLBACK] : [], change.isOfStep);

@@ -43,8 +43,7 @@ function failureOf(reply: Reply): "broken" | "silent" | undefined {
 export function visitWithSessionOf(client: Client, write: Exchange | undefined): Visit[] {
   // The recorded reads of a replay have the session of its visit.
   if (write?.session === undefined || client.replay !== undefined) return [];
-  const { scenario } = client.process.run.simulation;
-  const line = fillRequest(client.requests.readOf(write), write.session.names, scenario);
+  const line = fillRequest(client.requests.readOf(write), write.session.names);
   const headers = write.session.headers(client.workload.headers);
   return [
     async (server) => {

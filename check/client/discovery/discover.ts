@@ -6,7 +6,6 @@ import {
   dependenciesOf,
   type Entrance,
   type FoundRequests,
-  follows,
 } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 import type { Server } from "../exchange.js";
@@ -67,27 +66,20 @@ export async function discover(
       servers,
       () => needsHelp(client, lives) || lacksTable(lives),
     );
-    return unfit(
-      client,
-      lives,
-      `${lives.problem ?? "The application has failed"}.`,
-      [],
-      true,
-      "variable",
-    );
+    return unfit(lives, `${lives.problem ?? "The application has failed"}.`, [], true, "variable");
   }
   const recorded = await fromTests(client, lives, tried, entrances, discovery);
   if (recorded !== null) return recorded;
   if (tried.length === 0) {
     const { problem, lacks } = whyNobodyAnswers(client, lives);
-    return unfit(client, lives, `Even without faults, ${problem}.`, [], false, lacks);
+    return unfit(lives, `Even without faults, ${problem}.`, [], false, lacks);
   }
   const [proxy] = tried;
   if (proxy !== undefined && tried.every(({ isOnlyProxy }) => isOnlyProxy))
-    return unfit(client, lives, onlyProxyAt(proxy), [], false, "variable");
+    return unfit(lives, onlyProxyAt(proxy), [], false, "variable");
   const [{ lacks, problem } = NO_WRITE] = explorers.flatMap(({ obstacle }) => obstacle ?? []);
   const failures = tried.flatMap(({ failure }) => failure ?? []);
-  return unfit(client, lives, problem, failures, true, lacks);
+  return unfit(lives, problem, failures, true, lacks);
 }
 
 const onlyProxyAt = ({ server: { host, port }, greeting }: Trials): string =>
@@ -101,8 +93,7 @@ async function apiOf(
   { hints }: Discovery,
 ): Promise<Pick<FoundRequests, "openapi">> {
   const { tests, openapi, steps } = client.workload;
-  const isDue = follows(client.process.run.simulation.scenario, "walks-openapi");
-  if (!isDue || server === undefined || (tests ?? openapi ?? steps) !== undefined) return {};
+  if (server === undefined || (tests ?? openapi ?? steps) !== undefined) return {};
   if (splitRequest(login.write) === null) return {};
   const visitor = new Trials(client, lives, server).visitor(login);
   const served = await servedApi((request) => visitor.ask(server, request), hints);
@@ -129,7 +120,7 @@ async function fromTests(
   const recording = await recordTests(client, servers, tests);
   const { visit, calls, ending } = recording;
   if (needsHelp(client, lives) || lacksTable(lives)) return null;
-  if (ending?.isFatal) return unfit(client, lives, `${ending.problem}.`, [], true, "requests");
+  if (ending?.isFatal) return unfit(lives, `${ending.problem}.`, [], true, "requests");
   const proposals = source === "guesses" ? [] : proposalsIn(visit).slice(0, PROPOSALS_MAX);
   for (const { step, ...templates } of proposals) {
     const pair = { ...templates, setup: [], headers: [], origin: "--tests", replay: true } as const;

@@ -83,7 +83,7 @@ export async function runRoutes(client: Client, lives: Lives): Promise<AuditResu
     const problem =
       lives.problem ??
       `no server replies in HTTP on port ${client.workload.ports.join(" or ")}; check the ports`;
-    return unfit(client, lives, `Even without faults, ${problem}.`, [], false);
+    return unfit(lives, `Even without faults, ${problem}.`, [], false);
   }
   try {
     return await tryRoutes(bench, servers);
@@ -91,13 +91,7 @@ export async function runRoutes(client: Client, lives: Lives): Promise<AuditResu
     if (!(error instanceof NoVerdict || error instanceof StoreError)) throw error;
     // A server that has ended during the recording may have told what it lacks.
     if (needsHelp(client, lives))
-      return unfit(
-        client,
-        lives,
-        `Even without faults, ${lives.problem ?? error.message}.`,
-        [],
-        false,
-      );
+      return unfit(lives, `Even without faults, ${lives.problem ?? error.message}.`, [], false);
     return withoutVerdict(client.hide(error.message), NO_TRIALS);
   }
 }

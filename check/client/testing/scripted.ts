@@ -50,7 +50,7 @@ export function scriptedClient(script: ClientScript = {}) {
   const { servers = [A] } = script;
   const workload = { host: "client", ports: [80], read: "GET /{key}", ...script.workload };
   const hosts = [...servers.map(({ host }) => ({ name: host })), { name: "client" }];
-  const scenario = { programRules: 4, duration: 0, hosts, workload, ...script.scenario };
+  const scenario = { duration: 0, hosts, workload, ...script.scenario };
   const facts: object[] = [];
   const run = {
     at: 0,

@@ -136,7 +136,7 @@ export class Driver {
       /^(\w+ +)(\{(?:location|reply)\}\S*)/i,
       (_, method, path) => method + fillPath(path, idOf),
     );
-    const filled = fillRequest(withPath, idOf, this.client.process.run.simulation.scenario).trim();
+    const filled = fillRequest(withPath, idOf).trim();
     return namesIn(filled).some((name) => this.#ids.has(name)) ? null : filled;
   }
 

@@ -1,6 +1,5 @@
 /** Executes the steps without faults, to learn their points, how long their effects take, and the right states. */
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import { follows } from "../../../sim/scenario/index.js";
 import { type Driver, type Execution, NoVerdict } from "./driver.js";
 import { Comparer, type State, shortPath, type Twin } from "./views/index.js";
 import type { Point } from "./wire.js";
@@ -86,9 +85,7 @@ class Learner {
     private readonly driver: Driver,
     private readonly watch: Micros,
   ) {
-    const { scenario } = driver.client.process.run.simulation;
-    const countsRepeats = follows(scenario, "varying-numbers-stay-distinct");
-    this.#comparer = new Comparer(driver.requests.ignore, countsRepeats);
+    this.#comparer = new Comparer(driver.requests.ignore);
   }
 
   async learn(): Promise<Learned> {

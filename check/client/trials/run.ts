@@ -63,11 +63,8 @@ export function resultOf(trials: TrialsResult): AuditResult {
   };
 }
 
-const notWorking = (
-  { client }: Driver,
-  lives: Lives,
-  { problem, exchanges, hasReplied }: Obstacle,
-): AuditResult => unfit(client, lives, `Even without faults, ${problem}.`, exchanges, hasReplied);
+const notWorking = (lives: Lives, { problem, exchanges, hasReplied }: Obstacle): AuditResult =>
+  unfit(lives, `Even without faults, ${problem}.`, exchanges, hasReplied);
 
 async function tryStart(
   driver: Driver,
@@ -76,7 +73,7 @@ async function tryStart(
   isOverdue: () => boolean,
 ): Promise<AuditResult> {
   const { kills, left, failure, obstacle } = await killFirstStarts(driver, lives, range, isOverdue);
-  if (obstacle !== undefined) return notWorking(driver, lives, obstacle);
+  if (obstacle !== undefined) return notWorking(lives, obstacle);
   const findings = failure
     ? { [driver.requests.areChosen ? "failures" : "warnings"]: [failure] }
     : {};
@@ -106,7 +103,7 @@ async function trySteps(
     await client.sleep(SECOND / 2);
   wire.onPoint = null;
   const obstacle = await obstacleWithin(driver, lives, Math.max(end - client.now, PATIENCE / 2));
-  if (obstacle !== null) return notWorking(driver, lives, obstacle);
+  if (obstacle !== null) return notWorking(lives, obstacle);
   if (purposeOf(client.workload, "first-run")) return { outcome: "ready" };
   if (!requests.areChosen)
     driver.onBegin = () => {

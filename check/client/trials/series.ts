@@ -4,7 +4,7 @@ import { HOUR, MINUTE, type Micros } from "../../../core/kernel/index.js";
 import { formatDuration } from "../../../core/view/index.js";
 import type { TrialFinding } from "../../../sim/runs/index.js";
 import { gistOf } from "../../../sim/runs/index.js";
-import { follows, purposeOf } from "../../../sim/scenario/index.js";
+import { purposeOf } from "../../../sim/scenario/index.js";
 import type { Driver, Execution } from "./driver.js";
 import { Judge, type Problem } from "./judge.js";
 import { strikesConnection, type Trial } from "./kinds.js";
@@ -38,7 +38,7 @@ interface Watched extends Attempt {
  * A job that mends leftovers often runs every five minutes, and spares those that are younger than that. Many caches live for an hour.
  * An idle hour takes seconds of CPU.
  */
-export const HEALING_TIMES = { usual: 15 * MINUTE, ofOldRules: 4 * MINUTE, ofCache: HOUR } as const;
+export const HEALING_TIMES = { usual: 15 * MINUTE, ofCache: HOUR } as const;
 /** Workers that poll make a wait slower still, so it ends after so many of their statements. */
 export const HEALING_STATEMENTS_MAX = 3000;
 
@@ -120,9 +120,8 @@ export class Series {
     const isCached =
       wire.statementCount - countBefore < requests.views.length &&
       this.learned.usuals.some(({ viewPoints }) => viewPoints.length > 0);
-    const isPatient = follows(client.process.run.simulation.scenario, "heals-late");
-    const usual = HEALING_TIMES[isPatient ? "usual" : "ofOldRules"];
-    const end = client.now + (wire.mayExpire || isCached ? HEALING_TIMES.ofCache : usual);
+    const end =
+      client.now + (wire.mayExpire || isCached ? HEALING_TIMES.ofCache : HEALING_TIMES.usual);
     const statementsMax = wire.statementCount + HEALING_STATEMENTS_MAX;
     // A cache that is renewed by each read would never expire, so the pauses grow.
     for (

@@ -110,7 +110,7 @@ export class Wire {
     const pair = `${host} ${end.remote.node}`;
     const number = (this.#connectionCounts.get(pair) ?? 0) + 1;
     this.#connectionCounts.set(pair, number);
-    const conversation = new Conversation(secretsOf(run.simulation.scenario).hide);
+    const conversation = new Conversation(secretsOf(run.simulation.scenario).mask);
     const connection = { number, conversation, ownAt: -Infinity, isInTransaction: false };
     this.#connections.set(end, connection);
     return connection;

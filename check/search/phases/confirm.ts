@@ -1,7 +1,6 @@
 /** Sees whether a failed seed repeats, because shrinking one that does not would blame arbitrary faults. */
 
 import type { Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
-import { follows } from "../../../sim/scenario/index.js";
 import type { CheckLimits } from "./state.js";
 
 /** Where two runs of a failed seed differ; null if they don't, or if that is known already. */
@@ -9,15 +8,10 @@ export async function differenceIn(
   runner: Runner,
   subject: Subject,
   { seed, crash, factsHash }: RunVerdict,
-  { from = 1, triesPrograms, keepGoing, signal }: CheckLimits,
+  { triesPrograms, keepGoing, signal }: CheckLimits,
 ): Promise<string | null> {
   if (triesPrograms !== true || subject.scenario.programs === undefined) return null;
-  if (
-    (seed === from && !follows(subject.scenario, "drills")) ||
-    crash !== null ||
-    signal?.aborted === true
-  )
-    return null;
+  if (crash !== null || signal?.aborted === true) return null;
   const task = { ...subject, seed, plan: null, ends: "failure" } as const;
   // One run shows that the failure repeats. Only naming a difference takes two more.
   if (factsHash !== undefined) {

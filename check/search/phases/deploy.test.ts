@@ -12,7 +12,7 @@ const scenarioOf = (workload: object = {}, fields: object = {}): Scenario => ({
   workload: PLAIN.workload && { ...PLAIN.workload, ...workload },
   ...fields,
 });
-const PROCFILE = { programRules: 4, procfile: { hosts: ["web"], next: { hosts: ["web"] } } };
+const PROCFILE = { procfile: { hosts: ["web"], next: { hosts: ["web"] } } };
 const PODS = { pods: { next: {} } };
 
 test.each([

@@ -12,7 +12,6 @@ import {
   hasAllRoutes,
   hasNextVersion,
   hasOnlyDeploy,
-  hasOwnCheckouts,
   type Scenario,
   trialOf,
   withoutRollbacks,
@@ -27,7 +26,8 @@ export function hasDeploy(scenario: Scenario, mayDrill: boolean): boolean {
   const trial = trialOf(scenario);
   if (trial !== undefined && !hasAllRoutes(trial)) return trial.kind === "upgrade";
   return (
-    hasOnlyDeploy(scenario) || (mayDrill && rehearsal === undefined && hasOwnCheckouts(scenario))
+    hasOnlyDeploy(scenario) ||
+    (mayDrill && rehearsal === undefined && scenario.procfile?.next !== undefined)
   );
 }
 

@@ -5,7 +5,6 @@ import {
   API_HOST,
   distinctRolesOf,
   type Fault,
-  follows,
   type Role,
   type Scenario,
 } from "../../../sim/scenario/index.js";
@@ -91,10 +90,10 @@ function lateStartOf(stores: readonly Role[], own: readonly Role[]): DrillEvent 
   };
 }
 
-/** @param isOrdered - whether each container comes after those that it depends on, as with `docker compose up` */
-function replacementOf(containers: readonly Role[], isOrdered: boolean): DrillEvent {
+/** Each container comes after those that it depends on, as with `docker compose up`. */
+function replacementOf(containers: readonly Role[]): DrillEvent {
   const strikes = containers.flatMap((role) => {
-    const rank = isOrdered ? (role.compose?.rank ?? 0) : 0;
+    const rank = role.compose?.rank ?? 0;
     return strikesOf("recreate-container", [role], OUTAGE * (1 + rank));
   });
   return { name: "containers are replaced", kind: "replacement", strikes };
@@ -141,7 +140,6 @@ export function nodeLossesOf(
 }
 
 export function eventsOf(scenario: Scenario, { serving = [], unused = [] }: Survey): DrillEvent[] {
-  const hasMore = follows(scenario, "more-drills");
   const servers = distinctRolesOf(scenario).filter(
     ({ kind }) => kind === "application" || kind === "dependency",
   );
@@ -153,22 +151,21 @@ export function eventsOf(scenario: Scenario, { serving = [], unused = [] }: Surv
   const events: DrillEvent[] = [];
   for (const store of stores) {
     if (store.restarts) events.push(killOf(store));
-    if (remote.includes(store))
-      events.push(powerLossOf(store), ...(hasMore ? connectionLossesOf(store) : []));
+    if (remote.includes(store)) events.push(powerLossOf(store), ...connectionLossesOf(store));
   }
   const oneOfEachHost = [...new Map(own.map((role) => [role.host, role])).values()];
   // One member of a cluster may fail without harm, so the seeds test those better. The copies of a host count as one.
   if (serving.length <= 1 || own.every(({ supervisor }) => supervisor === "systemd")) {
     // A power loss may take the last commit of an embedded database, which would hide a reply before the commit.
     // The units of a config are left to the sweep, so that the drills do not depend on their names.
-    if (hasMore && stores.length === 0)
+    if (stores.length === 0)
       events.push(...own.filter(({ supervisor }) => supervisor !== "systemd").map(killOf));
     events.push(...oneOfEachHost.map(powerLossOf));
   }
   if (remote.length > 0) events.push(lateStartOf(remote, oneOfEachHost));
   if (servers.some(({ supervisor }) => supervisor === "compose")) {
-    if (events.length > 0) events.push(replacementOf(servers, hasMore));
-    if (hasMore) events.push(rebootOf(servers));
+    if (events.length > 0) events.push(replacementOf(servers));
+    events.push(rebootOf(servers));
   }
   return events;
 }

@@ -11,7 +11,6 @@ import {
   type Subject,
 } from "../../../sim/runs/index.js";
 import {
-  follows,
   isForDevelopment,
   isGoProgram,
   type Role,
@@ -91,7 +90,6 @@ export class Excuser {
   /** A start takes no simulated time, so a server may arrive in a moment that a real one would miss. */
   async #ofRace(drill: Drill, verdict: RunVerdict, cause: string): Promise<string | undefined> {
     const { subject, limits } = this;
-    if (!follows(subject.scenario, "more-drills")) return undefined;
     const { leftDown, exit } = aftermathIn(verdict.audit);
     // No order of starts helps a container that Docker does not start at all.
     if (leftDown && exit === undefined) return undefined;
@@ -108,7 +106,7 @@ export class Excuser {
     const known = this.drills.find(
       ({ event }) => event.kind === "kill" && event.strikes[0]?.role.host === role.host,
     );
-    if (known !== undefined || !follows(subject.scenario, "more-drills")) return known?.verdict;
+    if (known !== undefined) return known?.verdict;
     const kill = killInPlaceOf(subject.scenario, powerLoss, role);
     return this.runner.run(taskOf(subject, kill, limits.from), limits.signal);
   }

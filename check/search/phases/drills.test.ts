@@ -98,7 +98,7 @@ test("containers are also replaced in their order, and rebooted together, but jo
   const composed = cluster()
     .compose(file("compose.yaml", text), { images: { app: image, web: image } })
     .workload(REQUESTS);
-  expect(plansOf({ ...composed.scenario, programRules: 4 })).toEqual([
+  expect(plansOf(composed.scenario)).toEqual([
     ...plansOf(scenario),
     ["containers are replaced", "recreate-container db for 3 s", "recreate-container web for 6 s"],
     ["the host reboots", "restart-engine db for 21 s", "restart-engine web for 21 s"],
@@ -128,7 +128,6 @@ test("a drill does not begin before the faults of a seed may", () => {
 const budget = scenario.faults.kind === "budget" && scenario.faults.budget;
 
 test.each<[string, object]>([
-  ["rules 2", { programRules: 2 }],
   ["no client", { workload: undefined }],
   ["a rollout", { rehearsal: {} }],
   ["a timeline", { timeline: [{ action: { kind: "mark" } }] }],

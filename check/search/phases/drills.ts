@@ -20,7 +20,6 @@ import {
   type FaultPlan,
   faultPlan,
   faultRow,
-  follows,
   parseFaultPlan,
   type Role,
   rolesOf,
@@ -79,13 +78,11 @@ export function whyNoDrills(given: Scenario, survey: Survey = {}): string | null
   const scenario = withNextOnly(given);
   if ((scenario.pods?.next ?? scenario.procfile?.next) !== undefined || isOfCompose)
     return "the check has an upgrade";
-  if (scenario.pods !== undefined)
-    return follows(scenario, "pod-drills") ? null : "the rules are older than 4";
+  if (scenario.pods !== undefined) return null;
   const reason = whyNoStagedFaults(scenario);
   if (reason !== null) return reason;
   // An anomaly needs no fault, but would be blamed on the event of the drill in which it shows.
   if (scenario.workload?.transactions) return "the seeds test transactions better";
-  if (!follows(scenario, "drills")) return "the rules are older than 3";
   if (!rolesOf(scenario).some(({ kind }) => kind === "application"))
     return "they need a Procfile, a Compose file or a Butane config";
   return eventsOf(scenario, survey).length > 0 ? null : "the seeds test a cluster better";

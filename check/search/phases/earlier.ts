@@ -1,5 +1,4 @@
 import type { Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
-import { nextMidnight, OLDEST_RULES, type Scenario } from "../../../sim/scenario/index.js";
 import type { Accepted } from "./accepted.js";
 import { withAuditAt, withLimitsFor } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
@@ -7,7 +6,7 @@ import { type Repetition, withChoices } from "./repetition.js";
 import { type ShrunkFailure, singleFaultFailure } from "./shrink.js";
 import { Tally } from "./tally.js";
 
-/** A run that failed in an earlier check. One without rules has those of 0.5.0, which stored none. */
+/** A run that failed in an earlier check.  */
 export interface EarlierFailure extends Repetition {
   onVerdict(verdict: RunVerdict): void;
 }
@@ -22,9 +21,8 @@ export async function repeatEarlier(
 ): Promise<{ readonly tally: Tally; readonly failure: ShrunkFailure | null } | null> {
   for (const { seed, plan, auditAt, onVerdict, ...choices } of failures) {
     if (signal?.aborted) break;
-    const scenario = withChoices(withoutToday(given.scenario), {
+    const scenario = withChoices(given.scenario, {
       ...choices,
-      rules: choices.rules ?? OLDEST_RULES,
       // A user who asks about one file system does not want a failure on the other.
       fileSystem: given.scenario.fileSystem ?? choices.fileSystem,
     });
@@ -54,10 +52,4 @@ export async function repeatEarlier(
     return { tally, failure: { ...singleFaultFailure(subject, verdict, plan), auditAt } };
   }
   return null;
-}
-
-/** 0.5.0 stored no date. Its failures had that of their scenario, and never the one that a search chooses. */
-function withoutToday(scenario: Scenario): Scenario {
-  const { date, ...undated } = scenario;
-  return date === nextMidnight() ? undated : scenario;
 }

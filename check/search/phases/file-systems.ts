@@ -51,7 +51,7 @@ export async function withFileSystems(
     scenario.update !== null;
   // The file calls of dependencies are not counted.
   const hasFiles = changesFiles(tested) || dependenciesOf(scenario).length > 0;
-  if (own === undefined || !mayLosePower || !hasFiles) return failure;
+  if (!mayLosePower || !hasFiles) return failure;
   const failing = [own];
   for (const fileSystem of FILE_SYSTEMS.filter((each) => each !== own)) {
     const task = { ...subject, scenario: { ...scenario, fileSystem }, seed: verdict.seed, plan };

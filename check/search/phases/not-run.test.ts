@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import type { Parsed } from "../../../core/kernel/index.js";
 import { buildImage } from "../../../sim/images/testing.js";
-import { rolesOf, type Scenario, withRules } from "../../../sim/scenario/index.js";
+import { rolesOf, type Scenario, withRulesAndDate } from "../../../sim/scenario/index.js";
 import { scenarioOfConfig } from "../../butane/index.js";
 import { type Cluster, cluster } from "../../cluster/index.js";
 import { readManifests, scenarioOfManifests } from "../../manifests/index.js";
@@ -42,7 +42,7 @@ function config(services: Record<string, string>, options = {}): Scenario {
   );
   const images = Object.fromEntries(Object.keys(services).map((name) => [name, image]));
   const given = { images, workload: REQUESTS, faults: "default", ...options } as const;
-  return withRules(read(scenarioOfConfig(path, given)), { rules: 5 });
+  return withRulesAndDate(read(scenarioOfConfig(path, given)));
 }
 
 const drillsIn = (scenario: Scenario) => drillsOf(scenario, { serving: ["node-1", "node-2"] });
@@ -131,11 +131,7 @@ test("the manual says for each input whether each phase runs, or why not", async
     "`--program`": servers((empty) => empty.program("web.service", program)).scenario,
   };
   const rows = Object.entries(inputs).map(([input, scenario]) => {
-    const reasons = reasonsOf(
-      withRules(scenario, { rules: 5 }),
-      { sweeps: true },
-      { peers: ["a", "b"] },
-    );
+    const reasons = reasonsOf(withRulesAndDate(scenario), { sweeps: true }, { peers: ["a", "b"] });
     return `| ${[input, ...Object.values(reasons).map((why) => why ?? "**runs**")].join(" | ")} |\n`;
   });
   await expect(PAGE + rows.join("")).toMatchFileSnapshot("../../../docs/reference/phases.md");

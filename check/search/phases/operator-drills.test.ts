@@ -74,13 +74,12 @@ test("five kinds of writes get a drill, and the others are named", () => {
 const CUSTOM = { api: { objects: [{}, { isCustom: true }] } };
 
 test.each([
-  ["custom resources", CUSTOM, 5, true],
-  ["custom resources", CUSTOM, 4, false],
-  ["an upgrade", { ...CUSTOM, next: {} }, 5, false],
-  ["only built-in kinds", { api: { objects: [{}] } }, 5, false],
-  ["no API", {}, 5, false],
-])("whether one seed is the default with %s (case %#)", (_, pods, programRules, isSlow) => {
-  expect(hasSlowSeeds({ pods, programRules } as never)).toBe(isSlow);
+  ["custom resources", CUSTOM, true],
+  ["an upgrade", { ...CUSTOM, next: {} }, false],
+  ["only built-in kinds", { api: { objects: [{}] } }, false],
+  ["no API", {}, false],
+])("whether one seed is the default with %s ", (_, pods, isSlow) => {
+  expect(hasSlowSeeds({ pods } as never)).toBe(isSlow);
 });
 
 /** A check with one seed, in which an operator makes six kinds of writes. Only a run that kills it after `fatal` fails. */

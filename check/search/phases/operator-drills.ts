@@ -5,13 +5,7 @@
 import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
 import type { Tested, TestedOperators } from "../../../sim/runs/index.js";
-import {
-  API_HOST,
-  type Fault,
-  faultPlan,
-  follows,
-  type Scenario,
-} from "../../../sim/scenario/index.js";
+import { API_HOST, type Fault, faultPlan, type Scenario } from "../../../sim/scenario/index.js";
 import type { Drill } from "./drills.js";
 import type { NotRun } from "./state.js";
 
@@ -69,6 +63,5 @@ export const untriedKills = ({ pods }: Tested): NotRun[] =>
 
 /** Whether one seed is the default, because an operator runs what a custom resource describes. Such a seed takes minutes. */
 export const hasSlowSeeds = (scenario: Scenario): boolean =>
-  follows(scenario, "operator-drills") &&
   scenario.pods?.next === undefined &&
   (scenario.pods?.api?.objects.some(({ isCustom }) => isCustom) ?? false);

@@ -6,7 +6,7 @@ import {
   type Scenario,
   withMaxWrites,
   withNextOnly,
-  withRules,
+  withRulesAndDate,
   withSpins,
   withTrial,
 } from "../../../sim/scenario/index.js";
@@ -29,7 +29,7 @@ export function repetitionOf(checked: Scenario, failure: ShrunkFailure): Repetit
 /** The scenario of a run with these choices. It keeps its own where they have none. */
 export function withChoices(given: Scenario, choices: Choices): Scenario {
   const { fileSystem, auditAt, spinAt = [], trial } = choices;
-  const ruled = withMaxWrites(withRules(given, choices), choices.maxWrites);
+  const ruled = withMaxWrites(withRulesAndDate(given, choices.date), choices.maxWrites);
   const scenario = {
     ...(trial === undefined ? ruled : withNextOnly(withTrial(ruled, trial))),
     ...(fileSystem && { fileSystem }),

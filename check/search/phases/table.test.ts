@@ -129,7 +129,7 @@ const LOST = verdictWith({
 const KEPT = verdictWith({ deploy: [{ name: NAME, outcome: "passed", text: "kept" }] });
 const ofUpgrade = (deploy: RunVerdict, hosts = ["web"], accepted: string[] = []): Script => ({
   verdicts: { deploy },
-  fields: { programRules: 5, procfile: { hosts: ["web"], next: { hosts, units: {} } } },
+  fields: { procfile: { hosts: ["web"], next: { hosts, units: {} } } },
   limits: { alwaysDrills: true, accepted },
 });
 
@@ -156,18 +156,6 @@ test.each<[string, Script, string[], boolean]>([
   expect(check.row?.deploy).toBeDefined();
 });
 
-test("under rules 4 the routes stay on the first version, and a gap says so", async () => {
-  const next = { hosts: ["web"], folders: ["next"], units: { web: "the next unit" } };
-  const { row } = await checked({
-    verdicts: { deploy: KEPT, routes: verdictWith({ routes, gaps: [] }) },
-    workload: { tests: "./smoke" },
-    fields: { programRules: 4, procfile: { hosts: ["web"], folders: ["old"], next } },
-    limits: { alwaysDrills: true },
-  });
-  expect(row?.routes?.subject.scenario.procfile?.folders).toEqual(["old"]);
-  expect(row?.routes?.result?.gaps).toEqual([expect.stringContaining("on the first version")]);
-});
-
 test.each<[string, object, object]>([
   ["a Procfile", {}, {}],
   ["a Procfile that gets an entry", {}, { hosts: ["web", "mail"] }],
@@ -181,7 +169,7 @@ test.each<[string, object, object]>([
     const { row, trials, findings } = await checked({
       verdicts: { deploy: KEPT, routes: verdictWith({ routes, failures: [RACE] }) },
       workload: { tests: "./smoke", ...workload },
-      fields: { programRules: 5, procfile },
+      fields: { procfile },
       limits: { alwaysDrills: true },
     });
     expect([trials.slice(0, 2), findings]).toEqual([

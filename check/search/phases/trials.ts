@@ -69,7 +69,7 @@ function timeMsOf(scenario: Scenario, { timeMs, hasUsualTime }: CheckLimits): nu
 const OF_FIRST_VERSION =
   "the trials have run on the first version, and not on that of --upgrade-to";
 
-/** A single program, or a Procfile under older rules, gets its next version only in a seed. */
+/** A single program, or a Procfile in a rehearsal, gets its next version only in a seed. */
 function keepsFirstVersion(scenario: Scenario): boolean {
   const { procfile, timeline } = withNextOnly(scenario);
   return (

@@ -4,7 +4,7 @@ import {
   choicesOf,
   type FaultPlan,
   type Scenario,
-  withRules,
+  withRulesAndDate,
   wordsOfChoices,
 } from "../../../sim/scenario/index.js";
 import { runCheck } from "../check.js";
@@ -57,7 +57,7 @@ export interface CampaignResult {
  */
 export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
   const { scenario: given, workers, onVerdict, ...limits } = options;
-  const scenario = withRules(given, {});
+  const scenario = withRulesAndDate(given);
   const subject = { scenario };
   const pool = new Pool(workers);
   const { rows } = await runCheck({ seeds: pool, again: pool }, [subject], {

@@ -6,14 +6,14 @@ import { type ClusterOptions, cluster } from "../../cluster/index.js";
 
 export const REQUESTS = { ports: [8000], write: "PUT /{key} {value}", read: "GET /{key}" };
 
-/** The scenario of a Procfile with these entries, under rules 4. It cannot run, because its files are removed. */
+/** The scenario of a Procfile with these entries. It cannot run, because its files are removed. */
 export function scenarioWith(hosts: readonly string[], options: ClusterOptions = {}): Scenario {
   const folder = mkdtempSync(join(tmpdir(), "orrery-"));
   const procfile = join(folder, "Procfile");
   try {
     for (const host of hosts) writeFileSync(join(folder, `${host}.mjs`), "setInterval(() => {});");
     writeFileSync(procfile, hosts.map((host) => `${host}: node ${host}.mjs\n`).join(""));
-    return { ...cluster(options).procfile(procfile).workload(REQUESTS).scenario, programRules: 4 };
+    return cluster(options).procfile(procfile).workload(REQUESTS).scenario;
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -83,11 +83,10 @@ export function combinePlugins(
   const kinds = plugins.flatMap(({ daemons = [], facts: sentences }) =>
     daemons.map((daemon) => {
       take(`daemon ${daemon.program}`);
-      const [peers, steps] = [world?.peersOf(daemon.program), world?.steps ?? "none"];
+      const [peers, steps] = [world?.peersOf(daemon.program), world?.steps ?? "counted"];
       const options = { sentences, steps, peers: [...(peers?.keys() ?? [])] };
       return daemonKindOf(guarded(daemon as AnyDaemon, options), {
         peers,
-        recordsLives: steps !== "none",
       });
     }),
   );

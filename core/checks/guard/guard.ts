@@ -8,9 +8,9 @@ type Guarded = { readonly own: unknown } | { readonly error: string };
 
 /**
  * What a log has of each step. `counted` gives it a number but no content, so that a run of a search numbers its records as the
- * run that is logged. Logs of 0.7.0 and before have `none`.
+ * run that is logged.
  */
-export type StepRecords = "none" | "counted" | "whole";
+export type StepRecords = "counted" | "whole";
 
 export interface GuardOptions {
   /** If a plugin has these, each fact needs one. Otherwise its facts are recorded as `host.daemon-said`. */
@@ -71,14 +71,12 @@ export function guarded(daemon: AnyDaemon, { sentences, peers, steps }: GuardOpt
         for (let i = 0; i < effects.length; i++)
           effects[i] = checkedEffect(effects[i] as AnyEffect, isPeer, copier);
       } catch (cause) {
-        if (steps !== "none")
-          out.facts.push(before ? stepFact(program, before, before.state, []) : COUNTED_STEP);
+        out.facts.push(before ? stepFact(program, before, before.state, []) : COUNTED_STEP);
         return fail(out, `at the stimulus ${stimulus.kind}: ${mistakeOf(cause)}`);
       }
-      if (steps !== "none")
-        out.facts.push(
-          before ? stepFact(program, before, snapshotOf(state.own), effects) : COUNTED_STEP,
-        );
+      out.facts.push(
+        before ? stepFact(program, before, snapshotOf(state.own), effects) : COUNTED_STEP,
+      );
       for (const fact of facts) out.facts.push(fact);
       for (const effect of effects) out.effects.push(effect);
     },

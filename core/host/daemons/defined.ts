@@ -26,8 +26,6 @@ import type {
 export interface DaemonSetup {
   /** The hosts of its copies, by name. Default: none. */
   readonly peers?: ReadonlyMap<string, NodeIndex> | undefined;
-  /** Whether facts tell of the start and the end of each process. Logs of 0.7.0 and before lack those. */
-  readonly recordsLives?: boolean;
 }
 
 /** For the bandwidth of links. Measuring each message would cost more than its step. */
@@ -36,7 +34,7 @@ const MESSAGE_BYTES = 120;
 /** Returns the row of the table of daemons that runs a definition. Each process has a machine of its own. */
 export function daemonKindOf(
   given: DaemonDefinition | AnyDaemon,
-  { peers = new Map(), recordsLives = false }: DaemonSetup = {},
+  { peers = new Map() }: DaemonSetup = {},
 ): DaemonKind<unknown> {
   // It only ever gets the stimuli that its own effects, or those of its copies, have asked for.
   const definition = given as AnyDaemon;
@@ -54,7 +52,7 @@ export function daemonKindOf(
     matches: (name) => name === program,
     start(step, daemon, argv) {
       const { unit } = daemon;
-      if (recordsLives) step.out.facts.push({ kind: "host.daemon-started", program, unit });
+      step.out.facts.push({ kind: "host.daemon-started", program, unit });
       const state = definition.create(processOf(step, daemon, argv, [...peers.keys()]));
       daemon.machine = { state, timers: new Set() };
       deliverTo(step, daemon, { kind: "start" });
@@ -71,7 +69,7 @@ export function daemonKindOf(
         perform(step, daemon, { kind: "cancel-timer", timer }, peers);
       }
       clientGone(step, `daemon:${daemon.pid}`);
-      if (recordsLives) out.facts.push({ kind: "host.daemon-ended", program, unit: daemon.unit });
+      out.facts.push({ kind: "host.daemon-ended", program, unit: daemon.unit });
       // The process may have died before or after the rename that completes a store.
       const pending = host.stores?.pending.filter(({ pid }) => pid === daemon.pid) ?? [];
       if (pending.length > 0)

@@ -68,7 +68,7 @@ export function outlookText({ verdict, reasons, beside, isNeeded }: Outlook): st
  * @param away - nodes that are out of service or about to be, which the snapshot may not show yet
  * @param gaps - as for `drainForecast`
  * @param nowMs - as for `replicaCosts`
- * @param moved - by the last drains. Drivers up to 0.4.0 don't say, and their simulated logs need an outlook without `moves` or a wait for Jobs
+ * @param moved - by the last drains
  */
 export function outlookBeforeCordon(
   snapshot: Snapshot,
@@ -76,7 +76,7 @@ export function outlookBeforeCordon(
   away: readonly string[],
   gaps: readonly string[] = [],
   nowMs = 0,
-  moved?: readonly MovedWorkload[],
+  moved: readonly MovedWorkload[] = [],
 ): Outlook {
   const idsOf = (names: readonly string[]): number[] =>
     snapshot.nodes.flatMap(({ name }, id) => (names.includes(name) ? id : []));
@@ -92,8 +92,8 @@ export function outlookBeforeCordon(
   if (drain === undefined)
     return { verdict: "unknown", reasons: ["the node has just left the cluster"] };
   const quorum = quorumCost(snapshot, node, away);
-  const waits = moved ? [...shortWorkloads(snapshot, moved), ...keptJobs(snapshot, drain)] : [];
-  const moves = moved ? workloadsMovedBy(snapshot, node) : [];
+  const waits = [...shortWorkloads(snapshot, moved), ...keptJobs(snapshot, drain)];
+  const moves = workloadsMovedBy(snapshot, node);
   const costs =
     quorum === null
       ? [...replicaCosts(snapshot, node, away, nowMs), ...rebuildsFrom(snapshot, node), ...waits]

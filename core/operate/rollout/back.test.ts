@@ -231,9 +231,3 @@ test("a plain reboot into a release that an agent has installed can be taken bac
   expect([versions(world), lastOf(world)]).toEqual(["2 2 2", "2"]);
   expect([goBack(world).finish().outcome, versions(world)]).toEqual(["done", "1 1 1"]);
 });
-
-test("the driver of an older log writes the notes that the log has", () => {
-  const world = updated();
-  plainReboot(world, { revision: 3 }).finish();
-  expect(world.host("h1").note).not.toHaveProperty("lastUpdate");
-});

@@ -2,20 +2,15 @@ import { isNewer } from "../../rules/policy/index.js";
 import { armedSlot, bootedSlot, type HostStatus, type SlotStatus } from "../status/index.js";
 import type { DriverPolicy, RolloutConfig } from "./config.js";
 import type { HostLook, Note } from "./events.js";
-import { follows } from "./revision.js";
 
 /** The last change of a host's release, which plain reboots may have followed. */
 export const lastUpdateIn = (note: Note | null): Note["lastUpdate"] =>
   note?.lastUpdate ?? note ?? undefined;
 
 /** What the note of a reboot into the same slot takes over from the note before it. */
-export function carriedUpdate(
-  config: RolloutConfig,
-  status: HostStatus,
-  old: Note | null,
-): Pick<Note, "lastUpdate"> {
+export function carriedUpdate(status: HostStatus, old: Note | null): Pick<Note, "lastUpdate"> {
   const last = lastUpdateIn(old);
-  if (!follows(config, "keeps-way-back") || !last?.version || last.from === "") return {};
+  if (!last?.version || last.from === "") return {};
   const { phase, version, from, hostAt } = last;
   // A release that was taken back is remembered too, or the next `--back` would go back a second one.
   const isBack = phase === "failed" && from === bootedSlot(status)?.name;
@@ -26,12 +21,11 @@ export function carriedUpdate(
 
 /** A plain reboot into a slot that something else has armed is an update, whose release may be known only afterwards. */
 export function bootedUpdate(
-  config: RolloutConfig,
   status: HostStatus,
   { version, from, hostAt }: Note,
 ): Pick<Note, "lastUpdate"> {
   const old = status.slots.find(({ name }) => name === from);
-  if (!follows(config, "keeps-way-back") || version !== "" || old === undefined) return {};
+  if (version !== "" || old === undefined) return {};
   if (old.version !== null && !isNewer(status.version, old.version)) return {};
   return { lastUpdate: { phase: "confirmed", version: status.version, from, hostAt } };
 }
@@ -81,15 +75,13 @@ export function wayBackOf(config: RolloutConfig, looks: readonly HostLook[]): Ro
   return { ...config, version: version ?? "", back: true };
 }
 
-/** Whether it is a way back that keeps promise 5. Those in older logs halted at their first failure. */
+/** Whether it is a way back, which keeps promise 5. */
 export function returnsAll(config: RolloutConfig): boolean {
-  return config.back === true && follows(config, "returns-all");
+  return config.back === true;
 }
 
 /** A way back waits for no wave, period or window, and no host halts it. */
 export function policyOfWayBack(config: RolloutConfig): DriverPolicy {
   const { soak: _, ...policy } = config.policy;
-  const { silent: _silent, ...onFailures } = policy.halt;
-  const halt = returnsAll(config) ? {} : onFailures;
-  return { ...policy, waves: [], throttle: null, maxPerPeriod: null, window: null, halt };
+  return { ...policy, waves: [], throttle: null, maxPerPeriod: null, window: null, halt: {} };
 }

@@ -87,8 +87,6 @@ export interface DrainPolicy {
 export interface RolloutConfig {
   /** Names this run of the driver. No two runs may have the same name. */
   readonly driver: string;
-  /** `DRIVER_REVISION` at the time of the run. Absent in logs from before the first one, which keep their rules. */
-  readonly revision?: number;
   readonly hosts: readonly string[];
   /** The release to install. "": only reboot the hosts that need it. */
   readonly version: string;

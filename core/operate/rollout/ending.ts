@@ -1,6 +1,5 @@
 import { haltCause } from "../../rules/policy/index.js";
 import { wording } from "../../text/words/index.js";
-import { follows } from "./revision.js";
 import {
   type Context,
   type DriverState,
@@ -25,8 +24,7 @@ export function haltedBy(context: Context, isEnd: boolean): Ending | null {
   const [first] = failed;
   const failure = first === undefined ? null : failureOf(state, first);
   // An early stop leaves no time to repeat a first look that was lost.
-  const isCutShort =
-    state.ending?.cause === "interrupted" && follows(state.config, "stops-before-first-answer");
+  const isCutShort = state.ending?.cause === "interrupted";
   // A way back doesn't wait for hosts that were silent before it began, but it is not done without them.
   const gone = state.hosts.filter(
     (host) =>

@@ -137,20 +137,14 @@ test("a drain that hangs by itself is not blamed on another node", () => {
   expect(outlookBeforeCordon(snapshot, "h1", ["h2"]).verdict).toBe("drains");
 });
 
-test.each([
-  [true, 4],
-  [false, 3],
-])(
-  "the next node waits for a moved workload without a budget: %s in revision %i",
-  (waits, revision) => {
-    const { cluster, behaviour } = planeOf(NAMES);
-    const slow = { ...behaviour, startTime: () => 10 * MINUTE };
-    const world = worldOf(new ControlPlane(new Cluster({ ...cluster.initial, budgets: [] }), slow));
-    const driver = start(world, {}, {}, { revision });
-    expect(driver.finish().outcome).toBe("done");
-    expect(drainWaits(driver).some((wait) => wait.includes("2 ready pods, and had 3"))).toBe(waits);
-  },
-);
+test("the next node waits for a moved workload without a budget", () => {
+  const { cluster, behaviour } = planeOf(NAMES);
+  const slow = { ...behaviour, startTime: () => 10 * MINUTE };
+  const world = worldOf(new ControlPlane(new Cluster({ ...cluster.initial, budgets: [] }), slow));
+  const driver = start(world);
+  expect(driver.finish().outcome).toBe("done");
+  expect(drainWaits(driver).some((wait) => wait.includes("2 ready pods, and had 3"))).toBe(true);
+});
 
 test.each([
   ["before the installation", "retry", false],

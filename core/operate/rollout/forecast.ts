@@ -9,7 +9,6 @@ import type { Subject } from "./change.js";
 import { obstaclesIn } from "./drain-order.js";
 import type { NodeLook } from "./events.js";
 import { answerOf, ask, held, isTimedOut, tell } from "./node.js";
-import { follows } from "./revision.js";
 import { type Context, type DriverState, standingOf, TRANSIENT, windDown } from "./state.js";
 import type { Tracked } from "./tracked.js";
 
@@ -57,8 +56,7 @@ function forecastOf(subject: Subject, purpose: Purpose): NodeLook | null {
   const moved = (purpose === "cordons" ? lastDrained(state, away) : []).flatMap(
     (node) => node.moved ?? [],
   );
-  const forecast = follows(state.config, "awaits-workloads") ? { away, moved } : { away };
-  ask(subject, { kind: "look", withPods: true, forecast });
+  ask(subject, { kind: "look", withPods: true, forecast: { away, moved } });
   return null;
 }
 

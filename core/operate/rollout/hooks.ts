@@ -2,7 +2,6 @@ import type { Subject } from "./change.js";
 import { fence } from "./claims.js";
 import type { HookTime } from "./config.js";
 import type { ChangeResult } from "./events.js";
-import { follows } from "./revision.js";
 import { type Context, wait, windDown } from "./state.js";
 import type { Symptom, Tracked } from "./tracked.js";
 
@@ -18,7 +17,7 @@ export function runHooks(
   const { driver, version } = state.config;
   host.pending = "hook";
   // A command has a time limit of its own.
-  if (host.update.stuckSince !== null && follows(state.config, "stuck-only-in-steps")) {
+  if (host.update.stuckSince !== null) {
     host.update.hooks.stuckFor = now - host.update.stuckSince;
     host.update.stuckSince = null;
   }

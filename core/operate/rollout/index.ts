@@ -60,7 +60,6 @@ export { nextProbeAfter } from "./probes.js";
 export { type Place, queueOf } from "./queue.js";
 export { fingerprint } from "./refusal.js";
 export { lostResidents, lostResidentsText, type Resident, readyResidents } from "./residents.js";
-export { DRIVER_REVISION, follows } from "./revision.js";
 export {
   type DriverState,
   failureOf,

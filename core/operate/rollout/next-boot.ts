@@ -2,7 +2,6 @@
 import { isNewer } from "../../rules/policy/index.js";
 import { armedSlot, bootedSlot, type HostStatus } from "../status/index.js";
 import type { Subject } from "./change.js";
-import { follows } from "./revision.js";
 import { standingOf } from "./state.js";
 import type { Symptom } from "./tracked.js";
 
@@ -24,8 +23,7 @@ export function nextBootSymptom(subject: Subject): Symptom | null {
 /** A plain reboot and a way back promise nothing about the hosts that did not need them. */
 function isPromised({ state, host, status }: Subject): boolean {
   const { version, back, driver } = state.config;
-  if (!follows(state.config, "reads-marks-back") || standingOf(state, host) !== "done")
-    return false;
+  if (standingOf(state, host) !== "done") return false;
   if (version !== "" && !back) return true;
   const { note } = host;
   return note?.version === version && (note.driver === driver || note.bootId === status.bootId);

@@ -83,7 +83,7 @@ export function preview(
       return `${reboot} into ${kept?.version ?? "the release"} in ${kept?.name.slice(0, 19)}`;
     }
     if (config.version === "") {
-      const step = keepBootable(config, status);
+      const step = keepBootable(status);
       const mark = step.kind === "mark-good" ? `mark ${step.slot} good, ` : "";
       return `${mark}${reboot}${destinationOf(status)}, check its health`;
     }

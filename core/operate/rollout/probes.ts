@@ -2,7 +2,6 @@
 import { type Micros, SECOND } from "../../kernel/index.js";
 import type { DriverPolicy, Gate } from "./config.js";
 import type { GateResult } from "./events.js";
-import { follows } from "./revision.js";
 import type { Context } from "./state.js";
 import type { Tracked } from "./tracked.js";
 
@@ -32,7 +31,6 @@ export function repeatProbe(
   gate: Gate,
   result: GateResult,
 ): boolean {
-  if (!follows(state.config, "repeats-probes")) return false;
   const { repeats = 0 } = host.checkup;
   const delay = isKnownToFail(host)
     ? null

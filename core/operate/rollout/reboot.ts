@@ -6,7 +6,6 @@ import { isDrained, uncordoned } from "./drain.js";
 import type { Guard, Note } from "./events.js";
 import { runBooted, runHooks } from "./hooks.js";
 import { isAway } from "./quorum.js";
-import { follows } from "./revision.js";
 import { areGatesProbed } from "./spoiled.js";
 import { isObserved, isSilent, wait } from "./state.js";
 import { isOnItsWay } from "./stranded.js";
@@ -87,7 +86,7 @@ function awaitWindow(subject: Subject, note: Note, opensAt: Micros): void {
   else {
     wait(subject, host, "window", "", opensAt - now);
     const { config } = subject.state;
-    if (note.from === "" || config.skipsWatch || !follows(config, "guards-armed-slots")) return;
+    if (note.from === "" || config.skipsWatch) return;
     // If somebody else reboots the host, a good release must be confirmed before the guard takes it back.
     const pause = Math.min(GUARD_MARGIN / 2, Math.ceil(guardTime(config.policy) / 4));
     host.dueAt = Math.min(opensAt, now + Math.max(pause, config.policy.poll));
@@ -148,7 +147,6 @@ function mayGo(subject: Subject, note: Note): boolean {
     wait(subject, host, "others", `for ${others.join(", ")}`);
   } else return true;
   // A reply that was lost earlier is not why it waits now. `blockedAfter` limits this wait.
-  if (!note.phase.startsWith("rebooting") && follows(state.config, "stuck-only-in-steps"))
-    host.update.stuckSince = null;
+  if (!note.phase.startsWith("rebooting")) host.update.stuckSince = null;
   return false;
 }

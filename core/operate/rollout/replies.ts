@@ -3,7 +3,6 @@ import { isNewer } from "../../rules/policy/index.js";
 import { bootedSlot, type HostStatus } from "../status/index.js";
 import { fence, sawClaim } from "./claims.js";
 import type { ChangeResult, HostLook, Note } from "./events.js";
-import { follows } from "./revision.js";
 import {
   type Context,
   failureOf,
@@ -24,7 +23,6 @@ const BYSTANDER_POLL: Micros = 30 * SECOND;
 
 export function looked(context: Context, host: Tracked, { reading, claim, note }: HostLook): void {
   const { state, now } = context;
-  const explains = follows(state.config, "explains-unconfirmed");
   host.pending = null;
   host.checkup.checked = 0;
   host.checkup.problem = null;
@@ -32,10 +30,9 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     const latest = reading.status === null ? reading.error : "it is shutting down";
     const isRebooting = host.update.leftBoot === host.status?.bootId;
     // The reboot by the guard unit brings errors of its own, which would hide the cause.
-    const loginError =
-      explains && isOpen(host.note)
-        ? [latest, host.silence?.error ?? ""].find(isLoginError)
-        : undefined;
+    const loginError = isOpen(host.note)
+      ? [latest, host.silence?.error ?? ""].find(isLoginError)
+      : undefined;
     const error = loginError ?? latest;
     // The other answers have aged while this one was awaited.
     if (host.silence === null) for (const other of [state, ...state.hosts]) other.survey = null;
@@ -85,12 +82,7 @@ export function looked(context: Context, host: Tracked, { reading, claim, note }
     host.note = note;
     const failure = failureOf(state, host);
     if (failure !== null && host.soak.lateFailure === null) {
-      tellFailure(
-        context,
-        host,
-        state.config.version,
-        explains ? explainGuard(failure, before) : failure,
-      );
+      tellFailure(context, host, state.config.version, explainGuard(failure, before));
     }
     // The first look says which hosts are done. On the way back, it also says which are in need.
     if (host.lookNo === 0)

@@ -6,7 +6,6 @@ import { hashState } from "../../kernel/index.js";
 import { change, type Subject } from "./change.js";
 import { type Gate, gatesOf } from "./config.js";
 import type { Note } from "./events.js";
-import { follows } from "./revision.js";
 import type { DriverState } from "./state.js";
 import type { Tracked } from "./tracked.js";
 
@@ -19,7 +18,6 @@ export function areGatesProbed(subject: Subject, note: Note): boolean {
   const { policy, acceptsUnhealthy } = state.config;
   const gates = gatesOf(policy, host.name);
   const { hooks } = host.update;
-  if (!follows(state.config, "probes-gates")) return true;
   if (hooks === null || hooks.done === 0 || gates.length === 0) return true;
   if (hooks.probe === undefined && (acceptsUnhealthy || host.health?.outage != null)) return true;
   hooks.probe ??= { left: gates, failed: [], isAsking: false };
@@ -44,7 +42,6 @@ export function isSpoiled({ note }: Tracked, gate: Gate): boolean {
 
 /** Another host that awaits its reboot, and whose `before` may have spoiled this gate for the whole cluster. */
 export function spoilerOf(state: DriverState, host: Tracked, gate: Gate): Tracked | undefined {
-  if (!follows(state.config, "probes-gates")) return undefined;
   if (gate.kind === "unit" || gate.kind === "port") return undefined;
   if (state.config.policy.before === undefined) return undefined;
   return state.hosts.find((other) => {

@@ -9,7 +9,6 @@ import {
 } from "../status/index.js";
 import { bootedUpdate, carriedUpdate, keptSlot } from "./back.js";
 import { change, type Subject } from "./change.js";
-import type { RolloutConfig } from "./config.js";
 import { nodeSymptom, uncordoned } from "./drain.js";
 import { earlierFailures } from "./earlier-failures.js";
 import type { HostUpdateFailure, Note, Step } from "./events.js";
@@ -17,7 +16,6 @@ import { symptomOf } from "./health.js";
 import { runBooted, runHooks } from "./hooks.js";
 import { ASK_AGAIN } from "./node.js";
 import { guardOf, reboot } from "./reboot.js";
-import { follows } from "./revision.js";
 import { type Context, isJudged, isPaused, TRANSIENT, wait, windDown } from "./state.js";
 import type { Symptom, Tracked } from "./tracked.js";
 import { rolloutStart } from "./turn.js";
@@ -36,19 +34,12 @@ export function spareSlot(status: HostStatus): SlotStatus | undefined {
   return hasFixedSlots ? status.slots.find((slot) => !slot.isBooted) : undefined;
 }
 
-/** Older drivers took a fallback for an armed slot. */
-function armedFor(config: RolloutConfig, status: HostStatus): SlotStatus | undefined {
-  if (follows(config, "tells-fallbacks")) return armedSlot(status);
-  return status.slots.find(({ isNext, isBooted }) => isNext && !isBooted);
-}
-
-const mayFallBack = (config: RolloutConfig, status: HostStatus): boolean =>
-  follows(config, "tells-fallbacks") && spareSlot(status) !== undefined;
+const mayFallBack = (status: HostStatus): boolean => spareSlot(status) !== undefined;
 
 /** The step before and after a plain reboot. It marks an unconfirmed boot good, so that its slot can boot again. */
-export function keepBootable(config: RolloutConfig, status: HostStatus): Step {
+export function keepBootable(status: HostStatus): Step {
   const [booted, armed] = [bootedSlot(status), armedSlot(status)];
-  if (booted === undefined || !mayFallBack(config, status)) return { kind: "note" };
+  if (booted === undefined || !mayFallBack(status)) return { kind: "note" };
   // A new release needs a slot to fall back to. Flatcar's mark would disarm it, and update_engine sets one before it installs.
   const needsMark =
     armed === undefined
@@ -63,7 +54,7 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
   const { state, now } = context;
   const { version, driver, epoch, back, acceptsUnhealthy, policy } = state.config;
   // A plain reboot has a way back only if it starts another slot.
-  const hasTwo = version !== "" || armedFor(state.config, status) !== undefined;
+  const hasTwo = version !== "" || armedSlot(status) !== undefined;
   const from = hasTwo ? (bootedSlot(status)?.name ?? "") : "";
   const old = host.note;
   host.update.failure = null;
@@ -82,8 +73,8 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     rolloutAt: rolloutStart(state),
     hostAt: epoch + now,
     ...earlierFailures(old, version),
-    ...(!hasTwo && mayFallBack(state.config, status) && { staysOn: status.version }),
-    ...(!hasTwo && carriedUpdate(state.config, status, old)),
+    ...(!hasTwo && mayFallBack(status) && { staysOn: status.version }),
+    ...(!hasTwo && carriedUpdate(status, old)),
     // A host that has failed may have kept the cordon.
     ...(old?.cordoned !== undefined && { cordoned: old.cordoned }),
     ...(old?.isLeftOut && policy.after !== undefined && { isOut: true }),
@@ -109,7 +100,7 @@ export function beginUpdate(context: Context, host: Tracked, status: HostStatus)
     wait(context, host, "health", `not healthy before its update: ${symptom.detail}`);
   } else if (status.isInstalling) wait(context, host, "install", "another installation is running");
   else if (version === "")
-    change(subject, keepBootable(state.config, status), old, { ...note, phase: "installed" });
+    change(subject, keepBootable(status), old, { ...note, phase: "installed" });
   else change(subject, { kind: "mark-good", slot: from }, old, note);
 }
 
@@ -224,16 +215,15 @@ function reviewFailure(subject: Subject, note: Note): Note | "awaited" {
 }
 
 /** Whether the running slot still cannot boot again, although it was marked good. */
-function hasLostMark({ state, status }: Subject): boolean {
-  const isChecked = follows(state.config, "reads-marks-back") && spareSlot(status) !== undefined;
-  return isChecked && fallbackSlot(status) !== undefined;
+function hasLostMark({ status }: Subject): boolean {
+  return mayFallBack(status) && fallbackSlot(status) !== undefined;
 }
 
 /** The steps up to the reboot. */
 function stage(subject: Subject, note: Note): void {
   const { state, host, status } = subject;
   const { version } = note;
-  const armed = armedFor(state.config, status);
+  const armed = armedSlot(status);
   if (isPaused(state)) host.update.isWithdrawn = true;
   const isWanted =
     state.ending === null &&
@@ -252,7 +242,7 @@ function stage(subject: Subject, note: Note): void {
     tellFailure(subject, host, version, { cause: "install-failed", detail });
     leave(subject, note, { cause: "install-failed", detail });
   } else if (note.phase !== "installed") {
-    const guard = follows(state.config, "guards-armed-slots") && guardOf(state.config.policy, note);
+    const guard = guardOf(state.config.policy, note);
     const step: Step = { kind: "install", version, slot: spareSlot(status)?.name ?? "", ...guard };
     change(subject, step, { ...note, phase: "installing" }, { ...note, phase: "installed" });
   } else if (note.from !== "" && armed === undefined) {
@@ -303,8 +293,7 @@ function judge(subject: Subject, note: Note): void {
     wait(subject, host, "health", "it is healthy, and must stay so for a while");
   } else {
     const slot = note.from === "" ? "" : (bootedSlot(status)?.name ?? "");
-    const step: Step =
-      slot === "" ? keepBootable(state.config, status) : { kind: "mark-good", slot };
+    const step: Step = slot === "" ? keepBootable(status) : { kind: "mark-good", slot };
     const free = uncordoned(subject, note);
     if (free === null) return;
     const { residents: _, ...rest } = free;
@@ -312,10 +301,10 @@ function judge(subject: Subject, note: Note): void {
       ...rest,
       phase: "confirmed",
       bootId: status.bootId,
-      ...bootedUpdate(state.config, status, note),
+      ...bootedUpdate(status, note),
     };
     // A retry judges the boot in which the release has failed, so that boot's age proves nothing.
-    const isRepaired = note.bootId === "" && follows(state.config, "stores-verdicts");
+    const isRepaired = note.bootId === "";
     const verdict = {
       state: "recovered",
       at: state.config.epoch + host.trial.healthySince,

@@ -4,7 +4,6 @@ import { returnsAll } from "./back.js";
 import type { WaitReason } from "./events.js";
 import { groupProblem, groupsOf } from "./groups.js";
 import { alarmProblem, isAway, isLost, peersOf, quorumProblem } from "./quorum.js";
-import { follows } from "./revision.js";
 import { type Context, type DriverState, isObserved, isOpen, look, standingOf } from "./state.js";
 import { isBackUnfinished, isClaimHung, isRecovering } from "./stranded.js";
 import type { Survey, Tracked } from "./tracked.js";
@@ -108,7 +107,7 @@ export function objectionTo(
       : purpose === "begins" && standingOf(state, other) === "updating");
   // Otherwise a host that every survey holds up would be chosen again and again, before those that can go.
   const wouldBeUnasked = (other: Tracked): boolean =>
-    survey === null && follows(config, "chooses-around-hung-claims") && isClaimHung(context, other);
+    survey === null && isClaimHung(context, other);
   const isUnasked = (other: Tracked): boolean =>
     other.lookNo < (membersFrom ?? 0) || wouldBeUnasked(other);
   const isOutOfService = ({ health, update, note }: Tracked): boolean =>

@@ -1,17 +1,16 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../../kernel/index.js";
-import { DRIVER_REVISION } from "./revision.js";
 import { FakeHosts } from "./testing/hosts.js";
 
 const GUARD = "no driver confirmed the boot in time, so the guard unit took the host back";
 const KEY = "h2 presented a host key that differs from those in the known_hosts files";
 
 /** Looks at h2 fail with `error` on the release, until its guard unit reboots it. */
-function takenBack(error: string, revision = DRIVER_REVISION) {
+function takenBack(error: string) {
   const world = new FakeHosts(3);
   world.defect = "hang";
   const host = world.host("h2");
-  const driver = world.start({}, { revision });
+  const driver = world.start();
   world.runUntil(() => !host.isUp);
   world.after(MINUTE, () => Object.assign(host, { error }));
   world.after(3 * MINUTE, () => {
@@ -39,10 +38,4 @@ test("a release that went back while no driver ran has not been judged", () => {
   driver.lifetime = 0;
   world.runUntil(() => host.isUp);
   expect(world.start().finish().detail).toBe(`${GUARD}; the release has not been judged`);
-});
-
-test("the log of an earlier revision replays without the error", () => {
-  const { driver } = takenBack(KEY, 1);
-  expect(driver.finish().detail).toBe(GUARD);
-  expect(JSON.stringify(driver.facts)).not.toContain(KEY);
 });

@@ -130,24 +130,14 @@ test("a host that is only looked at is not written to", () => {
   expect(canary.note?.verdict).toBeUndefined();
 });
 
-test("the driver of an older log stores no verdict", () => {
-  const { world, driver } = brokenCanary({ revision: 0 });
-  const writes = world.writes.length;
-  expect(driver.finish().cause).toBe("failed-late");
-  expect(world.writes).toHaveLength(writes);
-});
-
-test("the driver of an older log asks no gate after `before`", () => {
-  const checksOf = (revision: number): number => {
-    const world = new FakeHosts(3);
-    let checks = 0;
-    world.gate = ({ note }) => {
-      if (note?.isOut && note.phase === "installed") checks++;
-      return "";
-    };
-    const before = [{ command: "out", where: "host" }] as const;
-    world.start({ gates: POLICY.gates, before }, { revision }).finish();
-    return checks;
+test("the driver asks the gates of each host after `before`", () => {
+  const world = new FakeHosts(3);
+  let checks = 0;
+  world.gate = ({ note }) => {
+    if (note?.isOut && note.phase === "installed") checks++;
+    return "";
   };
-  expect([checksOf(0), checksOf(1)]).toEqual([0, 3]);
+  const before = [{ command: "out", where: "host" }] as const;
+  world.start({ gates: POLICY.gates, before }).finish();
+  expect(checks).toBe(3);
 });

@@ -7,7 +7,6 @@ import { keptSlot } from "./back.js";
 import { change } from "./change.js";
 import { earlierFailures } from "./earlier-failures.js";
 import type { ChangeResult, LateHealth, Note } from "./events.js";
-import { follows } from "./revision.js";
 import {
   type Context,
   type DriverState,
@@ -32,7 +31,7 @@ export function verdictOf({ config }: DriverState, host: Tracked): LateHealth | 
 /** Makes a verdict due to be stored, if it is news. */
 export function setVerdict(state: DriverState, host: Tracked, verdict: LateHealth): void {
   const { config } = state;
-  if (!follows(config, "stores-verdicts") || config.back || isObserved(state, host)) return;
+  if (config.back || isObserved(state, host)) return;
   const last = verdictOf(state, host)?.state;
   // Only health ends a failure, so a retry that is interrupted leaves it in place.
   if (last === verdict.state || (last === "failed" && verdict.state === "unhealthy")) return;

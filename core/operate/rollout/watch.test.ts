@@ -117,10 +117,6 @@ describe("a failed probe", () => {
     expect(ended.repeatedProbes !== undefined).toBe(cause === null);
   });
 
-  test("counts at once in the log of an older driver", () => {
-    expect(flaky(1).start({ gates, waves }, { revision: 1 }).finish().cause).toBe("failed-late");
-  });
-
   test("is not repeated if it ran out of time", () => {
     expect(
       nextProbeAfter(DEFAULT_DRIVER_POLICY, { problem: "late", isTimedOut: true }, 1),

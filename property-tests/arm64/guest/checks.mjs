@@ -19,7 +19,7 @@ function newFolder(procfile = "") {
 async function simulate(command, changes = {}) {
   const procfile = `${newFolder(`app: ${command}`)}/Procfile`;
   const made = cluster({ faults: "none" }).procfile(procfile).scenario;
-  const scenario = { ...made, programRules: 3, ...changes };
+  const scenario = { ...made, ...changes };
   const loaded = await loadPlugins(scenario);
   assert.ok(loaded.ok, JSON.stringify(loaded.diagnostics));
   const run = { printed: "", spun: [], ending: null };
@@ -61,7 +61,7 @@ function loseWriteOfRedis() {
   const words = [
     ...["/orrery/dist/bin/orrery.js", "run", "--procfile", "Procfile", "--ports", "6379"],
     ...["--write", "SET {key} {value}", "--read", "GET {key}", "--seed", "1"],
-    ...["--rules", "3", "--date", "2027-01-01"],
+    ...["--date", "2027-01-01"],
     ...["--fault-plan", "[{ kind: crash, host: db, at: 10500ms, for: 2s, lose_all: true }]"],
   ];
   const hashes = [1, 2].map(() => {

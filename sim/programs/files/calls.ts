@@ -1,7 +1,6 @@
 /** The functions of `node:fs` that are one system call, by their names without `Sync`. They take the arguments of that twin. */
 import fs from "node:fs";
 import { join } from "node:path";
-import { follows } from "../../scenario/index.js";
 import { outside, type Process } from "../runtime/index.js";
 import {
   bytesOf,
@@ -16,7 +15,6 @@ import {
   timeOf,
   writes,
 } from "./arguments.js";
-import { inFirstCheckout } from "./checkouts.js";
 import { type Disk, Sync } from "./disk.js";
 import { Errno, fileError, unless } from "./errors.js";
 import type { FileNode } from "./file-node.js";
@@ -30,7 +28,7 @@ type Call = (disk: Disk, owner: Process, ...given: never[]) => unknown;
 function absolute(owner: Process, given: unknown): string {
   const path = pathOf(given);
   const isWhole = path === "" || path.startsWith("/");
-  return inFirstCheckout(owner, isWhole ? path : `${owner.directory ?? process.cwd()}/${path}`);
+  return isWhole ? path : `${owner.directory ?? process.cwd()}/${path}`;
 }
 
 /** Gives the errors of `task` the name of a system call, and the paths as the program wrote them. */
@@ -92,10 +90,9 @@ const idOf = (name: string, given: unknown, old: number): number =>
   given === -1 || given === 0xffff_ffff ? old : integerOf(name, given);
 
 const stat = (name: "stat" | "lstat"): Call =>
-  ofPaths(name, ({ overlay, showsHoles }, _, path: string, options: unknown) => {
+  ofPaths(name, ({ overlay }, _, path: string, options: unknown) => {
     const { bigint, throwIfNoEntry } = optionsOf(options);
-    const look = (): object =>
-      overlay.find(path, name === "stat").node.stats(bigint === true, showsHoles);
+    const look = (): object => overlay.find(path, name === "stat").node.stats(bigint === true);
     return throwIfNoEntry === false ? unless(look, "ENOENT", "ENOTDIR") : look();
   });
 
@@ -191,11 +188,8 @@ export class Original {
 const LOOKS: Readonly<Record<string, Call>> = {
   stat: stat("stat"),
   lstat: stat("lstat"),
-  fstat: looksAtOpen("fstat", ({ node, owner }, options: unknown) =>
-    node.stats(
-      optionsOf(options).bigint === true,
-      follows(owner.run.simulation.scenario, "sparse-files"),
-    ),
+  fstat: looksAtOpen("fstat", ({ node }, options: unknown) =>
+    node.stats(optionsOf(options).bigint === true),
   ),
   // Programs have the rights of root.
   access: ofPaths("access", ({ overlay }, _, path: string, mode: unknown) => {

@@ -1,9 +1,8 @@
 import { resolve } from "node:path";
-import { hasOwnCheckouts, runsNext } from "../../scenario/index.js";
+import { runsNext } from "../../scenario/index.js";
 import { outside, type Process, type SimulatedProcess } from "../runtime/index.js";
 import type { Disk } from "./disk.js";
 import { Disks } from "./disks.js";
-import { unless } from "./errors.js";
 import type { FileNode } from "./file-node.js";
 import type { Overlay } from "./overlay.js";
 
@@ -48,14 +47,11 @@ function moveWritten(
  */
 export function enterCheckout(line: SimulatedProcess): boolean {
   const { scenario, hosts } = line.run.simulation;
-  if (!hasOwnCheckouts(scenario)) return false;
+  if (scenario.procfile?.next === undefined) return false;
   const [disk, isNext] = [Disks.of(line), runsNext(scenario, hosts[line.node])];
   if (isNext === (versions.get(disk) === "next")) return false;
   versions.set(disk, isNext ? "next" : "returned");
-  const folders = [
-    scenario.procfile?.folders[0] ?? ".",
-    scenario.procfile?.next?.folders[0] ?? ".",
-  ];
+  const folders = [scenario.procfile.folders[0] ?? ".", scenario.procfile.next.folders[0] ?? "."];
   if (!isNext) folders.reverse();
   line.note("program.upgraded", { folder: folders[1], isRollback: !isNext });
   const [from, into] = folders.map((folder) => disk.overlay.find(outside(() => resolve(folder))));
@@ -69,23 +65,4 @@ export function enterCheckout(line: SimulatedProcess): boolean {
   disk.commitNames(from.node);
   moveWritten(disk.overlay, [from.node, into.node], from.path, stays);
   return true;
-}
-
-/**
- * Under rules 3 and before, leads a path in the next checkout of a Procfile to the first one, unless it names a file that the next
- * version has brought. So a server finds the data that it keeps beside its source.
- */
-export function inFirstCheckout(owner: Process, path: string): string {
-  const { scenario } = owner.run.simulation;
-  const folders = scenario.procfile?.folders ?? [];
-  if (folders.length < 2 || hasOwnCheckouts(scenario)) return path;
-  const [first = "", next = ""] = outside(() => folders.map((folder) => resolve(folder)));
-  const isIn = (folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
-  if (!isIn(next) || (isIn(first) && first.length > next.length)) return path;
-  const { overlay } = Disks.of(owner);
-  const old = first + path.slice(next.length);
-  const [before, brought] = [old, path].map((each) => unless(() => overlay.find(each).node));
-  const isData =
-    before !== undefined && [...overlay.tree(old, before)].some(([, node]) => node.data !== null);
-  return isData || brought === undefined ? old : path;
 }

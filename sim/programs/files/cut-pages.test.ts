@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
-import type { FileSystem, ProgramRules } from "../../scenario/index.js";
+import type { FileSystem } from "../../scenario/index.js";
 import { simulated, WAIT_MS } from "./testing/sequences.js";
 
 const { at } = scratch();
 
 /** What power losses leave of the file `b`, which begins with 5,000 bytes. */
-function outcomes(type: FileSystem, text: string, rules?: ProgramRules): string[] {
+function outcomes(type: FileSystem, text: string): string[] {
   const all = Array.from({ length: 150 }, (_, seed) =>
-    simulated(at("files"), type, text.split(", "), seed, rules),
+    simulated(at("files"), type, text.split(", "), seed),
   );
   return [...new Set(all.map((files) => /b=(\S*)/.exec(files)?.[1] ?? "missing"))].sort();
 }
@@ -35,9 +35,8 @@ test.each([
     "truncate b 3000, fsync b, overwrite b 10, dsync b 4096, overwrite b 10",
     "10C2990b1096_10D",
   ],
-] as const)("on %s, %s can leave %s, but not under rules 4", (type, text, outcome) => {
+] as const)("on %s, %s can leave %s", (type, text, outcome) => {
   expect(outcomes(type, text)).toContain(outcome);
-  expect(outcomes(type, text, 4)).not.toContain(outcome);
 });
 
 test.each([

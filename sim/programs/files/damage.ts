@@ -8,7 +8,7 @@ import {
   nextBelow,
   pick,
 } from "../../../core/kernel/index.js";
-import { type Fault, follows } from "../../scenario/index.js";
+import type { Fault } from "../../scenario/index.js";
 import { outside, type ProgramRun } from "../runtime/index.js";
 import type { Content } from "./content.js";
 import type { Disk } from "./disk.js";
@@ -77,8 +77,7 @@ export class Damages {
       damage,
       ...place,
     });
-    if (follows(run.simulation.scenario, "outage-follows-damage"))
-      run.reportActivity({ kind: "damage", node: fault.host, unit: disk.writer });
+    run.reportActivity({ kind: "damage", node: fault.host, unit: disk.writer });
   }
 }
 

@@ -7,13 +7,7 @@ import {
   type NodeIndex,
   nextBelow,
 } from "../../../core/kernel/index.js";
-import {
-  type Fault,
-  fileSystemChoiceOf,
-  fileSystemOf,
-  follows,
-  type Span,
-} from "../../scenario/index.js";
+import { type Fault, fileSystemChoiceOf, fileSystemOf, type Span } from "../../scenario/index.js";
 import { NO_SITE, type Process, type ProgramRun, type Site } from "../runtime/index.js";
 import { integerOf, writes } from "./arguments.js";
 import { type Content, Draft } from "./content.js";
@@ -45,9 +39,6 @@ const FIRST_DESCRIPTOR = 10_000;
 /** The time of a call in Node's pool of threads, µs. */
 const CALL: Span = { low: 30, high: 300 };
 
-/** A draw for each page of a larger file would be slow, although most of those are holes. */
-const DENSE_BYTES = 2 * 2 ** 30;
-
 /** That of ext4 with blocks of 4 kB (`ext4_max_size`). XFS allows more. */
 const FILE_BYTES_MAX = 2 ** 44 - 4_096;
 
@@ -69,7 +60,7 @@ export interface Loss {
 
 /** A sync that a program has asked for. */
 export class Sync {
-  /** What it covers, as of its start. Under rules 2 that is decided only at its end. */
+  /** What it covers, as of its start.  */
   data: DataSync | null = null;
   names: Commit | null = null;
 
@@ -87,8 +78,6 @@ export const REPORTED_MAX = 5;
 export class Disk {
   /** The unit that changed it last. */
   writer = "";
-  /** Whether programs can find and punch holes. Under rules 2 a hole looks like written zeros. */
-  readonly showsHoles: boolean;
   readonly #run: ProgramRun;
   readonly #node: NodeIndex;
   readonly #random: Generator;
@@ -97,7 +86,6 @@ export class Disk {
   readonly #overlay: Overlay;
   readonly mapped: SharedMappings;
   readonly #tap: DiskTap | null;
-  readonly #hasExactSyncs: boolean;
   #dropped: DroppedPages[] = [];
   readonly #open = new Map<number, OpenFile>();
   readonly #lastChanges = new LastChanges();
@@ -117,21 +105,12 @@ export class Disk {
     this.#random = run.generator(`files ${node}`);
     this.#extraRandom = run.generator(`writeback ${node}`);
     const { scenario, plan } = run.simulation;
-    this.showsHoles = follows(scenario, "sparse-files");
     this.#journal = new Journal(
       rulesOf(fileSystemOf(fileSystemChoiceOf(scenario), run.seed, plan)),
-      {
-        denseBytes: this.showsHoles ? DENSE_BYTES : Infinity,
-        overwritesKeepSize: follows(scenario, "overwrites-keep-size"),
-        writesEarly: follows(scenario, "early-writeback"),
-        reusesSentBlocks: follows(scenario, "overwrites-reuse-blocks"),
-        followsCutPages: follows(scenario, "cut-pages"),
-      },
     );
-    this.#hasExactSyncs = follows(scenario, "exact-syncs");
-    this.#overlay = new Overlay(this.#journal, follows(scenario, "sdk-assertions"));
+    this.#overlay = new Overlay(this.#journal);
     this.#tap = run.tap && new DiskTap(run.tap, run.simulation.name(node), this.#overlay);
-    this.mapped = new SharedMappings(this.#journal, this.#hasExactSyncs, (inode) => {
+    this.mapped = new SharedMappings(this.#journal, (inode) => {
       this.#journal.advance(run.at);
       this.#journal.wrote(run.at, inode);
       this.#lastChanges.changed(inode, { call: "store to its mapping", at: run.at, site: NO_SITE });
@@ -218,7 +197,7 @@ export class Disk {
     this.#lastChanges.changed(inode, this.#change("write"));
     if (file.flags & O_DSYNC) {
       const call = (file.flags & O_SYNC) === O_SYNC ? "fsync" : "fdatasync";
-      const range = this.#hasExactSyncs ? ([at, at + bytes.length] as const) : WHOLE_FILE;
+      const range = [at, at + bytes.length] as const;
       this.#journal.endSync(this.#journal.beginSync(inode, call, range));
       this.#tap?.synced(file.node, range);
     }
@@ -265,7 +244,6 @@ export class Disk {
   beginSync(file: OpenFile, call: SyncCall, range: Range = WHOLE_FILE): Sync {
     const sync = new Sync(file, call, range);
     this.#run.reportActivity({ kind: "sync", node: this.#node, unit: file.owner.unit });
-    if (!this.#hasExactSyncs) return sync;
     const { node } = file;
     this.#journal.advance(this.#run.at);
     this.mapped.beforeSync(node.data, range);
@@ -281,7 +259,7 @@ export class Disk {
     if (owner.failsCall && node.data !== null && this.#hasFault("crash-after-call")) {
       this.#journal.advance(this.#run.at);
       const isDropped = (at: number): boolean =>
-        !this.#hasExactSyncs || (data?.inode.dirty.cleans(data.writeback, at) ?? false);
+        data?.inode.dirty.cleans(data.writeback, at) ?? false;
       this.#dropped.push(new DroppedPages(owner, node.data, isDropped));
     }
     try {
@@ -290,14 +268,8 @@ export class Disk {
       if (data !== null) this.#journal.cancelSync(data);
       throw error;
     }
-    if (this.#hasExactSyncs) {
-      if (data !== null) this.#journal.endSync(data);
-      this.#tap?.synced(node, range);
-    } else {
-      this.mapped.beforeSync(node.data, range);
-      if (node.data !== null) this.#journal.sync(node.data, call);
-      sync.names = this.#namesOf(sync);
-    }
+    if (data !== null) this.#journal.endSync(data);
+    this.#tap?.synced(node, range);
     if (sync.names !== null) this.#journal.commit(sync.names);
     this.#tap?.called(call, node.isDirectory ? "folder" : path, this.#site);
   }
@@ -422,11 +394,10 @@ export class Disk {
     const [seen, kept] = [new Map(this.#overlay.tree()), this.#overlay.durableTree()];
     this.#hasLostPower = !isOrderly;
     this.#tap?.wentDown(kept);
-    const { scenario } = this.#run.simulation;
     return [...new Set([...seen.keys(), ...kept.keys()])].flatMap((path) => {
-      if (follows(scenario, "omits-lost-scratch-files") && !isWorthTelling(path)) return [];
+      if (!isWorthTelling(path)) return [];
       const entry = seen.get(path);
-      const how = lossOf(entry, kept.get(path), begun, fileSystemChoiceOf(scenario) !== undefined);
+      const how = lossOf(entry, kept.get(path), begun);
       return how === null ? [] : { path, how, last: this.#lastChanges.of(path, entry?.data) };
     });
   }
@@ -524,12 +495,11 @@ export class Disk {
   }
 }
 
-/** @param begun - the files that got some of their new data @param tellsZeros - stored runs lack that outcome */
+/** @param begun - the files that got some of their new data  */
 function lossOf(
   seen: FileNode | undefined,
   kept: FileNode | undefined,
   begun: ReadonlySet<FileData>,
-  tellsZeros: boolean,
 ): Loss["how"] | null {
   if (!kept?.isFile) return seen?.isFile ? "missing" : null;
   if (!seen?.isFile) return "returned";
@@ -540,6 +510,6 @@ function lossOf(
   if (durable.size === 0) return "empty";
   const lastOf = (content: Content): number | undefined =>
     content.bytes(durable.size - 1, durable.size)[0];
-  if (tellsZeros && lastOf(durable) === 0 && lastOf(written)) return "zeros";
+  if (lastOf(durable) === 0 && lastOf(written)) return "zeros";
   return seen === kept && kept.data !== null && begun.has(kept.data) ? "torn" : "older";
 }

@@ -3,7 +3,7 @@ import { programCommandOf } from "../../../core/host/index.js";
 import type { LogRecord, NodeIndex } from "../../../core/kernel/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
 import type { KeptDisk } from "../../runs/index.js";
-import { type Fault, follows, isSwept, type Scenario } from "../../scenario/index.js";
+import { type Fault, isSwept, type Scenario } from "../../scenario/index.js";
 import {
   type Extension,
   outside,
@@ -174,7 +174,7 @@ export class Disks implements Extension {
 
 /** A sweep has one power loss of each kind for a point, and a drill one for a host, so they leave nothing to chance. */
 function patternOf(faults: readonly Fault[], scenario: Scenario): LossPattern {
-  const isShort = scenario.workload?.auditAt !== undefined && follows(scenario, "drills");
+  const isShort = scenario.workload?.auditAt !== undefined;
   if (faults.some((fault) => fault.kind === "crash" && (isShort || fault.loseAll))) return "all";
   if (faults.some(({ kind }) => kind === "crash-after-call")) return "all";
   return faults.some((fault) => fault.kind === "crash-at-call" && isSwept(fault))

@@ -3,12 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
-import {
-  FILE_SYSTEMS,
-  type FileSystem,
-  NEWEST_RULES,
-  type ProgramRules,
-} from "../../scenario/index.js";
+import { FILE_SYSTEMS, type FileSystem } from "../../scenario/index.js";
 import { CERTAIN_PPM, type Sync } from "./disk.js";
 import { Disks } from "./disks.js";
 import { PAGE_BYTES } from "./pages.js";
@@ -19,8 +14,8 @@ import { mappingOf } from "./testing/sync-steps.js";
 const { at, folder } = scratch();
 const { O_CREAT, O_DSYNC, O_RDWR } = fs.constants;
 
-function opened(rules: ProgramRules = 3, type: FileSystem = "ext4", seed = 1) {
-  const owner = newProcess(seed, type, rules);
+function opened(type: FileSystem = "ext4", seed = 1) {
+  const owner = newProcess(seed, type);
   const disk = Disks.of(owner);
   const file = disk.open(owner, at("log"), O_RDWR | O_CREAT, 0o666);
   const write = (text: string, position: number) => disk.write(file, Buffer.from(text), position);
@@ -31,16 +26,13 @@ function opened(rules: ProgramRules = 3, type: FileSystem = "ext4", seed = 1) {
   return { owner, disk, file, write, durable };
 }
 
-test.each([
-  [3, "first"],
-  [2, "first second"],
-] as const)("under rules %i, a write during a sync leaves %j on the disk", (rules, kept) => {
-  const { disk, file, write, durable } = opened(rules);
+test("a write during a sync does not reach the disk with it", () => {
+  const { disk, file, write, durable } = opened();
   write("first", 0);
   const sync = disk.beginSync(file, "fdatasync");
   write(" second", 5);
   disk.endSync(sync);
-  expect(durable()).toBe(kept);
+  expect(durable()).toBe("first");
 });
 
 test("a write with O_DSYNC syncs only its own pages", () => {
@@ -162,12 +154,11 @@ const stepOrChange = fc.record({
 });
 
 const history = fc.array(stepOrChange, { size: "medium" });
-const anyRules = fc.constantFrom<ProgramRules>(3, NEWEST_RULES);
 
 // Each state that the kernel may leave is drawn from older versions of the file. None may be older than a sync.
 test.each(FILE_SYSTEMS)("on %s, a power loss leaves each synced byte, or a later one", (type) => {
-  const holds = fc.property(history, anyRules, fc.nat(), (steps, rules, seed) => {
-    const { owner, disk, file } = opened(rules, type, seed);
+  const holds = fc.property(history, fc.nat(), (steps, seed) => {
+    const { owner, disk, file } = opened(type, seed);
     let path = at("log");
     /** Each step writes its own number, so a later byte is a larger one. */
     let promised = Buffer.alloc(0);

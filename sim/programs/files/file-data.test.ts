@@ -14,7 +14,7 @@ const { at } = scratch();
 const GB = 2 ** 30;
 
 function opened(seed = 1) {
-  const owner = newProcess(seed, "ext4", 3);
+  const owner = newProcess(seed, "ext4");
   const disk = Disks.of(owner);
   const open = () => disk.open(owner, at("db"), fs.constants.O_RDWR | fs.constants.O_CREAT, 0o666);
   const file = open();

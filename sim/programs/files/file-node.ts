@@ -85,15 +85,15 @@ export class FileNode {
     this.mode = (this.mode & S_IFMT) | permissions;
   }
 
-  /** Its `st_blocks`, in units of 512 bytes. @param showsHoles - false counts each page of its size */
-  sectors(showsHoles: boolean): number {
-    const data = showsHoles && this.memory === undefined ? this.data : null;
+  /** Its `st_blocks`, in units of 512 bytes.  */
+  sectors(): number {
+    const data = this.memory === undefined ? this.data : null;
     return (data?.allocatedBytes ?? Math.ceil(this.size / PAGE_BYTES) * PAGE_BYTES) / 512;
   }
 
-  stats(isBig: boolean, showsHoles: boolean): object {
+  stats(isBig: boolean): object {
     const { mode, nlink, uid, gid, ino, size } = this;
-    const blocks = this.sectors(showsHoles);
+    const blocks = this.sectors();
     const fields = {
       dev: 1,
       mode,

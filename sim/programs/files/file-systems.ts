@@ -7,8 +7,8 @@ export interface Rules {
   readonly commitInterval: Micros;
   /** Whether a file that replaces another one, or its own contents, is written before that is committed. */
   readonly writesReplacement: boolean;
-  /** Which syncs commit all earlier changes. The others commit only up to the last change of their own inode. */
-  readonly commitsAll: "any" | "of-folder" | "none";
+  /** Whether the sync of a folder commits all earlier changes. Other syncs commit only up to the last change of their own inode. */
+  readonly folderSyncCommitsAll: boolean;
   /** Whether `fdatasync` also commits a rename or link of its file. */
   readonly datasyncCommitsLinks: boolean;
   /** Whether an append within the last block is committed as a size alone, which leaves zeros (`ext4_da_do_write_end`). */
@@ -18,8 +18,6 @@ export interface Rules {
    * waits for a sync like any other. See `CutPages`.
    */
   readonly commitsCutPage: boolean;
-  /** See `Interim`. */
-  readonly hasInterimStates: boolean;
 }
 
 const RULES: Readonly<Record<FileSystem, Rules>> = {
@@ -27,31 +25,20 @@ const RULES: Readonly<Record<FileSystem, Rules>> = {
   ext4: {
     commitInterval: 5 * SECOND,
     writesReplacement: true,
-    commitsAll: "of-folder",
+    folderSyncCommitsAll: true,
     datasyncCommitsLinks: false,
     commitsEarlySize: true,
     commitsCutPage: true,
-    hasInterimStates: true,
   },
   // `xfssyncd_centisecs` in admin-guide/xfs.rst, `xfs_file_fsync` and `xfs_dir_fsync`.
   xfs: {
     commitInterval: 30 * SECOND,
     writesReplacement: false,
-    commitsAll: "none",
+    folderSyncCommitsAll: false,
     datasyncCommitsLinks: true,
     commitsEarlySize: false,
     commitsCutPage: false,
-    hasInterimStates: true,
   },
 };
 
-/** Milder than ext4. Commands and logs up to 0.4.0 name no file system, and must repeat. */
-const UNNAMED: Rules = {
-  ...RULES.ext4,
-  commitsAll: "any",
-  commitsEarlySize: false,
-  hasInterimStates: false,
-};
-
-export const rulesOf = (name: FileSystem | undefined): Rules =>
-  name === undefined ? UNNAMED : RULES[name];
+export const rulesOf = (name: FileSystem): Rules => RULES[name];

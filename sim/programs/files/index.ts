@@ -6,7 +6,7 @@
  *                                 └───▶ Journal (what survives)
  */
 
-export { enterCheckout, hasReturned, inFirstCheckout } from "./checkouts.js";
+export { enterCheckout, hasReturned } from "./checkouts.js";
 export { ContainerRoot } from "./container-root.js";
 export type { Content } from "./content.js";
 export type { Disk } from "./disk.js";

@@ -11,7 +11,7 @@ function outcomes(
   latest: string,
   seconds: number,
   change: (journal: Journal, inode: FileData) => void = () => {},
-  fileSystem?: FileSystem,
+  fileSystem: FileSystem = "ext4",
 ) {
   const found = Array.from({ length: 200 }, (_, seed) => {
     const inode = new FileData(Buffer.from(old));
@@ -51,12 +51,11 @@ test("the pages of an overwrite reach the disk in any order", () => {
 
 test("a file that is emptied and written again is old, empty or new, and new after the commit", () => {
   const rewrite = (journal: Journal, inode: FileData) => {
-    journal.add(0, { kind: "truncate", inode, size: 0 });
+    journal.add(0, { kind: "truncate", inode, size: 0, cut: { end: 0, uncut: [] } });
     journal.add(0, { kind: "allocate", inode, data: inode.latest.copy() });
   };
   expect(outcomes("old one", "new", 4, rewrite)).toEqual(["", "new", "old one"]);
   expect(outcomes("old one", "new", 5, rewrite)).toEqual(["new"]);
-  expect(outcomes("old one", "new", 5, rewrite, "ext4")).toEqual(["new"]);
   expect(outcomes("old one", "new", 29, rewrite, "xfs")).toEqual(["", "new", "old one"]);
   expect(outcomes("old one", "new", 30, rewrite, "xfs")).toEqual(["new"]);
 });
@@ -66,13 +65,7 @@ test("a file that is emptied and written again is old, empty or new, and new aft
  * On ext4, that `fdatasync` needs no new block, so the rename stays uncommitted with its older data.
  */
 function syncedAfterRename() {
-  const journal = new Journal(rulesOf("ext4"), {
-    denseBytes: Infinity,
-    overwritesKeepSize: true,
-    writesEarly: true,
-    reusesSentBlocks: true,
-    followsCutPages: true,
-  });
+  const journal = new Journal(rulesOf("ext4"));
   const inode = new FileData(Buffer.alloc(3 * 4_096, "."));
   const write = (text: string, position: number) => {
     inode.write(Buffer.from(text), position);

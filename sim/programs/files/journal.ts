@@ -65,8 +65,7 @@ interface Truncation {
   readonly rest?: Content;
   /** The data before it, if that has overwritten durable pages without a sync. */
   readonly before?: Content;
-  /** Missing under the rules that do not follow cut pages. */
-  readonly cut?: Cut;
+  readonly cut: Cut;
 }
 
 /** Where a truncation has begun to zero a file. */
@@ -119,28 +118,6 @@ export type LossPattern = "drawn" | "data" | "all";
 
 export type SyncCall = "fsync" | "fdatasync";
 
-/** What the numbered rules of a run change here. */
-interface Revision {
-  /** See `partlyWritten`. */
-  readonly denseBytes: number;
-  /** Whether a committed size stays so if a write does not extend the file, as in `ext4_da_do_write_end`. */
-  readonly overwritesKeepSize: boolean;
-  /** Whether the kernel may have written pages earlier than it had to. See `inOldBlocks` and `seldomWithOldEnd`. */
-  readonly writesEarly: boolean;
-  /** Whether an overwrite of data that is on its way to the disk uses the blocks of that data. See `#allocationOf`. */
-  readonly reusesSentBlocks: boolean;
-  /** Whether the page in which a truncation ends reaches the disk by itself. See `CutPages`. */
-  readonly followsCutPages: boolean;
-}
-
-const FIRST_REVISION: Revision = {
-  denseBytes: Infinity,
-  overwritesKeepSize: false,
-  writesEarly: false,
-  reusesSentBlocks: false,
-  followsCutPages: false,
-};
-
 export class Journal {
   #names = 0;
   #pending: Pending[] = [];
@@ -159,17 +136,14 @@ export class Journal {
   readonly #cutPages: CutPages;
   #now: Micros = 0;
 
-  constructor(
-    private readonly rules: Rules,
-    private readonly revision: Revision = FIRST_REVISION,
-  ) {
+  constructor(private readonly rules: Rules) {
     this.#cutPages = new CutPages(rules.commitsCutPage);
   }
 
   add(at: Micros, change: Change): void {
     this.#pending.push({ at, change, isOvertaken: false });
     this.#added++;
-    if (change.kind === "allocate" && this.rules.hasInterimStates)
+    if (change.kind === "allocate")
       this.#stateOf(change.inode).flight = { at, data: change.data, later: [] };
   }
 
@@ -178,19 +152,19 @@ export class Journal {
     const { durable } = inode;
     const isDirty = this.#dirty.has(inode);
     const before =
-      this.revision.writesEarly && isDirty && durable.size > 0
+      isDirty && durable.size > 0
         ? inode.latest.copy(Math.min(inode.size, endOfPage(durable.size - 1)))
         : undefined;
-    const cut = this.revision.followsCutPages ? this.#cutOf(inode, size) : undefined;
+    const cut = this.#cutOf(inode, size);
     inode.truncate(size);
-    const hasRest = this.rules.hasInterimStates && size > 0 && (isDirty || size < durable.size);
+    const hasRest = size > 0 && (isDirty || size < durable.size);
     this.add(at, {
       kind: "truncate",
       inode,
       size,
       ...(hasRest && { rest: inode.latest.copy() }),
       ...(before && { before }),
-      ...(cut && { cut }),
+      cut,
     });
     this.logged(inode, false);
     this.#stateOf(inode).flight = null;
@@ -228,8 +202,8 @@ export class Journal {
   wrote(at: Micros, inode: FileData): void {
     if (!this.#dirty.has(inode)) this.#dirty.set(inode, at);
     const state = this.#stateOf(inode);
-    if (!this.revision.overwritesKeepSize || inode.size !== state.committedSize)
-      state.committedSize = null;
+    // A committed size stays so if a write does not extend the file, as in `ext4_da_do_write_end`.
+    if (inode.size !== state.committedSize) state.committedSize = null;
     const { flight } = state;
     if (flight && at - flight.at < TICK && flight.later.length < OVERWRITES_MAX)
       flight.later.push(inode.latest.copy(flight.data.size));
@@ -252,8 +226,7 @@ export class Journal {
 
   /** What a sync that begins now must commit, of a node that has no data here. */
   commitFor(node: object, isFolder: boolean, call: SyncCall): Commit {
-    const { commitsAll } = this.rules;
-    const isAll = commitsAll === "any" || (commitsAll === "of-folder" && isFolder);
+    const isAll = isFolder && this.rules.folderSyncCommitsAll;
     return { needed: isAll ? this.#added : this.#stateOf(node)[call], added: this.#added };
   }
 
@@ -319,8 +292,7 @@ export class Journal {
     const { durable, latest, dirty } = inode;
     // A write beyond the last page zeroes the rest of that page, as a truncation does.
     const hasLeftPage = durable.size > endOfPage(oldSize);
-    if (this.revision.followsCutPages && this.rules.commitsCutPage && hasLeftPage)
-      this.#writeCutPage(inode, oldSize);
+    if (this.rules.commitsCutPage && hasLeftPage) this.#writeCutPage(inode, oldSize);
     // A page is written whole, but the size need not follow it beyond the range.
     if (writeback.range[1] <= oldSize && oldSize < durable.size)
       this.#interimOf(inode).written(durable.copy(oldSize));
@@ -340,7 +312,7 @@ export class Journal {
     this.#commitUpTo(needed, added);
     const allocates = (isSized ? needsBlocks : hasGrown)(extent, inode.durable);
     // Blocks are allocated only when they are written, and that is a change behind all others.
-    if (this.rules.commitsAll === "any" || allocates) {
+    if (allocates) {
       const sent = this.#allocationOf(inode, extent, addedAtSync);
       this.#commitUpTo(Math.min(sent?.added ?? added, added), added);
       this.#commitRewrites(sent?.at ?? this.#now);
@@ -354,13 +326,11 @@ export class Journal {
 
   /** If a close or a rename has sent data to all blocks that a sync needs, those may be older than the latest changes. */
   #allocationOf(inode: FileData, extent: Extent, addedAtSync: number): Sent | undefined {
-    const { writesReplacement } = this.rules;
-    if (writesReplacement && !this.revision.writesEarly) return undefined;
     const sent = this.#sentOf(inode);
     if (sent === undefined) return undefined;
-    const fits = this.revision.reusesSentBlocks && !hasGrown(extent, sent.data);
-    if (!fits && !sent.data.equals(inode.latest)) return undefined;
-    if (!writesReplacement) return sent;
+    // An overwrite of data that is on its way to the disk uses the blocks of that data.
+    if (hasGrown(extent, sent.data) && !sent.data.equals(inode.latest)) return undefined;
+    if (!this.rules.writesReplacement) return sent;
     // ext4 commits all or nothing, so it takes an earlier sync that has committed more than it had to.
     return sent.added <= addedAtSync ? { ...sent, added: addedAtSync } : undefined;
   }
@@ -400,7 +370,7 @@ export class Journal {
   /**
    * Returns the files that got some of their new data.
    *
-   * @param extra - for the draws that not all rules have, so that a seed means much the same loss under each
+   * @param extra - for the draws of the rarer outcomes, so that they do not shift the draws of the usual ones
    */
   losePower(pattern: LossPattern, random: Generator, extra: Generator): Set<FileData> {
     const lose = {
@@ -436,9 +406,8 @@ export class Journal {
     for (const inode of this.#dirty.keys()) {
       if (!isBegun()) continue;
       const old = inode.durable;
-      const data = partlyWritten(old, inode.latest, random, this.revision.denseBytes);
-      inode.durable = this.rules.hasInterimStates ? seldomAtOldSize(old, data, extra) : data;
-      if (this.revision.writesEarly) inode.durable = seldomWithOldEnd(old, inode.durable, extra);
+      const data = partlyWritten(old, inode.latest, random);
+      inode.durable = seldomWithOldEnd(old, seldomAtOldSize(old, data, extra), extra);
       if (!old.equals(inode.durable)) changed.add(inode);
     }
 
@@ -447,7 +416,6 @@ export class Journal {
 
   /** A truncation or a replacement that is not committed may still have written pages in place. */
   #leaveDataOfLostChanges(): void {
-    const renamesWrite = this.rules.writesReplacement && this.revision.writesEarly;
     /** The smallest size that each file was cut to. */
     const truncated = new Map<FileData, number>();
     const leave = (inode: FileData, data: Content): void => {
@@ -457,14 +425,13 @@ export class Journal {
         this.#interimOf(inode).written(state);
     };
     for (const { change, isOvertaken } of this.#pending) {
-      if (change.kind === "allocate" && renamesWrite && !isOvertaken)
+      if (change.kind === "allocate" && this.rules.writesReplacement && !isOvertaken)
         leave(change.inode, change.data);
       if (change.kind !== "truncate") continue;
-      const { inode, size, before, rest, cut } = change;
+      const { inode, size, before, rest } = change;
       const smallest = Math.min(size, truncated.get(inode) ?? size);
       if (before) leave(inode, before);
-      if (rest && cut) this.#interimOf(inode).cutWithin(inode.durable, rest, smallest);
-      else if (rest) this.#interimOf(inode).cut(inode.durable, rest);
+      if (rest) this.#interimOf(inode).cutWithin(inode.durable, rest, smallest);
       truncated.set(inode, smallest);
     }
   }
@@ -495,9 +462,7 @@ export class Journal {
   }
 
   #interimOf(inode: FileData): Interim {
-    const interim = this.#interims.get(inode) ?? new Interim();
-    if (this.rules.hasInterimStates) this.#interims.set(inode, interim);
-    return interim;
+    return kept(this.#interims, inode, () => new Interim());
   }
 
   /** @param latest - the number of all changes when the sync began */
@@ -539,7 +504,6 @@ export class Journal {
     this.#interims.get(inode)?.truncated(size);
     if (rest !== undefined && this.#dirty.has(inode))
       this.#interimOf(inode).flushed(old, rest, size);
-    if (cut === undefined) return;
     if (this.rules.commitsCutPage) this.#writeCutPage(inode, cut.end);
     else this.#leaveCutPage(at, inode, old, cut);
   }

@@ -51,10 +51,7 @@ export class Overlay {
   /** Real files are counted apart, so that the numbers of new ones don't depend on the machine. */
   readonly #lastIno = { made: 1, real: 1_000_000_000 };
 
-  constructor(
-    journal: Journal,
-    private readonly hasSdkDevice = false,
-  ) {
+  constructor(journal: Journal) {
     this.#journal = journal;
     this.root = this.#load("/") as FileNode;
   }
@@ -224,7 +221,7 @@ export class Overlay {
   }
 
   #load(path: string): FileNode | null {
-    if (path === SDK_FOLDER && this.hasSdkDevice) return sdkFolderNode();
+    if (path === SDK_FOLDER) return sdkFolderNode();
     const stats = realStats(path);
     if (stats === undefined) return null;
     const node = new FileNode(++this.#lastIno.real, stats.mode);

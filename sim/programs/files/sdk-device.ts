@@ -1,7 +1,6 @@
 /** The device for assertions, as Node and Go see it. No call on it reaches the journal, so no fault does either. */
 import fs from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { follows } from "../../scenario/index.js";
 import {
   type Process,
   SDK_DEVICE,
@@ -17,10 +16,9 @@ const { O_CREAT, S_IFCHR, S_IFDIR } = fs.constants;
 /** Between the numbers of new and of real files. */
 const INO = { folder: 999_999_998, device: 999_999_999 } as const;
 
-/** Whether the run has the device, and the absolute, normalized path is its folder or in it. */
-export const isOfSdk = ({ run }: Process, path: string): boolean =>
-  (path === SDK_FOLDER || dirname(path) === SDK_FOLDER) &&
-  follows(run.simulation.scenario, "sdk-assertions");
+/** Whether an absolute, normalized path is the folder of the device or in it. */
+export const isOfSdk = (path: string): boolean =>
+  path === SDK_FOLDER || dirname(path) === SDK_FOLDER;
 
 const deviceNode = (): FileNode =>
   Object.assign(new FileNode(INO.device, S_IFCHR | 0o666), { nlink: 1 });
@@ -39,7 +37,7 @@ export class SdkFile extends OpenFile {
   /** Null if the path and the flags ask for something else. */
   static open(owner: Process, path: string, flags: number): SdkFile | null {
     const whole = resolve(path);
-    if (!isOfSdk(owner, whole)) return null;
+    if (!isOfSdk(whole)) return null;
     const isOpened = whole === SDK_DEVICE || (whole !== SDK_FOLDER && flags & O_CREAT);
     return isOpened ? new SdkFile(owner, whole, deviceNode(), flags) : null;
   }

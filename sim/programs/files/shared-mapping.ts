@@ -13,9 +13,6 @@ const ZEROS = Buffer.alloc(CHUNK_BYTES);
  */
 const GAP_BYTES = 16 << 20;
 
-/** Under rules 2, native programs had no larger files. So no stored log expects a search of such a file to end at a gap. */
-const GAPPED_FILE_BYTES_MAX = 2 * 2 ** 30;
-
 /** A writable mapping of a file. Nothing traps a store to memory, so its changes are found by comparing it with the file. */
 export interface SharedMapping {
   readonly file: OpenFile;
@@ -36,13 +33,9 @@ export class SharedMappings {
   /** Those that one sync has searched to their end. */
   readonly #searched = new WeakSet<SharedMapping>();
 
-  /**
-   * @param isExact - false for runs under rules 2, in which every search ends at a gap
-   * @param wrote - called before a file gets changes
-   */
+  /** @param wrote - called before a file gets changes */
   constructor(
     private readonly journal: Journal,
-    private readonly isExact: boolean,
     private readonly wrote: (data: FileData) => void,
   ) {}
 
@@ -59,11 +52,10 @@ export class SharedMappings {
 
   beforeSync(data: FileData | null, range: Range): void {
     if (data === null || this.#all.size === 0) return;
-    if (!this.isExact) this.#synced.add(data);
     for (const mapping of this.#all) {
       if (mapping.file.inode !== data) continue;
       // One search to the end costs little. A store that never syncs again then loses all that it should.
-      const isThorough = this.isExact && !this.#searched.has(mapping);
+      const isThorough = !this.#searched.has(mapping);
       this.#searched.add(mapping);
       this.#take(mapping, range, isThorough ? Infinity : GAP_BYTES);
       const mayMiss = !isThorough && !mapping.touched && range[1] - range[0] > GAP_BYTES;
@@ -87,10 +79,8 @@ export class SharedMappings {
     const { inode } = mapping.file;
     if (inode === null) return false;
     const end = Math.min(mapping.end(), inode.size);
-    const isExact = this.isExact || inode.size > GAPPED_FILE_BYTES_MAX;
     // Finding the touched pages costs more than reading a few.
-    const touched =
-      isExact && range[1] - range[0] > GAP_BYTES ? mapping.touched?.(range) : undefined;
+    const touched = range[1] - range[0] > GAP_BYTES ? mapping.touched?.(range) : undefined;
     const pages = [...(touched ?? [range])].flatMap(([from, to]) => [
       ...changedPages(
         mapping,

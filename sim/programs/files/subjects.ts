@@ -23,7 +23,7 @@ export function subjectOf(owner: Process, call: string, given: readonly unknown[
     const paths = given
       .slice(0, /^(?:rename|link|symlink)$/.test(call) ? 2 : 1)
       .map((path) => resolve(pathOf(path)));
-    if (paths.every((path) => isOfSdk(owner, path))) return null;
+    if (paths.every((path) => isOfSdk(path))) return null;
     return paths.map((path) => (path === resolve() ? "." : basename(path))).join(" to ");
   } catch {
     // The call itself rejects these arguments, with the right error.

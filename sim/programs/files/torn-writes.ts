@@ -4,22 +4,16 @@ import type { Content } from "./content.js";
 import { ODDS } from "./interim.js";
 import { endOfPage, PAGE_BYTES, type Range, startOfPage } from "./pages.js";
 
-/**
- * Each page within the old size is old or new. The size grows only over pages that were written.
- *
- * @param denseBytes - up to here every page takes a draw, as stored logs expect. Beyond it only the changed pages do
- */
-export function partlyWritten(
-  old: Content,
-  latest: Content,
-  random: Generator,
-  denseBytes: number,
-): Content {
+/** Up to here every page takes a draw. Beyond it only the changed pages do, because a sparse file may have billions. */
+const DENSE_BYTES = 2 * 2 ** 30;
+
+/** Each page within the old size is old or new. The size grows only over pages that were written. */
+export function partlyWritten(old: Content, latest: Content, random: Generator): Content {
   const overwritten = startOfPage(old.size);
   const appended = Math.max(1, Math.ceil((latest.size - overwritten) / PAGE_BYTES));
   const size = Math.min(latest.size, overwritten + (1 + nextBelow(random, appended)) * PAGE_BYTES);
   const data = latest.copy(size);
-  const dense = Math.min(overwritten, denseBytes);
+  const dense = Math.min(overwritten, DENSE_BYTES);
   let drawn = 0;
   const skipTo = (end: number): void => {
     for (; drawn < Math.min(end, dense); drawn += PAGE_BYTES) nextBelow(random, 2);

@@ -1,11 +1,7 @@
 import { nextBelow } from "../../../core/kernel/index.js";
-import { follows } from "../../scenario/index.js";
 import type { SimulatedProcess } from "../runtime/index.js";
 import type { Imports } from "./instances.js";
 import type { GoRuntime } from "./program.js";
-
-/** Under rules 2, the monotonic clock of each process begins here, because Go takes a time of zero for none. */
-const START_NS = 1e9;
 
 /** Tests often loop until a deadline. After so many readings without a wait, each takes time. No other host could notice that. */
 const POLLING = { readings: 100_000, stepNs: 10_000 } as const;
@@ -15,8 +11,7 @@ const POLLING = { readings: 100_000, stepNs: 10_000 } as const;
  * nanosecond later, and processes differ within a microsecond.
  */
 export function clocksOf(process: SimulatedProcess, go: GoRuntime): Imports {
-  const isOfHost = follows(process.run.simulation.scenario, "clocks-count-from-boot");
-  const startNs = isOfHost ? (process.monotonic - process.uptime) * 1_000 : START_NS;
+  const startNs = (process.monotonic - process.uptime) * 1_000;
   let monotonicReadings = 0;
   let wallReadings = nextBelow(process.random, 1_000);
   let [turn, readingsInTurn] = [0, 0];

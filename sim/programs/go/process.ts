@@ -1,10 +1,8 @@
 import { StringDecoder } from "node:string_decoder";
 import { programCommandOf } from "../../../core/host/index.js";
-import { follows } from "../../scenario/index.js";
 import {
   NO_SITE,
   print,
-  SDK_FILE_VARIABLE,
   type SimulatedProcess,
   type Site,
   withSdkVariables,
@@ -39,13 +37,7 @@ export function startGo(
   const { module = "" } = programCommandOf(process.daemon) ?? {};
   const args = process.argv.slice(2);
   go.argv = [`/opt/${module}`, ...(suite?.start(process, args) ?? args)];
-  // Earlier rules have no device for assertions, so the SDK prints them.
-  const printsAssertions =
-    suite === null && program.hasSdk && !follows(process.run.simulation.scenario, "sdk-assertions");
-  go.env = {
-    ...(printsAssertions && { [SDK_FILE_VARIABLE]: "/dev/stdout" }),
-    ...withSdkVariables(process, process.env),
-  };
+  go.env = { ...withSdkVariables(process, process.env) };
 
   const decoders = { out: new StringDecoder(), err: new StringDecoder() };
   const write = (fd: number, at: number, size: number): string => {

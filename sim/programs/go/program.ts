@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { BUILT, type GoProgram } from "../../go/index.js";
-import { outside, SDK_FILE_VARIABLE } from "../runtime/index.js";
+import { outside } from "../runtime/index.js";
 import { type Imports, type Instance, Instances } from "./instances.js";
 
 /** A view of the program's memory, until that grows. */
@@ -24,8 +24,6 @@ export interface LoadedProgram extends GoProgram {
   /** @param globals - all that the program can reach through `syscall/js`. Run it before the next one is created */
   createRuntime(globals: object): GoRuntime;
   readonly instances: Instances;
-  /** Whether it contains the SDK of Antithesis. */
-  readonly hasSdk: boolean;
 }
 
 /** Go's functions are large, and optimizing one pays only after many more calls than V8 assumes. */
@@ -52,7 +50,6 @@ export function loadProgram(manifest: string): LoadedProgram {
     ...JSON.parse(String(read(BUILT.manifest))),
     createRuntime: (globals) => create(globals),
     instances: new Instances(code),
-    hasSdk: code.includes(SDK_FILE_VARIABLE),
   };
   loaded.set(manifest, program);
   return program;

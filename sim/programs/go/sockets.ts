@@ -1,4 +1,3 @@
-import { follows } from "../../scenario/index.js";
 import {
   DatagramSocket,
   type Endpoint,
@@ -76,8 +75,7 @@ export class Sockets {
     if (remote !== null && !isDatagram) {
       const to = network.dial(owner, remote.ip, remote.port);
       const id = ++this.#lastId;
-      const port =
-        (follows(owner.run.simulation.scenario, "exact-sockets") && given?.port) || undefined;
+      const port = given?.port || undefined;
       const socket = new StreamSocket(
         (receiver) => connectStream(owner, to, receiver, { port }),
         this.#waker(id),

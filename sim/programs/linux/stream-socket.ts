@@ -1,5 +1,4 @@
 import { MILLISECOND, SECOND } from "../../../core/kernel/index.js";
-import { follows } from "../../scenario/index.js";
 import type { Address, ByteStream, Receiver, TcpError } from "../net/index.js";
 import { ERRNO } from "./numbers.js";
 
@@ -68,10 +67,6 @@ export class StreamSocket {
     this.#stream = open(this.receiver);
   }
 
-  get #isExact(): boolean {
-    return follows(this.#stream.end.owner.run.simulation.scenario, "exact-sockets");
-  }
-
   #append(bytes: Buffer): void {
     const size = this.#unread.length + bytes.length;
     if (this.#unread.length === 0) {
@@ -99,7 +94,6 @@ export class StreamSocket {
   /** As in `tcp_reset`, a reset after the peer's close is a broken pipe, and means nothing once both ends have closed. */
   #errorOf(code: TcpError): number {
     if (!this.#hasEnded) return ERRNO[code];
-    if (!this.#isExact) return 0;
     if (code === "ETIMEDOUT") return ERRNO.ETIMEDOUT;
     return this.#options.closeWrite ? 0 : ERRNO.EPIPE;
   }
@@ -142,7 +136,7 @@ export class StreamSocket {
   read(into: Buffer): number {
     if (this.#unread.length === 0) {
       // The end of the stream comes before an error, as in `tcp_recvmsg_locked`.
-      if (this.#hasEnded && this.#isExact) return 0;
+      if (this.#hasEnded) return 0;
       const isOver = this.#hasEnded || this.#isBroken || this.#options.closeRead;
       return isOver ? -this.takeError() : -ERRNO.EAGAIN;
     }
@@ -156,7 +150,7 @@ export class StreamSocket {
     if (this.#isBroken || this.#options.closeWrite) return -(this.takeError() || ERRNO.EPIPE);
     if (bytes.length === 0) return 0;
     // A write takes any room, although `poll` waits for more.
-    if (this.#isFull && !(this.#isExact && this.#stream.end.room > 0)) return -ERRNO.EAGAIN;
+    if (this.#isFull && this.#stream.end.room <= 0) return -ERRNO.EAGAIN;
     // There is no room if the buffer has just been made smaller.
     const copy = Buffer.from(bytes.subarray(0, Math.min(BUFFER_BYTES, this.#stream.end.room)));
     if (copy.length > 0) this.#stream.write(copy);

@@ -15,24 +15,22 @@ setInterval(() => {}, 1000);`,
 );
 
 describe.skipIf(whyNot("cc"))("the clocks of a host", () => {
-  const printed = async (command: string, rules: 2 | 3) =>
-    (await runLine(folder, command, { faults, lives: 2, rules })).lives.map((life) =>
+  const printed = async (command: string) =>
+    (await runLine(folder, command, { faults, lives: 2 })).lives.map((life) =>
       life.printed.trim().split(/\s+/).map(Number),
     );
 
   test.each(["./clocks", "node uptime.mjs"])("count from its boot in %s", async (command) => {
     compile("clocks", folder);
-    const [[uptime = 0, monotonic = 0] = [], [again = 0] = []] = await printed(command, 3);
+    const [[uptime = 0, monotonic = 0] = [], [again = 0] = []] = await printed(command);
     expect(monotonic).toBeCloseTo(uptime, 1);
     expect(uptime).toBeLessThan(61);
     expect(again).toBeCloseTo(uptime, 0);
-    const [[first = 0] = [], [second = 0] = []] = await printed(command, 2);
-    expect(second - first).toBeGreaterThan(25);
   });
 
   test("move between two readings, as MySQL and .NET expect", async () => {
     compile("clocks", folder);
-    const [[, , elapsedNs, cpuNs] = []] = await printed("./clocks", 3);
+    const [[, , elapsedNs, cpuNs] = []] = await printed("./clocks");
     expect(elapsedNs).toBeGreaterThan(1_000);
     expect(cpuNs).toBeGreaterThan(0);
   });

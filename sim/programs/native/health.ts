@@ -5,7 +5,7 @@ import type { ContainerRoot } from "../files/index.js";
 import { O, S, SIG } from "./abi/index.js";
 import { execInContainer, StartFailure } from "./container.js";
 import { Description, guarded, install, type Line } from "./kernel/index.js";
-import { defaultsOf } from "./start.js";
+import { DEFAULT_VARIABLES } from "./start.js";
 import { Device } from "./vfs/index.js";
 
 const NS_PER_MS = 1e6;
@@ -45,9 +45,8 @@ export function probe(
   );
   try {
     if (
-      typeof guarded(() =>
-        execInContainer(thread, root, check.argv, defaultsOf(thread.kernel.owner)),
-      ) === "number"
+      typeof guarded(() => execInContainer(thread, root, check.argv, DEFAULT_VARIABLES)) ===
+      "number"
     )
       abort("the test cannot be executed");
   } catch (error) {

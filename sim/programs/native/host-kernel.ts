@@ -1,6 +1,5 @@
 /** What the lines and containers of one host share, from a boot to the end of it. */
 
-import { follows } from "../../scenario/index.js";
 import type { FileNode } from "../files/index.js";
 import { kept, type Process } from "../runtime/index.js";
 import {
@@ -29,16 +28,12 @@ class BootedKernel implements HostKernel {
   readonly #abstractSockets = new Map<string, Map<string, UnixSocket>>();
   readonly #ipcs = new Map<string | Kernel, IpcNamespace>();
   /** Whether no process can notice any more what an ending line leaves behind. */
-  #isEnding: boolean;
-
-  constructor(readonly isShared: boolean) {
-    this.#isEnding = !isShared;
-  }
+  #isEnding = false;
 
   join(line: Kernel): Namespaces {
     const names = namespacesOf(line.owner);
     // A container among the scenario's programs has the network of its host, but its own shared memory.
-    const isAlone = !this.isShared || (line.container !== null && names.ipc === OF_HOST);
+    const isAlone = line.container !== null && names.ipc === OF_HOST;
     if (!isAlone) line.container?.joinSharedMemory(names.ipc, !this.#ipcs.has(names.ipc));
     const ipc = kept(
       this.#ipcs,
@@ -91,9 +86,8 @@ export class HostKernels {
   readonly #byHost = new Map<string, BootedKernel>();
 
   /** The kernel for the line of a process. */
-  of({ host, run }: Process): HostKernel {
-    if (!follows(run.simulation.scenario, "one-kernel-per-host")) return new BootedKernel(false);
-    return kept(this.#byHost, host, () => new BootedKernel(true));
+  of({ host }: Process): HostKernel {
+    return kept(this.#byHost, host, () => new BootedKernel());
   }
 
   shutDown(host: string): void {

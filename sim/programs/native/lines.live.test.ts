@@ -66,20 +66,10 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     expect(out).toMatch(/2 seeds checked, 0 failed.*--spin-at '?unruly@0x/s);
   });
 
-  test.each([
-    ["may have more loops with pause than the CPU has breakpoints", "3", 6],
-    ["gets a trap in each copy of such a loop at once", "4", 7],
-  ])("%s", async (_, rules, loops) => {
+  test("may have more loops with pause than the CPU has breakpoints, and gets a trap in each copy", async () => {
     const words = ["--arg", "pauses", "--copies", "1", "--no-etcd", "--faults", "none"];
-    const { code, err } = await orrery(
-      "run",
-      "--program",
-      at("unruly"),
-      ...words,
-      "--rules",
-      rules,
-    );
-    expect([code, err.match(/--spin-at/g)?.length]).toEqual([0, loops]);
+    const { code, err } = await orrery("run", "--program", at("unruly"), ...words);
+    expect([code, err.match(/--spin-at/g)?.length]).toEqual([0, 7]);
   });
 
   test("leaves no process if Orrery is killed", async () => {

@@ -52,10 +52,10 @@ describe.skipIf(whyNot("cc"))("a program prints the same as on real Linux", () =
   });
 });
 
-test.skipIf(whyNot("cc"))("an unaligned write with O_DIRECT fails under rules 3", async () => {
+test.skipIf(whyNot("cc"))("an unaligned write with O_DIRECT fails", async () => {
   const command = `${compile("holes", folder)} direct`;
-  const results = async (rules: 2 | 3) =>
-    (await runLine(newFolder(), command, { rules })).lives[0]?.printed.match(/(?<=\)(?::| =) ).*/g);
-  expect(await results(3)).toEqual(["Invalid argument", "Invalid argument", "512"]);
-  expect(await results(2)).toEqual(["100", "512", "512"]);
+  const results = (await runLine(newFolder(), command)).lives[0]?.printed.match(
+    /(?<=\)(?::| =) ).*/g,
+  );
+  expect(results).toEqual(["Invalid argument", "Invalid argument", "512"]);
 });

@@ -1,7 +1,7 @@
-import { follows, type PluginSpec } from "../../scenario/index.js";
+import type { PluginSpec } from "../../scenario/index.js";
 import { type ContainerRoot, type Content, Disks, provideHostFiles } from "../files/index.js";
 import { kept, type Part, type Process, type SimulatedProcess } from "../runtime/index.js";
-import { callsOf } from "./calls/index.js";
+import { CALLS } from "./calls/index.js";
 import { rootOf } from "./container.js";
 import { FailedStarts } from "./failed-starts.js";
 import { probe, watchHealth } from "./health.js";
@@ -67,8 +67,7 @@ export function newLine(
   root: ContainerRoot | null = null,
 ): Line {
   const host = kept(hosts, owner.host, () => new HostRecord());
-  const calls = callsOf(owner.run.simulation.scenario);
-  const line = new Line(owner, kernels.of(owner), host, calls, watcher, root);
+  const line = new Line(owner, kernels.of(owner), host, CALLS, watcher, root);
   lines.set(owner, line);
   line.disk.overlay.copiedBytesMax = LIMITS.copiedBytes;
   return line;
@@ -87,10 +86,7 @@ function start(owner: SimulatedProcess, program: PluginSpec | undefined): void {
   // How one version has failed says nothing about the other.
   if (owner.lineFolder !== folders.get(owner.host)) vainStarts.delete(owner.host);
   folders.set(owner.host, owner.lineFolder);
-  const vain =
-    isAlone && follows(owner.run.simulation.scenario, "spares-vain-starts")
-      ? kept(vainStarts, owner.host, () => new VainStarts())
-      : undefined;
+  const vain = isAlone ? kept(vainStarts, owner.host, () => new VainStarts()) : undefined;
   const watcher: StartWatcher = {
     metPeer() {
       starts.excuse();

@@ -6,7 +6,7 @@ import { hasReturned } from "../files/index.js";
 import { outside } from "../runtime/index.js";
 import { CONTAINER_EXIT, execInContainer, StartFailure } from "./container.js";
 import { exitCodeIn, guarded, install, type Line, signalIn } from "./kernel/index.js";
-import { defaultsOf, tryToStart } from "./start.js";
+import { DEFAULT_VARIABLES, tryToStart } from "./start.js";
 import { Device, Output } from "./vfs/index.js";
 
 /** As a shell reports the end of a command by a signal. */
@@ -50,9 +50,6 @@ export function afterPreparing(line: Line, startServer: () => void): void {
   const [first = "", ...args] = command.trim().split(/\s+/);
   owner.note("program.step", { module: basename(first), args });
   const argv = ["sh", "-c", command];
-  if (
-    typeof guarded(() => execInContainer(thread, root, argv, defaultsOf(thread.kernel.owner))) ===
-    "number"
-  )
+  if (typeof guarded(() => execInContainer(thread, root, argv, DEFAULT_VARIABLES)) === "number")
     throw new StartFailure("the image's sh cannot be executed", CONTAINER_EXIT.notExecutable);
 }

@@ -5,7 +5,6 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import {
   type Fault,
-  follows,
   hasTrials,
   jobsOf,
   restartsAfter,
@@ -71,7 +70,7 @@ export class Restarts {
     const version = versionOn(owner.run.simulation, owner.node);
     const service = version?.services?.find(({ host }) => host === owner.host);
     if (service === undefined || service.restart === "always" || owner.unit === "") return;
-    if (!follows(scenario, "restarts-as-docker") || jobsOf(version).includes(owner.host)) return;
+    if (jobsOf(version).includes(owner.host)) return;
     this.#struck.delete(owner.host);
     let isStopped = false;
     owner.events.on("SIGTERM", () => {

@@ -39,9 +39,8 @@ describe.skipIf(whyNot("cc"))("native threads that stall", () => {
     expect((await orrery("log", at("failure/failure.orlog"))).out).not.toContain("stalled");
   });
 
-  test("do not fail a store that publishes first, or a run under older rules", async () => {
+  test("do not fail a store that publishes first", async () => {
     expect((await run("store fixed", ...CLIENT)).code).toBe(0);
-    expect((await run("store", ...CLIENT, "--rules", "4")).code).toBe(0);
   });
 
   test("let a timer fire between two calls, and the story of the crash names the stall", async () => {

@@ -1,6 +1,6 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
-import { follows, jobsOf, type ServiceSpec, startTimeOf, versionOn } from "../../scenario/index.js";
+import { jobsOf, type ServiceSpec, startTimeOf, versionOn } from "../../scenario/index.js";
 import { hasReturned } from "../files/index.js";
 import { ProgramNetwork } from "../net/index.js";
 import type { SimulatedProcess } from "../runtime/index.js";
@@ -41,7 +41,6 @@ const isJob = ({ run, node, host }: SimulatedProcess): boolean =>
 function isServer(owner: SimulatedProcess): boolean {
   const { at, simulation } = owner.run;
   return (
-    follows(simulation.scenario, "restarts-as-docker") &&
     at > startTimeOf(simulation.scenario) &&
     !isJob(owner) &&
     ProgramNetwork.of(owner).openedPorts.some(({ host }) => host === owner.host)

@@ -2,15 +2,8 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { getSystemErrorMap } from "node:util";
-import { follows } from "../../scenario/index.js";
 import { SIGNALS } from "../linux/index.js";
-import {
-  outside,
-  type Process,
-  print,
-  type SimulatedProcess,
-  withSdkVariables,
-} from "../runtime/index.js";
+import { outside, print, type SimulatedProcess, withSdkVariables } from "../runtime/index.js";
 import { AT, E, SIG } from "./abi/index.js";
 import { asBytes, enterFolder, exec } from "./calls/index.js";
 import {
@@ -25,14 +18,10 @@ import { actionOf, guarded, install, type Line, SIG_IGN } from "./kernel/index.j
 import { Device, lookUp, Output, VISITORS } from "./vfs/index.js";
 
 /** The variables that every process gets, unless it has its own. */
-export function defaultsOf({ run }: Process): Record<string, string> {
-  return {
-    // Where `cpuid` cannot be trapped, OpenSSL is still told that there is no `rdrand` or `rdseed`.
-    OPENSSL_ia32cap: "~0x4000000000000000:~0x40000",
-    // On the disk, Python's caches would be points of the sweep.
-    ...(!follows(run.simulation.scenario, "quick-starts") && { PYTHONDONTWRITEBYTECODE: "1" }),
-  };
-}
+export const DEFAULT_VARIABLES: Readonly<Record<string, string>> = {
+  // Where `cpuid` cannot be trapped, OpenSSL is still told that there is no `rdrand` or `rdseed`.
+  OPENSSL_ia32cap: "~0x4000000000000000:~0x40000",
+};
 
 /** systemd's EXIT_EXEC. */
 const CANNOT_EXECUTE = 203;
@@ -47,7 +36,7 @@ function environmentOf(owner: SimulatedProcess): string[] {
   const { env } = owner;
   const PATH =
     env.PATH === DEFAULT_PATH ? outside(() => process.env.PATH ?? DEFAULT_PATH) : env.PATH;
-  return Object.entries(withSdkVariables(owner, { ...defaultsOf(owner), ...env, PATH })).map(
+  return Object.entries(withSdkVariables(owner, { ...DEFAULT_VARIABLES, ...env, PATH })).map(
     (entry) => asBytes(entry.join("=")),
   );
 }
@@ -87,7 +76,7 @@ export function startLine(line: Line, isOfNode: boolean): void {
         thread,
         container,
         commandOf(container, owner.argv.slice(2)),
-        defaultsOf(owner),
+        DEFAULT_VARIABLES,
       );
     // systemd's IgnoreSIGPIPE.
     if (streams === undefined)

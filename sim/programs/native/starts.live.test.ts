@@ -36,13 +36,10 @@ int main(void) {
   printf("%d wrong, %s\\n", wrong, ns > 1000000 ? "rested" : "no stops");
 }`;
 
-test.skipIf(whyNot("cc")).each([
-  [3, "no stops"],
-  [2, "rested"],
-] as const)("under rules %d, each thread gets its own id, and has %s", async (rules, how) => {
+test.skipIf(whyNot("cc"))("each thread gets its own id, without a stop", async () => {
   execFileSync("cc", ["-w", "-pthread", "-o", at("ids"), file("ids.c", IDS)]);
-  const { lives } = await runLine(folder, "./ids", { rules });
-  expect(lives[0]?.printed).toBe(`0 wrong, ${how}\n`);
+  const { lives } = await runLine(folder, "./ids");
+  expect(lives[0]?.printed).toBe("0 wrong, no stops\n");
 });
 
 describe.skipIf(whyNot("databases"))("a module of Python", () => {

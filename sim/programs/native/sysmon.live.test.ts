@@ -28,14 +28,13 @@ describe.skipIf(whyNot("go") ?? whyNot("cc"))("the sysmon of Go", () => {
   afterAll(() => void vi.unstubAllEnvs());
 
   test.each(["timers", "timers-beside-read"])(
-    "dozes through %s, which fire as punctually as under older rules",
+    "dozes through %s, which still fire within the millisecond to which the netpoller rounds",
     async (name) => {
-      const [old, dozing] = [await run(`./app ${name}`, { rules: 4 }), await run(`./app ${name}`)];
-      expect(old.count("nanosleep")).toBeGreaterThan(90);
+      const dozing = await run(`./app ${name}`);
+      // Without its doze, 100 timers take more than 90 sleeps and 190 polls.
       expect(dozing.count("nanosleep")).toBeLessThan(30);
-      expect(old.count("epoll_pwait")).toBeGreaterThan(190);
       expect(dozing.count("epoll_pwait")).toBeLessThan(130);
-      expect(dozing.printed).toBeLessThanOrEqual(old.printed);
+      expect(dozing.printed).toBeLessThan(1_000);
     },
   );
 

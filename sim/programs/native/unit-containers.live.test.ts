@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../images/testing.js";
-import { loadScenario, type ProgramRules, withRules } from "../../scenario/index.js";
+import { loadScenario, withRulesAndDate } from "../../scenario/index.js";
 import { compile, runLives } from "./testing/run.js";
 
 const { at, file } = scratch();
@@ -21,7 +21,6 @@ async function printedBy(
   script: string,
   count: number,
   others: object = {},
-  rules?: ProgramRules,
 ): Promise<string[]> {
   const ofType = (type: string) => Object.entries(units).filter(([name]) => name.endsWith(type));
   const files = [
@@ -48,7 +47,7 @@ async function printedBy(
   };
   const parsed = loadScenario(file("scenario.yaml", JSON.stringify({ ...scenario, ...others })));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
-  const { lives, violations } = await runLives(withRules(parsed.value, { rules }), 1, count);
+  const { lives, violations } = await runLives(withRulesAndDate(parsed.value), 1, count);
   expect(violations).toEqual([]);
   return lives.map(({ printed }) => printed);
 }
@@ -135,7 +134,7 @@ describe.skipIf(whyNot("cc"))("a container of a unit", () => {
       // The run goes on until the last process ends.
       "c.container": "Exec=last\n[Service]\nExecStartPre=/bin/sleep 8",
     };
-    const [, printed] = await printedBy(units, script, 3, {}, 3);
+    const [, printed] = await printedBy(units, script, 3);
     expect(printed).toMatch(/refused\n.*not known\n$/);
     expect(printed).not.toContain("Orrery");
   });

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { cluster } from "../../../check/cluster/index.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
-import { withRules } from "../../scenario/index.js";
+import { withRulesAndDate } from "../../scenario/index.js";
 import { runLives } from "./testing/run.js";
 
 const { file } = scratch();
@@ -10,11 +10,11 @@ const DOWN = { kind: "kill-process", host: "db", unit: "server.service", at: "1s
 const DIAL = "exec 3<>/dev/tcp/db/5432 || exit 3";
 
 /** How many of the starts of `web` are executed while `db` is down. Each prints its own random number. */
-async function executed(script: string, { faults = [DOWN], rules = 4, before = "" } = {}) {
+async function executed(script: string, { faults = [DOWN], before = "" } = {}) {
   file("web.sh", `echo "error $SRANDOM"; ${script}`);
   const procfile = file("Procfile", `db: sleep 999\nweb: sleep 3 && ${before}bash web.sh`);
   const { scenario } = cluster({ faults: { plan: faults } }).procfile(procfile);
-  const { lives } = await runLives(withRules(scenario, { rules: rules as 4 }), 1, 7);
+  const { lives } = await runLives(withRulesAndDate(scenario), 1, 7);
   return new Set(lives.flatMap(({ printed }) => printed.match(/error \d+/) ?? [])).size;
 }
 
@@ -32,7 +32,6 @@ describe.skipIf(whyNot("cc"))("a server that exits while its database is down", 
     ["counts its starts in a folder", `mkdir -p d; : >d/$SRANDOM; ls d; ${DIAL}`, {}],
     ["removes a file at each start", `rm "$(ls token-* | head -1)"; ${DIAL}`, {}],
     ["dials a host that no fault has struck", "exec 3<>/dev/tcp/127.0.0.1/1 || exit 3", {}],
-    ["follows rules 3", DIAL, { rules: 3 }],
   ])("is executed each time if it %s", async (_, script, options) => {
     for (let i = 0; i < 20; i++) file(`token-${i}`, "");
     expect(await executed(script, options)).toBeGreaterThan(4);

@@ -24,7 +24,7 @@ import {
   threadsOf,
 } from "./kernel/index.js";
 import { containerOf, lineOf, newLine } from "./part.js";
-import { defaultsOf, startLine, tryToStart } from "./start.js";
+import { DEFAULT_VARIABLES, startLine, tryToStart } from "./start.js";
 import { type Terminal, VISITORS } from "./vfs/index.js";
 
 /** As a shell reports the end of a command by a signal. */
@@ -99,7 +99,7 @@ export class VisitorCommand {
       this.#attach(line, thread.task);
       for (const stream of terminal.streams) install(thread, stream);
       const argv = ["sh", "-c", script];
-      const result = guarded(() => execInContainer(thread, root, argv, defaultsOf(server)));
+      const result = guarded(() => execInContainer(thread, root, argv, DEFAULT_VARIABLES));
       if (typeof result === "number") line.endTask(thread.task, CONTAINER_EXIT.notExecutable << 8);
     };
     server.enter(() => line.enter(begin));

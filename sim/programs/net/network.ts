@@ -6,7 +6,7 @@ import {
   type NodeIndex,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { follows, SLOW_START } from "../../scenario/index.js";
+import { SLOW_START } from "../../scenario/index.js";
 import { NO_ETCD } from "../../simulation/index.js";
 import type { Extension, Process, ProgramRun } from "../runtime/index.js";
 import { CLIENT_PORT, type EtcdServers, type EtcdServersClass } from "./etcd-servers.js";
@@ -162,10 +162,7 @@ export class ProgramNetwork implements Extension, Kernels {
 
   /** Whether the name has led to a container of this host. The engine knows it only while that container runs. */
   wasContainer({ node }: Process, name: string): boolean {
-    return (
-      follows(this.run.simulation.scenario, "stopped-containers-have-no-name") &&
-      this.#containerNames.has(`${node} ${name.toLowerCase()}`)
-    );
+    return this.#containerNames.has(`${node} ${name.toLowerCase()}`);
   }
 
   /** `openedPorts` as a client outside of all containers sees them. */

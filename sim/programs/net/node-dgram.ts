@@ -3,7 +3,6 @@ import { AsyncResource } from "node:async_hooks";
 import dgram from "node:dgram";
 import { EventEmitter } from "node:events";
 import type { Micros } from "../../../core/kernel/index.js";
-import { follows } from "../../scenario/index.js";
 import { NO_SITE, type Process, type ProgramRun, swap } from "../runtime/index.js";
 import { LOOPBACK, ProgramNetwork } from "./network.js";
 import { addressInfo, reference, systemError } from "./socket.js";
@@ -254,8 +253,7 @@ class DatagramSocket extends EventEmitter {
   #refuse(by: Address, dialled: Address, bytes: Buffer): void {
     const owner = this.#owner;
     const { run, node } = owner;
-    if (this.listenerCount("refused") === 0 || !follows(run.simulation.scenario, "exact-sockets"))
-      return;
+    if (this.listenerCount("refused") === 0) return;
     if (run.simulation.hosts[by.node]?.power !== "up" || ProgramNetwork.of(owner).isGone(by))
       return;
     const delay = by.node === node ? LOOPBACK_DELAY : run.delay(by.node, node, HEADER_BYTES);

@@ -34,8 +34,7 @@ export function clientWrites(client: End<Buffer>, bytes: Buffer): void {
   if (!senderSurvives(client, "request", nameOf(asked))) return;
   if (method === undefined && (conversation.isHttp || conversation.asked.length > 0)) return;
   conversation.asked.push(asked);
-  if (conversation.isHttp && !client.owner.run.simulation.scenario.omitsWaits)
-    client.onGiveUp = () => record(client, "program.abandoned", asked);
+  if (conversation.isHttp) client.onGiveUp = () => record(client, "program.abandoned", asked);
   offer(client, "request", asked);
 }
 
@@ -49,8 +48,7 @@ function record(
   if (unit === "" && simulation.scenario.pods?.api && simulation.name(remote.node) === API_HOST)
     return;
   const waited = at - request.sent;
-  const isTold =
-    (request.status === undefined || waited >= LATE) && !simulation.scenario.omitsWaits;
+  const isTold = request.status === undefined || waited >= LATE;
   run.record(host, kind, {
     unit,
     server: simulation.name(remote.node),

@@ -11,7 +11,6 @@ import {
   type NodeIndex,
   SECOND,
 } from "../../../core/kernel/index.js";
-import { follows } from "../../scenario/index.js";
 import type { Process, ProgramRun } from "../runtime/index.js";
 import type { Immediate } from "./immediate.js";
 import { Inbox } from "./inbox.js";
@@ -475,9 +474,9 @@ export class End<Message> {
   /** A cut also takes what is on its way. The later flights could not be read before that, so they wait with it. */
   #land(flight: Flight<Message>): void {
     if (!this.#flying.has(flight)) return;
-    const { network, scenario } = this.#kernels.run.simulation;
+    const { network } = this.#kernels.run.simulation;
     const isCut = network.isCut(this.local.node, this.remote.node);
-    if (!isCut || !follows(scenario, "cuts-drop-packets-in-flight")) {
+    if (!isCut) {
       this.#flying.delete(flight);
       this.#arrive(flight);
       return;
@@ -595,8 +594,7 @@ export class End<Message> {
   /** As in `sk_stream_write_space`, a third of the buffer must be free. */
   get #wakesWriter(): boolean {
     if (this.#sendBufferBytes !== null) return this.room > this.#sendBufferBytes / 3;
-    const isExact = follows(this.#kernels.run.simulation.scenario, "exact-sockets");
-    return BUFFERED_BYTES - this.#unread >= (isExact ? BUFFERED_BYTES / 3 : 0);
+    return BUFFERED_BYTES - this.#unread >= BUFFERED_BYTES / 3;
   }
 
   #wakeWriter(): void {

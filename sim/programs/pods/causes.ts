@@ -6,7 +6,6 @@ import { homelessOf, isLive, selects, selectsNode } from "../../../core/models/k
 import { counted, homelessText } from "../../../core/view/index.js";
 import { LastWords, type PodFix } from "../../runs/index.js";
 import {
-  follows,
   type PodContainer,
   type PodService,
   type PodsSpec,
@@ -114,18 +113,14 @@ export class Causes {
     this.#misses.push({ ...miss, at });
   }
 
-  get #namesFirstCause(): boolean {
-    return follows(this.run.simulation.scenario, "names-first-cause");
-  }
-
   /** A pod of a StatefulSet has the name of its predecessor, but must not be quoted with that one's lines. */
   began({ name, workload }: Sandbox, only?: PodContainer): void {
     for (const container of only ? [only] : workload.containers)
-      if (this.#namesFirstCause) this.#words.delete(`${name}/${container.name}`);
+      this.#words.delete(`${name}/${container.name}`);
   }
 
   #lastLineOf(pod: string, container: string): string | undefined {
-    return this.#words.get(`${pod}/${container}`)?.[this.#namesFirstCause ? "fatal" : "last"];
+    return this.#words.get(`${pod}/${container}`)?.fatal;
   }
 
   printed(unit: string, text: string): void {
@@ -136,13 +131,13 @@ export class Causes {
   missed(dial: Dial, how: "unreachable" | "refused" | "broken"): void {
     const { pod, unit } = dial.process;
     const running = dial.sandbox?.workload.containers.filter(({ role }) => role !== "init");
-    // The only container of a pod has dialled itself, as for a trace. Stored runs of the model keep their causes.
+    // The only container of a pod has dialled itself, as for a trace.
     if (this.spec.api && pod === dial.sandbox && running?.length === 1) return;
     const miss = this.#causeOf(dial, how);
     this.#addMiss(pod ? miss : { ...miss, dialledAt: dial.at });
     if (!(pod instanceof Sandbox)) return;
     const awaited = dial.sandbox === undefined ? dial.service : undefined;
-    const hasPort = awaited?.ports.some(({ port }) => port === dial.port) && this.#namesFirstCause;
+    const hasPort = awaited?.ports.some(({ port }) => port === dial.port);
     Object.assign(this.#historyOf(pod, unit.replace(/.*\//, "")), {
       // A budget or a further replica would not help a pod that waits for the first start of another.
       miss: hasPort ? `the Service ${awaited?.name} had no ready pod` : miss.cause,
@@ -167,9 +162,7 @@ export class Causes {
     // The built-in client looks each name up again, but a module may keep an address.
     const isModule = this.run.simulation.scenario.workload?.client !== undefined;
     const keeper =
-      pod instanceof Sandbox
-        ? pod.workload.name
-        : isModule && !isListed && this.#namesFirstCause && "the client";
+      pod instanceof Sandbox ? pod.workload.name : isModule && !isListed && "the client";
     if (service === undefined && keeper && !sandbox.isOpen)
       return {
         cause: `${keeper} still dials the former address of ${sandbox.name}, which that pod no longer has`,
@@ -377,11 +370,10 @@ export class Causes {
       const polled = running.find(({ unit }) => unit.endsWith(`/${name}`))?.polledCommand;
       const symptom = `${own}${starts > 1 ? `, in ${counted(starts, "start")}` : ""}`;
       // A probe that fails is only the consequence of these.
-      const isFirst = isStale && this.#namesFirstCause;
       return [
         ...[this.refusals.get(userOf(sandbox.workload)) ?? []].flat(),
         ...(polled ? [`it starts ${this.quoted(polled)} again and again, without a pause`] : []),
-        ...(isFirst ? [miss, symptom] : [symptom, miss]).filter(Boolean),
+        ...(isStale ? [miss, symptom] : [symptom, miss]).filter(Boolean),
         ...(last && !own.includes(this.quoted(last))
           ? [`its last line is ${this.quoted(last)}`]
           : []),

@@ -1,7 +1,6 @@
 /** The variables of a container: `makeEnvironmentVariables` in kubelet_pods.go. */
 import {
   API_ADDRESS,
-  follows,
   type PodContainer,
   type PodService,
   type PodValue,
@@ -65,10 +64,9 @@ function fieldOf({ simulation }: ProgramRun, sandbox: Sandbox, path: string): st
   const [, map, key = ""] = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(path) ?? [];
   if (map !== undefined) return (map === "labels" ? labels : workload.annotations)[key] ?? "";
   const host = simulation.scenario.hosts[sandbox.node];
-  const hasApi = follows(simulation.scenario, "real-api") || simulation.scenario.pods?.api;
   const fields: Readonly<Record<string, string | undefined>> = {
-    token: issued?.token ?? (hasApi ? tokenOf(workload) : "orrery"),
-    "ca.crt": hasApi ? AUTHORITY : "",
+    token: issued?.token ?? tokenOf(workload),
+    "ca.crt": AUTHORITY,
     "metadata.name": sandbox.name,
     "metadata.namespace": sandbox.namespace,
     "metadata.uid":

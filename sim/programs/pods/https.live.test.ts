@@ -137,19 +137,10 @@ describe.skipIf(whyNot("python3"))("over HTTPS to Python", () => {
   withImage(buildPython);
   testProbes();
 
-  test("under rules 4 a probe only connects, and is named", async () => {
-    const { code, out } = await run("TLSv1_3", { readinessProbe: https(443, 503) }, "--rules 4");
-    const text = "a probe or hook over HTTPS, which only connects";
-    expect([code, out.replace(/\s+/g, " ")]).toEqual([0, untested(text)]);
-  });
-
-  test.each([
-    [5, "filter 00000033"],
-    [4, "filter is missing"],
-  ])("under rules %i a program that sets its coredump_filter prints: %s", async (rules, line) => {
-    const { code } = await run("TLSv1_3", {}, `--rules ${rules} --overwrite --out web.orlog`);
+  test("a program can set its coredump_filter", async () => {
+    const { code } = await run("TLSv1_3", {}, "--overwrite --out web.orlog");
     expect(code).toBe(0);
-    expect(readFileSync(at("web.orlog"), "utf8")).toContain(line);
+    expect(readFileSync(at("web.orlog"), "utf8")).toContain("filter 00000033");
   });
 });
 

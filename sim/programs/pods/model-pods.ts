@@ -6,7 +6,7 @@ import {
   waitsForSibling,
 } from "../../../core/models/kubernetes/index.js";
 import type { NewPod } from "../../actors/index.js";
-import { follows, type PodsSpec, selectsPod, type WorkloadSpec } from "../../scenario/index.js";
+import { type PodsSpec, selectsPod, type WorkloadSpec } from "../../scenario/index.js";
 import type { Ending, Process, ProgramRun } from "../runtime/index.js";
 import { Pods, QUIET } from "./pods.js";
 import { podNameOf, Sandbox } from "./sandbox.js";
@@ -115,8 +115,7 @@ export class ModelPods extends Pods {
       workload: this.#workloadOf(pod),
       worker: this.#workers.get(id),
     }));
-    const namesWaiting = follows(this.run.simulation.scenario, "names-first-cause");
-    return explainUnready(unready, this.cluster, this.causes, namesWaiting);
+    return explainUnready(unready, this.cluster, this.causes);
   }
 
   override fact(record: LogRecord): void {

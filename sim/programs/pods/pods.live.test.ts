@@ -126,23 +126,19 @@ describe.skipIf(whyNot("databases"))("pods", () => {
   });
 
   test.each([
-    ["Memory", 5, ["new", "new"]],
-    ["Memory", 4, ["new", "old"]],
-    ["", 5, ["new", "old"]],
-  ])(
-    "an emptyDir of the medium '%s' under rules %i is %s at two boots",
-    async (medium, rules, ages) => {
-      const script = `[ -e /data/mark ] && echo age old || echo age new; echo >/data/mark; sync; exec ${REDIS}`;
-      const pod = {
-        volumes: [{ name: "data", emptyDir: { medium } }],
-        containers: [shell("redis", script, { ...mounted, ...probed })],
-      };
-      const plan = [1, 2, 3].map((i) => `{at: 10s, for: 2s, kind: crash, host: node-${i}}`);
-      const flags = `--read PING --fault-plan '[${plan}]' --audit-at 16s --rules ${rules} --out ages.orlog --overwrite`;
-      await orrery("run -q", [workload("Deployment", "db", pod), service("db")], flags);
-      expect(readFileSync(at("ages.orlog"), "utf8").match(/(?<="text":"age )\w+/g)).toEqual(ages);
-    },
-  );
+    ["Memory", ["new", "new"]],
+    ["", ["new", "old"]],
+  ])("an emptyDir of the medium '%s' is %s at two boots", async (medium, ages) => {
+    const script = `[ -e /data/mark ] && echo age old || echo age new; echo >/data/mark; sync; exec ${REDIS}`;
+    const pod = {
+      volumes: [{ name: "data", emptyDir: { medium } }],
+      containers: [shell("redis", script, { ...mounted, ...probed })],
+    };
+    const plan = [1, 2, 3].map((i) => `{at: 10s, for: 2s, kind: crash, host: node-${i}}`);
+    const flags = `--read PING --fault-plan '[${plan}]' --audit-at 16s --out ages.orlog --overwrite`;
+    await orrery("run -q", [workload("Deployment", "db", pod), service("db")], flags);
+    expect(readFileSync(at("ages.orlog"), "utf8").match(/(?<="text":"age )\w+/g)).toEqual(ages);
+  });
 
   test("a write in an emptyDir is lost, and the report names the volume", async () => {
     const pod = {

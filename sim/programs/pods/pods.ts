@@ -9,7 +9,7 @@ import {
 } from "../../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { PodRemarks } from "../../runs/index.js";
-import { type Fault, follows, type PodsSpec } from "../../scenario/index.js";
+import type { Fault, PodsSpec } from "../../scenario/index.js";
 import { removeLayer } from "../native/index.js";
 import { ProgramNetwork } from "../net/index.js";
 import type { Ending, Extension, Process, ProgramRun } from "../runtime/index.js";
@@ -51,7 +51,7 @@ export abstract class Pods implements Extension {
     const { usesHeadless, lastServer } = this.services;
     const isFirstRun = scenario.workload?.purpose?.kind === "first-run";
     return {
-      ...(usesHeadless && follows(scenario, "names-first-cause") && { usesHeadless }),
+      ...(usesHeadless && { usesHeadless }),
       ...(isFirstRun && lastServer && { lastNode: simulation.name(lastServer.node) }),
     };
   }

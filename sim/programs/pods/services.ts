@@ -12,7 +12,6 @@ import {
   API_HOST,
   drawFrom,
   ENDPOINTS_DELAY,
-  follows,
   type PodService,
   type PodsSpec,
 } from "../../scenario/index.js";
@@ -235,7 +234,7 @@ export class Services implements ClusterNetwork {
   #giveUp({ pod, node }: Process): void {
     const name = pod instanceof Sandbox ? pod.workload.name : "the client";
     const detail = `${name} connects to the API of Kubernetes, which is not simulated; leave it out with --without ${name}`;
-    if (pod !== undefined && follows(this.run.simulation.scenario, "real-api"))
+    if (pod !== undefined)
       this.run.record(this.run.simulation.name(node), "api.missed", { workload: name });
     this.run.violate("program-limit", detail, node);
   }

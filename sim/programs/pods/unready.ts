@@ -22,12 +22,11 @@ export interface Unready {
   readonly worker: PodWorker | undefined;
 }
 
-/** One line for each workload. @param namesWaiting - false under rules 3, which keep the order of the pods */
+/** One line for each workload.  */
 export function explainUnready(
   unready: readonly Unready[],
   cluster: Cluster,
   causes: Causes,
-  namesWaiting: boolean,
 ): string[] {
   const lines = new Map<WorkloadSpec, { readonly of: Unready; readonly text: string }>();
   for (const each of unready) {
@@ -46,7 +45,6 @@ export function explainUnready(
     const why = homelessText(homelessOf(cluster, each.id));
     lines.set(each.workload, { of: each, text: `${each.name} has no node: ${why}` });
   }
-  if (!namesWaiting) return [...lines.values()].map(({ text }) => text);
   const awaitedBy = ({ worker, workload }: Unready): WorkloadSpec | undefined =>
     [...lines.keys()].find(
       (other) =>

@@ -4,7 +4,6 @@ import { posix } from "node:path";
 import { CONTAINER_FOLDERS } from "../../runs/index.js";
 import {
   type ContainerSpec,
-  follows,
   type PodContainer,
   type PodVolume,
   secretsOf,
@@ -87,7 +86,6 @@ export class Volumes {
 
   /** Removes the emptyDirs that were in memory during an earlier boot, and returns their data. Call it before `mount`. */
   emptyMemory(sandbox: Sandbox): Map<PodVolume, Content[]> {
-    if (!follows(this.run.simulation.scenario, "boots-empty-memory")) return new Map();
     const volumes = sandbox.workload.volumes.filter(
       (each) => each.kind === "emptyDir" && each.isInMemory,
     );
@@ -127,8 +125,7 @@ export class Volumes {
       if (volume.kind === "files") this.#fill(sandbox, volume, folder);
       // `SetUpAt` in empty_dir.go leaves one alone that an earlier boot has made.
       const staysAsIs = volume.kind === "emptyDir" && !isNew;
-      if (!(staysAsIs && follows(this.run.simulation.scenario, "empty-dirs-keep-modes")))
-        this.#giveToGroup(sandbox, volume, top);
+      if (!staysAsIs) this.#giveToGroup(sandbox, volume, top);
     }
   }
 
@@ -148,8 +145,7 @@ export class Volumes {
   /** `requiresPermissionChange` in pkg/volume/volume_linux.go looks only at the top folder. */
   #keepsModes({ workload: { fsGroup, keepsModes } }: Sandbox, { gid, mode }: FileNode): boolean {
     const wanted = SET_GROUP_ID | 0o770;
-    const isAsked = keepsModes && follows(this.run.simulation.scenario, "modes-stay-on-root-match");
-    return isAsked === true && gid === fsGroup && (mode & wanted) === wanted;
+    return keepsModes === true && gid === fsGroup && (mode & wanted) === wanted;
   }
 
   /** Replaces the files of a volume, after a change of a ConfigMap or a Secret. Call it within a turn. */

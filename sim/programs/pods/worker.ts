@@ -9,7 +9,7 @@ import {
   type PodStatus,
   stepPod,
 } from "../../../core/models/kubelet/index.js";
-import { drawFrom, follows, type PodContainer } from "../../scenario/index.js";
+import { drawFrom, type PodContainer } from "../../scenario/index.js";
 import { SIGNALS } from "../linux/index.js";
 import type { Ending, Process, ProgramRun } from "../runtime/index.js";
 import { act, type Target } from "./actions.js";
@@ -155,7 +155,7 @@ export class PodWorker {
       spec.action.kind === "exec"
         ? {
             ...spec.action,
-            command: this.#expanded(spec.action.command, action, container, target),
+            command: this.#expanded(spec.action.command, action, container),
           }
         : spec.action;
     act(target, own, limit, (problem) =>
@@ -164,14 +164,7 @@ export class PodWorker {
   }
 
   /** The command of a probe or a hook, as the runtime gets it. */
-  #expanded(
-    command: readonly string[],
-    action: ActionName,
-    container: PodContainer,
-    target: Target,
-  ): string[] {
-    if (!follows(this.around.run.simulation.scenario, "expands-as-kubelet"))
-      return command.map((word) => expand(word, target.variables));
+  #expanded(command: readonly string[], action: ActionName, container: PodContainer): string[] {
     if (action === "postStart" || action === "preStop") return [...command];
     const variables = staticVariablesOf(container);
     return command.map((word) => expand(word, variables));

@@ -22,7 +22,7 @@ describe.skipIf(whyNot("cc"))("a false Always fails the run", () => {
   });
 
   const run = (input: string) =>
-    shellIn(folder, `orrery run ${input} --properties alive.mjs --rules 3 --seed 1 2>&1`);
+    shellIn(folder, `orrery run ${input} --properties alive.mjs --seed 1 2>&1`);
 
   test("of a child whose output goes elsewhere, on a broken disk", async () => {
     file("app.sh", "while echo >data; do sleep 1; done; ./asserts >/dev/null 2>&1; sleep 99");

@@ -116,14 +116,13 @@ test("a check warns of an assertion that it cannot read", async () => {
 });
 
 test.each([
-  ["", 3, "/dev/orrery/sdk.jsonl /dev/orrery true"],
-  ["ANTITHESIS_SDK_LOCAL_OUTPUT=own", 3, "own undefined true"],
-  ["ANTITHESIS_SDK_LOCAL_OUTPUT=", 3, " undefined true"],
-  ["ANTITHESIS_OUTPUT_DIR=own", 3, "/dev/orrery/sdk.jsonl own true"],
-  ["ANTITHESIS_OUTPUT_DIR=", 3, "/dev/orrery/sdk.jsonl undefined true"],
-  ["", 2, "undefined undefined false"],
-] as const)("a line with %j under rules %d sees %j", async (own, rules, seen) => {
+  ["", "/dev/orrery/sdk.jsonl /dev/orrery true"],
+  ["ANTITHESIS_SDK_LOCAL_OUTPUT=own", "own undefined true"],
+  ["ANTITHESIS_SDK_LOCAL_OUTPUT=", " undefined true"],
+  ["ANTITHESIS_OUTPUT_DIR=own", "/dev/orrery/sdk.jsonl own true"],
+  ["ANTITHESIS_OUTPUT_DIR=", "/dev/orrery/sdk.jsonl undefined true"],
+] as const)("a line with %j sees %j", async (own, seen) => {
   file("shows.mjs", `${PRELUDE}console.log(path, dir, fs.existsSync("/dev/orrery/sdk.jsonl"))`);
-  const { lives } = await runLine(folder, `${own} node shows.mjs`, { rules });
+  const { lives } = await runLine(folder, `${own} node shows.mjs`);
   expect(lives[0]?.printed).toBe(`${seen}\n`);
 });

@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { StringDecoder } from "node:string_decoder";
 import { type Fields, fieldsOf, textOf } from "../../../core/view/index.js";
 import type { AssertionOutcome, AssertionType } from "../../runs/index.js";
-import { follows, secretsOf } from "../../scenario/index.js";
+import { secretsOf } from "../../scenario/index.js";
 import { kept } from "./kept.js";
 import type { SimulatedProcess } from "./process.js";
 import { outside } from "./turn.js";
@@ -50,7 +50,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
 export function withSdkVariables(process: SimulatedProcess, own: Variables): Variables {
   // Assertions fail no test of `go test`, and the command of a gate belongs to no unit and is not under test.
   const isJudged = !process.isTest && process.unit !== "";
-  if (!isJudged || !follows(process.run.simulation.scenario, "sdk-assertions")) return own;
+  if (!isJudged) return own;
   // Go's SDK may prefer the folder, so it would defeat a file that the user has chosen.
   const usualFolder = own[SDK_FILE_VARIABLE] === undefined ? SDK_FOLDER : "";
   const { [SDK_FOLDER_VARIABLE]: folder = usualFolder, ...others } = own;
@@ -124,8 +124,7 @@ export class SdkOutput {
 
   /** Takes a line that the process has printed, as an SDK does that was pointed at `/dev/stdout`. */
   static takePrinted(process: SimulatedProcess, line: string): void {
-    if (line.includes(KEY) && follows(process.run.simulation.scenario, "sdk-assertions"))
-      SdkOutput.of(process).#take(line);
+    if (line.includes(KEY)) SdkOutput.of(process).#take(line);
   }
 
   /** Returns whether it has understood the line. */

@@ -32,7 +32,7 @@ export function print(process: SimulatedProcess, stream: Stream, text: string): 
   const lines = whole.split(whole.includes("\r") ? /\r?\n/ : "\n");
   process.unfinished[stream] = (lines.pop() ?? "").slice(0, 1_000_000);
   // A line is masked before it is cut, because a part of a secret would not be recognised.
-  const { hide } = secretsOf(process.run.simulation.scenario);
+  const { mask } = secretsOf(process.run.simulation.scenario);
   for (const line of lines) {
     const said =
       stream === "out" && line.startsWith("say ")
@@ -45,7 +45,7 @@ export function print(process: SimulatedProcess, stream: Stream, text: string): 
         line,
       )
     ) {
-      process.printLine({ stream, text: hide(line).slice(0, LINE_MAX) });
+      process.printLine({ stream, text: mask(line).slice(0, LINE_MAX) });
       SdkOutput.takePrinted(process, line);
     }
   }

@@ -1,8 +1,8 @@
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { cluster, unique } from "../../../check/cluster/index.js";
 import { withProgram } from "../../../check/cluster/testing.js";
 import { testedLines } from "../../../check/report/tested.js";
-import { drawFaultPlan, faultOption, withoutExtras } from "../../faults/index.js";
+import { drawFaultPlan, faultOption } from "../../faults/index.js";
 
 /** One copy that runs `work` every second, in line 3, and says at its start which of the files a, b and c exist. */
 function working(work: string, fault: object) {
@@ -117,9 +117,13 @@ test("faults find the points of a start and of rare work beside a busy logger", 
 
 test("the faults at calls leave a seed's other faults as they are, and a command names them", () => {
   const { scenario } = cluster().program("app.service", new URL(import.meta.url));
+  assert(scenario.faults.kind === "budget");
+  const { budget } = scenario.faults;
+  const allowances = budget.allowances.filter(({ kind }) => !/-at-call|stall-syncs/.test(kind));
+  const faults = { kind: "budget", budget: { ...budget, allowances } } as const;
   for (let seed = 1; seed <= 30; seed++) {
     const plan = drawFaultPlan(scenario, seed);
-    const earlier = drawFaultPlan(withoutExtras(scenario), seed);
+    const earlier = drawFaultPlan({ ...scenario, faults }, seed);
     expect(plan.faults.filter(({ kind }) => !/-at-call|stall-syncs/.test(kind))).toEqual(
       earlier.faults,
     );

@@ -7,7 +7,6 @@ import { type Generator, type Micros, type NodeIndex, SECOND } from "../../../co
 import type { RealContainer } from "../../../core/models/container/index.js";
 import {
   dependenciesOf,
-  follows,
   isBatch,
   isFileCall,
   runsGoTests,
@@ -127,7 +126,7 @@ export class SimulatedProcess implements Process {
   readonly #refusedAtLoad = new WeakSet<object>();
   readonly #monotonicAtStart: Micros;
   readonly #secrets: Secrets;
-  /** Null without a limit: in the runs of older logs, and for Go's tests, whose results are read from their output. */
+  /** Null without a limit: for Go's tests, whose results are read from their output. */
   readonly #output: LimitedOutput | null;
   readonly #recentCalls = new RecentCalls();
   readonly #refused = new Set<string>();
@@ -164,16 +163,13 @@ export class SimulatedProcess implements Process {
       : undefined;
     const start = directory ?? folder;
     const given = (text: string): string =>
-      this.#secrets.reveal(start === undefined ? text : withRealPwd(text, start, scenario));
+      this.#secrets.reveal(start === undefined ? text : withRealPwd(text, start));
     this.argv = ["/usr/bin/node", path, ...args.map(given)];
     this.lineFolder = folder;
     this.isOfProcfile = folder !== undefined;
     if (folder !== undefined) this.directory = resolve(folder);
     this.isTest = runsGoTests(scenario);
-    this.#output =
-      this.isTest || !follows(scenario, "limits-output")
-        ? null
-        : new LimitedOutput(run.outputBudget);
+    this.#output = this.isTest ? null : new LimitedOutput(run.outputBudget);
     if (this.isTest) this.directory = resolve(scenario.programs?.[0]?.module ?? "", "..");
     this.endpoints = scenario.withoutEtcd
       ? [MISSING_ETCD]
@@ -231,9 +227,7 @@ export class SimulatedProcess implements Process {
     if (this.isAlive) return false;
     if (this.struckBy !== null) return true;
     // The other engines stop a program's code at its exit.
-    return (
-      this.engine.isJavaScript && follows(this.run.simulation.scenario, "ended-node-sends-nothing")
-    );
+    return this.engine.isJavaScript;
   }
 
   get needsSite(): boolean {
@@ -348,7 +342,7 @@ export class SimulatedProcess implements Process {
       return error;
     }
     const place = this.siteOfCall().place;
-    const call = `${this.#secrets.hide(what)}${place && ` at ${place}`}`;
+    const call = `${this.#secrets.mask(what)}${place && ` at ${place}`}`;
     const detail = `${this.host} used ${call}, ${why ?? NOT_SIMULATED}`;
     // No engine reaches an address outside of the simulation.
     const needsNative = (why ?? NOT_SIMULATED) === NOT_SIMULATED && !what.startsWith("the address");
@@ -389,8 +383,7 @@ export class SimulatedProcess implements Process {
 
   /** Records that it, or one of its children, ends by a signal of its own making. */
   noteCrash(signal: string, where: { readonly executable: string } | Pick<Site, "place">): void {
-    if (follows(this.run.simulation.scenario, "crashes-fail"))
-      this.note("program.crashed", { signal, ...where });
+    this.note("program.crashed", { signal, ...where });
   }
 
   kill(signal: "SIGTERM" | "SIGKILL"): void {

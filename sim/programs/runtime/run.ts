@@ -9,7 +9,7 @@ import {
 } from "../../../core/kernel/index.js";
 import { EventQueue } from "../../agenda/index.js";
 import type { Evidence } from "../../runs/index.js";
-import { type Activity, follows } from "../../scenario/index.js";
+import type { Activity } from "../../scenario/index.js";
 import {
   type ProgramAct,
   type ProgramInvariant,
@@ -174,7 +174,6 @@ export class Run implements ProcessRun {
 
   uptimeOf(node: NodeIndex): Micros {
     const { simulation } = this;
-    if (!follows(simulation.scenario, "clocks-count-from-boot")) return this.at;
     const boot = BOOT.leastMicros + nextBelow(this.generator(`boot ${node}`), BOOT.spreadMicros);
     return boot + this.at - (this.#upSince.get(simulation.name(node)) ?? 0);
   }

@@ -163,7 +163,7 @@ export interface TestedRollouts {
   readonly stop: TestedTime | null;
   /** Of each host, the first stop that ended with SIGKILL. */
   readonly killed: readonly TestedTime[];
-  /** Absent without the built-in client, and under rules that do not count failed requests. */
+  /** Absent without the built-in client. */
   readonly requests?: TestedRequests;
 }
 

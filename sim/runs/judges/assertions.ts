@@ -1,5 +1,5 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
-import { type Fields, fieldsOf, textOf } from "../../../core/view/index.js";
+import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { AssertionType, Tested, TestedAssertion } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 import type { RunJudge } from "./run-judge.js";
@@ -34,43 +34,6 @@ export class Assertions implements RunJudge {
     const details = textOf(fields, "details");
     const detail = `${type} "${message}" failed on ${host}${place && ` at ${place}`}${details && ` with ${details}`}`;
     this.#first ??= { kind: "always", name: message, detail, claims: [seq] };
-  }
-
-  brokenAt(at: Micros): Broken | null {
-    return this.#first && { ...this.#first, at };
-  }
-}
-
-const PREFIX = '{"antithesis_assert":';
-
-function assertionIn(line: string): Fields {
-  // The details come last, and a log cuts a long line.
-  for (const text of [line, line.replace(/,"details":.*/, "}}")]) {
-    try {
-      return fieldsOf(JSON.parse(text).antithesis_assert);
-    } catch {
-      // The shorter text may be whole.
-    }
-  }
-  return {};
-}
-
-/** The judge of rules 2 and before, which knows only the lines that Go's SDK prints. */
-export class PrintedAssertions implements RunJudge {
-  #first: Omit<Broken, "at"> | null = null;
-
-  record({ kind, host, seq, data }: LogRecord): void {
-    if (kind !== "program.printed" || this.#first !== null) return;
-    const line = textOf(fieldsOf(data), "text");
-    if (!line.startsWith(PREFIX)) return;
-    const assertion = assertionIn(line);
-    const [type, name] = [textOf(assertion, "display_type"), textOf(assertion, "message")];
-    const isFalse = type.startsWith("Always") && assertion.condition === false;
-    if (assertion.hit !== true || !(isFalse || type === "Unreachable")) return;
-    const { file, begin_line: number } = fieldsOf(assertion.location);
-    const details = assertion.details ? ` with ${JSON.stringify(assertion.details)}` : "";
-    const detail = `assert.${type} "${name}" failed on ${host} at ${file}:${number}${details}`;
-    this.#first = { kind: "always", name, detail, claims: [seq] };
   }
 
   brokenAt(at: Micros): Broken | null {

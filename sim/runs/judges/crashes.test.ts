@@ -10,8 +10,8 @@ const ABORT: Fact = ["program.crashed", { signal: "SIGABRT", executable: "worker
 const ERROR: Fact = ["program.struck", { by: "fail-at-call" }];
 const printed = (...lines: string[]) => lines.map((text): Fact => ["program.printed", { text }]);
 
-function detailAfter(facts: Fact[], allowed: string[] = [], findsCorruption = true) {
-  const judge = new Crashes(allowed, findsCorruption);
+function detailAfter(facts: Fact[], allowed: string[] = []) {
+  const judge = new Crashes(allowed);
   for (const [kind, data] of [START, ...facts])
     judge.record({ kind, host: "app-1", at: 0, seq: 1, data } as LogRecord);
   return judge.brokenAt(0)?.detail;
@@ -57,10 +57,9 @@ test.each([
   "mimalloc: error: double free detected of block 0x10 with size 8",
   "==7==ERROR: AddressSanitizer: heap-use-after-free on address 0x10",
   "a.c:3:9: runtime error: index 4 out of bounds for type 'int [4]'",
-])("only older rules let an injected error excuse the abort after %j", (line) => {
+])("an injected error does not excuse the abort after %j", (line) => {
   const facts = [ERROR, ...printed("fatal: cannot write", line, "Aborted"), ABORT];
   expect(detailAfter(facts)).toBe(`app-1 crashed with SIGABRT in worker: ${line}`);
-  expect(detailAfter(facts, [], false)).toBeUndefined();
 });
 
 test.each([
@@ -81,7 +80,6 @@ test("AddressSanitizer fails a run although it exits without a signal", () => {
   const report = printed("==7==ERROR: AddressSanitizer: attempting double-free on 0x10");
   const facts: Fact[] = [ERROR, ...report, ["program.ended", { code: 1 }]];
   expect(detailAfter(facts)).toMatch(/exited with 1: .*double-free/);
-  expect(detailAfter(facts, [], false)).toBeUndefined();
 });
 
 const SEGFAULT: Fact = ["program.crashed", { signal: "SIGSEGV" }];
@@ -143,7 +141,7 @@ test.each([
   [2, /SIGSEGV: fatal$/],
   [2.1, /last line/],
 ])("a line is the cause of a crash for 2 s: %d s", (age, detail) => {
-  const judge = after(new Crashes([], true), [
+  const judge = after(new Crashes([]), [
     [0, "a", ...START],
     [1, "a", "program.printed", { text: "fatal" }],
     [1 + age, "a", ...SEGFAULT],

@@ -41,14 +41,8 @@ export class Crashes implements RunJudge {
   readonly #excuses = new Excuses();
   #first: { readonly record: LogRecord; readonly how: string; readonly life: Life } | null = null;
 
-  /**
-   * @param allowed - the programs, hosts and executables that may crash
-   * @param findsCorruption - whether the rule `corruption-is-never-meant` holds
-   */
-  constructor(
-    private readonly allowed: readonly string[],
-    private readonly findsCorruption: boolean,
-  ) {}
+  /** @param allowed - the programs, hosts and executables that may crash */
+  constructor(private readonly allowed: readonly string[]) {}
 
   record(record: LogRecord): void {
     const { kind, host, at, data } = record;
@@ -97,8 +91,7 @@ export class Crashes implements RunJudge {
 
   #noteCause(life: Life, line: string, at: Micros): void {
     const cause = causeAt(life, at);
-    if (this.findsCorruption && reportsCorruption(line))
-      life.cause = { text: line, at, isCorruption: true };
+    if (reportsCorruption(line)) life.cause = { text: line, at, isCorruption: true };
     else if (cause === life.lastLine && HEADING.test(cause))
       life.cause = { text: `${cause} ${line}`, at };
     else if (GO_FATAL.test(line) || (cause === "" && CAUSE.test(line)))

@@ -3,6 +3,7 @@ import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.
 import { fieldsOf, standInWords } from "../../../core/view/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import type { Fault } from "../../scenario/index.js";
+import { whyPassProvesNoFix } from "../../scenario/index.js";
 import type { RunObserver, Simulation } from "../../simulation/index.js";
 import { strideOf } from "../../simulation/index.js";
 import type { Measurement } from "../../verdict/index.js";
@@ -120,14 +121,21 @@ export interface JudgeOptions {
  * Executes a run and returns its verdict. A crash of the simulator is a verdict too.
  *
  * @param hashed - whether to hash the final state, which takes as long as a short run
- * @throws PropertyMistake if a property cannot be evaluated, and nothing else
+ * @throws PropertyMistake if a property cannot be evaluated
+ * @throws Error if the run passes and its scenario has the `programRules` of another version, as in a saved test
  */
 export function judge(origin: RunOrigin, hashed = false, options: JudgeOptions = {}): RunVerdict {
   const seconds = judging(origin, hashed, options);
   for (let step = seconds.next(); ; step = seconds.next()) {
-    if (step.done === true) return step.value;
+    if (step.done === true) return ofThisVersion(origin, step.value);
     options.onProgress?.();
   }
+}
+
+function ofThisVersion({ scenario }: RunOrigin, verdict: RunVerdict): RunVerdict {
+  const doubt = whyPassProvesNoFix(scenario, { rules: scenario.programRules }, "this test");
+  if (doubt !== null && !verdict.failed) throw new Error(`No verdict, because ${doubt}`);
+  return verdict;
 }
 
 /** As {@link judge}, but pauses after each simulated second. */

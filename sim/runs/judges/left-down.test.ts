@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { after, type Fact } from "../testing/facts.js";
 import { LeftDown } from "./left-down.js";
 
-const scenario = { programRules: 4, allowUntested: ["cron"], procfile: { dependencies: ["db"] } };
+const scenario = { allowUntested: ["cron"], procfile: { dependencies: ["db"] } };
 const left = (host: string, code?: number): Fact => [20, host, "program.left-down", { code }];
 
 test.each<[string, Fact[], boolean]>([

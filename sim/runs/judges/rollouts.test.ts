@@ -8,7 +8,7 @@ import { GATES_PASS, ROLLOUT_IS_DONE, Rollouts, UntestedGates } from "./rollouts
 
 /** The judge after these facts, in a rollout that begins at 10 s. */
 function judged(limits: object, ...facts: readonly Fact[]): Rollouts {
-  const scenario = { rehearsal: limits, workload: {}, programRules: 3 } as Scenario;
+  const scenario = { rehearsal: limits, workload: {} } as Scenario;
   const all: Fact[] = [confirmed(10), [10, "", "rollout.started"], ...facts];
   return after(new Rollouts(scenario, 1, after(new Audits(false), all)), all);
 }

@@ -1,7 +1,7 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import type { RolloutEnded } from "../../../core/operate/rollout/index.js";
 import { fieldsOf, formatDuration, listNames, textOf } from "../../../core/view/index.js";
-import { AFTERMATH, countsRequests, type Scenario } from "../../scenario/index.js";
+import { AFTERMATH, type Scenario } from "../../scenario/index.js";
 import type { Tested, TestedRollouts } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 import { FailedRequests } from "./failed-requests.js";
@@ -43,7 +43,7 @@ export class Rollouts implements RunJudge {
     /** A loss is worse than an outage. A halt goes before both, because the unwell host may only seem to have lost its writes. */
     private readonly audits: RunJudge | null,
   ) {
-    this.#requests = countsRequests(scenario) ? new FailedRequests(seed, failureCauses()) : null;
+    this.#requests = scenario.workload ? new FailedRequests(seed, failureCauses()) : null;
   }
 
   record(record: LogRecord): void {

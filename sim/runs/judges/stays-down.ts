@@ -1,6 +1,6 @@
 import type { LogRecord, Micros } from "../../../core/kernel/index.js";
 import { formatTime } from "../../../core/view/index.js";
-import { dependenciesOf, follows, type Scenario } from "../../scenario/index.js";
+import { dependenciesOf, type Scenario } from "../../scenario/index.js";
 import { ProgramCounter } from "../counts/count-programs.js";
 import { howEnded } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
@@ -32,7 +32,7 @@ export class StaysDown implements RunJudge {
     const { allowUntested = [], workload } = this.scenario;
     // The client reports a dependency that stays down, and leaves the run undecided.
     const spared = [...allowUntested, ...dependenciesOf(this.scenario)];
-    this.#programs.finish(at, follows(this.scenario, "spared-loops-hide-nothing") ? spared : []);
+    this.#programs.finish(at, spared);
     for (const { name, shellHosts, said, requests, crashLoops = [] } of this.#programs.counts) {
       for (const { host, since, ending, isTotal, needsNoFault } of crashLoops) {
         if (allowUntested.includes(name) || spared.includes(host)) continue;

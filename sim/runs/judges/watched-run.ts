@@ -1,5 +1,5 @@
 import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
-import { follows, runsGoTests, trialOf } from "../../scenario/index.js";
+import { runsGoTests, trialOf } from "../../scenario/index.js";
 import {
   pluginsOf,
   type RunObserver,
@@ -11,7 +11,7 @@ import {
 import { brokenByCrash } from "../properties/broken.js";
 import { type Property, PropertyMistake } from "../properties/property.js";
 import { createSimulation, type RunOrigin, runHeader } from "../run.js";
-import { Assertions, PrintedAssertions } from "./assertions.js";
+import { Assertions } from "./assertions.js";
 import { Audits } from "./audits.js";
 import { Crashes } from "./crashes.js";
 import { GoTests } from "./go-tests.js";
@@ -30,11 +30,9 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   const audits = scenario.workload ? new Audits(scenario.workload.onlyReads === true) : null;
   const trial = trialOf(scenario);
   return [
-    follows(scenario, "sdk-assertions") ? new Assertions() : new PrintedAssertions(),
+    new Assertions(),
     new RuntimeErrors(scenario.allowUntested ?? []),
-    ...(follows(scenario, "crashes-fail")
-      ? [new Crashes(scenario.allowUntested ?? [], follows(scenario, "corruption-is-never-meant"))]
-      : []),
+    new Crashes(scenario.allowUntested ?? []),
     // The client judges a start that it has killed, and may only warn of it. It also judges the starts of an upgrade.
     ...(trial?.kind === "start" || trial?.kind === "upgrade"
       ? []
@@ -42,7 +40,7 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
     ...(scenario.rehearsal ? [new Rollouts(scenario, seed, audits)] : []),
     ...(audits ? [audits] : []),
     // The client's verdict comes first, because it says more.
-    ...(follows(scenario, "restarts-as-docker") ? [new LeftDown(scenario)] : []),
+    new LeftDown(scenario),
     new UntestedGates(),
   ];
 }

@@ -98,7 +98,7 @@ function differenceInCalls(seed: number, call: string): string {
 
 /** Whether a check runs the first seed of a scenario twice. */
 export const hasOwnCode = (scenario: Scenario): boolean =>
-  scenario.programs !== undefined || scenario.recordsDaemons === true;
+  scenario.programs !== undefined || scenario.plugins !== undefined;
 
 /** Returns the error that ended a process of the module last, if none of its processes said anything or exited well. */
 function onlyCrash(facts: readonly LogRecord[], module: string): string | null {

@@ -105,8 +105,6 @@ export interface DriverLaunch {
   /** Time that a command on a host takes. */
   readonly delay: Span;
   readonly losePpm: number;
-  /** The revision of the controller. A stored run keeps the one that it had. */
-  readonly revision?: number | undefined;
   /** Steps after which it is killed. Each command that changes a host has two: sending it, and waiting for it. */
   readonly killedAfter?: Span | undefined;
   /** Time until it is run again, if it was killed or has met another driver. */

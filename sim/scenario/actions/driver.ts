@@ -1,5 +1,4 @@
 import * as z from "zod";
-import { DRIVER_REVISION } from "../../../core/operate/rollout/index.js";
 import { drainJson, driverPolicyJson } from "../policy/driver-json.js";
 import { resolveDrain, resolveDriverPolicy } from "../policy/driver-policy.js";
 import { driverKeys } from "../policy/schema.js";
@@ -62,7 +61,8 @@ export const rollout = defineAction({
     policy: driverPolicyJson,
     delay: json.positiveSpan,
     losePpm: json.ppm,
-    revision: z.int().min(1).max(DRIVER_REVISION).optional(),
+    // Logs of 0.8.0 and before have it, and nothing reads it.
+    revision: z.int().optional(),
     killedAfter: json.positiveSpan.optional(),
     againAfter: json.positiveSpan.optional(),
     skipsWaits: flag,
@@ -97,7 +97,6 @@ export const rollout = defineAction({
         start: date,
       }),
       losePpm: entry.lose,
-      revision: DRIVER_REVISION,
       killedAfter: entry.killed_after,
       againAfter: entry.again_after,
       back: entry.back || undefined,

@@ -8,7 +8,7 @@ import { type DotenvScope, readComposeDotenv } from "./compose.js";
 import { KEPT, keptKeysIn, readKept, withKeptValues } from "./kept.js";
 import { KUBERNETES_SECRET, secretsInFile } from "./manifests.js";
 import { readDotenv, type Variables } from "./read.js";
-import { referenceTo, Secrets, shortSecretsOf } from "./secrets.js";
+import { referenceTo, Secrets } from "./secrets.js";
 import { secretsOfVariant, variantsIn } from "./variants.js";
 
 /** What a scenario knows of a `.env`. */
@@ -71,9 +71,6 @@ export function keepDotenv(path: string, prefix: string, values: Variables): Dot
     prefix,
     names,
     hash: hashOf(values),
-    masks_forms: true,
-    shows_common: true,
-    ...(shortSecretsOf({ prefix, values }).length > 0 && { masks_short: true }),
   };
   loaded.set(keyOf(spec), { path: resolve(path), values });
   return spec;
@@ -131,9 +128,6 @@ const keptSpecOf = (key: string): DotenvSpec => ({
   prefix: KEPT,
   names: [key],
   hash: "",
-  masks_forms: true,
-  shows_common: true,
-  masks_short: true,
 });
 
 /** The files whose values a scenario refers to, with those of the private store. */
@@ -267,7 +261,10 @@ function sharedSecrets(specs: readonly DotenvSpec[]): Secrets {
   if (latest?.key !== key)
     latest = {
       key,
-      secrets: new Secrets(specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) }))),
+      secrets: new Secrets(
+        specs.map((spec) => ({ ...spec, ...loadedDotenv(spec) })),
+        { showsCommon: true },
+      ),
     };
   return latest.secrets;
 }

@@ -95,7 +95,7 @@ export function revealKept(text: string): Parsed<string> {
     if (value === undefined) return missing(key);
     values[key] = value;
   }
-  const secrets = new Secrets([{ prefix: KEPT, values, masks_forms: true, masks_short: true }]);
+  const secrets = new Secrets([{ prefix: KEPT, values }]);
   return { ok: true, value: secrets.reveal(text), warnings: [] };
 }
 

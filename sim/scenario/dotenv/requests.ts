@@ -8,11 +8,11 @@ const NO_REQUESTS = ["host", "client", "reads"];
 const SYNTAX = /(^[\w-]+:|^\S+ *\/?|\{(?:key|value)\})/;
 
 /** Replaces the secrets in a request or a header by references. */
-export const concealRequest = (text: string, { hide, hideShort }: Secrets): string =>
+export const concealRequest = (text: string, { mask, hideShort }: Secrets): string =>
   hideShort(
     text
       .split(SYNTAX)
-      .map((part, i) => (i % 2 === 0 ? hide(part) : part))
+      .map((part, i) => (i % 2 === 0 ? mask(part) : part))
       .join(""),
   );
 

@@ -13,7 +13,7 @@ const values = {
   NAME: "DOTENV_NAME",
   SHORT: "abc",
 };
-const secrets = new Secrets([{ prefix: "DOTENV", values, masks_forms: true }]);
+const secrets = new Secrets([{ prefix: "DOTENV", values }]);
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 test.each([
@@ -49,22 +49,15 @@ test("a request stays one when its path is a secret", () => {
   );
 });
 
-test("the runs of older logs mask only whole values, and no replies", () => {
-  const old = new Secrets([{ prefix: "DOTENV", values }]);
-  expect(old.mask(`${KEY} p@ss-Vn41x`)).toBe(`$\{DOTENV_KEY} p@ss-Vn41x`);
-  expect(old.hide(KEY)).toBe(KEY);
-});
-
 const named = (name: string) => referenceTo("DOTENV", name);
 
 test.each([
   [true, "postgres-42", `postgres at 127.0.0.1 refuses ${named("PASSWORD")}`],
   [true, "postgres", `${named("DRIVER")} at 127.0.0.1 refuses ${named("DRIVER")}`],
   [false, "postgres-42", `${named("DRIVER")} at ${named("HOST")} refuses ${named("PASSWORD")}`],
-])("with shows_common %s and the password %s, an error reads: %s", (shows, PASSWORD, expected) => {
+])("with showsCommon %s and the password %s, an error reads: %s", (shows, PASSWORD, expected) => {
   const own = { DRIVER: "postgres", HOST: "127.0.0.1", PASSWORD };
-  const file = { prefix: "DOTENV", values: own, masks_forms: true, shows_common: shows };
-  const known = new Secrets([file]);
+  const known = new Secrets([{ prefix: "DOTENV", values: own }], { showsCommon: shows });
   expect(known.mask(`postgres at 127.0.0.1 refuses ${PASSWORD}`)).toBe(expected);
   expect(known.reveal(named("HOST"))).toBe("127.0.0.1");
 });

@@ -21,12 +21,6 @@ export const OF_SECRET = /PASS|PWD|SECRET|KEY|TOKEN|LOGIN/i;
 interface SecretFile {
   readonly prefix: string;
   readonly values: Variables;
-  /** Absent in the logs of releases up to 0.5.0, which must repeat with what those have masked. */
-  readonly masks_forms?: boolean | undefined;
-  /** Absent in the logs of releases up to 0.6.0, which have masked a value such as `localhost` too. */
-  readonly shows_common?: boolean | undefined;
-  /** Absent if it has no short secret, and in the logs of releases up to 0.7.0, which have shown those. */
-  readonly masks_short?: boolean | undefined;
 }
 
 /** The short secrets of a file, in all their forms. */
@@ -62,14 +56,13 @@ export class Secrets {
   readonly #forms = new Map<string, string>();
   /** Finds where a secret may begin. Most texts have none, and one search is much faster than one for each form. */
   #beginning: RegExp | undefined;
-  /** Hides the secrets in a program's output. That comes in lines, so a value of several lines is hidden word by word. */
+  /** Hides the secrets in a text, such as a reply or a program's output. Output comes in lines, so a value of several lines is hidden word by word. */
   readonly mask: Replace;
-  /** `mask` for the texts that releases up to 0.5.0 did not mask, such as replies. In the runs of their logs it changes nothing. */
-  readonly hide: Replace;
-  /** The part of `hide` that needs the text around a value, such as the name of its header. */
-  readonly hideShort: Replace = unchanged;
+  /** The part of `mask` that needs the text around a value, such as the name of its header. */
+  readonly hideShort: Replace;
 
-  constructor(files: readonly SecretFile[]) {
+  /** @param showsCommon - whether a value such as `localhost` stays as it is, unless a password has it too */
+  constructor(files: readonly SecretFile[], { showsCommon = false } = {}) {
     const multiline = new Set<string>();
     for (const { prefix, values } of files) {
       for (const [name, value] of Object.entries(values)) {
@@ -84,16 +77,11 @@ export class Secrets {
     }
     const passwords = this.#chosen(({ name }) => OF_SECRET.test(name)).map(([, value]) => value);
     const isShown = (value: string): boolean =>
-      files.some((file) => file.shows_common) && isCommon(value) && !passwords.includes(value);
+      showsCommon && isCommon(value) && !passwords.includes(value);
     const masked = this.#chosen(
       ({ name, value, isWhole }) =>
         value.length >= MASKED_LENGTH_MIN && (isWhole || multiline.has(name)) && !isShown(value),
     );
-    if (!files.some((file) => file.masks_forms)) {
-      this.mask = replacerOf(masked);
-      this.hide = unchanged;
-      return;
-    }
     for (const { prefix, values } of files)
       for (const [name, value] of Object.entries(values))
         for (const [suffix, form] of formsOf(value, MASKED_LENGTH_MIN))
@@ -101,11 +89,10 @@ export class Secrets {
     // Saved commands may still refer to the forms of a common value.
     const forms = [...this.#forms].filter(([, form]) => !isShown(form));
     const maskLong = this.#maskerOf([...masked, ...forms]);
-    const short = files.filter((file) => file.masks_short).flatMap(shortSecretsOf);
+    const short = files.flatMap(shortSecretsOf);
     for (const { reference, text } of short) this.#forms.set(reference, text);
     this.hideShort = shortMaskerOf(short);
     this.mask = (text) => this.hideShort(maskLong(text));
-    this.hide = this.mask;
   }
 
   /** Replaces the values of these variables, and their words. `reveal` undoes it. */
@@ -113,19 +100,19 @@ export class Secrets {
     return replacerOf(this.#chosen(({ name }) => names.has(name)))(text);
   }
 
-  /** `hide` for a text that may have been cut within a secret. */
+  /** `mask` for a text that may have been cut within a secret. */
   hideCut(text: string): string {
     if (!this.#beginning?.test(text)) return this.hideShort(text);
     const forms = [...this.#forms];
     for (let at = 0; at + MASKED_LENGTH_MIN <= text.length; at++) {
       const end = text.slice(at);
       const [reference] = forms.find(([, form]) => form.startsWith(end)) ?? [];
-      if (reference !== undefined) return this.hide(text.slice(0, at)) + reference;
+      if (reference !== undefined) return this.mask(text.slice(0, at)) + reference;
     }
-    return this.hide(text);
+    return this.mask(text);
   }
 
-  /** Like `hide`, it may be passed around without its object. */
+  /** Like `mask`, it may be passed around without its object. */
   readonly reveal = (text: string): string =>
     text.replace(REFERENCE, (each) => this.#valueOf(each) ?? each);
 

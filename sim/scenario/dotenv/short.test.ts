@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { concealRequest } from "./requests.js";
 import { Secrets } from "./secrets.js";
 
-const secretsWith = (values: Record<string, string>, prefix = "DOTENV", isNew = true): Secrets =>
-  new Secrets([{ prefix, values, masks_forms: true, masks_short: isNew }]);
+const secretsWith = (values: Record<string, string>, prefix = "DOTENV"): Secrets =>
+  new Secrets([{ prefix, values }]);
 
 const PASSWORDS = ["Zq7!x#1", 'a"b\\c', "é ü", "x{a}!", "p&q=1", "hunter", "1234", "x", "$&"];
 
@@ -60,8 +60,4 @@ test.each(["X-Api-Key: hunter", "Authorization: Bearer hunter", "AUTH hunter"])(
 test("ordinary words and settings stay", () => {
   const text = "the hunter has token=15m, auth=true, password=hunters and ak3y-9";
   expect(secrets.mask(text)).toBe(text);
-});
-
-test("the runs of older logs mask no short value", () => {
-  expect(secretsWith(values, "DOTENV", false).mask("key=k3y-9")).toBe("key=k3y-9");
 });

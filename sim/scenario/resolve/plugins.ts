@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { dirname, isAbsolute, join, sep } from "node:path";
 import { isExecutable } from "../executables.js";
-import { NEWEST_RULES } from "../program-rules.js";
+import { RULES } from "../program-rules.js";
 import type { PluginSpec, Scenario } from "../scenario.js";
 import type { ContainerSpec } from "../schema/programs.js";
 import type { RawScenario } from "../schema/schema.js";
@@ -49,7 +49,7 @@ export function resolvePlugins(
   raw: RawScenario,
   includes: Includes,
   file: string,
-): Pick<Scenario, "plugins" | "recordsDaemons" | "programs" | "programRules" | "fileSystem"> {
+): Pick<Scenario, "plugins" | "programs" | "programRules" | "fileSystem"> {
   const names = new Set<string>();
   const readContainer = (at: Path, entry: ContainerSpec, nameAt: Path = at): PluginSpec[] => {
     if (names.has(entry.name)) includes.duplicate(nameAt, entry.name);
@@ -82,11 +82,10 @@ export function resolvePlugins(
   };
   const modules: ReturnType<typeof resolvePlugins> = {
     ...read("plugins"),
-    ...(raw.plugins.length > 0 && { recordsDaemons: true }),
     ...read("programs"),
     ...(raw.file_system && { fileSystem: raw.file_system }),
   };
-  return "programs" in modules ? { ...modules, programRules: NEWEST_RULES } : modules;
+  return "programs" in modules ? { ...modules, programRules: RULES } : modules;
 }
 
 /** The same for the module of the built-in client. */

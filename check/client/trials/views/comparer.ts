@@ -1,5 +1,5 @@
 /** Compares the states of executions that had different keys. It learns which fields differ even between equal executions, such as ids. */
-import { type Change, changesOf, type Field, nameOfField, REPEATS, type State } from "./state.js";
+import { type Change, changesOf, type Field, nameOfField, type State } from "./state.js";
 
 /** A change that two states do not share. */
 export interface Difference extends Omit<Change, "amount"> {
@@ -26,18 +26,12 @@ export class Comparer {
   readonly #varying = new Map<string, Field>();
   #changes = new WeakMap<State, Map<string, Change>[]>();
 
-  /**
-   * @param ignored - names of fields, or parts of their paths such as `order.status`
-   * @param countsRepeats - whether it compares how often items share a number that varies, such as that of an invoice
-   */
-  constructor(
-    private readonly ignored: readonly string[] = [],
-    private readonly countsRepeats = true,
-  ) {}
+  /** @param ignored - names of fields, or parts of their paths such as `order.status` */
+  constructor(private readonly ignored: readonly string[] = []) {}
 
   /** Has learned the same so far, and also ignores these fields. */
   copy(ignored: readonly string[] = []): Comparer {
-    const copy = new Comparer([...this.ignored, ...ignored], this.countsRepeats);
+    const copy = new Comparer([...this.ignored, ...ignored]);
     for (const [name, field] of this.#varying) copy.#varying.set(name, field);
     return copy;
   }
@@ -49,7 +43,6 @@ export class Comparer {
 
   #changesOf(state: State): Map<string, Change>[] {
     const counts = (field: Field): boolean =>
-      (this.countsRepeats || field.aspect !== REPEATS) &&
       !this.#varying.has(nameOfField(field)) &&
       !this.ignored.some((name) => `.${field.path}.`.includes(`.${name}.`));
     const changes =

@@ -6,12 +6,7 @@
 import { MINUTE, type Micros, SECOND } from "../../../../core/kernel/index.js";
 import type { Subject } from "../../../../sim/runs/index.js";
 import { type RunVerdict, sameFailure } from "../../../../sim/runs/index.js";
-import {
-  type FaultPlan,
-  follows,
-  readBatchPoint,
-  rolesOf,
-} from "../../../../sim/scenario/index.js";
+import { type FaultPlan, readBatchPoint } from "../../../../sim/scenario/index.js";
 import { endingWhenKept, withAuditAt } from "../early-audit.js";
 import { type SweptKind, type SweptPoint, syncsFile } from "./points.js";
 import type { Target } from "./targets.js";
@@ -66,10 +61,6 @@ const FEW = 6;
 
 /** Batches need the built-in client to see each recovery, with as many writes as that takes. */
 export function mayBatch(subject: Subject): boolean {
-  const hasStartLimit = rolesOf(subject.scenario).some(
-    ({ supervisor }) => supervisor === "systemd",
-  );
-  if (hasStartLimit && !follows(subject.scenario, "batches-mind-start-limit")) return false;
   return endingWhenKept(subject) !== subject && subject.scenario.workload?.maxWrites === undefined;
 }
 

@@ -17,7 +17,6 @@ import type {
   RolloutFact,
   RolloutStimulus,
 } from "../events.js";
-import { DRIVER_REVISION } from "../revision.js";
 import { assertInvariants } from "./invariants.js";
 import { TestNodes } from "./nodes.js";
 
@@ -101,7 +100,6 @@ export class FakeHosts {
   start(policy: Partial<DriverPolicy> = {}, config: Partial<RolloutConfig> = {}) {
     const state = rolloutDriver.create({
       driver: `d${++this.#drivers}`,
-      revision: DRIVER_REVISION,
       version: "2",
       epoch: 0,
       retry: false,

@@ -1,19 +1,15 @@
 import { createGenerator } from "../../../../core/kernel/index.js";
-import type { FileSystem, ProgramRules } from "../../../scenario/index.js";
+import type { FileSystem } from "../../../scenario/index.js";
 import type { Process } from "../../runtime/index.js";
 import { Disks } from "../disks.js";
 
 /** A process on a new host without faults. */
-export function newProcess(
-  seed = 1,
-  fileSystem?: FileSystem,
-  programRules: ProgramRules = 2,
-): Process {
+export function newProcess(seed = 1, fileSystem: FileSystem = "ext4"): Process {
   const run = {
     at: 0,
     generator: (name: string) => createGenerator(seed, name),
     reportActivity() {},
-    simulation: { hosts: [], scenario: { fileSystem, programRules }, activeFaults: new Map() },
+    simulation: { hosts: [], scenario: { fileSystem }, activeFaults: new Map() },
   };
   const owner = {
     run,

@@ -1,5 +1,5 @@
 /** Plays steps such as `write a 10` and `fsync a` on a real disk or on the model. */
-import { type FileSystem, NEWEST_RULES, type ProgramRules } from "../../../scenario/index.js";
+import type { FileSystem } from "../../../scenario/index.js";
 import { CERTAIN_PPM } from "../disk.js";
 import { Disks } from "../disks.js";
 import { performNow } from "../perform.js";
@@ -55,9 +55,8 @@ export function simulated(
   type: FileSystem,
   steps: readonly string[],
   seed: number,
-  rules: ProgramRules = NEWEST_RULES,
 ): string {
-  const owner = newProcess(seed, type, rules);
+  const owner = newProcess(seed, type);
   const perform: Perform = (name, ...given) => {
     if (name === "wait") return Object.assign(owner.run, { at: owner.run.at + WAIT_MS * 1_000 });
     return SYNC_STEPS.includes(name)

@@ -108,10 +108,7 @@ function stat({ kernel, memory }: Thread, { node, path }: Named, at: number): vo
   ints(uid, gid).copy(bytes, layout.ids);
   words(deviceOf(node)).copy(bytes, layout.rdev);
   const stamps = (["atime", "mtime", "ctime"] as const).map((name) => stampOf(node, name));
-  Buffer.concat([words(size, PAGE_BYTES, node.sectors(kernel.disk.showsHoles)), ...stamps]).copy(
-    bytes,
-    ST_SIZE_AT,
-  );
+  Buffer.concat([words(size, PAGE_BYTES, node.sectors()), ...stamps]).copy(bytes, ST_SIZE_AT);
   memory.write(at, bytes);
 }
 
@@ -129,7 +126,7 @@ function statx(
   const { uid, gid } = ownerOf(kernel, node);
   const fields = [
     ints(STATX_BASIC_STATS, PAGE_BYTES, 0, 0, nlink, uid, gid, mode),
-    words(ino, size, node.sectors(kernel.disk.showsHoles), 0),
+    words(ino, size, node.sectors(), 0),
     ...(["atime", "birthtime", "ctime", "mtime"] as const).map((name) => stampOf(node, name)),
     ...[deviceOf(node), mountOf(kernel, path).device].map((device) =>
       ints(device >> 8, device & 0xff),
@@ -176,18 +173,17 @@ function setAttribute(
 }
 
 /** Any user may set the attributes of the device for assertions, to no effect. C++'s SDK calls `fchmod`, and scripts call `touch`. */
-const ignoresAttributes = ({ kernel }: Thread, path: string): boolean =>
-  isOfSdk(kernel.owner, path);
+const ignoresAttributes = (path: string): boolean => isOfSdk(path);
 
 function chmod(thread: Thread, file: Named, mode: number): void {
-  if (ignoresAttributes(thread, file.path)) return;
+  if (ignoresAttributes(file.path)) return;
   if (!actsAsOwner(thread, file.node)) fail("EPERM");
   setAttribute(thread, "chmod", file, (node) => node.chmod(mode & S.IALLUGO));
 }
 
 /** As Linux's `chown_ok` and `chgrp_ok`. It is no point for faults, because entry points call it for every file. */
 function chown(thread: Thread, { node, path }: Named, givenUid: number, givenGid: number): void {
-  if (ignoresAttributes(thread, path)) return;
+  if (ignoresAttributes(path)) return;
   const { credentials } = thread.task;
   const old = ownerOf(thread.kernel, node);
   checkMountWritable(thread, path);
@@ -216,7 +212,7 @@ function timeIn(given: Buffer, at: number, unitNs: number): bigint | keyof typeo
 }
 
 function setTimes(thread: Thread, file: Named, at: number, unitNs: number): void {
-  if (ignoresAttributes(thread, file.path)) return;
+  if (ignoresAttributes(file.path)) return;
   const given = at === 0 ? null : thread.memory.read(at, 32);
   const atime = given === null ? "NOW" : timeIn(given, 0, unitNs);
   const mtime = given === null ? "NOW" : timeIn(given, 16, unitNs);

@@ -1,4 +1,3 @@
-import { follows } from "../../../scenario/index.js";
 import { ints, wordAt, words } from "../abi/index.js";
 import {
   attached,
@@ -40,10 +39,9 @@ export const cpuTimeOf = (kernel: Kernel): number =>
   kernel.owner.uptime * CPU_NS_PER_MICRO + spentOf(kernel).ns;
 
 function readCpuTime(kernel: Kernel): number {
-  const { owner, pages } = kernel;
   const spent = spentOf(kernel);
   // MySQL reads this clock until two readings in a row differ.
-  if (follows(owner.run.simulation.scenario, "readings-take-time")) spent.ns += pages.readingNs;
+  spent.ns += kernel.pages.readingNs;
   return cpuTimeOf(kernel);
 }
 

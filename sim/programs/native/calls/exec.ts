@@ -1,5 +1,4 @@
 import { basename } from "node:path";
-import { follows } from "../../../scenario/index.js";
 import { OpenFile } from "../../files/index.js";
 import { ProgramNetwork } from "../../net/index.js";
 import { AT, bytesOfName, CLONE, fail, MAY, O } from "../abi/index.js";
@@ -94,9 +93,7 @@ export function exec(
     const isNode = /^node(?:js)?$/.test(basename(program.path));
     thread.kernel.owner.hasRealNode ||= isNode;
     const variables = isNode ? withPreload(thread.kernel, environment) : environment;
-    const words = follows(thread.kernel.owner.run.simulation.scenario, "first-java-compiler")
-      ? withFirstCompiler(program.path, argv, environment)
-      : argv;
+    const words = withFirstCompiler(program.path, argv, environment);
     return load(thread, program, path, { argv: words, environment: variables });
   }
   const [, interpreter, option] =

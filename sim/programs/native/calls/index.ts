@@ -2,4 +2,4 @@
 
 export { asBytes, exec, readerOf } from "./exec.js";
 export { enterFolder } from "./names.js";
-export { callsOf } from "./table.js";
+export { CALLS } from "./table.js";

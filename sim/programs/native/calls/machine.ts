@@ -1,6 +1,5 @@
 /** The calls about the machine, the user and the settings of a process. */
 
-import { follows } from "../../../scenario/index.js";
 import { cString, E, fail, ints, RLIMIT, struct, words } from "../abi/index.js";
 import { CPU } from "../cpu/index.js";
 import { type Calls, full, limitOf, partial, SIGNAL_MAX, type Thread } from "../kernel/index.js";
@@ -80,9 +79,9 @@ function sysinfo({ kernel, memory }: Thread, at: number): void {
   memory.write(at, Buffer.concat([uptimeAndLoads, sizes, words(kernel.tasks.size, 0, 0, 1)]));
 }
 
-/** All CPU time counts as the user's. Under rules 2 none is counted. */
+/** All CPU time counts as the user's. */
 function usedNs({ kernel }: Thread): number {
-  return follows(kernel.owner.run.simulation.scenario, "more-calls") ? cpuTimeOf(kernel) : 0;
+  return cpuTimeOf(kernel);
 }
 
 function times(thread: Thread, at: number): number {

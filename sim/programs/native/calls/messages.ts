@@ -204,7 +204,7 @@ const ofEachMessage =
   (single: typeof sendmsg) =>
   (thread: Thread, socket: Socket, at: number, count: number, flags: number): Result => {
     if (count === 0) return 0;
-    const most = socket.isExact && socket.type !== SOCK.STREAM ? Math.min(count, MESSAGES_MAX) : 1;
+    const most = socket.type !== SOCK.STREAM ? Math.min(count, MESSAGES_MAX) : 1;
     const movesAtOnce = (headerAt: number): boolean => {
       const moved = single(thread, socket, headerAt, flags).attempt?.() ?? -1;
       if (moved >= 0) thread.memory.write(headerAt + HEADER.moved, ints(moved));

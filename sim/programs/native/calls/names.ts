@@ -53,7 +53,7 @@ const DIRENT_BYTES = 19;
 
 function mkdirat(thread: Thread, folder: number, path: string, mode: number): void {
   const { kernel, task } = thread;
-  if (isOfPython(folder, path) && compiledPythonOf(thread)?.hasFolder(thread, path)) return;
+  if (isOfPython(folder, path) && compiledPythonOf(thread).hasFolder(thread, path)) return;
   const location = freeLocation(thread, folder, path);
   addName(
     thread,
@@ -133,10 +133,7 @@ function renameat(
   const { kernel } = thread;
   const { disk, owner } = kernel;
   if (flags & RENAME.NOREPLACE && flags & RENAME.EXCHANGE) fail("EINVAL");
-  if (
-    isOfPython(fromFolder, fromPath) &&
-    compiledPythonOf(thread)?.rename(thread, fromPath, toPath)
-  )
+  if (isOfPython(fromFolder, fromPath) && compiledPythonOf(thread).rename(thread, fromPath, toPath))
     return;
   const from = locate(thread, fromFolder, fromPath, false);
   const to = locate(thread, toFolder, toPath, false);

@@ -71,7 +71,7 @@ function accessFor(flags: number): number {
 }
 
 function openat(thread: Thread, folder: number, path: string, flags: number, mode: number): Result {
-  const compiled = isOfPython(folder, path) && compiledPythonOf(thread)?.open(thread, path, flags);
+  const compiled = isOfPython(folder, path) && compiledPythonOf(thread).open(thread, path, flags);
   if (compiled) return install(thread, compiled, flags);
   if (flags & O.TMPFILE) {
     thread.kernel.lacks("O_TMPFILE");
@@ -89,8 +89,7 @@ function openat(thread: Thread, folder: number, path: string, flags: number, mod
   if (flags & O.CREAT && hasSlash) fail("EISDIR");
   if (node === null) {
     if (!(flags & O.CREAT)) fail("ENOENT");
-    if (isOfSdk(thread.kernel.owner, location.path))
-      return install(thread, new SdkDevice(null), flags);
+    if (isOfSdk(location.path)) return install(thread, new SdkDevice(null), flags);
     checkChangeable(thread, location);
     const file = openOnDisk(thread, location, flags, mode);
     initOwner(thread, file.node, location.parent);
@@ -208,7 +207,7 @@ function fallocate(
   if (offset < 0 || size <= 0) fail("EINVAL");
   if (!file.isWritable) fail("EBADF");
   const range = [offset, offset + size] as const;
-  const canPunch = thread.kernel.disk.showsHoles && file.node.isFile && file.memory === undefined;
+  const canPunch = file.node.isFile && file.memory === undefined;
   if (mode === (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE) && canPunch) {
     file.punch(thread, range);
     return;

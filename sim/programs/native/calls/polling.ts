@@ -2,7 +2,6 @@
  * Computing takes no simulated time. So a script that repeats a command until it succeeds, and never sleeps, would stop the clock and
  * reach the limit of processes. From some hundred repeats on, each start of that command takes longer.
  */
-import { follows } from "../../../scenario/index.js";
 import { attached, type Kernel } from "../kernel/index.js";
 
 /** An entry script may well run `date` so often. */
@@ -29,7 +28,6 @@ const delayOfRepeatNs = (count: number): number =>
 /** Notes the start of a command, and returns how long it takes. */
 export function delayOfStartNs(kernel: Kernel, words: readonly string[]): number {
   const { owner, now } = kernel;
-  if (!follows(owner.run.simulation.scenario, "polls-take-time")) return 0;
   const commands = commandsOf(kernel);
   const command = words.join(" ");
   const last = commands.get(command);

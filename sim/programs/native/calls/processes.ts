@@ -1,6 +1,5 @@
 /** Threads and processes are real, but a program only sees the ids of the simulation. */
 
-import { follows } from "../../../scenario/index.js";
 import { unless } from "../../files/index.js";
 import { AT, CLONE, E, fail, ints, RLIMIT } from "../abi/index.js";
 import { CPU } from "../cpu/index.js";
@@ -189,10 +188,9 @@ const OFTEN = 200;
 
 const askedOf = attached((_: Task["image"]) => ({ count: 0 }));
 
-function gettid({ id, kernel, task, real }: Thread): number {
+function gettid({ id, task, real }: Thread): number {
   const isOften = ++askedOf(task.image).count % OFTEN === 0;
-  if (isOften && follows(kernel.owner.run.simulation.scenario, "quick-starts"))
-    unless(() => answerThreadIdInside(real));
+  if (isOften) unless(() => answerThreadIdInside(real));
   return id;
 }
 

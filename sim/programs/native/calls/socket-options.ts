@@ -103,12 +103,11 @@ const STORED: Readonly<Record<string, (value: number) => number>> = {
 };
 
 function defaultBuffer(socket: Socket, option: keyof typeof TCP_BUFFER_BYTES): Buffer {
-  const isTcp = socket instanceof TcpSocket && socket.isExact;
-  return ints(isTcp ? TCP_BUFFER_BYTES[option] : SOCKET_BUFFER_BYTES);
+  return ints(socket instanceof TcpSocket ? TCP_BUFFER_BYTES[option] : SOCKET_BUFFER_BYTES);
 }
 
 function tcpStateOf(socket: Socket): number {
-  if (socket instanceof TcpSocket && socket.isExact) return TCP_STATE[socket.phase];
+  if (socket instanceof TcpSocket) return TCP_STATE[socket.phase];
   return socket.backlog === null ? TCP_STATE.ESTABLISHED : TCP_STATE.LISTEN;
 }
 
@@ -137,19 +136,10 @@ const VALUES: Readonly<Record<string, (socket: Socket) => Buffer>> = {
 
 export const SOCKET: Kind<Socket> = fileOf(Socket, "ENOTSOCK");
 
-function nameOf(
-  { kernel }: Thread,
-  { family, isExact }: Socket,
-  level: number,
-  option: number,
-): string {
+function nameOf({ kernel }: Thread, { family }: Socket, level: number, option: number): string {
   if (family === AF.UNIX && level !== LEVEL.SOCKET) fail("EOPNOTSUPP");
-  const known = NAMES.get(level)?.get(option);
-  // The logs of 0.5.0 list two more options, and one of them by its number.
-  const isNamed = known !== undefined && (isExact || known !== "IPV6_RECVERR");
-  const name = isNamed ? known : `option ${option} of level ${level}`;
-  if (UNHEEDED.test(name) || (name === "TCP_USER_TIMEOUT" && !isExact))
-    kernel.lacks(`${name} of a socket`);
+  const name = NAMES.get(level)?.get(option) ?? `option ${option} of level ${level}`;
+  if (UNHEEDED.test(name)) kernel.lacks(`${name} of a socket`);
   return name;
 }
 
@@ -163,7 +153,6 @@ function hasLevel(socket: Socket, level: number): boolean {
 /** Checks a value, and returns it as `getsockopt` gives it. */
 function storedValue(socket: Socket, level: number, name: string, given: Buffer): Buffer {
   const value = struct(Math.max(given.length, 4), given);
-  if (!socket.isExact) return value;
   if (!hasLevel(socket, level)) fail("ENOPROTOOPT");
   const stored = STORED[name];
   if (stored === undefined) return value;
@@ -199,8 +188,7 @@ export function getsockopt(
   sizeAt: number,
 ): void {
   const name = nameOf(thread, socket, level, option);
-  if (socket.isExact && !hasLevel(socket, level))
-    fail(socket.family === AF.INET ? "EOPNOTSUPP" : "ENOPROTOOPT");
+  if (!hasLevel(socket, level)) fail(socket.family === AF.INET ? "EOPNOTSUPP" : "ENOPROTOOPT");
   const value = socket.options.get(name) ?? VALUES[name]?.(socket) ?? ints(0);
   thread.memory.write(
     sizeAt,

@@ -18,7 +18,7 @@ import {
   UdpSocket,
   UnixSocket,
 } from "../sockets/index.js";
-import { seesSockets, VISITORS } from "../vfs/index.js";
+import { VISITORS } from "../vfs/index.js";
 import { ADDRESS, flagsOf, INT, OF_NEW_DESCRIPTOR, oneOf } from "./kinds.js";
 import { noteConnection } from "./polling.js";
 import { getsockopt, LEVEL, SOCKET, setsockopt } from "./socket-options.js";
@@ -49,7 +49,7 @@ function createSocket(kernel: Kernel, family: number, type: number, protocol: nu
   if (family === AF.UNIX) return new UnixSocket(kernel, family, type);
   if (family === AF.NETLINK && protocol === NETLINK.ROUTE)
     return new NetlinkSocket(kernel, family, type);
-  if (family === AF.NETLINK && protocol === NETLINK.SOCK_DIAG && seesSockets(kernel))
+  if (family === AF.NETLINK && protocol === NETLINK.SOCK_DIAG)
     return new DiagnosticSocket(kernel, family, type);
   if (isInet && type === SOCK.STREAM && [0, LEVEL.TCP].includes(protocol))
     return new TcpSocket(kernel, family, type);

@@ -4,7 +4,6 @@
  * processor of Go (a P). Until then it may oversleep. See `sysmon` and `retake` in runtime/proc.go.
  */
 
-import { follows } from "../../../scenario/index.js";
 import { kept } from "../../runtime/index.js";
 import { callNumber } from "../abi/index.js";
 import type { Sleep, Sysmon, Thread, Wait } from "../kernel/index.js";
@@ -29,11 +28,10 @@ const NETPOLLER = /^runtime\.(?:netpoll|find[rR]unnable)$/;
 
 /** Prolongs a sleep of `ns` if it is that of `sysmon`, and no thread needs `sysmon`. */
 export function withDoze(thread: Thread, ns: number, sleep: Sleep): Wait {
-  const { task, kernel } = thread;
+  const { task } = thread;
   if (
     task.sysmon === null &&
     ns === FIRST_SLEEP_NS &&
-    follows(kernel.owner.run.simulation.scenario, "sysmon-dozes") &&
     goFunctionsOf(thread, FRAMES).includes("runtime.sysmon")
   )
     task.sysmon = new DozingSysmon(thread);

@@ -1,5 +1,4 @@
-import { follows, type Scenario } from "../../../scenario/index.js";
-import { absent, type Calls } from "../kernel/index.js";
+import type { Calls } from "../kernel/index.js";
 import { ATTRIBUTE_CALLS } from "./attributes.js";
 import { CLOCK_CALLS } from "./clocks.js";
 import { DESCRIPTOR_CALLS } from "./descriptors.js";
@@ -30,9 +29,4 @@ export const CALLS_BY_SUBJECT: Readonly<Record<string, Calls>> = {
   machine: MACHINE_CALLS,
 };
 
-const NEWEST: Calls = Object.assign({}, ...Object.values(CALLS_BY_SUBJECT));
-/** `cp`, `cat` and Go try this call first, so stored runs depend on its answer. */
-const EARLIER: Calls = { ...NEWEST, ...absent("copy_file_range", "ENOSYS", "", "routine") };
-
-export const callsOf = (scenario: Scenario): Calls =>
-  follows(scenario, "more-calls") ? NEWEST : EARLIER;
+export const CALLS: Calls = Object.assign({}, ...Object.values(CALLS_BY_SUBJECT));

@@ -1,6 +1,5 @@
 /** The calls that move data from one descriptor to another, without a buffer of the program. */
 
-import { follows } from "../../../scenario/index.js";
 import { E, fail, O, POLL, words } from "../abi/index.js";
 import {
   type Calls,
@@ -10,7 +9,6 @@ import {
   type Result,
   type Thread,
 } from "../kernel/index.js";
-import { Socket } from "../sockets/index.js";
 import { DiskFile, PipeEnd, Seekable } from "../vfs/index.js";
 import { ADDRESS, flagsOf, LONG, READABLE, WRITABLE } from "./kinds.js";
 import { writeAll } from "./read-write.js";
@@ -130,12 +128,6 @@ function splice(
   flags: number,
 ): Result {
   const { kernel } = thread;
-  // Go tries this for each copy from a socket, so stored runs depend on its answer.
-  const hasSocket = from instanceof Socket || to instanceof Socket;
-  if (hasSocket && !follows(kernel.owner.run.simulation.scenario, "more-calls")) {
-    kernel.lacks("splice");
-    fail("EINVAL");
-  }
   if (size === 0) return 0;
   if ((fromAt !== 0 && !(from instanceof Seekable)) || (toAt !== 0 && !(to instanceof Seekable)))
     fail("ESPIPE");

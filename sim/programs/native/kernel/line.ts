@@ -1,5 +1,4 @@
 import { nextBelow } from "../../../../core/kernel/index.js";
-import { follows } from "../../../scenario/index.js";
 import { type ContainerRoot, type Disk, Disks, Errno } from "../../files/index.js";
 import { SIGNALS } from "../../linux/index.js";
 import { type SimulatedProcess, turn } from "../../runtime/index.js";
@@ -23,8 +22,6 @@ import {
   threadsOf,
 } from "./state.js";
 
-/** Under rules 2, every host has been up so long at time zero, and no boot changes that. */
-const START_NS = 1_000e9;
 /** Computing takes no time, but .NET doubles a loop until two readings around it differ by over 1 µs. */
 const READING_NS = 1_024;
 /** After the end of the first process, the others have so long to follow their SIGTERM. */
@@ -79,11 +76,8 @@ export class Line implements Kernel {
   ) {
     this.#ids = container === null ? record : { lastId: container.spec.init ? INIT_PID : 0 };
     const { run, node } = owner;
-    const { scenario } = run.simulation;
-    this.pages = new SharedPages(follows(scenario, "readings-take-time") ? READING_NS : 1);
-    this.#startNs = follows(scenario, "clocks-count-from-boot")
-      ? (run.uptimeOf(node) - run.at) * 1_000
-      : START_NS;
+    this.pages = new SharedPages(READING_NS);
+    this.#startNs = (run.uptimeOf(node) - run.at) * 1_000;
     this.disk = Disks.of(owner);
     const { real, addresses, hasRealCounter } = bootReal(this.pages, fixedAnswersOf(calls));
     this.addresses = addresses;

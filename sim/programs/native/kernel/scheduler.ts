@@ -1,6 +1,5 @@
 import { basename } from "node:path";
 import { nextBelow } from "../../../../core/kernel/index.js";
-import { follows } from "../../../scenario/index.js";
 import { CALL_NAMES, callNumber, E } from "../abi/index.js";
 import { emulateInstruction, R, releaseTracer, TICK_MS } from "../trace/index.js";
 import { type Calls, dispatch } from "./call.js";
@@ -221,11 +220,11 @@ export class Scheduler {
   }
 
   /** Whether the thread tries one descriptor after another, as programs do to close all. That loop has an end. */
-  #scans({ real, kernel }: Thread, result: number | "restart"): boolean {
+  #scans({ real }: Thread, result: number | "restart"): boolean {
     if (result !== -E.EBADF) return false;
     const [fd, before] = [real.argument(0, "int"), this.#lastBadFd];
     this.#lastBadFd = fd;
-    return fd !== before && follows(kernel.owner.run.simulation.scenario, "more-calls");
+    return fd !== before;
   }
 
   #return(thread: Thread, result: number | "restart" | null): void {

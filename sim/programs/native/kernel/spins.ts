@@ -4,7 +4,7 @@
  */
 
 import { basename } from "node:path";
-import { follows, SPINS_MAX } from "../../../scenario/index.js";
+import { SPINS_MAX } from "../../../scenario/index.js";
 import { unless } from "../../files/index.js";
 import { kept } from "../../runtime/index.js";
 import { SIG } from "../abi/index.js";
@@ -86,9 +86,8 @@ export function placesOfSpin(thread: Thread): string[] {
   const address = pause ?? loop[0];
   // ASLR moves all code but that of an executable with a low, fixed address, so the next run would not find the loop there.
   if (address === undefined || (kernel.addresses === "random" && address >= 2 ** 32)) return [];
-  const hasCopies =
-    pause !== undefined && follows(kernel.owner.run.simulation.scenario, "traps-copies-of-spins");
-  const addresses = new Set([address, ...(hasCopies ? pausesOfCopies(real, loop, pause) : [])]);
+  const copies = pause === undefined ? [] : pausesOfCopies(real, loop, pause);
+  const addresses = new Set([address, ...copies]);
   return [...addresses].slice(0, PLACES_MAX).map((at) => `${prefixOf(thread)}0x${at.toString(16)}`);
 }
 

@@ -4,23 +4,18 @@ import type { Workload } from "../../../scenario/index.js";
 import { hasStalls, Stalls } from "./stalls.js";
 
 const scenarioWith = (workload: Partial<Workload>) => ({
-  programRules: 5 as const,
   workload: workload as Workload,
 });
 
 test("three seeds of four stall, with or without a client", () => {
   const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
-  for (const scenario of [scenarioWith({}), { programRules: 5 as const }])
+  for (const scenario of [scenarioWith({}), {}])
     expect(seeds.filter((seed) => hasStalls(scenario, seed))).toEqual([2, 3, 4, 6, 7, 8]);
 });
 
 test("a seed of a search stalls like the command that repeats it", () => {
   expect(hasStalls(scenarioWith({ endsWhenKept: "as-seed" }), 2)).toBe(true);
   expect(hasStalls(scenarioWith({ endsWhenKept: true }), 2)).toBe(true);
-});
-
-test("older rules have no stalls", () => {
-  expect(hasStalls({ programRules: 4 }, 2)).toBe(false);
 });
 
 test.each<[string, Partial<Workload>]>([

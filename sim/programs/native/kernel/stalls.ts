@@ -4,7 +4,7 @@
  */
 
 import { type Generator, type Micros, nextBelow, SECOND } from "../../../../core/kernel/index.js";
-import { follows, type Scenario } from "../../../scenario/index.js";
+import type { Scenario } from "../../../scenario/index.js";
 
 /** Before and after a call, a thread stalls once in so many times. With 50, a window of one call took five seeds to find. */
 const ODDS = 8;
@@ -20,14 +20,11 @@ const STALLED_MAX: Micros = SECOND / 4;
  * First runs, drills, trials and batches have none, because they compare times and counts. The last three are known by `auditAt` and
  * `trial`, since their printed commands have no purpose.
  */
-export function hasStalls(
-  scenario: Pick<Scenario, "programRules" | "workload">,
-  seed: number,
-): boolean {
+export function hasStalls(scenario: Pick<Scenario, "workload">, seed: number): boolean {
   const { purpose, auditAt, trial } = scenario.workload ?? {};
   const isOrdinary = purpose === undefined && auditAt === undefined && trial === undefined;
   // Some bugs need threads that run without a break. The Go engine spares the same seeds.
-  return follows(scenario, "threads-stall") && isOrdinary && seed % 4 !== 1;
+  return isOrdinary && seed % 4 !== 1;
 }
 
 /** Draws the stalls of one line. */

@@ -284,8 +284,6 @@ export interface HostKernel {
   readonly lines: ReadonlySet<Kernel>;
   /** The oldest first. A sleeper that is no longer here was woken. */
   readonly sleepers: Set<Sleeper>;
-  /** False under rules 2, where each line has a kernel that ends with it. */
-  readonly isShared: boolean;
   join(line: Kernel): Namespaces;
   /** Releases what other lines may wait for. Call it while the real processes of the line still exist. */
   release(line: Kernel): void;

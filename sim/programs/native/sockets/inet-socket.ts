@@ -19,8 +19,6 @@ const boundOf = attached((_: Kernel) => new Set<InetSocket>());
 
 /** What TCP and UDP share: the rules of `bind` in ip(7) and ipv6(7). */
 export abstract class InetSocket extends Socket {
-  /** Whether the program has named the port of its `bind`. */
-  protected hasChosenPort = false;
   bound: InetAddress | null = null;
   protected readonly network: ProgramNetwork = ProgramNetwork.of(this.kernel.owner);
 
@@ -33,8 +31,7 @@ export abstract class InetSocket extends Socket {
     const address = this.parseOwn(bytes);
     if (this.bound !== null) fail("EINVAL");
     if (this.network.find(owner, address.ip)?.node !== owner.node) fail("EADDRNOTAVAIL");
-    if (this.isExact && this.isSet("IPV6_V6ONLY") && !address.isIpv6) fail("EINVAL");
-    this.hasChosenPort = address.port !== 0;
+    if (this.isSet("IPV6_V6ONLY") && !address.isIpv6) fail("EINVAL");
     this.bound = { ...address, port: address.port || this.network.freePort() };
     if (this.hasRival) {
       this.bound = null;
@@ -46,7 +43,7 @@ export abstract class InetSocket extends Socket {
   /** Reads an address that must be of its own family. One of IPv4 is too short for a socket of IPv6. */
   protected parseOwn(bytes: Buffer): InetAddress {
     const address = parseAddress(bytes);
-    if (!this.isExact || familyOf(bytes) === this.family) return address;
+    if (familyOf(bytes) === this.family) return address;
     return fail(bytes.length < SOCKADDR_IN6_BYTES_MIN ? "EINVAL" : "EAFNOSUPPORT");
   }
 

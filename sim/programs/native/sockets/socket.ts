@@ -1,5 +1,4 @@
 import { getSystemErrorName } from "node:util";
-import { follows } from "../../../scenario/index.js";
 import { E, type ErrorName, fail, ints, S } from "../abi/index.js";
 import type { Description, Kernel, Result, Thread } from "../kernel/index.js";
 import { ListedSocket } from "../vfs/index.js";
@@ -36,11 +35,6 @@ export abstract class Socket extends ListedSocket {
     readonly type: number,
   ) {
     super();
-  }
-
-  /** False under the rules of 0.5.0, whose logs must still verify. */
-  get isExact(): boolean {
-    return follows(this.kernel.owner.run.simulation.scenario, "exact-sockets");
   }
 
   /** What `accept` reports. Unlike `peerName`, it outlasts the connection. */
@@ -84,8 +78,7 @@ export abstract class Socket extends ListedSocket {
 
   /** Undefined unless the program has set it. */
   protected bufferBytes(option: "SO_SNDBUF" | "SO_RCVBUF"): number | undefined {
-    const value = this.options.get(option);
-    return value !== undefined && this.isExact ? value.readInt32LE() : undefined;
+    return this.options.get(option)?.readInt32LE();
   }
 
   override read(size: number): Buffer | null {

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
 import { cluster } from "../../../../check/cluster/index.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
-import { NEWEST_RULES, type ProgramRules, withRules } from "../../../scenario/index.js";
+import { withRulesAndDate } from "../../../scenario/index.js";
 import { compile, runLine, runLives } from "../testing/run.js";
 
 const { folder, at } = scratch();
@@ -18,11 +18,11 @@ function timeoutsIn(printed: string): Record<string, number> {
   return Object.fromEntries([...found].map(([, name, ms]) => [name, Number(ms)]));
 }
 
-async function inPartition(program: string, timeoutMs: number, rules: ProgramRules) {
+async function inPartition(program: string, timeoutMs: number) {
   writeFileSync(at("Procfile"), `db: ${program} 7000\napp: ${program} 7000 ${timeoutMs}`);
   const plan = [{ at: "10s", for: "20s", kind: "partition", isolate: ["db"] }];
   const { scenario } = cluster({ faults: { plan } }).procfile(at("Procfile"));
-  const { lives } = await runLives(withRules(scenario, { rules }), 1, 2);
+  const { lives } = await runLives(withRulesAndDate(scenario), 1, 2);
   expect(lives[1]?.ending).toMatchObject({ code: 0 });
   return timeoutsIn(lives[1]?.printed ?? "");
 }
@@ -37,25 +37,22 @@ describe.skipIf(whyNot("cc"))("sockets", () => {
     expect(life?.ending).toMatchObject({ code: 0 });
   });
 
-  test("are in the tables of /proc/net as on real Linux, but not under rules 4", async () => {
+  test("are in the tables of /proc/net as on real Linux", async () => {
     const program = compile("tables", folder);
     const real = onLinux(program);
     expect(real).toContain("tcp6 0000000000000000FFFF00000100007F:PORT");
     expect((await runLine(folder, program)).lives[0]?.printed).toBe(real);
-    const earlier = (await runLine(folder, program, { rules: 4 })).lives[0]?.printed;
-    expect(earlier).toMatch(/^(?:\w+: the link is anon_inode:\[simulated\]\n)+$/);
   });
 
   test("give up a silent peer after TCP_USER_TIMEOUT, no later than real Linux", async () => {
     const program = compile("user-timeout", folder);
     const real = timeoutsIn(onLinux(program));
-    const simulated = await inPartition(program, 1_200, NEWEST_RULES);
+    const simulated = await inPartition(program, 1_200);
     expect(simulated).toEqual({ connect: 1_200, data: 1_404, keepalive: 2_000 });
     // A busy machine delays the real timers, so only their lower bound is certain.
     for (const [name, ms] of Object.entries(simulated))
       expect(real[name], name).toBeGreaterThan(ms - 50);
-    expect(await inPartition(program, 0, NEWEST_RULES)).toEqual({});
-    expect(await inPartition(program, 1_200, 2)).toEqual({});
+    expect(await inPartition(program, 0)).toEqual({});
   });
 });
 

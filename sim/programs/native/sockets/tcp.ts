@@ -14,7 +14,6 @@ const KEEPALIVE: Readonly<Record<string, SocketOption>> = {
   TCP_KEEPCNT: "probes",
 };
 
-/** The options that the rules of 0.5.0 only store. */
 const LIMITS: Readonly<Record<string, SocketOption>> = {
   TCP_USER_TIMEOUT: "userTimeoutMs",
   SO_SNDBUF: "sendBufferBytes",
@@ -67,12 +66,12 @@ export class TcpSocket extends InetSocket {
   }
 
   get #established(): StreamSocket {
-    if (this.isExact && this.phase === "CLOSE") fail("ENOTCONN");
+    if (this.phase === "CLOSE") fail("ENOTCONN");
     return this.#stream?.ready() === 0 ? this.#stream : fail("ENOTCONN");
   }
 
   override bind(address: Buffer): void {
-    if (this.isExact && this.#stream !== null) fail("EINVAL");
+    if (this.#stream !== null) fail("EINVAL");
     super.bind(address);
   }
 
@@ -129,30 +128,26 @@ export class TcpSocket extends InetSocket {
   }
 
   connect(address: Buffer, thread: Thread): Result {
-    const { kernel, network, isExact } = this;
-    if (isExact && familyOf(address) === AF.UNSPEC)
+    const { kernel, network } = this;
+    if (familyOf(address) === AF.UNSPEC)
       kernel.refuse("dissolving a TCP connection with AF_UNSPEC", "EAFNOSUPPORT");
     const { ip, port, isIpv6 } = this.parseOwn(address);
     const isFirst = this.#stream === null;
     if (this.backlog !== null || !(isFirst || this.#isConnecting)) fail("EISCONN");
     if (network.find(kernel.owner, ip) === undefined)
       kernel.refuse(`the address ${ip}:${port}`, "ENETUNREACH");
-    if (isExact && !isIpv6 && this.isSet("IPV6_V6ONLY")) fail("ENETUNREACH");
+    if (!isIpv6 && this.isSet("IPV6_V6ONLY")) fail("ENETUNREACH");
     kernel.watcher.metPeer();
     this.#isIpv6 = isIpv6;
     this.#isConnecting = true;
-    // Under rules 2, a socket that was bound to any port gets another one here, which is in stored logs.
-    const source = {
-      port: isExact || this.hasChosenPort ? this.bound?.port : undefined,
-      isReentrant: isExact,
-    };
+    const source = { port: this.bound?.port, isReentrant: true };
     const stream =
       this.#stream ??
       this.#open((receiver) =>
         connectStream(kernel.owner, network.dial(kernel.owner, ip, port), receiver, source),
       );
     // The first call of a socket that does not block never has the outcome, even on loopback.
-    if (isExact && isFirst && this.flags & O.NONBLOCK) return -E.EINPROGRESS;
+    if (isFirst && this.flags & O.NONBLOCK) return -E.EINPROGRESS;
     const attempt = (): number | null => {
       if (stream.ready() !== 0 && !stream.state.isBroken) return null;
       this.#isConnecting = false;
@@ -211,7 +206,7 @@ export class TcpSocket extends InetSocket {
 
   override applyOptions(): void {
     for (const [name, value] of this.options) {
-      const option = KEEPALIVE[name] ?? (this.isExact ? LIMITS[name] : undefined);
+      const option = KEEPALIVE[name] ?? LIMITS[name];
       if (option !== undefined) this.#stream?.set(option, value.readInt32LE());
       if (name === "SO_LINGER")
         this.#stream?.set("linger", this.isSet(name) ? value.readInt32LE(4) : -1);

@@ -176,19 +176,17 @@ export class UdpSocket extends InetSocket {
       address === undefined ? (this.#remote ?? fail("EDESTADDRREQ")) : parseAddress(address);
     if (to.port === 0) fail("EINVAL");
     const socket = this.#join();
-    if (this.isExact) {
-      if (bytes.length > PAYLOAD_BYTES_MAX) fail("EMSGSIZE");
-      if (to.ip === BROADCAST && !this.isSet("SO_BROADCAST")) fail("EACCES");
-      if (this.takeError() !== 0) fail("ECONNREFUSED");
-      if (this.#endsWrites) fail("EPIPE");
-    }
+    if (bytes.length > PAYLOAD_BYTES_MAX) fail("EMSGSIZE");
+    if (to.ip === BROADCAST && !this.isSet("SO_BROADCAST")) fail("EACCES");
+    if (this.takeError() !== 0) fail("ECONNREFUSED");
+    if (this.#endsWrites) fail("EPIPE");
     if (isNameServer(kernel, to)) {
       const answer = answerQuery(kernel, bytes);
       if (answer !== null) this.#take(answer, to);
       return bytes.length;
     }
     // The name server has an address of loopback too, so it must come first.
-    if (this.isExact && this.#sendWithinLine(bytes, to)) return bytes.length;
+    if (this.#sendWithinLine(bytes, to)) return bytes.length;
     if (!isForMany(to.ip) && this.network.find(kernel.owner, to.ip) === undefined)
       kernel.refuse(`the address ${to.ip}:${to.port}`, "ENETUNREACH");
     kernel.watcher.metPeer();
@@ -215,7 +213,6 @@ export class UdpSocket extends InetSocket {
 
   /** As in `inet_shutdown`, it takes effect even if it fails. Programs wake a thread that way. */
   override shutdown(endsReads: boolean, endsWrites: boolean): void {
-    if (!this.isExact) fail("ENOTCONN");
     this.#endsReads ||= endsReads;
     this.#endsWrites ||= endsWrites;
     this.changed();

@@ -63,8 +63,7 @@ function socketAt(thread: Thread, path: string): UnixSocket | undefined {
 
 function note(thread: Thread, path: string, use: "bound" | "missed"): void {
   const { kernel } = thread;
-  if (kernel.host.isShared && !ROUTINE.test(path))
-    kernel.usedSocket(addressInLog(thread, path), use);
+  if (!ROUTINE.test(path)) kernel.usedSocket(addressInLog(thread, path), use);
 }
 
 function passToOtherLine({ kernel }: Thread, rights: readonly Description[]): void {

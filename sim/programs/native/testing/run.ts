@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { cluster, type Settings } from "../../../../check/cluster/index.js";
 import { drawFaultPlan } from "../../../faults/index.js";
 import { loadPlugins, type Scenario, Simulation } from "../../../index.js";
-import { NEWEST_RULES, type ProgramRules, withRules } from "../../../scenario/index.js";
+import { withRulesAndDate } from "../../../scenario/index.js";
 import { programThread } from "../../../simulation/index.js";
 
 /** Builds a C file of this folder into another one, and returns the executable. */
@@ -24,8 +24,6 @@ interface Life {
 interface Options {
   readonly seed?: number;
   readonly faults?: Settings[];
-  /** Default: the newest. */
-  readonly rules?: ProgramRules;
   /** The run stops when so many processes have ended. */
   readonly lives?: number;
 }
@@ -36,12 +34,12 @@ export async function runLine(
   command: string,
   options: Options = {},
 ): Promise<{ lives: Life[]; violations: string[] }> {
-  const { seed = 1, faults = [], lives: wanted = 1, rules = NEWEST_RULES } = options;
+  const { seed = 1, faults = [], lives: wanted = 1 } = options;
   writeFileSync(join(folder, "Procfile"), `app: ${command}`);
   const { scenario } = cluster({
     faults: faults.length === 0 ? "none" : { plan: faults },
   }).procfile(join(folder, "Procfile"));
-  return runLives(withRules(scenario, { rules }), seed, wanted);
+  return runLives(withRulesAndDate(scenario), seed, wanted);
 }
 
 /** Runs a scenario with one program until so many of its processes have ended. */

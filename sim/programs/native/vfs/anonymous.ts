@@ -1,6 +1,5 @@
 import { S } from "../abi/index.js";
 import { attached, type Description, type Kernel, type Named } from "../kernel/index.js";
-import { seesSockets } from "./visitors.js";
 
 /** `netstat -p` ignores an inode of one digit. */
 const SOCKET_INODE_MIN = 10_000;
@@ -8,7 +7,7 @@ const SOCKET_INODE_MIN = 10_000;
 const filesOf = attached((kernel: Kernel) =>
   attached((description: Description): Named => {
     const node = kernel.disk.overlay.create(description.mode);
-    if ((node.mode & S.IFMT) === S.IFSOCK && seesSockets(kernel)) node.ino += SOCKET_INODE_MIN;
+    if ((node.mode & S.IFMT) === S.IFSOCK) node.ino += SOCKET_INODE_MIN;
     return { node, path: "/dev/fd" };
   }),
 );

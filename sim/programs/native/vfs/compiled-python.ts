@@ -4,7 +4,6 @@
  */
 
 import { dirname, resolve } from "node:path/posix";
-import { follows } from "../../../scenario/index.js";
 import { kept, type ProgramRun } from "../../runtime/index.js";
 import { AT, NO_BYTES, O } from "../abi/index.js";
 import { attached, type Description, type Task, type Thread } from "../kernel/index.js";
@@ -84,17 +83,14 @@ export function compiledIn(run: ProgramRun): CompiledFiles {
 
 /** The run gets nodes of its own, so that it cannot change what the next run inherits. */
 export function inheritCompiled(run: ProgramRun, earlier: CompiledFiles): void {
-  if (!follows(run.simulation.scenario, "inherits-compiled-python")) return;
   for (const [key, files] of earlier) {
     const nodes = [...files].map(([path, bytes]) => [path, new MachineNode(path, bytes)] as const);
     byHost(run).set(key, new CompiledPython(new Map(nodes)));
   }
 }
 
-/** Null under rules 2, where Python is told to write none. */
-export function compiledPythonOf({ kernel: { owner, container } }: Thread): CompiledPython | null {
+export function compiledPythonOf({ kernel: { owner, container } }: Thread): CompiledPython {
   const { run, host } = owner;
-  if (!follows(run.simulation.scenario, "quick-starts")) return null;
   // Two images can have different sources under one path, with the same time.
   return kept(byHost(run), `${host} ${container && owner.path}`, () => new CompiledPython());
 }

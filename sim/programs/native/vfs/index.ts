@@ -46,4 +46,4 @@ export {
   noteSharedLock,
 } from "./shared-volumes.js";
 export { Terminal } from "./terminal.js";
-export { seesSockets, taskSeenBy, VISITORS } from "./visitors.js";
+export { taskSeenBy, VISITORS } from "./visitors.js";

@@ -1,6 +1,6 @@
 /** What a program may learn of its machine: one CPU, one user, UTC. Nothing of it comes from the real one. */
 
-import { follows, versionOn } from "../../../scenario/index.js";
+import { versionOn } from "../../../scenario/index.js";
 import type { Process } from "../../runtime/index.js";
 import { fail, ints } from "../abi/index.js";
 import { CPU } from "../cpu/index.js";
@@ -22,10 +22,9 @@ export const NAME_SERVER_OF_DOCKER = "127.0.0.11";
 
 /** Whether a process is in a container of Compose, which finds the others only through Docker's name server. */
 export function asksDocker({ run, node, host, unit }: Process): boolean {
-  const { scenario } = run.simulation;
   const isOfCompose =
     versionOn(run.simulation, node)?.services?.some((each) => each.host === host) === true;
-  return isOfCompose && unit !== "" && follows(scenario, "resolves-as-docker");
+  return isOfCompose && unit !== "";
 }
 
 /** The content of a made-up file. `opened` is a link that leads to a description, as those in /proc/PID/fd do. */
@@ -96,8 +95,7 @@ function hostsFile({ kernel }: Thread): string {
     return `127.0.0.1 localhost\n::1 localhost ip6-localhost\n${pod.hostsLines.join("\n")}\n`;
   const { scenario } = kernel.owner.run.simulation;
   // A supplied database listens on loopback, also if its URL names the host `db`.
-  const local =
-    (follows(scenario, "supplied-names-are-local") && scenario.procfile?.local_names) || [];
+  const local = scenario.procfile?.local_names ?? [];
   const lines = scenario.hosts
     .filter(({ name }) => name === kernel.owner.host || !asksDocker(kernel.owner))
     .map(({ address, name }) => `${local.includes(name) ? "127.0.0.1" : address} ${name}\n`);

@@ -192,15 +192,14 @@ export class DiskFile extends Seekable {
   next(kind: "data" | "hole", at: number): number {
     const { disk } = this.kernel;
     const { data, size } = this.node;
-    if (data === null || this.memory !== undefined || !disk.showsHoles)
-      return kind === "data" ? at : size;
+    if (data === null || this.memory !== undefined) return kind === "data" ? at : size;
     disk.mapped.collect(data);
     return kind === "data" ? data.latest.nextData(at) : data.latest.nextHole(at);
   }
 
   /** tmpfs takes any alignment. */
   #refuseUnaligned(): void {
-    if (this.kernel.disk.showsHoles && !this.path.startsWith("/dev/shm/")) fail("EINVAL");
+    if (!this.path.startsWith("/dev/shm/")) fail("EINVAL");
   }
 
   #moveLargeMemfd({ kernel }: Thread, size: number): void {

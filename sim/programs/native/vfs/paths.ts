@@ -1,6 +1,6 @@
 /** Resolves paths over the disk and the made-up files, as in path_resolution(7). No link can lead into the real /proc or /dev. */
 
-import { type FileNode, inFirstCheckout, isOfSdk } from "../../files/index.js";
+import { type FileNode, isOfSdk } from "../../files/index.js";
 import { AT, fail, MAY, S } from "../abi/index.js";
 import { describedAs, type Named, type Thread, UID } from "../kernel/index.js";
 import { changeDisk } from "./changes.js";
@@ -111,7 +111,7 @@ export function locate(
   const { kernel } = thread;
   kernel.witness(given);
   const whole = absolutePath(thread, fd, given);
-  const parts = partsOf(kernel.container ? whole : inFirstCheckout(kernel.owner, whole));
+  const parts = partsOf(whole);
   const root = { node: kernel.container?.node ?? tamed(kernel.disk.overlay.root, "/"), path: "" };
   const trail: { node: FileNode | null; path: string }[] = [];
   let hasSlash = given.endsWith("/");
@@ -132,7 +132,7 @@ export function locate(
     // Linux limits only what one call is given, but the disk here knows each file by its whole path.
     if (node === null && path.length >= PATH_MAX)
       kernel.refuse(`a file whose absolute path has ${PATH_MAX} bytes or more`, "ENAMETOOLONG");
-    if (node === null && isOfMachine(kernel, path) && !isOfSdk(kernel.owner, path))
+    if (node === null && isOfMachine(kernel, path) && !isOfSdk(path))
       kernel.lacks(path.replace(/\/\d+/g, "/N"));
     const opened = node instanceof MachineNode && parts.length === 0 ? node.opened : undefined;
     if (follows && opened instanceof Seekable)

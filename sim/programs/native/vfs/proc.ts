@@ -2,7 +2,6 @@
 
 import { basename, dirname } from "node:path/posix";
 import { createHash, hashHex, hashText } from "../../../../core/kernel/index.js";
-import { follows } from "../../../scenario/index.js";
 import { FileNode, isOfSdk } from "../../files/index.js";
 import { kept, SDK_DEVICE, SDK_FOLDER } from "../../runtime/index.js";
 import { NO_BYTES, PAGE_BYTES, RLIMIT, S } from "../abi/index.js";
@@ -23,7 +22,7 @@ import { entryOfNodeLines } from "./node-lines.js";
 import { presentPath, Seekable } from "./open-files.js";
 import { initOwner } from "./permissions.js";
 import { ListedSocket, SOCKET_TABLES } from "./proc-net.js";
-import { entryForVisitor, pidsSeenBy, seesSockets, taskSeenBy } from "./visitors.js";
+import { entryForVisitor, pidsSeenBy, taskSeenBy } from "./visitors.js";
 
 /** The real use of memory differs from run to run. */
 const RESIDENT_PAGES = 4096;
@@ -147,7 +146,7 @@ export const PROCESS_FILES: Readonly<Record<string, (thread: Thread) => Entry>> 
 
 /** The folder `net` and its tables, which are the same in /proc and in /proc/PID. @param name - relative to those */
 function entryOfSockets(kernel: Kernel, name: string): Entry | undefined {
-  if (!/^net(?:\/|$)/.test(name) || !seesSockets(kernel)) return undefined;
+  if (!/^net(?:\/|$)/.test(name)) return undefined;
   if (name === "net") return { names: ["if_inet6", ...Object.keys(SOCKET_TABLES)] };
   const table = name.slice("net/".length);
   if (table === "if_inet6") return IF_INET6;
@@ -156,23 +155,14 @@ function entryOfSockets(kernel: Kernel, name: string): Entry | undefined {
 
 function linkTo(opened: Description, holder: Kernel, reader: Kernel): string {
   if (opened instanceof Seekable) return presentPath(holder, opened);
-  if (opened instanceof ListedSocket && seesSockets(reader))
-    return `socket:[${anonymousFileOf(reader, opened).node.ino}]`;
+  if (opened instanceof ListedSocket) return `socket:[${anonymousFileOf(reader, opened).node.ino}]`;
   return "anon_inode:[simulated]";
-}
-
-function hasProcessFile({ owner }: Kernel, name: string): boolean {
-  if (name !== "coredump_filter") return Object.hasOwn(PROCESS_FILES, name);
-  return follows(owner.run.simulation.scenario, "has-coredump-filter");
 }
 
 /** @param reader - the line that looks, which is another one if it has a visitor */
 function entryOfProcess(thread: Thread, name: string, reader: Kernel): Entry | undefined {
-  if (name === "") {
-    const files = Object.keys(PROCESS_FILES).filter((each) => hasProcessFile(reader, each));
-    return { names: [...files, ...(seesSockets(reader) ? ["net"] : [])] };
-  }
-  if (hasProcessFile(reader, name)) return PROCESS_FILES[name]?.(thread);
+  if (name === "") return { names: [...Object.keys(PROCESS_FILES), "net"] };
+  if (Object.hasOwn(PROCESS_FILES, name)) return PROCESS_FILES[name]?.(thread);
   if (name === "smaps" && CPU.needsSmaps) return smaps(thread);
   const opened = thread.task.descriptors.get(Number(/^fd\/(\d+)$/.exec(name)?.[1]))?.description;
   if (opened === undefined) return entryOfSockets(reader, name);
@@ -188,7 +178,7 @@ for (const file of Object.keys(MACHINE_FILES))
 /** Linux leaves the major number 60 to local use. */
 const SDK_DEVICE_NUMBER = 60 << 8;
 
-/** These are not among the other files of the machine, because runs under earlier rules must not find them in /dev. */
+/** The folder and the device through which the SDKs of Antithesis report. A listing of /dev does not show them. */
 function entryOfSdk({ kernel }: Thread, path: string): Entry | undefined {
   if (path === SDK_FOLDER) return { names: [basename(SDK_DEVICE)] };
   if (path !== SDK_DEVICE) return undefined;
@@ -196,10 +186,8 @@ function entryOfSdk({ kernel }: Thread, path: string): Entry | undefined {
 }
 
 /** Docker's /dev can be written, so a script that logs to the console only creates a file there that nobody reads. */
-const takesConsole = ({ kernel: { container, owner } }: Thread, path: string): boolean =>
-  path === "/dev/console" &&
-  container !== null &&
-  follows(owner.run.simulation.scenario, "containers-take-console");
+const takesConsole = ({ kernel: { container } }: Thread, path: string): boolean =>
+  path === "/dev/console" && container !== null;
 
 function entryAt(thread: Thread, path: string): Entry | undefined {
   const forVisitor = entryForVisitor(thread.kernel, path);
@@ -212,7 +200,7 @@ function entryAt(thread: Thread, path: string): Entry | undefined {
       task?.status === null ? task.threads.find(({ id }) => id === Number(tid)) : undefined;
     return subject && entryOfProcess(subject, name, thread.kernel);
   }
-  if (isOfSdk(thread.kernel.owner, path)) return entryOfSdk(thread, path);
+  if (isOfSdk(path)) return entryOfSdk(thread, path);
   const entry =
     entryOfSockets(thread.kernel, path.replace(/^\/proc\//, "")) ??
     MACHINE_FILES[takesConsole(thread, path) ? "/dev/null" : path] ??

@@ -4,7 +4,6 @@
  */
 import { posix } from "node:path";
 import { ANONYMOUS_VOLUME, CONTAINER_FOLDERS } from "../../../runs/index.js";
-import { follows } from "../../../scenario/index.js";
 import { Disks, type Overlay } from "../../files/index.js";
 import { kept, type ProgramRun } from "../../runtime/index.js";
 import { fail } from "../abi/index.js";
@@ -33,7 +32,7 @@ const ADVICE =
 
 function followsChanges({ owner }: Kernel): boolean {
   const { scenario } = owner.run.simulation;
-  return scenario.procfile?.services !== undefined && follows(scenario, "writes-shared-volumes");
+  return scenario.procfile?.services !== undefined;
 }
 
 /** Undefined if no other container can have the path. */
@@ -110,7 +109,7 @@ export function noteSharedLock(kernel: Kernel, path: string, isExclusive: boolea
   kept(lockers, isExclusive ? exclusive : shared, () => new Set()).add(kernel.owner.host);
 }
 
-/** For the claims of pods, and under older rules, the first write ends the run. */
+/** For the claims of pods, the first write ends the run. */
 function refuseAnyChange(kernel: Kernel, path: string): void {
   const shared = kernel.container?.mountOf(path).shared;
   if (shared === undefined || followsChanges(kernel)) return;

@@ -1,9 +1,8 @@
-/** What only a line with a visitor sees. Programs must not find any of it earlier, because stored runs have to repeat. */
+/** What only a line with a visitor sees.  */
 
 import { basename } from "node:path/posix";
 import { programCommandOf } from "../../../../core/host/index.js";
 import { formatTime } from "../../../../core/view/index.js";
-import { follows } from "../../../scenario/index.js";
 import { CONTAINER_VIEW, TIME_FILE } from "../../../simulation/index.js";
 import type { ContainerRoot } from "../../files/index.js";
 import type { SimulatedProcess } from "../../runtime/index.js";
@@ -22,10 +21,6 @@ export interface Visitor {
 }
 
 export const VISITORS: WeakMap<Kernel, Visitor> = new WeakMap();
-
-/** Whether /proc shows the sockets. A visitor sees them under all rules. */
-export const seesSockets = (kernel: Kernel): boolean =>
-  VISITORS.has(kernel) || follows(kernel.owner.run.simulation.scenario, "lists-sockets");
 
 /** The container that a path leads into, and the path there. */
 export function viewedAt(kernel: Kernel, path: string): [ContainerRoot, string] | undefined {

@@ -3,7 +3,7 @@ import { programOf } from "../../../../check/cluster/programs.js";
 import { scenarioOf } from "../../../../check/cluster/scenario-file.js";
 import { drawFaultPlan } from "../../../faults/index.js";
 import { loadPlugins, Simulation } from "../../../index.js";
-import { readDate, withRules } from "../../../scenario/index.js";
+import { readDate, withRulesAndDate } from "../../../scenario/index.js";
 
 /** A fact of a run; `seconds` is its time. */
 interface Fact {
@@ -26,7 +26,7 @@ export async function runCase(
     { hosts: 1, duration, faults: faults.length === 0 ? "none" : { plan: faults } },
     { units: [], timeline: [], programs },
   );
-  const scenario = withRules(given, { date: readDate("2031-02-03") ?? undefined });
+  const scenario = withRulesAndDate(given, readDate("2031-02-03") ?? undefined);
   await loadPlugins(scenario);
   const facts: Fact[] = [];
   const simulation = new Simulation({

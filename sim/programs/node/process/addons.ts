@@ -5,7 +5,6 @@
 
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { follows } from "../../../scenario/index.js";
 import { kept, outside, type Process, replace, turn } from "../../runtime/index.js";
 import { reachOf } from "./addon-reach.js";
 
@@ -65,7 +64,6 @@ function stopUnlessHarmless(process: Process, path: string): void {
 export function admitAddon(process: Process, path: string): void {
   stopUnlessHarmless(process, path);
   const { run, host, unit } = process;
-  if (!follows(run.simulation.scenario, "reports-addons")) return;
   run.record(host, "program.addon", { unit, file: nameOf(path), hasFiles: reachAt(path) !== null });
 }
 

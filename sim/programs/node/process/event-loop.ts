@@ -1,6 +1,5 @@
 /** Code takes no simulated time, so the event loop of a process is idle. Servers that shed load would otherwise measure the simulator. */
 import hooks, { type EventLoopUtilization, type IntervalHistogram } from "node:perf_hooks";
-import { follows } from "../../../scenario/index.js";
 import { replace, type SimulatedProcess } from "../../runtime/index.js";
 
 const NANOS_PER_MS = 1e6;
@@ -39,23 +38,9 @@ function idleUtilization(
   return { idle, active: 0, utilization: 0 };
 }
 
-function replaceUnderRule<Arguments extends unknown[]>(
-  owner: object,
-  name: string,
-  fake: (process: SimulatedProcess, ...given: Arguments) => unknown,
-): void {
-  const real = Reflect.get(owner, name);
-  replace(owner, name, (process, ...given: Arguments) =>
-    follows(process.run.simulation.scenario, "idle-event-loop")
-      ? fake(process, ...given)
-      : Reflect.apply(real, owner, given),
-  );
-}
-
 export function installEventLoop(): void {
-  replaceUnderRule(hooks, "monitorEventLoopDelay", (_, options?: { resolution?: number }) =>
+  replace(hooks, "monitorEventLoopDelay", (_, options?: { resolution?: number }) =>
     idleDelays(options),
   );
-  for (const owner of [hooks, performance])
-    replaceUnderRule(owner, "eventLoopUtilization", idleUtilization);
+  for (const owner of [hooks, performance]) replace(owner, "eventLoopUtilization", idleUtilization);
 }

@@ -32,7 +32,7 @@ test.each([
 });
 
 /** The client's Service leads to `db-0` on `node-1`. The manifests lack `made`. The address of a pod is its name. */
-function cluster(programRules = 5) {
+function cluster() {
   const [facts, killed] = [[] as object[], [] as string[]];
   const at = (name: string) => ({
     name,
@@ -46,7 +46,7 @@ function cluster(programRules = 5) {
   };
   const operators = new Operators({
     run: {
-      simulation: { scenario: { programRules }, name: (node: number) => `node-${node}` },
+      simulation: { name: (node: number) => `node-${node}` },
       record: (_host: string, _kind: string, data: object) => facts.push(data),
       schedule: (_at: number, action: () => void) => action(),
     },
@@ -102,13 +102,6 @@ test.each([
   arm("", "");
   write(pod, "patch pods");
   expect([facts, killed]).toEqual([[], []]);
-});
-
-test("under rules 4 no write is recorded", () => {
-  const { facts, ask, write } = cluster(4);
-  ask("cordon", "node-1", 10);
-  write("boss-0", "patch pods");
-  expect(facts).toEqual([]);
 });
 
 test("the fault kills its workload once, after its kind of write", () => {

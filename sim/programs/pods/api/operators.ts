@@ -6,7 +6,7 @@ import type { LogRecord, Micros } from "../../../../core/kernel/index.js";
 import { fieldsOf } from "../../../../core/view/index.js";
 import type { ApiQuestion } from "../../../actors/index.js";
 import type { WriteFact } from "../../../runs/index.js";
-import { API_HOST, type Fault, follows } from "../../../scenario/index.js";
+import { API_HOST, type Fault } from "../../../scenario/index.js";
 import type { Process, ProgramRun } from "../../runtime/index.js";
 import type { Causes } from "../causes.js";
 import type { Sandbox } from "../sandbox.js";
@@ -78,7 +78,7 @@ export class Operators {
     const kill = this.#kills.find(
       (each) => ["", workload].includes(each.workload) && ["", write].includes(each.write),
     );
-    const drain = follows(run.simulation.scenario, "operator-drills") ? this.#drain : undefined;
+    const drain = this.#drain;
     if (kill !== undefined && this.#kill(sandbox, kill.id, fact)) return;
     if (drain === undefined || drain.told.has(`${workload} ${write}`)) return;
     drain.told.add(`${workload} ${write}`);

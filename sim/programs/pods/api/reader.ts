@@ -96,7 +96,7 @@ export function readPod(
     ...read
   } = workloadOf(
     { head, behavesAs: "Pod", members: [] },
-    { namespace, find, images, textOfSecret, speaksTls: true, minReplicas: owner.replicas ?? 2 },
+    { namespace, find, images, textOfSecret, minReplicas: owner.replicas ?? 2 },
   );
   const volumes = read.volumes.map((each) =>
     each.kind === "claim"

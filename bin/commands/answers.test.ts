@@ -44,7 +44,7 @@ const READERS: readonly (readonly [words: string, says: RegExp])[] = [
   ["log LOG --history OUT", /cut short/],
   ["log LOG --tla-trace OUT", /"trace"/],
   ["log LOG --why SEQ", /\w/],
-  ["log LOG --stimuli --limit 1", /\w/],
+  ["log LOG --stimuli --max-records 1", /\w/],
   ["verify LOG", /records are the same/],
 ];
 

@@ -14,13 +14,12 @@ import { keepInput } from "../output/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
 import { type ReadingFlags, readingOf, readingOptions } from "./inventory.js";
 import { FlagError, refuse } from "./live.js";
-import { RenamedOption } from "./renamed.js";
 import { readSsh, type SshFlags, sshOptions } from "./ssh.js";
 
 /** Values of `--hosts`, and of the options that {@link hostsOptions} adds. */
 export interface HostsFlags extends SshFlags, ReadingFlags {
   readonly hosts: string;
-  readonly limit?: string;
+  readonly only?: string;
 }
 
 /** The option `--hosts`, which commands add as required or optional. */
@@ -30,11 +29,9 @@ export const HOSTS_OPTION = [
 ] as const;
 
 /** Adds the options that choose among the hosts, and say how to reach them. */
-export function hostsOptions(command: Command, limit = "only these hosts and groups"): Command {
+export function hostsOptions(command: Command, help = "only these hosts and groups"): Command {
   return sshOptions(
-    readingOptions(command).addOption(
-      new RenamedOption("--only <names>", "--limit", `${limit}, separated by commas`),
-    ),
+    readingOptions(command).option("--only <names>", `${help}, separated by commas`),
   );
 }
 
@@ -57,7 +54,7 @@ export function readHosts(flags: HostsFlags, connectMs = 10_000, isSimulated = f
   for (const problem of problems) if (problem !== last) console.error(diagnosticText(problem));
   if (!read.ok)
     throw last === undefined ? new Error("refused without a reason") : new FlagError(last);
-  const hosts = limited(read.value.hosts, flags.limit);
+  const hosts = limited(read.value.hosts, flags.only);
   const ssh = isSimulated ? null : readSsh(flags, hosts.length);
   return {
     ...read.value,
@@ -99,9 +96,9 @@ function readList(flags: HostsFlags): ReturnType<typeof readHostList> {
   }
 }
 
-function limited(hosts: readonly ListedHost[], limit: string | undefined): readonly ListedHost[] {
-  if (limit === undefined) return hosts;
-  const names = limit.split(",").map((name) => name.trim());
+function limited(hosts: readonly ListedHost[], only: string | undefined): readonly ListedHost[] {
+  if (only === undefined) return hosts;
+  const names = only.split(",").map((name) => name.trim());
   const has = (host: ListedHost, name: string) => host.name === name || host.groups.includes(name);
   const missing = names.find((name) => !hosts.some((host) => has(host, name)));
   if (missing !== undefined) {

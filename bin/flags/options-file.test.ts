@@ -1,5 +1,7 @@
 import { Command } from "commander";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { checkCommand } from "../commands/check/check.js";
+import { runCommand } from "../commands/run/command.js";
 import { scratch } from "../testing/program.js";
 import { addOptions } from "./option-table.js";
 import { savedWords } from "./options-file.js";
@@ -25,4 +27,17 @@ test("the key invariants of an earlier release adds no option, and gets a warnin
   const command = addOptions(new Command("check"), SEARCH);
   expect(savedWords(command, ["check", "--options", at("old.yaml")])).toEqual(["--seeds", "3"]);
   expect(printed.mock.calls.join()).toContain("the key invariants, which is no longer checked");
+});
+
+test("a stored file may call the first seed `from`, but a command line may not", () => {
+  const command = checkCommand();
+  const words = ["check", "--options", file("old.yaml", "from: 7")];
+  expect(savedWords(command, words)).toEqual(["--first-seed", "7"]);
+  expect(savedWords(command, [...words, "--first-seed", "9"])).toEqual([]);
+  expect(savedWords(runCommand(), ["run", ...words.slice(1)])).toEqual([]);
+  expect(command.parseOptions(["--first-seed", "7", "--from", "8"]).unknown).toEqual([
+    "--from",
+    "8",
+  ]);
+  expect(command.opts()).toMatchObject({ firstSeed: 7 });
 });

@@ -22,7 +22,6 @@ const OF_SEARCH = [
     .filter((row) => row !== RESULT.verbose)
     .map(longOf),
   "--first-seed",
-  "--from",
   "--overwrite",
 ];
 
@@ -96,7 +95,9 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
       "Write each long option as a key.",
     );
   return contents.items.flatMap(({ key, value }) => {
-    const name = String(key).replace(/^--/, "").replaceAll("_", "-").toLowerCase();
+    const written = String(key).replace(/^--/, "").replaceAll("_", "-").toLowerCase();
+    // Files of 0.8.0 and before may have this key.
+    const name = written === "from" ? "first-seed" : written;
     const wrong = (found: string, expected: string): never =>
       refuseAt(key.range[0], found, expected, `See orrery ${command.name()} --help.`);
     if (/^scenarios?$/.test(name))

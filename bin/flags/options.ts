@@ -56,7 +56,7 @@ type OfProgram = Values<typeof OF_PROGRAM>;
 export interface Options extends Omit<Values<typeof ROWS>, "programs">, ScenarioFlags {
   readonly programs?: readonly (OfProgram & { readonly file: string })[] | undefined;
   /** The first seed of a check. */
-  readonly from?: number;
+  readonly firstSeed?: number;
   /** Whether the given requests were denied, so that the check of a folder looks for the login. False once it has looked. */
   readonly findsLogin?: boolean;
   /** Whether the check of a folder has found no write, so that it only tries the routes. */

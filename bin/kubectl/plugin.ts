@@ -5,7 +5,6 @@ import { planDrain } from "../commands/plan/drain.js";
 import { type DrainFlags, drainOptions } from "../commands/plan/drain-flags.js";
 import { clusterWords, logInAsPod, serviceAccountOption } from "../commands/plan/inventory.js";
 import { rolloutCommand } from "../commands/plan/rollout.js";
-import { addFormerNames } from "../flags/renamed.js";
 import { isInPod } from "../flags/service-account.js";
 import { declareOutputs } from "../output/index.js";
 import { EXIT } from "../terminal/exit.js";
@@ -33,7 +32,6 @@ export function pluginProgram(): Command {
       .hook("preAction", useCluster)
       .copyInheritedSettings(program)
       .showHelpAfterError(`Run 'kubectl orrery ${command.name()} --help' for usage.`);
-    addFormerNames(command);
     addKubectlFlags(command);
     program.addCommand(command);
   }

@@ -272,21 +272,14 @@ beforeAll(() => {
 
 async function saveServedLog(output: string, ...more: string[]): Promise<Ended> {
   const socket = at("control");
-  const served = startInProcess(
-    ...SERVE,
-    "--control",
-    socket,
-    "--out",
-    at("served"),
-    "--overwrite",
-  );
+  const served = startInProcess(...SERVE, "--socket", socket, "--out", at("served"), "--overwrite");
   await served.ready;
   const { ok, text } = await requestLog(socket, [output, ...more]);
   await served.end("SIGTERM");
   return ok ? { code: 0, out: text, err: "" } : { code: 2, out: "", err: text };
 }
 
-/** Options whose value is a path, but no output. `serve --control` and the folders of `update-service` have their own tests. */
+/** Options whose value is a path, but no output. `serve --socket` and the folders of `update-service` have their own tests. */
 const OTHER_PATHS =
   /^--(messages|options|override|dotenv|failures?|properties|plugin|program|procfile|compose|manifests|butane|image|client|upgrade-to|workload|(drain-)?policy|service-account|payloads?|upstream-extra|((in)?to-)?token-file|extension|control|socket|scenario|cacert|cert|key|identity|known-hosts|hosts|ssh-config|rehearsed|durations|state-dir|files-dir|data|(web|tls|etcd)-(cacert|cert|key)|(etcd-)?(ca|cert|key|known-hosts)-?file)$/;
 
@@ -512,7 +505,7 @@ test("an output replaces no output of another kind or of the same command", asyn
 });
 
 test("serve removes no file and no socket but its own abandoned one", async () => {
-  const serve = briefly(() => [...SERVE, "--out", `${fresh()}`, "--control"]);
+  const serve = briefly(() => [...SERVE, "--out", `${fresh()}`, "--socket"]);
   expectRefusal(await serve(file("notes", "mine")), /is not a socket/);
   expect([read(at("notes")), fs.readdirSync(at(String(folders - 1)))]).toEqual(["mine", []]);
 

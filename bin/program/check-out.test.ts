@@ -24,7 +24,7 @@ test("check tells how two leaders were elected, and writes a test that fails wit
   const out = at("failure");
   const bug = ["--bug", "raft-vote-not-persisted"];
   const path = file("planned.yaml", planned);
-  const seed = ["--from", "2", "--seeds", "1", "--workers", "1"];
+  const seed = ["--first-seed", "2", "--seeds", "1", "--workers", "1"];
   const checked = await orrery("check", path, ...seed, ...bug, "--out", out);
   expect(checked.out).toMatch(
     /^two leaders in term 2: voter-2 voted for voter-1, lost power before the vote was synced, then voted for voter-3\n/,

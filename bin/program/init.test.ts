@@ -7,7 +7,7 @@ const { folder, at } = scratch();
 const orrery = (...args: readonly string[]) => orreryIn(folder, ...args);
 
 test("init writes a scenario that runs, and whose expectation can fail", async () => {
-  const small = ["--hosts", "1", "--unit", "none", "--no-update", "--fault", "none"];
+  const small = ["--host-count", "1", "--unit", "none", "--no-update", "--fault", "none"];
   const made = await orrery("init", "first.yaml", ...small);
   expect(made).toMatchObject({ code: 0, err: "" });
   expect(made.out).toMatch(/node \S+ run first\.yaml$/m);
@@ -45,7 +45,7 @@ test("init never overwrites a file", async () => {
 });
 
 test("init refuses more members than hosts", async () => {
-  const { code, err } = await orrery("init", "--hosts", "2", "--members", "3");
+  const { code, err } = await orrery("init", "--host-count", "2", "--members", "3");
   expect(err).toContain("--members");
   expect(code).toBe(2);
 });

@@ -72,15 +72,15 @@ times: { reboot: 50s..100s, warm_up: 4m }`;
   });
 
   test("exits with 1 if a limit is broken", async () => {
-    const held = await plan("--policy", careful, "--limit", "done=30d", "--limit", "quorum");
+    const held = await plan("--policy", careful, "--require", "done=30d", "--require", "quorum");
     expect(held.code).toBe(0);
-    const broken = await plan("--policy", careful, "--limit", "done=2h");
+    const broken = await plan("--policy", careful, "--require", "done=2h");
     expect(broken.code).toBe(1);
     expect(broken.out).toMatch(/limits +done within 2 h: BROKEN/);
   });
 
   test("finds the fastest policy within the limits", async () => {
-    const words = ["--limit", "exposed=10", "--find", "max_updates_per_period", "--json"];
+    const words = ["--require", "exposed=10", "--find", "max_updates_per_period", "--json"];
     const { out } = await plan("--policy", file("open.yaml", "update: { period: 1h }\n"), ...words);
     const [{ bad, policy }] = (
       JSON.parse(out) as { rollouts: [{ bad: { running: { high: number } }; policy: string }] }

@@ -50,7 +50,7 @@ describe.concurrent("a run", () => {
 
   test("is traced for etcd's TLA+ specification, an event a line, in order", async () => {
     const path = at("small.ndjson");
-    const { code, err } = await orrery("log", log, "--tla-trace", path, "--to", "20s");
+    const { code, err } = await orrery("log", log, "--tla-trace", path, "--until", "20s");
     expect(code).toBe(0);
     const lines = readFileSync(path, "utf8").trimEnd().split("\n");
     expect(err).toContain(`${lines.length} events`);

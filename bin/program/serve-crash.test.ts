@@ -23,7 +23,7 @@ async function serve(log: string) {
     String(port),
     "--fleet-port",
     "0",
-    "--control",
+    "--socket",
     control,
     "--out",
     log,

@@ -33,7 +33,7 @@ test("import ends with 2 without a token, 0 for a whole catalog, and 1 if it nam
   await expect(own.api("POST /ui/change", change)).rejects.toThrow("has no file payloads/");
 
   await publish(old, "3.0.0");
-  const to = ["--to", own.url, "--to-token-file", file("own-token", own.token)];
+  const to = ["--into", own.url, "--into-token-file", file("own-token", own.token)];
   expect(await orrery(...command, ...to)).toMatchObject({
     code: 1,
     out: expect.stringContaining("package 3.0.0 (amd64): There is a release 3.0.0"),

@@ -99,7 +99,7 @@ test.skipIf(reason !== null)(
       "scenarios/serve-three.yaml",
       "--port",
       "0",
-      "--control",
+      "--socket",
       join(folder, "control.sock"),
     );
     const served = orrery;

@@ -396,9 +396,9 @@ test.runIf(NEBRASKA && PROVIDER)(
         "update-service",
         "import",
         nebraska.url,
-        "--to",
+        "--into",
         own.url,
-        "--to-token-file",
+        "--into-token-file",
         file("token", own.token),
       );
     expect((await again()).out).toMatch(/packages +600 +0 .*channels +0 +1 /s);

@@ -253,11 +253,11 @@ reboot: { lock_expires: 2s, healthy: { command: "${gate}" } }
     expect(boots()).toEqual([1, 1, 1]);
   });
 
-  test.runIf(isAll)("--limit changes one member, and looks at the others", async () => {
+  test.runIf(isAll)("--only changes one member, and looks at the others", async () => {
     const { lab, apply } = await freshLab();
     const release = lab.release("2");
     const stopWriting = lab.write();
-    await expectDone(apply("--limit", "h1", ...release), stopWriting);
+    await expectDone(apply("--only", "h1", ...release), stopWriting);
     expect(await versionsOf(lab)).toEqual(["2", "1", "1"]);
     expect(await lab.run("h2", "ls -A /disk/rauc/orrery")).toBe("");
   });

@@ -38,7 +38,7 @@ beforeAll(async () => {
     "0",
     "--speed",
     "1",
-    "--control",
+    "--socket",
     join(folder, "control.sock"),
     "--out",
     join(folder, "served.orlog"),

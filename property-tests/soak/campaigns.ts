@@ -16,7 +16,7 @@ export interface Campaign {
 
 const tests = (paths: string) =>
   `ORRERY_TESTS=full ORRERY_TEST_SEED=$SEED npm test --silent -- ${paths}`;
-const check = (words: string) => `node dist/bin/orrery.js check ${words} --from $SEED`;
+const check = (words: string) => `node dist/bin/orrery.js check ${words} --first-seed $SEED`;
 const oracle = (words: string) =>
   `ORRERY_WITNESS_REQUIRED=1 npm run --silent oracle -- ${words} --seed $SEED`;
 

@@ -6,7 +6,6 @@ import { addOptions } from "../../flags/option-table.js";
 import { addSubjectOptions, readOptions } from "../../flags/options.js";
 import { refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
   accept,
@@ -40,10 +39,11 @@ export function checkCommand(): Command {
       `the folder of a project, a Butane config, or a ${SCENARIO_ARGUMENT} (default: all that come with Orrery, for 2 minutes)`,
     );
   addSubjectOptions(command, { exec: EXEC });
-  addOptions(command.optionsGroup("The search:"), SEARCH).addOption(
-    new RenamedOption("--first-seed <n>", "--from", "first seed")
-      .argParser(wholeNumber(0, SEED_MAX))
-      .default(1),
+  addOptions(command.optionsGroup("The search:"), SEARCH).option(
+    "--first-seed <n>",
+    "first seed",
+    wholeNumber(0, SEED_MAX),
+    1,
   );
   declareOutputs(
     addOptions(command.optionsGroup("The result:"), RESULT),

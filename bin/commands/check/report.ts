@@ -116,7 +116,7 @@ function commandOf(finding: CheckFinding, subject: NamedSubject, flags: Options)
     ...withOptionsFile(subject.words, flags),
     ...(parseTrial(trial)?.kind === "upgrade" ? [] : rollbackWords(scenario, flags)),
     "--seed",
-    String(flags.from ?? 1),
+    String(flags.firstSeed ?? 1),
     ...choices,
   );
 }

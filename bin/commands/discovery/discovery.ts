@@ -21,13 +21,12 @@ import {
 import { counted, printable } from "../../../core/view/index.js";
 import { guarded, readCountFlag, refuse } from "../../flags/live.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import { append } from "../../flags/repeated.js";
 import { declareOutputs } from "../../output/index.js";
 
 interface DiscoveryFlags {
   readonly port: string;
-  readonly host?: string;
+  readonly url?: string;
   readonly size?: string;
   readonly out?: string;
   readonly cors: readonly string[];
@@ -41,13 +40,7 @@ export function discoveryCommand(): Command {
   return declareOutputs(new Command("discovery"), { out: "recording" })
     .description("run a discovery service for etcd members on loopback")
     .option("-p, --port <port>", "port on 127.0.0.1 (0: any free port)", "8087")
-    .addOption(
-      new RenamedOption(
-        "--url <url>",
-        "--host",
-        "base URL of new tokens (default: the address of this service)",
-      ),
-    )
+    .option("--url <url>", "base URL of new tokens (default: the address of this service)")
     .option("--size <n>", "create a token for a cluster of this size and print its URL")
     .option("-o, --out <file>", "write the log to this file, or resume the log of an earlier start")
     .option(
@@ -80,7 +73,7 @@ const NO_LOG: RecordSink = { write() {}, flush() {}, close() {} };
 async function discovery(flags: DiscoveryFlags): Promise<number> {
   const port = readCountFlag("--port", flags.port, 0, 65_535);
   const size = flags.size === undefined ? null : readCountFlag("--size", flags.size, 1, 1_000);
-  const host = flags.host?.replace(/\/+$/, "");
+  const host = flags.url?.replace(/\/+$/, "");
   if (host !== undefined && !(/^https?:\/\/[^/?#\s]+$/.test(host) && URL.canParse(host))) {
     const advice = "Omit it to use the address of this service";
     refuse("E_FLAG", "--url", JSON.stringify(host), "a URL without a path", advice);

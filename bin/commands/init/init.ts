@@ -9,7 +9,6 @@ import {
 } from "../../../adapters/files/starter/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import { refuseIn, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, isStream, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
@@ -21,7 +20,7 @@ const MEMBERS_MAX = 9;
 
 interface InitFlags {
   readonly os?: Answers["os"];
-  readonly hosts?: number;
+  readonly hostCount?: number;
   readonly members?: number;
   readonly unit?: string;
   readonly update?: boolean;
@@ -36,11 +35,7 @@ export function initCommand(): Command {
   const command = new Command("init")
     .description("write the options for the check of a project, or a scenario to start from")
     .argument("[file]", "scenario to write, or the folder of a project", String, "cluster.yaml")
-    .addOption(
-      new RenamedOption("--host-count <n>", "--hosts", "number of hosts (default: 3)").argParser(
-        wholeNumber(1, HOSTS_MAX),
-      ),
-    )
+    .option("--host-count <n>", "number of hosts (default: 3)", wholeNumber(1, HOSTS_MAX))
     .option(
       "--members <n>",
       "how many hosts are etcd members (default: 3)",
@@ -108,7 +103,7 @@ async function init(path: string, flags: InitFlags): Promise<void> {
 /** The answers that the options give, and the defaults for the rest. */
 function answersFor(flags: InitFlags): Answers {
   const { os = "flatcar", unit = "web", update = true, fault = "crash" } = flags;
-  const { hosts = Math.max(3, flags.members ?? 3) } = flags;
+  const { hostCount: hosts = Math.max(3, flags.members ?? 3) } = flags;
   const { members = Math.min(hosts, 3) } = flags;
   if (members > hosts) {
     refuseIn(
@@ -126,7 +121,8 @@ async function ask(flags: InitFlags): Promise<Answers> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   // Without this, Ctrl-D would leave the question open for ever.
   terminal.on("close", () => process.exit(process.exitCode ?? 1));
-  const hosts = flags.hosts ?? (await question(terminal, "Hosts", 3, wholeNumber(1, HOSTS_MAX)));
+  const hosts =
+    flags.hostCount ?? (await question(terminal, "Hosts", 3, wholeNumber(1, HOSTS_MAX)));
   const membersMax = Math.min(hosts, MEMBERS_MAX);
   const members =
     flags.members ??
@@ -149,7 +145,7 @@ async function ask(flags: InitFlags): Promise<Answers> {
     flags.os ?? (await question(terminal, `OS (${SYSTEMS.join(", ")})`, "flatcar", oneOf(SYSTEMS)));
   terminal.removeAllListeners("close");
   terminal.close();
-  return answersFor({ os, hosts, members, unit, update, fault });
+  return answersFor({ os, hostCount: hosts, members, unit, update, fault });
 }
 
 /** Asks until the answer is valid. An empty one is the default. */

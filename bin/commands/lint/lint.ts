@@ -13,7 +13,6 @@ import {
   lintText,
 } from "../../../sim/lint/index.js";
 import { errorIn, readText, readVerbatim } from "../../../sim/scenario/index.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import { fileKind } from "../../input/file-kind.js";
 import { fileOrScenario } from "../../input/scenarios.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
@@ -21,7 +20,7 @@ import { EXIT } from "../../terminal/exit.js";
 
 interface LintFlags extends DataFlags {
   readonly as?: LintKind;
-  readonly os?: string;
+  readonly osVersion?: string;
   readonly filesDir?: string;
   readonly ignore?: readonly string[];
 }
@@ -33,12 +32,10 @@ export function lintCommand(): Command {
     .description("check cloud-configs, Butane and Ignition configs, unit files and scenarios")
     .argument("<files...>", "files or folders to check")
     .addOption(new Option("--as <kind>", "check the files as this kind").choices(LINT_KINDS))
-    .addOption(
-      new RenamedOption(
-        "--os-version <version>",
-        "--os",
-        "OS version that the files are for, such as 1000.0.0",
-      ).argParser(readVersion),
+    .option(
+      "--os-version <version>",
+      "OS version that the files are for, such as 1000.0.0",
+      readVersion,
     )
     .addOption(
       new Option("--ignore <codes>", "codes to leave out, separated by commas").argParser(
@@ -132,13 +129,17 @@ function lintFile({ path, asked }: LintFile, flags: LintFlags): Outcome {
     }
     return { kind: "unreadable", problems: text.diagnostics };
   }
+  const { osVersion: os } = flags;
   const kind = flags.as ?? kindOf(path, text.value);
   // A file for another tool is named for what it is, but only if it was asked for.
   const foreign = kind === null && asked && foreignFormat(text.value) !== null;
   if (kind !== null || foreign) {
     return {
       kind: "findings",
-      findings: lintText(path, text.value, kind ?? "cloud-config", flags),
+      findings: lintText(path, text.value, kind ?? "cloud-config", {
+        ...flags,
+        ...(os !== undefined && { os }),
+      }),
     };
   }
   if (!asked) return { kind: "skipped" };

@@ -18,7 +18,6 @@ import {
   type TraceNote,
 } from "../../../core/view/index.js";
 import { noteSentence, registerHistoryOf } from "../../../viz/analysis/incident/index.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import { append } from "../../flags/repeated.js";
 import { EXIT, refuseIn, wholeNumber } from "../../flags/scenario.js";
 import { logInFolder } from "../../input/failure-folder.js";
@@ -46,9 +45,9 @@ interface LogFlags extends TraceFlags {
   readonly host?: string;
   readonly type?: string;
   readonly grep?: RegExp;
-  readonly from?: Micros;
-  readonly to?: Micros;
-  readonly limit?: number;
+  readonly since?: Micros;
+  readonly until?: Micros;
+  readonly maxRecords?: number;
   readonly why?: number;
   readonly stimuli?: true;
   readonly json?: true;
@@ -68,20 +67,12 @@ export function logCommand(): Command {
     .option("--host <glob>", "only records of these hosts, such as 'core-*'")
     .addOption(new Option("--type <type>", "only records of this type").choices(RECORD_TYPES))
     .option("--grep <regex>", "only records whose line matches", regex)
-    .addOption(
-      new RenamedOption(
-        "--since <time>",
-        "--from",
-        "start at this time, such as 12.5s or 10m",
-      ).argParser(time),
-    )
-    .addOption(new RenamedOption("--until <time>", "--to", "stop after this time").argParser(time))
-    .addOption(
-      new RenamedOption(
-        "--max-records <n>",
-        "--limit",
-        "print at most this many records",
-      ).argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER)),
+    .option("--since <time>", "start at this time, such as 12.5s or 10m", time)
+    .option("--until <time>", "stop after this time", time)
+    .option(
+      "--max-records <n>",
+      "print at most this many records",
+      wholeNumber(1, Number.MAX_SAFE_INTEGER),
     )
     .option("--json", "print records as JSON, one per line")
     .addOption(
@@ -199,7 +190,7 @@ const pictures = () => import("../../../viz/pictures/index.js");
 function printRecords(reader: LogReader, path: string, flags: LogFlags): void {
   const printer = new Printer(reader.header, flags);
   const place =
-    flags.from === undefined ? reader.start : (reader.seek({ at: flags.from }) ?? reader.start);
+    flags.since === undefined ? reader.start : (reader.seek({ at: flags.since }) ?? reader.start);
   for (const record of reader.records(place)) {
     if (!printer.add(record)) break;
   }
@@ -223,7 +214,7 @@ function printRerun(reader: LogReader, path: string, flags: LogFlags): void {
       stimuli = [];
     },
     isDone: () => !more,
-    ...(flags.to === undefined ? {} : { until: flags.to }),
+    ...(flags.until === undefined ? {} : { until: flags.until }),
   });
   const first = divergence?.recorded ?? left;
   // Only the end record differs if the run was interrupted, or if another version hashes the state differently.
@@ -280,8 +271,8 @@ class Printer {
 
   /** Takes the next record. Returns false if no later record can be printed. */
   add(record: LogRecord | TraceNote): boolean {
-    const { to, json } = this.#flags;
-    if (to !== undefined && record.at > to) return false;
+    const { until, json } = this.#flags;
+    if (until !== undefined && record.at > until) return false;
     if (!passes(record, this.#flags)) return this.#wantsMore();
     this.#grep.add(
       json === true ? JSON.stringify(record) : lineOf(record, this.#plugins, this.#names),
@@ -300,13 +291,13 @@ class Printer {
   }
 
   #wantsMore(): boolean {
-    const { limit } = this.#flags;
-    return outputIsTaken() && (limit === undefined || this.#printed < limit);
+    const { maxRecords } = this.#flags;
+    return outputIsTaken() && (maxRecords === undefined || this.#printed < maxRecords);
   }
 }
 
 function passes(record: LogRecord | TraceNote, flags: LogFlags): boolean {
-  if (flags.from !== undefined && record.at < flags.from) return false;
+  if (flags.since !== undefined && record.at < flags.since) return false;
   if (flags.type !== undefined && "type" in record && record.type !== flags.type) return false;
   if (flags.kind !== undefined && !globMatches(flags.kind, record.kind)) return false;
   return flags.host === undefined || globMatches(flags.host, record.host);

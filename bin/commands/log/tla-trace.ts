@@ -14,7 +14,7 @@ export interface TraceFilter {
   /** A glob for names of hosts. */
   readonly host?: string;
   /** Stop after this time. */
-  readonly to?: Micros;
+  readonly until?: Micros;
 }
 
 /** Number of the first line. All numbers have the same length, because etcd's `validate.sh` sorts lines as text. */
@@ -86,7 +86,7 @@ function trace(reader: LogReader, path: string, write: Write, filter: TraceFilte
       preVotes ||= event.role === "pre-candidate";
       lines.add(event);
     },
-    ...(filter.to === undefined ? {} : { until: filter.to }),
+    ...(filter.until === undefined ? {} : { until: filter.until }),
   });
   lines.flush();
   const isEnd = divergence?.recorded.type === "end";

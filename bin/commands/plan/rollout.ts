@@ -22,7 +22,6 @@ import {
 } from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { readMeasured } from "../../flags/durations.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import { EXIT, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
@@ -42,14 +41,14 @@ import { BUILT_IN_POLICIES, type NamedPolicy, openPolicies } from "./policies.js
 interface RolloutFlags extends InventoryFlags, DataFlags {
   readonly to?: string;
   readonly policy?: readonly string[];
-  readonly limit?: readonly Limit[];
+  readonly require?: readonly Limit[];
   readonly find?: readonly Findable[];
   readonly driver?: true;
   readonly staged?: true;
   readonly start?: number;
   readonly foundAfter: number;
   readonly seeds: number;
-  readonly seed: number;
+  readonly firstSeed: number;
   readonly workers: number;
   readonly durations?: string;
   readonly download?: Span;
@@ -85,13 +84,7 @@ export function rolloutCommand(): Command {
       "--driver",
       "predict what orrery rollout would do, like a policy with the strategy driver",
     )
-    .addOption(
-      new RenamedOption(
-        "--require <limit>",
-        "--limit",
-        "what must hold; the exit code is 1 if it doesn't",
-      ).argParser(addLimit),
-    )
+    .option("--require <limit>", "what must hold; the exit code is 1 if it doesn't", addLimit)
     .option(
       "--find <names>",
       `find the fastest ${FINDABLE.join(" or ")} within the limits`,
@@ -135,11 +128,7 @@ export function rolloutCommand(): Command {
     )
     .addOption(timeOption("--repair <time>", "how long a failed host stays down", "1h"))
     .option("-n, --seeds <n>", "number of simulated rollouts", wholeNumber(1, 1_000_000), 200)
-    .addOption(
-      new RenamedOption("--first-seed <n>", "-s, --seed", "first random seed")
-        .argParser(wholeNumber(0, SEED_MAX))
-        .default(1),
-    )
+    .option("--first-seed <n>", "first random seed", wholeNumber(0, SEED_MAX), 1)
     .addOption(
       new Option("-w, --workers <n>", "number of threads")
         .argParser(wholeNumber(1, 1_024))
@@ -175,7 +164,15 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     archives: await readArchives(paths),
     unneeded: ["cpu", "memory", "gpu", "model"],
   });
-  const { failures, foundAfter, limit: limits = [], repair, seed, seeds, start } = flags;
+  const {
+    failures,
+    foundAfter,
+    require: limits = [],
+    repair,
+    firstSeed: seed,
+    seeds,
+    start,
+  } = flags;
   const { download, drain, install, reboot } = flags;
   const times: PolicyTimes = {
     download,

@@ -160,7 +160,7 @@ test("a rollout is not resumed with another build than the one that it has armed
   expect(imageLines(evidenceOf(), host)).toMatch(/^fails has another build/);
 });
 
-test("another build is no obstacle without --image, outside --limit, or on another kind of host", () => {
+test("another build is no obstacle without --image, outside --only, or on another kind of host", () => {
   const [evidence, host] = [evidenceOf(), hostOnRelease({ rootfs: "x" })];
   const config = { ...evidence.config, observed: [host.host] };
   expect(imageLines({ ...evidence, image: null }, host)).toBe("");

@@ -23,7 +23,6 @@ import { formatTime, printable } from "../../../core/view/index.js";
 import { type FaultPlan, runsEtcd, type Scenario } from "../../../sim/scenario/index.js";
 import { FlagError } from "../../flags/live.js";
 import { refusePrograms } from "../../flags/program.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import {
   accept,
   choosePlan,
@@ -54,7 +53,7 @@ interface ServeFlags extends ScenarioFlags, PlanFlags, WebFlags {
   readonly discoveryPort?: number;
   readonly updatePort?: number;
   readonly payload?: readonly string[];
-  readonly control?: string;
+  readonly socket?: string;
   readonly cors?: readonly string[];
   readonly hostWhitelist?: readonly string[];
   readonly out?: string;
@@ -98,12 +97,9 @@ export function serveCommand(): Command {
       "file that the update service offers for a release; repeatable (default: a few bytes)",
       (value: string, before: readonly string[] = []) => [...before, value],
     )
-    .addOption(
-      new RenamedOption(
-        "--socket <path>",
-        "--control",
-        "path of the control socket for orrery ctl (default: in a new temporary folder)",
-      ),
+    .option(
+      "--socket <path>",
+      "path of the control socket for orrery ctl (default: in a new temporary folder)",
     )
     .option(
       "--cors <origins>",
@@ -151,8 +147,8 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
     process.exit(EXIT.badInput);
   });
   const ports = await choosePorts(scenario, flags.port);
-  const taken = flags.control === undefined ? null : await clearControlPath(flags.control);
-  if (taken !== null) badPlace(`${flags.control} ${taken}`, "another --socket");
+  const taken = flags.socket === undefined ? null : await clearControlPath(flags.socket);
+  if (taken !== null) badPlace(`${flags.socket} ${taken}`, "another --socket");
   const log = openOutput(flags, scenario, plan);
   const say = (text: string): void => {
     if (flags.quiet !== true) console.log(text);
@@ -206,8 +202,8 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
   });
   const { world } = cluster;
   const addressOf = (node: number): string => cluster.addressOf(node);
-  const folder = flags.control === undefined ? mkdtempSync(join(tmpdir(), CONTROL_FOLDER)) : null;
-  const socket = flags.control ?? join(folder ?? "", CONTROL_SOCKET);
+  const folder = flags.socket === undefined ? mkdtempSync(join(tmpdir(), CONTROL_FOLDER)) : null;
+  const socket = flags.socket ?? join(folder ?? "", CONTROL_SOCKET);
   // So that `orrery replay --follow` shows what has just happened.
   const flushing = setInterval(() => void log?.flush(), 1_000);
   let stopping = false;

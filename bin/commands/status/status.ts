@@ -77,7 +77,7 @@ async function status(flags: StatusFlags): Promise<number> {
   const annotated = readings.map((reading, i) => withAnnotations(reading, hosts[i]));
   const nodes =
     flags.context === undefined ? undefined : await surveyNodes(flags.context, readings);
-  const found = survey(annotated, { locks, nodes, isPartial: flags.limit !== undefined });
+  const found = survey(annotated, { locks, nodes, isPartial: flags.only !== undefined });
   process.stdout.write(
     flags.json === true
       ? `${printableJson(dataText(found, flags))}\n`

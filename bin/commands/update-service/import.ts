@@ -13,7 +13,6 @@ import {
 } from "../../../adapters/update-service/index.js";
 import { printable } from "../../../core/view/index.js";
 import { guarded, readFileFlag, readUrl, refuse } from "../../flags/live.js";
-import { RenamedOption } from "../../flags/renamed.js";
 import { EXIT } from "../../terminal/exit.js";
 import { readOptions, type ServiceFlags } from "./options.js";
 import { withService } from "./run.js";
@@ -34,9 +33,9 @@ service cannot be used.`;
 
 interface ImportFlags {
   readonly data?: string;
-  readonly to?: string;
+  readonly into?: string;
   readonly tokenFile?: string;
-  readonly toTokenFile?: string;
+  readonly intoTokenFile?: string;
 }
 
 /** `orrery update-service import`. */
@@ -53,20 +52,8 @@ export function importCommand(): Command {
       "--payloads <folder>",
       "where that service has its payloads (default: payloads/ in a data folder)",
     )
-    .addOption(
-      new RenamedOption(
-        "--into <url>",
-        "--to",
-        "import into the service that runs at this address",
-      ),
-    )
-    .addOption(
-      new RenamedOption(
-        "--into-token-file <file>",
-        "--to-token-file",
-        "file with the token of an admin of that service",
-      ),
-    )
+    .option("--into <url>", "import into the service that runs at this address")
+    .option("--into-token-file <file>", "file with the token of an admin of that service")
     .addHelpText("after", HELP);
   return command.action((url: string) => guarded(() => runImport(url, command.optsWithGlobals())));
 }
@@ -125,8 +112,8 @@ function readToken(flag: string, file: string | undefined, variable: string): st
 }
 
 function readTarget(flags: ImportFlags & ServiceFlags): Target {
-  const { data, to, toTokenFile } = flags;
-  if ((data === undefined) === (to === undefined)) {
+  const { data, into, intoTokenFile } = flags;
+  if ((data === undefined) === (into === undefined)) {
     const advice = "Use --data for a service that is stopped or new, and --into for one that runs";
     refuse(
       "E_FLAG",
@@ -136,7 +123,7 @@ function readTarget(flags: ImportFlags & ServiceFlags): Target {
       advice,
     );
   }
-  if (to !== undefined && flags.payloads !== undefined)
+  if (into !== undefined && flags.payloads !== undefined)
     refuse(
       "E_FLAG",
       "--payloads",
@@ -144,8 +131,8 @@ function readTarget(flags: ImportFlags & ServiceFlags): Target {
       "--data, because a service that runs has its folder",
       "Remove it",
     );
-  if (to !== undefined) return remoteTarget(readAddress("--into", to).url, toTokenFile);
-  if (toTokenFile !== undefined)
+  if (into !== undefined) return remoteTarget(readAddress("--into", into).url, intoTokenFile);
+  if (intoTokenFile !== undefined)
     refuse("E_FLAG", "--into-token-file", "no --into", "the service of this token", "Remove it");
   const options = readOptions(flags);
   return (work) =>

@@ -97,7 +97,7 @@ export interface RolloutConfig {
   readonly retry: boolean;
   /** The `fingerprint` of hosts when they were rehearsed. The driver refuses if one differs. */
   readonly rehearsed: readonly { readonly host: string; readonly fingerprint: string }[];
-  /** Those of `hosts` that are only looked at, because `--limit` leaves them out. */
+  /** Those of `hosts` that are only looked at, because `--only` leaves them out. */
   readonly observed?: readonly string[];
   /** Those of `observed` that were to be updated, but did not answer. The rollout is not done without them. */
   readonly unreachable?: readonly string[];

@@ -18,7 +18,7 @@ import { explainGuard, isLoginError } from "./unconfirmed.js";
 import { verdictAnswered } from "./verdict.js";
 import { isWatched, sawStrayBoot } from "./watch.js";
 
-/** A host that `--limit` leaves out may be off for good. */
+/** A host that `--only` leaves out may be off for good. */
 const BYSTANDER_POLL: Micros = 30 * SECOND;
 
 export function looked(context: Context, host: Tracked, { reading, claim, note }: HostLook): void {

@@ -22,7 +22,7 @@ const PAUSE = { least: 5 * SECOND, most: 10 * MINUTE, shareOfAge: 10 } as const;
 /** With more hosts that are done, each has its checkups less often. */
 const HOSTS_AT_FULL_RATE = 20;
 
-/** Whether a host's health tells about the release. A canary of an earlier `--limit` does, unless it has failed there. */
+/** Whether a host's health tells about the release. A canary of an earlier `--only` does, unless it has failed there. */
 export function isWatched(state: DriverState, host: Tracked): boolean {
   const { version, back, acceptsUnhealthy } = state.config;
   if (host.soak.lateFailure !== null || (acceptsUnhealthy && host.soak.wasHealthy === false))

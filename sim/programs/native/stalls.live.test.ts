@@ -44,7 +44,14 @@ describe.skipIf(whyNot("cc"))("native threads that stall", () => {
   });
 
   test("let a timer fire between two calls, and the story of the crash names the stall", async () => {
-    const { out } = await orrery("check", ...procfileOf("timer"), "--from", "2", "--seeds", "1");
+    const { out } = await orrery(
+      "check",
+      ...procfileOf("timer"),
+      "--first-seed",
+      "2",
+      "--seeds",
+      "1",
+    );
     expect(out).toMatch(/crashed with SIGABRT/);
     expect(stallIn(out)).toMatch(/races\.c:52$/);
   });

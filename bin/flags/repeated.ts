@@ -7,7 +7,7 @@ export const append = (value: string, before: readonly string[] = []): string[] 
   value,
 ];
 
-/** Only a warning, because released versions took the last value. */
+/** Only a warning, because most commands let a later option replace an earlier one. */
 export function warnReplaced(name: string, earlier: string, later: string): void {
   if (earlier === later) return;
   console.error(

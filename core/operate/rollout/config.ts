@@ -77,7 +77,7 @@ export interface DrainPolicy {
   /** Whether pods without a controller, and pods with an emptyDir, may be evicted. */
   readonly force: boolean;
   readonly deleteEmptyDirData: boolean;
-  /** A cordon waits while its drain would hang. Absent in the logs of 0.2.0, and in scenarios that don't ask for it. */
+  /** A cordon waits while its drain would hang. Absent in scenarios that don't ask for it. */
   readonly forecasts?: true;
   /** Globs of budgets that an operator lifts during a drain, so that they block no forecast. */
   readonly released?: readonly { readonly name: string; readonly after: Micros }[];

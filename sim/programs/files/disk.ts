@@ -147,7 +147,7 @@ export class Disk {
     if (device !== null) return device;
     const { overlay } = this;
     if (writes(flags)) {
-      // Stored logs have the error of a fault even where the path is wrong too.
+      // The error of a fault comes first, even where the path is wrong too.
       const old = unless(() => overlay.find(path).node);
       if (old === undefined || old.isFile || old.isDirectory)
         this.#begin(owner, "open", resolve(path), old === undefined);

@@ -35,9 +35,10 @@ test("an append is lost, whole, or cut at a page, until it is 30 s old", () => {
   expect(outcomes(old, latest, 29)).toEqual(["4000a", "4000a200b", "4000a96b"]);
   expect(outcomes(old, latest, 30)).toEqual(["4000a200b"]);
   expect(outcomes(old, latest, 0, (journal, inode) => journal.sync(inode))).toEqual(["4000a200b"]);
+  // The sync of a folder writes no data. It may commit the size alone, which adds outcomes with zeros.
   expect(
     outcomes(old, latest, 0, (journal) => journal.commit(journal.commitFor({}, true, "fsync"))),
-  ).toHaveLength(3);
+  ).toEqual(expect.arrayContaining(["4000a", "4000a200b", "4000a96b"]));
 });
 
 test("the pages of an overwrite reach the disk in any order", () => {

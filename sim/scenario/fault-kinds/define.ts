@@ -32,7 +32,7 @@ interface Behaviour<F> {
   /** Its hosts may lose their presence in fleet although they run, which invariants then excuse. */
   readonly silences?: true;
   /**
-   * It joined the default faults after users had saved seeds. A swarm draws such kinds apart from the others, so that those
+   * A swarm draws such a kind apart from the others, so that a budget can gain or lose it while those
    * keep their IDs, hosts and times. The value names the random stream of that draw, so kinds with the same one come together.
    */
   readonly extra?: "extra" | "syncs" | "containers";

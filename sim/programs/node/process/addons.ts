@@ -1,6 +1,6 @@
 /**
  * An addon calls the real kernel, so it would change the user's files and databases. Unless it only computes, it is stopped before
- * it loads, in every run and under any rules. The command then begins again with the native engine.
+ * it loads, in every run. The command then begins again with the native engine.
  */
 
 import { readFileSync } from "node:fs";

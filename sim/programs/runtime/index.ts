@@ -11,7 +11,6 @@
 
 export {
   SDK_DEVICE,
-  SDK_FILE_VARIABLE,
   SDK_FOLDER,
   SdkOutput,
   withSdkVariables,

@@ -13,6 +13,9 @@ import {
 import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 
+/** Nothing branches on it. The log records the whole action, so without it the hash of each run with a rollout would change. */
+const REVISION = 4;
+
 /** Absent unless it is set, so that older logs keep their headers. */
 const flag = z.literal(true).optional();
 
@@ -61,7 +64,6 @@ export const rollout = defineAction({
     policy: driverPolicyJson,
     delay: json.positiveSpan,
     losePpm: json.ppm,
-    // Logs of 0.8.0 and before have it, and nothing reads it.
     revision: z.int().optional(),
     killedAfter: json.positiveSpan.optional(),
     againAfter: json.positiveSpan.optional(),
@@ -97,6 +99,7 @@ export const rollout = defineAction({
         start: date,
       }),
       losePpm: entry.lose,
+      revision: REVISION,
       killedAfter: entry.killed_after,
       againAfter: entry.again_after,
       back: entry.back || undefined,

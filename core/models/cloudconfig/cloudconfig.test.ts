@@ -439,3 +439,22 @@ test("a value that completes the name of another variable is substituted in some
     "a 10.0.0.1.0.0.1",
   ]);
 });
+
+test("a unit with content gets its drop-ins too, and is enabled without a command", () => {
+  const steps = applySteps(
+    config(
+      "coreos:",
+      "  units:",
+      "    - name: a.service",
+      "      enable: true",
+      '      content: "[Service]"',
+      "      drop-ins:",
+      "        - name: 10-more.conf",
+      '          content: "[Unit]"',
+    ),
+  );
+  expect(steps).toContainEqual(
+    expect.objectContaining({ step: "write-drop-in", name: "10-more.conf" }),
+  );
+  expect(steps).toContainEqual({ step: "enable", unit: "a.service", runtime: false });
+});

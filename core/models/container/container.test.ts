@@ -294,3 +294,10 @@ test("a container that its unit waits for ends, unless the scenario says when", 
   expect([exitOf("run app:1", true), exitOf("run app:1", false)]).toEqual([0, undefined]);
   expect(exitOf("run --name data app:1 migrate --all", true)).toBe(0);
 });
+
+test("docker stop ends a container for good, even with --restart=always", () => {
+  const engine = new TestEngine().up();
+  engine.command(1, "docker run -d --restart=always --name app1 app:1").run(1);
+  engine.command(2, "docker stop app1").run(30);
+  expect([engine.exitOf(2), runningContainers(engine.state)]).toEqual([0, []]);
+});

@@ -341,3 +341,11 @@ test("whatever the replies, a member behaves the same in place and under immer, 
     }),
   );
 });
+
+test("members count in the order of their registration, whatever their ids are", () => {
+  const world = new Bootstrap();
+  const url = world.token("3");
+  for (const memberId of ["ff", "88", "11"]) world.join(url, { memberId });
+  const expected = "n0=http://n0:2380,n1=http://n1:2380,n2=http://n2:2380";
+  expect(world.ends).toEqual([expected, expected, expected]);
+});

@@ -282,3 +282,16 @@ test("with gRPC, an immutable run and a run in place have the same requests and 
     expect(hashState(immer.host(index).state)).toBe(hashState(host.state));
   }
 });
+
+test("a unit that is destroyed and submitted again has no machine", () => {
+  const world = cluster([{}]);
+  world.fleetctlVia(0, "start", "web.service", SLEEP);
+  world.run(10);
+  world.fleetctlVia(0, "destroy", "web.service");
+  world.fleetctlVia(0, "submit", "web.service", SLEEP);
+  const target = "/fleet/v1/units/web.service";
+  const answer = world.http(0, { method: "GET", target, contentTypes: [], body: "" });
+  const unit = answer?.kind === "answer" ? JSON.parse(answer.body) : null;
+  expect(unit).toMatchObject({ name: "web.service" });
+  expect(unit).not.toHaveProperty("machineID");
+});

@@ -11,6 +11,7 @@ import {
   type Entry,
   entrySize,
   hasReady,
+  lastIndex,
   NO_LIMIT,
   propose,
   proposedEntry,
@@ -26,6 +27,7 @@ import {
   storageEntries,
 } from "./index.js";
 import { addInflight, createInflights, freeInflights, inflightsFull } from "./inflights.js";
+import { blankMessage } from "./message.js";
 import {
   crash,
   createGroup,
@@ -34,11 +36,13 @@ import {
   type GroupOptions,
   handleReady,
   leaderOf,
+  lose,
   memberOf,
   perform,
   restart,
   settle,
   takeSnapshot,
+  type Wire,
 } from "./testing/group.js";
 
 const BASE: GroupOptions["config"] = {
@@ -386,4 +390,103 @@ test("a storage distinguishes compacted, existing and missing entries", () => {
   const found = storageEntries(storage, compactedIndex + 1, compactedIndex + 2, NO_LIMIT);
   expect(found).toMatchObject([{ data: "q", index: compactedIndex + 1 }]);
   expect(() => storageEntries(storage, compactedIndex + 1, 99, NO_LIMIT)).toThrow("out of bound");
+});
+
+/** Member 1 writes what was proposed, crashes before anybody has it, and wins the next term. Returns that entry's index. */
+function reelectWithUnsentEntry(group: Group): number {
+  handleReady(group, 1);
+  const index = lastIndex(nodeOf(group, 1).log);
+  crash(group, 1);
+  restart(group, 1);
+  perform(group, 1, { kind: "campaign" });
+  handleReady(group, 1);
+  answerLeader(group, "MsgVoteResp", 0);
+  expect(nodeOf(group, 1).role).toBe("leader");
+  return index;
+}
+
+/** Member 1 gets an answer of member 2 in its current term, and processes it. */
+function answerLeader(group: Group, type: "MsgVoteResp" | "MsgAppResp", index: number): void {
+  const { term } = nodeOf(group, 1);
+  const message = { ...blankMessage<string, string>(type, 1), from: 2, term, index };
+  perform(group, 1, { kind: "step", message });
+  handleReady(group, 1);
+}
+
+/** Lets a member send what it has, and takes its message to another one out of the network. The others are lost. */
+function intercept(group: Group, from: number, to: number): Wire {
+  handleReady(group, from);
+  const message = group.network.splice(0).find((each) => each.to === to);
+  if (message === undefined) throw new Error(`${from} has sent nothing to ${to}`);
+  return message;
+}
+
+test("an entry of an earlier term is committed only with one of the leader's own term", () => {
+  const group = groupOfThree();
+  perform(group, 1, { kind: "propose", data: "old" });
+  const old = reelectWithUnsentEntry(group);
+  answerLeader(group, "MsgAppResp", old);
+  expect(nodeOf(group, 1).log.committed).toBe(old - 1);
+  answerLeader(group, "MsgAppResp", old + 1);
+  expect(nodeOf(group, 1).log.committed).toBe(old + 1);
+});
+
+test("a new leader refuses a membership change while its log may have a pending one", () => {
+  const group = groupOfThree();
+  const change = {
+    version: 1,
+    type: "add-node",
+    nodeId: 4,
+    context: null,
+    contextBytes: 0,
+  } as const;
+  perform(group, 1, { kind: "propose-conf-change", change });
+  reelectWithUnsentEntry(group);
+  expect(kindsOf(group, 1)).not.toContain("raft.conf-change-refused");
+  perform(group, 1, { kind: "propose-conf-change", change: { ...change, nodeId: 5 } });
+  expect(kindsOf(group, 1)).toContain("raft.conf-change-refused");
+});
+
+test("a follower acknowledges only as much as the append has matched", () => {
+  const group = groupOfThree();
+  perform(group, 1, { kind: "propose", data: "a" });
+  const first = intercept(group, 1, 2);
+  perform(group, 1, { kind: "propose", data: "b" });
+  const second = intercept(group, 1, 2);
+  const acknowledged = [first, second, first].map((message) => {
+    perform(group, 2, { kind: "step", message });
+    return intercept(group, 2, 1).index - first.index;
+  });
+  expect(acknowledged).toEqual([1, 2, 1]);
+});
+
+test("the answer to a heartbeat confirms no read that came after that heartbeat", () => {
+  const group = groupOfThree();
+  perform(group, 1, { kind: "read", context: "early" });
+  perform(group, 2, { kind: "step", message: intercept(group, 1, 2) });
+  const answer = intercept(group, 2, 1);
+  perform(group, 1, { kind: "read", context: "late" });
+  perform(group, 1, { kind: "step", message: answer });
+  handleReady(group, 1);
+  expect(group.reads.map(({ context }) => context)).toEqual(["early"]);
+});
+
+test("a snapshot that was lost is sent again", () => {
+  const group = groupOfThree();
+  group.cut.add("1-3");
+  perform(group, 1, { kind: "propose", data: "a" });
+  settle(group);
+  takeSnapshot(group, 1);
+  group.cut.clear();
+  let snapshots = 0;
+  for (let round = 0; round < 9; round++) {
+    perform(group, 1, { kind: "tick" });
+    for (const id of [1, 2, 3]) handleReady(group, id);
+    while (group.network.length > 0) {
+      if (group.network[0]?.type === "MsgSnap" && ++snapshots === 1) lose(group, 0);
+      else deliver(group, 0);
+    }
+  }
+  expect(snapshots).toBeGreaterThan(1);
+  expect(memberOf(group, 3).applied.data).toMatch(/a;$/);
 });

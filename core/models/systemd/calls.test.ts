@@ -32,3 +32,34 @@ test("isolate spares a unit with IgnoreOnIsolate=", () => {
     "deactivating/stop-sigterm",
   ]);
 });
+
+test("a restart by hand does not wait for RestartSec=", () => {
+  const host = new TestHost({ "a.service": service("a", "Restart=always", "RestartSec=10") });
+  host.start("a.service");
+  host.restart("a.service");
+  host.exit("a.service", null);
+  expect([host.ran(), host.is("a.service")]).toEqual([["a", "a"], "active/running"]);
+});
+
+test("a target is reached only when the units that it wants have started", () => {
+  const host = new TestHost({
+    "a.target": "[Unit]\nWants=a.service\n",
+    "a.service": service("a", "Type=notify"),
+  });
+  host.start("a.target");
+  expect(host.jobs("a.target")).toEqual([]);
+  host.ready("a.service");
+  expect(host.jobs("a.target")).toEqual(["start done"]);
+});
+
+test("a unit that is enabled with --runtime does not start at the next boot", () => {
+  const startsAtBoot = (runtime: boolean): boolean => {
+    const host = new TestHost({
+      "a.service": `${service("a")}[Install]\nWantedBy=multi-user.target\n`,
+    });
+    host.call({ call: "enable", unit: "a.service", runtime });
+    host.reboot();
+    return host.ran().includes("a");
+  };
+  expect([startsAtBoot(false), startsAtBoot(true)]).toEqual([true, false]);
+});

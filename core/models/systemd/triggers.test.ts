@@ -349,3 +349,26 @@ test("a timer whose only calendar event is invalid cannot start", () => {
   const reply = host.start("a.timer");
   expect(reply.ok ? "" : reply.error).toBe("org.freedesktop.systemd1.BadUnitSetting");
 });
+
+test("OnUnitActiveSec= counts from the start of the unit, and not from its end", () => {
+  const host = clockwork("OnActiveSec=1", "OnUnitActiveSec=10min");
+  host.start("a.timer");
+  host.wait(5 * 60);
+  host.exit("a.service", 0);
+  host.wait(4 * 60);
+  expect(host.ran()).toEqual(["a"]);
+  host.wait(3 * 60);
+  expect(host.ran()).toEqual(["a", "a"]);
+});
+
+test("a persistent timer makes up only for what it has missed since it last fired", () => {
+  const host = clockwork("OnCalendar=hourly", "Persistent=true");
+  host.wait(60);
+  host.start("a.timer");
+  host.wait(62 * 60);
+  host.exit("a.service", 0);
+  host.reboot();
+  host.start("a.timer");
+  host.wait(5 * 60);
+  expect(host.ran()).toEqual(["a"]);
+});

@@ -483,3 +483,11 @@ test("locksmithd behaves the same in place and under immer", () => {
     { numRuns: runs(60) },
   );
 });
+
+test("a weekly window opens only on its day", () => {
+  const daemon = new Daemon(configFor("a", { windowStart: "Sat 04:00", windowLength: "1h" }));
+  daemon.hear(started);
+  daemon.hear(needReboot);
+  // The clock begins on a Thursday.
+  expect(daemon.timers.get("window")).toBe(52 * 60 * MINUTE);
+});

@@ -3,6 +3,7 @@ import type { ClientReply, ClientRequest } from "../server/events.js";
 import {
   call,
   crash,
+  deliver,
   leaderOf,
   peerUrl,
   runFor,
@@ -223,4 +224,50 @@ test("peer URLs have a scheme, a host and a port, and no path", () => {
     expect(arePeerUrls([url])).toBe(false);
   }
   expect(arePeerUrls([])).toBe(false);
+});
+
+test("a membership change that etcd refuses leaves raft's configuration as it was", () => {
+  const cluster = healthy("3.6.16");
+  const leader = leaderOf(cluster) ?? "";
+  expect(call(cluster, leader, add("a"))).toMatchObject({ ok: false });
+  expect(stateOf(cluster, leader).run?.node.tracker.progress).toHaveLength(3);
+});
+
+test("a member that applies its own removal plans its stop, without being told by the others", () => {
+  const cluster = healthy("3.6.16");
+  const leader = leaderOf(cluster) ?? "";
+  const { run } = stateOf(cluster, leader);
+  expect(call(cluster, leader, { op: "member-remove", member: run?.memberId ?? "" })).toMatchObject(
+    { ok: true },
+  );
+  expect(run?.stopsAt).toBeGreaterThan(cluster.now);
+});
+
+test("a member that catches up from a snapshot knows the keys of leases", () => {
+  const cluster = startCluster({ names: THREE, config: { snapshotCount: 5, catchUpEntries: 1 } });
+  settleCluster(cluster);
+  crash(cluster, "c");
+  const leader = settleCluster(cluster);
+  const lease = "0000000000000007";
+  call(cluster, leader, { op: "lease-grant", id: lease, ttl: 600 });
+  for (let i = 0; i < 20; i++)
+    call(cluster, leader, { op: "kv-put", key: `k${i}`, value: "", lease });
+  deliver(cluster, "c", { kind: "start" });
+  runFor(cluster, 3 * SECOND);
+  expect(cluster.facts.map(({ fact }) => fact.kind)).toContain("etcd.restored");
+  expect(stateOf(cluster, "c").run?.stores.lessor.keys.get(lease)?.size).toBe(20);
+});
+
+test("a member that replays its log expires v2 keys by the leader's clock of that time", () => {
+  const cluster = clusterOf("3.4.23");
+  call(cluster, "a", { op: "put", key: "/short", value: "", ttl: 1 });
+  call(cluster, "a", { op: "put", key: "/kept", value: "old", ttl: 5 });
+  runFor(cluster, 3 * SECOND);
+  call(cluster, "a", { op: "put", key: "/kept", value: "new", prevExist: true });
+  runFor(cluster, SECOND);
+  crash(cluster, "c");
+  runFor(cluster, 5 * SECOND);
+  deliver(cluster, "c", { kind: "start" });
+  runFor(cluster, 3 * SECOND);
+  expect(call(cluster, "c", { op: "get", key: "/kept" })).toMatchObject({ node: { value: "new" } });
 });

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { type Micros, SECOND } from "../../../kernel/index.js";
 import {
   ask,
@@ -8,8 +8,10 @@ import {
   runUntil,
   settleCluster,
   startCluster,
+  stateOf,
   type TestCluster,
 } from "../testing/cluster.js";
+import { answerRound } from "./reads.js";
 
 const NAMES = ["a", "b", "c"];
 const READ = { op: "kv-range", key: "k" } as const;
@@ -53,4 +55,20 @@ test("reads without a quorum time out round by round, 7 seconds each", () => {
   expect([error, seconds(firstTook)]).toEqual(["etcdserver: request timed out", 6]);
   const [again, secondTook] = outcome(cluster, second);
   expect([again, seconds(secondTook)]).toEqual(["etcdserver: request timed out", 7]);
+});
+
+test("a read waits until the very entry of its index is applied", () => {
+  const { cluster, follower } = clusterOfThree();
+  ask(cluster, follower, READ);
+  const state = stateOf(cluster, follower);
+  const { run } = state;
+  assert(run?.reads.current);
+  const round = run.reads.current;
+  const repliesAt = (index: number): number => {
+    round.index = index;
+    answerRound(state, run, cluster.now, { facts: [], effects: [] });
+    return run.reads.current === null ? round.waiting.length : 0;
+  };
+  const applied = run.stores.applied.index;
+  expect([repliesAt(applied + 1), repliesAt(applied)]).toEqual([0, 1]);
 });

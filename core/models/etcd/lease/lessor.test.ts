@@ -153,3 +153,10 @@ test("a key has at most one lease, and a dropped lease returns its keys in order
   expect(dropLease(lessor, id(1))).toEqual(["a", "b"]);
   expect([...lessor.byKey]).toEqual([["c", id(2)]]);
 });
+
+test("a key that is put without a lease leaves its old one", () => {
+  const lessor = primary(5);
+  attachKey(lessor, "k", id(1));
+  attachKey(lessor, "k", "");
+  expect([lessor.byKey.has("k"), lessor.keys.get(id(1))?.size]).toEqual([false, 0]);
+});

@@ -20,6 +20,7 @@ import {
   writeTargetState,
 } from "../registry/registry.js";
 import { PREFIX, Registry } from "../testing/registry.js";
+import { FleetWorld } from "../testing/world.js";
 import { parseUnit, unitText } from "../unit/unit-file.js";
 import { takeJobs, takeMachines, takeSchedule, takeUnitFiles } from "./reading.js";
 import { emptyReadingMemory, type ReadingMemory } from "./reading-memory.js";
@@ -133,3 +134,16 @@ test.each<FleetProfile>(["faithful", "fixed"])(
     );
   },
 );
+
+test("a unit goes only to a machine that has all keys of its MachineMetadata=", () => {
+  const [disk, region] = [{ disk: "ssd" }, { region: "a" }];
+  const world = new FleetWorld(
+    [disk, region, { ...disk, ...region }].map((metadata) => ({ metadata })),
+  );
+  world.startAll();
+  world.run(1);
+  const wishes = "[X-Fleet]\nMachineMetadata=disk=ssd\nMachineMetadata=region=a\n";
+  world.fleetctl("start", "web.service", `[Service]\nExecStart=/web\n${wishes}`);
+  world.run(10);
+  expect(world.targetOf("web.service")).toBe(2);
+});

@@ -67,3 +67,31 @@ test("a purge removes a heartbeat only when its write has been answered", () => 
   expect(world.host(0).exits).toEqual([0]);
   expect(world.value("job/web.service/job-state")).toBeNull();
 });
+
+test("a machine that is missing for the second time gets the whole wait again", () => {
+  const config = { profile: "fixed", agentTtl: 30 * SECOND } as const;
+  const world = new FleetWorld([config, config]);
+  for (const index of [0, 1]) {
+    world.start(index);
+    world.run(1);
+  }
+  const { id } = world.host(1);
+  world.fleetctl("start", "web.service", `[Service]\nExecStart=/web\n[X-Fleet]\nMachineID=${id}\n`);
+  world.run(5);
+  world.stop(1, "SIGTERM");
+  world.run(5);
+  world.start(1);
+  world.run(15);
+  world.stop(1, "SIGTERM");
+  world.run(10);
+  expect(world.told("fleet.unscheduled")).toEqual([]);
+  world.run(10);
+  expect(world.targetOf("web.service")).toBeNull();
+});
+
+test("the state of a unit that does not change outlives its TTL", () => {
+  const world = started(1);
+  world.fleetctl("start", "web.service");
+  world.run(60);
+  expect(world.value(`states/web.service/${world.host(0).id}`)).toContain('"activeState":"active"');
+});

@@ -23,11 +23,19 @@ export class TestHost {
   readonly effects: SystemdEffect[] = [];
   now: Micros = 0;
   readonly #timers = new Map<string, Micros>();
+  readonly #boot: SystemdStimulus;
   #call = 1;
 
   constructor(units: Readonly<Record<string, string>> = {}, defaultTarget = "multi-user.target") {
     const vendorUnits = Object.entries(units).map(([name, text]) => ({ name, text }));
-    this.send({ kind: "boot", defaultTarget, bootId: "b", vendorUnits });
+    this.#boot = { kind: "boot", defaultTarget, bootId: "b", vendorUnits };
+    this.send(this.#boot);
+  }
+
+  /** Boots again at once, with what is on the disk. */
+  reboot(): void {
+    this.#timers.clear();
+    this.send(this.#boot);
   }
 
   send(stimulus: SystemdStimulus): Outcome<SystemdFact, SystemdEffect> {

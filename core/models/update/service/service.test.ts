@@ -459,3 +459,14 @@ test("the fixed service never has more hosts in progress than its maximum, whate
     ),
   );
 });
+
+test("a grant that was not used ends with the next check, which meets the policy of that time", () => {
+  const d = desk({ safeMode: true, maxUpdatesPerPeriod: 10, periodInterval: MINUTE });
+  expect(d.check("canary")).toBe(NEW);
+  d.now += 2 * HOUR;
+  d.check("b");
+  expect(d.enabled).toBe(false);
+  // Each check of update_engine has this event. Without a previous version it says that no update has happened.
+  const booted: OmahaEvent = { type: 3, result: 2, previousVersion: "" };
+  expect(d.check("canary", { events: [booted] })).toBe("error-updatesDisabled");
+});

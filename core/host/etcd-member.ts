@@ -16,7 +16,7 @@ import { armTimer, type HostStep } from "./context.js";
 import { notifyReady } from "./etcd-container.js";
 import { peerPacket, refusesPeer, v2Refusal } from "./etcd-listeners.js";
 import { lastRaftId, nodeOfPeer, noteRemovedPeer } from "./etcd-peers.js";
-import { withReplyBugs, withRequestBugs } from "./etcdbugs.js";
+import { withRequestBugs } from "./etcdbugs.js";
 import { etcdAnswered } from "./etcdlink.js";
 import { isEtcdHung } from "./hang.js";
 import { MemberOutput } from "./member-output.js";
@@ -154,13 +154,11 @@ function performMember(step: HostStep, effect: EtcdEffect): void {
   }
 }
 
-function answerClient(step: HostStep, id: number, answer: ClientReply, last: boolean): void {
+function answerClient(step: HostStep, id: number, reply: ClientReply, last: boolean): void {
   const { host } = step;
   const client = host.clients.get(id);
   if (client === undefined) return;
   if (last) host.clients = without(host.clients, id);
-  const reply = withReplyBugs(host.config.etcd.bugs, id, answer);
-  if (reply === null) return;
   if (client.node === host.config.index) etcdAnswered(step, client.call, reply);
   else answerRemote(step, client.node, client.call, reply);
 }

@@ -116,8 +116,6 @@ export interface HostEtcdConfig {
 export interface HostBugs extends Required<EtcdBugs> {
   /** Every range request is answered from the member's own store. */
   readonly staleReads: boolean;
-  /** Some events are not sent to a watch. */
-  readonly lostEvents: boolean;
 }
 
 /**

@@ -145,7 +145,6 @@ const HASHED_AS: ReadonlyMap<string, string> = new Map([
   ["caller", "asker"],
   ["crashEffects", "scars"],
   ["lastMessageAt", "heard"],
-  ["recentWrites", "moments"],
   ["reportedHardState", "toldHardState"],
   ["reportedLead", "toldLead"],
   ["reportedRole", "toldRole"],

@@ -68,7 +68,6 @@ function firstToBreak(scenario: Scenario, invariant: string, seeds: number): num
 const CAUGHT: readonly [BugName, string, string][] = [
   ["etcd-14370", "etcd-histories-1", "etcd-linearizability"],
   ["etcd-stale-read", "etcd-histories", "etcd-linearizability"],
-  ["etcd-watch-lost-event", "etcd-histories", "watch-reliable"],
 ];
 
 test.each(CAUGHT)("%s is caught in %s within ten seeds, as %s", (bug, name, invariant) => {

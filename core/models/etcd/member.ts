@@ -30,7 +30,6 @@ import type {
   PeerMessage,
 } from "./server/index.js";
 import {
-  crashEffectsOf,
   createEtcdState,
   type EtcdOut,
   type EtcdState,
@@ -38,6 +37,7 @@ import {
   type Running,
   recordContact,
   reply,
+  saveCrashEffects,
 } from "./server/index.js";
 import { startMember, TICK_TIMER } from "./start.js";
 import { beginStop, closeLinks, continueStop, isDrained, STOP_TIMER } from "./stop.js";
@@ -125,7 +125,7 @@ function receive(state: EtcdState, stimulus: EtcdStimulus, now: Micros, out: Etc
       return;
     case "crash":
       loseUnsynced(state.disk, stimulus.surviving);
-      saveCrashEffects(state, run, true, now);
+      saveCrashEffects(state, run);
       state.run = null;
       out.facts.push({ kind: "etcd.stopped", reason: "crashed" });
       return;
@@ -288,11 +288,6 @@ function finishStop(state: EtcdState, run: Running, out: EtcdOut): void {
   out.effects.push({ kind: "exit", code: 0, reason: "stopped", signal: "SIGTERM" });
 }
 
-function saveCrashEffects(state: EtcdState, run: Running, crashed: boolean, now: Micros): void {
-  const crashEffects = crashEffectsOf(state, run, crashed, now);
-  if (crashEffects.length > 0) state.disk.durable.crashEffects.push(...crashEffects);
-}
-
 /** Ends the process in good order: its writes reach the disk, its connections close without a reply. */
 function end(
   state: EtcdState,
@@ -302,7 +297,7 @@ function end(
 ): void {
   const { run } = state;
   sync(state.disk, state.disk.written);
-  if (state.run !== null) saveCrashEffects(state, state.run, false, 0);
+  if (state.run !== null) saveCrashEffects(state, state.run);
   state.run = null;
   out.effects.push({ kind: "cancel-timer", timer: TICK_TIMER });
   if (run !== null && run.watches.timerAt !== null) {

@@ -14,7 +14,7 @@ import {
   ready,
 } from "../raft/index.js";
 import { answerRound, applyEntry, confirmRound, failReadsOfOldLeader } from "./apply/index.js";
-import { enableTokens, keepPermissions } from "./auth/index.js";
+import { enableTokens } from "./auth/index.js";
 import { demoteLessor } from "./lease/index.js";
 import type { EtcdState, Running } from "./server/index.js";
 import {
@@ -171,9 +171,7 @@ function restore(
   out: EtcdOut,
 ): void {
   if (image === null) return;
-  const before = run.stores.auth;
   restoreStores(run.stores, image);
-  if (state.config.bugs.permissionsNotRestored) keepPermissions(run.stores.auth, before);
   run.snapshotIndex = index;
   run.removed = new Set(image.membership.removed.map(raftIdOf));
   run.applier = applierFor(run.stores.alarms);

@@ -181,7 +181,6 @@ function newRunning(state: EtcdState, identity: DiskIdentity, now: Micros, out: 
     reads: { current: null, next: [] },
     caughtUp: [],
     waiting: [],
-    recentWrites: { entries: [], defragmentedAt: null, emptied: null },
     tokens: createTokens(config.authTokenTtl),
     tokenLetters: createGenerator(config.seed, `etcd/${config.name}/${disk.starts}/token`),
     applier: applierFor(stores.alarms),

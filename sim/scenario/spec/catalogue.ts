@@ -5,15 +5,8 @@ export const BUGS = {
   "raft-vote-not-persisted":
     "a member sends its vote before the vote is on disk, so a crash loses it",
   "etcd-14370": "a write is acknowledged before it is on disk, so a crash loses it",
-  "etcd-13766":
-    "the database marks an entry as applied before it contains the change, so a crash loses the change on one member",
-  "etcd-14685": "a crash soon after a defragmentation loses earlier writes on one member",
-  "etcd-17780":
-    "a crash soon after a compaction that removes every key of the newest revision resets the revision",
-  "etcd-14571": "a member that catches up from a snapshot keeps its old permissions",
   "etcd-stale-read":
     "a linearizable read is answered from the member's own store, which may be stale",
-  "etcd-watch-lost-event": "one event in 64 is not sent to a watch",
 } as const;
 
 export type BugName = keyof typeof BUGS;

@@ -7,10 +7,7 @@ import { applyKv, compactMvcc, KV_ERROR, rowsSince, withoutRanges } from "../mvc
 import type { EtcdState, Running, V3Result } from "../server/index.js";
 import {
   type EtcdOut,
-  isLost,
   leaseSettings,
-  recordCompaction,
-  recordWrite,
   removePending,
   replayCrashEffects,
   reply,
@@ -134,8 +131,6 @@ function applyData(
       return;
     }
     case "v3": {
-      if (state.disk.durable.crashEffects.length > 0 && isLost(state, index)) return;
-      recordWrite(state, run, index, now);
       const place = { index, isNews: index > run.replayUntil, now };
       const ownData = { ...data, write: writeToApply(state, run, data, place.isNews) };
       const expiry = place.isNews ? expiryFact(run, data) : null;
@@ -229,7 +224,6 @@ function applyV3(
       const refusal = compactMvcc(mvcc, write.revision, state.config.profile);
       if (refusal !== null) return KV_ERROR[refusal];
       compactRows(backend, rowsSince(mvcc, 0), now);
-      if (state.config.bugs.compactionUnfinished) recordCompaction(run, place.index, now);
       return { op: "kv-compact" };
     }
     case "lease-grant":

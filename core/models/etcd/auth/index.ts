@@ -24,7 +24,6 @@ export {
   createAuthStore,
   hasRootRole,
   imageOfAuth,
-  keepPermissions,
   type Password,
   passwordRefusal,
   permissionsOf,

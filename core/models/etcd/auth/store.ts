@@ -71,8 +71,6 @@ export interface AuthStore {
   revision: number;
   users: Map<string, AuthUser>;
   roles: Map<string, AuthRole>;
-  /** Outdated permissions by user, which the bug `permissionsNotRestored` applies until the next change. */
-  stale: ReadonlyMap<string, readonly Permission[]> | null;
 }
 
 /** The store in a snapshot, ordered by name. */
@@ -84,7 +82,7 @@ export interface AuthImage {
 }
 
 export function createAuthStore(): AuthStore {
-  return { enabled: false, revision: 1, users: new Map(), roles: new Map(), stale: null };
+  return { enabled: false, revision: 1, users: new Map(), roles: new Map() };
 }
 
 export function imageOfAuth({ enabled, revision, users, roles }: AuthStore): AuthImage {
@@ -97,20 +95,12 @@ export function authStoreOf({ enabled, revision, users, roles }: AuthImage): Aut
     revision,
     users: new Map(users.map((user) => [user.name, user])),
     roles: new Map(roles.map((role) => [role.name, role])),
-    stale: null,
   };
 }
 
 /** Permissions of all roles of a user. The role root may not exist. */
 export function permissionsOf(auth: AuthStore, user: AuthUser): readonly Permission[] {
-  if (auth.stale !== null) return auth.stale.get(user.name) ?? [];
   return user.roles.flatMap((role) => auth.roles.get(role)?.permissions ?? []);
-}
-
-/** Keeps the permissions of an older store until the next change. */
-export function keepPermissions(auth: AuthStore, before: AuthStore): void {
-  const users = [...before.users.values()];
-  auth.stale = new Map(users.map((user) => [user.name, permissionsOf(before, user)]));
 }
 
 function byName<T extends { readonly name: string }>(items: ReadonlyMap<string, T>): T[] {
@@ -146,7 +136,6 @@ export function changeAuth(
   profile: EtcdProfile,
 ): AuthResult | V3Failure {
   const result = makeChange(store, write, profile);
-  if (!("ok" in result) && write.op !== "auth-role-add") store.stale = null;
   return result;
 }
 

@@ -45,7 +45,6 @@ export function serveMaintenance(
       return;
     case "defragment":
       defragment(run.stores.backend, rowsSince(run.stores.mvcc, 0), now);
-      run.recentWrites.defragmentedAt = now;
       reply(caller, bareAnswer({ op: "defragment" }), true, out);
       return;
     case "hash-kv": {

@@ -29,23 +29,6 @@ export interface EtcdBugs {
   readonly voteNotPersisted?: boolean;
   /** Continues as if a write were already on disk (etcd #14370 is of this kind). */
   readonly ackBeforeSync?: boolean;
-  /**
-   * Commits the index of an entry before its changes. A crash within 100 ms loses the entry on this member
-   * only (etcd #13766, 3.5.0 to 3.5.2).
-   */
-  readonly indexBeforeData?: boolean;
-  /**
-   * Defragmentation commits the index without the changes of the last 100 ms. A crash within 100 ms loses
-   * those entries on this member only (etcd #14685).
-   */
-  readonly defragLosesData?: boolean;
-  /**
-   * A crash within 100 ms of a compaction that removes every row of the newest revision sets the revision
-   * back to that of the newest remaining row (etcd #17780).
-   */
-  readonly compactionUnfinished?: boolean;
-  /** Keeps its old permissions after it has received a snapshot from the leader (etcd #14571). */
-  readonly permissionsNotRestored?: boolean;
 }
 
 /** When the leader compacts the key space without a request. */
@@ -203,10 +186,6 @@ export function resolveEtcdConfig(config: EtcdConfig): ResolvedEtcdConfig {
     bugs: {
       voteNotPersisted: config.bugs?.voteNotPersisted ?? false,
       ackBeforeSync: config.bugs?.ackBeforeSync ?? false,
-      indexBeforeData: config.bugs?.indexBeforeData ?? false,
-      defragLosesData: config.bugs?.defragLosesData ?? false,
-      compactionUnfinished: config.bugs?.compactionUnfinished ?? false,
-      permissionsNotRestored: config.bugs?.permissionsNotRestored ?? false,
     },
     trace: config.trace ?? false,
   };

@@ -36,13 +36,7 @@ export {
   type ResolvedEtcdConfig,
   timingRefusal,
 } from "./config.js";
-export {
-  crashEffectsOf,
-  isLost,
-  recordCompaction,
-  recordWrite,
-  replayCrashEffects,
-} from "./crash-effects.js";
+export { replayCrashEffects, saveCrashEffects } from "./crash-effects.js";
 export type {
   ClientReply,
   ClientRequest,

@@ -91,15 +91,6 @@ export type HeldStimulus = Extract<
   { readonly kind: "client-request" | "client-message" | "client-flow" }
 >;
 
-/** What the effects of a crash depend on, if the member has a bug. */
-export interface RecentWrites {
-  /** Entries that the backend may not have committed yet. */
-  entries: { readonly index: LogIndex; readonly at: Micros }[];
-  defragmentedAt: Micros | null;
-  /** The last compaction, if it left no row of the newest revision. */
-  emptied: { readonly index: LogIndex; readonly at: Micros } | null;
-}
-
 /** State of automatic compaction. */
 export interface Compactor {
   /** Mode `periodic`: revisions at regular intervals of the retention period, oldest first. */
@@ -151,8 +142,6 @@ export interface Running {
   caughtUp: { readonly caller: Caller; readonly request: HeldRequest }[];
   /** Requests whose token comes from an entry that is not applied yet. */
   waiting: { readonly caller: Caller; readonly request: V3Request }[];
-  /** Used only if the member has a bug. */
-  recentWrites: RecentWrites;
   tokens: Tokens;
   /** Draws the letters of tokens. */
   tokenLetters: Generator;

@@ -29,18 +29,12 @@ export type DiskRecord =
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot<StoreImage> };
 
 /**
- * A change that a crash made to the database, because the member has a bug, and that a replay of the log
- * would not repeat. Kept until a snapshot covers it.
+ * A restart of the member, which restored the checks that an alarm had disabled (etcd 3.4). A replay of the log would not
+ * repeat that. Kept until a snapshot covers it.
  */
 export interface CrashEffect {
   /** The log index after which the change takes effect, at every replay. */
   readonly index: LogIndex;
-  readonly outcome: /** The entry is never applied here: the database says it was. */
-    | "entry-lost"
-    /** The revision is set back to that of the newest remaining row. */
-    | "revision-back"
-    /** The member was restarted here, which restored its checks (etcd 3.4). */
-    | "checks-back";
 }
 
 /**

@@ -490,3 +490,15 @@ test("a snapshot that was lost is sent again", () => {
   expect(snapshots).toBeGreaterThan(1);
   expect(memberOf(group, 3).applied.data).toMatch(/a;$/);
 });
+
+test("a transfer gets a whole election timeout, however late in the leader's own it begins", () => {
+  const group = groupOfThree();
+  group.cut.add("1-3");
+  const transfereeAfter = (ticks: number): number => {
+    for (let i = 0; i < ticks; i++) perform(group, 1, { kind: "tick" });
+    return nodeOf(group, 1).leadTransferee;
+  };
+  transfereeAfter(7);
+  perform(group, 1, { kind: "transfer", to: 3 });
+  expect([transfereeAfter(9), transfereeAfter(1)]).toEqual([3, 0]);
+});

@@ -141,3 +141,27 @@ test("invalid intervals are refused with etcd's messages", () => {
     "--election-timeout[60000ms] is too long, and should be set less than 50000ms",
   );
 });
+
+test("periodic compaction never removes a revision that was current within the retention period", () => {
+  const cluster = compacting({ mode: "periodic", retention: 10 * MINUTE });
+  const revisions: number[] = [];
+  for (let minute = 0; minute < 22; minute++) {
+    runFor(cluster, MINUTE / 2);
+    revisions.push(put(cluster, "a", "k", String(minute)));
+    runFor(cluster, MINUTE / 2);
+    // That put was 10.5 minutes ago, and the next one 9.5.
+    expect(compactedAt(cluster)).toBeLessThanOrEqual(revisions[minute - 10] ?? 1);
+  }
+  // etcd records a revision each minute and keeps eleven, so at minute 20 it has compacted at that of minute 9.
+  expect(compactedAt(cluster)).toBe(revisions[8]);
+});
+
+test("after a snapshot the log keeps the entries with which a slow follower catches up", () => {
+  const cluster = startCluster({ names: ["a"], config: { snapshotCount: 10, catchUpEntries: 4 } });
+  settleCluster(cluster);
+  for (let i = 0; i < 15; i++) put(cluster, "a", "k", String(i));
+  runFor(cluster, SECOND);
+  const { run } = stateOf(cluster, "a");
+  expect(run?.snapshotIndex).toBeGreaterThan(10);
+  expect(run?.node.log.storage.compactedIndex).toBe((run?.snapshotIndex ?? 0) - 4);
+});

@@ -23,7 +23,6 @@ export {
   hashOfBuckets,
 } from "./backend-rows.js";
 export {
-  type CrashEffect,
   createDisk,
   type Disk,
   type DiskIdentity,

@@ -24,9 +24,9 @@ function fileOf({ procfile, compose }: Options, user: string): string {
   return join(cacheFolder("logins", sha256(`${project}\0${user}`).slice(0, 16)), "password");
 }
 
-/** Keeps the password, and leaves only the user in the options. Ends the program if there is no password. */
-export function withKeptLogin<Given extends Options>(options: Given): Given {
-  if (options.login === undefined) return options;
+/** Keeps the password, and returns the option with only the user. Ends the program if there is no password. */
+export function keepLogin(options: Options): Pick<Options, "login"> {
+  if (options.login === undefined) return {};
   const [user = "", written] = options.login.split(/:(.*)/s, 2);
   // CI sets a secret that it does not have to the empty text.
   const password = written ?? (process.env.ORRERY_PASSWORD || undefined);
@@ -46,10 +46,10 @@ export function withKeptLogin<Given extends Options>(options: Given): Given {
   if (password !== undefined) writeFileSync(file, password, { mode: 0o600 });
   if (!existsSync(file))
     refuseIn("--login", "no password, and this machine has kept none", "USER:PASSWORD", EXAMPLE);
-  return { ...options, login: user };
+  return { login: user };
 }
 
-/** @param options - from {@link withKeptLogin} */
+/** @param options - with the result of {@link keepLogin} */
 export function accountOf(options: Options): { user: string; password: string } | undefined {
   const { login: user } = options;
   return user === undefined

@@ -5,12 +5,12 @@ import { commandLine } from "../terminal/invocation.js";
 import type { Options } from "./options.js";
 import { refuseIn } from "./scenario.js";
 
-/** Ends the program if `--tests` names a HAR file that cannot be replayed. That file is in the project's folder, or else in this one. */
-export function withCheckedVisit<Given extends Options>(options: Given): Given {
+/** Finds the HAR file of `--tests` in the project's folder, or else in this one. Ends the program if it cannot be replayed. */
+export function checkVisit(options: Options): Pick<Options, "tests"> {
   const folder = dirname(options.procfile ?? options.compose ?? ".");
   const paths = [folder, "."].flatMap((each) => visitFileOf(options.tests, each) ?? []);
   const path = paths.find((each) => existsSync(each)) ?? paths[0];
-  if (path === undefined) return options;
+  if (path === undefined) return {};
   const har = readHar(path);
   if (typeof har === "string")
     refuseIn(
@@ -24,5 +24,5 @@ export function withCheckedVisit<Given extends Options>(options: Given): Given {
   // The runs of the next version look in its checkout, which lacks a visit that is not committed.
   const isLacking =
     options.upgradeTo !== undefined && !existsSync(resolve(options.upgradeTo, tests ?? ""));
-  return { ...options, tests: isLacking ? path : tests };
+  return { tests: isLacking ? path : tests };
 }

@@ -3,7 +3,7 @@ import { DEPLOY, type Scenario, scenarioFromJson, withTrial } from "../../sim/sc
 import { podLines } from "../report/pods.js";
 import { type CheckReport, reportLines } from "../report/report.js";
 import { gapsIn } from "../report/untested.js";
-import { Tally } from "../search/phases/tally.js";
+import { Tally } from "../search/tally.js";
 import { UNLISTED } from "./cluster-operators.js";
 import { scenarioOfManifests } from "./scenario.js";
 import { deployment, object, service } from "./testing/objects.js";

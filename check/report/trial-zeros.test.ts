@@ -6,7 +6,7 @@ import { type Scenario, withTrial } from "../../sim/scenario/index.js";
 import { cluster } from "../cluster/index.js";
 import type { Trials } from "../search/index.js";
 import { unlessLimited } from "../search/phases/first-run.js";
-import { Tally } from "../search/phases/tally.js";
+import { Tally } from "../search/tally.js";
 import { violating } from "../search/testing/runner.js";
 import { type CheckReport, reportLines } from "./report.js";
 import { trialsSentence } from "./trials.js";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
 import type { CheckRow } from "../search/index.js";
-import { Tally } from "../search/phases/tally.js";
+import { Tally } from "../search/tally.js";
 import { type GapKind, gapKindOf, SECTIONS, TROUBLESHOOTING_PAGE } from "./troubleshooting.js";
 
 const plain = scenarioOf(`orrery: 1

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NOTHING_TESTED } from "../../sim/runs/index.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
 import { reportOn } from "../cluster/check.js";
-import { Tally } from "../search/phases/tally.js";
+import { Tally } from "../search/tally.js";
 import { gapsIn } from "./untested.js";
 
 const scenario = scenarioOf(`orrery: 1

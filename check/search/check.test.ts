@@ -8,7 +8,7 @@ import { Pool } from "../../sim/runs/runners/pool.js";
 import { type Runner, THIS_THREAD } from "../../sim/runs/runners/runner.js";
 import { scenarioOf } from "../../sim/scenario/testing.js";
 import { runCheck } from "./check.js";
-import { runSeeds } from "./phases/seeds.js";
+import { runSeeds } from "./seeds.js";
 import { suiteResultOf } from "./suite.js";
 
 const quiet = (name: string, more = "", duration = "1s") =>

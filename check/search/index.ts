@@ -26,7 +26,6 @@ export { hasSlowSeeds } from "./phases/operator-drills.js";
 export type { Remedy } from "./phases/remedies.js";
 export { type Repetition, repetitionOf, withChoices } from "./phases/repetition.js";
 export { writeScenario } from "./phases/scenario-text.js";
-export { runSeeds } from "./phases/seeds.js";
 export type { ShrunkFailure } from "./phases/shrink.js";
 export type { ScenarioSource, ShrunkScenario } from "./phases/shrink-scenario.js";
 export type { CheckLimits, CheckRow, Runners, Trials } from "./phases/state.js";
@@ -38,10 +37,11 @@ export {
   type SweptKind,
   sweepsToEnd,
 } from "./phases/sweep/index.js";
-export { Tally } from "./phases/tally.js";
 export { withDoubts } from "./phases/trials.js";
+export { runSeeds } from "./seeds.js";
 export {
   SUITE_SHRINK_MS,
   type SuiteRow,
   suiteResultOf,
 } from "./suite.js";
+export { Tally } from "./tally.js";

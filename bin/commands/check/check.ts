@@ -1,32 +1,18 @@
 import type { Command } from "commander";
 import { allocateYoung } from "../../../sim/runs/index.js";
-import { withConfig } from "../../flags/butane.js";
-import { inputOf } from "../../flags/inputs.js";
 import { addOptions } from "../../flags/option-table.js";
-import { addSubjectOptions, readOptions } from "../../flags/options.js";
+import { addSubjectOptions } from "../../flags/options.js";
 import { refuseMistake } from "../../flags/properties.js";
-import { checkedOptions } from "../../flags/refusals.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
-import {
-  accept,
-  SCENARIO_ARGUMENT,
-  SEED_MAX,
-  scenarioOptions,
-  wholeNumber,
-} from "../../flags/scenario.js";
+import { SCENARIO_ARGUMENT, SEED_MAX, scenarioOptions, wholeNumber } from "../../flags/scenario.js";
 import { EXEC, RESULT, SEARCH } from "../../flags/search-options.js";
 import { CommandWithShortHelp } from "../../flags/short-help.js";
-import { refuseStartFiles } from "../../flags/start-files.js";
-import { findScenario, projectFolder } from "../../input/scenarios.js";
 import { declareOutputs } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { FAILURE_FILES } from "./out.js";
-import { looksLikeProject, withProject } from "./project.js";
+import { requestOf } from "./request.js";
 import { check } from "./run.js";
 import { SHORT_HELP } from "./short-help.js";
-
-const ARGUMENT =
-  "the folder of a project, a scenario file, or the name of a scenario that comes with Orrery";
 
 /** `orrery check [SCENARIO…]`: runs many seeds and shrinks the first failure. */
 export function checkCommand(): Command {
@@ -74,24 +60,11 @@ Examples:
     )
     .action(async (given: readonly string[]) => {
       allocateYoung();
-      const [paths, typed] = withConfig(given, readOptions(command));
-      refuseStartFiles(paths);
-      const folder = (typed.goTest ?? typed.exec) === undefined ? projectFolder(paths) : undefined;
-      if (folder === undefined) {
-        const hasOption = (inputOf(typed).option ?? typed.context) !== undefined;
-        // A mistyped folder would otherwise be refused for the options that only a project takes.
-        if (!hasOption && paths.length === 1) accept(findScenario(paths[0] ?? "", ARGUMENT));
-        const isBesideProject = !hasOption && paths.length === 0 && looksLikeProject(".");
-        if (isBesideProject) pointToProject("checks");
-        await check(paths, checkedOptions(command, typed, paths)).catch(refuseMistake);
-        // The report has pushed the first hint off the screen, and its pass says nothing about the project.
-        if (isBesideProject) pointToProject("checked only");
-        return;
-      }
-      await check([], checkedOptions(command, withProject(folder, typed), [], true), {
-        folder,
-        own: typed,
-      }).catch(refuseMistake);
+      const request = requestOf(command, given);
+      if (request.isBesideProject) pointToProject("checks");
+      await check(request).catch(refuseMistake);
+      // The report has pushed the first hint off the screen, and its pass says nothing about the project.
+      if (request.isBesideProject) pointToProject("checked only");
     });
 }
 

@@ -14,9 +14,9 @@ import { splitRequest } from "../protocols.js";
 import type { Requests } from "../requests.js";
 import { lacksTable, needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { holdDoor, proposalsIn, Replay, recordTests } from "../visit/index.js";
+import { Attempts, type Pair } from "./attempts.js";
 import { Explorer } from "./explorer.js";
 import { servedApi } from "./sources.js";
-import { type Pair, Trials } from "./trials.js";
 
 const NO_WRITE = {
   lacks: "requests",
@@ -29,7 +29,7 @@ const PROPOSALS_MAX = 30;
 interface Search {
   readonly found: FoundRequests | null;
   /** The servers that have answered. */
-  readonly tried: readonly Trials[];
+  readonly tried: readonly Attempts[];
 }
 
 /**
@@ -48,10 +48,10 @@ export async function discover(
   const ofRedis = { write, read, setup, headers: [], origin: "the protocol of Redis" };
   await settle(client, lives);
   const explorers: Explorer[] = [];
-  const { found, tried } = await search(client, lives, entrances, (trials) => {
+  const { found, tried } = await search(client, lives, entrances, (attempts) => {
     if (discovery.source === "tests" || discovery.door) return Promise.resolve(null);
-    if (trials.speaksRedis) return trials.verified(ofRedis);
-    const explorer = new Explorer(trials, discovery);
+    if (attempts.speaksRedis) return attempts.verified(ofRedis);
+    const explorer = new Explorer(attempts, discovery);
     explorers.push(explorer);
     return explorer.run();
   });
@@ -82,7 +82,7 @@ export async function discover(
   return unfit(lives, problem, failures, true, lacks);
 }
 
-const onlyProxyAt = ({ server: { host, port }, greeting }: Trials): string =>
+const onlyProxyAt = ({ server: { host, port }, greeting }: Attempts): string =>
   `Even without faults, ${host}:${port} still answers ${greeting} after ${formatDuration(PATIENCE)}, so the application behind it has not started.`;
 
 /** The document by which the routes are walked, unless the user has chosen their requests. */
@@ -95,7 +95,7 @@ async function apiOf(
   const { tests, openapi, steps } = client.workload;
   if (server === undefined || (tests ?? openapi ?? steps) !== undefined) return {};
   if (splitRequest(login.write) === null) return {};
-  const visitor = new Trials(client, lives, server).visitor(login);
+  const visitor = new Attempts(client, lives, server).visitor(login);
   const served = await servedApi((request) => visitor.ask(server, request), hints);
   const place = served?.path ?? hints.apiFile;
   return place === undefined ? {} : { openapi: place };
@@ -105,7 +105,7 @@ async function apiOf(
 async function fromTests(
   client: Client,
   lives: Lives,
-  tried: readonly Trials[],
+  tried: readonly Attempts[],
   entrances: readonly Entrance[],
   { source }: Discovery,
 ): Promise<AuditResult | null> {
@@ -125,10 +125,13 @@ async function fromTests(
   for (const { step, ...templates } of proposals) {
     const pair = { ...templates, setup: [], headers: [], origin: "--tests", replay: true } as const;
     const visitor = (): Requests => new Replay(client, templates, recording).requests;
-    const trials = new Trials(client, lives, calls[step.index]?.server ?? first);
-    if (!(await trials.verified(pair, visitor()))) continue;
+    const attempts = new Attempts(client, lives, calls[step.index]?.server ?? first);
+    if (!(await attempts.verified(pair, visitor()))) continue;
     const groups = entrances.flatMap((entrance) => entrance.groups);
-    return discovered({ ...pair, servers: await replicasOf(pair, trials, tried, groups, visitor) });
+    return discovered({
+      ...pair,
+      servers: await replicasOf(pair, attempts, tried, groups, visitor),
+    });
   }
   return { outcome: "only-routes", server: calls[0]?.server ?? first };
 }
@@ -171,7 +174,7 @@ export async function tryOtherPorts(
   if (firstRun.outcome !== "unfit") return firstRun;
   const { write, read, setup = [], headers, ports } = client.workload;
   const pair = { write, read, setup, headers, origin: "--write" };
-  const { found } = await search(client, lives, entrances, (trials) => trials.verified(pair));
+  const { found } = await search(client, lives, entrances, (attempts) => attempts.verified(pair));
   // If a default port takes the requests, the first run has failed for another reason.
   const isElsewhere = found?.servers.every(({ port }) => !ports.includes(port));
   return found !== null && isElsewhere ? discovered(found) : firstRun;
@@ -191,16 +194,16 @@ async function search(
   client: Client,
   lives: Lives,
   entrances: readonly Entrance[],
-  pairAt: (trials: Trials) => Promise<Pair | null>,
+  pairAt: (attempts: Attempts) => Promise<Pair | null>,
 ): Promise<Search> {
-  const tried: Trials[] = [];
+  const tried: Attempts[] = [];
   for (const entrance of entrances) {
     const servers = await answeringAt(client, lives, entrance);
-    for (const trials of servers) {
-      tried.push(trials);
-      const pair = await pairAt(trials);
+    for (const attempts of servers) {
+      tried.push(attempts);
+      const pair = await pairAt(attempts);
       if (pair === null) continue;
-      const replicas = await replicasOf(pair, trials, servers, entrance.groups);
+      const replicas = await replicasOf(pair, attempts, servers, entrance.groups);
       return { found: { ...pair, servers: replicas }, tried };
     }
   }
@@ -221,11 +224,11 @@ function serversAt({ network, process }: Client, { groups, ports }: Entrance): S
 }
 
 /** Waits until a server answers, and no proxy answers in place of its application. Empty if none answers in time. */
-async function answeringAt(client: Client, lives: Lives, entrance: Entrance): Promise<Trials[]> {
+async function answeringAt(client: Client, lives: Lives, entrance: Entrance): Promise<Attempts[]> {
   for (; ; await client.sleep(SECOND)) {
     const servers = lives.problem === null ? serversAt(client, entrance) : [];
-    const all = servers.map((server) => new Trials(client, lives, server));
-    const answers = await Promise.all(all.map((trials) => trials.greet()));
+    const all = servers.map((server) => new Attempts(client, lives, server));
+    const answers = await Promise.all(all.map((attempts) => attempts.greet()));
     const answering = all.filter((_, i) => answers[i]);
     const isTooLate = client.now >= client.startTime + PATIENCE || needsHelp(client, lives);
     const isUp = answering.length > 0 && !answering.some(({ isOnlyProxy }) => isOnlyProxy);
@@ -237,19 +240,19 @@ async function answeringAt(client: Client, lives: Lives, entrance: Entrance): Pr
 /** The other hosts of its group that take the same requests are replicas, and the client writes to all. */
 async function replicasOf(
   pair: Pair,
-  first: Trials,
-  all: readonly Trials[],
+  first: Attempts,
+  all: readonly Attempts[],
   groups: Entrance["groups"],
   visitor?: () => Requests,
 ): Promise<Server[]> {
   const group = groups.find((hosts) => hosts.includes(first.server.host));
   const peers = all.filter(({ server }) => group?.includes(server.host));
   const serving = [first.server];
-  for (const trials of peers) {
+  for (const attempts of peers) {
     const isNew =
-      serving.every(({ host }) => host !== trials.server.host) &&
-      trials.speaksRedis === first.speaksRedis;
-    if (isNew && (await trials.verified(pair, visitor?.()))) serving.push(trials.server);
+      serving.every(({ host }) => host !== attempts.server.host) &&
+      attempts.speaksRedis === first.speaksRedis;
+    if (isNew && (await attempts.verified(pair, visitor?.()))) serving.push(attempts.server);
   }
   return serving;
 }

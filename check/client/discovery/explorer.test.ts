@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Lives } from "../lives.js";
 import { A, replyOf, scriptedClient } from "../testing/scripted.js";
+import { Attempts } from "./attempts.js";
 import { Explorer } from "./explorer.js";
-import { Trials } from "./trials.js";
 import { walkApi } from "./walk.js";
 
 const schema = { required: ["name"], properties: { name: { type: "string" } } };
@@ -42,7 +42,7 @@ test("the search goes on after many routes that hang up, and reads an entry by i
     accounts: [],
   };
   const lives = { refusal: "", vainPorts: [] } as unknown as Lives;
-  const explorer = new Explorer(new Trials(client, lives, A), { hints } as never);
+  const explorer = new Explorer(new Attempts(client, lives, A), { hints } as never);
   expect(await explorer.run()).toMatchObject({ read: "GET /stuff/{value}" });
 });
 

@@ -7,10 +7,10 @@ import { valueIn } from "../names.js";
 import { hasJsonObject, replyText, shows, splitRequest } from "../protocols.js";
 import type { Requests } from "../requests.js";
 import { Accounts, withoutQuery } from "./accounts.js";
+import { type Attempts, type Login, type Pair, statusOf } from "./attempts.js";
 import { takesBasic } from "./openapi.js";
 import { mended, PASSWORD, type Proposal, requestOf, VALUE } from "./proposal.js";
 import { ACCOUNT, exactProposals, HARMFUL, looseProposals } from "./sources.js";
-import { type Login, type Pair, statusOf, type Trials } from "./trials.js";
 
 const MENDINGS_MAX = 10;
 /** The other requests are kept for a user who has logged in. */
@@ -68,14 +68,14 @@ export class Explorer {
   #beforeSignUp: Login | undefined;
 
   constructor(
-    private readonly trials: Trials,
+    private readonly attempts: Attempts,
     private readonly given: Discovery,
   ) {
-    const { setup = [], headers } = trials.client.workload;
+    const { setup = [], headers } = attempts.client.workload;
     this.#login = { setup, headers };
     this.#hasLogin = setup.some((step) => !step.startsWith("GET "));
-    this.#visitor = trials.visitor(this.#login);
-    this.#other = trials.visitor(this.#login);
+    this.#visitor = attempts.visitor(this.#login);
+    this.#other = attempts.visitor(this.#login);
   }
 
   async run(): Promise<Pair | null> {
@@ -91,7 +91,7 @@ export class Explorer {
     // If a page or a document has a login, guesses without it would mostly be in vain.
     if (!(await this.#logIn())) {
       // Guesses cannot get past a login on the first page, and would only use up time and rate limits.
-      const isLocked = this.trials.greeting >= 300 && this.trials.greeting !== 404;
+      const isLocked = this.attempts.greeting >= 300 && this.attempts.greeting !== 404;
       if (!this.#hasLogin && isLocked && this.#accounts.surestLogin?.page !== undefined)
         return null;
       const requestsMax = this.#hasLogin ? undefined : GUEST_REQUESTS_MAX;
@@ -139,7 +139,7 @@ export class Explorer {
 
   /** Frameworks refuse a name that is not in their list of hosts, and many projects list only the address. */
   async #chooseHost(): Promise<void> {
-    const { client, server, greeting } = this.trials;
+    const { client, server, greeting } = this.attempts;
     const { setup, headers } = this.#login;
     if (!WRONG_HOST.includes(greeting) || headers.some((each) => /^host:/i.test(each))) return;
     const byAddress = [...headers, `host: 127.0.0.1:${server.port}`];
@@ -150,19 +150,19 @@ export class Explorer {
   /** Users often give the request of the login, but not the header for its token. */
   async #sendTokenOfSetup(): Promise<void> {
     const { setup, headers } = this.#login;
-    const guest = this.trials.visitor({ setup: setup.slice(0, -1), headers });
-    const token = tokenIn(await guest.ask(this.trials.server, setup.at(-1) ?? ""));
+    const guest = this.attempts.visitor({ setup: setup.slice(0, -1), headers });
+    const token = tokenIn(await guest.ask(this.attempts.server, setup.at(-1) ?? ""));
     if (token !== undefined) await this.#keep([{ steps: [], token }]);
   }
 
   async #tryGiven(write: string): Promise<Pair | null> {
-    const entry = this.trials.client.newEntry();
+    const entry = this.attempts.client.newEntry();
     const reply = await this.#ask(filled(write, entry));
     if (!this.#hasLogin && this.#accounts.asksForLogin(reply)) {
       this.#denied = reply.request;
       if (await this.#findLogin()) return this.#tryGiven(write);
     }
-    this.trials.consider(reply);
+    this.attempts.consider(reply);
     return this.#withRead({ ...this.#login, write, origin: "--write" }, { ...reply, ...entry }, [
       splitRequest(write)?.path ?? "/",
     ]);
@@ -172,7 +172,7 @@ export class Explorer {
   async #findLogin(): Promise<boolean> {
     for (const source of [exactProposals, looseProposals]) {
       for await (const proposal of source(this.#ask, this.given.hints, this.#askAsOther)) {
-        if (this.trials.isOver || this.trials.requests >= GUEST_REQUESTS_MAX) break;
+        if (this.attempts.isOver || this.attempts.requests >= GUEST_REQUESTS_MAX) break;
         this.#accounts.consider(proposal);
         await this.#seeIfDenied(proposal);
       }
@@ -186,15 +186,15 @@ export class Explorer {
     const { path, page } = proposal;
     if (this.#denied !== undefined || page !== undefined) return;
     if (ACCOUNT.test(path) || HARMFUL.test(path)) return;
-    const reply = await this.#ask(filled(requestOf(proposal), this.trials.client.newEntry()));
+    const reply = await this.#ask(filled(requestOf(proposal), this.attempts.client.newEntry()));
     if (this.#accounts.asksForLogin(reply)) this.#denied = reply.request;
   }
 
   readonly #ask = (request: string): Promise<Exchange> =>
-    this.#visitor.ask(this.trials.server, request);
+    this.#visitor.ask(this.attempts.server, request);
 
   readonly #askAsOther = (request: string): Promise<Exchange> =>
-    this.#other.ask(this.trials.server, request);
+    this.#other.ask(this.attempts.server, request);
 
   async #search(
     source: typeof exactProposals,
@@ -202,7 +202,7 @@ export class Explorer {
   ): Promise<Pair | null> {
     const deniedPaths = new Set<string>();
     for await (const proposal of source(this.#ask, this.given.hints, this.#askAsOther)) {
-      if (this.trials.isOver || this.trials.requests >= requestsMax) break;
+      if (this.attempts.isOver || this.attempts.requests >= requestsMax) break;
       const { path, fields, page } = proposal;
       this.#accounts.consider(proposal);
       if (
@@ -215,11 +215,11 @@ export class Explorer {
       const hasPassword = JSON.stringify(fields).includes(PASSWORD);
       if (hasPassword && page !== undefined && ACCOUNT.test(page)) continue;
       const login = this.#loginFor(proposal);
-      const visitor = page === undefined ? this.#visitor : this.trials.visitor(login);
+      const visitor = page === undefined ? this.#visitor : this.attempts.visitor(login);
       const { accepted, reply } = await this.#send(visitor, proposal, () =>
-        this.trials.client.newEntry(),
+        this.attempts.client.newEntry(),
       );
-      this.trials.consider(reply);
+      this.attempts.consider(reply);
       if (this.#accounts.asksForLogin(reply) && page === undefined) {
         deniedPaths.add(path);
         this.#denied ??= reply.request;
@@ -247,7 +247,7 @@ export class Explorer {
     for (let proposal = first, round = 0; ; round++) {
       const entry = entryOf();
       const reply = {
-        ...(await visitor.ask(this.trials.server, filled(requestOf(proposal), entry))),
+        ...(await visitor.ask(this.attempts.server, filled(requestOf(proposal), entry))),
         ...entry,
       };
       if (isAccepted(reply)) return { accepted: proposal, reply };
@@ -287,9 +287,9 @@ export class Explorer {
     );
     if (pair === null || !proposal.isLoose) return pair;
     // Most guessed fields belong to other routes. The user reads this request, so it should have only those that were stored.
-    const { body } = await this.trials
+    const { body } = await this.attempts
       .visitor(pair, pair)
-      .read(this.trials.server, { ...reply, receipt: reply });
+      .read(this.attempts.server, { ...reply, receipt: reply });
     const fields = Object.fromEntries(
       Object.entries(proposal.fields).filter(([name]) => body.includes(`"${name}"`)),
     );
@@ -297,7 +297,7 @@ export class Explorer {
     return (
       (write !== pair.write &&
         write.includes(VALUE) &&
-        (await this.trials.verified({ ...pair, write }))) ||
+        (await this.attempts.verified({ ...pair, write }))) ||
       pair
     );
   }
@@ -343,18 +343,18 @@ export class Explorer {
     paths: readonly string[],
     visitor = this.#visitor,
   ): Promise<Pair | null> {
-    const { trials, given } = this;
+    const { attempts, given } = this;
     for (const read of given.read
       ? [given.read]
       : this.#readsOf(reply, paths).map((path) => `GET ${path}`)) {
       const pair = { ...write, read };
-      const request = trials.visitor(pair, pair).readOf({ ...reply, receipt: reply });
+      const request = attempts.visitor(pair, pair).readOf({ ...reply, receipt: reply });
       if (
         splitRequest(request) === null ||
-        !shows(await visitor.ask(trials.server, request), reply.value)
+        !shows(await visitor.ask(attempts.server, request), reply.value)
       )
         continue;
-      if (await trials.verified(pair)) return pair;
+      if (await attempts.verified(pair)) return pair;
     }
     return null;
   }
@@ -363,9 +363,9 @@ export class Explorer {
   async #enter(proposals: readonly Proposal[], kind: "sign-up" | "login"): Promise<Entered | null> {
     for (const proposal of proposals) {
       const opening = proposal.page === undefined ? [] : [`GET ${proposal.page}`];
-      const guest = this.trials.visitor({ ...this.#login, setup: opening });
+      const guest = this.attempts.visitor({ ...this.#login, setup: opening });
       const { accepted, reply } = await this.#send(guest, proposal, () => USER);
-      this.trials.consider(reply);
+      this.attempts.consider(reply);
       // A form that is refused comes back. Only a sign-up may lead on to the login.
       const isBack =
         (reply.status === 200 && /type=["']?password/i.test(reply.body)) ||
@@ -431,7 +431,7 @@ export class Explorer {
 
   #become(login: Login): void {
     this.#login = login;
-    this.#visitor = this.trials.visitor(login);
-    this.#other = this.trials.visitor(login);
+    this.#visitor = this.attempts.visitor(login);
+    this.#other = this.attempts.visitor(login);
   }
 }

@@ -10,9 +10,9 @@ import { inUrl } from "../names.js";
 import { hasStatus, replyText } from "../protocols.js";
 import { Requests } from "../requests.js";
 import { bundle, parseApi } from "./api-document.js";
+import { statusOf } from "./attempts.js";
 import { emptyPathsOf, type Operation, operationsOf } from "./openapi.js";
 import { mended, type Proposal, requestOf, VALUE } from "./proposal.js";
-import { statusOf } from "./trials.js";
 
 /** A plain value that a reply has had. */
 interface Seen {

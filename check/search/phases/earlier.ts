@@ -1,10 +1,10 @@
 import type { Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
+import { Tally } from "../tally.js";
 import type { Accepted } from "./accepted.js";
 import { withAuditAt, withLimitsFor } from "./early-audit.js";
 import { withFirstRun } from "./first-run.js";
 import { type Repetition, withChoices } from "./repetition.js";
 import { type ShrunkFailure, singleFaultFailure } from "./shrink.js";
-import { Tally } from "./tally.js";
 
 /** A run that failed in an earlier check.  */
 export interface EarlierFailure extends Repetition {

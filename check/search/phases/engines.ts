@@ -14,7 +14,7 @@ import {
   withSpins,
 } from "../../../sim/scenario/index.js";
 import { loadPlugins } from "../../../sim/simulation/index.js";
-import type { Tally } from "./tally.js";
+import type { Tally } from "../tally.js";
 
 /** @param reason - why Orrery has chosen that engine; absent if the user has */
 export function withNative(scenario: Scenario, program: PluginSpec, reason?: string): Scenario {

@@ -11,9 +11,9 @@ import {
   runsGoTests,
   type Scenario,
 } from "../../../sim/scenario/index.js";
+import type { Tally } from "../tally.js";
 import { withAuditAt } from "./early-audit.js";
 import type { ShrunkFailure } from "./shrink.js";
-import type { Tally } from "./tally.js";
 
 /** Unless the user has chosen one. */
 export function* onBothFileSystems(subjects: Iterable<Subject>): Iterable<Subject> {

@@ -6,7 +6,7 @@ import { withFixes } from "../../../sim/manifests/index.js";
 import type { Runner, Subject } from "../../../sim/runs/index.js";
 import { isAudited, ROLLOUT_IS_DONE, type Tested } from "../../../sim/runs/index.js";
 import { OWN_PORTS, type Scenario } from "../../../sim/scenario/index.js";
-import { runSeeds } from "./seeds.js";
+import { runSeeds } from "../seeds.js";
 import type { ShrunkFailure } from "./shrink.js";
 
 /** A policy, or a change of manifests, that was tried. */

@@ -1,10 +1,11 @@
 /** Collects the findings of a check that is under way, and makes its result from them. */
+
+import type { Tally } from "../tally.js";
 import { withFileSystems } from "./file-systems.js";
 import { type CheckFinding, mainFailureOf, toldFailures } from "./findings.js";
 import { unlessAborted } from "./interruption.js";
 import { notRunIn } from "./not-run.js";
 import type { Check, CheckRow } from "./state.js";
-import type { Tally } from "./tally.js";
 
 /** The order of the report. The run that the totals count as failed comes first. */
 const ORDER: readonly CheckFinding["phase"][] = ["kept", "seeds", "trials", "drills", "sweep"];

@@ -9,16 +9,16 @@ import type {
   Survey,
   TrialsResult,
 } from "../../../sim/runs/index.js";
+import type { SeedLoop, SeedOptions, SeedResult } from "../seeds.js";
+import type { Tally } from "../tally.js";
 import type { Accepted } from "./accepted.js";
 import type { Drill } from "./drills.js";
 import type { EarlierFailure } from "./earlier.js";
 import type { CheckFinding } from "./findings.js";
 import type { Exploration } from "./first-run.js";
 import type { Remedy } from "./remedies.js";
-import type { SeedLoop, SeedOptions, SeedResult } from "./seeds.js";
 import type { ShrinkLimits } from "./shrink.js";
 import type { Sweep, SweepResult } from "./sweep/index.js";
-import type { Tally } from "./tally.js";
 
 /** Where the runs of a check are executed. */
 export interface Runners {

@@ -21,6 +21,8 @@ import {
   withMaxWrites,
   withNextOnly,
 } from "../../../sim/scenario/index.js";
+import { SeedLoop } from "../seeds.js";
+import { Tally } from "../tally.js";
 import { Accepted } from "./accepted.js";
 import { differenceIn } from "./confirm.js";
 import { acceptedDrillOf, hasDeploy, isBlocked, leaveOutRollbacks, runDeploy } from "./deploy.js";
@@ -45,7 +47,6 @@ import { operatorDrillsOf } from "./operator-drills.js";
 import { tryRemedies } from "./remedies.js";
 import { areRoutesChosen, runRoutes } from "./routes.js";
 import { addFinding, findingsAt, isDecided } from "./rows.js";
-import { SeedLoop } from "./seeds.js";
 import {
   type ShrunkFailure,
   shrinkFailure,
@@ -55,7 +56,6 @@ import {
 } from "./shrink.js";
 import type { Check, Phase } from "./state.js";
 import { mayBatch, needsSweep, runSweep, type SweepFailure, sweepRunsMax } from "./sweep/index.js";
-import { Tally } from "./tally.js";
 import { runTrials, whyNoTrials, withDoubts } from "./trials.js";
 
 /** In their order. */

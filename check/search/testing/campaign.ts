@@ -10,7 +10,7 @@ import {
 import { runCheck } from "../check.js";
 import { mainFailureOf } from "../phases/findings.js";
 import type { ShrunkFailure } from "../phases/shrink.js";
-import { type MeasureSummary, Tally } from "../phases/tally.js";
+import { type MeasureSummary, Tally } from "../tally.js";
 
 /** Options of `runCampaign`. */
 export interface CampaignOptions {

@@ -12,11 +12,11 @@ import type {
 } from "../../../../sim/runs/index.js";
 import { inOrder, type Job } from "../../../../sim/runs/index.js";
 import { type FaultPlan, readBatchPoint } from "../../../../sim/scenario/index.js";
+import type { Tally } from "../../tally.js";
 import { endingWhenKept } from "../early-audit.js";
 import { changesFiles } from "../file-systems.js";
 import { unlessLimited } from "../first-run.js";
 import type { ShrinkLimits } from "../shrink.js";
-import type { Tally } from "../tally.js";
 import {
   type Aimed,
   type Group,

@@ -1,4 +1,4 @@
-import type { HostSpec, Scenario } from "../../../sim/scenario/index.js";
+import type { HostSpec, Scenario } from "../../sim/scenario/index.js";
 
 /** What a scenario is mostly about. Scenarios of different areas rarely find the same bugs. */
 export type Area = "fleet" | "etcd" | "update" | "systemd";

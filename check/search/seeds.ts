@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import type { Runner, RunVerdict, Subject } from "../../../sim/runs/index.js";
+import type { Runner, RunVerdict, Subject } from "../../sim/runs/index.js";
 import { Tally } from "./tally.js";
 import { areaOf, estimatedMs, nextTurn, shareOf, type Turns } from "./turns.js";
 

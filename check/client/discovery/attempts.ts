@@ -24,7 +24,7 @@ const NO_STATUS = 999;
 
 export const statusOf = ({ status }: Reply): number => status ?? NO_STATUS;
 
-export class Trials {
+export class Attempts {
   speaksRedis = false;
   /** The status of its reply to `GET /`. */
   greeting = 0;

@@ -1,8 +1,8 @@
-import type { SituationName } from "../../../core/checks/cluster/index.js";
-import type { Micros } from "../../../core/kernel/index.js";
-import type { ProgramDoubts, RunVerdict, Subject } from "../../../sim/runs/index.js";
-import { addTested, NOTHING_TESTED, type Tested } from "../../../sim/runs/index.js";
-import type { Measurement } from "../../../sim/verdict/index.js";
+import type { SituationName } from "../../core/checks/cluster/index.js";
+import type { Micros } from "../../core/kernel/index.js";
+import type { ProgramDoubts, RunVerdict, Subject } from "../../sim/runs/index.js";
+import { addTested, NOTHING_TESTED, type Tested } from "../../sim/runs/index.js";
+import type { Measurement } from "../../sim/verdict/index.js";
 
 /** The measured values of one expectation over all runs, in the unit of `Measurement.value`. */
 export interface MeasureSummary {

@@ -7,10 +7,11 @@ import { dirname, join, resolve } from "node:path";
 import { cacheFolder, sha256 } from "../../sim/cache/index.js";
 import {
   concealRequest,
+  type DotenvSpec,
   keepSecretFile,
   mapRequests,
   type Scenario,
-  secretsOf,
+  secretsOfFiles,
 } from "../../sim/scenario/index.js";
 import type { Options } from "./options.js";
 import { refuseIn } from "./scenario.js";
@@ -57,15 +58,24 @@ export function accountOf(options: Options): { user: string; password: string } 
     : { user, password: readFileSync(fileOf(options, user), "utf8") };
 }
 
+/** The file of the password; undefined without `--login`. */
+const secretOf = (options: Options): DotenvSpec | undefined =>
+  options.login === undefined ? undefined : keepSecretFile(fileOf(options, options.login), NAME);
+
+/** Puts its reference in place of the password, which would otherwise be kept as just another secret of a request. */
+export function withoutLogin<Requests extends object>(
+  requests: Requests,
+  options: Options,
+): Requests {
+  const secret = secretOf(options);
+  if (secret === undefined) return requests;
+  return mapRequests(requests, (text) => concealRequest(text, secretsOfFiles([secret])));
+}
+
 /** Makes the password a secret of the scenario. */
 export function withLogin(scenario: Scenario, options: Options): Scenario {
-  const { procfile, workload } = scenario;
-  if (options.login === undefined || procfile === undefined) return scenario;
-  const secret = keepSecretFile(fileOf(options, options.login), NAME);
-  const known = {
-    ...scenario,
-    procfile: { ...procfile, dotenv: [...(procfile.dotenv ?? []), secret] },
-  };
-  const conceal = (text: string): string => concealRequest(text, secretsOf(known));
-  return { ...known, workload: workload && mapRequests(workload, conceal) };
+  const { procfile } = scenario;
+  const secret = secretOf(options);
+  if (secret === undefined || procfile === undefined) return scenario;
+  return { ...scenario, procfile: { ...procfile, dotenv: [...(procfile.dotenv ?? []), secret] } };
 }

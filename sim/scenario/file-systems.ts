@@ -1,4 +1,3 @@
-import type { Scenario } from "./scenario.js";
 import type { FaultPlan } from "./spec/fault-plan.js";
 import { isSwept } from "./swept-faults.js";
 
@@ -12,7 +11,9 @@ export type FileSystemChoice = (typeof FILE_SYSTEM_CHOICES)[number];
 
 export const fileSystemChoiceOf = ({
   fileSystem,
-}: Pick<Scenario, "fileSystem">): FileSystemChoice => fileSystem ?? "both";
+}: {
+  readonly fileSystem?: FileSystemChoice | undefined;
+}): FileSystemChoice => fileSystem ?? "both";
 
 /** That of one run. The sweep strikes each point only once, so it takes XFS, which promises less. */
 export function fileSystemOf(choice: FileSystemChoice, seed: number, plan: FaultPlan): FileSystem {

@@ -248,7 +248,7 @@ export function loadedDotenv(spec: DotenvSpec): LoadedDotenv {
 /** The values behind the references of a scenario. Logs up to 0.4.0 have no references. @throws as `loadedDotenv` */
 export function secretsOf(scenario: Referring): Secrets {
   const specs = dotenvsOf(scenario);
-  const all = secrets.get(specs) ?? sharedSecrets(specs);
+  const all = secrets.get(specs) ?? secretsOfFiles(specs);
   secrets.set(specs, all);
   return all;
 }
@@ -256,7 +256,7 @@ export function secretsOf(scenario: Referring): Secrets {
 /** A thread gets a new copy of the scenario for each run, and deriving the forms of many values takes time. */
 let latest: { readonly key: string; readonly secrets: Secrets } | undefined;
 
-function sharedSecrets(specs: readonly DotenvSpec[]): Secrets {
+export function secretsOfFiles(specs: readonly DotenvSpec[]): Secrets {
   const key = JSON.stringify(specs);
   if (latest?.key !== key)
     latest = {

@@ -41,6 +41,15 @@ describe.concurrent("check", () => {
     expect(again.out).toContain("NOT AS EXPECTED");
   });
 
+  test("has no verdict if the scenario names a bug that is gone", async () => {
+    const path = file("retired.yaml", smallScenario("bugs: [raft-half-elects]\n", "1s"));
+    expect(await orrery("check", path, "--seeds", "1")).toMatchObject({
+      code: 1,
+      out: expect.stringContaining("raft-half-elects is no longer checked"),
+      err: expect.stringContaining("warning E_RETIRED"),
+    });
+  });
+
   test("fails if no seed reaches a situation that some must reach, once there were enough", async () => {
     const sometimes = "sometimes: [raft-transfer]\n";
     const path = file("sometimes.yaml", smallScenario(sometimes, "1s"));

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { IS_FULL, sampled } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { item } from "../../property-tests/oracles/kubernetes/api.js";
 import { prepare } from "../../property-tests/oracles/kubernetes/clusters.js";
@@ -215,7 +216,9 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
     });
 
     test.concurrent.each(
-      DRAINS.map(([pods, flags, code, warning], i) => [pods, flags, code, warning, i] as const),
+      sampled(
+        DRAINS.map(([pods, flags, code, warning], i) => [pods, flags, code, warning, i] as const),
+      ),
     )("the pods %j and the flags %j give exit %i", async (_, flags, code, warning, i) => {
       const words = `drain ${nodes[i]} ${flags}`;
       const predicted = await predict(words);
@@ -229,7 +232,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
       expect(predicted.out).toMatch(/simulated +kubectl drain/);
     });
 
-    test.concurrent("each node has its own --timeout", async () => {
+    test.runIf(IS_FULL).concurrent("each node has its own --timeout", async () => {
       const drain = (seconds: number): string => `drain ${slow.join(" ")} --timeout=${seconds}s`;
       expect(await predict(drain(HOOK_SECONDS + 1))).toMatchObject({ code: 0 });
       expect((await predict(drain(2))).out).toContain("cannot be drained");

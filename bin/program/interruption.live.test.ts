@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { IS_FULL, sampled } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { scratch } from "../testing/program.js";
 
@@ -47,10 +48,12 @@ async function interrupted(words: readonly string[], isDue: (err: string) => boo
 describe.skipIf(whyNot("databases") || !hasJava)("Ctrl+C during the start of a JVM", () => {
   const drafts = (): string[] => (existsSync(at("out")) ? readdirSync(at("out")) : []);
 
-  test.each([
-    ["in a drill after a failed one", (err: string) => err.includes(": FAIL")],
-    ["in the run that writes the log", () => drafts().length > 0],
-  ])("ends a check at once with its failure, %s", async (_, isDue) => {
+  test.each(
+    sampled([
+      ["in a drill after a failed one", (err: string) => err.includes(": FAIL")],
+      ["in the run that writes the log", () => drafts().length > 0],
+    ]),
+  )("ends a check at once with its failure, %s", async (_, isDue) => {
     file("Web.java", WEB);
     file("Procfile", "web: java Web.java\n");
     const { code, out, tookMs } = await interrupted([".", "--out", "out"], isDue);
@@ -60,7 +63,7 @@ describe.skipIf(whyNot("databases") || !hasJava)("Ctrl+C during the start of a J
   });
 });
 
-test.skipIf(whyNot("databases"))(
+test.skipIf(!IS_FULL || whyNot("databases"))(
   "a route is shown when it ends, and Ctrl+C keeps its row",
   async () => {
     cpSync(new URL("../../check/client/testing/bank.py", import.meta.url), at("bank.py"));

@@ -1,5 +1,6 @@
 import { cpSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { IS_FULL, sampled } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { buildPatroni } from "../../sim/programs/pods/api/testing/patroni.js";
 import { scratch } from "../testing/program.js";
@@ -37,19 +38,22 @@ curl -sf localhost:5000/accounts/1\n`,
 }
 
 describe.skipIf(whyNot("databases"))("the routes of a command", () => {
-  test("a payment in two commits fails on MariaDB beside Redis, and the other route passes", async () => {
-    const stores = "--database mysql --database redis --env STORE=mysql --env CACHE=1";
-    const { code, out } = await orrery(
-      "check --workers 2",
-      `${stores} ${TESTS} --env BUG=no-transaction --junit junit.xml`,
-    );
-    expect([code, out]).toEqual([1, expect.stringMatching(/^Failed 1 of 2 routes/)]);
-    expect(out).toMatch(
-      /^ok +POST \/accounts +\d+ trials\nFAIL +POST \/accounts\/\{id\}\/payments +half-done$/m,
-    );
-    expect(out).toMatch(/balance: 80; without the fault: 90/);
-    expect(readFileSync(at("junit.xml"), "utf8")).toContain('name="route: POST /accounts"');
-  });
+  test.runIf(IS_FULL)(
+    "a payment in two commits fails on MariaDB beside Redis, and the other route passes",
+    async () => {
+      const stores = "--database mysql --database redis --env STORE=mysql --env CACHE=1";
+      const { code, out } = await orrery(
+        "check --workers 2",
+        `${stores} ${TESTS} --env BUG=no-transaction --junit junit.xml`,
+      );
+      expect([code, out]).toEqual([1, expect.stringMatching(/^Failed 1 of 2 routes/)]);
+      expect(out).toMatch(
+        /^ok +POST \/accounts +\d+ trials\nFAIL +POST \/accounts\/\{id\}\/payments +half-done$/m,
+      );
+      expect(out).toMatch(/balance: 80; without the fault: 90/);
+      expect(readFileSync(at("junit.xml"), "utf8")).toContain('name="route: POST /accounts"');
+    },
+  );
 
   test("a kill between two commits of SQLite fails, its command repeats, and its log needs consent", async () => {
     const { out } = await orrery(
@@ -70,7 +74,7 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
     ).toBe(0);
   });
 
-  test.skipIf(whyNot("patroni"))(
+  test.skipIf(!IS_FULL || whyNot("patroni"))(
     "with Compose, PostgreSQL is rewound after a login with its password",
     async () => {
       await buildPatroni(at("both.tar"));
@@ -97,12 +101,14 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
     expect(out).toContain('"POST /accounts: race" passes now');
   });
 
-  test.each([
-    ["true", /has sent no request to localhost:5000/],
-    ["echo broken; exit 3", /has ended with status 3\. Its last lines: "broken"/],
-    ["sleep 9999", /was stopped after 3 m 0 s without a request/],
-    ["curl -s localhost:5000/accounts/1", /no request has changed a row/],
-  ])("the command %s gives no verdict", async (command, message) => {
+  test.each(
+    sampled([
+      ["true", /has sent no request to localhost:5000/],
+      ["echo broken; exit 3", /has ended with status 3\. Its last lines: "broken"/],
+      ["sleep 9999", /was stopped after 3 m 0 s without a request/],
+      ["curl -s localhost:5000/accounts/1", /no request has changed a row/],
+    ]),
+  )("the command %s gives no verdict", async (command, message) => {
     const { code, out } = await orrery("check --workers 1", `${SQLITE} --tests '${command}'`);
     expect([code, out]).toEqual([1, expect.stringMatching(message)]);
   });
@@ -124,7 +130,7 @@ class Handler(BaseHTTPRequestHandler):
 HTTPServer(("", 5000), Handler).serve_forever()
 `;
 
-test.skipIf(whyNot("databases"))(
+test.skipIf(!IS_FULL || whyNot("databases"))(
   "triggers are undone, and one that forbids a rewind costs only its own route",
   async () => {
     file("triggers.py", WITH_TRIGGERS);
@@ -155,16 +161,18 @@ describe.skipIf(whyNot("databases"))("the write of a folder with --tests", () =>
     return shellIn(folder, `orrery check . -w 1 -n 1 --no-shrink ${TESTS} ${words}`);
   }
 
-  test.each([
-    ["a guess would find a durable one", "--env START=15"],
-    ["it needs an earlier request", "--env CLOSED=1"],
-  ])("is the script's, although %s", async (_, words) => {
+  test.each(
+    sampled([
+      ["a guess would find a durable one", "--env START=15"],
+      ["it needs an earlier request", "--env CLOSED=1"],
+    ]),
+  )("is the script's, although %s", async (_, words) => {
     const { code, out, err } = await check(`${ORDER}; ${READ}`, words);
     expect(err).toContain("writing with POST /orders, reading with GET /orders (from --tests)");
     expect([code, out]).toEqual([1, expect.stringMatching(/^FAIL +web is killed/m)]);
   });
 
-  test("is a guess with a warning if the script's is never read", async () => {
+  test.runIf(IS_FULL)("is a guess with a warning if the script's is never read", async () => {
     const { out, err } = await check(ORDER, "--json");
     expect(err).toMatch(/has no write that can be repeated/);
     expect(JSON.parse(out).warnings).toContainEqual(expect.stringContaining("a guess, POST /,"));

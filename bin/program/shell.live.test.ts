@@ -1,5 +1,7 @@
 /** The images have this machine's PostgreSQL, Redis and shell. */
+
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { postgresFolder } from "../../property-tests/live/postgres-server.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
@@ -13,44 +15,46 @@ beforeAll(() => void vi.stubEnv("XDG_CACHE_HOME", at("cache")));
 afterAll(() => void vi.unstubAllEnvs());
 
 describe.skipIf(whyNot("databases"))("a shell in containers", () => {
-  test("psql finds the rows of its moment in Compose, with the image's programs or with this machine's", async () => {
-    const bin = postgresFolder() ?? "";
-    const programs = ["postgres", "initdb", "psql"].map((name) => `${bin}/${name}`);
-    const shared = [`${bin}/../lib/plpgsql.so`, `${bin}/../lib/dict_snowball.so`].map(
-      (path) => new URL(path, "file:").pathname,
-    );
-    const own = {
-      "/etc/passwd": "pg:x:70:70::/data:/bin/sh\n",
-      "/data": { owner: 70, mode: 0o700 },
-      "/tmp": { mode: 0o777 },
-    };
-    await buildImage(at("pg.tar"), {
-      layers: [
-        layerOfMachine(
-          ...programs,
-          ...shared,
-          "/usr/share/postgresql",
-          "/usr/share/zoneinfo",
-          "/bin/sh",
-          "sleep",
-        ),
-        own,
-      ],
-      settings: {
-        User: "pg",
-        Env: [
-          `PATH=${bin}:/usr/bin:/bin`,
-          "PGDATA=/data",
-          "PGHOST=localhost",
-          "PGUSER=pg",
-          "PGDATABASE=postgres",
+  test.runIf(IS_FULL)(
+    "psql finds the rows of its moment in Compose, with the image's programs or with this machine's",
+    async () => {
+      const bin = postgresFolder() ?? "";
+      const programs = ["postgres", "initdb", "psql"].map((name) => `${bin}/${name}`);
+      const shared = [`${bin}/../lib/plpgsql.so`, `${bin}/../lib/dict_snowball.so`].map(
+        (path) => new URL(path, "file:").pathname,
+      );
+      const own = {
+        "/etc/passwd": "pg:x:70:70::/data:/bin/sh\n",
+        "/data": { owner: 70, mode: 0o700 },
+        "/tmp": { mode: 0o777 },
+      };
+      await buildImage(at("pg.tar"), {
+        layers: [
+          layerOfMachine(
+            ...programs,
+            ...shared,
+            "/usr/share/postgresql",
+            "/usr/share/zoneinfo",
+            "/bin/sh",
+            "sleep",
+          ),
+          own,
         ],
-      },
-      name: "pg:1",
-    });
-    file(
-      "compose.yaml",
-      `services:
+        settings: {
+          User: "pg",
+          Env: [
+            `PATH=${bin}:/usr/bin:/bin`,
+            "PGDATA=/data",
+            "PGHOST=localhost",
+            "PGUSER=pg",
+            "PGDATABASE=postgres",
+          ],
+        },
+        name: "pg:1",
+      });
+      file(
+        "compose.yaml",
+        `services:
   db:
     image: pg:1
     restart: always
@@ -59,20 +63,21 @@ describe.skipIf(whyNot("databases"))("a shell in containers", () => {
     command: [sh, -c, "test -e /data/PG_VERSION || { initdb -A trust -U postgres && echo 'host all all all trust' >>/data/pg_hba.conf; }; exec postgres -h '*' -k /tmp"]
     environment: [PGUSER=postgres]
 volumes: { data: {} }`,
-    );
-    const client = new URL("../../samples/postgres-client.mjs", import.meta.url).pathname;
-    const run = await orrery(
-      `run -q --compose compose.yaml --image pg:1=pg.tar --ports 5432 --client ${client} --faults none --out pg.orlog`,
-    );
-    expect(run).toMatchObject({ code: 0 });
-    const inDb = (time: string, rest: string) =>
-      orrery(`shell pg.orlog --host db --at ${time} --plugin ${client} ${rest}`);
-    const count = "psql -Atc 'select count(*) from orrery'";
-    const [early, late] = [await inDb("20s", `-- ${count}`), await inDb("30s", `-- ${count}`)];
-    expect(Number(early.out)).toBeGreaterThan(0);
-    expect(Number(late.out)).toBeGreaterThan(Number(early.out));
-    expect((await inDb("20s", `--tools -- ${count}`)).out).toBe(early.out);
-  });
+      );
+      const client = new URL("../../samples/postgres-client.mjs", import.meta.url).pathname;
+      const run = await orrery(
+        `run -q --compose compose.yaml --image pg:1=pg.tar --ports 5432 --client ${client} --faults none --out pg.orlog`,
+      );
+      expect(run).toMatchObject({ code: 0 });
+      const inDb = (time: string, rest: string) =>
+        orrery(`shell pg.orlog --host db --at ${time} --plugin ${client} ${rest}`);
+      const count = "psql -Atc 'select count(*) from orrery'";
+      const [early, late] = [await inDb("20s", `-- ${count}`), await inDb("30s", `-- ${count}`)];
+      expect(Number(early.out)).toBeGreaterThan(0);
+      expect(Number(late.out)).toBeGreaterThan(Number(early.out));
+      expect((await inDb("20s", `--tools -- ${count}`)).out).toBe(early.out);
+    },
+  );
 
   test("a pod without sh gets this machine's programs, with its own network and files", async () => {
     await buildImage(at("redis.tar"), {

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { deployment, object, service, textOf } from "../../check/manifests/testing/objects.js";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { buildPatroni } from "../../sim/programs/pods/api/testing/patroni.js";
 import { scratch } from "../testing/program.js";
@@ -49,14 +50,17 @@ describe.skipIf(whyNot("databases"))("the upgrade of a Procfile", () => {
     expect((await orrery(`${CHECK} --no-rollback`)).code).toBe(0);
   });
 
-  test("a migration in two commits gets a warning, and a table without rows is named", async () => {
-    checkouts(`${ADD}\n${RENAME}`, () => ({ Procfile: WEB }));
-    const { out } = await orrery(`${CHECK} --env BUG=two-commits`);
-    expect(out).toMatch(/^warn +the migration is killed .*column "color" .*already exists/m);
-    expect(out).toMatch(/^- +table invoices +not tested, because no request wrote a row/m);
-  });
+  test.runIf(IS_FULL)(
+    "a migration in two commits gets a warning, and a table without rows is named",
+    async () => {
+      checkouts(`${ADD}\n${RENAME}`, () => ({ Procfile: WEB }));
+      const { out } = await orrery(`${CHECK} --env BUG=two-commits`);
+      expect(out).toMatch(/^warn +the migration is killed .*column "color" .*already exists/m);
+      expect(out).toMatch(/^- +table invoices +not tested, because no request wrote a row/m);
+    },
+  );
 
-  test("the reads of --tests reach that table", async () => {
+  test.runIf(IS_FULL)("the reads of --tests reach that table", async () => {
     checkouts(RENAME, () => ({ Procfile: WEB }));
     const tests =
       "curl -sf -X PUT localhost:5000/invoices -d ann; curl -sf localhost:5000/invoices";
@@ -68,7 +72,7 @@ describe.skipIf(whyNot("databases"))("the upgrade of a Procfile", () => {
     expect(out).toMatch(/"GET \/invoices" gets "500.*but worked before/);
   });
 
-  test("one entry is added, and another is removed", async () => {
+  test.runIf(IS_FULL)("one entry is added, and another is removed", async () => {
     checkouts(ADD, (isNext) => ({ Procfile: `${WEB}${isNext ? "mail" : "clock"}: sleep 99999\n` }));
     const { code, out } = await orrery(CHECK);
     expect([code, out]).toEqual([0, expect.stringMatching(/^ok +old comes back/m)]);
@@ -110,16 +114,19 @@ describe("the next version alone", () => {
     expect([again.code, again.out]).toEqual([1, expect.stringContaining("was lost")]);
   });
 
-  test("gets a warning in place of drills if it needs the old version's data", async () => {
-    const { code, out } = await check(store(SYNC, 'fs.statSync("items");'), "--strict");
-    expect([code, out]).toEqual([
-      1,
-      expect.stringMatching(/the next version got no drills of its own/),
-    ]);
-  });
+  test.runIf(IS_FULL)(
+    "gets a warning in place of drills if it needs the old version's data",
+    async () => {
+      const { code, out } = await check(store(SYNC, 'fs.statSync("items");'), "--strict");
+      expect([code, out]).toEqual([
+        1,
+        expect.stringMatching(/the next version got no drills of its own/),
+      ]);
+    },
+  );
 });
 
-describe.skipIf(whyNot("patroni"))("the upgrade of containers", () => {
+describe.skipIf(!IS_FULL || whyNot("patroni"))("the upgrade of containers", () => {
   const IMAGE = "--image patroni:1=both.tar";
   beforeAll(() => buildPatroni(at("both.tar")));
 

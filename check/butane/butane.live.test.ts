@@ -1,8 +1,10 @@
 /** The image has this machine's Redis. */
+
 import { mkdirSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { shellIn } from "../../bin/testing/shell.js";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 
@@ -52,29 +54,35 @@ describe.skipIf(whyNot("databases"))("a config as the subject", () => {
     expect(code).toBe(1);
   });
 
-  test("a docker unit of an Ignition config keeps its writes, and the log verifies", async () => {
-    file("node.ign", DOCKER);
-    const { code, out } = await orrery(
-      `run -q node.ign ${REHEARSAL} --out run.orlog 2>&1 && orrery verify run.orlog`,
-    );
-    expect(out).toContain("4230.2.1");
-    expect(code, out).toBe(0);
-  });
+  test.runIf(IS_FULL)(
+    "a docker unit of an Ignition config keeps its writes, and the log verifies",
+    async () => {
+      file("node.ign", DOCKER);
+      const { code, out } = await orrery(
+        `run -q node.ign ${REHEARSAL} --out run.orlog 2>&1 && orrery verify run.orlog`,
+      );
+      expect(out).toContain("4230.2.1");
+      expect(code, out).toBe(0);
+    },
+  );
 
-  test("the rootless quadlet of a user who lingers runs, from a file of --files-dir", async () => {
-    mkdirSync(at("files"));
-    const keys = "Image=db:1\nPublishPort=6379:6379\nVolume=%h/db:/data";
-    file("files/db.container", `[Container]\n${keys}\n[Install]\nWantedBy=default.target\n`);
-    const path = "/home/core/.config/containers/systemd/db.container";
-    const run = (...others: object[]) => {
-      const files = [{ path, contents: { local: "db.container" } }, ...others];
-      file("node.bu", `variant: fcos\nversion: 1.5.0\nstorage: ${JSON.stringify({ files })}\n`);
-      return orrery(`run -q node.bu --files-dir files ${REHEARSAL}`);
-    };
-    const { code, out } = await run({ path: "/var/lib/systemd/linger/core" });
-    expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
-    expect((await run()).out).toMatch(/expected a user who lingers.*starts no container/s);
-  });
+  test.runIf(IS_FULL)(
+    "the rootless quadlet of a user who lingers runs, from a file of --files-dir",
+    async () => {
+      mkdirSync(at("files"));
+      const keys = "Image=db:1\nPublishPort=6379:6379\nVolume=%h/db:/data";
+      file("files/db.container", `[Container]\n${keys}\n[Install]\nWantedBy=default.target\n`);
+      const path = "/home/core/.config/containers/systemd/db.container";
+      const run = (...others: object[]) => {
+        const files = [{ path, contents: { local: "db.container" } }, ...others];
+        file("node.bu", `variant: fcos\nversion: 1.5.0\nstorage: ${JSON.stringify({ files })}\n`);
+        return orrery(`run -q node.bu --files-dir files ${REHEARSAL}`);
+      };
+      const { code, out } = await run({ path: "/var/lib/systemd/linger/core" });
+      expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
+      expect((await run()).out).toMatch(/expected a user who lingers.*starts no container/s);
+    },
+  );
 
   test.each([
     ["--image db:1=none.tar", /node.bu:3:1: .*docker save -o db.tar docker.io\/library\/db:1/],

@@ -1,7 +1,9 @@
 /** The check of a folder finds the port, and an account that only the Compose file has. */
+
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { shellIn } from "../../bin/testing/shell.js";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 
@@ -51,11 +53,14 @@ describe.skipIf(whyNot("cc"))("behind a page with the same inner port", () => {
     expect(out + err).not.toContain("planted-password");
   });
 
-  test("given requests go there too, and keep their own error if they work nowhere", async () => {
-    const requests = `${CHECK} --write 'POST /notes {value}' --read 'GET /notes'`;
-    const right = await shellIn(folder, `${requests} --header 'Cookie: user=admin'`);
-    expect(right.err).toMatch(/the requests go to web:8000\n.*a write to web was read back/);
-    const wrong = await shellIn(folder, requests);
-    expect(wrong.out).toMatch(/no write could be read back.*at page:80/s);
-  });
+  test.runIf(IS_FULL)(
+    "given requests go there too, and keep their own error if they work nowhere",
+    async () => {
+      const requests = `${CHECK} --write 'POST /notes {value}' --read 'GET /notes'`;
+      const right = await shellIn(folder, `${requests} --header 'Cookie: user=admin'`);
+      expect(right.err).toMatch(/the requests go to web:8000\n.*a write to web was read back/);
+      const wrong = await shellIn(folder, requests);
+      expect(wrong.out).toMatch(/no write could be read back.*at page:80/s);
+    },
+  );
 });

@@ -1,8 +1,10 @@
 /** Follows docs/guides/compose.md. The images are made of this machine's Node and Redis, in place of those that Docker would get. */
+
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { shellIn } from "../../bin/testing/shell.js";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 
@@ -44,19 +46,22 @@ describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
     );
   });
 
-  test("has trials of requests, and their report has the statements of its containers", async () => {
-    const files = "--compose compose/compose.yaml --image web=web.tar --image db=db.tar";
-    const requests = `--step 'POST /notes {"text":"{value}"}' --view 'GET /notes/{id}'`;
-    const { code, out } = await shellIn(folder, `orrery check ${files} ${requests} --workers 1`);
-    expect([code, out]).toEqual([
-      1,
-      expect.stringMatching(
-        /^the service does not recover.*\nweb lost its connection before "SET /,
-      ),
-    ]);
-  });
+  test.runIf(IS_FULL)(
+    "has trials of requests, and their report has the statements of its containers",
+    async () => {
+      const files = "--compose compose/compose.yaml --image web=web.tar --image db=db.tar";
+      const requests = `--step 'POST /notes {"text":"{value}"}' --view 'GET /notes/{id}'`;
+      const { code, out } = await shellIn(folder, `orrery check ${files} ${requests} --workers 1`);
+      expect([code, out]).toEqual([
+        1,
+        expect.stringMatching(
+          /^the service does not recover.*\nweb lost its connection before "SET /,
+        ),
+      ]);
+    },
+  );
 
-  test("survives all drills with RECONNECT", async () => {
+  test.runIf(IS_FULL)("survives all drills with RECONNECT", async () => {
     const { code, out } = await shellIn(folder, `${CHECK} --env RECONNECT=1`);
     expect([code, out]).toEqual([0, expect.stringMatching(/^ok +containers are replaced/m)]);
   });

@@ -1,10 +1,12 @@
 /** `--context` on a real API server, under the role of docs/reference/clusters.md. The pods run this machine's Redis. */
+
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { scratch } from "../../bin/testing/program.js";
 import { shellIn } from "../../bin/testing/shell.js";
+import { IS_FULL, sampled } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { isReady } from "../../property-tests/oracles/kubernetes/api.js";
 import { KubernetesLab } from "../../property-tests/oracles/kubernetes/lab.js";
@@ -158,25 +160,30 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("check --context", 
 
   const BLOG = "--namespace blog --image app:1=box.tar --read PING";
 
-  test("with --api the operator of another namespace makes the pods, also in the printed command", async () => {
-    const { code, out } = await shell(
-      `orrery check --context wide --api ${BLOG} --seeds 1 --workers 1 --require failures=0`,
-    );
-    // The pods have no preStop hook, and their workload has no line in the file.
-    const cause = /failed \d+ requests?, because .*made through the API/;
-    expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
-    expect(out).not.toMatch(/operator of the Site/);
-    const [, words = "", dump = ""] =
-      /^reproduce:\n.*? (run --manifests (\S+) .*)/m.exec(out) ?? [];
-    expect(readFileSync(dump, "utf8")).not.toMatch(/"Secret"|Y29ycmVjdC|of-yesterday/);
-    const again = await shell(`KUBECONFIG=none orrery ${words} -q`);
-    expect([again.code, again.out]).toEqual([1, expect.stringMatching(cause)]);
-  });
+  test.runIf(IS_FULL)(
+    "with --api the operator of another namespace makes the pods, also in the printed command",
+    async () => {
+      const { code, out } = await shell(
+        `orrery check --context wide --api ${BLOG} --seeds 1 --workers 1 --require failures=0`,
+      );
+      // The pods have no preStop hook, and their workload has no line in the file.
+      const cause = /failed \d+ requests?, because .*made through the API/;
+      expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
+      expect(out).not.toMatch(/operator of the Site/);
+      const [, words = "", dump = ""] =
+        /^reproduce:\n.*? (run --manifests (\S+) .*)/m.exec(out) ?? [];
+      expect(readFileSync(dump, "utf8")).not.toMatch(/"Secret"|Y29ycmVjdC|of-yesterday/);
+      const again = await shell(`KUBECONFIG=none orrery ${words} -q`);
+      expect([again.code, again.out]).toEqual([1, expect.stringMatching(cause)]);
+    },
+  );
 
-  test.each([
-    ["wide", "", "to run it, add --api to --context"],
-    ["reader", "--api", "kubectl may not list sites.example.org"],
-  ])("as %s with '%s', the operator's Deployment runs alone", async (context, flag, why) => {
+  test.each(
+    sampled([
+      ["wide", "", "to run it, add --api to --context"],
+      ["reader", "--api", "kubectl may not list sites.example.org"],
+    ]),
+  )("as %s with '%s', the operator's Deployment runs alone", async (context, flag, why) => {
     const { code, out } = await shell(`orrery run --context ${context} ${flag} ${BLOG}`);
     expect([code, out]).toEqual([0, expect.stringContaining(`operator of the Site web: ${why}`)]);
   });

@@ -1,9 +1,11 @@
 /** Follows docs/guides/manifests.md. The image is made of this machine's Node, in place of the one that Docker would get. */
+
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { shellIn } from "../../bin/testing/shell.js";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 
@@ -41,7 +43,7 @@ describe.skipIf(whyNot("databases"))("the guide on manifests", () => {
     await follow(failure, 1);
   });
 
-  test("with that hook none fails", async () => {
+  test.runIf(IS_FULL)("with that hook none fails", async () => {
     file("app.yaml", manifests.replace("---\n", `${hook}---\n`));
     await follow(pass, 0);
   });

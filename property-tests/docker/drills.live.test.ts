@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
 import { warmOrrery } from "../../bin/testing/reused.js";
+import { sampled } from "../../core/kernel/testing/sample.js";
 import { whyNot } from "../live/needs.js";
 import {
   DRILLS,
@@ -24,7 +25,7 @@ describe.skipIf(whyNot("cc"))("the drills end as they did in real Docker", () =>
   });
   afterAll(() => void vi.unstubAllEnvs());
 
-  test.each(PROJECTS)("$atLoss with restart: $policy", async (project) => {
+  test.each(sampled(PROJECTS))("$atLoss with restart: $policy", async (project) => {
     const { out } = await warmOrrery(
       ...["check", "--compose", writeProject(folder, project), "--image", `${IMAGE}=${image}`],
       ...["--ports", `${PORT}`, ...REQUESTS],

@@ -1,4 +1,5 @@
 /** Gives three real members and three simulated ones the same flags. All addresses are 127.0.0.x. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -6,6 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, describe, expect, test } from "vitest";
 import { flagsOf, type Settings, simulate } from "../../core/host/testing/etcd-flags.js";
+import { sampled } from "../../core/kernel/testing/sample.js";
 import { freePorts, memoryFolder } from "./etcd-server.js";
 import { whyNot } from "./needs.js";
 import { until } from "./until.js";
@@ -159,7 +161,7 @@ describe.skipIf(whyNot("etcd") !== null)("a real etcd and the model", () => {
     }
   });
 
-  test.concurrent.each(Object.entries(COMBINATIONS))(
+  test.concurrent.each(sampled(Object.entries(COMBINATIONS)))(
     "agree on the cluster and on v2 with: %s",
     { timeout: 50_000 },
     async (name, one) => {

@@ -14,6 +14,7 @@ import {
   type QueueTask,
   QueueWorker,
 } from "../../check/queue/index.js";
+import { IS_FULL } from "../../core/kernel/testing/sample.js";
 import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 import { type RunVerdict, THIS_THREAD, verdictOfCrash } from "../../sim/runs/index.js";
 import { whyNot } from "./needs.js";
@@ -248,7 +249,7 @@ live("a program and its properties run on a worker that has them all", async () 
   expect(worker.output).toMatch(/wrong\.mjs: \d+ seeds checked here/);
 });
 
-test.skipIf(whyNot("databases") !== null).each([
+test.skipIf(!IS_FULL || whyNot("databases") !== null).each([
   ["no", 1],
   ["always", 0],
 ])(
@@ -276,7 +277,7 @@ test.skipIf(whyNot("databases") !== null).each([
   },
 );
 
-describe.skipIf(whyNot("databases"))("a Compose file", () => {
+describe.skipIf(!IS_FULL || whyNot("databases"))("a Compose file", () => {
   const { at, file } = scratch();
   const compose = (sync: string) =>
     `services:

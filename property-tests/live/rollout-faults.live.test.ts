@@ -1,4 +1,5 @@
 /** Runs the real scripts of an update and of its way back, with each call of a program failing in turn. */
+
 import {
   cpSync,
   existsSync,
@@ -11,6 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { sampled } from "../../core/kernel/testing/sample.js";
 import type { HostEffect, Note, Step } from "../../core/operate/rollout/index.js";
 import { bootedSlot } from "../../core/operate/status/index.js";
 import { FAKES, type Fake, hostOf } from "./fake-hosts.js";
@@ -117,7 +119,7 @@ async function failEachCall(
   await perform(effect);
 }
 
-test.each(Object.entries(FAKES))(
+test.each(sampled(Object.entries(FAKES)))(
   "%s is updated and returns, whichever call fails",
   { timeout: 300_000 },
   async (_, fake) => {

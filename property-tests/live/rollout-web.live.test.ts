@@ -6,11 +6,12 @@ import { apply, openRolloutLog } from "../../bin/commands/rollout/apply.js";
 import { openPage } from "../../bin/commands/rollout/page.js";
 import type { RolloutView } from "../../core/dashboard/index.js";
 import { HOUR } from "../../core/kernel/index.js";
+import { sampled } from "../../core/kernel/testing/sample.js";
 import { DEFAULT_DRIVER_POLICY } from "../../core/operate/rollout/index.js";
 import { FAKES, hostOf } from "./fake-hosts.js";
 import { Orrery, readLog, until } from "./program.js";
 
-test.each(Object.entries(FAKES))(
+test.each(sampled(Object.entries(FAKES)))(
   "a rollout to %s is paused in an installation, resumed and aborted over HTTP, and its log verifies",
   async (_, fake) => {
     const folder = mkdtempSync(join(tmpdir(), "orrery-web-"));

@@ -16,7 +16,7 @@ import {
   publish,
   scriptFor,
 } from "../../adapters/update-service/testing/served.js";
-import { runs } from "../../core/kernel/testing/sample.js";
+import { IS_FULL, runs, sampled } from "../../core/kernel/testing/sample.js";
 import { FCOS } from "../../core/operate/update-server/testing/questions.js";
 import { isReady, item } from "../oracles/kubernetes/api.js";
 import { KubernetesLab } from "../oracles/kubernetes/lab.js";
@@ -301,26 +301,32 @@ describe.skipIf(whyNot("kubernetes") !== null)("the service on a real control pl
     await reboot("forced");
   });
 
-  test("the manifest's pod is admitted as restricted, and stays when its own node is drained", async () => {
-    const nodeName = await nodeWithPod();
-    kubectl("label", "namespace/orrery", "pod-security.kubernetes.io/enforce=restricted");
-    kubectl("apply", "--warnings-as-errors", "-f", MANIFESTS);
-    // Nothing here provisions a volume, for which the scheduler would wait.
-    const deployment = item("Deployment", { name: "orrery", namespace: "orrery" });
-    await lab.api.patch(deployment, { spec: { template: { spec: { nodeName } } } });
-    const own = () =>
-      [...lab.pods.values()].find((pod) => pod.metadata.namespace === "orrery" && isReady(pod));
-    const { uid = "" } = (await lab.until("its pod", own, 100)).metadata;
-    const args = kubectl("get", "deployment/orrery", "-n=orrery", "-o=jsonpath={..args[-1]}");
-    const policy = join(folder, "shipped.yaml");
-    writeFileSync(policy, kubectl("get", "configmap/orrery", "-n=orrery", "-o=jsonpath={.data.*}"));
-    await restart(args.replace("$(POD_UID)", uid), "--drain-policy", policy);
-    await reboot("kept", [uid]);
-    kubectl("scale", "deployment/orrery", "-n=orrery", "--replicas=0");
-    await lab.until("the end of its pod", () => own() === undefined, 100);
-  });
+  test.runIf(IS_FULL)(
+    "the manifest's pod is admitted as restricted, and stays when its own node is drained",
+    async () => {
+      const nodeName = await nodeWithPod();
+      kubectl("label", "namespace/orrery", "pod-security.kubernetes.io/enforce=restricted");
+      kubectl("apply", "--warnings-as-errors", "-f", MANIFESTS);
+      // Nothing here provisions a volume, for which the scheduler would wait.
+      const deployment = item("Deployment", { name: "orrery", namespace: "orrery" });
+      await lab.api.patch(deployment, { spec: { template: { spec: { nodeName } } } });
+      const own = () =>
+        [...lab.pods.values()].find((pod) => pod.metadata.namespace === "orrery" && isReady(pod));
+      const { uid = "" } = (await lab.until("its pod", own, 100)).metadata;
+      const args = kubectl("get", "deployment/orrery", "-n=orrery", "-o=jsonpath={..args[-1]}");
+      const policy = join(folder, "shipped.yaml");
+      writeFileSync(
+        policy,
+        kubectl("get", "configmap/orrery", "-n=orrery", "-o=jsonpath={.data.*}"),
+      );
+      await restart(args.replace("$(POD_UID)", uid), "--drain-policy", policy);
+      await reboot("kept", [uid]);
+      kubectl("scale", "deployment/orrery", "-n=orrery", "--replicas=0");
+      await lab.until("the end of its pod", () => own() === undefined, 100);
+    },
+  );
 
-  test.each(["update_engine", "zincati"] as const)(
+  test.each(sampled(["update_engine", "zincati"] as const))(
     "with %s, a release that leaves its node NotReady halts after one node, until that is back",
     async (name) => {
       const client = CLIENTS[name];
@@ -345,7 +351,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("the service on a real control pl
     },
   );
 
-  test.skipIf(whyNot("postgres") !== null)(
+  test.skipIf(!IS_FULL || whyNot("postgres") !== null)(
     "a standby that takes over in the middle of a drain leaves no cordon",
     async () => {
       // PostgreSQL may run as another user, who cannot enter the folder.

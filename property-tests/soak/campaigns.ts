@@ -20,7 +20,7 @@ const check = (words: string) => `node dist/bin/orrery.js check ${words} --first
 const oracle = (words: string) =>
   `ORRERY_WITNESS_REQUIRED=1 npm run --silent oracle -- ${words} --seed $SEED`;
 
-const live = (paths: string) => `npm run --silent test:live -- ${paths}`;
+const live = (paths: string) => `ORRERY_TESTS=full npm run --silent test:live -- ${paths}`;
 const isolated = (command: string, flags = "-n") =>
   `unshare ${flags} sh -c 'ip link set lo up && ${command}'`;
 
@@ -59,10 +59,20 @@ function whyNoCnpg(): string | null {
   return missing === undefined ? whyNoKubernetes() : `${folder} has no ${missing}`;
 }
 
-/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `manual`, `found-bugs`, `servers`, `consensus`, `lab`, `vm`, `arm64` and `kubelets`. */
+/** The live files in `property-tests` of which CI runs only a sample. */
+const SAMPLED_LIVE =
+  "docker/drills oracles/ live/etcd-addresses live/queue live/rollout-faults live/rollout-web live/update-service-nodes";
+
+/** What `npm run soak` runs, by name. Each takes up to a few minutes, except `tests`, `live`, `manual`, `found-bugs`, `servers`, `consensus`, `lab`, `vm`, `arm64` and `kubelets`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   // CI has only a sample of the random cases.
   tests: { command: "ORRERY_TESTS=full npm test --silent" },
+  live: {
+    command: live(
+      `bin/ check/ sim/programs/go sim/programs/native sim/programs/pods ${SAMPLED_LIVE}`,
+    ),
+    whyNot: whyNoNamespaces,
+  },
   models: { command: tests("property-tests/models/all property-tests/fleet-history") },
   clusters: { command: tests("property-tests/safety property-tests/liveness cluster/agreement") },
   determinism: { command: tests("property-tests/determinism") },

@@ -1,5 +1,6 @@
 import { cpSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { IS_FULL } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { scratch } from "../../testing/program.js";
 import { shellIn } from "../../testing/shell.js";
@@ -11,7 +12,7 @@ cpSync(
 );
 
 describe.skipIf(whyNot("databases"))("a Procfile without a line for its database", () => {
-  test.each([
+  test.runIf(IS_FULL).each([
     ["postgres", "postgres"],
     ["mariadb", "mysql://localhost/test"],
   ])(
@@ -52,7 +53,7 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
   });
 });
 
-test.skipIf(whyNot("databases"))(
+test.skipIf(!IS_FULL || whyNot("databases"))(
   "without images, a native program reaches each database by the name of its service, with its tables",
   async () => {
     cpSync(new URL("../../../check/client/testing/shop.mjs", import.meta.url), at("shop.mjs"));

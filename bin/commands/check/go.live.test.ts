@@ -1,6 +1,7 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { IS_FULL, sampled } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { PROGRAM, ROOT, scratch, spawned } from "../../testing/program.js";
 
@@ -12,10 +13,12 @@ const copySample = (name: string) =>
   cpSync(join(ROOT, "scenarios/programs/go/tickets"), at(name), { recursive: true });
 
 describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
-  test.each([
-    ["payment", " --no-etcd", "no order is booked twice"],
-    ["lock", "", "no ticket is sold twice"],
-  ])("check tells the wrong %s from its correction", async (pair, flags, name) => {
+  test.each(
+    sampled([
+      ["payment", " --no-etcd", "no order is booked twice"],
+      ["lock", "", "no ticket is sold twice"],
+    ]),
+  )("check tells the wrong %s from its correction", async (pair, flags, name) => {
     cpSync(join(PAIRS, pair), at(pair), { recursive: true });
     const check = (words: string) =>
       orrery(
@@ -30,19 +33,22 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
     });
   });
 
-  test("an upgrade has the same log in another process and on the newest Node, and verifies", async () => {
-    // The members' own etcd must stay theirs.
-    for (const name of ["etcd", "next"]) copySample(name);
-    const run = "run --program etcd --upgrade-to next --seed 2 --out";
-    const newest = process.env.ORRERY_NEW_NODE && join(process.env.ORRERY_NEW_NODE, "node");
-    await orrery(folder, `${run} one.orlog`);
-    await orrery(folder, `${run} other.orlog`, newest);
-    const log = readFileSync(at("one.orlog"), "utf8");
-    expect(log).toContain("raft.became-leader");
-    expect(log).toMatch(/program.started.*"next"[\s\S]*program.said/);
-    expect(readFileSync(at("other.orlog"), "utf8") === log).toBe(true);
-    expect(await orrery(folder, "verify one.orlog")).toMatchObject({ code: 0 });
-  });
+  test.runIf(IS_FULL)(
+    "an upgrade has the same log in another process and on the newest Node, and verifies",
+    async () => {
+      // The members' own etcd must stay theirs.
+      for (const name of ["etcd", "next"]) copySample(name);
+      const run = "run --program etcd --upgrade-to next --seed 2 --out";
+      const newest = process.env.ORRERY_NEW_NODE && join(process.env.ORRERY_NEW_NODE, "node");
+      await orrery(folder, `${run} one.orlog`);
+      await orrery(folder, `${run} other.orlog`, newest);
+      const log = readFileSync(at("one.orlog"), "utf8");
+      expect(log).toContain("raft.became-leader");
+      expect(log).toMatch(/program.started.*"next"[\s\S]*program.said/);
+      expect(readFileSync(at("other.orlog"), "utf8") === log).toBe(true);
+      expect(await orrery(folder, "verify one.orlog")).toMatchObject({ code: 0 });
+    },
+  );
 
   test("--go-test gives each test its result, and a command that repeats a failure", async () => {
     const check = (words: string) =>
@@ -66,23 +72,25 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
     expect(await check("--seeds 1 --arg=-test.run=None")).toMatchObject({ code: 1 });
   });
 
-  test.each([
-    [
-      "Twice",
-      1,
-      /asleep.*RWMutex.Lock at stuck_test.go:15; it took that lock at stuck_test.go:14/s,
-    ],
-    [
-      "Unlock",
-      1,
-      /started at stuck_test.go:20; a goroutine that has ended took that lock at stuck_test.go:19/,
-    ],
-    ["Unlock --allow-untested TestBadUnlock", 0, /warning: TestBadUnlock/],
-    ["Atomics", 1, /--switches all/],
-    ["Good", 0, /warning: TestGoodLeak .* chan send at stuck_test.go:35/],
-    ["Leak --env ORRERY_LEAKS=fail", 1, /wait for ever/],
-    ["Late", 0, /warning: .* panic: late/],
-  ])("--go-test gives the stuck goroutines of %s the code %i", async (words, code, text) => {
+  test.each(
+    sampled([
+      [
+        "Twice",
+        1,
+        /asleep.*RWMutex.Lock at stuck_test.go:15; it took that lock at stuck_test.go:14/s,
+      ],
+      [
+        "Unlock",
+        1,
+        /started at stuck_test.go:20; a goroutine that has ended took that lock at stuck_test.go:19/,
+      ],
+      ["Unlock --allow-untested TestBadUnlock", 0, /warning: TestBadUnlock/],
+      ["Atomics", 1, /--switches all/],
+      ["Good", 0, /warning: TestGoodLeak .* chan send at stuck_test.go:35/],
+      ["Leak --env ORRERY_LEAKS=fail", 1, /wait for ever/],
+      ["Late", 0, /warning: .* panic: late/],
+    ]),
+  )("--go-test gives the stuck goroutines of %s the code %i", async (words, code, text) => {
     expect(
       await orrery(PAIRS, `check -w1 -n10 --go-test ./stuck --arg=-test.run=${words}`),
     ).toMatchObject({ code, out: expect.stringMatching(text) });

@@ -17,6 +17,7 @@ import {
 } from "../../../adapters/inventory/kubernetes/testing/longhorn.js";
 import { DrivenNodes, type Kubectl, kubectlFor } from "../../../adapters/twin/steps/index.js";
 import { startUpdateService } from "../../../adapters/update-service/testing/process.js";
+import { IS_FULL, sampled } from "../../../core/kernel/testing/sample.js";
 import { type NodeLook, obstaclesIn } from "../../../core/operate/rollout/index.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { KubernetesLab } from "../../../property-tests/oracles/kubernetes/lab.js";
@@ -131,7 +132,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("a listing that fails", { timeout
   test("keeps a node during a rebuild, whatever the kind and the failure are", async () => {
     const rebuilding = [expect.stringContaining("needs this replica to rebuild")];
     expect(obstaclesIn(await look())).toEqual(rebuilding);
-    for (const plural of [...NEEDED, ...OPTIONAL]) {
+    for (const plural of IS_FULL ? [...NEEDED, ...OPTIONAL] : ["replicas", "resourcequotas"]) {
       for (const kind of FAULTS) {
         spoil(plural, kind);
         const before = proxy.spoiled;
@@ -145,14 +146,16 @@ describe.skipIf(whyNot("kubernetes") !== null)("a listing that fails", { timeout
     }
   });
 
-  test.each([
-    ["cut", /^\/apis$/],
-    [403, /^\/apis$/],
-    ["empty", /^\/apis$/],
-    ["cut", /^\/apis\/longhorn.io\/v1beta2$/],
-    [403, /^\/apis\/longhorn.io\/v1beta2$/],
-    [500, /^\/apis\/longhorn.io\/v1beta2$/],
-  ] as const)("is no absent kind if discovery fails: %s %s", async (kind, paths) => {
+  test.each(
+    sampled([
+      ["cut", /^\/apis$/],
+      [403, /^\/apis$/],
+      ["empty", /^\/apis$/],
+      ["cut", /^\/apis\/longhorn.io\/v1beta2$/],
+      [403, /^\/apis\/longhorn.io\/v1beta2$/],
+      [500, /^\/apis\/longhorn.io\/v1beta2$/],
+    ] as const),
+  )("is no absent kind if discovery fails: %s %s", async (kind, paths) => {
     proxy.fault = { paths, kind };
     proxy.splitsDiscovery = true;
     rmSync(at("cache"), { recursive: true, force: true });

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { EtcdGrpcClient } from "../../../adapters/clients/etcd/index.js";
 import { reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import { ServedCluster, withoutEnd } from "../../../adapters/serve/cluster/cluster.js";
+import { IS_FULL } from "../../../core/kernel/testing/sample.js";
 import { EtcdServer } from "../../../property-tests/live/etcd-server.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { findRelease } from "../../../property-tests/oracles/etcd/release.js";
@@ -130,7 +131,7 @@ describe.skipIf(whyNot("etcd") !== null)("a served cluster looks like a real etc
     expect(await see(served)).toBe(seen);
   });
 
-  test("to Go's package concurrency", async () => {
+  test.runIf(IS_FULL)("to Go's package concurrency", async () => {
     const program = await installed("etcd's Go client", () => go("concurrency"));
     if (program === null) return;
     const see = async (address: string): Promise<string> =>
@@ -140,7 +141,7 @@ describe.skipIf(whyNot("etcd") !== null)("a served cluster looks like a real etc
     expect(await see(served)).toBe(seen);
   });
 
-  test(
+  test.runIf(IS_FULL)(
     "of release 3.6 to etcdctl 3.6",
     async () => {
       const program = await installed("etcdctl 3.6", () =>

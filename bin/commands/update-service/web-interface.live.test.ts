@@ -18,6 +18,7 @@ import {
   memoryPort,
 } from "../../../adapters/update-service/testing/memory-port.js";
 import { HOUR } from "../../../core/kernel/index.js";
+import { IS_FULL, sampled } from "../../../core/kernel/testing/sample.js";
 import { ERROR_CODE } from "../../../core/models/update/index.js";
 import {
   DEFAULT_SETTINGS,
@@ -175,10 +176,10 @@ async function useDialog(
   );
 }
 
-describe.skipIf(isSkipped).each(WIDTHS)("with the keyboard alone, at %i px", (width) => {
+describe.skipIf(isSkipped).each(sampled(WIDTHS))("with the keyboard alone, at %i px", (width) => {
   beforeAll(() => ada.page.resize(width, width === 390));
 
-  test.each(DIALOG_USES)(
+  test.each(sampled(DIALOG_USES))(
     "the dialog $dialog opens, cancels, shows errors and submits: $opens",
     (use) => useDialog(use, width),
   );
@@ -267,48 +268,51 @@ describe.skipIf(isSkipped)("an operator", () => {
     expect(activity().at(-1)).toContain("added the channel lts");
   });
 
-  test("retries the rollbacks among 10,000 hosts, exports all hosts, and makes room in a full service", async () => {
-    const fleet = await haltedFleet(10_000);
-    await fleet.ask(
-      byAda({ kind: "configure", settings: { ...DEFAULT_SETTINGS, hostsMax: 10_000 } }),
-    );
-    await fleet.ask(omaha("late", "1.0.0"));
-    await visit("#/", fleet);
-    await ada.activates("See its failures");
-    await ada.activates("Retry all where the host went back");
-    await ada.sees("Retry 2 hosts?");
-    await ada.activates("Retry");
-    await ada.sees("2 hosts may try again when the release is resumed");
-    expect([...fleet.state.service.denied]).toEqual([]);
+  test.runIf(IS_FULL)(
+    "retries the rollbacks among 10,000 hosts, exports all hosts, and makes room in a full service",
+    async () => {
+      const fleet = await haltedFleet(10_000);
+      await fleet.ask(
+        byAda({ kind: "configure", settings: { ...DEFAULT_SETTINGS, hostsMax: 10_000 } }),
+      );
+      await fleet.ask(omaha("late", "1.0.0"));
+      await visit("#/", fleet);
+      await ada.activates("See its failures");
+      await ada.activates("Retry all where the host went back");
+      await ada.sees("Retry 2 hosts?");
+      await ada.activates("Retry");
+      await ada.sees("2 hosts may try again when the release is resumed");
+      expect([...fleet.state.service.denied]).toEqual([]);
 
-    await ada.types("gh");
-    await ada.activates("Sort by State");
-    await ada.sees(/1 to 50 of 10,000 hosts.*Last heard =HYPERLINK/);
-    const [, ...all] = await exported("Export CSV");
-    expect(all).toHaveLength(10_000);
-    expect(all[0]?.slice(0, 3)).toEqual([`'${ODD_NAMES[0]}`, "m10", "failed"]);
-    await ada.activates("Select web-12", " ");
-    await ada.types("jx");
-    await ada.sees("2 selected");
-    await ada.inspect("screen-selection", 1280);
-    expect((await exported("Export 2")).map(([name]) => name)).toEqual([
-      "name",
-      "web-12",
-      "web-13",
-    ]);
+      await ada.types("gh");
+      await ada.activates("Sort by State");
+      await ada.sees(/1 to 50 of 10,000 hosts.*Last heard =HYPERLINK/);
+      const [, ...all] = await exported("Export CSV");
+      expect(all).toHaveLength(10_000);
+      expect(all[0]?.slice(0, 3)).toEqual([`'${ODD_NAMES[0]}`, "m10", "failed"]);
+      await ada.activates("Select web-12", " ");
+      await ada.types("jx");
+      await ada.sees("2 selected");
+      await ada.inspect("screen-selection", 1280);
+      expect((await exported("Export 2")).map(([name]) => name)).toEqual([
+        "name",
+        "web-12",
+        "web-13",
+      ]);
 
-    await ada.types("gf");
-    await ada.sees(/limit of 10000 hosts .*Latest hosts: late/);
-    await ada.activates("See the hosts that are silent");
-    await ada.sees("of 9,999 hosts");
-    await ada.fills({ Platform: "vm" });
-    await ada.activates("Select all 3,333");
-    await ada.activates("Forget");
-    await ada.sees("Forget 3,333 hosts?");
-    await ada.activates("Forget");
-    await ada.sees("No host matches");
-    expect(hostCount(fleet.state)).toBe(6_667);
-  });
+      await ada.types("gf");
+      await ada.sees(/limit of 10000 hosts .*Latest hosts: late/);
+      await ada.activates("See the hosts that are silent");
+      await ada.sees("of 9,999 hosts");
+      await ada.fills({ Platform: "vm" });
+      await ada.activates("Select all 3,333");
+      await ada.activates("Forget");
+      await ada.sees("Forget 3,333 hosts?");
+      await ada.activates("Forget");
+      await ada.sees("No host matches");
+      expect(hostCount(fleet.state)).toBe(6_667);
+    },
+  );
 
   test("adds the group that a host asks for, adds a release from its payload alone, and pauses it", async () => {
     await visit("#/refused", await haltedFleet(30));
@@ -337,47 +341,50 @@ describe.skipIf(isSkipped)("an operator", () => {
     await ada.sees("It is paused in edge");
   });
 
-  test("makes three groups with the defaults, and a release that always fails reaches at most 2 of 1,000 hosts", async () => {
-    const fresh = memoryPort({ profile: "fixed", epoch: Date.UTC(2026, 0, 5) * 1_000 });
-    for (const change of [...firstChanges(), FLATCAR.release("2.0.0", PAYLOAD)])
-      await fresh.ask(byAda(change));
-    await visit("#/", fresh);
-    const tracks = ["a", "b", "c"];
-    for (const track of tracks) {
-      await ada.types("gg");
-      await ada.activates("Add group to Flatcar");
-      await ada.fills({ Name: track, Track: track });
-      await ada.activates("Save group");
-      await ada.sees(`GROUP=${track}`);
-    }
-    const hosts = Array.from({ length: 1_000 }, (_, index) => index);
-    const ask = (index: number, event?: Parameters<typeof omaha>[2]) => {
-      const question = omaha(`m${index}`, "1.0.0", event);
-      return fresh.ask({
-        ...question,
-        request: { ...question.request, track: tracks[index % 3] ?? "" },
-      });
-    };
-    for (const index of hosts) await ask(index);
-    await visit(`#/releases?${APP}`);
-    await ada.activates("Publish 2.0.0");
-    await ada.activates("Start rollout");
-    await ada.sees("Published 2.0.0");
-    const reached = new Set<number>();
-    for (let hour = 0; hour < 24; hour++) {
-      // All check before the first failure is known, and each hour another host is first.
-      const granted: number[] = [];
-      for (const index of hosts.map((one) => (one + hour) % hosts.length))
-        if ((await ask(index)).updateCheck?.status === "ok") granted.push(index);
-      for (const index of granted) {
-        reached.add(index);
-        await ask(index, { type: 3, result: 0, errorCode: ERROR_CODE.payloadHashMismatch });
+  test.runIf(IS_FULL)(
+    "makes three groups with the defaults, and a release that always fails reaches at most 2 of 1,000 hosts",
+    async () => {
+      const fresh = memoryPort({ profile: "fixed", epoch: Date.UTC(2026, 0, 5) * 1_000 });
+      for (const change of [...firstChanges(), FLATCAR.release("2.0.0", PAYLOAD)])
+        await fresh.ask(byAda(change));
+      await visit("#/", fresh);
+      const tracks = ["a", "b", "c"];
+      for (const track of tracks) {
+        await ada.types("gg");
+        await ada.activates("Add group to Flatcar");
+        await ada.fills({ Name: track, Track: track });
+        await ada.activates("Save group");
+        await ada.sees(`GROUP=${track}`);
       }
-      fresh.advance(HOUR);
-    }
-    console.log(`the release has reached ${reached.size} of ${hosts.length} hosts`);
-    expect([1, 2]).toContain(reached.size);
-    await visit("#/");
-    await ada.sees(/2\.0\.0 is halted in \d groups/);
-  });
+      const hosts = Array.from({ length: 1_000 }, (_, index) => index);
+      const ask = (index: number, event?: Parameters<typeof omaha>[2]) => {
+        const question = omaha(`m${index}`, "1.0.0", event);
+        return fresh.ask({
+          ...question,
+          request: { ...question.request, track: tracks[index % 3] ?? "" },
+        });
+      };
+      for (const index of hosts) await ask(index);
+      await visit(`#/releases?${APP}`);
+      await ada.activates("Publish 2.0.0");
+      await ada.activates("Start rollout");
+      await ada.sees("Published 2.0.0");
+      const reached = new Set<number>();
+      for (let hour = 0; hour < 24; hour++) {
+        // All check before the first failure is known, and each hour another host is first.
+        const granted: number[] = [];
+        for (const index of hosts.map((one) => (one + hour) % hosts.length))
+          if ((await ask(index)).updateCheck?.status === "ok") granted.push(index);
+        for (const index of granted) {
+          reached.add(index);
+          await ask(index, { type: 3, result: 0, errorCode: ERROR_CODE.payloadHashMismatch });
+        }
+        fresh.advance(HOUR);
+      }
+      console.log(`the release has reached ${reached.size} of ${hosts.length} hosts`);
+      expect([1, 2]).toContain(reached.size);
+      await visit("#/");
+      await ada.sees(/2\.0\.0 is halted in \d groups/);
+    },
+  );
 });

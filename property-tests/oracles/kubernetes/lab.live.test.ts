@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { IS_FULL, sampled } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../live/needs.js";
 import { type Item, item } from "./api.js";
 import { prepare } from "./clusters.js";
@@ -43,7 +44,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("the lab", { timeout: 180_000 }, 
     return { objects, state: await atRest(lab, objects) };
   }
 
-  test.each(["Deployment", "StatefulSet"] as const)(
+  test.each(sampled(["Deployment", "StatefulSet"] as const))(
     "finds that a drain hangs on the pod of a %s that a finalizer holds",
     async (kind) => {
       const id = kind.toLowerCase();
@@ -57,25 +58,28 @@ describe.skipIf(whyNot("kubernetes") !== null)("the lab", { timeout: 180_000 }, 
     },
   );
 
-  test("ends a rollout under a quota that is just large enough", async () => {
+  test.runIf(IS_FULL)("ends a rollout under a quota that is just large enough", async () => {
     await lab.api.create(quotaOf(2));
     const { objects, state } = await start("enough");
     expect(await roll(lab, objects, state)).toBeNull();
   });
 
-  test("comes to rest when a quota refuses a pod", async () => {
+  test.runIf(IS_FULL)("comes to rest when a quota refuses a pod", async () => {
     await lab.api.create(quotaOf(1));
     expect((await start("quota")).state.pods).toHaveLength(1);
   });
 
-  test("finds that a drain hangs when a replacement's priority class is missing", async () => {
-    const { objects, state } = await start("class", { kind: "StatefulSet", isParallel: true });
-    const template = { spec: { priorityClassName: "missing" } };
-    const spec = { template, updateStrategy: { type: "OnDelete", rollingUpdate: null } };
-    const owner = objects.find(({ kind }) => kind === "StatefulSet") as Item;
-    await lab.api.patch(owner, { spec });
-    expect((await roll(lab, objects, state))?.node).toBe("class-n2");
-  });
+  test.runIf(IS_FULL)(
+    "finds that a drain hangs when a replacement's priority class is missing",
+    async () => {
+      const { objects, state } = await start("class", { kind: "StatefulSet", isParallel: true });
+      const template = { spec: { priorityClassName: "missing" } };
+      const spec = { template, updateStrategy: { type: "OnDelete", rollingUpdate: null } };
+      const owner = objects.find(({ kind }) => kind === "StatefulSet") as Item;
+      await lab.api.patch(owner, { spec });
+      expect((await roll(lab, objects, state))?.node).toBe("class-n2");
+    },
+  );
 
   test("has no endpoints that the API server could dial", async () => {
     for (const path of ["/api/v1/endpoints", "/apis/discovery.k8s.io/v1/endpointslices"]) {

@@ -1,8 +1,10 @@
 /** The real controllers judge `updateStep`. The pods get no node, and the test reports their readiness, one pod at a time. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { sampled } from "../../../core/kernel/testing/sample.js";
 import {
   isUpdated,
   type RolledPod,
@@ -68,7 +70,9 @@ describe.skipIf(whyNot("kubernetes") !== null)("a rolling update", { timeout: 18
   }, 180_000);
   afterAll(() => lab.stop());
 
-  test.each(UPDATES.map((update, i) => [JSON.stringify(update), `w${i}`, update] as const))(
+  test.each(
+    sampled(UPDATES.map((update, i) => [JSON.stringify(update), `w${i}`, update] as const)),
+  )(
     "%s takes the steps of the real controller",
     async (_, app, { strategy, replicas, broken, healthy }) => {
       const names = Array.from({ length: replicas }, (_, i) => `${app}-${i}`);

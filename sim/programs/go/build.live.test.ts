@@ -6,6 +6,7 @@ import { scratch } from "../../../bin/testing/program.js";
 import { cluster } from "../../../check/cluster/index.js";
 import { buildsOf } from "../../../check/queue/builds.js";
 import { Crew } from "../../../check/queue/index.js";
+import { sampled } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildGo } from "../../go/index.js";
 
@@ -58,11 +59,13 @@ test("a newer Go is tried, with a warning", async () => {
 });
 
 describe.skipIf(whyNot("go") !== null)("a build", () => {
-  test.each([
-    ["replace", "app", "mod tidy"],
-    ["vendor", "app", "mod vendor"],
-    ["workspace", ".", "work init app lib"],
-  ])(
+  test.each(
+    sampled([
+      ["replace", "app", "mod tidy"],
+      ["vendor", "app", "mod vendor"],
+      ["workspace", ".", "work init app lib"],
+    ]),
+  )(
     "with %s takes files for Linux, changes none, and is the same elsewhere",
     async (name, cwd, line) => {
       const code = 'import "golang.org/x/sys/unix"\n\nfunc Sync() { unix.Fdatasync(3) }';
@@ -81,7 +84,7 @@ describe.skipIf(whyNot("go") !== null)("a build", () => {
     },
   );
 
-  test.each(["js", "!unix", "!linux"])(
+  test.each(sampled(["js", "!unix", "!linux"]))(
     "takes the files for Linux in place of a stub for %s",
     async (system) => {
       // Two stubs compile, and the last lacks a field.

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { renameSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { PROGRAM, scratch } from "../../../bin/testing/program.js";
+import { sampled } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { compile } from "./testing/run.js";
 
@@ -57,10 +58,12 @@ describe.skipIf(whyNot("cc"))("under the seccomp profile of a container", () => 
   });
 
   // Its timing varies with its addresses, and the check compares all calls of two runs.
-  test.skipIf(whyNot("databases")).each([
-    ["always", 0],
-    ["no", 1],
-  ])("Redis with appendfsync %s repeats its runs, and exits with %i", (policy, code) => {
+  test.skipIf(whyNot("databases")).each(
+    sampled([
+      ["always", 0],
+      ["no", 1],
+    ]),
+  )("Redis with appendfsync %s repeats its runs, and exits with %i", (policy, code) => {
     const { status, text } = confined(
       "check",
       `db: redis-server --appendonly yes --appendfsync ${policy}`,

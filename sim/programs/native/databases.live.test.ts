@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, test } from "vitest";
 import { scratch } from "../../../bin/testing/program.js";
 import { cluster, isolated } from "../../../check/cluster/index.js";
+import { IS_FULL, sampled } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { postgresFolder } from "../../../property-tests/live/postgres-server.js";
 import { THIS_THREAD } from "../../runs/index.js";
@@ -68,7 +69,7 @@ describe.skipIf(whyNot("databases"))("after a power loss", () => {
     );
   });
 
-  test.each(DATABASES)(
+  test.each(sampled(DATABASES))(
     "%s has its writes only with its durable setting",
     async (_, lines, workload, lazy, durable) => {
       // A power loss at a numbered point leaves nothing to chance.
@@ -97,29 +98,32 @@ describe.skipIf(whyNot("databases"))("after a power loss", () => {
     },
   );
 
-  test("the sample's transactions of PostgreSQL are serializable, but not at repeatable read", async () => {
-    const sample = readFileSync(
-      new URL("../../../samples/postgres-lists.mjs", import.meta.url),
-      "utf8",
-    );
-    const check = (level: string) =>
-      cluster({
-        duration: "36s",
-        faults: { plan: [{ at: "6s", for: "1s", kind: "crash", host: "db" }] },
-      })
-        .procfile(file("Procfile", `db: ${postgresFolder()}/postgres -D pg`))
-        .workload({
-          ports: [5432],
-          transactions: true,
-          client: file(
-            "lists.mjs",
-            sample.replace("SERIALIZABLE", level).replace('"pg"', JSON.stringify(PG)),
-          ),
+  test.runIf(IS_FULL)(
+    "the sample's transactions of PostgreSQL are serializable, but not at repeatable read",
+    async () => {
+      const sample = readFileSync(
+        new URL("../../../samples/postgres-lists.mjs", import.meta.url),
+        "utf8",
+      );
+      const check = (level: string) =>
+        cluster({
+          duration: "36s",
+          faults: { plan: [{ at: "6s", for: "1s", kind: "crash", host: "db" }] },
         })
-        .always("isolated", isolated("serializable"))
-        .check({ seed: 1, tested: true });
-    const { workload } = await check("SERIALIZABLE");
-    expect(workload?.transactions).toMatchObject({ committers: ["db"], audited: 1 });
-    await expect(check("REPEATABLE READ")).rejects.toThrow(/^a write skew/);
-  });
+          .procfile(file("Procfile", `db: ${postgresFolder()}/postgres -D pg`))
+          .workload({
+            ports: [5432],
+            transactions: true,
+            client: file(
+              "lists.mjs",
+              sample.replace("SERIALIZABLE", level).replace('"pg"', JSON.stringify(PG)),
+            ),
+          })
+          .always("isolated", isolated("serializable"))
+          .check({ seed: 1, tested: true });
+      const { workload } = await check("SERIALIZABLE");
+      expect(workload?.transactions).toMatchObject({ committers: ["db"], audited: 1 });
+      await expect(check("REPEATABLE READ")).rejects.toThrow(/^a write skew/);
+    },
+  );
 });

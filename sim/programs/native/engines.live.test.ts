@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { PROGRAM, scratch, spawned } from "../../../bin/testing/program.js";
+import { sampled } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { compile } from "./testing/run.js";
 
@@ -40,13 +41,15 @@ describe.skipIf(whyNot("cc") ?? whyNot("go"))("the engine of a line", () => {
     expect(existsSync(at("written-by-addon"))).toBe(false);
   });
 
-  test.each([
-    ["process.dlopen", 'process.dlopen({ exports: {} }, __dirname + "/addon.node")'],
-    ["a package that all processes share", 'require("long")'],
-    ...("require_module" in process.features
-      ? [["a required ES module", 'require("esm/index.mjs")']]
-      : []),
-  ])("is native in a single run that loads an addon through %s", async (_, code) => {
+  test.each(
+    sampled([
+      ["process.dlopen", 'process.dlopen({ exports: {} }, __dirname + "/addon.node")'],
+      ["a package that all processes share", 'require("long")'],
+      ...("require_module" in process.features
+        ? [["a required ES module", 'require("esm/index.mjs")']]
+        : []),
+    ]),
+  )("is native in a single run that loads an addon through %s", async (_, code) => {
     renameSync(compile("addon", folder, "-shared", "-fPIC"), at("addon.node"));
     mkdirSync(at("node_modules/long"), { recursive: true });
     file("node_modules/long/index.js", 'require("../../addon.node")');
@@ -75,14 +78,16 @@ describe.skipIf(whyNot("cc") ?? whyNot("go"))("the engine of a line", () => {
     expect(existsSync(at("written-by-addon"))).toBe(false);
   });
 
-  test.each([
-    ["needs", "", /ran natively, because the package needs needs cgo/],
-    [
-      "stub",
-      "func works() bool { return false }",
-      /ran natively, because its first run failed without the C code of stub/,
-    ],
-  ])("is native for Go with cgo: %s", async (name, stub, reason) => {
+  test.each(
+    sampled([
+      ["needs", "", /ran natively, because the package needs needs cgo/],
+      [
+        "stub",
+        "func works() bool { return false }",
+        /ran natively, because its first run failed without the C code of stub/,
+      ],
+    ]),
+  )("is native for Go with cgo: %s", async (name, stub, reason) => {
     mkdirSync(at(name));
     file(`${name}/go.mod`, `module ${name}\ngo 1.23\n`);
     file(

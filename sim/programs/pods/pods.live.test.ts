@@ -1,9 +1,11 @@
 /** The image has this machine's Redis and shell. */
+
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { scratch } from "../../../bin/testing/program.js";
 import { shellIn } from "../../../bin/testing/shell.js";
+import { IS_FULL } from "../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../images/testing.js";
 
@@ -156,7 +158,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     ]);
   });
 
-  test("a hook that fails is a part of the cause", async () => {
+  test.runIf(IS_FULL)("a hook that fails is a part of the cause", async () => {
     const lifecycle = { preStop: { exec: { command: ["snooze", "5"] } } };
     const pod = { containers: [shell("redis", `exec ${REDIS}`, { ...probed, lifecycle })] };
     const objects = [workload("Deployment", "db", pod, { replicas: 3 }), service("db")];
@@ -172,69 +174,86 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     ]);
   });
 
-  test("pods come back after faults, and their containers are restarted", async () => {
-    const pod = { containers: [shell("redis", `exec ${REDIS}`, probed)] };
-    const plan =
-      "[{ at: 24s, kind: kill-container, host: node-1, for: 1s }, { at: 28s, kind: crash, host: node-2, for: 2s }]";
-    const objects = [workload("DaemonSet", "db", pod), service("db")];
-    const { code, out } = await orrery("run -q", objects, `--read PING --fault-plan '${plan}'`);
-    expect([code, out]).toEqual([0, expect.stringContaining("because a fault killed redis of db")]);
-    expect(out).toContain("db is still an endpoint while its node is down");
-  });
+  test.runIf(IS_FULL)(
+    "pods come back after faults, and their containers are restarted",
+    async () => {
+      const pod = { containers: [shell("redis", `exec ${REDIS}`, probed)] };
+      const plan =
+        "[{ at: 24s, kind: kill-container, host: node-1, for: 1s }, { at: 28s, kind: crash, host: node-2, for: 2s }]";
+      const objects = [workload("DaemonSet", "db", pod), service("db")];
+      const { code, out } = await orrery("run -q", objects, `--read PING --fault-plan '${plan}'`);
+      expect([code, out]).toEqual([
+        0,
+        expect.stringContaining("because a fault killed redis of db"),
+      ]);
+      expect(out).toContain("db is still an endpoint while its node is down");
+    },
+  );
 
-  test("kured does not wait for moved pods, and halts at a budget that allows nothing", async () => {
-    const pod = { containers: [shell("redis", `sleep 150; exec ${REDIS}`, probed)] };
-    const objects = [workload("Deployment", "db", pod, { replicas: 2 }), service("db")];
-    file("kured.yaml", "reboot: { controller: kured }\n");
-    const flags = "--read PING --require failures=0 --rollout kured.yaml";
-    const open = await orrery("run -q", objects, `${flags} --out kured.orlog`);
-    expect([open.code, open.out]).toEqual([
-      1,
-      expect.stringMatching(
-        /^draining node-.* db has no disruption budget.*kured polled every 10.0 s/s,
-      ),
-    ]);
-    expect((await shellIn(folder, "orrery verify kured.orlog")).code).toBe(0);
-    const spec = { minAvailable: 2, selector: { matchLabels: { app: "db" } } };
-    const budget = { ...object("PodDisruptionBudget", "db", { spec }), apiVersion: "policy/v1" };
-    const { code, out } = await orrery("run -q", [...objects, budget], flags);
-    expect([code, out]).toEqual([
-      1,
-      expect.stringMatching(/^the rollout halted .* stays, because/),
-    ]);
-  });
+  test.runIf(IS_FULL)(
+    "kured does not wait for moved pods, and halts at a budget that allows nothing",
+    async () => {
+      const pod = { containers: [shell("redis", `sleep 150; exec ${REDIS}`, probed)] };
+      const objects = [workload("Deployment", "db", pod, { replicas: 2 }), service("db")];
+      file("kured.yaml", "reboot: { controller: kured }\n");
+      const flags = "--read PING --require failures=0 --rollout kured.yaml";
+      const open = await orrery("run -q", objects, `${flags} --out kured.orlog`);
+      expect([open.code, open.out]).toEqual([
+        1,
+        expect.stringMatching(
+          /^draining node-.* db has no disruption budget.*kured polled every 10.0 s/s,
+        ),
+      ]);
+      expect((await shellIn(folder, "orrery verify kured.orlog")).code).toBe(0);
+      const spec = { minAvailable: 2, selector: { matchLabels: { app: "db" } } };
+      const budget = { ...object("PodDisruptionBudget", "db", { spec }), apiVersion: "policy/v1" };
+      const { code, out } = await orrery("run -q", [...objects, budget], flags);
+      expect([code, out]).toEqual([
+        1,
+        expect.stringMatching(/^the rollout halted .* stays, because/),
+      ]);
+    },
+  );
 
-  test("a store that syncs late passes its rollouts, and loses writes in the drills", async () => {
-    const lazy = `exec ${REDIS} --save '3600 1'`;
-    const pod = { containers: [shell("redis", lazy, { ...mounted, ...probed })] };
-    const objects = [workload("StatefulSet", "db", pod, claims), service("db")];
-    const { code, out } = await orrery("check --seeds 2 --workers 1", objects, STORE);
-    expect([code, out]).toEqual([
-      1,
-      expect.stringMatching(
-        /^FAIL +a node loses power +a confirmed write was lost.*2 rollouts updated/ms,
-      ),
-    ]);
-    const [, words = ""] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
-    expect((await shellIn(folder, `orrery ${words} -q`)).out).toMatch(/^the write .* was lost/);
-  });
+  test.runIf(IS_FULL)(
+    "a store that syncs late passes its rollouts, and loses writes in the drills",
+    async () => {
+      const lazy = `exec ${REDIS} --save '3600 1'`;
+      const pod = { containers: [shell("redis", lazy, { ...mounted, ...probed })] };
+      const objects = [workload("StatefulSet", "db", pod, claims), service("db")];
+      const { code, out } = await orrery("check --seeds 2 --workers 1", objects, STORE);
+      expect([code, out]).toEqual([
+        1,
+        expect.stringMatching(
+          /^FAIL +a node loses power +a confirmed write was lost.*2 rollouts updated/ms,
+        ),
+      ]);
+      const [, words = ""] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
+      expect((await shellIn(folder, `orrery ${words} -q`)).out).toMatch(/^the write .* was lost/);
+    },
+  );
 
-  test("a pod that polls without a pause comes before those that wait for it", async () => {
-    const db = { containers: [shell("redis", "until cat /none 2>/dev/null; do :; done", probed)] };
-    const web = {
-      initContainers: [shell("wait", "until redis-cli -h db ping; do sleep 5; done")],
-      containers: [shell("main", "sleep 1000")],
-    };
-    const objects = [
-      workload("Deployment", "web", web),
-      workload("StatefulSet", "db", db, { ...claims, replicas: 2 }),
-      service("db"),
-    ];
-    const { out } = await orrery("run -q", objects, "--read PING");
-    expect(out).toMatch(
-      /db-0 is not ready, because it starts "cat \/none" again and again.*db-1 waits for db-0.*web-0a is not ready.*so it waits for db/s,
-    );
-  });
+  test.runIf(IS_FULL)(
+    "a pod that polls without a pause comes before those that wait for it",
+    async () => {
+      const db = {
+        containers: [shell("redis", "until cat /none 2>/dev/null; do :; done", probed)],
+      };
+      const web = {
+        initContainers: [shell("wait", "until redis-cli -h db ping; do sleep 5; done")],
+        containers: [shell("main", "sleep 1000")],
+      };
+      const objects = [
+        workload("Deployment", "web", web),
+        workload("StatefulSet", "db", db, { ...claims, replicas: 2 }),
+        service("db"),
+      ];
+      const { out } = await orrery("run -q", objects, "--read PING");
+      expect(out).toMatch(
+        /db-0 is not ready, because it starts "cat \/none" again and again.*db-1 waits for db-0.*web-0a is not ready.*so it waits for db/s,
+      );
+    },
+  );
 
   test.each([
     [

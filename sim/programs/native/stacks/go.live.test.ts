@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
+import { sampled } from "../../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
 import { build, siteOfFirst } from "./testing/stack.js";
 
@@ -18,12 +19,14 @@ const FILES = {
 };
 
 describe.skipIf(whyNot("go") ?? whyNot("cc"))("an executable of Go has its own lines", () => {
-  test.each([
-    "",
-    "-trimpath -ldflags=-s",
-    "-buildmode=pie -ldflags=-s",
-    "-buildmode=pie -ldflags='-s -linkmode=external'",
-  ])("go build %s", async (options) => {
+  test.each(
+    sampled([
+      "",
+      "-trimpath -ldflags=-s",
+      "-buildmode=pie -ldflags=-s",
+      "-buildmode=pie -ldflags='-s -linkmode=external'",
+    ]),
+  )("go build %s", async (options) => {
     build(folder, FILES, `go build -o app ${options}`);
     expect(await siteOfFirst("* data", folder, "sh -c ./app")).toEqual({
       place: "log/log.go:3",

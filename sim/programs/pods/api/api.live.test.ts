@@ -1,4 +1,5 @@
 /** The pods are a shell with the real kubectl, which finds the API as any program of client-go does. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -10,6 +11,7 @@ import {
   service,
   textOf,
 } from "../../../../check/manifests/testing/objects.js";
+import { IS_FULL } from "../../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
 import { buildImage, layerOfMachine } from "../../../images/testing.js";
 import { apiPath } from "../../../scenario/index.js";
@@ -79,46 +81,52 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
     expect((await shellIn(folder, "orrery verify api.orlog")).code).toBe(0);
   });
 
-  test("a request that no role allows is named as the cause", async () => {
+  test.runIf(IS_FULL)("a request that no role allows is named as the cause", async () => {
     const { code, out } = await run(LABEL, ["get"], "--api");
     const cause =
       /^Even without faults, web-\S+ is not ready, because the API forbade web to patch pods\/web-/;
     expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
   });
 
-  test("a request that only a real kubelet serves leaves no verdict", async () => {
+  test.runIf(IS_FULL)("a request that only a real kubelet serves leaves no verdict", async () => {
     const { code, out } = await run(`kubectl get --raw ${POD}/log`, ["get"], "--api");
     const limit =
       /^No verdict, because web asked the API to get pods\/web-\S+\/log .* do not serve log/;
     expect([code, out]).toEqual([1, expect.stringMatching(limit)]);
   });
 
-  test("a partition cuts a kubelet off until it ends, and the run ignores the PATH", async () => {
-    const plan =
-      "[{at: 12s, for: 60s, kind: partition, between: [[node-1, node-2], [node-3, kube-api, client]]}]";
-    const flags = (log: string) =>
-      `--api --date 2027-01-05 --fault-plan '${plan}' --audit-at 80s --out ${log}`;
-    const first = await run(LABEL, ["get", "patch"], flags("first.orlog"));
-    vi.stubEnv("PATH", `${process.env.PATH}:/no/such/folder`);
-    const second = await run(LABEL, ["get", "patch"], flags("second.orlog"));
-    const [one, other] = [first, second].map(({ out }) => /log hash +(\w+)/.exec(out)?.[1]);
-    expect([first.code, one?.length, other]).toEqual([0, 16, one]);
-    const news = readFileSync(at("first.orlog"), "utf8").matchAll(
-      /"host":"(node-.)".*"kubernetes\.node-([\w-]+)"/g,
-    );
-    expect([...news].map(([, node, state]) => `${node} ${state}`).sort()).toEqual([
-      "node-1 not-ready",
-      "node-1 ready",
-      "node-2 not-ready",
-      "node-2 ready",
-    ]);
-  });
+  test.runIf(IS_FULL)(
+    "a partition cuts a kubelet off until it ends, and the run ignores the PATH",
+    async () => {
+      const plan =
+        "[{at: 12s, for: 60s, kind: partition, between: [[node-1, node-2], [node-3, kube-api, client]]}]";
+      const flags = (log: string) =>
+        `--api --date 2027-01-05 --fault-plan '${plan}' --audit-at 80s --out ${log}`;
+      const first = await run(LABEL, ["get", "patch"], flags("first.orlog"));
+      vi.stubEnv("PATH", `${process.env.PATH}:/no/such/folder`);
+      const second = await run(LABEL, ["get", "patch"], flags("second.orlog"));
+      const [one, other] = [first, second].map(({ out }) => /log hash +(\w+)/.exec(out)?.[1]);
+      expect([first.code, one?.length, other]).toEqual([0, 16, one]);
+      const news = readFileSync(at("first.orlog"), "utf8").matchAll(
+        /"host":"(node-.)".*"kubernetes\.node-([\w-]+)"/g,
+      );
+      expect([...news].map(([, node, state]) => `${node} ${state}`).sort()).toEqual([
+        "node-1 not-ready",
+        "node-1 ready",
+        "node-2 not-ready",
+        "node-2 ready",
+      ]);
+    },
+  );
 
-  test("an upgrade that changes a Service fails requests until a new pod has its label", async () => {
-    const verbs = ["get", "patch"];
-    file("next.yaml", manifestsOf(LABEL.replace("primary", "main"), verbs, "main"));
-    const { code, out } = await run(LABEL, verbs, "--upgrade-to next.yaml --require failures=0");
-    const cause = /the Service web had no ready pod with the label role=main/;
-    expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
-  });
+  test.runIf(IS_FULL)(
+    "an upgrade that changes a Service fails requests until a new pod has its label",
+    async () => {
+      const verbs = ["get", "patch"];
+      file("next.yaml", manifestsOf(LABEL.replace("primary", "main"), verbs, "main"));
+      const { code, out } = await run(LABEL, verbs, "--upgrade-to next.yaml --require failures=0");
+      const cause = /the Service web had no ready pod with the label role=main/;
+      expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
+    },
+  );
 });

@@ -1,9 +1,11 @@
 /** Follows docs/guides/patroni.md, with single runs in place of its check. */
+
 import { cpSync, readFileSync, symlinkSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
 import { shellIn } from "../../../../bin/testing/shell.js";
+import { IS_FULL } from "../../../../core/kernel/testing/sample.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
 import { buildPatroni } from "./testing/patroni.js";
 
@@ -24,7 +26,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("patroni"))("three pods of Patron
     expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
   });
 
-  test.each([
+  test.runIf(IS_FULL).each([
     [false, /demot(?:ed|ing) self because DCS is not accessible/],
     [true, /continue to run as a leader because failsafe mode is enabled/],
   ])(

@@ -62,7 +62,7 @@ export interface Seeds {
   readonly seeds?: number;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
-  /** Check this seed only.  */
+  /** Check this seed only. */
   readonly seed?: number;
   /** With `seed`: only these faults of its plan (`1,4`, `none` or `all`), a plan as in a scenario file, or one of `faultPlans`. */
   readonly faults?: string | FaultPlan;

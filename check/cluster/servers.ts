@@ -65,7 +65,7 @@ const FIRST_START_MS = 5000;
 
 type Line = Command & { readonly host: string };
 
-/** @param line - in whose folder the steps run  */
+/** @param line - in whose folder the steps run */
 function startsOf(line: Line, version: Command): NonNullable<NextVersion["starts"]> {
   const steps = version.steps?.map(({ command, ...step }) => {
     if (command === undefined) return step;

@@ -101,7 +101,7 @@ export interface ExplainedFinding extends Finding {
 /** A failure or a warning, in brief. */
 interface FindingJson
   extends Pick<ListedFinding, "name" | "level" | "phase" | "text" | "isAccepted" | "reproduce"> {
-  /** The name without `: warning`, as `drills` has it.  */
+  /** The name without `: warning`, as `drills` has it. */
   readonly plainName: string;
 }
 

@@ -122,7 +122,7 @@ function someKey(node: V2Node, glob: string): boolean {
   return [...(node.children?.values() ?? [])].some((child) => someKey(child, glob));
 }
 
-/** Whether a container or etcd replies on a port.  */
+/** Whether a container or etcd replies on a port. */
 export function answers({ containers, etcd, member }: HostState, port: number): boolean {
   if (containers !== undefined && answersOn(containers.engine, port)) return true;
   const urls = member?.config.clientUrls ?? [];

@@ -6,7 +6,7 @@ import { withFirstRun } from "./first-run.js";
 import { type Repetition, withChoices } from "./repetition.js";
 import { type ShrunkFailure, singleFaultFailure } from "./shrink.js";
 
-/** A run that failed in an earlier check.  */
+/** A run that failed in an earlier check. */
 export interface EarlierFailure extends Repetition {
   onVerdict(verdict: RunVerdict): void;
 }

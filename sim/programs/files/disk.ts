@@ -60,7 +60,7 @@ export interface Loss {
 
 /** A sync that a program has asked for. */
 export class Sync {
-  /** What it covers, as of its start.  */
+  /** What it covers, as of its start. */
   data: DataSync | null = null;
   names: Commit | null = null;
 
@@ -495,7 +495,7 @@ export class Disk {
   }
 }
 
-/** @param begun - the files that got some of their new data  */
+/** @param begun - the files that got some of their new data */
 function lossOf(
   seen: FileNode | undefined,
   kept: FileNode | undefined,

@@ -85,7 +85,7 @@ export class FileNode {
     this.mode = (this.mode & S_IFMT) | permissions;
   }
 
-  /** Its `st_blocks`, in units of 512 bytes.  */
+  /** Its `st_blocks`, in units of 512 bytes. */
   sectors(): number {
     const data = this.memory === undefined ? this.data : null;
     return (data?.allocatedBytes ?? Math.ceil(this.size / PAGE_BYTES) * PAGE_BYTES) / 512;

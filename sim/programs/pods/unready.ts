@@ -22,7 +22,7 @@ export interface Unready {
   readonly worker: PodWorker | undefined;
 }
 
-/** One line for each workload.  */
+/** One line for each workload. */
 export function explainUnready(
   unready: readonly Unready[],
   cluster: Cluster,

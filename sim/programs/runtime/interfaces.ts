@@ -41,7 +41,7 @@ export interface ProgramRun {
   shell(node: NodeIndex, command: ShellCommand): string | null;
   /** Starts a container for a kubelet. Its host does not know the process, and `Extension.ended` tells of its end. */
   startContainer(pod: PodOfProcess, launch: PodLaunch): Process;
-  /** The time since a host has booted, from which its monotonic clock counts.  */
+  /** The time since a host has booted, from which its monotonic clock counts. */
   uptimeOf(node: NodeIndex): Micros;
   /** Returns a new random stream of the run's seed. */
   generator(name: string): Generator;

@@ -17,7 +17,7 @@ export interface PodRemarks {
   readonly lastNode?: string;
 }
 
-/** What a first run, which has no faults, has learned about servers that work.  */
+/** What a first run, which has no faults, has learned about servers that work. */
 export interface Survey extends Pick<PodRemarks, "lastNode"> {
   /** The hosts that have confirmed a write. */
   readonly serving?: readonly string[];

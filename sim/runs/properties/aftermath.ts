@@ -1,7 +1,7 @@
 /** What the built-in client has seen of a fault, beside the fate of its writes. Logs have these as parts of `program.audited`. */
 import type { Micros } from "../../../core/kernel/index.js";
 
-/** Of a short run.  */
+/** Of a short run. */
 export interface Aftermath {
   /** When a write was first confirmed after the faults. */
   readonly resumedAt?: Micros;

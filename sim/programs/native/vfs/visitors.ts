@@ -1,4 +1,4 @@
-/** What only a line with a visitor sees.  */
+/** What only a line with a visitor sees. */
 
 import { basename } from "node:path/posix";
 import { programCommandOf } from "../../../../core/host/index.js";

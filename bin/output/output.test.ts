@@ -85,6 +85,8 @@ interface Row {
   /** A file that it reads; none for a command that reads no file. */
   readonly input?: string;
   /** How the output begins. */
+  /** Whether only its owner may read it, also if it replaces a file that others could. */
+  readonly isPrivate?: true;
   readonly begins: string;
   /** What a second run does with the output of the first. */
   readonly again: "replaces" | "refuses" | "continues";
@@ -211,6 +213,7 @@ const OUTPUTS: Readonly<Record<string, Row>> = {
   },
   "serve --out": {
     run: briefly(() => [...SERVE, "--out"]),
+    isPrivate: true,
     input: small,
     begins: LOG,
     again: "refuses",
@@ -358,80 +361,83 @@ function expectRefusal({ code, err }: Ended, found: RegExp): void {
   expect(code).toBe(2);
 }
 
-describe.each(Object.entries(OUTPUTS))("%s", (_, { run, input, begins, again, result }) => {
-  const overwrite = again === "continues" ? [] : ["--overwrite"];
-  const expectOutput = (text: string) => expect(text.slice(0, begins.length)).toBe(begins);
+describe.each(Object.entries(OUTPUTS))(
+  "%s",
+  (_, { run, input, begins, again, result, isPrivate }) => {
+    const overwrite = again === "continues" ? [] : ["--overwrite"];
+    const expectOutput = (text: string) => expect(text.slice(0, begins.length)).toBe(begins);
 
-  if (input !== undefined) {
-    test("never replaces an input, under any name", async () => {
-      const before = read(input);
-      for (const link of [fs.symlinkSync, fs.linkSync]) {
-        const output = fresh();
-        link(input, output);
-        expectRefusal(await run(output, ...overwrite), /the file that this command reads/);
-        expect(read(input)).toBe(before);
-      }
-    });
-  }
+    if (input !== undefined) {
+      test("never replaces an input, under any name", async () => {
+        const before = read(input);
+        for (const link of [fs.symlinkSync, fs.linkSync]) {
+          const output = fresh();
+          link(input, output);
+          expectRefusal(await run(output, ...overwrite), /the file that this command reads/);
+          expect(read(input)).toBe(before);
+        }
+      });
+    }
 
-  test("replaces another file only with --overwrite", async () => {
-    const output = fresh();
-    fs.writeFileSync(output, "mine\n", { mode: 0o640 });
-    expectRefusal(await run(output), again === "continues" ? /E_LOG_HEADER/ : /--overwrite/);
-    expect([read(output), beside(output)]).toEqual(["mine\n", [NAME]]);
-    if (again === "continues") return;
-    await run(output, "--overwrite");
-    expectOutput(read(output));
-    expect(fs.statSync(output).mode & 0o777).toBe(0o640);
-  });
-
-  test(`follows a link, ${again} its own output, and keeps it if the disk is full`, async () => {
-    const [output, target] = [fresh(), fresh()];
-    fs.symlinkSync(target, output);
-    await run(output);
-    const first = read(target);
-    expectOutput(first);
-    const second = await run(output);
-    expect(second.err.includes("E_LOG_WRITE")).toBe(again === "refuses");
-    expect(fs.readlinkSync(output)).toBe(target);
-    if (again === "continues") return;
-    const before = read(target);
-    fillDisk(dirname(target));
-    expectRefusal(await run(output, ...overwrite), /no space left/);
-    expect([read(target), beside(target)]).toEqual([before, [NAME]]);
-  });
-
-  test("writes into a pipe", async () => {
-    const [output, copy] = [fresh(), fresh()];
-    execFileSync("mkfifo", [output]);
-    const reader = once(spawn("cp", [output, copy]), "close");
-    expect((await run(output)).err).not.toContain("E_LOG");
-    await reader;
-    expectOutput(read(copy));
-    expect(fs.statSync(output).isFIFO()).toBe(true);
-  });
-
-  test.each([
-    ["a read-only folder", protect, /no permission to write/],
-    ["a full disk", fillDisk, /no space left/],
-  ])("leaves nothing in %s, and still prints its result", async (_, spoil, found) => {
-    const output = fresh();
-    spoil(dirname(output));
-    const ended = await run(output);
-    expectRefusal(ended, found);
-    expect(ended.out).toMatch(result ?? /^$/);
-    expect(beside(output)).toEqual([]);
-  });
-
-  if (result === undefined && begins === LOG && again === "refuses") {
-    test("leaves no empty file with --overwrite either", async () => {
+    test("replaces another file only with --overwrite", async () => {
       const output = fresh();
-      fillDisk(dirname(output));
-      expectRefusal(await run(output, "--overwrite"), /no space left/);
+      fs.writeFileSync(output, "mine\n", { mode: 0o640 });
+      expectRefusal(await run(output), again === "continues" ? /E_LOG_HEADER/ : /--overwrite/);
+      expect([read(output), beside(output)]).toEqual(["mine\n", [NAME]]);
+      if (again === "continues") return;
+      await run(output, "--overwrite");
+      expectOutput(read(output));
+      expect(fs.statSync(output).mode & 0o777).toBe(isPrivate ? 0o600 : 0o640);
+    });
+
+    test(`follows a link, ${again} its own output, and keeps it if the disk is full`, async () => {
+      const [output, target] = [fresh(), fresh()];
+      fs.symlinkSync(target, output);
+      await run(output);
+      const first = read(target);
+      expectOutput(first);
+      const second = await run(output);
+      expect(second.err.includes("E_LOG_WRITE")).toBe(again === "refuses");
+      expect(fs.readlinkSync(output)).toBe(target);
+      if (again === "continues") return;
+      const before = read(target);
+      fillDisk(dirname(target));
+      expectRefusal(await run(output, ...overwrite), /no space left/);
+      expect([read(target), beside(target)]).toEqual([before, [NAME]]);
+    });
+
+    test("writes into a pipe", async () => {
+      const [output, copy] = [fresh(), fresh()];
+      execFileSync("mkfifo", [output]);
+      const reader = once(spawn("cp", [output, copy]), "close");
+      expect((await run(output)).err).not.toContain("E_LOG");
+      await reader;
+      expectOutput(read(copy));
+      expect(fs.statSync(output).isFIFO()).toBe(true);
+    });
+
+    test.each([
+      ["a read-only folder", protect, /no permission to write/],
+      ["a full disk", fillDisk, /no space left/],
+    ])("leaves nothing in %s, and still prints its result", async (_, spoil, found) => {
+      const output = fresh();
+      spoil(dirname(output));
+      const ended = await run(output);
+      expectRefusal(ended, found);
+      expect(ended.out).toMatch(result ?? /^$/);
       expect(beside(output)).toEqual([]);
     });
-  }
-});
+
+    if (result === undefined && begins === LOG && again === "refuses") {
+      test("leaves no empty file with --overwrite either", async () => {
+        const output = fresh();
+        fillDisk(dirname(output));
+        expectRefusal(await run(output, "--overwrite"), /no space left/);
+        expect(beside(output)).toEqual([]);
+      });
+    }
+  },
+);
 
 test("a run whose disk fills up is reported to its end", async () => {
   const output = fresh();

@@ -21,7 +21,6 @@ export type {
   WorkloadEffect,
   WorkloadStimulus,
 } from "./events.js";
-/** @deprecated Use ReceivedWatchResponse. */
 export type { WorkloadFact } from "./facts.js";
 export {
   type ClientCall,

@@ -7,9 +7,8 @@ import {
   lossesOf,
   PACKINGS,
   type Packing,
-  PUBLISHED_MODE,
-  packAsPublished,
 } from "../core/operate/capacity/index.js";
+import { PUBLISHED_MODE, packAsPublished } from "../core/operate/capacity/testing/published.js";
 import { print } from "./report.js";
 
 /** `npm run` starts in the folder of the project. */

@@ -5,10 +5,12 @@ import {
   IncrementalEngine,
   listedOrder,
   type MachineState,
-  passOutcomes,
-  reachableSchedules,
   reconcilePass,
 } from "../../core/models/fleet/index.js";
+import {
+  passOutcomes,
+  reachableSchedules,
+} from "../../core/models/fleet/schedule/testing/outcomes.js";
 import { asSet, canonical, compareRows, namedUnit, type WitnessUnit } from "./fleet-witness.js";
 import type { Suite } from "./suite.js";
 

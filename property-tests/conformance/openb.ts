@@ -1,10 +1,6 @@
 import { readInventory } from "../../adapters/inventory/index.js";
-import {
-  type Inventory,
-  type Packing,
-  PUBLISHED_MODE,
-  packAsPublished,
-} from "../../core/operate/capacity/index.js";
+import type { Inventory, Packing } from "../../core/operate/capacity/index.js";
+import { PUBLISHED_MODE, packAsPublished } from "../../core/operate/capacity/testing/published.js";
 import type { Suite } from "./suite.js";
 import { witnessFile } from "./witness.js";
 

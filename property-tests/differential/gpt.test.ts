@@ -8,13 +8,15 @@ import { runs } from "../../core/kernel/testing/sample.js";
 import {
   addFlags,
   applySlotFlags,
-  decodeSlotFlags,
-  encodeSlotFlags,
   installedSlots,
   prioritize,
   type SlotFlags,
-  USR_PARTITION_TYPE,
 } from "../../core/models/update/index.js";
+import {
+  decodeSlotFlags,
+  encodeSlotFlags,
+  USR_PARTITION_TYPE,
+} from "../../core/models/update/testing/gpt/index.js";
 
 /** cgpt's `prioritize` knows only this type; CoreOS's own build knows USR partitions too. */
 const CHROMEOS_KERNEL_TYPE = "fe3a2a5d-4f32-41a7-b725-accc3285a309";

@@ -5,12 +5,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { EtcdV2Client } from "../../adapters/clients/etcd/index.js";
 import { OpenSshShell } from "../../adapters/clients/ssh/index.js";
 import { SECOND } from "../../core/kernel/index.js";
-import {
-  type NamedUnit,
-  parseUnit,
-  reachableSchedules,
-  requirements,
-} from "../../core/models/fleet/index.js";
+import { type NamedUnit, parseUnit, requirements } from "../../core/models/fleet/index.js";
+import { reachableSchedules } from "../../core/models/fleet/schedule/testing/outcomes.js";
 import { type LabHost, labDown, labKill, labPaths, labUp, testLabSettings } from "../lab/index.js";
 import { EtcdServer } from "./etcd-server.js";
 import { whyNot } from "./needs.js";

@@ -18,7 +18,7 @@ import {
   USR_PARTITION_TYPE,
   writeBlocks,
   writesOf,
-} from "../../core/models/update/index.js";
+} from "../../core/models/update/testing/gpt/index.js";
 
 const BLOCKS = 2_048;
 /** Both tools complain about partitions that don't begin and end at a multiple of this. */

@@ -1,11 +1,10 @@
 import { expect, test } from "vitest";
+import { checkLinearizable, type Operation } from "../../core/clients/linearizability/index.js";
 import {
-  checkLinearizable,
   type KeyValueInput,
   type KeyValueOutput,
   keyValue,
-  type Operation,
-} from "../../core/clients/linearizability/index.js";
+} from "../../core/clients/linearizability/testing/key-value.js";
 import { HISTORY_OPERATIONS_MAX, historyPicture } from "./history.js";
 
 type KeyValueOperation = Operation<KeyValueInput, KeyValueOutput>;

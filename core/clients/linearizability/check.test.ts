@@ -5,14 +5,11 @@ import {
   type CheckOptions,
   casRegister,
   checkLinearizable,
-  etcdModel,
   type History,
-  type KeyValueInput,
-  type KeyValueOutput,
-  keyValue,
   type Model,
   register,
 } from "./index.js";
+import { etcdModel } from "./testing/etcd.js";
 import {
   anyHistory,
   bruteForce,
@@ -25,6 +22,7 @@ import {
   overlapping,
   type Subject,
 } from "./testing/histories.js";
+import { type KeyValueInput, type KeyValueOutput, keyValue } from "./testing/key-value.js";
 
 function verdict<State, Input, Output>(
   model: Model<State, Input, Output>,

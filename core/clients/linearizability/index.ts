@@ -10,8 +10,8 @@
  * checkLinearizable(register, history).verdict; // "not-linearizable": the read misses the write
  * ```
  *
- * Models: `register`, `casRegister`, `keyValue` and `etcdModel`. Write others as a `Model`, or as a
- * `NondeterministicModel` with `powerSet`. The search needs memory; `CheckOptions` limits it.
+ * Models: `register` and `casRegister`. Write others as a `Model`.
+ * The search needs memory; `CheckOptions` limits it.
  */
 export {
   type CheckOptions,
@@ -26,14 +26,6 @@ export {
   type Operation,
   type Step,
 } from "./model.js";
-export { etcdModel } from "./models/etcd.js";
-export type {
-  EtcdOperation,
-  EtcdOutput,
-  EtcdRequest,
-  EtcdResult,
-} from "./models/etcd-types.js";
-export { type KeyValueInput, type KeyValueOutput, keyValue } from "./models/key-value.js";
 export {
   type CasRegisterInput,
   type CasRegisterOutput,

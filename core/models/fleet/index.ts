@@ -91,9 +91,7 @@ export {
   type MachineExplanation,
   type NamedUnit,
   passOrder,
-  passOutcomes,
   type Reason,
-  reachableSchedules,
   reconcilePass,
   type UnitExplanation,
 } from "./schedule/index.js";

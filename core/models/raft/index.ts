@@ -79,7 +79,6 @@ export {
   transferLeader,
 } from "./rawnode.js";
 export { hasReady, ready } from "./ready.js";
-export { status } from "./status.js";
 export {
   append,
   applySnapshot,

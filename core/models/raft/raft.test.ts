@@ -22,7 +22,6 @@ import {
   type RawNode,
   ready,
   reportUnreachable,
-  status,
   step,
   storageEntries,
 } from "./index.js";
@@ -44,6 +43,7 @@ import {
   takeSnapshot,
   type Wire,
 } from "./testing/group.js";
+import { status } from "./testing/status.js";
 
 const BASE: GroupOptions["config"] = {
   electionTick: 10,

@@ -47,17 +47,6 @@ export type {
 export * as fcosGraph from "./fcos-graph/index.js";
 export * as fleetlock from "./fleetlock/index.js";
 export {
-  createTable,
-  decodeSlotFlags,
-  encodeSlotFlags,
-  type Partition,
-  type PartitionTable,
-  readTable,
-  USR_PARTITION_TYPE,
-  writeBlocks,
-  writesOf,
-} from "./gpt/index.js";
-export {
   type LocksmithctlCommand,
   locksmithctl,
 } from "./locksmithctl.js";

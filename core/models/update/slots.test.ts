@@ -5,8 +5,6 @@ import {
   applySlotFlags,
   beginSlotWrite,
   copySlots,
-  decodeSlotFlags,
-  encodeSlotFlags,
   finishSlotWrite,
   installedSlots,
   isEligible,
@@ -18,6 +16,7 @@ import {
   type SlotName,
   type Slots,
 } from "./index.js";
+import { decodeSlotFlags, encodeSlotFlags } from "./testing/gpt/index.js";
 
 const flags: fc.Arbitrary<SlotFlags> = fc.record({
   priority: fc.nat(15),

@@ -37,4 +37,3 @@ export type {
   Resource,
 } from "./inventory.js";
 export { lossesOf } from "./losses.js";
-export { PUBLISHED_MODE, packAsPublished } from "./published.js";

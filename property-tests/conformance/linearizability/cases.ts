@@ -5,8 +5,8 @@ import {
   type CheckResult,
   casRegister,
   checkLinearizable,
-  keyValue,
 } from "../../../core/clients/linearizability/index.js";
+import { keyValue } from "../../../core/clients/linearizability/testing/key-value.js";
 import {
   jepsenHistory,
   keyValueHistory,

@@ -2,10 +2,12 @@ import type {
   CasRegisterInput,
   CasRegisterOutput,
   History,
-  KeyValueInput,
-  KeyValueOutput,
   Operation,
 } from "../../../core/clients/linearizability/index.js";
+import type {
+  KeyValueInput,
+  KeyValueOutput,
+} from "../../../core/clients/linearizability/testing/key-value.js";
 
 /** An operation whose result and return may still follow in the log. */
 type Open<Input, Output> = {

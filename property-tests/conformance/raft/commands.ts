@@ -16,10 +16,10 @@ import {
   STEP_ERROR_TEXT,
   STORAGE_ERROR_TEXT,
   type StepError,
-  status,
   tick,
   transferLeader,
 } from "../../../core/models/raft/index.js";
+import { status } from "../../../core/models/raft/testing/status.js";
 import type { Argument } from "./datadriven.js";
 import { describeEntry, describeMessage, describeProgress, ROLE_TEXT } from "./describe.js";
 import { CommandError, type Environment, type Member, type Text } from "./environment.js";

@@ -1,17 +1,7 @@
 import fc from "fast-check";
-import type {
-  CasRegisterInput,
-  CasRegisterOutput,
-  EtcdOperation,
-  EtcdOutput,
-  EtcdRequest,
-  EtcdResult,
-  History,
-  KeyValueInput,
-  KeyValueOutput,
-  Model,
-  Operation,
-} from "../index.js";
+import type { CasRegisterInput, CasRegisterOutput, History, Model, Operation } from "../index.js";
+import type { EtcdOperation, EtcdOutput, EtcdRequest, EtcdResult } from "./etcd-types.js";
+import type { KeyValueInput, KeyValueOutput } from "./key-value.js";
 
 /** A model with generators for its requests, and the results of a correct store. */
 export interface Subject<State, Input, Output> {

@@ -6,7 +6,7 @@ import { NOTHING } from "../testing/requirements.js";
 import type { Requirements } from "../unit/index.js";
 import { listedOrder, orderCounts, orderMatters, passOrder, reconcilePass } from "./engine.js";
 import type { ClusterState, EngineJob, EngineTask } from "./engine-task.js";
-import { passOutcomes, reachableSchedules } from "./outcomes.js";
+import { passOutcomes, reachableSchedules } from "./testing/outcomes.js";
 
 function job(name: string, machine: string | null, demands: Partial<Requirements> = {}): EngineJob {
   return { name, machine, targetState: "launched", requirements: { ...NOTHING, ...demands } };

@@ -52,4 +52,3 @@ export {
   type Reason,
   type UnitExplanation,
 } from "./explain.js";
-export { passOutcomes, reachableSchedules } from "./outcomes.js";

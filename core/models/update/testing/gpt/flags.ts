@@ -1,4 +1,4 @@
-import type { SlotFlags } from "../slots.js";
+import type { SlotFlags } from "../../slots.js";
 
 /** GPT type GUID of CoreOS's root partitions, USR-A and USR-B. */
 export const USR_PARTITION_TYPE = "5dfbf5f4-2848-4bac-aa5e-0d9a20b745a6";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { runs } from "../../../kernel/testing/sample.js";
+import { runs } from "../../../../kernel/testing/sample.js";
 import {
   createTable,
   type Partition,

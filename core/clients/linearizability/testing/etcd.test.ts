@@ -1,11 +1,7 @@
 import { expect, test } from "vitest";
-import {
-  checkLinearizable,
-  type EtcdOutput,
-  type EtcdRequest,
-  etcdModel,
-  type Operation,
-} from "../index.js";
+import { checkLinearizable, type Operation } from "../index.js";
+import { etcdModel } from "./etcd.js";
+import type { EtcdOutput, EtcdRequest } from "./etcd-types.js";
 
 const fresh = etcdModel({ revision: 1, alone: true });
 

@@ -1,4 +1,4 @@
-import { crc32 } from "../../../text/go/index.js";
+import { crc32 } from "../../../../text/go/index.js";
 import { readGuid, writeGuid } from "./guid.js";
 
 const BLOCK = 512;

@@ -1,5 +1,4 @@
 import type { Model } from "../model.js";
-import { powerSet } from "../nondeterministic.js";
 import { compareHolds } from "./etcd-compare.js";
 import {
   type Bound,
@@ -11,6 +10,7 @@ import {
   type EtcdWorld,
   narrow,
 } from "./etcd-types.js";
+import { powerSet } from "./nondeterministic.js";
 
 export interface EtcdModelOptions {
   /** The store's revision before the history; null if unknown. A new store has 1. */

@@ -1,4 +1,4 @@
-import { ILLEGAL, type Model } from "./model.js";
+import { ILLEGAL, type Model } from "../model.js";
 
 /** A specification in which an operation may lead to several states. */
 export interface NondeterministicModel<World, Input, Output> {

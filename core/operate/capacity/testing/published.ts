@@ -1,9 +1,9 @@
-import { createGenerator, type Generator, nextBelow, permutation } from "../../kernel/index.js";
-import type { Packing } from "./forecast.js";
-import type { Inventory } from "./inventory.js";
-import { type Kind, Kinds } from "./kinds.js";
-import { Placer } from "./placer.js";
-import { Space } from "./space.js";
+import { createGenerator, type Generator, nextBelow, permutation } from "../../../kernel/index.js";
+import type { Packing } from "../forecast.js";
+import type { Inventory } from "../inventory.js";
+import { type Kind, Kinds } from "../kinds.js";
+import { Placer } from "../placer.js";
+import { Space } from "../space.js";
 
 /** The GPUs that all pods request together, in percent of those there are. */
 const LOAD_PERCENT = 130;

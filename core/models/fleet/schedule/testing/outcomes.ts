@@ -1,5 +1,5 @@
-import type { MachineState } from "../registry/index.js";
-import { ableToRun, conflict, hasMetadata, type NamedUnit } from "./able-to-run.js";
+import type { MachineState } from "../../registry/index.js";
+import { ableToRun, conflict, hasMetadata, type NamedUnit } from "../able-to-run.js";
 import {
   type ClusterState,
   type EngineJob,
@@ -8,7 +8,7 @@ import {
   INACTIVE_REASON,
   unableReason,
   unscheduledReason,
-} from "./engine-task.js";
+} from "../engine-task.js";
 
 /**
  * With more entries, the two iterations over a Go map need not be rotations of the same cyclic

@@ -1,7 +1,7 @@
-import { hardStateOf, type RawNode } from "./node.js";
-import { type ProgressView, progressView } from "./progress.js";
-import { confStateOf } from "./tracker.js";
-import type { ConfState, HardState, LogIndex, RaftId, SoftState } from "./types.js";
+import { hardStateOf, type RawNode } from "../node.js";
+import { type ProgressView, progressView } from "../progress.js";
+import { confStateOf } from "../tracker.js";
+import type { ConfState, HardState, LogIndex, RaftId, SoftState } from "../types.js";
 
 /** State of a member, without the progress of others. */
 export interface BasicStatus {

@@ -20,8 +20,8 @@ runs:
     - name: Build Orrery
       shell: bash
       run: |
-        if ! node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)'; then
-          echo "::error::Orrery needs Node 20 or newer. Add actions/setup-node before this step."
+        if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)'; then
+          echo "::error::Orrery needs Node 26 or newer. Add actions/setup-node before this step."
           exit 2
         fi
         cd "$GITHUB_ACTION_PATH"

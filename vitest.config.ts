@@ -11,7 +11,11 @@ const IS_QUICK =
   !IS_FULL &&
   process.env.VITEST === "true" &&
   parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true }).filter.length === 0;
-if (IS_QUICK) process.once("exit", () => console.error(LEFT_OUT));
+// Vitest loads this file again for each project.
+if (IS_QUICK && !process.listeners("exit").some(({ name }) => name === "sayLeftOut"))
+  process.once("exit", function sayLeftOut() {
+    console.error(LEFT_OUT);
+  });
 
 const EXCLUDED = [...configDefaults.exclude, "**/*.live.test.ts", ...(IS_QUICK ? SLOW_TESTS : [])];
 const PROGRAM_TESTS = "bin/program/**/*.test.ts";

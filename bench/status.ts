@@ -96,5 +96,5 @@ function delayed(socket: Socket): Duplex {
     setTimeout(() => socket.writable && socket.write(chunk), DELAY_MS),
   );
   writable.on("end", () => setTimeout(() => socket.end(), DELAY_MS));
-  return Duplex.from({ readable: socket, writable }).on("error", () => {});
+  return Duplex.from(Object({ readable: socket, writable })).on("error", () => {});
 }

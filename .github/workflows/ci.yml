@@ -16,7 +16,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - run: .ci/run code
 
   real:
@@ -28,13 +28,13 @@ jobs:
     timeout-minutes: 90
     # The comparisons expect the versions of Debian 12. The lab makes namespaces and mounts.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$PWD"
@@ -49,10 +49,10 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/setup-go@v5
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq busybox-static
       - run: npm ci --ignore-scripts --no-audit --no-fund

@@ -50,7 +50,7 @@ export function bundle(
     bundle: true,
     external: [...OPTIONAL_PARTS],
     platform: "node",
-    target: "node20",
+    target: "node26",
     jsx: "automatic",
     define: {
       // The development build of React keeps a measurement of every frame.
@@ -101,7 +101,7 @@ function incidentScript(): string {
     minify: true,
     write: false,
     format: "iife",
-    target: "es2022",
+    target: "es2024",
     external: ["node:*"],
     banner: { js: `/* Contains parts of d3.\n${license} */` },
     logLevel: "warning",

@@ -7,7 +7,6 @@ import type { Micros } from "../../core/kernel/index.js";
 import { isFields, printable } from "../../core/view/index.js";
 import {
   importProperties,
-  isTypeScript,
   joinProperties,
   namedProperty,
   PROPERTY_KINDS,
@@ -56,9 +55,7 @@ export async function loadProperties(path: string, hasOthers = false): Promise<L
     return badModule(
       path,
       message,
-      Object(error).code === "ERR_UNKNOWN_FILE_EXTENSION" && isTypeScript(path)
-        ? NEEDS_TSX
-        : EXAMPLE,
+      Object(error).code === "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX" ? NEEDS_LOADER : EXAMPLE,
     );
   });
   if (list.length === 0 && !(hasOthers && (exported.faults ?? exported.calmEnd) !== undefined)) {
@@ -171,8 +168,8 @@ function joinFaults(modules: readonly LoadedModule[]): object {
   return Object.fromEntries(joined);
 }
 
-const NEEDS_TSX =
-  "TypeScript needs Node 22.18 or later, or tsx in your project: npm install --save-dev tsx";
+const NEEDS_LOADER =
+  "Node only removes types. For an enum and the like, compile the file, or set NODE_OPTIONS='--import tsx'.";
 
 const EXAMPLE =
   'For example: export const always = { "etcd has a quorum": (now) => now.quorum() };';

@@ -1,5 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
-import { resolve } from "node:path";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { cluster } from "../../check/cluster/index.js";
 import { orrery, scratch } from "../testing/program.js";
@@ -121,8 +120,7 @@ test("any file name gives hosts of their own, and a replaced option gets a warni
 });
 
 test("properties may be TypeScript, as programs may", async () => {
-  mkdirSync(at("typed/node_modules"), { recursive: true });
-  symlinkSync(resolve("node_modules/tsx"), at("typed/node_modules/tsx"), "junction");
+  mkdirSync(at("typed"));
   const program = file("typed/app.ts", 'const n: number = 7; console.log("say issued", n);');
   const properties = file(
     "typed/properties.ts",

@@ -25,7 +25,7 @@ function failFor({ message }: Error): void {
   });
 }
 
-/** At its exit, Node 20 restores the modes of its terminal, and aborts if that has hung up. It skips closed descriptors. */
+/** At its exit, Node restores the modes of its terminal, and aborts if that has hung up. It skips closed descriptors. */
 function closeLostTerminalAtExit(): void {
   const descriptors = [0, 1, 2].filter((fd) => isatty(fd));
   process.once("exit", () => {

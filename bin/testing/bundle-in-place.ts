@@ -28,7 +28,7 @@ export async function bundleInPlace(options: BuildOptions): Promise<void> {
     packages: "external",
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     jsx: "automatic",
     logLevel: "warning",
     plugins: [KEEP_PLACES],

@@ -45,11 +45,10 @@ function decoderOf(part: Part): Transform {
   const compression = compressionOf(part);
   if (compression === undefined) return new PassThrough();
   if (compression === "gzip") return zlib.createGunzip({ chunkSize: CHUNK_BYTES });
-  const createZstd: (() => Transform) | undefined = Reflect.get(zlib, "createZstdDecompress");
-  if (compression === "zstd" && createZstd) return createZstd();
+  if (compression === "zstd") return zlib.createZstdDecompress();
   throw new ImageError(
     `a layer that ${compression} has compressed`,
-    "plain layers, gzip, or with Node 22.15 or later zstd",
+    "plain layers, gzip or zstd",
     "Convert it with: skopeo copy oci-archive:FILE docker-archive:NEW",
   );
 }

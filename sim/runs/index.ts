@@ -105,7 +105,6 @@ export {
 export {
   importProperties,
   importPropertySet,
-  isTypeScript,
   joinProperties,
   type PropertyModule,
   type PropertySet,

@@ -45,7 +45,7 @@ export {
 } from "./run.js";
 export { CHECKPOINT_INTERVAL, Simulation } from "./simulation.js";
 export { strideOf } from "./stride.js";
-export { importUserModule, prepareTypeScript, registerTsx } from "./user-module.js";
+export { importUserModule } from "./user-module.js";
 export {
   type Arrival,
   CONTAINER_VIEW,

@@ -1,4 +1,4 @@
-import { extname, resolve } from "node:path";
+import { resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
   combinePlugins,
@@ -162,10 +162,7 @@ async function load(spec: PluginSpec, path: string): Promise<Diagnostic | null> 
     plugin = (await importUserModule(url, text.value)).default;
   } catch (error) {
     const found = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-    const advice =
-      extname(path) === ".ts"
-        ? "Compile it, or use Node 22.18 or later."
-        : `Try it with: node ${path}`;
+    const advice = `Try it with: node ${path}`;
     return refusal(path, found, "a JavaScript module that Node can import", advice);
   }
   const problem = problemOfPlugin(plugin, isTaken);

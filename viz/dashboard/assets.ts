@@ -70,7 +70,7 @@ export function bundleDashboard(): Bundle {
     bundle: true,
     minify: true,
     format: "iife",
-    target: "es2022",
+    target: "es2024",
     jsx: "automatic",
     legalComments: "none",
     logLevel: "warning",

@@ -129,7 +129,8 @@ export class SshTunnel {
   openCommand(command: string): Duplex {
     const words = ["-T", ...this.#place.argumentsOf(this.#login), command];
     const { stdin, stdout } = spawn("ssh", words, { stdio: ["pipe", "pipe", "ignore"] });
-    return Duplex.from({ readable: stdout, writable: stdin });
+    // The types of Node 26 know this form only for the streams of the web.
+    return Duplex.from(Object({ readable: stdout, writable: stdin }));
   }
 
   async hasProgram(name: string): Promise<boolean> {

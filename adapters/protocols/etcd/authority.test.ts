@@ -1,4 +1,4 @@
-import { createServer } from "node:http2";
+import { createServer, type ServerHttp2Stream } from "node:http2";
 import { connect, createServer as createTcp } from "node:net";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -65,7 +65,7 @@ async function authorities(bytes: Buffer): Promise<(string | undefined)[]> {
   const address = tcp.address();
   const client = connect(address !== null && typeof address === "object" ? address.port : 0);
   const done = new Promise<void>((resolve) => {
-    http2.on("stream", (stream, headers) => {
+    http2.on("stream", (stream: ServerHttp2Stream, headers) => {
       found.push(headers[":authority"]);
       expect(headers["orrery-client"]).toMatch(/^127\.0\.0\.1:\d+$/);
       stream.respond({}, { endStream: true });

@@ -33,7 +33,7 @@ export class ClientConnection extends Duplex {
     this.#socket = socket;
     this.#detected = detected;
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? ""}`;
-    socket.on("data", (chunk) => this.#receive(chunk));
+    socket.on("data", (chunk: Buffer) => this.#receive(chunk));
     socket.on("end", () => {
       this.push(null);
       if (this.#detected !== null) this.end();

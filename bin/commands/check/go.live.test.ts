@@ -7,8 +7,8 @@ import { PROGRAM, ROOT, scratch, spawned } from "../../testing/program.js";
 
 const PAIRS = join(ROOT, "sim/programs/go/testing");
 const { at, file, folder } = scratch();
-const orrery = (cwd: string, line: string, node = PROGRAM[0]) =>
-  spawned(node, [PROGRAM[1], ...line.split(" ")], cwd).ended;
+const orrery = (cwd: string, line: string) =>
+  spawned(PROGRAM[0], [PROGRAM[1], ...line.split(" ")], cwd).ended;
 const copySample = (name: string) =>
   cpSync(join(ROOT, "scenarios/programs/go/tickets"), at(name), { recursive: true });
 
@@ -33,22 +33,18 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
     });
   });
 
-  test.runIf(IS_FULL)(
-    "an upgrade has the same log in another process and on the newest Node, and verifies",
-    async () => {
-      // The members' own etcd must stay theirs.
-      for (const name of ["etcd", "next"]) copySample(name);
-      const run = "run --program etcd --upgrade-to next --seed 2 --out";
-      const newest = process.env.ORRERY_NEW_NODE && join(process.env.ORRERY_NEW_NODE, "node");
-      await orrery(folder, `${run} one.orlog`);
-      await orrery(folder, `${run} other.orlog`, newest);
-      const log = readFileSync(at("one.orlog"), "utf8");
-      expect(log).toContain("raft.became-leader");
-      expect(log).toMatch(/program.started.*"next"[\s\S]*program.said/);
-      expect(readFileSync(at("other.orlog"), "utf8") === log).toBe(true);
-      expect(await orrery(folder, "verify one.orlog")).toMatchObject({ code: 0 });
-    },
-  );
+  test.runIf(IS_FULL)("an upgrade has the same log in another process, and verifies", async () => {
+    // The members' own etcd must stay theirs.
+    for (const name of ["etcd", "next"]) copySample(name);
+    const run = "run --program etcd --upgrade-to next --seed 2 --out";
+    await orrery(folder, `${run} one.orlog`);
+    await orrery(folder, `${run} other.orlog`);
+    const log = readFileSync(at("one.orlog"), "utf8");
+    expect(log).toContain("raft.became-leader");
+    expect(log).toMatch(/program.started.*"next"[\s\S]*program.said/);
+    expect(readFileSync(at("other.orlog"), "utf8") === log).toBe(true);
+    expect(await orrery(folder, "verify one.orlog")).toMatchObject({ code: 0 });
+  });
 
   test("--go-test gives each test its result, and a command that repeats a failure", async () => {
     const check = (words: string) =>

@@ -10,7 +10,6 @@ import {
 import { type CheckLimits, faultsFor } from "../../../check/search/index.js";
 import { counted, printable } from "../../../core/view/index.js";
 import type { RouteProgress, RunVerdict } from "../../../sim/runs/index.js";
-import { optimize } from "../../../sim/threads/index.js";
 import type { Input } from "../../flags/inputs.js";
 import type { LiveScreen } from "../../terminal/live-screen.js";
 import { Estimate, timeLeft } from "./estimate.js";
@@ -108,7 +107,6 @@ export function progress(
       if (subjects.length === 1 && doubts !== undefined) return;
       // A check begins again after it has changed an engine or found a spin.
       runs = subjects.length === 1 ? tally.runs : runs + 1;
-      if (!failed || runs > 1) optimize("usual");
       const name = subjects[index]?.name ?? "";
       if (failed)
         failures.push([`seed ${seed}`, ...(isSuite ? [name] : []), broken[0] ?? "crashed"]);

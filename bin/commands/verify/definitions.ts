@@ -12,7 +12,7 @@ import { quoteWord } from "../../../core/models/shell/index.js";
 import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
 import { readVerbatim } from "../../../sim/scenario/index.js";
-import { importUserModule, prepareTypeScript, withPlugins } from "../../../sim/simulation/index.js";
+import { importUserModule, withPlugins } from "../../../sim/simulation/index.js";
 import { accept, refuseIn } from "../../flags/scenario.js";
 
 type Origin = Required<RunOrigin>;
@@ -118,7 +118,6 @@ async function exportsOf(file: string): Promise<unknown[]> {
     }),
   );
   try {
-    if (/\.[cm]?tsx?$/.test(file)) await prepareTypeScript(url);
     // A module that awaits `runDaemon` never finishes.
     const module = await Promise.race([
       importUserModule(url, text),
@@ -129,9 +128,7 @@ async function exportsOf(file: string): Promise<unknown[]> {
     const inMain = isPlugin(main) ? [] : Object.values(Object(main));
     return [...passed, ...Object.values(module), ...inMain];
   } catch (error) {
-    const advice = file.endsWith(".ts")
-      ? "Compile it, install tsx, or use Node 22.18 or later."
-      : `Try it with: node ${quoteWord(file)}`;
+    const advice = `Try it with: node ${quoteWord(file)}`;
     return refuseIn(file, String(error), "a module that Node can import", advice, "E_PLUGIN");
   }
 }

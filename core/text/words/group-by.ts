@@ -1,13 +1,7 @@
-/** Groups in the order of their first items, as `Map.groupBy` does from Node 21 on. */
+/** Groups in the order of their first items, as `Map.groupBy`, whose type does not say that no group is empty. */
 export function groupBy<Item>(
   items: readonly Item[],
   keyOf: (item: Item) => string,
 ): Map<string, [Item, ...Item[]]> {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<string, [Item, ...Item[]]>;
 }

@@ -64,7 +64,7 @@ export async function prepare(kit: string, folder: string): Promise<void> {
     "npm_config_offline=true",
   ];
   await buildImage(join(folder, "base.tar"), {
-    name: "node:22-slim",
+    name: "node:26-slim",
     layers: [base],
     settings: { Env },
   });

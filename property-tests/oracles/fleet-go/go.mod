@@ -1,6 +1,6 @@
 module orrery/oracles/fleet
 
-go 1.26
+go 1.27.0
 
 require (
 	github.com/coreos/etcd v3.3.27+incompatible

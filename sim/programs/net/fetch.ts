@@ -35,7 +35,7 @@ function removeGlobalAgent(): void {
   const keys = Object.getOwnPropertySymbols(globalThis).filter(({ description }) =>
     description?.startsWith("undici.globalDispatcher"),
   );
-  // The first is Node's own. Node 26 has a second one, which wraps it for older versions of the package.
+  // The first is Node's own. The second one wraps it for older versions of the package.
   const [own] = keys;
   if (own === undefined) return;
   const Dispatcher = Object(globals[own]).constructor;

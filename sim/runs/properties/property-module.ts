@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { PluginSpec } from "../../scenario/index.js";
-import { importUserModule, prepareTypeScript } from "../../simulation/index.js";
+import { importUserModule } from "../../simulation/index.js";
 import { namedProperty } from "./named-properties.js";
 import { type Property, propertiesOf } from "./property.js";
 
@@ -31,9 +31,6 @@ export async function importPropertySet(modules: readonly PluginSpec[]): Promise
   return { list, modules };
 }
 
-/** Whether a file's name is that of TypeScript. */
-export const isTypeScript = (path: string): boolean => /\.[cm]?tsx?$/.test(path);
-
 /** Imports a module of properties, which runs its code once in each thread. @throws what the module throws */
 export async function importProperties({ module }: PluginSpec): Promise<{
   readonly properties: readonly Property[];
@@ -41,7 +38,6 @@ export async function importProperties({ module }: PluginSpec): Promise<{
 }> {
   const named = namedProperty(module);
   const url = pathToFileURL(resolve(module)).href;
-  if (named === null && isTypeScript(module)) await prepareTypeScript(url);
   const exported = await (named === null
     ? importUserModule(url, readFileSync(module, "utf8"))
     : importUserModule(`data:text/javascript,${encodeURIComponent(named)}`, named));

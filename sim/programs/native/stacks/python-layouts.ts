@@ -65,6 +65,7 @@ const V3_13: Layout = {
   instructions: { startInCode: 200 },
 };
 const V3_14: Layout = { ...V3_13, firstThread: [808, 7344], instructions: { startInCode: 208 } };
+const V3_15: Layout = { ...V3_14, firstThread: [936, 7336], thread: { id: 176, frame: [72] } };
 
 /** By the minor version. */
 export const LAYOUTS: Readonly<Record<number, Layout>> = {
@@ -74,4 +75,5 @@ export const LAYOUTS: Readonly<Record<number, Layout>> = {
   12: V3_12,
   13: V3_13,
   14: V3_14,
+  15: V3_15,
 };

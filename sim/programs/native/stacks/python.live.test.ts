@@ -1,11 +1,15 @@
+import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { scratch } from "../../../../bin/testing/program.js";
 import { whyNot } from "../../../../property-tests/live/needs.js";
 import { build, siteOfFirst } from "./testing/stack.js";
 
 const { folder } = scratch();
-/** To test the layouts of more versions, list their executables in this variable. */
-const PYTHONS = (process.env.ORRERY_TEST_PYTHONS ?? "/usr/bin/python3").split(" ");
+const ofPath = spawnSync("python3", ["-c", "import sys; print(sys.executable, end='')"]).stdout;
+/** Debian's, and the default one. To test the layouts of more versions, list their executables in this variable. */
+const PYTHONS = process.env.ORRERY_TEST_PYTHONS?.split(" ") ?? [
+  ...new Set(["/usr/bin/python3", ofPath?.toString() || "/usr/bin/python3"]),
+];
 const FILES = {
   "site-packages/store/disk/files.py": `import pathlib
 def save(name): pathlib.Path(name).write_text("x")`,

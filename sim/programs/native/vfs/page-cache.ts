@@ -25,7 +25,7 @@ declare module "../kernel/index.js" {
 /** Linux's dirty_writeback_centisecs. A store must be found early, or it would never get old enough to be written back. */
 const WRITEBACK_NS = 5e9;
 
-/** Node 20 has no buffers of over 4 GB, so a larger copy is read by calls. */
+/** A larger copy is read by calls. */
 const VIEWED_BYTES_MAX = 2 * 2 ** 30;
 
 /** Copies a file to real memory, where its holes stay holes. */

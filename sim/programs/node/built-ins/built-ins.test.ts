@@ -11,7 +11,6 @@ import { GLOBALS, HARMLESS_MODULES, MODULES, REFUSED_MODULES, words } from "./ca
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const NODE = Number.parseInt(process.versions.node, 10);
 const PRELUDE = `const fs = require("fs"), crypto = require("crypto"), { promisify } = require("util"),
   path = ${JSON.stringify(join(folder, "file"))};`;
 const SQLITE = `const sqlite = require("node:sqlite"), db = new sqlite.DatabaseSync(":memory:");`;
@@ -61,19 +60,18 @@ test("each function that is classed as simulated or refused is replaced", async 
   expect(result).toEqual([]);
 });
 
-test.for<[what: string, since: number, code: string]>([
-  ["v8.writeHeapSnapshot", 20, `require("v8").writeHeapSnapshot(path)`],
-  ["process.report.writeReport", 20, "process.report.writeReport(path)"],
-  ["wasi.WASI", 20, `new (await import("node:wasi")).WASI({ version: "preview1" })`],
-  ["fs.mkdtempDisposableSync", 26, "fs.mkdtempDisposableSync(path)"],
-  ["navigator.locks.request", 26, `await navigator.locks.request("a", () => {})`],
-  ["sqlite.DatabaseSync with a file", 24, `${SQLITE} new sqlite.DatabaseSync(path)`],
-  ["sqlite.backup", 24, `${SQLITE} await sqlite.backup(db, path)`],
-  ["sqlite's ATTACH", 24, `${SQLITE} db.exec("select 1; /* ' */ ATTACH '" + path + "' as b")`],
-  ["sqlite's ATTACH or VACUUM INTO", 24, `${SQLITE} db.prepare("vacuum main into ?").run(path)`],
-  ["sqlite's ATTACH or VACUUM", 26, `${SQLITE} db.createTagStore().run\`vacuum into \${path}\``],
-])("%s fails the run, and makes no real file", async ([what, since, code], { skip }) => {
-  skip(NODE < since);
+test.for<[what: string, code: string]>([
+  ["v8.writeHeapSnapshot", `require("v8").writeHeapSnapshot(path)`],
+  ["process.report.writeReport", "process.report.writeReport(path)"],
+  ["wasi.WASI", `new (await import("node:wasi")).WASI({ version: "preview1" })`],
+  ["fs.mkdtempDisposableSync", "fs.mkdtempDisposableSync(path)"],
+  ["navigator.locks.request", `await navigator.locks.request("a", () => {})`],
+  ["sqlite.DatabaseSync with a file", `${SQLITE} new sqlite.DatabaseSync(path)`],
+  ["sqlite.backup", `${SQLITE} await sqlite.backup(db, path)`],
+  ["sqlite's ATTACH", `${SQLITE} db.exec("select 1; /* ' */ ATTACH '" + path + "' as b")`],
+  ["sqlite's ATTACH or VACUUM INTO", `${SQLITE} db.prepare("vacuum main into ?").run(path)`],
+  ["sqlite's ATTACH or VACUUM", `${SQLITE} db.createTagStore().run\`vacuum into \${path}\``],
+])("%s fails the run, and makes no real file", async ([what, code]) => {
   const { violations } = await evaluate(code);
   expect(violations[0]).toMatchObject({
     invariant: "program-io",
@@ -82,17 +80,15 @@ test.for<[what: string, since: number, code: string]>([
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test.for<[title: string, since: number, code: string, result: unknown]>([
+test.for<[title: string, code: string, result: unknown]>([
   [
     "Intl has the host's date",
-    20,
     `const years = Intl.DateTimeFormat("en", { year: "numeric", timeZone: "UTC" });
     return [years.format(), years.formatToParts()[0].value, years.format(0)]`,
     ["2031", "2031", "1970"],
   ],
   [
     "opendir lists the host's files",
-    20,
     `fs.mkdirSync(path + "/a", { recursive: true });
     const names = [fs.opendirSync(path).readSync().name, (await (await promisify(fs.opendir)(path)).read()).name];
     const dir = await fs.promises.opendir(path);
@@ -102,13 +98,11 @@ test.for<[title: string, since: number, code: string, result: unknown]>([
   ],
   [
     "loadEnvFile reads the host's file, and keeps variables that are set",
-    20,
     `process.env.A = "0"; fs.writeFileSync(path, "A=1\\nB=2"); process.loadEnvFile(path); return process.env.A + process.env.B`,
     "02",
   ],
   [
     "globSync and Utf8Stream use the host's files",
-    26,
     `const log = new fs.Utf8Stream({ dest: path + "/a", mkdir: true });
     log.write("x"); log.end(); await require("events").once(log, "close");
     return [fs.globSync("*", { cwd: path }), fs.readFileSync(path + "/a", "utf8")]`,
@@ -116,13 +110,11 @@ test.for<[title: string, since: number, code: string, result: unknown]>([
   ],
   [
     "a UUID of version 7 has the host's time",
-    26,
     `const id = crypto.randomUUIDv7(); return [parseInt(id.slice(0, 13).replace("-", ""), 16) - Date.now(), id[14], id.length]`,
     [0, "7", 36],
   ],
   [
     "Zstandard and Argon2 end within the simulation",
-    26,
     `const zlib = require("zlib");
     const message = await promisify(zlib.zstdDecompress)(await promisify(zlib.zstdCompress)("x"));
     const options = { message, nonce: "12345678", parallelism: 2, tagLength: 8, memory: 32, passes: 2 };
@@ -131,21 +123,18 @@ test.for<[title: string, since: number, code: string, result: unknown]>([
   ],
   [
     "SQLite works in memory",
-    24,
     `${SQLITE} db.exec("attach ':memory:' as b; create table t(attach); vacuum; insert into t values ('; attach')");
     return db.prepare("select * from t").all()`,
     [{ attach: "; attach" }],
   ],
   [
     "Node's WebSocket reaches a simulated server",
-    22,
     `const server = require("http").createServer().listen(18977, "127.0.0.1");
     new WebSocket("ws://127.0.0.1:18977/chat");
     return (await require("events").once(server, "upgrade"))[0].url`,
     "/chat",
   ],
-])("%s", async ([, since, code, result], { skip }) => {
-  skip(NODE < since);
+])("%s", async ([, code, result]) => {
   expect(await evaluate(code)).toEqual({ result, violations: [] });
   expect(readdirSync(folder)).toEqual([]);
 });

@@ -57,7 +57,6 @@ function forbiddenIn(
 
 /** Lists the functions that the catalog refuses or lacks. */
 export function forbiddenFunctions(): Forbidden[] {
-  // Before Node 24, `builtinModules` lacks those that need the prefix.
   const listed = builtinModules.map((id) => id.replace(/^node:/, ""));
   const ids = [...new Set([...listed, ...Object.keys(MODULES), ...REFUSED_MODULES])];
   const inModules = ids

@@ -2,11 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, expect, inject, test } from "vitest";
-
-/** The `bin` folder of another Node than the one that runs the tests. */
-const NEW_NODE = process.env.ORRERY_NEW_NODE ?? "";
 
 const folder = mkdtempSync(join(tmpdir(), "orrery-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -17,10 +13,10 @@ function file(name: string, text: string): string {
 }
 
 /** Runs a program, and returns the exit status and the log. */
-function run(node: string, options: readonly string[], program: string, ...more: string[]) {
+function run(options: readonly string[], program: string, ...more: string[]) {
   const log = join(mkdtempSync(join(folder, "run-")), "run.orlog");
   const words = [inject("program"), "run", "--program", program, "--seed", "1", "--out", log];
-  const { status, stdout } = spawnSync(node, [...options, ...words, ...more], {
+  const { status, stdout } = spawnSync(process.execPath, [...options, ...words, ...more], {
     cwd: folder,
     encoding: "utf8",
   });
@@ -29,20 +25,6 @@ function run(node: string, options: readonly string[], program: string, ...more:
 
 const CALM = ["--no-etcd", "--faults", "none", "--json"];
 
-test.skipIf(NEW_NODE === "").each([
-  ["etcd and gRPC", "lock"],
-  ["HTTP", "payment"],
-  ["files", "torn-record"],
-])("a program with %s has the same log on two versions of Node", (_, sample) => {
-  const program = fileURLToPath(
-    new URL(`../../../../scenarios/programs/${sample}/right.mjs`, import.meta.url),
-  );
-  const { log } = run(process.execPath, [], program);
-  expect(log).toContain("program.said");
-  const other = run(join(NEW_NODE, "node"), [], program).log.split("\n");
-  for (const [i, line] of log.split("\n").entries()) expect(other[i]).toBe(line);
-});
-
 test.each(["fs.future", "globalThis.future"])("%s of a later Node is refused", (what) => {
   const later = file(
     "later.cjs",
@@ -50,21 +32,18 @@ test.each(["fs.future", "globalThis.future"])("%s of a later Node is refused", (
     Object.defineProperty(owner, "future", { value() {}, configurable: true });`,
   );
   const program = file("future.mjs", `import fs from "node:fs"; try { ${what}() } catch {}`);
-  const { status, stdout } = run(process.execPath, ["--require", later], program, ...CALM);
+  const { status, stdout } = run(["--require", later], program, ...CALM);
   expect(stdout).toContain(`used ${what} at future.mjs:1`);
   expect(status).toBe(1);
 });
 
 test("Temporal has the host's clock", ({ skip }) => {
-  const options = "Temporal" in globalThis ? [] : ["--harmony-temporal"];
-  skip(spawnSync(process.execPath, [...options, "-e", "Temporal"]).status !== 0);
+  skip(!("Temporal" in globalThis), "this build of Node has no Temporal");
   const program = file(
     "temporal.mjs",
     `const { Now } = Temporal;
     console.log("now", Now.instant().epochMilliseconds - Date.now(), Now.plainDateISO("UTC").year, Now.zonedDateTimeISO("UTC").year);
     setInterval(() => {}, 9000);`,
   );
-  expect(run(process.execPath, options, program, ...CALM, "--date", "2031-02-03").log).toContain(
-    "now 0 2031 2031",
-  );
+  expect(run([], program, ...CALM, "--date", "2031-02-03").log).toContain("now 0 2031 2031");
 });

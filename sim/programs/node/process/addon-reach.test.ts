@@ -10,10 +10,10 @@ const SYSTEM_CALL = process.arch === "arm64" ? "svc 0" : "syscall";
 
 test.skipIf(whyNot("cc")).each([
   [
-    'int strlen(), napi_open_handle_scope(); int f(char *s) { return napi_open_handle_scope(strlen(s), "open"); }',
+    'int strlen(char *), napi_open_handle_scope(int, char *); int f(char *s) { return napi_open_handle_scope(strlen(s), "open"); }',
     null,
   ],
-  ["int unlink(); int f(char *s) { return unlink(s); }", "unlink()"],
+  ["int unlink(char *); int f(char *s) { return unlink(s); }", "unlink()"],
   ["int never_seen(); int f() { return never_seen(); }", "never_seen()"],
   // The linker stores the second name as the end of the first.
   ["int connect(); int db_connect() { return connect(); }", "connect()"],

@@ -1,11 +1,11 @@
 /** Code takes no simulated time, so the event loop of a process is idle. Servers that shed load would otherwise measure the simulator. */
-import hooks, { type EventLoopUtilization, type IntervalHistogram } from "node:perf_hooks";
+import hooks, { type ELDHistogram, type EventLoopUtilization } from "node:perf_hooks";
 import { replace, type SimulatedProcess } from "../../runtime/index.js";
 
 const NANOS_PER_MS = 1e6;
 
 /** Node records the time between two ticks of a timer, so the delay of an idle loop is the resolution, and not 0. */
-function idleDelays({ resolution = 10 }: { resolution?: number } = {}): IntervalHistogram {
+function idleDelays({ resolution = 10 }: { resolution?: number } = {}): ELDHistogram {
   const histogram = hooks.createHistogram();
   const clear = histogram.reset.bind(histogram);
   let isEnabled = false;

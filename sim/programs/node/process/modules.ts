@@ -96,15 +96,6 @@ function uncached(text: string, options: vm.SourceTextModuleOptions): vm.Module 
   }
 }
 
-/**
- * Node 20 holds the imports of a module outside of the heap, so a cycle of them is never collected. It lets them go when it
- * instantiates the module, which it does only for the root of a graph. For V8, a second instantiation changes nothing.
- */
-function releaseImports(module: vm.Module): void {
-  const key = Object.getOwnPropertySymbols(module).find((each) => each.description === "kWrap");
-  if (key !== undefined) Reflect.get(module, key).instantiate?.();
-}
-
 /** V8 runs a whole graph in one call, so a package's module itself tells the watchdog when it runs. Its lines stay the same. */
 function unwatchedText(text: string): string {
   return `import.meta.setWatched(false);${text.replace(/^#!/, "//")}\n;import.meta.setWatched(true);`;
@@ -151,12 +142,9 @@ export class Modules {
       const module = await this.#get(url);
       if (module.status === "errored") throw module.error;
       if (module.status !== "unlinked") return module;
-      const importers = new Set<vm.Module>();
-      await module.link((specifier, importer) => {
-        importers.add(importer);
-        return this.#get(resolve(specifier, importer.identifier));
-      });
-      for (const importer of importers) releaseImports(importer);
+      await module.link((specifier, importer) =>
+        this.#get(resolve(specifier, importer.identifier)),
+      );
       return module;
     });
     this.#linking = linked.catch(() => {});

@@ -1,10 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import Module from "node:module";
+import { type LoadHookSync, registerHooks, stripTypeScriptTypes } from "node:module";
 import { basename, dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
-import { registerTsx } from "../../../simulation/index.js";
 import { noteSourceMap } from "../../runtime/index.js";
 
 /** A file of a program, as JavaScript or JSON. */
@@ -13,25 +12,17 @@ export interface Source {
   readonly text: string;
 }
 
-/** What newer versions of Node have. */
-const newer = Module as {
-  readonly registerHooks?: (hooks: { readonly load: unknown }) => void;
-  readonly stripTypeScriptTypes?: (text: string, options: { readonly mode: string }) => string;
-};
-
 const MARK = "?orrery-source";
 
 /** Turns what the loaders before it made of a file into a module that exports this as text. */
-const AS_TEXT = `({ format, source }) => ({
-  format: "module",
-  shortCircuit: true,
-  source: "export default " + JSON.stringify({ format, text: Buffer.from(source ?? "").toString() }),
-})`;
-const HOOK = `(url, context, next) => {
-  if (!url.includes("${MARK}")) return next(url, context);
-  const loaded = next(url.split("${MARK}")[0], context);
-  return loaded instanceof Promise ? loaded.then(${AS_TEXT}) : (${AS_TEXT})(loaded);
-}`;
+const load: LoadHookSync = (url, context, next) => {
+  const [path = url] = url.split(MARK);
+  if (path === url) return next(url, context);
+  const { format, source = "" } = next(path, context);
+  const text = typeof source === "string" ? source : new TextDecoder().decode(source);
+  const exported = JSON.stringify({ format, text });
+  return { format: "module", shortCircuit: true, source: `export default ${exported}` };
+};
 
 let isHooked = false;
 /** Makes each URL new, because Node would not read a changed file again. */
@@ -39,13 +30,8 @@ let translations = 0;
 
 /** Asks Node's loaders, the user's among them, for the JavaScript of a file in another language. */
 async function translate(url: string): Promise<Source> {
-  if (!isHooked) {
-    isHooked = true;
-    await registerTsx(url);
-    const hook = `data:text/javascript,${encodeURIComponent(`export const load = ${HOOK}`)}`;
-    if (newer.registerHooks === undefined) Module.register(hook);
-    else newer.registerHooks({ load: (await import(hook)).load });
-  }
+  if (!isHooked) registerHooks({ load });
+  isHooked = true;
   const { format, text } = (await import(`${url}${MARK}${++translations}`)).default as {
     format: string;
     text: string;
@@ -53,8 +39,7 @@ async function translate(url: string): Promise<Source> {
   noteSourceMap(url, text);
   if (format.startsWith("commonjs")) return { format: "commonjs", text };
   if (!format.endsWith("typescript")) return { format: "module", text };
-  const mode = Reflect.get(process.features, "typescript") === "transform" ? "transform" : "strip";
-  return { format: "module", text: newer.stripTypeScriptTypes?.(text, { mode }) ?? text };
+  return { format: "module", text: stripTypeScriptTypes(text) };
 }
 
 function isInModulePackage(path: string): boolean {
@@ -64,7 +49,7 @@ function isInModulePackage(path: string): boolean {
   return folder !== path && isInModulePackage(folder);
 }
 
-/** Without a declared type, a file is CommonJS unless it has the syntax of a module, as in Node 22. */
+/** Without a declared type, a file is CommonJS unless it has the syntax of a module, as in Node. */
 function hasModuleSyntax(text: string): boolean {
   try {
     compileFunction(text.replace(/^#!/, "//"));

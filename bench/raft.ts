@@ -141,7 +141,7 @@ function createGroup(size: number): Group {
 
 /** Handles Ready batches and delivers messages until nothing is left to do. */
 function settle(group: Group): void {
-  for (let worked = true; worked; ) {
+  for (let worked = true; worked;) {
     worked = false;
     for (const node of group.nodes) {
       if (!hasReady(node)) continue;

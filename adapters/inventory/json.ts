@@ -9,7 +9,7 @@ const BLANK = /[\s,:]*/y;
 /** Splits JSON values that follow each other, as several commands write them to one file. Returns where each begins. */
 export function startsOfValues(text: string): number[] {
   const starts: number[] = [];
-  for (let at = skipBlank(text, 0); at < text.length; ) {
+  for (let at = skipBlank(text, 0); at < text.length;) {
     starts.push(at);
     const end = endOfValue(text, at);
     if (end === at) break;
@@ -39,7 +39,7 @@ function itemAt(text: string, list: number, index: number): number | null {
 function valueAt(text: string, map: number, key: string): number | null {
   if (text[map] !== "{") return null;
   const quoted = JSON.stringify(key);
-  for (let at = skipBlank(text, map + 1); text[at] === '"'; ) {
+  for (let at = skipBlank(text, map + 1); text[at] === '"';) {
     const end = endOfString(text, at);
     const value = skipBlank(text, end);
     if (text.slice(at, end) === quoted) return value;

@@ -126,7 +126,7 @@ export function* listCluster(
   function isAbsent({ isCustom, resource }: Listing, failure: Failure): boolean {
     if (!isCustom) return false;
     const asking = absenceOf(resource, failure);
-    for (let step = asking.next(); ; ) {
+    for (let step = asking.next(); ;) {
       if (step.done) return step.value;
       const reply = discovered.get(step.value) ?? run(program, [...rawWords(step.value), ...flags]);
       discovered.set(step.value, reply);
@@ -230,7 +230,7 @@ export async function listForDrains(
   async function isAbsent({ isCustom, resource }: Listing, failure: Failure): Promise<boolean> {
     if (!isCustom) return false;
     const asking = absenceOf(resource, failure);
-    for (let step = asking.next(); ; ) {
+    for (let step = asking.next(); ;) {
       if (step.done) return step.value;
       const reply =
         discovered.get(step.value) ?? kubectl(rawWords(step.value)).catch((error: Error) => error);
@@ -406,7 +406,7 @@ function namelessFile(): number {
 }
 
 function* partsOf(descriptor: number): Generator<Uint8Array> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const part = Buffer.allocUnsafe(1 << 20);
     const count = readSync(descriptor, part, 0, part.length, position);
     if (count === 0) return;

@@ -235,7 +235,7 @@ function peek(
   const others = parts[Symbol.iterator]();
   const first: Uint8Array[] = [];
   let isAll = false;
-  for (let size = 0; size <= bytes && !isAll; ) {
+  for (let size = 0; size <= bytes && !isAll;) {
     const { done, value } = others.next();
     if (done) isAll = true;
     else {

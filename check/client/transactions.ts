@@ -87,7 +87,7 @@ export class Transactions {
    */
   async audit(deadline: Micros): Promise<void> {
     const { client } = this;
-    for (let turn = 0; this.#unread.size > 0 && client.now < deadline; ) {
+    for (let turn = 0; this.#unread.size > 0 && client.now < deadline;) {
       const server = client.members[turn % client.members.length];
       const keys = [...this.#unread].slice(0, AUDITED_AT_ONCE);
       if (server !== undefined && (await this.#auditLists(server, keys))) continue;

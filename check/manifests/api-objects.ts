@@ -138,7 +138,7 @@ function concerned({ all, isChosen, isServed }: Selection): Named[] {
 /** What a controller has made of these objects, as in a dump. The real one makes it again. */
 export function ownedBy(owners: readonly Named[], all: readonly Named[]): Set<Named> {
   const owned = new Set<Named>();
-  for (let level = owners; level.length > 0; ) {
+  for (let level = owners; level.length > 0;) {
     const titles = new Set(level.map(({ kind, name }) => `${kind} ${name}`));
     level = all.filter(
       (each) =>

@@ -95,7 +95,7 @@ export class QueueRunner implements Runner {
       () => true,
       () => true,
     );
-    for (let seconds = 0; seconds < UNATTENDED_SECONDS_MAX; ) {
+    for (let seconds = 0; seconds < UNATTENDED_SECONDS_MAX;) {
       if (await Promise.race([settled, sleep(1_000, false)])) return false;
       seconds =
         (await this.#campaign?.activeChunks()) === 0 ? seconds + 1 : Math.max(0, seconds - 1);

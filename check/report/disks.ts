@@ -47,7 +47,7 @@ function writeDisk(folder: string, { directory, files, links }: KeptDisk): void 
     const fd = openSync(target, "w");
     try {
       for (const { at, bytes } of content)
-        for (let done = 0; done < bytes.length; )
+        for (let done = 0; done < bytes.length;)
           done += writeSync(fd, bytes, done, bytes.length - done, at + done);
       ftruncateSync(fd, size);
     } finally {

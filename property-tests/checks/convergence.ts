@@ -60,7 +60,7 @@ export function converges(scenario: Scenario, seed: number, plan: FaultPlan): Fi
   const simulation = new Simulation({ scenario, seed, plan, observer });
   simulation.advance(quietFrom);
   let missing = "the run ends with the last fault";
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     more = simulation.advance(simulation.at + LOOK_EVERY);
     const found = missingOf(simulation.hosts, scenario);
     if (found === null || excuses.length > 0) return null;

@@ -110,7 +110,7 @@ function openTimes(schedule: zincati.WeeklySchedule, from: number, to: number): 
   const times: [string, string][] = [];
   const next = (open: boolean, at: number) =>
     Math.min(zincati.nextTime(schedule, open, at) ?? to, to);
-  for (let opens = next(true, from); opens < to; ) {
+  for (let opens = next(true, from); opens < to;) {
     const closes = next(false, opens);
     times.push([format(opens), format(closes)]);
     opens = next(true, closes);

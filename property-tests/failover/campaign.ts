@@ -143,7 +143,7 @@ export async function runCampaign(options: CampaignOptions): Promise<ReadonlyMap
     await pair.add();
     await load.prepare(leader);
     for (const member of pair.members) load.join(member);
-    for (const left = faultsOf(options); left.length > 0; ) {
+    for (const left = faultsOf(options); left.length > 0;) {
       const [fault = KILL] = left.splice(nextBelow(generator, left.length), 1);
       await sleep(300 + nextBelow(generator, 1_000));
       const [next, takeoverMs] = await endure(fault, { database, pair, load, leader });

@@ -15,7 +15,7 @@ export function growing(text: string, seed: number, stream: string): Growing {
     const g = createGenerator(seed, `${stream}:shape`);
     const { head, piece, tail } = shape(text, g);
     const pieces: string[] = [];
-    for (let length = head.length; length < sizeChars || pieces.length === 0; ) {
+    for (let length = head.length; length < sizeChars || pieces.length === 0;) {
       const next = piece(pieces.length);
       pieces.push(next);
       length += Math.max(1, next.length);

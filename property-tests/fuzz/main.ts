@@ -146,7 +146,7 @@ function one(run: Run, lineage: readonly number[], growth: boolean): FailingInpu
 }
 
 function range(run: Run, { from, to }: Job, tell: (word: Word) => void): FailingInput | null {
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const until = Math.min(to, at + BATCH);
     const probed = (until - from) % PROBE_EVERY === 0;
     const failure = run.inputs(at, until) ?? (probed ? run.probe(until) : null);

@@ -246,7 +246,7 @@ export function shrink(text: string, fails: (text: string) => boolean): string {
   for (const separator of ["\n", ""]) {
     let parts = best.split(separator);
     for (let size = parts.length >> 1; size >= 1; size >>= 1) {
-      for (let at = 0; at < parts.length; ) {
+      for (let at = 0; at < parts.length;) {
         const without = [...parts.slice(0, at), ...parts.slice(at + size)];
         if (without.length < parts.length && fails(without.join(separator))) parts = without;
         else at += size;

@@ -33,7 +33,7 @@ export async function shrink(
   traced = false,
 ): Promise<Difference> {
   let best = cut(difference);
-  for (let size = Math.ceil(best.script.length / 2); size >= 1; ) {
+  for (let size = Math.ceil(best.script.length / 2); size >= 1;) {
     let smaller: Difference | null = null;
     for (let from = best.script.length - size; from >= 0 && smaller === null; from--) {
       smaller = await judge(

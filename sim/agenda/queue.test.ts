@@ -9,7 +9,7 @@ test("events come out by time, and within one instant in the order they went in"
       const label = new Map<number, number>();
       for (const [order, time] of times.entries()) label.set(queue.push(time), order);
       const seen: [number, number][] = [];
-      for (let time = queue.peekTime(), slot = queue.pop(); slot >= 0; ) {
+      for (let time = queue.peekTime(), slot = queue.pop(); slot >= 0;) {
         seen.push([time, label.get(slot) ?? -1]);
         time = queue.peekTime();
         slot = queue.pop();

@@ -193,7 +193,7 @@ class Search {
     while (changed && !isSpent()) {
       changed = false;
       for (const { id } of this.plan.faults) {
-        for (let again = true; again && !isSpent(); ) {
+        for (let again = true; again && !isSpent();) {
           again = await this.#simplifyOnce(id);
           changed ||= again;
         }

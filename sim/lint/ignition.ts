@@ -240,7 +240,7 @@ const FAILURES_MAX = 20;
 /** Runs Ignition. It stops at the first failure, so that entry is corrected or left out, and the rest is run again. */
 function firstBoot(config: IgnitionConfig, os: Parameters<typeof provisionHost>[1]) {
   const failures: Mistake[] = [];
-  for (let rest = config; ; ) {
+  for (let rest = config; ;) {
     const { firstBoot: left, failedAt, unknown, whole, image } = provisionHost(rest, os);
     const { stop } = left;
     // A remote config may have any unit.

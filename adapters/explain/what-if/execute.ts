@@ -41,7 +41,7 @@ export function execute(
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
   const reaches = (until: Micros): boolean => {
-    for (let before = -1; before < simulation.at && simulation.at < until; ) {
+    for (let before = -1; before < simulation.at && simulation.at < until;) {
       if (budget.isSpent()) return false;
       before = simulation.at;
       const { events } = simulation;

@@ -83,7 +83,7 @@ export class JsonSplitter {
 
   read(part: Uint8Array): void {
     const hasMark = this.#offset === 0 && part[0] === 0xef;
-    for (let at = hasMark ? 3 : 0; at < part.length && !this.sink.isDone; ) {
+    for (let at = hasMark ? 3 : 0; at < part.length && !this.sink.isDone;) {
       const end =
         this.#state === "item" && this.#held.length === 0 ? this.#readIndented(part, at) : 0;
       const isInValue = this.#state === "document" || this.#state === "item";

@@ -25,7 +25,7 @@ export function readCsv(
   const plain = new RegExp(`[^${separator === "|" ? "\\|" : separator}\\r\\n]*`, "y");
   const rows: CsvRow[] = [];
   let line = 1;
-  for (let at = 0; at < text.length && rows.length < rowsMax; ) {
+  for (let at = 0; at < text.length && rows.length < rowsMax;) {
     const start = line;
     const cells: string[] = [];
     for (;;) {

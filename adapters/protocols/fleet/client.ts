@@ -166,7 +166,7 @@ export class FleetClient {
     read: (item: unknown) => Item,
   ): Promise<Item[]> {
     const items: Item[] = [];
-    for (let token = ""; ; ) {
+    for (let token = ""; ;) {
       const query = token === "" ? "" : `?nextPageToken=${encodeURIComponent(token)}`;
       const page = await this.#get(`${path}${query}`);
       const listed = field(page, collection);

@@ -24,7 +24,7 @@ export function squashedFile(read: ReadAt, name: string): Buffer | null {
   };
   const metadata = (start: number, offset: number, length: number): Buffer => {
     let bytes = Buffer.alloc(0);
-    for (let at = start; bytes.length < offset + Math.min(length, BLOCK_MAX); ) {
+    for (let at = start; bytes.length < offset + Math.min(length, BLOCK_MAX);) {
       const size = read(at, 2).readUInt16LE();
       bytes = Buffer.concat([bytes, block(at + 2, size, METADATA_IS_PLAIN)]);
       at += 2 + (size % METADATA_IS_PLAIN);
@@ -56,7 +56,7 @@ export function squashedFile(read: ReadAt, name: string): Buffer | null {
       : [top.readUInt32LE(24), top.readUInt32LE(20), top.readUInt16LE(34)];
   // The size counts "." and "..", which are not stored. Counts and lengths are stored less one.
   const list = metadata(long(head, 72) + start, offset, size - 3);
-  for (let at = 0; at < list.length; ) {
+  for (let at = 0; at < list.length;) {
     const [count, inodes] = [list.readUInt32LE(at) + 1, list.readUInt32LE(at + 4)];
     at += 12;
     for (let i = 0; i < count; i++) {

@@ -166,7 +166,7 @@ async function runAndReport(
   const running = watched ?? simulation;
   const interruption = new Interruption();
   interruption.signal.addEventListener("abort", () => simulation.stop());
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const slice = Date.now() + SLICE_MS;
     while (more && Date.now() < slice)
       more = running.advance(simulation.at + strideOf(scenario, simulation.at, STEP));

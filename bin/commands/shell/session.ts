@@ -74,7 +74,7 @@ export async function attend(
   };
   if (hasTerminal) listen();
   process.stdout.on("resize", () => wake());
-  for (let progress = ask<VisitProgress>({ kind: "visit", visit: enter }); ; ) {
+  for (let progress = ask<VisitProgress>({ kind: "visit", visit: enter }); ;) {
     const { shown, at, code, waitsFor } = progress;
     await show(shown, at, names);
     if (code !== null) return code;

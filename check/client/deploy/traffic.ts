@@ -37,7 +37,7 @@ export async function trafficDuring(
     isOver = true;
   };
   work.then(stop, stop);
-  for (const beganAt = client.now; !isOver; ) {
+  for (const beganAt = client.now; !isOver;) {
     const tick = client.now - beganAt < SLOWING.after ? TICK : SLOWING.tick;
     const sentAt = client.now;
     turns.push(

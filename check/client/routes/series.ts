@@ -179,7 +179,7 @@ export class Series {
     const [beganAt, statementsMax] = [client.now, wire.statementCount + HEALING_STATEMENTS_MAX];
     let now = state;
     await stores.rewind(state);
-    for (let pause = SECOND; client.now < beganAt + time && wire.statementCount < statementsMax; ) {
+    for (let pause = SECOND; client.now < beganAt + time && wire.statementCount < statementsMax;) {
       await client.sleep(pause);
       pause = Math.min(2 * pause, FIRST_WAIT / 2);
       now = await stores.read();

@@ -67,7 +67,7 @@ function scrambled(password: string, salt: Buffer): Buffer {
 
 function cellsOf(row: Buffer): string[] {
   const cells: string[] = [];
-  for (let at = 0; at < row.length; ) {
+  for (let at = 0; at < row.length;) {
     const first = row.readUInt8(at++);
     // The bytes after that of NULL announce a length of two, three or eight bytes.
     const width = [2, 3, 8][first - FIRST_BYTE.null - 1] ?? 0;
@@ -79,7 +79,7 @@ function cellsOf(row: Buffer): string[] {
 }
 
 async function rowsUpToEnd(link: Link): Promise<Buffer[]> {
-  for (const rows: Buffer[] = []; ; ) {
+  for (const rows: Buffer[] = []; ;) {
     const row = await receive(link);
     if (row[0] === FIRST_BYTE.end && row.length < 9) return rows;
     rows.push(row);

@@ -62,7 +62,7 @@ export async function openSqlite(client: Client, host: string, folder: string): 
       if (kind === "program.ended") found ??= null;
     },
   });
-  for (const end = client.now + 30 * SECOND; !obstacle && found === undefined && client.now < end; )
+  for (const end = client.now + 30 * SECOND; !obstacle && found === undefined && client.now < end;)
     await client.sleep(SECOND / 4);
   const [port, ...paths] = found ?? [];
   if (port === undefined || paths.length === 0) return [];

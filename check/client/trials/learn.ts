@@ -161,7 +161,7 @@ class Learner {
       await driver.send(execution, step);
       const repliedAt = driver.client.now;
       await driver.client.sleep(MOMENT);
-      for (let waited = 0; waited < this.watch && !(await this.#shows(execution, usual)); ) {
+      for (let waited = 0; waited < this.watch && !(await this.#shows(execution, usual));) {
         await driver.client.sleep(Math.max(SECOND / 4, Math.floor(waited / 4)));
         waited = driver.client.now - repliedAt;
         longest = Math.max(longest, waited);

@@ -110,7 +110,7 @@ export class Trap {
   /** @param time - how long a worker may still take to reach the point */
   async close(time: Micros): Promise<Point | null> {
     const { client, wire } = this.driver;
-    for (const end = client.now + time; this.struck === null && client.now < end; )
+    for (const end = client.now + time; this.struck === null && client.now < end;)
       await client.sleep(SECOND / 4);
     wire.onPoint = null;
     wire.trace(null);

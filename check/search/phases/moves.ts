@@ -53,7 +53,7 @@ type Attempt = (outage: MovingOutage) => Promise<Failing | null>;
 /** Bisects the number of moves. Up to its last move the run stays the same, and later moves seldom undo the damage. */
 async function shortestHead(whole: Failing, moves: number, attempt: Attempt): Promise<Failing> {
   let best = whole;
-  for (let [passes, fails] = [0, moves + 1]; fails - passes > 1; ) {
+  for (let [passes, fails] = [0, moves + 1]; fails - passes > 1;) {
     const middle = Math.floor((passes + fails) / 2);
     const found = await attempt({ ...whole.outage, moves: middle });
     if (found === null) passes = middle;

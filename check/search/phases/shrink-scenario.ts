@@ -49,7 +49,7 @@ export async function shrinkScenario(
   const search = new Search(pool, limits, verdict);
   if (!(await search.begin())) return null;
   await search.shorten();
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = await search.dropParts();
     changed = (await search.dropEntries()) || changed;
     changed = (await search.dropHosts()) || changed;
@@ -141,7 +141,7 @@ class Search {
       await this.#tryEach([shorter?.without(["expect"]) ?? shorter, shorter]);
       return;
     }
-    for (let shorter = true; shorter; ) {
+    for (let shorter = true; shorter;) {
       const length = this.best?.scenario.duration ?? 0;
       shorter = await this.#tryEach(
         [0.25, 0.5, 0.75, 0.9].map((part) => this.#text.upTo(rounded(length * part))),
@@ -163,7 +163,7 @@ class Search {
   async dropEntries(): Promise<boolean> {
     let changed = false;
     for (const list of this.#canDrop ? LISTS : LISTS.slice(0, 2)) {
-      for (let size = Math.ceil(this.#text.lengthOf(list) / 2); size >= 1; ) {
+      for (let size = Math.ceil(this.#text.lengthOf(list) / 2); size >= 1;) {
         const length = this.#text.lengthOf(list);
         const parts = Array.from({ length: Math.ceil(length / size) }, (_, i) => i * size);
         const less = parts.map((from) => this.#text.withoutEntries(list, from, from + size));

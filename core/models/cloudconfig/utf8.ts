@@ -28,7 +28,7 @@ const SEQUENCES = [
  */
 export function fromUtf8(bytes: readonly number[]): string {
   const parts: string[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const byte = bytes[at] ?? 0;
     const point = byte < 0x80 ? byte : decodeAt(bytes, at);
     parts.push(String.fromCodePoint(point ?? 0xdc00 + byte));

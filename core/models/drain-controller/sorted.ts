@@ -14,14 +14,14 @@ const isBefore = (entry: Entry, key: number, id: number): boolean =>
 /** The run and the index of the first entry that isn't before the given one, or the end of the last run. */
 function locate(sorted: Sorted, key: number, id: number): [run: number, index: number] {
   let run = 0;
-  for (let high = sorted.length - 1; run < high; ) {
+  for (let high = sorted.length - 1; run < high;) {
     const middle = (run + high) >> 1;
     if (isBefore(sorted[middle]?.at(-1) as Entry, key, id)) run = middle + 1;
     else high = middle;
   }
   const entries = sorted[run] ?? [];
   let index = 0;
-  for (let high = entries.length; index < high; ) {
+  for (let high = entries.length; index < high;) {
     const middle = (index + high) >> 1;
     if (isBefore(entries[middle] as Entry, key, id)) index = middle + 1;
     else high = middle;

@@ -30,7 +30,7 @@ function engines(world: FleetWorld): (string | undefined)[] {
 
 /** Runs on until something is so, for two minutes at most. */
 function runUntil(world: FleetWorld, isSo: () => boolean, seconds = 0.01): void {
-  for (const start = world.now; !isSo() && world.now - start < 120_000_000; ) world.run(seconds);
+  for (const start = world.now; !isSo() && world.now - start < 120_000_000;) world.run(seconds);
   expect(isSo()).toBe(true);
 }
 

@@ -188,7 +188,7 @@ export function disableUnit(state: SystemdState, unit: string, from: string): In
   const found = load === "loaded" ? withAlso(state, { name: parsed, fragment }) : [];
   const names = new Set([unit, ...found.map(({ name }) => name.name)]);
   const before = state.links.size;
-  for (let again = true; again; ) {
+  for (let again = true; again;) {
     again = false;
     for (const path of pathsUnder(state, `${from}/`)) {
       if (!state.links.has(path) || !isLinkTo(state, path, names)) continue;

@@ -72,7 +72,7 @@ function sequenceSize(first: number): number {
 export function fromBytes(bytes: ByteText): string {
   if (!NOT_ASCII.test(bytes)) return bytes;
   let text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { rune, size } = decodeRune(bytes, at);
     text += String.fromCodePoint(rune);
     at += size;
@@ -136,7 +136,7 @@ const ESCAPES = new Map([
 /** Go's `%q` of a byte string: quoted, with unprintable characters escaped. */
 export function quote(bytes: ByteText): string {
   let text = '"';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { rune, size } = decodeRune(bytes, at);
     if (rune === 0xfffd && size === 1) text += `\\x${hex(bytes.charCodeAt(at), 2)}`;
     else if (rune === 0x22) text += '\\"';

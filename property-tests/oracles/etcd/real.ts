@@ -89,7 +89,7 @@ export class RealCluster {
   /** Whether the process of any member has exited, or exits within this time. */
   async someEnded(milliseconds: number): Promise<boolean> {
     const allRun = (): boolean => this.servers.every(({ running }) => running);
-    for (const deadline = Date.now() + milliseconds; allRun() && Date.now() < deadline; ) {
+    for (const deadline = Date.now() + milliseconds; allRun() && Date.now() < deadline;) {
       await sleep(10);
     }
     return !allRun();

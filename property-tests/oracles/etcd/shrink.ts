@@ -18,7 +18,7 @@ export async function shrink(failing: Failing, replay: Replay, seconds: number):
   const end = performance.now() + seconds * 1_000;
   const isOver = (): boolean => performance.now() > end;
   let best = cut(failing);
-  for (let size = Math.ceil((best.steps.length - 1) / 2); size >= 1 && !isOver(); ) {
+  for (let size = Math.ceil((best.steps.length - 1) / 2); size >= 1 && !isOver();) {
     let smaller: Failing | null = null;
     for (let from = best.steps.length - 1 - size; from > -size && !isOver(); from -= size) {
       const steps = without(best.steps, Math.max(0, from), from + size);

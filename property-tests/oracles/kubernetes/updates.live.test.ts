@@ -123,7 +123,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("a rolling update", { timeout: 18
       await lab.api.patch(workload, { spec: workloadOf(app, strategy, replicas, "new").spec });
 
       for (let readied = 0; ; readied++) {
-        for (let isBusy = true; isBusy; ) {
+        for (let isBusy = true; isBusy;) {
           least.model = Math.min(least.model, pods.filter((pod) => pod.isReady).length);
           const { create, remove } = updateStep(strategy, names, pods);
           const created = create.map((name) => ({

@@ -255,7 +255,7 @@ export class RealSystemd {
   /** Waits as long as the model expects, and then until there have been no events for a while. */
   async #rest(reported: readonly ReportedEvent[], ms: number): Promise<void> {
     await sleep(Math.max(0, ms) + 150);
-    for (let before = -1; before < reported.length; ) {
+    for (let before = -1; before < reported.length;) {
       before = reported.length;
       await sleep(200);
     }

@@ -15,7 +15,7 @@ export async function shrinkSet(
   let best = { set: prepared.set, found };
   let names = 0;
   let tries = 0;
-  for (let progress = true; progress && tries < TRIES_MAX; ) {
+  for (let progress = true; progress && tries < TRIES_MAX;) {
     progress = false;
     const candidates = smaller(best.set);
     while (candidates.length > 0 && tries < TRIES_MAX && !progress) {

@@ -71,7 +71,7 @@ export class Draft {
 
   write(bytes: Buffer, at: number): void {
     assertOffset(at);
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const start = startOfPage(at + done);
       const isZeroPage =
         start === at + done &&
@@ -126,7 +126,7 @@ export class Draft {
   read(into: Buffer, at: number): number {
     assertOffset(at);
     const count = Math.max(0, Math.min(into.length, this.#size - at));
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const start = startOfPage(at + done);
       done += this.page(start).copy(into, done, at + done - start, at + count - start);
     }

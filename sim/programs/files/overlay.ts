@@ -92,7 +92,7 @@ export class Overlay {
     const trail: { node: FileNode | null; path: string }[] = [];
     const here = () => trail.at(-1) ?? { node: this.root, path: "" };
     let hasSlash = path.endsWith("/");
-    for (let links = 0; ; ) {
+    for (let links = 0; ;) {
       const { node: parent, path: above } = here();
       if (!parent?.isDirectory) throw new Errno(parent === null ? "ENOENT" : "ENOTDIR");
       const name = parts.shift() ?? ".";

@@ -21,7 +21,7 @@ function cut(writes: readonly Write[], pieces: readonly number[]): Write[] {
   let count = 0;
   return writes.flatMap(([side, bytes]) => {
     const all: Write[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const size =
         (pieces[count++ % pieces.length] ?? 1) +
         (at > 400 && bytes.length - at > 9_000 ? 8_000 : 0);

@@ -85,7 +85,7 @@ function* readPacket(stream: Stream): Reading<Packet> {
   const size = head & FULL;
   const start = yield* stream.take(size);
   const body = size === FULL ? Buffer.from(start) : start;
-  for (let last = size; last === FULL; ) {
+  for (let last = size; last === FULL;) {
     last = (yield* stream.take(4)).readUInt32LE() & FULL;
     yield* stream.take(last, 0);
   }
@@ -275,8 +275,7 @@ class MysqlDecoder implements Decoder {
   }
 
   *#readLogin(stream: Stream, first: Packet): Reading<void> {
-    for (let { type } = first; type !== OK && type !== ERR; )
-      ({ type } = yield* readPacket(stream));
+    for (let { type } = first; type !== OK && type !== ERR;) ({ type } = yield* readPacket(stream));
   }
 
   *#readPreparation(stream: Stream, { type, fields }: Packet, prepared: Prepared): Reading<void> {
@@ -318,7 +317,7 @@ class MysqlDecoder implements Decoder {
       const end = this.#resultOf(yield* readPacket(stream));
       if (end !== null && end.status & CURSOR_EXISTS) return end;
     }
-    for (let rows = 0; ; ) {
+    for (let rows = 0; ;) {
       const packet = yield* readPacket(stream);
       if (!endsRows(packet)) rows++;
       const end = endsRows(packet) ? this.#resultOf(packet) : null;

@@ -108,7 +108,7 @@ class PostgresDecoder implements Decoder {
   constructor(private readonly findings: Findings) {}
 
   *readRequests(stream: Stream): Reading<never> {
-    for (let major = 0; major !== VERSION_3; ) {
+    for (let major = 0; major !== VERSION_3;) {
       const size = (yield* stream.take(4)).readInt32BE() - 4;
       if (size > KEPT_BYTES) throw new Error("no startup message");
       const code = yield* stream.take(size, 4);

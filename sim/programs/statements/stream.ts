@@ -34,7 +34,7 @@ export class Stream {
       return this.#bytes.subarray(from, from + wanted);
     }
     const start = Buffer.allocUnsafe(wanted);
-    for (let read = 0; read < size; ) {
+    for (let read = 0; read < size;) {
       while (this.#at === this.#bytes.length) yield;
       const count = Math.min(size - read, this.#bytes.length - this.#at);
       if (read < wanted) this.#bytes.copy(start, read, this.#at, this.#at + count);

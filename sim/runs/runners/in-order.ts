@@ -37,7 +37,7 @@ export async function* inOrder<Step>(
     wake();
   };
   try {
-    for (let at = 0; at < jobs.length && !stop.signal.aborted; ) {
+    for (let at = 0; at < jobs.length && !stop.signal.aborted;) {
       const state = begun[at];
       const running = begun.filter(({ isOver }) => !isOver).length;
       const next = jobs[begun.length];

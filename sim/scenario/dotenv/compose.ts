@@ -91,7 +91,7 @@ export function readComposeDotenv(
   const use: OnUse = (name, isMissing) =>
     onUse?.({ name, line, isMissing, isOwn: own.has(name) && !Object.hasOwn(outer, name) });
   try {
-    for (let rest = text.value.replace(/\r\n?/g, "\n"); rest !== ""; ) {
+    for (let rest = text.value.replace(/\r\n?/g, "\n"); rest !== "";) {
       const entry = (isRaw ? RAW_ENTRY : ENTRY).exec(rest);
       if (entry === null) throw new InterpolationError("a malformed name or an open quote");
       const { name, single, double, plain, raw } = entry.groups ?? {};

@@ -22,7 +22,7 @@ export function readDotenv(path: string): Parsed<Variables> {
   const variables = new Map<string, string>();
   const warnings: Diagnostic[] = [];
   let rest = text.value.replace(/\r\n?/g, "\n");
-  for (let line = 1; rest !== ""; ) {
+  for (let line = 1; rest !== "";) {
     const { source, variable, problem } = firstEntryOf(rest);
     if (variable !== undefined) variables.set(...variable);
     const position = { file: path, line, column: 1 };

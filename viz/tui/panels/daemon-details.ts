@@ -25,7 +25,7 @@ function linesOf(rows: Iterable<Row>, width: number, count: number): Line[] {
   const room = width - LABEL_WIDTH - 1;
   const lines: Line[] = [];
   for (const [label, text] of rows) {
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       if (lines.length >= count) return lines;
       const most = take(text.slice(at, at + 2 * room), room);
       const space = at + most.length < text.length ? most.lastIndexOf(" ") : -1;

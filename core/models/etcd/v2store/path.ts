@@ -52,7 +52,7 @@ export interface KeyPath {
 export const pathOf: (key: string) => KeyPath = remembered((key: string) => {
   const names: string[] = [];
   const above: string[] = [];
-  for (let start = 1; start < key.length; ) {
+  for (let start = 1; start < key.length;) {
     const slash = key.indexOf("/", start);
     const end = slash < 0 ? key.length : slash;
     names.push(interned(key.slice(start, end)));

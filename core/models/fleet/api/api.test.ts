@@ -331,7 +331,7 @@ describe("pages", () => {
     const registry = new Registry();
     for (let i = 0; i < 200; i++) registry.report(`u${i}.service`, "m");
     const sizes: number[] = [];
-    for (let token = ""; ; ) {
+    for (let token = ""; ;) {
       const page = shown(registry.get(`/state${token === "" ? "" : `?nextPageToken=${token}`}`));
       sizes.push(page.split('"hash"').length - 1);
       token = /"nextPageToken":"([^"]+)"/.exec(page)?.[1] ?? "";

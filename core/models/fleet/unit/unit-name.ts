@@ -86,7 +86,7 @@ export function validateUnitName(name: string): string | null {
 }
 
 function firstInvalidRune(stem: ByteText): number | null {
-  for (let at = 0; at < stem.length; ) {
+  for (let at = 0; at < stem.length;) {
     const { rune, size } = decodeRune(stem, at);
     if (!NAME_BYTE.test(String.fromCodePoint(rune))) return rune;
     at += size;

@@ -304,7 +304,7 @@ export class Transaction {
    * older one stays even if nothing needs it, and can still make the transaction fail.
    */
   #collectGarbage(): void {
-    for (let again = true; again; ) {
+    for (let again = true; again;) {
       again = false;
       for (const ids of this.#inOrder()) {
         const [newest] = this.#jobs(ids);

@@ -177,7 +177,7 @@ function findFragment(state: SystemdState, names: readonly string[]): string | "
 function dropInFolders(name: UnitName, names: readonly string[]): string[] {
   const folders = names.map((candidate) => `${candidate}.d`);
   let stem = name.prefix;
-  for (let dash = stem.lastIndexOf("-", stem.length - 2); dash > 0; ) {
+  for (let dash = stem.lastIndexOf("-", stem.length - 2); dash > 0;) {
     stem = stem.slice(0, dash);
     folders.push(`${stem}-.${name.type}.d`);
     dash = stem.lastIndexOf("-", stem.length - 1);

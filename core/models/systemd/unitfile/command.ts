@@ -35,7 +35,7 @@ export function parseCommands(
   const commands: Command[] = [];
   const problems: ValueProblem[] = [];
   const expand = (word: string) => expandSpecifiers(word, unit, context);
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const first = readWord(text, at);
     if (first === "unbalanced") problems.push(openQuote(text, "ignored"));
     if (first === "unbalanced" || first === null) return { commands, problems, refused: false };
@@ -135,7 +135,7 @@ function readArguments(
     next,
     more,
   });
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     if (/^;(?:\s|$)/.test(text.slice(at, at + 2))) return end(at + 1, true);
     if (/^\\;(?:\s|$)/.test(text.slice(at, at + 3))) {
       words.push(";");

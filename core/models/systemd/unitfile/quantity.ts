@@ -29,7 +29,7 @@ export function parseSize(text: string): number | null {
   const term = /\s*\+?([0-9]+)(\.[0-9]*)?\s*([EPTGMKB]?)\s*/y;
   let total = 0;
   let largest = 0;
-  for (let at = 0; at < text.length || total === 0; ) {
+  for (let at = 0; at < text.length || total === 0;) {
     term.lastIndex = at;
     const match = term.exec(text);
     if (match === null) return null;

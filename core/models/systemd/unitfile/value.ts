@@ -137,7 +137,7 @@ function skipBlanks(text: string, from: number): number {
 /** Splits a value into words. Returns null if a quote is not closed. */
 export function splitWords(text: string, escapes: Escapes = "undo"): string[] | null {
   const words: string[] = [];
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const word = readWord(text, at, escapes);
     if (word === "unbalanced") return null;
     if (word === null) return words;

@@ -17,7 +17,7 @@ export function findMigrations(manifest: Manifest, from: string, to: string): Mi
   const [lower, higher] = down ? [to, from] : [from, to];
   const run: string[] = [];
   const visited = new Set<string>();
-  for (let version = lower; version !== higher; ) {
+  for (let version = lower; version !== higher;) {
     const [step] = manifest.migrations
       .filter((migration) => migration.from === version)
       .filter((migration) => compareReleases(migration.to, higher) <= 0)

@@ -30,7 +30,7 @@ class Draining extends Service {
     for (let minute = 0; minute < minutes; minute++) {
       this.nodes.plane.advance(this.now);
       for (const [host, drain] of this.state.drains ?? []) {
-        for (let next: NodeRequest | null = dueLook(drain); next !== null; ) {
+        for (let next: NodeRequest | null = dueLook(drain); next !== null;) {
           const reply = this.nodes.perform(drain.node, next);
           next = this.ask<"node">({
             kind: "node",

@@ -35,7 +35,7 @@ export class Service {
   }
 
   wait(duration: number) {
-    for (const end = this.now + duration; this.now < end; ) {
+    for (const end = this.now + duration; this.now < end;) {
       this.now += TICK;
       stepInPlace(updateServer, this.state, { kind: "tick" }, this.now);
     }

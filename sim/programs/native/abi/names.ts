@@ -13,7 +13,7 @@ const SEQUENCE_BYTES = [1, 2, 3, 4];
 export function textOfName(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString();
   let text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const size = SEQUENCE_BYTES.find((each) => isUtf8(bytes.subarray(at, at + each)));
     if (size === undefined) text += String.fromCharCode(ESCAPE + bytes.readUInt8(at));
     else text += bytes.toString("utf8", at, at + size);

@@ -257,7 +257,7 @@ export class UnixSocket extends Socket {
   /** Makes the first message of a stream what a read of that size gets. A read ends after a message with descriptors. */
   #cutFirst(size: number): void {
     const pieces: Message[] = [];
-    for (let room = size; !pieces.at(-1)?.rights?.length && (room > 0 || pieces.length === 0); ) {
+    for (let room = size; !pieces.at(-1)?.rights?.length && (room > 0 || pieces.length === 0);) {
       const next = this.#queue.shift();
       if (next === undefined) break;
       if (next.bytes.length > room) this.#queue.unshift({ bytes: next.bytes.subarray(room) });

@@ -122,7 +122,7 @@ export class LineTable {
       Math.floor((opcode - firstSpecial) / this.#lineRange) * this.#instructionBytes;
     let [address, file, line] = [0, 1, 1];
     let open: Omit<Row, "to"> | null = null;
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       const opcode = code.u8();
       if (opcode >= firstSpecial) {
         address += stepOf(opcode);

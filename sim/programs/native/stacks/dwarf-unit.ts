@@ -151,7 +151,7 @@ export class Unit {
     const abbreviations = new Map(this.#abbreviations());
     // The calls in a function that the linker has discarded can seem to cover other code.
     let isDiscarded = false;
-    for (const reader = this.#children; reader.hasMore; ) {
+    for (const reader = this.#children; reader.hasMore;) {
       const code = reader.uleb();
       if (code === 0) continue;
       const abbreviation = abbreviations.get(code);
@@ -217,7 +217,7 @@ export class Unit {
 
   *#oldRangeList({ value }: Field): Generator<Range> {
     const list = this.elf.section(".debug_ranges").at(Number(value));
-    for (let base = this.#addressIn(this.#root, AT.low_pc); ; ) {
+    for (let base = this.#addressIn(this.#root, AT.low_pc); ;) {
       const [from, to] = [list.u64(), list.u64()];
       if (from === 0 && to === 0) return;
       if (from === SELECTS_BASE) base = to;

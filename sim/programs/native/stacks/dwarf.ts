@@ -27,7 +27,7 @@ function frameOf({ folder, path, line }: SourceLine): Frame[] {
 }
 
 function* unitsOf(elf: Elf): Generator<Range & { readonly unit: Unit }> {
-  for (const section = elf.section(".debug_info"); section.hasMore; ) {
+  for (const section = elf.section(".debug_info"); section.hasMore;) {
     const content = section.take(section.u32());
     const ranges = tried(() => {
       const unit = new Unit(elf, content);

@@ -186,7 +186,7 @@ export class EhFrame {
   }
 
   *#entries(): Generator<Entry> {
-    for (const section = this.elf.section(".eh_frame"); section.hasMore; ) {
+    for (const section = this.elf.section(".eh_frame"); section.hasMore;) {
       const entry = this.#readEntry(section);
       if (entry !== undefined) yield entry;
     }

@@ -100,7 +100,7 @@ export class Elf {
 
   /** The symbols that the file takes from others. */
   *imports(): Generator<string> {
-    for (const table = this.section(".dynsym"); table.hasMore; ) {
+    for (const table = this.section(".dynsym"); table.hasMore;) {
       const symbol = table.take(SYMBOL_BYTES);
       const [nameAt, _type, section] = [symbol.u32(), symbol.u16(), symbol.u16()];
       if (section === SHN_UNDEF && nameAt !== 0) yield this.section(".dynstr").at(nameAt).text();
@@ -109,7 +109,7 @@ export class Elf {
 
   /** The libraries that are loaded with the file. */
   *libraries(): Generator<string> {
-    for (const table = this.section(".dynamic"); table.hasMore; ) {
+    for (const table = this.section(".dynamic"); table.hasMore;) {
       const [tag, value] = [table.u64(), table.u64()];
       if (tag === DT_NEEDED) yield this.section(".dynstr").at(value).text();
     }

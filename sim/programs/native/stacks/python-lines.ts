@@ -23,7 +23,7 @@ export function lineInLnotab(table: Reader, offset: number): number {
 /** In 3.10. */
 export function lineInLinetable(table: Reader, offset: number): number {
   let line = 0;
-  for (let end = 0; end <= offset; ) {
+  for (let end = 0; end <= offset;) {
     end += table.u8();
     const step = table.signed(1);
     if (step !== NO_LINE) line += step;
@@ -42,7 +42,7 @@ function signedVarint(table: Reader): number {
 /** Since 3.11. See `Objects/locations.md`. */
 export function lineInLocations(table: Reader, offset: number): number {
   let line = 0;
-  for (let end = 0; end <= offset; ) {
+  for (let end = 0; end <= offset;) {
     const head = table.u8();
     // Skips the columns.
     if (!(head & HEAD.MARK)) continue;

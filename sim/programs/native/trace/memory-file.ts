@@ -32,7 +32,7 @@ export class MemoryFile {
   }
 
   write(bytes: Buffer, offset: number): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       done += must(
         "pwrite64",
         this.#fd,
@@ -47,7 +47,7 @@ export class MemoryFile {
   /** A copy of a range, which gives no memory to its holes. */
   read(size: number, offset: number): Buffer {
     const bytes = Buffer.alloc(Math.max(0, Math.min(size, this.#size - offset)));
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const wanted = Math.min(bytes.length - done, scratch.bytes.length);
       const count = must("pread64", this.#fd, scratch.at, wanted, offset + done);
       done += scratch.bytes.copy(bytes, done, 0, count);
@@ -67,7 +67,7 @@ export class MemoryFile {
 
   /** The parts of a range whose pages have memory. Even a read of the others would allocate them. */
   *extents([from, to]: readonly [number, number]): Iterable<readonly [from: number, to: number]> {
-    for (let end = from; end < to; ) {
+    for (let end = from; end < to;) {
       const next = realCall(callNumber("lseek"), this.#fd, end, SEEK.DATA);
       if (next < 0 || next >= to) return;
       end = must("lseek", this.#fd, next, SEEK.HOLE);

@@ -33,7 +33,7 @@ export class Memory {
   read(at: number, size: number): Buffer {
     if (size < 0) fail("EINVAL");
     const bytes = Buffer.allocUnsafe(size);
-    for (let done = 0; done < size; ) {
+    for (let done = 0; done < size;) {
       const count = this.#transfer(READ, at + done, size - done);
       done += scratch.bytes.copy(bytes, done, DATA, DATA + count);
     }
@@ -41,7 +41,7 @@ export class Memory {
   }
 
   write(at: number, bytes: Buffer): void {
-    for (let done = 0; done < bytes.length; )
+    for (let done = 0; done < bytes.length;)
       done += this.#transfer(WRITE, at + done, bytes.copy(scratch.bytes, DATA, done));
   }
 
@@ -65,7 +65,7 @@ export class Memory {
   /** Without the zero at its end. */
   bytesOfText(at: number): Buffer {
     const pieces: Buffer[] = [];
-    for (let from = at; ; ) {
+    for (let from = at; ;) {
       const piece = this.read(
         from,
         Math.min(TEXT_PIECE_BYTES, PAGE_BYTES - (from & (PAGE_BYTES - 1))),

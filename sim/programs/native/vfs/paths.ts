@@ -115,7 +115,7 @@ export function locate(
   const root = { node: kernel.container?.node ?? tamed(kernel.disk.overlay.root, "/"), path: "" };
   const trail: { node: FileNode | null; path: string }[] = [];
   let hasSlash = given.endsWith("/");
-  for (let links = 0; ; ) {
+  for (let links = 0; ;) {
     const { node: parent, path: above } = trail.at(-1) ?? root;
     if (!parent?.isDirectory) fail(parent === null ? "ENOENT" : "ENOTDIR");
     checkAccess(thread, parent, MAY.EXEC);

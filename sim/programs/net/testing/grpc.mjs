@@ -159,7 +159,7 @@ async function force(client, say) {
 /** Calls without a gap, so that one is under way whenever the server retires a connection. */
 async function aging(client, say) {
   const codes = new Set();
-  for (const end = Date.now() + 400; Date.now() < end; ) {
+  for (const end = Date.now() + 400; Date.now() < end;) {
     codes.add(await new Promise((done) => client.big(1, (error) => done(error?.code ?? 0))));
   }
   say("codes", [...codes]);

@@ -164,7 +164,7 @@ export class Directory {
       const [exit] = near.sort((a, b) => distance(a) - distance(b));
       if (exit !== undefined) take(id, exit.host);
     }
-    for (let before = 0; before !== ids.size; ) {
+    for (let before = 0; before !== ids.size;) {
       before = ids.size;
       for (const id of [...ids]) {
         const [only, other] = choices(id);

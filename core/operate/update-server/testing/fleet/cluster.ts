@@ -171,7 +171,7 @@ export class StoryCluster {
   work(state: ServerState, ask: (question: Question<"node">) => Answer<"node">): void {
     const isKilled = (): boolean => chance(this.#dice, this.story.killed);
     for (const drain of [...(state.drains?.values() ?? [])]) {
-      for (let next: NodeRequest | null = dueLook(drain); next !== null && !isKilled(); ) {
+      for (let next: NodeRequest | null = dueLook(drain); next !== null && !isKilled();) {
         const reply = this.nodes.perform(drain.node, next);
         if (next.kind === "cordon") this.#judgeCordon(drain.node);
         if (next.kind === "uncordon") this.#judgeUncordon(drain.node);

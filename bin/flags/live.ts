@@ -4,6 +4,7 @@ import { FileTooLarge, readInput } from "../../adapters/files/input/index.js";
 import type { Diagnostic, Micros, Parsed } from "../../core/kernel/index.js";
 import { errorIn, readDuration } from "../../sim/scenario/index.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
+import { type Ending, EXIT, endWith } from "../terminal/exit.js";
 
 /** An invalid option or file of the user. {@link guarded} prints its message and ends the command with 2. */
 export class FlagError extends Error {
@@ -166,13 +167,13 @@ export function readUser({ user }: UserFlag): { readonly user?: Credentials } {
 }
 
 /** Runs a command. Prints a `FlagError` and turns it into exit code 2. */
-export async function guarded(work: () => Promise<number>): Promise<void> {
+export async function guarded(work: () => Promise<Ending>): Promise<void> {
   try {
-    process.exitCode = await work();
+    endWith(await work());
   } catch (error) {
     if (!(error instanceof FlagError)) throw error;
     console.error(error.message);
-    process.exitCode = 2;
+    process.exitCode = EXIT.badInput;
   }
 }
 

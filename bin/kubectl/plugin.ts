@@ -7,7 +7,7 @@ import { clusterWords, logInAsPod, serviceAccountOption } from "../commands/plan
 import { rolloutCommand } from "../commands/plan/rollout.js";
 import { isInPod } from "../flags/service-account.js";
 import { declareOutputs } from "../output/index.js";
-import { EXIT } from "../terminal/exit.js";
+import { conclude, EXIT } from "../terminal/exit.js";
 import { packageVersion } from "../terminal/package.js";
 import { addKubectlFlags } from "./flags.js";
 
@@ -22,7 +22,7 @@ export function pluginProgram(): Command {
   const program = new Command("kubectl orrery")
     .description("predict drains, rollouts and capacity of the current context; changes nothing")
     .version(packageVersion(), "-V, --version", "print the version")
-    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? EXIT.held : EXIT.badInput));
+    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? EXIT.done : EXIT.badInput));
   for (const command of [drainCommand(), rolloutCommand(), capacityCommand()]) {
     command
       .addOption(
@@ -101,7 +101,7 @@ async function predictDrain(
     console.error("warning: kubectl drain fails with both a node and --selector. Pass only one.");
   if ((flags.timeout ?? 0) >= 0) return;
   console.error("warning: kubectl drain fails with a negative --timeout. Pass 0 for no limit.");
-  process.exitCode = EXIT.violated;
+  conclude("failed");
 }
 
 /** Turns kubectl's flags into those of `orrery plan`. The context is named once, so that all listings are of one cluster. */

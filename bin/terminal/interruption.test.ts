@@ -19,7 +19,7 @@ function interrupt(causes: readonly Cause[], outlivesTerminal = true) {
       process.listeners(cause).at(-1)?.(cause);
     else Interruption.loseOutput(cause);
   }
-  interruption.finish(false);
+  interruption.finish("passed");
   const endsAtOnce = exit.mock.calls.length > 0;
   return { stops: interruption.signal.aborted, endsAtOnce, code: process.exitCode };
 }

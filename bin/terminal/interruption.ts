@@ -1,5 +1,6 @@
 import { constants } from "node:os";
-import { EXIT } from "./exit.js";
+import type { Verdict } from "../../core/kernel/index.js";
+import { conclude, EXIT } from "./exit.js";
 
 type StopSignal = "SIGINT" | "SIGTERM" | "SIGHUP";
 
@@ -51,8 +52,9 @@ export class Interruption {
   }
 
   /** Sets the exit code. An unfinished check has not passed, but what it has found counts. */
-  finish(isViolated: boolean): void {
-    process.exitCode = isViolated ? EXIT.violated : (this.#code ?? EXIT.held);
+  finish(verdict: Verdict): void {
+    if (this.#code !== null) process.exitCode = this.#code;
+    conclude(verdict);
     if (this.#code === null) this.close();
   }
 

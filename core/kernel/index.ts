@@ -81,3 +81,4 @@ export {
   SECOND,
   unreachable,
 } from "./units.js";
+export { type Verdict, worstVerdict } from "./verdict.js";

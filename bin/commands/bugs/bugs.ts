@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { BUGS } from "../../../sim/scenario/index.js";
-import { EXIT } from "../../terminal/exit.js";
+import { conclude } from "../../terminal/exit.js";
 
 /** `orrery bugs [WORD…]`: lists the deliberate bugs that `--bug` switches on. */
 export function bugsCommand(): Command {
@@ -23,6 +23,6 @@ Examples:
       for (const [name, meaning] of found) console.log(`${name}\n    ${meaning}`);
       if (found.length > 0) return;
       console.error(`no bug has ${words.join(" and ")} in its name or description`);
-      process.exitCode = EXIT.violated;
+      conclude("failed");
     });
 }

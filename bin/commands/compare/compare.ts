@@ -3,9 +3,12 @@ import { modelOf } from "../../../adapters/explain/compare/index.js";
 import { originOf } from "../../../adapters/explain/rerun/index.js";
 import { compareWithModel } from "../../../core/checks/compare/index.js";
 import { formatModelComparison } from "../../../viz/status/index.js";
-import { accept, EXIT, readScenario } from "../../flags/scenario.js";
+import { accept, readScenario } from "../../flags/scenario.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
+import { conclude } from "../../terminal/exit.js";
+
+const VERDICTS = { same: "passed", different: "failed", unknown: "failed" } as const;
 
 interface CompareFlags extends DataFlags {
   readonly scenario?: string;
@@ -62,5 +65,5 @@ function compare(path: string, flags: CompareFlags): void {
   const source = scenario === null ? "the settings in the log" : `the scenario ${scenario.name}`;
   if (flags.json === true) printData(comparison, flags);
   else process.stdout.write(formatModelComparison(comparison, source));
-  process.exitCode = comparison.verdict === "same" ? EXIT.held : EXIT.violated;
+  conclude(VERDICTS[comparison.verdict]);
 }

@@ -51,7 +51,7 @@ async function ctl(words: readonly string[], flags: { readonly socket?: string }
       : sendControl(path, words));
     if (!ok) console.error(printableLines(text));
     else if (text !== "") console.log(printableLines(text));
-    process.exitCode = ok ? EXIT.held : EXIT.badInput;
+    process.exitCode = ok ? EXIT.done : EXIT.badInput;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     console.error(printableLines(`${path}: ${why}`));

@@ -16,7 +16,7 @@ import { errorIn, readText, readVerbatim } from "../../../sim/scenario/index.js"
 import { fileKind } from "../../input/file-kind.js";
 import { fileOrScenario } from "../../input/scenarios.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
-import { EXIT } from "../../terminal/exit.js";
+import { conclude, EXIT } from "../../terminal/exit.js";
 
 interface LintFlags extends DataFlags {
   readonly as?: LintKind;
@@ -112,7 +112,7 @@ function lint(paths: readonly string[], flags: LintFlags): void {
     for (const problem of problems) console.error(formatDiagnostic(problem));
   }
   if (problems.length > 0) process.exitCode = EXIT.badInput;
-  else process.exitCode = findings.some(isCertain) ? EXIT.violated : EXIT.held;
+  else conclude(findings.some(isCertain) ? "failed" : "passed");
 }
 
 /** A guess must not fail a user's pipeline. */

@@ -19,13 +19,14 @@ import {
 } from "../../../core/view/index.js";
 import { noteSentence, registerHistoryOf } from "../../../viz/analysis/incident/index.js";
 import { append } from "../../flags/repeated.js";
-import { EXIT, refuseIn, wholeNumber } from "../../flags/scenario.js";
+import { refuseIn, wholeNumber } from "../../flags/scenario.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { loadCodeOf, rerunLog } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
+import { conclude } from "../../terminal/exit.js";
 import { outputIsTaken } from "../../terminal/standard-output.js";
 import { Grep } from "./grep.js";
 import { writeTlaTrace } from "./tla-trace.js";
@@ -230,7 +231,7 @@ function printRerun(reader: LogReader, path: string, flags: LogFlags): void {
   console.error(
     `${path}: stopped at ${formatTime(first.at)}, because this version produces different records after that. ${reason}.`,
   );
-  process.exitCode = isOfOtherVersion(reader) ? EXIT.otherVersion : EXIT.violated;
+  conclude(isOfOtherVersion(reader) ? "unknown" : "failed");
 }
 
 async function drawHistory(reader: LogReader, path: string, file: string): Promise<void> {

@@ -5,9 +5,10 @@ import { type Diagnostic, globMatches, type Micros } from "../../../core/kernel/
 import { type TraceEvent, traceJson } from "../../../core/models/raft/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import { errorIn } from "../../../sim/scenario/index.js";
-import { EXIT, refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../flags/scenario.js";
 import { rerunLog } from "../../input/log-code.js";
 import { saveOutput } from "../../output/index.js";
+import { conclude } from "../../terminal/exit.js";
 
 /** Which part of a run to trace. */
 export interface TraceFilter {
@@ -53,7 +54,7 @@ export function writeTlaTrace(
     console.error(
       `The trace ends at ${formatTime(traced.until)}, because this version produces different records after that.${reason}`,
     );
-    process.exitCode = isOther ? EXIT.otherVersion : EXIT.violated;
+    conclude(isOther ? "unknown" : "failed");
   }
   if (traced.preVotes) {
     console.error(

@@ -6,9 +6,10 @@ import { fieldsOf, formatTime, printable, type TraceNote } from "../../../core/v
 import { evidenceFromThread, type Probe } from "../../../sim/runs/index.js";
 import { lostValueOf, verdictIn, withEvents } from "../../../viz/analysis/incident/index.js";
 import { facts } from "../../../viz/analysis/timeline/index.js";
-import { accept, EXIT, refuseIn } from "../../flags/scenario.js";
+import { accept, refuseIn } from "../../flags/scenario.js";
 import { loadCodeOf } from "../../input/log-code.js";
 import { readTimeline } from "../../input/open-timeline.js";
+import { conclude } from "../../terminal/exit.js";
 
 export interface TraceFlags {
   readonly trace?: true;
@@ -81,7 +82,7 @@ export async function traceOfLog(
     console.error(
       `${path}: stopped at ${formatTime(end)}, because the run then differs from the log. Has a file changed${probes.length > 0 ? ", or does a probe change a value" : ""}?`,
     );
-    process.exitCode = EXIT.violated;
+    conclude("failed");
   }
   for (const place of new Set(probes.map(({ file, line }) => `${file}:${line}`)))
     if (!evidence.trace.some(({ kind, frames }) => kind === "probe" && frames?.[0] === place))

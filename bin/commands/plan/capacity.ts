@@ -1,8 +1,9 @@
 import { Command, Option } from "commander";
 import { PACKINGS } from "../../../core/operate/capacity/index.js";
-import { EXIT, wholeNumber } from "../../flags/scenario.js";
+import { wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
+import { conclude } from "../../terminal/exit.js";
 import { readArchives } from "./archives.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
 import { type InventoryFlags, inventoryOptions, openInventory, originRows } from "./inventory.js";
@@ -71,7 +72,7 @@ Examples:
       );
       const { holds, text } = planCapacity(inventory, flags, originRows(paths, flags));
       console.log(text);
-      if (!holds) process.exitCode = EXIT.violated;
+      if (!holds) conclude("failed");
     });
   return declareOutputs(command, { html: "page" });
 }

@@ -26,9 +26,10 @@ import {
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
 import { drainPage, drainText, fitted, type InputRemarks } from "../../../viz/plan/index.js";
-import { EXIT, refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";
+import { conclude } from "../../terminal/exit.js";
 import { shellLine } from "../../terminal/invocation.js";
 import { withProgress } from "../../terminal/progress.js";
 import { outputWidth } from "../../terminal/width.js";
@@ -177,7 +178,7 @@ export async function planDrain(paths: string[], typed: DrainFlags): Promise<voi
   const isGood =
     forecast.pods > 0 &&
     forecast.drains.every(({ verdict, waits }) => verdict === "drains" && waits === undefined);
-  if (!isGood || limits?.some(({ holds }) => !holds)) process.exitCode = EXIT.violated;
+  if (!isGood || limits?.some(({ holds }) => !holds)) conclude("failed");
 }
 
 function rehearsalOf({ context }: DrainFlags): string | undefined {

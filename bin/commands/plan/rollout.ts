@@ -22,9 +22,10 @@ import {
 } from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { readMeasured } from "../../flags/durations.js";
-import { EXIT, SEED_MAX, wholeNumber } from "../../flags/scenario.js";
+import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
+import { conclude } from "../../terminal/exit.js";
 import { packageVersion } from "../../terminal/package.js";
 import { withProgress } from "../../terminal/progress.js";
 import { readArchives } from "./archives.js";
@@ -242,7 +243,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   );
   const isUnknown = limits.length > 0 && forecasts.some(({ verdict }) => verdict === "unknown");
   if (isUnknown && !isBroken) console.error("--require fails because the answer is unknown.");
-  process.exitCode = isBroken || isUnknown ? EXIT.violated : EXIT.held;
+  conclude(isBroken || isUnknown ? "failed" : "passed");
 }
 
 /** Without `--html`, so that the page doesn't depend on its own name. */

@@ -25,7 +25,7 @@ import {
   statusOf,
   writeFiles,
 } from "../../output/index.js";
-import { EXIT } from "../../terminal/exit.js";
+import { conclude } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { packageVersion } from "../../terminal/package.js";
@@ -123,14 +123,14 @@ async function record(command: Command, folder: string): Promise<void> {
       verdict.audit,
     );
     if (next !== undefined) console.error(`\n${next.heading}\n  ${printable(next.line)}`);
-    process.exitCode = EXIT.violated;
+    conclude("failed");
   }
   if (!door.entries.some(({ request, response }) => !isRead(request) && response)) {
     if (verdict !== undefined) return;
     console.error(
       "\nNothing was saved, because no request has sent any data. Create something before you press Ctrl+C.",
     );
-    process.exitCode = EXIT.violated;
+    conclude("failed");
     return;
   }
   const creator = { name: "orrery", version: packageVersion() };

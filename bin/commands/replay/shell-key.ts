@@ -1,4 +1,5 @@
 /** The key `s` of a replay, which runs `orrery shell` on the same terminal. */
+
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, readSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -6,6 +7,7 @@ import { type LogHeader, type Micros, SECOND } from "../../../core/kernel/index.
 import { fieldsOf, formatTime, printable } from "../../../core/view/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { EXIT } from "../../flags/scenario.js";
+import { meansVerdict } from "../../terminal/exit.js";
 import { consentWords } from "../shell/stored-run.js";
 
 type Shell = (host: string, at: Micros) => Promise<string>;
@@ -22,7 +24,7 @@ export function shellKey(path: string, { kind, origin }: LogHeader): { shell?: S
       const where = [path.replace(/^-/, "./-"), "--at", `${at / SECOND}s`, "--host", host];
       const status = await runOrrery(["shell", ...where, ...consent]);
       // The screen would cover the reason for a refusal at once.
-      if (status === EXIT.badInput || status === EXIT.otherVersion)
+      if (status === EXIT.badInput || meansVerdict(status, "unknown"))
         ask("Press Enter to return to the replay.");
       return `back from ${printable(host)} at ${formatTime(at)}`;
     },

@@ -15,12 +15,13 @@ import {
   rolloutDriver,
 } from "../../../core/operate/rollout/index.js";
 import { openRecording, type Recording } from "../../flags/recording.js";
+import { type Ending, endWith } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 import type { Notifier } from "./notifier.js";
 import type { RolloutPage } from "./page.js";
 import { HostTable } from "./screen.js";
-import { exitCodeOf, printEnd, printFact } from "./text.js";
+import { endingOf, printEnd, printFact } from "./text.js";
 
 /** The table counts down in seconds. */
 const REDRAW_MS = 1_000;
@@ -56,7 +57,7 @@ export async function apply(
   nodes: DrivenNodes | null,
   config: RolloutConfig,
   { recording, path, json, page, notifier, rehearsedTime = null }: Outputs,
-): Promise<number> {
+): Promise<Ending> {
   const recorder = new Recorder(recording.sink, recording.seq, recording.at);
   const clock = realClock(recording.at);
   // Lines that come back through a pipe, as with tee, would land inside the table.
@@ -122,9 +123,9 @@ export async function apply(
   recorder.end();
   printEnd(ended, path, json, timed);
   await notifier?.end(ended);
-  interruption.finish(false);
+  interruption.finish("passed");
   // From here on, a closed pipe ends the process, which must not turn a halt into a success.
-  if (ended.cause !== "interrupted") process.exitCode = exitCodeOf(ended);
+  if (ended.cause !== "interrupted") endWith(endingOf(ended));
   if (!interruption.signal.aborted) await page?.linger();
   return Number(process.exitCode);
 }

@@ -7,6 +7,7 @@ import {
 import type { RolloutEnded } from "../../../core/operate/rollout/index.js";
 import { printable } from "../../../core/view/index.js";
 import { FlagError } from "../../flags/live.js";
+import type { Ending } from "../../terminal/exit.js";
 
 /** Posts to the webhook of `--apply`, if there is one: in order, and with one ending. */
 export class Notifier {
@@ -19,7 +20,7 @@ export class Notifier {
   }
 
   /** Runs the command, and posts the error with which it ends. */
-  async around(version: string, work: () => Promise<number>): Promise<number> {
+  async around(version: string, work: () => Promise<Ending>): Promise<Ending> {
     try {
       return await work();
     } catch (error) {

@@ -39,7 +39,7 @@ import { isSimulated } from "../../flags/simulate.js";
 import { type WebFlags, webOptions } from "../../flags/web.js";
 import { isSample } from "../../input/samples.js";
 import { declareOutputs } from "../../output/index.js";
-import { EXIT } from "../../terminal/exit.js";
+import type { Ending } from "../../terminal/exit.js";
 import { LOSS_CODES } from "../../terminal/interruption.js";
 import { apply, openRolloutLog } from "./apply.js";
 import { checkBack, wayBack } from "./back.js";
@@ -53,7 +53,7 @@ import { readSaved, saveRehearsal } from "./saved.js";
 import { rehearseLive } from "./screen.js";
 import { SHORT_HELP } from "./short-help.js";
 import { RELEASES, type SimulatedFlags, simulateRollout } from "./simulated.js";
-import { exitCodeOf, printEnd, printJson, printRehearsal, printSteps } from "./text.js";
+import { endingOf, printEnd, printJson, printRehearsal, printSteps } from "./text.js";
 import { withoutUnreachable } from "./unreachable.js";
 
 interface RolloutFlags extends HostsFlags, SimulatedFlags, WebFlags {
@@ -182,14 +182,14 @@ Examples:
     .action((flags: RolloutFlags) => guarded(() => notifying(flags, command)));
 }
 
-function notifying(flags: RolloutFlags, command: Command): Promise<number> {
+function notifying(flags: RolloutFlags, command: Command): Promise<Ending> {
   const webhook = readUrl("--webhook", flags.webhook);
   const isReal = flags.apply && flags.simulate === undefined && !isSample(flags.hosts);
   const notifier = new Notifier(isReal ? webhook : undefined);
   return notifier.around(flags.to ?? "", () => rollout(flags, command, notifier));
 }
 
-async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier): Promise<number> {
+async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier): Promise<Ending> {
   const { to = "", stateDir = null, json = false, context, back, allowDowngrade } = flags;
   if (flags.to !== undefined && !/^\w[\w.+~:-]*(?:@sha256:[0-9a-f]{12})?$/.test(to)) {
     const advice = "Write it as orrery status shows versions";
@@ -328,11 +328,11 @@ async function rollout(flags: RolloutFlags, command: Command, notifier: Notifier
     }
     if (steps.ended !== null) printEnd(steps.ended, null, json);
     else if (!json) console.log("\nNothing was changed. Add --apply to begin.");
-    if (!isRefused && isInTheWay(checklist)) return EXIT.violated;
+    if (!isRefused && isInTheWay(checklist)) return "failed";
     const ending = steps.ended ?? rehearsal?.cases[0]?.endings[0];
     const outcome = ending?.outcome ?? "done";
     // The rehearsal covers only the hosts that answer.
-    return exitCodeOf({ outcome: outcome === "done" && config.unreachable ? "stopped" : outcome });
+    return endingOf({ outcome: outcome === "done" && config.unreachable ? "stopped" : outcome });
   } finally {
     await page?.close();
     await Promise.all(hosts.map((host) => host.close()));

@@ -19,9 +19,9 @@ import type { Hosts } from "../../flags/hosts.js";
 import { refuse } from "../../flags/live.js";
 import { accept } from "../../flags/scenario.js";
 import { failAfterResult } from "../../output/index.js";
-import { EXIT } from "../../terminal/exit.js";
+import type { Ending } from "../../terminal/exit.js";
 import { rehearseLive } from "./screen.js";
-import { exitCodeOf, printEnd, printFact, printRehearsal, printSteps } from "./text.js";
+import { endingOf, printEnd, printFact, printRehearsal, printSteps } from "./text.js";
 
 /** What the release does in `--simulate --apply`. */
 export const RELEASES = ["good", "no-boot", "no-etcd", "damaged-image", "fails-late"] as const;
@@ -43,7 +43,7 @@ export async function simulateRollout(
   options: RehearsalOptions,
   { apply, json = false, overwrite = false, simulate = "good" }: SimulatedFlags,
   out: string | undefined,
-): Promise<number> {
+): Promise<Ending> {
   if (simulate !== "good" && !apply) {
     refuse(
       "E_FLAG",
@@ -60,7 +60,7 @@ export async function simulateRollout(
   printSteps(steps, looks, config, json);
   if (steps.ended !== null) {
     printEnd(steps.ended, null, json);
-    return exitCodeOf(steps.ended);
+    return endingOf(steps.ended);
   }
   if (!apply) {
     const rehearsal = await rehearseLive(
@@ -72,7 +72,7 @@ export async function simulateRollout(
     printRehearsal(rehearsal, json);
     if (!json) console.log("\nAdd --apply to watch one run.");
     const ending = rehearsal.cases[0]?.endings[0];
-    return ending === undefined ? EXIT.violated : exitCodeOf(ending);
+    return ending === undefined ? "failed" : endingOf(ending);
   }
   const scenario = modelOf(looks, config, options).scenarioFor({
     name: simulate,
@@ -86,7 +86,7 @@ export async function simulateRollout(
   );
   if (ended === undefined) console.error("The rollout did not end within a simulated year.");
   else printEnd(ended, out ?? LOG, json);
-  return ended === undefined ? EXIT.violated : exitCodeOf(ended);
+  return ended === undefined ? "failed" : endingOf(ended);
 }
 
 function modelOf(

@@ -22,17 +22,17 @@ import {
 } from "../../../core/view/index.js";
 import type { Rehearsal } from "../../../sim/twin/index.js";
 import { nameRanges } from "../../../viz/status/index.js";
-import { EXIT } from "../../terminal/exit.js";
+import { type Ending, EXIT } from "../../terminal/exit.js";
 import { shellLine } from "../../terminal/invocation.js";
 
-const CODES = {
-  done: EXIT.held,
-  halted: EXIT.violated,
+const ENDINGS = {
+  done: "passed",
+  halted: "failed",
   refused: EXIT.badInput,
   stopped: 4,
 } as const;
 
-export const exitCodeOf = ({ outcome }: Pick<RolloutEnded, "outcome">): number => CODES[outcome];
+export const endingOf = ({ outcome }: Pick<RolloutEnded, "outcome">): Ending => ENDINGS[outcome];
 
 const RETRY = "The release is not tried again there without --retry.";
 

@@ -59,11 +59,12 @@ import { hasOnlyDrills, type Options, readOptions, withDefaults } from "../../fl
 import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
 import { noteOnDate, noteOnSavedCommand, whyCommandProvesNoFix } from "../../flags/rules.js";
-import { accept, choosePlan, EXIT, openScenario, type PlanFlags } from "../../flags/scenario.js";
+import { accept, choosePlan, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
 import { failAfterResult, isStream } from "../../output/index.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
+import { conclude } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { listGroups, listScenarios } from "./list.js";
@@ -94,7 +95,8 @@ export async function run(command: Command): Promise<void> {
     if (!(error instanceof EngineError)) refuseMistake(error);
     console.error("No verdict, because Orrery itself failed:");
     for (const line of error.message.split("\n")) console.error(`  ${printable(line)}`);
-    process.exit(EXIT.violated);
+    conclude("failed");
+    process.exit();
   }
 }
 
@@ -177,12 +179,15 @@ async function runAndReport(
   }
   const summary = simulation.finish();
   progress.done();
-  interruption.finish(summary.verdict === "violated");
+  const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
+  // What else breaks after Orrery has ended a program, or in servers that don't work without faults, shows nothing.
+  const isVoid = limit !== undefined || (unfit !== undefined && Boolean(watched?.monitor.broken));
+  const hasFailed = summary.verdict === "violated" || Boolean(watched?.monitor.broken);
+  interruption.finish(isVoid || hasFailed ? "failed" : "passed");
   // What went into a pipe cannot be replayed or indexed.
   const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
   const { out: _, ...unsaved } = flags;
-  const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
   if (unfit !== undefined && watched?.monitor.broken) watched.monitor.broken = unfit;
   const broken = scenario.workload === undefined ? null : (watched?.monitor.broken ?? null);
   const sum = log.sum();
@@ -190,7 +195,7 @@ async function runAndReport(
   const trials = audit && auditOfFact(audit.data);
   const [requests] =
     watched?.judges.flatMap(({ tested }) => tested?.rollouts?.requests ?? []) ?? [];
-  if (limitIn(trials) !== undefined) process.exitCode = EXIT.violated;
+  if (limitIn(trials) !== undefined) conclude("failed");
   // The report would blame the program for being down after Orrery has ended it.
   if (limit !== undefined && flags.json !== true)
     console.log(`No verdict, because ${printable(limit.detail)}`);
@@ -235,7 +240,7 @@ async function runAndReport(
   const doubt = hasPassed ? whyCommandProvesNoFix(typed, scenario) : null;
   if (doubt !== null) {
     console.error(printable(`No verdict, because ${doubt}`));
-    process.exitCode = EXIT.otherVersion;
+    conclude("unknown");
   }
   const note = (hasPassed && noteOnSavedCommand(typed, scenario)) || noteOnDate(typed, scenario);
   if (note !== null) console.error(note);
@@ -295,7 +300,7 @@ function reportTests({ monitor, judges }: WatchedRun): void {
       ...untested,
     ].join("\n"),
   );
-  if (untested.length > 0) process.exitCode = EXIT.violated;
+  if (untested.length > 0) conclude("failed");
 }
 
 /** The same story as `check` tells. The tables of hosts need `--verbose`. */
@@ -339,7 +344,7 @@ function warnOfIdleServers({ judges }: WatchedRun, { allowUntested = [] }: Scena
   }
 }
 
-/** Reports the properties after the run, and lets a violated one decide the exit code. */
+/** Reports the properties after the run. */
 function reportProperties(
   properties: readonly Property[],
   { monitor }: WatchedRun,
@@ -349,7 +354,6 @@ function reportProperties(
   const text = propertyLines(properties, monitor);
   if (json === true) process.stderr.write(text);
   else process.stdout.write(text);
-  if (monitor.broken !== null) process.exitCode = EXIT.violated;
 }
 
 /** Real time between two checks for signals, in ms. */

@@ -40,6 +40,7 @@ import {
 } from "../../flags/scenario.js";
 import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { openDashboard, type WebFlags, webOptions } from "../../flags/web.js";
+import { conclude, type Ending, endWith } from "../../terminal/exit.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { readPayloads } from "./payload-flag.js";
 import { saveLog } from "./save-log.js";
@@ -197,7 +198,7 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
     failed: (error) => {
       console.error(error);
       console.error(`seed ${flags.seed}: this is a bug in Orrery; the cluster is stopped.`);
-      void stop(EXIT.violated);
+      void stop("failed");
     },
   });
   const { world } = cluster;
@@ -207,7 +208,7 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
   // So that `orrery replay --follow` shows what has just happened.
   const flushing = setInterval(() => void log?.flush(), 1_000);
   let stopping = false;
-  const stop = async (code?: number): Promise<void> => {
+  const stop = async (ending?: Ending): Promise<void> => {
     if (stopping) return;
     stopping = true;
     clearInterval(flushing);
@@ -220,15 +221,17 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
     } catch (error) {
       reportError(error, "the end of the run");
       log?.close();
-      process.exit(EXIT.violated);
+      conclude("failed");
+      process.exit();
     }
     const problem = log?.close() ?? null;
     if (problem !== null) console.error(formatDiagnostic(problem));
     say(
       `${formatTime(summary.at)}  stopped after ${summary.events} events; ${summary.violations.length} invariants violated`,
     );
-    const violated = summary.violations.length > 0 ? EXIT.violated : EXIT.held;
-    process.exit(code ?? (problem === null ? violated : EXIT.badInput));
+    const verdict = summary.violations.length > 0 ? "failed" : "passed";
+    endWith(ending ?? (problem === null ? verdict : EXIT.badInput));
+    process.exit();
   };
   const control = new Control(
     {

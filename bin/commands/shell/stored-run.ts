@@ -1,4 +1,5 @@
 /** Reads from a log what a shell needs, and says why a log has no shell. */
+
 import { existsSync, statSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
 import {
@@ -15,6 +16,7 @@ import { type Arrival, programFilesOf } from "../../../sim/simulation/index.js";
 import { accept, EXIT, refuseIn } from "../../flags/scenario.js";
 import { commandOfRun, locateCode } from "../../input/log-code.js";
 import { checkLog } from "../../input/open-log.js";
+import { endWith } from "../../terminal/exit.js";
 import { COMPARED, keyOf } from "../log/trace.js";
 
 /** More changed files than this are only counted. */
@@ -142,5 +144,6 @@ export function checkSameRun(
   console.error(
     `error: ${path}: the run differs from the log at ${time}, so there is no shell after that.\n  ${why}`,
   );
-  process.exit(isOfOther ? EXIT.otherVersion : EXIT.badInput);
+  endWith(isOfOther ? "unknown" : EXIT.badInput);
+  process.exit();
 }

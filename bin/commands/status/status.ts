@@ -17,7 +17,7 @@ import { guarded } from "../../flags/live.js";
 import { type LookFlags, lookOptions, readLook } from "../../flags/look.js";
 import { isSimulated } from "../../flags/simulate.js";
 import { type DataFlags, dataText, formatOption } from "../../terminal/data.js";
-import { EXIT } from "../../terminal/exit.js";
+import { type Ending, EXIT } from "../../terminal/exit.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 
 interface StatusFlags extends HostsFlags, LookFlags, DataFlags {
@@ -67,7 +67,9 @@ Examples:
     .action((flags: StatusFlags) => guarded(() => status(flags)));
 }
 
-async function status(flags: StatusFlags): Promise<number> {
+const VERDICTS = { ok: "passed", warning: "failed", unknown: "failed" } as const;
+
+async function status(flags: StatusFlags): Promise<Ending> {
   checkContext(flags.context);
   checkStateDir(flags.stateDir);
   const simulates = isSimulated(flags);
@@ -84,7 +86,7 @@ async function status(flags: StatusFlags): Promise<number> {
       : formatSurvey(found, flags.all),
   );
   if (readings.every((reading) => reading.status === null)) return EXIT.badInput;
-  return found.verdict === "ok" ? EXIT.held : EXIT.violated;
+  return VERDICTS[found.verdict];
 }
 
 async function readReal(

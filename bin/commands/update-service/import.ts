@@ -13,7 +13,7 @@ import {
 } from "../../../adapters/update-service/index.js";
 import { printable } from "../../../core/view/index.js";
 import { guarded, readFileFlag, readUrl, refuse } from "../../flags/live.js";
-import { EXIT } from "../../terminal/exit.js";
+import type { Ending } from "../../terminal/exit.js";
 import { readOptions, type ServiceFlags } from "./options.js";
 import { withService } from "./run.js";
 
@@ -61,7 +61,7 @@ export function importCommand(): Command {
 /** Runs an import with the taker of a service. */
 type Target = <T>(work: (take: Taker) => Promise<T>) => Promise<T>;
 
-async function runImport(address: string, flags: ImportFlags & ServiceFlags): Promise<number> {
+async function runImport(address: string, flags: ImportFlags & ServiceFlags): Promise<Ending> {
   const { url, hasSuffix } = readAddress("<url>", address);
   const token = readToken("--token-file", flags.tokenFile, "NEBRASKA_BEARER_TOKEN");
   const into = readTarget(flags);
@@ -85,7 +85,7 @@ async function runImport(address: string, flags: ImportFlags & ServiceFlags): Pr
       .map(printable)
       .join("\n"),
   );
-  return isWhole(imported) ? EXIT.held : EXIT.violated;
+  return isWhole(imported) ? "passed" : "failed";
 }
 
 /** Also takes the `SERVER` of a host. */

@@ -70,7 +70,7 @@ export async function runService(options: ServiceOptions): Promise<number> {
     const running = port.serves.pipe(switchMap((serves) => (serves ? tasks : NEVER))).subscribe();
     await stopped;
     running.unsubscribe();
-    return EXIT.held;
+    return EXIT.done;
   } finally {
     service.forecaster.close();
     await server?.close();

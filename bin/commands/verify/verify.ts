@@ -15,10 +15,11 @@ import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js"
 import { formatTime, isDaemonLog, printable } from "../../../core/view/index.js";
 import { ARCHITECTURE, HAS_NATIVE_ENGINE } from "../../../sim/images/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
-import { accept, collect, EXIT, orRefuse, refuseIn } from "../../flags/scenario.js";
+import { accept, collect, orRefuse, refuseIn } from "../../flags/scenario.js";
 import { loadCodeOf, loadCodeOfRun } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
+import { conclude } from "../../terminal/exit.js";
 import { withProgress } from "../../terminal/progress.js";
 import { definitionsFor, hasObjects, originsWithObjects } from "./definitions.js";
 
@@ -67,17 +68,17 @@ interface VerifyFlags extends DataFlags {
   readonly tests?: string;
 }
 
-const EXIT_CODES = {
-  same: EXIT.held,
-  "not-executed": EXIT.held,
-  differs: EXIT.violated,
-  "other-version": EXIT.otherVersion,
-  "other-cpu": EXIT.otherVersion,
+const VERDICTS = {
+  same: "passed",
+  "not-executed": "passed",
+  differs: "failed",
+  "other-version": "unknown",
+  "other-cpu": "unknown",
 } as const;
 
 /** What executing an intact log again has shown. */
 interface Verified {
-  readonly verdict: keyof typeof EXIT_CODES;
+  readonly verdict: keyof typeof VERDICTS;
   readonly summary: string;
   /** The first record that differs, in both forms. */
   readonly difference?: Readonly<Record<string, unknown>>;
@@ -87,7 +88,7 @@ async function verify(path: string, flags: VerifyFlags): Promise<void> {
   const reader = openLogFile(path);
   checkLog(path, reader.verify());
   const result = ofOtherCpu(path, reader) ?? (await executeAgain(path, reader, flags));
-  process.exitCode = EXIT_CODES[result.verdict];
+  conclude(VERDICTS[result.verdict]);
   if (flags.json === true) return printData({ format: 1, file: path, ...result }, flags);
   console.log(`${path}: ${result.summary}`);
   if (result.verdict === "other-version") console.log(`  It was ${describeVersions(reader)}.`);

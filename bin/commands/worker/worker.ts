@@ -22,7 +22,7 @@ import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
 import { loadProperties } from "../../flags/properties.js";
 import { flagError, openQueue } from "../../flags/queue.js";
 import { accept, collect, wholeNumber } from "../../flags/scenario.js";
-import { EXIT } from "../../terminal/exit.js";
+import { type Ending, EXIT } from "../../terminal/exit.js";
 
 /** Environment variable with the URL of the queue, which keeps its password out of the list of processes. */
 const QUEUE_VARIABLE = "ORRERY_QUEUE";
@@ -106,7 +106,7 @@ async function work(
     program = [],
     properties: modules = [],
   }: WorkerFlags,
-): Promise<number> {
+): Promise<Ending> {
   if (url === "") {
     const advice = `Add it, or set ${QUEUE_VARIABLE}`;
     refuse("E_FLAG", "worker", "no URL", "the URL of a queue", advice);
@@ -205,9 +205,9 @@ class Report {
     }
   }
 
-  /** Prints the totals and returns the exit code. */
-  end(): number {
+  /** Prints the totals. */
+  end(): Ending {
     for (const [name, seeds] of this.#seeds) console.log(`${name}: ${seeds} seeds checked here`);
-    return this.#seeds.size === 0 && this.#refused.size > 0 ? EXIT.otherVersion : EXIT.held;
+    return this.#seeds.size === 0 && this.#refused.size > 0 ? "unknown" : EXIT.done;
   }
 }

@@ -44,7 +44,8 @@ test("an exception may last as long as `within` says", async () => {
   const one = cluster({ faults: "none", duration: "30s" })
     .unit("web.service", UNIT)
     .at("10s", "start web.service")
-    .at("15s", "stop web.service");
+    .at("15s", "stop web.service")
+    .at("29s", "start web.service");
   const runs = (within: string) =>
     one
       .always("web runs", (now) => now.running("web.service").length > 0, { within })

@@ -34,7 +34,7 @@ export function saveLog(out: string | URL, checked: Scenario, failure: PropertyF
 
 function writeLog(path: string, scenario: Scenario, failure: PropertyFailure): void {
   const { seed, plan, broken } = failure;
-  const origin = { scenario, seed, plan };
+  const origin = { scenario, seed, plan, lastsUntil: broken.at };
   // A test runs again and again, so its latest log replaces the one before.
   const log = LogWriter.create(path, headerOf(origin, broken), { overwrite: true, sync: "close" });
   if (!log.ok) throw new Error(log.diagnostics.map(formatDiagnostic).join("\n"));

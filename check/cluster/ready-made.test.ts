@@ -28,7 +28,7 @@ function judged(holds: Predicate, ...facts: readonly Fact[]): string | null {
     monitor.record({ seq, at, host, type: "fact", kind, data, cause: null } as LogRecord);
     monitor.settle(at);
   }
-  monitor.finish(all.length * 1_000_000);
+  monitor.finish(all.length * 1_000_000, 0);
   return monitor.broken?.detail ?? null;
 }
 

@@ -156,10 +156,10 @@ test("a unit that runs is told from one that cannot start, and from one that exi
   expect(exits).toMatchObject({ judged: 2, inputs: [{ found: 2, most: 1, foundFor: 2000 }] });
 });
 
-test("an exception that outlasts the run is counted as pending", async () => {
+test("an exception for which no run waits is counted as pending", async () => {
   const tested = await countsOf(
     small()
-      .always("two hosts", (now) => now.hosts.length === 2, { within: "2m" })
+      .always("two hosts", (now) => now.hosts.length === 2, { within: "1h" })
       .always("quorum", (now) => now.quorum(), { within: "2m" }),
   );
   expect(testedLines(tested).slice(1)).toEqual([

@@ -271,10 +271,10 @@ describe("a property", () => {
   });
 
   test.each([
-    [2, /^fails.*never held, but within allows 2m/],
+    [2, /^fails.*cannot fail, because within allows 1h, and a run waits for at most 10m/],
     [1, /^warning.*cannot fail/],
-  ])("of %i hosts, with a within that outlasts the run, gives %s", async (count, outcome) => {
-    const subject = small().always("mine", (now) => now.hosts.length === count, { within: "2m" });
+  ])("of %i hosts, with a within for which no run waits, gives %s", async (count, outcome) => {
+    const subject = small().always("mine", (now) => now.hosts.length === count, { within: "1h" });
     expect(await outcomeOf(subject)).toMatch(outcome);
   });
 

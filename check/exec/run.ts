@@ -6,6 +6,7 @@ import { type LogHeader, type LogRecord, type Micros, SECOND } from "../../core/
 import { drawFaultPlan } from "../../sim/faults/index.js";
 import { type Property, PropertyMonitor } from "../../sim/runs/index.js";
 import { runsEtcd, type Scenario } from "../../sim/scenario/index.js";
+import { prolongationMaxOf } from "../../sim/simulation/index.js";
 import { Copy } from "./copy.js";
 import { Faults } from "./faults.js";
 import { Leases } from "./leases.js";
@@ -154,7 +155,14 @@ export class RealRun {
       this.faults.advance(world.simulation.at);
       onTick(this);
     }
-    if (this.claims > 0) this.monitor.finish(world.simulation.at);
+    if (this.claims === 0) return;
+    this.monitor.finish(world.simulation.at, prolongationMaxOf(this.#options.scenario));
+    while (this.monitor.undecidedUntil !== null && signal?.aborted !== true && !this.#isDecided) {
+      await sleep(TICK_MS);
+      this.#judge();
+      onTick(this);
+    }
+    if (this.#error !== null) throw this.#error;
   }
 
   /** Node's HTTP/2 fails an assertion if it ends a connection during a write. That concerns no other connection. */

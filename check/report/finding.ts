@@ -178,7 +178,7 @@ export function findingOf(run: FailedRun): Finding {
   const explanation =
     unwantedFact(timeline, first, scenario) ??
     (scenario.programs ? null : explanationOfDaemons(timeline, first)) ??
-    explanationOf(replay, first, units, recording ? null : () => wholeLog(origin));
+    explanationOf(replay, first, units, recording ? null : () => wholeLog(origin, first));
   const states = daemonStateLines(timeline);
   const summary =
     scenario.workload !== undefined && isProperty(first)
@@ -244,9 +244,9 @@ function crashSentence(stack: string): string {
     : `the simulator crashed: ${reason}`;
 }
 
-function wholeLog(origin: RunOrigin): Timeline {
+function wholeLog(origin: RunOrigin, { at }: Broken): Timeline {
   const timeline = new Timeline(runHeader(origin));
-  runToEnd(origin, { record: (record) => timeline.append(record) }, false);
+  runToEnd({ ...origin, lastsUntil: at }, { record: (record) => timeline.append(record) }, false);
   return timeline;
 }
 

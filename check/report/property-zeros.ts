@@ -7,6 +7,7 @@ import {
   wordOf,
 } from "../../sim/runs/index.js";
 import { hasTrials, nearest, writeDuration } from "../../sim/scenario/index.js";
+import { prolongationMaxOf } from "../../sim/simulation/index.js";
 import type { Tally } from "../search/index.js";
 import { emptyInputs, inputText } from "./tested.js";
 import type { Zero } from "./zeros.js";
@@ -27,15 +28,7 @@ type Rule = (property: Property, counts: TestedProperty, tally: Tally) => Doubt 
 
 /** Properties that held without having been put to the test. The first rule that applies gives the reason. */
 export function propertyZeros(tally: Tally): Zero[] {
-  const rules: readonly Rule[] = [
-    unsaid,
-    neverHeld,
-    unjudged,
-    misspelt,
-    cannotFail,
-    shortLived,
-    uncontended,
-  ];
+  const rules: readonly Rule[] = [unsaid, cannotFail, unjudged, misspelt, shortLived, uncontended];
   return (tally.subject.properties?.list ?? []).flatMap((property, i) => {
     const { name } = property;
     const counts = tally.tested.properties[i];
@@ -58,15 +51,13 @@ const unsaid: Rule = ({ holds }, _, { words }) => {
   return { text: `waits for say("${word}"), but the programs said ${listed(words)}`, fails: true };
 };
 
-const neverHeld: Rule = ({ within }, { satisfied, pending }, tally) => {
-  if (satisfied > 0 || pending === 0) return null;
-  return { text: `never held, but ${tooLong(within)}`, fails: isSearch(tally) };
+const cannotFail: Rule = ({ within }, { satisfied, pending }, tally) => {
+  const { scenario } = tally.subject;
+  const longest = prolongationMaxOf(scenario);
+  if (within <= longest || (hasTrials(scenario) && pending === 0)) return null;
+  const text = `cannot fail, because within allows ${writeDuration(within)}, and a run waits for at most ${writeDuration(longest)}; shorten within, or raise the duration`;
+  return { text, fails: satisfied === 0 && pending > 0 && isSearch(tally) };
 };
-
-const cannotFail: Rule = ({ within }, _, { subject }) =>
-  within > subject.scenario.duration && !hasTrials(subject.scenario)
-    ? { text: `cannot fail, because ${tooLong(within)}`, fails: false }
-    : null;
 
 const unjudged: Rule = (property, { judged, inputs }, tally) => {
   const { words } = tally;
@@ -153,6 +144,3 @@ const isWord = ({ kind }: TestedInput): boolean => kind === "said" || kind === "
 
 const listed = (words: ReadonlySet<string>): string =>
   [...words].slice(0, WORDS_MAX).join(", ") || "nothing";
-
-const tooLong = (within: Micros): string =>
-  `within allows ${writeDuration(within)}, which is longer than a run; shorten within, or raise the duration`;

@@ -48,7 +48,8 @@ export class Replay {
   /** Executes a run again. */
   static of(origin: RunOrigin, broken: Broken): Replay {
     const replay = new Replay(headerOf(origin, broken), broken);
-    const simulation = createSimulation(origin, {
+    const repeated = { ...origin, lastsUntil: broken.at };
+    const simulation = createSimulation(repeated, {
       record(record) {
         replay.#append(record);
         if (replay.index >= 0) simulation.stop();

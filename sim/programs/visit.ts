@@ -77,6 +77,7 @@ export class Visit {
   readonly #ended = new Map<string, SimulatedProcess>();
   readonly #shown: Shown[] = [];
   #run!: Run;
+  #endsAt: Micros = 0;
   #node = -1;
   #server: SimulatedProcess | undefined;
   #terminal: Terminal | null = null;
@@ -99,7 +100,8 @@ export class Visit {
     };
     const run = begin({ observer: { record } });
     this.#run = run;
-    run.simulation.prolong(at + VISIT_MAX);
+    this.#endsAt = at + VISIT_MAX;
+    run.simulation.prolong(this.#endsAt);
     do {
       if (!(await this.#advance(Math.min(at, run.at + SECOND)))) return null;
       Atomics.add(this.shared, SHARED.seconds, 1);
@@ -230,7 +232,7 @@ export class Visit {
   #whyCut(): string | null {
     const { simulation, at } = this.#run;
     if (simulation.isStopped) return "the simulation has stopped";
-    if (at >= simulation.endsAt) return "a shell lasts at most one simulated hour";
+    if (at >= this.#endsAt) return "a shell lasts at most one simulated hour";
     if (this.#owner?.isAlive !== false) return null;
     if (simulation.hosts[this.#node]?.power !== "up") return "the shell went down with its host";
     return this.#owner === this.#server

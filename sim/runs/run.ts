@@ -1,8 +1,8 @@
 import { LOG_VERSION, type LogHeader } from "../../core/kernel/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
-import type { RunObserver, RunSummary } from "../simulation/index.js";
-import { latestEndOf, pluginsOf, Simulation } from "../simulation/index.js";
+import type { RunObserver, RunSummary, SimulationOptions } from "../simulation/index.js";
+import { pluginsOf, Simulation } from "../simulation/index.js";
 
 /** The inputs of a run. They determine every byte of its log. */
 export interface RunOrigin {
@@ -11,6 +11,9 @@ export interface RunOrigin {
   /** Default: the plan that the scenario gives for the seed. */
   readonly plan?: FaultPlan;
 }
+
+/** A run that is executed again without its properties, which may have kept it going after the end of its scenario. */
+export type RepeatedRun = RunOrigin & Pick<SimulationOptions, "lastsUntil">;
 
 /**
  * Returns the header for the log of a run, with the settings that its seed has drawn. `orrery verify`
@@ -35,14 +38,14 @@ export function runHeader(origin: RunOrigin): LogHeader {
  *
  * @param hashed - whether to hash the final state
  */
-export function runToEnd(origin: RunOrigin, observer?: RunObserver, hashed = true): RunSummary {
+export function runToEnd(origin: RepeatedRun, observer?: RunObserver, hashed = true): RunSummary {
   const simulation = createSimulation(origin, observer);
-  simulation.advance(latestEndOf(origin.scenario));
+  simulation.advance(simulation.latestEnd);
   return simulation.finish(hashed);
 }
 
 /** Creates a run without starting it, to advance it step by step. */
-export function createSimulation(origin: RunOrigin, observer?: RunObserver): Simulation {
+export function createSimulation(origin: RepeatedRun, observer?: RunObserver): Simulation {
   const plan = origin.plan ?? drawFaultPlan(origin.scenario, origin.seed);
   return new Simulation({ ...origin, plan, ...(observer === undefined ? {} : { observer }) });
 }

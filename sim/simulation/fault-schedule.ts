@@ -2,6 +2,8 @@ import type { Micros } from "../../core/kernel/index.js";
 import type { Fault, MadeFault } from "../scenario/index.js";
 import type { FaultInjector, World } from "../world/index.js";
 
+type FaultyWorld = World & { readonly scenarioEndsAt: Micros };
+
 /** Begins and ends the faults of a run at their times, and records that. */
 export class FaultSchedule {
   /** Active faults, by ID. */
@@ -11,7 +13,7 @@ export class FaultSchedule {
   /** Whether no further fault may begin. */
   isClosed = false;
 
-  readonly #world: World;
+  readonly #world: FaultyWorld;
   readonly #injector: FaultInjector;
   readonly #changed: () => void;
   /** Streams between members that are stalled. */
@@ -20,7 +22,7 @@ export class FaultSchedule {
   #nextId = 0;
 
   /** @param changed - called when a fault has begun or ended */
-  constructor(world: World, injector: FaultInjector, changed: () => void) {
+  constructor(world: FaultyWorld, injector: FaultInjector, changed: () => void) {
     this.#world = world;
     this.#injector = injector;
     this.#changed = changed;
@@ -40,7 +42,7 @@ export class FaultSchedule {
   }
 
   #begin(fault: Fault): void {
-    if (this.isClosed) return;
+    if (this.isClosed || this.#world.at > this.#world.scenarioEndsAt) return;
     this.#world.record("", "fault.begin", { id: fault.id, fault }, null);
     this.active.set(fault.id, fault);
     this.#injector.begin(fault);

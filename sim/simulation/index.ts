@@ -13,7 +13,7 @@
 
 export { peersOf, statesOf } from "./daemons.js";
 export { NO_ETCD } from "./no-etcd.js";
-export { latestEndOf } from "./overtime.js";
+export { latestEndOf, prolongationMaxOf } from "./overtime.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
 export { EngineError, SharedActs } from "./program-acts.js";
 export {

@@ -74,9 +74,25 @@ export class ProgramActs {
     programThread(null);
   }
 
+  /** Lets the programs go on until a time after the end of their scenario. @param at - the present */
+  prolong(at: Micros, until: Micros): void {
+    if (until <= (this.#setup.lastsUntil ?? 0)) return;
+    this.#setup = { ...this.#setup, lastsUntil: until };
+    if (this.#known < 0 || this.#isStuck) return;
+    // The thread's simulation has ended, so it is repeated from its start. It gives the acts after the present once more.
+    this.#acts = this.#acts.filter(([time]) => time <= at);
+    this.#known = Math.min(this.#known, at);
+    programThread(null);
+  }
+
+  get #end(): Micros {
+    return Math.max(latestEndOf(this.#setup.scenario), this.#setup.lastsUntil ?? 0);
+  }
+
   #fetch(): void {
     const known = this.#known;
-    const key = (): string => JSON.stringify([known, { ...this.#setup, suspects: [] }]);
+    const key = (): string =>
+      JSON.stringify([known, { ...this.#setup, suspects: [], lastsUntil: undefined }]);
     if (lastStuck !== null && lastStuck.key === key()) {
       [this.#acts, this.#next, this.#isStuck] = [lastStuck.acts, 0, true];
       return;
@@ -104,17 +120,14 @@ export class ProgramActs {
     this.#known = until;
     this.#isStuck = reply.isStuck === true;
     if (this.#isStuck) lastStuck = { key: key(), acts: this.#acts };
-    else if (until < latestEndOf(this.#setup.scenario)) {
+    else if (until < this.#end) {
       // The thread works on the next slice while the caller follows this one.
       thread.post({ kind: "run", setup: null, until: this.#sliceAfter(until) });
     }
   }
 
   #sliceAfter(known: Micros): Micros {
-    return Math.min(
-      Math.max(known, 0) + strideOf(this.#setup.scenario, known, SLICE),
-      latestEndOf(this.#setup.scenario),
-    );
+    return Math.min(Math.max(known, 0) + strideOf(this.#setup.scenario, known, SLICE), this.#end);
   }
 }
 

@@ -58,6 +58,8 @@ export interface ProgramSetup {
   readonly paths: Readonly<Record<string, string>>;
   /** Numbers of the turns that seemed endless before. They are run with a profiler and a time limit. */
   readonly suspects: readonly number[];
+  /** As `Simulation.prolong`. */
+  readonly lastsUntil?: Micros | undefined;
   /** Calls of `Simulation.reseed`, in order. */
   readonly reseeds: readonly { readonly at: Micros; readonly seed: number }[];
 }

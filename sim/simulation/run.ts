@@ -36,6 +36,8 @@ export interface SimulationOptions {
   readonly outside?: (from: NodeIndex, packet: Packet) => void;
   /** @internal `here`: the caller runs the scenario's programs, and passes what they do to `act`. */
   readonly hasPrograms?: "here";
+  /** @internal As `Simulation.prolong`. It repeats a run that has gone on for a property, and needs no properties for that. */
+  readonly lastsUntil?: Micros | undefined;
   /** Only `orrery run` has these. */
   readonly acts?: SharedActs | undefined;
 }

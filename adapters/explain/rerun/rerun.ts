@@ -72,6 +72,7 @@ export function rerun(
   const causes = reader.createdBy !== null && !isOfOtherVersion(reader);
   const expected = reader.records();
   const { trace } = options;
+  let next = expected.next();
   let same = 0;
   let divergence: Divergence | null = null;
   let exhausted = false;
@@ -83,12 +84,12 @@ export function rerun(
     ...(trace === undefined ? {} : { trace: (node, event) => trace(simulation, node, event) }),
     record(executed) {
       if (divergence !== null || exhausted) return;
-      const next = expected.next();
       if (next.done === true) {
         exhausted = true;
         stop();
       } else if (textOf(executed, causes) === textOf(next.value, causes)) {
         same++;
+        next = expected.next();
         options.same?.(executed);
       } else {
         divergence = { recorded: next.value, executed };
@@ -110,10 +111,23 @@ export function rerun(
   const isServed = reader.header.origin.program === "serve";
   if (isServed) intervene(simulation, reader, path, until, advance);
   else advance(until);
+  const hasEnded = !isServed && !simulation.isStopped && simulation.at >= simulation.endsAt;
+  if (hasEnded && next.done !== true && next.value.at > simulation.at) {
+    // The run has gone on for the `within` of a property. A log has no properties, so only its records tell for how long.
+    const end = Math.min(lastTimeIn(reader), options.until ?? Infinity, simulation.latestEnd);
+    simulation.prolong(end);
+    advance(end);
+  }
   const isWhole = options.until === undefined && options.isDone?.() !== true;
   if (isWhole) simulation.finish();
-  const left = !isWhole || divergence !== null || exhausted ? null : expected.next();
-  return { same, divergence, left: left?.done === false ? left.value : null, simulation };
+  const left = !isWhole || divergence !== null || next.done === true ? null : next.value;
+  return { same, divergence, left, simulation };
+}
+
+function lastTimeIn(reader: LogReader): Micros {
+  let last = 0;
+  for (const { at } of reader.records()) last = at;
+  return last;
 }
 
 /** The text of a record as far as it is compared. A log keeps only what JSON can hold. */

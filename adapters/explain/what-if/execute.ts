@@ -40,6 +40,8 @@ export function execute(
   if (budget.isSpent()) return null;
   const timeline = new Timeline(runHeader(origin));
   const simulation = createSimulation(origin, { record: (record) => timeline.append(record) });
+  // The log is that of a run which went on for a property.
+  if (end.at > latestEndOf(origin.scenario)) simulation.prolong(end.at);
   const reaches = (until: Micros): boolean => {
     for (let before = -1; before < simulation.at && simulation.at < until;) {
       if (budget.isSpent()) return false;

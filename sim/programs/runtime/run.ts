@@ -125,7 +125,7 @@ export class Run implements ProcessRun {
     shared: Int32Array,
     { observer }: Checks = {},
   ) {
-    const { scenario, seed, plan } = setup;
+    const { scenario, seed, plan, lastsUntil } = setup;
     this.#setup = setup;
     this.#shared = shared;
     this.#parts = parts;
@@ -134,6 +134,7 @@ export class Run implements ProcessRun {
       scenario,
       seed,
       plan,
+      lastsUntil,
       hasPrograms: "here",
       observer: {
         record: (record) => {

@@ -77,6 +77,11 @@ test("one simulation gives the same verdicts, counts and facts as two, with faul
 test.each([
   ["always", TICKS, `always = { p: (now) => now.said("tick").length < 5 }`],
   ["never", TICKS, `never = { p: { within: "2s", holds: (now) => now.said("tick").length > 0 } }`],
+  [
+    "always",
+    TICKS,
+    `always = { p: { within: "75s", holds: (now) => now.said("tick").length < 5 } }`,
+  ],
   ["eventually", TICKS, "eventually = { p: () => false }"],
   [
     "invariant",

@@ -382,7 +382,7 @@ export interface TestedProperty {
   readonly judged: number;
   /** Runs in which it had the wanted answer at least once. */
   readonly satisfied: number;
-  /** Runs that ended during an exception, which `within` may still have allowed. */
+  /** Runs that ended during an exception: one that failed them, or one whose `within` is too long to wait for. */
   readonly pending: number;
   /** Up to 100 things that it has read. */
   readonly inputs: readonly TestedInput[];

@@ -53,6 +53,8 @@ interface Open {
   readonly property: Property;
   /** Since when an exception lasts; null if none does. */
   exceptionSince: Micros | null;
+  /** Whether that exception was open at the end of the scenario, so that the run goes on for it. */
+  isAwaited: boolean;
   readonly inputs: InputCounter;
   /** Whether it has had the wanted answer. */
   isSatisfied: boolean;
@@ -80,6 +82,8 @@ export class PropertyMonitor {
   readonly #expected: ReadonlySet<string>;
   #changed = true;
   #at: Micros = 0;
+  /** The time of `finish`. */
+  #finishedAt: Micros = Infinity;
   /** Count of the changes of keys at the last evaluation; -1 if no property reads them. */
   #keysRead = -1;
   /** The same for the steps of daemons. */
@@ -109,6 +113,7 @@ export class PropertyMonitor {
     this.#open = properties.map((property) => ({
       property,
       exceptionSince: null,
+      isAwaited: false,
       inputs: new InputCounter(),
       isSatisfied: false,
     }));
@@ -155,7 +160,7 @@ export class PropertyMonitor {
         name: open.property.name,
         judged: Number(hasJudged),
         satisfied: Number(open.isSatisfied),
-        pending: Number(open.exceptionSince !== null),
+        pending: Number(open.exceptionSince !== null && open.exceptionSince <= this.#finishedAt),
         inputs,
       };
     });
@@ -194,9 +199,30 @@ export class PropertyMonitor {
     this.#evaluate(at, false);
   }
 
-  /** Evaluates what must be true at the end. */
-  finish(at: Micros): void {
-    if (this.broken === null) this.#evaluate(at, true);
+  /**
+   * Evaluates what must be true at the end of the scenario. Only the first call counts.
+   *
+   * @param withinMax - the longest `within` for whose exception the caller lets the run go on
+   */
+  finish(at: Micros, withinMax: Micros): void {
+    if (this.broken !== null || this.#finishedAt <= at) return;
+    this.#finishedAt = at;
+    this.#evaluate(at, true);
+    for (const open of this.#open)
+      open.isAwaited = open.exceptionSince !== null && open.property.within <= withinMax;
+  }
+
+  /**
+   * The time by which each exception that was open at `finish` has ended or has outlasted its `within`; null once all have.
+   * Later exceptions don't count, or properties that take turns would keep a run going for ever.
+   */
+  get undecidedUntil(): Micros | null {
+    if (this.broken !== null) return null;
+    const expiries = this.#open.flatMap(({ isAwaited, exceptionSince, property }) =>
+      isAwaited && exceptionSince !== null ? exceptionSince + property.within : [],
+    );
+    // Without any record, the next evaluation comes at a full second.
+    return expiries.length === 0 ? null : Math.ceil(Math.max(...expiries) / SECOND) * SECOND;
   }
 
   #catchUp(): void {
@@ -268,8 +294,10 @@ export class PropertyMonitor {
       open.isSatisfied ||= answer === (kind !== "never");
       if (kind === "sometimes") {
         if (answer === true) this.reached.add(open.property);
-      } else if (answer === (kind !== "never")) open.exceptionSince = null;
-      else {
+      } else if (answer === (kind !== "never")) {
+        open.exceptionSince = null;
+        open.isAwaited = false;
+      } else {
         open.exceptionSince ??= at;
         if (at - open.exceptionSince < within) continue;
         this.broken =

@@ -2,6 +2,7 @@ import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.
 import { runsGoTests, trialOf } from "../../scenario/index.js";
 import {
   pluginsOf,
+  prolongationMaxOf,
   type RunObserver,
   type Simulation,
   type SimulationOptions,
@@ -106,24 +107,35 @@ export class WatchedRun {
    */
   advance(until: Micros): boolean {
     const { simulation } = this;
-    const end = Math.min(until, simulation.endsAt);
     for (;;) {
       const next = Math.min(
-        end,
+        until,
+        simulation.endsAt,
         simulation.nextAt,
-        runsGoTests(simulation.scenario) ? end : nextSecond(simulation.at),
+        runsGoTests(simulation.scenario) ? until : nextSecond(simulation.at),
       );
-      const more = simulation.advance(next);
+      simulation.advance(next);
+      // It may move the end.
       this.settle(next);
-      if (!more || next >= end) return more;
+      const more = !simulation.isStopped && next < simulation.endsAt;
+      if (!more || next >= until) return more;
     }
   }
 
-  /** Evaluates the properties. Call it once after the last event of each time, and at each full second. */
+  /**
+   * Evaluates the properties. Call it once after the last event of each time, and at each full second.
+   *
+   * If the scenario ends during an exception that `within` still allows, the run goes on until that has ended or has expired.
+   * Otherwise a service that dies for good in the last seconds would pass.
+   */
   settle(at: Micros): void {
     const { simulation, monitor } = this;
     monitor.settle(at);
-    if (simulation.at >= simulation.endsAt) monitor.finish(simulation.at);
+    if (simulation.at < simulation.scenarioEndsAt) return;
+    monitor.finish(simulation.at, prolongationMaxOf(simulation.scenario));
+    const until = monitor.undecidedUntil;
+    if (until !== null) simulation.prolong(until);
+    else if (simulation.at < simulation.endsAt) simulation.prolong(simulation.at);
   }
 }
 

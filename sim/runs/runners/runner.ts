@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { PluginError } from "../../../core/checks/cluster/index.js";
 import { formatDiagnostic, type Micros } from "../../../core/kernel/index.js";
 import type { FaultPlan, Scenario } from "../../scenario/index.js";
-import { latestEndOf, loadPlugins } from "../../simulation/index.js";
+import { loadPlugins } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import { judging, type RunEnd, type RunVerdict, verdictOf } from "../judges/judge.js";
 import type { PropertySet } from "../properties/property-module.js";
@@ -89,7 +89,7 @@ export async function execute(
   if (!loaded.ok) throw new PluginError(loaded.diagnostics.map(formatDiagnostic).join("\n"));
   const origin = { scenario, seed, ...(plan === null ? {} : { plan }) };
   if (mayDelegate && task.wantsRecords === true) {
-    const evidence = evidenceFromThread(origin, onProgress, until ?? latestEndOf(scenario), {
+    const evidence = evidenceFromThread(origin, onProgress, until ?? Infinity, {
       followed: task.followed,
     });
     if (evidence !== null) return { ...verdictOf(seed, null), records: evidence.records, evidence };

@@ -12,11 +12,11 @@ import { imageOfProgram, NO_FAULTS, runsGoTests, type Scenario } from "../../sce
 import { strideOf } from "../../simulation/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import type { RunVerdict } from "../judges/judge.js";
-import { createSimulation, type RunOrigin } from "../run.js";
+import { createSimulation, type RepeatedRun, type RunOrigin } from "../run.js";
 import { tryDaemons } from "./try-daemons.js";
 import { factsFromThread, type KeptFacts } from "./whole-run.js";
 
-function factsOf(origin: RunOrigin, onProgress: () => void): LogRecord[] {
+function factsOf(origin: RepeatedRun, onProgress: () => void): LogRecord[] {
   const known = factsFromThread(origin, onProgress).facts;
   if (known !== undefined) return known;
   const facts: LogRecord[] = [];
@@ -136,8 +136,9 @@ export function tryPrograms(
   // Where a spin is noticed depends on the machine, and the run has no verdict anyway.
   if (facts.some(({ kind }) => kind === "program.spun")) return null;
   // The repeat is not judged, because a property may remember the first run. So it goes on after a failure.
-  const repeat = factsFromThread(origin, onProgress, known);
-  const again = (repeat.facts ?? factsOf(origin, onProgress)).filter(
+  const repeated = { ...origin, lastsUntil: first?.endedAt };
+  const repeat = factsFromThread(repeated, onProgress, known);
+  const again = (repeat.facts ?? factsOf(repeated, onProgress)).filter(
     ({ at }, i) => i < facts.length || at < (first?.endedAt ?? Infinity),
   );
   const difference =

@@ -9,7 +9,7 @@ import { pathsOf, programThread } from "../../simulation/index.js";
 import type { Evidence, Probe } from "../judges/evidence.js";
 import type { JudgeOptions, RunVerdict } from "../judges/judge.js";
 import { PropertyMistake } from "../properties/property.js";
-import type { RunOrigin } from "../run.js";
+import type { RepeatedRun, RunOrigin } from "../run.js";
 
 /** How the thread judges a run. */
 export interface VerdictOptions extends Pick<JudgeOptions, "ends" | "until" | "tracedWord"> {
@@ -25,7 +25,7 @@ export interface VerdictOptions extends Pick<JudgeOptions, "ends" | "until" | "t
 
 /** What the thread is asked. */
 export interface WholeRun {
-  readonly origin: RunOrigin;
+  readonly origin: RepeatedRun;
   /** Null asks for the facts instead of a verdict. */
   readonly options: VerdictOptions | null;
   /** Without `options`: the facts are wanted only until this time. */
@@ -66,10 +66,11 @@ export interface KeptFacts {
 const unfit = new WeakSet<Scenario>();
 
 function ask(task: WholeRun, onProgress: () => void): WholeRunResult {
-  const { scenario, seed } = task.origin;
+  const { scenario, seed, lastsUntil } = task.origin;
   if (scenario.programs === undefined || unfit.has(scenario)) return {};
   const plan = task.origin.plan ?? drawFaultPlan(scenario, seed);
-  const setup = { scenario, seed, plan, paths: pathsOf(scenario), suspects: [], reseeds: [] };
+  const paths = pathsOf(scenario);
+  const setup = { scenario, seed, plan, lastsUntil, paths, suspects: [], reseeds: [] };
   const thread = programThread(null);
   thread.post({ kind: "whole-run", setup, task });
   const reply = thread.wait(onProgress);
@@ -81,7 +82,7 @@ function ask(task: WholeRun, onProgress: () => void): WholeRunResult {
 
 /** Returns the facts of a run, or none if the caller has to simulate it. @param first - the run that it repeats */
 export function factsFromThread(
-  origin: RunOrigin,
+  origin: RepeatedRun,
   onProgress: () => void,
   first?: Partial<KeptFacts>,
 ): Pick<WholeRunResult, "facts" | "callHashes" | "differentCall"> {
@@ -89,16 +90,16 @@ export function factsFromThread(
   return ask({ origin, options: null, until, callHashes }, onProgress);
 }
 
-/** The same with all that the report of a violation at `until` needs. */
+/** The same with all that the report of a violation at `until` needs. With `Infinity`, the run ends with its scenario. */
 export function evidenceFromThread(
   origin: RunOrigin,
   onProgress: () => void,
   until: Micros,
   tapped: Pick<WholeRun, "followed" | "probes"> = {},
 ): Evidence | null {
-  return (
-    ask({ origin, options: null, until, isInspected: true, ...tapped }, onProgress).evidence ?? null
-  );
+  const repeated = Number.isFinite(until) ? { ...origin, lastsUntil: until } : origin;
+  const task = { origin: repeated, options: null, until, isInspected: true, ...tapped } as const;
+  return ask(task, onProgress).evidence ?? null;
 }
 
 /**

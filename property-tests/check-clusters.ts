@@ -4,6 +4,8 @@ import {
   Cluster,
   ClusterSeries,
   PropertyViolation,
+  refuseUnknownOptions,
+  withoutRetiredOptions,
 } from "../check/cluster/index.js";
 import { counted, printable } from "../core/view/index.js";
 import type { FaultPlan, Scenario } from "../sim/index.js";
@@ -19,7 +21,15 @@ export interface CheckClustersOptions extends Pick<CheckOptions, "bug" | "out" |
   readonly faults?: (scenario: Scenario) => fc.Arbitrary<FaultPlan>;
 }
 
-const OPTIONS = ["numRuns", "seed", "faults", "bug", "out", "rules", "date"];
+const OPTIONS = {
+  numRuns: true,
+  seed: true,
+  faults: true,
+  bug: true,
+  out: true,
+  rules: true,
+  date: true,
+} as const;
 
 /** Least number of seeds that a smaller value must pass before shrinking gives it up. */
 const TRIES_MIN = 20;
@@ -28,16 +38,18 @@ const TRIES_MIN = 20;
  * Checks the clusters that `build` makes of generated values, with their properties, invariants and expectations. A
  * failure is shrunk: first the value, then the faults. Resolves with what all runs together have tested.
  *
- * @throws PropertyViolation if something is violated, or if the runs tested nothing
+ * @throws PropertyViolation if something is violated, or if the runs left a property unjudged
  */
 export async function checkClusters<Value>(
   values: fc.Arbitrary<Value>,
   build: (value: Value) => Cluster,
   options: CheckClustersOptions = {},
 ): Promise<Tested> {
+  const given = withoutRetiredOptions(options);
+  refuseUnknownOptions("checkClusters", given, OPTIONS);
   const global = fc.readConfigureGlobal();
-  const { numRuns = global.numRuns ?? 100, seed = global.seed ?? 1, faults, ...each } = options;
-  const mistake = mistakeIn(values, build, { ...options, numRuns });
+  const { numRuns = global.numRuns ?? 100, seed = global.seed ?? 1, faults, ...each } = given;
+  const mistake = mistakeIn(values, build, { ...given, numRuns });
   if (mistake !== null) throw new TypeError(`checkClusters: ${mistake}`);
   const series = new ClusterSeries(each);
   const search = new Search(series, build, faults);
@@ -64,8 +76,6 @@ function mistakeIn(values: unknown, build: unknown, options: CheckClustersOption
   if (!isArbitrary(values) || typeof build !== "function") {
     return "expected an arbitrary of fast-check, and a function that makes a cluster of its value";
   }
-  const unknown = Object.keys(options).find((key) => !OPTIONS.includes(key));
-  if (unknown !== undefined) return `there is no option ${unknown}; expected ${OPTIONS.join(", ")}`;
   if (!Number.isInteger(numRuns) || numRuns < 1) return `numRuns is ${numRuns}; expected 1 or more`;
   if (faults === undefined || typeof faults === "function") return null;
   return "faults must be a function such as faultPlans; give a budget or a fixed plan to cluster()";

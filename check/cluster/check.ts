@@ -33,10 +33,12 @@ import {
   engineLines,
   findingOf,
   gapsIn,
+  gapsOf,
   ROLLOUT_SEEDS,
   sometimesOf,
   storyLines,
   USUAL_SEEDS,
+  type Zero,
 } from "../report/index.js";
 import {
   type CheckRow,
@@ -51,7 +53,7 @@ import {
   withChoices,
   withFileSystems,
 } from "../search/index.js";
-import { DAEMON_SEEDS, hasOnlyDaemons, idleWarnings } from "./daemons.js";
+import { DAEMON_SEEDS, hasOnlyDaemons } from "./daemons.js";
 import { agentTtlWarnings, type Implied, NOTHING_IMPLIED } from "./implied.js";
 
 /** Which runs to check. */
@@ -80,6 +82,13 @@ export interface Seeds {
   readonly trial?: string | number | undefined;
   /** As `--spin-at`. */
   readonly spinAt?: readonly string[] | undefined;
+}
+
+/** What only the calls of `cluster()` show, and not their scenario. */
+interface Calls {
+  readonly implied?: Implied;
+  /** The properties that were added to a cluster which nobody has kept. */
+  readonly dropped?: readonly Zero[];
 }
 
 /** A seed that violates something, with as few faults as possible. */
@@ -129,7 +138,7 @@ export interface PropertyReport {
 export async function checkProperties(
   scenario: Scenario,
   properties: readonly Property[],
-  options: Seeds & { readonly signal?: AbortSignal; readonly implied?: Implied } = {},
+  options: Seeds & Calls & { readonly signal?: AbortSignal } = {},
   onRun: (runs: number) => void = () => undefined,
 ): Promise<PropertyReport> {
   const { signal, seed } = options;
@@ -171,7 +180,7 @@ export async function checkProperties(
   const { tally } = row;
   const failure = mainFailureOf(row);
   const extent = signal?.aborted ? "interrupted" : seed === undefined ? "complete" : "one-seed";
-  const report = await reportOn(row, extent, options.implied);
+  const report = await reportOn(row, extent, options);
   if (failure === null) return withDoubtOfVersion(report, scenario, options);
   const { verdict, drawn, shrunk } = failure;
   const plans =
@@ -232,12 +241,13 @@ export function withChosen(scenario: Scenario, options: Seeds): Scenario {
 export async function reportOn(
   row: CheckRow,
   extent: Extent,
-  implied = NOTHING_IMPLIED,
+  { implied = NOTHING_IMPLIED, dropped = [] }: Calls = {},
 ): Promise<PropertyReport> {
   const { tally, doubts } = row;
   const gaps = await gapsIn(row, {
     extent,
     isUpdateImplied: implied.update,
+    dropped,
     howToAllow: (name) => `give cluster() the option allow_untested: [${JSON.stringify(name)}]`,
   });
   return {
@@ -254,11 +264,16 @@ export async function reportOn(
       ...gaps.warnings,
       ...partlyUndecided(tally),
       ...agentTtlWarnings(implied, tally.tested),
-      // fast-check may draw no request for one seed.
-      ...(extent === "complete" ? idleWarnings(tally.subject.scenario, tally.tested) : []),
     ],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
   };
+}
+
+/** Tells why a check that has found no violation is still no pass. */
+export function whyUndecided({ untested, difference }: PropertyReport): string {
+  const reasons =
+    difference === undefined ? untested.join("\n  ") : gapsOf({ untested, difference });
+  return `Could not tell: ${reasons}`;
 }
 
 /** The command lists these seeds in its totals, which a test does not print. */

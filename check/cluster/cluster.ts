@@ -13,7 +13,6 @@ import {
 import {
   BUGS,
   type BugName,
-  CHOICE_NAMES,
   choicesOf,
   clientMistake,
   fieldsOfChoices,
@@ -23,7 +22,8 @@ import {
 } from "../../sim/scenario/index.js";
 import { type ComposeOptions, readComposeVersions } from "../compose/index.js";
 import type { ProcfileOptions } from "../procfile/index.js";
-import { gapsOf, remedyLines, uncaughtLines } from "../report/index.js";
+import type { StartOptions } from "../project/index.js";
+import { remedyLines, uncaughtLines, type Zero } from "../report/index.js";
 import type { Additions } from "./additions.js";
 import { discardsResult, framesAbove } from "./call-site.js";
 import {
@@ -33,6 +33,7 @@ import {
   type PropertyReport,
   type Seeds,
   storyOf,
+  whyUndecided,
 } from "./check.js";
 import { type DaemonOptions, daemonOf, requestEntries } from "./daemons.js";
 import { saveLog } from "./failure-log.js";
@@ -43,6 +44,7 @@ import { type ProgramOptions, pathOf, programOf } from "./programs.js";
 import type { RolloutOptions } from "./rollout.js";
 import { accepted, type ScenarioFile, scenarioOf } from "./scenario-file.js";
 import { type Servers, serversOf, serversOfCompose, type WorkloadOptions } from "./servers.js";
+import { refuseUnknownOptions, withoutRetiredOptions } from "./unknown-options.js";
 import { readAction, type TimelineAction } from "./words.js";
 
 /** Options of `check`. */
@@ -59,17 +61,49 @@ export interface CheckOptions extends Seeds {
 }
 
 /** Those of `CheckOptions`, and the `signal` that `checkProperties` takes. */
-const CHECK_OPTIONS = [
-  "seeds",
-  "from",
-  "seed",
-  "faults",
-  ...CHOICE_NAMES,
-  "bug",
-  "tested",
-  "out",
-  "signal",
-];
+const CHECK_OPTIONS = {
+  seeds: true,
+  from: true,
+  seed: true,
+  faults: true,
+  rules: true,
+  date: true,
+  fileSystem: true,
+  maxWrites: true,
+  trial: true,
+  auditAt: true,
+  spinAt: true,
+  wholeSweep: true,
+  bug: true,
+  tested: true,
+  out: true,
+  signal: true,
+} as const;
+
+const PROCFILE_OPTIONS = {
+  program: true,
+  native: true,
+  environment: true,
+  upgradeTo: true,
+  rollback: true,
+  prepare: true,
+  databases: true,
+  dotenv: true,
+  ports: true,
+  keepsEntries: true,
+} as const;
+
+const COMPOSE_OPTIONS = {
+  images: true,
+  without: true,
+  publish: true,
+  environment: true,
+  overrides: true,
+  prepare: true,
+  ports: true,
+  upgradeTo: true,
+  rollback: true,
+} as const;
 
 /** The properties that any check has had. */
 const checked = new WeakSet<Property>();
@@ -98,8 +132,8 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #additions: Additions;
   readonly #properties: readonly Property[];
-  /** Properties that were added to this cluster, so that only the returned clusters have them, with their calls. */
-  readonly #passedOn = new Map<Property, string>();
+  /** The properties of all clusters that stem from the same call of `cluster()`, with their calls. */
+  #written = new Map<Property, string>();
   #file: ReturnType<typeof scenarioOf> | null = null;
 
   /** Use `cluster()`. */
@@ -116,7 +150,7 @@ export class Cluster {
   /** Declares a unit for fleet. The timeline can start it. */
   unit(name: string, text: string): Cluster {
     const units = [...this.#additions.units, { name, text }];
-    return new Cluster(this.#options, { ...this.#additions, units }, this.#properties);
+    return this.#next(this.#options, { ...this.#additions, units }, this.#properties);
   }
 
   /**
@@ -127,7 +161,7 @@ export class Cluster {
    */
   program(unit: string, file: string | URL, options: ProgramOptions = {}): Cluster {
     const programs = [...this.#additions.programs, programOf(unit, file, options)];
-    return new Cluster(this.#options, { ...this.#additions, programs }, this.#properties);
+    return this.#next(this.#options, { ...this.#additions, programs }, this.#properties);
   }
 
   /**
@@ -147,7 +181,7 @@ export class Cluster {
       daemons: [...daemons, added],
       timeline: [...timeline, ...requestEntries(added)],
     };
-    return new Cluster(this.#options, additions, this.#properties);
+    return this.#next(this.#options, additions, this.#properties);
   }
 
   /**
@@ -156,6 +190,12 @@ export class Cluster {
    * @throws TypeError with the line that cannot run
    */
   procfile(file: string | URL, options: ProcfileOptions = {}): Cluster {
+    refuseUnknownOptions("procfile", options, PROCFILE_OPTIONS);
+    return this.lines(file, options);
+  }
+
+  /** @internal The same for the command, which has further options. */
+  lines(file: string | URL, options: StartOptions): Cluster {
     return this.#withServers("procfile", serversOf(pathOf(file), options), options.environment);
   }
 
@@ -165,6 +205,7 @@ export class Cluster {
    * @throws TypeError with the lines that cannot run
    */
   compose(file: string | URL, options: ComposeOptions = {}): Cluster {
+    refuseUnknownOptions("compose", options, COMPOSE_OPTIONS);
     const path = pathOf(file);
     const read = readComposeVersions(path, options);
     return this.#withServers(
@@ -187,7 +228,7 @@ export class Cluster {
       warned.add(warning);
     }
     const programs = [...this.#additions.programs, ...servers.programs];
-    return new Cluster(
+    return this.#next(
       { ...this.#options, etcd: false },
       { ...this.#additions, ...servers, programs, environment },
       this.#properties,
@@ -196,7 +237,7 @@ export class Cluster {
 
   /** Adds the built-in client. A check then fails if a confirmed write is lost, or if the service takes no writes after the faults. */
   workload(workload: WorkloadOptions): Cluster {
-    return new Cluster(this.#options, { ...this.#additions, workload }, this.#properties);
+    return this.#next(this.#options, { ...this.#additions, workload }, this.#properties);
   }
 
   /**
@@ -204,7 +245,8 @@ export class Cluster {
    * option `faults`.
    */
   rollout(policy: string | URL, options: RolloutOptions = {}): Cluster {
-    return new Cluster(
+    refuseUnknownOptions("rollout", options, { outage: true, failures: true });
+    return this.#next(
       this.#options,
       { ...this.#additions, rollout: { ...options, policy } },
       this.#properties,
@@ -222,7 +264,7 @@ export class Cluster {
     const call = `at(${JSON.stringify(at)}, ${JSON.stringify(action)})`;
     const entry = { at, action: typeof action === "string" ? readAction(action) : action, call };
     const timeline = [...this.#additions.timeline, entry];
-    return new Cluster(this.#options, { ...this.#additions, timeline }, this.#properties);
+    return this.#next(this.#options, { ...this.#additions, timeline }, this.#properties);
   }
 
   /** Adds a property that must be true at any time, except for shorter times than `within`. */
@@ -245,10 +287,17 @@ export class Cluster {
     return this.#with("eventually", name, holds, {});
   }
 
+  #next(options: ClusterOptions, additions: Additions, properties: readonly Property[]): Cluster {
+    const next = new Cluster(options, additions, properties);
+    next.#written = this.#written;
+    return next;
+  }
+
   #with(kind: PropertyKind, name: string, holds: Predicate, options: PropertyOptions): Cluster {
     const added = property(kind, name, holds, options);
-    this.#passedOn.set(added, framesAbove(this[kind]));
-    return new Cluster(this.#options, this.#additions, [...this.#properties, added]);
+    refuseUnknownOptions(`${kind}(${JSON.stringify(name)})`, options, { within: true });
+    this.#written.set(added, framesAbove(this[kind]));
+    return this.#next(this.#options, this.#additions, [...this.#properties, added]);
   }
 
   /** The scenario, for the functions of `orrery/sim` and `orrery/property-tests`. It lacks the properties. */
@@ -265,7 +314,7 @@ export class Cluster {
    * Runs the cluster with many seeds, each with other faults and other timing. Return the promise from your test.
    *
    * It rejects with a `PropertyViolation` if a property, an invariant or an expectation is violated, or if the
-   * runs tested nothing. If chance or intent can explain that, it prints a warning instead.
+   * runs left a property unjudged. The message then begins with "Could not tell". An unknown option is a `TypeError`.
    */
   check(options: CheckOptions & { readonly tested: true }): Promise<Tested>;
   /** The same check, which resolves with nothing. */
@@ -275,28 +324,22 @@ export class Cluster {
     return this.#check(options, framesAbove(this.check));
   }
 
-  async #check(
-    { bug = [], tested = false, out, ...seeds }: CheckOptions,
-    place: string,
-  ): Promise<Tested | undefined> {
-    const given = Object.entries(seeds).filter(([key]) => {
-      if (CHECK_OPTIONS.includes(key)) return true;
-      console.warn(
-        `warning: the option ${key} has no effect; check has ${CHECK_OPTIONS.join(", ")}`,
-      );
-      return false;
-    });
+  async #check(given: CheckOptions, place: string): Promise<Tested | undefined> {
+    const options = withoutRetiredOptions(given);
+    refuseUnknownOptions("check", options, CHECK_OPTIONS);
+    const { bug = [], tested = false, out, ...seeds } = options;
     const bugs = knownBugs(bug);
     const file = this.#load();
     const { scenario } = this.subject(bugs);
     const report = await checkProperties(scenario, this.#properties, {
-      ...Object.fromEntries(given),
+      ...seeds,
       implied: file.implied,
+      dropped: this.dropped(),
     });
     const { failure } = report;
     const errors = uncaughtLines(report.tested);
     if (failure === null && report.untested.length === 0) {
-      warn([...this.dropped(), ...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
+      warn([...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
       return tested ? report.tested : undefined;
     }
     const notes =
@@ -307,7 +350,7 @@ export class Cluster {
             ...(await agentTtlNotes(file.implied, scenario, failure, report.tested)),
           ];
     const message = [
-      failure === null ? gapsOf(report) : storyOf(scenario, failure),
+      failure === null ? whyUndecided(report) : storyOf(scenario, failure),
       ...notes.flatMap((note) => ["", printable(note)]),
       ...(errors.length === 0 ? [] : ["", ...errors]),
       ...(report.remedies === undefined ? [] : ["", ...remedyLines(report.remedies)]),
@@ -334,15 +377,16 @@ export class Cluster {
     return this.#load().implied;
   }
 
-  /** @internal Warnings about properties that were added in a statement of their own. */
-  dropped(): string[] {
-    return [...this.#passedOn]
+  /** @internal The properties that were added in a statement of their own. */
+  dropped(): Zero[] {
+    return [...this.#written]
       .filter(([each, frames]) => !checked.has(each) && discardsResult(frames))
-      .map(([{ kind, name }]) =>
-        printable(
-          `"${name}" is not part of this check, because ${kind}() returns a new cluster; call check() on that one`,
-        ),
-      );
+      .map(([{ kind, name }]) => ({
+        name,
+        text: `"${name}" is not part of this check, because ${kind}() returns a new cluster; call check() on that one`,
+        fails: true,
+        isProven: true,
+      }));
   }
 
   /** What the command would refuse, but the library has accepted in a release. */

@@ -230,9 +230,7 @@ describe("a property", () => {
       .daemon(pinger)
       .always("few", (now) => now.states(pinger).length <= 1)
       .check({ seeds: 2 });
-    expect(await failureOf(check)).toMatch(
-      /^The properties were not tested:.*found no states\(ping\)/s,
-    );
+    expect(await failureOf(check)).toMatch(/^Could not tell: .*"few" .*found no states\(ping\)/s);
   });
 
   test.each([
@@ -327,26 +325,6 @@ test("with etcd, each copy has a proxy", async () => {
       (now) => now.states(writer).filter(({ isDone }) => isDone).length === 2,
     )
     .check({ seeds: 2 });
-});
-
-test.each([
-  ["does nothing", [], { seeds: 8 }, 1],
-  ["says something", [{ kind: "up" }], { seeds: 8 }, 0],
-  ["does nothing in one seed of many calls", [], { seed: 1 }, 0],
-])("the check of a daemon that %s warns as it should", async (_, said, seeds, warnings) => {
-  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-  const quiet = defineDaemon<null>({
-    program: "quiet",
-    create: () => null,
-    step: (_state, _stimulus, _now, { facts }) => said.forEach((fact) => void facts.push(fact)),
-  });
-  await cluster({ etcd: false })
-    .daemon(quiet)
-    .always("three at most", (now) => now.states(quiet).length <= 3)
-    .check(seeds);
-  const texts = warn.mock.calls.filter(([text]) => text.includes("only their first state"));
-  warn.mockRestore();
-  expect(texts).toHaveLength(warnings);
 });
 
 test("a passed check of a daemon without stores warns of nothing", async () => {

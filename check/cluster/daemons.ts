@@ -1,7 +1,6 @@
 /** `cluster().daemon(…)`: copies of a user's reducer, each on a host of its own, and the faults that suit them. */
 import type { DaemonDefinition } from "../../core/host/index.js";
 import type { Micros } from "../../core/kernel/index.js";
-import type { Tested } from "../../sim/runs/index.js";
 import {
   groupOfDaemon,
   plainHost,
@@ -10,6 +9,7 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { checkCopies, type ProgramOptions, quoted } from "./programs.js";
+import { refuseUnknownOptions } from "./unknown-options.js";
 import type { TimelineAction } from "./words.js";
 
 /** What a test asks of one copy. It arrives as the stimulus `request`, as soon as that copy runs. */
@@ -41,18 +41,16 @@ export const DAEMON_SEEDS = 1_000;
 export const hasOnlyDaemons = ({ withoutEtcd, plugins, programs }: Scenario): boolean =>
   withoutEtcd === true && plugins !== undefined && programs === undefined;
 
-/** A step that does nothing keeps every `always`. JavaScript and Vitest do not notice a wrong field of the stimulus. */
-export const idleWarnings = (scenario: Scenario, { runs, idleRuns }: Tested): string[] =>
-  hasOnlyDaemons(scenario) && idleRuns === runs
-    ? [
-        'no daemon got a timer, a message or a request, and none said anything, so only their first state was tested. See that step reacts to stimulus.kind === "start"',
-      ]
-    : [];
-
 export const unitOfDaemon = ({ definition }: ClusterDaemon): string =>
   `${groupOfDaemon(definition)}.service`;
 
-const OPTIONS: readonly string[] = ["copies", "args", "environment", "restart", "requests"];
+const OPTIONS = {
+  copies: true,
+  args: true,
+  environment: true,
+  restart: true,
+  requests: true,
+} as const;
 
 /** @throws TypeError if the definition or an option is wrong */
 export function daemonOf(definition: DaemonDefinition, options: DaemonOptions): ClusterDaemon {
@@ -64,9 +62,7 @@ export function daemonOf(definition: DaemonDefinition, options: DaemonOptions): 
     refuse("expected what defineDaemon returns: an object with program, create and step");
   if (!/^[a-z][\w-]*$/i.test(definition.program))
     refuse("expected a program of letters, digits, - and _, because it names the hosts");
-  for (const key of Object.keys(options)) {
-    if (!OPTIONS.includes(key)) refuse(`there is no option ${key}; expected ${OPTIONS.join(", ")}`);
-  }
+  refuseUnknownOptions(`daemon(${program})`, options, OPTIONS);
   checkCopies(options.copies ?? 3, refuse);
   if (!Array.isArray(options.requests ?? []))
     refuse(

@@ -77,13 +77,20 @@ test("the release with which the hosts began does not count as booted", async ()
   await expect(check).rejects.toThrow("no host booted the release 1000.0.0");
 });
 
-test("a call with its own service and release keeps its scenario, and only gets a warning", async () => {
+test("a call with its own service and release keeps its scenario, and is no pass if no host boots that release", async () => {
   const own = { releases: [{ version: "1010.0.0" }], update: { version: "1000.0.0" } };
   const scenario = written(own);
   expect(scenario).toMatchObject({ duration: "1m", fleet: { agent_ttl: "3s" } });
   expect([scenario.update, scenario.reboot]).toEqual([own.update, undefined]);
+  await expect(updated({ ...own, faults: "none" }).check({ seeds: 1 })).rejects.toThrow(
+    /^Could not tell: no host booted the release 1010\.0\.0.*reboot strategy/,
+  );
+});
+
+test("a release that is meant not to boot gets only a warning", async () => {
+  const releases = [{ version: "1010.0.0", defects: [{ kind: "hang-on-boot" }] }];
   const lines = warnings();
-  await updated({ ...own, faults: "none" }).check({ seeds: 1 });
+  await updated({ releases, update: { version: "1000.0.0" }, faults: "none" }).check({ seeds: 1 });
   expect(lines).toEqual([expect.stringContaining("no host booted the release 1010.0.0")]);
 });
 

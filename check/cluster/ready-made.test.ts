@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { importProperties, runHeader } from "../../sim/runs/index.js";
 import { PropertyMonitor } from "../../sim/runs/judges/property-monitor.js";
@@ -57,14 +57,6 @@ test("unique compares values, not the order of their fields", () => {
 test("a word that nobody says leaves its property untested", async () => {
   const quiet = cluster({ duration: "8s", faults: "none" }).always("once", unique("isued"));
   await expect(quiet.check({ seeds: 1 })).rejects.toThrow('"once" waits for say("isued")');
-});
-
-test("an unknown option of check gets a warning", async () => {
-  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const options = { seeds: 1, workers: 2 };
-  await cluster({ hosts: 1, duration: "10s", faults: "none" }).check(options);
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining("the option workers has no effect"));
 });
 
 test("a leader counts unless it has resigned, ended or is paused", () => {

@@ -156,7 +156,7 @@ test.runIf(IS_FULL)(
 test.runIf(IS_FULL)("a gate that never passes before the rollout leaves no verdict", async () => {
   const policy = "{ healthy: { port: 7000, within: 10s } }";
   await expect(rollout(policy).check({ seeds: 5 })).rejects.toThrow(
-    /not tested.*a gate of a did not pass once.*7000/s,
+    /^Could not tell.*a gate of a did not pass once.*7000/s,
   );
 });
 

@@ -6,9 +6,9 @@ import {
   THIS_THREAD,
 } from "../../sim/runs/index.js";
 import type { FaultPlan } from "../../sim/scenario/index.js";
-import { gapsOf, uncaughtLines } from "../report/index.js";
+import { uncaughtLines, type Zero } from "../report/index.js";
 import { Tally } from "../search/index.js";
-import { checkedPlan, reportOn, withChosen, withDoubtOfVersion } from "./check.js";
+import { checkedPlan, reportOn, whyUndecided, withChosen, withDoubtOfVersion } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
 import type { Implied } from "./implied.js";
 
@@ -24,7 +24,7 @@ interface Run {
 /** Single runs of different clusters, with one verdict on what they have tested. A plan of null is that of the seed. */
 export class ClusterSeries {
   readonly #runs: Run[] = [];
-  readonly #dropped = new Set<string>();
+  readonly #dropped = new Map<string, Zero>();
   /** The programs that were seen to run and repeat. That takes two more runs, so it is done once. */
   readonly #tried = new Set<string>();
 
@@ -40,7 +40,7 @@ export class ClusterSeries {
     const run = await this.#run(cluster, seed, plan, !this.#tried.has(programs));
     this.#tried.add(programs);
     this.#runs.push(run);
-    for (const warning of cluster.dropped()) this.#dropped.add(warning);
+    for (const zero of cluster.dropped()) this.#dropped.set(zero.text, zero);
     return !run.verdict.failed;
   }
 
@@ -65,18 +65,20 @@ export class ClusterSeries {
    */
   async conclude(): Promise<Tested> {
     const tally = tallyOf(this.#runs);
-    const found = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", {
+    const implied = {
       update: this.#runs.some(({ implied }) => implied.update),
       agentTtl: this.#runs.some(
         ({ implied, verdict }) => implied.agentTtl && verdict.tested?.agentExpiries !== undefined,
       ),
-    });
+    };
+    const calls = { implied, dropped: [...this.#dropped.values()] };
+    const found = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", calls);
     const report = withDoubtOfVersion(found, tally.subject.scenario, this.options);
     const errors = uncaughtLines(report.tested);
     if (report.untested.length > 0) {
-      throw new PropertyViolation([gapsOf(report), ...errors].join("\n"), report);
+      throw new PropertyViolation([whyUndecided(report), ...errors].join("\n"), report);
     }
-    warn([...this.#dropped, ...report.warnings, ...errors], {});
+    warn([...report.warnings, ...errors], {});
     return report.tested;
   }
 

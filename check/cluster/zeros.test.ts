@@ -252,7 +252,7 @@ describe("a property", () => {
     ],
     ["forbids a word", (now) => now.said("panic").length === 0, /^warning.*said\("panic"\)/],
     ["sees writes alone", linearizable(), /^fails.*no results of read or cas/],
-    ["begins after the end", (now) => now.seconds < 60 || now.quorum(), /^warning.*never looked/],
+    ["begins after the end", (now) => now.seconds < 60 || now.quorum(), /^fails.*never looked/],
   ])("that %s", async (_, holds, outcome) => {
     expect(await outcomeOf(shop().always("mine", holds))).toMatch(outcome);
   });
@@ -272,7 +272,7 @@ describe("a property", () => {
 
   test.each([
     [2, /^fails.*cannot fail, because within allows 1h, and a run waits for at most 10m/],
-    [1, /^warning.*cannot fail/],
+    [1, /^fails.*cannot fail/],
   ])("of %i hosts, with a within for which no run waits, gives %s", async (count, outcome) => {
     const subject = small().always("mine", (now) => now.hosts.length === count, { within: "1h" });
     expect(await outcomeOf(subject)).toMatch(outcome);
@@ -282,7 +282,7 @@ describe("a property", () => {
     const base = small();
     // Its result is lost.
     base.eventually("mine", (now) => now.quorum());
-    expect(await outcomeOf(base)).toMatch(/^warning: "mine".*returns a new cluster/);
+    expect(await outcomeOf(base)).toMatch(/^fails: Could not tell: "mine".*returns a new cluster/);
   });
 
   test("of a derived cluster is not missed if the base is checked first", async () => {

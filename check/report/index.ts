@@ -48,4 +48,4 @@ export {
   sometimesOf,
   unrepeatedIn,
 } from "./untested.js";
-export { serverZeros } from "./zeros.js";
+export { serverZeros, type Zero } from "./zeros.js";

@@ -36,7 +36,7 @@ export function propertyZeros(tally: Tally): Zero[] {
     // A `sometimes` shows by itself whether it was reached.
     for (const rule of property.kind === "sometimes" ? [unsaid, misspelt] : rules) {
       const doubt = rule(property, counts, tally);
-      if (doubt !== null) return { name, text: `"${name}" ${doubt.text}`, fails: doubt.fails };
+      if (doubt !== null) return { ...doubt, name, text: `"${name}" ${doubt.text}` };
     }
     return [];
   });
@@ -51,19 +51,18 @@ const unsaid: Rule = ({ holds }, _, { words }) => {
   return { text: `waits for say("${word}"), but the programs said ${listed(words)}`, fails: true };
 };
 
-const cannotFail: Rule = ({ within }, { satisfied, pending }, tally) => {
-  const { scenario } = tally.subject;
+const cannotFail: Rule = ({ within }, { pending }, { subject: { scenario } }) => {
   const longest = prolongationMaxOf(scenario);
   if (within <= longest || (hasTrials(scenario) && pending === 0)) return null;
   const text = `cannot fail, because within allows ${writeDuration(within)}, and a run waits for at most ${writeDuration(longest)}; shorten within, or raise the duration`;
-  return { text, fails: satisfied === 0 && pending > 0 && isSearch(tally) };
+  return { text, fails: true, isProven: true };
 };
 
 const unjudged: Rule = (property, { judged, inputs }, tally) => {
   const { words } = tally;
   if (judged > 0) return null;
   if (inputs.length === 0) {
-    return { text: "never looked at the cluster; check its conditions on the time", fails: false };
+    return { text: "never looked at the cluster; check its conditions on the time", fails: true };
   }
   const empty = inputs.filter(({ found }) => found === 0);
   const advice = empty.some(isWord)

@@ -9,8 +9,7 @@ const NAME = "releases";
 /**
  * Releases that were offered, and that no host has booted.
  *
- * @param isImplied - whether `cluster()` has set the update up. Others only get a warning, because they passed in earlier
- * versions. They may also hold hosts back on purpose.
+ * @param isImplied - whether `cluster()` has set the update up, so that all hosts should take it
  */
 export function releaseZeros({ subject: { scenario }, tested }: Tally, isImplied: boolean): Zero[] {
   const { runs, releases = [] } = tested;
@@ -19,7 +18,10 @@ export function releaseZeros({ subject: { scenario }, tested }: Tally, isImplied
     if (scenario.allowUntested?.includes(version)) return [];
     if (hosts.length === 0) {
       const text = `no host booted the release ${version} in ${when}; ${isImplied ? IMPLIED_ADVICE : OWN_ADVICE}`;
-      return { name: NAME, text, fails: isImplied };
+      // A channel may begin with a release that is only there for other hosts.
+      const isWanted =
+        isPublished(scenario, version) || releases.every(({ booted }) => booted === 0);
+      return { name: NAME, text, fails: isImplied || (isWanted && mayBoot(scenario, version)) };
     }
     const left = isImplied ? hostsLeft(scenario, hosts) : [];
     if (left.length === 0) return [];
@@ -33,6 +35,23 @@ const IMPLIED_ADVICE =
 
 const OWN_ADVICE =
   'hosts need a reboot strategy, such as reboot: { strategy: "etcd-lock" }, and a run that outlasts their next check for updates';
+
+const isPublished = ({ timeline }: Scenario, version: string): boolean =>
+  timeline.some(({ action }) => action.kind === "publish" && action.version === version);
+
+/** A test of a release with one of these defects wants to see that no host comes up with it. */
+const NEVER_BOOTS: readonly string[] = [
+  "panic-on-boot",
+  "hang-on-boot",
+  "damaged-image",
+  "install-fails",
+];
+
+const mayBoot = ({ releases }: Scenario, version: string): boolean =>
+  !releases.some(
+    (release) =>
+      release.version === version && release.defects.some(({ kind }) => NEVER_BOOTS.includes(kind)),
+  );
 
 function hostsLeft({ hosts }: Scenario, updated: readonly string[]): string[] {
   return hosts

@@ -18,6 +18,7 @@ import {
 } from "../../sim/scenario/index.js";
 import { IO_AT_LOAD, loadPlugins, REFUSED, UNCALLED_EXPORT } from "../../sim/simulation/index.js";
 import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
+import { daemonZeros } from "./daemon-zeros.js";
 import { drillReport } from "./drills.js";
 import { drillWarnings, trialWarnings } from "./listed.js";
 import { manifestZeros, unlistedZeros } from "./pods.js";
@@ -80,6 +81,8 @@ interface Call {
   readonly allowed?: readonly string[] | undefined;
   /** Whether a `publish` of `cluster()` has implied the update. */
   readonly isUpdateImplied?: boolean;
+  /** The properties that a test has written, but has not passed to its check. */
+  readonly dropped?: readonly Zero[];
   /** How this caller adds a name to `allow_untested`. */
   readonly howToAllow: (name: string) => string;
 }
@@ -87,7 +90,7 @@ interface Call {
 /** Judges what the runs of a subject have tested. */
 export async function gapsIn(
   row: CheckRow,
-  { extent, allowed = [], isUpdateImplied = false, howToAllow }: Call,
+  { extent, allowed = [], isUpdateImplied = false, dropped = [], howToAllow }: Call,
 ): Promise<Gaps> {
   const { tally, findings, doubts, firstRun, drills = [], trials } = row;
   const refusals = tally.tested.programs.flatMap(caveatsOf).map(printable);
@@ -148,6 +151,9 @@ export async function gapsIn(
     ...(isOfTrials ? droppedZeros(row) : zerosOfSeeds(row)),
     ...releaseZeros(tally, isUpdateImplied),
     ...propertyZeros(tally),
+    // fast-check may draw no request for one seed.
+    ...(isComplete ? daemonZeros(tally.tested) : []),
+    ...dropped,
     ...unlistedZeros(scenario),
     ...retiredZeros(scenario),
     ...manifestZeros(scenario),

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { DaemonRequest } from "../../check/cluster/index.js";
+import { type DaemonRequest, refuseUnknownOptions } from "../../check/cluster/index.js";
 import { groupOfDaemon } from "../../sim/scenario/index.js";
 
 /** Limits of {@link daemonRequests}. */
@@ -19,8 +19,14 @@ export interface RequestLimits {
 export function daemonRequests<Request>(
   daemon: { readonly program: string },
   values: fc.Arbitrary<Request>,
-  { copies = 3, requestsMax = 20, untilMs = 40_000 }: RequestLimits = {},
+  limits: RequestLimits = {},
 ): fc.Arbitrary<DaemonRequest<Request>[]> {
+  refuseUnknownOptions("daemonRequests", limits, {
+    copies: true,
+    requestsMax: true,
+    untilMs: true,
+  });
+  const { copies = 3, requestsMax = 20, untilMs = 40_000 } = limits;
   const one = fc.tuple(fc.nat(untilMs), fc.integer({ min: 1, max: copies }), values);
   return fc.array(one, { minLength: 1, maxLength: requestsMax, size: "max" }).map((drawn) =>
     drawn

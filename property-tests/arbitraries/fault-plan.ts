@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { refuseUnknownOptions } from "../../check/cluster/index.js";
 import type { FaultPlan, Scenario } from "../../sim/index.js";
 import { type Fault, type FaultKind, faultPlan } from "../../sim/scenario/index.js";
 
@@ -39,6 +40,13 @@ export function faultPlans(
   scenario: Scenario,
   limits: Partial<FaultLimits> = {},
 ): fc.Arbitrary<FaultPlan> {
+  refuseUnknownOptions("faultPlans", limits, {
+    faultsMax: true,
+    durationMaxMs: true,
+    loseDisks: true,
+    fromMs: true,
+    units: true,
+  });
   const {
     faultsMax,
     durationMaxMs,

@@ -53,7 +53,7 @@ const KINDS: Readonly<Record<keyof Choices, Kind>> = {
 };
 
 /** The options of `cluster().check()` that are choices. */
-export const CHOICE_NAMES = Object.keys(KINDS) as readonly (keyof Choices)[];
+const CHOICE_NAMES = Object.keys(KINDS) as readonly (keyof Choices)[];
 
 type Fields = { readonly [Name in keyof Choices]?: unknown };
 

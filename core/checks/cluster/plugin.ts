@@ -56,6 +56,8 @@ export interface PluginWorld {
   peersOf(program: string): ReadonlyMap<string, NodeIndex>;
   statesOf(program: string): unknown[];
   readonly steps: StepRecords;
+  /** As `GuardOptions.onStep`. */
+  onStep?(program: string, hasWorked: boolean): void;
 }
 
 /**
@@ -84,7 +86,8 @@ export function combinePlugins(
     daemons.map((daemon) => {
       take(`daemon ${daemon.program}`);
       const [peers, steps] = [world?.peersOf(daemon.program), world?.steps ?? "counted"];
-      const options = { sentences, steps, peers: [...(peers?.keys() ?? [])] };
+      const onStep = (hasWorked: boolean): void => world?.onStep?.(daemon.program, hasWorked);
+      const options = { sentences, steps, onStep, peers: [...(peers?.keys() ?? [])] };
       return daemonKindOf(guarded(daemon as AnyDaemon, options), {
         peers,
       });

@@ -18,7 +18,12 @@ export interface GuardOptions {
   /** The hosts to which it may send. */
   readonly peers: readonly string[];
   readonly steps: StepRecords;
+  /** Called after each step up to the first that has worked: one that changed the state, said something, or had an effect beyond its own process. */
+  readonly onStep?: ((hasWorked: boolean) => void) | undefined;
 }
+
+/** A daemon that only has these effects shows nothing to a peer or a property. */
+const IDLE_EFFECTS: readonly AnyEffect["kind"][] = ["arm-timer", "cancel-timer", "ready"];
 
 /** A message must fit into one datagram of UDP, with the name of its sender. */
 export const MESSAGE_BYTES_MAX = 64_000;
@@ -29,7 +34,8 @@ const COUNTED_STEP: DaemonFact = { kind: "host.daemon-stepped" };
  * Returns the same daemon, whose mistakes reach neither the host nor the log. A step that throws, or leaves anything invalid,
  * has no effect but the fact `host.daemon-threw` and the end of the process. So the run goes on, and can be shrunk and explained.
  */
-export function guarded(daemon: AnyDaemon, { sentences, peers, steps }: GuardOptions): AnyDaemon {
+export function guarded(daemon: AnyDaemon, options: GuardOptions): AnyDaemon {
+  const { sentences, peers, steps, onStep } = options;
   const { program, catches = [] } = daemon;
   const fail = (out: Out<DaemonFact, AnyEffect>, message: string): void => {
     out.facts.push({ kind: "host.daemon-threw", program, message });
@@ -45,6 +51,8 @@ export function guarded(daemon: AnyDaemon, { sentences, peers, steps }: GuardOpt
   };
   const isPeer = new Set(peers);
   const copier = new JsonCopier();
+  // A snapshot costs more than most steps, so they end with the first work of any copy.
+  let awaitsWork = onStep !== undefined;
   return {
     program,
     catches,
@@ -63,6 +71,7 @@ export function guarded(daemon: AnyDaemon, { sentences, peers, steps }: GuardOpt
       const effects: AnyEffect[] = [];
       // The step may change the message that it gets.
       const before = steps === "whole" ? snapshotsBefore(state.own, stimulus) : null;
+      const idleState = awaitsWork ? snapshotOf(state.own) : undefined;
       try {
         const result: unknown = daemon.step(state.own, stimulus, now, { facts, effects });
         if (result !== undefined) checkResult(result, state.own);
@@ -77,6 +86,14 @@ export function guarded(daemon: AnyDaemon, { sentences, peers, steps }: GuardOpt
       out.facts.push(
         before ? stepFact(program, before, snapshotOf(state.own), effects) : COUNTED_STEP,
       );
+      if (awaitsWork) {
+        const hasWorked =
+          facts.length > 0 ||
+          effects.some(({ kind }) => !IDLE_EFFECTS.includes(kind)) ||
+          changesBetween(idleState, snapshotOf(state.own)).length > 0;
+        awaitsWork = !hasWorked;
+        onStep?.(hasWorked);
+      }
       for (const fact of facts) out.facts.push(fact);
       for (const effect of effects) out.effects.push(effect);
     },

@@ -42,8 +42,18 @@ export interface Tested {
   readonly releases?: readonly TestedRelease[];
   /** Runs with properties in which fleet has stopped or moved a unit because of `agent_ttl`. Absent if 0. */
   readonly agentExpiries?: number;
-  /** Runs with properties in which your daemons got no stimulus but their start, and said nothing. Absent if 0. */
+  /** In a check with properties, each of your daemons that has started. Absent if there is none. */
+  readonly daemons?: readonly TestedDaemon[];
+  /** Runs with properties in which none of your daemons changed its state, or said or sent anything. Absent if 0. */
   readonly idleRuns?: number;
+}
+
+/** All copies of a daemon of yours. */
+export interface TestedDaemon {
+  /** The `program` of its definition. */
+  readonly program: string;
+  /** The runs in which a copy has changed its state, said something, or had an effect other than a timer or `ready`. */
+  readonly worked: number;
 }
 
 /** The runs in which a host has booted into a release from another one, and the hosts that have in any run. */
@@ -501,6 +511,14 @@ export function addTested(earlier: Tested, later: Tested): Tested {
     }),
     ...(later.agentExpiries && {
       agentExpiries: (earlier.agentExpiries ?? 0) + later.agentExpiries,
+    }),
+    ...(later.daemons && {
+      daemons: merge(
+        earlier.daemons ?? [],
+        later.daemons,
+        ({ program }) => program,
+        (a, b) => sum(a, b, ["worked"]),
+      ),
     }),
     ...(later.idleRuns && { idleRuns: (earlier.idleRuns ?? 0) + later.idleRuns }),
     ...(later.unreadAssertion && {

@@ -223,9 +223,11 @@ export class JudgedRun {
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     const failed = summary === null ? findings.broken.length > 0 : summary.verdict === "violated";
     const { made, moves } = this.#faults;
-    const { daemonStarts, hasDaemonSaid } = found;
-    // Each start is one step.
-    const isIdle = daemonStarts > 0 && simulation.daemonSteps === daemonStarts && !hasDaemonSaid;
+    const daemons = [...simulation.daemonWork].map(([program, hasWorked]) => ({
+      program,
+      worked: Number(hasWorked),
+    }));
+    const isIdle = daemons.length > 0 && daemons.every(({ worked }) => worked === 0);
     const isDrill =
       workload?.auditAt || simulation.plan.faults.some(({ kind }) => kind === "kill-operator");
     return {
@@ -255,6 +257,7 @@ export class JudgedRun {
         histories: countHistory(simulation, found.isHistoryDecided),
         ...(found.releases && { releases: found.releases.counts }),
         ...(watched !== null && found.hasAgentExpired && { agentExpiries: 1 }),
+        ...(watched !== null && daemons.length > 0 && { daemons }),
         ...(watched !== null && isIdle && { idleRuns: 1 }),
         ...Object.assign({}, ...(watched?.judges ?? []).map(({ tested }) => tested)),
       },
@@ -311,8 +314,6 @@ class Findings implements RunObserver {
   readonly programs: ProgramCounter;
   readonly releases: ReleaseCounter | null;
   hasAgentExpired = false;
-  daemonStarts = 0;
-  hasDaemonSaid = false;
   readonly points: NumberedPoint[] = [];
   readonly strikes: Strike[] = [];
   audit: AuditResult | null = null;
@@ -347,8 +348,6 @@ class Findings implements RunObserver {
     this.programs.record(record);
     this.releases?.record(record);
     this.hasAgentExpired ||= isAgentExpiry(record);
-    if (record.kind === "host.daemon-started") this.daemonStarts++;
-    this.hasDaemonSaid ||= record.kind === "host.daemon-said";
     if (record.kind === "program.reached") this.points.push(record.data as NumberedPoint);
     if (record.kind === "program.audited") this.audit = auditOfFact(record.data);
     if (record.kind === "program.struck") {

@@ -83,13 +83,11 @@ test("a program that gives up is shown with its last line, as text", async () =>
 });
 
 test("uncaught errors of one place count together, whatever their messages", async () => {
-  const text = `import assert from "node:assert";
-setTimeout(() => assert(false, "late at " + Date.now()), 2500);
+  const text = `const limit = 2500;
+setTimeout(() => { throw new RangeError("late at " + Date.now()); }, limit);
 ${saying("up")}`;
   const tested = await countsOf(withProgram(text));
-  expect(tested.programs[0]?.endings).toMatchObject([
-    { detail: "AssertionError", place: "app.mjs:2" },
-  ]);
+  expect(tested.programs[0]?.endings).toMatchObject([{ detail: "RangeError", place: "app.mjs:2" }]);
   expect(testedLines(tested).at(-1)).toMatch(/\d times, .*late at \d+ \(app\.mjs:2\)$/);
 });
 

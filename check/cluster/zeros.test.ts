@@ -73,16 +73,25 @@ export default ({ hosts }) => {
     expect(await outcomeOf(withProgram(TCP))).toMatch(/^warning: only crashes were looked for/);
   });
 
-  test("has its failed assertion shown, whether or not the check passes", async () => {
-    const subject = withProgram(
+  const stepping = (check: string): Cluster =>
+    withProgram(
       `import assert from "node:assert";
 let before = 0;
-setInterval(() => { assert(Date.now() > before, "backwards"); before = Date.now(); }, 500);
+setInterval(() => { ${check}; before = Date.now(); }, 500);
 ${saying("up")}`,
       {
         faults: { plan: [{ at: "6s", for: "3s", kind: "clock-step", host: "app-1", by: "-20s" }] },
       },
     );
+
+  test("fails by its own assertion", async () => {
+    expect(await outcomeOf(stepping('assert(Date.now() > before, "backwards")'))).toMatch(
+      /^fails.*app-1 failed an assertion: AssertionError: backwards \(app\.mjs:3\).*Run it again/,
+    );
+  });
+
+  test("has another uncaught error shown, whether or not the check passes", async () => {
+    const subject = stepping('if (Date.now() < before) throw new Error("backwards")');
     expect(await outcomeOf(subject)).toMatch(/^warning.*backwards \(app\.mjs:3\)/);
     const late = subject.never("late", (now) => now.seconds > 10);
     expect(await outcomeOf(late)).toMatch(/^fails.*uncaught error in seed 1.*app\.mjs:3/);

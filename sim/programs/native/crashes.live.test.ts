@@ -44,3 +44,46 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     expect((await orrery(...run, "--allow-untested", "crashes")).code).toBe(0);
   });
 });
+
+describe.skipIf(whyNot("cc") || whyNot("python3"))("an AssertionError in a native line", () => {
+  const PYTHON = `import sys, threading, time, traceback
+def sell():
+    assert False, "oversold"
+if sys.argv[1] == "uncaught":
+    sell()
+elif sys.argv[1] == "thread":
+    threading.Thread(target=sell).start()
+else:
+    try:
+        sell()
+    except AssertionError:
+        traceback.print_exc()
+print("say up", flush=True)
+time.sleep(99)
+`;
+  const NODE = `import assert from "node:assert";
+try {
+  assert(false, "oversold");
+} catch (error) {
+  if (process.argv[2] === "uncaught") throw error;
+  console.error(error);
+}
+console.log("say up");
+setTimeout(() => {}, 99_000);
+`;
+
+  beforeAll(() => {
+    writeFileSync(at("seats.py"), PYTHON);
+    writeFileSync(at("seats.mjs"), NODE);
+  });
+
+  test.each([
+    ["/usr/bin/python3 seats.py uncaught", /failed an assertion: .*oversold \(seats\.py:3\)/],
+    ["/usr/bin/python3 seats.py thread", /failed an assertion: .*oversold \(seats\.py:3\)/],
+    ["/usr/bin/python3 seats.py logged", /^passed$/],
+    [`sh -c '${process.execPath} seats.mjs uncaught; sleep 99'`, /failed an assertion: .*oversold/],
+    [`sh -c '${process.execPath} seats.mjs logged; sleep 99'`, /^passed$/],
+  ])("%s gives %s", async (command, outcome) => {
+    expect(await outcomeOf(command)).toMatch(outcome);
+  });
+});

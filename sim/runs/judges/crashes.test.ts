@@ -152,3 +152,81 @@ test.each([
     claims: [2],
   });
 });
+
+const EXIT: Fact = ["program.ended", { reason: "exit", code: 1 }];
+const threw = (error: string): Fact => ["program.ended", { reason: "error", code: 1, error }];
+const traceback = (error: string): Fact[] =>
+  printed(
+    "Traceback (most recent call last):",
+    '  File "/app/main.py", line 9, in <module>',
+    "    sell()",
+    '  File "/app/seats.py", line 4, in sell',
+    "    assert seats >= 0",
+    "           ^^^^^^^^^^",
+    error,
+  );
+const ofNode = (...error: string[]): Fact[] =>
+  printed("file:///app/main.mjs:3", "assert(ok);", "^", "", ...error, "}", "", "Node.js v26.1.0");
+const OF_NODE = "AssertionError [ERR_ASSERTION]: oversold";
+
+test.each<[string, Fact[], string]>([
+  [
+    "in the engine of JavaScript",
+    [threw("AssertionError: not equal:\n\n1 !== 2\n (app.mjs:3)")],
+    "AssertionError: not equal: 1 !== 2 (app.mjs:3)",
+  ],
+  ["of a native Node, whatever its shell does then", ofNode(OF_NODE, "Error: quoted"), OF_NODE],
+  ["of Python", [...traceback("AssertionError"), EXIT], "AssertionError (seats.py:4)"],
+  [
+    "of a thread of Python",
+    [...printed("Exception in thread Thread-1 (sell):"), ...traceback("AssertionError: oversold")],
+    "AssertionError: oversold (seats.py:4)",
+  ],
+  [
+    "of a worker of Python",
+    [...printed("Process ForkProcess-1:"), ...traceback("AssertionError")],
+    "AssertionError (seats.py:4)",
+  ],
+])(
+  "an uncaught AssertionError %s is a crash, unless a fault has let a call fail",
+  (_, facts, error) => {
+    expect(detailAfter(facts)).toBe(`app-1 failed an assertion: ${error}`);
+    expect(detailAfter([ERROR, ...facts])).toBeUndefined();
+    expect(detailAfter([ERROR, START, ...facts])).toContain(error);
+    expect(detailAfter(facts, ["app"])).toBeUndefined();
+  },
+);
+
+test.each<[string, Fact[]]>([
+  ["another uncaught error", [threw("TypeError: AssertionError is no function")]],
+  [
+    "another error of a native Node",
+    [...ofNode("Error: lease lost", "  [cause]: AssertionError"), EXIT],
+  ],
+  ["an assertion that Node has only logged", [...printed(OF_NODE), ...ofNode("Error: bye"), EXIT]],
+  ["an assertion that Python has only logged", traceback("AssertionError")],
+  [
+    "an assertion that Python has turned into another error",
+    [...traceback("AssertionError"), ...traceback("OSError: no lease"), EXIT],
+  ],
+  [
+    "an orderly exit after a logged assertion",
+    [...traceback("AssertionError"), ["program.ended", { reason: "exit", code: 0 }]],
+  ],
+  ["a line that names the class", [...printed("AssertionError: as expected"), EXIT]],
+])("%s is no crash", (_, facts) => {
+  expect(detailAfter(facts)).toBeUndefined();
+});
+
+test.each([
+  [2, true],
+  [2.1, false],
+])("an exit %d s after a traceback is due to it: %s", (age, isCrash) => {
+  const judge = after(new Crashes([]), [
+    [0, "a", ...START],
+    [1, "a", "program.printed", { text: "Traceback (most recent call last):" }],
+    [1, "a", "program.printed", { text: "AssertionError" }],
+    [1 + age, "a", ...EXIT],
+  ]);
+  expect(judge.brokenAt(0) !== null).toBe(isCrash);
+});

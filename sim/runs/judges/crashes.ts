@@ -2,6 +2,7 @@ import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.
 import { type Fields, fieldsOf, textOf } from "../../../core/view/index.js";
 import { Excuses } from "../counts/excuses.js";
 import type { Broken } from "../properties/broken.js";
+import { ASSERTION_ERROR, AssertionErrors } from "./assertion-errors.js";
 import { ADDRESS_SANITIZER, reportsCorruption } from "./corruption.js";
 import type { RunJudge } from "./run-judge.js";
 import { GO_FATAL, NO_RUNTIME_ERROR } from "./runtime-errors.js";
@@ -20,6 +21,8 @@ const DISK_FAULTS: readonly string[] = ["disk-error", "disk-full"];
 /** The exit status of Go's runtime. */
 const GO_EXIT = 2;
 const SANITIZER_EXIT = 1;
+/** Python's exit status after an uncaught exception. */
+const PYTHON_EXIT = 1;
 
 /** The latest start of a unit, with all its processes. */
 interface Life {
@@ -27,10 +30,19 @@ interface Life {
   /** Whether a fault has let one of its calls fail. */
   hasGotError: boolean;
   lastLine: string;
+  readonly assertions: AssertionErrors;
   cause: { readonly text: string; readonly at: Micros; readonly isCorruption?: true } | null;
 }
 
-/** Fails a run in which a process crashes. A restart would hide that from all other judges. */
+interface Crash {
+  readonly record: LogRecord;
+  readonly how: string;
+  readonly life: Life;
+  /** Present if it is a failed assertion of Node or Python. */
+  readonly assertion?: string | undefined;
+}
+
+/** Fails a run in which a process crashes, or ends by a failed assertion. A restart would hide that from all other judges. */
 export class Crashes implements RunJudge {
   /** By host and unit. */
   readonly #lives = new Map<string, Life>();
@@ -39,7 +51,7 @@ export class Crashes implements RunJudge {
   /** The ids of the faults that let disks fail at present. */
   readonly #diskFaults = new Set<unknown>();
   readonly #excuses = new Excuses();
-  #first: { readonly record: LogRecord; readonly how: string; readonly life: Life } | null = null;
+  #first: Crash | null = null;
 
   /** @param allowed - the programs, hosts and executables that may crash */
   constructor(private readonly allowed: readonly string[]) {}
@@ -53,7 +65,8 @@ export class Crashes implements RunJudge {
     const key = `${host} ${textOf(fields, "unit")}`;
     if (kind === "program.started") {
       const [module, hasGotError] = [textOf(fields, "module"), this.#failingHosts.has(host)];
-      this.#lives.set(key, { module, hasGotError, lastLine: "", cause: null });
+      const assertions = new AssertionErrors();
+      this.#lives.set(key, { module, hasGotError, lastLine: "", assertions, cause: null });
     }
     const life = this.#lives.get(key);
     if (life === undefined) return;
@@ -62,6 +75,10 @@ export class Crashes implements RunJudge {
       life.hasGotError = true;
     if (kind === "program.printed") this.#read(life, textOf(fields, "text"), at);
     if (kind === "program.crashed") this.#judgeSignal(record, life);
+    const assertion = uncaughtAssertionIn(record, life);
+    // As with `abort`, a program may assert that a call has succeeded, and rely on its restart.
+    if (assertion !== null && !life.hasGotError)
+      this.#blame(record, life, "failed an assertion", assertion);
     // A native Go program handles its own faults, and exits.
     if (kind === "program.ended" && fields.code === GO_EXIT && GO_FATAL.test(causeAt(life, at)))
       this.#blame(record, life, `exited with ${GO_EXIT}`);
@@ -110,15 +127,15 @@ export class Crashes implements RunJudge {
     this.#blame(record, life, `crashed with ${signal}${where}${place && ` at ${place}`}`);
   }
 
-  #blame(record: LogRecord, life: Life, how: string): void {
+  #blame(record: LogRecord, life: Life, how: string, assertion?: string): void {
     if (this.allowed.includes(life.module) || this.allowed.includes(record.host)) return;
-    if (!this.#excuses.has(record.host)) this.#first ??= { record, how, life };
+    if (!this.#excuses.has(record.host)) this.#first ??= { record, how, life, assertion };
   }
 
   brokenAt(at: Micros): Broken | null {
     if (this.#first === null) return null;
-    const { record, how, life } = this.#first;
-    const cause = causeAt(life, record.at);
+    const { record, how, life, assertion } = this.#first;
+    const cause = assertion?.replace(/\s+/g, " ").slice(0, LINE_MAX) ?? causeAt(life, record.at);
     const words = cause ? `: ${cause}` : life.lastLine && `; its last line was "${life.lastLine}"`;
     return {
       kind: "always",
@@ -128,6 +145,17 @@ export class Crashes implements RunJudge {
       claims: [record.seq],
     };
   }
+}
+
+/** The `AssertionError` that this record shows to be uncaught; null if there is none. */
+function uncaughtAssertionIn({ kind, at, data }: LogRecord, { assertions }: Life): string | null {
+  const fields = fieldsOf(data);
+  if (kind === "program.printed") return assertions.read(textOf(fields, "text"), at);
+  if (kind !== "program.ended") return null;
+  // Only the engine of JavaScript knows the error itself.
+  const error = textOf(fields, "error");
+  if (error !== "") return ASSERTION_ERROR.test(error) ? error : null;
+  return fields.code === PYTHON_EXIT ? assertions.since(at - CAUSE_AGE_MAX) : null;
 }
 
 const failsCall = ({ by, hasFailed }: Fields): boolean =>

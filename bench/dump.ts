@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { dump } from "js-yaml";
 import { clusterText } from "./plan-drain.js";
-import { measureOrrery } from "./process.js";
+import { measureFinding } from "./process.js";
 import { print } from "./report.js";
 
 export interface Item {
@@ -116,7 +116,7 @@ export function benchDump(): void {
     let floor = { name: "JSON.parse on each item", seconds: writeDumps(1_000, json, yaml) };
     print(floor.name, `${floor.seconds.toFixed(1)} s`);
     for (const [name, file] of Object.entries({ JSON: json, YAML: yaml })) {
-      const { megabytes, seconds } = measureOrrery(
+      const { megabytes, seconds } = measureFinding(
         folder,
         "plan",
         "drain",

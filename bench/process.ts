@@ -19,9 +19,15 @@ export function measureOrrery(home: string, ...words: readonly string[]): Measur
   return measure(home, process.execPath, "--import", PEAK, PROGRAM, ...words) as Measured;
 }
 
-/** Like `measureOrrery`, for a command that may exit with 1 because it has found a problem. A crash prints no answer. */
+/** Like `measureOrrery`, for a command that may exit with 1 because it has found a problem, or with 3 because it cannot tell. A crash prints no answer. */
 export function measureFinding(home: string, ...words: readonly string[]): Measured {
-  const lenient = ["sh", "-c", '"$@"; [ $? -le 1 ]', "sh", process.execPath];
+  const lenient = [
+    "sh",
+    "-c",
+    '"$@"; case $? in 0|1|3) ;; *) false ;; esac',
+    "sh",
+    process.execPath,
+  ];
   const measured = measure(home, ...lenient, "--import", PEAK, PROGRAM, ...words) as Measured;
   if (measured.out === "") throw new Error(`orrery ${words.join(" ")} printed nothing`);
   return measured;

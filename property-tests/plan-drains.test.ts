@@ -4,7 +4,8 @@ import { DAY, HOUR, MINUTE, type Parsed, SECOND } from "../core/kernel/index.js"
 import type { RolloutForecast } from "../core/operate/plan/index.js";
 import { forecastRollout, planRollout, type RolloutRequest } from "../sim/plan/index.js";
 import { parseDriverPolicy, parsePolicyFile } from "../sim/scenario/index.js";
-import { rolloutPage, rolloutText } from "../viz/plan/index.js";
+import { hangClause, rolloutPage } from "../viz/plan/index.js";
+import { PASSED } from "../viz/plan/page/testing/judgement.js";
 
 const READY = [{ type: "Ready", status: "True" }];
 
@@ -84,7 +85,8 @@ const ONE_AWAY = { maxUnavailable: 1 };
 /** The only pod of `gate` may never be evicted. */
 const BLOCKED = [...nodes(4), ...app("gate", ["n2"], { minAvailable: 1 })];
 
-const firstLine = (answer: RolloutForecast): string => rolloutText(answer).split("\n")[0] ?? "";
+const firstHang = (answer: RolloutForecast): string | undefined =>
+  answer.hangs[0] && hangClause(answer, answer.hangs[0]);
 const holding = ({ limits }: RolloutForecast): boolean[] => limits.map(({ holds }) => holds);
 
 describe("drains in a rollout", () => {
@@ -102,7 +104,7 @@ describe("drains in a rollout", () => {
     expect(answer.hangs).toMatchObject([
       { host: "n1", ppm: 1e6, pods: [{ cause: "no-place" }, { cause: "no-place" }] },
     ]);
-    expect(firstLine(answer)).toMatch(/^The rollout hangs on n1: shop\/web-.*too little cpu/);
+    expect(firstHang(answer)).toMatch(/^the rollout hangs on n1: shop\/web-.*too little cpu/);
     expect(holding(answer)).toEqual([false, true]);
   });
 
@@ -120,7 +122,7 @@ describe("drains in a rollout", () => {
       "reboot: { pools: [{ name: rest, hosts: [n2, n3], paused: true }] }",
     );
     expect(answer.verdict).toBe("may-hang");
-    expect(firstLine(answer)).toMatch(/may hang.* on n1 in \d+ % of the runs: shop\/big-/);
+    expect(firstHang(answer)).toMatch(/may hang.* on n1 in \d+ % of the runs: shop\/big-/);
   });
 
   test.each([
@@ -231,7 +233,8 @@ describe("answers that aren't green", () => {
     const withLimit = (limit: object) =>
       forecast([...nodes(3), ...app("db", ["n1", "n2"], limit, "1", { volumes })], ROLLING);
     const answer = await withLimit(ONE_AWAY);
-    expect(firstLine(answer)).toMatch(/^The answer is unknown: .*shop\/db-1.*claim/);
+    expect(answer.verdict).toBe("unknown");
+    expect(answer.unknown[0]).toMatch(/shop\/db-1.*claim/);
     expect(answer.limits).toMatchObject([{ holds: false, isUnknown: true }, { holds: true }]);
     expect((await withLimit({ minAvailable: 0 })).verdict).toBe("done");
   });
@@ -275,7 +278,7 @@ test("the page has the inputs, the rules, the schedule and the blocking pod", as
   const policy = "reboot: { strategy: rolling, timezone: Asia/Tokyo }";
   const times = { pod_stop: { low: SECOND, high: SECOND } };
   const origin = { inventory: "<prod>.json", command: "orrery plan rollout x", version: "9.9.9" };
-  const page = rolloutPage([await forecast(BLOCKED, policy, { times })], origin);
+  const page = rolloutPage([await forecast(BLOCKED, policy, { times })], PASSED, origin);
   for (const text of [
     "&lt;prod&gt;.json",
     origin.command,

@@ -20,7 +20,7 @@ import { isKubernetes, KubernetesReader, withTablePods } from "./kubernetes/inde
 import { readLog } from "./log.js";
 import { mergeRows } from "./merge.js";
 import { isNodeList, readNodeList } from "./node-list.js";
-import { Problems, START } from "./problems.js";
+import { Problems, quoted, START } from "./problems.js";
 import { assemble, type Recorded, type Rows } from "./rows.js";
 import { refuseScenario, type ScenarioCluster, scenarioRows } from "./scenario.js";
 import {
@@ -108,6 +108,13 @@ export function readInventories(
   const read = readAllRows(files, reading, problems);
   if (read === null) return refusal;
   const { rows: merged } = read;
+  const [field] = Object.keys(
+    options.workload === undefined ? (options.columns ?? {}) : choice.hosts,
+  ).filter((each) => each !== "ignore" || options.workload === undefined);
+  if (field !== undefined && read.hasOnlyObjects) {
+    const found = `the field ${quoted(field)} in --columns, but objects of Kubernetes have no columns`;
+    problems.refuse(START, "E_FLAG", found, "a table of hosts", "Leave it out.");
+  }
   const ofColumns = [...(merged.doubts ?? []), ...workload.doubts];
   ofColumns.push(...unmatchedSizes(workload, merged, ofColumns, options.unneeded));
   const gaps = [...read.gaps, ...ofColumns.map(({ about, reason }) => ({ about, reason }))];
@@ -132,7 +139,11 @@ export function readAllRows(
   files: Iterable<InventoryFile | Doubt>,
   reading: Reading,
   problems: Problems,
-): { readonly rows: Rows; readonly gaps: readonly Doubt[] } | null {
+): {
+  readonly rows: Rows;
+  readonly gaps: readonly Doubt[];
+  readonly hasOnlyObjects: boolean;
+} | null {
   const { objects, options } = reading;
   checkColumns(options.columns ?? {}, null, problems);
   const all: Rows[] = [];
@@ -149,8 +160,9 @@ export function readAllRows(
     }
     if (problems.errors.length > 0) return null;
   }
+  const hasOnlyObjects = objects.isUsed && all.length === 0;
   if (objects.isUsed) all.unshift(objects.finish(problems, options.namespace));
-  return { rows: mergeRows(all, problems), gaps };
+  return { rows: mergeRows(all, problems), gaps, hasOnlyObjects };
 }
 
 /** Reads a controller's own manifests. Null if the text has no objects of Kubernetes. */

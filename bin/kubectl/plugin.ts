@@ -7,7 +7,7 @@ import { clusterWords, logInAsPod, serviceAccountOption } from "../commands/plan
 import { rolloutCommand } from "../commands/plan/rollout.js";
 import { isInPod } from "../flags/service-account.js";
 import { declareOutputs } from "../output/index.js";
-import { conclude, EXIT } from "../terminal/exit.js";
+import { EXIT } from "../terminal/exit.js";
 import { packageVersion } from "../terminal/package.js";
 import { addKubectlFlags } from "./flags.js";
 
@@ -63,7 +63,8 @@ function drainCommand(): Command {
     .addHelpText(
       "after",
       `
-The exit code is 1 unless the drain would finish.
+With nodes or --selector, the exit code is kubectl's: 0 if the drain would finish, and 1 if it would not or may not.
+Without them, and with --each or --gate, the properties and exit codes are those of orrery plan drain.
 
 Examples:
   kubectl orrery drain
@@ -87,7 +88,7 @@ async function predictDrain(
   await planDrain([], {
     ...flags,
     ...(nodes.length > 0 && { node: nodes.map((name) => name.replace(/^no(?:des?)?\//, "")) }),
-    ...(isCommand && { together: true, isSequential: true }),
+    ...(isCommand && { together: true, predictsKubectl: true }),
     ...(ignoreDaemonsets === false && { refusesDaemonSets: true }),
     ...(dryRun === "server" && { verify: true }),
   });
@@ -99,9 +100,6 @@ async function predictDrain(
     );
   if (nodes.length > 0 && (flags.selector ?? []).length > 0)
     console.error("warning: kubectl drain fails with both a node and --selector. Pass only one.");
-  if ((flags.timeout ?? 0) >= 0) return;
-  console.error("warning: kubectl drain fails with a negative --timeout. Pass 0 for no limit.");
-  conclude("failed");
 }
 
 /** Turns kubectl's flags into those of `orrery plan`. The context is named once, so that all listings are of one cluster. */

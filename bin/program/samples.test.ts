@@ -10,7 +10,7 @@ test.each([
   ["explain sample:outage host/etcd-3", 0, /^etcd-3 has no update check in these logs/],
   ["plan drain sample:clustr", 2, /There is no sample:clustr. .*sample:cluster/],
   ["plan drain sample:cluster", 1, /shop\/checkout blocks node-2(?!.*not checked)/s],
-  ["plan drain sample:cluster sample:change", 0, /^All 4 nodes can be drained/],
+  ["plan drain sample:cluster sample:change", 0, /^Passed: all 4 nodes can be drained/],
   ["status --hosts=sample:hosts", 0, /3 of 3 members answer.*etcd-1 +1.0.0 +unused/s],
   ["status --hosts a.invalid,b.invalid --simulate --only a.invalid", 0, /^1 host on/],
   ["rollout --hosts sample:hosts --back", 2, /^--back: .*simulated hosts/],

@@ -81,4 +81,12 @@ export {
   SECOND,
   unreachable,
 } from "./units.js";
-export { type Verdict, worstVerdict } from "./verdict.js";
+export {
+  type JudgedProperty,
+  type Judgement,
+  judgeProperties,
+  VERDICT_WORDS,
+  type Verdict,
+  verdictOfProperty,
+  worstVerdict,
+} from "./verdict.js";

@@ -4,8 +4,72 @@
  */
 export type Verdict = "passed" | "failed" | "unknown";
 
+/** The words with which an answer begins. */
+export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
+  passed: "Passed",
+  failed: "Failed",
+  unknown: "Could not tell",
+};
+
 /** Harm that was seen counts, whatever else is unknown. A pass needs all parts to have passed. */
 export function worstVerdict(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.includes("failed")) return "failed";
   return verdicts.includes("unknown") ? "unknown" : "passed";
+}
+
+/** Something that must hold, and what a command has found out about it. */
+export interface JudgedProperty {
+  /** The name that `--accept` takes. Several properties may share one. */
+  readonly name: string;
+  /** `broken`: Orrery saw harm that lasts. `open`: it was not judged, or input that could change the answer was not understood. */
+  readonly state: "held" | "broken" | "open";
+  /** What holds, the harm, or what is missing, as a clause. */
+  readonly detail: string;
+  /** Present if it is broken or open, and does not count because of `--accept`. */
+  readonly isAccepted?: true;
+}
+
+/** A verdict with its reasons. */
+export interface Judgement {
+  /** `failed` if a property is broken, else `unknown` if one is open, else `passed`. Accepted properties do not count. */
+  readonly verdict: Verdict;
+  /** All that was judged. */
+  readonly properties: readonly JudgedProperty[];
+  /** The names of `--accept` that match no broken or open property. They never change the verdict. */
+  readonly unmatched: readonly string[];
+}
+
+const VERDICTS: Readonly<Record<JudgedProperty["state"], Verdict>> = {
+  held: "passed",
+  broken: "failed",
+  open: "unknown",
+};
+
+/** The verdict that a property gives by itself. */
+export const verdictOfProperty = ({ isAccepted, state }: JudgedProperty): Verdict =>
+  isAccepted ? "passed" : VERDICTS[state];
+
+/**
+ * Gives the verdict on a list of properties. An empty list is `unknown`, because having judged nothing is no pass.
+ *
+ * @param accepted - the names of `--accept`
+ */
+export function judgeProperties(
+  found: readonly JudgedProperty[],
+  accepted: readonly string[] = [],
+): Judgement {
+  const properties = found.map(
+    (property): JudgedProperty =>
+      property.state !== "held" && accepted.includes(property.name)
+        ? { ...property, isAccepted: true }
+        : property,
+  );
+  const matched = new Set(
+    properties.filter(({ isAccepted }) => isAccepted).map(({ name }) => name),
+  );
+  return {
+    verdict: found.length === 0 ? "unknown" : worstVerdict(properties.map(verdictOfProperty)),
+    properties,
+    unmatched: [...new Set(accepted)].filter((name) => !matched.has(name)),
+  };
 }

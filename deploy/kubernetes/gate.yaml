@@ -70,7 +70,7 @@ spec:
   failedJobsHistoryLimit: 1
   jobTemplate:
     spec:
-      # A shut gate is an answer, and the next Job asks again.
+      # A shut gate exits with 1, or with 3 if it cannot tell. That is an answer, and the next Job asks again.
       backoffLimit: 0
       activeDeadlineSeconds: 600
       template:

@@ -21,7 +21,7 @@ import {
   stopTimeOf,
   withSpareNodes,
 } from "../../core/models/kubernetes/index.js";
-import type { Trouble, TroubledPod } from "../../core/operate/plan/index.js";
+import type { Aftermath, Trouble, TroubledPod } from "../../core/operate/plan/index.js";
 import { DrainTroubles } from "./drain-troubles.js";
 import { drawFrom, type HostTimes } from "./host-times.js";
 import { epochOf, type RebootActions, type RebootStrategy } from "./reboots.js";
@@ -162,6 +162,29 @@ export class ControlledReboots implements RebootStrategy {
       troubles.add(failure?.next === "skip" ? "skipped" : "hang", node, pods ?? []);
     });
     return [...this.#awaitedDead(), ...troubles.all];
+  }
+
+  aftermath(): Aftermath | undefined {
+    const { plane, troubles } = this.#run;
+    if (plane === null || troubles === null) return undefined;
+    const { cluster } = plane;
+    plane.listener = null;
+    // A future ends when its last host is up, which is before the controller uncordons it.
+    for (const [node, { isCordoned }] of this.#drains.nodes.entries()) {
+      const now = cluster.nodes[node];
+      if (!isCordoned && now?.isCordoned && now.isReady) plane.setCordoned(node, false);
+    }
+    plane.settle();
+    const replacements = plane.waiting
+      .map((id) => cluster.pod(id))
+      .filter(({ generation }) => generation > 0);
+    const down = cluster.workloads.filter(
+      ({ name, ready }) => ready.total === 0 && troubles.interrupted.has(name),
+    );
+    return {
+      unplaced: replacements.map(({ name }) => name),
+      down: down.map(({ name }) => name),
+    };
   }
 
   /** Hosts that were down from the start, and keep others from their turn. */

@@ -1,6 +1,6 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { DenialReason } from "../../core/models/update/index.js";
-import type { Trouble } from "../../core/operate/plan/index.js";
+import type { Aftermath, Trouble } from "../../core/operate/plan/index.js";
 import type { RolloutPlan } from "./rollout-plan.js";
 
 /** What a host waits for before it runs the release. */
@@ -54,12 +54,13 @@ export interface SampledRollout {
   readonly troubles: readonly Omit<Trouble, "ppm">[];
   /** Workloads that were without a ready pod for some time. */
   readonly interrupted?: readonly string[] | undefined;
+  readonly aftermath?: Aftermath | undefined;
 }
 
 /** A future while it is executed. */
 export type FutureDraft = Omit<
   SampledRollout,
-  "failed" | "isHalted" | "troubles" | "interrupted"
+  "failed" | "isHalted" | "troubles" | "interrupted" | "aftermath"
 > & {
   readonly waits: (HostWait | null)[];
   readonly waited: Map<HostWait, Micros>;
@@ -68,6 +69,7 @@ export type FutureDraft = Omit<
   isHalted: boolean;
   troubles: SampledRollout["troubles"];
   interrupted?: SampledRollout["interrupted"];
+  aftermath?: SampledRollout["aftermath"];
 };
 
 /** Returns a future in which nothing has happened yet. */

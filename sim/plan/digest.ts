@@ -1,6 +1,6 @@
 import { createGenerator, type Micros, nextUint32 } from "../../core/kernel/index.js";
 import { previousPeriod, zoneOf } from "../../core/models/update/index.js";
-import type { Trouble } from "../../core/operate/plan/index.js";
+import type { Aftermath, Trouble } from "../../core/operate/plan/index.js";
 import type { HostWait, SampledRollout } from "./course.js";
 import { epochOf, windowOf } from "./reboots.js";
 import { hasMemberDown, PUBLISHED_AT, type RolloutPlan } from "./rollout-plan.js";
@@ -32,6 +32,7 @@ export interface Digest {
   readonly troubles: readonly Omit<Trouble, "ppm">[];
   /** Workloads that were without a ready pod for some time. */
   readonly interrupted?: readonly string[] | undefined;
+  readonly aftermath?: Aftermath | undefined;
   /** Reboot windows in which hosts went down, and hosts that did after one had closed. */
   readonly windows: number;
   readonly rebootsOutside: number;
@@ -86,6 +87,7 @@ export function digestOf(
     isHalted: future.isHalted,
     troubles: future.troubles,
     interrupted: future.interrupted,
+    aftermath: future.aftermath,
     ...windowsOf(plan, down),
     badRunning,
     badInstalled: Math.max(0, countUntil(installed, found) - badRunning),

@@ -73,12 +73,19 @@ export function forecastOf(
   const members = plan.hosts.filter(({ isMember }) => isMember).length;
   const troubles = troublesOf(digests);
   const skipped = plan.hosts.flatMap(({ hasOtherOs, name }) => (hasOtherOs ? name : []));
+  const ends = digests.flatMap(({ aftermath }) => aftermath ?? []);
   const mayFail = plan.fails !== undefined;
   return {
     format: 1,
     hangs: troubles.filter(({ kind }) => kind === "hang"),
     troubles: troubles.filter(({ kind }) => kind !== "hang"),
     interrupted: interruptedIn(digests),
+    ...(ends.length > 0 && {
+      aftermath: {
+        unplaced: [...new Set(ends.flatMap(({ unplaced }) => unplaced))],
+        down: [...new Set(ends.flatMap(({ down }) => down))],
+      },
+    }),
     version: plan.version,
     policy: options.policy,
     start: plan.start,

@@ -21,3 +21,4 @@ export type {
   RolloutPlan,
 } from "./rollout-plan.js";
 export { ServiceForecaster } from "./service-forecaster.js";
+export { isSureHang } from "./verdict.js";

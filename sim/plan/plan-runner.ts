@@ -128,6 +128,8 @@ export class PlanRunner {
     }
     this.#future.troubles = this.#reboots.finish?.() ?? [];
     this.#future.interrupted = this.#reboots.interrupted;
+    const hangs = this.#future.troubles.some(({ kind }) => kind === "hang");
+    if (!hangs) this.#future.aftermath = this.#reboots.aftermath?.();
     return this.#future;
   }
 

@@ -8,7 +8,7 @@ import {
   rollingReboots,
   type Semaphore,
 } from "../../core/models/update/index.js";
-import type { Trouble } from "../../core/operate/plan/index.js";
+import type { Aftermath, Trouble } from "../../core/operate/plan/index.js";
 import {
   type Policy,
   parseWindow,
@@ -54,6 +54,8 @@ export interface RebootStrategy {
   finish?(): readonly Omit<Trouble, "ppm">[];
   /** The workloads that its drains and reboots have left without a ready pod. */
   readonly interrupted?: readonly string[];
+  /** Lets the cluster come to rest after `finish`, and returns the harm that lasts; undefined without pods. */
+  aftermath?(): Aftermath | undefined;
   /** Why a host with an installed update has not rebooted at the end. */
   whyNot?(host: number): string | null;
 }

@@ -42,7 +42,8 @@ export async function judge(
   run: Run,
 ): Promise<Pick<RolloutForecast, "verdict" | "unknown" | "limits">> {
   const hung = digests.filter(({ troubles }) => troubles.some(({ kind }) => kind === "hang"));
-  const isSure = hung.length === digests.length && hung.every(hasSureHang);
+  const isSure =
+    hung.length === digests.length && hung.every(({ troubles }) => troubles.some(isSureHang));
   const anyWay = [...doubts, ...(isSure ? [] : budgetDoubts(forecast))];
   // These can only hold hosts back, so they can't break a limit on hosts that are down or exposed.
   const found = await worries(plan, digests, run);
@@ -78,12 +79,9 @@ const doubtOf = (pod: Trouble["pods"][number]): string | null =>
     ? `budget ${pod.budget} blocks a drain, but ${pod.doubt}`
     : null;
 
-function hasSureHang({ troubles }: Digest): boolean {
-  return troubles.some(
-    ({ isDown, kind, pods }) =>
-      kind === "hang" && (isDown || pods.some((pod) => doubtOf(pod) === null)),
-  );
-}
+/** Whether a drain hangs whatever the operators of its budgets do. */
+export const isSureHang = ({ isDown, kind, pods }: Omit<Trouble, "ppm">): boolean =>
+  kind === "hang" && (isDown === true || pods.some((pod) => doubtOf(pod) === null));
 
 function budgetDoubts({ hangs, troubles }: Forecast): string[] {
   const pods = [...hangs, ...troubles].flatMap((trouble) => trouble.pods);

@@ -1,3 +1,4 @@
+import type { JudgedProperty } from "../../core/kernel/index.js";
 import type {
   CapacityForecast,
   Domain,
@@ -38,16 +39,22 @@ const LOSSES_SHOWN = 3;
 
 type Row = readonly [label: string, text: string];
 
-/** Writes an answer of `orrery plan capacity` for the terminal. The answer is first, then the evidence. */
-export function capacityText(forecast: CapacityForecast): string {
+/** Writes an answer of `orrery plan capacity` for the terminal, below its verdict. */
+export function capacityText(
+  forecast: CapacityForecast,
+  judged: readonly JudgedProperty[] = [],
+): string {
   return [
     capacityTitle(forecast),
-    ...labelled([...capacityRows(forecast), ...poolRows(forecast)]),
+    ...labelled([...capacityRows(forecast, judged), ...poolRows(forecast)]),
   ].join("\n");
 }
 
-/** Returns the lines of the report below its title, each with its label. */
-export function capacityRows(forecast: CapacityForecast): readonly Row[] {
+/** Returns the lines of the report below its title, each with its label. @param judged - the properties above them */
+export function capacityRows(
+  forecast: CapacityForecast,
+  judged: readonly JudgedProperty[],
+): readonly Row[] {
   const { doubts = [], hosts, leftOut, resize, unsized, waiting } = forecast;
   const rows = [
     ...limitRows(forecast),
@@ -70,8 +77,8 @@ export function capacityRows(forecast: CapacityForecast): readonly Row[] {
   }
   if (unsized.length > 0) rows.push(["left out", `hosts of unknown size: ${names(unsized)}`]);
   rows.push(...leftOutRows(leftOut, NAMES_SHOWN));
-  // The row of a limit has said these.
-  const said = new Set(forecast.limits?.map(({ why = "" }) => printable(why)));
+  // The lines of the verdict have said these.
+  const said = new Set(judged.map(({ detail }) => printable(detail)));
   return rows.filter(([label, text]) => label !== "unknown" || !said.has(text));
 }
 
@@ -87,7 +94,7 @@ function waitingRows(waiting: Unplaced, when: string): Row[] {
   ];
 }
 
-/** The first line. The loss of the only zone or rack gets its own sentence, because it would hide what smaller losses do. */
+/** The line below the verdict. The loss of the only zone or rack gets its own sentence, because it would hide what smaller losses do. */
 export function capacityTitle(forecast: CapacityForecast): string {
   const whole = forecast.losses.filter(
     ({ domain, losses, unknown }) => domain !== "host" && losses.length === 1 && unknown === 0,

@@ -12,7 +12,6 @@ import type { LimitResult } from "../../core/operate/plan/index.js";
 import {
   blockerHelp,
   blockerText,
-  capitalised,
   counted,
   exactDuration,
   homelessText,
@@ -20,7 +19,7 @@ import {
   namesText,
   printable,
 } from "../../core/view/index.js";
-import { AS_SHOWN, leftOutRows, qualified } from "./input-text.js";
+import { AS_SHOWN, leftOutRows } from "./input-text.js";
 import { limitText } from "./rollout-text.js";
 import { type Verification, type VerifiedDrain, verificationRows } from "./verification-text.js";
 
@@ -61,7 +60,7 @@ const notRun = (command = "check --manifests"): Row => [
   `the pods; for their requests, use ${command}`,
 ];
 
-/** Writes the answer of `orrery plan drain` for the terminal. @param rehearsal - the command that runs the pods of the same cluster */
+/** Writes the evidence of `orrery plan drain` for the terminal, below its verdict. @param rehearsal - the command that runs the pods of the same cluster */
 export function drainText(given: DrainForecast, input: InputRemarks, rehearsal?: string): string {
   const forecast = withoutGaps(given, input);
   const drains = worstFirst(forecast);
@@ -75,7 +74,6 @@ export function drainText(given: DrainForecast, input: InputRemarks, rehearsal?:
     others.push(["not shown", `${more} with remarks: use --node, --html or --json`]);
   }
   return [
-    drainTitle(forecast, input),
     ...(input.limits ?? []).map(
       ({ holds, isUnknown, limit }) =>
         `  ${limitText(limit)}: ${holds ? "holds" : isUnknown ? "unknown" : "doesn't hold"}`,
@@ -179,12 +177,11 @@ export function worstFirst({ drains }: DrainForecast): NodeDrain[] {
   return drains.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** The answer in one line, for a forecast of `withoutGaps`. */
-export function drainTitle(
-  { budgets, drains, options, pods }: DrainForecast,
-  { gaps = [] }: InputRemarks,
-): string {
-  if (pods === 0) return "Unknown: the inventory has no pods, and only pods can block a drain";
+/** Which drains end, in clauses for the first line. */
+export function drainAnswer(forecast: DrainForecast, input: InputRemarks): string {
+  const { budgets, drains, options, pods } = withoutGaps(forecast, input);
+  const { gaps = [] } = input;
+  if (pods === 0) return "the inventory has no pods, and only pods can block a drain";
   const having = (verdict: DrainVerdict): NodeDrain[] =>
     drains.filter((drain) => drain.verdict === verdict);
   const [only] = drains;
@@ -195,7 +192,7 @@ export function drainTitle(
       : `${some.length} of ${drains.length} nodes`;
   };
   if (drains.length > 1 && having("blocked").length === drains.length) {
-    return `None of the ${drains.length} nodes can be drained`;
+    return `none of the ${drains.length} nodes can be drained`;
   }
   const homeless = having("drains").filter((drain) => drain.homeless.length > 0);
   const overflowing = having("drains").filter(({ overflows }) => overflows !== undefined);
@@ -219,9 +216,7 @@ export function drainTitle(
   if (budgets === 0 && anyEnds && gaps.length === 0 && !options.disableEviction)
     clauses.push("no disruption budget was read");
   const text = clauses.join("; ");
-  if (anyEnds && gaps.length > 0) return qualified(text);
-  // The name of a node keeps its case.
-  return drains.length === 1 && told[0]?.[1] === "" ? text : capitalised(text);
+  return anyEnds && gaps.length > 0 ? `${AS_SHOWN}, ${text}` : text;
 }
 
 /** Each workload that blocks a drain or suffers from one, with the rest of its sentence. */

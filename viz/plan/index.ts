@@ -1,8 +1,10 @@
 /** Reports of `orrery plan`. */
 export { capacityText } from "./capacity-text.js";
-export type { InputRemarks } from "./drain-text.js";
-export { drainText } from "./drain-text.js";
+export { drainAnswer, drainText, type InputRemarks } from "./drain-text.js";
 export { fitted } from "./fitted.js";
+export { judgementText } from "./judgement-text.js";
+export { lostVolumesText } from "./loss-text.js";
 export { capacityPage, drainPage, rolloutPage } from "./page/index.js";
-export { rolloutText } from "./rollout-text.js";
+export { limitText, NO_MEMBERS, rolloutText } from "./rollout-text.js";
+export { hangClause, quorumClause, shortfallClause } from "./verdict-text.js";
 export type { Verification, VerifiedDrain } from "./verification-text.js";

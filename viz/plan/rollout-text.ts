@@ -8,7 +8,7 @@ import type {
 } from "../../core/operate/plan/index.js";
 import { counted, labelled, namesText, printable } from "../../core/view/index.js";
 import { downtimeRows } from "./downtime-text.js";
-import { headline, helpRows, interruptionRows, percent, troubleRows } from "./verdict-text.js";
+import { caveatLine, helpRows, interruptionRows, percent, troubleRows } from "./verdict-text.js";
 
 /** What hosts wait for, in a few words. */
 export const WAITS: Readonly<Record<PlannedWait, string>> = {
@@ -43,17 +43,17 @@ const NAMES_MAX = 12;
 /** Waits below this share are left out. */
 const WAIT_PPM_MIN = 5_000;
 
-/** Reports count only the hosts that the release is for. Their headline names the others. */
+/** Reports count only the hosts that the release is for. `caveatLine` names the others. */
 export function withoutSkipped(forecast: RolloutForecast): RolloutForecast {
   return { ...forecast, hosts: forecast.hosts - (forecast.skipped?.length ?? 0) };
 }
 
 const NO_PODS =
   "the inventory has no pods, so the plan can't tell whether a Kubernetes drain would hang";
-const NO_MEMBERS =
+export const NO_MEMBERS =
   'the inventory names no members. Put them into the Ansible group "etcd", or mark them in the column "member"';
 
-/** Writes a forecast for the terminal. The answer is first, then the evidence. */
+/** Writes a forecast for the terminal, below its verdict. */
 export function rolloutText(whole: RolloutForecast): string {
   const forecast = withoutSkipped(whole);
   const { hosts, policy, version } = forecast;
@@ -61,7 +61,7 @@ export function rolloutText(whole: RolloutForecast): string {
   const goal = version === "" ? action : printable(version);
   const title = `${counted(hosts, "host")} to ${goal} (${printable(policy)}), ${counted(forecast.futures, "simulated run")}`;
   const lines = labelled(rolloutRows(forecast));
-  const first = headline(forecast);
+  const first = caveatLine(forecast);
   return [...(first === "" ? [] : [first]), title, ...lines].join("\n");
 }
 

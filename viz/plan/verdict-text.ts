@@ -1,4 +1,9 @@
-import type { RolloutForecast, Trouble, TroubledPod } from "../../core/operate/plan/index.js";
+import type {
+  Quorum,
+  RolloutForecast,
+  Trouble,
+  TroubledPod,
+} from "../../core/operate/plan/index.js";
 import {
   blockerHelp,
   blockerText,
@@ -10,53 +15,43 @@ import {
 
 const CERTAIN = 1_000_000;
 
-/** What the reader must know before any number, as one line; "" if there is nothing. */
-export function headline(forecast: RolloutForecast): string {
-  const { skipped = [] } = forecast;
-  const sentences = [verdictSentence(forecast)];
+/** What the reader must know besides the verdict, and before any number, as one line; "" if there is nothing. */
+export function caveatLine({ skipped = [], troubles }: RolloutForecast): string {
+  const forced = troubles.find(({ kind }) => kind === "forced");
+  const sentences: string[] = [];
+  if (forced !== undefined)
+    sentences.push(`${forced.host} reboots before it is drained: ${podsText(forced.pods, 1)}.`);
   if (skipped.length > 0) {
     sentences.push(
       `The plan leaves out ${counted(skipped.length, "host")} with another OS: ${namesText(skipped)}.`,
     );
   }
-  return printable(sentences.filter((sentence) => sentence !== "").join(" "));
+  return printable(sentences.join(" "));
 }
 
-function verdictSentence(forecast: RolloutForecast): string {
-  const { hangs, never, quorum, troubles, unknown, verdict } = forecast;
-  const [hang] = hangs;
-  switch (verdict) {
-    case "unknown":
-      return `The answer is unknown: ${unknown[0]}.`;
-    case "hangs": {
-      const others = hang?.ppm === CERTAIN ? "" : " or another host, whichever comes first";
-      return `The rollout hangs on ${hang?.host}${others}: ${causeText(hang, 1)}.`;
-    }
-    case "may-hang": {
-      const chance = hang?.isDown
-        ? "the order of the hosts"
-        : "the scheduler's choices and the order of evictions";
-      return `The rollout may hang, depending on ${chance}. It does on ${hang?.host} in ${percent(hang?.ppm ?? 0)} of the runs: ${causeText(hang, 1)}.`;
-    }
-    case "incomplete": {
-      const [first] = never;
-      const lost = (quorum?.lostPpm ?? 0) > 0 ? ", and etcd may lose its quorum" : "";
-      const why = first === undefined ? "" : ` ${namesText(first.hosts)}: ${first.why}.`;
-      const reach = forecast.unfinishedPpm === CERTAIN ? "doesn't reach" : "may not reach";
-      return `The rollout ${reach} all hosts${lost}.${why}`;
-    }
-    case "done": {
-      const forced = troubles.find(({ kind }) => kind === "forced");
-      const down = quorum !== null && quorum.lostPpm > 0 ? quorum.down : [];
-      const costs = [
-        forced && `${forced.host} reboots before it is drained: ${podsText(forced.pods, 1)}`,
-        down.length > 0 && `etcd may lose its quorum, because it is down on ${namesText(down)}`,
-      ].filter(Boolean);
-      return costs.length === 0 ? "" : `The rollout ends, but ${costs.join(", and ")}.`;
-    }
-    default:
-      return verdict satisfies never;
-  }
+/** Says where and why the rollout hangs. @param hang - one of the forecast's `hangs` */
+export function hangClause({ verdict }: RolloutForecast, hang: Trouble): string {
+  const { host, isDown, ppm } = hang;
+  const cause = causeText(hang, 1);
+  if (ppm === CERTAIN) return `the rollout hangs on ${host}: ${cause}`;
+  if (verdict === "hangs")
+    return `the rollout hangs on ${host} or another host, whichever comes first: ${cause}`;
+  const chance = isDown
+    ? "the order of the hosts"
+    : "the scheduler's choices and the order of evictions";
+  return `the rollout may hang, depending on ${chance}. It does on ${host} in ${percent(ppm)} of the runs: ${cause}`;
+}
+
+/** Says which hosts never get the release, although no drain hangs. */
+export function shortfallClause({ never: [first], unfinishedPpm }: RolloutForecast): string {
+  const why = first === undefined ? "" : `. ${namesText(first.hosts)}: ${first.why}`;
+  return `the rollout ${unfinishedPpm === CERTAIN ? "doesn't" : "may not"} reach all hosts${why}`;
+}
+
+/** Says how often etcd loses its quorum. */
+export function quorumClause({ down, lostPpm }: Quorum): string {
+  const why = down.length === 0 ? "" : `, because it is down on ${namesText(down)}`;
+  return `etcd loses its quorum in ${percent(lostPpm)} of the runs${why}`;
 }
 
 /** The names of troubles in reports, in their order. */
@@ -131,9 +126,9 @@ export function helpRows({ hangs }: RolloutForecast): (readonly [string, string]
   return [...new Set(helps)].slice(0, HOSTS_MAX).map((help) => ["would help", help] as const);
 }
 
-function causeText(trouble: Trouble | undefined, most: number): string {
-  if (trouble?.isDown) return "it is down, and the controller waits for it";
-  return podsText(trouble?.pods ?? [], most);
+function causeText(trouble: Trouble, most: number): string {
+  if (trouble.isDown) return "it is down, and the controller waits for it";
+  return podsText(trouble.pods, most);
 }
 
 /** Names the pods with the first `most` reasons. */

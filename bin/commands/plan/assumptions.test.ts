@@ -10,7 +10,7 @@ const nodesWith = (...statuses: object[]): object[] =>
   }));
 
 test.each([
-  ["role", /^Unknown.*label role/, false],
+  ["role", /^Could not tell \(ends\): .*label role/, false],
   ["pod-template-hash", /cannot be drained/, true],
 ])(
   "a budget that selects by %s, which the template lacks, gives %s",
@@ -31,8 +31,8 @@ test.each([
 );
 
 test.each([
-  [1, /^Unknown.*observedGeneration/],
-  [2, /^n1 can be drained/],
+  [1, /^Could not tell \(ends\): .*observedGeneration/],
+  [2, /^Passed: n1 can be drained/],
 ])(
   "a budget of generation 2 whose status is of generation %i gives %s",
   async (observedGeneration, title) => {
@@ -49,7 +49,7 @@ test.each([
 test("no update begins if no node is ready", async () => {
   const down = { conditions: [{ type: "Ready", status: "False" }] };
   const text = await answer("capacity --down 1", ...nodesWith(down, down, down));
-  expect(text).toMatch(/^No node is ready/);
+  expect(text).toMatch(/^Failed \(update\): no node is ready\n/);
   expect(text).not.toContain("at once");
 });
 
@@ -63,7 +63,9 @@ test("a release skips the nodes of another OS, even if they are the majority", a
   const cluster = list(...mixed, ...pods("db", [1]), budget("db", { minAvailable: 1 }));
   const { code, text } = await plan("rollout --to 4152.0.0 -n 2 -w 1", { "cluster.json": cluster });
   expect(text).toContain("skips n1 (Ubuntu), n2 (Ubuntu)");
-  expect(text).toMatch(/^The plan leaves out 2 hosts with another OS: n1, n2.\n1 host to /);
+  expect(text).toMatch(
+    /^Passed.*\nThe plan leaves out 2 hosts with another OS: n1, n2.\n1 host to /,
+  );
   expect(text).not.toMatch(/already|had it before/);
   expect(code).toBe(0);
 });
@@ -82,5 +84,5 @@ test("a drain says that it needs a scheduler which doesn't pack nodes", async ()
     ...pods("big", [2], {}, sized("3", "7Gi")),
     budget("web", { minAvailable: 1 }),
   );
-  expect(text).toMatch(/^n1 can be drained.*packs nodes/s);
+  expect(text).toMatch(/^Passed: n1 can be drained.*packs nodes/s);
 });

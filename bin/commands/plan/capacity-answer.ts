@@ -1,7 +1,12 @@
 import { existsSync } from "node:fs";
 import { badValue } from "../../../adapters/files/input/index.js";
 import { readQuantity } from "../../../adapters/inventory/index.js";
-import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
+import {
+  type Diagnostic,
+  judgeProperties,
+  type Parsed,
+  type Verdict,
+} from "../../../core/kernel/index.js";
 import { parseSelector } from "../../../core/models/kubernetes/index.js";
 import {
   type CapacityLimit,
@@ -14,15 +19,17 @@ import {
   PACKINGS,
   type Packing,
 } from "../../../core/operate/capacity/index.js";
-import { capacityPage, capacityText, fitted } from "../../../viz/plan/index.js";
+import { capacityPage, capacityText, fitted, judgementText } from "../../../viz/plan/index.js";
 import { accept } from "../../flags/scenario.js";
 import { saveOutput } from "../../output/index.js";
 import { type DataFlags, dataText } from "../../terminal/data.js";
 import { outputWidth } from "../../terminal/width.js";
+import { capacityProperties } from "./capacity-properties.js";
 import type { TypedLimit } from "./limits.js";
+import type { AcceptFlags } from "./properties.js";
 
 /** Values of the options of `orrery plan capacity`, as they were typed. */
-export interface CapacityFlags extends DataFlags {
+export interface CapacityFlags extends AcceptFlags, DataFlags {
   /** Size of a pod, such as `cpu=2,memory=4Gi`, or the file of its manifest. */
   readonly fit?: string;
   /** Domains of which any one may be lost, such as `host,rack,zone`. */
@@ -45,14 +52,24 @@ export function planCapacity(
   inventory: Inventory & { readonly manifest?: Manifest },
   flags: CapacityFlags,
   origin: readonly (readonly [name: string, text: string])[] = [],
-): { readonly text: string; readonly holds: boolean } {
+): { readonly text: string; readonly verdict: Verdict } {
   const forecast = capacityForecast(inventory, accept(readQuestion(inventory, flags)));
+  const judgement = judgeProperties(capacityProperties(forecast, inventory), flags.accept);
   if (flags.html !== undefined) {
-    saveOutput({ path: flags.html, kind: "page", content: capacityPage(forecast, origin) });
+    saveOutput({
+      path: flags.html,
+      kind: "page",
+      content: capacityPage(forecast, judgement, origin),
+    });
   }
   const text =
-    flags.json === true ? dataText(forecast, flags) : fitted(capacityText(forecast), outputWidth());
-  return { text, holds: forecast.limits?.every(({ holds }) => holds) ?? true };
+    flags.json === true
+      ? dataText({ ...judgement, ...forecast }, flags)
+      : fitted(
+          `${judgementText(judgement)}\n${capacityText(forecast, judgement.properties)}`,
+          outputWidth(),
+        );
+  return { text, verdict: judgement.verdict };
 }
 
 /** The file that `--fit` names. A size has `=`, and a bare word is more likely a size without its amount. */

@@ -64,7 +64,7 @@ describe("a loss is a failure", () => {
     expect(loss?.gone).toEqual([]);
   });
 
-  test("the first line has the workloads and the quorum", async () => {
+  test("the answer has the workloads and the quorum", async () => {
     const items = [...pods("db", [1], ownedBy("StatefulSet")), ...pods("web", [2])];
     expect(
       await text(
@@ -73,7 +73,7 @@ describe("a loss is a failure", () => {
         items,
       ),
     ).toMatch(
-      /^If one host is lost: StatefulSet shop\/db stays down; Deployment shop\/web is down for a time; etcd keeps its quorum\n/,
+      /^Failed \(stays-down\).*\nIf one host is lost: StatefulSet shop\/db stays down; Deployment shop\/web is down for a time; etcd keeps its quorum\n/,
     );
     expect(
       await text(
@@ -81,7 +81,9 @@ describe("a loss is a failure", () => {
         hosts(2, () => MEMBER),
         pods("web", [2]),
       ),
-    ).toMatch(/^If one host is lost: etcd loses its quorum without n2 .*shop\/web stays down\n/);
+    ).toMatch(
+      /^Failed \(quorum, stays-down\).*\n.*\nIf one host is lost: etcd loses its quorum without n2 .*shop\/web stays down\n/,
+    );
   });
 
   test("either of two workloads may stay down if there is room for one", async () => {
@@ -131,7 +133,7 @@ describe("an update is a drain", () => {
       budget("web", { maxUnavailable: 1 }),
     ];
     expect(await text("--down 1", hosts(3), items)).toMatch(
-      /^A rolling update may take 1 host at once\n/,
+      /^Passed.*\nA rolling update may take 1 host at once\n/,
     );
     expect((await json("--down 2", hosts(3), items)).rolling).toMatchObject({
       most: 1,
@@ -143,7 +145,7 @@ describe("an update is a drain", () => {
     "the host of the only replica with %j is named",
     async (spec) => {
       expect(await text("--down 1", hosts(3), templated(spec))).toMatch(
-        /^A rolling update cannot take n1: ReplicaSet shop\/db would be down.*of the others, 2 hosts at once/s,
+        /^Failed \(update\).*\nA rolling update cannot take n1: ReplicaSet shop\/db would be down.*of the others, 2 hosts at once/s,
       );
     },
   );

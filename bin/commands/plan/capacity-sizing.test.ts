@@ -73,24 +73,26 @@ test.each([
   ["strict", "--down 1", "update", "BROKEN"],
 ] as const)("%s %s --require %s: %s", async (cluster, flags, limit, result) => {
   const files = { a: list(...CLUSTERS[cluster]) };
-  const { code, text } = await plan(`capacity ${flags} --require ${limit}`, files);
+  const others = ["quorum", "stays-down", "unplaced"].filter((name) => !limit.startsWith(name));
+  const { code, text } = await plan(
+    `capacity ${flags} --require ${limit} --accept ${others}`,
+    files,
+  );
   expect(text).toContain(`${limit}: ${result}`);
-  expect(code).toBe(result === "holds" ? 0 : 1);
-  expect((await plan(`capacity ${flags}`, files)).code).toBe(0);
+  expect(code).toBe({ holds: 0, UNKNOWN: 3 }[result as string] ?? 1);
 });
 
 test("the loss of a zone that no host has gets no other answer in its place", async () => {
   const { text } = await plan("capacity --lose zone,rack", { a: list(...nodes(3), ...web) });
-  expect(text).toMatch(/^No answer: no host has a zone or rack\n/);
+  expect(text).toMatch(/^Could not tell.*\nNo answer: no host has a zone or rack\n/);
 });
 
-test("a doubt that makes a limit unknown is printed once", async () => {
+test("a doubt that leaves the properties open is printed once", async () => {
   const a = list(...CLUSTERS.web);
   const files = { a: { ...a, kind: "PodList", metadata: { continue: "next" } } };
-  const doubt = /^ {2}unknown +(.{30})/m.exec((await plan("capacity --lose host", files)).text);
-  const { text } = await plan("capacity --lose host --require stays-down=0", files);
-  expect(text).toContain(`UNKNOWN: ${doubt?.[1]?.slice(0, 15)}`);
-  expect(text).not.toContain(doubt?.[0]);
+  const { text } = await plan("capacity --lose host", files);
+  expect(text).toMatch(/^Could not tell \(stays-down, unplaced\): .*last pages/);
+  expect(text.match(/last pages/g)).toHaveLength(1);
 });
 
 test("new nodes take turns in the zones, and run the DaemonSets", async () => {
@@ -133,16 +135,17 @@ test("the rules of a manifest count after a loss", async () => {
     a: list(...CLUSTERS.web),
   };
   expect((await plan("capacity --lose host,zone --fit", files)).text).toMatch(
-    /^3 more pods.*; 1 fits after the worst loss \(zone a\)/,
+    /^3 more pods.*; 1 fits after the worst loss \(zone a\)/m,
   );
 });
 
-test("an unknown rollout fails only with --require", async () => {
+test("an unknown rollout exits with 3, unless a limit is broken", async () => {
   const files = {
     a: list(...hosts(), ...pods("web", [1, 2], { finalizers: ["example.com/keep"] })),
   };
-  expect((await plan("rollout -n 2 -w 1", files)).code).toBe(0);
-  expect((await plan("rollout -n 2 -w 1 --require down=3", files)).code).toBe(1);
+  expect((await plan("rollout -n 2 -w 1", files)).code).toBe(3);
+  expect((await plan("rollout -n 2 -w 1 --require down=3", files)).code).toBe(3);
+  expect((await plan("rollout -n 2 -w 1 --require down=0", files)).code).toBe(1);
 });
 
 test("nothing else limits a fit if hosts state one resource only", async () => {

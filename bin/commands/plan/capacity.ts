@@ -6,8 +6,11 @@ import { formatOption } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
 import { readArchives } from "./archives.js";
 import { type CapacityFlags, manifestPath, planCapacity } from "./capacity-answer.js";
+import { CAPACITY_PROPERTIES_HELP } from "./capacity-properties.js";
 import { type InventoryFlags, inventoryOptions, openInventory, originRows } from "./inventory.js";
 import { addCapacityLimit, CAPACITY_LIMITS_HELP } from "./limits.js";
+import { acceptOption, EXIT_CODES_HELP } from "./properties.js";
+import { refuseUnused } from "./unused-options.js";
 
 const repeated = (text: string, before: readonly string[] = []): string[] => [...before, text];
 
@@ -38,15 +41,12 @@ export function capacityCommand(): Command {
       "first add hosts: N[:SIZE][@HOSTS to copy], such as 3:cpu=8,memory=32Gi or 2@zone=a",
       repeated,
     )
-    .option(
-      "--require <limit>",
-      "what must hold; the exit code is 1 if it doesn't",
-      addCapacityLimit,
-    )
+    .option("--require <limit>", "what must hold, besides the default properties", addCapacityLimit)
+    .addOption(acceptOption())
     .addOption(
       new Option(
         "--packing <name>",
-        "where pods of lost hosts and pods without a host go; in Kubernetes its scheduler decides instead",
+        "where pods of lost hosts and pods without a host go, without Kubernetes",
       )
         .choices(Object.keys(PACKINGS))
         .default("best-fit"),
@@ -57,12 +57,15 @@ export function capacityCommand(): Command {
     .addHelpText(
       "after",
       `${CAPACITY_LIMITS_HELP}
+${CAPACITY_PROPERTIES_HELP}
+
+${EXIT_CODES_HELP}
 
 Examples:
   kubectl get nodes,pods,pdb,pv,pvc -A -o json > cluster.json
   orrery plan capacity cluster.json --fit cpu=2,memory=4Gi --lose host,rack,zone --down 2
   orrery plan capacity --context prod --fit deployment.yaml --lose zone --require fit
-  orrery plan capacity cluster.json --without pool=old --add 3:cpu=8 --require unplaced=0`,
+  orrery plan capacity cluster.json --without pool=old --add 3:cpu=8`,
     )
     .action(async (paths: string[], flags: CapacityFlags & InventoryFlags) => {
       const inventory = openInventory(
@@ -70,9 +73,16 @@ Examples:
         { ...flags, archives: await readArchives(paths), unneeded: ["group", "version"] },
         manifestPath(flags.fit),
       );
-      const { holds, text } = planCapacity(inventory, flags, originRows(paths, flags));
+      refuseUnused(command, [
+        {
+          flags: ["--packing"],
+          isUnused: inventory.kubernetes !== undefined,
+          because: "the scheduler of Kubernetes places the pods",
+        },
+      ]);
+      const { text, verdict } = planCapacity(inventory, flags, originRows(paths, flags));
       console.log(text);
-      if (!holds) conclude("failed");
+      conclude(verdict);
     });
   return declareOutputs(command, { html: "page" });
 }

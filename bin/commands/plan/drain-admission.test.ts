@@ -199,16 +199,16 @@ const TWO_DISKS = ["n1", "n2"].map((name) => ({
 }));
 
 test.each<[RegExp, object[], object]>([
-  [/^6 of 6 replicas fit: 39 more/, quota({ cpu: "99" }), {}],
+  [/^Passed.*\n6 of 6 replicas fit: 39 more/, quota({ cpu: "99" }), {}],
   [
-    /^2 of 6 replicas fit.*requests.cpu of the quota team/,
+    /^Failed \(fit\).*\n2 of 6 replicas fit.*requests.cpu of the quota team/,
     quota({ cpu: "1" }, { cpu: "600m" }),
     {},
   ],
-  [/^3 of 6 .*pods of the quota/, quota({ pods: "5" }), {}],
-  [/^0 of 6 .*sets no limits.cpu/, quota({ "limits.cpu": "9" }), {}],
-  [/^0 of 6 .*violates Pod Security/, RESTRICTED, {}],
-  [/^2 of 6 .*memory=5Gi/, range({ defaultRequest: { memory: "5Gi" } }), {}],
+  [/^Failed \(fit\).*\n3 of 6 .*pods of the quota/, quota({ pods: "5" }), {}],
+  [/^Failed \(fit\).*\n0 of 6 .*sets no limits.cpu/, quota({ "limits.cpu": "9" }), {}],
+  [/^Failed \(fit\).*\n0 of 6 .*violates Pod Security/, RESTRICTED, {}],
+  [/^Failed \(fit\).*\n2 of 6 .*memory=5Gi/, range({ defaultRequest: { memory: "5Gi" } }), {}],
   [/ 4 of 6 .*attachable-volumes/s, TWO_DISKS, CLAIMS],
   [/ 3 of 6 .*requests.storage/, quota({ "requests.storage": "3Gi" }), CLAIMS],
 ])("--fit passes admission: %s", async (expected, others, more) => {

@@ -63,7 +63,7 @@ test("a limit on outages is unknown if a pod may hold the rollout up", async () 
 });
 
 test.each([
-  ["master", 1, /quorum: UNKNOWN, because the inventory names no members.*group "etcd"/s],
+  ["master", 3, /quorum: UNKNOWN, because the inventory names no members.*group "etcd"/s],
   ["etcd", 0, /quorum: holds/],
 ])("a limit on the quorum, with three hosts in the group %s", async (group, code, says) => {
   const files = { "hosts.ini": `[${group}]\ncp-[1:3]\n\n[node]\nworker-[1:4]\n` };

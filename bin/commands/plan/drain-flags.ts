@@ -11,13 +11,14 @@ import { readDuration } from "../../../sim/scenario/index.js";
 import type { DataFlags } from "../../terminal/data.js";
 import type { InventoryFlags } from "./inventory.js";
 import { addLimit } from "./limits.js";
+import { type AcceptFlags, acceptOption } from "./properties.js";
 
-export interface DrainFlags extends DataFlags, InventoryFlags {
+export interface DrainFlags extends AcceptFlags, DataFlags, InventoryFlags {
   readonly node?: readonly string[];
   readonly selector?: Selector;
   readonly together?: true;
-  /** Only the plugin sets these two. */
-  readonly isSequential?: true;
+  /** Only the plugin sets these two. The first means that the answer is about one command of kubectl, which drains its nodes in turn. */
+  readonly predictsKubectl?: true;
   readonly refusesDaemonSets?: true;
   readonly force?: true;
   readonly deleteEmptydirData?: true;
@@ -86,7 +87,8 @@ export function drainOptions(command: Command): Command {
         "--require <limit>",
         "outages=N: fail if more workloads than N lose their last ready pod",
       ).argParser(outages),
-    );
+    )
+    .addOption(acceptOption());
 }
 
 /** @param nowMs - the time since 1970, which only matters for a live cluster */
@@ -102,7 +104,7 @@ export function optionsOf(flags: DrainFlags, nowMs: number): DrainOptions {
     ...(context !== undefined && { daemonSets: flags.refusesDaemonSets ? "refused" : "ignored" }),
     ...(context !== undefined && skipSeconds > 0 && { skipsBeforeMs: nowMs - skipSeconds * 1_000 }),
     ...(flags.gracePeriod === 0 && { removesAtOnce: true }),
-    ...(flags.isSequential && { isSequential: true }),
+    ...(flags.predictsKubectl && { isSequential: true }),
   };
 }
 

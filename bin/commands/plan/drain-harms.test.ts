@@ -28,7 +28,9 @@ test("the answer begins with the workloads, and leaves out those that stay up", 
       ...pods("queue", [2], { finalizers: ["example.com/flush"] }),
     ),
   );
-  expect(text.split("\n\n")[0]).toBe(`2 of 3 nodes cannot be drained; 1 of 3 nodes can be drained
+  expect(
+    text.split("\n\n")[0],
+  ).toBe(`Failed (ends): 2 of 3 nodes cannot be drained; 1 of 3 nodes can be drained
   Deployment shop/db blocks n1, n2
   Deployment shop/queue may block n2, and loses its last ready pod in the drain of n2
   Deployment shop/dns loses its last ready pod in the drain of n1
@@ -36,16 +38,17 @@ test("the answer begins with the workloads, and leaves out those that stay up", 
 });
 
 test.each([
-  [pods("web", [1], { ownerReferences: [] }), /lost +shop\/web-0/],
-  [pods("web", [1], {}, { tolerations: [{ operator: "Exists" }] }), /may return +shop\/web-0/],
-  [[...pods("web", [1]), budget("wbe", { minAvailable: 1 })], /select no pod: shop\/wbe/],
+  [pods("web", [1], { ownerReferences: [] }), 1, /lost +shop\/web-0/],
+  [pods("web", [1], {}, { tolerations: [{ operator: "Exists" }] }), 0, /may return +shop\/web-0/],
+  [[...pods("web", [1]), budget("wbe", { minAvailable: 1 })], 0, /select no pod: shop\/wbe/],
   [
     [...pods("web", [1, 2]), budget("web", { minAvailable: 1 })],
-    /^All 3 nodes can be drained\n\n {2}no remarks +n1, n2, n3\n(?!.*warning)/s,
+    0,
+    /^Passed: all 3 nodes can be drained; each pod has a place; no workload stays down\n\n {2}no remarks +n1, n2, n3\n(?!.*warning)/s,
   ],
-])("a drain that ends names its harm (%#)", async (items, text) => {
+])("a drain that ends names its harm (%#)", async (items, code, text) => {
   expect(await plan("drain --force", cluster(...items))).toEqual({
-    code: 0,
+    code,
     text: expect.stringMatching(text),
   });
 });

@@ -105,8 +105,8 @@ test("a held pod makes a rollout unknown, unless the controller reboots anyway",
   const files = { a: list(...nodes(2), ...pods("web", [1], FINALIZER)) };
   const rollout = "rollout -n 2 -w 1 --require done=7d";
   expect(await plan(rollout, files)).toEqual({
-    code: 1,
-    text: expect.stringMatching(/^The answer is unknown: shop\/web-0: .*finalizer/),
+    code: 3,
+    text: expect.stringMatching(/^Could not tell \(ends, done\): shop\/web-0: .*finalizer/),
   });
   expect((await plan(`${rollout} --policy fluo`, files)).code).toBe(0);
 });

@@ -93,22 +93,34 @@ const ONE_AWAY = { maxUnavailable: 1 };
 describe("what the input lacks", () => {
   const web = budget("web", ONE_AWAY);
   test.each([
-    [dump(running), /^As far as .*\n +unknown .* no disruption budgets/],
+    [
+      dump(running),
+      /^Could not tell .*: as far as .*\n +open .*\n +unknown .* no disruption budgets/,
+    ],
     [
       { ...dump(running), "chart.yaml": documents(web) },
-      /^As far as .*\n +unknown .* no disruption budgets/,
+      /^Could not tell .*: as far as .*\n +open .*\n +unknown .* no disruption budgets/,
     ],
-    [{ ...dump(running), "pv.json": list() }, /^As far as .*\n +unknown .* no disruption budgets/],
-    [{ ...dump(running), "pdb.json": list() }, /^All 3 .*; no disruption budget was read\n/],
-    [{ ...dump(running), "dump/pdb.json": list(web) }, /^All 3 nodes can be drained\n/],
-    [{ dump: printedDump(running, 4) }, /^As far as .*\n +unknown .* no disruption budgets/],
+    [
+      { ...dump(running), "pv.json": list() },
+      /^Could not tell .*: as far as .*\n +open .*\n +unknown .* no disruption budgets/,
+    ],
+    [{ ...dump(running), "pdb.json": list() }, /^Passed: all 3 .*; no disruption budget was read;/],
+    [
+      { ...dump(running), "dump/pdb.json": list(web) },
+      /^Passed: all 3 nodes can be drained; each pod/,
+    ],
+    [
+      { dump: printedDump(running, 4) },
+      /^Could not tell .*: as far as .*\n +open .*\n +unknown .* no disruption budgets/,
+    ],
     [
       { dump: printedDump(running, 2), more: list(web) },
-      /^As far as .*\n +unknown .* without --all-namespaces/,
+      /^Could not tell .*: as far as .*\n +open .*\n +unknown .* without --all-namespaces/,
     ],
     [
       { a: list(...running), b: typed(BUDGET, [web], { continue: "x" }) },
-      /^As far as .*\n +unknown .* last pages/,
+      /^Could not tell .*: as far as .*\n +open .*\n +unknown .* last pages/,
     ],
     [
       { a: list(...running, deployment("web", 3), deployment("new", 1)) },
@@ -129,8 +141,13 @@ test.each([
     0,
     /not checked kubectl may not list validating/,
   ],
-  ["persistentvolumes", CLAIM, 1, /^Unknown for 1 of 2 nodes .*claim data/],
-  ["poddis*", {}, 1, /^As far as [\s\S]*\n +unknown .* may not list poddisruptionbudgets/],
+  ["persistentvolumes", CLAIM, 3, /^Could not tell .*: unknown for 1 of 2 nodes .*claim data/],
+  [
+    "poddis*",
+    {},
+    3,
+    /^Could not tell .*: as far as [\s\S]*\n +unknown .* may not list poddisruptionbudgets/,
+  ],
 ])(
   "a user who is forbidden %s gets an answer if that doesn't matter",
   async (forbidden, spec, code, text) => {
@@ -168,14 +185,24 @@ describe("a later file", () => {
   };
   test.each([
     ["tightens a budget", [budget("web", { minAvailable: 3 })], 1, /budget shop\/web is replaced/],
-    ["names no namespace", [budget("web", { minAvailable: 3 }, unnamed)], 1, /^None of/],
+    [
+      "names no namespace",
+      [budget("web", { minAvailable: 3 }, unnamed)],
+      1,
+      /^Failed \(ends\): none of/,
+    ],
     [
       "adds a second budget",
       [budget("web", ONE_AWAY, { ...unnamed, name: "b" })],
       1,
       /several budgets/,
     ],
-    ["scales down", [deployment("web", 2)], 1, /^2 of 3 nodes cannot.*from 3 to 2 pods/s],
+    [
+      "scales down",
+      [deployment("web", 2)],
+      1,
+      /^Failed \(ends\): 2 of 3 nodes cannot.*from 3 to 2 pods/s,
+    ],
     [
       "scales up",
       [deployment("web", 5), budget("web", { minAvailable: 4 })],
@@ -206,9 +233,11 @@ describe("a later file", () => {
       b: documents(budget("web", { minAvailable: 1 }, unnamed)),
     };
     expect((await plan("drain", files)).text).toMatch(
-      /^Unknown .* shop or test \(pass --namespace/,
+      /^Could not tell \(ends\): .* shop or test \(pass --namespace/,
     );
     expect((await plan("drain --namespace shop", files)).code).toBe(0);
-    expect((await plan("drain --namespace test", files)).text).toMatch(/^1 of 3 nodes cannot/);
+    expect((await plan("drain --namespace test", files)).text).toMatch(
+      /^Failed \(ends\): 1 of 3 nodes cannot/,
+    );
   });
 });

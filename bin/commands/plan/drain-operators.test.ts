@@ -105,7 +105,7 @@ test.each([
 test("the answer says that a switchover may let a second instance go, and offers no patch", async () => {
   const a = list(...nodes(3), ...database([1, 2, 3]));
   const { code, text } = await plan("drain --node n1,n2 --together", { a });
-  expect(code).toBe(1);
+  expect(code).toBe(3);
   expect(text.replace(/\s+/g, " ")).toContain(
     "CloudNativePG may let a second instance be away while it moves the primary from shop/db0",
   );
@@ -197,7 +197,7 @@ test("three of five monitors of Ceph must stay", async () => {
   );
   const a = list(...nodes(5), ...daemons("rook-ceph-mon", [1, 2, 3, 4, 5]), own);
   const without = async (hosts: string) =>
-    (await plan(`capacity --without ${hosts} --require stays-down=0`, { a })).code;
+    (await plan(`capacity --without ${hosts} --accept unplaced`, { a })).code;
   expect([await without("n1,n2"), await without("n1,n2,n3")]).toEqual([0, 1]);
 });
 

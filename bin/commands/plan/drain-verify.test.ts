@@ -61,13 +61,20 @@ const RBAC = forbidden('User "ann" cannot create resource "pods" in API group ""
 const HOOK = 'admission webhook "w.example"';
 const DENIED = `Warning: old API\nError from server: ${HOOK} denied the request:\n\n not signed`;
 const NO_OWNER = "Error from server (NotFound): replicasets.apps not found";
-const [DRAINS, BLOCKED, UNKNOWN] = ["n1 can be drained", "n1 cannot be drained", "Unknown for n1"];
+const [DRAINS, BLOCKED, UNKNOWN] = ["n1 can be drained", "n1 cannot be drained", "unknown for n1"];
+const HARMFUL = "after the drain of n1, the replacement of shop/web-0 is refused";
+const CODES: Readonly<Record<string, number>> = {
+  [DRAINS]: 0,
+  [BLOCKED]: 1,
+  [HARMFUL]: 1,
+  [UNKNOWN]: 3,
+};
 
 test.each<[string, string, Server, RegExp]>([
   ["no objection", DRAINS, {}, /dry runs +the server has judged 2 evictions and 2 replacements/],
   ["an exemption from Pod Security", DRAINS, { violates: true }, /no remarks/],
   ["a denial of several lines", BLOCKED, { create: DENIED }, /stays .*request: not signed/],
-  ["a denial without a budget", DRAINS, { create: DENIED, hasBudget: false }, /no place .*signed/],
+  ["a denial without a budget", HARMFUL, { create: DENIED, hasBudget: false }, /no place .*signed/],
   ["a quota that is full", DRAINS, { create: quota("100m", "1", "1") }, /no remarks/],
   ["a pod that outgrows its quota", UNKNOWN, { create: quota("200m", "1", "1") }, /refused now/],
   ["a pod larger than its quota", BLOCKED, { create: quota("2", "1", "1") }, /exceeded quota/],
@@ -97,10 +104,10 @@ test.each<[string, string, Server, RegExp]>([
   ],
 ])("with %s, --verify says: %s", async (_, title, server, row) => {
   const { code, text } = await verify(server);
-  expect(text.slice(0, title.length)).toBe(title);
+  expect(text.slice(text.indexOf(": ") + 2).slice(0, title.length)).toBe(title);
   expect(text).toMatch(row);
   expect(text).not.toContain("\u001b");
-  expect(code).toBe(title === DRAINS ? 0 : 1);
+  expect(code).toBe(CODES[title]);
 });
 
 test("--verify sends only dry runs, and each template once", async () => {

@@ -94,9 +94,11 @@ test.each(["drain --node n1", "rollout"])("plan %s fails and names the webhook",
   expect(code).toBe(1);
 });
 
-test("a rollout that ends with the webhook locked out is unknown", async () => {
+test("a rollout that ends with the webhook locked out fails", async () => {
   const { text } = await plan("rollout", { "cluster.json": clusterOf({ others: [SERVICE] }) });
-  expect(text).toMatch(/^The answer is unknown: .* can't get a pod again/);
+  expect(text).toMatch(
+    /^Failed \(unplaced, stays-down\).*\n +open +ends: .* can't get a pod again/s,
+  );
 });
 
 test("a rollout ends if the webhook exempts its own pods", async () => {

@@ -8,7 +8,7 @@ import {
 } from "../../../adapters/twin/dry-run/index.js";
 import { type Kubectl, kubectlFor } from "../../../adapters/twin/steps/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
-import { globMatches } from "../../../core/kernel/index.js";
+import { globMatches, judgeProperties } from "../../../core/kernel/index.js";
 import {
   type Budget,
   type DrainForecast,
@@ -25,7 +25,13 @@ import {
 } from "../../../core/models/kubernetes/index.js";
 import { printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
-import { drainPage, drainText, fitted, type InputRemarks } from "../../../viz/plan/index.js";
+import {
+  drainPage,
+  drainText,
+  fitted,
+  type InputRemarks,
+  judgementText,
+} from "../../../viz/plan/index.js";
 import { refuseIn } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";
@@ -42,8 +48,10 @@ import {
   optionsOf,
   skipAfterOf,
 } from "./drain-flags.js";
+import { DRAIN_PROPERTIES_HELP, drainProperties } from "./drain-properties.js";
 import { gateOf, shutsGate, withoutGatePods } from "./gate.js";
 import { clusterWords, inventoryOptions, openInventory, originRows } from "./inventory.js";
+import { EXIT_CODES_HELP } from "./properties.js";
 
 const UNTIMED =
   "how long pods take beyond what their probes, hooks and earlier starts show, which may also use up --timeout";
@@ -68,8 +76,9 @@ export function drainCommand(): Command {
     .option("--html <file>", "also write a page with every node, which needs no network")
     .addHelpText(
       "after",
-      `
-The exit code is 1 unless every node can be drained now, within the limit of --require.
+      `${DRAIN_PROPERTIES_HELP}
+
+${EXIT_CODES_HELP}
 
 Examples:
   kubectl get nodes,pods,pdb,pv,pvc -A -o json > cluster.json
@@ -163,22 +172,25 @@ export async function planDrain(paths: string[], typed: DrainFlags): Promise<voi
     collect: COLLECT_COMMAND,
     ...(kubectl !== null && { verification: verificationOf(runs) }),
   };
+  const judgement = judgeProperties(drainProperties(forecast, input, flags), flags.accept);
   if (flags.html !== undefined) {
     saveOutput({
       path: flags.html,
       kind: "page",
-      content: drainPage(forecast, input, originRows(paths, flags)),
+      content: drainPage(forecast, input, judgement, originRows(paths, flags)),
     });
   }
   console.log(
     flags.json
-      ? dataText({ ...forecast, ...input }, flags)
-      : fitted(drainText(forecast, input, rehearsalOf(flags)), outputWidth()),
+      ? dataText({ ...judgement, ...forecast, ...input }, flags)
+      : fitted(
+          `${judgementText(judgement)}\n${drainText(forecast, input, rehearsalOf(flags))}`,
+          outputWidth(),
+        ),
   );
-  const isGood =
-    forecast.pods > 0 &&
-    forecast.drains.every(({ verdict, waits }) => verdict === "drains" && waits === undefined);
-  if (!isGood || limits?.some(({ holds }) => !holds)) conclude("failed");
+  // kubectl has no code for an unknown result, and the plugin's code stands in for it.
+  const hasCodesOfKubectl = flags.predictsKubectl === true && flags.gate === undefined;
+  conclude(hasCodesOfKubectl && judgement.verdict === "unknown" ? "failed" : judgement.verdict);
 }
 
 function rehearsalOf({ context }: DrainFlags): string | undefined {

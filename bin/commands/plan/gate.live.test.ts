@@ -90,7 +90,9 @@ describe.skipIf(whyNot("kubernetes") !== null)("the gate in a pod", { timeout: 1
 
   test("opens with a second replica, and shuts without it", async () => {
     const open = await gate();
-    expect(open.out).toMatch(/^All 3 nodes can be drained.*with the flags of TalosUpgrade talos/s);
+    expect(open.out).toMatch(
+      /^Passed: all 3 nodes can be drained.*with the flags of TalosUpgrade talos/s,
+    );
     expect(open.code).toBe(0);
     kubectl("delete replicas.longhorn.io pvc-photos-r-1 -n longhorn-system");
     const shut = await gate();
@@ -102,7 +104,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("the gate in a pod", { timeout: 1
     apply(volume("photos", 2, [1, 2, [3, "building"]]).map(complete));
     expect(await gate()).toMatchObject({
       code: 1,
-      out: expect.stringMatching(/^2 of 3 nodes must wait/),
+      out: expect.stringMatching(/^Failed \(spare\): n1, n2 must wait/),
     });
     const role = JSON.parse(kubectl("get clusterrole orrery-gate -o=json"));
     role.rules = role.rules.filter(
@@ -110,7 +112,7 @@ describe.skipIf(whyNot("kubernetes") !== null)("the gate in a pod", { timeout: 1
     );
     apply([role]);
     expect(await gate()).toMatchObject({
-      code: 1,
+      code: 3,
       out: expect.stringContaining("kubectl may not list replicas"),
     });
   });

@@ -49,7 +49,7 @@ test("a gate stays shut on a part of the cluster", async () => {
   expect((await run("drain", ...items)).code).toBe(0);
   const { code, text } = await run("drain --gate", ...items);
   expect(text).toMatch(/unknown +the input lists no admission webhooks/);
-  expect(code).toBe(1);
+  expect(code).toBe(3);
 });
 
 test("a gate waits while a member of etcd is missing", async () => {
@@ -70,7 +70,7 @@ test("a gate waits while a member of etcd is missing", async () => {
     status: { phase: "Running", conditions: [{ type: "Ready", status: "False" }] },
   };
   const { code, text } = await gate(...members, ...etcd.slice(0, 2), failing);
-  expect(text).toMatch(/^2 of 3 nodes must wait \(etcd needs 2 of 3 members/);
+  expect(text).toMatch(/^Failed \(spare\): n1, n2 must wait: etcd needs 2 of 3 members/);
   expect(code).toBe(1);
 });
 

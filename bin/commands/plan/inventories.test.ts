@@ -226,7 +226,7 @@ describe("plan capacity --fit FILE", () => {
 
   test("says for each node why no more fit", () => {
     const text = answer(cluster, { fit: deployment({}) });
-    expect(text).toMatch(/^2 more pods like new \(cpu=2\) fit/);
+    expect(text).toMatch(/^Passed.*\n2 more pods like new \(cpu=2\) fit/);
     expect(text).toMatch(/too little cpu: a, b \(after 2\)\n +taint pool: c\n/);
   });
 
@@ -244,7 +244,7 @@ describe("plan capacity --fit FILE", () => {
 
   test("a scheduler of its own makes the answer unknown", () => {
     const text = answer(cluster, { fit: deployment({ schedulerName: "other" }) });
-    expect(text).toMatch(/^Unknown: new: it has a scheduler of its own/);
+    expect(text).toMatch(/^Could not tell \(fit\): it has a scheduler of its own/);
   });
 });
 
@@ -253,14 +253,26 @@ describe("plan capacity --down", () => {
   const full = [pod("w1", "a", cores(2)), pod("w2", "a", cores(2)), pod("w3", "b", cores(4))];
   const claim = { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] };
   test.each([
-    [[pod("w1", "a"), pod("w2", "a"), budget("web")], /^A rolling update may take 1 host/],
-    [[...full, budget("web")], /^A rolling update never ends: a cannot be drained/],
-    [[pod("w1", "a"), budget("web"), budget("all")], /^A rolling update never ends: a /],
+    [
+      [pod("w1", "a"), pod("w2", "a"), budget("web")],
+      /^Passed.*\nA rolling update may take 1 host/,
+    ],
+    [
+      [...full, budget("web")],
+      /^Failed \(update\).*\nA rolling update never ends: a cannot be drained/,
+    ],
+    [
+      [pod("w1", "a"), budget("web"), budget("all")],
+      /^Failed \(update\).*\nA rolling update never ends: a /,
+    ],
     [
       [pod("w1", "a", cores(1), {})],
-      /^A rolling update must delete pods without a controller on a/,
+      /^Failed \(update\): the update must delete pods without a controller on a/,
     ],
-    [[pod("w1", "a", { ...cores(1), ...claim })], /^Unknown: shop\/w1: the volume of its claim/],
+    [
+      [pod("w1", "a", { ...cores(1), ...claim })],
+      /^Could not tell \(update\): shop\/w1: the volume of its claim/,
+    ],
   ])("is green only if every drain finishes (%#)", (items, title) => {
     expect(answer([a, b, ...items], { down: 1 })).toMatch(title);
   });

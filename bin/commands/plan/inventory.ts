@@ -14,6 +14,7 @@ import { readServiceAccount } from "../../flags/service-account.js";
 import { keepInput } from "../../output/index.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 import { packageVersion } from "../../terminal/package.js";
+import { refuseUnusedFlag } from "./unused-options.js";
 
 /** Values of the options that {@link inventoryOptions} adds. */
 export interface InventoryFlags extends ReadingFlags {
@@ -118,6 +119,8 @@ export function openInventory(
   if ([...all, workload, manifest].filter((path) => path === "-").length > 1) {
     refuseFlag("- twice", "one reader of standard input", "Save one of them as a file.");
   }
+  if (flags.as !== undefined && all.length === 0)
+    refuseUnusedFlag("--as", "it names the format of a file, and no file is read");
   const read = (path: string | undefined) =>
     path === undefined ? undefined : orRefuse(() => wholeFile(path));
   const options = {
@@ -127,9 +130,12 @@ export function openInventory(
     workload: read(workload),
   };
   const pod = read(manifest);
-  return accept(
+  const inventory = accept(
     orRefuse(() => readInventories(shown(filesOf(all, flags, keepInput)), options, pod)),
   );
+  if (namespace !== undefined && inventory.kubernetes === undefined)
+    refuseUnusedFlag("--namespace", "the inventory has no objects of Kubernetes");
+  return inventory;
 }
 
 /** Shows on a terminal which file is being read. */

@@ -4,12 +4,12 @@ import type { Limit } from "../../../core/operate/plan/index.js";
 import { readCount, readDuration, readShare } from "../../../sim/scenario/index.js";
 
 export const LIMITS_HELP = `
-Limits (each must hold in 95 % of the runs):
+Limits (the first three must hold in 95 % of the runs):
   done=7d       all hosts run the release within this time
   exposed=5%    at most this many hosts run a bad release when it is found (a number or a share)
   down=3        at most this many hosts are down at the same time
   outages=0     at most this many workloads lose their last ready pod, in all runs together
-  quorum        etcd never loses its quorum`;
+  quorum        etcd never loses its quorum; open if the inventory names no members`;
 
 /** Parses a limit such as `done=7d`, and adds it to those before. */
 export function addLimit(text: string, before: readonly Limit[] = []): readonly Limit[] {
@@ -49,7 +49,7 @@ function parseLimit(text: string): Limit {
 }
 
 export const CAPACITY_LIMITS_HELP = `
-Limits (one that is unknown fails):
+Limits:
   outages=0     at most this many workloads lose their last ready pod at once, if only for a time
   stays-down=0  at most this many workloads stay down after a failure
   unplaced=0    at most this many pods cannot be scheduled again

@@ -44,14 +44,16 @@ const DAEMON = {
 describe("a drain", () => {
   test("ends if each volume has a healthy replica elsewhere", async () => {
     const { code, text } = await run("drain", THREE, NOTES);
-    expect(text).toMatch(/^All 3 nodes can be drained/);
+    expect(text).toMatch(/^Passed: all 3 nodes can be drained/);
     expect(text).not.toMatch(/left out|select no pod/);
     expect(code).toBe(0);
   });
 
   test("hangs on the only replica, and names its claim", async () => {
     const { code, text } = await run("drain", THREE, NOTES, PHOTOS);
-    expect(text).toMatch(/^1 of 3 nodes cannot be drained.*\n {2}Volume shop\/photos blocks n1\n/);
+    expect(text).toMatch(
+      /^Failed \(ends\): 1 of 3 nodes cannot be drained.*\n {2}Volume shop\/photos blocks n1\n/,
+    );
     expect(text).toContain("no other open node has a healthy replica of shop/photos");
     expect(code).toBe(1);
   });
@@ -166,7 +168,7 @@ describe("the next node", () => {
       "the volume shop/db needs this replica to rebuild the one on n1",
     );
     const { code, text } = await run("drain", THREE, ...items);
-    expect(text).toMatch(/^2 of 3 nodes must wait \(the volume shop\/db/);
+    expect(text).toMatch(/^Failed \(spare\): n2, n3 must wait: the volume shop\/db/);
     expect(code).toBe(1);
   });
 
@@ -216,7 +218,9 @@ describe("capacity", () => {
       ]),
       pods("web", [1, 2]),
     );
-    expect(text.split("\n")[0]).toContain("the volume shop/old loses its last replica");
+    expect(text.split("\n")[0]).toBe(
+      "Failed (volumes): the volume shop/old loses its last replica",
+    );
   });
 
   test("holds with replicas elsewhere, and needs a host for each", async () => {
@@ -229,13 +233,13 @@ describe("capacity", () => {
 
   test("keeps the host of each only replica", async () => {
     const { text } = await run("capacity", THREE, PHOTOS, user("db", 2), volume("db", 2, [3]));
-    expect(text).toMatch(/^2 of 3 hosts are enough/);
+    expect(text).toMatch(/^2 of 3 hosts are enough/m);
   });
 
   test("without a host stops the pod of its only replica, and rebuilds the other volumes", async () => {
     const { code, text } = await run("capacity --without n1 --require stays-down=0", THREE, PHOTOS);
     expect(text).toMatch(
-      /^Without n1: Deployment shop\/photos stays down; the volume shop\/photos loses/,
+      /^Without n1: Deployment shop\/photos stays down; the volume shop\/photos loses/m,
     );
     expect(code).toBe(1);
     const twice = [
@@ -283,7 +287,7 @@ describe("a rollout", () => {
       0,
     );
     const { text } = await run("rollout --seeds 3 --workers 1", THREE, NOTES, PHOTOS);
-    expect(text).toMatch(/^The rollout hangs on n1: .*shop\/photos/s);
+    expect(text).toMatch(/^Failed \(ends\): the rollout hangs on n1: .*shop\/photos/s);
   });
 
   test("does not hang on a replica whose twin is being built", async () => {

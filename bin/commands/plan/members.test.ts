@@ -34,7 +34,7 @@ test.each([
     const files = { a: list(...controlPlane(count, crashing)) };
     const { text } = await plan("rollout -n 4 -w 1", files);
     expect(text).toMatch(
-      can ? /etcd keeps its quorum/ : /^The rollout ends, but etcd may lose its quorum.*n1/,
+      can ? /etcd keeps its quorum/ : /^Failed \(quorum\): etcd loses its quorum.*n1/,
     );
     const driven = await plan(`rollout -n 4 -w 1 --policy ${gate}`, files);
     expect(driven.text.includes("none can be spared")).toBe(!can);

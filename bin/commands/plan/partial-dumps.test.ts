@@ -27,14 +27,16 @@ test.each(["drain", "capacity --lose host --down 1"])(
   "%s leads with what a dump shows, and says its gap once",
   async (words) => {
     const { text } = await plan(words, bundle());
-    expect(text).toMatch(/^As far as the input shows, [^/]*shop\/web [^/]*3 workloads with one/);
+    expect(text).toMatch(
+      /^Could not tell [^/]*[Aa]s far as the input shows, [^/]*shop\/web [^/]*3 workloads with one/,
+    );
     expect(text.match(/lacks disruption budgets/g)).toHaveLength(1);
     expect((await plan(words, { "dump.tgz": await packed(bundle()) })).text).toBe(text);
   },
 );
 
-test("a gap still fails the command, and hides no other doubt", async () => {
-  expect((await plan("drain", bundle())).code).toBe(1);
+test("a gap leaves the answer open, and hides no other doubt", async () => {
+  expect((await plan("drain", bundle())).code).toBe(3);
   const files = bundle(pods("queue", [1], { finalizers: ["example.com/flush"] }));
   const { drains } = JSON.parse((await plan("drain --json", files)).text);
   expect(drains[0]).not.toHaveProperty("apparent");
@@ -44,7 +46,7 @@ test("a gap still fails the command, and hides no other doubt", async () => {
 
 test("a compressed file is read, and a cut archive is refused", async () => {
   const all = gzipSync(JSON.stringify(list(...nodes(3), ...running)));
-  expect((await plan("drain", { "all.json.gz": all })).text).toMatch(/^All 3 nodes/);
+  expect((await plan("drain", { "all.json.gz": all })).text).toMatch(/^Passed: all 3 nodes/);
   const error = vi.spyOn(console, "error").mockImplementation(() => {});
   // Vitest guards only the first file of a shared process against an exit.
   vi.spyOn(process, "exit").mockImplementation((code) => {

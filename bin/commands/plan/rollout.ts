@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { type JudgedProperty, judgeProperties } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import type { Limit, RolloutForecast } from "../../../core/operate/plan/index.js";
 import {
@@ -9,6 +10,7 @@ import {
   findFastest,
   forecastRollout,
   planRollout,
+  type RolloutPlan,
   TIME_MAX,
   withValues,
 } from "../../../sim/plan/index.js";
@@ -20,7 +22,7 @@ import {
   type Span,
   YEARS,
 } from "../../../sim/scenario/index.js";
-import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
+import { judgementText, rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { readMeasured } from "../../flags/durations.js";
 import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
@@ -38,8 +40,11 @@ import {
 } from "./inventory.js";
 import { addLimit, LIMITS_HELP } from "./limits.js";
 import { BUILT_IN_POLICIES, type NamedPolicy, openPolicies } from "./policies.js";
+import { type AcceptFlags, acceptOption, EXIT_CODES_HELP } from "./properties.js";
+import { ROLLOUT_PROPERTIES_HELP, rolloutProperties } from "./rollout-properties.js";
+import { refuseUnused } from "./unused-options.js";
 
-interface RolloutFlags extends InventoryFlags, DataFlags {
+interface RolloutFlags extends AcceptFlags, InventoryFlags, DataFlags {
   readonly to?: string;
   readonly policy?: readonly string[];
   readonly require?: readonly Limit[];
@@ -85,7 +90,8 @@ export function rolloutCommand(): Command {
       "--driver",
       "predict what orrery rollout would do, like a policy with the strategy driver",
     )
-    .option("--require <limit>", "what must hold; the exit code is 1 if it doesn't", addLimit)
+    .option("--require <limit>", "what must hold, besides the default properties", addLimit)
+    .addOption(acceptOption())
     .option(
       "--find <names>",
       `find the fastest ${FINDABLE.join(" or ")} within the limits`,
@@ -141,13 +147,14 @@ export function rolloutCommand(): Command {
     .addHelpText(
       "after",
       `${LIMITS_HELP}
+${ROLLOUT_PROPERTIES_HELP}
 
-The exit code is also 1 if a drain hangs in any run, or with --require if the answer is unknown.
+${EXIT_CODES_HELP}
 
 Examples:
   kubectl get nodes,pods,pdb -A -o json > cluster.json
   orrery plan rollout cluster.json --to 4152.0.0 --policy careful.yaml --policy fcos
-  orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --require done=7d --require quorum
+  orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --require done=7d
   orrery plan rollout hosts.csv --to 4152.0.0 --policy careful.yaml --driver
   orrery plan rollout rollout.orlog --to 4153.0.0 --policy careful.yaml`,
     )
@@ -191,7 +198,6 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     foundAfter,
     failures: failures === undefined ? null : { every: failures, repair },
   };
-  const forecasts: RolloutForecast[] = [];
   const from = start ?? Math.floor(Date.now() / 60_000) * 60_000_000;
   const asked = {
     start: from,
@@ -199,18 +205,30 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
     isDriven: flags.driver ?? false,
     to: flags.to,
   };
-  for (const { isStaged, name, ...rules } of openPolicies(flags.policy, inventory, asked)) {
-    const planned = planRollout({
-      inventory,
-      ...rules,
-      policy: named === undefined ? rules.policy : withoutTimesOf(named, rules.policy),
-      measured: named ?? inventory.recorded?.times,
-      doubts: [...(rules.doubts ?? []), ...(inventory.recorded?.doubts ?? [])],
-      version: rules.version ?? flags.to ?? "",
-      start: from,
-      staged: flags.staged ?? isStaged ?? false,
-      times,
-    });
+  const plans = openPolicies(flags.policy, inventory, asked).map(
+    ({ isStaged, name, ...rules }) => ({
+      name,
+      planned: planRollout({
+        inventory,
+        ...rules,
+        policy: named === undefined ? rules.policy : withoutTimesOf(named, rules.policy),
+        measured: named ?? inventory.recorded?.times,
+        doubts: [...(rules.doubts ?? []), ...(inventory.recorded?.doubts ?? [])],
+        version: rules.version ?? flags.to ?? "",
+        start: from,
+        staged: flags.staged ?? isStaged ?? false,
+        times,
+      }),
+    }),
+  );
+  refuseUnusedTimes(
+    command,
+    flags,
+    plans.map(({ planned }) => planned.plan),
+  );
+  const forecasts: RolloutForecast[] = [];
+  const properties: JudgedProperty[] = [];
+  for (const { name, planned } of plans) {
     const found = await search(planned.plan, flags, { ...questions, seed, limits });
     const answer = await withProgress(`planning with ${name}`, (progress) =>
       forecastRollout(
@@ -221,29 +239,59 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
       ),
     );
     forecasts.push(answer);
+    for (const judged of rolloutProperties(answer, planned.doubts ?? [])) {
+      const needsName = plans.length > 1 && judged.state !== "held";
+      properties.push(needsName ? { ...judged, detail: `with ${name}, ${judged.detail}` } : judged);
+    }
   }
+  const judgement = judgeProperties(properties, flags.accept);
   if (flags.html !== undefined) {
     const origin = {
       inventory: inventoryName(paths, flags),
       command: commandText(command.parent?.args ?? []),
       version: packageVersion(),
     };
-    saveOutput({ path: flags.html, kind: "page", content: rolloutPage(forecasts, origin) });
+    saveOutput({
+      path: flags.html,
+      kind: "page",
+      content: rolloutPage(forecasts, judgement, origin),
+    });
   }
   const json = {
     /** The version of this format. */
     format: 1,
+    ...judgement,
     /** One forecast for each policy. */
     rollouts: forecasts,
   };
   if (flags.json === true) printData(json, flags);
-  else console.log(forecasts.map(rolloutText).join("\n\n"));
-  const isBroken = forecasts.some(
-    ({ hangs, limits }) => hangs.length > 0 || limits.some(({ holds }) => !holds),
-  );
-  const isUnknown = limits.length > 0 && forecasts.some(({ verdict }) => verdict === "unknown");
-  if (isUnknown && !isBroken) console.error("--require fails because the answer is unknown.");
-  conclude(isBroken || isUnknown ? "failed" : "passed");
+  else console.log(`${judgementText(judgement)}\n${forecasts.map(rolloutText).join("\n\n")}`);
+  conclude(judgement.verdict);
+}
+
+/** Of several policies, one that uses a time is enough. */
+function refuseUnusedTimes(
+  command: Command,
+  flags: RolloutFlags,
+  plans: readonly RolloutPlan[],
+): void {
+  refuseUnused(command, [
+    {
+      flags: ["--pod-start", "--pod-stop"],
+      isUnused: !plans.some(({ drains }) => drains?.snapshot),
+      because: "the plan drains no pods of Kubernetes",
+    },
+    {
+      flags: ["--download", "--install"],
+      isUnused: plans.every(({ staged }) => staged),
+      because: "the plan has only reboots",
+    },
+    {
+      flags: ["--repair"],
+      isUnused: flags.failures === undefined,
+      because: "no host fails without --failures",
+    },
+  ]);
 }
 
 /** Without `--html`, so that the page doesn't depend on its own name. */
@@ -255,12 +303,15 @@ function commandText(words: readonly string[]): string {
 /** Returns the fastest values within the limits; null if nobody asked, or there are none. */
 async function search(
   plan: Parameters<typeof findFastest>[0],
-  { find, workers }: RolloutFlags,
+  { accept = [], find, workers }: RolloutFlags,
   questions: Parameters<typeof findFastest>[2],
 ): Promise<Found | null> {
   if (find === undefined) return null;
+  // The fastest values would otherwise be those that reboot all members at once.
+  const quorum: Limit[] = accept.includes("quorum") ? [] : [{ kind: "quorum" }];
+  const limits = [...questions.limits, ...quorum];
   const found = await withProgress("searching", (progress) =>
-    findFastest(plan, find, questions, workers, progress),
+    findFastest(plan, find, { ...questions, limits }, workers, progress),
   );
   if (found === null) console.error(`No values of ${find.join(" and ")} are within the limits.`);
   return found;

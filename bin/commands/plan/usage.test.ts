@@ -29,16 +29,14 @@ test.each([
   expect(text).toContain(
     `its pods would use 9Gi of memory, and it has 8Gi (by one sample of ${AT})`,
   );
-  expect(code).toBe(1);
+  expect(code).toBe(3);
   expect((await run(words, ...LIGHT)).code).toBe(0);
 });
 
-test("an overflow fails no drain without a limit", async () => {
+test("an overflow leaves open whether the pods of a drain have a place", async () => {
   const { code, text } = await run("drain", ...HEAVY);
-  expect(text).toMatch(
-    /^All 3 nodes can be drained; for all 3 nodes, another node may then run out/,
-  );
-  expect(code).toBe(0);
+  expect(text).toMatch(/^Could not tell \(unplaced\): after the drain of n1, .*would use/);
+  expect(code).toBe(3);
 });
 
 test("the fewest hosts hold what the pods use", async () => {
@@ -49,12 +47,12 @@ test("the fewest hosts hold what the pods use", async () => {
   expect(text).toContain(
     `18Gi of 24Gi of memory is used, and 0 is requested (one sample of ${AT})`,
   );
-  expect((await run("capacity", ...metrics("web", 6, "2Gi"))).text).toMatch(/^2 of 3 hosts/);
+  expect((await run("capacity", ...metrics("web", 6, "2Gi"))).text).toMatch(/^2 of 3 hosts/m);
 });
 
 test("more pods fit by requests, but a limit needs the unused memory too", async () => {
   const { text } = await run("capacity --fit memory=2Gi --require fit=4", ...HEAVY);
-  expect(text).toMatch(/^12 more pods/);
+  expect(text).toMatch(/^12 more pods/m);
   expect(text).toContain("fit=4: UNKNOWN: the memory in use leaves room for 3");
   expect((await run("capacity --fit memory=2Gi --require fit=3", ...HEAVY)).code).toBe(0);
 });
@@ -68,7 +66,7 @@ test("a node's own processes count beyond their reservation", async () => {
     const items = list(...own, ...CLUSTER.slice(3), ...LIGHT);
     return (await plan("capacity --lose host --require unplaced=0", { "c.json": items })).code;
   };
-  expect([await lose("8Gi"), await lose("12Gi")]).toEqual([1, 0]);
+  expect([await lose("8Gi"), await lose("12Gi")]).toEqual([3, 0]);
 });
 
 test("pods without a sample, or without metrics and a request, are named", async () => {

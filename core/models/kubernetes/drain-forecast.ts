@@ -15,18 +15,19 @@ import {
   type Obstacle,
 } from "./drain.js";
 import { gateWaitOf } from "./gates.js";
-import { idleBudgets, interruptedBy, isOrphan, mayReturn } from "./harms.js";
+import { idleBudgets, interruptedBy, isOrphan, lacksRoom, mayReturn, workloadOf } from "./harms.js";
 import type { NodeDrain } from "./node-drain.js";
 import {
   isHeld,
   isLive,
   type NodePool,
   type Pod,
+  type PodSpec,
   replacementSpec,
   type Snapshot,
 } from "./objects.js";
 import { ownerOf } from "./owners.js";
-import { addedNodes, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
+import { addedNodes, growthDoubt, poolDoubt, poolOf, withSpareNodes } from "./pools.js";
 import { rebuildsFrom } from "./replicas.js";
 import { overflowsBy } from "./usage.js";
 
@@ -162,18 +163,22 @@ export function behaviourOf(attempt: number): Behaviour {
   return { ...common, choice: "near-best", startTime: drawn, stopTime: drawn };
 }
 
+/** What lacks a place at the end of a drain. `unsure` has the pods for which an autoscaler decides that. */
+type Shortage = Required<Pick<NodeDrain, "crowded" | "down" | "unsure">>;
+
 type Outcome = Required<
   Pick<
     NodeDrain,
     "blockers" | "homeless" | "preempted" | "interrupted" | "lost" | "returning" | "overflows"
   >
-> & {
-  /** Clauses about replacements that still wait for a webhook at the end, and about those that always will. */
-  readonly gated: readonly string[];
-  readonly lockedOut: readonly string[];
-  /** The pool of each node that the drain has made it add. */
-  readonly grown: readonly NodePool[];
-};
+> &
+  Shortage & {
+    /** Clauses about replacements that still wait for a webhook at the end, and about those that always will. */
+    readonly gated: readonly string[];
+    readonly lockedOut: readonly string[];
+    /** The pool of each node that the drain has made it add. */
+    readonly grown: readonly NodePool[];
+  };
 
 function judge(
   plane: ControlPlane,
@@ -225,6 +230,8 @@ function judge(
     objections,
     doubts,
     homeless: likely.homeless,
+    ...(likely.crowded.length > 0 && { crowded: likely.crowded }),
+    ...(likely.down.length > 0 && { down: likely.down }),
     preempted: likely.preempted,
     interrupted: likely.interrupted,
     lost: given.force ? likely.lost : [],
@@ -232,7 +239,7 @@ function judge(
     ...(likely.grown.length > 0 && { added: likely.grown.map(({ title }) => title) }),
     ...(likely.overflows.length > 0 && { overflows: likely.overflows }),
     ...(hangsIfPacked && { hangsIfPacked }),
-    unsure,
+    unsure: [...unsure, ...likely.unsure],
   };
 }
 
@@ -341,6 +348,7 @@ function outcomeOf(
         : { ...wait, text: `the replacement of ${pod.name} ${wait.refusal}` };
     });
     return {
+      ...shortageOf(cluster, replacements, interrupted),
       grown: addedNodes(cluster).flatMap((node) =>
         earlier.has(node) ? [] : (poolOf(cluster, node) ?? []),
       ),
@@ -355,4 +363,38 @@ function outcomeOf(
       homeless: homeless.map((id) => homelessOf(cluster, id)),
     };
   });
+}
+
+/** @param interrupted - the workloads that have lost their last ready pod */
+function shortageOf(
+  cluster: Cluster,
+  replacements: readonly Pod[],
+  interrupted: ReadonlySet<string>,
+): Shortage {
+  const [crowded, down] = [new Set<string>(), new Set<string>()];
+  const unsure: Shortage["unsure"][number][] = [];
+  // Looking at all nodes is costly, and the pods of one workload lack the same.
+  const lacks = new Map<PodSpec, { readonly doubt: string | null; readonly isCrowded: boolean }>();
+  for (const pod of replacements.filter((each) => isLive(each) && !each.isTerminating)) {
+    const { name, node, owner, spec } = pod;
+    if (node === null) {
+      const lack = lacks.get(spec) ?? {
+        doubt: growthDoubt(cluster, spec),
+        isCrowded: lacksRoom(cluster, spec),
+      };
+      lacks.set(spec, lack);
+      if (lack.doubt !== null) {
+        unsure.push({ pod: name, doubt: lack.doubt });
+        continue;
+      }
+      if (lack.isCrowded) crowded.add(name);
+    } else if (node >= cluster.firstSpare) {
+      const pool = poolOf(cluster, cluster.node(node));
+      if (pool) unsure.push(...poolDoubt(pool).map((doubt) => ({ pod: name, doubt })));
+    }
+    const workload = workloadOf(cluster, pod);
+    if (interrupted.has(workload) && cluster.workloads[owner ?? -1]?.ready.total === 0)
+      down.add(workload);
+  }
+  return { crowded: [...crowded], down: [...down], unsure };
 }

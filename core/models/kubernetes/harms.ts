@@ -2,7 +2,7 @@ import type { Cluster } from "./cluster.js";
 import type { PodEvent } from "./control-plane.js";
 import { budgetStatus } from "./eviction.js";
 import { Fit } from "./filters.js";
-import { isLive, type Pod } from "./objects.js";
+import { isLive, type Pod, type PodSpec } from "./objects.js";
 import { ownerOf, replacingOf } from "./owners.js";
 import { CORDON, covers, labelOf } from "./selectors.js";
 
@@ -59,6 +59,13 @@ export function mayReturn(
   if (!spec.tolerations.some((each) => covers(each, CORDON))) return false;
   const fit = new Fit(cluster, spec);
   return nodes.some((each) => each === node || fit.misfit(each) === null);
+}
+
+/** Whether a pod's rules allow some nodes, and all of these are too full. */
+export function lacksRoom(cluster: Cluster, spec: PodSpec): boolean {
+  const fit = new Fit(cluster, spec);
+  const allowed = fit.candidates.filter((node) => fit.allows(node));
+  return allowed.length > 0 && !allowed.some((node) => fit.passes(node));
 }
 
 /** The budgets that select no pod, which mostly means a mistake in their labels or their namespace. */

@@ -47,6 +47,10 @@ export interface NodeDrain {
   readonly waits?: readonly string[];
   /** Replacements that have no place, or cannot attach a volume, while the nodes are away. */
   readonly homeless: readonly Homeless[];
+  /** The pods of `homeless` that lack room, and don't just wait for their own node. Absent if there is none. */
+  readonly crowded?: readonly string[];
+  /** The workloads of `interrupted` that get no ready pod while the nodes are away. Absent if there is none. */
+  readonly down?: readonly string[];
   /** Nodes whose pods then use more memory than they have, in clauses. Absent if there is none. */
   readonly overflows?: readonly string[];
   /** Pods on other nodes that are deleted to make room. */

@@ -265,6 +265,8 @@ export interface Outcome {
   readonly fit?: Room;
   /** In Kubernetes, those that have no place even after somebody has removed the pods of the dead nodes. */
   readonly unplaced: Unplaced;
+  /** The number of those that lack room or are refused. The rules of the others let them run only on the lost hosts. */
+  readonly crowded?: number;
   /** The workloads that suffer until somebody intervenes, those with most replicas first. */
   readonly workloads?: readonly WorkloadLoss[];
   /** For each node that is added to make room, the title of its pool. Absent if there is none. */

@@ -17,6 +17,7 @@ export {
   type DomainLosses,
   type Fit,
   type HostUse,
+  type JudgedLimit,
   type Lack,
   type Loss,
   PACKINGS,
@@ -36,4 +37,5 @@ export type {
   Pod,
   Resource,
 } from "./inventory.js";
+export { doubtAboutFit, judgeLimit, judgeRoom } from "./limits.js";
 export { lossesOf } from "./losses.js";

@@ -16,6 +16,7 @@ import {
   isHealthy,
   isLive,
   isOrphan,
+  lacksRoom,
   misfitsOf,
   type NodePool,
   nodesFor,
@@ -97,9 +98,15 @@ export class KubernetesPlaces {
       const waiting = plane.waiting.filter((id) => id >= first);
       const pools = grown();
       const lostVolumes = volumesLostWith(cluster, lost);
+      const crowding = new Set(
+        specsOf(cluster, waiting).filter(
+          (spec) => spec.refusal !== undefined || lacksRoom(cluster, spec),
+        ),
+      );
       return {
         ...(lostVolumes.length > 0 && { lostVolumes }),
         unplaced: describe(cluster, waiting, nodes.length),
+        crowded: waiting.filter((id) => crowding.has(cluster.pod(id).spec)).length,
         preempted: [...preempted],
         doubts: [
           ...pods.flatMap(doubtsAbout),
@@ -337,13 +344,6 @@ function doubtsAbout({ name, spec }: Pod): string[] {
   const own =
     spec.onDrain === "migrates" ? ["its virtual machine can't migrate from a dead node"] : [];
   return [...replacementSpec(spec).doubts, ...own].map((doubt) => `${name}: ${doubt}`);
-}
-
-/** Whether a pod's rules allow some nodes, and all of these are too full. */
-function lacksRoom(cluster: Cluster, spec: PodSpec): boolean {
-  const fit = new Fit(cluster, spec);
-  const allowed = fit.candidates.filter((node) => fit.allows(node));
-  return allowed.length > 0 && !allowed.some((node) => fit.passes(node));
 }
 
 function block(cluster: Cluster, node: number): void {

@@ -15,7 +15,28 @@ export function judgeLimit(
   limit: CapacityLimit,
   hasWorkloads: boolean,
 ): JudgedLimit {
-  const { broken, doubts } = findingsOf(forecast, limit, hasWorkloads);
+  return resultOf(forecast, limit, findingsOf(forecast, limit, hasWorkloads));
+}
+
+/**
+ * Like `unplaced=0` for Kubernetes, but a replica may wait for a lost host if its own rules allow no other. Every workload with
+ * one replica on each node does so, and `stays-down` says whether that stops it.
+ */
+export function judgeRoom(forecast: CapacityForecast): JudgedLimit {
+  const counts = forecast.losses.flatMap(({ domain, losses }) =>
+    losses.map(({ crowded = 0, name }): Count => [crowded, crowded, `if ${domain} ${name} fails`]),
+  );
+  const findings = atMost(0, forecast.resize?.unplaced.length ?? 0, counts, [], UNSCHEDULED);
+  return resultOf(forecast, { kind: "unplaced", pods: 0 }, findings);
+}
+
+const UNSCHEDULED = ["pod cannot be scheduled", "pods cannot be scheduled"] as const;
+
+function resultOf(
+  forecast: CapacityForecast,
+  limit: CapacityLimit,
+  { broken, doubts }: Findings,
+): JudgedLimit {
   const sure = [forecast.resize?.lostQuorum && "no member of etcd is left", ...broken].find(
     Boolean,
   );
@@ -23,6 +44,18 @@ export function judgeLimit(
   return why
     ? { limit, holds: false, isUnknown: !sure, why }
     : { limit, holds: true, isUnknown: false };
+}
+
+/** Why the count of `--fit` may be wrong. It needs no pods, because empty hosts have room too. */
+export function doubtAboutFit({
+  doubts = [],
+  fit,
+  hosts,
+  losses,
+}: CapacityForecast): string | undefined {
+  if (hosts.length === 0) return "no host says how much CPU or memory it has";
+  const unjudged = losses.find(({ unknown }) => unknown > 0);
+  return doubts[0] ?? fit?.doubts?.[0] ?? (unjudged && `not every host has a ${unjudged.domain}`);
 }
 
 function gapsOf(forecast: CapacityForecast, { kind }: CapacityLimit): Findings["doubts"] {
@@ -90,7 +123,7 @@ function findingsOf(
         already,
         [...counts, update],
         updateDoubts(rolling),
-        ["pod cannot be scheduled", "pods cannot be scheduled"],
+        UNSCHEDULED,
         resize ? undefined : "even without a loss",
       );
     }
@@ -132,13 +165,22 @@ function findingsOf(
     }
     case "update": {
       if (rolling === null) return { broken: [], doubts: ["no update was asked about"] };
-      const { asked, blocked, most, needed } = rolling;
-      const stuck = needed?.hosts[0]?.hosts[0] ?? blocked[0]?.hosts[0];
+      const { asked, blocked, drains = [], most, needed } = rolling;
+      const endless = blocked[0]?.hosts[0];
+      const stuck = needed?.hosts[0]?.hosts[0];
+      const risky = drains.find(({ verdict }) => verdict === "blocked" || verdict === "depends");
+      const orphaning = drains.find(({ objections }) =>
+        objections.some((each) => !("isRecreated" in each)),
+      );
       return {
         broken: [
           crowded,
+          rolling.isAllDown && "no node is ready",
+          endless && `the update never ends, because ${endless} cannot be drained`,
           stuck && `${stuck} cannot be taken down`,
-          asked > most && `at most ${most} can be down at once`,
+          asked > most && `at most ${most} of the hosts can be down at once`,
+          risky && `the drain of ${risky.nodes.join(" with ")} may hang`,
+          orphaning && `the update must delete pods without a controller on ${orphaning.nodes[0]}`,
         ],
         doubts: updateDoubts(rolling),
       };
@@ -158,13 +200,17 @@ const having =
 const isHarmful = ({ drains, worst }: Rolling): boolean =>
   drains === undefined || worst.harm !== undefined;
 
-/** A drain that doesn't finish hides the rest of the update. */
+/** A drain that doesn't finish hides the rest of the update. One that only needs `--force` was simulated with it. */
 function updateDoubts(rolling: Rolling | null): Findings["doubts"] {
-  const [stuck] = rolling?.drains ?? [];
+  const stuck = rolling?.drains?.find(({ verdict }) => verdict !== "needs-flags");
   return [
     rolling?.isAllDown && "no node is ready",
     rolling?.doubts?.[0],
-    stuck && `the drain of ${stuck.nodes.join(" with ")} may not finish`,
+    stuck &&
+      [
+        `the drain of ${stuck.nodes.join(" with ")} may not finish`,
+        ...stuck.doubts.slice(0, 1),
+      ].join(": "),
   ];
 }
 

@@ -53,6 +53,8 @@ export interface RolloutForecast {
     /** The share of the futures, in ppm. */
     readonly ppm: number;
   }[];
+  /** The harm that lasts in any future. Absent if no pods are drained, or if every future hangs. */
+  readonly aftermath?: Aftermath;
   /** "" for plain reboots. */
   readonly version: string;
   /** The name of the policy. */
@@ -141,6 +143,14 @@ export interface RolloutForecast {
   readonly timezone: string;
   /** Present if the plan predicts `orrery rollout` without being asked to. */
   readonly impliedDriver?: ImpliedDriver;
+}
+
+/** What is still wrong once the hosts are back, and the cluster is at rest. */
+export interface Aftermath {
+  /** Evicted pods whose replacements have no place. */
+  readonly unplaced: readonly string[];
+  /** Workloads that have not got a ready pod again. */
+  readonly down: readonly string[];
 }
 
 /** Why a plan predicts `orrery rollout`, although neither a flag nor the policy's strategy asks for that. */

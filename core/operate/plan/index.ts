@@ -1,6 +1,7 @@
 /** What `orrery plan` answers, as plain data for reports, pages and other programs. */
 export type { Downtime } from "./downtime.js";
 export {
+  type Aftermath,
   type Assumption,
   type Curve,
   type Example,

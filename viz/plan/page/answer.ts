@@ -9,13 +9,11 @@ import {
   timesText,
   updatedOf,
 } from "../rollout-text.js";
-import { headline, percent } from "../verdict-text.js";
+import { caveatLine, percent } from "../verdict-text.js";
 
 /** Writes the answer for people who don't know the terminal's report: when it is done, and what can go wrong. */
 export function answer(forecast: RolloutForecast): Html {
-  const first = headline(forecast);
-  const write = forecast.verdict === "done" ? plain : bad;
-  const sentences = [first === "" ? "" : write(first), doneSentence(forecast)];
+  const sentences = [plain(caveatLine(forecast)), doneSentence(forecast)];
   if (forecast.bad.running.high > 0 && forecast.version !== "")
     sentences.push(badSentence(forecast));
   if (forecast.away.most.high > 0) sentences.push(quorumSentence(forecast));

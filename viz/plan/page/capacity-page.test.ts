@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { capacityForecast, type Inventory } from "../../../core/operate/capacity/index.js";
 import { capacityPage } from "./capacity-page.js";
+import { PASSED } from "./testing/judgement.js";
 
 const HOSTILE = "</style><img src=x onerror=alert(1)>";
 
@@ -36,7 +37,10 @@ function inventory(hosts: number): Inventory {
 const QUESTION = { fit: null, down: null, packing: "best-fit", seed: 1 } as const;
 
 test("the page shows pods that have no place without a zone, and names stay text", () => {
-  const html = capacityPage(capacityForecast(inventory(4), { ...QUESTION, lose: ["zone"] }));
+  const html = capacityPage(
+    capacityForecast(inventory(4), { ...QUESTION, lose: ["zone"] }),
+    PASSED,
+  );
   expect(html).toContain("2 of 2 pods");
   expect(html).not.toContain("<img");
   expect(html.match(/<\/style>/g)).toHaveLength(1);
@@ -44,6 +48,6 @@ test("the page shows pods that have no place without a zone, and names stay text
 });
 
 test("the page of 10,000 hosts is small", () => {
-  const html = capacityPage(capacityForecast(inventory(10_000), { ...QUESTION, lose: [] }));
+  const html = capacityPage(capacityForecast(inventory(10_000), { ...QUESTION, lose: [] }), PASSED);
   expect(html.length).toBeLessThan(100_000);
 });

@@ -1,3 +1,4 @@
+import type { Judgement } from "../../../core/kernel/index.js";
 import type {
   CapacityForecast,
   DomainLosses,
@@ -7,6 +8,7 @@ import { counted, namesText } from "../../../core/view/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import { capacityRows, capacityTitle, misfitRows, remarksOn, why } from "../capacity-text.js";
 import { drainRows, nodesOf, VERDICTS } from "../drain-text.js";
+import { propertyRows, verdictLine } from "../judgement-text.js";
 import { poolCells } from "../sizing-text.js";
 import { hostUse, partsKey } from "./host-use.js";
 import { note, rowsList } from "./rows.js";
@@ -14,12 +16,22 @@ import { note, rowsList } from "./rows.js";
 type Row = readonly [name: string, text: string];
 
 /** Returns an HTML file with the answer of `orrery plan capacity`: sentences first, then pictures. @param origin - inputs, command and version */
-export function capacityPage(forecast: CapacityForecast, origin: readonly Row[] = []): Html {
+export function capacityPage(
+  forecast: CapacityForecast,
+  judgement: Judgement,
+  origin: readonly Row[] = [],
+): Html {
   const { hosts, losses } = forecast;
   const known = losses.filter((each) => each.losses.length > 0);
   return page({
-    title: capacityTitle(forecast),
-    lead: rowsList([...capacityRows(forecast), ...origin]),
+    title: verdictLine(judgement),
+    lead:
+      tag("p", { class: "answer" }, plain(capacityTitle(forecast))) +
+      rowsList([
+        ...propertyRows(judgement),
+        ...capacityRows(forecast, judgement.properties),
+        ...origin,
+      ]),
     sections: [
       ...(hosts.length === 0
         ? []

@@ -1,9 +1,9 @@
+import type { Judgement } from "../../../core/kernel/index.js";
 import type { DrainForecast } from "../../../core/models/kubernetes/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import {
   assumptionRows,
   drainRows,
-  drainTitle,
   gapRows,
   type InputRemarks,
   nodesOf,
@@ -13,12 +13,14 @@ import {
   workloadRows,
   worstFirst,
 } from "../drain-text.js";
+import { propertyRows, verdictLine } from "../judgement-text.js";
 import { rowsList } from "./rows.js";
 
 /** Returns an HTML file with the answer of `orrery plan drain` for every node. @param origin - inputs, command and version */
 export function drainPage(
   given: DrainForecast,
   input: InputRemarks,
+  judgement: Judgement,
   origin: readonly (readonly [name: string, text: string])[],
 ): Html {
   const forecast = withoutGaps(given, input);
@@ -37,8 +39,13 @@ export function drainPage(
     tag("li", {}, tag("b", {}, plain(name)), plain(` ${text}`)),
   );
   return page({
-    title: drainTitle(forecast, input),
-    lead: rowsList([...gapRows(input), ...assumptionRows(forecast, input), ...origin]),
+    title: verdictLine(judgement),
+    lead: rowsList([
+      ...propertyRows(judgement),
+      ...gapRows(input),
+      ...assumptionRows(forecast, input),
+      ...origin,
+    ]),
     style: "td dl { margin: 0; } .stuck { color: var(--bad); }",
     sections: [
       ...(workloads.length === 0

@@ -3,9 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
+import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { BrowserPage, findChromium } from "../../page/testing/browser.js";
 import { rolloutPage } from "./rollout-page.js";
 import { evenForecast } from "./testing/forecast.js";
+import { PASSED } from "./testing/judgement.js";
 
 const chromium = findChromium();
 // Continuous integration has it.
@@ -34,13 +36,15 @@ function hostile(policy: string) {
 
 const NO_VALUE = /NaN|undefined|Infinity/;
 
+const pageOf = (forecasts: readonly RolloutForecast[]): string => rolloutPage(forecasts, PASSED);
+
 /** The page without its script. */
 function markup(html: string): string {
   return html.slice(0, html.indexOf("<script>"));
 }
 
 test("names of hosts, zones and policies stay text", () => {
-  const html = rolloutPage([hostile("a"), hostile("b")]);
+  const html = pageOf([hostile("a"), hostile("b")]);
   expect(html).toContain("&lt;img src=x onerror=alert(1)&gt;");
   expect(html).not.toContain("<img");
   expect(html.match(/<\/script>/g)).toHaveLength(1);
@@ -48,12 +52,12 @@ test("names of hosts, zones and policies stay text", () => {
 
 test("the same forecasts make the same bytes", () => {
   const forecasts = () => [evenForecast(50), evenForecast(50, { policy: "fast" })];
-  expect(rolloutPage(forecasts())).toBe(rolloutPage(forecasts()));
+  expect(pageOf(forecasts())).toBe(pageOf(forecasts()));
 });
 
 test("the page of 10,000 hosts and four policies has less than 3 MB, and no strange numbers", () => {
   const policies = ["a", "b", "c", "d"].map((policy) => evenForecast(10_000, { policy }));
-  const html = rolloutPage(policies);
+  const html = pageOf(policies);
   expect(html.length).toBeLessThan(3_000_000);
   expect(markup(html)).not.toMatch(NO_VALUE);
 });
@@ -63,11 +67,9 @@ test("rollouts that are done, or never begin, have an answer", () => {
   const missing = { low: 5, middle: 5, high: 5 };
   const curves = { granted: nobody, installed: nobody, running: nobody };
   const never = [{ hosts: ["host-1"], why: "updates are disabled" }];
-  const stuck = rolloutPage([
-    evenForecast(5, { missing, never, curves, unfinishedPpm: 1_000_000 }),
-  ]);
+  const stuck = pageOf([evenForecast(5, { missing, never, curves, unfinishedPpm: 1_000_000 })]);
   expect(stuck).toContain("No host ever gets 2.0.0: updates are disabled.");
-  expect(rolloutPage([evenForecast(5, { done: 5 })])).toContain("All 5 hosts run 2.0.0 already.");
+  expect(pageOf([evenForecast(5, { done: 5 })])).toContain("All 5 hosts run 2.0.0 already.");
   expect(markup(stuck)).not.toMatch(NO_VALUE);
 });
 
@@ -76,7 +78,7 @@ test.skipIf(isSkipped)(
   async () => {
     const folder = mkdtempSync(join(tmpdir(), "orrery-page-"));
     const file = join(folder, "plan.html");
-    writeFileSync(file, rolloutPage([hostile("a"), evenForecast(50)]));
+    writeFileSync(file, pageOf([hostile("a"), evenForecast(50)]));
     const address = pathToFileURL(file).href;
     const page = await BrowserPage.open(chromium ?? "chromium", address);
     try {
@@ -95,7 +97,7 @@ test.skipIf(isSkipped)(
 );
 
 test("hosts of another OS are not said to run the release", () => {
-  const html = rolloutPage([evenForecast(5, { done: 4, skipped: ["host-1"] })]);
+  const html = pageOf([evenForecast(5, { done: 4, skipped: ["host-1"] })]);
   expect(html).toContain(
     "leaves out 1 host with another OS: host-1. All 4 hosts run 2.0.0 already.",
   );

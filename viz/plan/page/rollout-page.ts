@@ -1,6 +1,8 @@
+import type { Judgement } from "../../../core/kernel/index.js";
 import type { RolloutForecast } from "../../../core/operate/plan/index.js";
 import { counted } from "../../../core/view/index.js";
 import { date, type Html, type PageSection, page, plain, tag } from "../../page/index.js";
+import { propertyRows, verdictLine } from "../judgement-text.js";
 import { rolloutRows, spanText, withoutSkipped } from "../rollout-text.js";
 import { answer, bestPolicies, comparison } from "./answer.js";
 import { completionBars, exposurePlot } from "./compare.js";
@@ -25,13 +27,17 @@ export interface PlanOrigin {
  * Returns an HTML file with the answer of `orrery plan rollout`: sentences first, then pictures. Forecasts of the same release
  * with different policies are compared.
  */
-export function rolloutPage(all: readonly RolloutForecast[], origin?: PlanOrigin): Html {
+export function rolloutPage(
+  all: readonly RolloutForecast[],
+  judgement: Judgement,
+  origin?: PlanOrigin,
+): Html {
   const forecasts = all.map(withoutSkipped);
   const [first] = forecasts;
   if (first === undefined) throw new Error("a page needs a forecast");
   return page({
     title: `${first.version === "" ? "Reboot of" : `Rollout of ${first.version} to`} ${counted(first.hosts, "host")}`,
-    lead: lead(forecasts, first),
+    lead: verdictLead(judgement) + lead(forecasts, first),
     sections: [
       {
         id: "policies",
@@ -48,6 +54,13 @@ export function rolloutPage(all: readonly RolloutForecast[], origin?: PlanOrigin
       tracks: forecasts.map(statesTrack),
     },
   });
+}
+
+function verdictLead(judgement: Judgement): Html {
+  const look = judgement.verdict === "passed" ? "answer" : "answer bad";
+  const rows = propertyRows(judgement);
+  const line = tag("p", { class: look }, plain(verdictLine(judgement)));
+  return rows.length === 0 ? line : line + rowsList(rows);
 }
 
 function lead(forecasts: readonly RolloutForecast[], first: RolloutForecast): Html {

@@ -1,0 +1,99 @@
+import type { JudgedProperty } from "../../../core/kernel/index.js";
+import type { LimitResult, RolloutForecast } from "../../../core/operate/plan/index.js";
+import { namesText, plural } from "../../../core/view/index.js";
+import { isSureHang } from "../../../sim/plan/index.js";
+import {
+  hangClause,
+  limitText,
+  NO_MEMBERS,
+  quorumClause,
+  shortfallClause,
+} from "../../../viz/plan/index.js";
+import { CLAIMS, property } from "./properties.js";
+
+export const ROLLOUT_PROPERTIES_HELP = `
+Properties, besides the limits:
+  ends          no drain hangs in any run
+  all-hosts     every host gets the release
+  quorum        etcd keeps its quorum in every run, if the inventory names members
+  unplaced      each evicted pod has a place once the hosts are back
+  stays-down    no workload stays down once the hosts are back`;
+
+/**
+ * Judges a rollout by the default properties, and by the limits of `--require`.
+ *
+ * @param doubts - what the input is known to lack
+ */
+export function rolloutProperties(
+  forecast: RolloutForecast,
+  doubts: readonly string[],
+): JudgedProperty[] {
+  const { hangs, limits, quorum, unfinishedPpm, unknown, verdict } = forecast;
+  const [doubt] = doubts;
+  const hang = verdict === "unknown" ? hangs.find(isSureHang) : hangs[0];
+  const isIncomplete = unfinishedPpm > 0 && hangs.length === 0;
+  const properties = [
+    property("ends", {
+      harm: hang && hangClause(forecast, hang),
+      doubt: verdict === "unknown" ? unknown[0] : undefined,
+      claim: isIncomplete ? "no drain hangs" : "the rollout ends",
+    }),
+  ];
+  // It has a name of its own, so that accepting a paused host doesn't hide a hang.
+  if (isIncomplete)
+    properties.push({ name: "all-hosts", state: "broken", detail: shortfallClause(forecast) });
+  if (quorum !== null && !limits.some(({ limit }) => limit.kind === "quorum")) {
+    const harm = quorum.lostPpm > 0 ? quorumClause(quorum) : undefined;
+    properties.push(property("quorum", { harm, doubt, claim: CLAIMS.quorum }));
+  }
+  return [
+    ...properties,
+    ...podProperties(forecast, doubt),
+    ...limits.map((result) => limitProperty(forecast, result)),
+  ];
+}
+
+/** Only a controller that drains shows what happens to pods. What heals when a host is back is no harm. */
+function podProperties(
+  { aftermath, troubles }: RolloutForecast,
+  doubt: string | undefined,
+): JudgedProperty[] {
+  if (aftermath === undefined) return [];
+  const { down, unplaced } = aftermath;
+  const lost = troubles.flatMap(({ kind, pods }) =>
+    kind === "lost" ? pods.map(({ pod }) => pod) : [],
+  );
+  let outage: string | undefined;
+  if (down.length > 0)
+    outage = `${namesText(down)} ${plural(down.length, "stays", "stay")} down after the rollout`;
+  else if (lost.length > 0) outage = `no controller replaces ${namesText(lost)} after the drain`;
+  const homeless = `${namesText(unplaced)} ${plural(unplaced.length, "has", "have")} no place after the rollout`;
+  return [
+    property("unplaced", {
+      harm: unplaced.length > 0 ? homeless : undefined,
+      doubt,
+      claim: CLAIMS.unplaced,
+    }),
+    property("stays-down", { harm: outage, doubt, claim: CLAIMS["stays-down"] }),
+  ];
+}
+
+function limitProperty(
+  forecast: RolloutForecast,
+  { holds, isUnknown, limit }: LimitResult,
+): JudgedProperty {
+  const { quorum, unknown } = forecast;
+  const name = limit.kind;
+  if (holds) return { name, state: "held", detail: limitText(limit) };
+  if (!isUnknown) {
+    const isQuorum = name === "quorum" && quorum !== null;
+    const detail = isQuorum ? quorumClause(quorum) : `the limit "${limitText(limit)}" is not met`;
+    return { name, state: "broken", detail };
+  }
+  if (name === "quorum" && quorum === null) return { name, state: "open", detail: NO_MEMBERS };
+  const unseen =
+    forecast.hangs.length > 0
+      ? "a hang hides the rest of the rollout"
+      : "the plan drains no pods, so it cannot count outages";
+  return { name, state: "open", detail: unknown[0] ?? unseen };
+}

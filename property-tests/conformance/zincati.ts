@@ -83,11 +83,15 @@ interface WindowsCase {
 
 const WEEK_SECONDS = 7 * 24 * 60 * 60;
 
+/** The windows were recorded before Morocco had decided to leave UTC+1 in September 2026. */
+const recordedZone = (name: string, seconds: number): string =>
+  name === "Africa/Casablanca" && seconds >= Date.parse("2026-09-14") / 1_000 ? "Etc/GMT-1" : name;
+
 function windowsCase(row: WindowsCase): { expected: unknown; actual: unknown } {
   const { error, minutes, open, periodic, probe } = row;
   const from = row.week === undefined ? 0 : Date.parse(row.week) / 1_000;
   const name = periodic.time_zone ?? "UTC";
-  const table = zoneTable(name, from - WEEK_SECONDS, from + 2 * WEEK_SECONDS);
+  const table = zoneTable(recordedZone(name, from), from - WEEK_SECONDS, from + 2 * WEEK_SECONDS);
   const read = zincati.readSchedule(periodic, table ? [{ name, table }] : [], "faithful");
   // The operating system's reason is not part of the model.
   const expected = error?.replace(/: [^:]+ \(os error [0-9]+\)$/, "") ?? [minutes, open, probe];

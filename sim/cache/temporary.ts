@@ -1,5 +1,5 @@
 /** Unfinished work in the cache can be gigabytes, so it is also deleted if a signal or an exit ends the process. */
-import { rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -32,6 +32,12 @@ export function temporary(path: string): string {
   paths.add(path);
   listen(true);
   return path;
+}
+
+/** Makes such a folder. A signal must not come between making and noting it. */
+export function temporaryFolder(prefix: string): string {
+  listen(true);
+  return temporary(mkdtempSync(prefix));
 }
 
 export function removeTemporary(path: string): void {

@@ -72,10 +72,10 @@ export function layerOfMachine(...names: readonly string[]): Layer {
     if (path === undefined) throw new Error(`${name} is not installed`);
     add(path);
   }
-  for (const [library] of spawnSync("ldd", binaries, { encoding: "utf8" }).stdout.matchAll(
-    /\/\S+(?= \(0x)/g,
-  ))
-    add(library);
+  const { stdout } = spawnSync("ldd", binaries, { encoding: "utf8" });
+  for (const [library] of stdout.matchAll(/\/\S+(?= \(0x)/g)) add(library);
+  // Only the cache leads to a library outside the usual folders, such as one of a newer compiler.
+  if (/=> \/(?!lib|usr\/lib)/.test(stdout)) add("/etc/ld.so.cache");
   return layer;
 }
 

@@ -11,7 +11,7 @@ import {
   pruneFolder,
   releaseSignals,
   removeTemporary,
-  temporary,
+  temporaryFolder,
 } from "../cache/index.js";
 import { compressionOf, type Part } from "./archive.js";
 import { allowsExecution, writeIndex } from "./image.js";
@@ -134,7 +134,7 @@ async function unpackTo(kept: string, { layers, settings }: Manifest): Promise<v
   let roomBytes: number = IMAGE_LIMITS.bytes;
   if (layers.reduce((sum, { part }) => sum + part.size, 0) > roomBytes) throw beyondLimit("8 GB");
   for (const [name, count] of Object.entries(KEPT)) pruneFolder(cacheFolder("images", name), count);
-  const work = temporary(fs.mkdtempSync(join(cacheFolder("images", "work"), "unpack-")));
+  const work = temporaryFolder(join(cacheFolder("images", "work"), "unpack-"));
   try {
     const folder = fs.mkdtempSync(join(work, "new-"));
     const tree = new LayeredTree();

@@ -23,7 +23,7 @@ print(json.dumps([listener.getsockname()[1], *paths]), flush=True)
 peer, databases = listener.accept()[0], {}
 for line in peer.makefile():
     path, *statements = json.loads(line)
-    database = databases.get(path) or databases.setdefault(path, sqlite3.connect(path, 10, isolation_level=None))
+    database = databases.get(path) or databases.setdefault(path, sqlite3.connect(path, timeout=10, isolation_level=None))
     try: reply = [database.execute(each).fetchall() for each in statements][-1]
     except sqlite3.Error as error:
         database.rollback()

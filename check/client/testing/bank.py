@@ -7,7 +7,7 @@ STORE, BUG = os.environ["STORE"], os.environ.get("BUG")
 
 def connect():
     if STORE == "sqlite":
-        return sqlite3.connect("bank.db", 10, isolation_level=None)
+        return sqlite3.connect("bank.db", timeout=10, isolation_level=None)
     if STORE == "postgres":
         import psycopg2
         database = psycopg2.connect(os.environ["DATABASE_URL"])

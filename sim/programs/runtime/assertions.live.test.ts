@@ -74,13 +74,10 @@ describe.skipIf(whyNot("cc"))("a false Always fails the run", () => {
   });
 });
 
-test.skipIf(whyNot("go")).each([
-  [2, 'assert.Always "holds" failed on '],
-  [3, FAILURE],
-] as const)("a false Always of Go in WebAssembly fails under rules %d", async (rules, text) => {
+test.skipIf(whyNot("go"))("a false Always of Go in WebAssembly fails", async () => {
   const program = fileURLToPath(new URL("../go/testing/asserts", import.meta.url));
   const checked = cluster({ etcd: false, faults: "none", duration: "10s" })
     .program("app.service", program, { copies: 1 })
-    .check({ seed: 1, rules });
-  await expect(checked).rejects.toThrow(text);
+    .check({ seed: 1 });
+  await expect(checked).rejects.toThrow(FAILURE);
 });

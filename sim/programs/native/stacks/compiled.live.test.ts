@@ -61,8 +61,13 @@ describe.skipIf(whyNot("cc"))("C", () => {
     [`${CC} -O2 -g -flto -static`, C_LINES],
     ['cc -g -o app "$PWD/main.c" "$PWD/src/log.c"', C_LINES],
     ["cd src; cc -g -o ../app log.c $OLDPWD/main.c", "log.c:2 < log.c:6 < main.c:2"],
-    [`${CC} -g; ${SPLIT}`, C_LINES],
-    [`${CC} -g -rdynamic; ${SPLIT}; ${CC} -g -O1 -o app.debug`, "append < main"],
+    ...["sha1", "none"].flatMap((id): [string, string][] => {
+      const cc = `${CC} -g -Wl,--build-id=${id}`;
+      return [
+        [`${cc}; ${SPLIT}`, C_LINES],
+        [`${cc} -rdynamic; ${SPLIT}; ${cc} -O1 -o app.debug`, "append < main"],
+      ];
+    }),
   ])("%s gives %s", expectStack);
 
   test("the place is the caller of an installed library", async () => {

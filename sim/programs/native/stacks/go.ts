@@ -17,7 +17,9 @@ const HEADER = {
   pctab: 56,
   pcln: 64,
 } as const;
-const MODULE = { text: 176 } as const;
+const MODULE = { text: 176, types: 296, typedesclen: 304 } as const;
+/** Go 1.27 has put `typedesclen`, `itaboffset` and `itabsize` before `gofunc`. */
+const ADDED_BYTES = 24;
 const FUNCTAB = { funcoff: 4, BYTES: 8 } as const;
 const FUNC = { entryOff: 0, nameOff: 4, pcfile: 20, pcln: 24, npcdata: 28, cuOffset: 32 } as const;
 const PCDATA_INL_TREE_INDEX = 2;
@@ -134,7 +136,10 @@ export class GoTable {
     const index = this.#valueAt(func(funcBytes + PCDATA_INL_TREE_INDEX * OFFSET_BYTES), pc);
     if (index < 0) return null;
     const tree = func(funcBytes + (func(FUNC.npcdata) + FUNCDATA_INL_TREE) * OFFSET_BYTES);
-    const row = this.elf.dataAt(this.#module.at(gofunc).u64() + tree + index * call.BYTES);
+    // Earlier versions have a later address in place of that length.
+    const isWider = this.#module.at(MODULE.typedesclen).u64() < this.#module.at(MODULE.types).u64();
+    const base = this.#module.at(gofunc + (isWider ? ADDED_BYTES : 0)).u64();
+    const row = this.elf.dataAt(base + tree + index * call.BYTES);
     return { nameOff: row.at(call.nameOff).u32(), parentPc: row.at(call.parentPc).u32() };
   }
 

@@ -67,6 +67,7 @@ test.for<[what: string, code: string]>([
   ["fs.mkdtempDisposableSync", "fs.mkdtempDisposableSync(path)"],
   ["navigator.locks.request", `await navigator.locks.request("a", () => {})`],
   ["sqlite.DatabaseSync with a file", `${SQLITE} new sqlite.DatabaseSync(path)`],
+  ["sqlite.Database with a file", `${SQLITE} new sqlite.Database(path)`],
   ["sqlite.backup", `${SQLITE} await sqlite.backup(db, path)`],
   ["sqlite's ATTACH", `${SQLITE} db.exec("select 1; /* ' */ ATTACH '" + path + "' as b")`],
   ["sqlite's ATTACH or VACUUM INTO", `${SQLITE} db.prepare("vacuum main into ?").run(path)`],

@@ -1,5 +1,5 @@
 /**
- * Node's modules, globals and functions, from version 20 on. A function that is missing here is refused, and fails
+ * Node's modules, globals and functions, as of version 26. A function that is missing here is refused, and fails
  * `built-ins.test.ts` until somebody has decided what it is.
  */
 import { FILE_CALLS } from "../../files/index.js";
@@ -71,15 +71,16 @@ export const MODULES: Readonly<Record<string, Members>> = {
     harmless: `${inForms("* File* create*", "ReadStream WriteStream")} Dir Dirent Stats Utf8Stream _toUnixTimestamp
       globSync unwatchFile`,
     real: "statfsSync",
-    refused: `${inForms("* *Sync", "cp lchmod openAsBlob")} glob mkdtempDisposableSync statfs watch watchFile`,
+    refused: `${inForms("* *Sync", "cp lchmod mkstemp openAsBlob")} glob mkdtempDisposableSync statfs watch watchFile`,
   },
   "fs/promises": {
     simulated: `${FILE_CALLS.join(" ")} opendir`,
-    refused: "cp glob lchmod mkdtempDisposable statfs watch",
+    refused: "cp glob lchmod mkdtempDisposable mkstemp statfs watch",
   },
   http: {
     harmless: `Agent ClientRequest CloseEvent IncomingMessage MessageEvent OutgoingMessage Server ServerResponse WebSocket
-      _connectionListener createServer get request setMaxIdleHTTPParsers validateHeaderName validateHeaderValue`,
+      _connectionListener createServer get request setMaxIdleHTTPParsers validateHeaderName validateHeaderValue
+      isValidHeaderName isValidHeaderValue websocketMask websocketUnmask`,
     refused: "setGlobalProxyFromEnv",
   },
   http2: {
@@ -118,7 +119,7 @@ export const MODULES: Readonly<Record<string, Members>> = {
     refused: "_kill execve reallyExit",
   },
   // `sqlite.ts` keeps a database from reaching files.
-  sqlite: { harmless: "DatabaseSync Session StatementSync", refused: "backup" },
+  sqlite: { harmless: "Database DatabaseSync Session Statement StatementSync", refused: "backup" },
   timers: { simulated: TIMERS, harmless: "enroll unenroll", refused: "_unrefActive active" },
   "timers/promises": { simulated: TIMERS },
   tls: {
@@ -132,7 +133,7 @@ export const MODULES: Readonly<Record<string, Members>> = {
       getSystemErrorMap getSystemErrorMessage getSystemErrorName inherits inspect log markPromiseAsHandled parseArgs parseEnv
       promisify setTraceSigInt stripVTControlCharacters styleText toUSVString transferableAbortController transferableAbortSignal
       ${inForms("is*", "Array Boolean Buffer Date DeepStrictEqual Error Function Null NullOrUndefined Number Object")}
-      ${inForms("is*", "Primitive RegExp String Symbol Undefined")}`,
+      ${inForms("is*", "PartialDeepStrictEqual Primitive RegExp String Symbol Undefined")}`,
     refused: "debounce throttle",
   },
   v8: {
@@ -158,7 +159,7 @@ export const MODULES: Readonly<Record<string, Members>> = {
     harmless: `${inForms("* create*", "Deflate DeflateRaw Gunzip Gzip Inflate InflateRaw Unzip")}
       ${inForms("* *Sync", "deflate deflateRaw gunzip gzip inflate inflateRaw unzip")}
       ${inForms("Brotli* createBrotli* brotli* brotli*Sync Zstd* createZstd* zstd* zstd*Sync", "Compress Decompress")}
-      crc32 getMaxZipContentSize setMaxZipContentSize`,
+      crc32 crc32c getMaxZipContentSize setMaxZipContentSize`,
     refused: "ZipBuffer ZipEntry ZipFile createZipArchive createZipArchiveSync zipFiles",
   },
 };

@@ -25,7 +25,8 @@ export function guardSqlite(): void {
   const sqlite = builtIn("sqlite");
   if (sqlite === undefined) return;
   const { prototype } = Reflect.get(sqlite, "DatabaseSync");
-  refuseClass(sqlite, "DatabaseSync", "sqlite.DatabaseSync with a file", isFile);
+  for (const name of ["Database", "DatabaseSync"].filter((each) => each in sqlite))
+    refuseClass(sqlite, name, `sqlite.${name} with a file`, isFile);
   for (const name of ["exec", "prepare"]) refuseIf(prototype, name, STATEMENT, opensFile);
   const { createTagStore } = prototype;
   swap(prototype, "createTagStore", function (this: object, _, ...given: unknown[]) {

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import type { Command } from "commander";
 import { OpenSshShell } from "../../adapters/clients/ssh/index.js";
 import { InputError } from "../../adapters/files/input/index.js";
@@ -76,6 +77,9 @@ export function checkContext(context: string | undefined): void {
     refuse("E_FLAG", "--context", "nothing", "a name", "See kubectl config get-contexts");
 }
 
+/** What tells an inventory that is a folder from the dump of a cluster. */
+const ANSIBLE_FOLDER = ["host_vars", "group_vars", "hosts", "hosts.ini", "hosts.yml", "hosts.yaml"];
+
 function readList(flags: HostsFlags): ReturnType<typeof readHostList> {
   const { hosts: path } = flags;
   if (path !== "-" && !existsSync(path)) {
@@ -83,6 +87,10 @@ function readList(flags: HostsFlags): ReturnType<typeof readHostList> {
     if (/[,@]/.test(path)) return readHostList([{ file, content }], { file, as: "list" });
     const advice = "Check the path. Names of hosts need a comma, as in h1,h2 or h1,";
     refuse("E_FILE_UNREADABLE", file, `no file ${path}`, "a readable file", advice);
+  }
+  if (ANSIBLE_FOLDER.some((name) => existsSync(join(path, name)))) {
+    const advice = "Name its file, or pass the JSON of ansible-inventory -i FOLDER --list.";
+    refuse("E_FLAG", "--hosts", `Ansible's folder ${path}`, "a file", advice);
   }
   try {
     if (path !== "-") keepInput(path);

@@ -53,7 +53,7 @@ function volumeOf(
   }
   // An ephemeral claim also goes with its pod, and a volume without a source is an emptyDir.
   const medium = item.get("emptyDir").checked(KEYS.emptyDir).get("medium");
-  const isInMemory = !medium.isMissing && medium.text() !== "";
+  const isInMemory = medium.text("") !== "";
   return { kind: "emptyDir", ...own, ...(isInMemory && { isInMemory }) };
 }
 

@@ -177,6 +177,7 @@ test("when the device is full the log keeps its whole lines, and every later cal
     reading(at(), (reader) => {
       const kept = [...reader.records()];
       expect(kept).toEqual(kept.map((_, i) => record(i)));
+      expect(failure?.position.line).toBe(kept.length + 1);
       expect(reader.status).toMatchObject({ kind: "truncated", torn: 0 });
       // Everything that fits is kept: the next line would not have fitted any more.
       expect(room - device.content().length).toBeLessThan(300);

@@ -50,6 +50,8 @@ export class LogWriter {
   readonly #syncCheckpoints: boolean;
   readonly #chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   #filled = 0;
+  /** Lines in the buffer. */
+  #buffered = 0;
   /** Bytes of whole lines in the file. */
   #bytes: number;
   #records: number;
@@ -163,6 +165,7 @@ export class LogWriter {
     if (this.#failure === null && this.#filled > 0) {
       this.#send(this.#chunk.subarray(0, this.#filled));
       this.#filled = 0;
+      this.#buffered = 0;
     }
     return this.#failure;
   }
@@ -174,7 +177,7 @@ export class LogWriter {
     try {
       this.#sink.sync();
     } catch (error) {
-      this.#failure = writeProblem(this.#path, error, this.#records);
+      this.#failure = writeProblem(this.#path, error);
     }
     return this.#failure;
   }
@@ -200,7 +203,7 @@ export class LogWriter {
       else await this.#sink.syncLater();
     } catch (error) {
       // Closing the log syncs it, and ends the file descriptor under a sync that has not begun.
-      if (!this.#closed) this.#failure ??= writeProblem(this.#path, error, this.#records);
+      if (!this.#closed) this.#failure ??= writeProblem(this.#path, error);
     }
     return this.#failure;
   }
@@ -213,7 +216,7 @@ export class LogWriter {
     try {
       this.#sink.close();
     } catch (error) {
-      this.#failure ??= writeProblem(this.#path, error, this.#records);
+      this.#failure ??= writeProblem(this.#path, error);
     }
     return this.#failure;
   }
@@ -249,6 +252,7 @@ export class LogWriter {
       return;
     }
     this.#filled += this.#chunk.write(line, this.#filled, "latin1");
+    this.#buffered++;
   }
 
   #send(bytes: Uint8Array): void {
@@ -257,8 +261,10 @@ export class LogWriter {
       while (sent < bytes.length) sent += this.#sink.write(bytes.subarray(sent));
       this.#bytes += bytes.length;
     } catch (error) {
-      this.#failure = writeProblem(this.#path, error, this.#records);
-      this.#bytes += bytes.subarray(0, sent).lastIndexOf(NEWLINE) + 1;
+      const taken = bytes.subarray(0, sent);
+      const lost = this.#buffered - taken.filter((byte) => byte === NEWLINE).length;
+      this.#failure = writeProblem(this.#path, error, Math.max(0, this.#records - lost));
+      this.#bytes += taken.lastIndexOf(NEWLINE) + 1;
       this.#filled = 0;
       try {
         this.#sink.truncate(this.#bytes);

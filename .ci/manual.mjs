@@ -27,7 +27,7 @@ async function run(line, cwd) {
   });
   const [code] = await once(child, "close");
   // Node also exits with 1 after a crash.
-  const works = (code === 0 || code === 1) && text !== "" && !/^Node\.js v/m.test(text);
+  const works = [0, 1, 3].includes(code) && text !== "" && !/^Node\.js v/m.test(text);
   return { text, code, works: works && (await visit)?.ok !== false };
 }
 

@@ -44,13 +44,13 @@ describe.concurrent("check", () => {
   test("has no verdict if the scenario names a bug that is gone", async () => {
     const path = file("retired.yaml", smallScenario("bugs: [raft-half-elects]\n", "1s"));
     expect(await orrery("check", path, "--seeds", "1")).toMatchObject({
-      code: 1,
+      code: 3,
       out: expect.stringContaining("raft-half-elects is no longer checked"),
       err: expect.stringContaining("warning E_RETIRED"),
     });
   });
 
-  test("fails if no seed reaches a situation that some must reach, once there were enough", async () => {
+  test("has no verdict if no seed reaches a situation that some must reach, once there were enough", async () => {
     const sometimes = "sometimes: [raft-transfer]\n";
     const path = file("sometimes.yaml", smallScenario(sometimes, "1s"));
     const some = await orrery("check", path, "--seeds", "2");
@@ -58,6 +58,6 @@ describe.concurrent("check", () => {
       code: 0,
       out: expect.stringContaining("raft-transfer: in no run"),
     });
-    expect(await orrery("check", path, "--seeds", "100")).toMatchObject({ code: 1 });
+    expect(await orrery("check", path, "--seeds", "100")).toMatchObject({ code: 3 });
   });
 });

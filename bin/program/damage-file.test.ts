@@ -108,7 +108,7 @@ test("a check of a single server has no verdict", async () => {
     "1",
   );
   expect([code, out + err]).toEqual([
-    1,
+    3,
     expect.stringMatching(/no damage-file fault struck.* three servers/),
   ]);
 });

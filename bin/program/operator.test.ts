@@ -112,5 +112,5 @@ test.each([
   [READ_AND_WRITE, REQUESTS, /must export the function operate, and neither write nor read/],
 ])("an unfit module is named: %#", async (module, requests, message) => {
   const { code, out, err } = await run(flagsFor("", module, requests), "[]");
-  expect([code, out + err]).toEqual([1, expect.stringMatching(message)]);
+  expect([code, out + err]).toEqual([3, expect.stringMatching(message)]);
 });

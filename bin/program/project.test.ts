@@ -143,7 +143,7 @@ test("--prepare runs before the server, and one that always fails is told with i
   const { code, out } = await check("--prepare 'node broken.mjs' --json", files);
   const { untested, tested } = JSON.parse(out);
   expect([code, untested.join("\n")]).toEqual([
-    1,
+    3,
     expect.stringMatching(/does not get past broken.mjs.*no such table: plants/s),
   ]);
   expect(tested.programs[0].started).toBeLessThanOrEqual(4);
@@ -190,7 +190,7 @@ test("a server that sheds load finds its event loop idle", async () => {
 
 test("a service that stores nothing has no verdict, and an empty folder is refused", async () => {
   expect(await check("--env STYLE=nothing")).toMatchObject({
-    code: 1,
+    code: 3,
     out: expect.stringMatching(
       /No write was found that can be read back.*in your browser.*\n {2}\S.* record \w+ --env STYLE=nothing\n/s,
     ),
@@ -243,7 +243,7 @@ test("the check finds the login for requests that the user has given", async () 
 
 test.each([
   ["json", /^# Stores a value.*\nwrite: POST \/api\/plants/m, 0],
-  ["members", /^# MISSING: The service has a login.*^# .* record members --prepare/ms, 1],
+  ["members", /^# MISSING: The service has a login.*^# .* record members --prepare/ms, 3],
 ])("init writes the options of a service in the style %s", async (style, text, code) => {
   mkdirSync(at(style));
   cpSync(SHOP, at(`${style}/shop.mjs`));
@@ -270,7 +270,7 @@ test("the first run waits for the application behind a proxy, and names a proxy 
   expect(late.out).toMatch(/^warning: .*only the drills show that writes are kept/m);
   const never = await check("--env START=9999", ORDERS);
   expect([never.code, never.out]).toEqual([
-    1,
+    3,
     expect.stringContaining("web:5000 still answers 502 after 30"),
   ]);
 });

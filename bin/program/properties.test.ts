@@ -97,7 +97,7 @@ test("a property that keeps state gets no verdict, and what it prints stays out 
     failure: null,
     untested: [expect.stringContaining('"later" failed in seed 2, but not when')],
   });
-  expect([code, err]).toEqual([1, expect.stringContaining("loaded")]);
+  expect([code, err]).toEqual([3, expect.stringContaining("loaded")]);
 });
 
 test("scenarios for which there was no time are no pass", async () => {
@@ -106,7 +106,7 @@ test("scenarios for which there was no time are no pass", async () => {
   );
   const { code, out } = await orrery("check", `${one}`, `${other}`, "--for", "1ms", "-w", "1");
   expect(out).toMatch(/no verdict.*\nno time for 1 scenario/);
-  expect(code).toBe(1);
+  expect(code).toBe(3);
 });
 
 test("a fault that cannot strike is no pass, until the printed option allows it", async () => {
@@ -115,7 +115,7 @@ test("a fault that cannot strike is no pass, until the printed option allows it"
   const scenario = file("alone.yaml", `orrery: 1\nname: alone\nduration: 9s\n${hosts}\n${faults}`);
   const words = ["check", scenario, "--seeds", "2", "--workers", "1"];
   const { code, out } = await orrery(...words);
-  expect([code, out]).toEqual([1, expect.stringMatching(/no crash fault can strike.*no verdict/s)]);
+  expect([code, out]).toEqual([3, expect.stringMatching(/no crash fault can strike.*no verdict/s)]);
   const section = join(built, "docs/troubleshooting.md#the-runs-tested-too-little");
   expect(out.trimEnd().split("\n").at(-1)).toBe(`help: ${section}`);
   const option = /If this is meant, pass (.*)/.exec(out)?.[1] ?? "";

@@ -110,7 +110,7 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
     ]),
   )("the command %s gives no verdict", async (command, message) => {
     const { code, out } = await orrery("check --workers 1", `${SQLITE} --tests '${command}'`);
-    expect([code, out]).toEqual([1, expect.stringMatching(message)]);
+    expect([code, out]).toEqual([3, expect.stringMatching(message)]);
   });
 });
 

@@ -42,5 +42,5 @@ test("an options file may name a sample as its client", async () => {
   const words = ["run", "-q", "--options", at("orrery.yml"), "--faults", "none"];
   const { code, out } = await orrery(...words, "--out", at("client.orlog"));
   // The server speaks no Redis, so the module has run and got no write through.
-  expect([code, out]).toEqual([1, expect.stringMatching(/Even without faults, no write/)]);
+  expect([code, out]).toEqual([3, expect.stringMatching(/Even without faults, no write/)]);
 });

@@ -61,6 +61,6 @@ test.each([
 ])("no fault is blamed for the server %s", async (source, answer) => {
   file("broken.mjs", source);
   const { code, out } = await run(["first: node broken.mjs"], "5000");
-  expect([code, out]).toEqual([1, expect.stringMatching(answer)]);
+  expect([code, out]).toEqual([3, expect.stringMatching(answer)]);
   expect((await warmOrrery("explain", at("run.orlog"))).out).toMatch(answer);
 });

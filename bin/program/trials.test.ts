@@ -116,7 +116,7 @@ test.each([
   [`${NOTE} --trial 999`, "there are only"],
 ])("%s gets no verdict", async (words, reason) => {
   const { code, out } = await check(words);
-  expect([code, out]).toEqual([1, expect.stringContaining(reason)]);
+  expect([code, out]).toEqual([3, expect.stringContaining(reason)]);
   expect(out).toContain("o verdict");
 });
 

@@ -92,7 +92,7 @@ test("a login that worked before a fault must work after it", async () => {
 test("a visit that the code has outgrown gets no verdict, although each status is the same", async () => {
   const { code, out } = await check("site", "--env FIELD=title");
   expect([code, out]).toEqual([
-    1,
+    3,
     expect.stringMatching(
       /visit.har does not fit.*GET \/cards\/\w+, does not show "buy some tea".* record site/s,
     ),
@@ -104,7 +104,7 @@ test("without a login to repeat, a lost session is no failure", async () => {
   await visit(url, [INSTALL, CARD]);
   await end();
   const { code, out } = await check("wizard");
-  expect([code, out]).toEqual([1, expect.stringContaining("has no login that can be repeated")]);
+  expect([code, out]).toEqual([3, expect.stringContaining("has no login that can be repeated")]);
   expect(out).not.toMatch(/^(?:FAIL|ok)/m);
 });
 

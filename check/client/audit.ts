@@ -6,7 +6,6 @@
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatTime } from "../../core/view/index.js";
 import type {
-  Aftermath,
   IdleServer,
   NoLoss,
   Unavailable,
@@ -118,13 +117,6 @@ export class Audit {
   /** The latest confirmed write that was not read back. */
   get lastMissing(): Exchange | undefined {
     return this.writes.findLast((write) => !this.#isKept(write) && this.#isConfirmed(write));
-  }
-
-  /** How many confirmed writes were not read back, and the first that is surely lost. */
-  get lost(): Aftermath["lost"] {
-    const missing = this.writes.filter((write) => !this.#isKept(write) && this.#isConfirmed(write));
-    const first = missing.find((write) => this.#proofOfLoss(write) !== undefined);
-    return first && { count: missing.length, value: first.value };
   }
 
   /** The servers that have shown none of the markers which other hosts have confirmed and shown. */

@@ -188,9 +188,8 @@ async function writeAndAudit(
   const resumedAt = [await probed, audit.resumedAt]
     .filter((at) => at !== undefined)
     .sort((a, b) => a - b)[0];
-  const lost = watch !== null && result.outcome === "lost" ? audit.lost : undefined;
   const aftermath = { ...(resumedAt && { resumedAt }), ...lives.aftermath, ...watch?.result };
-  return { ...result, aftermath: { ...aftermath, ...(lost && { lost }) } };
+  return { ...result, aftermath };
 }
 
 /** Keeps writing until the audit begins, only to see when the service is back. */

@@ -72,7 +72,7 @@ describe.skipIf(whyNot("databases"))("with a Compose file", () => {
       const line = `export NODE_OPTIONS='--require ${spoiler}'; orrery ${command} ${SERVERS} 2>&1`;
       const { code, out } = await shellIn(folder, line);
       expect([code, out]).toEqual([
-        1,
+        3,
         expect.stringMatching(/No verdict, because Orrery itself failed.*\n.*SyntaxError/),
       ]);
       expect(out).not.toMatch(/ended with|stayed down/);

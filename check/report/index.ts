@@ -29,6 +29,7 @@ export {
   reportLines,
   type SubjectReport,
   USUAL_SEEDS,
+  verdictOf,
 } from "./report.js";
 export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
 export { rowInProgress } from "./routes.js";

@@ -1,3 +1,4 @@
+import type { Verdict } from "../../core/kernel/index.js";
 import type { Tested } from "../../sim/runs/index.js";
 import type { CheckFinding, CheckRow, ShrunkFailure, SuiteRow, Trials } from "../search/index.js";
 import type { DrillReport } from "./drills.js";
@@ -12,6 +13,8 @@ type TrialsResult = NonNullable<Trials["result"]>;
 
 /** What `orrery check --json` prints. */
 export interface CheckJson extends Partial<RealTimeTotals> {
+  /** The answer, as the exit codes 0, 1 and 3 give it. */
+  readonly verdict: Verdict;
   /** `untested` means no verdict. A strict check with a warning has `failed`, although `failure` is null. */
   readonly outcome: "passed" | "failed" | "untested" | "interrupted";
   /** Whether a signal ended the check. */

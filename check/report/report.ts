@@ -1,5 +1,5 @@
 import { RETIRED_SITUATIONS, SITUATIONS } from "../../core/checks/cluster/index.js";
-import { SECOND } from "../../core/kernel/index.js";
+import { SECOND, type Verdict } from "../../core/kernel/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import { addTested, NOTHING_TESTED, SERVES_AGAIN, type Tested } from "../../sim/runs/index.js";
 import {
@@ -128,6 +128,12 @@ export function outcomeOf(report: CheckReport): "failed" | "untested" | "interru
   return isEnough && unreachedIn(report).length > 0 ? "untested" : "passed";
 }
 
+/** An interrupted check has not passed. */
+export function verdictOf(report: CheckReport): Verdict {
+  const outcome = outcomeOf(report);
+  return outcome === "passed" || outcome === "failed" ? outcome : "unknown";
+}
+
 /** The situations that no run reached: of those that the scenario names, or of all if all scenarios have run. */
 function unreachedIn(report: CheckReport): readonly string[] {
   const { kind, rows, failed, interrupted } = report;
@@ -154,6 +160,7 @@ export function reportJson(report: CheckReport): CheckJson {
     },
   );
   return {
+    verdict: verdictOf(report),
     outcome: outcomeOf(report),
     interrupted,
     runs: sum(report, ({ runs }) => runs),
@@ -509,7 +516,7 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
   const situations: ReadonlyMap<string, number> = tally.situations;
   const work =
     realTime === null
-      ? `${tally.events} events, ${((1000 * tally.runs) / Math.max(tookMs, 1)).toFixed(1)} seeds/s`
+      ? `${counted(tally.events, "event")}, ${((1000 * tally.runs) / Math.max(tookMs, 1)).toFixed(1)} seeds/s`
       : `${counted(realTime.faults, "fault")} and ${counted(realTime.claims, "claim")} in ${seconds(tookMs * 1000)}`;
   const details = [
     ...engineLines(tally.subject.scenario),

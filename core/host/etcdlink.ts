@@ -130,22 +130,30 @@ function endpointsOf(step: HostStep, owner: EtcdOwner): readonly NodeIndex[] {
 /** The servers of each fleetd, which makes most calls. The environment of a process never changes. */
 const fleetEndpoints = new WeakMap<object, readonly NodeIndex[]>();
 
-function readEndpoints({ host, table }: HostStep, owner: EtcdOwner): readonly NodeIndex[] {
+/** The names and addresses in a client's list of etcd servers. */
+function namedServers({ host, table }: HostStep, owner: EtcdOwner): string[] {
   const { name, endpoints: variable } = table.byAddress.get(owner) ?? {};
   if (variable === undefined) return [];
-  let urls = "";
-  for (const daemon of host.daemons.values()) {
-    if (daemon.name !== name) continue;
-    urls = daemon.environment[variable] ?? "";
-    break;
-  }
-  if (urls === "") return NO_NODES;
-  const { directory, index } = host.config;
-  const nodes = urls
-    .split(",")
-    .map((url) => directory[/^https?:\/\/([^:/]+)/.exec(url.trim())?.[1] ?? ""]);
+  const urls = host.daemons.values().find((each) => each.name === name)?.environment[variable];
+  return urls ? urls.split(",").map((url) => /^https?:\/\/([^:/]+)/.exec(url.trim())?.[1] ?? "") : [];
+}
+
+function readEndpoints(step: HostStep, owner: EtcdOwner): readonly NodeIndex[] {
+  const { directory, index } = step.host.config;
+  const nodes = namedServers(step, owner).map((name) => directory[name]);
   const known = nodes.filter((node) => node !== undefined);
-  return known.length < nodes.length || known.includes(index) ? [] : known;
+  return known.length < nodes.length || known.includes(index) ? NO_NODES : known;
+}
+
+const OWN_HOST = /^(?:|localhost|127\..*|0\.0\.0\.0|\[)$/;
+
+/** A server that no host is, if the client therefore reaches none. Where the host has an etcd, that stands for it. */
+export function unknownServerOf(step: HostStep, owner: EtcdOwner): string | undefined {
+  const { etcd, member, config } = step.host;
+  if (etcd !== null || member !== null) return undefined;
+  return namedServers(step, owner).find(
+    (name) => config.directory[name] === undefined && !OWN_HOST.test(name),
+  );
 }
 
 function chooseNode(step: HostStep, owner: EtcdOwner): NodeIndex | null {

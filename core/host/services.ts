@@ -23,7 +23,7 @@ export interface StandIn {
   /** Its unit, or the path of its quadlet or static pod. */
   readonly unit: string;
   readonly program: string;
-  readonly instead: ServiceRole | "coreos.etcd2" | "first-boot";
+  readonly instead: ServiceRole | "coreos.etcd2" | "first-boot" | "etcd-server";
 }
 
 const SERVICES: readonly Service[] = [

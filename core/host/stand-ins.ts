@@ -28,6 +28,11 @@ export function noteEtcd(step: HostStep, unit: string): void {
   note(step, { unit, program: "etcd", instead: "etcd" }, [unit]);
 }
 
+/** Records a client whose etcd server is no host of the scenario. */
+export function noteUnknownServer(step: HostStep, unit: string, server: string): void {
+  note(step, { unit, program: server, instead: "etcd-server" }, [unit]);
+}
+
 /** Records the units whose files are unknown. It doesn't wait for their start, because the script that starts one may not be modelled. */
 export function noteAssumedUnits(step: HostStep): void {
   const { host, out } = step;

@@ -33,6 +33,11 @@ export function standInWords({ unit, program, instead }: NotModelled): StandInWo
       "correct what `orrery lint` finds in it, or accept it with `processes: { ignition: {} }`";
     return { what, advice, text: `${what}; ${advice}` };
   }
+  if (instead === "etcd-server") {
+    const what = `${unit} never joins the cluster, because no host is its etcd server ${program}`;
+    const advice = "give the members of etcd their real addresses, with `address:` under `hosts`";
+    return { what, advice, text: `${what}; ${advice}` };
+  }
   const model = MODELS.get(instead);
   if (model === undefined) return null;
   const name = JSON.stringify(unit.startsWith("/") ? program : unit);

@@ -478,7 +478,7 @@ live("a failure that only a worker sees gives no verdict", async () => {
   expect(check.output).toContain("seed 1 failed on a worker, but passes on this machine");
   expect(check.output).toContain("The worker reported: two leaders");
   expect(check.output).not.toContain("reproduce:");
-  expect(code).toBe(1);
+  expect(code).toBe(3);
 });
 
 live("a check that begins again with another scenario gets the verdicts on that one", async () => {

@@ -148,5 +148,5 @@ test("the plans of the histories hold every fault there is a promise against", (
   expect(new Set(cuts.map(some)).size).toBe(2);
   expect(faults.some((f) => f.kind === "link" && f.duplicatePpm > 100_000)).toBe(true);
   expect(faults.some((f) => f.kind === "link" && f.delay.high > f.delay.low)).toBe(true);
-  expect(faults.some((f) => f.kind === "crash" && f.loseUnsyncedPpm > 900_000)).toBe(true);
+  expect(faults.some((f) => f.kind === "crash" && (f.loseUnsyncedPpm ?? 0) > 900_000)).toBe(true);
 });

@@ -352,7 +352,7 @@ test("shrinking simplifies what a fault does, not only how long it takes", async
     parsed.value,
     ({ faults }) =>
       faults.some((f) => f.kind === "link" && f.lossPpm > 0 && f.from.includes(1)) &&
-      faults.some((f) => f.kind === "crash" && f.loseUnsyncedPpm > 0),
+      faults.some((f) => f.kind === "crash" && f.loseUnsyncedPpm !== 0),
     { runsMax: 1_000 },
   );
   expect(shrunk.plan.faults).toMatchObject([

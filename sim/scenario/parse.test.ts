@@ -75,7 +75,7 @@ test("isolating a host cuts it off from every other node, services included", ()
   const { faults } = scenarioOf(SMALL);
   if (faults.kind !== "plan") throw new Error("not a plan");
   expect(faults.plan.faults).toMatchObject([
-    { id: 1, kind: "crash", host: 1, at: 60_000_000, loseUnsyncedPpm: 1_000_000 },
+    { id: 1, kind: "crash", host: 1, at: 60_000_000 },
     { id: 0, kind: "partition", from: [0], to: [1, 2, 3, 4, 5], oneWay: false },
   ]);
 });

@@ -116,6 +116,21 @@ export function distinctRolesOf(scenario: Scenario): Role[] {
   return rolesOf(scenario).filter(({ host }) => firsts.some(({ name }) => name === host));
 }
 
+/**
+ * Whether the service that the client asks has several copies. Nothing tells which other pods it needs, so in manifests each workload
+ * must have several.
+ */
+export function hasCopies(scenario: Scenario): boolean {
+  const { pods, procfile, workload } = scenario;
+  if (pods !== undefined) {
+    const lasting = pods.workloads.filter(({ kind }) => kind !== "Job");
+    return lasting.length > 0 && lasting.every((each) => each.pods.length > 1);
+  }
+  const servers = rolesOf(scenario).filter(({ kind }) => kind !== "job" && kind !== "dependency");
+  if (procfile !== undefined) return servers.length > 1 && (workload?.ports.length ?? 0) > 1;
+  return servers.length > 0 && servers.length >= 2 * new Set(servers.map(({ unit }) => unit)).size;
+}
+
 /** Whether the programs are started by a command, so that none of their exports is called. */
 export const hasCommands = ({ procfile }: Scenario): boolean => procfile !== undefined;
 

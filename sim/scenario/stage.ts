@@ -85,11 +85,11 @@ export interface Stage {
   /** Calls `listener` with each fact of `record`. Returns the function that ends this. */
   listen(listener: (host: string, kind: string, data: unknown) => void): () => void;
   powerOn(node: NodeIndex): void;
-  powerOff(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void;
+  powerOff(node: NodeIndex, loseUnsyncedPpm: number | undefined, diskLost: boolean): void;
   /** Removes a host for good, with its data. */
   terminate(node: NodeIndex): void;
   /** Cuts the power of a host until `endOutage`. Outages may overlap. */
-  beginOutage(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void;
+  beginOutage(node: NodeIndex, loseUnsyncedPpm: number | undefined, diskLost: boolean): void;
   /** Ends an outage. The host boots if it is switched on and no other outage affects it. */
   endOutage(node: NodeIndex): void;
   pause(node: NodeIndex): void;
@@ -133,7 +133,6 @@ export type MadeFault =
       readonly host: NodeIndex;
       readonly loseUnsyncedPpm: number;
       readonly loseDisk: false;
-      readonly loseAll: true;
     }
   | { readonly kind: "slow-disk"; readonly host: NodeIndex; readonly delay: Span };
 

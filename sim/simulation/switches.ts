@@ -18,6 +18,8 @@ export interface SwitchParts {
 export class PowerSwitches {
   readonly #hosts: readonly HostState[];
   readonly #parts: SwitchParts;
+  /** The `loseUnsyncedPpm` of each host's last power loss. */
+  readonly losses = new Map<NodeIndex, number | undefined>();
 
   constructor(hosts: readonly HostState[], parts: SwitchParts) {
     this.#hosts = hosts;
@@ -29,12 +31,12 @@ export class PowerSwitches {
     this.#bringPower(node);
   }
 
-  off(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void {
+  off(node: NodeIndex, loseUnsyncedPpm: number | undefined, diskLost: boolean): void {
     this.#parts.power.turn(node, false);
     this.#takePower(node, loseUnsyncedPpm, diskLost);
   }
 
-  beginOutage(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void {
+  beginOutage(node: NodeIndex, loseUnsyncedPpm: number | undefined, diskLost: boolean): void {
     this.#parts.power.beginOutage(node);
     this.#takePower(node, loseUnsyncedPpm, diskLost);
   }
@@ -49,7 +51,7 @@ export class PowerSwitches {
     this.#parts.steps.step(node, { kind: "power-on" }, -1);
   }
 
-  #takePower(node: NodeIndex, loseUnsyncedPpm: number, diskLost: boolean): void {
+  #takePower(node: NodeIndex, loseUnsyncedPpm: number | undefined, diskLost: boolean): void {
     const host = this.#hosts[node];
     if (host === undefined) return;
     if (host.power === "off" && !diskLost) {
@@ -57,9 +59,11 @@ export class PowerSwitches {
       this.#parts.forget(node);
       return;
     }
+    this.losses.set(node, loseUnsyncedPpm);
+    const losesPpm = loseUnsyncedPpm ?? 1_000_000;
     const surviving = (pending: number): number => {
       let count = 0;
-      while (count < pending && nextBelow(this.#parts.draws, 1_000_000) >= loseUnsyncedPpm) count++;
+      while (count < pending && nextBelow(this.#parts.draws, 1_000_000) >= losesPpm) count++;
       return count;
     };
     const survivingWrites = surviving(host.member === null ? 0 : pendingWrites(host.member.disk));

@@ -8,7 +8,7 @@ import { checkLog, openLogFile } from "../../input/open-log.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
 
-const VERDICTS = { same: "passed", different: "failed", unknown: "failed" } as const;
+const VERDICTS = { same: "passed", different: "failed", unknown: "unknown" } as const;
 
 interface CompareFlags extends DataFlags {
   readonly scenario?: string;
@@ -36,8 +36,9 @@ The time of a rollout is compared with its rehearsal.
 
 Exit codes:
   0  no difference
-  1  a difference, or nothing could be compared
+  1  a difference
   2  invalid input
+  3  nothing could be compared
 
 Examples:
   orrery compare live.orlog

@@ -95,7 +95,7 @@ export async function run(command: Command): Promise<void> {
     if (!(error instanceof EngineError)) refuseMistake(error);
     console.error("No verdict, because Orrery itself failed:");
     for (const line of error.message.split("\n")) console.error(`  ${printable(line)}`);
-    conclude("failed");
+    conclude("unknown");
     process.exit();
   }
 }
@@ -183,7 +183,7 @@ async function runAndReport(
   // What else breaks after Orrery has ended a program, or in servers that don't work without faults, shows nothing.
   const isVoid = limit !== undefined || (unfit !== undefined && Boolean(watched?.monitor.broken));
   const hasFailed = summary.verdict === "violated" || Boolean(watched?.monitor.broken);
-  interruption.finish(isVoid || hasFailed ? "failed" : "passed");
+  interruption.finish(isVoid ? "unknown" : hasFailed ? "failed" : "passed");
   // What went into a pipe cannot be replayed or indexed.
   const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
@@ -195,7 +195,7 @@ async function runAndReport(
   const trials = audit && auditOfFact(audit.data);
   const [requests] =
     watched?.judges.flatMap(({ tested }) => tested?.rollouts?.requests ?? []) ?? [];
-  if (limitIn(trials) !== undefined) conclude("failed");
+  if (limitIn(trials) !== undefined) conclude("unknown");
   // The report would blame the program for being down after Orrery has ended it.
   if (limit !== undefined && flags.json !== true)
     console.log(`No verdict, because ${printable(limit.detail)}`);
@@ -300,7 +300,7 @@ function reportTests({ monitor, judges }: WatchedRun): void {
       ...untested,
     ].join("\n"),
   );
-  if (untested.length > 0) conclude("failed");
+  if (untested.length > 0) conclude("unknown");
 }
 
 /** The same story as `check` tells. The tables of hosts need `--verbose`. */

@@ -132,3 +132,23 @@ test("run, explain and check all name a stand-in and how to describe it, and exi
     expect(code).toBe(0);
   }
 });
+
+test.each([
+  ["192.168.7.1", false],
+  ["192.168.9.1", true],
+])("a worker's etcd_servers beside a member at %s are unknown: %s", async (address, isUnknown) => {
+  const config = (coreos: object) => JSON.stringify(`#cloud-config\n${JSON.stringify({ coreos })}`);
+  const units = (...names: string[]) => names.map((name) => ({ name, command: "start" }));
+  const fleet = { etcd_servers: "http://192.168.7.1:2379" };
+  const path = file(
+    "workers.yaml",
+    `orrery: 1
+name: workers
+duration: 30s
+hosts:
+  - { name: core, address: ${address}, os: { version: 1000.0.0 }, cloud_config: ${config({ fleet, units: units("etcd2.service", "fleet.service") })} }
+  - { name: work, member: false, os: { version: 1000.0.0 }, cloud_config: ${config({ fleet, units: units("fleet.service") })} }`,
+  );
+  const { out } = await inProcess("run", path);
+  expect(out).toMatch(isUnknown ? /UNKNOWN.*no host is its etcd server 192\.168\.7\.1/s : /HEALTHY/);
+});

@@ -54,8 +54,9 @@ The command runs one script over SSH on each host. It installs and changes nothi
 
 Exit codes:
   0  all hosts answered, and there is no warning
-  1  there is a warning, or something is unknown
+  1  there is a warning
   2  invalid input, or no host answered
+  3  there is no warning, but something is unknown
 
 Examples:
   orrery status --hosts sample:hosts
@@ -67,7 +68,7 @@ Examples:
     .action((flags: StatusFlags) => guarded(() => status(flags)));
 }
 
-const VERDICTS = { ok: "passed", warning: "failed", unknown: "failed" } as const;
+const VERDICTS = { ok: "passed", warning: "failed", unknown: "unknown" } as const;
 
 async function status(flags: StatusFlags): Promise<Ending> {
   checkContext(flags.context);

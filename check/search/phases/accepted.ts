@@ -47,9 +47,9 @@ export class Accepted {
     drills: readonly Drill[] = [],
   ) {
     this.#drills = drills.filter(({ name, event, verdict, excuse }) => {
-      // No seed reboots the host. But any power loss meets SQLite's default again, of which a drill has warned.
+      // No seed reboots the host.
       if (event.kind === "reboot" || !verdict?.failed) return false;
-      return excuse === undefined ? names.includes(name) : event.kind === "power-loss";
+      return excuse === undefined && names.includes(name);
     });
   }
 

@@ -4,11 +4,10 @@ import { SERVES_AGAIN } from "../../../sim/runs/judges/audits.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { PASSED, scriptedRunner, violating } from "../testing/runner.js";
 import { scenarioWith } from "../testing/servers.js";
-import { Excuser, harmIn, rolledBackDatabase, warningOf } from "./drill-warnings.js";
+import { Excuser, harmIn, warningOf } from "./drill-warnings.js";
 import { type Drill, drillsOf } from "./drills.js";
 
 const withDb = scenarioWith(["web", "db"]);
-const alone = scenarioWith(["web"]);
 const drillsFor = (scenario: Scenario) => drillsOf(scenario, {});
 const named = (scenario: Scenario, name: string) =>
   drillsFor(scenario).find((each) => each.name === name) as Drill;
@@ -49,7 +48,7 @@ test.each([
   "a failed late start is repeated with slow starts, and that run %s",
   async (_, second, excuse) => {
     const runner = scriptedRunner(second);
-    const { excuseFor } = new Excuser(runner, { scenario: withDb }, [], {});
+    const { excuseFor } = new Excuser(runner, { scenario: withDb }, {});
     expect(await excuseFor(named(withDb, "db starts 40 s late"), down("gave-up"))).toBe(excuse);
     const faults = runner.tasks[0]?.plan?.faults.map(
       ({ kind, duration }) => `${kind} ${duration / SECOND}`,
@@ -61,7 +60,7 @@ test.each([
 test.each(["db is killed", "db fails over", "web loses power"])(
   "the outage after %j has no excuse",
   async (name) => {
-    const { excuseFor } = new Excuser(scriptedRunner(), { scenario: withDb }, [], {});
+    const { excuseFor } = new Excuser(scriptedRunner(), { scenario: withDb }, {});
     expect(await excuseFor(named(withDb, name), down("waits"))).toBeUndefined();
   },
 );
@@ -71,62 +70,6 @@ test.each([
   ["native", undefined],
 ])("a hang of Go in the engine %s after a failover has the excuse %s", async (engine, excuse) => {
   const scenario = { ...withDb, programs: [{ module: "main.go", engine }] } as never;
-  const { excuseFor } = new Excuser(scriptedRunner(), { scenario }, [], {});
+  const { excuseFor } = new Excuser(scriptedRunner(), { scenario }, {});
   expect(await excuseFor(named(withDb, "db fails over"), down("waits"))).toEqual(excuse);
-});
-
-/** The value was in `holder`, and the power loss did this to those files. */
-const evidenceOf = (holder: string, losses: Record<string, string>) =>
-  ({
-    trace: [{ files: holder.split(" and ") }],
-    records: Object.entries(losses).map(([file, how]) => ({
-      kind: "program.file-lost",
-      data: { file, how },
-    })),
-  }) as never;
-
-test.each([
-  ["a.db", { "a.db-journal": "returned" }, "a.db"],
-  ["a.db-wal", { "a.db-wal": "torn", "app.log": "empty" }, "a.db"],
-  ["a.db", { "a.db-journal": "missing" }, undefined],
-  ["a.db", { "a.db-journal": "returned", "a.db": "zeros" }, undefined],
-  ["a.db and notes.json", { "a.db-journal": "returned", "notes.json": "empty" }, undefined],
-  ["notes.json", { "a.db-journal": "returned", "notes.json": "empty" }, undefined],
-])("a value in %s is lost by SQLite's default after %j: %s", (holder, losses, database) => {
-  expect(rolledBackDatabase(evidenceOf(holder, losses))).toBe(database);
-});
-
-test.each([
-  [
-    "a folder whose kill has passed",
-    true,
-    kept(),
-    /^2 confirmed writes were lost.*a\.db; set PRAGMA/,
-  ],
-  ["a folder whose kill has failed", true, violating("lost"), undefined],
-  ["a folder whose kill has no verdict", true, audited(PASSED, { outcome: "unknown" }), undefined],
-  ["a Procfile", false, kept(), undefined],
-])("SQLite's loss in %s has the excuse %s", async (_, alwaysDrills, ofKill, excuse) => {
-  const [kill, powerLoss] = drillsFor(alone) as [Drill, Drill];
-  const runner = scriptedRunner({
-    ...PASSED,
-    evidence: evidenceOf("a.db", { "a.db-journal": "returned" }),
-  });
-  const drills = [{ ...kill, verdict: ofKill }];
-  const { excuseFor } = new Excuser(runner, { scenario: alone }, drills, { alwaysDrills });
-  const audit = { outcome: "lost", aftermath: { lost: { count: 2, value: "vq000007" } } };
-  expect(await excuseFor(powerLoss, audited(violating("lost"), audit))).toEqual(
-    excuse && expect.stringMatching(excuse),
-  );
-  expect(runner.tasks.map(({ followed }) => followed)).toEqual(excuse ? ["vq000007"] : []);
-});
-
-test("beside a dependency, the kill that tells SQLite's default from a bug is a further run", async () => {
-  const evidence = evidenceOf("a.db", { "a.db-journal": "returned" });
-  const runner = scriptedRunner(kept(), { ...PASSED, evidence });
-  const { excuseFor } = new Excuser(runner, { scenario: withDb }, [], { alwaysDrills: true });
-  const audit = { outcome: "lost", aftermath: { lost: { count: 1, value: "vq000007" } } };
-  const lost = audited(violating("lost"), audit);
-  expect(await excuseFor(named(withDb, "web loses power"), lost)).toMatch(/SQLite/);
-  expect(runner.tasks[0]?.plan?.faults).toMatchObject([{ kind: "kill-process" }]);
 });

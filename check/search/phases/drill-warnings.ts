@@ -1,9 +1,8 @@
 /** The harm with which a service has recovered from a drill, and the failures of drills that are only worth a warning. */
-import { counted, fieldsOf, formatDuration, textOf } from "../../../core/view/index.js";
+import { counted, formatDuration } from "../../../core/view/index.js";
 import {
   type Aftermath,
   aftermathIn,
-  type Evidence,
   outageIn,
   type Runner,
   type RunVerdict,
@@ -13,12 +12,11 @@ import {
 import {
   isForDevelopment,
   isGoProgram,
-  type Role,
   type Scenario,
   SLOW_START,
 } from "../../../sim/scenario/index.js";
 import type { DrillEvent } from "./drill-events.js";
-import { type Drill, hasKeptWrites, killInPlaceOf, taskOf, withSlowStarts } from "./drills.js";
+import { type Drill, taskOf, withSlowStarts } from "./drills.js";
 
 const NO_POLICIES =
   "no service has a restart policy, so Docker would start none; for production, add restart: unless-stopped";
@@ -58,26 +56,20 @@ export function warningOf(
 
 interface ExcuseLimits {
   readonly from?: number | undefined;
-  /** Whether it checks a folder, whose owner has not chosen to test the durability of SQLite. */
-  readonly alwaysDrills?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Finds out whether a failed drill is only worth a warning. */
 export class Excuser {
-  /** @param drills - with the verdicts that are known */
   constructor(
     private readonly runner: Runner,
     private readonly subject: Subject,
-    private readonly drills: readonly Drill[],
     private readonly limits: ExcuseLimits,
   ) {}
 
   readonly excuseFor = async (drill: Drill, verdict: RunVerdict): Promise<string | undefined> => {
     const { scenario } = this.subject;
     const { kind } = drill.event;
-    if (verdict.audit?.outcome === "lost" && kind === "power-loss")
-      return this.#ofSqlite(drill, verdict);
     if (verdict.first?.name !== SERVES_AGAIN) return undefined;
     const outage = outageIn(verdict.audit);
     const cause = outage?.text ?? "the service takes no more writes";
@@ -99,56 +91,7 @@ export class Excuser {
       return undefined;
     return `a race at the start: ${cause}. It recovers if each start takes ${formatDuration(SLOW_START)}`;
   }
-
-  /** A server with a dependency has no such drill, although it may keep its data in SQLite and only its jobs in Redis. */
-  async #verdictOfKill(powerLoss: Drill, role: Role): Promise<RunVerdict | undefined> {
-    const { subject, limits } = this;
-    const known = this.drills.find(
-      ({ event }) => event.kind === "kill" && event.strikes[0]?.role.host === role.host,
-    );
-    if (known !== undefined) return known?.verdict;
-    const kill = killInPlaceOf(subject.scenario, powerLoss, role);
-    return this.runner.run(taskOf(subject, kill, limits.from), limits.signal);
-  }
-
-  /** By default, SQLite may lose its last commits with the power. A loss at a kill is the user's own bug. */
-  async #ofSqlite(drill: Drill, { at, audit }: RunVerdict): Promise<string | undefined> {
-    const { subject, limits } = this;
-    const { lost } = aftermathIn(audit);
-    const role = drill.event.strikes[0]?.role;
-    if (!limits.alwaysDrills || lost === undefined || role?.kind !== "application")
-      return undefined;
-    if (!hasKeptWrites(await this.#verdictOfKill(drill, role))) return undefined;
-    const task = { ...taskOf(subject, drill, limits.from), ends: "complete", until: at } as const;
-    const { evidence } = await this.runner.run(
-      { ...task, wantsRecords: true, followed: lost.value },
-      limits.signal,
-    );
-    const file = evidence && rolledBackDatabase(evidence);
-    return (
-      file &&
-      `${counted(lost.count, "confirmed write")} ${lost.count === 1 ? "was" : "were"} lost, because SQLite does not sync its last commits to ${file}; set PRAGMA synchronous=EXTRA`
-    );
-  }
 }
 
 const hasPortableGo = ({ programs = [] }: Scenario): boolean =>
   programs.some(({ module, engine }) => engine === undefined && isGoProgram(module));
-
-/** The database that had the followed value, if its journal has come back or its WAL has lost its end, and no other file with the value has lost anything. */
-export function rolledBackDatabase({
-  records,
-  trace,
-}: Pick<Evidence, "records" | "trace">): string | undefined {
-  const losses = records
-    .filter(({ kind }) => kind === "program.file-lost")
-    .map(({ data }) => ({ file: textOf(fieldsOf(data), "file"), how: fieldsOf(data).how }));
-  const databaseOf = (file: string): string => file.replace(/-(?:journal|wal)$/, "");
-  const holders = trace.flatMap(({ files = [] }) => files).map(databaseOf);
-  // The server may read the value from any of them.
-  if (losses.some(({ file }) => holders.includes(file))) return undefined;
-  return losses
-    .filter(({ file, how }) => file.endsWith(how === "returned" ? "-journal" : "-wal"))
-    .map(({ file }) => databaseOf(file))
-    .find((name) => holders.includes(name));
-}

@@ -21,7 +21,6 @@ import {
   faultPlan,
   faultRow,
   parseFaultPlan,
-  type Role,
   rolesOf,
   type Scenario,
   SLOW_START,
@@ -32,7 +31,6 @@ import {
 import {
   type DrillEvent,
   eventsOf,
-  killOf,
   nodeLossesOf,
   restartOf,
   type Strike,
@@ -112,6 +110,8 @@ export function drillAt(scenario: Scenario, at: Micros, event: DrillEvent): Dril
     at: writeDuration(at),
     for: writeDuration(duration),
     ...(strikesUnit(kind) && { unit }),
+    // A host has one such drill, so it leaves nothing to chance.
+    ...(kind === "crash" && { lose_unsynced: "100%" }),
   }));
   const writing = event.kind === "failover" ? WRITING_AFTER_FAILOVER : WRITING;
   const auditAt = Math.floor(calmFrom / SECOND) * SECOND + writing;
@@ -128,10 +128,6 @@ export function withRestart(scenario: Scenario, { name, plan, auditAt }: Drill):
   const faults = [...plan.faults, ...restart.plan.faults].map((fault, id) => ({ ...fault, id }));
   return { ...restart, plan: faultPlan(faults) };
 }
-
-/** The drill that kills a server at the time of another drill. */
-export const killInPlaceOf = (scenario: Scenario, { plan }: Drill, role: Role): Drill =>
-  drillAt(scenario, plan.faults[0]?.at ?? 0, killOf(role));
 
 /** The same drill, in which the user's servers take seconds to start. A container also comes after those that it depends on. */
 export function withSlowStarts(scenario: Scenario, { event, plan }: Drill): Drill {

@@ -180,7 +180,7 @@ async function runAllDrills(check: Check, further: readonly Drill[] = []): Promi
     const slowMs = slowDrillsMs(Date.now() - beganMs, drills.length - 1, lanes);
     if (slowMs !== undefined) limits.onSlowDrills?.(slowMs);
   };
-  const { excuseFor } = new Excuser(again, subject, drills, limits);
+  const { excuseFor } = new Excuser(again, subject, limits);
   const options = { ...limits, lanes, excuseFor, onDrills };
   const runOpen = () => unlessAborted(runDrills(again, subject, drills, options), limits);
   await runOpen();

@@ -8,10 +8,11 @@ import {
   fleetd,
 } from "../../models/fleet/index.js";
 import { armTimer, type DaemonKind, daemonNamed, type HostStep, reap } from "../context.js";
-import { callEtcd, cancelEtcd, clientGone } from "../etcdlink.js";
+import { callEtcd, cancelEtcd, clientGone, unknownServerOf } from "../etcdlink.js";
 import { durationOf } from "../etcdsettings.js";
 import { answerCall, callEngine, hangUp } from "../fleetlink.js";
 import { type Packet, packetBytes } from "../packet.js";
+import { noteUnknownServer } from "../stand-ins.js";
 import type { Daemon } from "../state.js";
 
 /** fleetd, with its engine and its agent. */
@@ -22,6 +23,8 @@ export const fleetDaemon: DaemonKind<FleetStimulus> = {
   matches: (program) => program === "fleetd",
   start(step, daemon) {
     step.host.fleet = fleetd.create(fleetConfig(step, daemon));
+    const server = unknownServerOf(step, "fleet");
+    if (server !== undefined) noteUnknownServer(step, daemon.unit, server);
     stepFleet(step, { kind: "start" });
   },
   deliver: stepFleet,

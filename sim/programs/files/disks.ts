@@ -3,7 +3,7 @@ import { programCommandOf } from "../../../core/host/index.js";
 import type { LogRecord, NodeIndex } from "../../../core/kernel/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
 import type { KeptDisk } from "../../runs/index.js";
-import { type Fault, isSwept, type Scenario } from "../../scenario/index.js";
+import { type Fault, isSwept } from "../../scenario/index.js";
 import {
   type Extension,
   outside,
@@ -150,13 +150,12 @@ export class Disks implements Extension {
     const node = simulation.nodeNamed(host);
     const disk = this.#disks.get(node);
     if (disk === undefined) return;
-    let losesPpm = reason === "reboot" || reason === "power-off" ? 0 : CERTAIN_PPM;
-    for (const fault of simulation.activeFaults.values())
-      if (fault.kind === "crash" && fault.host === node) losesPpm = fault.loseUnsyncedPpm;
+    const named = reason === "power-loss" ? simulation.unsyncedLossOf(node) : undefined;
+    const losesPpm = reason === "reboot" || reason === "power-off" ? 0 : (named ?? CERTAIN_PPM);
     const own = [...simulation.activeFaults.values()].filter(
       (fault) => "host" in fault && fault.host === node,
     );
-    const losses = outside(() => disk.shutDown(losesPpm, patternOf(own, simulation.scenario)));
+    const losses = outside(() => disk.shutDown(losesPpm, patternOf(own, named)));
     for (const { path, how, last } of losses.slice(0, REPORTED_MAX)) {
       const frames = last === undefined ? [] : tellingFrames(last.site);
       const change = last && {
@@ -172,10 +171,9 @@ export class Disks implements Extension {
   }
 }
 
-/** A sweep has one power loss of each kind for a point, and a drill one for a host, so they leave nothing to chance. */
-function patternOf(faults: readonly Fault[], scenario: Scenario): LossPattern {
-  const isShort = scenario.workload?.auditAt !== undefined;
-  if (faults.some((fault) => fault.kind === "crash" && (isShort || fault.loseAll))) return "all";
+/** A sweep has one power loss of each kind for a point, so it leaves nothing to chance. */
+function patternOf(faults: readonly Fault[], namedPpm: number | undefined): LossPattern {
+  if (namedPpm === CERTAIN_PPM) return "all";
   if (faults.some(({ kind }) => kind === "crash-after-call")) return "all";
   return faults.some((fault) => fault.kind === "crash-at-call" && isSwept(fault))
     ? "data"

@@ -88,6 +88,12 @@ test("a power loss keeps everything with lose_unsynced: 0%, and nothing with los
   expect(lost.said("found")).toEqual(["kept", "kept", "kept"]);
 });
 
+test("a power loss with lose_unsynced: 100% loses all that is not durable", async () => {
+  const all = { lose_unsynced: "100%" };
+  const run = await writer('fs.appendFileSync(file, "x");', "crash", all);
+  expect(run.said("found")).toEqual(["kept", "kept", "kept"]);
+});
+
 test.each([
   ["", "signal"],
   ['process.on("SIGTERM", () => {});', "killed"],

@@ -137,9 +137,11 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       containers: [shell("redis", script, { ...mounted, ...probed })],
     };
     const plan = [1, 2, 3].map((i) => `{at: 10s, for: 2s, kind: crash, host: node-${i}}`);
-    const flags = `--read PING --fault-plan '[${plan}]' --audit-at 16s --out ages.orlog --overwrite`;
+    const flags = `--read PING --fault-plan '[${plan}]' --audit-at 16s --out ages${medium}.orlog`;
     await orrery("run -q", [workload("Deployment", "db", pod), service("db")], flags);
-    expect(readFileSync(at("ages.orlog"), "utf8").match(/(?<="text":"age )\w+/g)).toEqual(ages);
+    expect(readFileSync(at(`ages${medium}.orlog`), "utf8").match(/(?<="text":"age )\w+/g)).toEqual(
+      ages,
+    );
   });
 
   test("a write in an emptyDir is lost, and the report names the volume", async () => {
@@ -274,6 +276,6 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       [workload("StatefulSet", "db", pod, claims), service("db")],
       "--read PING",
     );
-    expect([code, out]).toEqual([1, expect.stringMatching(expected)]);
+    expect([code, out]).toEqual([3, expect.stringMatching(expected)]);
   });
 });

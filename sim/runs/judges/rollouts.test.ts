@@ -192,3 +192,31 @@ test("a gate that could not be simulated is named once", () => {
     ).tested;
   expect([testedWith(""), testedWith("curl", "curl")]).toEqual([{}, { untestedGates: ["curl"] }]);
 });
+
+const PROCFILE = { hosts: ["a", "b", "db"], dependencies: ["db"] };
+const deployments = (...replicas: number[]) => ({
+  pods: { workloads: replicas.map((count) => ({ kind: "Deployment", pods: Array(count) })) },
+});
+
+test.each([
+  ["two servers", { procfile: PROCFILE }, "a", [], true],
+  ["one port", { procfile: PROCFILE, workload: { ports: [1] } }, "a", [], false],
+  ["their database", { procfile: PROCFILE }, "db", [], false],
+  ["a fault", { procfile: PROCFILE }, "a", [[11, "a", "fault.begin"]], false],
+  ["a wider limit", { procfile: PROCFILE, rehearsal: { outageMax: 9 * SECOND } }, "a", [], false],
+  ["replicas", deployments(2, 3), "a", [], true],
+  ["replicas beside a single pod", deployments(2, 1), "a", [], false],
+])("by default only copies fail by an outage of 6 s: %s", (_, more, host, faults, fails) => {
+  const scenario = { rehearsal: {}, workload: { ports: [1, 2] }, ...more } as never;
+  const facts = [
+    [10, "", "rollout.started"],
+    confirmed(11),
+    ...faults,
+    [12, host, "host.rebooting"],
+    ...[17, 20].map(confirmed),
+    ended(20),
+    ...[25, 30].map(confirmed),
+  ] as Fact[];
+  const detail = after(new Rollouts(scenario, 1, null), facts).brokenAt(30 * SECOND, true)?.detail;
+  expect(detail).toEqual(fails ? expect.stringMatching(/6.0 s.*--require outage=6s$/) : undefined);
+});

@@ -1,7 +1,7 @@
-import type { LogRecord, Micros } from "../../../core/kernel/index.js";
+import { type LogRecord, type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { RolloutEnded } from "../../../core/operate/rollout/index.js";
 import { fieldsOf, formatDuration, listNames, textOf } from "../../../core/view/index.js";
-import { AFTERMATH, type Scenario } from "../../scenario/index.js";
+import { AFTERMATH, dependenciesOf, hasCopies, type Scenario } from "../../scenario/index.js";
 import type { Tested, TestedRollouts } from "../counts/tested.js";
 import type { Broken } from "../properties/broken.js";
 import { FailedRequests } from "./failed-requests.js";
@@ -10,6 +10,9 @@ import type { RunJudge } from "./run-judge.js";
 
 export const ROLLOUT_IS_DONE = "the rollout updates all hosts";
 export const GATES_PASS = "the gates pass before the rollout";
+
+/** Copies are there to keep a service up, so by default it may be wholly down only for as long as a failover takes. */
+const OUTAGE_OF_COPIES: Micros = 5 * SECOND;
 
 /** `when e1 rebooted` */
 export const whenRebooted = (hosts: readonly string[]): string =>
@@ -139,10 +142,19 @@ export class Rollouts implements RunJudge {
     };
   }
 
+  /** A fault may rightly take longer to heal, and the reboot of a database takes all copies with it. */
+  get #usualOutageMax(): Micros {
+    const dependencies = dependenciesOf(this.scenario);
+    const isExcused =
+      this.#hadFault || this.#rebootsOfGap.some(({ host }) => dependencies.includes(host));
+    return !isExcused && hasCopies(this.scenario) ? OUTAGE_OF_COPIES : Infinity;
+  }
+
   brokenAt(at: Micros, ends: boolean): Broken | null {
     if (!ends) return null;
     const [ending, outage] = [this.#ending, this.#outage];
-    const { outageMax = Infinity, failuresMax = Infinity } = this.scenario.rehearsal ?? {};
+    const { outageMax: given, failuresMax = Infinity } = this.scenario.rehearsal ?? {};
+    const outageMax = given ?? this.#usualOutageMax;
     const broken = (
       name: string,
       detail: string,
@@ -171,7 +183,11 @@ export class Rollouts implements RunJudge {
       return this.#requests?.brokenAt(at, failuresMax) ?? null;
     const what = this.scenario.workload?.onlyReads ? "requests" : "writes";
     const limit = formatDuration(outageMax);
-    const detail = `${what} failed for ${outage.isOpen ? "at least " : ""}${formatDuration(outage.time)}, longer than the allowed ${limit}`;
+    const excess =
+      given === undefined
+        ? `although the service has several copies. If more than ${limit} is meant, pass --require outage=${Math.ceil(outage.time / SECOND)}s`
+        : `longer than the allowed ${limit}`;
+    const detail = `${what} failed for ${outage.isOpen ? "at least " : ""}${formatDuration(outage.time)}, ${excess}`;
     return broken(`${what} fail for at most ${limit}`, detail, [
       ...this.#rebootsOfGap,
       ...(this.#gap ?? []),

@@ -25,8 +25,6 @@ export interface Aftermath {
   readonly leftDown?: string;
   /** Of a drill of pods: the requests from its event on, those that failed, and the time from the first of these to the last. */
   readonly requests?: { readonly sent: number; readonly failed: number; readonly outage: Micros };
-  /** How many confirmed writes are gone, and the value of the first. */
-  readonly lost?: { readonly count: number; readonly value: string };
 }
 
 /** Why a service takes no more writes. */

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { hosts, share } from "../schema/fields.js";
+import { hosts, LOSE_UNSYNCED, share } from "../schema/fields.js";
 import * as json from "../schema/json-fields.js";
 import { defineAction } from "./define.js";
 
@@ -8,11 +8,9 @@ export const powerOff = defineAction({
   about: "Cut the power of hosts until power-on",
   keys: {
     hosts,
-    lose_unsynced: share
-      .prefault("100%")
-      .describe("Probability that each write that was not synced is lost"),
+    lose_unsynced: share.optional().describe(LOSE_UNSYNCED),
   },
-  fields: { hosts: json.nodes, loseUnsyncedPpm: json.ppm },
+  fields: { hosts: json.nodes, loseUnsyncedPpm: json.ppm.optional() },
   takesAway: ["power-off"],
   resolve: (entry) => ({ loseUnsyncedPpm: entry.lose_unsynced }),
   perform(action, world) {

@@ -1,7 +1,6 @@
 import * as z from "zod";
 import { MILLISECOND, type Micros } from "../../../core/kernel/index.js";
 import { countSpan } from "../schema/fields.js";
-import { ALL_PPM } from "./crash.js";
 import { defineFault } from "./define.js";
 import { amount } from "./parameters.js";
 import { HOST } from "./targets.js";
@@ -35,7 +34,7 @@ export const crashAtSync = defineFault({
       if (--left !== 0) return 0;
       world.whileAlive(host, HANG, () => {
         world.record(world.name(host), "fault.struck", { id }, null);
-        world.beginOutage(host, ALL_PPM, false);
+        world.beginOutage(host, undefined, false);
         world.endOutage(host);
       });
       return 2 * HANG;

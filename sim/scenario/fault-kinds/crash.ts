@@ -1,5 +1,6 @@
+import { LOSE_UNSYNCED } from "../schema/fields.js";
 import { defineFault } from "./define.js";
-import { flag, lateOption, share } from "./parameters.js";
+import { flag, lateOption, optionalShare } from "./parameters.js";
 import { HOST } from "./targets.js";
 
 /** A share of 100 %. */
@@ -14,9 +15,9 @@ export const crash = defineFault({
   parameters: {
     /** Probability that each write that was not synced is lost. */
     loseUnsyncedPpm: {
-      ...share("lose_unsynced", "100%", "Probability that each write that was not synced is lost"),
+      ...optionalShare("lose_unsynced", LOSE_UNSYNCED),
       field: "loseUnsyncedPpm",
-      simpler: (ppm: number) => (ppm === 0 ? [] : ppm < ALL_PPM ? [0, ALL_PPM] : [0]),
+      simpler: (ppm: number = ALL_PPM) => (ppm === 0 ? [] : ppm < ALL_PPM ? [0, ALL_PPM] : [0]),
     },
     /** Whether the host returns with an empty data partition. */
     loseDisk: {
@@ -28,10 +29,7 @@ export const crash = defineFault({
       field: "loseDiskPpm",
       simpler: (lost: boolean) => (lost ? [false] : []),
     },
-    loseAll: lateOption(
-      "lose_all",
-      "Whether the files of programs lose all that is not durable, and not a part that chance decides",
-    ),
+    loseAll: lateOption("lose_all", "Whether it loses all, as with lose_unsynced: 100%"),
   },
   shrinks: ["loseDisk", "loseUnsyncedPpm"],
   aims: true,
@@ -39,8 +37,8 @@ export const crash = defineFault({
   mayLast: true,
   downUntil: ({ host, loseDisk }, { hosts, duration }, end) =>
     loseDisk ? Math.max(duration, end) : end + (hosts[host]?.boot.high ?? 0),
-  begin({ host, loseUnsyncedPpm, loseDisk }, world) {
-    world.beginOutage(host, loseUnsyncedPpm, loseDisk);
+  begin({ host, loseUnsyncedPpm, loseAll, loseDisk }, world) {
+    world.beginOutage(host, loseAll ? ALL_PPM : loseUnsyncedPpm, loseDisk);
     return () => world.endOutage(host);
   },
 });

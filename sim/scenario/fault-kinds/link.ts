@@ -24,9 +24,9 @@ export const link = defineFault({
     return single && peer !== undefined ? { from: [one], to: [peer] } : drawSides(choice, [one]);
   }),
   parameters: {
-    lossPpm: { ...share("loss", "0%", `${LOST}, added to the link's own`, LOST), field: "lossPpm" },
+    lossPpm: { ...share("loss", `${LOST}, added to the link's own`, LOST), field: "lossPpm" },
     duplicatePpm: {
-      ...share("duplicate", "0%", "Share of packets that arrive twice"),
+      ...share("duplicate", "Share of packets that arrive twice"),
       field: "duplicatePpm",
     },
     /** Added to the latency of each packet. */

@@ -62,27 +62,42 @@ export function lateOption(
   };
 }
 
-/** A share in parts per million. */
+/** A share in parts per million; 0 by default. */
 export function share(
   key: string,
-  usual: "0%" | "100%",
   about: string,
   aboutBudget = about,
 ): Parameter<number, Span> {
   return {
     key,
-    plan: yaml.share.prefault(usual).describe(about),
-    budget: yaml.shareSpan.prefault(usual).describe(aboutBudget),
+    plan: yaml.share.prefault("0%").describe(about),
+    budget: yaml.shareSpan.prefault("0%").describe(aboutBudget),
     json: json.ppm,
     rangeJson: json.positiveSpan,
     draw: drawFrom,
-    write(ppm) {
-      if (ppm === 0 && usual === "0%") return null;
-      return ppm % 10_000 === 0 ? `${ppm / 10_000}%` : `${ppm}ppm`;
-    },
+    write: (ppm) => (ppm === 0 ? null : writeShare(ppm)),
     simpler: (ppm) => (ppm > 0 ? [0] : []),
   };
 }
+
+/** A share that is absent unless it is given. */
+export function optionalShare(
+  key: string,
+  about: string,
+): Parameter<number | undefined, Span | undefined> {
+  return {
+    key,
+    plan: yaml.share.optional().describe(about),
+    budget: yaml.shareSpan.optional().describe(about),
+    json: json.ppm.optional(),
+    rangeJson: json.positiveSpan.optional(),
+    draw: (generator, range) => range && drawFrom(generator, range),
+    write: (ppm) => (ppm === undefined ? null : writeShare(ppm)),
+  };
+}
+
+const writeShare = (ppm: number): string =>
+  ppm % 10_000 === 0 ? `${ppm / 10_000}%` : `${ppm}ppm`;
 
 /** An integer with a unit, which shrinks towards 0. */
 export function amount(

@@ -1,6 +1,5 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
-import { ALL_PPM } from "./crash.js";
 import { defineFault } from "./define.js";
 import { option } from "./parameters.js";
 import { HOST } from "./targets.js";
@@ -28,7 +27,7 @@ export const stallSyncs = defineFault({
     return () => {
       stopListening();
       if (!crash || !hasStalled) return;
-      world.beginOutage(host, ALL_PPM, false);
+      world.beginOutage(host, undefined, false);
       world.schedule(world.at + SECOND, () => world.endOutage(host));
     };
   },

@@ -392,3 +392,7 @@ export function unionOf<T>(key: string, maps: readonly z.ZodObject[]): z.ZodType
   const union: z.ZodType = z.discriminatedUnion(key, maps as [z.ZodObject, ...z.ZodObject[]]);
   return union as z.ZodType<T>;
 }
+
+/** The description of `lose_unsynced`, in a fault and in an action. */
+export const LOSE_UNSYNCED =
+  "Probability that each write that was not synced is lost. Without it, modelled programs lose all, and chance decides what the files of real ones keep";

@@ -22,7 +22,7 @@ export interface FaultAllowance {
   /** `link`, `slow-disk`: added delay. */
   readonly delay: Span;
   /** `crash`: probability that each write that was not synced is lost. */
-  readonly loseUnsyncedPpm: Span;
+  readonly loseUnsyncedPpm?: Span | undefined;
   /** `crash`: probability that the data partition is lost. */
   readonly loseDiskPpm: number;
   /** `clock-step`: size of the jump. */

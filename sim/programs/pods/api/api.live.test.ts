@@ -92,7 +92,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
     const { code, out } = await run(`kubectl get --raw ${POD}/log`, ["get"], "--api");
     const limit =
       /^No verdict, because web asked the API to get pods\/web-\S+\/log .* do not serve log/;
-    expect([code, out]).toEqual([1, expect.stringMatching(limit)]);
+    expect([code, out]).toEqual([3, expect.stringMatching(limit)]);
   });
 
   test.runIf(IS_FULL)(

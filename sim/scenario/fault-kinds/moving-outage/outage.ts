@@ -246,7 +246,7 @@ export class MovingOutage {
   #stopOf(host: NodeIndex, stop: Stop, kind: "kill-process" | "stop-unit"): MadeFault {
     const unit = this.#events.units.get(host);
     if (stop === "kill" && unit !== undefined) return { kind, host, unit };
-    return { kind: "crash", host, loseUnsyncedPpm: ALL_PPM, loseDisk: false, loseAll: true };
+    return { kind: "crash", host, loseUnsyncedPpm: ALL_PPM, loseDisk: false };
   }
 
   #make(fault: MadeFault): () => void {

@@ -179,13 +179,22 @@ function badModule(path: string, found: string, advice = EXAMPLE): never {
   refuseIn(path, found, expected, advice);
 }
 
-/** The section `properties` of the report of one run. */
-export function propertyLines(properties: readonly Property[], monitor: PropertyMonitor): string {
+/**
+ * The section `properties` of the report of one run.
+ *
+ * @param unjudged - for each property, why the run says nothing about it; null if it does
+ */
+export function propertyLines(
+  properties: readonly Property[],
+  monitor: PropertyMonitor,
+  unjudged: readonly (string | null)[],
+): string {
   const { broken, reached } = monitor;
-  const lines = properties.flatMap((each) => {
+  const lines = properties.flatMap((each, i) => {
     const { kind, name } = each;
     if (kind === "sometimes") return `${reached.has(each) ? "✓" : "·"} sometimes: ${name}`;
-    return broken === null ? `✓ ${kind}: ${name}` : [];
+    if (broken !== null) return [];
+    return unjudged[i] ? `? ${unjudged[i]}` : `✓ ${kind}: ${name}`;
   });
   const violated = broken === null ? [] : [`✗ ${sentenceOf(broken)}`];
   return `\nproperties\n${[...violated, ...lines].map((line) => `  ${line}\n`).join("")}`;

@@ -32,7 +32,7 @@ test("a scenario can expect its plugin's facts, and modules find a global Orrery
   file("rebooter.mjs", `import "orrery/core";\n${example("rebooter.mjs")}`);
   const properties = file(
     "properties.mjs",
-    'import { unique } from "orrery"; export const always = { found: () => unique !== undefined };',
+    'import { unique } from "orrery"; export const always = { found: (now) => now.hosts.length > 0 && unique !== undefined };',
   );
   const run = (kind: string) => {
     const text = `${example("rebooter.yaml")}expect: [{ facts: ${kind}, count: 1..1000, during: 0s.. }]\n`;

@@ -57,6 +57,28 @@ test("run and check take the properties of a module, and print what repeats a vi
   expect(again.code).toBe(1);
 });
 
+test.each([
+  ["cannot fail", "{ within: '1h', holds: (now) => now.quorum() }"],
+  ["never looked", "(now) => now.seconds < 99 || now.quorum()"],
+])("a run whose property %s has no verdict", async (reason, mine) => {
+  const scenario = file("small.yaml", smallScenario("", "10s"));
+  const module = file(`${reason[0]}.mjs`, `export const always = { mine: ${mine} };`);
+  const { code, out } = await orrery("run", scenario, "-q", "--properties", module);
+  expect([code, out]).toEqual([3, expect.stringContaining(`? "mine" ${reason}`)]);
+});
+
+test("the log of a check lasts until its property has failed, also after the end of the scenario", async () => {
+  const scenario = file("small.yaml", smallScenario("", "10s"));
+  const late = "{ within: '25s', holds: (now) => now.hosts.length === 4 }";
+  const module = file("late.mjs", `export const always = { late: ${late} };`);
+  const checked = await orrery("check", scenario, "--properties", module, "--out", at("late"));
+  expect(checked.code).toBe(1);
+  const log = at("late/failure.orlog");
+  const end = readFileSync(log, "utf8").trimEnd().split("\n").at(-1);
+  expect(end).toContain('"at":25000000');
+  expect((await orrery("verify", log)).code).toBe(0);
+});
+
 test("a module without properties is refused, and the message shows one", async () => {
   const scenario = file("small.yaml", smallScenario("", "10s"));
   const module = file("wrong.mjs", "export const alwais = {};");

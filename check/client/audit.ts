@@ -5,12 +5,7 @@
 
 import { type Micros, SECOND } from "../../core/kernel/index.js";
 import { formatTime } from "../../core/view/index.js";
-import type {
-  IdleServer,
-  NoLoss,
-  Unavailable,
-  WritesAudit,
-} from "../../sim/runs/index.js";
+import type { IdleServer, NoLoss, Unavailable, WritesAudit } from "../../sim/runs/index.js";
 import { type Client, hostOf } from "./client.js";
 import { Contacts } from "./contacts.js";
 import type { Exchange, Server } from "./exchange.js";

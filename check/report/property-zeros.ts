@@ -6,7 +6,7 @@ import {
   type TestedProperty,
   wordOf,
 } from "../../sim/runs/index.js";
-import { hasTrials, nearest, writeDuration } from "../../sim/scenario/index.js";
+import { hasTrials, nearest, type Scenario, writeDuration } from "../../sim/scenario/index.js";
 import { prolongationMaxOf } from "../../sim/simulation/index.js";
 import type { Tally } from "../search/index.js";
 import { emptyInputs, inputText } from "./tested.js";
@@ -42,6 +42,17 @@ export function propertyZeros(tally: Tally): Zero[] {
   });
 }
 
+/** Why one run that has not violated a property says nothing about it; null if the run has judged it. */
+export function whyUnjudgedInRun(
+  property: Property,
+  counts: TestedProperty,
+  scenario: Scenario,
+): string | null {
+  if (property.kind === "sometimes" || scenario.allowUntested?.includes(property.name)) return null;
+  const doubt = cannotFail(property, counts, { subject: { scenario } }) ?? neverLooked(counts);
+  return doubt && `"${property.name}" ${doubt.text}`;
+}
+
 /** Chance can explain a zero in a single seed. All trials share one run, and no other run follows. */
 const isSearch = ({ runs, subject }: Tally): boolean => runs > 1 || hasTrials(subject.scenario);
 
@@ -51,19 +62,27 @@ const unsaid: Rule = ({ holds }, _, { words }) => {
   return { text: `waits for say("${word}"), but the programs said ${listed(words)}`, fails: true };
 };
 
-const cannotFail: Rule = ({ within }, { pending }, { subject: { scenario } }) => {
+const cannotFail = (
+  { within }: Property,
+  { pending }: TestedProperty,
+  { subject: { scenario } }: Pick<Tally, "subject">,
+): Doubt | null => {
   const longest = prolongationMaxOf(scenario);
   if (within <= longest || (hasTrials(scenario) && pending === 0)) return null;
   const text = `cannot fail, because within allows ${writeDuration(within)}, and a run waits for at most ${writeDuration(longest)}; shorten within, or raise the duration`;
   return { text, fails: true, isProven: true };
 };
 
-const unjudged: Rule = (property, { judged, inputs }, tally) => {
+const neverLooked = ({ inputs }: TestedProperty): Doubt | null =>
+  inputs.length === 0
+    ? { text: "never looked at the cluster; check its conditions on the time", fails: true }
+    : null;
+
+const unjudged: Rule = (property, counts, tally) => {
+  const { judged, inputs } = counts;
   const { words } = tally;
   if (judged > 0) return null;
-  if (inputs.length === 0) {
-    return { text: "never looked at the cluster; check its conditions on the time", fails: true };
-  }
+  if (inputs.length === 0) return neverLooked(counts);
   const empty = inputs.filter(({ found }) => found === 0);
   const advice = empty.some(isWord)
     ? `check the spelling, because the programs said ${listed(words)}`

@@ -135,7 +135,9 @@ function namedServers({ host, table }: HostStep, owner: EtcdOwner): string[] {
   const { name, endpoints: variable } = table.byAddress.get(owner) ?? {};
   if (variable === undefined) return [];
   const urls = host.daemons.values().find((each) => each.name === name)?.environment[variable];
-  return urls ? urls.split(",").map((url) => /^https?:\/\/([^:/]+)/.exec(url.trim())?.[1] ?? "") : [];
+  return urls
+    ? urls.split(",").map((url) => /^https?:\/\/([^:/]+)/.exec(url.trim())?.[1] ?? "")
+    : [];
 }
 
 function readEndpoints(step: HostStep, owner: EtcdOwner): readonly NodeIndex[] {

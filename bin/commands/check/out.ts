@@ -170,7 +170,7 @@ function writeRun(
 ): null {
   const origin = { scenario, seed, ...(plan === undefined ? {} : { plan }) };
   return writeLog(path, headerOf(origin, broken), write, (record) => {
-    runToEnd(origin, { causes: true, record });
+    runToEnd({ ...origin, lastsUntil: broken?.at }, { causes: true, record });
   });
 }
 

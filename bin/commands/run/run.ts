@@ -10,6 +10,7 @@ import {
   testGaps,
   testLines,
   trialRunLines,
+  whyUnjudgedInRun,
   writesSentence,
 } from "../../../check/report/index.js";
 import { mayAuditEarly, withAuditAt } from "../../../check/search/index.js";
@@ -347,11 +348,16 @@ function warnOfIdleServers({ judges }: WatchedRun, { allowUntested = [] }: Scena
 /** Reports the properties after the run. */
 function reportProperties(
   properties: readonly Property[],
-  { monitor }: WatchedRun,
+  { monitor, simulation }: WatchedRun,
   { json }: RunFlags,
 ): void {
   if (properties.length === 0 && monitor.broken === null) return;
-  const text = propertyLines(properties, monitor);
+  const { tested } = monitor;
+  const unjudged = properties.map((each, i) =>
+    tested[i] ? whyUnjudgedInRun(each, tested[i], simulation.scenario) : null,
+  );
+  if (unjudged.some((why) => why !== null)) conclude("unknown");
+  const text = propertyLines(properties, monitor, unjudged);
   if (json === true) process.stderr.write(text);
   else process.stdout.write(text);
 }

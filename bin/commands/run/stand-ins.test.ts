@@ -150,5 +150,7 @@ hosts:
   - { name: work, member: false, os: { version: 1000.0.0 }, cloud_config: ${config({ fleet, units: units("fleet.service") })} }`,
   );
   const { out } = await inProcess("run", path);
-  expect(out).toMatch(isUnknown ? /UNKNOWN.*no host is its etcd server 192\.168\.7\.1/s : /HEALTHY/);
+  expect(out).toMatch(
+    isUnknown ? /UNKNOWN.*no host is its etcd server 192\.168\.7\.1/s : /HEALTHY/,
+  );
 });

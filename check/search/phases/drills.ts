@@ -28,13 +28,7 @@ import {
   withNextOnly,
   writeDuration,
 } from "../../../sim/scenario/index.js";
-import {
-  type DrillEvent,
-  eventsOf,
-  nodeLossesOf,
-  restartOf,
-  type Strike,
-} from "./drill-events.js";
+import { type DrillEvent, eventsOf, nodeLossesOf, restartOf, type Strike } from "./drill-events.js";
 import { Repeats } from "./drill-repeats.js";
 import { endingWhenKept, withAuditAt, withLimitsFor } from "./early-audit.js";
 import { unlessLimited } from "./first-run.js";

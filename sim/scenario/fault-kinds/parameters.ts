@@ -63,11 +63,7 @@ export function lateOption(
 }
 
 /** A share in parts per million; 0 by default. */
-export function share(
-  key: string,
-  about: string,
-  aboutBudget = about,
-): Parameter<number, Span> {
+export function share(key: string, about: string, aboutBudget = about): Parameter<number, Span> {
   return {
     key,
     plan: yaml.share.prefault("0%").describe(about),
@@ -96,8 +92,7 @@ export function optionalShare(
   };
 }
 
-const writeShare = (ppm: number): string =>
-  ppm % 10_000 === 0 ? `${ppm / 10_000}%` : `${ppm}ppm`;
+const writeShare = (ppm: number): string => (ppm % 10_000 === 0 ? `${ppm / 10_000}%` : `${ppm}ppm`);
 
 /** An integer with a unit, which shrinks towards 0. */
 export function amount(

@@ -20,10 +20,15 @@ export function refuseUnknownOptions<Options extends object>(
   throw new TypeError(`${call}: there is no option ${unknown}; ${advice}`);
 }
 
-/** Takes out the option `invariants`, with a warning. Up to 0.8 it added checks of Orrery's own models, which judged nothing of the user's. */
+/** Tests may name these, but nothing that they judge depends on them. */
+const WITHOUT_EFFECT: readonly string[] = ["invariants", "workers"];
+
+/** Takes those options out, with a warning. */
 export function withoutRetiredOptions<Options extends object>(options: Options): Options {
-  if (!("invariants" in options)) return options;
-  console.warn("warning: the option invariants has no effect; remove it");
-  const { invariants: _, ...others } = options;
-  return others as Options;
+  const kept = Object.entries(options).filter(([key]) => {
+    if (!WITHOUT_EFFECT.includes(key)) return true;
+    console.warn(`warning: the option ${key} has no effect; remove it`);
+    return false;
+  });
+  return Object.fromEntries(kept) as Options;
 }

@@ -264,11 +264,12 @@ describe.skipIf(whyNot("kubernetes") !== null)("kubectl orrery", { timeout: 180_
   test("knows each flag in the help of kubectl drain", async () => {
     const { out } = await shell("kubectl drain --help; kubectl options");
     const flags = [...out.matchAll(/^ +(?:-., )?(--[\w-]+)=/gm)].map(
-      ([, name]) => `${name}=${{ "--dry-run": "none", "--kuberc": "" }[name as string] ?? 0}`,
+      ([, name]) =>
+        `${name}=${{ "--dry-run": "none", "--kuberc": "/dev/null" }[name as string] ?? 0}`,
     );
     expect(flags).toContain("--as=0");
     // The parser names the first flag that it doesn't know, and nothing runs.
-    expect((await shell(`kubectl orrery drain ${flags.join(" ")} --last`)).err).toContain(
+    expect((await shell(`KUBERC= kubectl orrery drain ${flags.join(" ")} --last`)).err).toContain(
       "unknown option '--last'",
     );
   });

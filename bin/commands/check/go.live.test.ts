@@ -65,7 +65,7 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
       untested: [expect.stringMatching(/^TestNeedsAChild/)],
     });
     expect(await check(`${good} --allow-untested TestNeedsAChild`)).toMatchObject({ code: 0 });
-    expect(await check("--seeds 1 --arg=-test.run=None")).toMatchObject({ code: 1 });
+    expect(await check("--seeds 1 --arg=-test.run=None")).toMatchObject({ code: 3 });
   });
 
   test.each(

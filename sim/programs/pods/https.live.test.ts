@@ -122,7 +122,7 @@ function testProbes(): void {
     [80, "its reply is HTTP, and not HTTPS"],
   ])("a probe of port %i fails with: %s", async (port, problem) => {
     const { code, out } = await run("TLSv1_3", { readinessProbe: https(port, 503) });
-    expect([code, out]).toEqual([1, expect.stringContaining(problem)]);
+    expect([code, out]).toEqual([3, expect.stringContaining(problem)]);
   });
 
   test("a probe of a server with only TLS 1.2 only connects, and is named", async () => {

@@ -78,7 +78,7 @@ export function checkContext(context: string | undefined): void {
 }
 
 /** What tells an inventory that is a folder from the dump of a cluster. */
-const ANSIBLE_FOLDER = ["host_vars", "group_vars", "hosts", "hosts.ini", "hosts.yml", "hosts.yaml"];
+const ANSIBLE_FOLDER = ["host_vars", "group_vars"];
 
 function readList(flags: HostsFlags): ReturnType<typeof readHostList> {
   const { hosts: path } = flags;

@@ -133,24 +133,22 @@ test("run, explain and check all name a stand-in and how to describe it, and exi
   }
 });
 
+const cloudConfig = (...units: string[]) => {
+  const coreos = {
+    fleet: { etcd_servers: "http://192.168.7.1:2379" },
+    units: units.map((name) => ({ name, command: "start" })),
+  };
+  return JSON.stringify(`#cloud-config\n${JSON.stringify({ coreos })}`);
+};
+const WORKER = `{ name: work, member: false, os: { version: 1000.0.0 }, cloud_config: ${cloudConfig("fleet.service")} }`;
+
 test.each([
-  ["192.168.7.1", false],
-  ["192.168.9.1", true],
-])("a worker's etcd_servers beside a member at %s are unknown: %s", async (address, isUnknown) => {
-  const config = (coreos: object) => JSON.stringify(`#cloud-config\n${JSON.stringify({ coreos })}`);
-  const units = (...names: string[]) => names.map((name) => ({ name, command: "start" }));
-  const fleet = { etcd_servers: "http://192.168.7.1:2379" };
-  const path = file(
-    "workers.yaml",
-    `orrery: 1
-name: workers
-duration: 30s
-hosts:
-  - { name: core, address: ${address}, os: { version: 1000.0.0 }, cloud_config: ${config({ fleet, units: units("etcd2.service", "fleet.service") })} }
-  - { name: work, member: false, os: { version: 1000.0.0 }, cloud_config: ${config({ fleet, units: units("fleet.service") })} }`,
-  );
-  const { out } = await inProcess("run", path);
-  expect(out).toMatch(
-    isUnknown ? /UNKNOWN.*no host is its etcd server 192\.168\.7\.1/s : /HEALTHY/,
-  );
+  ["a worker whose server is a host", "192.168.7.1", WORKER, /HEALTHY/],
+  ["a worker whose server is none", "192.168.9.1", WORKER, /UNKNOWN.*etcd server 192\.168\.7\.1/s],
+  ["a member, whose own etcd serves it", "192.168.9.1", "", /HEALTHY/],
+])("etcd_servers of %s", async (_, address, worker, health) => {
+  const config = cloudConfig("etcd2.service", "fleet.service");
+  const member = `{ name: core, address: ${address}, os: { version: 1000.0.0 }, cloud_config: ${config} }`;
+  const text = `orrery: 1\nname: workers\nduration: 30s\nhosts: [${member}, ${worker}]`;
+  expect((await inProcess("run", file("workers.yaml", text))).out).toMatch(health);
 });

@@ -31,15 +31,15 @@ test("each host sees what Node sees, and the real files stay as they are", async
   expect(run.violations).toEqual([]);
 });
 
-/** Runs a program that writes every second, with a fault at 20 s. */
-async function writer(body: string, kind: string, more = {}) {
+/** Runs a program that writes every second, with a fault at each of these times. */
+async function writer(body: string, kind: string, more = {}, times = ["20s"]) {
   const folder = project();
   const text = `import fs from "node:fs"; const file = process.argv[2] + "/kept";
     console.log("say found", JSON.stringify(fs.readFileSync(file, "utf8")));
     let n = 0; setInterval(() => { try { ${body} } catch (error) { console.log("say failed", error.code); } }, 1000);`;
   writeFileSync(join(folder, "app.mjs"), text);
-  const fault = { at: "20s", for: "3s", kind, host: "app-1", ...more };
-  return runCase(`file://${folder}/app.mjs`, folder, [fault]);
+  const faults = times.map((at) => ({ at, for: "3s", kind, host: "app-1", ...more }));
+  return runCase(`file://${folder}/app.mjs`, folder, faults);
 }
 
 test("a power loss keeps what was synced", async () => {
@@ -88,10 +88,14 @@ test("a power loss keeps everything with lose_unsynced: 0%, and nothing with los
   expect(lost.said("found")).toEqual(["kept", "kept", "kept"]);
 });
 
-test("a power loss with lose_unsynced: 100% loses all that is not durable", async () => {
-  const all = { lose_unsynced: "100%" };
-  const run = await writer('fs.appendFileSync(file, "x");', "crash", all);
-  expect(run.said("found")).toEqual(["kept", "kept", "kept"]);
+test("a power loss takes all that is not durable with lose_unsynced: 100%, and without it a part", async () => {
+  const foundAfter = async (key: object) => {
+    const append = 'fs.appendFileSync(file, "x".repeat(3000));';
+    const run = await writer(append, "crash", key, ["5s", "13s", "21s", "29s"]);
+    return [...new Set(run.said("found"))];
+  };
+  expect(await foundAfter({ lose_unsynced: "100%" })).toEqual(["kept"]);
+  expect(await foundAfter({})).not.toEqual(["kept"]);
 });
 
 test.each([

@@ -193,7 +193,7 @@ describe("an option", () => {
     await watching(counter).check({ seeds: 1, ...retired });
     await checkClusters(fc.nat(), () => watching(counter), { numRuns: 1, ...retired });
     expect(lines).toEqual(Array(2).fill("warning: the option invariants has no effect; remove it"));
-    await watching(counter).check({ seeds: 1, ...{ workers: 2 } });
+    await watching(counter).check({ seeds: 1, workers: 2 } as never);
     expect(lines.at(-1)).toBe("warning: the option workers has no effect; remove it");
   });
 });

@@ -54,7 +54,6 @@ import {
   withFileSystems,
 } from "../search/index.js";
 import { DAEMON_SEEDS, hasOnlyDaemons } from "./daemons.js";
-import { agentTtlWarnings, type Implied, NOTHING_IMPLIED } from "./implied.js";
 
 /** Which runs to check. */
 export interface Seeds {
@@ -86,7 +85,8 @@ export interface Seeds {
 
 /** What only the calls of `cluster()` show, and not their scenario. */
 interface Calls {
-  readonly implied?: Implied;
+  /** Whether a `publish` has implied the update, so that all hosts should take it. */
+  readonly isUpdateImplied?: boolean;
   /** The properties that were added to a cluster which nobody has kept. */
   readonly dropped?: readonly Zero[];
 }
@@ -241,12 +241,12 @@ export function withChosen(scenario: Scenario, options: Seeds): Scenario {
 export async function reportOn(
   row: CheckRow,
   extent: Extent,
-  { implied = NOTHING_IMPLIED, dropped = [] }: Calls = {},
+  { isUpdateImplied = false, dropped = [] }: Calls = {},
 ): Promise<PropertyReport> {
   const { tally, doubts } = row;
   const gaps = await gapsIn(row, {
     extent,
-    isUpdateImplied: implied.update,
+    isUpdateImplied,
     dropped,
     howToAllow: (name) => `give cluster() the option allow_untested: [${JSON.stringify(name)}]`,
   });
@@ -260,11 +260,7 @@ export async function reportOn(
     ...(row.sweep && { sweep: row.sweep }),
     ...(row.remedies && { remedies: row.remedies }),
     untested: gaps.untested,
-    warnings: [
-      ...gaps.warnings,
-      ...partlyUndecided(tally),
-      ...agentTtlWarnings(implied, tally.tested),
-    ],
+    warnings: [...gaps.warnings, ...partlyUndecided(tally)],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
   };
 }

@@ -27,10 +27,29 @@ test("a cluster runs what its timeline starts, and its properties hold", async (
   expect(await messageOf(check)).toBe("it passed");
 });
 
+test("a unit of a dead host is down for as long as under drive, which gives a host 30 s", async () => {
+  const check = (within: string) =>
+    cluster({ faults: "none", duration: "90s" })
+      .unit("web.service", UNIT)
+      .at("5s", "start web.service")
+      .at("20s", "power-off host-2")
+      .always("it runs", (now) => now.running("web.service").length > 0, { within })
+      .check({ seeds: 3 });
+  expect(await messageOf(check("12s"))).toMatch(/^"it runs" was false/);
+  expect(await messageOf(check("1m"))).toBe("it passed");
+});
+
+test("the default faults last long enough for fleet to give a host up", async () => {
+  const tested = await web
+    .sometimes("it runs", (now) => now.running("web.service").length === 1)
+    .check({ seeds: 20, tested: true });
+  expect(tested.agentExpiries).toBeGreaterThanOrEqual(4);
+});
+
 test("a violated property is told with its time, the necessary faults, what happened, and how to repeat it", async () => {
   const powered = web.always("host-1 has power", (now) => now.seconds < 5 || now.host("host-1").up);
   const message = await messageOf(powered.check());
-  expect(message).toMatch(/^"host-1 has power" was false at 0:00:\d\d\.\d{3} \(seed \d+\)/);
+  expect(message).toMatch(/^"host-1 has power" was false at 0:0\d:\d\d\.\d{3} \(seed \d+\)/);
   expect(message).toMatch(
     /Faults \(1 of the seed's \d+ is needed\):\n {2}\S+ {2}host-1 lost power, for/,
   );
@@ -107,7 +126,7 @@ test("a scenario file is a cluster too, and a failure names the command that rep
   const saved = cluster(path).never("web runs", (now) => now.running("web.service").length > 0);
   const message = await messageOf(saved.check());
   expect(message).toContain(`orrery run ${path} --seed 1 --faults none`);
-  const added = cluster({ scenario: path, duration: "50s" }).at("11s", "set /a b");
+  const added = cluster({ scenario: path, duration: "4m" }).at("11s", "set /a b");
   expect(added.scenario.timeline.map(({ action }) => action.kind)).toEqual([
     "fleet-start",
     "etcd-set",

@@ -37,8 +37,7 @@ import {
 } from "./check.js";
 import { type DaemonOptions, daemonOf, requestEntries } from "./daemons.js";
 import { saveLog } from "./failure-log.js";
-import { agentTtlNotes, earlyFailureNotes } from "./failure-notes.js";
-import type { Implied } from "./implied.js";
+import { earlyFailureNotes } from "./failure-notes.js";
 import type { ClusterOptions } from "./options.js";
 import { type ProgramOptions, pathOf, programOf } from "./programs.js";
 import type { RolloutOptions } from "./rollout.js";
@@ -333,7 +332,7 @@ export class Cluster {
     const { scenario } = this.subject(bugs);
     const report = await checkProperties(scenario, this.#properties, {
       ...seeds,
-      implied: file.implied,
+      isUpdateImplied: file.isUpdateImplied,
       dropped: this.dropped(),
     });
     const { failure } = report;
@@ -342,13 +341,7 @@ export class Cluster {
       warn([...this.#clientWarnings(), ...report.warnings, ...errors], seeds);
       return tested ? report.tested : undefined;
     }
-    const notes =
-      failure === null
-        ? []
-        : [
-            ...earlyFailureNotes(scenario, failure, report.tested),
-            ...(await agentTtlNotes(file.implied, scenario, failure, report.tested)),
-          ];
+    const notes = failure === null ? [] : earlyFailureNotes(scenario, failure, report.tested);
     const message = [
       failure === null ? whyUndecided(report) : storyOf(scenario, failure),
       ...notes.flatMap((note) => ["", printable(note)]),
@@ -373,8 +366,8 @@ export class Cluster {
   }
 
   /** @internal */
-  get implied(): Implied {
-    return this.#load().implied;
+  get isUpdateImplied(): boolean {
+    return this.#load().isUpdateImplied;
   }
 
   /** @internal The properties that were added in a statement of their own. */

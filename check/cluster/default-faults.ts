@@ -2,8 +2,25 @@ import type { Micros } from "../../core/kernel/index.js";
 import { writeDuration } from "../../sim/scenario/index.js";
 import type { Settings } from "./options.js";
 
+/** How long a host is cut off, and how long it is without power. */
+interface Outages {
+  readonly partition: string;
+  readonly crash: string;
+}
+
+/** Up to twice fleet's `agent_ttl`, so that units move in some runs and stay in others. */
+const LONG_OUTAGES: Outages = { partition: "5s..1m", crash: "1s..1m" };
+
+/** For the time of an OS update, whose reboots take hosts away already. */
+export const BRIEF_OUTAGES: Outages = { partition: "5s..30s", crash: "1s..10s" };
+
 /** The default faults of a cluster without programs, as a scenario file has them. */
-export function defaultFaults(from: Micros, until: Micros, units: readonly string[]): Settings {
+export function defaultFaults(
+  from: Micros,
+  until: Micros,
+  units: readonly string[],
+  outages: Outages = LONG_OUTAGES,
+): Settings {
   // Templates have no processes.
   const killed = [
     "etcd2.service",
@@ -15,9 +32,9 @@ export function defaultFaults(from: Micros, until: Micros, units: readonly strin
       from: writeDuration(from),
       until: writeDuration(until),
       optional: true,
-      partition: { count: "1..2", for: "5s..30s", one_way: "20%" },
+      partition: { count: "1..2", for: outages.partition, one_way: "20%" },
       link: { count: "0..2", for: "1s..20s", loss: "0%..50%", delay: "0..500ms" },
-      crash: { count: "0..1", for: "1s..10s" },
+      crash: { count: "0..1", for: outages.crash },
       "kill-process": { count: "0..2", for: "1ms..2s", units: killed },
       // A host that is paused for longer than fleet's TTL returns with units that run elsewhere by then.
       pause: { count: "0..1", for: "100ms..1s" },

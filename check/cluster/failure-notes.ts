@@ -1,30 +1,8 @@
-/** What a failure adds if a default of `cluster()`, or the start of the run, may have surprised its author. */
+/** What a failure adds if the start of the run may have surprised its author. */
 import { SECOND } from "../../core/kernel/index.js";
-import { type Tested, THIS_THREAD } from "../../sim/runs/index.js";
+import type { Tested } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import type { PropertyFailure } from "./check.js";
-import { CHOOSE_TTL, type Implied, SHORT_TTL } from "./implied.js";
-
-/** Says so if the short `agent_ttl` has acted in the run of a failure, with the faults that are left. */
-export async function agentTtlNotes(
-  { agentTtl }: Implied,
-  checked: Scenario,
-  { scenario = checked, seed, plan, broken }: PropertyFailure,
-  { agentExpiries }: Tested,
-): Promise<string[]> {
-  if (!agentTtl || agentExpiries === undefined || broken.kind === "crash") return [];
-  const { tested } = await THIS_THREAD.run({
-    scenario,
-    seed,
-    plan,
-    // A run is told the facts of hosts only if it has a list of properties.
-    properties: { list: [], modules: null },
-    ends: "failure",
-    until: broken.at,
-  });
-  if (tested?.agentExpiries === undefined) return [];
-  return [`In this run fleet stopped or moved a unit ${SHORT_TTL}. ${CHOOSE_TTL}.`];
-}
 
 /** fleet needs a few seconds to start a unit. */
 const START_MAX = 10 * SECOND;

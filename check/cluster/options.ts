@@ -41,7 +41,7 @@ export interface ClusterOptions extends ScenarioOptions {
   readonly butane?: string;
   /** A scenario file to take instead, or its text. The other options replace its keys. */
   readonly scenario?: string | URL;
-  /** Length of a run: 1m, and 70s with programs. With `publish`, a run lasts until the hosts can have updated. */
+  /** Length of a run: 3m, and 70s with only programs or daemons. With `publish`, a run lasts until the hosts can have updated. */
   readonly duration?: string;
   /**
    * `default`: cut and bad links, crashes, killed processes, pauses and slow disks, in the middle half of a run, or during
@@ -52,7 +52,7 @@ export interface ClusterOptions extends ScenarioOptions {
   readonly safeguards?: Section<"safeguards">;
   /** `false`: the cluster has only the hosts of its programs, and no etcd. */
   readonly etcd?: Section<"etcd"> | false;
-  /** Default: `agent_ttl: 3s`, so that units move within a short run. With `publish` it is fleet's own 30s. */
+  /** The defaults are those of `orrery drive`, such as `agent_ttl: 30s`. */
   readonly fleet?: Section<"fleet">;
   /** Default: `transport: tcp`, unless a scenario file is given. */
   readonly network?: Section<"network">;

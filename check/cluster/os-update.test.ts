@@ -80,7 +80,7 @@ test("the release with which the hosts began does not count as booted", async ()
 test("a call with its own service and release keeps its scenario, and is no pass if no host boots that release", async () => {
   const own = { releases: [{ version: "1010.0.0" }], update: { version: "1000.0.0" } };
   const scenario = written(own);
-  expect(scenario).toMatchObject({ duration: "1m", fleet: { agent_ttl: "3s" } });
+  expect(scenario.duration).toBe("3m");
   expect([scenario.update, scenario.reboot]).toEqual([own.update, undefined]);
   await expect(updated({ ...own, faults: "none" }).check({ seeds: 1 })).rejects.toThrow(
     /^Could not tell: no host booted the release 1010\.0\.0.*reboot strategy/,
@@ -95,11 +95,9 @@ test("a release that is meant not to boot gets only a warning", async () => {
 });
 
 test("the user's own keys win over those that publish implies", () => {
-  expect(written().fleet).toEqual({ agent_ttl: "30s" });
   const own = {
     duration: "9m",
     faults: {},
-    fleet: { agent_ttl: "9s" },
     reboot: { strategy: "reboot" },
     releases: [{ version: "1010.0.0", size: "1MB" }],
   };
@@ -112,26 +110,4 @@ test("the default faults fall into the update, and the run outlasts the timeline
     .at("30m", "stop api.service").scenario;
   expect(faults).toMatchObject({ budget: { from: 600 * SECOND, until: 676 * SECOND } });
   expect(duration).toBe(31 * 60 * SECOND);
-});
-
-const cutOff = (options: ClusterOptions = {}) =>
-  api({ faults: "none", duration: "30s", ...options })
-    .at("15s", "partition host-1")
-    .at("15s", "partition host-2")
-    .at("20s", "heal");
-
-test("a pass names the short agent_ttl if it has stopped a unit, and the user has not chosen it", async () => {
-  const lines = warnings();
-  await cutOff({ fleet: { agent_ttl: "3s" } }).check({ seeds: 1 });
-  await api({ faults: "none", duration: "30s" }).check({ seeds: 1 });
-  expect(lines).toEqual([]);
-  await cutOff().check({ seeds: 1 });
-  expect(lines).toEqual([expect.stringContaining("sets agent_ttl to 3s")]);
-});
-
-test("a failure names the short agent_ttl", async () => {
-  const check = cutOff()
-    .always("it runs", (now) => now.seconds < 15 || runs(now))
-    .check({ seeds: 1 });
-  await expect(check).rejects.toThrow("sets agent_ttl to 3s");
 });

@@ -1,7 +1,7 @@
 import { MINUTE, type Micros, SECOND } from "../../core/kernel/index.js";
 import { readDuration, writeDuration } from "../../sim/scenario/index.js";
 import type { Additions } from "./additions.js";
-import { defaultFaults } from "./default-faults.js";
+import { BRIEF_OUTAGES, defaultFaults } from "./default-faults.js";
 import type { ClusterOptions } from "./options.js";
 import { groupOf } from "./programs.js";
 
@@ -28,8 +28,8 @@ const AFTERMATH: Micros = MINUTE;
 const FAULTS_MIN: Micros = 10 * SECOND;
 
 /**
- * Returns the options with all that a `publish` needs: the release, the update service, reboots under the lock, fleet's own
- * `agent_ttl`, a run that is long enough, and faults during the update. The user's own keys win.
+ * Returns the options with all that a `publish` needs: the release, the update service, reboots under the lock, a run that
+ * is long enough, and faults during the update. The user's own keys win.
  *
  * Returns null without a `publish`, and for a call that has its own service and releases, because saved seeds must repeat.
  *
@@ -79,8 +79,6 @@ export function withImpliedUpdate(
   const until = Math.min(installed, Math.floor(0.75 * (readDuration(String(duration)) ?? 0)));
   const hasDefaultFaults = (options.faults ?? "default") === "default" && programs.length === 0;
   const unitNames = [...Object.keys(options.units ?? {}), ...units.map(({ name }) => name)];
-  const hasFleet =
-    programs.length + daemons.length === 0 || units.length > 0 || options.fleet !== undefined;
   return {
     ...options,
     duration,
@@ -95,9 +93,10 @@ export function withImpliedUpdate(
     ...(butane === undefined && {
       reboot: { ...reboot, strategy: reboot?.strategy ?? "etcd-lock" },
     }),
-    ...(hasFleet && { fleet: { ...options.fleet, agent_ttl: options.fleet?.agent_ttl ?? "30s" } }),
     ...(hasDefaultFaults &&
-      until - from >= FAULTS_MIN && { faults: defaultFaults(from, until, unitNames) }),
+      until - from >= FAULTS_MIN && {
+        faults: defaultFaults(from, until, unitNames, BRIEF_OUTAGES),
+      }),
   };
 }
 

@@ -33,7 +33,6 @@ import type { Additions } from "./additions.js";
 import { daemonFaults, daemonGroups, unitOfDaemon } from "./daemons.js";
 import { defaultFaults } from "./default-faults.js";
 import { dependenciesAmong } from "./dependencies.js";
-import { type Implied, SHORT_AGENT_TTL } from "./implied.js";
 import type { ClusterOptions, Settings } from "./options.js";
 import {
   BUTANE_HOST_VERSION,
@@ -57,8 +56,9 @@ import { rehearsed } from "./rollout.js";
 /** Hosts after these are no members of etcd. */
 const MEMBERS_MAX = 5;
 const HOSTS_MAX = 200;
-const DURATION = "1m";
-const DURATION_WITH_PROGRAMS = "70s";
+/** The last quarter of a run has no faults. It must outlast the 30 s in which fleet gives a host up, and the start of its units. */
+const DURATION_WITH_FLEET = "3m";
+const DURATION_WITHOUT_FLEET = "70s";
 
 /** A scenario with its text, and the path of its file if the text is that of a file. */
 export interface ScenarioFile {
@@ -75,17 +75,14 @@ export interface ScenarioFile {
 export function scenarioOf(
   options: ClusterOptions,
   additions: Additions,
-): ScenarioFile & { readonly implied: Implied } {
+): ScenarioFile & { readonly isUpdateImplied: boolean } {
   const updated = withImpliedUpdate(options, additions);
-  const { scenario, fleet, safeguards } = updated ?? options;
-  const agentTtl = (scenario ?? fleet?.agent_ttl ?? safeguards?.agent_ttl) === undefined;
-  const implied = { update: updated !== null, agentTtl };
   const members = Math.min(options.hosts ?? 3, MEMBERS_MAX);
   const hasLock = updated !== null && options.etcd !== false && additions.programs.length > 0;
   const all = hasLock
     ? { ...additions, cloudConfigs: lockEndpoints(additions, members) }
     : additions;
-  return { ...fileOf(updated ?? options, withKeptSecrets(all)), implied };
+  return { ...fileOf(updated ?? options, withKeptSecrets(all)), isUpdateImplied: updated !== null };
 }
 
 /** The scenario becomes part of every log, so it gets references in place of the secrets with which its programs start. */
@@ -284,7 +281,7 @@ function rawOf(
   return {
     orrery: 1,
     name: "cluster",
-    duration: hasOwnCode ? DURATION_WITH_PROGRAMS : DURATION,
+    duration: hasFleet ? DURATION_WITH_FLEET : DURATION_WITHOUT_FLEET,
     ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
     faults: "default",
     ...given,
@@ -297,7 +294,6 @@ function rawOf(
     cloud_config:
       butane === undefined ? cloudConfigs : { ...cloudConfigsOf(groups), ...cloudConfigs },
     network: { transport: "tcp", ...changes.network },
-    fleet: hasFleet ? { agent_ttl: SHORT_AGENT_TTL, ...changes.fleet } : undefined,
     safeguards: { fleet_profile: "fixed", ...changes.safeguards },
   };
 }

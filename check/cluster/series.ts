@@ -10,7 +10,6 @@ import { uncaughtLines, type Zero } from "../report/index.js";
 import { Tally } from "../search/index.js";
 import { checkedPlan, reportOn, whyUndecided, withChosen, withDoubtOfVersion } from "./check.js";
 import { type CheckOptions, type Cluster, PropertyViolation, warn } from "./cluster.js";
-import type { Implied } from "./implied.js";
 
 /** The options of `check` that apply to a series. */
 type SeriesOptions = Pick<CheckOptions, "bug" | "out" | "rules" | "date">;
@@ -18,7 +17,7 @@ type SeriesOptions = Pick<CheckOptions, "bug" | "out" | "rules" | "date">;
 interface Run {
   readonly subject: Subject;
   readonly verdict: RunVerdict;
-  readonly implied: Implied;
+  readonly isUpdateImplied: boolean;
 }
 
 /** Single runs of different clusters, with one verdict on what they have tested. A plan of null is that of the seed. */
@@ -65,13 +64,8 @@ export class ClusterSeries {
    */
   async conclude(): Promise<Tested> {
     const tally = tallyOf(this.#runs);
-    const implied = {
-      update: this.#runs.some(({ implied }) => implied.update),
-      agentTtl: this.#runs.some(
-        ({ implied, verdict }) => implied.agentTtl && verdict.tested?.agentExpiries !== undefined,
-      ),
-    };
-    const calls = { implied, dropped: [...this.#dropped.values()] };
+    const isUpdateImplied = this.#runs.some((run) => run.isUpdateImplied);
+    const calls = { isUpdateImplied, dropped: [...this.#dropped.values()] };
     const found = await reportOn({ tally, findings: [], doubts: tally.doubts }, "complete", calls);
     const report = withDoubtOfVersion(found, tally.subject.scenario, this.options);
     const errors = uncaughtLines(report.tested);
@@ -97,11 +91,11 @@ export class ClusterSeries {
     const plan = given === null ? null : checkedPlan(subject.scenario, given);
     const task = { ...subject, seed, plan, ends: "failure", triesPrograms } as const;
     const verdict = await THIS_THREAD.run(task);
-    const { implied } = cluster;
-    if (plan === null) return { subject, verdict, implied };
+    const { isUpdateImplied } = cluster;
+    if (plan === null) return { subject, verdict, isUpdateImplied };
     // The caller has asked for these faults, so the default budget must not excuse those that miss.
     const scenario = { ...subject.scenario, faults: { kind: "plan", plan } } as const;
-    return { subject: { ...subject, scenario }, verdict, implied };
+    return { subject: { ...subject, scenario }, verdict, isUpdateImplied };
   }
 }
 

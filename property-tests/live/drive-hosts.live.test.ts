@@ -100,9 +100,9 @@ describe.skipIf(whyNot("lab") !== null)("as a user with sudo behind a jump host"
     expect(orrery.errorOutput).toContain("\n0 changes would be made");
   });
 
-  test("with the profile fixed, a start that fails is named and ends with 1, and other units go on", async () => {
+  test("a start that fails is named and ends with 1, and other units go on", async () => {
     await start("bad.service", "[Service]\nType=oneshot\nExecStart=/bin/false\n");
-    orrery = drive("--apply", "--profile", "fixed");
+    orrery = drive("--apply");
     await orrery.waitForMessage('the job to start bad.service ended with "failed"');
     await orrery.waitForMessage("bad.service failed (exit-code)");
     await orrery.waitForMessage("beat.service is active");

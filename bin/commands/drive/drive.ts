@@ -11,11 +11,7 @@ import {
   type LostHostPolicy,
 } from "../../../adapters/twin/fleet/index.js";
 import { type Micros, SECOND } from "../../../core/kernel/index.js";
-import {
-  FLEET_DEFAULTS,
-  type FleetConfig,
-  type FleetProfile,
-} from "../../../core/models/fleet/index.js";
+import { FLEET_DEFAULTS, type FleetConfig } from "../../../core/models/fleet/index.js";
 import { printable } from "../../../core/view/index.js";
 import {
   guarded,
@@ -49,7 +45,6 @@ interface DriveFlags extends TlsFlags, SshFlags, UserFlag {
   readonly logSize: string;
   readonly logFiles: string;
   readonly ttl: string;
-  readonly profile: FleetProfile;
   readonly lostHost: LostHostPolicy;
   readonly for?: string;
   readonly unloadOnExit?: boolean;
@@ -79,14 +74,6 @@ export function driveCommand(): Command {
     .option("--metadata <key=value>", "fleet metadata of all hosts; can be repeated", append, [])
     .option("--ttl <duration>", "how long a host counts as alive after its last heartbeat", "30s")
     .option("--unload-on-exit", "stop and remove the units on the hosts at the end")
-    .addOption(
-      new Option(
-        "--profile <name>",
-        "behave as fleet 1.0, as its documentation says, or without its bugs",
-      )
-        .choices(["faithful", "documented", "fixed"] satisfies FleetProfile[])
-        .default(FLEET_DEFAULTS.profile),
-    )
     .addOption(
       new Option(
         "--lost-host <policy>",
@@ -193,7 +180,8 @@ function fleetConfig(flags: DriveFlags): Omit<FleetConfig, "machineId" | "public
     refuse("E_FLAG", "--ttl", JSON.stringify(flags.ttl), expected, "The default of fleet is 30s");
   }
   const { publicIp: _, ...defaults } = FLEET_DEFAULTS;
-  return { ...defaults, agentTtl, profile: flags.profile, metadata: readMetadata(flags.metadata) };
+  // Real hosts get the fleet that `cluster()` tests, without the bugs of fleet 1.0.
+  return { ...defaults, agentTtl, profile: "fixed", metadata: readMetadata(flags.metadata) };
 }
 
 function record(

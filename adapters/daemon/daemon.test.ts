@@ -131,7 +131,7 @@ test("datagrams that are no messages of a peer are dropped, and the log sums the
     datagram({ from: "a" }),
     ...["", "null", "{", Buffer.of(255, 0), datagram({ message: undefined })],
     datagram({ program: "other" }),
-    datagram({ message: [0.5] }),
+    datagram({ message: "huge" }).replace('"huge"', "1e999"),
     datagram({ message: "deep" }).replace('"deep"', `${"[".repeat(9_000)}${"]".repeat(9_000)}`),
     datagram({ message: 7 }),
   ])
@@ -263,9 +263,9 @@ test.each<[Effect, number]>([
 
 test("a step that breaks a rule ends the daemon with an error, and that repeats too", async () => {
   const { daemon } = await started(await alone());
-  expect(() => daemon.request([{ kind: "store", value: 0.5 }])).toThrow("request.0.value is 0.5");
+  expect(() => daemon.request([{ kind: "store", value: NaN }])).toThrow("request.0.value is NaN");
   daemon.request([{ kind: "send", to: "nobody", message: 1 }]);
-  await expect(daemon.ended).rejects.toThrow(/^runDaemon\(puppet\): .*expected one of the peers a/);
+  await expect(daemon.ended).rejects.toThrow(/^runDaemon\(puppet\): .*expected one of the hosts a/);
   const kinds = recordsOf(daemon.log).map(({ kind }) => kind);
   expect(kinds.slice(-4)).toEqual(["host.daemon-threw", "host.daemon-ended", "daemon.end", "end"]);
   expect(repeated(puppet, daemon.log).ok).toBe(true);

@@ -8,7 +8,7 @@ const FORMAT = 1;
 export const encode = (program: string, from: string, message: unknown): Buffer =>
   Buffer.from(JSON.stringify({ orrery: FORMAT, program, from, message }));
 
-/** A copy of the value as a reader of the log gets it, so -0 becomes 0. @throws Error unless it is JSON with integers */
+/** A copy of the value as a reader of the log gets it, so -0 becomes 0. @throws Error unless it is JSON */
 export const plainCopy = (name: string, value: unknown): unknown =>
   JSON.parse(JSON.stringify(new JsonCopier().copy(name, value)));
 

@@ -54,7 +54,7 @@ export interface RunningDaemon<State = unknown, Request = never> {
   /**
    * Delivers the stimulus `request`.
    *
-   * @throws TypeError unless the value is JSON with integers, and DaemonError if the daemon has ended
+   * @throws TypeError unless the value is JSON, and DaemonError if the daemon has ended
    */
   request(request: Request): void;
   /** Ends the daemon without a stimulus, and waits for the stores under way. It never rejects. */

@@ -6,7 +6,7 @@ import type { LogRecord } from "../../core/kernel/index.js";
 import { DaemonStates, snapshotOf } from "../../core/view/index.js";
 import { createSimulation, runToEnd } from "../../sim/runs/index.js";
 import { statesOf } from "../../sim/simulation/index.js";
-import { cluster, oneLeader, type Settings, unique } from "./index.js";
+import { cluster, linearizable, oneLeader, type Settings, unique } from "./index.js";
 
 const SECOND = 1_000_000;
 
@@ -269,11 +269,11 @@ test("a log has each state, and numbers its records as a run that skips the step
 test.each<[unknown, string]>([
   [
     { kind: "send", to: "d-9", message: 1 },
-    'the effect send has to: "d-9", expected one of the peers d-1',
+    'the effect send has to: "d-9", expected one of the hosts d-1',
   ],
-  [{ kind: "send", to: "d-1" }, "message is undefined, expected an integer"],
+  [{ kind: "send", to: "d-1" }, "message is undefined, expected a finite number"],
   [{ kind: "send", to: "d-1", message: { votes: new Set() } }, "message.votes is a Set, expected"],
-  [{ kind: "send", to: "d-1", message: [{ at: 0.5 }] }, "message.0.at is 0.5, expected"],
+  [{ kind: "send", to: "d-1", message: [{ at: Number.NaN }] }, "message.0.at is NaN, expected"],
   [
     { kind: "send", to: "d-1", message: "é".repeat(32_000) },
     "a message has 64002 bytes as JSON, expected at most 64000",
@@ -288,6 +288,36 @@ test.each<[unknown, string]>([
   expect(
     await failureOf(planned([], "2s").daemon(daemon, { copies: 1 }).check({ seeds: 1 })),
   ).toContain(reason);
+});
+
+test("fractions are plain data in requests, stores, facts, states and logs", async () => {
+  const requests = [{ at: "2s", to: "keeper-1", request: 0.1 }];
+  const subject = planned([]).daemon(keeper, { copies: 1, requests });
+  await subject
+    .eventually("kept", (now) => now.states(keeper)[0]?.value === 0.1)
+    .eventually("said", (now) => now.said("kept")[0]?.value === 0.1)
+    .check({ seeds: 1 });
+  expect(runToEnd({ scenario: subject.scenario, seed: 1 }).verdict).toBe("held");
+});
+
+test.each([false, undefined] as const)("a daemon can send to another one (etcd: %s)", (etcd) => {
+  const echo = defineDaemon<null, Ping>({
+    program: "echo",
+    create: () => null,
+    step(_state, stimulus, _now, { effects }) {
+      if (stimulus.kind === "message")
+        effects.push({ kind: "send", to: stimulus.from, message: stimulus.message });
+    },
+  });
+  const caller: typeof pinger = {
+    ...pinger,
+    create: (process) => pinger.create({ ...process, peers: ["echo-1"] }),
+  };
+  return cluster({ ...(etcd === false && { etcd }), duration: "5s", faults: "none" })
+    .daemon(echo, { copies: 1 })
+    .daemon(caller, { copies: 1 })
+    .eventually("echoed", (now) => now.states(caller)[0]?.got.get("echo-1")?.at(-1)?.n === 4)
+    .check({ seeds: 1 });
 });
 
 test("a step that returns its new state fails the check, because it would stand still", async () => {
@@ -349,11 +379,6 @@ test.each<[() => unknown, string]>([
     () =>
       cluster().daemon(keeper, { requests: [{ at: "1s", to: "keeper-4", request: 1 }] }).scenario,
     "daemon(keeper), requests[0]: found",
-  ],
-  [
-    () =>
-      cluster().daemon(keeper, { requests: [{ at: "1s", to: "keeper-1", request: 0.5 }] }).scenario,
-    "numbers are integers",
   ],
   [() => cluster().daemon(pinger).daemon(pinger).scenario, "ping"],
 ])("a wrong call says what is wrong (%#)", (call, message) => expect(call).toThrow(message));
@@ -465,4 +490,59 @@ test("a daemon that keeps time from passing is named, and does not hang the chec
   await expect(planned([]).daemon(busy).check({ seeds: 1 })).rejects.toThrow(
     "the daemon busy took thousands of steps",
   );
+});
+
+test.each([
+  [Infinity, /^fragile stayed down on fragile-1; from 0:00:0\S+ it exited with an error at each/],
+  [5, /^passed$/],
+])("a copy that fails at %d starts after a power loss gives %s", async (failures, result) => {
+  const fragile = defineDaemon<{ starts: number; boot: number }, never, number>({
+    program: "fragile",
+    create: ({ stored = 0, boot }) => ({ starts: stored + 1, boot }),
+    step({ starts, boot }, stimulus, _now, { effects }) {
+      if (stimulus.kind === "start") effects.push({ kind: "store", value: starts });
+      else if (boot > 1 && starts <= 1 + failures) effects.push({ kind: "exit", code: 1 });
+    },
+  });
+  const check = planned([{ kind: "crash", host: "fragile-1", at: "2s", for: "1s" }], "30s")
+    .daemon(fragile, { copies: 1 })
+    .eventually("all have started", (now) => now.states(fragile).every(({ starts }) => starts > 0))
+    .check({ seeds: 1 });
+  expect(await failureOf(check)).toMatch(result);
+});
+
+describe("linearizable", () => {
+  /** Reads at 1 s, 3 s, …, and writes in between. `answer` gives the result of each operation, if it has one. */
+  const checkStore = (answer: (n: number) => object | null) =>
+    failureOf(
+      planned([])
+        .daemon(
+          defineDaemon({
+            program: "store",
+            create: () => ({ n: 0 }),
+            step(state, _stimulus, _now, { facts, effects }) {
+              const id = ++state.n;
+              const result = answer(id);
+              facts.push({ kind: "call", id, op: id % 2 === 1 ? "read" : "write", value: 7 });
+              if (result !== null) facts.push({ kind: "return", id, ...result });
+              effects.push({ kind: "arm-timer", timer: "next", delay: SECOND });
+            },
+          }),
+          { copies: 1 },
+        )
+        .always("in order", linearizable())
+        .check({ seeds: 2 }),
+    );
+
+  test("is judged at the end, and fails at the time of the first wrong result", async () => {
+    expect(await checkStore((n) => ({ value: n === 1 || n >= 5 ? null : 7 }))).toMatch(
+      /read returned null.*"in order" was false at 0:00:05\.000/s,
+    );
+  });
+
+  test("has no verdict if no write ever returns", async () => {
+    expect(await checkStore((n) => (n === 1 ? { value: null } : null))).toMatch(
+      /^Could not tell: "in order" saw no write return in any run, and at most 1 of a run's 10 /,
+    );
+  });
 });

@@ -9,9 +9,16 @@ import {
   type RegisterOutput,
   register,
 } from "../../core/clients/linearizability/index.js";
-import { claimsOf, fieldsOf, noteRelevant, printable, type Said } from "../../core/view/index.js";
-import { Breach, type Predicate, PropertyMistake } from "../../sim/runs/index.js";
-import { CONTENDERS } from "../report/index.js";
+import {
+  claimsOf,
+  fieldsOf,
+  type Now,
+  noteRelevant,
+  printable,
+  type Said,
+} from "../../core/view/index.js";
+import { Breach, ofHistory, type Predicate, PropertyMistake } from "../../sim/runs/index.js";
+import { CALLS_OF, CONTENDERS, RESULTS_OF } from "../report/index.js";
 
 /** Steps after which the search for an order gives up: a few seconds. */
 const STEPS_MAX = 5_000_000;
@@ -116,9 +123,8 @@ export function linearizable(call = "call", result = "return"): Predicate {
   needWords("linearizable", call, result);
   const check = remembering((said) => {
     const history = historyOf(said, call);
-    // Any order explains writes alone.
-    const reads = history.filter(({ input, output }) => input.op !== "write" && output !== null);
-    if (isLinearizable(history)) return reads.length;
+    const answered = history.filter(({ output }) => output !== null).map(({ input }) => input.op);
+    if (isLinearizable(history)) return answered;
     // The shortest beginning of the history that has no order ends with the result to blame.
     let [low, high] = [0, said.length];
     while (high - low > 1) {
@@ -130,7 +136,7 @@ export function linearizable(call = "call", result = "return"): Predicate {
     const called = said.slice(0, high).findLast((each) => {
       return each.what === call && returned !== undefined && idOf(each) === idOf(returned);
     });
-    if (returned === undefined || called === undefined) return reads.length;
+    if (returned === undefined || called === undefined) return answered;
     const { op, key } = fieldsOf(called.value);
     const { value = null, swapped } = fieldsOf(returned.value);
     const outcome =
@@ -139,13 +145,27 @@ export function linearizable(call = "call", result = "return"): Predicate {
     const text = `${operation} ${outcome}, which no order of the operations explains`;
     throw new Breach(text, [called, returned]);
   });
-  return reading(result, (now) => {
-    const results = now.said(result);
+  const holds = reading(result, (now) => {
+    const [calls, results] = [now.said(call), now.said(result)];
     const last = results.at(-1)?.seq ?? -1;
-    const calls = now.said(call).filter(({ seq }) => seq < last);
-    noteRelevant(now, "results of read or cas", check(inOrder(calls, results)) ?? 0);
+    const judged = calls.filter(({ seq }) => seq < last);
+    noteOperations(now, calls, check(inOrder(judged, results)) ?? []);
     return true;
   });
+  return ofHistory(holds);
+}
+
+/** Counts the calls and results of each kind of operation, because a store that never answers keeps any order. */
+function noteOperations(now: Now, calls: readonly Said[], answered: readonly string[]): void {
+  // Any order explains writes alone.
+  noteRelevant(now, "results of read or cas", answered.filter((op) => op !== "write").length);
+  for (const op of ["read", "write", "cas"]) {
+    const called = calls.filter(({ value }) => fieldsOf(value).op === op).length;
+    if (called === 0) continue;
+    const returned = answered.filter((each) => each === op).length;
+    noteRelevant(now, CALLS_OF + op, called, "operations");
+    noteRelevant(now, RESULTS_OF + op, returned, "operations");
+  }
 }
 
 function isLinearizable(history: readonly Step[]): boolean {

@@ -20,7 +20,7 @@ export { junitXml, unfinishedXml } from "./junit.js";
 export type { ListedFinding } from "./listed.js";
 export { sentenceOf } from "./moments.js";
 export { podLines } from "./pods.js";
-export { CONTENDERS, whyUnjudgedInRun } from "./property-zeros.js";
+export { CALLS_OF, CONTENDERS, RESULTS_OF, whyUnjudgedInRun } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";
 export {
   type CheckReport,

@@ -21,6 +21,10 @@ const ACTIVE_MIN: Micros = SECOND / 10;
 /** The input under which `exclusive` counts the copies that have entered. */
 export const CONTENDERS = "copies that entered";
 
+/** The inputs under which `linearizable` counts each kind of operation begin with these words. */
+export const CALLS_OF = "calls of ";
+export const RESULTS_OF = "results of ";
+
 /** Its text continues a sentence that begins with the property's name. */
 type Doubt = Omit<Zero, "name">;
 
@@ -28,7 +32,15 @@ type Rule = (property: Property, counts: TestedProperty, tally: Tally) => Doubt 
 
 /** Properties that held without having been put to the test. The first rule that applies gives the reason. */
 export function propertyZeros(tally: Tally): Zero[] {
-  const rules: readonly Rule[] = [unsaid, cannotFail, unjudged, misspelt, shortLived, uncontended];
+  const rules: readonly Rule[] = [
+    unsaid,
+    cannotFail,
+    unjudged,
+    unanswered,
+    misspelt,
+    shortLived,
+    uncontended,
+  ];
   return (tally.subject.properties?.list ?? []).flatMap((property, i) => {
     const { name } = property;
     const counts = tally.tested.properties[i];
@@ -96,6 +108,22 @@ const unjudged: Rule = (property, counts, tally) => {
   return {
     text: `had nothing to judge: it found no ${emptyInputs(inputs).join(", ")} ${when}; ${advice}`,
     fails: isSearch(tally) && needsItems,
+  };
+};
+
+/** As in Jepsen, a history is worthless if a kind of operation has never succeeded. */
+const unanswered: Rule = (_, { inputs }, tally) => {
+  const named = (prefix: string): TestedInput[] =>
+    inputs.filter(({ kind, name }) => kind === "operations" && name.startsWith(prefix));
+  const silent = named(RESULTS_OF).filter(({ found }) => found === 0);
+  if (silent.length === 0) return null;
+  const kinds = silent.map(({ name }) => name.slice(RESULTS_OF.length)).join(" or ");
+  const [results, calls] = [RESULTS_OF, CALLS_OF].map((prefix) =>
+    named(prefix).reduce((sum, { most }) => sum + most, 0),
+  );
+  return {
+    text: `saw no ${kinds} return in any run, and at most ${results} of a run's ${calls} operations returned; a store that does not answer keeps any order`,
+    fails: isSearch(tally),
   };
 };
 

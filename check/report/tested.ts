@@ -26,6 +26,7 @@ const INPUTS: Readonly<Record<PropertyInput, (name: string) => string>> = {
   keys: () => "keys",
   lockHolders: () => "lockHolders",
   "ready-made": (name) => name,
+  operations: (name) => name,
 };
 
 /** Tells what runs have tested. Properties of kind `sometimes` are left out, because every report lists them. */

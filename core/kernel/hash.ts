@@ -72,7 +72,7 @@ function finish(lane: number): number {
  * Hashes a machine's state, as 16 hex digits. Equal states have equal hashes: the order of keys and set
  * items doesn't matter, and an `undefined` property counts as absent.
  *
- * @throws TypeError if the state holds anything but plain data: fractions, NaN, functions, class instances
+ * @throws TypeError if the state holds anything but plain data: NaN, functions, class instances
  */
 export function hashState(value: unknown): string {
   const hash = createHash();
@@ -81,12 +81,28 @@ export function hashState(value: unknown): string {
   return hashHex(hash);
 }
 
-const TAG = { null: 1, false: 2, true: 3, integer: 4, text: 5, list: 6, object: 7, map: 8, set: 9 };
+const TAG = {
+  null: 1,
+  false: 2,
+  true: 3,
+  integer: 4,
+  text: 5,
+  list: 6,
+  object: 7,
+  map: 8,
+  set: 9,
+  fraction: 10,
+};
 
 function walk(hash: Hash, value: unknown): void {
   switch (typeof value) {
     case "number":
-      if (!Number.isSafeInteger(value)) throw new TypeError(`not an integer in a state: ${value}`);
+      if (!Number.isFinite(value)) throw new TypeError(`not a finite number in a state: ${value}`);
+      if (!Number.isSafeInteger(value)) {
+        hashWord(hash, TAG.fraction);
+        walk(hash, String(value));
+        return;
+      }
       hashWord(hash, TAG.integer);
       hashWord(hash, value | 0);
       hashWord(hash, Math.floor(value / 0x1_0000_0000) | 0);

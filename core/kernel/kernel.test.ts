@@ -86,7 +86,8 @@ test("states that differ hash differently", () => {
 });
 
 test("values that are not allowed in a state are refused", () => {
-  expect(() => hashState({ half: 0.5 })).toThrow(TypeError);
+  expect(() => hashState({ half: Number.NaN })).toThrow(TypeError);
+  expect(hashState(0.5)).not.toBe(hashState(0.25));
   expect(() => hashState(() => 1)).toThrow(TypeError);
   expect(() => hashState(new URL("http://127.0.0.1"))).toThrow(TypeError);
 });

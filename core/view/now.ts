@@ -73,7 +73,7 @@ export interface Now {
 
 /**
  * What a property can read: a member of `Now`; a `field` of one of its programs; the state of hosts, etcd and faults
- * (`cluster`), which is never empty; or the claims that matter to a `ready-made` property.
+ * (`cluster`), which is never empty; the claims that matter to a `ready-made` property; or the `operations` of a history.
  */
 export type PropertyInput =
   | "cluster"
@@ -85,7 +85,8 @@ export type PropertyInput =
   | "stored"
   | "keys"
   | "lockHolders"
-  | "ready-made";
+  | "ready-made"
+  | "operations";
 
 /** What a `Now` needs beside the view. */
 export interface NowOptions {
@@ -229,9 +230,14 @@ function isWord(field: string): boolean {
 }
 
 /** Lets a ready-made property report how many of the claims could have made it fail. */
-export function noteRelevant(now: Now, name: string, count: number): void {
+export function noteRelevant(
+  now: Now,
+  name: string,
+  count: number,
+  kind: PropertyInput = "ready-made",
+): void {
   // A `Now` of an older copy of Orrery lacks it.
-  Reflect.get(now, ON_INPUT)?.("ready-made", name, count);
+  Reflect.get(now, ON_INPUT)?.(kind, name, count);
 }
 
 /** The claims behind a `Now`, for ready-made properties, which also ask since when a copy lives. */

@@ -92,6 +92,7 @@ export { type Broken, brokenIn, isProperty, labelOf } from "./properties/broken.
 export { namedProperty, PROPERTY_NAMES } from "./properties/named-properties.js";
 export {
   Breach,
+  ofHistory,
   PROPERTY_KINDS,
   type Predicate,
   type Property,

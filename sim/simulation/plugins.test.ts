@@ -96,7 +96,10 @@ test("an invariant of a plugin fails the run", () => {
 
 test.each<[Parameters<typeof pluginOf>[0], string]>([
   [(_s, _i, _n, { facts }) => facts.push({ kind: "host.up" }), "the fact host.up has no sentence"],
-  [(state) => Object.assign(state, { share: 0.5 }), "state.share is 0.5, expected an integer"],
+  [
+    (state) => Object.assign(state, { share: 0 / 0 }),
+    "state.share is NaN, expected a finite number",
+  ],
   [(_s, _i, _n, { effects }) => effects.push({ kind: "fly" } as never), "found the effect fly"],
   [
     (_s, _i, _n, { effects }) =>

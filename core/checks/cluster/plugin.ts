@@ -82,15 +82,22 @@ export function combinePlugins(
     take(`invariant ${name}`);
     invariants[name] = invariantOf(invariant, world?.statesOf);
   }
+  const receiversOf = (program: string) =>
+    [...(world?.peersOf(program) ?? [])].map(([host, node]) => [host, { node, program }] as const);
+  const all = plugins.flatMap(({ daemons = [] }) =>
+    daemons.flatMap(({ program }) => receiversOf(program)),
+  );
   const kinds = plugins.flatMap(({ daemons = [], facts: sentences }) =>
     daemons.map((daemon) => {
       take(`daemon ${daemon.program}`);
-      const [peers, steps] = [world?.peersOf(daemon.program), world?.steps ?? "counted"];
+      const own = receiversOf(daemon.program);
+      // On a host with several daemons, a copy of the sender gets the message.
+      const receivers = new Map([...all, ...own]);
+      const steps = world?.steps ?? "counted";
       const onStep = (hasWorked: boolean): void => world?.onStep?.(daemon.program, hasWorked);
-      const options = { sentences, steps, onStep, peers: [...(peers?.keys() ?? [])] };
-      return daemonKindOf(guarded(daemon as AnyDaemon, options), {
-        peers,
-      });
+      const options = { sentences, steps, onStep, peers: [...receivers.keys()] };
+      const peers = own.map(([host]) => host);
+      return daemonKindOf(guarded(daemon as AnyDaemon, options), { peers, receivers });
     }),
   );
   if (programs.length > 0) kinds.push(programKindOf(programs.map(({ module }) => module)));

@@ -204,7 +204,7 @@ function checkedEffect(
   checkFields(effect);
   if (effect.kind === "send")
     throw new Mistake(
-      `the effect send has to: ${JSON.stringify(effect.to)}, expected one of the peers ${[...peers].join(", ")}`,
+      `the effect send has to: ${JSON.stringify(effect.to)}, expected one of the hosts ${[...peers].join(", ")}`,
     );
   if (effect.kind === "store")
     return { kind: "store", value: copier.copy("the stored value", effect.value) };

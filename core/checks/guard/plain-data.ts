@@ -21,7 +21,7 @@ const isScalar = (value: unknown): boolean =>
   typeof value === "boolean" ||
   value === null ||
   value === undefined ||
-  Number.isSafeInteger(value);
+  Number.isFinite(value);
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object") return false;
@@ -72,7 +72,11 @@ export function checkPlain(name: string, value: unknown): void {
   try {
     if (!isScalar(value)) visit(value, 0);
   } catch (error) {
-    throw explained(name, error, "an integer, string, boolean, null, array, object, Map or Set");
+    throw explained(
+      name,
+      error,
+      "a finite number, string, boolean, null, array, object, Map or Set",
+    );
   }
 }
 
@@ -88,7 +92,7 @@ export class JsonCopier {
       if (value === undefined) throw new NotPlain(value);
       return this.#copy(value, 0);
     } catch (error) {
-      throw explained(name, error, "an integer, string, boolean, null, array or object");
+      throw explained(name, error, "a finite number, string, boolean, null, array or object");
     }
   }
 

@@ -59,7 +59,7 @@ export type DaemonEffect<Message = never, Stored = never> =
   | { readonly kind: "exit"; readonly code: number }
   /** `systemctl reboot`. */
   | { readonly kind: "reboot"; readonly reason: string }
-  /** A datagram to one of `peers`. It may be lost, arrive twice, or overtake another. */
+  /** A datagram to the daemon on a host, such as one of `peers`. It may be lost, arrive twice, or overtake another. */
   | IfDeclared<Message, { readonly kind: "send"; readonly to: string; readonly message: Message }>
   /** Replaces the durable value. If the process ends before the stimulus `stored`, the next one may get an earlier value. */
   | IfDeclared<Stored, { readonly kind: "store"; readonly value: Stored }>;

@@ -22,10 +22,18 @@ import type {
   DaemonFact,
 } from "./define.js";
 
+/** The daemon that gets the messages to a host. */
+export interface Receiver {
+  readonly node: NodeIndex;
+  readonly program: string;
+}
+
 /** How a run has set a daemon up. */
 export interface DaemonSetup {
-  /** The hosts of its copies, by name. Default: none. */
-  readonly peers?: ReadonlyMap<string, NodeIndex> | undefined;
+  /** The hosts of its copies. Default: none. */
+  readonly peers?: readonly string[];
+  /** All hosts to which it can send, by name. Default: none. */
+  readonly receivers?: ReadonlyMap<string, Receiver>;
 }
 
 /** For the bandwidth of links. Measuring each message would cost more than its step. */
@@ -34,7 +42,7 @@ const MESSAGE_BYTES = 120;
 /** Returns the row of the table of daemons that runs a definition. Each process has a machine of its own. */
 export function daemonKindOf(
   given: DaemonDefinition | AnyDaemon,
-  { peers = new Map() }: DaemonSetup = {},
+  { peers = [], receivers = new Map() }: DaemonSetup = {},
 ): DaemonKind<unknown> {
   // It only ever gets the stimuli that its own effects, or those of its copies, have asked for.
   const definition = given as AnyDaemon;
@@ -45,7 +53,7 @@ export function daemonKindOf(
     const facts = step.out.facts as Sink<DaemonFact>;
     const effects: AnyEffect[] = [];
     definition.step(daemon.machine.state, stimulus, step.now, { facts, effects });
-    for (const effect of effects) perform(step, daemon, effect, peers);
+    for (const effect of effects) perform(step, daemon, effect, receivers);
   };
   return {
     name: program,
@@ -53,7 +61,7 @@ export function daemonKindOf(
     start(step, daemon, argv) {
       const { unit } = daemon;
       step.out.facts.push({ kind: "host.daemon-started", program, unit });
-      const state = definition.create(processOf(step, daemon, argv, [...peers.keys()]));
+      const state = definition.create(processOf(step, daemon, argv, [...peers]));
       daemon.machine = { state, timers: new Set() };
       deliverTo(step, daemon, { kind: "start" });
     },
@@ -66,7 +74,7 @@ export function daemonKindOf(
     stop(step, daemon) {
       const { host, out } = step;
       for (const timer of [...(daemon.machine?.timers ?? [])]) {
-        perform(step, daemon, { kind: "cancel-timer", timer }, peers);
+        perform(step, daemon, { kind: "cancel-timer", timer }, receivers);
       }
       clientGone(step, `daemon:${daemon.pid}`);
       out.facts.push({ kind: "host.daemon-ended", program, unit: daemon.unit });
@@ -140,16 +148,16 @@ function perform(
   step: HostStep,
   { name: program, pid, machine }: Daemon,
   effect: AnyEffect,
-  peers: ReadonlyMap<string, NodeIndex>,
+  receivers: ReadonlyMap<string, Receiver>,
 ): void {
   switch (effect.kind) {
     case "send": {
-      const to = peers.get(effect.to);
-      if (to === undefined) throw new RangeError(`${effect.to} is no peer of ${program}`);
+      const to = receivers.get(effect.to);
+      if (to === undefined) throw new RangeError(`${effect.to} has no daemon`);
       const from = step.host.config.name;
       const stimulus = { kind: "message", from, message: effect.message } as const;
-      const packet = { kind: "daemon", program, stimulus } as const;
-      step.out.effects.push({ kind: "send", to, packet, bytes: MESSAGE_BYTES });
+      const packet = { kind: "daemon", program: to.program, stimulus } as const;
+      step.out.effects.push({ kind: "send", to: to.node, packet, bytes: MESSAGE_BYTES });
       return;
     }
     case "store":

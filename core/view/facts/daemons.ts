@@ -118,7 +118,7 @@ const DROPS: Readonly<Record<string, string>> = {
   noPeer: "not from a peer's address",
   noMessage: "no message",
   otherProgram: "of another program",
-  notPlain: "not JSON with integers",
+  notPlain: "not plain data",
 };
 
 function dropText({ number, text }: Reader<"count" | "reason" | "from">): string {

@@ -8,6 +8,7 @@ import { INPUTS_MAX, type TestedInput } from "./tested.js";
  */
 const SPECIFICITY: Readonly<Record<PropertyInput, number>> = {
   cluster: 0,
+  operations: 0,
   programs: 1,
   field: 2,
   said: 2,

@@ -208,6 +208,7 @@ export class JudgedRun {
     const { simulation, watched } = this;
     const { until = null, tracedWord } = this.#options;
     const found = this.#found;
+    watched?.monitor.judgeHistories(simulation.at);
     const property = this.#violated;
     if (property !== null) found.blame(property);
     const summary = until === null && property === null ? simulation.finish(hashed) : null;

@@ -22,7 +22,7 @@ import { NO_ETCD } from "../../simulation/index.js";
 import { InputCounter } from "../counts/count-inputs.js";
 import type { TestedProperty } from "../counts/tested.js";
 import { type Broken, brokenIn } from "../properties/broken.js";
-import { evaluate, type Property, PropertyMistake } from "../properties/property.js";
+import { evaluate, isOfHistory, type Property, PropertyMistake } from "../properties/property.js";
 import type { RunJudge } from "./run-judge.js";
 import { StoredKeys } from "./stored-keys.js";
 
@@ -51,6 +51,7 @@ const UNSEEN_MAX = 1_000;
 /** A property that has not been decided yet. */
 interface Open {
   readonly property: Property;
+  readonly isOfHistory: boolean;
   /** Since when an exception lasts; null if none does. */
   exceptionSince: Micros | null;
   /** Whether that exception was open at the end of the scenario, so that the run goes on for it. */
@@ -71,6 +72,8 @@ export class PropertyMonitor {
   readonly reached = new Set<Property>();
   /** The units that properties asked for, and whether any host had loaded them. */
   readonly units = new Map<string, boolean>();
+  /** Whether histories wait for `finish` or `judgeHistories`. */
+  defersHistories = false;
 
   readonly #view: LiveView;
   readonly #claims: Claims;
@@ -88,8 +91,10 @@ export class PropertyMonitor {
   #keysRead = -1;
   /** The same for the steps of daemons. */
   #stepsRead = -1;
-  /** Once a property reads states, it is evaluated after each step. A new `Now` would cost more than that step, so this one moves on. */
+  /** A new `Now` would cost more than a step of a daemon, so this one moves on. */
   #moving: (Now & { seconds: number }) | null = null;
+  /** That of the present evaluation, in a run without daemons. */
+  #still: Now | null = null;
   /** The records that the view lacks. Properties of daemons seldom ask for it. */
   readonly #unseen: LogRecord[] = [];
   /** The inputs of the property that is being evaluated. */
@@ -112,6 +117,7 @@ export class PropertyMonitor {
     this.#claims = new Claims((node) => this.#view.names.ofNode(node));
     this.#open = properties.map((property) => ({
       property,
+      isOfHistory: isOfHistory(property),
       exceptionSince: null,
       isAwaited: false,
       inputs: new InputCounter(),
@@ -170,7 +176,7 @@ export class PropertyMonitor {
   record(record: LogRecord): void {
     // Only a run that is logged has these, and it must be judged like any other.
     if (record.kind === "host.daemon-stepped") return;
-    if (this.#unseen.push(record) >= UNSEEN_MAX || this.#stepsRead < 0) this.#catchUp();
+    if (this.#unseen.push(record) >= UNSEEN_MAX || !this.#hasDaemons) this.#catchUp();
     this.#claims.append(record);
     if (this.broken === null) for (const judge of this.#judges) judge.record(record);
     this.#changed = true;
@@ -207,9 +213,19 @@ export class PropertyMonitor {
   finish(at: Micros, withinMax: Micros): void {
     if (this.broken !== null || this.#finishedAt <= at) return;
     this.#finishedAt = at;
+    this.defersHistories = false;
     this.#evaluate(at, true);
     for (const open of this.#open)
       open.isAwaited = open.exceptionSince !== null && open.property.within <= withinMax;
+  }
+
+  /** Judges the histories of a run that ends before its scenario. */
+  judgeHistories(at: Micros): void {
+    if (this.broken !== null || !this.defersHistories) return;
+    this.defersHistories = false;
+    this.#still = null;
+    for (const open of this.#open)
+      if (open.isOfHistory) this.broken ??= this.#judge(open, at, false);
   }
 
   /**
@@ -231,10 +247,17 @@ export class PropertyMonitor {
   }
 
   #now(at: Micros): Now {
-    if (this.#stepsRead < 0) return nowOf(this.view, { ...this.#options(), at });
+    if (!this.#hasDaemons) {
+      this.#still ??= nowOf(this.view, { ...this.#options(), at });
+      return this.#still;
+    }
     this.#moving ??= movingNow(() => this.view, at, this.#options());
     this.#moving.seconds = at / SECOND;
     return this.#moving;
+  }
+
+  get #hasDaemons(): boolean {
+    return this.#daemons !== null && this.#daemons.steps() > 0;
   }
 
   #options(): NowOptions {
@@ -273,48 +296,52 @@ export class PropertyMonitor {
   }
 
   #evaluate(at: Micros, ends: boolean): void {
-    let now = this.#now(at);
+    this.#still = null;
     for (const open of this.#open) {
-      const { kind, name, within } = open.property;
-      if (kind === "eventually" ? !ends : this.reached.has(open.property)) continue;
-      this.#inputs = open.inputs;
-      open.inputs.at = at;
-      let answer = evaluate(open.property, now, ends);
-      if (
-        this.#watchesFields &&
-        typeof answer === "string" &&
-        answer.startsWith("DataCloneError")
-      ) {
-        // Counting must not fail a property that clones `now.programs`.
-        this.#watchesFields = false;
-        this.#moving = null;
-        now = this.#now(at);
-        answer = evaluate(open.property, now, ends);
-      }
-      open.isSatisfied ||= answer === (kind !== "never");
-      if (kind === "sometimes") {
-        if (answer === true) this.reached.add(open.property);
-      } else if (answer === (kind !== "never")) {
-        open.exceptionSince = null;
-        open.isAwaited = false;
-      } else {
-        open.exceptionSince ??= at;
-        if (at - open.exceptionSince < within) continue;
-        this.broken =
-          typeof answer === "object"
-            ? {
-                kind,
-                name,
-                detail: answer.message,
-                at,
-                claims: answer.claims.map(({ seq }) => seq),
-              }
-            : { kind, name, detail: typeof answer === "string" ? answer : "", at };
-        return;
-      }
+      if (open.property.kind === "eventually" ? !ends : this.reached.has(open.property)) continue;
+      if (open.isOfHistory && this.defersHistories) continue;
+      this.broken = this.#judge(open, at, ends);
+      if (this.broken !== null) return;
     }
     for (const judge of this.#judges) this.broken ??= judge.brokenAt(at, ends);
     this.#findUnits();
+  }
+
+  #judge(open: Open, at: Micros, ends: boolean): Broken | null {
+    const { kind, name, within } = open.property;
+    this.#inputs = open.inputs;
+    open.inputs.at = at;
+    let answer = evaluate(open.property, this.#now(at), ends);
+    if (this.#watchesFields && typeof answer === "string" && answer.startsWith("DataCloneError")) {
+      // Counting must not fail a property that clones `now.programs`.
+      this.#watchesFields = false;
+      this.#moving = null;
+      this.#still = null;
+      answer = evaluate(open.property, this.#now(at), ends);
+    }
+    const isWanted = answer === (kind !== "never");
+    open.isSatisfied ||= isWanted;
+    if (kind === "sometimes") {
+      if (isWanted) this.reached.add(open.property);
+      return null;
+    }
+    if (isWanted) {
+      open.exceptionSince = null;
+      open.isAwaited = false;
+      return null;
+    }
+    open.exceptionSince ??= at;
+    if (at - open.exceptionSince < within) return null;
+    if (typeof answer !== "object")
+      return { kind, name, detail: typeof answer === "string" ? answer : "", at };
+    const last = open.isOfHistory ? answer.claims.at(-1) : undefined;
+    return {
+      kind,
+      name,
+      detail: answer.message,
+      at: last === undefined ? at : Math.round(last.seconds * SECOND),
+      claims: answer.claims.map(({ seq }) => seq),
+    };
   }
 
   /** Notes which of the units that properties asked for exist. */

@@ -15,6 +15,7 @@ import { createSimulation, type RunOrigin, runHeader } from "../run.js";
 import { Assertions } from "./assertions.js";
 import { Audits } from "./audits.js";
 import { Crashes } from "./crashes.js";
+import { DaemonStaysDown } from "./daemon-stays-down.js";
 import { GoTests } from "./go-tests.js";
 import { LeftDown } from "./left-down.js";
 import { PodsJudge } from "./pods.js";
@@ -26,7 +27,8 @@ import { StaysDown } from "./stays-down.js";
 
 /** If several fail at once, the first is reported. */
 function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
-  if (scenario.programs === undefined) return [];
+  if (scenario.programs === undefined)
+    return scenario.plugins ? [new DaemonStaysDown(scenario.allowUntested ?? [])] : [];
   if (runsGoTests(scenario)) return [new GoTests()];
   const audits = scenario.workload ? new Audits(scenario.workload.onlyReads === true) : null;
   const trial = trialOf(scenario);
@@ -98,6 +100,8 @@ export class WatchedRun {
       this.judges,
       daemonsOf(this.simulation),
     );
+    // A run of programs takes far longer than its judgements, so it should end at its first wrong result.
+    this.monitor.defersHistories = origin.scenario.programs === undefined;
     for (const record of opening) this.monitor.record(record);
   }
 
@@ -152,7 +156,9 @@ export function runWatched(
       run.advance(simulation.at + strideOf(origin.scenario, simulation.at, SECOND)) &&
       monitor.broken === null
     ) {
-      if (simulation.at > until) return monitor;
+      if (simulation.at <= until) continue;
+      monitor.judgeHistories(simulation.at);
+      return monitor;
     }
     if (monitor.broken === null) simulation.finish(false);
   } catch (error) {

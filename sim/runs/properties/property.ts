@@ -111,3 +111,13 @@ export function evaluate(
 export function wordOf(holds: Predicate): string | null {
   return "word" in holds && typeof holds.word === "string" ? holds.word : null;
 }
+
+/**
+ * Marks a property of a history that stays false once it is false, and whose `Breach` ends with the claim that made it so.
+ * One judgement at the end of a run is then as good as one after each claim.
+ */
+export const ofHistory = (holds: Predicate): Predicate =>
+  Object.assign(holds, { isOfHistory: true });
+
+export const isOfHistory = ({ holds, kind, within }: Property): boolean =>
+  "isOfHistory" in holds && kind === "always" && within === 0;

@@ -7,16 +7,16 @@ import { defineAction } from "./define.js";
 /** A client whose connection is refused tries again after this time. */
 const RETRY: Micros = 100 * MILLISECOND;
 
-const hasOnlyIntegers = (value: unknown): boolean =>
+const hasOnlyFiniteNumbers = (value: unknown): boolean =>
   typeof value === "number"
-    ? Number.isSafeInteger(value)
-    : typeof value !== "object" || Object.values(value ?? {}).every(hasOnlyIntegers);
+    ? Number.isFinite(value)
+    : typeof value !== "object" || Object.values(value ?? {}).every(hasOnlyFiniteNumbers);
 
 const value = z
   .unknown()
   .refine(
-    (given) => given !== undefined && hasOnlyIntegers(given),
-    "plain data whose numbers are integers",
+    (given) => given !== undefined && hasOnlyFiniteNumbers(given),
+    "plain data whose numbers are finite",
   );
 
 /** A request waits until its daemon runs, so that none is lost in silence. No link delays it. */

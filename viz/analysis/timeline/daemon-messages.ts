@@ -3,7 +3,7 @@ import type { LoggedFact } from "./facts.js";
 import { Indexes } from "./indexes.js";
 import type { RecordStore } from "./store.js";
 
-/** A message between two copies of a daemon. Its content stays in the log. */
+/** A message between two copies of daemons. Its content stays in the log. */
 export interface DaemonMessage {
   readonly from: string;
   readonly to: string;
@@ -45,19 +45,19 @@ export class DaemonMessages {
   }
 
   /** Takes an effect `send` of a step. */
-  send({ index, host, data }: LoggedFact, send: Fields, effect: number): void {
+  send({ index, host }: LoggedFact, send: Fields, effect: number): void {
     const to = textOf(send, "to");
     const message = this.#add(index, { from: host, to, sent: index, effect });
-    const key = JSON.stringify([data.program, host, to, send.message]);
+    const key = JSON.stringify([host, to, send.message]);
     const equal = this.#equal.get(key);
     if (equal === undefined) this.#equal.set(key, [message]);
     else equal.push(message);
   }
 
   /** Takes a stimulus `message`, before the effects of its step. */
-  arrive({ index, host, data }: LoggedFact, stimulus: Fields): DaemonMessage {
+  arrive({ index, host }: LoggedFact, stimulus: Fields): DaemonMessage {
     const from = textOf(stimulus, "from");
-    const equal = this.#equal.get(JSON.stringify([data.program, from, host, stimulus.message]));
+    const equal = this.#equal.get(JSON.stringify([from, host, stimulus.message]));
     const message =
       this.#choose(equal ?? [], index) ??
       this.#add(index, { from, to: host, sent: -1, effect: -1 });

@@ -39,9 +39,21 @@ test("a unit of a dead host is down for as long as under drive, which gives a ho
   expect(await messageOf(check("1m"))).toBe("it passed");
 });
 
-test("the default faults last long enough for fleet to give a host up", async () => {
-  const tested = await web
-    .sometimes("it runs", (now) => now.running("web.service").length === 1)
+test("a service that systemd has restarted still moves when its host dies", () =>
+  cluster({
+    faults: { plan: [{ at: "10s", for: "1ms", kind: "kill-process", host: "host-2", unit: "web.service" }] },
+  })
+    .unit("web.service", `${UNIT}\nRestart=always\nRestartSec=3`)
+    .at("5s", "start web.service")
+    .at("20s", "power-off host-2")
+    .eventually("it runs", (now) => now.running("web.service").length === 1)
+    .check({ seeds: 2 }));
+
+test("the default faults last long enough for fleet to give a host up, and the run until its units are back", async () => {
+  const tested = await cluster()
+    .unit("web.service", `${UNIT}\nRestart=always\nRestartSec=3`)
+    .at("5s", "start web.service")
+    .eventually("it runs once", (now) => now.running("web.service").length === 1)
     .check({ seeds: 20, tested: true });
   expect(tested.agentExpiries).toBeGreaterThanOrEqual(4);
 });

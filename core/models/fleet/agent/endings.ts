@@ -4,6 +4,9 @@ import type { Order } from "../process/index.js";
 import { callEtcd, fixesOf, type Step } from "../process/index.js";
 import { baseName, writeEnding } from "../registry/index.js";
 
+/** No order has this revision, so writing it withdraws an ending. */
+const NOT_ENDED = 0 as Revision;
+
 /** Reads the orders from a reply to `/job`, and writes the endings again that are missing there. */
 export function takeOrders(step: Step, reply: EtcdReply): void {
   const { agent } = step.state;
@@ -28,7 +31,7 @@ export function takeOrders(step: Step, reply: EtcdReply): void {
 export function hasEnded(step: Step, unit: string): boolean {
   const order = step.state.agent.orders.get(unit);
   if (order === undefined) return false;
-  return order.ended === String(order.index) || step.state.agent.endings.get(unit) === order.index;
+  return String(step.state.agent.endings.get(unit) ?? order.ended) === String(order.index);
 }
 
 /** Records that the agent starts the unit, with the order it was last read with. */
@@ -53,6 +56,8 @@ export function noteStatus(step: Step, { name: unit, activeState }: UnitStatus):
     case "activating":
     case "reloading":
       agent.running.add(unit);
+      // With `Restart=`, a unit is failed or inactive for a moment before systemd starts it again.
+      if (agent.startedFor.has(unit) && hasEnded(step, unit)) noteEnding(step, unit, NOT_ENDED);
       return;
     case "deactivating":
       agent.running.delete(unit);
@@ -61,11 +66,17 @@ export function noteStatus(step: Step, { name: unit, activeState }: UnitStatus):
     case "failed": {
       const index = agent.startedFor.get(unit);
       if (!agent.running.delete(unit) || index === undefined) return;
-      agent.endings.set(unit, index);
-      agent.upToDate = false;
-      announceEnding(step, unit, index);
+      noteEnding(step, unit, index);
     }
   }
+}
+
+/** Writes the ending now. The next pass looks whether it has arrived. */
+function noteEnding(step: Step, unit: string, index: Revision): void {
+  const { agent } = step.state;
+  agent.endings.set(unit, index);
+  agent.upToDate = false;
+  announceEnding(step, unit, index);
 }
 
 function announceEnding(step: Step, unit: string, index: Revision): void {

@@ -41,7 +41,9 @@ test("a unit of a dead host is down for as long as under drive, which gives a ho
 
 test("a service that systemd has restarted still moves when its host dies", () =>
   cluster({
-    faults: { plan: [{ at: "10s", for: "1ms", kind: "kill-process", host: "host-2", unit: "web.service" }] },
+    faults: {
+      plan: [{ at: "10s", for: "1ms", kind: "kill-process", host: "host-2", unit: "web.service" }],
+    },
   })
     .unit("web.service", `${UNIT}\nRestart=always\nRestartSec=3`)
     .at("5s", "start web.service")

@@ -116,9 +116,9 @@ test("only the routes that were tested have survived", () => {
   );
 });
 
-test("the first line of a pass says that races on SQLite are hardly tested", () => {
+test("the first line of a pass says so if the races in SQLite were not tested", () => {
   const result = { ...resultOf(routeOf()), hasUnseenStatements: true as const };
-  expect(routesSentence(result)).toMatch(/With SQLite, most races are not found\.$/);
+  expect(routesSentence(result)).toMatch(/Races in SQLite were not tested\.$/);
 });
 
 test("a route with a gap has not survived, and a strict check counts it", () => {

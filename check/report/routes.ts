@@ -81,25 +81,16 @@ export function routesSentence({ routes = [], hasUnseenStatements }: TrialsResul
       ? []
       : [`${counted(partly, "route was", "routes were")} tested only in part.`]),
     ...(rest === 0 ? [] : [`${counted(rest, "other route was", "other routes were")} not tested.`]),
-    ...(hasUnseenStatements ? ["With SQLite, most races are not found."] : []),
+    ...(hasUnseenStatements ? ["Races in SQLite were not tested."] : []),
   ].join(" ");
 }
 
 /** The details under the totals. */
-export function routeLines({
-  routes = [],
-  rowless = [],
-  hasUnseenStatements,
-}: TrialsResult): string[] {
+export function routeLines({ routes = [], rowless = [] }: TrialsResult): string[] {
   const hasNotes = routes.some(({ notes }) => notes.length > 0);
   return [
     ...(rowless.length > 0
       ? [`not tried, because they changed no row: ${limited(rowless).join(", ")}`]
-      : []),
-    ...(hasUnseenStatements
-      ? [
-          "SQLite's statements are not seen, so two requests only began at the same moment; that misses most races",
-        ]
       : []),
     ...(hasNotes
       ? ["a note is a difference that no read shows, or that a retry mends; --json has them"]

@@ -1,11 +1,11 @@
 /** Says what the trials of a route do not cover. `ok` is only for a route whose effects were compared and judged. */
-import { isWriteRequest } from "../trials/index.js";
+import { isWriteRequest, unseenSqlite } from "../trials/index.js";
 import { fieldsOf, isPassword } from "../visit/index.js";
 import type { Bench } from "./bench.js";
 import { differsAtAll } from "./changes.js";
 import { isConfirmed, isSafe } from "./plan.js";
 import type { Step } from "./record.js";
-import { whyNotUndone } from "./usual.js";
+import { OF_SQLITE, whyNotUndone } from "./usual.js";
 
 /** A read may keep such rows without being a write for its user. */
 const OF_VISITORS = /session|cache/i;
@@ -20,6 +20,10 @@ export function hiddenIn({ restless, stores }: Bench, { before, after, points }:
     (name) => `its change of ${name} is not compared, since that also happens without any request`,
   );
 }
+
+/** Says so if a request could not be delayed in SQLite. It follows "but". */
+export const racesLeftOut = ({ stores }: Bench, { points }: Step): string[] =>
+  stores.hasFiles ? unseenSqlite(points, OF_SQLITE) : [];
 
 /** Why a confirmed request without any compared change is not known to be harmless. Undefined for a search, or a login that moves a time. */
 export function doubtAboutRowless(bench: Bench, step: Step): string | undefined {

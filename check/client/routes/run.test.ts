@@ -321,7 +321,7 @@ test("a state that a reset has left is not tried again with a kill", async () =>
   });
 });
 
-test("with SQLite, the server is killed between commits, at most six times", async () => {
+test("with an SQLite that shows no statements, the server is killed between commits, and races are left out", async () => {
   const commits: Handler = async ({ insert, touch }) => {
     await insert("notes");
     for (let i = 0; i < 9; i++) await touch("unlink app.db-journal", { kind: "file call" });
@@ -330,7 +330,14 @@ test("with SQLite, the server is killed between commits, at most six times", asy
     await tried({ routes: { "POST /notes": commits }, stores: { hasFiles: true } }),
   ).toMatchObject({
     counts: { kills: 6 },
-    routes: [{ gaps: ["it was killed after only 6 of its 8 commits"] }],
+    routes: [
+      {
+        gaps: [
+          expect.stringMatching(/^races were not tested, because web has SQLite without/),
+          "it was killed after only 6 of its 8 commits",
+        ],
+      },
+    ],
     hasUnseenStatements: true,
   });
 });

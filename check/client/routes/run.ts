@@ -32,7 +32,7 @@ import {
 } from "../trials/index.js";
 import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Bench, Stuck, Untested } from "./bench.js";
-import { doubtAboutRowless, hiddenIn, onlyLogsIn, storingReads } from "./gaps.js";
+import { doubtAboutRowless, hiddenIn, onlyLogsIn, racesLeftOut, storingReads } from "./gaps.js";
 import { isConfirmed, lacksViews, type Route, rivalOf, routesOf, viewsOf } from "./plan.js";
 import { sendProgress } from "./progress.js";
 import { record, type Step } from "./record.js";
@@ -78,6 +78,7 @@ async function httpServers(client: Client, lives: Lives): Promise<Server[]> {
 
 export async function runRoutes(client: Client, lives: Lives): Promise<AuditResult> {
   const bench = new Bench(client, new Wire(client), new Stores(client));
+  bench.wire.followSqlite();
   const servers = await httpServers(client, lives);
   if (servers.length === 0) {
     const problem =
@@ -150,7 +151,8 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
         gaps: new Set(
           steps
             .filter((step) => step.route === route.name && isConfirmed(step))
-            .flatMap((step) => hiddenIn(bench, step).map(client.hide)),
+            .flatMap((step) => [...hiddenIn(bench, step), ...racesLeftOut(bench, step)])
+            .map(client.hide),
         ),
         found: new Map(),
         done: 0,
@@ -164,7 +166,9 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     tried.reduce((total, each) => total + each[name], 0);
   const counts = { trials: sum("trials"), missed: sum("missed"), unrepeated: sum("unrepeated") };
   const rows = tried.map((each) => rowOf(bench, each, limit));
-  const bounds = boundOfLoops(routes.flatMap((each) => each.steps).flatMap(({ points }) => points));
+  const requests = routes.flatMap((each) => each.steps);
+  const isUnseen = requests.some((step) => racesLeftOut(bench, step).length > 0);
+  const bounds = boundOfLoops(requests.flatMap(({ points }) => points));
   const result = {
     ...NO_TRIALS,
     ...counts,
@@ -173,7 +177,7 @@ export async function tryRoutes(bench: Bench, servers: readonly Server[]): Promi
     routes: rows,
     rowless,
     ...(purposeOf(client.workload, "trials") && bounds.length > 0 && { bounds }),
-    ...(stores.hasFiles && { hasUnseenStatements: true as const }),
+    ...(isUnseen && { hasUnseenStatements: true as const }),
   };
   if (findings.failures.length > 0) return resultOf(result);
   const [first] = rows;

@@ -6,6 +6,7 @@ import type { Snapshot } from "../stores/index.js";
 import {
   confirms,
   HEALING_STATEMENTS_MAX,
+  heldInSqlite,
   isWriteReply,
   isWriteRequest,
   messages,
@@ -64,7 +65,7 @@ export class Series {
     const { effects, once, step, delay } = usual;
     const points = messages(usual);
     for (const rival of usual.rivals)
-      for (const point of [...points.filter(isWriteRequest), null])
+      for (const point of [...points.filter(isWriteRequest), ...heldInSqlite(usual), null])
         await this.#try({ rival, point });
     for (const point of points.filter((each) => each.kind === "request" || isWriteReply(each)))
       await this.#try({ fault: "reset", point });
@@ -77,7 +78,7 @@ export class Series {
       );
   }
 
-  /** A kill is tried only where it would leave rows that no reset has left. SQLite's statements are not seen, so its commits stand in. */
+  /** A kill is tried only where it would leave rows that no reset has left. For SQLite, the file calls of its commits stand in. */
   async #killPoints(): Promise<Usual["points"]> {
     const { bench, usual } = this;
     const { effects, once } = usual;

@@ -2,7 +2,7 @@
 import { SECOND } from "../../../core/kernel/index.js";
 import type { Reply } from "../protocols.js";
 import type { Snapshot } from "../stores/index.js";
-import { doFault, FAULTS, momentOf, type Point, quoted, Trap } from "../trials/index.js";
+import { doFault, FAULTS, heldAt, momentOf, type Point, senderOf, Trap } from "../trials/index.js";
 import type { Bench } from "./bench.js";
 import type { Rival, Usual } from "./usual.js";
 
@@ -19,15 +19,16 @@ export interface Outcome {
   readonly state: Snapshot;
 }
 
-/** Holds the message of a point back until some work is done. That may wait for a lock, so it has one second. */
+/** Holds the statement of a point back until some work is done. That may wait for a lock, so it has one second. */
 async function holding<Result>(
   { client }: Bench,
-  { end }: Point,
+  point: Point,
   work: () => Promise<Result>,
 ): Promise<Result> {
-  end?.hold();
+  const sender = senderOf(point);
+  sender?.hold();
   const done = client.sleep(0).then(work);
-  await Promise.race([done, client.sleep(SECOND)]).finally(() => end?.release());
+  await Promise.race([done, client.sleep(SECOND)]).finally(() => sender?.release());
   return done;
 }
 
@@ -88,7 +89,7 @@ async function race(
     return { cause: "both were sent at the same moment", reply, other };
   }
   const done = await sendInto(bench, usual, point, (held) => {
-    bench.story?.fault(`${quoted(held)} is delayed`);
+    bench.story?.fault(`${heldAt(held)} is delayed`);
     return holding(bench, held, () => bench.send(step));
   });
   if (done === null) return null;

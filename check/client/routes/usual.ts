@@ -40,7 +40,7 @@ export interface Usual {
 const SHIFT = 1000n;
 /** These change no content, as the heartbeat of gunicorn does not, or only files that an application can do without. */
 const HARMLESS_CALL = /^f?(?:(?:data)?sync|utimes|chmod)|[ /.](?:tmp|temp|cache|sessions?)\b/i;
-const OF_SQLITE = /db\b|sqlite|-(?:journal|wal|shm)\b/;
+export const OF_SQLITE: RegExp = /db\b|sqlite|-(?:journal|wal|shm)\b/;
 
 /** Moves the counters that these steps have moved. */
 function shifted(before: Snapshot, steps: readonly Step[]): Snapshot {

@@ -2,10 +2,18 @@
 
 export { confirms, NoVerdict } from "./driver.js";
 export { StartWrites } from "./first-start.js";
-export { boundOfLoops, isWriteReply, isWriteRequest, messages, tellingFileCalls } from "./kinds.js";
+export {
+  boundOfLoops,
+  heldInSqlite,
+  isWriteReply,
+  isWriteRequest,
+  messages,
+  tellingFileCalls,
+  unseenSqlite,
+} from "./kinds.js";
 export { resultOf, runTrials, withoutVerdict } from "./run.js";
 export { HEALING_STATEMENTS_MAX, HEALING_TIMES } from "./series.js";
 export { Story } from "./story.js";
-export { doFault, FAULTS, killAt, momentOf, quoted, Trap } from "./strike.js";
+export { doFault, FAULTS, heldAt, killAt, momentOf, senderOf, Trap } from "./strike.js";
 export { Comparer, differenceLines, lookOf, type State, VIEW_LENGTH_MAX } from "./views/index.js";
 export { type Executed, type Point, Wire } from "./wire.js";

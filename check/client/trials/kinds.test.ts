@@ -1,7 +1,17 @@
 import { expect, test } from "vitest";
 import { pointOf } from "../testing/points.js";
-import { boundsOf, planTrials, restartsProcess, type Trial, tellingFileCalls } from "./kinds.js";
+import {
+  boundOfLoops,
+  boundsOf,
+  heldInSqlite,
+  planTrials,
+  restartsProcess,
+  type Trial,
+  tellingFileCalls,
+  unseenSqlite,
+} from "./kinds.js";
 import type { Learned } from "./learn.js";
+import type { Point } from "./wire.js";
 
 const statement = (text: string, fields = {}) => [
   pointOf("request", text, fields),
@@ -170,4 +180,44 @@ test.each<[object, string[]]>([
 ])("a limit is named if it leaves out a point: %#", (step, bounds) => {
   const usuals = [{ points: TRANSACTION, viewPoints: [], ...step }];
   expect(boundsOf({ usuals } as unknown as Learned, ["web"])).toEqual(bounds);
+});
+
+const HELPERS = { threads: {} };
+const BEGIN = pointOf("transaction", "BEGIN");
+
+test.each<[rule: string, points: Point[], held: string[]]>([
+  ["a thread is held before its transaction", [pointOf("sqlite", "SELECT"), BEGIN], ["BEGIN"]],
+  [
+    "helpers are held after a read",
+    [pointOf("sqlite", "SELECT", HELPERS), BEGIN],
+    ["SELECT", "BEGIN"],
+  ],
+  [
+    "a read after the last transaction is not held",
+    [BEGIN, pointOf("sqlite", "SELECT", HELPERS)],
+    ["BEGIN"],
+  ],
+  [
+    "nothing is held within a transaction",
+    [BEGIN, pointOf("sqlite", "UPDATE", { ...HELPERS, isUncommitted: true }), BEGIN],
+    ["BEGIN", "BEGIN"],
+  ],
+])("in SQLite, %s", (_, points, held) => {
+  expect(heldInSqlite({ points }).map(({ statement }) => statement.text)).toEqual(held);
+});
+
+test("of many transactions that begin alike, eight are held, and the report says so", () => {
+  const points = TWELVE.map((visit) => pointOf("transaction", "BEGIN", { visit }));
+  expect(heldInSqlite({ points })).toHaveLength(8);
+  expect(boundOfLoops(points)).toEqual([expect.stringContaining("only the first 8 transactions")]);
+});
+
+test("races are named as untested if a host has a journal, but shows no statement of SQLite", () => {
+  const commit = pointOf("file call", "unlink app.db-journal");
+  expect(unseenSqlite([commit])).toEqual([
+    expect.stringMatching(/^races were not tested, because web/),
+  ]);
+  expect(unseenSqlite([pointOf("transaction", "BEGIN", WORKER), commit])).toHaveLength(1);
+  expect(unseenSqlite([BEGIN, commit])).toEqual([]);
+  expect(unseenSqlite([pointOf("file call", "fsync app.db")])).toEqual([]);
 });

@@ -26,6 +26,9 @@ export interface Trial {
 
 /** A loop that sends one statement for each row is tried at its first rounds. */
 const VISITS_MAX = 2;
+/** All transactions of SQLite may begin with the same statement. */
+const TRANSACTIONS_MAX = 8;
+const JOURNAL = /-(?:journal|wal)$/;
 /** Each costs a start of the application. Most bugs that they could find, a reset has found before. */
 const KILLS_MAX = 6;
 const VIEW_POINTS_MAX = 6;
@@ -34,15 +37,51 @@ const VIEW_POINTS_MAX = 6;
 const FILE_CALLS: readonly RegExp[] = [/^(?:unlink|rename|f?truncate)/, /^f(?:data)?sync/, /./];
 
 export const messages = ({ points }: Pick<Usual, "points">): Point[] =>
-  points.filter(({ kind, visit }) => kind !== "file call" && visit <= VISITS_MAX);
+  points.filter(
+    ({ kind, visit }) => (kind === "request" || kind === "reply") && visit <= VISITS_MAX,
+  );
 export const isWriteRequest = ({ kind, statement }: Point): boolean =>
   kind === "request" && statement.mayWrite;
 export const isWriteReply = ({ kind, statement }: Point): boolean =>
   kind === "reply" && statement.mayWrite;
 
+export const isInSqlite = ({ kind }: Point): boolean => kind === "transaction" || kind === "sqlite";
+
+/**
+ * SQLite runs transactions one after the other, so a rival can only come between them. No lock is held there, so the rival of a
+ * correct server neither waits nor runs into its busy timeout. A held event loop could not serve the rival at all. So after its
+ * reads, the threads whose work it may await are held in its place.
+ */
+export function heldInSqlite({ points }: Pick<Usual, "points">): Point[] {
+  const last = points.findLastIndex(({ kind }) => kind === "transaction");
+  return points
+    .slice(0, last + 1)
+    .filter(({ kind, visit, threads, isUncommitted }) =>
+      kind === "transaction"
+        ? visit <= TRANSACTIONS_MAX
+        : threads !== undefined && !isUncommitted && visit === 1,
+    );
+}
+
 /** Before a write, others still see the old state. Before the last reply, they see the new one, while the caller has yet to act on it. */
-const heldInRaces = (usual: Usual): Point[] =>
-  messages(usual).filter((point, i, all) => isWriteRequest(point) || i === all.length - 1);
+const heldInRaces = (usual: Usual): Point[] => [
+  ...messages(usual).filter((point, i, all) => isWriteRequest(point) || i === all.length - 1),
+  ...heldInSqlite(usual),
+];
+
+/** Says why no race was tried, if a server has written to a file of SQLite without a statement that was seen. */
+export function unseenSqlite(points: readonly Point[], isOfSqlite: RegExp = JOURNAL): string[] {
+  const writes = points.filter(
+    ({ kind, statement }) => kind === "file call" && isOfSqlite.test(statement.text),
+  );
+  const isSeen = ({ caller }: Point): boolean =>
+    points.some((each) => isInSqlite(each) && each.caller.host === caller.host);
+  const unseen = writes.find((write) => !isSeen(write));
+  if (unseen === undefined) return [];
+  return [
+    `races were not tested, because ${unseen.caller.host} has SQLite without the symbol sqlite3_step; use a build of the C library that is not stripped`,
+  ];
+}
 
 export function tellingFileCalls(points: readonly Point[]): Point[] {
   const calls = points.filter(({ kind }) => kind === "file call");
@@ -120,10 +159,14 @@ function killableIn(usuals: readonly Usual[], front: readonly string[]): (point:
 }
 
 /** A sentence if a loop among these points has rounds that get no trial. */
-export const boundOfLoops = (points: readonly Point[]): string[] =>
-  points.some(({ kind, visit }) => kind === "request" && visit > VISITS_MAX)
+export const boundOfLoops = (points: readonly Point[]): string[] => [
+  ...(points.some(({ kind, visit }) => kind === "request" && visit > VISITS_MAX)
     ? [`a statement that repeats was struck only in its first ${VISITS_MAX} rounds`]
-    : [];
+    : []),
+  ...(points.some(({ kind, visit }) => kind === "transaction" && visit > TRANSACTIONS_MAX)
+    ? [`only the first ${TRANSACTIONS_MAX} transactions of SQLite that begin alike were delayed`]
+    : []),
+];
 
 /** What the limits of `planTrials` leave out, in sentences. */
 export function boundsOf({ usuals }: Learned, front: readonly string[]): string[] {

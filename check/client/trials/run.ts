@@ -16,7 +16,14 @@ import { needsHelp, PATIENCE, settle, unfit } from "../unfit.js";
 import { Driver, NoVerdict } from "./driver.js";
 import { isStartWrite, killFirstStarts } from "./first-start.js";
 import { Judge } from "./judge.js";
-import { boundsOf, planTrials, restartsProcess, tellingFileCalls } from "./kinds.js";
+import {
+  boundsOf,
+  isInSqlite,
+  planTrials,
+  restartsProcess,
+  tellingFileCalls,
+  unseenSqlite,
+} from "./kinds.js";
 import { type Learned, learn, showsEffect } from "./learn.js";
 import { type Obstacle, obstacleWithin } from "./ready.js";
 import { Series } from "./series.js";
@@ -102,6 +109,7 @@ async function trySteps(
   )
     await client.sleep(SECOND / 2);
   wire.onPoint = null;
+  wire.followSqlite();
   const obstacle = await obstacleWithin(driver, lives, Math.max(end - client.now, PATIENCE / 2));
   if (obstacle !== null) return notWorking(lives, obstacle);
   if (purposeOf(client.workload, "first-run")) return { outcome: "ready" };
@@ -158,8 +166,9 @@ async function trySteps(
 
 function pointsOf({ usuals }: Learned): Pick<TrialsResult, "statements" | "fileCalls"> {
   return {
-    statements: usuals.flatMap(({ points }) => points).filter(({ kind }) => kind === "request")
-      .length,
+    statements: usuals
+      .flatMap(({ points }) => points)
+      .filter((point) => point.kind === "request" || isInSqlite(point)).length,
     fileCalls: usuals.flatMap(({ points }) => tellingFileCalls(points)).length,
   };
 }
@@ -189,6 +198,7 @@ function gapsOf(
         ([view, count]) =>
           `${viewOf(view)} was skipped after ${count} failed ${count === 1 ? "request" : "requests"}, which gave no id. Add a view of a list, which shows what they left behind`,
       ),
+      ...unseenSqlite(usuals.flatMap(({ points }) => points)),
       ...(isOpaque
         ? ["TLS hides some statements, so their trials are coarse; turn it off for the check"]
         : []),

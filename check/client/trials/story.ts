@@ -22,7 +22,7 @@ export class Story {
   isMuted = false;
   readonly #rows: Row[] = [];
   /** Their order numbers the connections of a pair of hosts. */
-  readonly #connections = new Map<string, number[]>();
+  readonly #connections = new Map<string, Executed["connection"][]>();
   #facts = 0;
 
   constructor(

@@ -64,9 +64,20 @@ export function momentOf(point: Point): string {
   const moments = {
     request: `before ${what} reached ${point.peer}`,
     reply: `after ${point.peer} had executed ${what}`,
+    transaction: `before ${what}`,
+    sqlite: `in its thread pool after ${what}`,
     "file call": `just before ${what}`,
   };
   return moments[point.kind] + placeOf(point);
+}
+
+/** What a race holds, to delay the statement of a point. */
+export const senderOf = ({ end, threads }: Point): Point["threads"] => end ?? threads;
+
+/** Such as `the reply to "COMMIT"`. */
+export function heldAt(point: Point): string {
+  if (point.kind === "sqlite") return `the work after ${quoted(point)}`;
+  return point.kind === "reply" ? `the reply to ${quoted(point)}` : quoted(point);
 }
 
 /** Keeps the message of a point from its receiver, and kills the caller. Returns what the wire needs to do that at a file call. */
@@ -145,15 +156,15 @@ async function race(
   }
   let rival: Promise<Sent | null> = Promise.resolve(null);
   const trap = new Trap(driver, point, (held) => {
-    const what = `${held.kind === "reply" ? "the reply to " : ""}${quoted(held)}`;
-    held.end?.hold();
+    const what = heldAt(held);
+    senderOf(held)?.hold();
     driver.story?.fault(`${what} is delayed`);
     rival = client.sleep(0).then(() => sendRival(driver, execution, trial));
     // It is awaited later, and must not count as unhandled until then.
     rival.catch(() => {});
     client.process.run.schedule(held.at + HOLD, () => {
-      driver.story?.fault(`${what} arrives`);
-      held.end?.release();
+      driver.story?.fault(`${what} ${held.end ? "arrives" : "goes on"}`);
+      senderOf(held)?.release();
     });
     return false;
   });

@@ -1,13 +1,19 @@
-/** Follows the statements between servers and the servers' file calls, and tells those of a request from those of polls. */
+/** Follows the statements between servers, those in SQLite, and the servers' file calls, and tells those of a request from those of polls. */
 import type { Micros } from "../../../core/kernel/index.js";
 import type { End } from "../../../sim/programs/net/index.js";
 import {
   followAsyncSites,
+  type Hold,
   type Process,
   type Site,
+  type SqliteCall,
   siteBehindCall,
 } from "../../../sim/programs/runtime/index.js";
-import { Conversation, type Statement } from "../../../sim/programs/statements/index.js";
+import {
+  Conversation,
+  type Statement,
+  sqliteStatement,
+} from "../../../sim/programs/statements/index.js";
 import { dependenciesOf, isFileCall, secretsOf } from "../../../sim/scenario/index.js";
 import type { Client } from "../client.js";
 
@@ -15,7 +21,8 @@ import type { Client } from "../client.js";
 export interface Point {
   /** Equal in each execution of a step. */
   readonly name: string;
-  readonly kind: "request" | "reply" | "file call";
+  /** A `transaction` is the first statement of one in SQLite that may write. Any other statement there is `sqlite`. */
+  readonly kind: "request" | "reply" | "transaction" | "sqlite" | "file call";
   /** Of a reply, its request. A file call has its call and its file, as in `unlink app.db-journal`. */
   readonly statement: Statement;
   /** How many statements with this shape the execution has had. */
@@ -29,16 +36,18 @@ export interface Point {
   readonly at: Micros;
   /** Present if the wire was asked for the sites of its shape. */
   readonly site?: Site | undefined;
-  /** The end that is about to send it; absent for a file call. */
+  /** The end that is about to send a request or a reply. */
   readonly end?: End<unknown>;
+  /** What a race holds in SQLite: the thread of a `transaction`, and else the helpers of an event loop, if it has any. */
+  readonly threads?: Hold | undefined;
 }
 
 /** A statement that a peer has executed. */
 export interface Executed {
   readonly caller: Process;
   readonly peer: string;
-  /** Counts the caller's connections from 1. */
-  readonly connection: number;
+  /** Differs among the caller's connections to the peer. */
+  readonly connection: number | string;
   readonly statement: Statement;
   readonly answer: string;
 }
@@ -54,6 +63,9 @@ interface Connection {
 /** A COMMIT looks like that of a poll. It belongs to the request if it follows one of the request's statements so soon. */
 const SAME_WORK: Micros = 20_000;
 const EXPIRY = /\r\n(?:P?EX|P?XAT|EXAT|P?SETEX|P?EXPIRE(?:AT)?)\r\n|["']P?EXPIRE["']/i;
+/** SQLite takes these for reads, unless they lock at once. */
+const BEGINS = /^(?:BEGIN|SAVEPOINT)\b/;
+const SQLITE = "SQLite";
 const LOG_FILE = /\.(?:log|out|pid|pyc)\b/;
 /** MySQL commits before and after each of these. */
 const DEFINITION = /^(?:CREATE|ALTER|DROP|RENAME|TRUNCATE)\b/i;
@@ -78,6 +90,8 @@ export class Wire {
   readonly #connections = new WeakMap<object, Connection>();
   readonly #connectionCounts = new Map<string, number>();
   readonly #sites = new WeakMap<Statement, Site>();
+  /** When each caller last had a statement in SQLite that surely belongs to a request. A pool spreads those over its connections. */
+  readonly #sqliteOwnAt = new WeakMap<Process, Micros>();
   readonly #dependencies: readonly string[];
 
   constructor(private readonly client: Client) {
@@ -85,6 +99,11 @@ export class Wire {
     this.#dependencies = dependenciesOf(run.simulation.scenario);
     client.network.onSend = (end, bytes) => this.#send(end, bytes);
     run.killsAtCall = (process, call, subject, site) => this.#call(process, call, subject, site);
+  }
+
+  /** From now on the statements in SQLite are points too. Only races need them. */
+  followSqlite(): void {
+    this.client.process.run.onSqliteStatement = (caller, call) => this.#sqlite(caller, call);
   }
 
   /** Chooses the statements that get their sites. Reading stacks is too slow for all. */
@@ -157,6 +176,39 @@ export class Wire {
       site: this.#sites.get(statement),
       end,
     });
+  }
+
+  #sqlite(caller: Process, call: SqliteCall): void {
+    if (!this.#isUsers(caller)) return;
+    const { mask } = secretsOf(caller.run.simulation.scenario);
+    const statement = sqliteStatement(call.sql, call.mayWrite, mask);
+    if (statement === undefined) return;
+    this.statementCount++;
+    const at = this.client.now;
+    if (!this.#isPoll(`${caller.host} ${statement.shape}`)) this.#sqliteOwnAt.set(caller, at);
+    if (at - (this.#sqliteOwnAt.get(caller) ?? -Infinity) > SAME_WORK) return;
+    const executed = { caller, peer: SQLITE, connection: call.connection, statement, answer: "" };
+    const isStart = !call.isInTransaction && (call.mayWrite || BEGINS.test(statement.shape));
+    let isHeld = false;
+    const hold = (): void => {
+      isHeld = true;
+      call.thread.hold();
+    };
+    const release = (): void => {
+      this.onExecuted?.(executed);
+      call.thread.release();
+    };
+    this.#offer({
+      kind: isStart ? "transaction" : "sqlite",
+      statement,
+      caller,
+      peer: SQLITE,
+      isHttp: false,
+      isUncommitted: call.isInTransaction,
+      site: this.#isTraced?.(statement) ? caller.siteOfCall() : undefined,
+      threads: isStart ? { hold, release } : call.helpers,
+    });
+    if (!isHeld) this.onExecuted?.(executed);
   }
 
   #isPoll(name: string): boolean {

@@ -20,7 +20,16 @@ export type { Batch } from "./batch.js";
 export type { CallHashes } from "./call-hashes.js";
 export { NO_SITE, type Site, tellingFrames } from "./frames.js";
 export { installGlobals, switchGlobals, watchBuiltIns, withSharedGlobals } from "./globals.js";
-export type { Ending, Extension, Part, PodOfProcess, Process, ProgramRun } from "./interfaces.js";
+export type {
+  Ending,
+  Extension,
+  Hold,
+  Part,
+  PodOfProcess,
+  Process,
+  ProgramRun,
+  SqliteCall,
+} from "./interfaces.js";
 export { kept } from "./kept.js";
 export { installOutput, print, say } from "./output.js";
 export { isUsers, noteSourceMap } from "./place.js";

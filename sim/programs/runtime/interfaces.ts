@@ -30,6 +30,8 @@ export interface ProgramRun {
   killsAtCall:
     | ((process: Process, call: string, subject: string, site: () => Site) => boolean)
     | null;
+  /** Sees each statement that a native program is about to execute in SQLite, if that has its symbols. */
+  onSqliteStatement: ((process: Process, statement: SqliteCall) => void) | null;
   readonly points: { batchOf(fault: BatchFault): Batch };
   /** The processes that live, oldest first. */
   readonly processes: ReadonlySet<Process>;
@@ -245,4 +247,24 @@ export interface Part {
   readonly engine?: Engine;
   /** Called at the start of each run. */
   begin?(run: ProgramRun): Extension;
+}
+
+/** A thread that is about to begin a statement in SQLite. */
+export interface SqliteCall {
+  /** Without the values of its parameters. */
+  readonly sql: string;
+  readonly mayWrite: boolean;
+  /** Whether a BEGIN has come before it. */
+  readonly isInTransaction: boolean;
+  /** Differs among the open connections of a program. */
+  readonly connection: string;
+  readonly thread: Hold;
+  /** If the thread is the main one, and so may be an event loop: the threads that do the work that it awaits. */
+  readonly helpers: Hold | undefined;
+}
+
+/** Something that a trial can delay. */
+export interface Hold {
+  hold(): void;
+  release(): void;
 }

@@ -86,6 +86,7 @@ export class Run implements ProcessRun {
   callHashes: CallHashes | null = null;
   tap: Tap | null = null;
   killsAtCall: ProcessRun["killsAtCall"] = null;
+  onSqliteStatement: ProcessRun["onSqliteStatement"] = null;
 
   /** Called once for each time that the run reaches, after its last event and task. */
   onSettled: (at: Micros) => void = () => {};

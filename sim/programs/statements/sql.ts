@@ -39,6 +39,10 @@ const TOKENS = {
     String.raw`(\s+|(?:--\s|#).*|/\*M?!\d*|\*/|/\*[^]*?(?:\*/|$))|((?<tag>[bnx]|_\w+)?(?:${escaped("'")}|${escaped('"')}))|(\x60(?:[^\x60]+|\x60\x60)*\x60?)|(\?)|${COMMON}`,
     "giy",
   ),
+  sqlite: new RegExp(
+    String.raw`(\s+|--.*|/\*[^]*?(?:\*/|$))|((?<tag>x)?'(?:[^']+|'')*'?)|("(?:[^"]+|"")*"?|\x60[^\x60]*\x60?|\[[^\]]*\]?)|(\?\d*|\$\d+)|${COMMON}`,
+    "giy",
+  ),
 } as const;
 /** The number of the group of each kind. The third group is `tag`. */
 const GROUPS = [1, 2, 4, 5, 6, 7, 8] as const;

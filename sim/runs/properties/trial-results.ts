@@ -97,7 +97,7 @@ export interface TrialsResult {
   readonly routes?: readonly RouteResult[];
   /** The recorded routes that have changed no row. */
   readonly rowless?: readonly string[];
-  /** Present if the routes keep their rows in SQLite, so that no request can be delayed at a statement. */
+  /** Present if a route keeps its rows in an SQLite without symbols, so that its races were not tested. */
   readonly hasUnseenStatements?: true;
   /** The trials that have run, including `missed` and `unrepeated`. */
   readonly trials: number;

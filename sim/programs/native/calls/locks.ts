@@ -10,6 +10,7 @@ import {
   type Thread,
 } from "../kernel/index.js";
 import { DiskFile, type Lock, noteSharedLock } from "../vfs/index.js";
+import { noteLock } from "./sqlite.js";
 
 const F_LOCK = { READ: 0, WRITE: 1, UNLOCK: 2 } as const;
 const LOCK_SH = 1;
@@ -61,6 +62,7 @@ export function lockRange(
   if (type === F_LOCK.UNLOCK) return file.locks.unlock(lock);
   if (!(lock.isExclusive ? file.isWritable : file.isReadable)) fail("EBADF");
   noteSharedLock(kernel, file.path, lock.isExclusive);
+  noteLock(thread, file.path, from);
   return file.locks.take(lock, command === "wait");
 }
 

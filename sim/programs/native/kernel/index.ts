@@ -1,5 +1,6 @@
 /** Processes, threads, descriptors, signals and waits, and the order in which threads run. */
 
+export { breakAtFunction, holdThread, releaseThread } from "./breakpoints.js";
 export { absent, type Calls, full, ignored, type Kind, partial, uncounted } from "./call.js";
 export {
   afterExec,

@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import { nextBelow } from "../../../../core/kernel/index.js";
 import { CALL_NAMES, callNumber, E } from "../abi/index.js";
 import { emulateInstruction, R, releaseTracer, TICK_MS } from "../trace/index.js";
+import { passesBreakpoint } from "./breakpoints.js";
 import { type Calls, dispatch } from "./call.js";
 import type { CallTrace } from "./call-trace.js";
 import { checkMemory, LIMITS } from "./limits.js";
@@ -157,7 +158,9 @@ export class Scheduler {
       }
       if (stop === "fault") {
         const info = real.signalInfo;
-        if (!passesSpin(thread, info)) this.#fault(thread, info);
+        if (passesBreakpoint(thread, info)) {
+          if (thread.isStalled) return "resting";
+        } else if (!passesSpin(thread, info)) this.#fault(thread, info);
         else if (restsInSpin(thread)) return "resting";
       } else if (stop !== "tick")
         kernel.giveUp("was killed on the real machine, which may lack memory");

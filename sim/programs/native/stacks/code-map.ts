@@ -39,6 +39,27 @@ function binaryOf({ kernel, real, task }: Thread, path: string): Binary | null {
 export const offsetOfFunction = (thread: Thread, path: string, symbol: string): number | null =>
   tried(() => binaryOf(thread, path)?.elf.offsetOfFunction(symbol)) ?? null;
 
+/** Where some functions are in the memory of a thread, once for each mapped file whose symbols name them all. */
+export function addressesOfFunctions<Name extends string>(
+  thread: Thread,
+  names: readonly Name[],
+): Record<Name, number>[] {
+  const found: Record<Name, number>[] = [];
+  for (const area of thread.memory.areas()) {
+    if (!area.permissions.includes("x")) continue;
+    const elf = tried(() => binaryOf(thread, area.name))?.elf;
+    const addresses = new Map<Name, number>();
+    for (const name of names) {
+      const offset = elf?.offsetOfFunction(name) ?? null;
+      if (offset === null || !covers(area, area.from + offset - area.offset)) break;
+      addresses.set(name, area.from + offset - area.offset);
+    }
+    if (addresses.size === names.length)
+      found.push(Object.fromEntries(addresses) as Record<Name, number>);
+  }
+  return found;
+}
+
 /** Which file has the code at an address, during one stop of a thread. Asking Linux costs more than a whole stack, so it is rarely done. */
 export class CodeMap {
   #mappings: readonly Mapping[];

@@ -3,7 +3,7 @@
  * What is missing or damaged makes a stack poorer, and is never an error.
  */
 
-export { offsetOfFunction } from "./code-map.js";
+export { addressesOfFunctions, offsetOfFunction } from "./code-map.js";
 export { Elf } from "./elf.js";
 export { Reader } from "./reader.js";
 export { goFunctionsOf, siteOf } from "./site.js";

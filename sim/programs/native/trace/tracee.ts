@@ -1,5 +1,17 @@
 import { kept } from "../../runtime/index.js";
-import { AT, callNumber, cString, E, ints, O, SI, SIG, setWord, wordAt } from "../abi/index.js";
+import {
+  AT,
+  callNumber,
+  cString,
+  E,
+  ints,
+  O,
+  SI,
+  SIG,
+  setWord,
+  wordAt,
+  words,
+} from "../abi/index.js";
 import { CPU, type Stopped } from "../cpu/index.js";
 import { pin, tracersCpu } from "./affinity.js";
 import { STUB } from "./images.js";
@@ -12,6 +24,7 @@ import type { SharedPages } from "./shared-pages.js";
 export const R: typeof CPU.registers = CPU.registers;
 export const SIGINFO_BYTES = 128;
 const WORD_BYTES = 8;
+const STACK_ALIGNMENT = 16;
 
 const PTRACE = {
   POKETEXT: 4,
@@ -129,6 +142,30 @@ export class Tracee implements Stopped {
     const stop = this.#wait();
     if (stop !== "gone") this.loadRegisters();
     return stop;
+  }
+
+  /** Lets the next `step` begin with `registers`. */
+  storeRegisters(): void {
+    this.#storeRegisters(this.registers);
+  }
+
+  /**
+   * Calls a function that makes no system call, in a thread that stands on a trap at the entry of another one. It returns to that
+   * trap, and the thread's registers stay. At an entry, nothing below the stack pointer is in use.
+   */
+  callFunction(at: number, argument: number, width: "int" | "long"): number {
+    const registers = Buffer.from(this.registers);
+    const sp = this.get(R.sp) - STACK_ALIGNMENT;
+    if (R.link === null) this.memory.write(sp, words(this.get(R.pc)));
+    else setWord(registers, R.link, this.get(R.pc));
+    setWord(registers, R.sp, sp);
+    setWord(registers, R.pc, at);
+    setWord(registers, R.arguments[0] as number, argument);
+    this.#storeRegisters(registers);
+    const stop = this.proceed();
+    if (stop !== "fault") throw new Error(`an injected function ended as "${stop}"`);
+    this.#fetchRegisters();
+    return width === "int" ? scratch.bytes.readInt32LE(R.result) : wordAt(scratch.bytes, R.result);
   }
 
   /** Runs one instruction. False if that was a call, or has failed. */

@@ -141,6 +141,7 @@ const ORDER: Record<string, readonly string[]> = {
     "actors quiet",
     "verdict",
     "simulation",
+    "daemons",
     "runs twin",
     "manifests",
     "programs",

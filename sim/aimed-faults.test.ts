@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { LogRecord } from "../core/kernel/index.js";
-import { createSimulation, type Scenario } from "./index.js";
+import type { Scenario } from "./index.js";
+import { simulateHosts } from "./runs/index.js";
 import { type Fault, parseFaultPlan } from "./scenario/index.js";
 import { scenarioOf } from "./scenario/testing.js";
 
@@ -45,7 +46,7 @@ function begun(text: string, scenario: Scenario = SCENARIO) {
     const roles = simulation.hosts.map(({ member }) => member?.run?.node.role);
     faults.push({ at, fault, roles });
   };
-  const simulation = createSimulation({ scenario, seed: 3, plan: plan.value }, { record });
+  const simulation = simulateHosts({ scenario, seed: 3, plan: plan.value }, { record });
   simulation.advance(scenario.duration);
   return faults;
 }
@@ -95,7 +96,7 @@ test("two removals of one member that wait for a quorum never delete the data of
     const record = ({ kind, host, at }: LogRecord) => {
       if (kind === "host.down" && host === "etcd-3") ends.push(at);
     };
-    const simulation = createSimulation({ scenario, seed: 1, plan: plan.value }, { record });
+    const simulation = simulateHosts({ scenario, seed: 1, plan: plan.value }, { record });
     simulation.advance(scenario.duration);
     expect(ends, second).toHaveLength(1);
     expect(simulation.hosts[2]?.member?.run?.stores.membership.members.size, second).toBe(3);

@@ -33,4 +33,10 @@ export {
   type Scenario,
   variantOf,
 } from "./scenario/index.js";
-export { loadPlugins, type RunObserver, Simulation, withPlugins } from "./simulation/index.js";
+export {
+  loadPlugins,
+  type Run,
+  type RunObserver,
+  Simulation,
+  withPlugins,
+} from "./simulation/index.js";

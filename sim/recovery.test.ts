@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { drawFaultPlan } from "./faults/index.js";
-import { createSimulation, type Scenario } from "./index.js";
+import type { Scenario } from "./index.js";
+import { simulateHosts } from "./runs/index.js";
 import { scenarioOf } from "./scenario/testing.js";
 
 const URLS = [1, 2, 3].map((n) => `etcd-${n}=http://10.3.0.${n}:2380`).join(",");
@@ -32,7 +33,7 @@ faults: {budget: {from: 1s, until: 4s, ${budget}}}
 test("a member that stays down long after the last fault violates cluster-progress, one that returns does not", () => {
   const scenario = scenarioWith("crash: {count: 1, for: 1s}");
   for (const stopped of [false, true]) {
-    const simulation = createSimulation({ scenario, seed: 1 });
+    const simulation = simulateHosts({ scenario, seed: 1 });
     simulation.advance(5_000_000);
     if (stopped) {
       const what = { verb: "stop", unit: "etcd2.service", hosts: [1] } as const;
@@ -47,7 +48,7 @@ test("a member that stays down long after the last fault violates cluster-progre
 test("a member whose log is damaged does not start, and is replaced", () => {
   const scenario = scenarioWith("damaged-log: {count: 1, for: 2s}");
   const facts: string[] = [];
-  const simulation = createSimulation(
+  const simulation = simulateHosts(
     { scenario, seed: 1 },
     { record: ({ kind }) => void facts.push(kind) },
   );
@@ -65,7 +66,7 @@ test("faults that last leave a quorum, which goes on without the host", () => {
   const scenario = scenarioWith("lasting: 100%, crash: {count: 3, for: 1s}");
   const plan = drawFaultPlan(scenario, 1);
   expect(plan.faults.map(({ at, duration }) => at + duration > scenario.duration)).toEqual([true]);
-  const simulation = createSimulation({ scenario, seed: 1 });
+  const simulation = simulateHosts({ scenario, seed: 1 });
   simulation.advance(scenario.duration);
   expect(simulation.hosts.filter(({ power }) => power === "up")).toHaveLength(2);
   expect(simulation.finish().violations).toEqual([]);

@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { cluster, linearizable, type Settings } from "../../check/cluster/index.js";
 import { MILLISECOND, type Micros, SECOND } from "../../core/kernel/index.js";
 import { fieldsOf } from "../../core/view/index.js";
-import { createSimulation, loadPlugins } from "../../sim/index.js";
-import { type RunVerdict, type Subject, THIS_THREAD } from "../../sim/runs/index.js";
+import { loadPlugins } from "../../sim/index.js";
+import { type RunVerdict, type Subject, simulateHosts, THIS_THREAD } from "../../sim/runs/index.js";
 import { withRulesAndDate } from "../../sim/scenario/index.js";
 
 export type Host = "a" | "b" | "c";
@@ -189,7 +189,7 @@ export class Script {
     const deadline = this.#now + PATIENCE;
     const { scenario } = this.#subject(this.bug, deadline);
     await loadPlugins(scenario);
-    const simulation = createSimulation({ scenario, seed: this.seed });
+    const simulation = simulateHosts({ scenario, seed: this.seed });
     const times: Micros[] = [];
     simulation.listen((host, kind, data) => {
       if (simulation.at >= this.#now && matches(host, kind, fieldsOf(data)))

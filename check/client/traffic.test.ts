@@ -1,7 +1,8 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
-import { createSimulation, loadPlugins } from "../../sim/index.js";
+import { loadPlugins } from "../../sim/index.js";
+import { simulateHosts } from "../../sim/runs/index.js";
 import { cluster } from "../cluster/index.js";
 
 const { at, file } = scratch();
@@ -16,7 +17,7 @@ async function turnsInPause(lines: string[], paused = ["first"]): Promise<number
     .workload({ ports: [5000, 5100], write: "PUT /{key} {value}", read: "GET /{key}" });
   const { scenario } = given;
   await loadPlugins(scenario);
-  const simulation = createSimulation({ scenario, seed: 1 });
+  const simulation = simulateHosts({ scenario, seed: 1 });
   const turns = new Set<number>();
   simulation.listen((_host, kind, data) => {
     const { server, sent } = data as { server: string; sent: number };

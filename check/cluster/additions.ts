@@ -9,6 +9,8 @@ import type { TimelineAction } from "./words.js";
 export interface Additions {
   readonly programs: readonly Program[];
   readonly daemons?: readonly ClusterDaemon[];
+  /** Present if daemons without etcd need the model of whole hosts all the same. */
+  readonly needsHosts?: true;
   readonly procfile?: Servers["procfile"];
   /** The variables that were given for that Procfile or Compose file. */
   readonly environment?: Program["environment"];

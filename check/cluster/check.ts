@@ -53,13 +53,13 @@ import {
   withChoices,
   withFileSystems,
 } from "../search/index.js";
-import { DAEMON_SEEDS, hasOnlyDaemons } from "./daemons.js";
+import { daemonSeedsOf } from "./daemons.js";
 
 /** Which runs to check. */
 export interface Seeds {
   /** First seed, 1. */
   readonly from?: number;
-  /** Number of seeds: 100, and 1,000 for daemons without etcd. */
+  /** Number of seeds: 100, and 2,000 for daemons alone. */
   readonly seeds?: number;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
@@ -222,7 +222,7 @@ export function withDoubtOfVersion(
 
 function usualSeeds(scenario: Scenario): number {
   if (scenario.rehearsal !== undefined) return ROLLOUT_SEEDS;
-  return hasOnlyDaemons(scenario) ? DAEMON_SEEDS : USUAL_SEEDS;
+  return daemonSeedsOf(scenario) ?? USUAL_SEEDS;
 }
 
 /** The scenario with what a test has chosen. @throws TypeError if a choice is wrong, or could have no effect */
@@ -335,7 +335,7 @@ export function storyOf(checked: Scenario, failure: PropertyFailure): string {
   const { seed, broken: first, plan, drawn, shrunk, units } = failure;
   const faults = {
     plan,
-    faultsDrawn: drawn.faults.length,
+    faultsDrawn: shrunk?.faultsBefore ?? drawn.faults.length,
     minimal: shrunk?.minimal === true,
     replaced: shrunk?.replaced,
     fileSystems: failure.fileSystems,

@@ -5,7 +5,6 @@ import { defineDaemon } from "../../core/host/index.js";
 import type { LogRecord } from "../../core/kernel/index.js";
 import { DaemonStates, snapshotOf } from "../../core/view/index.js";
 import { createSimulation, runToEnd } from "../../sim/runs/index.js";
-import { statesOf } from "../../sim/simulation/index.js";
 import { cluster, linearizable, oneLeader, type Settings, unique } from "./index.js";
 
 const SECOND = 1_000_000;
@@ -67,7 +66,7 @@ describe("messages", () => {
       seed: 1,
     });
     simulation.advance(9.5 * SECOND);
-    const states = statesOf(simulation, "ping") as ReturnType<typeof pinger.create>[];
+    const states = simulation.statesOf("ping") as ReturnType<typeof pinger.create>[];
     return states.find(({ host }) => host === "ping-2")?.got.get("ping-1") ?? [];
   }
   const link = { kind: "link", between: [["ping-1"], ["ping-2"]], at: "2500ms", for: "3s" };
@@ -121,7 +120,7 @@ describe("a store", () => {
     const { scenario } = planned(plan).daemon(keeper, { copies: 1, requests });
     const simulation = createSimulation({ scenario, seed });
     simulation.advance(10 * SECOND);
-    return (statesOf(simulation, "keeper")[0] as { value: number | null }).value;
+    return (simulation.statesOf("keeper")[0] as { value: number | null }).value;
   }
   const crash = { kind: "crash", host: "keeper-1", for: "1s" };
 
@@ -256,14 +255,19 @@ test("a log has each state, and numbers its records as a run that skips the step
     return records;
   };
   const whole = recordsOf(false);
-  expect(whole.filter(({ kind }) => kind !== "host.daemon-stepped")).toEqual(recordsOf(true));
+  // Only a log has words for the step that a fault has met.
+  const textOf = (records: LogRecord[]) =>
+    JSON.stringify(records, (key, value) => (key === "after" ? "" : value));
+  expect(textOf(whole.filter(({ kind }) => kind !== "host.daemon-stepped"))).toBe(
+    textOf(recordsOf(true)),
+  );
 
   const states = new DaemonStates();
   for (const record of JSON.parse(JSON.stringify(whole))) states.append(record);
   const simulation = createSimulation(origin);
   simulation.advance(origin.scenario.duration);
   const logged = states.all.toSorted((one, other) => one.host.localeCompare(other.host));
-  expect(logged.map(({ state }) => state)).toEqual(snapshotOf(statesOf(simulation, "ping")));
+  expect(logged.map(({ state }) => state)).toEqual(snapshotOf(simulation.statesOf("ping")));
 });
 
 test.each<[unknown, string]>([
@@ -488,7 +492,7 @@ test("a daemon that keeps time from passing is named, and does not hang the chec
       void effects.push({ kind: "arm-timer", timer: "again", delay: 0 }),
   });
   await expect(planned([]).daemon(busy).check({ seeds: 1 })).rejects.toThrow(
-    "the daemon busy took thousands of steps",
+    /^a storm: the daemons took 100000 steps within .*seed 1/s,
   );
 });
 

@@ -1,14 +1,18 @@
 /** `cluster().daemon(…)`: copies of a user's reducer, each on a host of its own, and the faults that suit them. */
 import type { DaemonDefinition } from "../../core/host/index.js";
 import type { Micros } from "../../core/kernel/index.js";
+import { layoutOf } from "../../sim/daemons/index.js";
 import {
+  type DaemonUnit,
   groupOfDaemon,
   plainHost,
   type Scenario,
   troubledTime,
+  writeDaemonUnit,
   writeDuration,
+  writeOnlyUnit,
 } from "../../sim/scenario/index.js";
-import { checkCopies, type ProgramOptions, quoted } from "./programs.js";
+import { checkCopies, type ProgramOptions } from "./programs.js";
 import { refuseUnknownOptions } from "./unknown-options.js";
 import type { TimelineAction } from "./words.js";
 
@@ -35,11 +39,15 @@ export interface ClusterDaemon extends DaemonOptions {
   readonly definition: DaemonDefinition;
 }
 
-/** A run of daemons alone takes milliseconds, and the bugs of protocols need several faults that fit together. */
-export const DAEMON_SEEDS = 1_000;
+/** A run of daemons without etcd takes milliseconds, and the bugs of protocols need several faults that fit together. */
+const SEEDS = { alone: 2_000, onWholeHosts: 1_000 } as const;
 
-export const hasOnlyDaemons = ({ withoutEtcd, plugins, programs }: Scenario): boolean =>
-  withoutEtcd === true && plugins !== undefined && programs === undefined;
+/** The seeds of a check; null unless the scenario has only daemons. */
+export function daemonSeedsOf(scenario: Scenario): number | null {
+  const { withoutEtcd, plugins, programs } = scenario;
+  if (withoutEtcd !== true || plugins === undefined || programs !== undefined) return null;
+  return layoutOf(scenario) === null ? SEEDS.onWholeHosts : SEEDS.alone;
+}
 
 export const unitOfDaemon = ({ definition }: ClusterDaemon): string =>
   `${groupOfDaemon(definition)}.service`;
@@ -84,21 +92,13 @@ export function requestEntries({ definition: { program }, requests = [] }: Clust
   }));
 }
 
-function unitText({
-  definition,
+function unitOf({
+  definition: { program },
   args = [],
   environment = {},
   restart = "always",
-}: ClusterDaemon): string {
-  const words = args.map((word) => quoted(String(word)).replaceAll("$", "$$$$"));
-  return [
-    "[Service]",
-    `ExecStart=${[`/opt/bin/${definition.program}`, ...words].join(" ")}`,
-    ...Object.entries(environment).map((entry) => `Environment=${quoted(entry.join("="))}`),
-    `Restart=${restart}`,
-    "StartLimitInterval=0",
-    "",
-  ].join("\n");
+}: ClusterDaemon): DaemonUnit {
+  return { program, args: args.map(String), environment, restart };
 }
 
 /**
@@ -119,12 +119,16 @@ export function daemonGroups(
     "listen-client-urls": "http://0.0.0.0:2379",
   };
   return daemons.map((daemon, i) => {
-    const own = { name: unitOfDaemon(daemon), command: "start", content: unitText(daemon) };
+    const own = {
+      name: unitOfDaemon(daemon),
+      command: "start",
+      content: writeDaemonUnit(unitOf(daemon)),
+    };
     const host =
       members.length === 0
         ? plainHost(i, [own])
         : plainHost(i, [{ name: "etcd2.service", command: "start" }, own], { etcd2: proxy });
-    const content = `[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=shutdown.target\n${own.content}`;
+    const content = writeOnlyUnit(unitOf(daemon));
     const image =
       needsOs || members.length > 0
         ? {}
@@ -143,19 +147,23 @@ export function daemonGroups(
 /**
  * Returns the default faults of a cluster with daemons, as the value of a scenario's `faults`. They begin with the run, because many
  * protocols decide in their first round. Most outages are short, because a copy that is back soon meets peers that still rely on it.
+ *
+ * @param isAlone - whether the daemons need no whole hosts, so that a nemesis can aim at their steps
  */
 export function daemonFaults(
   duration: Micros,
   daemons: readonly ClusterDaemon[],
+  isAlone: boolean,
 ): Readonly<Record<string, unknown>> {
+  const until = writeDuration(troubledTime(duration).until);
+  if (isAlone) return { budget: { until, optional: true, nemesis: { count: 1, for: until } } };
   const hosts = daemons.map(({ definition }) => groupOfDaemon(definition));
   const units = daemons.map((daemon) => `${unitOfDaemon(daemon)}*`);
   return {
     budget: {
       from: "0s",
-      until: writeDuration(troubledTime(duration).until),
+      until,
       keep: "nothing",
-      hosts_at_once: 3,
       swarm: true,
       early: "50%",
       optional: true,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type LogRecord, SECOND } from "../../core/kernel/index.js";
 import { drawFaultPlan, simpleFaults, writeFaultPlan } from "../../sim/faults/index.js";
-import { createSimulation } from "../../sim/runs/index.js";
+import { simulateHosts } from "../../sim/runs/index.js";
 import { StoredKeys } from "../../sim/runs/judges/stored-keys.js";
 import { parseFaultPlan, type Traffic } from "../../sim/scenario/index.js";
 import { cluster } from "./cluster.js";
@@ -11,7 +11,7 @@ function struck(fault: object) {
   const plan = [{ at: "5s", for: "6s", host: "host-1", ...fault }];
   const { scenario } = cluster({ duration: "20s", etcd: { version: "3.4" }, faults: { plan } });
   const records: LogRecord[] = [];
-  const run = createSimulation({ scenario, seed: 1 }, { record: (one) => void records.push(one) });
+  const run = simulateHosts({ scenario, seed: 1 }, { record: (one) => void records.push(one) });
   run.advance(6 * SECOND);
   const decide = (phase: Traffic["phase"], method: string, client = 0) =>
     run.connections.decide({ phase, method, isWrite: method === "Put", client, server: 1 });

@@ -8,6 +8,7 @@ import {
   isGoProgram,
   type PluginSpec,
   plainHost,
+  quoted,
   troubledTime,
   writeDuration,
 } from "../../sim/scenario/index.js";
@@ -144,9 +145,6 @@ export function engineOf(programs: readonly Program[], file: string): Start["eng
     .flatMap(({ tools = [] }) => tools)
     .find(({ path, engine }) => path === file && engine)?.engine;
 }
-
-/** Quotes a word for a unit file. */
-export const quoted = (word: string): string => JSON.stringify(word).replaceAll("%", "%%");
 
 /** @param files - of all programs of the cluster, among which each has a name of its own */
 function commandOf(path: string, { args = [], engine }: Start, files: readonly string[]): string {

@@ -26,9 +26,13 @@ const STEPS_MAX = 5_000_000;
 /** No value is said twice under this word, by any copy: `unique("issued")`. */
 export function unique(what: string): Predicate {
   needWords("unique", what);
-  const check = remembering((said) => {
-    const first = new Map<string, Said>();
-    for (const claim of said) {
+  /** By the first claim of a run, the claims that were compared, by their values. */
+  const compared = new WeakMap<Said, Map<string, Said>>();
+  const check = (said: readonly Said[]): void => {
+    if (said[0] === undefined) return;
+    const first = compared.get(said[0]) ?? new Map<string, Said>();
+    compared.set(said[0], first);
+    for (const claim of said.slice(first.size)) {
       const earlier = first.get(keyOf(claim.value));
       if (earlier === undefined) first.set(keyOf(claim.value), claim);
       else {
@@ -37,7 +41,7 @@ export function unique(what: string): Predicate {
         throw new Breach(`${text} twice`, [earlier, claim]);
       }
     }
-  });
+  };
   return reading(what, (now) => {
     check(now.said(what));
     return true;
@@ -190,31 +194,36 @@ function historyOf(said: readonly Said[], call: string): Step[] {
   for (const claim of said) {
     const { op, key, value, from, to, swapped } = fieldsOf(claim.value);
     if (claim.what === call) {
-      const inputs: readonly CasRegisterInput[] = [
-        { op: "read" },
-        { op: "write", value: numbered(value) },
-        { op: "cas", from: numbered(from), to: numbered(to) },
-      ];
-      const input = inputs.find((each) => each.op === op);
-      if (input === undefined) throw mistake(claim, 'an op "read", "write" or "cas"');
+      const register = keyOf(key);
+      let input: Input;
+      if (op === "read") input = { op, key: register };
+      else if (op === "write") input = { op, key: register, value: numbered(value) };
+      else if (op === "cas") input = { op, key: register, from: numbered(from), to: numbered(to) };
+      else throw mistake(claim, 'an op "read", "write" or "cas"');
       open.set(idOf(claim), history.length);
-      const begun = { client: history.length, call: claim.seq, return: null, output: null };
-      history.push({ ...begun, input: { ...input, key: keyOf(key) } });
+      history.push({ client: history.length, call: claim.seq, return: null, output: null, input });
       continue;
     }
-    const index = open.get(idOf(claim)) ?? -1;
+    const id = idOf(claim);
+    const index = open.get(id) ?? -1;
     const step = history[index];
     if (step === undefined) throw mistake(claim, `say("${call}") before it, with the same id`);
     const isSwap = step.input.op === "cas";
     if (isSwap && typeof swapped !== "boolean") throw mistake(claim, "swapped: true or false");
-    open.delete(idOf(claim));
+    open.delete(id);
     const output = isSwap ? { swapped: swapped === true } : { value: numbered(value) };
-    history[index] = { ...step, output, return: claim.seq };
+    history[index] = {
+      client: index,
+      call: step.call,
+      return: claim.seq,
+      output,
+      input: step.input,
+    };
   }
   return history;
 }
 
-const idOf = ({ who, value }: Said): string => keyOf([who, fieldsOf(value).id]);
+const idOf = ({ who, value }: Said): string => `${who} ${keyOf(fieldsOf(value).id)}`;
 
 export function mistake({ who, what, value }: Said, expected: string): PropertyMistake {
   return new PropertyMistake(`${who} said ${what} ${shown(value)}; expected ${expected}`);

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { INVARIANTS } from "../../core/checks/cluster/index.js";
 import { type Diagnostic, formatDiagnostic, type Parsed } from "../../core/kernel/index.js";
+import { layoutOf } from "../../sim/daemons/index.js";
 import {
   afterStart,
   hasOnlyDeploy,
@@ -116,9 +117,17 @@ function fileOf(options: ClusterOptions, additions: Additions): ScenarioFile {
     rollout === undefined
       ? plain
       : { ...plain, scenario: withWarnings(rehearsed(plain.scenario, programs, rollout)) };
-  return plugins.length === 0
-    ? file
-    : { ...file, scenario: withPlugins(file.scenario, plugins), path: null };
+  if (plugins.length === 0) return file;
+  const scenario = withPlugins(file.scenario, plugins);
+  // Only the parsed scenario shows whether any option or action needs whole hosts.
+  const isMisjudged =
+    daemons.length > 0 &&
+    options.etcd === false &&
+    !additions.needsHosts &&
+    layoutOf(scenario) === null;
+  return isMisjudged
+    ? fileOf(options, { ...additions, needsHosts: true })
+    : { ...file, scenario, path: null };
 }
 
 /** @param isOpen - whether plugins will add names of invariants */
@@ -344,7 +353,7 @@ interface Line {
 /** Writes the scenario with one line for each option and call, so that a diagnostic can name it. */
 function linesOf(
   raw: Settings,
-  { units, timeline, programs, procfile, daemons = [] }: Additions,
+  { units, timeline, programs, procfile, daemons = [], needsHosts }: Additions,
   files: readonly string[],
 ): Line[] {
   const { units: givenUnits = {}, timeline: givenTimeline = [], faults, duration, ...others } = raw;
@@ -374,7 +383,11 @@ function linesOf(
           procfile?.services?.map(({ host }) => host).filter((host) => !jobs.includes(host)),
         )
       : faults === "default" && daemons.length > 0 && names.length === 0
-        ? daemonFaults(readDuration(String(duration)) ?? 0, daemons)
+        ? daemonFaults(
+            readDuration(String(duration)) ?? 0,
+            daemons,
+            raw.without_etcd === true && !needsHosts,
+          )
         : faultsOf(faults, String(duration), [...names, ...daemons.map(unitOfDaemon)]);
   const options = {
     ...others,

@@ -7,7 +7,10 @@ import { Replay } from "./replay.js";
  * have no violation at all. Null if a second repetition has the same steps.
  */
 export function impurityIn(timeline: Timeline, origin: RunOrigin, first: Broken): string | null {
-  if (!subjectsOf(timeline).has("daemons")) return null;
+  // A storm takes seconds to log, and has just been seen to repeat.
+  const isStorm =
+    first.name === "no-event-storm" && timeline.store.kinds.includes("invariant.violated");
+  if (isStorm || !subjectsOf(timeline).has("daemons")) return null;
   const again = facts(Replay.of(origin, first).timeline, ["host.daemon-stepped"]);
   const others = [...again].map(({ at, host, data }) => JSON.stringify([at, host, data]));
   const steps = [...facts(timeline, ["host.daemon-stepped"])];

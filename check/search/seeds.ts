@@ -1,5 +1,6 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import type { Runner, RunVerdict, Subject } from "../../sim/runs/index.js";
+import { earlyEndOf } from "./early-end.js";
 import { Tally } from "./tally.js";
 import { areaOf, estimatedMs, nextTurn, shareOf, type Turns } from "./turns.js";
 
@@ -210,7 +211,8 @@ export class SeedLoop {
     const startedMs = Date.now();
     // Later measurements of a failed run count too.
     const ends = keepGoing === true ? "complete" : "failure";
-    const task = { ...track.tally.subject, seed, plan: null, ends } as const;
+    const until = earlyEndOf(track.tally.subject, seed - this.#from);
+    const task = { ...track.tally.subject, seed, plan: null, ends, until } as const;
     const verdict = await this.#runner.run(task, signal);
     track.costMs = Math.max(Date.now() - startedMs, 1);
     track.spentMs += track.costMs - estimateMs;

@@ -343,6 +343,9 @@ export type HostFact =
       readonly stimulus?: unknown;
       readonly changes?: readonly unknown[];
       readonly effects?: readonly unknown[];
+      /** Of a message: that it has arrived before, and how long it has taken if that was long. */
+      readonly isRepeat?: true;
+      readonly age?: Micros;
     }
   /** `value` is JSON text, here and in the next kind. */
   | {

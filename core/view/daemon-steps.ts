@@ -17,15 +17,25 @@ export interface StateChange {
 export function snapshotOf(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value ?? null;
   if (Array.isArray(value) || value instanceof Set) return Array.from(value, snapshotOf);
-  const entries = value instanceof Map ? [...value] : Object.entries(value);
-  return Object.fromEntries(
-    entries
-      .filter(([, item]) => item !== undefined)
-      .map(([key, item]) => [
-        typeof key === "object" ? JSON.stringify(snapshotOf(key)) : key,
-        snapshotOf(item),
-      ]),
-  );
+  const fields: Record<string, unknown> = {};
+  if (value instanceof Map) {
+    for (const [key, item] of value) {
+      const name = typeof key === "object" ? JSON.stringify(snapshotOf(key)) : String(key);
+      if (item !== undefined) setField(fields, name, snapshotOf(item));
+    }
+    return fields;
+  }
+  for (const key in value) {
+    const item = (value as Branch)[key];
+    if (item !== undefined) setField(fields, key, snapshotOf(item));
+  }
+  return fields;
+}
+
+/** An assignment, under which the key `__proto__` stays a key. */
+export function setField(fields: Record<string, unknown>, key: string, value: unknown): void {
+  if (key === "__proto__") Object.defineProperty(fields, key, { ...PLAIN_FIELD, value });
+  else fields[key] = value;
 }
 
 type Branch = Record<string | number, unknown>;
@@ -72,10 +82,10 @@ function changed(state: unknown, { path, value }: StateChange, owned: WeakSet<ob
   owned.add(branch);
   const part = Object.hasOwn(given, key) ? given[key] : undefined;
   const inner = changed(part, { path: rest, value }, owned);
-  // A log is input. A huge index must not make a huge list, and the key `__proto__` must stay a key.
+  // A log is input. A huge index must not make a huge list.
   if (Array.isArray(branch)) branch[Math.min(Math.max(0, Number(key) || 0), branch.length)] = inner;
   else if (inner === undefined) delete branch[key];
-  else Object.defineProperty(branch, key, { ...PLAIN_FIELD, value: inner });
+  else setField(branch, String(key), inner);
   return branch;
 }
 

@@ -63,6 +63,7 @@ export {
   type DaemonStep,
   daemonStepOf,
   isDaemonLog,
+  setField,
   snapshotOf,
 } from "./daemon-steps.js";
 export { Draft, initialView } from "./draft.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { drawFaultPlan } from "../../sim/faults/index.js";
-import { createSimulation } from "../../sim/index.js";
+import { simulateHosts } from "../../sim/runs/index.js";
 import { firstLightWith } from "./scenarios.js";
 
 // In this seed a member's locksmithd asks for the lock while its etcd is syncing, in what would be a sleep.
@@ -18,7 +18,7 @@ test("a call to a host's own member wakes the cluster, also if it adds no event"
     faults: { plan: [{ at: "4m", for: "45m", kind: "partition", isolate: "core-8" }] },
     expect: [],
   }));
-  const simulation = createSimulation({ scenario, seed: 4, plan: drawFaultPlan(scenario, 4) });
+  const simulation = simulateHosts({ scenario, seed: 4, plan: drawFaultPlan(scenario, 4) });
   simulation.advance(scenario.duration);
   expect(simulation.invariants.violations).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { fieldsOf, textOf } from "../../core/view/index.js";
-import { createSimulation, type Scenario } from "../../sim/index.js";
-import { runToEnd } from "../../sim/runs/index.js";
+import type { Scenario } from "../../sim/index.js";
+import { runToEnd, simulateHosts } from "../../sim/runs/index.js";
 
 /** What a run has shown. */
 export interface Outcome {
@@ -39,7 +39,7 @@ export function outcomeOf(scenario: Scenario, quietTime: "skip" | "audit", seed:
 /** Returns when the last host has come up with `version`; Infinity if one never does. */
 export function finishOf(scenario: Scenario, version: string, seed: number): Micros {
   const updated = new Set<string>();
-  const simulation = createSimulation(
+  const simulation = simulateHosts(
     { scenario, seed },
     {
       record({ kind, host, data }) {

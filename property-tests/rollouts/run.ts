@@ -1,6 +1,6 @@
 import { formatDiagnostic, type LogRecord, MINUTE, SECOND } from "../../core/kernel/index.js";
 import type { HostLook, RolloutEnded } from "../../core/operate/rollout/index.js";
-import { createSimulation } from "../../sim/runs/index.js";
+import { simulateHosts } from "../../sim/runs/index.js";
 import { parseScenario } from "../../sim/scenario/index.js";
 import type { Rollout } from "./arbitrary.js";
 import { REPAIR_AT, scenarioText } from "./scenario.js";
@@ -56,7 +56,7 @@ export function runRollout(
       if (ended.kind === "rollout.ended" && ended.cause !== "other-driver") endings.push(ended);
     },
   };
-  const simulation = createSimulation({ scenario: parsed.value, seed: rollout.seed }, observer);
+  const simulation = simulateHosts({ scenario: parsed.value, seed: rollout.seed }, observer);
   const runToEnding = (count: number): boolean => {
     const until = simulation.at + LONGEST;
     while (endings.length < count && simulation.at < until)

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../../core/kernel/index.js";
-import { createSimulation } from "../runs/index.js";
+import { simulateHosts } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 const POLICY =
@@ -17,7 +17,7 @@ releases: [{ version: "2" }]
 start: {}
 timeline: [{ do: disturb-rollout, hosts: h-1, ${disturbance} }, { at: 1s, do: rollout, to: "2", ${POLICY} }, ${sequel}]
 `);
-  const simulation = createSimulation({ scenario, seed: 1 }, { record() {} });
+  const simulation = simulateHosts({ scenario, seed: 1 }, { record() {} });
   simulation.advance(simulation.at + 20 * MINUTE);
   expect(simulation.invariants.violations).toEqual([]);
   const { hosts } = simulation.operator.drivers;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MINUTE } from "../../core/kernel/index.js";
-import { createSimulation } from "../runs/index.js";
+import { simulateHosts } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 function simulate(timeline: string, defects = "") {
@@ -13,7 +13,7 @@ start: {}
 timeline: [${timeline}]
 `);
   const endings: unknown[] = [];
-  const simulation = createSimulation(
+  const simulation = simulateHosts(
     { scenario, seed: 1 },
     {
       record({ kind, data }) {

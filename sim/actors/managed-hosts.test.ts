@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
 import type { Step } from "../../core/operate/rollout/index.js";
-import { createSimulation } from "../runs/index.js";
+import { simulateHosts } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 /** One host with RAUC, and a driver without any care. */
@@ -13,7 +13,7 @@ hosts: [{ name: h, os: { family: rauc, version: "1", attempts: 2 }, boot: 2s..3s
 releases: [{ version: "2", defects: [${defects}] }, { version: "3" }]
 start: {}
 `);
-  const simulation = createSimulation({ scenario, seed: 1 });
+  const simulation = simulateHosts({ scenario, seed: 1 });
   const { hosts } = simulation.operator.drivers;
   const claim = { driver: "me", beat: 1, expires: SECOND };
   hosts.claim(0, { kind: "claim", host: "h", claim, replaces: null });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../core/kernel/index.js";
-import { createSimulation } from "../runs/index.js";
+import { simulateHosts } from "../runs/index.js";
 import { scenarioOf } from "../scenario/testing.js";
 
 /** All that looks at the busy members h-1 (the leader), h-2 and h-3 show between 4 s and 6 s. */
@@ -28,7 +28,7 @@ start: { leader: h-1 }
 clients: [{ group: writer, count: 2, members: [h-1], pause: 5ms..20ms, mix: { put: 1 } }]
 faults: { plan: [${fault && `{ at: 1s, for: 30s, ${fault} }`}] }
 `);
-  const simulation = createSimulation({ scenario, seed: 1 });
+  const simulation = simulateHosts({ scenario, seed: 1 });
   const found = [0, 1, 2].map(() => new Set<string>());
   for (let at = 4 * SECOND; at < 6 * SECOND; at += 7 * MILLISECOND) {
     simulation.advance(at);

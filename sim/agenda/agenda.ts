@@ -32,10 +32,17 @@ export class Agenda {
     | ((what: number, node: number, payload: unknown, delay: Micros, guard: number) => void)
     | null = null;
 
-  readonly #queue = new EventQueue(CAPACITY);
+  readonly #queue: EventQueue;
   /** By slot: kind, node, cause and guard, side by side so that they share a cache line. */
-  #numbers = new Float64Array(CAPACITY * WIDTH);
-  #payload: unknown[] = new Array<unknown>(CAPACITY).fill(null);
+  #numbers: Float64Array;
+  readonly #payload: unknown[];
+
+  /** @param capacity - the events that fit before the arrays grow */
+  constructor(capacity = CAPACITY) {
+    this.#queue = new EventQueue(capacity);
+    this.#numbers = new Float64Array(capacity * WIDTH);
+    this.#payload = new Array<unknown>(capacity).fill(null);
+  }
 
   /** Time of the next event; Infinity if there is none. */
   get nextAt(): Micros {

@@ -24,6 +24,8 @@ export { type Obstacle, obstacleTo } from "./obstacle.js";
 export { ALL_AT_ONCE, hasMovingOutage, whyNoMovingOutage, withPeers } from "./peers.js";
 export { requestedGlobs } from "./requested-globs.js";
 export {
+  plainerFaults,
+  type ShrinkOptions,
   type Shrunk,
   shrinkFaultPlan,
   shrunkPlan,

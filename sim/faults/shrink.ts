@@ -220,7 +220,7 @@ const ALONE_MAX = 3;
 const EARLIER = [0, SECOND, 2 * SECOND];
 
 /** Returns simpler versions of a fault, the simplest first. */
-function plainerFaults(fault: Fault, mayLoseAim: boolean, durationMin = 1_000): Fault[] {
+export function plainerFaults(fault: Fault, mayLoseAim: boolean, durationMin = 1_000): Fault[] {
   const { on, parameters, shrinks, isGracePeriod } = faultRow(fault);
   const durations = isGracePeriod ? [] : shorter(fault.duration, durationMin);
   const plainer: Fault[] = durations.map((duration) => ({ ...fault, duration }));

@@ -126,6 +126,7 @@ export {
   type RunOrigin,
   runHeader,
   runToEnd,
+  simulateHosts,
 } from "./run.js";
 export { inOrder, type Job } from "./runners/in-order.js";
 export { Pool } from "./runners/pool.js";

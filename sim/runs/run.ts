@@ -1,7 +1,8 @@
 import { LOG_VERSION, type LogHeader } from "../../core/kernel/index.js";
+import { DaemonWorld, needsNoOs } from "../daemons/index.js";
 import { drawFaultPlan } from "../faults/index.js";
 import { type FaultPlan, type Scenario, settle } from "../scenario/index.js";
-import type { RunObserver, RunSummary, SimulationOptions } from "../simulation/index.js";
+import type { Run, RunObserver, RunSummary, SimulationOptions } from "../simulation/index.js";
 import { pluginsOf, Simulation } from "../simulation/index.js";
 
 /** The inputs of a run. They determine every byte of its log. */
@@ -44,8 +45,20 @@ export function runToEnd(origin: RepeatedRun, observer?: RunObserver, hashed = t
   return simulation.finish(hashed);
 }
 
-/** Creates a run without starting it, to advance it step by step. */
-export function createSimulation(origin: RepeatedRun, observer?: RunObserver): Simulation {
+/** Creates a run without starting it, to advance it step by step. Daemons alone get a world without an OS. */
+export function createSimulation(origin: RepeatedRun, observer?: RunObserver): Run {
+  const options = optionsOf(origin, observer);
+  return needsNoOs(options.scenario, options.plan)
+    ? new DaemonWorld(options)
+    : new Simulation(options);
+}
+
+/** The same for a caller that looks into whole hosts. */
+export function simulateHosts(origin: RepeatedRun, observer?: RunObserver): Simulation {
+  return new Simulation(optionsOf(origin, observer));
+}
+
+function optionsOf(origin: RepeatedRun, observer?: RunObserver): SimulationOptions {
   const plan = origin.plan ?? drawFaultPlan(origin.scenario, origin.seed);
-  return new Simulation({ ...origin, plan, ...(observer === undefined ? {} : { observer }) });
+  return { ...origin, plan, ...(observer === undefined ? {} : { observer }) };
 }

@@ -8,7 +8,7 @@ import {
 import type { Action, FleetctlAction, SystemctlVerb, TimelineEntry } from "./actions/index.js";
 import type { ClientSpec, Defect, FaultSource, OperatorSpec, Scenario } from "./scenario.js";
 import type { Setting } from "./spec/setting-draw.js";
-import { drawFrom, type Span } from "./values/span.js";
+import { drawFrom, drawScaled } from "./values/span.js";
 
 /**
  * Returns the scenario as this seed runs it, with a value for each setting that the seed draws. A scenario
@@ -159,15 +159,4 @@ function onlyOn(
     hosts: kept(allowance.hosts),
   }));
   return { kind: "budget", budget: { ...faults.budget, allowances } };
-}
-
-/**
- * Draws from a range of settings, whose small values matter as much as its large ones: each doubling of the
- * lowest value is equally likely.
- */
-function drawScaled(generator: Generator, { low, high }: Span): number {
-  const steps = [low];
-  for (let step = Math.max(1, low) * 2; step < high; step *= 2) steps.push(step);
-  const i = nextBelow(generator, steps.length);
-  return drawFrom(generator, { low: steps[i] ?? low, high: (steps[i + 1] ?? high + 1) - 1 });
 }

@@ -99,6 +99,28 @@ export interface Stage {
   cut(from: readonly NodeIndex[], to: readonly NodeIndex[], oneWay: boolean, by: 1 | -1): void;
 }
 
+/** The part of a `Stage` that also the world of daemons alone has. */
+export interface BareStage
+  extends Pick<
+    Stage,
+    | "at"
+    | "network"
+    | "disks"
+    | "clocks"
+    | "name"
+    | "schedule"
+    | "whileAlive"
+    | "deliver"
+    | "record"
+    | "beginOutage"
+    | "endOutage"
+    | "pause"
+    | "resume"
+    | "cut"
+  > {
+  readonly connections: Pick<Stage["connections"], "resendPrograms">;
+}
+
 /** What a program does beside its facts. Logs do not have it. */
 export type Activity = { readonly node: NodeIndex; readonly unit: string } & (
   | { readonly kind: "message"; readonly to: NodeIndex; readonly bytes: number }

@@ -4,7 +4,7 @@ import {
   isNeverDuplicated,
   type Packet,
 } from "../../core/host/index.js";
-import { type Micros, type NodeIndex, SECOND } from "../../core/kernel/index.js";
+import type { NodeIndex } from "../../core/kernel/index.js";
 import type { Clients } from "../actors/index.js";
 import { type Agenda, PACKET, STIMULUS, SYNCED, TIMER, type TimerSlot } from "../agenda/index.js";
 import type { ExpectationMonitor } from "../verdict/index.js";
@@ -13,6 +13,7 @@ import type { Hardware } from "./hardware.js";
 import type { Journal } from "./journal.js";
 import type { RunMonitor } from "./monitor.js";
 import type { HostSteps } from "./steps.js";
+import { StormWatch } from "./storm.js";
 
 /** More events than this within a simulated second are a storm, in which time hardly advances. */
 const STORM_EVENTS = 1_000_000;
@@ -56,9 +57,13 @@ export class Dispatcher {
   readonly #receive: DispatcherParts["receive"];
   readonly #paused: Int32Array;
   readonly #deferred: (() => void)[][];
-  /** Events taken since `#countedFrom`. */
-  #taken = 0;
-  #countedFrom: Micros = 0;
+  readonly #eventStorm = new StormWatch(
+    STORM_EVENTS,
+    (span) => `${STORM_EVENTS} events within ${span} µs`,
+  );
+  readonly #daemonStorm: StormWatch;
+  /** The steps of daemons that it has counted. */
+  #daemonSteps = 0;
 
   constructor(run: DispatchedRun, parts: DispatcherParts) {
     this.#run = run;
@@ -69,13 +74,14 @@ export class Dispatcher {
     this.#steps = parts.steps;
     this.#life = parts.life;
     this.#receive = parts.receive;
+    this.#daemonStorm = StormWatch.ofDaemons(run.hosts.length);
     this.#paused = new Int32Array(run.nodeCount);
     this.#deferred = run.hosts.map(() => []);
   }
 
   /** Carries out the event that was just taken from the agenda. */
   next(payload: unknown): void {
-    if (++this.#taken >= STORM_EVENTS) this.#checkPace();
+    this.#checkPace();
     this.#journal.endAction();
     const { what, node, cause, guard } = this.#agenda;
     switch (what) {
@@ -117,14 +123,14 @@ export class Dispatcher {
 
   /** Ends the run if so much happens in so little time that it might never end. */
   #checkPace(): void {
-    const span = this.#agenda.at - this.#countedFrom;
-    if (span < SECOND) {
-      const detail = `${this.#taken} events within ${span} µs`;
-      this.#run.invariants.report("no-event-storm", detail, [], this.#agenda.at, -1);
-      this.#monitor.reportViolations();
-      this.#run.stop();
-    }
-    this.countFromNow();
+    const { at } = this.#agenda;
+    const steps = this.#journal.daemonSteps - this.#daemonSteps;
+    this.#daemonSteps += steps;
+    const storm = this.#eventStorm.add(1, at) ?? this.#daemonStorm.add(steps, at);
+    if (storm === null) return;
+    this.#run.invariants.report("no-event-storm", storm, [], at, -1);
+    this.#monitor.reportViolations();
+    this.#run.stop();
   }
 
   /** Delivers a packet that has arrived. */
@@ -202,8 +208,8 @@ export class Dispatcher {
 
   /** Begins to count the events of a second again. */
   countFromNow(): void {
-    this.#countedFrom = this.#agenda.at;
-    this.#taken = 0;
+    this.#eventStorm.countFrom(this.#agenda.at);
+    this.#daemonStorm.countFrom(this.#agenda.at);
   }
 
   /** Keeps a stimulus until the host resumes, unless the host loses power first. */

@@ -11,7 +11,8 @@
  * while it runs, and the log contains them.
  */
 
-export { peersOf, statesOf } from "./daemons.js";
+export { peersOf } from "./daemons.js";
+export { Journal } from "./journal.js";
 export { NO_ETCD } from "./no-etcd.js";
 export { latestEndOf, prolongationMaxOf } from "./overtime.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
@@ -36,14 +37,17 @@ export {
   programThread,
 } from "./program-thread.js";
 export { pathsOf, programFilesOf } from "./programs.js";
+export { reseed } from "./reseed.js";
 export {
   type Intervention,
   interventionFromJson,
+  type Run,
   type RunObserver,
   type RunSummary,
   type SimulationOptions,
 } from "./run.js";
 export { CHECKPOINT_INTERVAL, Simulation } from "./simulation.js";
+export { StormWatch } from "./storm.js";
 export { strideOf } from "./stride.js";
 export { importUserModule } from "./user-module.js";
 export {

@@ -58,10 +58,20 @@ export class Journal {
     this.#action = -1;
   }
 
+  /** Whether anybody reads stimuli. */
+  get wantsStimuli(): boolean {
+    return this.#causes !== null || this.#observer?.stimulus !== undefined;
+  }
+
+  /** Numbers an event that nobody reads. */
+  skip(): number {
+    return this.#seq++;
+  }
+
   /** Numbers a packet. Its stimulus is created only if somebody wants it. */
   packet(at: Micros, host: string, from: NodeIndex, packet: Packet, given: number): number {
     if (this.#opening !== null) return -1;
-    if (this.#causes === null && this.#observer?.stimulus === undefined) return this.#seq++;
+    if (!this.wantsStimuli) return this.#seq++;
     return this.stimulus(at, host, { kind: "packet", from, packet }, given);
   }
 
@@ -108,7 +118,7 @@ export class Journal {
   }
 
   /** The same for a fact of a host. */
-  hostFact(at: Micros, host: string, fact: HostFact, cause: number): number {
+  hostFact(at: Micros, host: string, fact: HostFact, cause: number | null): number {
     if (this.#opening === null && (this.#skipsHosts || this.#abridged?.omits(host, fact)))
       return this.#seq++;
     const { kind, ...data } = fact;

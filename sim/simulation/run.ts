@@ -1,5 +1,5 @@
 import type { SituationName, Violation } from "../../core/checks/cluster/index.js";
-import type { Packet } from "../../core/host/index.js";
+import type { HostState, Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/models/raft/index.js";
 import type { ServiceStimulus } from "../../core/models/update/index.js";
@@ -24,6 +24,45 @@ export interface RunObserver {
   communicated?(host: string, unit: string): void;
   /** @internal Called for each point of I/O that a process reaches, and again each second while it makes calls. Logs do not contain that. */
   reachedPoint?(host: string, unit: string, point: string): void;
+}
+
+/** A run in either world: a `Simulation` of whole hosts, or one of daemons alone. Call `advance` until it returns false, then `finish`. */
+export interface Run {
+  readonly scenario: Scenario;
+  readonly plan: FaultPlan;
+  readonly hosts: readonly Pick<HostState, "power">[];
+  /** Simulated time, in µs from the start of the run. */
+  readonly at: Micros;
+  /** Time of the next event. */
+  readonly nextAt: Micros;
+  /** The end of the run: that of its scenario, unless it goes on for the `within` of a property. */
+  readonly endsAt: Micros;
+  /** Number of stimuli delivered so far. */
+  readonly events: number;
+  /** Whether the run has ended early. */
+  readonly isStopped: boolean;
+  /** @internal */
+  readonly scenarioEndsAt: Micros;
+  /** @internal No event after this time can matter. */
+  readonly latestEnd: Micros;
+  /** @internal Grows whenever the state of a plugin's daemon may have changed. */
+  readonly daemonSteps: number;
+  /** @internal For each daemon of a plugin that has taken a step: whether any copy has changed its state, or has said or sent anything. */
+  readonly daemonWork: ReadonlyMap<string, boolean>;
+  /** Runs until `until`, at most to the end. Returns whether the run continues after that. */
+  advance(until: Micros): boolean;
+  /** Stops the run before its next event. */
+  stop(): void;
+  /** Ends the run, and writes the end record. */
+  finish(hashed?: boolean): RunSummary;
+  /** Goes on with other random numbers. Its faults stay the same. */
+  reseed(seed: number): void;
+  /** Returns the name of a node, as in logs. */
+  name(node: NodeIndex): string;
+  /** @internal Lets the run last at least until this time. */
+  prolong(until: Micros): void;
+  /** @internal The states of the processes of a daemon, without those on paused hosts. */
+  statesOf(program: string): unknown[];
 }
 
 /** Options of a `Simulation`. */

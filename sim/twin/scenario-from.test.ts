@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { chance, createGenerator, nextBetween, pick } from "../../core/kernel/index.js";
 import { runs } from "../../core/kernel/testing/sample.js";
 import type { HostReading, HostStatus, SlotStatus } from "../../core/operate/status/index.js";
-import { createSimulation } from "../runs/index.js";
+import { simulateHosts } from "../runs/index.js";
 import { parseScenario, parseStatusFile } from "../scenario/index.js";
 import { hostsIn } from "./recorded.js";
 import { scenarioFrom } from "./scenario-from.js";
@@ -13,7 +13,7 @@ function firstMoment(readings: readonly HostReading[], seed = 1): HostReading[] 
   const parsed = parseScenario(scenarioFrom(readings), { file: "now.yaml" });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
   expect(parsed.warnings).toEqual([]);
-  const { hosts, operator, invariants } = createSimulation({ scenario: parsed.value, seed });
+  const { hosts, operator, invariants } = simulateHosts({ scenario: parsed.value, seed });
   expect(invariants.violations).toEqual([]);
   return hosts.map((_, node) => operator.drivers.hosts.look(node).reading);
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { SECOND } from "../../core/kernel/index.js";
-import { createSimulation, judge } from "../runs/index.js";
+import { judge, simulateHosts } from "../runs/index.js";
 import { parseScenario, type Scenario } from "../scenario/index.js";
 
 const CONFIG = JSON.stringify(readFileSync("scenarios/etcd/three.cloud-config", "utf8"));
@@ -42,7 +42,7 @@ function brokenBy(...settings: Parameters<typeof clusterWith>): readonly string[
 /** The broken invariants if the leaders of the first cluster forget to let leases expire. */
 function brokenIfForgotten(...settings: Parameters<typeof clusterWith>): readonly string[] {
   const scenario = clusterWith(...settings);
-  const simulation = createSimulation({ scenario, seed: 1 });
+  const simulation = simulateHosts({ scenario, seed: 1 });
   for (let at = 40 * SECOND; at <= scenario.duration; at += SECOND / 10) {
     simulation.advance(at);
     for (const { member } of simulation.hosts.slice(0, 3)) {

@@ -1,7 +1,7 @@
 import type { LogRecord, Micros, NodeIndex, Parsed } from "../../../core/kernel/index.js";
 import type { TraceEvent } from "../../../core/models/raft/index.js";
 import { printable } from "../../../core/view/index.js";
-import { createSimulation, type RunOrigin } from "../../../sim/runs/index.js";
+import { createSimulation, type RunOrigin, simulateHosts } from "../../../sim/runs/index.js";
 import {
   errorIn,
   faultPlanFromJson,
@@ -12,8 +12,9 @@ import {
 import {
   interventionFromJson,
   latestEndOf,
+  type Run,
   type RunObserver,
-  type Simulation,
+  Simulation,
 } from "../../../sim/simulation/index.js";
 import { InputError, SEED_MAX } from "../../files/input/index.js";
 import {
@@ -49,7 +50,7 @@ export interface Rerun {
   readonly divergence: Divergence | null;
   /** A record that the log holds beyond the end of the rerun. */
   readonly left: LogRecord | null;
-  readonly simulation: Simulation;
+  readonly simulation: Run;
 }
 
 /** Simulated time between two calls of `isDone`, in µs. */
@@ -78,10 +79,15 @@ export function rerun(
   let exhausted = false;
   // A warm-up writes records while the simulation is constructed.
   let stop = (): void => {};
-  const simulation = createSimulation(origin, {
+  const isServed = reader.header.origin.program === "serve";
+  const simulation: Run = (isServed ? simulateHosts : createSimulation)(origin, {
     causes,
     ...(options.stimulus === undefined ? {} : { stimulus: options.stimulus }),
-    ...(trace === undefined ? {} : { trace: (node, event) => trace(simulation, node, event) }),
+    ...(trace && {
+      trace(node, event) {
+        if (simulation instanceof Simulation) trace(simulation, node, event);
+      },
+    }),
     record(executed) {
       if (divergence !== null || exhausted) return;
       if (next.done === true) {
@@ -108,8 +114,8 @@ export function rerun(
     }
     return divergence === null && !exhausted;
   };
-  const isServed = reader.header.origin.program === "serve";
-  if (isServed) intervene(simulation, reader, path, until, advance);
+  if (isServed && simulation instanceof Simulation)
+    intervene(simulation, reader, path, until, advance);
   else advance(until);
   const hasEnded = !isServed && !simulation.isStopped && simulation.at >= simulation.endsAt;
   if (hasEnded && next.done !== true && next.value.at > simulation.at) {

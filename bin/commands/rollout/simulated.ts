@@ -7,7 +7,7 @@ import {
   type RolloutEnded,
   type RolloutFact,
 } from "../../../core/operate/rollout/index.js";
-import { createSimulation, runHeader, runToEnd } from "../../../sim/runs/index.js";
+import { runHeader, runToEnd, simulateHosts } from "../../../sim/runs/index.js";
 import { NO_FAULTS, type Scenario, scenarioFromJson } from "../../../sim/scenario/index.js";
 import {
   RehearsalModel,
@@ -116,7 +116,7 @@ function runOnce(
 ): RolloutEnded | undefined {
   // The log of a run that is stopped counts as cut short, so a first run finds out how long this one has to be.
   let ended: RolloutEnded | undefined;
-  const first = createSimulation(
+  const first = simulateHosts(
     { scenario, seed: 1, plan: NO_FAULTS },
     {
       record({ at, data, kind }) {

@@ -23,6 +23,7 @@ import {
 import { endingWhenKept, findShortFailure } from "./early-audit.js";
 import { unlessAborted } from "./interruption.js";
 import { recordMoves } from "./moves.js";
+import { shrinkStrikes } from "./shrink-strikes.js";
 
 /** A seed that failed, with a smaller fault plan that still fails. */
 export interface ShrunkFailure {
@@ -67,6 +68,9 @@ const BUDGETS = {
 
 /** An endless loop takes seconds in each run. */
 const LOOP_RUNS_MAX = 2;
+
+/** Each run of a storm takes 100,000 steps or more. */
+const STORM_RUNS_MAX = 10;
 
 /** How much later than with all faults the violation of a program may come with fewer. */
 const LATER_MAX: Micros = 10 * SECOND;
@@ -158,6 +162,17 @@ export async function shrinkFailure(
     );
     return withShortRun(failure, auditAt);
   }
+  if (drawn.faults.some(({ kind }) => kind === "nemesis") && verdict.made !== undefined) {
+    const found = await shrinkStrikes(verdict, {
+      run: (plan, until) => attempt({ ...task, plan, until }),
+      runsMax: shrinkRunsMax ?? Infinity,
+      isOver,
+      onSmaller,
+      isEarly,
+      calmFrom: Math.max(...drawn.faults.map(({ at, duration }) => at + duration)),
+    });
+    return failureOf(scenario, verdict, drawn, found.shrunk, found.first);
+  }
   const runs = () => verdicts.size - 1;
   const isSpent = () => isOver() || runs() >= runsMax;
   const recorded = await recordMoves(drawn, verdict, run, isSpent);
@@ -238,6 +253,7 @@ async function findSimplePlan(
 function affordableRuns({ crash, at, broken }: RunVerdict): number {
   // Each smaller plan could hang as long as the first.
   if (crash !== null && at === 0) return 0;
+  if (broken.includes("no-event-storm")) return STORM_RUNS_MAX;
   return broken.includes("program-loop") ? LOOP_RUNS_MAX : Number.POSITIVE_INFINITY;
 }
 

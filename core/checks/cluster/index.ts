@@ -13,6 +13,7 @@
 export { clusterIdOf } from "./cluster-id.js";
 export {
   FACT_INVARIANTS,
+  FactMonitor,
   SEVERAL_COPIES,
   SHARED_SUBNET,
   violationsIn,

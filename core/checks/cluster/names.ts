@@ -26,7 +26,8 @@ export const INVARIANTS = {
   "drain-finishes": "no drain of a Kubernetes node hangs or keeps failing for `stuck_after`",
   "drain-lock-released": "no Kubernetes node keeps its controller's lock for `stuck_after`",
   "start-reached": "the warm-up reaches the state that `start` describes",
-  "no-event-storm": "less than a million events happen within a second",
+  "no-event-storm":
+    "a second has less than a million events, and less than 100,000 steps of daemons",
   "sleep-misses-nothing":
     "with `quiet_time: audit`, etcd and fleet have no news at times when they would sleep",
   "program-io": "a program uses no I/O that is not simulated",

@@ -18,6 +18,8 @@ export interface GuardOptions {
   /** The hosts to which it may send. */
   readonly peers: readonly string[];
   readonly steps: StepRecords;
+  /** After its first steps, the state is checked only in one of so many. Default: 1. */
+  readonly checksStateEvery?: number;
   /** Called after each step up to the first that has worked: one that changed the state, said something, or had an effect beyond its own process. */
   readonly onStep?: ((hasWorked: boolean) => void) | undefined;
 }
@@ -28,6 +30,9 @@ const IDLE_EFFECTS: readonly AnyEffect["kind"][] = ["arm-timer", "cancel-timer",
 /** A message must fit into one datagram of UDP, with the name of its sender. */
 export const MESSAGE_BYTES_MAX = 64_000;
 
+/** The state is checked after each of the first steps. */
+const CHECKED_STEPS = 32;
+
 const COUNTED_STEP: DaemonFact = { kind: "host.daemon-stepped" };
 
 /**
@@ -35,7 +40,7 @@ const COUNTED_STEP: DaemonFact = { kind: "host.daemon-stepped" };
  * has no effect but the fact `host.daemon-threw` and the end of the process. So the run goes on, and can be shrunk and explained.
  */
 export function guarded(daemon: AnyDaemon, options: GuardOptions): AnyDaemon {
-  const { sentences, peers, steps, onStep } = options;
+  const { sentences, peers, steps, onStep, checksStateEvery = 1 } = options;
   const { program, catches = [] } = daemon;
   const fail = (out: Out<DaemonFact, AnyEffect>, message: string): void => {
     out.facts.push({ kind: "host.daemon-threw", program, message });
@@ -53,6 +58,7 @@ export function guarded(daemon: AnyDaemon, options: GuardOptions): AnyDaemon {
   const copier = new JsonCopier();
   // A snapshot costs more than most steps, so they end with the first work of any copy.
   let awaitsWork = onStep !== undefined;
+  let count = 0;
   return {
     program,
     catches,
@@ -72,10 +78,13 @@ export function guarded(daemon: AnyDaemon, options: GuardOptions): AnyDaemon {
       // The step may change the message that it gets.
       const before = steps === "whole" ? snapshotsBefore(state.own, stimulus) : null;
       const idleState = awaitsWork ? snapshotOf(state.own) : undefined;
+      let after: unknown;
       try {
         const result: unknown = daemon.step(state.own, stimulus, now, { facts, effects });
         if (result !== undefined) checkResult(result, state.own);
-        checkPlain("state", state.own);
+        if (++count <= CHECKED_STEPS || count % checksStateEvery === 0)
+          checkPlain("state", state.own);
+        if (before) after = snapshotOf(state.own);
         for (let i = 0; i < facts.length; i++) facts[i] = checkedFact(facts[i] as DaemonFact);
         for (let i = 0; i < effects.length; i++)
           effects[i] = checkedEffect(effects[i] as AnyEffect, isPeer, copier);
@@ -83,9 +92,7 @@ export function guarded(daemon: AnyDaemon, options: GuardOptions): AnyDaemon {
         out.facts.push(before ? stepFact(program, before, before.state, []) : COUNTED_STEP);
         return fail(out, `at the stimulus ${stimulus.kind}: ${mistakeOf(cause)}`);
       }
-      out.facts.push(
-        before ? stepFact(program, before, snapshotOf(state.own), effects) : COUNTED_STEP,
-      );
+      out.facts.push(before ? stepFact(program, before, after, effects) : COUNTED_STEP);
       if (awaitsWork) {
         const hasWorked =
           facts.length > 0 ||
@@ -196,9 +203,13 @@ function checkedEffect(
   peers: ReadonlySet<string>,
   copier: JsonCopier,
 ): AnyEffect {
-  // Most effects are of these two kinds, and valid.
+  // Most effects are of these kinds, and valid.
   if (effect.kind === "arm-timer" && isText(effect.timer) && isCount(effect.delay))
     return { kind: "arm-timer", timer: effect.timer, delay: effect.delay };
+  if (effect.kind === "cancel-timer" && isText(effect.timer))
+    return { kind: "cancel-timer", timer: effect.timer };
+  if (effect.kind === "store")
+    return { kind: "store", value: copier.copy("the stored value", effect.value) };
   if (effect.kind === "send" && peers.has(effect.to))
     return { kind: "send", to: effect.to, message: checkedMessage(effect.message, copier) };
   checkFields(effect);
@@ -206,8 +217,6 @@ function checkedEffect(
     throw new Mistake(
       `the effect send has to: ${JSON.stringify(effect.to)}, expected one of the hosts ${[...peers].join(", ")}`,
     );
-  if (effect.kind === "store")
-    return { kind: "store", value: copier.copy("the stored value", effect.value) };
   return copyOf(effect);
 }
 

@@ -1,4 +1,5 @@
 /** What a daemon may keep in its state, and what it may hand to the world. Both are checked at every step, so the usual case builds no text. */
+import { setField } from "../../view/index.js";
 
 /** A mistake that the guard has found, and that so has no place in the plugin's code. */
 export class Mistake extends Error {}
@@ -25,6 +26,8 @@ const isScalar = (value: unknown): boolean =>
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object") return false;
+  // The shortcut is several times faster.
+  if (value?.constructor === Object) return true;
   const prototype = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
 }
@@ -97,27 +100,33 @@ export class JsonCopier {
   }
 
   #copy(value: unknown, depth: number): unknown {
+    if (typeof value === "object" && value !== null) return this.#copyParts(value, depth);
     this.roughBytes += typeof value === "string" ? value.length + 4 : 4;
     if (isScalar(value)) return value ?? null;
+    throw new NotPlain(value);
+  }
+
+  #copyParts(value: object, depth: number): unknown {
     if (depth > DEPTH_MAX) throw new NotPlain(CIRCLE);
+    this.roughBytes += 4;
     let key: unknown;
     try {
       if (Array.isArray(value)) {
-        const items: unknown[] = [];
+        const items = new Array<unknown>(value.length);
         for (let i = 0; i < value.length; i++) {
           key = i;
-          items.push(this.#copy(value[i], depth + 1));
+          items[i] = this.#copy(value[i], depth + 1);
         }
         return items;
       }
       if (isObject(value)) {
-        // Unlike assignments, a spread also copies a key `__proto__`.
-        const fields = { ...value };
-        for (const field in fields) {
+        const fields: Record<string, unknown> = {};
+        for (const field in value) {
+          const item = value[field];
+          if (item === undefined) continue;
           key = field;
           this.roughBytes += field.length;
-          if (fields[field] === undefined) delete fields[field];
-          else fields[field] = this.#copy(fields[field], depth + 1);
+          setField(fields, field, this.#copy(item, depth + 1));
         }
         return fields;
       }

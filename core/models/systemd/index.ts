@@ -36,6 +36,7 @@ export {
   type KillProcess,
   type KillWho,
   type LoadState,
+  PATH,
   type ProcessExited,
   type ProcessReady,
   type SystemdCall,

@@ -101,13 +101,20 @@ function some(texts: readonly string[]): string {
   return [...texts.slice(0, CHANGES_MAX), ...more].join(", ");
 }
 
+/** Says so if the message of a step is a duplicate, or late. */
+function oddsText(data: Fields): string {
+  const again = data.isRepeat === true ? " again (a duplicate)" : "";
+  const age = numberOf(data, "age");
+  return age > 0 ? `${again}, ${formatDuration(age)} after it was sent` : again;
+}
+
 /** A step without its host, and without its timers, which nearly every step has. */
 function stepText({ data }: Pick<Reader, "data">): string {
   const { stimulus, changes, effects } = daemonStepOf(data);
   const kind = textOf(stimulus, "kind");
   const deeds = effectTexts(effects.filter((effect) => !textOf(effect, "kind").endsWith("-timer")));
   const parts = [
-    lookUp(STIMULI, kind)?.(stimulus) ?? printable(kind),
+    `${lookUp(STIMULI, kind)?.(stimulus) ?? printable(kind)}${oddsText(data)}`,
     some(changes.map((change) => changeText(change))),
     some(deeds),
   ];
@@ -142,7 +149,7 @@ export const DAEMONS: Pick<
   },
   "host.daemon-stepped": {
     about:
-      "A user's daemon took a `stimulus`, which made these `changes` of its state and these `effects`",
+      "A user's daemon took a `stimulus`, which made these `changes` of its state and these `effects`. A message may have `isRepeat`, and an `age` if it was late",
     line: stepText,
     sentence: (fact) => `${fact.host} ${stepText(fact)}`,
     isMinor: () => true,

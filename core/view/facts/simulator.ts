@@ -45,13 +45,16 @@ export const SIMULATOR = {
     sentence: ({ text }) => `${text("driver")} of the rollout was killed`,
   },
   "fault.begin": {
-    about: "A fault began",
+    about: "A fault began. If it was aimed at a step of a daemon, `after` describes that step",
     line: ({ data, names, text }) => {
       const fault = fieldsOf(data.fault);
       const kind = printable(textOf(fault, "kind"));
       return `#${text("id")} ${kind} ${describeFault(fault, names)}`.trimEnd();
     },
-    sentence: ({ data, names }) => faultSentence(fieldsOf(data.fault), names),
+    sentence: ({ data, names }) => {
+      const [sentence, step] = [faultSentence(fieldsOf(data.fault), names), textOf(data, "after")];
+      return step === "" ? sentence : `after ${printable(step)}, ${sentence}`;
+    },
     // The host's own record says that it lost power.
     isMinor: ({ data }) => fieldsOf(data.fault).kind === "crash",
   },

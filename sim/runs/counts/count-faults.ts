@@ -1,8 +1,9 @@
 import { type Micros, nameMatches } from "../../../core/kernel/index.js";
 import { fieldsOf } from "../../../core/view/index.js";
+import { DaemonWorld } from "../../daemons/index.js";
 import { hasMovingOutage, requestedGlobs, wantedFaults } from "../../faults/index.js";
 import { type Fault, faultRow } from "../../scenario/index.js";
-import type { Simulation } from "../../simulation/index.js";
+import { type Run, Simulation } from "../../simulation/index.js";
 import type { RunOrigin } from "../run.js";
 import type { TestedFault } from "./tested.js";
 
@@ -11,8 +12,8 @@ export class FaultCounter {
   /** How often a moving outage has moved. */
   moves = 0;
   readonly #origin: RunOrigin;
-  readonly #simulation: Simulation;
-  readonly #struck: Fault[] = [];
+  readonly #simulation: Run;
+  readonly #struck: Fault[];
   readonly #made = new Map<number, Fault>();
   /** Faults that have begun and not struck yet, by ID. */
   readonly #waiting = new Map<number, { readonly fault: Fault; readonly since: Micros }>();
@@ -20,15 +21,19 @@ export class FaultCounter {
   readonly #units: Set<string>;
 
   /** @param simulation - the run of `origin`, which has not advanced yet */
-  constructor(origin: RunOrigin, simulation: Simulation) {
+  constructor(origin: RunOrigin, simulation: Run) {
     this.#origin = origin;
     this.#simulation = simulation;
     this.#units = new Set(origin.scenario.units.map(({ name }) => name));
-    simulation.listen((host, kind, data) => this.#observe(host, kind, data));
+    // The world of daemons keeps its own lists.
+    this.#struck = simulation instanceof DaemonWorld ? simulation.faults.struck : [];
+    if (simulation instanceof Simulation)
+      simulation.listen((host, kind, data) => this.#observe(simulation, host, kind, data));
   }
 
-  /** The faults that a moving outage has made. Those that have ended have their real duration. */
+  /** The faults that a moving outage has made. Those that have ended have their real duration. Among daemons alone, all that have begun. */
   get made(): Fault[] {
+    if (this.#simulation instanceof DaemonWorld) return this.#simulation.faults.begun;
     return [...this.#made.values()];
   }
 
@@ -45,12 +50,14 @@ export class FaultCounter {
         if (allowance.count.high > 0) want(allowance.kind, isReplaced ? 0 : drawn);
       }
     } else for (const { kind } of plan.faults) want(kind, 1);
-    for (const { kind } of this.made) want(kind, 1);
+    const plannedIds = new Set(plan.faults.map(({ id }) => id));
+    const made = this.made.filter(({ id }) => !plannedIds.has(id));
+    for (const { kind } of made) want(kind, 1);
     this.#noteUnits();
     return [...wanted].map(([kind, wanted]) => ({
       kind,
       wanted,
-      planned: count([...plan.faults, ...this.made], kind),
+      planned: count(plan.faults, kind) + count(made, kind),
       struck: count(this.#struck, kind),
       ...this.#unknownUnits(kind),
     }));
@@ -64,12 +71,14 @@ export class FaultCounter {
   }
 
   #noteUnits(): void {
-    for (const { systemd } of this.#simulation.hosts) {
+    const run = this.#simulation;
+    if (run instanceof DaemonWorld) for (const { place } of run.hosts) this.#units.add(place.unit);
+    for (const { systemd } of run instanceof Simulation ? run.hosts : []) {
       for (const name of systemd.units.keys()) this.#units.add(name);
     }
   }
 
-  #observe(who: string, kind: string, data: unknown): void {
+  #observe(simulation: Simulation, who: string, kind: string, data: unknown): void {
     if (kind === "fault.moved") this.moves++;
     if (kind === "fault.begin") {
       // Only the simulator records this kind, and it does so before the fault has any effect.
@@ -83,20 +92,27 @@ export class FaultCounter {
     if (made) this.#made.set(made.id, { ...made, duration: this.#simulation.at - made.at });
     if (this.#waiting.size === 0) return;
     for (const [id, { fault, since }] of this.#waiting) {
-      const hasStruck = this.#strikes(fault, since, who, kind, data);
+      const hasStruck = this.#strikes(simulation, fault, since, who, kind, data);
       if (hasStruck) this.#struck.push(fault);
       if (hasStruck || (kind === "fault.end" && fieldsOf(data).id === id)) this.#waiting.delete(id);
     }
   }
 
-  #strikes(fault: Fault, since: Micros, who: string, kind: string, data: unknown): boolean {
-    const host = "host" in fault ? this.#simulation.hosts[fault.host] : undefined;
+  #strikes(
+    { hosts, at }: Simulation,
+    fault: Fault,
+    since: Micros,
+    who: string,
+    kind: string,
+    data: unknown,
+  ): boolean {
+    const host = "host" in fault ? hosts[fault.host] : undefined;
     if (fault.kind === "moving-outage") return kind === "fault.moved";
     if (host === undefined) return true;
     const { hasTarget, isEffect } = faultRow(fault);
     if (isEffect === undefined) return host.power !== "off" && (hasTarget?.(fault, host) ?? true);
     const fields = fieldsOf(data);
     const isThere = who === host.config.name || fields.peer === host.config.name;
-    return isThere && isEffect(fault, { kind, fields, after: this.#simulation.at - since });
+    return isThere && isEffect(fault, { kind, fields, after: at - since });
   }
 }

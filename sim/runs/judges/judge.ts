@@ -4,8 +4,8 @@ import { fieldsOf, standInWords } from "../../../core/view/index.js";
 import type { ClaimSite } from "../../faults/index.js";
 import type { Fault } from "../../scenario/index.js";
 import { whyPassProvesNoFix } from "../../scenario/index.js";
-import type { RunObserver, Simulation } from "../../simulation/index.js";
-import { strideOf } from "../../simulation/index.js";
+import type { Run, RunObserver } from "../../simulation/index.js";
+import { Simulation, strideOf } from "../../simulation/index.js";
 import type { Measurement } from "../../verdict/index.js";
 import { isAgentExpiry } from "../counts/count-expiries.js";
 import { FaultCounter } from "../counts/count-faults.js";
@@ -73,7 +73,7 @@ export interface RunVerdict {
   readonly points?: readonly NumberedPoint[];
   /** @internal When faults have struck calls of programs. */
   readonly strikes?: readonly Strike[];
-  /** @internal The faults that a moving outage has made in a run that failed. */
+  /** @internal In a run that failed: the faults that a moving outage has made, or all that have begun among daemons alone. */
   readonly made?: readonly Fault[];
   /** @internal What the built-in client has found in a first run or a short one. */
   readonly audit?: AuditResult;
@@ -163,7 +163,7 @@ export function* judging(
 
 /** A run with all that its verdict needs. The caller advances it, because the programs' thread cannot do that synchronously. */
 export class JudgedRun {
-  readonly simulation: Simulation;
+  readonly simulation: Run;
   /** Null without properties and programs. */
   readonly watched: WatchedRun | null;
   readonly #seed: number;
@@ -214,10 +214,11 @@ export class JudgedRun {
     const summary = until === null && property === null ? simulation.finish(hashed) : null;
     if (simulation.at >= simulation.endsAt) found.programs.finish(simulation.at);
     const findings = found.summary();
-    const { unseenUnits } = simulation.expectations;
+    const whole = simulation instanceof Simulation ? simulation : null;
+    const unseenUnits = whole?.expectations.unseenUnits ?? [];
     const { workload } = simulation.scenario;
     const standIns = new Set(
-      simulation.hosts
+      (whole?.hosts ?? [])
         .flatMap((host) => host.standIns ?? [])
         .flatMap((one) => standInWords(one)?.text ?? []),
     );
@@ -255,7 +256,7 @@ export class JudgedRun {
         ...(moves > 0 && { moves: { runs: 1, count: moves } }),
         programs: found.programs.counts,
         properties: watched?.monitor.tested ?? [],
-        histories: countHistory(simulation, found.isHistoryDecided),
+        histories: whole && countHistory(whole, found.isHistoryDecided),
         ...(found.releases && { releases: found.releases.counts }),
         ...(watched !== null && found.hasAgentExpired && { agentExpiries: 1 }),
         ...(watched !== null && daemons.length > 0 && { daemons }),

@@ -6,6 +6,7 @@ import { runs } from "../../../core/kernel/testing/sample.js";
 import { viewUnit } from "../../../core/models/systemd/index.js";
 import type { Now } from "../../../core/view/now.js";
 import { cases } from "../../../property-tests/arbitraries/case.js";
+import type { Simulation } from "../../simulation/index.js";
 import { runHeader } from "../index.js";
 import { property } from "../properties/property.js";
 import { PropertyMonitor } from "./property-monitor.js";
@@ -44,7 +45,7 @@ test("properties see the same in a run, in its log and in the states of the mach
       const watches = property("always", "as in the machines", (now) => {
         live.push(seen(now));
         const running = names.map((name) => now.running(name));
-        const inMachines = JSON.stringify(stateOf(run.simulation.hosts, names));
+        const inMachines = JSON.stringify(stateOf((run.simulation as Simulation).hosts, names));
         // Comparing texts is faster, since there are thousands of times.
         if (JSON.stringify({ leader: now.leader(), running }) === inMachines) return true;
         throw new Error(`${now.leader()} leads, units run on ${running}; machines: ${inMachines}`);

@@ -40,13 +40,15 @@ export interface Coverage {
 
 /** The daemons of a run's plugins. */
 export interface WatchedDaemons {
+  readonly isAny: boolean;
   /** Grows whenever a state may have changed. */
   steps(): number;
+  nameOf(node: number): string;
   statesOf(program: string): unknown[];
 }
 
 /** Bounds the memory of a long run. */
-const UNSEEN_MAX = 1_000;
+const UNSEEN_MAX = 10_000;
 
 /** A property that has not been decided yet. */
 interface Open {
@@ -57,6 +59,8 @@ interface Open {
   /** Whether that exception was open at the end of the scenario, so that the run goes on for it. */
   isAwaited: boolean;
   readonly inputs: InputCounter;
+  /** Whether it has asked for the states of a daemon. */
+  readsStates: boolean;
   /** Whether it has had the wanted answer. */
   isSatisfied: boolean;
 }
@@ -75,7 +79,9 @@ export class PropertyMonitor {
   /** Whether histories wait for `finish` or `judgeHistories`. */
   defersHistories = false;
 
-  readonly #view: LiveView;
+  readonly #header: LogHeader;
+  /** Null until it is needed. */
+  #live: LiveView | null = null;
   readonly #claims: Claims;
   readonly #open: readonly Open[];
   readonly #judges: readonly RunJudge[];
@@ -97,11 +103,11 @@ export class PropertyMonitor {
   #still: Now | null = null;
   /** The records that the view lacks. Properties of daemons seldom ask for it. */
   readonly #unseen: LogRecord[] = [];
-  /** The inputs of the property that is being evaluated. */
-  #inputs: InputCounter | null = null;
+  /** The property that is being evaluated. */
+  #current: Open | null = null;
   #watchesFields = true;
   readonly #onInput: NonNullable<NowOptions["onInput"]> = (kind, name, size) =>
-    this.#inputs?.note(kind, name, size);
+    this.#current?.inputs.note(kind, name, size);
 
   /** @param hosts - the hosts of a run, from which keys are read; null for a log */
   constructor(
@@ -113,14 +119,15 @@ export class PropertyMonitor {
   ) {
     this.#daemons = daemons;
     this.#judges = judges;
-    this.#view = new LiveView(header);
-    this.#claims = new Claims((node) => this.#view.names.ofNode(node));
+    this.#header = header;
+    this.#claims = new Claims((node) => daemons?.nameOf(node) ?? this.#view.names.ofNode(node));
     this.#open = properties.map((property) => ({
       property,
       isOfHistory: isOfHistory(property),
       exceptionSince: null,
       isAwaited: false,
       inputs: new InputCounter(),
+      readsStates: false,
       isSatisfied: false,
     }));
     this.#keys = hosts === null ? null : new StoredKeys(hosts);
@@ -176,7 +183,7 @@ export class PropertyMonitor {
   record(record: LogRecord): void {
     // Only a run that is logged has these, and it must be judged like any other.
     if (record.kind === "host.daemon-stepped") return;
-    if (this.#unseen.push(record) >= UNSEEN_MAX || !this.#hasDaemons) this.#catchUp();
+    if (this.#unseen.push(record) >= UNSEEN_MAX || !this.#daemons?.isAny) this.#catchUp();
     this.#claims.append(record);
     if (this.broken === null) for (const judge of this.#judges) judge.record(record);
     this.#changed = true;
@@ -196,13 +203,15 @@ export class PropertyMonitor {
   settle(at: Micros): void {
     const keysChanged = this.#keysRead >= 0 && this.#keys?.changes !== this.#keysRead;
     const statesChanged = this.#stepsRead >= 0 && this.#daemons?.steps() !== this.#stepsRead;
-    if (
-      this.broken !== null ||
-      !(this.#changed || keysChanged || statesChanged || at % SECOND === 0)
-    )
-      return;
-    this.#changed = false;
-    this.#evaluate(at, false);
+    if (this.broken !== null) return;
+    if (this.#changed || keysChanged || at % SECOND === 0) {
+      this.#changed = false;
+      this.#evaluate(at, false);
+    } else if (statesChanged) {
+      for (const open of this.#open)
+        if (open.readsStates && this.#isDue(open, false))
+          this.broken ??= this.#judge(open, at, false);
+    }
   }
 
   /**
@@ -241,13 +250,18 @@ export class PropertyMonitor {
     return expiries.length === 0 ? null : Math.ceil(Math.max(...expiries) / SECOND) * SECOND;
   }
 
+  get #view(): LiveView {
+    this.#live ??= new LiveView(this.#header);
+    return this.#live;
+  }
+
   #catchUp(): void {
     for (const record of this.#unseen) this.#view.append(record);
     this.#unseen.length = 0;
   }
 
   #now(at: Micros): Now {
-    if (!this.#hasDaemons) {
+    if (!this.#daemons?.isAny) {
       this.#still ??= nowOf(this.view, { ...this.#options(), at });
       return this.#still;
     }
@@ -256,16 +270,13 @@ export class PropertyMonitor {
     return this.#moving;
   }
 
-  get #hasDaemons(): boolean {
-    return this.#daemons !== null && this.#daemons.steps() > 0;
-  }
-
   #options(): NowOptions {
     const [keys, daemons] = [this.#keys, this.#daemons];
     return {
       ...(daemons && {
         states: (program) => {
           this.#stepsRead = daemons.steps();
+          if (this.#current !== null) this.#current.readsStates = true;
           return daemons.statesOf(program);
         },
       }),
@@ -298,8 +309,7 @@ export class PropertyMonitor {
   #evaluate(at: Micros, ends: boolean): void {
     this.#still = null;
     for (const open of this.#open) {
-      if (open.property.kind === "eventually" ? !ends : this.reached.has(open.property)) continue;
-      if (open.isOfHistory && this.defersHistories) continue;
+      if (!this.#isDue(open, ends)) continue;
       this.broken = this.#judge(open, at, ends);
       if (this.broken !== null) return;
     }
@@ -307,9 +317,15 @@ export class PropertyMonitor {
     this.#findUnits();
   }
 
+  #isDue({ property, isOfHistory }: Open, ends: boolean): boolean {
+    if (property.kind === "eventually") return ends;
+    if (property.kind === "sometimes") return !this.reached.has(property);
+    return !(isOfHistory && this.defersHistories);
+  }
+
   #judge(open: Open, at: Micros, ends: boolean): Broken | null {
     const { kind, name, within } = open.property;
-    this.#inputs = open.inputs;
+    this.#current = open;
     open.inputs.at = at;
     let answer = evaluate(open.property, this.#now(at), ends);
     if (this.#watchesFields && typeof answer === "string" && answer.startsWith("DataCloneError")) {

@@ -3,10 +3,10 @@ import { runsGoTests, trialOf } from "../../scenario/index.js";
 import {
   pluginsOf,
   prolongationMaxOf,
+  type Run,
   type RunObserver,
-  type Simulation,
+  Simulation,
   type SimulationOptions,
-  statesOf,
   strideOf,
 } from "../../simulation/index.js";
 import { brokenByCrash } from "../properties/broken.js";
@@ -48,14 +48,16 @@ function judgesOf({ scenario, seed }: RunOrigin): RunJudge[] {
   ];
 }
 
-function daemonsOf(simulation: Simulation): WatchedDaemons {
+function daemonsOf(simulation: Run): WatchedDaemons {
   const programs = pluginsOf(simulation.scenario).flatMap(({ daemons = [] }) =>
     daemons.map(({ program }) => program),
   );
   return {
+    isAny: programs.length > 0,
+    nameOf: (node) => simulation.name(node),
     steps: () => simulation.daemonSteps,
     statesOf(program) {
-      if (programs.includes(program)) return statesOf(simulation, program);
+      if (programs.includes(program)) return simulation.statesOf(program);
       const known = programs.length === 0 ? "none" : programs.join(", ");
       throw new PropertyMistake(
         `now.states needs a daemon of this cluster, which has ${known}; found ${program ?? "no definition"}`,
@@ -66,7 +68,7 @@ function daemonsOf(simulation: Simulation): WatchedDaemons {
 
 /** A run whose properties are checked while it proceeds. Advance it here, not with the simulation's own method. */
 export class WatchedRun {
-  readonly simulation: Simulation;
+  readonly simulation: Run;
   readonly monitor: PropertyMonitor;
   /** @internal */
   readonly judges: readonly RunJudge[];
@@ -91,7 +93,7 @@ export class WatchedRun {
         else this.monitor.record(record);
       },
     });
-    const { hosts } = this.simulation;
+    const hosts = this.simulation instanceof Simulation ? this.simulation.hosts : [];
     this.judges = judgesOf(origin);
     this.monitor = new PropertyMonitor(
       runHeader({ ...origin, plan: this.simulation.plan }),

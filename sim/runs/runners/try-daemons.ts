@@ -1,14 +1,10 @@
-import { PluginError } from "../../../core/checks/cluster/index.js";
-import { type LogRecord, MILLISECOND, SECOND } from "../../../core/kernel/index.js";
+import { type LogRecord, SECOND } from "../../../core/kernel/index.js";
 import { daemonStepOf, fieldsOf, formatTime } from "../../../core/view/index.js";
 import type { ProgramDoubts } from "../counts/tested.js";
 import { createSimulation, type RunOrigin } from "../run.js";
 
 /** So many steps of a run are compared. A fact that a daemon says counts as a step. */
 const STEPS_MAX = 20_000;
-
-/** If half of those steps come within this time, the run would never end. */
-const STORM = MILLISECOND;
 
 /** Thrown to leave a simulation, whose clock may stand still. */
 class EnoughSteps extends Error {}
@@ -37,17 +33,9 @@ function firstSteps(origin: RunOrigin, onProgress: () => void): LogRecord[] {
 /**
  * Runs one seed twice, and returns null if the daemons take the same steps. All copies of a daemon share the variables of its
  * module, and these survive a crash, so an impure daemon may pass where real ones fail.
- *
- * @throws PluginError if a daemon keeps simulated time from passing
  */
 export function tryDaemons(origin: RunOrigin, onProgress: () => void): ProgramDoubts | null {
   const first = firstSteps(origin, onProgress);
-  const [middle, last] = [first[STEPS_MAX / 2 - 1], first[STEPS_MAX - 1]];
-  if (middle && last && last.at - middle.at <= STORM)
-    throw new PluginError(
-      `the daemon ${daemonStepOf(fieldsOf(last.data)).program} took thousands of steps within 1 ms at ${formatTime(last.at).trim()} of seed ${origin.seed}, so the run would not end. ` +
-        "Look for a timer with the delay 0, or for messages that each cause several more",
-    );
   const second = firstSteps(origin, onProgress);
   const keyOf = (step?: LogRecord): string => JSON.stringify([step?.at, step?.host, step?.data]);
   const odd = first.find((step, i) => keyOf(step) !== keyOf(second[i]));

@@ -22,7 +22,7 @@ export const clockDrift = defineFault({
     },
   },
   clockError: ({ ppm }) => ({ drift: Math.abs(ppm) / 1_000_000 }),
-  begin({ host, ppm }, world) {
+  beginWithoutOs({ host, ppm }, world) {
     world.clocks[host]?.addDrift(world.at, ppm);
     return () => world.clocks[host]?.addDrift(world.at, -ppm);
   },

@@ -24,7 +24,7 @@ export const clockStep = defineFault({
     },
   },
   clockError: ({ by }) => ({ jumps: 2 * Math.abs(by) }),
-  begin({ host, by }, world) {
+  beginWithoutOs({ host, by }, world) {
     const step = (jump: Micros) => {
       world.clocks[host]?.step(world.at, jump);
       // Only calendar timers of systemd react to that.

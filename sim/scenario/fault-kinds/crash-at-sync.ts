@@ -28,7 +28,7 @@ export const crashAtSync = defineFault({
   },
   downUntil: ({ host }, { hosts }, end) => end + (hosts[host]?.boot.high ?? 0),
   isEffect: ({ id }, { kind, fields }) => kind === "fault.struck" && fields.id === id,
-  begin({ id, host, sync }, world) {
+  beginWithoutOs({ id, host, sync }, world) {
     let left = Math.max(1, sync);
     return world.disks.slow(host, () => {
       if (--left !== 0) return 0;

@@ -37,7 +37,7 @@ export const crash = defineFault({
   mayLast: true,
   downUntil: ({ host, loseDisk }, { hosts, duration }, end) =>
     loseDisk ? Math.max(duration, end) : end + (hosts[host]?.boot.high ?? 0),
-  begin({ host, loseUnsyncedPpm, loseAll, loseDisk }, world) {
+  beginWithoutOs({ host, loseUnsyncedPpm, loseAll, loseDisk }, world) {
     world.beginOutage(host, loseAll ? ALL_PPM : loseUnsyncedPpm, loseDisk);
     return () => world.endOutage(host);
   },

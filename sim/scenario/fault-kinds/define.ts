@@ -2,7 +2,7 @@ import type { z } from "zod";
 import type { HostState } from "../../../core/host/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import type { Fields } from "../../../core/view/index.js";
-import type { Setup, Stage } from "../stage.js";
+import type { BareStage, Setup, Stage } from "../stage.js";
 import type { Parameter } from "./parameters.js";
 import type { Target } from "./targets.js";
 
@@ -38,8 +38,6 @@ interface Behaviour<F> {
   readonly extra?: "extra" | "syncs" | "containers";
   /** Its duration is a grace period. Shrinking keeps it, because a shorter one is harsher and would fail a correct program too. */
   readonly isGracePeriod?: true;
-  /** Begins the fault. Returns the function that ends it. */
-  begin(fault: F & Timed, world: Stage): () => void;
   /**
    * Until when its hosts are unavailable; null if they stay available. `end` is the end of the fault plus the
    * time for an election. Default: `end` if it halts, otherwise null.
@@ -60,8 +58,18 @@ interface Behaviour<F> {
   ): boolean;
 }
 
+interface OnHosts<F> {
+  /** Begins the fault. Returns the function that ends it. */
+  begin(fault: F & Timed, world: Stage): () => void;
+}
+
+interface WithoutOs<F> {
+  /** In place of `begin`, for a fault that daemons alone can have too. */
+  beginWithoutOs(fault: F & Timed, world: BareStage): () => void;
+}
+
 /** A row of the table of faults. */
-export interface FaultRow<F> extends Behaviour<F> {
+export interface FaultRow<F> extends Behaviour<F>, OnHosts<F>, Partial<WithoutOs<F>> {
   readonly kind: F extends { readonly kind: infer Kind } ? Kind : never;
   readonly on: Target<object>;
   readonly parameters: Parameters;
@@ -93,10 +101,12 @@ export function defineFault<
     readonly parameters?: P;
     /** Order in which shrinking tries the parameters. Default: as they are listed. */
     readonly shrinks?: readonly NoInfer<keyof P & string>[];
-  } & Behaviour<NoInfer<Resolved<Kind, Where, P>>>,
+  } & Behaviour<NoInfer<Resolved<Kind, Where, P>>> &
+    (OnHosts<NoInfer<Resolved<Kind, Where, P>>> | WithoutOs<NoInfer<Resolved<Kind, Where, P>>>),
 ): FaultRow<Resolved<Kind, Where, P>> {
   const parameters = row.parameters ?? {};
-  return { shrinks: Object.keys(parameters), ...row, parameters } as FaultRow<
+  const begin = "begin" in row ? row.begin : row.beginWithoutOs;
+  return { shrinks: Object.keys(parameters), ...row, parameters, begin } as FaultRow<
     Resolved<Kind, Where, P>
   >;
 }

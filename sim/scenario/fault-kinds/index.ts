@@ -24,5 +24,6 @@ export {
   writeBatchPoint,
 } from "./batch-points.js";
 export type { FaultRow } from "./define.js";
+export { DEEDS, type Deed } from "./nemesis.js";
 export { SLOW_START } from "./slow-start.js";
 export { FAULT_ROWS, type FaultKind, faultRow, parametersOf } from "./table.js";

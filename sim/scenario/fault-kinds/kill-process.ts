@@ -62,7 +62,7 @@ export const killProcess = defineFault({
   searches: isGlob,
   find,
   hasTarget: hasProcess,
-  begin(fault, world) {
+  beginWithoutOs(fault, world) {
     world.deliver(fault.host, { kind: "hold-unit", unit: fault.unit }, -1);
     return () => world.deliver(fault.host, { kind: "release-unit", unit: fault.unit }, -1);
   },

@@ -40,7 +40,7 @@ export const link = defineFault({
   silences: true,
   downUntil: (fault, { etcd }, end) =>
     fault.lossPpm < LOSS_IS_OUTAGE_PPM && fault.delay.high < etcd.election ? null : end,
-  begin(fault, { network }) {
+  beginWithoutOs(fault, { network }) {
     const disturbance = {
       delayLow: fault.delay.low,
       delayHigh: fault.delay.high,

@@ -30,7 +30,7 @@ export const partition = defineFault({
   mayLast: true,
   silences: true,
   downUntil: (_, __, end) => end,
-  begin({ from, to, oneWay, hold }, world) {
+  beginWithoutOs({ from, to, oneWay, hold }, world) {
     world.cut(from, to, oneWay, 1);
     return () => {
       world.cut(from, to, oneWay, -1);

@@ -12,7 +12,7 @@ export const pause = defineFault({
   mayLast: true,
   silences: true,
   clockError: ({ duration }) => ({ jumps: duration }),
-  begin({ host }, world) {
+  beginWithoutOs({ host }, world) {
     world.pause(host);
     return () => world.resume(host);
   },

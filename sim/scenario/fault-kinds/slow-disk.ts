@@ -19,7 +19,7 @@ export const slowDisk = defineFault({
   aims: true,
   silences: true,
   downUntil: (fault, { etcd }, end) => (fault.delay.high < etcd.election ? null : end),
-  begin(fault, { disks }) {
+  beginWithoutOs(fault, { disks }) {
     const draws = createGenerator(fault.id, "slow-disk");
     return disks.slow(fault.host, () => drawSpan(draws, fault.delay));
   },

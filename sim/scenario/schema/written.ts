@@ -44,6 +44,9 @@ const COMMON_KEYS = [
   "sync",
   "workload",
   "write",
+  "step",
+  "does",
+  "any_host",
 ] as const;
 
 /** The keys of all kinds of faults in a plan. The types of their rows lack the keys, so a test compares this list with the schema. */

@@ -19,3 +19,14 @@ export function drawFrom(generator: Generator, span: Span): number {
 export function drawSpan(generator: Generator, span: Span): number {
   return span.low >= span.high ? span.low : nextBetween(generator, span.low, span.high);
 }
+
+/**
+ * Draws from a range whose small values matter as much as its large ones: each doubling of the
+ * lowest value is equally likely.
+ */
+export function drawScaled(generator: Generator, { low, high }: Span): number {
+  const steps = [low];
+  for (let step = Math.max(1, low) * 2; step < high; step *= 2) steps.push(step);
+  const i = nextBelow(generator, steps.length);
+  return drawFrom(generator, { low: steps[i] ?? low, high: (steps[i + 1] ?? high + 1) - 1 });
+}

@@ -56,7 +56,8 @@ export function storyOfViolatedProperty(timeline: Timeline, problem: Problem): S
   const { index, from: at } = problem;
   const end = timeline.seekTime(at);
   const faults = [...facts(timeline, ["fault.begin"], 0, { until: end })];
-  const moments = (daemonMoments(timeline, end) ?? []).map(
+  const verdict = verdictIn(timeline.header);
+  const moments = (daemonMoments(timeline, verdict?.claims, end) ?? []).map(
     (one): StoryStep => ({ ...one, index: store.indexOfSeq(one.seq), role: "step", basis: "seen" }),
   );
   const steps = [
@@ -65,7 +66,6 @@ export function storyOfViolatedProperty(timeline: Timeline, problem: Problem): S
   ].sort((a, b) => a.index - b.index);
   const { text } = problem;
   steps.push({ index, seq: store.seq(index), at, host: "", text, role: "loss", basis: "seen" });
-  const verdict = verdictIn(timeline.header);
   const hasOwnTime = verdict?.kind === "eventually" || (verdict?.claims ?? []).length > 0;
   const named =
     faults.length > FAULTS_NAMED_MAX

@@ -1,7 +1,8 @@
 /** What a failure says of users' daemons: their last steps, and their states. A failed check and `explain` both tell this. */
-import { printable, valueText } from "../../../core/view/index.js";
+import { daemonStepOf, printable, valueText } from "../../../core/view/index.js";
 import {
   daemonHistoryOf,
+  factAt,
   facts,
   factsBack,
   findFact,
@@ -11,11 +12,14 @@ import {
   subjectsOf,
   type Timeline,
 } from "../timeline/index.js";
-import { firstOf, lastSteps, ownFacts } from "./own-facts.js";
+import { firstOf, isTelling, lastSteps, ownFacts } from "./own-facts.js";
 import { moment, type ViolationMoment } from "./story.js";
 
 /** So many steps and other facts are told. `orrery replay` has all. */
-const STEPS_MAX = 12;
+const STEPS_MAX = 10;
+const CAUSES_MAX = 6;
+const STRUCK_MAX = 8;
+const ODD_MAX = 4;
 const OF_CLUSTER_MAX = 6;
 const LIVES_MAX = 10;
 
@@ -42,10 +46,13 @@ const isNews = ({ kind, fields }: LoggedFact): boolean =>
 
 /**
  * The moments up to a record at which a property of daemons was violated; null if no daemon has taken a step. A restart or a lost
- * store often lies long before the damage, so those are told whenever they were.
+ * store often lies long before the damage, so those are told whenever they were, as are the steps that faults have met.
+ *
+ * @param claims - `seq` of the records that show the violation
  */
 export function daemonMoments(
   timeline: Timeline,
+  claims: readonly number[] = [],
   index = timeline.length - 1,
 ): ViolationMoment[] | null {
   if (!subjectsOf(timeline).has("daemons")) return null;
@@ -55,8 +62,44 @@ export function daemonMoments(
     ...firstOf(lives, LIVES_MAX),
     ...firstOf(factsBack(timeline, OF_CLUSTER, index), OF_CLUSTER_MAX, isNews),
     ...ownFacts(timeline, index),
+    ...claims
+      .map((seq) => timeline.store.indexOfSeq(seq))
+      .flatMap((at) => (at < 0 ? [] : factAt(timeline, at))),
+    ...struckSteps(timeline, index),
+    ...causesOfLastStep(timeline, index),
     ...lastSteps(timeline, index, STEPS_MAX),
   ]).map((fact) => moment(fact, phraseOf(timeline, fact)));
+}
+
+/** The steps at which faults began, the last ones before a store was lost, and those that acted on a late or repeated message. */
+function struckSteps(timeline: Timeline, index: number): LoggedFact[] {
+  const stepsBefore = (at: number) => factsBack(timeline, ["host.daemon-stepped"], at);
+  const isAimed = ({ data }: LoggedFact): boolean => data.after !== undefined;
+  const aimed = firstOf(factsBack(timeline, ["fault.begin"], index), STRUCK_MAX, isAimed);
+  const losses = firstOf(factsBack(timeline, ["host.daemon-lost-store"], index), ODD_MAX);
+  const isOdd = (step: LoggedFact): boolean =>
+    (step.data.isRepeat ?? step.data.age) !== undefined &&
+    (isTelling(step) ||
+      factAt(timeline, Math.min(step.index + 1, index)).kind === "host.daemon-said");
+  return [
+    ...aimed.flatMap((fault) => firstOf(stepsBefore(fault.index), 1)),
+    ...losses.flatMap((loss) =>
+      firstOf(stepsBefore(loss.index), 1, (step) => step.host === loss.host && isTelling(step)),
+    ),
+    ...firstOf(stepsBefore(index), ODD_MAX, isOdd),
+  ];
+}
+
+/** The step that sent the message of the last step, or began its store, and so on. A timer ends that chain. */
+function causesOfLastStep(timeline: Timeline, index: number): LoggedFact[] {
+  const history = daemonHistoryOf(timeline);
+  const chain = lastSteps(timeline, index, 1);
+  for (let step = chain[0]; step !== undefined && chain.length <= CAUSES_MAX; step = chain.at(-1)) {
+    const cause = history.causeOf(step.index);
+    if (cause < 0 || daemonStepOf(step.data).stimulus.kind === "timer") break;
+    chain.push(factAt(timeline, cause));
+  }
+  return chain;
 }
 
 /** The state of each copy after a record, in a line. */

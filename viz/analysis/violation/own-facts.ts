@@ -56,7 +56,8 @@ export function ownFacts(timeline: Timeline, index: number): LoggedFact[] {
     breaking !== null && kindOf(fact) === kindOf(breaking) ? 0 : (counts.get(kindOf(fact)) ?? 0);
   latest.sort((a, b) => rank(a) - rank(b));
   const claims = [...new Set([...latest, ...recent])].slice(0, SHOWN_MAX);
-  const isInPlugin = isOwn || violation?.invariant === "plugin-no-error";
+  const isInPlugin =
+    isOwn || ["plugin-no-error", "no-event-storm"].includes(violation?.invariant ?? "");
   return inLogOrder([...claims, ...(isInPlugin ? lastSteps(timeline, index, STEPS_MAX) : [])]);
 }
 
@@ -65,7 +66,7 @@ const kindOf = ({ kind, data }: LoggedFact): string =>
   kind === "host.daemon-said" ? String(data.what) : kind;
 
 /** Whether a step has done more than to set timers. */
-function isTelling({ data }: LoggedFact): boolean {
+export function isTelling({ data }: LoggedFact): boolean {
   const { stimulus, changes, effects } = daemonStepOf(data);
   const hasActed = effects.some(({ kind }) => kind !== "arm-timer" && kind !== "cancel-timer");
   return stimulus.kind === "request" || changes.length > 0 || hasActed;

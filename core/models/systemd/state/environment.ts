@@ -2,7 +2,7 @@ import type { EnvironmentConfig } from "../config/index.js";
 import { parseEnvironmentFile } from "../unitfile/index.js";
 import type { SystemdState } from "./state.js";
 
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
  * The environment variables of a unit's processes. Null if a required EnvironmentFile= is missing.

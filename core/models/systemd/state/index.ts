@@ -50,7 +50,7 @@ export {
   subState,
   triggeredUnit,
 } from "./context.js";
-export { environmentOf } from "./environment.js";
+export { environmentOf, PATH } from "./environment.js";
 export type { FileChange } from "./file-change.js";
 export {
   aliasFault,

@@ -1,3 +1,4 @@
+import { Socket } from "node:dgram";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,20 +16,21 @@ import { Rederiver } from "../live/index.js";
 import { DropCounter } from "./drops.js";
 import { graphOf, valueOfGraph } from "./graph.js";
 import { daemonMachine, type RunDaemonOptions, runDaemon } from "./index.js";
+import { addressText } from "./options.js";
 import { boundSocket, freePeers, portOf, until } from "./testing/loopback.js";
 
 type Effect = DaemonEffect<unknown, number>;
 
 /** Performs the effects that it is asked for, and reports every other stimulus. */
 const puppet = defineDaemon<
-  { stored: number | null; boot: number; now: number },
+  { stored: number | null; boot: number; now: number; peers: readonly string[] },
   unknown,
   number,
   Effect[]
 >({
   program: "puppet",
   catches: ["SIGUSR2"],
-  create: ({ stored, boot }) => ({ stored: stored ?? null, boot, now: 0 }),
+  create: ({ stored, boot, peers }) => ({ stored: stored ?? null, boot, now: 0, peers }),
   step(state, stimulus, now, { facts, effects }) {
     state.now = now;
     if (stimulus.kind !== "request") facts.push({ ...stimulus });
@@ -48,8 +50,8 @@ const alone = async (): Promise<RunDaemonOptions> => ({
   folder: newFolder(),
 });
 
-async function started(options: RunDaemonOptions) {
-  const daemon = await runDaemon(puppet, options);
+async function started(options: RunDaemonOptions, program = puppet.program) {
+  const daemon = await runDaemon({ ...puppet, program }, options);
   onTestFinished(daemon.stop);
   const facts: DaemonFact[] = [];
   daemon.facts.subscribe((fact) => facts.push(fact));
@@ -119,6 +121,7 @@ test.each(["127.0.0.1", "localhost", ...(hasIpv6 ? ["[0:0::1]"] : [])])(
 );
 
 test("datagrams that are no messages of a peer are dropped, and the log sums them up", async () => {
+  const warned = warnings();
   const [peer, stranger] = [await boundSocket(), await boundSocket()];
   onTestFinished(() => void [peer.close(), stranger.close()]);
   const { a } = await freePeers("a");
@@ -138,11 +141,119 @@ test("datagrams that are no messages of a peer are dropped, and the log sums the
     peer.send(text, portOf(a), "127.0.0.1");
   await until(() => facts.length === 2);
   expect(facts[1]).toEqual({ kind: "message", from: "b", message: 7 });
-  expect(daemon.counts.dropped).toEqual({ noPeer: 2, noMessage: 5, otherProgram: 1, notPlain: 2 });
+  expect(daemon.counts.dropped).toEqual({
+    noPeer: 2,
+    noMessage: 5,
+    otherProgram: 1,
+    notPlain: 2,
+    overflow: 0,
+  });
+  expect(warned()).toEqual([expect.stringMatching(/from b .*"other".*option others/)]);
   await daemon.stop();
   const drops = recordsOf(daemon.log).filter(({ kind }) => kind === "host.daemon-dropped");
   expect(drops.map(({ data }) => Object(data).count)).toEqual([1, 1, 1, 1, 1, 4, 1]);
   expect(repeated(puppet, daemon.log).ok).toBe(true);
+});
+
+/** Leaves each socket with the default buffer, as a machine with a small `rmem_max` does. */
+function keepBuffersSmall(): void {
+  const spy = vi.spyOn(Socket.prototype, "setRecvBufferSize").mockImplementation(() => {});
+  onTestFinished(() => spy.mockRestore());
+}
+
+const burst = (to: string, count: number, bytes: number): Effect[] =>
+  Array.from({ length: count }, () => ({ kind: "send", to, message: "x".repeat(bytes) }));
+
+test.each([
+  [12, 60_000],
+  [400, 100],
+])("copies that all send each other %i messages of %i bytes lose none", async (count, bytes) => {
+  keepBuffersSmall();
+  const peers = await freePeers("a", "b", "c");
+  const hosts = Object.keys(peers);
+  const copies = await Promise.all(
+    hosts.map((host) => started({ host, peers, folder: newFolder() })),
+  );
+  for (const { daemon } of copies) daemon.request(hosts.flatMap((to) => burst(to, count, bytes)));
+  const all = hosts.length * count;
+  const counts = () => copies.map(({ daemon }) => daemon.counts);
+  await until(() => counts().every(({ received, dropped }) => received + dropped.overflow >= all));
+  for (const each of counts()) expect(each).toMatchObject({ sent: all, received: all });
+});
+
+test("a burst in the step that exits still arrives", async () => {
+  keepBuffersSmall();
+  const peers = await freePeers("a", "b");
+  const a = await started({ host: "a", peers, folder: newFolder() });
+  const b = await started({ host: "b", peers, folder: newFolder() });
+  a.daemon.request([...burst("b", 12, 60_000), { kind: "exit", code: 0 }]);
+  await a.daemon.ended;
+  expect(a.daemon.counts.sent).toBe(12);
+  await until(() => b.daemon.counts.received === 12);
+});
+
+test.runIf(process.platform === "linux").each(["127.0.0.1", ...(hasIpv6 ? ["::1"] : [])])(
+  "the datagrams that a full socket at %s drops are counted and logged",
+  async (address) => {
+    keepBuffersSmall();
+    const stranger = await boundSocket(address);
+    onTestFinished(() => void stranger.close());
+    const port = portOf((await freePeers("a")).a);
+    const peers = { a: addressText({ hostname: address, port }) };
+    const { daemon } = await started({ host: "a", peers, folder: newFolder() });
+    for (let i = 0; i < 20; i++) stranger.send(Buffer.alloc(60_000), port, address);
+    await until(() => daemon.counts.dropped.overflow > 0);
+    const { overflow, noPeer } = daemon.counts.dropped;
+    expect(overflow + noPeer).toBe(20);
+    expect(recordsOf(daemon.log).at(-1)?.data).toMatchObject({
+      reason: "overflow",
+      count: overflow,
+    });
+  },
+);
+
+test("a client and a server exchange and store fractions, and their logs repeat", async () => {
+  const { a, b } = await freePeers("a", "b");
+  const options = { host: "a", peers: { a }, others: { b }, folder: newFolder() };
+  const server = await started(options, "server");
+  const client = await started({ host: "b", peers: { b }, others: { a }, folder: newFolder() });
+  const message = [0.1 + 0.2, -5e-324, 1e300];
+  client.daemon.request([{ kind: "send", to: "a", message }]);
+  await until(() => server.facts.length === 2);
+  server.daemon.request([
+    { kind: "send", to: "b", message },
+    { kind: "store", value: 1 / 3 },
+  ]);
+  await until(() => client.facts.length === 2);
+  expect(server.facts[1]).toEqual({ kind: "message", from: "b", message });
+  expect(client.facts[1]).toEqual({ kind: "message", from: "a", message });
+  await server.daemon.stop();
+  const { daemon } = await started(options, "server");
+  expect(daemon.state).toMatchObject({ stored: 1 / 3, peers: ["a"] });
+  daemon.request([]);
+  expect(repeated({ ...puppet, program: "server" }, daemon.log).ok).toBe(true);
+  expect(repeated(puppet, client.daemon.log).ok).toBe(true);
+});
+
+test("a message of long fractions that fits no datagram breaks the rule of the check", async () => {
+  const { daemon } = await started(await alone());
+  daemon.request([{ kind: "send", to: "a", message: Array(2_600).fill(-1.2345678901234567e-6) }]);
+  await daemon.stop();
+  await expect(daemon.ended).rejects.toThrow("expected at most 64000");
+});
+
+test("a message that makes the step throw is named, with its sender", async () => {
+  const { a, b } = await freePeers("a", "b");
+  const step: typeof puppet.step = (_state, stimulus) => {
+    if (stimulus.kind === "message") Object(stimulus.message).entries.pop();
+  };
+  const daemon = await runDaemon(
+    { ...puppet, step },
+    { host: "a", peers: { a, b }, folder: newFolder() },
+  );
+  const peer = await started({ host: "b", peers: { a, b }, folder: newFolder() });
+  peer.daemon.request([{ kind: "send", to: "a", message: { items: [] } }]);
+  await expect(daemon.ended).rejects.toThrow(/TypeError.* The message was { items: \[\] }, from b/);
 });
 
 test("a flood of garbage is reported once a minute", () => {
@@ -295,6 +406,9 @@ describe("a start fails, and says why,", () => {
     [{ peers: { a: "0.0.0.0:7101" } }, "the one address at which"],
     [{ peers: { a: "[::1]:7101", b: "[0::1]:7101" } }, "another address than that of a"],
     [{ peers: { a: "127.0.0.1:7101", b: "[::1]:7102" } }, "both IPv4 and IPv6"],
+    [{ others: ["127.0.0.1:1"] }, "others is"],
+    [{ others: { a: "127.0.0.1:7101" } }, "expected a name that is not in peers"],
+    [{ peers: { a: "127.0.0.1:7101" }, others: { b: "127.0.0.1:7101" } }, "others.b is"],
     [{ folder: undefined }, "folder is undefined"],
     [{ etcd: "127.0.0.1:2379" }, "etcd must be a URL"],
     [{ logFiles: 1 }, "logFiles is 1"],

@@ -13,6 +13,7 @@ export class DropCounter {
     noMessage: 0,
     otherProgram: 0,
     notPlain: 0,
+    overflow: 0,
   };
   readonly #clock: LiveClock;
   readonly #report: (drops: Drops) => void;
@@ -24,14 +25,14 @@ export class DropCounter {
     this.#report = report;
   }
 
-  add(reason: DropReason, from: string): void {
-    this.totals[reason]++;
+  add(reason: DropReason, from: string, count = 1): void {
+    this.totals[reason] += count;
     const recent = this.#recent.get(reason);
     if (recent === undefined) {
-      this.#reportAndWait({ reason, count: 1, from });
+      this.#reportAndWait({ reason, count, from });
       return;
     }
-    recent.count++;
+    recent.count += count;
     recent.from = from;
   }
 

@@ -37,16 +37,35 @@ test("a daemon writes, watches, cancels and times out on a real etcd, and its lo
   daemon.request({ kind: "etcd-call", id: 4, request: put });
   await until(() => 1 in daemon.state && 4 in daemon.state);
   daemon.request({ kind: "etcd-call", id: 5, request: put });
-  await until(() => 5 in daemon.state);
+  daemon.request({ kind: "etcd-call", id: 6, request: { op: "get", key: "/missing" } });
+  await until(() => 5 in daemon.state && 6 in daemon.state);
   await daemon.stop();
-  expect(Object.keys(daemon.state)).toEqual(["1", "3", "4", "5"]);
+  expect(Object.keys(daemon.state)).toEqual(["1", "3", "4", "5", "6"]);
   expect(daemon.state).toMatchObject({
     1: { ok: true, node: { value: "a" } },
     3: { unreachable: "timeout" },
     4: { ok: true, action: "create" },
     5: { errorCode: 105 },
+    6: { errorCode: 100 },
   });
   const log = openLog(daemon.log);
   const rederiver = new Rederiver(new Map([["daemon", daemonMachine(caller as AnyDaemon)]]));
   expect(log.ok && rederiver.pushAll(log.value.records())).toMatchObject({ ok: true });
+});
+
+test("an etcd without the v2 API is refused at the start, or at its first reply if it was down", async () => {
+  const etcd = await EtcdServer.create({ v2: false });
+  onTestFinished(() => etcd.remove());
+  const folder = mkdtempSync(join(tmpdir(), "orrery-daemon-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const options = { host: "a", peers: await freePeers("a"), folder, etcd: etcd.url };
+  const refusal = `etcd at ${etcd.url} has no v2 API`;
+  await expect(runDaemon(caller, options)).rejects.toThrow(refusal);
+  await etcd.kill();
+  const daemon = await runDaemon(caller, options);
+  onTestFinished(daemon.stop);
+  await etcd.start();
+  daemon.request({ kind: "etcd-call", id: 1, request: { op: "get", key: "/lock" } });
+  await expect(daemon.ended).rejects.toThrow(refusal);
+  expect(daemon.state).toEqual({});
 });

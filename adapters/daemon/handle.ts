@@ -7,7 +7,7 @@ export interface DaemonCounts {
   readonly steps: number;
   /** Messages that the operating system has taken, which may still be lost. */
   readonly sent: number;
-  /** Messages that it has refused, or whose receiver's name has no address. */
+  /** Messages that it has refused, whose receiver's name has no address, or that found their receiver's queue full. */
   readonly unsent: number;
   readonly received: number;
   /** Values that have reached the disk. */
@@ -18,6 +18,8 @@ export interface DaemonCounts {
     readonly noMessage: number;
     readonly otherProgram: number;
     readonly notPlain: number;
+    /** The socket's buffer was full. Only Linux has this count, which may be a second old. */
+    readonly overflow: number;
   };
 }
 
@@ -47,8 +49,8 @@ export interface RunningDaemon<State = unknown, Request = never> {
   /** True after the effect `ready`; false if the daemon ends without it. */
   readonly ready: Promise<boolean>;
   /**
-   * Resolves when it has ended, and has freed its port and its folder. It rejects with a DaemonError if `step` throws or the disk
-   * fails. Unless you catch that, Node prints it and exits with 1.
+   * Resolves when it has ended, and has freed its port and its folder. It rejects with a DaemonError if `step` throws, the disk
+   * fails, or etcd has no v2 API. Unless you catch that, Node prints it and exits with 1.
    */
   readonly ended: Promise<DaemonEnding>;
   /**
@@ -57,6 +59,6 @@ export interface RunningDaemon<State = unknown, Request = never> {
    * @throws TypeError unless the value is JSON, and DaemonError if the daemon has ended
    */
   request(request: Request): void;
-  /** Ends the daemon without a stimulus, and waits for the stores under way. It never rejects. */
+  /** Ends the daemon without a stimulus, and waits for the stores and messages under way. It never rejects. */
   stop(): Promise<void>;
 }

@@ -31,8 +31,12 @@ export type ProcessEffect =
   | Exclude<AnyEffect, { readonly kind: "exit" | "reboot" }>
   | { readonly kind: "end"; readonly ending: DaemonEnding };
 
+/** What `create` gets, and the hosts of other daemons if there are any. */
+export type ProcessConfig = DaemonCopy & { readonly others?: readonly string[] };
+
 interface DaemonProcessState {
   readonly unit: string;
+  /** All hosts to which it may send. */
   readonly peers: readonly string[];
   /** The state of the guarded daemon. */
   readonly guarded: unknown;
@@ -63,10 +67,10 @@ export function recapOf(program: string, state: ProcessState): DaemonFact[] {
   ];
 }
 
-/** Returns the machine of one process at a time. Its configuration is what `create` gets. */
+/** Returns the machine of one process at a time. */
 export function daemonMachine(
   definition: AnyDaemon,
-): Machine<DaemonCopy, ProcessState, ProcessStimulus, DaemonFact, ProcessEffect> {
+): Machine<ProcessConfig, ProcessState, ProcessStimulus, DaemonFact, ProcessEffect> {
   const { program } = definition;
   const guards = new WeakMap<readonly string[], AnyDaemon>();
   const guardFor = (peers: readonly string[]): AnyDaemon => {
@@ -76,8 +80,8 @@ export function daemonMachine(
   };
   return {
     name: "daemon",
-    create(copy) {
-      const peers = [...copy.peers];
+    create({ others = [], ...copy }) {
+      const peers = [...copy.peers, ...others];
       const created = guardFor(peers).create({ ...copy, stored: copy.stored });
       const process = { unit: copy.unit, peers, guarded: created, hasEnded: false };
       return { process, toJSON: () => ({ graph: graphOf(process) }) };

@@ -1,13 +1,17 @@
-/** The UDP socket of one copy, and the addresses of its peers. */
+/** The UDP socket of one copy, and the addresses of all hosts. */
 import { createSocket, type Socket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { isIP } from "node:net";
 import { codeOf, DaemonError, messageOf, warn } from "./error.js";
 import { addressText, type Peer } from "./options.js";
+import { overflowsOf } from "./overflows.js";
 
 /** A peer's name may get its address only when that peer starts, and another one when it moves. */
 const LOOKUP_INTERVAL_MS = 5_000;
+
+/** A larger buffer lets more messages be under way. Linux grants at most `net.core.rmem_max`, and doubles that (socket(7)). */
+const BUFFER_BYTES = 4 * 2 ** 20;
 
 const BIND_ADVICE: Readonly<Record<string, string>> = {
   EADDRINUSE: "the port is in use. Stop the process that has it, or choose another port in peers",
@@ -16,7 +20,6 @@ const BIND_ADVICE: Readonly<Record<string, string>> = {
 };
 
 export class Network {
-  readonly counts = { sent: 0, unsent: 0 };
   readonly #socket: Socket;
   readonly #family: number;
   /** Messages go to the first address of a peer, and may come from any. */
@@ -46,12 +49,26 @@ export class Network {
       const reason = BIND_ADVICE[codeOf(error)] ?? messageOf(error);
       throw new DaemonError(`${own.name} cannot listen on ${addressText(own)}: ${reason}`);
     }
-    socket.on("error", (error) => network.#warnOnce(`cannot receive: ${error.message}`));
+    try {
+      socket.setRecvBufferSize(BUFFER_BYTES);
+    } catch {
+      // Other systems refuse a size above their limit. The senders adapt to any size.
+    }
+    socket.on("error", (error) => network.warnOnce(`cannot receive: ${error.message}`));
     return network;
   }
 
   get address(): string {
     return this.#socket.address().address;
+  }
+
+  get bufferBytes(): number {
+    return this.#socket.getRecvBufferSize();
+  }
+
+  /** How many datagrams the kernel has dropped, because the buffer was full. */
+  get overflows(): number {
+    return overflowsOf(this.#socket.address());
   }
 
   /** `senders` are the names of the peers that have the address `from`. */
@@ -65,21 +82,21 @@ export class Network {
   }
 
   /** A datagram that cannot be sent is lost, as any other may be. */
-  send(to: string, bytes: Buffer): void {
+  send(to: string, bytes: Buffer, done?: (isSent: boolean) => void): void {
     const peer = this.#peers.get(to);
     if (peer?.addresses[0] === undefined) {
-      this.counts.unsent++;
+      done?.(false);
       return;
     }
     this.#sending++;
     this.#socket.send(bytes, peer.port, peer.addresses[0], (error) => {
-      this.counts[error ? "unsent" : "sent"]++;
-      if (error) this.#warnOnce(`messages to ${to} are lost: ${error.message}`);
+      done?.(!error);
+      if (error) this.warnOnce(`messages to ${to} are lost: ${error.message}`);
       if (--this.#sending === 0) this.#drained();
     });
   }
 
-  /** Waits for the last messages, which a daemon may send in the step in which it exits. */
+  /** Waits until the operating system has taken the last datagrams. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const timer of this.#timers) clearTimeout(timer);
@@ -99,7 +116,7 @@ export class Network {
       this.#peers.set(name, { port, addresses: found.map(({ address }) => address) });
     } catch (error) {
       if (!this.#peers.has(name))
-        this.#warnOnce(
+        this.warnOnce(
           `${hostname} has no IPv${this.#family} address (${codeOf(error)}), so messages to and from ${name} are lost until it has one`,
         );
     }
@@ -111,7 +128,7 @@ export class Network {
     this.#timers.add(timer);
   }
 
-  #warnOnce(message: string): void {
+  warnOnce(message: string): void {
     if (!this.#warned.has(message)) warn(message);
     this.#warned.add(message);
   }
@@ -122,7 +139,7 @@ async function ownAddress({ name, hostname }: Peer, peers: readonly Peer[]): Pro
   const [family = 0, other] = new Set(peers.flatMap((peer) => isIP(peer.hostname) || []));
   if (other !== undefined)
     throw new DaemonError(
-      "peers has addresses of both IPv4 and IPv6; give all copies the same kind",
+      "the hosts have addresses of both IPv4 and IPv6; give all of them the same kind",
     );
   try {
     const found = await lookup(hostname, { family, all: true });

@@ -11,6 +11,8 @@ export interface RunDaemonOptions {
   readonly host: string;
   /** The UDP address of each copy by its name, this one included: `10.0.0.1:7101`, `[fd00::1]:7101` or `node-1:7101`. */
   readonly peers: Readonly<Record<string, string>>;
+  /** The same for the hosts of other daemons that exchange messages with this one, such as its clients or its servers. */
+  readonly others?: Readonly<Record<string, string>>;
   /** Holds the stored value and the log of this copy alone. It is created if it is missing. */
   readonly folder: string;
   /** Where `etcd-call` goes: a URL such as `http://127.0.0.1:2379`, several, or these with PEM texts for TLS and a user. */
@@ -41,14 +43,25 @@ export interface Peer {
 }
 
 /** Valid options, with their defaults. */
-export interface Settings extends Required<Omit<RunDaemonOptions, "peers" | "etcd">> {
+export interface Settings extends Required<Omit<RunDaemonOptions, "peers" | "others" | "etcd">> {
   /** In the order of their names, so that all copies have the same list. */
   readonly peers: readonly Peer[];
+  readonly others: readonly Peer[];
   readonly own: Peer;
   readonly etcd: EtcdAccess | null;
 }
 
-const OPTIONS = ["host", "peers", "folder", "etcd", "args", "environment", "logBytes", "logFiles"];
+const OPTIONS = [
+  "host",
+  "peers",
+  "others",
+  "folder",
+  "etcd",
+  "args",
+  "environment",
+  "logBytes",
+  "logFiles",
+];
 
 /** The names of the program and the sender must fit into a datagram beside the largest message. */
 const NAME = /^[^\s/\p{C}]{1,128}$/u;
@@ -82,7 +95,7 @@ export function settingsOf(options: RunDaemonOptions): Settings {
     throw new DaemonError(`there is no option ${unknown}; expected ${OPTIONS.join(", ")}`);
   const { host, folder, args = [], environment = {} } = options;
   const { logBytes = 10_000_000, logFiles = 10 } = options;
-  const peers = peersOf(options.peers);
+  const { peers, others } = hostsOf(options);
   const own = peers.find(({ name }) => name === host);
   if (own === undefined)
     refuse("host", host, `one of the peers: ${peers.map(({ name }) => name).join(", ")}`);
@@ -96,34 +109,51 @@ export function settingsOf(options: RunDaemonOptions): Settings {
   if (!Number.isSafeInteger(logFiles) || logFiles < 2 || logFiles > 1_000)
     refuse("logFiles", logFiles, "a whole number from 2 to 1000");
   const etcd = etcdOf(options.etcd);
-  return { host, own, peers, folder, etcd, args, environment, logBytes, logFiles };
+  return { host, own, peers, others, folder, etcd, args, environment, logBytes, logFiles };
 }
 
-function peersOf(given: unknown): Peer[] {
-  if (!isObject(given) || Object.keys(given).length === 0)
-    refuse("peers", given, 'the address of each copy by its name, such as { a: "127.0.0.1:7101" }');
-  const peers = Object.keys(given)
-    .sort(compareNames)
-    .map((name) => peerOf(name, given[name]));
-  for (const peer of peers) {
-    const first = peers.find((other) => addressText(other) === addressText(peer));
-    if (first !== peer)
-      refuse(`peers.${peer.name}`, given[peer.name], `another address than that of ${first?.name}`);
-  }
-  return peers;
+function hostsOf({ peers, others = {} }: RunDaemonOptions): Pick<Settings, "peers" | "others"> {
+  if (!isObject(peers) || Object.keys(peers).length === 0)
+    refuse("peers", peers, 'the address of each copy by its name, such as { a: "127.0.0.1:7101" }');
+  if (!isObject(others))
+    refuse(
+      "others",
+      others,
+      'the address of each host by its name, such as { b: "127.0.0.1:7102" }',
+    );
+  const namesByAddress = new Map<string, string>();
+  const read = (option: string, given: Readonly<Record<string, unknown>>): Peer[] =>
+    Object.keys(given)
+      .sort(compareNames)
+      .map((name) => {
+        const peer = peerOf(option, name, given[name]);
+        const first = namesByAddress.get(addressText(peer));
+        if (first !== undefined)
+          refuse(`${option}.${name}`, given[name], `another address than that of ${first}`);
+        namesByAddress.set(addressText(peer), name);
+        return peer;
+      });
+  const twice = Object.keys(others).find((name) => Object.hasOwn(peers, name));
+  if (twice !== undefined) refuse("a key of others", twice, "a name that is not in peers");
+  return { peers: read("peers", peers), others: read("others", others) };
 }
 
-function peerOf(name: string, address: unknown): Peer {
-  if (!NAME.test(name)) refuse("a key of peers", name, "a short name without spaces or slashes");
+function peerOf(option: string, name: string, address: unknown): Peer {
+  if (!NAME.test(name))
+    refuse(`a key of ${option}`, name, "a short name without spaces or slashes");
   const parts = isText(address) ? /^(?:\[(.+)\]|([\w.-]+)):(\d{1,5})$/.exec(address) : null;
   const [, ipv6, other = "", digits] = parts ?? [];
   const port = Number(digits);
   const isValid = ipv6 === undefined ? isIP(other) === 4 || /[a-z]/i.test(other) : isIP(ipv6) === 6;
   if (!isValid || !(port >= 1 && port <= 65_535))
-    refuse(`peers.${name}`, address, 'a host and a port, such as "10.0.0.1:7101" or "[::1]:7101"');
+    refuse(
+      `${option}.${name}`,
+      address,
+      'a host and a port, such as "10.0.0.1:7101" or "[::1]:7101"',
+    );
   const hostname = ipv6 === undefined ? other : shortest(ipv6);
   if (hostname === "0.0.0.0" || hostname === "::")
-    refuse(`peers.${name}`, address, "the one address at which the other copies reach it");
+    refuse(`${option}.${name}`, address, "the one address at which the other copies reach it");
   return { name, hostname, port };
 }
 

@@ -1,11 +1,11 @@
 /** Starts a daemon in this process, and carries out the effects of its machine. */
 import { createHash, randomInt } from "node:crypto";
-import type { AnyDaemon, DaemonCopy, DaemonFact } from "../../core/host/index.js";
+import type { AnyDaemon, AnyStimulus, DaemonFact } from "../../core/host/index.js";
 import { type Diagnostic, unreachable } from "../../core/kernel/index.js";
-import { DAEMON_PROGRAM } from "../../core/view/index.js";
+import { DAEMON_PROGRAM, valueText } from "../../core/view/index.js";
 import { contentOf, LiveWorld, Recorder, type RunningMachine, realClock } from "../live/index.js";
 import { openSegments } from "../recording/index.js";
-import { decode, encode, plainCopy } from "./datagram.js";
+import { plainCopy } from "./datagram.js";
 import { DropCounter } from "./drops.js";
 import { DaemonError, messageOf } from "./error.js";
 import { EtcdCalls } from "./etcd.js";
@@ -13,12 +13,14 @@ import { Folder } from "./folder.js";
 import type { DaemonCounts, DaemonEnding, RunningDaemon } from "./handle.js";
 import {
   daemonMachine,
+  type ProcessConfig,
   type ProcessEffect,
   type ProcessState,
   type ProcessStimulus,
   recapOf,
   userStateOf,
 } from "./machine.js";
+import { Messenger } from "./messenger.js";
 import { Network } from "./network.js";
 import { checkDefinition, type RunDaemonOptions, type Settings, settingsOf } from "./options.js";
 import { Outlet } from "./outlet.js";
@@ -60,10 +62,10 @@ function named(program: unknown, error: unknown): unknown {
 }
 
 async function openResources(program: string, settings: Settings): Promise<Resources> {
-  const { host, own, peers, logBytes, logFiles } = settings;
+  const { host, own, peers, others, logBytes, logFiles } = settings;
   const etcd = await EtcdCalls.to(settings.etcd);
   // The port comes first, so that a copy with the wrong `host` does not claim a new folder.
-  const network = await Network.open(own, peers);
+  const network = await Network.open(own, [...peers, ...others]);
   let folder: Folder | undefined;
   try {
     folder = await Folder.open(settings.folder, program, host);
@@ -89,8 +91,12 @@ const logError = ({ position, found }: Diagnostic): DaemonError =>
     `cannot write the log ${position.file}: found ${found}. Check the disk, or move the log away to begin a new one, which keeps the stored value`,
   );
 
-function copyOf(program: string, settings: Settings, { folder, network }: Resources): DaemonCopy {
-  const { host, peers, args, environment } = settings;
+function configOf(
+  program: string,
+  settings: Settings,
+  { folder, network }: Resources,
+): ProcessConfig {
+  const { host, peers, others, args, environment } = settings;
   return {
     host,
     machineId: createHash("sha256").update(host).digest("hex").slice(0, 32),
@@ -103,7 +109,15 @@ function copyOf(program: string, settings: Settings, { folder, network }: Resour
     seed: randomInt(2 ** 32),
     peers: peers.map(({ name }) => name),
     stored: structuredClone(folder.found.value),
+    ...(others.length === 0 ? {} : { others: others.map(({ name }) => name) }),
   };
+}
+
+/** A check has one version of each daemon, so a message that only fails for real most likely comes from another version. */
+function adviceOn(stimulus: AnyStimulus | undefined): string {
+  if (stimulus?.kind !== "message") return "";
+  const { from, message } = stimulus;
+  return ` The message was ${valueText(message)}, from ${from}. Check that ${from} runs a version whose messages this one can read.`;
 }
 
 function deferred<Value>(): { readonly promise: Promise<Value>; resolve(value: Value): void } {
@@ -123,15 +137,18 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
   readonly #machine: RunningMachine<ProcessStimulus>;
   readonly #stores: StoreQueue;
   readonly #drops: DropCounter;
+  readonly #messenger: Messenger;
   readonly #stopListening: () => void;
   readonly #facts = new Outlet<DaemonFact>();
   readonly #logged = new Outlet<DaemonFact>();
-  readonly #counts = { steps: 0, received: 0, stored: 0 };
+  readonly #counts = { steps: 0, stored: 0 };
   readonly #ready = deferred<boolean>();
   readonly #closed = deferred<DaemonEnding>();
   #state: ProcessState | null = null;
   /** The facts of the current step as the daemon has pushed them. The guard turns each into one `host.daemon-said`. */
   #pushed: DaemonFact[] = [];
+  /** The stimulus of the current step as the log has it, because the step may change its message. */
+  #stimulus: AnyStimulus | undefined;
   /** What the daemon's code has thrown. The guard keeps only its message. */
   #thrown: unknown;
   #failure: unknown = null;
@@ -175,10 +192,7 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
     );
     this.#stores = new StoreQueue(
       (value) => folder.store(value),
-      (error) => {
-        this.#failure ??= error;
-        this.#end({ kind: "exit", code: 1 });
-      },
+      (error) => this.#fail(error),
     );
     this.#drops = new DropCounter(clock, (drops) => this.#deliver({ kind: "dropped", ...drops }));
     this.#stopListening = listenToProcess(
@@ -186,15 +200,22 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
       (signal) => this.#deliver({ kind: "signal", signal }),
       (ending) => this.#end(ending),
     );
-    network.listen((bytes, senders, from) => this.#receive(bytes, senders, from));
+    this.#messenger = new Messenger({
+      program,
+      settings,
+      network,
+      clock,
+      drops: this.#drops,
+      deliver: (from, message) => this.#deliver({ kind: "message", from, message }),
+    });
     this.#world.started(DAEMON_PROGRAM, new Date());
     const machine = daemonMachine(this.#watched(definition));
-    const create = (copy: DaemonCopy): ProcessState => {
-      this.#state = machine.create(copy);
+    const create = (config: ProcessConfig): ProcessState => {
+      this.#state = machine.create(config);
       return this.#state;
     };
     this.#machine = this.#world.run<
-      DaemonCopy,
+      ProcessConfig,
       ProcessState,
       ProcessStimulus,
       DaemonFact,
@@ -202,7 +223,7 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
     >(
       host,
       { ...machine, create },
-      copyOf(program, settings, resources),
+      configOf(program, settings, resources),
       (effect, cause) => this.#perform(effect, cause),
       (fact) => this.#publish(fact),
     );
@@ -223,7 +244,7 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
 
   get counts(): DaemonCounts {
     const dropped = { ...this.#drops.totals };
-    return { ...this.#counts, ...this.#resources.network.counts, dropped };
+    return { ...this.#counts, ...this.#messenger.counts, dropped };
   }
 
   get log(): string {
@@ -277,20 +298,10 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
     this.#machine.deliver(stimulus, cause);
   }
 
-  #receive(bytes: Buffer, senders: readonly string[], address: string): void {
-    if (this.#hasEnded) return;
-    const decoded = decode(bytes, this.#program, senders);
-    if (decoded.kind === "dropped") {
-      this.#drops.add(decoded.reason, address);
-      return;
-    }
-    this.#counts.received++;
-    this.#deliver(decoded);
-  }
-
   #publish(fact: DaemonFact): void {
+    if (fact.kind === "host.daemon-stepped") this.#stimulus = fact.stimulus as AnyStimulus;
     if (fact.kind === "host.daemon-threw") {
-      const message = `the daemon failed on ${this.#host}, ${fact.message}. Its steps are in ${this.log}`;
+      const message = `the daemon failed on ${this.#host}, ${fact.message}.${adviceOn(this.#stimulus)} Its steps are in ${this.log}`;
       this.#failure ??= new DaemonError(message, { cause: this.#thrown });
     }
     // A subscriber must not reach the state through a fact, nor an effect that is still to be carried out.
@@ -300,10 +311,10 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
   }
 
   #perform(effect: ProcessEffect, cause: number): void {
-    const { network, etcd } = this.#resources;
+    const { etcd } = this.#resources;
     switch (effect.kind) {
       case "send":
-        network.send(effect.to, encode(this.#program, this.#host, effect.message));
+        this.#messenger.send(effect.to, effect.message);
         return;
       case "store":
         this.#stores.add(effect.value, () => {
@@ -312,8 +323,12 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
         });
         return;
       case "etcd-call":
-        etcd.call(effect.id, effect.request, effect.timeout ?? 0, (reply) =>
-          this.#deliver({ kind: "etcd-reply", id: effect.id, reply }, cause),
+        etcd.call(
+          effect.id,
+          effect.request,
+          effect.timeout ?? 0,
+          (reply) => this.#deliver({ kind: "etcd-reply", id: effect.id, reply }, cause),
+          (error) => this.#fail(error),
         );
         return;
       case "etcd-cancel":
@@ -336,8 +351,14 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
 
   /** Ends the daemon through its machine, so that the log has the end. */
   #end(ending: DaemonEnding): void {
+    this.#messenger.countOverflows();
     this.#drops.flush();
     this.#deliver({ kind: "stop", ending });
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= error;
+    this.#end({ kind: "exit", code: 1 });
   }
 
   /** Ends the daemon when its world has stopped, because the log cannot be written. */
@@ -350,7 +371,7 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
   #close(ending: DaemonEnding): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    const { network, etcd, folder } = this.#resources;
+    const { etcd, folder } = this.#resources;
     this.#world.stop();
     this.#stopListening();
     this.#drops.flush();
@@ -363,7 +384,7 @@ class RealDaemon implements RunningDaemon<unknown, unknown> {
     this.#ready.resolve(false);
     this.#facts.complete();
     this.#logged.complete();
-    void Promise.all([this.#stores.idle(), network.close()]).then(() => {
+    void Promise.all([this.#stores.idle(), this.#messenger.close()]).then(() => {
       folder.close();
       this.#closed.resolve(ending);
     });

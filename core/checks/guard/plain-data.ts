@@ -101,7 +101,8 @@ export class JsonCopier {
 
   #copy(value: unknown, depth: number): unknown {
     if (typeof value === "object" && value !== null) return this.#copyParts(value, depth);
-    this.roughBytes += typeof value === "string" ? value.length + 4 : 4;
+    // A fraction and its comma take up to 26 bytes.
+    this.roughBytes += typeof value === "string" ? value.length + 4 : 5;
     if (isScalar(value)) return value ?? null;
     throw new NotPlain(value);
   }

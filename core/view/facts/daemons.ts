@@ -126,6 +126,7 @@ const DROPS: Readonly<Record<string, string>> = {
   noMessage: "no message",
   otherProgram: "of another program",
   notPlain: "not plain data",
+  overflow: "the socket's buffer was full",
 };
 
 function dropText({ number, text }: Reader<"count" | "reason" | "from">): string {

@@ -108,13 +108,8 @@ export function readInventories(
   const read = readAllRows(files, reading, problems);
   if (read === null) return refusal;
   const { rows: merged } = read;
-  const [field] = Object.keys(
-    options.workload === undefined ? (options.columns ?? {}) : choice.hosts,
-  ).filter((each) => each !== "ignore" || options.workload === undefined);
-  if (field !== undefined && read.hasOnlyObjects) {
-    const found = `the field ${quoted(field)} in --columns, but objects of Kubernetes have no columns`;
-    problems.refuse(START, "E_FLAG", found, "a table of hosts", "Leave it out.");
-  }
+  if (read.hasOnlyObjects)
+    refuseColumns(reading.options.columns ?? {}, "objects of Kubernetes have no columns", problems);
   const ofColumns = [...(merged.doubts ?? []), ...workload.doubts];
   ofColumns.push(...unmatchedSizes(workload, merged, ofColumns, options.unneeded));
   const gaps = [...read.gaps, ...ofColumns.map(({ about, reason }) => ({ about, reason }))];
@@ -321,11 +316,15 @@ function readRows(text: string, reading: Reading, problems: Problems): Rows | nu
     case "log":
       return readLog(text, columns, problems);
     case "scenario":
+      refuseColumns(columns, "a scenario has no columns", problems);
       return readScenario(text, problems.file, scenario, problems);
     case "kubernetes":
     case "ansible":
     case "documents":
-      if (format === "kubernetes" && isNodeList(text)) return readNodeList(text, problems);
+      if (format === "kubernetes" && isNodeList(text)) {
+        refuseColumns(columns, "the columns of kubectl are fixed", problems);
+        return readNodeList(text, problems);
+      }
       if (format === "ansible" && !isDocument(text)) {
         return readHostLines(text, columns, problems, reading.ansible);
       }
@@ -334,6 +333,15 @@ function readRows(text: string, reading: Reading, problems: Problems): Rows | nu
       refuseFormat(text, problems);
       return null;
   }
+}
+
+/** An answer would seem to respect `--columns`, although the input has none to choose. */
+function refuseColumns(columns: ColumnChoice, because: string, problems: Problems): void {
+  // With a workload, the columns to ignore may be those of its table.
+  const field = Object.keys(columns).find((each) => each !== "ignore");
+  if (field === undefined) return;
+  const found = `the field ${quoted(field)} in --columns, but ${because}`;
+  problems.refuse(START, "E_FLAG", found, "a table of hosts", "Leave it out.");
 }
 
 function readScenario(

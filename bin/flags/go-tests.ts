@@ -55,8 +55,6 @@ export function scenarioOfTests(
     {
       ...scenario,
       name: basename(resolve(folder)),
-      ...(flags.switches === "all" &&
-        flags.allowUntested && { allowUntested: flags.allowUntested }),
     },
     flags,
   );

@@ -5,6 +5,7 @@ import { runCommand } from "../commands/run/command.js";
 import { scratch } from "../testing/program.js";
 import { addOptions } from "./option-table.js";
 import { savedWords } from "./options-file.js";
+import { CHANGES } from "./scenario.js";
 import { SEARCH } from "./search-options.js";
 import { CLIENT } from "./subject-options.js";
 
@@ -13,7 +14,7 @@ const { at, file } = scratch();
 test("an entry or a header with a colon needs no quotes", () => {
   const accept = ["POST /users: race", "db loses power: warning", "db is killed"];
   file("o.yaml", `accept:\n  - ${accept.join("\n  - ")}\nheader:\n  - Accept: text/html\n`);
-  const command = addOptions(new Command("check"), { ...SEARCH, ...CLIENT });
+  const command = addOptions(new Command("check"), { ...SEARCH, ...CLIENT, ...CHANGES });
   expect(savedWords(command, ["check", "--options", at("o.yaml")])).toEqual([
     ...accept.flatMap((entry) => ["--accept", entry]),
     ...["--header", "Accept: text/html"],
@@ -40,4 +41,15 @@ test("a stored file may call the first seed `from`, but a command line may not",
     "8",
   ]);
   expect(command.opts()).toMatchObject({ firstSeed: 7 });
+});
+
+test("the keys of 0.8.0 for what may stay untested become accept, beside a typed one", () => {
+  const former =
+    "allow-untested: [crash, addons]\nskip_invariant: raft-election-safety\nstrict: true";
+  const command = addOptions(new Command("check"), { ...SEARCH, ...CHANGES });
+  const words = ["check", "--options", file("former.yaml", former), "--accept", "work"];
+  expect(savedWords(command, words)).toEqual([
+    ...["--accept", "crash", "--real-addons"],
+    ...["--accept", "raft-election-safety"],
+  ]);
 });

@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { Command, Option } from "commander";
 import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
-import { readText, withKeptValues } from "../../sim/scenario/index.js";
+import { REAL_ADDONS, readText, withKeptValues } from "../../sim/scenario/index.js";
 import { projectFolder } from "../input/scenarios.js";
-import { longOf, type Row } from "./option-table.js";
+import { collect, longOf, type Row } from "./option-table.js";
 import type { Options } from "./options.js";
 import { accept, refuse, warnOfRetired } from "./scenario.js";
 import { RESULT, SEARCH } from "./search-options.js";
@@ -24,6 +24,16 @@ const OF_SEARCH = [
   "--first-seed",
   "--overwrite",
 ];
+
+/** Files of 0.8.0 and before may have these keys. */
+const FORMER_KEYS: ReadonlyMap<string, string> = new Map([
+  ["from", "first-seed"],
+  ["allow-untested", "accept"],
+  ["skip-invariant", "accept"],
+]);
+
+/** A typed option replaces that of the file, except for these keys. */
+const ADD_UP: readonly string[] = ["env", "allow-untested", "skip-invariant"];
 
 /** What `check FOLDER` reads without `--options`. */
 export const OPTIONS_FILE = "orrery.yaml";
@@ -96,8 +106,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
     );
   return contents.items.flatMap(({ key, value }) => {
     const written = String(key).replace(/^--/, "").replaceAll("_", "-").toLowerCase();
-    // Files of 0.8.0 and before may have this key.
-    const name = written === "from" ? "first-seed" : written;
+    const name = FORMER_KEYS.get(written) ?? written;
     const wrong = (found: string, expected: string): never =>
       refuseAt(key.range[0], found, expected, `See orrery ${command.name()} --help.`);
     if (/^scenarios?$/.test(name))
@@ -107,7 +116,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         "only options",
         "Name scenarios on the command line, beside --options.",
       );
-    if (name === "invariants") {
+    if (name === "invariants" || name === "strict") {
       warnOfRetired(file, `the key ${key}`);
       return [];
     }
@@ -126,7 +135,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
       name === "env" && (node === null || (isScalar(node) && (node.value ?? "") === ""))
         ? ""
         : textOf(node);
-    if (name !== "env" && isTyped(words, option)) return [];
+    if (!ADD_UP.includes(written) && isTyped(words, option)) return [];
     if (!option.required) {
       if (/^(?:true|yes)$/i.test(textOf(value))) return `--${name}`;
       return /^(?:false|no)$/i.test(textOf(value))
@@ -146,6 +155,10 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
       isMap(value) && separator
         ? value.items.map((pair) => `${pair.key}${separator}${variableOf(pair.value)}`)
         : (isSeq(value) ? value.items : [value]).map(itemOf);
+    if (name === "accept" && written !== name)
+      return texts
+        .flatMap((text) => collect(text))
+        .flatMap((each) => (each === REAL_ADDONS ? "--real-addons" : ["--accept", each]));
     return (option.flags.endsWith("<list>") ? [texts.join()] : texts).flatMap((text) => {
       try {
         // The parser of an option with secrets would end the program without the line of the file.

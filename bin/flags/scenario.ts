@@ -1,9 +1,10 @@
 import { type Command, Option } from "commander";
 import { badValue, InputError, readSafeguard, SEED_MAX } from "../../adapters/files/input/index.js";
-import { INVARIANTS, RETIRED_BUGS, RETIRED_CHECKS } from "../../core/checks/cluster/index.js";
+import { INVARIANTS, RETIRED_BUGS } from "../../core/checks/cluster/index.js";
 import type { Diagnostic, Parsed } from "../../core/kernel/index.js";
 import { drawFaultPlan, keepFaults, readFaultIds } from "../../sim/faults/index.js";
 import {
+  acceptedInRuns,
   BUGS,
   choicesOf,
   counterfactual,
@@ -12,17 +13,20 @@ import {
   hasNextVersion,
   hasRoutes,
   hasTrials,
+  isPhrase,
   loadScenario,
   NO_FAULTS,
   parseFaultPlan,
   parseTrial,
   QUIET_TIMES,
+  REAL_ADDONS,
   retiredWarning,
   SAFEGUARDS,
   type Scenario,
   SPINS_MAX,
   trialOf,
   variantOf,
+  withAccepted,
   withMaxWrites,
   withRulesAndDate,
   withTrial,
@@ -43,6 +47,7 @@ import {
   toggle,
   type Values,
   wholeNumber,
+  wordsOf,
 } from "./option-table.js";
 import type { CHOICES } from "./subject-options.js";
 
@@ -86,7 +91,16 @@ export const VARIANTS = {
 export const CHANGES = {
   safeguard: listed("--safeguard <name[=value]>", "enable a safeguard (disable it with name=off)"),
   bug: listed("--bug <name>", "enable a deliberate bug, which 'orrery bugs' lists"),
-  skipInvariant: listed("--skip-invariant <name>", "do not check this invariant"),
+  accept: {
+    ...listed(
+      "--accept <name>",
+      "a broken or open property that does not change the verdict, by the name that the report gives, such as 'db is killed'. An invariant named here is not checked, and a program may stay down or crash",
+    ),
+    // The name of a finding may have a comma.
+    read: (text: string, before: readonly string[] = []): readonly string[] =>
+      isPhrase(text) ? [...before, text] : collect(text, before),
+  },
+  realAddons: toggle("--real-addons", "let addons of Node use your real files and servers"),
   quietTime: oneOf(
     "--quiet-time <mode>",
     "override the scenario's quiet_time: skip fast-forwards etcd and fleet while they are idle and not served, and audit reports what skip would miss",
@@ -95,10 +109,7 @@ export const CHANGES = {
 };
 
 /** What changes a scenario. Only `run` and `check` have more than {@link scenarioOptions} adds. */
-export interface ScenarioFlags extends Values<typeof VARIANTS & typeof CHANGES & typeof CHOICES> {
-  /** More names for the `allow_untested` of the scenario. */
-  readonly allowUntested?: readonly string[] | undefined;
-}
+export type ScenarioFlags = Values<typeof VARIANTS & typeof CHANGES & typeof CHOICES>;
 
 /** The argument of commands that take a scenario. */
 export const SCENARIO_ARGUMENT = "scenario file, or the name of one that comes with Orrery";
@@ -161,6 +172,9 @@ export function readScenario(argument: string, flags: ScenarioFlags): Scenario {
   return withFlags(other === null ? accept(loaded) : refuse([other]), flags);
 }
 
+/** The safeguards that need neither etcd nor fleet. */
+const OF_UPDATES: readonly string[] = ["updateProfile", "maxReboots"];
+
 /** Applies the options to a scenario. Ends the program if one is invalid. */
 export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
   const scenario = withTrial(
@@ -204,42 +218,35 @@ export function withFlags(given: Scenario, flags: ScenarioFlags): Scenario {
     else requireKnown(BUGS, "--bug", name);
   }
   let { safeguards } = scenario;
-  for (const text of flags.safeguard ?? [])
-    safeguards = { ...safeguards, ...accept(readSafeguard(text)) };
-  const { skipInvariant: skipped = [], spinAt = [] } = flags;
+  for (const text of flags.safeguard ?? []) {
+    const safeguard = accept(readSafeguard(text));
+    if (scenario.withoutEtcd && !Object.keys(safeguard).some((key) => OF_UPDATES.includes(key)))
+      refuseIn(
+        "--safeguard",
+        `${text}, which changes nothing, because these hosts run neither etcd nor fleet`,
+        "only options that this run uses",
+        "Leave it out.",
+      );
+    safeguards = { ...safeguards, ...safeguard };
+  }
+  const { spinAt = [] } = flags;
   if (spinAt.length > SPINS_MAX)
     badFlag("--spin-at", `${spinAt.length} places`, `up to ${SPINS_MAX}`, []);
-  for (const name of skipped) {
-    if (RETIRED_CHECKS.has(name)) warnOfRetired("--skip-invariant", name);
-    // Plugins may add names, which are checked when they are loaded.
-    else if (scenario.plugins === undefined) requireKnown(INVARIANTS, "--skip-invariant", name);
-  }
-  const excused = excusedPrograms(scenario, flags);
-  const skipInvariants = [...(scenario.skipInvariants ?? []), ...skipped];
+  const accepting = withAccepted(scenario, flags.accept ?? []);
   return {
-    ...scenario,
+    ...accepting,
     safeguards,
     bugs: [...new Set([...scenario.bugs, ...bugs])].sort(),
-    ...(skipped.length === 0 ? {} : { skipInvariants }),
-    ...(excused.length === 0
-      ? {}
-      : { allowUntested: [...(scenario.allowUntested ?? []), ...excused] }),
+    ...(flags.realAddons && { allowUntested: [...(accepting.allowUntested ?? []), REAL_ADDONS] }),
     ...(flags.quietTime === undefined ? {} : { quietTime: flags.quietTime }),
     ...(flags.fileSystem && { fileSystem: flags.fileSystem }),
     ...(flags.spinAt && { spins: flags.spinAt }),
   };
 }
 
-/** The names of `--allow-untested` that can change the verdict on a run, such as those of programs and hosts. */
-export function excusedPrograms(
-  scenario: Scenario,
-  { allowUntested = [] }: ScenarioFlags,
-): string[] {
-  const { programs = [] } = scenario;
-  if (programs.length === 0) return [];
-  // Any name may be that of an executable which a script starts.
-  return [...new Set(allowUntested)];
-}
+/** The words of `orrery run` that change its scenario as these flags have. */
+export const changeWords = (scenario: Scenario, flags: ScenarioFlags): string[] =>
+  wordsOf(CHANGES, { ...flags, accept: acceptedInRuns(scenario, flags.accept) });
 
 /** Loads the plugins of a scenario. Ends the program if it can't. */
 export async function loadCode(scenario: Scenario): Promise<Scenario> {

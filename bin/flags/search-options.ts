@@ -3,7 +3,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import { writeDuration } from "../../sim/scenario/index.js";
 import { readDurationFlag } from "./live.js";
-import { type Row, repeated, single, toggle, wholeNumber } from "./option-table.js";
+import { type Row, single, toggle, wholeNumber } from "./option-table.js";
 
 const time: Row<Micros> = {
   flags: "--for <time>",
@@ -29,12 +29,6 @@ export const SEARCH = {
     wholeNumber(1, 256),
   ),
   keepGoing: toggle("--keep-going", "continue after a failure, and list all seeds that fail"),
-  accept: repeated(
-    "--accept <finding>",
-    "accept a known finding, such as 'db is killed'. It is still tested and shown, but does not fail or stop the check",
-    String,
-  ),
-  strict: toggle("--strict", "fail the check on any warning"),
   shrink: toggle("--no-shrink", "do not shrink the failure"),
   failures: single(
     "--failures <folder>",

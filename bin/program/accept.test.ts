@@ -19,16 +19,18 @@ test("a team accepts the known bug of its service, and still learns of the next 
   const known = await warmShellIn(folder, CHECK);
   expect([known.code, known.out]).toEqual([
     0,
-    expect.stringMatching(/^Nothing failed except 4 .*: db is killed; db loses power.*not run: /s),
+    expect.stringMatching(
+      /^Passed. Nothing failed except 4 .*: db is killed; db loses power.*not run: /s,
+    ),
   ]);
   expect(known.out).not.toContain("To go on despite");
   expect(readFileSync(at("j.xml"), "utf8")).toContain('failures="0"');
   expect(readdirSync(at("kept"))).toHaveLength(1);
 
-  const fixed = await warmShellIn(folder, `${CHECK} --env RECONNECT=1 --strict`);
+  const fixed = await warmShellIn(folder, `${CHECK} --env RECONNECT=1`);
   expect([fixed.code, fixed.out]).toEqual([
-    1,
-    expect.stringMatching(/^Failed, because the check is strict.*"db is killed" passes now/s),
+    0,
+    expect.stringMatching(/^Passed.*"db is killed" passes now/s),
   ]);
 
   file("db.mjs", readFileSync(at("db.mjs"), "utf8").replaceAll("fs.fsyncSync(file);", ""));

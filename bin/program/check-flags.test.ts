@@ -104,8 +104,6 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   "--first-seed": { words: ["7"], works: ({ json }) => expect(json.violated.seed).toBe(7) },
   "--keep-going": { words: [], works: ({ json }) => expect(json.failedSeeds).toEqual([7, 8]) },
   "--whole-sweep": { words: [] },
-  "--accept": { words: ["db is killed"], refused: { exec: "runs repeat", suite: "runs repeat" } },
-  "--strict": { words: [] },
   "--verbose": { words: [] },
   "--workers": {
     words: ["2"],
@@ -150,7 +148,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     words: ["etcd-14370"],
     works: ({ origin }) => expect(origin.scenario.bugs).toEqual(["etcd-14370"]),
   },
-  "--skip-invariant": {
+  "--accept": {
     words: ["raft-election-safety"],
     works: ({ origin }) => expect(origin.scenario.skipInvariants).toEqual(["raft-election-safety"]),
   },
@@ -185,7 +183,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
     works: ({ origin }) => expect(origin.scenario.quietTime).toBe("skip"),
   },
   "--counterfactual": { words: [], refused: { program: "a scenario that has a counterfactual" } },
-  "--allow-untested": { words: ["crash"] },
+  "--real-addons": { words: [] },
   "--for": { words: ["1ms"] },
   "--queue": {
     words: ["postgres://"],

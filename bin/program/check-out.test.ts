@@ -27,7 +27,7 @@ test("check tells how two leaders were elected, and writes a test that fails wit
   const seed = ["--first-seed", "2", "--seeds", "1", "--workers", "1"];
   const checked = await orrery("check", path, ...seed, ...bug, "--out", out);
   expect(checked.out).toMatch(
-    /^two leaders in term 2: voter-2 voted for voter-1, lost power before the vote was synced, then voted for voter-3\n/,
+    /^Failed \(.* breaks "raft-election-safety"\): two leaders in term 2: voter-2 voted for voter-1, lost power before the vote was synced, then voted for voter-3\n/,
   );
   expect(checked.out).toContain("3 of 3 hosts, 12s");
   expect(checked.code).toBe(1);

@@ -27,6 +27,6 @@ test("a server that stays down is explained by the fault that has emptied its lo
     "[{id: 0, at: 9s, for: 1s, kind: crash, host: db}]",
   );
   expect(out).toMatch(
-    /^server.mjs stayed down .*\ndb lost power .* not synced "lock" .* left empty\n/,
+    /^Failed \(no program stays down\): server.mjs stayed down .*\ndb lost power .* not synced "lock" .* left empty\n/,
   );
 });

@@ -67,7 +67,11 @@ test.each([
       { damage },
       second,
     );
-    expect([code, out, damaged]).toEqual([0, expect.stringMatching(/^No write was lost/), ["a"]]);
+    expect([code, out, damaged]).toEqual([
+      0,
+      expect.stringMatching(/^Passed: no write was lost/),
+      ["a"],
+    ]);
   },
 );
 

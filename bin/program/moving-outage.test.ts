@@ -30,8 +30,8 @@ const check = (peers: string[], ...flags: string[]) =>
 
 test("a write that all servers lose with their power is found, and told as ordinary faults", async () => {
   const { code, out } = await check(PEERS, "--env", "LATE=1");
-  expect([code, out]).toEqual([1, expect.stringMatching(/^the write .* was lost/)]);
-  expect(out).toMatch(/all servers lost power at once\. .* --allow-untested all-at-once/);
+  expect([code, out]).toEqual([1, expect.stringMatching(/^Failed \(.*\): the write .* was lost/)]);
+  expect(out).toMatch(/all servers lost power at once\. .* --accept all-at-once/);
   const plan = /--fault-plan '(.*?)'/.exec(out)?.[1] ?? "";
   expect(plan.match(/kind: [\w-]+/g)).toEqual(["kind: crash", "kind: crash", "kind: crash"]);
   const flags = [...flagsOf(PEERS), "--env", "LATE=1", "--seed", "2"];
@@ -67,10 +67,13 @@ test("without shrinking, the command names the outage, and its log repeats", asy
 
 test.each([
   ["sync in time", []],
-  ["need not survive that", ["--env", "LATE=1", "--allow-untested", "all-at-once"]],
+  ["need not survive that", ["--env", "LATE=1", "--accept", "all-at-once"]],
 ])("servers that %s pass, and the pass counts the moves", async (_, flags) => {
   const { code, out } = await check(PEERS, ...flags);
-  expect([code, out]).toEqual([0, expect.stringMatching(/^No .* In 2 runs an outage made \d+ mo/)]);
+  expect([code, out]).toEqual([
+    0,
+    expect.stringMatching(/^Passed. No .* In 2 runs an outage made \d+ mo/),
+  ]);
 });
 
 test("servers that exchange no data keep the usual faults", async () => {

@@ -78,7 +78,7 @@ test.each([
   expect((await run(flagsFor("", module))).code).toBe(code);
 });
 
-test("calls that never return prove nothing, come one at a time, and give a warning", async () => {
+test("calls that never return prove nothing, come one at a time, and leave no verdict", async () => {
   const flags = flagsFor(
     "",
     `export const operate = () => new Promise(() => {});
@@ -102,7 +102,7 @@ test("calls that never return prove nothing, come one at a time, and give a warn
     "--seeds",
     "1",
   );
-  expect([code, out]).toEqual([0, expect.stringMatching(/\d+ calls of operate; 0 succeeded/)]);
+  expect([code, out]).toEqual([3, expect.stringMatching(/\d+ calls of operate; 0 succeeded/)]);
   expect(out + err).toMatch(/no call of operate succeeded.*no result within 5 s/);
 });
 

@@ -39,7 +39,10 @@ test("a healthy service passes, and the printed options file leaves nothing to f
   expect(err).toMatch(
     /^found \S*package.json.*\nwriting with POST \/api\/plants.*\nthe servers are up.*\ndrill "web is killed": ok/,
   );
-  expect([code, out]).toEqual([0, expect.stringMatching(/^No confirmed write was lost in 3 runs/)]);
+  expect([code, out]).toEqual([
+    0,
+    expect.stringMatching(/^Passed. No confirmed write was lost in 3 runs/),
+  ]);
   const saved = out.slice(out.indexOf("  procfile:")).replace(/^ {2}/gm, "");
   expect(saved).toBe(
     'procfile: package.json\nports: 5000\nwrite: POST /api/plants {"species":"{value}","height":1}\nread: GET /api/plants\n',
@@ -64,7 +67,10 @@ test("one check tells a lost write and a connection that is never opened again",
     /When db is killed:\nno new write.*When db loses power:\nthe write .* was lost/s,
   );
   expect(readFileSync(at("j.xml"), "utf8").match(/name="drill: /g)).toHaveLength(6);
-  expect(await repeat(out)).toMatchObject({ code: 1, out: expect.stringMatching(/^no new write/) });
+  expect(await repeat(out)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^Failed \(.*\): no new write/),
+  });
   expect(out).toContain(`--procfile ${name}/Procfile`);
 });
 
@@ -185,7 +191,7 @@ test("a server that sheds load finds its event loop idle", async () => {
     if (seen !== "20,20,100,0") throw new Error(seen);
     await import("./shop.mjs");`;
   const { code, out } = await check("", { Procfile: "web: node sheds.mjs", "sheds.mjs": sheds });
-  expect([code, out]).toEqual([0, expect.stringMatching(/^No confirmed write was lost/)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/^Passed. No confirmed write was lost/)]);
 });
 
 test("a service that stores nothing has no verdict, and an empty folder is refused", async () => {

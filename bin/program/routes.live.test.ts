@@ -96,7 +96,10 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
       "check --workers 1",
       `${SQLITE} --openapi /openapi.json --accept 'POST /accounts: race'`,
     );
-    expect([code, out]).toEqual([0, expect.stringMatching(/^No trial failed: 2 routes survived/)]);
+    expect([code, out]).toEqual([
+      0,
+      expect.stringMatching(/^Passed. No trial failed: 2 routes survived/),
+    ]);
     expect(out).toMatch(/^ok +POST \/accounts\/\{account_id\}\/payments/m);
     expect(out).toContain('"POST /accounts: race" passes now');
   });

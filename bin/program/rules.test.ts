@@ -98,7 +98,7 @@ test("a run under another number exits with 1 if it fails, and with 3 if it pass
   expect([failed.code, failed.err]).toEqual([1, expect.not.stringContaining(OTHER_VERSION)]);
   expect((await passing("run", "--rules", "6")).code).toBe(0);
   const passed = await passing("run", "--rules", "4");
-  expect([passed.code, passed.err]).toEqual([3, expect.stringContaining(OTHER_VERSION)]);
+  expect([passed.code, passed.out]).toEqual([3, expect.stringContaining(OTHER_VERSION)]);
 });
 
 test("a check that passes under another number has no verdict in any form of its report", async () => {
@@ -110,7 +110,10 @@ test("a check that passes under another number has no verdict in any form of its
     "--junit",
     "old.xml",
   );
-  expect([code, out]).toEqual([3, expect.stringMatching(/^No verdict, because this command came/)]);
+  expect([code, out]).toEqual([
+    3,
+    expect.stringMatching(/^Could not tell \(\w+\): this command came/),
+  ]);
   expect(out).toContain("#the-command-came-from-another-version");
   expect(readFileSync(at("old.xml"), "utf8")).toContain(OTHER_VERSION);
   const json = await check("--rules", "4", "--json");
@@ -147,8 +150,8 @@ test("a kept failure has its own day, and passes now only if this version has ke
     const { out } = await passing("check", ...search);
     expect(out).toContain(doubt);
     expect(out).not.toContain("passes now");
-    const { code, err } = await passing("run", "--failure", path);
-    expect([code, err]).toEqual([3, expect.stringContaining(doubt)]);
+    const alone = await passing("run", "--failure", path);
+    expect([alone.code, alone.out]).toEqual([3, expect.stringContaining(doubt)]);
   }
 });
 

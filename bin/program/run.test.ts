@@ -92,7 +92,7 @@ describe.concurrent("a run", () => {
     child.kill("SIGINT");
     expect(await ended).toMatchObject({
       code: 130,
-      out: expect.stringMatching(/^The run was interrupted/),
+      out: expect.stringMatching(/^Could not tell .*\nThe run was interrupted/),
     });
     expect(readFileSync(out, "utf8")).toMatch(/"verdict":"stopped".*\n$/);
     const verified = await orrery("verify", out);

@@ -24,13 +24,16 @@ const withReplica = (traits: string, ...flags: string[]) =>
 
 test("a replica that serves old data for good fails the run, and its log repeats", async () => {
   const { code, out } = await withReplica("9999");
-  expect([code, out]).toEqual([1, expect.stringMatching(/^second never caught up.* 5 m /)]);
+  expect([code, out]).toEqual([
+    1,
+    expect.stringMatching(/^Failed \(each replica catches up\): second never caught up.* 5 m /),
+  ]);
   expect((await orrery("verify", at("run.orlog"))).code).toBe(0);
 });
 
 test.each([
-  ["drops", 1, /^the write .* which first confirmed .* was lost/],
-  ["merges", 0, /^No write was lost/],
+  ["drops", 1, /^Failed \(.*\): the write .* which first confirmed .* was lost/],
+  ["merges", 0, /^Passed: no write was lost/],
 ])("a deposed leader that %s its writes when it catches up gives %i", async (trait, code, text) => {
   cpSync(new URL("deposed.mjs", REPLICA), at("deposed.mjs"));
   const lines = ["first", "second"].map((name) => `${name}: node deposed.mjs ${trait}`);
@@ -42,7 +45,7 @@ test.each([
   ["catches up late", "120", []],
   ["refuses reads", "9999 refuses", []],
   ["never followed", "9999 spare", []],
-  ["is allowed", "9999", ["--allow-untested", "second"]],
+  ["is allowed", "9999", ["--accept", "second"]],
 ])("a server that %s passes", async (_, traits, flags) => {
   expect((await withReplica(traits, ...flags)).code).toBe(0);
   expect((await warmOrrery("verify", at("run.orlog"))).code).toBe(0);
@@ -52,7 +55,7 @@ test("process.abort fails a run with its line", async () => {
   file("abort.mjs", 'import "./replica.mjs";\nsetTimeout(() => process.abort(), 45_000);');
   const lines = ["first: node abort.mjs"];
   const { out } = await run(lines, "5000", "--faults", "none");
-  expect(out).toMatch(/^first crashed with SIGABRT at abort.mjs:2/);
+  expect(out).toMatch(/^Failed \(.*\): first crashed with SIGABRT at abort.mjs:2/);
 });
 
 test.each([
@@ -61,6 +64,11 @@ test.each([
 ])("no fault is blamed for the server %s", async (source, answer) => {
   file("broken.mjs", source);
   const { code, out } = await run(["first: node broken.mjs"], "5000");
-  expect([code, out]).toEqual([3, expect.stringMatching(answer)]);
+  const [head, ...reason] = out.split(": ");
+  expect([code, head, reason.join(": ")]).toEqual([
+    3,
+    "Could not tell (runs)",
+    expect.stringMatching(answer),
+  ]);
   expect((await warmOrrery("explain", at("run.orlog"))).out).toMatch(answer);
 });

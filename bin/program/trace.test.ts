@@ -108,7 +108,9 @@ test("the read of a deposed leader is told and drawn", async () => {
     "--fault-plan",
     `[${plan}]`,
   );
-  expect(out).toMatch(/^a stale read: (\w) returned .*\n.* after (?!\1)\w confirmed vq/);
+  expect(out).toMatch(
+    /^Failed \(.*\): a stale read: (\w) returned .*\n.* after (?!\1)\w confirmed vq/,
+  );
   expect(out).toMatch(/ returned .* at raft.mjs:\d+/);
   await orrery("log", "run.orlog", "--history", "key.svg");
   expect(readFileSync(at("key.svg"), "utf8")).toMatch(/red: \w: read/);

@@ -34,7 +34,7 @@ test.each([TRANSFER, NOTE, POST, PAGE, MAIL, FILE])(
     const { code, out } = await check(words);
     expect([code, out]).toEqual([
       0,
-      expect.stringMatching(/^No trial failed: .* \d+ faults and races at \d/),
+      expect.stringMatching(/^Passed. No trial failed: .* \d+ faults and races at \d/),
     ]);
     expect(out).not.toMatch(/^warning/m);
   },
@@ -44,7 +44,7 @@ test.each([
   [
     "loses-update",
     TRANSFER,
-    /^two overlapping .*\nweb was delayed .*balance \(savings\): 5; without the fault: 10/s,
+    /^Failed: two overlapping .*\nweb was delayed .*balance \(savings\): 5; without the fault: 10/s,
   ],
   [
     "splits",
@@ -54,12 +54,12 @@ test.each([
   [
     "retries",
     NOTE,
-    /^"POST \/notes" was confirmed, but took effect twice.*total: changed by \+2; without the fault: changed by \+1/s,
+    /^Failed: "POST \/notes" was confirmed, but took effect twice.*total: changed by \+2; without the fault: changed by \+1/s,
   ],
   [
     "leaks",
     NOTE,
-    /^the service does not recover: a new "POST \/notes" fails\nweb lost its connection/,
+    /^Failed: the service does not recover: a new "POST \/notes" fails\nweb lost its connection/,
   ],
   ["sends-twice", MAIL, /took effect twice\nworker lost its connection .* "RPUSH sent:/],
   ["two-files", FILE, /left half done.*\nweb was killed just before "rename .*ledger.mjs:\d+/],
@@ -80,7 +80,7 @@ test.each([
   // One runs in a new process, to show that the warm one carries nothing over.
   const again = await repeat(out, bug === "leaks" ? shellIn : warmShellIn);
   expect(again.code).toBe(1);
-  expect(again.out).toContain(out.slice(0, out.indexOf("\nreproduce:")).trim());
+  expect(again.out).toContain(out.slice("Failed: ".length, out.indexOf("\nreproduce:")).trim());
 });
 
 test("a field that differs by design is named with the option that helps", async () => {
@@ -140,10 +140,10 @@ test("a failed trial is in the JSON, the JUnit report, the log and the kept fail
     /took\s+effect\s+twice.*RPUSH/s,
   );
   expect((await warmShellIn(folder, `orrery verify ${log}`)).code).toBe(0);
-  expect((await check(words)).out).toMatch(/^"POST \/notes" was confirmed.*still fails/s);
+  expect((await check(words)).out).toMatch(/^Failed: "POST \/notes" was confirmed.*still fails/s);
 });
 
-test("the check of a folder fails for a view that breaks, and only warns of a difference", async () => {
+test("the check of a folder fails for a view that breaks, and for a wrong state", async () => {
   const words = "--seeds 1 --write 'POST /posts {value}' --read 'GET /posts/{id}'";
   const broken = await orrery("check . -w 1", `--env BUG=breaks-list ${words}`);
   expect([broken.code, broken.out]).toEqual([1, expect.stringContaining('GET /posts got "500')]);
@@ -151,7 +151,7 @@ test("the check of a folder fails for a view that breaks, and only warns of a di
   const list = "--seeds 1 --write 'POST /mails/{key} {value}' --read 'GET /mails/{key}'";
   const twice = await orrery("check . -w 1", `--env BUG=sends-twice ${list}`);
   expect([twice.code, twice.out]).toEqual([
-    0,
-    expect.stringMatching(/^warn +trial \d+ .* took effect twice/m),
+    1,
+    expect.stringMatching(/^Failed: .* took effect twice/),
   ]);
 });

@@ -115,11 +115,11 @@ describe("the next version alone", () => {
   });
 
   test.runIf(IS_FULL)(
-    "gets a warning in place of drills if it needs the old version's data",
+    "gets no verdict in place of drills if it needs the old version's data",
     async () => {
-      const { code, out } = await check(store(SYNC, 'fs.statSync("items");'), "--strict");
+      const { code, out } = await check(store(SYNC, 'fs.statSync("items");'));
       expect([code, out]).toEqual([
-        1,
+        3,
         expect.stringMatching(/the next version got no drills of its own/),
       ]);
     },

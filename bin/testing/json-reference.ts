@@ -33,7 +33,7 @@ const OUTPUTS: readonly Output[] = [
     title: "run",
     file: "bin/commands/run/run.ts",
     call: "printData(",
-    remark: "`report --json` prints the same fields, without `requests`.",
+    remark: "`report --json` prints the same fields, without `judgement` and `requests`.",
     depth: 1,
   },
   {

@@ -79,7 +79,7 @@ describe.skipIf(whyNot("databases"))("a config as the subject", () => {
         return orrery(`run -q node.bu --files-dir files ${REHEARSAL}`);
       };
       const { code, out } = await run({ path: "/var/lib/systemd/linger/core" });
-      expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
+      expect([code, out]).toEqual([0, expect.stringMatching(/^Passed: no write was lost/)]);
       expect((await run()).out).toMatch(/expected a user who lingers.*starts no container/s);
     },
   );

@@ -16,6 +16,7 @@ import { Deploy } from "./deploy/index.js";
 import { discover, tryOtherPorts } from "./discovery/index.js";
 import { FirstRun } from "./first-run.js";
 import { reportsFailure } from "./forms.js";
+import { withLeftBehind } from "./left-behind.js";
 import { Lives } from "./lives.js";
 import { ClientModule } from "./module.js";
 import { firstReads } from "./only-reads.js";
@@ -180,10 +181,11 @@ async function writeAndAudit(
     lives.stuckDependency ?? own.replay?.obstacle,
     await paged,
   );
-  const result =
+  const caughtUp =
     found.outcome === "kept" || found.outcome === "unknown"
       ? await replicas.awaitLaggards(audit.laggards, found, (end) => newAudit().run(end))
       : found;
+  const result = withLeftBehind(caughtUp, scenario, isShort ? watch?.result.stopped : undefined);
   if (!isShort) return result;
   const resumedAt = [await probed, audit.resumedAt]
     .filter((at) => at !== undefined)

@@ -21,6 +21,7 @@ import {
   type FaultPlan,
   type FileSystem,
   type FileSystemChoice,
+  isPhrase,
   NO_FAULTS,
   parseFaultPlan,
   readChoices,
@@ -33,11 +34,11 @@ import {
   engineLines,
   findingOf,
   gapsIn,
-  gapsOf,
   ROLLOUT_SEEDS,
   sometimesOf,
   storyLines,
   USUAL_SEEDS,
+  untestedIn,
   type Zero,
 } from "../report/index.js";
 import {
@@ -168,6 +169,7 @@ export async function checkProperties(
     seeds: seed === undefined ? (options.seeds ?? usualSeeds(scenario)) : 1,
     // A test must fail with the same message on any machine.
     shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
+    accepted: scenario.allowUntested?.filter(isPhrase),
     triesPrograms: true,
     hasOneSubject: true,
     sweeps: seed === undefined && faults === undefined,
@@ -248,7 +250,7 @@ export async function reportOn(
     extent,
     isUpdateImplied,
     dropped,
-    howToAllow: (name) => `give cluster() the option allow_untested: [${JSON.stringify(name)}]`,
+    howToAccept: (name) => `give cluster() the option accept: [${JSON.stringify(name)}]`,
   });
   return {
     runs: tally.runs,
@@ -259,17 +261,21 @@ export async function reportOn(
     ...(row.notRun?.length && { notRun: row.notRun }),
     ...(row.sweep && { sweep: row.sweep }),
     ...(row.remedies && { remedies: row.remedies }),
-    untested: gaps.untested,
-    warnings: [...gaps.warnings, ...partlyUndecided(tally)],
+    untested: untestedIn(gaps),
+    warnings: [
+      ...gaps.warnings,
+      ...row.findings.flatMap(({ name, isAccepted }) => (isAccepted ? `accepted: ${name}` : [])),
+      ...partlyUndecided(tally),
+    ],
     ...(doubts?.difference == null ? {} : { difference: doubts.difference }),
   };
 }
 
 /** Tells why a check that has found no violation is still no pass. */
 export function whyUndecided({ untested, difference }: PropertyReport): string {
-  const reasons =
-    difference === undefined ? untested.join("\n  ") : gapsOf({ untested, difference });
-  return `Could not tell: ${reasons}`;
+  // The first line only says that there is a difference.
+  const reasons = difference === undefined ? untested : [difference, ...untested.slice(1)];
+  return `Could not tell: ${reasons.join("\n  ")}`;
 }
 
 /** The command lists these seeds in its totals, which a test does not print. */

@@ -377,7 +377,7 @@ export class Cluster {
       .map(([{ kind, name }]) => ({
         name,
         text: `"${name}" is not part of this check, because ${kind}() returns a new cluster; call check() on that one`,
-        fails: true,
+        isOpen: true,
         isProven: true,
       }));
   }

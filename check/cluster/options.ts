@@ -59,10 +59,8 @@ export interface ClusterOptions extends ScenarioOptions {
   readonly file_system?: FileSystemChoice;
   /** How hosts reboot for an update. Default: never, but under the reboot lock after a `publish` that implies the update. */
   readonly reboot?: Section<"reboot">;
-  /** Names of invariants that are not checked. */
-  readonly skip_invariants?: readonly string[];
-  /** What a check may leave untested: kinds of faults, file names of programs, names of properties, `work`, `histories`, `releases`, `upgrades` or `rollbacks`. */
-  readonly allow_untested?: readonly string[];
+  /** Broken or open properties that don't reject the check, by the names that its message gives. An invariant named here is not checked. */
+  readonly accept?: readonly string[];
   /** Daemons and invariants of your own, in addition to those of the scenario: objects, or paths or URLs of modules. */
   readonly plugins?: readonly (Plugin | string | URL)[];
 }

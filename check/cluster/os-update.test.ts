@@ -67,9 +67,9 @@ test("the hosts of programs take the lock too", async () => {
 
 test("a release that no host booted leaves a check untested, unless that is allowed", async () => {
   await expect(updated({ duration: "30s" }).check({ seeds: 1 })).rejects.toThrow(
-    /no host booted the release 1010\.0\.0.*allow_untested: \["releases"\]/,
+    /no host booted the release 1010\.0\.0.*accept: \["releases"\]/,
   );
-  await updated({ duration: "30s", allow_untested: ["releases"] }).check({ seeds: 1 });
+  await updated({ duration: "30s", accept: ["releases"] }).check({ seeds: 1 });
 });
 
 test("the release with which the hosts began does not count as booted", async () => {

@@ -146,7 +146,7 @@ test.runIf(IS_FULL)(
       "{ healthy: { port: 5000 } }",
       { STANDBY: "5100" },
       {},
-      cluster({ allow_untested: ["b"] }),
+      cluster({ accept: ["b"] }),
     );
     const { rollouts } = await standby.rollout(at("policy.yaml")).check(ONE);
     expect(rollouts?.requests?.worst.groups).toMatchObject([{ step: "rebooting", hosts: ["a"] }]);

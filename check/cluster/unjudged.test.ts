@@ -18,7 +18,7 @@ const counter = daemonWith((state) => void state.count++);
 const idler = daemonWith(() => {}, "idler");
 
 const bare = (allowed: string[] = []): Cluster =>
-  cluster({ etcd: false, duration: "5s", faults: "none", allow_untested: allowed });
+  cluster({ etcd: false, duration: "5s", faults: "none", accept: allowed });
 
 const watching = (daemon: typeof counter, base = bare()): Cluster =>
   base.daemon(daemon).always("mine", (now) => now.states(daemon).every(({ count }) => count < 99));

@@ -43,7 +43,7 @@ describe("a program", () => {
     expect(await outcomeOf(withProgram(text))).toMatch(
       RegExp(`^fails.*never got to work.*${reason}`),
     );
-    expect(await outcomeOf(withProgram(text, { allow_untested: ["app.mjs"] }))).toBe("");
+    expect(await outcomeOf(withProgram(text, { accept: ["app.mjs"] }))).toBe("");
   });
 
   const TCP = `import net from "node:net";
@@ -147,7 +147,7 @@ describe("a copy", () => {
   });
 
   test("may stay down if that is allowed, or if the run has no calm end", async () => {
-    const allowed = pairOf(STUCK, [KILL], { allow_untested: ["app.mjs"] });
+    const allowed = pairOf(STUCK, [KILL], { accept: ["app.mjs"] });
     const troubled = pairOf(STUCK, [KILL, { ...KILL, host: "app-2", at: "25s" }]);
     for (const each of [allowed, troubled])
       expect(await outcomeOf(each)).not.toMatch(/^fails|stayed down/);
@@ -204,7 +204,7 @@ describe("a fault", () => {
 
 describe("faults", () => {
   test.each([
-    [1, {}, /^fails.*no crash fault can strike.*keep: nothing.*allow_untested: \["crash"\]/],
+    [1, {}, /^fails.*no crash fault can strike.*keep: nothing.*accept: \["crash"\]/],
     [2, {}, /^fails.*keep: nothing/],
     [2, { keep: "nothing" }, QUIET],
     [3, { hosts_at_once: 0 }, /^fails.*raise hosts_at_once/],
@@ -268,7 +268,7 @@ describe("a property", () => {
 
   test("with nothing to judge only warns after one run, and not at all if that is allowed", async () => {
     expect(await outcomeOf(shop().always("mine", once), { seeds: 1 })).toMatch(/^warning/);
-    expect(await outcomeOf(shop({ allow_untested: ["mine"] }).always("mine", once))).toBe("");
+    expect(await outcomeOf(shop({ accept: ["mine"] }).always("mine", once))).toBe("");
   });
 
   test("with a misspelt word warns once when fast-check chooses the seeds", async () => {

@@ -73,7 +73,7 @@ describe.skipIf(whyNot("databases"))("with a Compose file", () => {
       const { code, out } = await shellIn(folder, line);
       expect([code, out]).toEqual([
         3,
-        expect.stringMatching(/No verdict, because Orrery itself failed.*\n.*SyntaxError/),
+        expect.stringMatching(/Could not tell \(runs\): Orrery itself failed.*\n.*SyntaxError/),
       ]);
       expect(out).not.toMatch(/ended with|stayed down/);
     },

@@ -1,8 +1,15 @@
 import { expect, test } from "vitest";
-import { DEPLOY, type Scenario, scenarioFromJson, withTrial } from "../../sim/scenario/index.js";
+import {
+  DEPLOY,
+  type Scenario,
+  scenarioFromJson,
+  withAccepted,
+  withTrial,
+} from "../../sim/scenario/index.js";
+import type { CheckReport } from "../report/check-report.js";
 import { podLines } from "../report/pods.js";
-import { type CheckReport, reportLines } from "../report/report.js";
-import { gapsIn } from "../report/untested.js";
+import { reportLines } from "../report/report.js";
+import { gapsIn, untestedIn } from "../report/untested.js";
 import { Tally } from "../search/tally.js";
 import { UNLISTED } from "./cluster-operators.js";
 import { scenarioOfManifests } from "./scenario.js";
@@ -30,22 +37,27 @@ const rowOf = (scenario: Scenario) => ({
 
 const POLICY = object("NetworkPolicy", "deny", {});
 
-test("a kind that kubectl has not listed is a warning, and one that is not simulated is none", async () => {
+test("a kind that kubectl has not listed is open, and one that is not simulated is not", async () => {
   const reason = "kubectl may not list priorityclasses";
   const unlisted = { apiVersion: "orrery/v1", kind: UNLISTED, metadata: { name: "any" }, reason };
-  const warningsOf = async (scenario: Scenario, allowed: string[] = []) =>
-    (await gapsIn(rowOf(scenario), { extent: "complete", allowed, howToAllow: String })).warnings;
+  const gapsOf = async (scenario: Scenario, allowed: string[] = []) =>
+    untestedIn(
+      await gapsIn(rowOf(withAccepted(scenario, allowed)), {
+        extent: "complete",
+        howToAccept: String,
+      }),
+    );
   const scenario = scenarioWith(unlisted);
-  expect(await warningsOf(scenario)).toEqual([expect.stringContaining(reason)]);
-  expect(await warningsOf(scenario, ["listings"])).toEqual([]);
-  expect(await warningsOf(scenarioWith(POLICY))).toEqual([]);
+  expect(await gapsOf(scenario)).toEqual([expect.stringContaining(reason)]);
+  expect(await gapsOf(scenario, ["listings"])).toEqual([]);
+  expect(await gapsOf(scenarioWith(POLICY))).toEqual([]);
   expect(scenarioFromJson(JSON.parse(JSON.stringify(scenario)), "log")).toMatchObject({ ok: true });
 });
 
 test("the report of an upgrade names what is not simulated, and no driver of drains", () => {
   const scenario = withTrial(scenarioWith(POLICY), DEPLOY.drills);
   const row = { ...rowOf(scenario), name: "app", failure: null };
-  const rows = [{ ...row, stories: [], files: [], untested: [], warnings: [] }];
+  const rows = [{ ...row, stories: [], files: [], open: [], warnings: [] }];
   const report = { kind: "own", rows, failed: -1, seeds: 1, tookMs: 1, realTime: null };
   const text = reportLines(report as unknown as CheckReport).join("\n");
   expect(text).toContain("not simulated, and so untested: NetworkPolicy deny");
@@ -76,6 +88,6 @@ test("an image that only a part of some word names is a gap, unlike that of a wo
   expect(gaps).toEqual([expect.stringContaining("--image we,")]);
   const plain = scenarioWith();
   const row = rowOf({ ...plain, pods: plain.pods && { ...plain.pods, gaps } });
-  const { warnings } = await gapsIn(row, { extent: "complete", howToAllow: String });
-  expect(warnings).toEqual([expect.stringMatching(/--image we,.* manifests$/)]);
+  const open = untestedIn(await gapsIn(row, { extent: "complete", howToAccept: String }));
+  expect(open).toEqual([expect.stringMatching(/--image we,.* manifests$/)]);
 });

@@ -30,6 +30,6 @@ export function allAtOnceIn(timeline: Timeline, { faults }: Scenario): { allAtOn
   const who = moment.hosts.length === peers.length ? "all servers" : listNames(moment.hosts);
   const what = moment.isPower ? "lost power" : "were stopped";
   return {
-    allAtOnce: `At ${formatTime(moment.at).trim()} ${who} ${what} at once. If they only promise to survive the loss of a minority, pass --allow-untested ${ALL_AT_ONCE}`,
+    allAtOnce: `At ${formatTime(moment.at).trim()} ${who} ${what} at once. If they only promise to survive the loss of a minority, pass --accept ${ALL_AT_ONCE}`,
   };
 }

@@ -32,11 +32,3 @@ export function passSentence(tested: Tested, sweeps: readonly Sweep[] = []): str
   const kept = workload ? held : "No property was violated";
   return printable(`${kept} in ${counted(workload?.audited ?? done, "rollout")}.${gap}${failed}`);
 }
-
-/** What became of the client's writes in one run that has not failed. */
-export function writesSentence({ confirmed, audited }: NonNullable<Tested["workload"]>): string {
-  const writes = counted(confirmed, "confirmed write");
-  return audited > 0
-    ? `No write was lost: the client read back ${writes}.`
-    : `It is not known whether writes are kept: the client had ${writes}, and could not read all back.`;
-}

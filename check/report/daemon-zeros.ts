@@ -17,6 +17,6 @@ export function daemonZeros({ daemons = [], properties }: Tested): Zero[] {
     if (reader === undefined && idle.length < daemons.length) return [];
     const judged = reader === undefined ? "nothing was tested but" : `"${reader.name}" saw only`;
     const text = `${judged} the first state of the daemon ${program}, which never changed it, and neither said nor sent anything; check that step reacts to stimulus.kind`;
-    return { name: program, text, fails: true };
+    return { name: program, text, isOpen: true };
   });
 }

@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
-import { NO_TRIALS } from "../../sim/runs/index.js";
+import { NO_TRIALS, NOTHING_TESTED } from "../../sim/runs/index.js";
 import { findingOfTrial } from "../search/phases/findings.js";
 import { findingOf } from "../search/testing/trials.js";
 import { entryWarnings } from "./entries.js";
 
+const tally = { subject: { scenario: { hosts: [], workload: {} } }, tested: NOTHING_TESTED };
 const ROW = {
+  tally,
   drills: [
     { name: "db is killed", verdict: { audit: { outcome: "kept" } } },
     { name: "db loses power" },
@@ -38,6 +40,8 @@ test("entries that may apply to another run get no warning", () => {
     "a request under way is dropped at SIGTERM: warning",
   ];
   expect(entryWarnings(ROW as never, entries)).toEqual([]);
-  expect(entryWarnings({ findings: [] }, ["cache is killed", "POST /b: race"])).toEqual([]);
+  expect(
+    entryWarnings({ findings: [], tally } as never, ["cache is killed", "POST /b: race"]),
+  ).toEqual([]);
   expect(entryWarnings(ROW as never, ["POST /b: race"], true)).toEqual([]);
 });

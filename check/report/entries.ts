@@ -1,18 +1,20 @@
 /** The entries of `accept` that do nothing, or end the check. A stale entry would hide the return of its bug. */
 import { printable } from "../../core/view/index.js";
 import { DEPLOY_DRILLS, hasComeThrough, surveyIn } from "../../sim/runs/index.js";
-import { isOfRoute, nearest, parseTrial } from "../../sim/scenario/index.js";
+import { isOfRoute, isPhrase, nearest, parseTrial, REAL_ADDONS } from "../../sim/scenario/index.js";
 import {
   acceptedDrillOf,
   type CheckRow,
   entriesOf,
   isBlocked,
+  type Tally,
   withoutLevel,
 } from "../search/index.js";
 import { unusedReports } from "./drills.js";
 import { staleRoutes } from "./routes.js";
+import type { Zero } from "./zeros.js";
 
-type Row = Pick<CheckRow, "drills" | "routes" | "findings" | "firstRun" | "deploy">;
+type Row = Pick<CheckRow, "drills" | "routes" | "findings" | "firstRun" | "deploy" | "tally">;
 
 const OF_ROUTE = /^([A-Z]+ \/\S*): /;
 /** Seeds and the trials of steps make up the names of their findings, so no list has them. */
@@ -26,7 +28,8 @@ export function entryWarnings(
   accepted: readonly string[],
   hasOneTrial = false,
 ): string[] {
-  const idle = accepted.filter((entry) => !row.findings.flatMap(entriesOf).includes(entry));
+  const known = [...row.findings.flatMap(entriesOf), ...namesInRuns(row.tally)];
+  const idle = accepted.filter((entry) => isPhrase(entry) && !known.includes(entry));
   const warningOf = (entry: string): string[] => {
     const name = withoutLevel(entry);
     if (OF_ROUTE.test(name)) {
@@ -48,6 +51,33 @@ export function entryWarnings(
   return [...idle.flatMap(warningOf), ...gaps].map(printable);
 }
 
+/** These words change what runs do or forgive, so no report shows whether they were needed. */
+const WORDS_OF_RUNS = ["all-at-once", "moving-outage", "ports", "unsimulated", REAL_ADDONS];
+
+/** The names that a run itself heeds. */
+function namesInRuns({ subject: { scenario, properties }, tested }: Tally): string[] {
+  const named = [scenario.hosts, tested.programs, tested.tests, properties?.list];
+  return [
+    ...WORDS_OF_RUNS,
+    ...named.flatMap((list = []) => list.map(({ name }) => name)),
+    ...(tested.assertions ?? []).map(({ message }) => message),
+    ...(tested.releases ?? []).map(({ version }) => version),
+    ...(scenario.skipInvariants ?? []),
+    ...(scenario.sometimes ?? []),
+  ];
+}
+
+/** Says which accepted words excuse nothing in a check without a failure. */
+export function unmatchedWords(tally: Tally, zeros: readonly Zero[]): string[] {
+  const { allowUntested = [], programs = [] } = tally.subject.scenario;
+  // Any word may be the name of an executable that a native program starts.
+  if (programs.some(({ engine }) => engine !== undefined)) return [];
+  const known = [...namesInRuns(tally), ...zeros.map(({ name }) => name)];
+  return allowUntested
+    .filter((name) => !isPhrase(name) && !known.includes(name))
+    .map((name) => printable(`"${name}" in accept matches no broken or open property`));
+}
+
 function namesNo(kind: string, name: string, names: readonly string[]): string {
   const near = nearest(name, names);
   return `names no ${kind} of this check${near === null ? "" : `; did you mean "${near}"?`}`;
@@ -64,11 +94,12 @@ function mistakeInRoute({ routes }: Row, name: string): string | undefined {
   return names.some((each) => isOfRoute(each, route)) ? undefined : namesNo("route", route, names);
 }
 
-function mistakeInDrill({ drills, firstRun }: Row, name: string): string | undefined {
+function mistakeInDrill({ drills, firstRun, tally }: Row, name: string): string | undefined {
   const own = [...(drills ?? []), ...unusedReports(surveyIn(firstRun?.audit).unused)];
   const names = [...own.map((each) => each.name), ...Object.values(DEPLOY_DRILLS)];
   if (names.includes(name) || names.includes(name.replace(FURTHER_DRILL, ""))) return undefined;
   // A check without drills does not know their names.
-  if (drills === undefined && nearest(name, names) === null) return undefined;
+  if (drills === undefined && nearest(name, names) === null)
+    return tally.subject.scenario.workload ? undefined : "matches no broken or open property";
   return namesNo("drill", name, names);
 }

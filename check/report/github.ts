@@ -4,13 +4,10 @@ import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { printable } from "../../core/view/index.js";
 import { plainNameOf } from "../search/index.js";
-import {
-  type CheckReport,
-  outcomeOf,
-  reportLines,
-  type SubjectReport,
-  strictWarnings,
-} from "./report.js";
+import type { CheckReport, SubjectReport } from "./check-report.js";
+import { reportLines } from "./report.js";
+import { untestedIn } from "./untested.js";
+import { outcomeOf } from "./verdict.js";
 
 /** Breaks up what the runner would obey in a server's output. It ignores indentation. */
 export const withoutCommands = (text: string): string =>
@@ -20,7 +17,6 @@ const encoded = (text: string, signs: RegExp): string => text.replace(signs, enc
 
 /** A line for each finding, or for the lack of a verdict. */
 export function annotationsOf(report: CheckReport, checkout: string): string[] {
-  const hasFailedForWarnings = strictWarnings(report).length > 0;
   return report.rows.flatMap((row) => {
     const lines = row.findings.flatMap((finding) => {
       const { name, level, phase, text, isAccepted } = finding;
@@ -28,12 +24,11 @@ export function annotationsOf(report: CheckReport, checkout: string): string[] {
       const told =
         story ?? printable(phase === "drills" ? `When ${plainNameOf(finding)}: ${text}` : text);
       if (isAccepted) return annotation("notice", `Accepted: ${told}`, row, checkout);
-      if (hasFailedForWarnings) return [];
       return annotation(level === "failure" ? "error" : "warning", told, row, checkout);
     });
-    const errors = hasFailedForWarnings
-      ? row.warnings
-      : row.untested.slice(0, 1).map((text) => `No verdict: ${text}`);
+    const errors = untestedIn(row)
+      .slice(0, 1)
+      .map((text) => `Could not tell: ${text}`);
     return [...lines, ...errors.map((text) => annotation("error", text, row, checkout))];
   });
 }
@@ -66,7 +61,7 @@ function annotation(
 const HEADINGS: Readonly<Record<ReturnType<typeof outcomeOf>, string>> = {
   passed: "passed",
   failed: "failed",
-  untested: "has no verdict",
+  untested: "could not tell",
   interrupted: "was interrupted",
 };
 

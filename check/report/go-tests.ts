@@ -1,7 +1,8 @@
+import type { JudgedProperty } from "../../core/kernel/index.js";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
 import type { Tested } from "../../sim/runs/index.js";
-import type { Gaps } from "./untested.js";
+import { type Gaps, openProperty } from "./untested.js";
 
 /** The counts of a Go package's tests, and each that has failed or is not simulated. */
 export function testLines({ runs, tests = [], leaks = [] }: Tested): string[] {
@@ -30,16 +31,18 @@ export function testGaps(
   allowed: readonly string[],
   hasOthers: boolean,
 ): Gaps {
-  const open = tests.filter(
-    ({ name, unsimulated }) =>
-      unsimulated !== undefined && !allowed.includes(name) && !allowed.includes("unsimulated"),
-  );
-  const untested = open.map(({ name }) =>
-    printable(
-      `${name} needs something that is not simulated. To accept that, pass --allow-untested ${quoteWord(name)}`,
-    ),
-  );
-  if (open.length === 0 && !hasOthers && tests.every(({ passed }) => passed === 0))
-    untested.push("no test has passed, because none ran or all were skipped");
-  return { untested, warnings: [] };
+  const open = tests.flatMap(({ name, unsimulated }): JudgedProperty | [] => {
+    if (unsimulated === undefined) return [];
+    const detail = printable(`${name} needs something that is not simulated`);
+    if (allowed.includes(name) || allowed.includes("unsimulated"))
+      return { name, state: "open", detail, isAccepted: true };
+    return openProperty(
+      name,
+      `${detail}. To accept that, pass --accept ${printable(quoteWord(name))}`,
+    );
+  });
+  const isExplained = open.some(({ isAccepted }) => !isAccepted);
+  if (!isExplained && !hasOthers && tests.every(({ passed }) => passed === 0))
+    open.push(openProperty("tests", "no test has passed, because none ran or all were skipped"));
+  return { open, warnings: [] };
 }

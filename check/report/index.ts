@@ -3,10 +3,10 @@
  * scenarios, properties, programs, real processes and `cluster().check()`.
  *
  *     FailedRun ──▶ findingOf ──▶ storyLines
- *     CheckResult, findings, gapsIn     ──▶ reportLines, reportJson
+ *     CheckResult, findings, gapsIn ──▶ judgementOf ──▶ reportLines, reportJson
  */
 
-export { writesSentence } from "./answer.js";
+export type { CheckReport, SubjectReport } from "./check-report.js";
 export { deployRows } from "./deploy.js";
 export { saveDisks } from "./disks.js";
 export { drillCells, drillProgress, drillReports, unusedReports } from "./drills.js";
@@ -22,15 +22,7 @@ export { sentenceOf } from "./moments.js";
 export { podLines } from "./pods.js";
 export { CALLS_OF, CONTENDERS, RESULTS_OF, whyUnjudgedInRun } from "./property-zeros.js";
 export { headerOf, type Recording } from "./replay.js";
-export {
-  type CheckReport,
-  outcomeOf,
-  reportJson,
-  reportLines,
-  type SubjectReport,
-  USUAL_SEEDS,
-  verdictOf,
-} from "./report.js";
+export { reportJson, reportLines } from "./report.js";
 export { ROLLOUT_SEEDS, remedyLines, requestLines } from "./rollouts.js";
 export { rowInProgress } from "./routes.js";
 export { RunNotes } from "./run-notes.js";
@@ -44,9 +36,12 @@ export { troubleshootingOf } from "./troubleshooting.js";
 export {
   type Extent,
   gapsIn,
-  gapsOf,
   machineWarnings,
+  modelZeros,
+  openProperty,
   sometimesOf,
   unrepeatedIn,
+  untestedIn,
 } from "./untested.js";
+export { outcomeOf, USUAL_SEEDS, uncheckedIn, verdictOf } from "./verdict.js";
 export { serverZeros, type Zero } from "./zeros.js";

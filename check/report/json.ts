@@ -1,4 +1,4 @@
-import type { Verdict } from "../../core/kernel/index.js";
+import type { JudgedProperty, Verdict } from "../../core/kernel/index.js";
 import type { Tested } from "../../sim/runs/index.js";
 import type { CheckFinding, CheckRow, ShrunkFailure, SuiteRow, Trials } from "../search/index.js";
 import type { DrillReport } from "./drills.js";
@@ -15,7 +15,9 @@ type TrialsResult = NonNullable<Trials["result"]>;
 export interface CheckJson extends Partial<RealTimeTotals> {
   /** The answer, as the exit codes 0, 1 and 3 give it. */
   readonly verdict: Verdict;
-  /** `untested` means no verdict. A strict check with a warning has `failed`, although `failure` is null. */
+  /** The broken and open properties, and those that hold if the search has come to its end. */
+  readonly properties: readonly JudgedProperty[];
+  /** The verdict in other words: `untested` and `interrupted` are `unknown`. */
   readonly outcome: "passed" | "failed" | "untested" | "interrupted";
   /** Whether a signal ended the check. */
   readonly interrupted: boolean;
@@ -62,7 +64,7 @@ export interface CheckJson extends Partial<RealTimeTotals> {
   readonly failedSeeds: readonly number[];
   /** The seeds in which the check of the clients' history reached its search limit. */
   readonly undecidedSeeds: readonly number[];
-  /** Zeros that don't fail the check, and units in expectations that no host had. */
+  /** Notes that don't change the verdict: harm that has healed, and what chance has left out. */
   readonly warnings: readonly string[];
   /** The verdict of the failed run, and its faults before and after shrinking. */
   readonly failure: ShrunkFailure | null;

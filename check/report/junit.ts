@@ -1,17 +1,14 @@
 import { printable } from "../../core/view/index.js";
 import { parseTrial } from "../../sim/scenario/index.js";
+import type { CheckReport, SubjectReport } from "./check-report.js";
 import type { DrillReport } from "./drills.js";
-import {
-  type CheckReport,
-  outcomeOf,
-  reportLines,
-  type SubjectReport,
-  strictWarnings,
-} from "./report.js";
+import { reportLines } from "./report.js";
 import { requestLines } from "./rollouts.js";
 import { routeRows } from "./routes.js";
 import { storyLines } from "./story.js";
 import { leftForTime } from "./trials.js";
+import { untestedIn } from "./untested.js";
+import { outcomeOf } from "./verdict.js";
 
 interface Case {
   readonly name: string;
@@ -38,10 +35,10 @@ const escaped = (text: string): string =>
     .replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "\ufffd")
     .replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-function casesOf(
-  { stories: [finding], tally, untested }: SubjectReport,
-  report: CheckReport,
-): Case[] {
+function casesOf(row: SubjectReport, report: CheckReport): Case[] {
+  const { tally } = row;
+  const [finding] = row.stories;
+  const untested = untestedIn(row);
   const { tests, properties } = tally.tested;
   const outcome = outcomeOf(report);
   const failure = finding && {
@@ -52,10 +49,10 @@ function casesOf(
   const isOpen =
     untested.length > 0 ||
     outcome === "interrupted" ||
-    (outcome === "untested" && report.rows.every((row) => row.untested.length === 0));
+    (outcome === "untested" && report.rows.every((each) => untestedIn(each).length === 0));
   const error = {
     result: "error" as const,
-    message: `no verdict: ${untested[0] ?? outcome}`,
+    message: `Could not tell: ${untested[0] ?? outcome}`,
     lines: untested.length > 0 ? untested : reportLines(report),
   };
   const skipped = (message: string) => ({ result: "skipped" as const, message });
@@ -125,12 +122,9 @@ function casesOfRoutes({ routes, findings }: SubjectReport): Case[] {
   });
 }
 
-/** The findings that have no case yet, and the warnings of a strict check. */
-function casesOfFindings(
-  { findings, stories, warnings }: SubjectReport,
-  report: CheckReport,
-): Case[] {
-  const cases = findings
+/** The findings that have no case yet. */
+function casesOfFindings({ findings, stories }: SubjectReport): Case[] {
+  return findings
     .filter(
       ({ phase, name, trial }) =>
         phase !== "drills" && parseTrial(trial)?.kind !== "upgrade" && name !== stories[0]?.name,
@@ -141,10 +135,6 @@ function casesOfFindings(
       if (level === "warning") return { name, output: [`warning: ${text}`, ...lines] };
       return { name, result: "failure", message: text, lines };
     });
-  const [message] = strictWarnings(report).length > 0 ? warnings : [];
-  if (message !== undefined)
-    cases.push({ name: "no warnings", result: "failure", message, lines: warnings });
-  return cases;
 }
 
 /** The first case gets the count of failed requests, because that is a verdict only with a limit. */
@@ -165,14 +155,14 @@ export function junitXml(report: CheckReport): string {
         ...(row.drilled ?? []).map(caseOfDrill),
         ...caseOfTrials(row),
         ...casesOfRoutes(row),
-        ...casesOfFindings(row, report),
+        ...casesOfFindings(row),
       ],
     })),
   );
 }
 
 export function unfinishedXml(): string {
-  const message = "no verdict: the check has not finished";
+  const message = "Could not tell: the check has not finished";
   return xmlOf([{ name: "orrery", ms: 0, cases: [{ name: WHOLE, result: "error", message }] }]);
 }
 

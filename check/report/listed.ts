@@ -2,10 +2,9 @@
 import { stringify } from "yaml";
 import { quoteWord } from "../../core/models/shell/index.js";
 import { counted, printable } from "../../core/view/index.js";
-import type { TrialsResult } from "../../sim/runs/index.js";
-import { type Scenario, START_KILLS_MAX } from "../../sim/scenario/index.js";
+import type { Scenario } from "../../sim/scenario/index.js";
 import { type CheckFinding, type CheckRow, plainNameOf } from "../search/index.js";
-import { trialStory, unkilledText } from "./trials.js";
+import { trialStory } from "./trials.js";
 
 /** A finding with the command that runs it again. */
 export interface ListedFinding extends CheckFinding {
@@ -96,16 +95,5 @@ export function acceptLines(findings: readonly CheckFinding[]): string[] {
   ];
 }
 
-/** @param areChosen - whether the user has given the steps. Otherwise only findings are worth a warning */
-export function trialWarnings(
-  { gaps, start }: TrialsResult,
-  all: readonly CheckFinding[],
-  areChosen: boolean,
-  rules: Rules,
-): string[] {
-  const findings = warningsOf(all, "trials").map((each) => trialWarningOf(each, rules));
-  // More time would not help here, so the check keeps its verdict.
-  const shortfalls =
-    start?.left && start.kills >= START_KILLS_MAX ? [unkilledText(start.left)] : [];
-  return [...findings, ...(areChosen ? [...gaps, ...shortfalls] : [])].map(printable);
-}
+export const trialWarnings = (findings: readonly CheckFinding[], rules: Rules): string[] =>
+  warningsOf(findings, "trials").map((each) => trialWarningOf(each, rules));

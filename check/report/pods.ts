@@ -17,12 +17,12 @@ export const unlistedZeros = ({ pods }: Scenario): Zero[] =>
   (pods?.unlisted ?? []).map((reason) => ({
     name: "listings",
     text: `${reason}, so the runs lack whatever the cluster has of that kind`,
-    fails: false,
+    isOpen: true,
   }));
 
 /** A pass may be about another Service or image than the user has meant. */
 export const manifestZeros = ({ pods }: Scenario): Zero[] =>
-  (pods?.gaps ?? []).map((text) => ({ name: "manifests", text, fails: false }));
+  (pods?.gaps ?? []).map((text) => ({ name: "manifests", text, isOpen: true }));
 
 /** What went wrong with containers, what the runs assume, and what they lack. */
 export function podLines(scenario: Scenario, tested: Pick<Tested, "pods">): string[] {

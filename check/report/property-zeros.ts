@@ -60,7 +60,7 @@ export function whyUnjudgedInRun(
   counts: TestedProperty,
   scenario: Scenario,
 ): string | null {
-  if (property.kind === "sometimes" || scenario.allowUntested?.includes(property.name)) return null;
+  if (property.kind === "sometimes") return null;
   const doubt = cannotFail(property, counts, { subject: { scenario } }) ?? neverLooked(counts);
   return doubt && `"${property.name}" ${doubt.text}`;
 }
@@ -71,7 +71,7 @@ const isSearch = ({ runs, subject }: Tally): boolean => runs > 1 || hasTrials(su
 const unsaid: Rule = ({ holds }, _, { words }) => {
   const word = wordOf(holds);
   if (word === null || words.has(word)) return null;
-  return { text: `waits for say("${word}"), but the programs said ${listed(words)}`, fails: true };
+  return { text: `waits for say("${word}"), but the programs said ${listed(words)}`, isOpen: true };
 };
 
 const cannotFail = (
@@ -82,12 +82,12 @@ const cannotFail = (
   const longest = prolongationMaxOf(scenario);
   if (within <= longest || (hasTrials(scenario) && pending === 0)) return null;
   const text = `cannot fail, because within allows ${writeDuration(within)}, and a run waits for at most ${writeDuration(longest)}; shorten within, or raise the duration`;
-  return { text, fails: true, isProven: true };
+  return { text, isOpen: true, isProven: true };
 };
 
 const neverLooked = ({ inputs }: TestedProperty): Doubt | null =>
   inputs.length === 0
-    ? { text: "never looked at the cluster; check its conditions on the time", fails: true }
+    ? { text: "never looked at the cluster; check its conditions on the time", isOpen: true }
     : null;
 
 const unjudged: Rule = (property, counts, tally) => {
@@ -107,7 +107,7 @@ const unjudged: Rule = (property, counts, tally) => {
     allowsOne(property, empty);
   return {
     text: `had nothing to judge: it found no ${emptyInputs(inputs).join(", ")} ${when}; ${advice}`,
-    fails: isSearch(tally) && needsItems,
+    isOpen: isSearch(tally) && needsItems,
   };
 };
 
@@ -123,7 +123,7 @@ const unanswered: Rule = (_, { inputs }, tally) => {
   );
   return {
     text: `saw no ${kinds} return in any run, and at most ${results} of a run's ${calls} operations returned; a store that does not answer keeps any order`,
-    fails: isSearch(tally),
+    isOpen: isSearch(tally),
   };
 };
 
@@ -132,7 +132,7 @@ const misspelt: Rule = (_, { inputs }, { words }) => {
     const meant = words.has(input.name) ? null : nearest(input.name, [...words]);
     if (meant === null) continue;
     const text = `reads ${inputText(input)}, but the programs said "${meant}" and never that`;
-    return { text, fails: false };
+    return { text, isOpen: false };
   }
   return null;
 };
@@ -142,7 +142,7 @@ const uncontended: Rule = (_, { inputs }) => {
   if (input?.most !== 1) return null;
   return {
     text: "saw no run in which a second copy entered; let several copies take the lock",
-    fails: false,
+    isOpen: false,
   };
 };
 
@@ -153,7 +153,7 @@ const shortLived: Rule = (_, { inputs }) => {
   );
   if (unit === undefined) return null;
   const text = `saw ${unit.name} active only for a moment; see with orrery run why it ends`;
-  return { text, fails: false };
+  return { text, isOpen: false };
 };
 
 /**

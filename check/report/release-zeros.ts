@@ -3,7 +3,7 @@ import type { Scenario } from "../../sim/scenario/index.js";
 import type { Tally } from "../search/index.js";
 import type { Zero } from "./zeros.js";
 
-/** The name in `allow_untested`. */
+/** The name in `accept`. */
 const NAME = "releases";
 
 /**
@@ -21,12 +21,12 @@ export function releaseZeros({ subject: { scenario }, tested }: Tally, isImplied
       // A channel may begin with a release that is only there for other hosts.
       const isWanted =
         isPublished(scenario, version) || releases.every(({ booted }) => booted === 0);
-      return { name: NAME, text, fails: isImplied || (isWanted && mayBoot(scenario, version)) };
+      return { name: NAME, text, isOpen: isImplied || (isWanted && mayBoot(scenario, version)) };
     }
     const left = isImplied ? hostsLeft(scenario, hosts) : [];
     if (left.length === 0) return [];
     const text = `${listNames(left)} did not boot the release ${version} in ${when}; check that the run is long enough, and that nothing keeps the reboot lock`;
-    return { name: NAME, text, fails: false };
+    return { name: NAME, text, isOpen: false };
   });
 }
 

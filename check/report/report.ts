@@ -1,6 +1,6 @@
-import { RETIRED_SITUATIONS, SITUATIONS } from "../../core/checks/cluster/index.js";
-import { SECOND, type Verdict } from "../../core/kernel/index.js";
-import { counted, printable } from "../../core/view/index.js";
+import { SITUATIONS } from "../../core/checks/cluster/index.js";
+import { type Judgement, SECOND } from "../../core/kernel/index.js";
+import { counted, printable, verdictHead, verdictLine } from "../../core/view/index.js";
 import { addTested, NOTHING_TESTED, SERVES_AGAIN, type Tested } from "../../sim/runs/index.js";
 import {
   choicesOf,
@@ -12,94 +12,34 @@ import {
   writeDuration,
 } from "../../sim/scenario/index.js";
 import { MEASURE_NAMES, showValue } from "../../sim/verdict/index.js";
-import {
-  type CheckResult,
-  type CheckRow,
-  faultsFor,
-  type ShrunkFailure,
-  suiteResultOf,
-} from "../search/index.js";
+import { type CheckRow, faultsFor, suiteResultOf } from "../search/index.js";
 import { passSentence } from "./answer.js";
+import type { CheckReport, SubjectReport } from "./check-report.js";
 import { type DrillReport, drillLines, writeOf } from "./drills.js";
 import { engineLines } from "./engines.js";
 import { fileSystemLines } from "./file-systems.js";
 import { testLines } from "./go-tests.js";
-import {
-  type CheckJson,
-  type ExplainedFinding,
-  type RealTimeTotals,
-  routesJson,
-  type WrittenFailure,
-} from "./json.js";
+import { type CheckJson, type ExplainedFinding, routesJson } from "./json.js";
 import {
   acceptedSentence,
   acceptLines,
   briefLines,
   drillWarnings,
-  type ListedFinding,
   notRunLines,
   trialWarningOf,
   warningsOf,
 } from "./listed.js";
 import { podLines } from "./pods.js";
 import { rehearsalLines, remedyLines } from "./rollouts.js";
-import { folded, routeRows, untestedRoutes } from "./routes.js";
+import { folded, routeRows } from "./routes.js";
 import { storyLines } from "./story.js";
 import { sweepLines, withSwept } from "./sweep.js";
 import { inRuns, testedLines, uncaughtLines } from "./tested.js";
 import { trialLines, trialsSentence } from "./trials.js";
-import { type Gaps, gapsOf, sometimesOf } from "./untested.js";
+import { type Gaps, sometimesOf, untestedIn } from "./untested.js";
+import { isSuite, judgementOf, outcomeOf, unreachedIn } from "./verdict.js";
 
-/** What is reported of one subject. */
-export interface SubjectReport extends CheckRow, Gaps {
-  /** What the text calls it. */
-  readonly name: string;
-  readonly findings: readonly ListedFinding[];
-  /** That of the first finding that is not accepted; null if the subject has not failed. */
-  readonly failure: ShrunkFailure | null;
-  /** The findings that are told in full. */
-  readonly stories: readonly ExplainedFinding[];
-  /** Absent without drills. */
-  readonly drilled?: readonly DrillReport[];
-  /** The command that runs `failure` again; null without one. */
-  readonly reproduce: string | null;
-  /** Null without `--out`, and if it keeps only a log. */
-  readonly written: WrittenFailure | null;
-  /** The log that `--out` has written; null if it has written none. */
-  readonly log: string | null;
-  /** Lines about these files. */
-  readonly files: readonly string[];
-}
-
-/** The result of `orrery check`, in any mode. */
-export interface CheckReport extends CheckResult {
-  readonly rows: readonly SubjectReport[];
-  /** `one`: a scenario. `own`: one with a user's properties or program. `suite`: several. `packaged`: all of Orrery's. */
-  readonly kind: "one" | "own" | "suite" | "packaged";
-  readonly interrupted: boolean;
-  /** Whether it has no verdict only because its command names the rules of another version. */
-  readonly isOfOtherVersion?: boolean | undefined;
-  /** Whether a warning fails the check. */
-  readonly isStrict?: boolean | undefined;
-  /** Whether the text leaves out the statistics. */
-  readonly isBrief?: boolean | undefined;
-  /** Whether the text says how to accept its findings. */
-  readonly offersAccept?: boolean | undefined;
-  /** Seeds of each subject that were asked for; null if only the time was limited. */
-  readonly seeds: number | null;
-  readonly realTime: RealTimeTotals | null;
-  /** Present if the check was given a folder, and has requests. */
-  readonly project?:
-    | { readonly optionsFile: string | undefined; readonly hadUsualTime: boolean }
-    | undefined;
-  /** For a folder without a verdict: the command with the one option that is missing. */
-  readonly nextCommand?: { readonly heading: string; readonly line: string } | undefined;
-}
-
-/** So many seeds must be enough to reach the situations that a scenario names. */
-export const USUAL_SEEDS = 100;
-
-const isSuite = ({ kind }: CheckReport): boolean => kind === "suite" || kind === "packaged";
+const hasGaps = (row: Gaps): boolean => untestedIn(row).length > 0;
 
 const sum = ({ rows }: CheckReport, of: (tally: CheckRow["tally"]) => number): number =>
   rows.reduce((total, { tally }) => total + of(tally), 0);
@@ -107,51 +47,13 @@ const sum = ({ rows }: CheckReport, of: (tally: CheckRow["tally"]) => number): n
 const testedIn = ({ rows }: CheckReport): Tested =>
   rows.map(({ tally }) => tally.tested).reduce(addTested, NOTHING_TESTED);
 
-/** The warnings that fail a strict check, if nothing else has. */
-export function strictWarnings({ isStrict, rows, kind }: CheckReport): string[] {
-  const isDecided = rows.some(({ failure, untested }) => failure !== null || untested.length > 0);
-  return isStrict && !isDecided && kind !== "packaged"
-    ? rows.flatMap(({ warnings }) => warnings)
-    : [];
-}
-
-/** `untested`: nothing failed, but the runs did not reach what they were meant to test. */
-export function outcomeOf(report: CheckReport): "failed" | "untested" | "interrupted" | "passed" {
-  const { rows, interrupted } = report;
-  if (rows.some(({ failure }) => failure !== null)) return "failed";
-  if (rows.some(({ untested }) => untested.length > 0)) return "untested";
-  if (interrupted) return "interrupted";
-  if (strictWarnings(report).length > 0) return "failed";
-  // Each scenario that the user has named must run. The packaged ones run as far as there is time.
-  if (report.kind === "suite" && rows.some(({ tally }) => tally.runs === 0)) return "untested";
-  const isEnough = !isSuite(report) && sum(report, ({ runs }) => runs) >= USUAL_SEEDS;
-  return isEnough && unreachedIn(report).length > 0 ? "untested" : "passed";
-}
-
-/** An interrupted check has not passed. */
-export function verdictOf(report: CheckReport): Verdict {
-  const outcome = outcomeOf(report);
-  return outcome === "passed" || outcome === "failed" ? outcome : "unknown";
-}
-
-/** The situations that no run reached: of those that the scenario names, or of all if all scenarios have run. */
-function unreachedIn(report: CheckReport): readonly string[] {
-  const { kind, rows, failed, interrupted } = report;
-  const isWhole = kind === "packaged" && failed < 0 && !interrupted;
-  const named = isSuite(report) ? [] : (rows[0]?.tally.subject.scenario.sometimes ?? []);
-  const reached: readonly string[] = suiteResultOf(report).reached;
-  return (isWhole ? Object.keys(SITUATIONS) : named).filter(
-    (name) => !RETIRED_SITUATIONS.has(name) && !reached.includes(name),
-  );
-}
-
 /**
  * The report as data. Every mode has the same fields, which are those of the subject that failed first. A suite adds
  * `scenarios` and `failedAfterMs`, and real time its totals.
  */
 export function reportJson(report: CheckReport): CheckJson {
   const { rows, failed, failedAfterMs, interrupted, realTime } = report;
-  const main = rows[failed] ?? rows.find(({ untested }) => untested.length > 0) ?? rows[0];
+  const main = rows[failed] ?? rows.find(hasGaps) ?? rows[0];
   const { failure = null, tally } = main ?? {};
   const suite = suiteResultOf(report);
   const scenarios = rows.map(
@@ -159,8 +61,10 @@ export function reportJson(report: CheckReport): CheckJson {
       return { scenario: name, ...suite.rows[i], reproduce, findings, written, tested };
     },
   );
+  const { verdict, properties } = judgementOf(report);
   return {
-    verdict: verdictOf(report),
+    verdict,
+    properties,
     outcome: outcomeOf(report),
     interrupted,
     runs: sum(report, ({ runs }) => runs),
@@ -178,7 +82,7 @@ export function reportJson(report: CheckReport): CheckJson {
     fileSystem: tally && fileSystemChoiceOf(tally.subject.scenario),
     rules: tally?.subject.scenario.programRules,
     date: tally && (fieldsOfChoices(choicesOf(tally.subject.scenario)).date as string | undefined),
-    untested: main?.untested ?? [],
+    untested: main === undefined ? [] : untestedIn(main),
     difference: main?.doubts?.difference ?? undefined,
     measures: isSuite(report) ? [] : (tally?.measures ?? []),
     failedSeeds: tally?.failedSeeds ?? [],
@@ -226,9 +130,7 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
       row.stories.map(({ name }) => name),
     );
     const parts = [
-      report.isOfOtherVersion
-        ? row.untested.map((why) => `No verdict, because ${why}`)
-        : gapLines(row),
+      gapLines(row),
       tableLines(row),
       failureLines(row, report),
       remedyLines(row.remedies),
@@ -244,21 +146,18 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
     seeds === null || isSuite(report) || rows.some(({ tally }) => hasTrials(tally.subject.scenario))
       ? counted(runs, "run")
       : `${runs} of ${seeds} seeds`;
-  const verdict = verdictLines(report);
   return [
-    ...(verdict.length === 0 ? [] : [...verdict, ""]),
-    ...paragraphs,
+    ...withVerdict(report, paragraphs),
     ...(interrupted ? [`interrupted after ${done}: the check is incomplete`] : []),
     ...(isSuite(report)
       ? suiteTotals(report)
       : rows.flatMap((row) => (report.isBrief ? briefTotals(row) : totals(row, report)))),
     ...(outcomeOf(report) === "untested" ? [] : [...new Set(rows.flatMap(notRunLines))]),
     ...rows.flatMap((row) => {
-      const { name, tally, untested, findings } = row;
+      const { name, tally, findings } = row;
       const inTable = [
         ...drillWarnings(findings),
         ...trialRows(row).map(({ text }) => text),
-        ...untestedRoutes(row),
         ...warningsOf(findings, "trials")
           .filter(({ trial }) => parseTrial(trial)?.kind === "upgrade")
           .map((each) => trialWarningOf(each, tally.subject.scenario)),
@@ -267,9 +166,12 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
       const of = isSuite(report) ? ` of ${name}` : "";
       const { undecidedSeeds: undecided, failedSeeds: failed } = tally;
       // The reason for no verdict causes other zeros, whose warnings would bury it.
-      const shown = report.kind === "packaged" || untested.length > 0 ? [] : warnings;
+      const shown = report.kind === "packaged" || hasGaps(row) ? [] : warnings;
       return [
         ...shown.map((warning) => `warning${of}: ${warning}`),
+        ...row.open.flatMap(({ isAccepted, detail }) =>
+          isAccepted ? `accepted${of}: ${detail}` : [],
+        ),
         ...(undecided.length === 0
           ? []
           : [
@@ -282,15 +184,24 @@ export function reportLines(report: CheckReport, listedMax = Number.POSITIVE_INF
   ].filter((line, i, all) => line !== "" || (all[i + 1] ?? "") !== "");
 }
 
-/** The first lines. A failure without a table begins with its story, and a check without a verdict with the reason. */
-function verdictLines(report: CheckReport): string[] {
-  const [row] = report.rows;
-  if (outcomeOf(report) === "passed") return passLines(report);
-  const warnings = strictWarnings(report);
-  if (warnings.length > 0)
-    return [`Failed, because the check is strict and has ${counted(warnings.length, "warning")}.`];
+/** Puts the verdict first. The story of a failure and the reason for a gap go on in the same line, so that the answer stays at the top. */
+function withVerdict(report: CheckReport, paragraphs: readonly string[]): string[] {
+  const judgement = judgementOf(report);
+  if (judgement.verdict === "passed") return [...passLines(report, judgement), "", ...paragraphs];
+  const row = isSuite(report) ? undefined : report.rows[0];
   const [story] = row?.stories ?? [];
-  if (row === undefined || story === undefined || tableLines(row).length === 0) return [];
+  const [first, ...rest] = paragraphs;
+  if (row !== undefined && story !== undefined && tableLines(row).length > 0)
+    return [...failedRowLines(row, story), "", ...paragraphs];
+  // The name of a trial's finding is the gist of its first line.
+  if (story?.first.trial !== undefined) return [`Failed: ${first}`, ...rest];
+  if (row !== undefined && (story !== undefined || hasGaps(row)))
+    return [`${verdictHead(judgement)}: ${first}`, ...rest];
+  return [verdictLine(judgement), "", ...paragraphs];
+}
+
+/** The verdict above a table in which a row has failed. */
+function failedRowLines(row: SubjectReport, story: ExplainedFinding): string[] {
   const { drilled = [], findings } = row;
   const failed = drilled.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
   const run = drilled.filter(({ outcome }) => outcome !== "not-run");
@@ -302,7 +213,7 @@ function verdictLines(report: CheckReport): string[] {
   const wrong = routes.filter(({ outcome, isAccepted }) => outcome === "failed" && !isAccepted);
   if (wrong.length > 0) return [`Failed ${wrong.length} of ${counted(routes.length, "route")}.`];
   if (own !== undefined && row.deploy?.result?.deploy?.some(({ name }) => name === own.name))
-    return [`The upgrade failed in the drill "${own.name}".`];
+    return [`Failed the drill "${own.name}" of the upgrade.`];
   const verdict =
     own === undefined || own.isBeforeEvent
       ? `Failed: ${what}`
@@ -310,23 +221,34 @@ function verdictLines(report: CheckReport): string[] {
   return [printable(verdict)];
 }
 
-function passLines(report: CheckReport): string[] {
+function passLines(report: CheckReport, judgement: Judgement): string[] {
   const { rows } = report;
-  const { drills = [], findings = [], trials, routes, deploy, tally } = rows[0] ?? {};
+  const { drills = [], findings = [], routes, tally } = rows[0] ?? {};
   const ofRoutes = routes?.limit === undefined ? routes?.result : undefined;
   const warned = findings.filter(({ level, isAccepted }) => level === "warning" && !isAccepted);
   const scope = report.project && ofRoutes === undefined && tally?.subject.scenario.workload?.write;
   const only = scope ? printable(` Only ${writeOf(tally.subject.scenario)} was tested.`) : "";
+  // The accepted findings get a sentence of their own.
+  const properties = judgement.properties.filter(({ state }) => state !== "broken");
+  const head = verdictHead({ ...judgement, properties });
   const lead =
     drills.length > 0 && warned.length > 0
-      ? [`Passed with ${counted(warned.length, "warning")}.${only}`]
-      : [];
+      ? `${head} with ${counted(warned.length, "warning")}.${only}`
+      : `${head}.`;
+  const [first = "", ...rest] = passSentences(report);
+  return [`${lead} ${first}`.trimEnd(), ...rest];
+}
+
+/** What has held, and under how many faults. */
+function passSentences(report: CheckReport): string[] {
+  const { rows } = report;
+  const { drills = [], findings = [], trials, routes, deploy, tally } = rows[0] ?? {};
+  const ofRoutes = routes?.limit === undefined ? routes?.result : undefined;
   const accepted = acceptedSentence(findings);
   const routeCount = ofRoutes ? [trialsSentence(ofRoutes)] : [];
-  if (accepted !== undefined) return [accepted, ...lead];
+  if (accepted !== undefined) return [accepted];
   // The sentences below would deny what such a drill has lost.
-  if (drills.some(({ verdict }) => verdict?.audit?.outcome === "lost"))
-    return [...lead, ...routeCount];
+  if (drills.some(({ verdict }) => verdict?.audit?.outcome === "lost")) return routeCount;
   const isOfTrials = tally !== undefined && hasTrials(tally.subject.scenario);
   const tried = trials?.limit === undefined ? trials?.result : undefined;
   // The sentence about pods counts rollouts, and their drills have none.
@@ -335,7 +257,6 @@ function passLines(report: CheckReport): string[] {
     .reduce(addTested, rows[0]?.hasOnlyDrills ? NOTHING_TESTED : testedIn(report));
   const sweeps = rows.flatMap(({ sweep }) => sweep ?? []);
   return [
-    ...lead,
     ...(isOfTrials ? [] : [passSentence(tested, sweeps)]),
     ...routeCount,
     ...(deploy?.result && deploy !== trials ? [trialsSentence(deploy.result)] : []),
@@ -357,7 +278,7 @@ function trialRows({ drilled, findings, tally }: SubjectReport): DrillReport[] {
 
 /** Beside a story or a reason for no verdict, the row of a lone drill would add nothing. */
 function tableLines(row: SubjectReport): string[] {
-  const { drilled = [], failure, untested, deploy } = row;
+  const { drilled = [], failure, deploy } = row;
   const table = drillLines([...drilled, ...trialRows(row)]);
   const routes = drillLines(folded(routeRows(row.routes?.result, row.findings)));
   const ofUpgrade = deploy?.result?.deploy?.length ?? 0;
@@ -366,7 +287,7 @@ function tableLines(row: SubjectReport): string[] {
     if (table.length === ofUpgrade + 2) return [...table, ...routes];
   }
   if (routes.length > 0) return [...table, ...(table.length > 0 ? [""] : []), ...routes];
-  return table.length === 1 && ((failure !== null && !deploy) || untested.length > 0) ? [] : table;
+  return table.length === 1 && ((failure !== null && !deploy) || row.doubts !== null) ? [] : table;
 }
 
 function linesOfTrials({ tally, trials, routes, deploy }: SubjectReport): string[] {
@@ -454,30 +375,26 @@ function failureLines(
   ];
 }
 
-function gapLines({ untested, doubts, tally }: SubjectReport): string[] {
-  if (untested.length === 0) return [];
-  const difference = doubts?.difference ?? undefined;
-  if (doubts?.unrepeatedSeed !== undefined)
-    return [
-      `No verdict, because seed ${doubts.unrepeatedSeed} failed on a worker, but passes on this machine:`,
-      ...untested.map((line) => `  ${line}`),
-    ];
-  if (doubts?.gatedSeed !== undefined)
-    return [
-      `No verdict, because the rollout of seed ${doubts.gatedSeed} did not begin:`,
-      ...untested.map((line) => `  ${line}`),
-    ];
-  if (doubts?.limitedSeed !== undefined)
-    return [
-      doubts.isCrash
-        ? `No verdict, because Orrery itself failed in seed ${doubts.limitedSeed}:`
-        : `No verdict, because seed ${doubts.limitedSeed} went beyond the simulation:`,
-      ...untested.map((line) => `  ${line}`),
-    ];
-  if (doubts?.difference === null && tally.tested.workload !== undefined)
-    return ["No verdict, because the first run failed:", ...untested.map((line) => `  ${line}`)];
-  const hasProperties = tally.subject.properties !== undefined;
-  return gapsOf({ untested, difference, hasProperties }).split("\n");
+/** Why a subject has no verdict. The first line goes on after the verdict's words. */
+function gapLines(row: SubjectReport): string[] {
+  const [first, ...rest] = untestedIn(row);
+  if (first === undefined) return [];
+  const difference = row.doubts?.difference ?? undefined;
+  if (difference !== undefined) return [...difference.split("\n"), ...rest];
+  const heading = headingOfDoubts(row);
+  const lines = heading === undefined ? rest : [first, ...rest];
+  return [heading ?? first, ...lines.map((line) => `  ${line}`)];
+}
+
+function headingOfDoubts({ doubts, tally }: SubjectReport): string | undefined {
+  if (doubts === null) return undefined;
+  const { unrepeatedSeed, gatedSeed, limitedSeed, isCrash } = doubts;
+  if (unrepeatedSeed !== undefined)
+    return `seed ${unrepeatedSeed} failed on a worker, but passes on this machine:`;
+  if (gatedSeed !== undefined) return `the rollout of seed ${gatedSeed} did not begin:`;
+  if (isCrash) return `Orrery itself failed in seed ${limitedSeed}:`;
+  if (limitedSeed !== undefined) return `seed ${limitedSeed} went beyond the simulation:`;
+  return tally.tested.workload === undefined ? undefined : "the first run failed:";
 }
 
 /** `2 failed`, but never `0 failed` unless the check has passed. */
@@ -489,7 +406,10 @@ function failedText(report: CheckReport, failures: number): string {
 function totals(row: SubjectReport, report: CheckReport): string[] {
   const { name, tally, sweep, failure, trials } = row;
   if (tally.doubts?.difference === null && tally.tested.workload !== undefined)
-    return engineLines(tally.subject.scenario);
+    return [
+      `${printable(name)}: no seed checked, no verdict`,
+      ...engineLines(tally.subject.scenario),
+    ];
   if (tally.tested.tests !== undefined)
     return [
       `${printable(name)}: ${counted(tally.runs, "seed")} checked`,
@@ -557,11 +477,7 @@ function suiteTotals(report: CheckReport): string[] {
   const failures = failedText(report, rows.filter(({ failure }) => failure !== null).length);
   const simulated = seconds(sum(report, ({ simulated }) => simulated));
   const unreached = unreachedIn(report);
-  const hadNoTime =
-    failed < 0 &&
-    !interrupted &&
-    begun < rows.length &&
-    rows.every(({ untested }) => untested.length === 0);
+  const hadNoTime = failed < 0 && !interrupted && begun < rows.length && !rows.some(hasGaps);
   return [
     `${counted(
       sum(report, ({ runs }) => runs),

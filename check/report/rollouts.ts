@@ -94,7 +94,7 @@ export function rolloutZeros({ tested: { runs, rollouts, untestedGates = [] } }:
   const gates = untestedGates.map((what) => ({
     name: "gates",
     text: untestedText(what),
-    fails: false,
+    isOpen: true,
   }));
   if (rollouts === undefined || rollouts.done === runs) return gates;
   const why =
@@ -102,5 +102,5 @@ export function rolloutZeros({ tested: { runs, rollouts, untestedGates = [] } }:
       ? "it halted after a fault"
       : "it did not end within the run; shorten the policy's times";
   const text = `in ${runs - rollouts.done} of ${counted(runs, "run")} the rollout did not update all hosts, because ${why}`;
-  return [...gates, { name: "rollout", text, fails: rollouts.done === 0 }];
+  return [...gates, { name: "rollout", text, isOpen: rollouts.done === 0 }];
 }

@@ -4,14 +4,8 @@ import type { CheckFinding } from "../search/index.js";
 import { findingOfTrial } from "../search/phases/findings.js";
 import { findingOf } from "../search/testing/trials.js";
 import { routesJson } from "./json.js";
-import {
-  folded,
-  routeLines,
-  routeRows,
-  routesSentence,
-  staleRoutes,
-  untestedRoutes,
-} from "./routes.js";
+import { folded, routeLines, routeRows, routesSentence, staleRoutes } from "./routes.js";
+import { partialTrialZeros } from "./trial-zeros.js";
 
 const routeOf = (fields: Partial<RouteResult> = {}): RouteResult => ({
   name: "POST /a",
@@ -121,7 +115,7 @@ test("the first line of a pass says so if the races in SQLite were not tested", 
   expect(routesSentence(result)).toMatch(/Races in SQLite were not tested\.$/);
 });
 
-test("a route with a gap has not survived, and a strict check counts it", () => {
+test("a route with a gap has not survived", () => {
   const partly = routeOf({ gaps: ["no read shows it"] });
   expect(routesSentence(resultOf(partly))).toBe(
     "No trial failed, but no route was tested in full.",
@@ -129,9 +123,6 @@ test("a route with a gap has not survived, and a strict check counts it", () => 
   expect(routesSentence(resultOf(partly, routeOf()))).toBe(
     "No trial failed: 1 route survived 4 faults and races. 1 route was tested only in part.",
   );
-  expect(untestedRoutes({ routes: Object({ result: resultOf(partly) }) })).toEqual([
-    "POST /a was tried, but no read shows it",
-  ]);
 });
 
 test("the details name the routes without rows, and explain notes", () => {
@@ -146,8 +137,25 @@ test("the details name the routes without rows, and explain notes", () => {
 
 const routes = Object({ result: resultOf(routeOf(), UNTESTED, routeOf({ name: "POST /c" })) });
 
-test("a strict check counts each route that was not tested", () => {
-  expect(untestedRoutes({ routes })).toEqual(["POST /b was not tested, because it was refused"]);
+test("routes that were not tested in full are open, unless the check has found them by itself", () => {
+  const row = { tally: { subject: { scenario: {} } }, findings: [], routes } as never;
+  const zero = { name: "routes", text: "1 route was not tested in full: POST /b" };
+  expect(partialTrialZeros(row, true)).toMatchObject([{ ...zero, isOpen: true }]);
+  expect(partialTrialZeros(row, false)).toMatchObject([{ ...zero, isOpen: false }]);
+});
+
+test("an upgrade after which a read shows other data is open under the name of its warning", () => {
+  const zerosOf = (more: object) => {
+    const warning = findingOf("a read finds less", { row: "new starts", ...more });
+    const deploy = { result: { ...NO_TRIALS, warnings: [warning] } };
+    const findings = [findingOfTrial("warning", warning)];
+    const row = { tally: { subject: { scenario: {} } }, findings, deploy };
+    return partialTrialZeros(row as never, true);
+  };
+  expect(zerosOf({ mayBeMeant: true })).toMatchObject([
+    { name: "new starts: warning", isOpen: true },
+  ]);
+  expect(zerosOf({})).toEqual([]);
 });
 
 test("an entry of accept is stale only if its route was tested, and lacks that finding", () => {

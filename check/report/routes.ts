@@ -98,14 +98,6 @@ export function routeLines({ routes = [], rowless = [] }: TrialsResult): string[
   ];
 }
 
-/** The table says the same, but a strict check counts these. */
-export const untestedRoutes = ({ routes }: Pick<CheckRow, "routes">): string[] =>
-  (routes?.result?.routes ?? []).flatMap(({ name, untested, gaps = [] }) =>
-    untested === undefined
-      ? gaps.map((gap) => printable(`${name} was tried, but ${gap}`))
-      : printable(`${name} was not tested, because ${untested}`),
-  );
-
 /** The entries of `accept` whose route was tried, and no longer has that finding. */
 export function staleRoutes(
   { routes, findings }: Pick<CheckRow, "routes" | "findings">,

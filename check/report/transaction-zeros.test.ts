@@ -26,6 +26,6 @@ test.each<[Partial<TestedTransactions>, [RegExp, boolean][]]>([
     transactions: { ...HEALTHY, ...change },
   };
   expect(workloadZeros({ ...NOTHING_TESTED, runs: 2, workload })).toMatchObject(
-    expected.map(([text, fails]) => ({ text: expect.stringMatching(text), fails })),
+    expected.map(([text, isOpen]) => ({ text: expect.stringMatching(text), isOpen })),
   );
 });

@@ -8,9 +8,10 @@ import type { Trials } from "../search/index.js";
 import { unlessLimited } from "../search/phases/first-run.js";
 import { Tally } from "../search/tally.js";
 import { violating } from "../search/testing/runner.js";
-import { type CheckReport, reportLines } from "./report.js";
+import type { CheckReport } from "./check-report.js";
+import { reportLines } from "./report.js";
 import { trialsSentence } from "./trials.js";
-import { gapsIn } from "./untested.js";
+import { gapsIn, untestedIn } from "./untested.js";
 
 const PROCFILE = fileURLToPath(new URL("../../samples/shop/Procfile", import.meta.url));
 const STEPS = { steps: ["PUT /items/{key} 1"], views: ["GET /items/{key}"] };
@@ -37,8 +38,8 @@ async function untested(scenario: Scenario, result: Partial<TrialsResult> = {}):
   const subject = { scenario };
   const trials = { subject, verdict: verdictOf(1, null), result: { ...ALL_RUN, ...result } };
   const row = { tally: new Tally(subject), findings: [], doubts: null, trials };
-  const gaps = await gapsIn(row, { extent: "complete", howToAllow: (name) => `allow ${name}` });
-  return gaps.untested.join("\n");
+  const gaps = await gapsIn(row, { extent: "complete", howToAccept: (name) => `allow ${name}` });
+  return untestedIn(gaps).join("\n");
 }
 
 test.each([
@@ -50,7 +51,7 @@ test.each([
   async (result, text) => {
     expect(await untested(shop(STEPS), result)).toContain(text);
     expect(await untested(shop({ ...STEPS, ...WRITE }), result)).toContain(text);
-    expect(await untested(shop(STEPS, { allow_untested: ["trials"] }), result)).toBe("");
+    expect(await untested(shop(STEPS, { accept: ["trials"] }), result)).toBe("");
     expect(await untested(shop(WRITE), result)).toBe("");
     expect(trialsSentence({ ...ALL_RUN, ...result })).toContain(text);
   },
@@ -73,14 +74,14 @@ test.each([
   },
 );
 
-/** The warnings that `--allow-untested trials` turns off. */
+/** The warnings that `--accept trials` turns off. */
 async function warnings(scenario: Scenario, own: Partial<Trials>, isOfRoutes = false) {
   const subject = { scenario };
   const trials = { subject, verdict: verdictOf(1, null), result: ALL_RUN, ...own };
   const row = { tally: new Tally(subject), findings: [], doubts: null, trials };
   const gaps = await gapsIn(isOfRoutes ? { ...row, routes: trials } : row, {
     extent: "complete",
-    howToAllow: (name) => `allow ${name}`,
+    howToAccept: (name) => `allow ${name}`,
   });
   return gaps.warnings.filter((each) => each.endsWith("allow trials"));
 }
@@ -92,15 +93,25 @@ const endedBy = (name: string): Partial<Trials> => ({
 });
 
 test.each([
-  ["a wrong state that does not repeat", STEPS, UNREPEATED, "1 trial ended in a wrong state"],
   ["an accepted outage", STEPS, { isCutShort: true }, "the further trials were not run"],
   ["an endless loop", WRITE, endedBy("program-loop"), "no verdict: the cause"],
   ["a limit of the simulation", WRITE, endedBy("program-limit"), "no verdict: the cause"],
   ["servers that do not work", WRITE, endedBy(WORKS_WITHOUT_FAULTS), "no verdict: the cause"],
 ])("trials with %s leave a warning", async (_, requests, trials, text) => {
   expect(await warnings(shop(requests), trials)).toEqual([expect.stringContaining(text)]);
-  expect(await warnings(shop(requests, { allow_untested: ["trials"] }), trials)).toEqual([]);
+  expect(await warnings(shop(requests, { accept: ["trials"] }), trials)).toEqual([]);
   expect(await warnings(shop(requests), {})).toEqual([]);
+});
+
+test("steps whose races in SQLite were not tested are open", async () => {
+  expect(await untested(shop(STEPS), { hasUnseenStatements: true })).toMatch(/allow races$/);
+});
+
+test("a wrong state that does not repeat leaves chosen trials open", async () => {
+  expect(await untested(shop(STEPS), { unrepeated: 1 })).toContain(
+    "1 trial ended in a wrong state",
+  );
+  expect(await untested(shop(WRITE), { unrepeated: 1 })).toBe("");
 });
 
 test("a difference that does not repeat is no warning for a found read, and no second one for a route", async () => {
@@ -113,10 +124,10 @@ test("the report states the bounds of trials, and the gaps of a found write, wit
   const result = { ...ALL_RUN, bounds: ["a bound"], gaps: ["a gap"] };
   const trials = { subject, verdict: verdictOf(1, null), result };
   const row = { tally: new Tally(subject), findings: [], doubts: null, trials };
-  const { warnings } = await gapsIn(row, { extent: "one-seed", howToAllow: String });
+  const { warnings } = await gapsIn(row, { extent: "one-seed", howToAccept: String });
   expect(warnings.join()).not.toMatch(/a bound|a gap/);
   const rows = [
-    { ...row, name: "shop", failure: null, stories: [], files: [], untested: [], warnings: [] },
+    { ...row, name: "shop", failure: null, stories: [], files: [], open: [], warnings: [] },
   ];
   const report = {
     kind: "own",

@@ -139,8 +139,7 @@ export function trialLines(
 export function trialRunLines(audit: AuditResult): string[] {
   const limit = limitIn(audit);
   const trials = trialsIn(audit);
-  if (limit !== undefined || trials === undefined)
-    return [printable(`No verdict, because ${limit}`)];
+  if (limit !== undefined || trials === undefined) return [printable(limit ?? "no trial has run")];
   return [
     trialsSentence(trials),
     ...drillLines(trials.deploy ?? routeRows(trials, [])),

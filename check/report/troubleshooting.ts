@@ -1,6 +1,8 @@
 /** Leads from a check without a verdict to the section of the manual that explains it. */
 import { hasTrials, runsGoTests } from "../../sim/scenario/index.js";
-import { type CheckReport, outcomeOf, type SubjectReport } from "./report.js";
+import type { CheckReport, SubjectReport } from "./check-report.js";
+import { untestedIn } from "./untested.js";
+import { outcomeOf } from "./verdict.js";
 
 /** Relative to the package's folder. */
 export const TROUBLESHOOTING_PAGE = "docs/troubleshooting.md";
@@ -43,9 +45,9 @@ export function gapKindOf({ doubts, tally }: Pick<SubjectReport, "doubts" | "tal
 /** The page and anchor for the first gap of a check; null if the check has a verdict, or was interrupted. */
 export function troubleshootingOf(report: CheckReport): string | null {
   if (outcomeOf(report) !== "untested") return null;
-  if (report.isOfOtherVersion)
+  const row = report.rows.find((each) => untestedIn(each).length > 0);
+  if (row?.open.some(({ name }) => name === "rules"))
     return `${TROUBLESHOOTING_PAGE}#the-command-came-from-another-version`;
-  const row = report.rows.find(({ untested }) => untested.length > 0);
   // Without such a row, a scenario got no time, or a situation was not reached.
   const kind = row === undefined ? "too-little" : gapKindOf(row);
   return `${TROUBLESHOOTING_PAGE}#${SECTIONS[kind]}`;

@@ -1,3 +1,4 @@
+import type { JudgedProperty } from "../../core/kernel/index.js";
 import { formatDuration, printable } from "../../core/view/index.js";
 import {
   isProperty,
@@ -20,14 +21,14 @@ import { IO_AT_LOAD, loadPlugins, REFUSED, UNCALLED_EXPORT } from "../../sim/sim
 import { type CheckRow, mainFailureOf, type Tally } from "../search/index.js";
 import { daemonZeros } from "./daemon-zeros.js";
 import { drillReport } from "./drills.js";
+import { unmatchedWords } from "./entries.js";
 import { drillWarnings, trialWarnings } from "./listed.js";
 import { manifestZeros, unlistedZeros } from "./pods.js";
 import { propertyZeros } from "./property-zeros.js";
 import { releaseZeros } from "./release-zeros.js";
 import { rolloutZeros } from "./rollouts.js";
-import { untestedRoutes } from "./routes.js";
 import { titleOf } from "./tested.js";
-import { droppedZeros, openTrialZeros, trialZeros } from "./trial-zeros.js";
+import { droppedZeros, openTrialZeros, partialTrialZeros, trialZeros } from "./trial-zeros.js";
 import {
   addonZeros,
   assertionZeros,
@@ -63,13 +64,29 @@ export function machineWarnings(programs: readonly TestedProgram[]): string[] {
   ];
 }
 
-/** What runs that violated nothing have left untested, in sentences. */
+/** What runs that violated nothing have left untested. */
 export interface Gaps {
-  /** Why they are still no pass. */
-  readonly untested: readonly string[];
-  /** What chance or the user's intent can explain, and therefore fails no check. */
+  /** Why they are still no pass, unless each is accepted. A detail may have several lines. */
+  readonly open: readonly JudgedProperty[];
+  /** What chance or the user's intent can explain, and therefore changes no verdict. */
   readonly warnings: readonly string[];
 }
+
+/** @param scenario - whose `accept` may name it. Without one, nothing was tested, so it cannot be accepted */
+export const openProperty = (
+  name: string,
+  detail: string,
+  scenario?: Scenario,
+): JudgedProperty => ({
+  name,
+  state: "open",
+  detail,
+  ...(scenario?.allowUntested?.includes(name) && { isAccepted: true }),
+});
+
+/** The reasons for no verdict, in lines. */
+export const untestedIn = ({ open }: Pick<Gaps, "open">): string[] =>
+  open.flatMap(({ isAccepted, detail }) => (isAccepted ? [] : detail.split("\n")));
 
 /** `one-seed`: the caller chose the seed, as fast-check does, so its other calls may test the rest. */
 export type Extent = "complete" | "one-seed" | "interrupted";
@@ -77,78 +94,99 @@ export type Extent = "complete" | "one-seed" | "interrupted";
 /** How a check was called. */
 interface Call {
   readonly extent: Extent;
-  /** Names in addition to the scenario's `allow_untested`. */
-  readonly allowed?: readonly string[] | undefined;
   /** Whether a `publish` of `cluster()` has implied the update. */
   readonly isUpdateImplied?: boolean;
   /** The properties that a test has written, but has not passed to its check. */
   readonly dropped?: readonly Zero[];
-  /** How this caller adds a name to `allow_untested`. */
-  readonly howToAllow: (name: string) => string;
+  /** False if the check has found the routes by itself, so that nobody has asked for each of them. */
+  readonly areRoutesChosen?: boolean;
+  /** How this caller adds a name to `accept`. */
+  readonly howToAccept: (name: string) => string;
 }
 
 /** Judges what the runs of a subject have tested. */
-export async function gapsIn(
-  row: CheckRow,
-  { extent, allowed = [], isUpdateImplied = false, dropped = [], howToAllow }: Call,
-): Promise<Gaps> {
-  const { tally, findings, doubts, firstRun, drills = [], trials } = row;
-  const refusals = tally.tested.programs.flatMap(caveatsOf).map(printable);
-  const ofMachine = machineWarnings(tally.tested.programs);
-  if (doubts !== null) {
-    const { programs } = tally.tested;
-    const unfit = unfitIn(firstRun?.audit);
-    // A server that has replied has started, so what it lacked at its start would only bury its reply.
-    const hasReplied = unfit?.hasReplied === true;
-    const isOnlyLocked = unfit?.lacks === "login";
-    const before = isOnlyLocked ? [] : hasReplied ? programs.flatMap(refusalsOf) : refusals;
-    // If one of the user's servers fails at its start, its dependencies are not the cause.
-    const spared = unfit?.lacks ? dependenciesOf(tally.subject.scenario) : [];
-    const suspects = programs.filter((program) => !spared.includes(titleOf(program)));
-    const after = hasReplied ? [] : suspects.flatMap(lacksOf);
-    // A pod that dials the API gets the real one, but the client does not.
-    const ofApi = doubts.untested.some((line) => line.includes("connects to the API of Kubernetes"))
-      ? ["Or add --api, which runs the real one in the simulation."]
-      : [];
-    const untested =
-      doubts.difference === null
-        ? [...before, ...doubts.untested, ...ofApi, ...after].map(printable)
-        : [NOT_DETERMINISTIC];
-    return { untested: [...untested, ...ofMachine], warnings: [] };
-  }
-  if (mainFailureOf(row) !== null || extent === "interrupted")
-    return { untested: [], warnings: ofMachine };
+export async function gapsIn(row: CheckRow, call: Call): Promise<Gaps> {
+  const { tally, findings, doubts, trials } = row;
+  const { programs } = tally.tested;
   const { scenario } = tally.subject;
-  const ofTrials = new Set([
-    ...(trials?.result
-      ? trialWarnings(trials.result, findings, scenario.workload?.steps !== undefined, scenario)
-      : []),
-    ...(row.routes?.result ? trialWarnings(row.routes.result, findings, true, scenario) : []),
-    ...(row.deploy?.result ? trialWarnings(row.deploy.result, findings, true, scenario) : []),
-    ...untestedRoutes(row),
-  ]);
+  const ofMachine = machineWarnings(programs);
+  if (doubts !== null) {
+    const lines = [...reasonsOfDoubts(row, doubts), ...ofMachine].map(printable);
+    return { open: [openProperty("runs", lines.join("\n"))], warnings: [] };
+  }
+  if (mainFailureOf(row) !== null || call.extent === "interrupted")
+    return { open: [], warnings: ofMachine };
   const isOfTrials = hasTrials(scenario);
   const limit = isOfTrials ? trials?.limit : undefined;
   // Like a single seed, a part of the trials need not reach everything.
   const hasAllTrials = isWholeTrial(trialOf(scenario)) && limit === undefined;
-  const isComplete = extent === "complete" && (!isOfTrials || hasAllTrials);
-  const untested = isComplete ? await propertyGaps(tally) : [];
-  if (limit !== undefined) untested.push(limit);
-  const warnings = tally.unseenUnits.map(
-    (unit) => `an expectation is about ${unit}, which no host had in any run`,
-  );
-  for (const { name, outcome, text } of drills.map((drill) => drillReport(drill, scenario)))
-    if (outcome === "unknown") warnings.push(`the drill "${name}" has no verdict: ${text}`);
-    else if (outcome === "not-run")
-      warnings.push(`the drill "${name}" was not run, because an earlier one met a rate limit`);
-  for (const text of tally.standIns)
-    warnings.push(`the cluster's health is unknown, because ${text}`);
-  const isAllowed = (name: string): boolean =>
-    allowed.includes(name) || scenario.allowUntested?.includes(name) === true;
-  const zeros = [
+  const isComplete = call.extent === "complete" && (!isOfTrials || hasAllTrials);
+  const zeros = await zerosIn(row, call, isComplete);
+  const open = limit === undefined ? [] : [openProperty("trials", printable(limit))];
+  const warnings: string[] = [];
+  for (const { name, text, isOpen, isProven } of zeros) {
+    const isAccepted = scenario.allowUntested?.includes(name) === true;
+    const told = printable(
+      isAccepted ? text : `${text}. If this is meant, ${call.howToAccept(name)}`,
+    );
+    if (isOpen && (isComplete || isProven)) open.push(openProperty(name, told, scenario));
+    else if (!isAccepted) warnings.push(told);
+  }
+  // These decide nothing by themselves, but may be why nothing was tested.
+  const caveats = [...programs.flatMap(caveatsOf), ...programs.flatMap(loadNotesOf)].map(printable);
+  const last = open.findLast(({ isAccepted }) => !isAccepted);
+  return {
+    open: open.map((each) =>
+      each === last ? { ...each, detail: [each.detail, ...caveats].join("\n") } : each,
+    ),
+    warnings: [
+      ...drillWarnings(findings),
+      ...trialWarnings(findings, scenario),
+      ...(last === undefined ? caveats : []),
+      ...warnings,
+      ...unmatchedWords(tally, zeros),
+      ...ofMachine,
+    ],
+  };
+}
+
+/** Why no run says anything. */
+function reasonsOfDoubts(
+  { tally, firstRun }: CheckRow,
+  doubts: NonNullable<CheckRow["doubts"]>,
+): string[] {
+  if (doubts.difference !== null) return [NOT_DETERMINISTIC];
+  const { programs } = tally.tested;
+  const unfit = unfitIn(firstRun?.audit);
+  // A server that has replied has started, so what it lacked at its start would only bury its reply.
+  const hasReplied = unfit?.hasReplied === true;
+  const isOnlyLocked = unfit?.lacks === "login";
+  const before = isOnlyLocked ? [] : programs.flatMap(hasReplied ? refusalsOf : caveatsOf);
+  // If one of the user's servers fails at its start, its dependencies are not the cause.
+  const spared = unfit?.lacks ? dependenciesOf(tally.subject.scenario) : [];
+  const suspects = programs.filter((program) => !spared.includes(titleOf(program)));
+  const after = hasReplied ? [] : suspects.flatMap(lacksOf);
+  // A pod that dials the API gets the real one, but the client does not.
+  const ofApi = doubts.untested.some((line) => line.includes("connects to the API of Kubernetes"))
+    ? ["Or add --api, which runs the real one in the simulation."]
+    : [];
+  return [...before, ...doubts.untested, ...ofApi, ...after];
+}
+
+async function zerosIn(row: CheckRow, call: Call, isComplete: boolean): Promise<Zero[]> {
+  const { isUpdateImplied = false, areRoutesChosen = true, dropped = [] } = call;
+  const { tally } = row;
+  const { scenario } = tally.subject;
+  const ofAssertions = assertionZeros(tally.tested);
+  const acceptsAll = scenario.allowUntested?.includes("assertions") === true;
+  return [
+    ...(isComplete ? await unreachedZeros(tally) : []),
+    ...modelZeros(tally),
+    ...drillZeros(row),
     ...trialZeros(row, isComplete),
     ...openTrialZeros(row),
-    ...(isOfTrials ? droppedZeros(row) : zerosOfSeeds(row)),
+    ...partialTrialZeros(row, areRoutesChosen),
+    ...(hasTrials(scenario) ? droppedZeros(row) : zerosOfSeeds(row)),
     ...releaseZeros(tally, isUpdateImplied),
     ...propertyZeros(tally),
     // fast-check may draw no request for one seed.
@@ -157,36 +195,55 @@ export async function gapsIn(
     ...unlistedZeros(scenario),
     ...retiredZeros(scenario),
     ...manifestZeros(scenario),
-    ...(isAllowed("assertions") ? [] : assertionZeros(tally.tested)),
+    ...ofAssertions.map((zero) => (acceptsAll ? { ...zero, name: "assertions" } : zero)),
   ];
-  for (const { name, text, fails, isProven } of zeros) {
-    if (isAllowed(name)) continue;
-    const sentences = `${text}. If this is meant, ${howToAllow(name)}`;
-    (fails && (isComplete || isProven) ? untested : warnings).push(sentences);
-  }
-  // These fail no check by themselves, but may be why nothing was tested.
-  const notes = untested.length > 0 ? untested : warnings;
-  notes.unshift(...refusals);
-  for (const { name, hasUncalledExport, ioAtLoad = [] } of tally.tested.programs) {
-    if (hasUncalledExport) notes.push(`${name}: ${UNCALLED_EXPORT}`);
-    for (const call of ioAtLoad) {
-      notes.push(
-        `${name}: ${IO_AT_LOAD}${call}. The package may behave differently on a real host`,
-      );
-    }
-  }
-  return {
-    untested: untested.map(printable),
-    warnings: [...drillWarnings(findings), ...ofTrials, ...warnings.map(printable), ...ofMachine],
-  };
 }
+
+/** What the scenario asks about, and the simulated hosts have lacked. */
+export const modelZeros = ({
+  unseenUnits,
+  standIns,
+}: {
+  readonly unseenUnits: readonly string[];
+  readonly standIns: Iterable<string>;
+}): Zero[] => [
+  ...unseenUnits.map((unit) => ({
+    name: unit,
+    text: `an expectation is about ${unit}, which no host had in any run`,
+    isOpen: true,
+  })),
+  ...[...standIns].map((text) => ({
+    name: "stand-ins",
+    text: `the cluster's health is unknown, because ${text}`,
+    isOpen: true,
+  })),
+];
+
+function drillZeros({ drills = [], tally }: CheckRow): Zero[] {
+  return drills.flatMap((drill): Zero | [] => {
+    const { name, outcome, text } = drillReport(drill, tally.subject.scenario);
+    if (outcome === "passed" || outcome === "failed") return [];
+    const why =
+      outcome === "unknown"
+        ? `has no verdict: ${text}`
+        : "was not run, because an earlier one met a rate limit";
+    return { name: "drills", text: `the drill "${name}" ${why}`, isOpen: true, isProven: true };
+  });
+}
+
+const loadNotesOf = ({ name, hasUncalledExport, ioAtLoad = [] }: TestedProgram): string[] => [
+  ...(hasUncalledExport ? [`${name}: ${UNCALLED_EXPORT}`] : []),
+  ...ioAtLoad.map(
+    (call) => `${name}: ${IO_AT_LOAD}${call}. The package may behave differently on a real host`,
+  ),
+];
 
 /** A pass says nothing about a bug that is no longer planted, or about requests that are no longer made. */
 const retiredZeros = (scenario: Scenario): Zero[] =>
   retiredIn(scenario).map((name) => ({
     name,
     text: `${name} is no longer checked; remove it`,
-    fails: true,
+    isOpen: true,
     isProven: true,
   }));
 
@@ -205,8 +262,8 @@ function zerosOfWrites({
   const hasKept = drills.some(({ verdict }) => verdict?.audit?.outcome === "kept");
   const late = `. The service took its first write after ${formatDuration(readyAt)}, when the faults of a seed have begun, so only the drills show that writes are kept`;
   return workloadZeros(tally.tested).map((zero) =>
-    zero.name === "writes" && zero.fails && isLate && hasKept
-      ? { ...zero, text: `${zero.text}${late}`, fails: false }
+    zero.name === "writes" && zero.isOpen && isLate && hasKept
+      ? { ...zero, text: `${zero.text}${late}`, isOpen: false }
       : zero,
   );
 }
@@ -254,17 +311,18 @@ function caveatsOf(program: TestedProgram): string[] {
   ];
 }
 
-async function propertyGaps(tally: Tally): Promise<string[]> {
+/** What the user's properties wait for, and no run has had. */
+async function unreachedZeros(tally: Tally): Promise<Zero[]> {
   const { scenario, properties } = tally.subject;
   if (properties === undefined) return [];
   const loaded = await loadPlugins(scenario);
-  return [
-    ...(loaded.ok ? loaded.warnings : []).map(
-      ({ found, advice }) => `there is ${found}. ${advice}`,
-    ),
-    ...unreached(tally),
-  ];
+  const ofPlugins = (loaded.ok ? loaded.warnings : []).map(({ found, advice }) =>
+    openZero("plugins", `there is ${found}. ${advice.replace(/\.$/, "")}`),
+  );
+  return [...ofPlugins, ...unreached(tally)];
 }
+
+const openZero = (name: string, text: string): Zero => ({ name, text, isOpen: true });
 
 /**
  * Says so if a violated property holds when its run is repeated. Call it in a thread that has not evaluated the
@@ -297,40 +355,25 @@ export function sometimesOf({ subject, reached }: Tally): ReadonlyMap<Property, 
   );
 }
 
-function unreached(tally: Tally): string[] {
+function unreached(tally: Tally): Zero[] {
   const runs = tally.runs === 1 ? "the run" : `any of ${tally.runs} runs`;
   if (!tally.started) {
-    return [`nothing started in ${runs}: neither etcd, nor fleet, nor a unit of the properties`];
+    const text = `nothing started in ${runs}: neither etcd, nor fleet, nor a unit of the properties`;
+    return [openZero("work", text)];
   }
   const missing = [...tally.units].flatMap(([unit, found]) => (found ? [] : [unit]));
   const declared = new Set(tally.subject.scenario.units.map(({ name }) => name));
   return [
     ...missing.map((unit) =>
-      declared.has(unit) || declared.has(unit.replace(/@[^.]*\./, "@."))
-        ? `no host loaded ${unit} in ${runs}; start it, as with .at("10s", "start ${unit}")`
-        : `no host had a unit ${unit} in ${runs}; the cluster declares ${[...declared].join(", ") || "no unit"}`,
+      openZero(
+        unit,
+        declared.has(unit) || declared.has(unit.replace(/@[^.]*\./, "@."))
+          ? `no host loaded ${unit} in ${runs}; start it, as with .at("10s", "start ${unit}")`
+          : `no host had a unit ${unit} in ${runs}; the cluster declares ${[...declared].join(", ") || "no unit"}`,
+      ),
     ),
     ...[...sometimesOf(tally)].flatMap(([{ name }, count]) =>
-      count === 0 ? [`"${name}" was never true in ${runs}`] : [],
+      count === 0 ? openZero(name, `"${name}" was never true in ${runs}`) : [],
     ),
   ];
-}
-
-/** Tells what was not tested. */
-export function gapsOf({
-  untested,
-  difference,
-  hasProperties = true,
-}: {
-  readonly untested: readonly string[];
-  readonly difference?: string | undefined;
-  readonly hasProperties?: boolean;
-}): string {
-  if (difference !== undefined)
-    return [
-      difference,
-      ...untested.filter((gap) => gap === RANDOM_ADDRESSES || gap === REAL_COUNTER),
-    ].join("\n");
-  const heading = hasProperties ? "The properties were not tested:" : "The runs tested too little:";
-  return [heading, ...untested.map((gap) => `  ${gap}`)].join("\n");
 }

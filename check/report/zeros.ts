@@ -8,18 +8,23 @@ import {
   type TestedFault,
   type TestedTransactions,
 } from "../../sim/runs/index.js";
-import { dependenciesOf, hasOnlyDeploy, type Scenario } from "../../sim/scenario/index.js";
+import {
+  dependenciesOf,
+  hasOnlyDeploy,
+  REAL_ADDONS,
+  type Scenario,
+} from "../../sim/scenario/index.js";
 import type { Tally } from "../search/index.js";
 import { limited } from "./tested.js";
 
 /** Something that no run of a check has tested. */
 export interface Zero {
-  /** Its name in `allow_untested`. */
+  /** Its name in `accept`. */
   readonly name: string;
   /** What was not tested, why, and what to change. */
   readonly text: string;
-  /** False if chance or the user's intent can explain it. It is then only a warning. */
-  readonly fails: boolean;
+  /** Whether it leaves the check without a verdict. False if chance or the user's intent can explain it, so that it is only a warning. */
+  readonly isOpen: boolean;
   /** Present if one run proves it, so that other seeds cannot make up for it. */
   readonly isProven?: true;
 }
@@ -47,7 +52,7 @@ export function faultZeros({ subject: { scenario }, tested }: Tally): Zero[] {
     // Nobody expects a partition of a single host.
     if (isOptional && obstacle === "hosts" && scenario.hosts.length === 1) return [];
     const text = `no ${name} fault can strike, because ${OBSTACLES[obstacle]}`;
-    return { name, text, fails: !isOptional };
+    return { name, text, isOpen: !isOptional };
   });
 }
 
@@ -66,8 +71,8 @@ function unmatched(
       .map((glob) => `"${glob}", because no program made such a call; they made ${seen}`),
   ];
   // One list of targets may serve several clusters, each of which has some of them.
-  const fails = runs > 1 && struck === 0;
-  return reasons.map((reason) => ({ name, text: `no ${name} fault can match ${reason}`, fails }));
+  const isOpen = runs > 1 && struck === 0;
+  return reasons.map((reason) => ({ name, text: `no ${name} fault can match ${reason}`, isOpen }));
 }
 
 /** False only if a glob matches no call of a point. Both can have wildcards, and then only their ends are compared. */
@@ -92,18 +97,18 @@ function missed({ kind: name, wanted, planned }: TestedFault, { runs, faults }: 
   // It misses for lack of servers or files, and seldom by chance.
   if (name === "damage-file" && planned > 0)
     return [
-      { name, text: `no ${name} fault struck, because ${NOTHING_TO_DAMAGE}`, fails: runs > 1 },
+      { name, text: `no ${name} fault struck, because ${NOTHING_TO_DAMAGE}`, isOpen: runs > 1 },
     ];
-  const fails = runs > 1 && (planned || wanted) >= MISSES_MIN;
+  const isOpen = runs > 1 && (planned || wanted) >= MISSES_MIN;
   // A few seeds seldom have every kind, and the totals list those that are missing.
-  if (!fails && planned === 0 && faults.some(({ struck }) => struck > 0)) return [];
+  if (!isOpen && planned === 0 && faults.some(({ struck }) => struck > 0)) return [];
   const why =
     planned > 0
       ? "none found its target; check its hosts, unit and time"
-      : fails
+      : isOpen
         ? "other faults left no room in the budget; ask for fewer, or allow more time"
         : "no seed had one; run more seeds";
-  return [{ name, text: `no ${name} fault struck, because ${why}`, fails }];
+  return [{ name, text: `no ${name} fault struck, because ${why}`, isOpen }];
 }
 
 /** Says so if the timeline upgrades a program, but no host changed its version, or none changed it back. */
@@ -113,18 +118,18 @@ export function upgradeZeros({ subject: { scenario }, tested: { programs } }: Ta
   );
   if (hasOnlyDeploy(scenario))
     return [
-      { name: "upgrades", text: "the drills of the upgrade need a write and a read", fails: true },
+      { name: "upgrades", text: "the drills of the upgrade need a write and a read", isOpen: true },
     ];
   if (asked.length === 0) return [];
   if (programs.every(({ upgrades }) => upgrades === undefined)) {
     const text =
       "no host was upgraded, because none started one version after the other; check that the hosts are up, and that the run is long enough";
-    return [{ name: "upgrades", text, fails: true }];
+    return [{ name: "upgrades", text, isOpen: true }];
   }
   const isTested = programs.some(({ rollbacks }) => rollbacks !== undefined);
   if (isTested || !asked.some(({ rollback }) => rollback)) return [];
   const text = "no host was rolled back; run more seeds, because only odd ones roll back";
-  return [{ name: "rollbacks", text, fails: true }];
+  return [{ name: "rollbacks", text, isOpen: true }];
 }
 
 /** Programs that showed no sign of work. */
@@ -136,7 +141,7 @@ export function programZeros({ runs, programs, workload }: Tested): Zero[] {
   );
   const idle = silent.filter(({ communicated }) => communicated === 0);
   // Beside a program that works, an idle one may be a standby.
-  const fails = runs > 1 && idle.length === programs.length;
+  const isOpen = runs > 1 && idle.length === programs.length;
   return silent.flatMap(({ name, started, communicated, endings, upgrades }) => {
     const own = endings.filter(({ reason }) => reason === "exit" || reason === "error");
     const [usual] = own.sort((a, b) => b.count - a.count);
@@ -146,14 +151,14 @@ export function programZeros({ runs, programs, workload }: Tested): Zero[] {
     if (communicated > 0) {
       // It may give up after reading its settings, or exit on purpose whenever a fault breaks its connection.
       const text = `${name} made no claim or write${ended}; ${advice}`;
-      return hasGivenUp ? { name, text, fails: false } : [];
+      return hasGivenUp ? { name, text, isOpen: false } : [];
     }
     const fix = hasGivenUp
       ? "check its arguments and environment, which has none of your variables"
       : `${usual === undefined ? "" : "check that it calls its main function, and "}${advice}`;
     const text = `${name} never got to work: it made no claim and exchanged no data${ended}; ${fix}`;
     // A next version is no standby.
-    return { name, text, fails: fails || hasGivenUp || upgrades !== undefined };
+    return { name, text, isOpen: isOpen || hasGivenUp || upgrades !== undefined };
   });
 }
 
@@ -167,7 +172,7 @@ export function setupZeros({ subject: { scenario }, tested: { programs } }: Tall
     const { host, ending, isTotal } = loop;
     const where = name === host ? "" : ` on ${isTotal ? "all hosts" : host}`;
     const text = `${name} stayed down${where} even without faults: its last start ${howEnded(ending)}; check its arguments and environment`;
-    return [{ name, text, fails: isTotal || scenario.procfile !== undefined, isProven: true }];
+    return [{ name, text, isOpen: isTotal || scenario.procfile !== undefined, isProven: true }];
   });
 }
 
@@ -180,7 +185,7 @@ export function workZeros({ faults, programs }: Tested): Zero[] {
   if (!hasWorked || !hasStruck || programs.some(({ hasMetFault }) => hasMetFault)) return [];
   const text =
     "no fault met any work, because all claims and I/O of the programs came before the first fault or after the last; code takes no simulated time, so spread the work with timers, or move the faults";
-  return [{ name: "work", text, fails: false }];
+  return [{ name: "work", text, isOpen: false }];
 }
 
 const DISK_ERRORS: Readonly<Record<string, string>> = {
@@ -198,7 +203,7 @@ export function diskZeros({ subject: { scenario }, tested: { faults, programs } 
     if (code === undefined || struck === 0) return [];
     if (programs.some(({ diskErrors }) => diskErrors?.includes(code))) return [];
     const text = `no write of a program met a ${name} fault; write more often, or make the faults longer`;
-    return { name, text, fails: false };
+    return { name, text, isOpen: false };
   });
 }
 
@@ -216,7 +221,7 @@ export function verdictZeros({ subject: { scenario }, tested }: Tally): Zero[] {
   if (hasJudge || !hasTraffic || programs.some(({ said }) => said > 0)) return [];
   const text =
     "only crashes were looked for, because there is no property and no program made a claim; add a property, or let the built-in client judge with --ports, --write and --read";
-  return [{ name: "properties", text, fails: false }];
+  return [{ name: "properties", text, isOpen: false }];
 }
 
 /** The assertions of programs that must be true in some run, and were in none. A longer check may reach them, so they only warn. */
@@ -227,39 +232,34 @@ export function assertionZeros({ runs, assertions = [], unreadAssertion }: Teste
     .map(({ type, message, place }) => ({
       name: message,
       text: `${type} "${message}"${place && ` at ${place}`} was never ${type === "Sometimes" ? "true" : "reached"} in ${when}`,
-      fails: false,
+      isOpen: false,
     }));
   if (unreadAssertion === undefined) return zeros;
   const text = `an assertion was not judged, because it is not valid JSON or has no known type: ${unreadAssertion}`;
-  return [{ name: "assertions", text, fails: false }, ...zeros];
+  return [{ name: "assertions", text, isOpen: true }, ...zeros];
 }
 
 /** Runs in which the built-in client could not tell whether all writes were kept. */
 export function workloadZeros({ runs, workload }: Tested): Zero[] {
   if (workload === undefined || workload.onlyReads) return [];
-  const { audited, silent, unclear, limit, commands } = workload;
+  const { audited, unclear, limit, commands } = workload;
   const why =
     limit ?? "no write was confirmed, reads got no clear reply, or the faults ended too late";
   const doubt = `${unclear}, and that write is gone. It does not count as lost, because no write with such a reply was read back`;
   const text = `in ${runs - audited} of ${counted(runs, "run")} a loss could not be ruled out, because ${why}`;
   return [
-    ...(audited === runs ? [] : [{ name: "writes", text, fails: audited === 0 }]),
-    ...(unclear === undefined ? [] : [{ name: "replies", text: doubt, fails: false }]),
+    ...(audited === runs ? [] : [{ name: "writes", text, isOpen: audited === 0 }]),
+    ...(unclear === undefined ? [] : [{ name: "replies", text: doubt, isOpen: true }]),
     ...(commands?.succeeded === 0
       ? [
           {
             name: "operate",
             text: `no call of operate succeeded, of ${commands.calls}; the first failed with "${commands.error}"`,
-            fails: false,
+            isOpen: true,
           },
         ]
       : []),
     ...(workload.transactions ? transactionZeros(workload.transactions, runs) : []),
-    ...silent.map((name) => ({
-      name,
-      text: `${name} gave no reply at the end of a run, while other servers did`,
-      fails: false,
-    })),
   ];
 }
 
@@ -268,16 +268,16 @@ function transactionZeros(counts: TestedTransactions, runs: number): Zero[] {
   const why = error === "" ? "" : `; transact threw ${printable(error)}`;
   const name = "transactions";
   if (committed === 0)
-    return [{ name, text: `no transaction committed, and ${aborted} aborted${why}`, fails: true }];
+    return [{ name, text: `no transaction committed, and ${aborted} aborted${why}`, isOpen: true }];
   const unused = servers.filter((host) => !committers.includes(host));
   const unread = `in ${runs - audited} of ${counted(runs, "run")} a lost commit could not be ruled out, because not all lists were read after the faults`;
   return [
     ...unused.map((host) => ({
       name,
       text: `no transaction committed at ${host}, so its isolation is not tested${why}`,
-      fails: true,
+      isOpen: true,
     })),
-    ...(audited >= runs ? [] : [{ name, text: unread, fails: audited === 0 }]),
+    ...(audited >= runs ? [] : [{ name, text: unread, isOpen: audited === 0 }]),
   ];
 }
 
@@ -294,21 +294,20 @@ export function serverZeros({ runs, workload }: Tested, drilled: readonly string
     const advice =
       'check its addresses, and that it retries its join or starts late enough ("sleep 4 &&" in a Procfile)';
     const text = `${name} took no part ${when}: it showed no new write (${printable(evidence)}), and exchanged no data with the servers that did; ${advice}`;
-    return { name, text, fails: false };
+    return { name, text, isOpen: false };
   });
 }
 
 /** The addons of Node that only compute. Any other addon is stopped, which leaves its run without a verdict. */
 export function addonZeros({ tested, subject: { scenario } }: Tally): Zero[] {
-  if (scenario.allowUntested?.includes("addons")) return [];
+  if (scenario.allowUntested?.includes(REAL_ADDONS)) return [];
   return tested.programs.flatMap(({ name, addons = [], fileAddons = [] }) =>
     addons
       .filter((addon) => !fileAddons.includes(addon))
       .map((addon) => ({
-        // Advice to allow "addons" would also switch off the guard for all others.
         name: "computing-addons",
         text: `${name} loaded the addon ${addon}, whose own calls are not simulated; --native tests it too`,
-        fails: false,
+        isOpen: false,
       })),
   );
 }
@@ -324,7 +323,7 @@ export function historyZeros({
 }: Tally): Zero[] {
   if (histories === null) return [];
   const { decided, undecided, succeeded, reads } = histories;
-  const zero = (text: string, fails: boolean) => [{ name: "histories", text, fails }];
+  const zero = (text: string, isOpen: boolean) => [{ name: "histories", text, isOpen }];
   if (decided === 0 && undecided > 0) {
     const advice = "use fewer clients or more keys";
     return zero(`no client history was decided within the search limit; ${advice}`, runs > 1);

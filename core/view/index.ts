@@ -120,6 +120,7 @@ export { applyRecord } from "./fold.js";
 export type { FoldRecord } from "./fold-record.js";
 export { downtimeAt } from "./fold-units.js";
 export { HostNames, headerHosts } from "./host-names.js";
+export { judgementText, propertyRows, verdictHead, verdictLine } from "./judgement.js";
 export { LiveView } from "./live-view.js";
 export {
   claimsOf,

@@ -7,7 +7,7 @@ import {
   whyNoStagedFaults,
 } from "../scenario/index.js";
 
-/** The name with which `--allow-untested` keeps a moving outage from ending processes, because it ends several at once. */
+/** The name with which `--accept` keeps a moving outage from ending processes, because it ends several at once. */
 export const ALL_AT_ONCE = "all-at-once";
 
 /** The first of so many seeds keeps the usual faults. The number is odd, because the file systems take turns. */
@@ -20,7 +20,7 @@ export function whyNoMovingOutage(
 ): string | null {
   const reason = whyNoStagedFaults(scenario);
   if (reason !== null) return reason;
-  if (scenario.allowUntested?.includes("moving-outage")) return "it is allowed as untested";
+  if (scenario.allowUntested?.includes("moving-outage")) return "accept names it";
   if (peers.length < 2) return "no servers replicate";
   return scenario.workload?.maxWrites === undefined ? null : "the client has too few writes";
 }

@@ -109,7 +109,7 @@ export class Item {
     this.findings.add("warning", this.object.position(this.path), found, expected, advice);
   }
 
-  /** Unlike a warning about the input, a gap is in the report, and fails a strict check. */
+  /** Unlike a warning about the input, a gap is in the report, and leaves the check without a verdict. */
   gap(sentence: string): void {
     this.findings.gaps.add(sentence);
   }

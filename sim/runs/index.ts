@@ -74,6 +74,7 @@ export {
   JudgedRun,
   type JudgeOptions,
   judge,
+  lacksIn,
   type RunEnd,
   type RunVerdict,
   type Strike,

@@ -1,4 +1,5 @@
 import type { Diagnostic, NodeIndex, Parsed } from "../../core/kernel/index.js";
+import { REAL_ADDONS, withAccepted } from "./accepted.js";
 import { failedIn } from "./file-error.js";
 import { type PlacedUnit, unitsOfCloudConfig, warnOfImages } from "./resolve/check-programs.js";
 import { checkUnitFile } from "./resolve/check-texts.js";
@@ -157,7 +158,8 @@ function resolve(
   // Plugins may add names, which are checked when they are loaded.
   const invariants = raw.plugins.length === 0 ? options.invariants : undefined;
   const { bugs, ...skipped } = resolveChecks(source, raw, names, invariants);
-  return {
+  const allowUntested = [...raw.allow_untested, ...(raw.real_addons ? [REAL_ADDONS] : [])];
+  const scenario: Scenario = {
     orrery: SCENARIO_VERSION,
     name: raw.name,
     about: raw.about.trim(),
@@ -200,7 +202,7 @@ function resolve(
     safeguards,
     bugs,
     ...resolvePlugins(raw, includes, options.file),
-    ...(raw.allow_untested.length === 0 ? {} : { allowUntested: raw.allow_untested }),
+    ...(allowUntested.length === 0 ? {} : { allowUntested }),
     ...skipped,
     clients,
     probe: raw.probe ?? null,
@@ -228,6 +230,7 @@ function resolve(
     ...(raw.quiet_time === undefined ? {} : { quietTime: raw.quiet_time }),
     ...resolveKubernetes(source, raw, hosts, names, includes),
   };
+  return withAccepted(scenario, raw.accept);
 }
 
 function resolveWithoutEtcd(

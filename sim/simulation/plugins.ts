@@ -18,6 +18,7 @@ import {
   pluginSpecOf,
   readVerbatim,
   type Scenario,
+  withAccepted,
 } from "../scenario/index.js";
 import { programsStartedIn } from "./daemons.js";
 import { hasPath, loadProgram, notePath, programFilesOf } from "./programs.js";
@@ -110,7 +111,11 @@ function examine(scenario: Scenario, plugins: readonly PluginSpec[]): Parsed<Sce
   if (problem !== null) return { ok: false, diagnostics: [problem] };
   return {
     ok: true,
-    value: scenario,
+    value: withAccepted(
+      scenario,
+      scenario.allowUntested ?? [],
+      Object.keys(combinePlugins(pluginsOf(scenario)).invariants),
+    ),
     warnings: plugins.flatMap((spec) => unusedIn(scenario, spec)),
   };
 }

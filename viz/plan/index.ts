@@ -2,7 +2,6 @@
 export { capacityText } from "./capacity-text.js";
 export { drainAnswer, drainText, type InputRemarks } from "./drain-text.js";
 export { fitted } from "./fitted.js";
-export { judgementText } from "./judgement-text.js";
 export { lostVolumesText } from "./loss-text.js";
 export { capacityPage, drainPage, rolloutPage } from "./page/index.js";
 export { limitText, NO_MEMBERS, rolloutText } from "./rollout-text.js";

@@ -4,9 +4,9 @@ import type { Report } from "./data.js";
 import { paragraph, type TextOptions, tonerOf } from "./layout.js";
 import { healthVerdict, scenarioVerdict, summary } from "./text.js";
 
-/** The size of a terminal, less the lines of the command and of the next prompt. */
+/** The size of a terminal, less the lines of the command, the verdict and the next prompt. */
 const WIDTH = 80;
-const HEIGHT = 22;
+const HEIGHT = 21;
 
 /** What the first screen of a run shows besides its report. */
 export interface FirstScreen extends TextOptions {

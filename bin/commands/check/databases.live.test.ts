@@ -47,7 +47,7 @@ describe.skipIf(whyNot("databases"))("a Procfile without a line for its database
       folder,
       `orrery run --procfile Procfile --database redis ${client} --faults none -q --out r.orlog`,
     );
-    expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
+    expect([code, out]).toEqual([0, expect.stringMatching(/^Passed: no write was lost/)]);
     const server = '--plugin "$(command -v redis-server)" --plugin /bin/sh';
     expect(await shellIn(folder, `orrery verify r.orlog ${server}`)).toMatchObject({ code: 0 });
   });
@@ -79,6 +79,6 @@ test.skipIf(!IS_FULL || whyNot("databases"))(
       folder,
       `orrery run --procfile stack.yaml ${databases} ${client} --faults none -q`,
     );
-    expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
+    expect([code, out]).toEqual([0, expect.stringMatching(/^Passed: no write was lost/)]);
   },
 );

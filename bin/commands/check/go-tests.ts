@@ -20,7 +20,7 @@ function subjectOf(folder: string, flags: Options, skipped: readonly string[] = 
   const skips = skipped.map((name) => `-test.skip=^${name}$`);
   const words = [
     ...wordsOfPrograms({ ...withoutSecrets(flags), goTest: folder }),
-    ...(flags.allowUntested ?? []).flatMap((name) => ["--allow-untested", name]),
+    ...(flags.accept ?? []).flatMap((name) => ["--accept", name]),
     ...skips.map((word) => `--arg=${word}`),
   ];
   return {

@@ -64,7 +64,7 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
       violated: null,
       untested: [expect.stringMatching(/^TestNeedsAChild/)],
     });
-    expect(await check(`${good} --allow-untested TestNeedsAChild`)).toMatchObject({ code: 0 });
+    expect(await check(`${good} --accept TestNeedsAChild`)).toMatchObject({ code: 0 });
     expect(await check("--seeds 1 --arg=-test.run=None")).toMatchObject({ code: 3 });
   });
 
@@ -80,7 +80,7 @@ describe.skipIf(whyNot("go") !== null)("with Go programs", () => {
         1,
         /started at stuck_test.go:20; a goroutine that has ended took that lock at stuck_test.go:19/,
       ],
-      ["Unlock --allow-untested TestBadUnlock", 0, /warning: TestBadUnlock/],
+      ["Unlock --accept TestBadUnlock", 0, /warning: TestBadUnlock/],
       ["Atomics", 1, /--switches all/],
       ["Good", 0, /warning: TestGoodLeak .* chan send at stuck_test.go:35/],
       ["Leak --env ORRERY_LEAKS=fail", 1, /wait for ever/],

@@ -8,6 +8,7 @@ import {
   gapsIn,
   type ListedFinding,
   machineWarnings,
+  openProperty,
   type SubjectReport,
   saveDisks,
   saveTrace,
@@ -61,11 +62,15 @@ export interface Reporting {
   readonly grace: Grace;
   /** With `--go-test`: whether any package has a test that passed. */
   readonly hasPassedTest: boolean;
+  /** False if the check has found the routes by itself. */
+  readonly areRoutesChosen: boolean;
 }
 
 const NO_FAILURE = { failure: null, stories: [], reproduce: null } as const;
 
 const NO_FILES = { written: null, log: null, files: [] } as const;
+
+const NO_TIME_FOR_FAULTS = "the time was too short for a fault; raise --for";
 
 const CUT_SHORT =
   "The interruption left no time to run the failure again, so its story or its files are missing. The command above repeats it.";
@@ -96,7 +101,7 @@ export async function reportOn(
     findings,
     warnings: [
       ...told.warnings,
-      ...entryWarnings(row, flags.accept ?? [], flags.trial !== undefined),
+      ...entryWarnings(row, subject.scenario.allowUntested ?? [], flags.trial !== undefined),
     ],
     ...((row.deploy ?? row.drills) && { drilled: [...deployRows(row, findings), ...drilled] }),
   };
@@ -138,26 +143,23 @@ async function reportOnFailure(
   const recorded =
     out === undefined || recording === undefined ? NO_FILES : writeLogOnly(out, recording);
   if (failure === null && flags.goTest !== undefined && row.doubts === null && !signal.aborted) {
-    const gaps = testGaps(tally.tested, flags.allowUntested ?? [], reporting.hasPassedTest);
+    const gaps = testGaps(tally.tested, flags.accept ?? [], reporting.hasPassedTest);
     return { ...row, name, ...NO_FAILURE, ...NO_FILES, ...gaps };
   }
   if (failure === null) {
     const hadNoFault = runners.realTime?.totals.faults === 0 && !signal.aborted;
     const gaps = await gapsIn(row, {
       extent: signal.aborted ? "interrupted" : "complete",
-      allowed: flags.allowUntested,
-      howToAllow: (what) => `pass --allow-untested ${shellLine(what)}`,
+      areRoutesChosen: reporting.areRoutesChosen,
+      howToAccept: (what) => `pass --accept ${shellLine(what)}`,
     });
-    const untested = [
-      ...(hadNoFault ? ["the time was too short for a fault; raise --for"] : []),
-      ...gaps.untested,
-    ];
-    return { ...row, name, ...NO_FAILURE, ...recorded, ...gaps, untested };
+    const ofTime = hadNoFault ? [openProperty("faults", NO_TIME_FOR_FAULTS, scenario)] : [];
+    return { ...row, name, ...NO_FAILURE, ...recorded, ...gaps, open: [...ofTime, ...gaps.open] };
   }
   await loadCode(scenario);
-  const untested = runners.again === null || signal.aborted ? [] : await unrepeatedIn(row);
-  if (untested.length > 0)
-    return { ...row, name, ...NO_FAILURE, ...NO_FILES, untested, warnings: [] };
+  const unrepeated = runners.again === null || signal.aborted ? [] : await unrepeatedIn(row);
+  const open = unrepeated.map((text) => openProperty(failure.first.name, text));
+  if (open.length > 0) return { ...row, name, ...NO_FAILURE, ...NO_FILES, open, warnings: [] };
   // A scenario file has no place for properties, and `--program` has no such file.
   const hasFile =
     flags.properties === undefined && !inputOf(flags).hasPrograms && !isProperty(failure.first);
@@ -223,7 +225,7 @@ async function reportOnFailure(
     name,
     failure,
     reproduce,
-    untested,
+    open,
     warnings: machineWarnings(tally.tested.programs),
   };
   if (out === undefined || source === undefined) {

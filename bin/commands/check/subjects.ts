@@ -12,7 +12,7 @@ import { refusePrograms } from "../../flags/program.js";
 import { openWithProperties } from "../../flags/properties.js";
 import {
   CHANGES,
-  excusedPrograms,
+  changeWords,
   loadCode,
   readScenario,
   type ScenarioFlags,
@@ -46,8 +46,8 @@ export async function openSubjects(
   const words = [
     ...(input.hasPrograms ? wordsOfPrograms(withoutSecrets(flags, scenario)) : [path ?? ""]),
     ...modules.flatMap((module) => ["--properties", module]),
-    ...wordsOf({ ...VARIANTS, ...CHANGES }, flags),
-    ...excusedPrograms(scenario, flags).flatMap((name) => ["--allow-untested", name]),
+    ...wordsOf(VARIANTS, flags),
+    ...changeWords(scenario, flags),
   ];
   const file = flags.procfile ?? flags.compose ?? flags.butane;
   const versions = (file === undefined ? (flags.programs ?? []) : [{ ...flags, file }]).map(
@@ -75,9 +75,10 @@ async function openSuite(
   paths: readonly string[],
   flags: ScenarioFlags,
 ): Promise<readonly NamedSubject[]> {
-  const entries = paths.flatMap((path) => openEntries(path, flags));
-  for (const { scenario } of entries) await loadCode(scenario);
-  return entries;
+  const loaded: NamedSubject[] = [];
+  for (const entry of paths.flatMap((path) => openEntries(path, flags)))
+    loaded.push({ ...entry, scenario: await loadCode(entry.scenario) });
+  return loaded;
 }
 
 /**

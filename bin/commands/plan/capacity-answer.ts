@@ -19,7 +19,8 @@ import {
   PACKINGS,
   type Packing,
 } from "../../../core/operate/capacity/index.js";
-import { capacityPage, capacityText, fitted, judgementText } from "../../../viz/plan/index.js";
+import { judgementText } from "../../../core/view/index.js";
+import { capacityPage, capacityText, fitted } from "../../../viz/plan/index.js";
 import { accept } from "../../flags/scenario.js";
 import { saveOutput } from "../../output/index.js";
 import { type DataFlags, dataText } from "../../terminal/data.js";

@@ -23,15 +23,9 @@ import {
   withTimeLimit,
   withWaits,
 } from "../../../core/models/kubernetes/index.js";
-import { printable } from "../../../core/view/index.js";
+import { judgementText, printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
-import {
-  drainPage,
-  drainText,
-  fitted,
-  type InputRemarks,
-  judgementText,
-} from "../../../viz/plan/index.js";
+import { drainPage, drainText, fitted, type InputRemarks } from "../../../viz/plan/index.js";
 import { refuseIn } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";

@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { type JudgedProperty, judgeProperties } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import type { Limit, RolloutForecast } from "../../../core/operate/plan/index.js";
+import { judgementText } from "../../../core/view/index.js";
 import {
   FINDABLE,
   type Findable,
@@ -22,7 +23,7 @@ import {
   type Span,
   YEARS,
 } from "../../../sim/scenario/index.js";
-import { judgementText, rolloutPage, rolloutText } from "../../../viz/plan/index.js";
+import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { readMeasured } from "../../flags/durations.js";
 import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";

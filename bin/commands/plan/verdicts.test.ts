@@ -90,6 +90,12 @@ const INPUTS = {
     ),
   ),
   nothing: {},
+  scenario: {
+    "s.yaml": "orrery: 1\nname: s\nduration: 1m\nhosts: [{ name: h, os: { version: 1.0.0 } }]",
+  },
+  "node list": {
+    "nodes.txt": "NAME   STATUS   ROLES    AGE   VERSION\nn1     Ready    <none>   1d    v1.34.0\n",
+  },
   podless: cluster(...hosts()),
   members: { "hosts.csv": TABLE },
   table: { "hosts.csv": TABLE.replaceAll("yes", "no") },
@@ -212,6 +218,8 @@ test.each<[string, keyof typeof INPUTS, RegExp]>([
   ["capacity --packing best-fit", "healthy", /--packing.*scheduler/],
   ["drain --context none --as csv", "nothing", /--as.*no file is read/],
   ["capacity --columns cpu=nosuch", "healthy", /--columns.*have no columns/],
+  [`${ROLLOUT} --columns name=box`, "scenario", /--columns.*has no columns/],
+  [`${ROLLOUT} --columns name=box`, "node list", /--columns.*are fixed/],
 ])("plan %s is refused for the input %j", async (words, input, reason) => {
   // No kubectl may be asked, even if the refusal is missing.
   vi.stubEnv("PATH", at("nowhere"));

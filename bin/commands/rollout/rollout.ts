@@ -168,7 +168,7 @@ Exit codes:
   0  all hosts are done; without --apply, each code is that of the rehearsal
   1  halted: a host failed or is unreachable, or the quorum, a group or a drain blocked the rollout
   2  refused: invalid input, another driver or update agent, or hosts that differ from the rehearsal
-  4  aborted in the web interface, or hosts are left out: by the waves, for a newer release, or by --accept unknown
+  3  aborted in the web interface, or hosts are left out: by the waves, for a newer release, or by --accept unknown
   129, 130, 143  interrupted
 
 Examples:

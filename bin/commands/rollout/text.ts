@@ -29,7 +29,7 @@ const ENDINGS = {
   done: "passed",
   halted: "failed",
   refused: EXIT.badInput,
-  stopped: 4,
+  stopped: "unknown",
 } as const;
 
 export const endingOf = ({ outcome }: Pick<RolloutEnded, "outcome">): Ending => ENDINGS[outcome];

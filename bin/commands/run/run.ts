@@ -7,15 +7,18 @@ import {
   requestLines,
   serverZeros,
   storyLines,
-  testGaps,
   testLines,
   trialRunLines,
   whyUnjudgedInRun,
-  writesSentence,
 } from "../../../check/report/index.js";
 import { mayAuditEarly, withAuditAt } from "../../../check/search/index.js";
-import { LogEncoder, type LogRecord, type Micros } from "../../../core/kernel/index.js";
-import { printable } from "../../../core/view/index.js";
+import {
+  type Judgement,
+  LogEncoder,
+  type LogRecord,
+  type Micros,
+} from "../../../core/kernel/index.js";
+import { judgementText, printable, verdictHead, verdictLine } from "../../../core/view/index.js";
 import { drawFaultPlan } from "../../../sim/faults/index.js";
 import { whyNeverQuiet } from "../../../sim/quiet/index.js";
 import {
@@ -23,22 +26,21 @@ import {
   type Broken,
   createSimulation,
   keepHeapSmall,
-  limitIn,
   NOTHING_TESTED,
   type Property,
   type RunOrigin,
   runHeader,
-  type TestedRequests,
   WatchedRun,
 } from "../../../sim/runs/index.js";
 import {
+  acceptedInRuns,
   DEPLOY,
   hasTrials,
   type Scenario,
   WORTH_SLEEPING,
   withNextOnly,
 } from "../../../sim/scenario/index.js";
-import type { RunObserver, RunSummary } from "../../../sim/simulation/index.js";
+import type { RunObserver } from "../../../sim/simulation/index.js";
 import { EngineError, latestEndOf, strideOf } from "../../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
@@ -71,6 +73,7 @@ import { commandLine } from "../../terminal/invocation.js";
 import { listGroups, listScenarios } from "./list.js";
 import { diallerOfApiIn, prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
+import { judgementOfRun } from "./verdict.js";
 
 /** The options of `orrery run`. */
 interface RunFlags extends Omit<Options, "json">, PlanFlags, DataFlags {
@@ -94,7 +97,7 @@ export async function run(command: Command): Promise<void> {
     await runAndReport(paths[0], withKeptFailure(flags), command);
   } catch (error) {
     if (!(error instanceof EngineError)) refuseMistake(error);
-    console.error("No verdict, because Orrery itself failed:");
+    console.error("Could not tell (runs): Orrery itself failed:");
     for (const line of error.message.split("\n")) console.error(`  ${printable(line)}`);
     conclude("unknown");
     process.exit();
@@ -181,50 +184,66 @@ async function runAndReport(
   const summary = simulation.finish();
   progress.done();
   const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
-  // What else breaks after Orrery has ended a program, or in servers that don't work without faults, shows nothing.
-  const isVoid = limit !== undefined || (unfit !== undefined && Boolean(watched?.monitor.broken));
-  const hasFailed = summary.verdict === "violated" || Boolean(watched?.monitor.broken);
-  interruption.finish(isVoid ? "unknown" : hasFailed ? "failed" : "passed");
   // What went into a pipe cannot be replayed or indexed.
   const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);
-  const { out: _, ...unsaved } = flags;
   if (unfit !== undefined && watched?.monitor.broken) watched.monitor.broken = unfit;
   const broken = scenario.workload === undefined ? null : (watched?.monitor.broken ?? null);
   const sum = log.sum();
-  const [audit] = hasTrials(scenario) ? facts(timeline, ["program.audited"]) : [];
-  const trials = audit && auditOfFact(audit.data);
+  const [audited] = facts(timeline, ["program.audited"]);
+  const audit = audited && auditOfFact(audited.data);
+  const trials = hasTrials(scenario) ? audit : undefined;
+  const savedAs = isSaved ? flags.out : undefined;
   const [requests] =
     watched?.judges.flatMap(({ tested }) => tested?.rollouts?.requests ?? []) ?? [];
-  if (limitIn(trials) !== undefined) conclude("unknown");
+  const value = reportOf(timeline, {
+    wall,
+    events: summary.events,
+    commandLine,
+    ...(sum !== null && { sum }),
+    ...(savedAs !== undefined && { path: savedAs }),
+  });
+  const heeded = acceptedInRuns(scenario, flags.accept);
+  const judgement = judgementOfRun({
+    simulation,
+    summary,
+    report: value,
+    watched,
+    properties: properties ?? [],
+    audit,
+    unfit,
+    doubtOfVersion: whyCommandProvesNoFix(typed, scenario),
+    // An options file serves a whole check, so most of its names are not about one run.
+    accepted: flags.optionsFile
+      ? []
+      : (flags.accept ?? []).filter((name) => !heeded.includes(name)),
+  });
+  interruption.finish(judgement.verdict);
+  const ofRun = {
+    /** The answer, as the exit codes 0, 1 and 3 give it, with the properties that decide it. */
+    judgement,
+    /** In a rehearsal, the requests of the built-in client. */
+    requests,
+  };
+  if (flags.json === true) printData({ ...value, ...ofRun }, flags);
   // The report would blame the program for being down after Orrery has ended it.
-  if (limit !== undefined && flags.json !== true)
-    console.log(`No verdict, because ${printable(limit.detail)}`);
-  else if (watched !== null && flags.goTest !== undefined && flags.json !== true)
-    reportTests(watched);
-  else if (broken !== null && flags.json !== true && flags.verbose !== true)
-    reportServers(
-      origin,
-      broken,
-      reportOf(timeline, {
-        commandLine,
-        ...(sum !== null && { sum }),
-        ...(isSaved && flags.out !== undefined && { path: flags.out }),
-      }),
-      { requests, records },
-    );
-  else if (trials !== undefined && flags.json !== true && flags.verbose !== true) {
-    const tail =
-      isSaved && flags.out !== undefined
-        ? reportTail(reportOf(timeline, { commandLine, path: flags.out }))
-        : [];
-    console.log([...trialRunLines(trials), ...tail].join("\n"));
-  } else {
-    const [writes] = watched?.judges.flatMap(({ tested }) => tested?.workload ?? []) ?? [];
-    if (writes && !writes.onlyReads && broken === null && !trials && !flags.json)
-      console.log(`${writesSentence(writes)}\n`);
-    if (requests && !flags.json) console.log(`${requestLines(requests).join("\n")}\n`);
-    report(timeline, summary, isSaved ? flags : unsaved, { wall, sum, requests }, command);
+  else if (limit !== undefined) console.log(judgementText(judgement));
+  else if (watched !== null && flags.goTest !== undefined) reportTests(watched, judgement);
+  else if (broken !== null && flags.verbose !== true)
+    printAfter(judgement, [
+      ...storyOfServers(origin, broken, records),
+      ...(requests && !broken.needsNoFault ? ["", ...requestLines(requests)] : []),
+      ...reportTail(value),
+    ]);
+  else if (trials !== undefined && flags.verbose !== true)
+    printAfter(judgement, [
+      ...trialRunLines(trials),
+      ...(savedAs === undefined ? [] : reportTail(value)),
+    ]);
+  else {
+    console.log(judgementText(judgement));
+    if (requests) console.log(`${requestLines(requests).join("\n")}\n`);
+    report(timeline, value, flags, command);
   }
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path ?? "", flags);
@@ -237,12 +256,7 @@ async function runAndReport(
       console.error(`note: ${line}`);
   if (watched !== null) warnOfIdleServers(watched, scenario);
   for (const line of notes?.lines(watched?.monitor.broken != null) ?? []) console.error(line);
-  const hasPassed = summary.verdict === "held" && !process.exitCode;
-  const doubt = hasPassed ? whyCommandProvesNoFix(typed, scenario) : null;
-  if (doubt !== null) {
-    console.error(printable(`No verdict, because ${doubt}`));
-    conclude("unknown");
-  }
+  const hasPassed = judgement.verdict === "passed";
   const note = (hasPassed && noteOnSavedCommand(typed, scenario)) || noteOnDate(typed, scenario);
   if (note !== null) console.error(note);
   if (flags.out !== undefined && isSaved) indexLog(flags.out);
@@ -290,49 +304,36 @@ async function compareWithOriginal(
   process.stdout.write(`\n${title}\n${text}`);
 }
 
+/** Prints an answer that is the verdict's reason itself, so that it goes on in the verdict's line. */
+function printAfter(judgement: Judgement, [first, ...rest]: readonly string[]): void {
+  console.log([`${verdictHead(judgement)}: ${first}`, ...rest].join("\n"));
+}
+
 /** The hosts of Go's tests are of no interest, so this takes the place of the report. */
-function reportTests({ monitor, judges }: WatchedRun): void {
+function reportTests({ monitor, judges }: WatchedRun, judgement: Judgement): void {
   const tested = { ...NOTHING_TESTED, runs: 1, ...judges[0]?.tested };
-  const { untested } = testGaps(tested, ["unsimulated"], monitor.broken !== null);
-  console.log(
-    [
-      ...(monitor.broken?.detail.split("\n") ?? []).map(printable),
-      ...testLines(tested),
-      ...untested,
-    ].join("\n"),
-  );
-  if (untested.length > 0) conclude("unknown");
+  const [, ...output] = monitor.broken?.detail.split("\n") ?? [];
+  console.log([verdictLine(judgement), ...output.map(printable), ...testLines(tested)].join("\n"));
 }
 
 /** The same story as `check` tells. The tables of hosts need `--verbose`. */
-function reportServers(
-  origin: RunOrigin,
-  first: Broken,
-  report: Report,
-  { requests, records }: Pick<Measured, "requests"> & { readonly records: LogRecord[] | undefined },
-): void {
+function storyOfServers(origin: RunOrigin, first: Broken, records?: LogRecord[]): string[] {
   if (first.needsNoFault) {
     const [cause = "", ...evidence] = first.detail.split("\n").map(printable);
-    console.log([cause, ...evidence.map((line) => `  ${line}`), ...reportTail(report)].join("\n"));
-    return;
+    return [cause, ...evidence.map((line) => `  ${line}`)];
   }
   const { plan = drawFaultPlan(origin.scenario, origin.seed) } = origin;
-  const finding = findingOf({
-    ...origin,
-    plan,
-    first,
-    broken: [first.name],
-    faultsDrawn: plan.faults.length,
-    minimal: false,
-    units: [],
-    ...(records && { evidence: { records, disks: [], trace: [], waits: [] } }),
-  });
-  console.log(
-    [
-      ...storyLines(finding),
-      ...(requests ? ["", ...requestLines(requests)] : []),
-      ...reportTail(report),
-    ].join("\n"),
+  return storyLines(
+    findingOf({
+      ...origin,
+      plan,
+      first,
+      broken: [first.name],
+      faultsDrawn: plan.faults.length,
+      minimal: false,
+      units: [],
+      ...(records && { evidence: { records, disks: [], trace: [], waits: [] } }),
+    }),
   );
 }
 
@@ -356,7 +357,6 @@ function reportProperties(
   const unjudged = properties.map((each, i) =>
     tested[i] ? whyUnjudgedInRun(each, tested[i], simulation.scenario) : null,
   );
-  if (unjudged.some((why) => why !== null)) conclude("unknown");
   const text = propertyLines(properties, monitor, unjudged);
   if (json === true) process.stderr.write(text);
   else process.stdout.write(text);
@@ -368,39 +368,10 @@ const SLICE_MS = 50;
 /** Simulated time between two looks at the real clock, in µs. */
 const STEP = 250_000;
 
-/** What a run has found out beside its log. */
-interface Measured {
-  /** The real time that it took, in µs. */
-  readonly wall: number;
-  /** The checksum of its log. */
-  readonly sum: string | null;
-  readonly requests: TestedRequests | undefined;
-}
-
-function report(
-  timeline: Timeline,
-  summary: RunSummary,
-  flags: RunFlags,
-  { wall, sum, requests }: Measured,
-  command: Command,
-): void {
-  const { events } = summary;
-  const context = {
-    wall,
-    events,
-    ...(sum === null ? {} : { sum }),
-    commandLine,
-    ...(flags.out === undefined ? {} : { path: flags.out }),
-  };
-  const value = reportOf(timeline, context);
+function report(timeline: Timeline, value: Report, flags: RunFlags, command: Command): void {
   const colour = wantsColour(process.stdout);
   const isBrief = flags.brief ?? (process.stdout.isTTY === true && flags.verbose !== true);
-  const ofRehearsal = requests && {
-    /** In a rehearsal, the requests of the built-in client. */
-    requests,
-  };
-  if (flags.json === true) printData({ ...value, ...ofRehearsal }, flags);
-  else if (!isBrief) {
+  if (!isBrief) {
     const hidesOs =
       (flags.procfile ?? flags.compose ?? flags.manifests ?? flags.ports) !== undefined &&
       !flags.rollout;

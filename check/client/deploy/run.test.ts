@@ -410,12 +410,11 @@ describe("a migration", () => {
       { starts: { new: [ALTER, "SELECT 1 ⇒ dirty"] }, write: only("new", "500 oops") },
       "dirty",
     ],
-  ])("that is killed only warns if the service then %s", async (_, script, why) => {
-    const { outcome, marks, warnings } = await drill({ workload, ...script });
-    expect([outcome, marks]).toEqual(["right", "warned"]);
-    expect(warnings).toMatchObject([
-      { what: `after a was killed after db had executed "${ALTER}", ${why}` },
-    ]);
+  ])("that is killed fails if the service then %s", async (_, script, why) => {
+    const { outcome, marks, failures } = await drill({ workload, ...script });
+    expect([outcome, marks]).toEqual(["wrong", "failed"]);
+    expect(failures).toMatchObject([{ cause: `a was killed after db had executed "${ALTER}"` }]);
+    expect(JSON.stringify(failures)).toContain(why);
   });
 });
 

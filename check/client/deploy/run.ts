@@ -183,7 +183,7 @@ export class Deploy {
 
   #nameUntestedTables(hasRolledBack: boolean): void {
     const tables = this.#migrations.untested(hasRolledBack);
-    // Only these can the user reach, with --tests. So only these fail a strict check.
+    // Only these can the user reach, with --tests. So only these leave the check without a verdict.
     for (const [table] of this.#migrations.untested(false))
       this.#gaps.push(`the migration of the table ${table} met no row; fill it with --tests`);
     if (!this.#migrations.hasSeenSql && (this.#migrates || this.#wire.statementCount > 0))
@@ -251,8 +251,9 @@ export class Deploy {
       this.#fail(name, failure, cause, target === "old" ? [NO_ROLLBACK] : [], change.isOfStep);
       return false;
     }
-    const warnings = [this.#platform.warning, await look?.(), witness.warning].filter(Boolean);
-    if (warnings.length > 0) this.#warn(name, warnings.join("; "), cause);
+    const changes = [await look?.(), witness.warning].filter(Boolean);
+    const warnings = [this.#platform.warning, ...changes].filter(Boolean);
+    if (warnings.length > 0) this.#warn(name, warnings.join("; "), cause, changes.length > 0);
     else
       this.#rows.push({
         name,
@@ -308,9 +309,9 @@ export class Deploy {
     });
   }
 
-  #warn(name: string, text: string, cause: string): void {
+  #warn(name: string, text: string, cause: string, mayBeMeant: boolean): void {
     const finding = this.#findingOf(name, text, cause);
-    this.#findings.warnings.push(finding);
+    this.#findings.warnings.push({ ...finding, ...(mayBeMeant && { mayBeMeant }) });
     this.#rows.push({ name, outcome: "passed", text: finding.what, isWarning: true });
   }
 
@@ -363,14 +364,10 @@ export class Deploy {
     if (problem?.kind === "unknown") noVerdict(problem.what);
     if (kills.left > 0)
       this.#gaps.push(`${counted(kills.left, "further write")} of the migration got no kill`);
-    const { error } = this.#migrations.refused ?? {};
     const { warning } = this.#witness;
-    // An operator can finish a migration by hand, but cannot bring a confirmed write back.
-    if (problem?.kind === "lost") this.#fail(KILLED, problem, kills.cause, []);
-    else if (problem !== undefined)
-      this.#warn(KILLED, `after ${kills.cause}, ${error ?? problem.what}`, problem.what);
+    if (problem !== undefined) this.#fail(KILLED, problem, kills.cause, []);
     else if (warning !== undefined)
-      this.#warn(KILLED, `after ${kills.cause}, ${warning}`, client.hide(warning));
+      this.#warn(KILLED, `after ${kills.cause}, ${warning}`, client.hide(warning), true);
     else
       this.#rows.push({
         name: KILLED,

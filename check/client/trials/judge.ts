@@ -23,6 +23,8 @@ export interface Problem {
   readonly isFinal?: true;
   /** A view or a new request gets 5xx or no reply. That is wrong whichever views one chooses. */
   readonly isOutage?: boolean;
+  /** The service has replied, but has not confirmed a new request. */
+  readonly isRefusal?: boolean;
   readonly found?: State;
   readonly allowed?: readonly State[];
   /** A request that shows it, with its reply. */
@@ -231,7 +233,8 @@ export class Judge {
     const name = driver.nameOf(step);
     if (!reply?.isConfirmed) {
       const evidence = reply ? driver.describe({ request: name, reply }) : undefined;
-      return { what: `a new ${name} fails`, evidence, isOutage: isServerError(statusOf(reply)) };
+      const isOutage = isServerError(statusOf(reply));
+      return { what: `a new ${name} fails`, evidence, isOutage, isRefusal: !isOutage };
     }
     const what = `a new ${name} has another result than usual`;
     return this.#wrongState(

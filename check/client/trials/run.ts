@@ -81,9 +81,7 @@ async function tryStart(
 ): Promise<AuditResult> {
   const { kills, left, failure, obstacle } = await killFirstStarts(driver, lives, range, isOverdue);
   if (obstacle !== undefined) return notWorking(lives, obstacle);
-  const findings = failure
-    ? { [driver.requests.areChosen ? "failures" : "warnings"]: [failure] }
-    : {};
+  const findings = failure ? { failures: [failure] } : {};
   return resultOf({ ...NO_TRIALS, start: { kills, left }, ...findings });
 }
 
@@ -178,13 +176,15 @@ function gapsOf(
   driver: Driver,
   { comparer, usuals }: Learned,
   { skipped }: Judge,
-): Pick<TrialsResult, "varying" | "gaps"> {
+): Pick<TrialsResult, "varying" | "gaps" | "hasUnseenStatements"> {
   const { client, requests } = driver;
   const viewOf = (view: number): string => `"${client.hide(requests.views[view] ?? "")}"`;
   const isOpaque = usuals.some(({ points }) =>
     points.some(({ statement }) => statement.text === "encrypted data"),
   );
+  const unseen = unseenSqlite(usuals.flatMap(({ points }) => points));
   return {
+    ...(unseen.length > 0 && { hasUnseenStatements: true }),
     varying: [...new Set([...comparer.varying.map(varyingName), ...requests.ignore])].map(
       client.hide,
     ),
@@ -198,7 +198,7 @@ function gapsOf(
         ([view, count]) =>
           `${viewOf(view)} was skipped after ${count} failed ${count === 1 ? "request" : "requests"}, which gave no id. Add a view of a list, which shows what they left behind`,
       ),
-      ...unseenSqlite(usuals.flatMap(({ points }) => points)),
+      ...unseen,
       ...(isOpaque
         ? ["TLS hides some statements, so their trials are coarse; turn it off for the check"]
         : []),

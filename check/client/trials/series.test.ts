@@ -87,7 +87,7 @@ test.each<[string, Parameters<typeof seriesAfter>[0], object]>([
   ],
   ["a single trial need not repeat", { problems: [WRONG], isAlone: true }, { failures: 1 }],
   ["a warning need not repeat", { problems: [WARNING] }, { warnings: 1 }],
-  ["a view that nobody has chosen gives a warning", { areChosen: false }, { warnings: 1 }],
+  ["a view that nobody has chosen fails as well", { areChosen: false }, { failures: 1 }],
   [
     "an outage fails with any view, even if it heals",
     { problems: [OUTAGE, OUTAGE], areChosen: false, healsAfterMinutes: 1 },
@@ -101,6 +101,11 @@ test.each<[string, Parameters<typeof seriesAfter>[0], object]>([
     "a wait for a reply gets no time to heal",
     { healsAfterMinutes: 1, fault: "silence" },
     { failures: 1 },
+  ],
+  [
+    "a refusal of a request that nobody has chosen is a warning",
+    { areChosen: false, problems: [], recovery: { ...WRONG, isFinal: true, isRefusal: true } },
+    { warnings: 1, isBroken: true },
   ],
   [
     "a run may skip the time to heal",

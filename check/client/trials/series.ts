@@ -81,8 +81,11 @@ export class Series {
     return this.#mayFail(problem) && !hasHealed;
   }
 
-  #mayFail({ isOutage, isWarning }: Problem): boolean {
-    return !isWarning && (this.driver.requests.areChosen || isOutage === true);
+  /** If the check has found the requests by itself, a refusal may only show that it has lost its session. */
+  #mayFail({ isOutage, isRefusal, isWarning }: Problem): boolean {
+    const { client, requests } = this.driver;
+    const mayLackSession = isRefusal === true || client.replay?.obstacle !== undefined;
+    return !isWarning && (requests.areChosen || isOutage === true || !mayLackSession);
   }
 
   /** @param waits - whether to see if the problem lasts. Further executions would change the views, so that cannot be done later */
@@ -191,7 +194,7 @@ export class Series {
       if (!hasGrown) continue;
       const what = `${driver.nameOf(attempt.trial.step)} was confirmed, and took effect again minutes later`;
       const finding = this.#findingOf(attempt, { what, found, allowed: [state] });
-      return this.#add(driver.requests.areChosen ? this.failures : this.warnings, finding);
+      return this.#add(this.failures, finding);
     }
   }
 

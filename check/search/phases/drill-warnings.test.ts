@@ -21,7 +21,6 @@ test.each([
   [{ resumedAt: 1, complaint: "web printed it", workers: ["worker"] }, undefined],
   [{ exit: "web ended", needless: { count: 1 } }, /^web ended; it recovered only because/],
   [{ leftDown: "worker is not restarted", exit: "worker ended" }, /^worker is not restarted$/],
-  [{ stopped: [{ host: "worker", dependency: "db" }] }, /^worker used db regularly before/],
   [
     { needless: { count: 2, reply: '"500"', kind: "error" } },
     /^2 writes got "500" .*test a connection/,

@@ -31,12 +31,9 @@ const REMEDIES = {
 const RACING: readonly DrillEvent["kind"][] = ["late", "replacement", "reboot"];
 
 /** What users or operators would notice, although the service has recovered. The worst comes first; undefined if there is nothing. */
-export function harmIn({ leftDown, exit, stopped = [], needless }: Aftermath): string | undefined {
+export function harmIn({ leftDown, exit, needless }: Aftermath): string | undefined {
   if (leftDown !== undefined) return leftDown;
   if (exit !== undefined) return `${exit}; it recovered only because it was restarted`;
-  const [first] = stopped;
-  if (first !== undefined)
-    return `${first.host} used ${first.dependency} regularly before, and never again; connect again after an error or a timeout`;
   if (needless === undefined) return undefined;
   return `${counted(needless.count, "write")} got ${needless.reply} although all servers were up${REMEDIES[needless.kind]}`;
 }

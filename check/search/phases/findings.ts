@@ -17,7 +17,7 @@ export interface CheckFinding {
   readonly name: string;
   /** Of a warning: the name that a failure in the same drill or trial has. */
   readonly plainName?: string;
-  /** A warning fails the check only with `--strict`. */
+  /** A warning is harm that has healed, and changes no verdict. */
   readonly level: "failure" | "warning";
   /** The phase that has found it. `kept` repeats the failures of `--failures`. */
   readonly phase: "kept" | "drills" | "trials" | "seeds" | "sweep";

@@ -41,7 +41,7 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
     writeFileSync(at("Procfile"), "app: sh -c './crashes asserts; sleep 99'");
     const run = ["run", "--procfile", at("Procfile"), "--faults", "none"];
     expect((await orrery(...run)).code).toBe(1);
-    expect((await orrery(...run, "--allow-untested", "crashes")).code).toBe(0);
+    expect((await orrery(...run, "--accept", "crashes")).code).toBe(0);
   });
 });
 

@@ -64,7 +64,7 @@ describe.skipIf(whyNot("cc") ?? whyNot("go"))("the engine of a line", () => {
       }).listen(5000);`,
     );
     const { text } = await orrery("run", "node early.cjs", "--faults", "none");
-    expect(text).toMatch(/No write was lost.*early.cjs ran natively, because its addon/s);
+    expect(text).toMatch(/no write was lost.*early.cjs ran natively, because its addon/s);
     expect(existsSync(at("written-by-addon"))).toBe(false);
   });
 
@@ -74,7 +74,7 @@ describe.skipIf(whyNot("cc") ?? whyNot("go"))("the engine of a line", () => {
     file("Procfile", "web: sleep 99");
     const words = "check --procfile Procfile --ports 5000 --client client.cjs".split(" ");
     const { out } = await spawned(PROGRAM[0], [PROGRAM[1], ...words, ...ONE_SEED], folder).ended;
-    expect(out).toMatch(/No verdict.*addon.node, which could reach .* through fopen/s);
+    expect(out).toMatch(/Could not tell.*addon.node, which could reach .* through fopen/s);
     expect(existsSync(at("written-by-addon"))).toBe(false);
   });
 

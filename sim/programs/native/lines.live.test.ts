@@ -48,7 +48,7 @@ describe.skipIf(whyNot("cc"))("a native line", () => {
 
   test("beyond a limit gets no verdict and no blame", async () => {
     const { out } = await orrery("check", "--program", at("unruly"), "--arg", "forks", "--no-etcd");
-    expect(out).toMatch(/No verdict.*limit of 256 processes/s);
+    expect(out).toMatch(/Could not tell.*limit of 256 processes/s);
     expect(out).not.toContain("reproduce");
   });
 

@@ -50,6 +50,8 @@ describe.skipIf(whyNot("go"))("a select that spins until a timer fires", () => {
     const option = /--spin-at \S+/.exec(first.text)?.[0].split(" ") ?? ["no option"];
     expect((await run("1s", ...option)).hash).toBe(first.hash);
     expect((await orrery("verify", at("run.orlog"), "--plugin", at("spinner"))).code).toBe(0);
-    expect((await run("1h", ...option)).text).toMatch(/No verdict.*20 simulated seconds.*main.go/);
+    expect((await run("1h", ...option)).text).toMatch(
+      /Could not tell.*20 simulated seconds.*main.go/,
+    );
   });
 });

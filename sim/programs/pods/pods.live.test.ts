@@ -101,7 +101,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     const { code, out } = await orrery("run -q", objects, `${STORE} --out pods.orlog`);
     expect([code, out]).toEqual([
       0,
-      expect.stringMatching(/^No write was lost.*db has only one replica/s),
+      expect.stringMatching(/^Passed: no write was lost.*db has only one replica/s),
     ]);
     const log = readFileSync(at("pods.orlog"), "utf8");
     expect(log).toMatch(/hello db-0 0 2002 fast \$\{KUBERNETES_default.login.password\} 6379/);

@@ -98,21 +98,21 @@ fs.appendFileSync(dir + "/other.jsonl", broken + "\\n");`;
 
 test("a check warns of the assertions that no run made true, and the device is no point of I/O", async () => {
   const warnings = catchWarnings();
-  const tested = await check(MIXED, { allow_untested: ["idle Reachable"] });
+  const tested = await check(MIXED, { accept: ["idle Reachable"] });
   expect(warnings()).toEqual([
     'Always "idle Always" at app.mjs:7 was never reached in any of 2 runs',
     'Sometimes "idle Sometimes" at app.mjs:7 was never true in any of 2 runs',
   ]);
   expect(tested.assertions?.at(-1)).toMatchObject({ message: "flips", reached: 2, satisfied: 2 });
   expect(tested.programs[0]?.points).toBeUndefined();
-  await check(MIXED, { allow_untested: ["assertions"] });
+  await check(MIXED, { accept: ["assertions"] });
   expect(warnings()).toEqual([]);
 });
 
-test("a check warns of an assertion that it cannot read", async () => {
-  const warnings = catchWarnings();
-  await check('report("Reachable", "met"); fs.appendFileSync(path, broken.slice(0, 30) + "\\n")');
-  expect(warnings()).toEqual([expect.stringContaining("an assertion was not judged")]);
+test("a check cannot tell if it cannot read an assertion", async () => {
+  await expect(
+    check('report("Reachable", "met"); fs.appendFileSync(path, broken.slice(0, 30) + "\\n")'),
+  ).rejects.toThrow(/^Could not tell: an assertion was not judged/);
 });
 
 test.each([

@@ -39,6 +39,7 @@ export function factOfAudit(audit: AuditResult): Fields {
     case "unknown":
     case "lost":
     case "unavailable":
+    case "left-behind":
     case "stale":
       return { ...audit };
   }

@@ -93,7 +93,7 @@ interface ReadsAudit extends AfterFaults {
 }
 
 /** The fate of the confirmed writes. */
-export type WritesAudit = NoLoss | Lost | Unavailable | Stale;
+export type WritesAudit = NoLoss | Lost | Unavailable | LeftBehind | Stale;
 
 interface OfWrites extends AfterFaults {
   /** The hosts to blame; without a failure, the hosts that did not reply. */
@@ -135,6 +135,11 @@ export interface Unavailable extends OfWrites, NodeLines {
   readonly lastReply?: string;
   /** Present if the connections between the servers show the cause. */
   readonly outage?: OutageCause;
+}
+
+/** The service is back, but one of its servers gives no reply, or no longer uses its dependency. */
+interface LeftBehind extends OfWrites {
+  readonly outcome: "left-behind";
 }
 
 /** A replica has never caught up. */

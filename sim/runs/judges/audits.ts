@@ -16,6 +16,7 @@ const VIOLATED: Partial<Record<AuditResult["outcome"], string>> = {
   lost: "no confirmed write is lost",
   unavailable: SERVES_AGAIN,
   unserved: ANSWERS_AGAIN,
+  "left-behind": "each server recovers",
   stale: "each replica catches up",
   wrong: "each request ends as it does without faults",
   unfit: WORKS_WITHOUT_FAULTS,

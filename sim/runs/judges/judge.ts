@@ -215,13 +215,8 @@ export class JudgedRun {
     if (simulation.at >= simulation.endsAt) found.programs.finish(simulation.at);
     const findings = found.summary();
     const whole = simulation instanceof Simulation ? simulation : null;
-    const unseenUnits = whole?.expectations.unseenUnits ?? [];
+    const { unseenUnits, standIns } = lacksIn(simulation);
     const { workload } = simulation.scenario;
-    const standIns = new Set(
-      (whole?.hosts ?? [])
-        .flatMap((host) => host.standIns ?? [])
-        .flatMap((one) => standInWords(one)?.text ?? []),
-    );
     const lastWord = property === null ? null : found.programs.lastWordBy(property.at);
     const failed = summary === null ? findings.broken.length > 0 : summary.verdict === "violated";
     const { made, moves } = this.#faults;
@@ -248,7 +243,7 @@ export class JudgedRun {
         (workload?.purpose || isDrill || workload?.trial) && { audit: found.audit }),
       reached: summary?.reached ?? [],
       ...(unseenUnits.length === 0 ? {} : { unseenUnits }),
-      ...(standIns.size === 0 ? {} : { standIns: [...standIns] }),
+      ...(standIns.length === 0 ? {} : { standIns }),
       ...(watched === null ? {} : { coverage: watched.monitor.coverage }),
       tested: {
         runs: 1,
@@ -395,4 +390,17 @@ class Findings implements RunObserver {
       undecided: this.isHistoryDecided === false,
     };
   }
+}
+
+/** The units in expectations that no host has had, and in words what the hosts have had in place of a real program. */
+export function lacksIn(run: Run): {
+  readonly unseenUnits: readonly string[];
+  readonly standIns: readonly string[];
+} {
+  // A world of daemons alone has neither units nor an OS.
+  if (!(run instanceof Simulation)) return { unseenUnits: [], standIns: [] };
+  const standIns = run.hosts
+    .flatMap((host) => host.standIns ?? [])
+    .flatMap((one) => standInWords(one)?.text ?? []);
+  return { unseenUnits: run.expectations.unseenUnits, standIns: [...new Set(standIns)] };
 }

@@ -18,6 +18,8 @@ export interface TrialFinding {
   readonly row?: string;
   /** With `row`: whether a command that runs before a server has failed. */
   readonly isOfStep?: boolean;
+  /** Of a warning with `row`: the next version shows other data, which only the user can tell from a loss. */
+  readonly mayBeMeant?: true;
   /** What went wrong, in one line. */
   readonly what: string;
   /** The fault or the race, with its statement and the user's line. */

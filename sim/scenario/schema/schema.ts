@@ -413,6 +413,8 @@ const runFields = {
     ),
 };
 
+const nameList = z.array(text).max(1_000).default([]);
+
 /** Rare keys of a run. They come last, because a message lists only the first keys. */
 const rareFields = {
   plugins: z
@@ -422,18 +424,15 @@ const rareFields = {
     .describe(
       "JavaScript modules in the scenario's folder, with daemons and invariants of your own",
     ),
-  skip_invariants: z
-    .array(text)
-    .max(1_000)
-    .default([])
-    .describe("Names of invariants that are not checked"),
-  allow_untested: z
-    .array(text)
-    .max(1_000)
-    .default([])
-    .describe(
-      "What a check may leave untested: kinds of faults, file names of programs, names of properties, work, histories, upgrades or rollbacks",
-    ),
+  accept: nameList.describe(
+    "Broken or open properties that don't change the verdict, by the names that a check gives. An invariant named here is not checked",
+  ),
+  real_addons: z
+    .boolean()
+    .default(false)
+    .describe("Whether addons of Node may use your real files and servers"),
+  skip_invariants: nameList.describe("Files of 0.8.0 and before have it. Use accept"),
+  allow_untested: nameList.describe("Files of 0.8.0 and before have it. Use accept"),
   start: startSchema
     .optional()
     .describe("The state in which the run begins. Default: new hosts boot for the first time"),

@@ -4,11 +4,10 @@ import type {
   DomainLosses,
   Unplaced,
 } from "../../../core/operate/capacity/index.js";
-import { counted, namesText } from "../../../core/view/index.js";
+import { counted, namesText, propertyRows, verdictLine } from "../../../core/view/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import { capacityRows, capacityTitle, misfitRows, remarksOn, why } from "../capacity-text.js";
 import { drainRows, nodesOf, VERDICTS } from "../drain-text.js";
-import { propertyRows, verdictLine } from "../judgement-text.js";
 import { poolCells } from "../sizing-text.js";
 import { hostUse, partsKey } from "./host-use.js";
 import { note, rowsList } from "./rows.js";

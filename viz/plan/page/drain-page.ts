@@ -1,5 +1,6 @@
 import type { Judgement } from "../../../core/kernel/index.js";
 import type { DrainForecast } from "../../../core/models/kubernetes/index.js";
+import { propertyRows, verdictLine } from "../../../core/view/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import {
   assumptionRows,
@@ -13,7 +14,6 @@ import {
   workloadRows,
   worstFirst,
 } from "../drain-text.js";
-import { propertyRows, verdictLine } from "../judgement-text.js";
 import { rowsList } from "./rows.js";
 
 /** Returns an HTML file with the answer of `orrery plan drain` for every node. @param origin - inputs, command and version */

@@ -1,8 +1,7 @@
 import type { Judgement } from "../../../core/kernel/index.js";
 import type { RolloutForecast } from "../../../core/operate/plan/index.js";
-import { counted } from "../../../core/view/index.js";
+import { counted, propertyRows, verdictLine } from "../../../core/view/index.js";
 import { date, type Html, type PageSection, page, plain, tag } from "../../page/index.js";
-import { propertyRows, verdictLine } from "../judgement-text.js";
 import { rolloutRows, spanText, withoutSkipped } from "../rollout-text.js";
 import { answer, bestPolicies, comparison } from "./answer.js";
 import { completionBars, exposurePlot } from "./compare.js";

@@ -5,6 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { REAL_ADDONS } from "../../../scenario/index.js";
 import { kept, outside, type Process, replace, turn } from "../../runtime/index.js";
 import { reachOf } from "./addon-reach.js";
 
@@ -47,13 +48,13 @@ const reachAt = (path: string): string | null =>
 function stopUnlessHarmless(process: Process, path: string): void {
   const { run, host, unit, node } = process;
   const reach = reachAt(path);
-  if (reach === null || run.simulation.scenario.allowUntested?.includes("addons")) return;
+  if (reach === null || run.simulation.scenario.allowUntested?.includes(REAL_ADDONS)) return;
   const file = nameOf(path);
   run.record(host, "program.addon", { unit, file, hasFiles: true, isStopped: true });
   run.violate(
     "program-limit",
     `${host} loads the addon ${file}, which could reach your real files and servers through ${reach}. It was stopped. ` +
-      "Only a native program on Linux (--native) can test it. Allow addons as untested to let it use your real machine",
+      "Only a native program on Linux (--native) can test it. --real-addons lets it use your real machine",
     node,
   );
   stopped.add(process);

@@ -91,7 +91,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
   test.runIf(IS_FULL)("a request that only a real kubelet serves leaves no verdict", async () => {
     const { code, out } = await run(`kubectl get --raw ${POD}/log`, ["get"], "--api");
     const limit =
-      /^No verdict, because web asked the API to get pods\/web-\S+\/log .* do not serve log/;
+      /^Could not tell \(\w+\): web asked the API to get pods\/web-\S+\/log .* do not serve log/;
     expect([code, out]).toEqual([3, expect.stringMatching(limit)]);
   });
 

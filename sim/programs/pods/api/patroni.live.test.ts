@@ -23,7 +23,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("patroni"))("three pods of Patron
 
   test("lose no write in a rollout, and fail over within 10 s", async () => {
     const { code, out } = await shellIn(folder, `${RUN} --manifests db.yaml --require outage=10s`);
-    expect([code, out]).toEqual([0, expect.stringMatching(/^No write was lost/)]);
+    expect([code, out]).toEqual([0, expect.stringMatching(/^Passed: no write was lost/)]);
   });
 
   test.runIf(IS_FULL).each([

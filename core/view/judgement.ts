@@ -3,8 +3,8 @@ import {
   type Judgement,
   VERDICT_WORDS,
   verdictOfProperty,
-} from "../../core/kernel/index.js";
-import { labelled, printable } from "../../core/view/index.js";
+} from "../kernel/index.js";
+import { labelled, printable } from "../text/words/index.js";
 
 type Row = readonly [label: string, text: string];
 
@@ -15,16 +15,22 @@ const namesOf = (properties: readonly JudgedProperty[]): string =>
 const deciding = ({ properties, verdict }: Judgement): JudgedProperty[] =>
   properties.filter((each) => !each.isAccepted && verdictOfProperty(each) === verdict);
 
-/** The first line of an answer. A pass says all that holds. Other verdicts name the properties that decide, and give the first reason. */
-export function verdictLine(judgement: Judgement): string {
+/** The words with which an answer begins: the verdict, and the names of the properties that decide it or, in a pass, that are accepted. */
+export function verdictHead(judgement: Judgement): string {
   const { properties, verdict } = judgement;
-  const details = [...new Set(deciding(judgement).map(({ detail }) => detail))];
   const word = VERDICT_WORDS[verdict];
-  if (verdict !== "passed")
-    return printable(`${word} (${namesOf(deciding(judgement))}): ${details[0]}`);
+  if (verdict !== "passed") return printable(`${word} (${namesOf(deciding(judgement))})`);
   const accepted = properties.filter(({ isAccepted }) => isAccepted);
-  const except = accepted.length === 0 ? "" : ` (accepted: ${namesOf(accepted)})`;
-  return printable(`${word}${except}: ${details.join("; ") || "nothing else was judged"}`);
+  return accepted.length === 0 ? word : printable(`${word} (accepted: ${namesOf(accepted)})`);
+}
+
+/** The first line of an answer. A pass says all that holds, and other verdicts give the first line of the first reason. */
+export function verdictLine(judgement: Judgement): string {
+  const details = [...new Set(deciding(judgement).map(({ detail }) => detail))];
+  const [reason = "nothing was judged"] = details[0]?.split("\n") ?? [];
+  const text =
+    judgement.verdict === "passed" ? details.join("; ") || "nothing else was judged" : reason;
+  return `${verdictHead(judgement)}: ${printable(text)}`;
 }
 
 /** The findings that the first line has no room for. Properties with the same finding share a row. */
@@ -49,6 +55,6 @@ export function propertyRows(judgement: Judgement): Row[] {
   return rows.map(([label, text]) => [label, printable(text)]);
 }
 
-/** The lines with which each plan begins in the terminal. */
+/** The lines with which an answer begins in the terminal. */
 export const judgementText = (judgement: Judgement): string =>
   [verdictLine(judgement), ...labelled(propertyRows(judgement))].join("\n");

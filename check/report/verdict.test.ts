@@ -1,27 +1,47 @@
 import { expect, test } from "vitest";
-import { type CheckReport, outcomeOf } from "./report.js";
+import { NOTHING_TESTED } from "../../sim/runs/index.js";
+import type { CheckReport } from "./check-report.js";
+import { judgementOf, outcomeOf } from "./verdict.js";
 
 function row({ runs = 100, sometimes = [] as string[], reached = [] as string[] } = {}) {
   const situations = new Map(reached.map((name) => [name, 1]));
   return {
     failure: null,
     findings: [],
-    untested: [],
+    doubts: null,
+    open: [],
     warnings: ["a warning"],
-    tally: { runs, situations, subject: { scenario: { sometimes } } },
+    tally: {
+      runs,
+      situations,
+      tested: NOTHING_TESTED,
+      subject: { scenario: { sometimes, expect: [] } },
+    },
   };
 }
 
-const FAILED = { ...row(), failure: {} };
-const UNTESTED = { ...row(), untested: ["no fault has struck"] };
+const FINDING = { name: "db is killed", level: "failure", text: "a loss", isAccepted: false };
+const GAP = { name: "crash", state: "open", detail: "no fault has struck" };
+const FAILED = { ...row(), failure: {}, findings: [FINDING] };
+const UNTESTED = { ...row(), open: [GAP] };
 const sometimes = ["a", "b"];
 
 test.each<[string, string, object]>([
   ["nothing to report", "passed", {}],
   ["one failure among passes and gaps", "failed", { rows: [row(), UNTESTED, FAILED] }],
   ["a failure before an interrupt", "failed", { rows: [FAILED], interrupted: true }],
-  ["a warning and --strict", "failed", { isStrict: true }],
-  ["no warning and --strict", "passed", { isStrict: true, rows: [{ ...row(), warnings: [] }] }],
+  [
+    "an accepted failure",
+    "passed",
+    { rows: [{ ...row(), findings: [{ ...FINDING, isAccepted: true }] }] },
+  ],
+  [
+    "harm that has healed",
+    "passed",
+    { rows: [{ ...row(), findings: [{ ...FINDING, level: "warning" }] }] },
+  ],
+  ["an accepted gap", "passed", { rows: [{ ...row(), open: [{ ...GAP, isAccepted: true }] }] }],
+  ["no run at all", "untested", { rows: [row({ runs: 0 })] }],
   ["one gap among passes", "untested", { rows: [row(), UNTESTED] }],
   ["a gap before an interrupt", "untested", { rows: [UNTESTED], interrupted: true }],
   ["an interrupt", "interrupted", { kind: "suite", rows: [row({ runs: 0 })], interrupted: true }],
@@ -47,4 +67,13 @@ test.each<[string, string, object]>([
 ])("a check with %s has the outcome %j", (_, outcome, fields) => {
   const report = { kind: "one", rows: [row()], interrupted: false, failed: -1, ...fields };
   expect(outcomeOf(report as unknown as CheckReport)).toBe(outcome);
+});
+
+test("a search that a failure has ended claims nothing else", () => {
+  const statesOf = (only: object) => {
+    const report = { kind: "one", rows: [only], interrupted: false, failed: -1 };
+    return judgementOf(report as never).properties.map(({ name, state }) => `${name} ${state}`);
+  };
+  expect(statesOf(FAILED)).toEqual(["db is killed broken"]);
+  expect(statesOf(UNTESTED)).toEqual(["crash open", "invariants held"]);
 });

@@ -1,0 +1,163 @@
+/** One table: each command that judges, on a healthy, a harmful and an unreadable input. */
+import { readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { LogDecoder, LogEncoder, VERDICT_WORDS } from "../../core/kernel/index.js";
+import { budget, list, nodes, pods } from "../commands/plan/testing/cluster.js";
+import { scratch } from "../testing/program.js";
+import { warmOrrery as orrery } from "../testing/reused.js";
+
+const { at, file } = scratch();
+
+const scenario = (name: string, rest: string) =>
+  file(
+    `${name}.yaml`,
+    `orrery: 1\nname: ${name}\nduration: 1m\nhosts: [{ group: h, count: 3, os: { version: 1.0.0 } }]\n${rest}`,
+  );
+const UNIT = 'units: { web.service: "[Service]\\nExecStart=/bin/web" }\n';
+const SCENARIOS = [
+  scenario("healthy", "expect: [{ hosts_on: 1.0.0, count: all }]"),
+  scenario("harmful", `${UNIT}expect: [{ unit: web.service, active: 1 }]`),
+  // The name is misspelt, so no host has that unit.
+  scenario("unreadable", `${UNIT}expect: [{ unit: wbe.service, active: 0 }]`),
+];
+
+const SERVER = [
+  "--procfile",
+  "sample:server",
+  "--write",
+  "PUT /{key} {value}",
+  "--read",
+  "GET /{key}",
+];
+const SERVERS = [
+  [...SERVER, "--ports", "5000", "--env", "SYNC=1"],
+  [...SERVER, "--ports", "5000"],
+  [...SERVER, "--ports", "5001"],
+];
+
+const dump = (name: string, ...items: object[]) =>
+  file(`${name}.json`, JSON.stringify(list(...nodes(3), ...items)));
+const DUMPS = [
+  dump("healthy", ...pods("web", [1, 2]), budget("web", { minAvailable: 1 })),
+  dump("harmful", ...pods("web", [1, 2]), budget("web", { minAvailable: 2 })),
+  dump("unreadable", ...pods("web", [1, 2], { finalizers: ["example.com/hold"] })),
+];
+
+const CASES = [
+  ["healthy", 0, "passed"],
+  ["harmful", 1, "failed"],
+  ["unreadable", 3, "unknown"],
+] as const;
+const STATES = { passed: "held", failed: "broken", unknown: "open" };
+const ONE_SEED = ["-n", "1", "-w", "1"];
+const LOSS = "[{at: 5s, for: 1s, kind: crash, host: store, lose_unsynced: 100%}]";
+
+describe.each<[string, string[], (string | string[])[]]>([
+  ["check of a scenario", ["check", ...ONE_SEED], SCENARIOS],
+  ["check of servers", ["check", "-n", "2", "-w", "1", "--no-shrink"], SERVERS],
+  ["run of a scenario", ["run", "-q"], SCENARIOS],
+  ["run of servers", ["run", "-q", "--fault-plan", LOSS, "--audit-at", "8s"], SERVERS],
+  ["plan rollout", ["plan", "rollout", "-n", "2", "-w", "1"], DUMPS],
+  ["plan capacity", ["plan", "capacity", "--down", "1"], DUMPS],
+  ["plan drain", ["plan", "drain"], DUMPS],
+])("%s", (_, command, inputs) => {
+  test.each(CASES.map((row, i) => [...row, inputs[i] ?? []] as const))(
+    "on %s input exits with %i, and each output says %s",
+    async (_, code, verdict, input) => {
+      const words = [command, input].flat();
+      const junit = command[0] === "check" ? ["--junit", at("junit.xml")] : [];
+      const text = await orrery(...words, ...junit);
+      const data = await orrery(...words, "--json");
+      const json = JSON.parse(data.out);
+      const { verdict: said, properties } = json.judgement ?? json;
+      expect([text.code, data.code, said], text.out + text.err).toEqual([code, code, verdict]);
+      expect(text.out).toMatch(new RegExp(`^${VERDICT_WORDS[verdict]}\\b`));
+      const deciding = properties.find(({ state }: { state: string }) => state === STATES[verdict]);
+      expect(text.out.split("\n")[0]).toContain(code === 0 ? "Passed" : deciding.name);
+      if (junit.length === 0) return;
+      const xml = readFileSync(at("junit.xml"), "utf8");
+      expect([xml.includes("<failure"), xml.includes("<error")]).toEqual([code === 1, code === 3]);
+    },
+  );
+});
+
+test.each(["check", "run"])("%s passes once its open property is accepted", async (verb) => {
+  const words = [verb, SCENARIOS[2] ?? "", ...(verb === "check" ? ONE_SEED : ["-q"])];
+  expect(await orrery(...words, "--accept", "wbe.service")).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^Passed \(accepted: wbe.service\)/),
+  });
+  expect((await orrery(...words, "--accept", "web.service")).code).toBe(3);
+});
+
+async function logOf(path = ""): Promise<string> {
+  const log = `${path}.orlog`;
+  await orrery("run", "-q", path, "--out", log, "--overwrite");
+  return log;
+}
+
+/** A log whose checksums are right, but in which one record is not that of the run. */
+function forged(log: string, creator?: { version: string; build: string }): string {
+  const [decoder, encoder] = [new LogDecoder(), new LogEncoder()];
+  const lines = readFileSync(log, "utf8").trimEnd().split("\n");
+  const changed = lines.map((line, i) => {
+    const decoded = Object(decoder.line(line));
+    if (i === 0) return encoder.header(decoded.header, creator ?? decoded.creator);
+    return encoder.record(i === 5 ? { ...decoded.record, host: "other" } : decoded.record);
+  });
+  return file(`forged-${creator?.version}.orlog`, changed.join(""));
+}
+
+const hosts = (name: string, rows: string) => [
+  "--simulate",
+  "--hosts",
+  file(`${name}.csv`, `name,member,status\n${rows}`),
+];
+
+/** These commands have words of their own for the three answers. */
+test.each<[string, string[], () => Promise<string[][]>]>([
+  [
+    "verify",
+    ["same", "differs", "other-version"],
+    async () => {
+      const log = await logOf(SCENARIOS[0]);
+      return [[log], [forged(log)], [forged(log, { version: "0.0.9", build: "0ldbu11d" })]];
+    },
+  ],
+  [
+    "compare",
+    ["same", "different", "unknown"],
+    async () => {
+      const crash = "faults: { plan: [{ at: 20s, for: 1s, kind: crash, host: h-1 }] }";
+      const log = await logOf(
+        scenario("reboots", `${crash}\ntimeline: [{ at: 25s, do: reboot, hosts: h-2 }]`),
+      );
+      const slow = file(
+        "slow.yaml",
+        readFileSync(at("reboots.yaml"), "utf8").replace("count: 3", "count: 3, boot: 5m"),
+      );
+      return [[log], [log, "--scenario", slow], [await logOf(SCENARIOS[0])]];
+    },
+  ],
+  [
+    "status",
+    ["ok", "warning", "unknown"],
+    async () => [
+      hosts("up", "a,yes,up\nb,yes,up\nc,yes,up"),
+      hosts("member", "a,yes,up\nb,yes,up\nc,yes,down"),
+      hosts("worker", "a,no,up\nb,no,down"),
+    ],
+  ],
+])("%s exits with 0, 1 and 3, and its JSON says %j", async (command, verdicts, inputs) => {
+  const found = [];
+  for (const words of await inputs()) {
+    const { code, out } = await orrery(command, ...words, "--json");
+    found.push([code, JSON.parse(out).verdict]);
+  }
+  expect(found).toEqual(CASES.map(([, code], i) => [code, verdicts[i]]));
+});
+
+test("a safeguard of etcd is refused for servers that run without it", async () => {
+  const { code, err } = await orrery("run", ...(SERVERS[0] ?? []), "--safeguard", "pre_vote=off");
+  expect([code, err]).toEqual([2, expect.stringMatching(/pre_vote=off, which changes nothing/)]);
+});

@@ -68,6 +68,8 @@ class LongestFirst extends BaseSequencer {
 const COMMON = {
   environment: "node",
   globalSetup: ["bin/testing/build.ts"],
+  // A cached module would import the build of an earlier run, if a killed run has left its folder behind.
+  fsModuleCache: false,
   server: { deps: { external: [BUILT_FILES] } },
   exclude: EXCLUDED,
   setupFiles: SETUP,

@@ -26,6 +26,8 @@ export default defineConfig({
       test: {
         name,
         globalSetup: ["bin/testing/build.ts"],
+        // As in vitest.config.ts, a cached module could import an earlier build.
+        fsModuleCache: false,
         server: { deps: { external: [BUILT_FILES] } },
         environment: "node",
         sequence: { groupOrder: groupOrder + 1 },

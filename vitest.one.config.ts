@@ -9,7 +9,6 @@ export default defineConfig({
     setupFiles: ["property-tests/testing/seed.ts"],
     isolate: false,
     maxWorkers: 1,
-    experimental: { fsModuleCache: true },
     testTimeout: 0,
     hookTimeout: 0,
   },

@@ -51,11 +51,11 @@ describe.skipIf(whyNot("databases"))("the upgrade of a Procfile", () => {
   });
 
   test.runIf(IS_FULL)(
-    "a migration in two commits gets a warning, and a table without rows is named",
+    "a migration in two commits fails, and a table without rows is named",
     async () => {
       checkouts(`${ADD}\n${RENAME}`, () => ({ Procfile: WEB }));
       const { out } = await orrery(`${CHECK} --env BUG=two-commits`);
-      expect(out).toMatch(/^warn +the migration is killed .*column "color" .*already exists/m);
+      expect(out).toMatch(/^FAIL +the migration is killed .*column "color" .*already exists/m);
       expect(out).toMatch(/^- +table invoices +not tested, because no request wrote a row/m);
     },
   );

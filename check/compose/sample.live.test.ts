@@ -55,7 +55,7 @@ describe.skipIf(whyNot("databases"))("the sample for Compose", () => {
       expect([code, out]).toEqual([
         1,
         expect.stringMatching(
-          /^the service does not recover.*\nweb lost its connection before "SET /,
+          /^Failed: the service does not recover.*\nweb lost its connection before "SET /,
         ),
       ]);
     },

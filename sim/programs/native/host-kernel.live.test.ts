@@ -99,6 +99,8 @@ describe.skipIf(whyNot("cc"))("the kernel of a host", () => {
     const requests = ["--ports", "80", "--write", "PUT /{key} {value}", "--read", "GET /{key}"];
     const options = ["--faults", "none", ...requests];
     const { out } = await orrery("run", "--procfile", procfile, ...options);
-    expect(out).toMatch(/^web dials the Unix socket socket, which is bound only on db\./);
+    expect(out).toMatch(
+      /^Could not tell \(runs\): web dials the Unix socket socket, which is bound only on db\./,
+    );
   });
 });

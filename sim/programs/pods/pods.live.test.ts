@@ -171,7 +171,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
     expect([code, out]).toEqual([
       1,
       expect.stringMatching(
-        /^draining .* still an endpoint, and the preStop hook of db .* no executable snooze/,
+        /^Failed \(.*\): draining .* still an endpoint, and the preStop hook of db .* no executable snooze/,
       ),
     ]);
   });
@@ -203,7 +203,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       expect([open.code, open.out]).toEqual([
         1,
         expect.stringMatching(
-          /^draining node-.* db has no disruption budget.*kured polled every 10.0 s/s,
+          /^Failed \(.*\): draining node-.* db has no disruption budget.*kured polled every 10.0 s/s,
         ),
       ]);
       expect((await shellIn(folder, "orrery verify kured.orlog")).code).toBe(0);
@@ -212,7 +212,7 @@ describe.skipIf(whyNot("databases"))("pods", () => {
       const { code, out } = await orrery("run -q", [...objects, budget], flags);
       expect([code, out]).toEqual([
         1,
-        expect.stringMatching(/^the rollout halted .* stays, because/),
+        expect.stringMatching(/^Failed \(.*\): the rollout halted .* stays, because/),
       ]);
     },
   );
@@ -231,7 +231,9 @@ describe.skipIf(whyNot("databases"))("pods", () => {
         ),
       ]);
       const [, words = ""] = /^reproduce:\n.*? (run .*)/m.exec(out) ?? [];
-      expect((await shellIn(folder, `orrery ${words} -q`)).out).toMatch(/^the write .* was lost/);
+      expect((await shellIn(folder, `orrery ${words} -q`)).out).toMatch(
+        /^Failed \(.*\): the write .* was lost/,
+      );
     },
   );
 

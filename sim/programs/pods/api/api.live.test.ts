@@ -84,8 +84,8 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("the real API", () 
   test.runIf(IS_FULL)("a request that no role allows is named as the cause", async () => {
     const { code, out } = await run(LABEL, ["get"], "--api");
     const cause =
-      /^Even without faults, web-\S+ is not ready, because the API forbade web to patch pods\/web-/;
-    expect([code, out]).toEqual([1, expect.stringMatching(cause)]);
+      /^Could not tell \(runs\): Even without faults, web-\S+ is not ready, because the API forbade web to patch pods\/web-/;
+    expect([code, out]).toEqual([3, expect.stringMatching(cause)]);
   });
 
   test.runIf(IS_FULL)("a request that only a real kubelet serves leaves no verdict", async () => {

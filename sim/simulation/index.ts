@@ -19,6 +19,7 @@ export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";
 export { EngineError, SharedActs } from "./program-acts.js";
 export {
   IO_AT_LOAD,
+  isBeyondSimulation,
   type ProgramAct,
   type ProgramInvariant,
   type ProgramReply,

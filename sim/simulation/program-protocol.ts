@@ -8,6 +8,10 @@ import type { Reach, VisitStep } from "./visit-protocol.js";
 /** The invariants that only the runtime of programs can see violated. */
 export type ProgramInvariant = "program-io" | "program-loop" | "program-limit";
 
+/** Whether a violation shows a limit of the simulation, and no fault of the program. Its run has no verdict. */
+export const isBeyondSimulation = (invariant: string | undefined): boolean =>
+  invariant === "program-io" || invariant === "program-limit";
+
 /** What users' programs do to a simulation. */
 export type ProgramAct =
   | { readonly kind: "send"; readonly node: NodeIndex; readonly packet: Packet }

@@ -41,7 +41,12 @@ import {
   withNextOnly,
 } from "../../../sim/scenario/index.js";
 import type { RunObserver } from "../../../sim/simulation/index.js";
-import { EngineError, latestEndOf, strideOf } from "../../../sim/simulation/index.js";
+import {
+  EngineError,
+  isBeyondSimulation,
+  latestEndOf,
+  strideOf,
+} from "../../../sim/simulation/index.js";
 import { compareLogs, formatComparison } from "../../../viz/analysis/compare/index.js";
 import { problemsIn, storyOf } from "../../../viz/analysis/incident/index.js";
 import { facts, Timeline } from "../../../viz/analysis/timeline/index.js";
@@ -183,7 +188,7 @@ async function runAndReport(
   }
   const summary = simulation.finish();
   progress.done();
-  const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
+  const limit = summary.violations.find(({ invariant }) => isBeyondSimulation(invariant));
   // What went into a pipe cannot be replayed or indexed.
   const isSaved = log.close() && !isStream(flags.out ?? "");
   const wall = Number((process.hrtime.bigint() - started) / 1000n);

@@ -1,4 +1,5 @@
 /** The named properties of one run, and the verdict that they give. */
+
 import {
   modelZeros,
   openProperty,
@@ -25,6 +26,7 @@ import {
 } from "../../../sim/runs/index.js";
 import { runsGoTests } from "../../../sim/scenario/index.js";
 import type { Run, RunSummary } from "../../../sim/simulation/index.js";
+import { isBeyondSimulation } from "../../../sim/simulation/index.js";
 import type { Report } from "../../../viz/report/index.js";
 
 /** A run that has ended. */
@@ -49,7 +51,7 @@ export function judgementOfRun(run: EndedRun): Judgement {
   const { summary, watched, unfit, doubtOfVersion, accepted } = run;
   const only = (detail: string): Judgement => judgeProperties([openProperty("runs", detail)]);
   // What else breaks after Orrery has ended a program, or in servers that don't work without faults, shows nothing.
-  const limit = summary.violations.find(({ invariant }) => invariant === "program-limit");
+  const limit = summary.violations.find(({ invariant }) => isBeyondSimulation(invariant));
   if (limit !== undefined) return only(limit.detail);
   if (unfit !== undefined && watched?.monitor.broken) return only(unfit.detail);
   if (summary.verdict === "violated" || watched?.monitor.broken)

@@ -61,6 +61,12 @@ test.each<[string, first: RunVerdict, seed: RunVerdict, RunVerdict]>([
     doubting("why", { limitedSeed: 1 }),
   ],
   [
+    "a seed that uses I/O which is not simulated proves nothing",
+    PASSED,
+    violating("program-io"),
+    doubting("why", { limitedSeed: 1 }),
+  ],
+  [
     "a gate that never passes does not blame the update",
     PASSED,
     violating(GATES_PASS),

@@ -19,6 +19,7 @@ import {
   type Scenario,
   type Workload,
 } from "../../../sim/scenario/index.js";
+import { isBeyondSimulation } from "../../../sim/simulation/index.js";
 
 /** Enough for a report of the bug. */
 const STACK_LINES_MAX = 6;
@@ -71,7 +72,7 @@ export function unlessLimited(verdict: RunVerdict, { programs }: Scenario): RunV
   // Without programs a check tests our models, so their crash is a finding. A plugin is the user's code.
   const isCrash =
     programs !== undefined && crash !== null && !/^(?:Error: )?PluginError: /.test(crash);
-  if (first === undefined || !(isCrash || first.name === "program-limit")) return verdict;
+  if (first === undefined || !(isCrash || isBeyondSimulation(first.name))) return verdict;
   const untested = isCrash ? crash.split("\n", STACK_LINES_MAX) : [first.detail];
   const doubts = { difference: null, untested, limitedSeed: seed, ...(isCrash && { isCrash }) };
   return { ...verdictOf(seed, null), events, ...(tested && { tested }), doubts };

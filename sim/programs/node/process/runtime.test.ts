@@ -355,7 +355,7 @@ test("a check refuses a program that cannot be loaded or only crashes", async ()
 });
 
 test("a scenario file names programs, which run in worker threads too", async () => {
-  file("process.env.NAME === 'app-1' && require('node:child_process').execSync('true')", "io.cjs");
+  file("require('node:assert').ok(process.env.NAME !== 'app-1', 'thrown by app-1')", "io.cjs");
   const text = String(one(join(folder, "io.cjs"))).replace(
     /"programs": .*/,
     '"programs": ["io.cjs"],',
@@ -363,7 +363,7 @@ test("a scenario file names programs, which run in worker threads too", async ()
   const { value: scenario } = loadScenario(file(text, "io.yaml")) as { value: Scenario };
   expect(() => createSimulation({ scenario, seed: 1 })).toThrow("is not loaded");
   const result = await runCampaign({ scenario, from: 1, seeds: 1, workers: 1, shrinkRunsMax: 0 });
-  expect(result.failure?.verdict.broken).toEqual(["program-io"]);
+  expect(result.failure?.first.detail).toContain("thrown by app-1");
 });
 
 test("a program goes on in its own process after it has awaited WebAssembly", async () => {

@@ -42,6 +42,7 @@ import {
   type Zero,
 } from "../report/index.js";
 import {
+  type CheckLimits,
   type CheckRow,
   loadWithFittingEngines,
   mainFailureOf,
@@ -60,7 +61,7 @@ import { daemonSeedsOf } from "./daemons.js";
 export interface Seeds {
   /** First seed, 1. */
   readonly from?: number;
-  /** Number of seeds: 100, and 2,000 for daemons alone. */
+  /** Number of seeds: 100, and 1,000 to 10,000 for daemons without etcd. */
   readonly seeds?: number;
   /** Whether the sweep goes to its end even with fewer than 100 seeds. */
   readonly wholeSweep?: boolean | undefined;
@@ -166,7 +167,7 @@ export async function checkProperties(
   };
   const { rows } = await runCheck({ seeds: runner, again: runner }, [subject], {
     from: seed ?? options.from,
-    seeds: seed === undefined ? (options.seeds ?? usualSeeds(scenario)) : 1,
+    ...seedsOf(scenario, options),
     // A test must fail with the same message on any machine.
     shrinkMs: faults === undefined ? Number.POSITIVE_INFINITY : 0,
     accepted: scenario.allowUntested?.filter(isPhrase),
@@ -222,9 +223,14 @@ export function withDoubtOfVersion(
   return { ...report, untested: [...report.untested, `${reason}; ${advice}`] };
 }
 
-function usualSeeds(scenario: Scenario): number {
-  if (scenario.rehearsal !== undefined) return ROLLOUT_SEEDS;
-  return daemonSeedsOf(scenario) ?? USUAL_SEEDS;
+function seedsOf(
+  scenario: Scenario,
+  { seed, seeds }: Seeds,
+): Pick<CheckLimits, "seeds" | "isEnough"> {
+  if (seed !== undefined) return { seeds: 1 };
+  if (seeds !== undefined) return { seeds };
+  if (scenario.rehearsal !== undefined) return { seeds: ROLLOUT_SEEDS };
+  return daemonSeedsOf(scenario) ?? { seeds: USUAL_SEEDS };
 }
 
 /** The scenario with what a test has chosen. @throws TypeError if a choice is wrong, or could have no effect */

@@ -515,6 +515,53 @@ test.each([
   expect(await failureOf(check)).toMatch(result);
 });
 
+test("the faults of a failure are shrunk to one, told in words, and repeated by the printed call", async () => {
+  const subject = cluster({ etcd: false })
+    .daemon(pinger)
+    .always("no ping comes twice", (now) =>
+      now.states(pinger).every(({ got }) => {
+        const [last, before] = got.get("ping-1")?.toReversed() ?? [];
+        return last === undefined || last.n < 5 || last.n !== before?.n;
+      }),
+    );
+  const message = await failureOf(subject.check());
+  expect(message).toMatch(/^Faults \(1 of the seed's \d+ is needed\)/m);
+  expect(message).toContain("from ping-1 again (a duplicate)");
+  const [, seed, faults = ""] = /check\(\{ seed: (\d+), faults: "(.*)" \}\)/.exec(message) ?? [];
+  const again = await failureOf(subject.check({ seed: Number(seed), faults }));
+  expect(again.split("\n", 1)).toEqual(message.split("\n", 1));
+});
+
+test("the default faults cut the power of all copies at once", async () => {
+  const check = cluster({ etcd: false })
+    .daemon(keeper, { copies: 8 })
+    .always("one is up", (now) => now.seconds <= 1 || now.hosts.some(({ up }) => up))
+    .check({ seeds: 200 });
+  expect(await failureOf(check)).toMatch(/^"one is up" was false/);
+});
+
+test.each([false, undefined] as const)(
+  "a storm that needs a fault fails its seed (etcd: %s)",
+  async (etcd) => {
+    const echoer = defineDaemon<{ peers: readonly string[]; boot: number }, null>({
+      program: "echoer",
+      create: ({ peers, boot }) => ({ peers, boot }),
+      step({ peers, boot }, _stimulus, _now, { effects }) {
+        for (const to of boot > 1 ? [...peers, ...peers] : [])
+          effects.push({ kind: "send", to, message: null });
+      },
+    });
+    const plan = [{ kind: "crash", host: "echoer-1", at: "2s", for: "1s" }];
+    const { scenario } = cluster({
+      ...(etcd === false && { etcd }),
+      faults: { plan } as never,
+    }).daemon(echoer, { copies: 1 });
+    const { violations, events } = runToEnd({ scenario, seed: 1 }, undefined, false);
+    expect(violations.map(({ invariant }) => invariant)).toEqual(["no-event-storm"]);
+    expect(events).toBeLessThan(250_000);
+  },
+);
+
 describe("linearizable", () => {
   /** Reads at 1 s, 3 s, …, and writes in between. `answer` gives the result of each operation, if it has one. */
   const checkStore = (answer: (n: number) => object | null) =>

@@ -12,6 +12,7 @@ import {
   writeDuration,
   writeOnlyUnit,
 } from "../../sim/scenario/index.js";
+import type { CheckLimits } from "../search/index.js";
 import { checkCopies, type ProgramOptions } from "./programs.js";
 import { refuseUnknownOptions } from "./unknown-options.js";
 import type { TimelineAction } from "./words.js";
@@ -40,13 +41,22 @@ export interface ClusterDaemon extends DaemonOptions {
 }
 
 /** A run of daemons without etcd takes milliseconds, and the bugs of protocols need several faults that fit together. */
-const SEEDS = { alone: 2_000, onWholeHosts: 1_000 } as const;
+const SEEDS_MIN = 1_000;
+const SEEDS_MAX = 10_000;
+
+/** A small protocol gets more seeds, for a few seconds in all. Steps are counted, so that any machine runs the same seeds. */
+const STEPS_MAX = 2_000_000;
+const STEPS_OF_RUN = 200;
 
 /** The seeds of a check; null unless the scenario has only daemons. */
-export function daemonSeedsOf(scenario: Scenario): number | null {
-  const { withoutEtcd, plugins, programs } = scenario;
+export function daemonSeedsOf(scenario: Scenario): Pick<CheckLimits, "seeds" | "isEnough"> | null {
+  const { withoutEtcd, plugins, programs, faults } = scenario;
   if (withoutEtcd !== true || plugins === undefined || programs !== undefined) return null;
-  return layoutOf(scenario) === null ? SEEDS.onWholeHosts : SEEDS.alone;
+  if (layoutOf(scenario) === null || faults.kind === "plan") return { seeds: SEEDS_MIN };
+  return {
+    seeds: SEEDS_MAX,
+    isEnough: ({ runs, events }) => runs >= SEEDS_MIN && events + runs * STEPS_OF_RUN >= STEPS_MAX,
+  };
 }
 
 export const unitOfDaemon = ({ definition }: ClusterDaemon): string =>

@@ -10,6 +10,8 @@ export interface SeedOptions {
   readonly from?: number | undefined;
   /** Most seeds of each subject. Default: as many as there is time for. */
   readonly seeds?: number | undefined;
+  /** Whether a subject needs no more seeds, although it has had fewer than `seeds`. */
+  readonly isEnough?: ((tally: Tally) => boolean) | undefined;
   /** No run but the first begins after so many ms of real time. Default: no limit. */
   readonly timeMs?: number | undefined;
   /** Whether other work on a subject needs the second half of that time. */
@@ -189,7 +191,10 @@ export class SeedLoop {
     const { signal } = this.#options;
     try {
       while (!this.#isOver && !this.#isPaused) {
-        const hasMore = (each: Track) => each.nextSeed <= this.#lastSeed && !this.#isHeld(each);
+        const hasMore = (each: Track) =>
+          each.nextSeed <= this.#lastSeed &&
+          !this.#isHeld(each) &&
+          this.#options.isEnough?.(each.tally) !== true;
         const track = nextTurn(this.#tracks, hasMore);
         if (track !== null && !isFirst && this.#isYoung(track)) await sleep(ALONE.lookMs);
         else if (track !== null) await this.#runSeed(track);

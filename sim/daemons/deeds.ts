@@ -113,7 +113,7 @@ function holdBack({ copy, sent, random }: Scene, delay: Micros): Outcome | null 
 function filterKind({ copy, sent, random, filter }: Scene, delay: Micros): Outcome | null {
   if (sent.length === 0) return null;
   const { message } = pick(random, sent);
-  const reach = pick(random, ["all", "all", "from", "to", "link"]);
+  const reach = pick(random, ["all", "all", "all", "from", "to", "link"]);
   const from = reach === "from" || reach === "link" ? copy.node : null;
   const receivers = unique(sent.map(({ to }) => to));
   const to = reach === "to" || reach === "link" ? someOf(random, receivers, HALF) : null;

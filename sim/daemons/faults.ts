@@ -56,7 +56,7 @@ export class DaemonFaults {
       else if (fault.kind !== "nemesis") timed.push(fault);
       else {
         const nemesis = new Nemesis(fault, places, () => nextId++);
-        if (nemesis.deeds.length > 0) this.nemeses.push(nemesis);
+        this.nemeses.push(nemesis);
         timed.push(...nemesis.blind);
         this.struck.push(fault);
       }

@@ -1,8 +1,9 @@
 /**
- * Chooses the faults of a seed. It knows no protocol, and has two ways, which find different mistakes.
+ * Chooses the faults of a seed, and knows no protocol.
  *
- * It aims: some sites are each sensitive to one deed. A site strikes less often the more it is visited, so that a rare step gets as
- * many faults as a heartbeat. Or it makes a storm, as TigerBeetle's VOPR does: it draws rates, and blind faults come all the time.
+ * It aims: a few sites are each sensitive to one deed. A site strikes a host at most about once in a period, however often it is
+ * visited, so that a rare step gets as many faults as a heartbeat. Some seeds also have a storm, as in TigerBeetle's VOPR: they
+ * draw rates, and blind faults come all the time.
  */
 import type { AnyEffect } from "../../core/host/index.js";
 import {
@@ -13,7 +14,6 @@ import {
   type Micros,
   nextBelow,
   nextBetween,
-  permutation,
   pick,
   SECOND,
 } from "../../core/kernel/index.js";
@@ -21,7 +21,7 @@ import { DEEDS, type Deed, drawScaled, type Fault, type FaultKind } from "../sce
 import type { Step } from "./copy.js";
 import { drawIsolation, drawSplit } from "./deeds.js";
 import type { Place } from "./layout.js";
-import { mixed } from "./sites.js";
+import { hasPayload } from "./sites.js";
 
 export type AtStep = Extract<Fault, { readonly kind: "at-step" }>;
 
@@ -29,44 +29,67 @@ const PPM = 1_000_000;
 const HALF = PPM / 2;
 const LENGTH_MAX: Micros = 20 * SECOND;
 
-/** These leave a part of the cluster at work, and matter only if they last for several of its timeouts. */
-const FACTORS: Partial<Record<Deed, number>> = { cut: 3, split: 3, block: 12, slow: 6 };
-
 /** These need a step that sends. */
 const OF_MESSAGES: readonly Deed[] = ["drop", "delay", "block", "slow"];
 
 /** These are conditions under which other faults strike. */
 const FILTERS: readonly Deed[] = ["block", "slow"];
 
+/** What a seed has beside its aimed faults. */
+const WAYS = ["quiet", "quiet", "slow", "storm"] as const;
+
+const weighted = (weights: Partial<Record<Deed, number>>): Deed[] =>
+  DEEDS.flatMap((deed) => Array<Deed>(weights[deed] ?? 0).fill(deed));
+
+/** Deeds that take a copy away, so that another one takes over. */
+const OUTAGES = weighted({
+  isolate: 4,
+  cut: 6,
+  split: 2,
+  "stall-and-crash": 2,
+  crash: 1,
+  kill: 1,
+  pause: 1,
+});
+
+/** Deeds that leave the copies with different views. */
+const CONFUSIONS = weighted({ block: 4, slow: 4, repeat: 3, delay: 2, drop: 2, stall: 1 });
+
+/** Most mistakes need two or three kinds of faults, and further kinds only get in their way. */
+const drawSome = (random: Generator, deeds: readonly Deed[], counts: readonly number[]): Deed[] =>
+  Array.from({ length: pick(random, counts) }, () => pick(random, deeds));
+
 interface Site {
   /** Null if it is not sensitive. */
   readonly deed: Deed | null;
-  visits: number;
-  /** The time of its last visit, and a bit for each host that visited it then. */
-  visitedAt: Micros;
-  visitors: number;
+  /** Whether its faults outlast the longest timer, so that the others give their copy up. */
+  readonly isLong: boolean;
+  /** By host, the time of its last visit. */
+  readonly visitedAt: Micros[];
 }
 
 export class Nemesis {
   readonly from: Micros;
   readonly until: Micros;
-  /** The deeds of this seed; none if it does not aim. */
+  /** The deeds of this seed. */
   readonly deeds: readonly Deed[];
   /** The faults whose times are drawn beforehand. */
   readonly blind: Fault[] = [];
 
   readonly #places: readonly Place[];
   readonly #random: Generator;
+  readonly #outages: readonly Deed[];
+  readonly #confusions: readonly Deed[];
   readonly #salt: number;
   readonly #sensitivePpm: number;
-  /** After so many visits, a site strikes half as often as at first. */
-  readonly #patience: number;
+  /** A site that a host visits all the time strikes it once in this time. */
+  readonly #period: Micros;
   /** Each fault that lasts makes another one so many times less likely. A cluster that is never at work shows few mistakes. */
   readonly #restraint: number;
-  /** Halves, keeps or doubles all lengths. */
-  readonly #stretch: number;
   /** The ends of the faults that count for that. */
   #ends: Micros[] = [];
+  /** Twice the factor for the lengths of blind faults. */
+  readonly #stretch: number;
   readonly #sites = new Map<number, Site>();
   /** Delays of the daemons' own timers. */
   readonly #paces: Micros[] = [];
@@ -84,16 +107,20 @@ export class Nemesis {
     this.#random = random;
     this.#newId = newId;
     this.#salt = nextBelow(random, 2 ** 30);
-    const way = pick(random, ["aim", "aim", "storm", "both"]);
-    const deeds = permutation(random, DEEDS.length).map((i) => DEEDS[i] as Deed);
-    const count = drawScaled(random, { low: 1, high: DEEDS.length });
-    this.deeds = way === "storm" ? [] : deeds.slice(0, count);
-    this.#sensitivePpm = nextBetween(random, 100_000, 900_000);
-    this.#patience = drawScaled(random, { low: 1, high: 31 });
+    const way = pick(random, WAYS);
+    this.#outages = drawSome(random, OUTAGES, [1, 1, 2, 4]);
+    this.#confusions = drawSome(random, CONFUSIONS, [0, 1, 1, 2, 4]);
+    this.deeds = [...this.#outages, ...this.#confusions];
+    this.#sensitivePpm = 10_000 * pick(random, [4, 6, 6, 8, 8, 12, 20, 40]);
+    this.#period = drawScaled(random, { low: SECOND, high: 12 * SECOND });
     this.#restraint = pick(random, [1, 2, 8]);
     this.#stretch = pick(random, [1, 2, 4]);
-    if (way !== "aim") this.#drawStorm();
-    else if (chance(random, HALF)) this.#drawNoise(0, 0, nextBelow(random, 300 * MILLISECOND));
+    if (way === "storm") this.#drawStorm();
+    else if (way === "slow") this.#drawNoise(0, 0, nextBelow(random, 300 * MILLISECOND));
+    // Clock steps do not disturb a protocol that uses only timers, so any seed may have them.
+    this.#seldom(20 * SECOND, ({ host }) => [
+      { kind: "clock-step", host: host.index, by: nextBetween(random, -30_000, 30_000) * 1_000 },
+    ]);
   }
 
   /** Takes the delay of a timer. Faults last a multiple of one, so that they fit the pace of any protocol. */
@@ -107,16 +134,13 @@ export class Nemesis {
   strikeAt({ site, effects, copy: { node } }: Step, at: Micros): AtStep | null {
     const known = this.#sites.get(site) ?? this.#addSite(site, effects);
     if (known.deed === null) return null;
-    // A plan can name only the first such step of a host within one µs.
-    const visitors = known.visitedAt === at ? known.visitors : 0;
-    known.visitedAt = at;
-    known.visitors = visitors | (1 << (node % 30));
-    if (known.visitors === visitors) return null;
-    const odds = (0.7 * this.#patience) / (this.#patience + known.visits++);
-    if (nextBelow(this.#random, PPM) >= odds * PPM) return null;
+    // This is 0 for a second visit within one µs, which a plan could not name.
+    const absence = at - (known.visitedAt[node] ?? at - this.#period);
+    known.visitedAt[node] = at;
+    if (nextBelow(this.#random, this.#period) >= Math.min(absence, 0.7 * this.#period)) return null;
     this.#ends = this.#ends.filter((end) => end > at);
     if (this.#ends.some(() => nextBelow(this.#random, this.#restraint) > 0)) return null;
-    const duration = Math.min(this.#drawLength(known.deed), this.until - at);
+    const duration = Math.min(this.#drawLength(known.deed, known.isLong), this.until - at);
     if (!FILTERS.includes(known.deed)) this.#ends.push(at + duration);
     return {
       id: this.#newId(),
@@ -132,29 +156,39 @@ export class Nemesis {
   }
 
   #addSite(site: number, effects: readonly AnyEffect[]): Site {
-    const has = (kind: AnyEffect["kind"]): boolean =>
-      effects.some((effect) => effect.kind === kind);
-    const apt = [
-      ...this.deeds.filter((deed) => has("send") || !OF_MESSAGES.includes(deed)),
-      // The gap between a store and its sync is the first thing to try on any protocol.
-      ...(has("store") ? (["stall-and-crash"] as const) : []),
-    ];
-    const isSensitive = mixed(this.#salt, site) % PPM < this.#sensitivePpm;
-    const deed = apt[mixed(site, this.#salt + 1) % apt.length];
-    const added = { deed: (isSensitive && deed) || null, visits: 0, visitedAt: -1, visitors: 0 };
+    const random = createGenerator(this.#salt + site, "");
+    const deed = this.#drawDeed(random, effects);
+    const isLong = chance(random, deed !== null && FILTERS.includes(deed) ? 750_000 : HALF);
+    const added = { deed, isLong, visitedAt: [] };
     this.#sites.set(site, added);
     return added;
   }
 
-  #drawLength(deed: Deed): Micros {
+  /** Some kinds of steps are the weak spots of any protocol, and are sensitive more often. */
+  #drawDeed(random: Generator, effects: readonly AnyEffect[]): Deed | null {
+    const sent = effects.flatMap((effect) => (effect.kind === "send" ? [effect.message] : []));
+    const isHit = (weight: number): boolean => chance(random, weight * this.#sensitivePpm);
+    // Messages with a payload are the ones that a bad path loses, while heartbeats pass.
+    const confusions = this.#confusions.filter(
+      (deed) => sent.length > 0 || !OF_MESSAGES.includes(deed),
+    );
+    if (confusions.length > 0 && isHit(sent.some(hasPayload) ? 3 : 1))
+      return pick(random, confusions);
+    // A copy that sends to several others is probably a leader, or wants to be one.
+    if (isHit(sent.length > 1 ? 4 : 0.5)) return pick(random, this.#outages);
+    const hasStored = effects.some(({ kind }) => kind === "store");
+    return hasStored && isHit(0.5) ? "stall-and-crash" : null;
+  }
+
+  #drawLength(deed: Deed, isLong: boolean): Micros {
     const random = this.#random;
-    const isBrief = (deed === "crash" || deed === "kill") && chance(random, HALF);
+    const isBrief = (deed === "crash" || deed === "kill") && !isLong && chance(random, HALF);
     if (isBrief || deed === "drop" || deed === "repeat") return MILLISECOND;
-    const paces = this.#paces.filter(() => true);
-    const pace = paces.length === 0 ? SECOND : pick(random, paces);
-    const factor = FACTORS[deed] ?? 1;
-    const length = (this.#stretch * factor * pace * drawScaled(random, { low: 8, high: 127 })) / 64;
-    return wholeMilliseconds(Math.min(length, LENGTH_MAX));
+    const paces = this.#paces.length === 0 ? [SECOND] : this.#paces.filter(() => true);
+    const length = isLong
+      ? (Math.max(...paces) * nextBetween(random, 32, 96)) / 32
+      : (pick(random, paces) * drawScaled(random, { low: 8, high: 127 })) / 32;
+    return wholeMilliseconds(Math.min(length * (FILTERS.includes(deed) ? 4 : 1), LENGTH_MAX));
   }
 
   #drawStorm(): void {
@@ -194,9 +228,6 @@ export class Nemesis {
       { kind: "crash-at-sync", host: host.index, sync: nextBetween(random, 1, 3) },
     ]);
     this.#seldom(2 * SECOND, () => places.map(crashOf));
-    this.#seldom(20 * SECOND, ({ host }) => [
-      { kind: "clock-step", host: host.index, by: nextBetween(random, -30_000, 30_000) * 1_000 },
-    ]);
   }
 
   /** Lets about half of the links, or in a second draw three quarters, be bad all the time. */
@@ -223,7 +254,7 @@ export class Nemesis {
     this.#repeat(drawScaled(this.#random, { low: SECOND, high: 16 * SECOND }), longest, faultsOn);
   }
 
-  /** In a quarter of the storms, they come a few times. */
+  /** In a quarter of the draws, they come a few times. */
   #seldom(longest: Micros, faultsOn: (place: Place) => readonly FaultKind[]): void {
     if (nextBelow(this.#random, 4) === 0) this.#repeat(this.until - this.from, longest, faultsOn);
   }

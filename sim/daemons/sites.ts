@@ -12,7 +12,7 @@ const TAGS: ReadonlySet<string> = new Set(["kind", "type", "tag", "t", "op", "cm
 const WORD_LENGTH_MAX = 24;
 
 /** The result stays a small integer in V8, and fits a plan. */
-export function mixed(hash: number, word: number): number {
+function mixed(hash: number, word: number): number {
   const product = Math.imul(hash ^ word ^ 0x2545_f491, 0x85eb_ca6b);
   return (product ^ (product >>> 15)) & 0x3fff_ffff;
 }
@@ -53,6 +53,10 @@ export function kindOf(message: unknown): number {
   }
   return hash;
 }
+
+/** Whether a message has a list with items, such as the entries of a log. */
+export const hasPayload = (message: unknown): boolean =>
+  Object.values(fieldsOf(message)).some((value) => Array.isArray(value) && value.length > 0);
 
 /** The half of a site that is known before the step, which may change its stimulus. */
 export function siteBefore(stimulus: AnyStimulus): number {

@@ -10,6 +10,7 @@ import {
   MILLISECOND,
   type Micros,
   nextBelow,
+  nextBetween,
   pick,
   SECOND,
 } from "../../../core/kernel/index.js";
@@ -31,8 +32,8 @@ const STEPS_OF_RUN = 100;
 const FEW = 3;
 const PATIENCE = 100;
 
-/** More faults are not simplified. */
-const SIMPLIFIED_MAX = 8;
+/** More faults are not simplified, and any other failure is likely to have fewer. */
+const MANY = 8;
 
 /** How much longer than before the damage may take to show. */
 const SLACK: Micros = 4 * SECOND;
@@ -48,6 +49,8 @@ export interface StrikeOptions extends Pick<ShrinkOptions, "runsMax"> {
   run(plan: FaultPlan, until: Micros | null): Promise<RunVerdict>;
   isOver(): boolean;
   readonly onSmaller: ShrinkOptions["onSmaller"];
+  /** That of the seed. */
+  readonly nemesis: Fault;
   /** No fault may last beyond this time, or a correct daemon could miss an `eventually`. */
   readonly calmFrom: Micros;
   /** Whether the failure shows before the end of the run. */
@@ -90,7 +93,10 @@ class Search {
   async #attempt(faults: readonly Fault[]): Promise<boolean> {
     const { original, options, best } = this;
     const wait = failedAt(best.verdict) - (best.faults.at(-1)?.at ?? 0) + SLACK;
-    const until = Math.max(0, ...faults.map(({ at }) => at)) + wait;
+    const lastStarts = faults.map(
+      ({ kind, at, duration }) => at + (kind === "nemesis" ? duration - SLACK / 2 : 0),
+    );
+    const until = Math.max(0, ...lastStarts) + wait;
     const isCut = options.isEarly && faults.length > 0;
     const verdict = await options.run(faultPlan(faults), isCut ? until : null);
     this.runs++;
@@ -98,6 +104,7 @@ class Search {
     if (!sameFailure(verdict, original)) return false;
     const found = recorded(verdict);
     if (found.faults.some(({ at, duration }) => at + duration > options.calmFrom)) return false;
+    if (found.faults.length > best.faults.length) return false;
     this.best = found;
     if (found.faults.length < best.faults.length)
       options.onSmaller?.(faultPlan(found.faults), this.runs);
@@ -110,8 +117,29 @@ class Search {
     for (let misses = 0; !this.#isSpent(STEPS_MAX); misses++) {
       const { faults } = this.best;
       if (faults.length <= FEW && misses >= PATIENCE * (faults.length - 1)) return;
-      if (await this.#attempt(drawSmaller(random, faults))) misses = 0;
+      if (await this.#attempt(this.#drawPlan(random, faults))) misses = 0;
     }
+  }
+
+  /** With many faults, short runs that begin afresh are more likely to help than long ones with a small change. */
+  #drawPlan(random: Generator, faults: readonly Fault[]): readonly Fault[] {
+    const [isFew, isMany] = [faults.length <= FEW, faults.length > MANY];
+    if (!isFew && chance(random, 250_000))
+      return [drawShorter(random, this.options.nemesis, isMany)];
+    if (!isFew && chance(random, isMany ? 750_000 : 250_000)) return drawEnding(random, faults);
+    return this.#sometimesLonger(random, drawSmaller(random, faults));
+  }
+
+  /** One long fault often does the work of several short ones. `polish` shortens it again. */
+  #sometimesLonger(random: Generator, faults: readonly Fault[]): readonly Fault[] {
+    if (faults.length === 0 || !chance(random, 300_000)) return faults;
+    const i = nextBelow(random, faults.length);
+    const fault = faults[i] as Fault;
+    const longer = fault.duration * nextBetween(random, 2, 6);
+    return faults.with(i, {
+      ...fault,
+      duration: Math.min(longer, this.options.calmFrom - fault.at),
+    });
   }
 
   /** Drops single faults, and makes the others shorter and simpler. Returns whether each that is left is needed. */
@@ -127,7 +155,7 @@ class Search {
       while (await firstThatFails(without()));
     };
     await dropEach();
-    for (const { id } of this.best.faults.length <= SIMPLIFIED_MAX ? this.best.faults : []) {
+    for (const { id } of this.best.faults.length <= MANY ? this.best.faults : []) {
       const simpler = () =>
         this.best.faults.flatMap((fault, i, all) =>
           fault.id === id ? simplerThan(fault).map((each) => all.with(i, each)) : [],
@@ -151,30 +179,68 @@ function recorded(verdict: RunVerdict): Failing {
   return { faults, verdict };
 }
 
+/**
+ * The same nemesis has the same sensitive sites, which have just found the mistake. In a shorter time it makes fewer faults.
+ *
+ * @param mayDiffer - whether it may draw other sites
+ */
+function drawShorter(random: Generator, own: Fault, mayDiffer: boolean): Fault {
+  const isOther = mayDiffer && own.kind === "nemesis" && chance(random, 600_000);
+  const nemesis = isOther ? { ...own, draw: nextBelow(random, 1_000_000) } : own;
+  const at = nemesis.at + nextBelow(random, Math.ceil(nemesis.duration / 16));
+  return {
+    ...nemesis,
+    at,
+    duration: nextBetween(
+      random,
+      Math.ceil(nemesis.duration / 10),
+      Math.ceil(nemesis.duration / 3),
+    ),
+  };
+}
+
+/** The last faults, with those that still last when they begin, soon after the start of the run. */
+function drawEnding(random: Generator, faults: readonly Fault[]): Fault[] {
+  const count = nextBetween(random, 1, Math.min(faults.length - 1, MANY + FEW));
+  const from = faults.at(-count)?.at ?? 0;
+  const shift = Math.max(0, from - nextBelow(random, 5_000) * MILLISECOND);
+  const kept = faults.filter(
+    ({ at, duration }) => at >= from || (at + duration > from && chance(random, 750_000)),
+  );
+  return kept.map((fault) => floating(random, fault, Math.max(0, fault.at - shift), true));
+}
+
+function floating(random: Generator, fault: Fault, at: Micros, anyHost: boolean): Fault {
+  if (fault.kind !== "at-step") return { ...fault, at };
+  // Its step may come a little sooner now.
+  const lead = drawScaled(random, { low: MILLISECOND, high: SECOND });
+  const draw = chance(random, 200_000) ? nextBelow(random, 1_000) : fault.draw;
+  return { ...fault, at: Math.max(0, at - lead), anyHost, draw };
+}
+
 /** Drops some faults, and lets those after them float. */
 function drawSmaller(random: Generator, faults: readonly Fault[]): Fault[] {
   const kept = pick(random, DROPS)(random, faults);
   const firstChanged = faults.findIndex((fault, i) => kept[i] !== fault);
   // The run stays the same up to the first fault that is gone.
   const [same, later] = [kept.slice(0, firstChanged), kept.slice(firstChanged)];
-  const way = nextBelow(random, 4);
-  if (way === 0) return kept;
+  const move = pick(random, MOVES);
+  if (move === "none") return kept;
   const earliest = same.at(-1)?.at ?? 0;
-  const room = (later[0]?.at ?? earliest) - earliest;
-  const shift = way === 1 ? 0 : nextBelow(random, Math.ceil(room / MILLISECOND) + 1) * MILLISECOND;
+  const first = later[0]?.at ?? earliest;
+  const room = Math.ceil((first - earliest) / MILLISECOND);
+  const begin =
+    move === "float" ? first : earliest + upTo(random, room) * MILLISECOND * nextBelow(random, 2);
+  const squeeze = move === "squeeze" ? pick(random, [2, 4, 16]) : 1;
   const anyHost = chance(random, 750_000);
-  const moved = later.map((fault): Fault => {
-    if (fault.kind !== "at-step") return { ...fault, at: Math.max(0, fault.at - shift) };
-    // Its step may come a little sooner now.
-    const at = Math.max(
-      0,
-      fault.at - shift - drawScaled(random, { low: MILLISECOND, high: SECOND }),
-    );
-    const draw = chance(random, 200_000) ? nextBelow(random, 1_000) : fault.draw;
-    return { ...fault, at, anyHost, draw };
-  });
+  const moved = later.map((fault) =>
+    floating(random, fault, begin + Math.floor((fault.at - first) / squeeze), anyHost),
+  );
   return [...same, ...moved];
 }
+
+/** The later faults stay as they are, float at their times, close the gap, or also come closer to each other. */
+const MOVES = ["none", "float", "close", "close", "squeeze"] as const;
 
 /** Faults with the same key come from one rule of the nemesis. */
 const ruleOf = (fault: Fault): string =>

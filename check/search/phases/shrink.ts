@@ -162,13 +162,15 @@ export async function shrinkFailure(
     );
     return withShortRun(failure, auditAt);
   }
-  if (drawn.faults.some(({ kind }) => kind === "nemesis") && verdict.made !== undefined) {
+  const nemesis = drawn.faults.find(({ kind }) => kind === "nemesis");
+  if (nemesis !== undefined && verdict.made !== undefined) {
     const found = await shrinkStrikes(verdict, {
       run: (plan, until) => attempt({ ...task, plan, until }),
       runsMax: shrinkRunsMax ?? Infinity,
       isOver,
       onSmaller,
       isEarly,
+      nemesis,
       calmFrom: Math.max(...drawn.faults.map(({ at, duration }) => at + duration)),
     });
     return failureOf(scenario, verdict, drawn, found.shrunk, found.first);

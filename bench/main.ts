@@ -1,5 +1,6 @@
 import { benchCommands } from "./commands.js";
 import { benchConsensus } from "./consensus/score.js";
+import { benchDaemons } from "./daemons/score.js";
 import { benchDump } from "./dump.js";
 import { benchFleet } from "./fleet.js";
 import { benchImport } from "./import.js";
@@ -39,6 +40,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   native: benchNative,
   sweep: benchSweep,
   lease: benchLease,
+  daemons: benchDaemons,
   plan: benchPlan,
   dump: benchDump,
   volumes: benchVolumes,

@@ -51,6 +51,38 @@ export function measure(home: string, ...words: readonly string[]): Measured | n
   };
 }
 
+export interface Limited {
+  /** The exit code; null if a signal, such as that of the limit, has ended the program. */
+  readonly status: number | null;
+  /** User and system time of all its threads. */
+  readonly seconds: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs a program, and kills it once it has used this much CPU time. */
+export function runLimited(
+  cpuSeconds: number | "unlimited",
+  words: readonly string[],
+  cwd?: string,
+): Limited {
+  const script = `(ulimit -t ${cpuSeconds}; exec "$@"); status=$?; times >&2; exit $status`;
+  const { status, stdout, stderr } = spawnSync("sh", ["-c", script, "sh", ...words], {
+    cwd,
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "pipe"],
+    maxBuffer: 2 ** 28,
+  });
+  // A shell reports a signal as a status above 128.
+  const isKilled = status === null || status > 128;
+  return {
+    status: isKilled ? null : status,
+    seconds: childSeconds(stderr),
+    stdout,
+    stderr: stderr.replace(/(?:\d+m[\d.]+s\s+){4}$/, ""),
+  };
+}
+
 /** Adds the user and system time of a shell's children, which are on the last line that `times` prints. */
 export function childSeconds(output: string): number {
   const times = [...output.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);

@@ -1,6 +1,5 @@
-import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { childSeconds } from "../process.js";
+import { runLimited } from "../process.js";
 import { print } from "../report.js";
 import { type Cluster, withCluster } from "./cluster.js";
 import { MISTAKES, type Mistake } from "./mistakes.js";
@@ -81,21 +80,15 @@ async function check(
   cpuSeconds: number | "unlimited",
 ): Promise<Outcome> {
   const members = store === "views" ? VIEWS_MEMBERS : 3;
-  const script = `(ulimit -t ${cpuSeconds}; exec "$@"); status=$?; times >&2; exit $status`;
   const search = ["--seeds", seeds, "--workers", "1", "--no-shrink", "--json"];
-  const { status, stdout, stderr } = await withCluster({ store, bug, members }, (cwd, flags) =>
-    spawnSync("sh", ["-c", script, "sh", process.execPath, PROGRAM, "check", ...flags, ...search], {
-      cwd,
-      encoding: "utf8",
-      stdio: ["ignore", "pipe", "pipe"],
-      maxBuffer: 2 ** 28,
-    }),
+  const { status, seconds, stdout, stderr } = await withCluster(
+    { store, bug, members },
+    (cwd, flags) =>
+      runLimited(cpuSeconds, [process.execPath, PROGRAM, "check", ...flags, ...search], cwd),
   );
-  const cost = `${childSeconds(stderr).toFixed(0)} CPU s`;
+  const cost = `${seconds.toFixed(0)} CPU s`;
   if (status === 0) return { verdict: "passed", text: `passed, ${cost}` };
-  // A shell reports a signal, such as that of the limit, as a status above 128.
-  if (status === null || status > 128)
-    return { verdict: "undecided", text: `killed after ${cost}` };
+  if (status === null) return { verdict: "undecided", text: `killed after ${cost}` };
   if (stdout === "") throw new Error(`orrery check printed no report: ${stderr}`);
   const { violated }: Report = JSON.parse(stdout);
   if (violated?.kind === "always" || violated?.kind === "eventually")

@@ -15,6 +15,8 @@ type Needs =
   | "tmux"
   | "docker-compose"
   | "actionlint"
+  | "rpm"
+  | "dpkg"
   | "ansible"
   | "go"
   | "cc"
@@ -47,7 +49,7 @@ function missing(needs: Needs): string | null {
     return whyNoNative(needs);
   if (needs === "socket-tools") return whyNoNative("cc", "ss", "netstat", "lsof");
   if (needs === "databases") return whyNoNative("redis-server", "mariadbd", "etcd") ?? whyNoQueue();
-  if (["tmux", "docker-compose", "actionlint", "ansible"].includes(needs))
+  if (["tmux", "docker-compose", "actionlint", "ansible", "rpm", "dpkg"].includes(needs))
     return hasProgram(needs) ? null : `${needs} is not installed`;
   if (needs === "loop-disks") return whyNoLoopDisks();
   if (needs === "postgres") return whyNoQueue();

@@ -40,6 +40,10 @@ export class Look {
     return this.#parts.has(name);
   }
 
+  hasSucceeded(name: string): boolean {
+    return this.#parts.get(name)?.code === 0;
+  }
+
   /** The output of a part; "" if it failed or didn't run. */
   text(name: string): string {
     const part = this.#parts.get(name);
@@ -73,7 +77,12 @@ export class Look {
 
   /** Notes that `what` is unknown, because of the result of a part. */
   miss(what: string, name: string): void {
-    this.unknown.push(UNREAD.write({ what, reason: this.#failure(name) }));
+    this.doubt(what, this.#failure(name));
+  }
+
+  /** Notes that `what` is unknown, for a reason of the caller's. */
+  doubt(what: string, reason: string): void {
+    this.unknown.push(UNREAD.write({ what, reason }));
   }
 
   #failure(name: string): string {

@@ -112,7 +112,8 @@ function commandOf(
     // A way back has already waited for inhibitor locks. From systemd 257 on, they bind root too.
     const insist = after?.failure == null ? "" : ` || { ${IS_INHIBITED} && systemctl reboot -i; }`;
     // Once bootc has prepared a soft reboot, systemctl would choose that, which keeps the boot ID and skips the boot loader.
-    return `export SYSTEMCTL_SKIP_AUTO_SOFT_REBOOT=1; systemctl reboot${insist} || [ "$(systemctl is-system-running)" = stopping ]`;
+    // With a loaded kernel it would choose a kexec, which skips the boot loader too.
+    return `export SYSTEMCTL_SKIP_AUTO_SOFT_REBOOT=1 SYSTEMCTL_SKIP_AUTO_KEXEC=1; systemctl reboot${insist} || [ "$(systemctl is-system-running)" = stopping ]`;
   }
   if (backend === undefined) return `echo it has no slots any more >&2; false`;
   if (step.kind === "install") return backend.install(step.version, step.slot, status, image);

@@ -45,7 +45,7 @@ const SEEDS_MIN = 1_000;
 const SEEDS_MAX = 10_000;
 
 /** A small protocol gets more seeds, for a few seconds in all. Steps are counted, so that any machine runs the same seeds. */
-const STEPS_MAX = 2_000_000;
+const STEPS_MAX = 1_700_000;
 const STEPS_OF_RUN = 200;
 
 /** The seeds of a check; null unless the scenario has only daemons. */

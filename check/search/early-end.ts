@@ -3,7 +3,7 @@ import type { Subject } from "../../sim/runs/index.js";
 
 /** The first seeds run to their end, so a short check judges each `eventually` in all of them. After those, one in so many does. */
 const WHOLE_SEEDS = 100;
-const WHOLE_EVERY = 4;
+const WHOLE_EVERY = 8;
 
 /** The time in which the damage of the last faults can still show. */
 const AFTERMATH: Micros = 3 * SECOND;

@@ -57,9 +57,20 @@ export class Deeds<Message, Stored> {
     this.copy.waiting.push(letters);
   }
 
+  /** The letters wait for the stores that are under way. */
+  sendSynced(letters: readonly Letter<Message>[]): void {
+    const last = this.copy.waiting.at(-1);
+    if (last === undefined) this.send(letters);
+    else last.push(...letters);
+  }
+
   /** Call it at the stimulus `stored`. */
   sendStored(): void {
     this.send(this.copy.waiting.shift() ?? []);
+  }
+
+  after(ms: number, timer: string): void {
+    this.#push({ kind: "arm-timer", timer, delay: ms * MILLISECOND });
   }
 
   /** Sets a timer to a random time between half of `ms` and all of it. */

@@ -84,7 +84,11 @@ function struckSteps(timeline: Timeline, index: number): LoggedFact[] {
   return [
     ...aimed.flatMap((fault) => firstOf(stepsBefore(fault.index), 1)),
     ...losses.flatMap((loss) =>
-      firstOf(stepsBefore(loss.index), 1, (step) => step.host === loss.host && isTelling(step)),
+      firstOf(
+        stepsBefore(loss.index),
+        1,
+        (step) => step.host === loss.host && daemonStepOf(step.data).changes.length > 0,
+      ),
     ),
     ...firstOf(stepsBefore(index), ODD_MAX, isOdd),
   ];

@@ -1,8 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { withCrate } from "./cargo.js";
 import { measure } from "./process.js";
 import { print } from "./report.js";
 
@@ -24,16 +23,9 @@ export function benchLease(): void {
   print("Orrery", milliseconds(calm));
   print("Orrery, with partitions, loss and power losses", milliseconds(faulty));
   if (!process.argv.includes("--peers")) return;
-  const folder = mkdtempSync(join(tmpdir(), "orrery-lease-"));
-  try {
-    const target = process.env.CARGO_TARGET_DIR ?? join(folder, "target");
-    const problem = buildPeers(folder);
-    if (problem !== null) {
-      console.log(`  the peers are skipped: ${problem}`);
-      return;
-    }
+  withCrate("lease", { RUSTFLAGS: "--cfg madsim" }, (programs) => {
     for (const { name, seeds } of PEERS) {
-      const measured = measure(folder, join(target, "release", name), String(seeds));
+      const measured = measure(programs, join(programs, name), String(seeds));
       if (measured === null) throw new Error(`cargo has not built ${name}`);
       const ms = (1_000 * measured.seconds) / seeds;
       print(`${name}, ${Math.round(Number(measured.out) / seeds)} messages`, milliseconds(ms));
@@ -42,9 +34,7 @@ export function benchLease(): void {
         [calm, faulty].map((each) => (each / ms).toPrecision(2)).join(", "),
       );
     }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 function oursMs(faults: "none" | "faults"): number {
@@ -52,17 +42,4 @@ function oursMs(faults: "none" | "faults"): number {
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
   if (status !== 0) throw new Error(stderr);
   return (1_000 * Number(stdout)) / SEEDS;
-}
-
-/** Builds in a copy, so that the tree gets no lock file. Returns the reason if that fails. */
-function buildPeers(folder: string): string | null {
-  cpSync(join(HERE, "peers/lease"), folder, { recursive: true });
-  const env = { ...process.env, RUSTFLAGS: "--cfg madsim" };
-  const build = spawnSync("cargo", ["build", "--release", "--quiet"], {
-    cwd: folder,
-    env,
-    encoding: "utf8",
-  });
-  if (build.error !== undefined) return "no cargo on this machine";
-  return build.status === 0 ? null : `cargo build failed: ${build.stderr.trim()}`;
 }

@@ -1,6 +1,7 @@
 import { benchCommands } from "./commands.js";
 import { benchConsensus } from "./consensus/score.js";
 import { benchDaemons } from "./daemons/score.js";
+import { benchRaftMistakes } from "./daemons/stateright.js";
 import { benchDump } from "./dump.js";
 import { benchFleet } from "./fleet.js";
 import { benchImport } from "./import.js";
@@ -41,6 +42,7 @@ const BENCHES: Readonly<Record<string, () => void | Promise<void>>> = {
   sweep: benchSweep,
   lease: benchLease,
   daemons: benchDaemons,
+  "raft-mistakes": benchRaftMistakes,
   plan: benchPlan,
   dump: benchDump,
   volumes: benchVolumes,

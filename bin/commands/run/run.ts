@@ -253,7 +253,8 @@ async function runAndReport(
   if (flags.counterfactual === true && flags.json !== true && summary.verdict !== "stopped") {
     await compareWithOriginal(timeline, path ?? "", flags);
   }
-  if (watched !== null && properties !== null && limit === undefined)
+  // Servers that don't work even without faults have violated nothing.
+  if (watched !== null && properties !== null && limit === undefined && !broken?.needsNoFault)
     reportProperties(properties, watched, flags);
   const [pods] = watched?.judges.flatMap(({ tested }) => tested?.pods ?? []) ?? [];
   if (limit === undefined && !broken?.needsNoFault)

@@ -34,7 +34,7 @@ test.each(["fs.future", "globalThis.future"])("%s of a later Node is refused", (
   const program = file("future.mjs", `import fs from "node:fs"; try { ${what}() } catch {}`);
   const { status, stdout } = run(["--require", later], program, ...CALM);
   expect(stdout).toContain(`used ${what} at future.mjs:1`);
-  expect(status).toBe(1);
+  expect(status).toBe(3);
 });
 
 test("Temporal has the host's clock", ({ skip }) => {

@@ -3,7 +3,7 @@ import type * as Orrery from "../check/index.js";
 import { lease } from "./lease-protocol.js";
 
 const { cluster }: typeof Orrery = await import(
-  new URL("../dist/check/index.js", import.meta.url).href
+  new URL("../dist/check/cluster/index.js", import.meta.url).href
 );
 
 /** This lease does not survive the clock steps of the default faults. */

@@ -9,7 +9,7 @@ export type Outcome =
   { readonly kind: "passed" } | { readonly kind: "found"; readonly how: string };
 
 const { cluster, linearizable, PropertyViolation, unique }: typeof Orrery = await import(
-  new URL("../../dist/check/index.js", import.meta.url).href
+  new URL("../../dist/check/cluster/index.js", import.meta.url).href
 );
 const {
   raft,

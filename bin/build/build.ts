@@ -114,9 +114,13 @@ function publicFiles(): Record<string, string> {
   const { bin, exports } = MANIFEST;
   const targets = [...Object.values(bin), ...Object.values(exports)];
   const files = targets.flatMap((target) => {
-    const file = typeof target === "string" ? target : target.default;
-    const name = /^(?:\.\/)?dist\/(.*)\.js$/.exec(file)?.[1];
-    return name === undefined ? [] : [[name, `${name}.ts`]];
+    const { default: built, types = built } =
+      typeof target === "string" ? { default: target } : target;
+    // Declarations lie where their sources do, but a script need not.
+    const [name, source] = [built, types].map(
+      (file) => /dist\/(.*?)\.(?:js|d\.ts)$/.exec(file)?.[1],
+    );
+    return name === undefined ? [] : [[name, `${source}.ts`]];
   });
   return Object.fromEntries(files);
 }

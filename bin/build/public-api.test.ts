@@ -7,12 +7,12 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
 /** Each entry point of the package, with its source. */
-const entryPoints = Object.entries<{ default?: string }>(
+const entryPoints = Object.entries<{ types?: string }>(
   JSON.parse(read("package.json")).exports,
-).flatMap(([name, { default: built }]) =>
+).flatMap(([name, { types: built }]) =>
   built === undefined
     ? []
-    : [[`orrery${name.slice(1)}`, built.replace(/^\.\/dist\/(.*)\.js$/, "$1.ts")] as const],
+    : [[`orrery${name.slice(1)}`, built.replace(/^\.\/dist\/(.*)\.d\.ts$/, "$1.ts")] as const],
 );
 
 /** The names that a file of re-exports offers. The members of a namespace are `namespace.member`. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
-import { cluster } from "/orrery/dist/check/index.js";
+import { cluster } from "/orrery/dist/check/cluster/index.js";
 import { createSimulation, loadPlugins, NO_FAULTS } from "/orrery/dist/sim/index.js";
 
 const NOBODY = { uid: 65_534, gid: 65_534 };

@@ -36,7 +36,7 @@ test.each(["cjs", "mjs"])("a package that loads slowly is in no endless loop (%s
 });
 
 test("under node --test a program's crash is not the test's, and its globals stay as they are", () => {
-  const orrery = pathToFileURL(join(inject("built"), "dist/check/index.js"));
+  const orrery = pathToFileURL(join(inject("built"), "dist/check/cluster/index.js"));
   const files = {
     // It crashes only once, because a crash after each start fails the check.
     "crash.mjs": `import { existsSync, writeFileSync } from "node:fs";

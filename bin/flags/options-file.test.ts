@@ -45,7 +45,7 @@ test("a stored file may call the first seed `from`, but a command line may not",
 
 test("the keys of 0.8.0 for what may stay untested become accept, beside a typed one", () => {
   const former =
-    "allow-untested: [crash, addons]\nskip_invariant: raft-election-safety\nstrict: true";
+    "allow-untested: crash, addons\nskip_invariant: raft-election-safety\nstrict: true";
   const command = addOptions(new Command("check"), { ...SEARCH, ...CHANGES });
   const words = ["check", "--options", file("former.yaml", former), "--accept", "work"];
   expect(savedWords(command, words)).toEqual([

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { Command, Option } from "commander";
 import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
+import { printable } from "../../core/view/index.js";
 import { REAL_ADDONS, readText, withKeptValues } from "../../sim/scenario/index.js";
 import { projectFolder } from "../input/scenarios.js";
 import { collect, longOf, type Row } from "./option-table.js";
@@ -116,7 +117,15 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         "only options",
         "Name scenarios on the command line, beside --options.",
       );
-    if (name === "invariants" || name === "strict") {
+    if (name === "strict") {
+      console.error(
+        printable(
+          `${file}: warning: the key ${key} has no effect, because harm that lasts always fails a check. Remove it.`,
+        ),
+      );
+      return [];
+    }
+    if (name === "invariants") {
       warnOfRetired(file, `the key ${key}`);
       return [];
     }
@@ -157,7 +166,7 @@ function wordsOfOptionsFile(command: Command, words: readonly string[]): string[
         : (isSeq(value) ? value.items : [value]).map(itemOf);
     if (name === "accept" && written !== name)
       return texts
-        .flatMap((text) => collect(text))
+        .flatMap((text) => collect(text.replace(/, +/g, ",")))
         .flatMap((each) => (each === REAL_ADDONS ? "--real-addons" : ["--accept", each]));
     return (option.flags.endsWith("<list>") ? [texts.join()] : texts).flatMap((text) => {
       try {

@@ -192,3 +192,16 @@ test("a state that stops being plain data late in a run is found", async () => {
   const check = cluster({ etcd: false, faults: "none" }).daemon(late).check({ seeds: 1 });
   await expect(check).rejects.toThrow("state.count is NaN");
 });
+
+test("a state that is no plain data after a single step is found, because a real process would end there", async () => {
+  const brief = defineDaemon<{ count: number; rate: number }>({
+    program: "brief",
+    create: () => ({ count: 0, rate: 0 }),
+    step(state, _stimulus, _now, { effects }) {
+      state.rate = ++state.count === 40 ? Number.NaN : 0.5;
+      effects.push({ kind: "arm-timer", timer: "count", delay: SECOND });
+    },
+  });
+  const check = cluster({ etcd: false, faults: "none" }).daemon(brief, { copies: 1 });
+  await expect(check.check({ seeds: 61 })).rejects.toThrow("state.rate is NaN");
+});

@@ -106,7 +106,7 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
     // A fault that isolates hosts also names the node of the operator.
     this.network = new Network(length + 1, linkModels(scenario), this.#draws.network);
     this.clocks = createClocks(scenario, length, createGenerator(seed, "clock"));
-    const daemons = this.#guardedDaemons();
+    const daemons = this.#guardedDaemons(seed);
     this.hosts = layout.places.map(
       (place, node) =>
         new Copy(place, daemons.get(place.program) as AnyDaemon, this.clocks[node] as Clock),
@@ -122,14 +122,21 @@ export class DaemonWorld implements Run, FaultyWorld, HostWorld {
     });
   }
 
-  #guardedDaemons(): Map<string, AnyDaemon> {
+  #guardedDaemons(seed: number): Map<string, AnyDaemon> {
     const peers = [...this.#layout.nodes.keys()];
     const steps = this.#journal.daemonStepRecords;
     const all = new Map<string, AnyDaemon>();
     for (const { daemons = [], facts: sentences } of pluginsOf(this.scenario)) {
       for (const daemon of daemons as readonly AnyDaemon[]) {
         const onStep = (hasWorked: boolean) => void this.daemonWork.set(daemon.program, hasWorked);
-        const options = { sentences, peers, steps, onStep, checksStateEvery: STATE_CHECK_INTERVAL };
+        const options = {
+          sentences,
+          peers,
+          steps,
+          onStep,
+          checksStateEvery: STATE_CHECK_INTERVAL,
+          checkOffset: seed,
+        };
         all.set(daemon.program, guarded(daemon, options));
       }
     }

@@ -20,6 +20,8 @@ export interface GuardOptions {
   readonly steps: StepRecords;
   /** After its first steps, the state is checked only in one of so many. Default: 1. */
   readonly checksStateEvery?: number;
+  /** Shifts those steps, so that other runs check the others. Default: 0. */
+  readonly checkOffset?: number;
   /** Called after each step up to the first that has worked: one that changed the state, said something, or had an effect beyond its own process. */
   readonly onStep?: ((hasWorked: boolean) => void) | undefined;
 }
@@ -40,7 +42,7 @@ const COUNTED_STEP: DaemonFact = { kind: "host.daemon-stepped" };
  * has no effect but the fact `host.daemon-threw` and the end of the process. So the run goes on, and can be shrunk and explained.
  */
 export function guarded(daemon: AnyDaemon, options: GuardOptions): AnyDaemon {
-  const { sentences, peers, steps, onStep, checksStateEvery = 1 } = options;
+  const { sentences, peers, steps, onStep, checksStateEvery = 1, checkOffset = 0 } = options;
   const { program, catches = [] } = daemon;
   const fail = (out: Out<DaemonFact, AnyEffect>, message: string): void => {
     out.facts.push({ kind: "host.daemon-threw", program, message });
@@ -82,7 +84,7 @@ export function guarded(daemon: AnyDaemon, options: GuardOptions): AnyDaemon {
       try {
         const result: unknown = daemon.step(state.own, stimulus, now, { facts, effects });
         if (result !== undefined) checkResult(result, state.own);
-        if (++count <= CHECKED_STEPS || count % checksStateEvery === 0)
+        if (++count <= CHECKED_STEPS || (count + checkOffset) % checksStateEvery === 0)
           checkPlain("state", state.own);
         if (before) after = snapshotOf(state.own);
         for (let i = 0; i < facts.length; i++) facts[i] = checkedFact(facts[i] as DaemonFact);

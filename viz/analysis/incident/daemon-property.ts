@@ -1,5 +1,13 @@
 /** A violated property of users' daemons, as a problem and a story. The moments are those of the failed check. */
-import { daemonStepOf, formatTime, groupBy, listNames } from "../../../core/view/index.js";
+import {
+  daemonStepOf,
+  faultSentence,
+  fieldsOf,
+  formatTime,
+  groupBy,
+  listNames,
+  textOf,
+} from "../../../core/view/index.js";
 import {
   facts,
   factsBack,
@@ -67,10 +75,15 @@ export function storyOfViolatedProperty(timeline: Timeline, problem: Problem): S
   const { text } = problem;
   steps.push({ index, seq: store.seq(index), at, host: "", text, role: "loss", basis: "seen" });
   const hasOwnTime = verdict?.kind === "eventually" || (verdict?.claims ?? []).length > 0;
+  // The sentence of an aimed fault begins with its step, which the steps below tell.
+  const phraseOfFault = (fact: (typeof faults)[number]): string =>
+    textOf(fact.data, "after") === ""
+      ? phraseOf(timeline, fact)
+      : faultSentence(fieldsOf(fact.data.fault), timeline.names);
   const named =
     faults.length > FAULTS_NAMED_MAX
       ? `${faults.length} faults`
-      : listNames(withCounts(faults.map((fact) => phraseOf(timeline, fact))));
+      : listNames(withCounts(faults.map(phraseOfFault)));
   const after = faults.length === 0 ? "without any fault" : `after ${named}`;
   return {
     problem,

@@ -93,3 +93,23 @@ test("a violated invariant of a plugin shows the claims and the last steps", asy
     /beat-2 said heard 2\n.*beat-2 got "beat" from beat-1; beats = 3\n.*beat-2 said heard 3/s,
   );
 });
+
+test("the headline names an aimed fault without its step", async () => {
+  const late = defineDaemon<{ beats: number }>({
+    program: "beat",
+    create: () => ({ beats: 0 }),
+    step(state, stimulus, _now, { effects }) {
+      if (stimulus.kind === "start") effects.push({ kind: "arm-timer", timer: "t", delay: 1e6 });
+      else if (stimulus.kind === "message") state.beats++;
+      else effects.push({ kind: "send", to: "beat-1", message: "beat" });
+    },
+  });
+  // Links never duplicate a message to its own sender, so only an aimed fault can.
+  const subject = cluster({ etcd: false })
+    .daemon(late, { copies: 1 })
+    .always("once", (now) => now.states(late).every(({ beats }) => beats < 2));
+  const { report } = (await subject.check().catch((error) => error)) as PropertyViolation;
+  const { seed, plan, broken } = report.failure ?? expect.unreachable();
+  const { sentence } = storyOf(logOf({ scenario: subject.scenario, seed, plan }, broken));
+  expect(sentence).toMatch(/, after old copies of "beat" from beat-1 reached beat-1$/);
+});

@@ -18,6 +18,7 @@ export { testGaps, testLines } from "./go-tests.js";
 export type { RealTimeTotals, WrittenFailure } from "./json.js";
 export { junitXml, unfinishedXml } from "./junit.js";
 export type { ListedFinding } from "./listed.js";
+export { modelZeros } from "./model-zeros.js";
 export { sentenceOf } from "./moments.js";
 export { podLines } from "./pods.js";
 export { CALLS_OF, CONTENDERS, RESULTS_OF, whyUnjudgedInRun } from "./property-zeros.js";
@@ -37,7 +38,6 @@ export {
   type Extent,
   gapsIn,
   machineWarnings,
-  modelZeros,
   openProperty,
   sometimesOf,
   unrepeatedIn,

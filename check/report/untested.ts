@@ -23,6 +23,7 @@ import { daemonZeros } from "./daemon-zeros.js";
 import { drillReport } from "./drills.js";
 import { unmatchedWords } from "./entries.js";
 import { drillWarnings, trialWarnings } from "./listed.js";
+import { modelZeros } from "./model-zeros.js";
 import { manifestZeros, unlistedZeros } from "./pods.js";
 import { propertyZeros } from "./property-zeros.js";
 import { releaseZeros } from "./release-zeros.js";
@@ -181,7 +182,7 @@ async function zerosIn(row: CheckRow, call: Call, isComplete: boolean): Promise<
   const acceptsAll = scenario.allowUntested?.includes("assertions") === true;
   return [
     ...(isComplete ? await unreachedZeros(tally) : []),
-    ...modelZeros(tally),
+    ...modelZeros(scenario, tally),
     ...drillZeros(row),
     ...trialZeros(row, isComplete),
     ...openTrialZeros(row),
@@ -198,26 +199,6 @@ async function zerosIn(row: CheckRow, call: Call, isComplete: boolean): Promise<
     ...ofAssertions.map((zero) => (acceptsAll ? { ...zero, name: "assertions" } : zero)),
   ];
 }
-
-/** What the scenario asks about, and the simulated hosts have lacked. */
-export const modelZeros = ({
-  unseenUnits,
-  standIns,
-}: {
-  readonly unseenUnits: readonly string[];
-  readonly standIns: Iterable<string>;
-}): Zero[] => [
-  ...unseenUnits.map((unit) => ({
-    name: unit,
-    text: `an expectation is about ${unit}, which no host had in any run`,
-    isOpen: true,
-  })),
-  ...[...standIns].map((text) => ({
-    name: "stand-ins",
-    text: `the cluster's health is unknown, because ${text}`,
-    isOpen: true,
-  })),
-];
 
 function drillZeros({ drills = [], tally }: CheckRow): Zero[] {
   return drills.flatMap((drill): Zero | [] => {

@@ -92,7 +92,7 @@ function openIn({ simulation, watched, properties, audit }: EndedRun): JudgedPro
   const unread = audit?.outcome === "unknown" ? (audit.limit ?? audit.detail) : undefined;
   const limit = audit?.outcome === "no-verdict" ? limitIn(audit) : undefined;
   return [
-    ...modelZeros(lacksIn(simulation)),
+    ...modelZeros(scenario, lacksIn(simulation)).filter(({ isOpen }) => isOpen),
     ...unjudged,
     ...(unread ? [{ name: "writes", text: `a loss could not be ruled out: ${unread}` }] : []),
     ...(limit ? [{ name: "trials", text: limit }] : []),

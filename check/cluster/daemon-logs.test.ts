@@ -95,7 +95,7 @@ test("a violated invariant of a plugin shows the claims and the last steps", asy
 });
 
 test("the headline names an aimed fault without its step", async () => {
-  const late = defineDaemon<{ beats: number }>({
+  const late = defineDaemon<{ beats: number }, string>({
     program: "beat",
     create: () => ({ beats: 0 }),
     step(state, stimulus, _now, { effects }) {

@@ -5,7 +5,7 @@ import { boundSocket, freePeers, portOf, until } from "../../adapters/daemon/tes
 import { orrery, PROGRAM, scratch, spawned } from "../testing/program.js";
 
 const { at, file, folder } = scratch();
-const LIBRARY = JSON.stringify(new URL("../check/index.js", pathToFileURL(PROGRAM[1])));
+const LIBRARY = JSON.stringify(new URL("../check/cluster/index.js", pathToFileURL(PROGRAM[1])));
 
 /** The first peer counts up. It goes on when all copies have the number on their disks. */
 const counter = file(

@@ -81,7 +81,10 @@ describe("an interrupted check has not passed", () => {
     ["of properties", [small, "--properties", properties, ...MANY]],
   ])("%s", async (_, words) => {
     const text = await startInProcess("check", ...words).end("SIGINT");
-    expect(text).toMatchObject({ code: 130, out: expect.stringMatching(/^interrupted after/) });
+    expect(text).toMatchObject({
+      code: 130,
+      out: expect.stringMatching(/^Could not tell .*\n\ninterrupted after/),
+    });
     const json = await startInProcess("check", ...words, "--json").end("SIGTERM");
     expect([json.code, JSON.parse(json.out).interrupted]).toEqual([143, true]);
   });

@@ -34,5 +34,7 @@ function namesBesideExpectations(scenario: Scenario): string[] {
   const text = JSON.stringify(scenario, (key, value) =>
     isOfExpectations(key) ? undefined : value,
   );
-  return text.replaceAll("\\n", " ").match(/[\w@:.-]+/g) ?? [];
+  const words = text.replaceAll("\\n", " ").match(/[\w@:.-]+/g) ?? [];
+  // A quadlet gives its name to a service.
+  return words.map((word) => word.replace(/\.(?:container|kube)$/, ".service"));
 }

@@ -116,7 +116,7 @@ test("a run names the units that it assumes or misses, and its log repeats", asy
   expect(await inProcess("verify", at("c.orlog"))).toMatchObject({ code: 0 });
 });
 
-test("run, explain and check all name a stand-in and how to describe it, and exit with 0", async () => {
+test("run, explain and check all name a stand-in and how to describe it, and a judge cannot tell", async () => {
   const path = scenario(KUBELET);
   const log = at("b.orlog");
   for (const words of [
@@ -129,7 +129,7 @@ test("run, explain and check all name a stand-in and how to describe it, and exi
     const text = (out + err).replace(/\s+/g, " ");
     expect(text).toMatch(/kubelet in a.service is only a stand-in.*`kubernetes:`.*`processes:/);
     expect(text).not.toContain("Nothing went wrong");
-    expect(code).toBe(0);
+    expect(code).toBe(words[0] === "explain" ? 0 : 3);
   }
 });
 

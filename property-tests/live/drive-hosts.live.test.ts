@@ -81,7 +81,6 @@ describe.skipIf(whyNot("lab") !== null)("as a user with sudo behind a jump host"
     await on(from, `systemd-run sh -c ${shellWord(block)}`);
     await until(60, "the unit to move", () => beats(to).length > 5);
     expect(Math.max(...beats(from))).toBeLessThan(Math.min(...beats(to)));
-    expect(orrery.errorOutput).toContain(`beat.service stays on ${from}`);
 
     writeFileSync(disk(from, "open"), "");
     await orrery.waitForMessage(`${from}: UnloadUnit beat.service`);

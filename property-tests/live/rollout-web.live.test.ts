@@ -66,7 +66,7 @@ test.each(sampled(Object.entries(FAKES)))(
     expect([await steer("pause"), await steer("resume", 2)]).toEqual([409, 404]);
     await steer("resume");
     await shows("the first wave", ({ counts }) => counts.done === 1);
-    expect([await steer("abort"), await exit, await steer("resume")]).toEqual([200, 4, 409]);
+    expect([await steer("abort"), await exit, await steer("resume")]).toEqual([200, 3, 409]);
     expect([await h1.state(), await h2.state()]).toMatchObject([{ version: "2" }, { reboots: 0 }]);
 
     const steered = readLog(log).records.filter(({ kind }) => kind === "rollout.steered");

@@ -22,7 +22,9 @@ export function buildFleet(packageName: keyof typeof PROGRAMS): string {
   const name = PROGRAMS[packageName];
   const program = `${FOLDER}/bin/${name}`;
   const args = ["build", "-trimpath", "-o", program, packageName];
-  const { status, stderr } = spawnSync("go", args, { cwd: FOLDER, encoding: "utf8" });
+  // The model has the error messages of the encoding/json that fleet 1.0 shipped with. Go 1.27 words them differently.
+  const env = { ...process.env, GOEXPERIMENT: "nojsonv2" };
+  const { status, stderr } = spawnSync("go", args, { cwd: FOLDER, encoding: "utf8", env });
   if (status !== 0) throw new Error(`the Go program does not build:\n${stderr}`);
   return program;
 }

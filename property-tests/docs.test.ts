@@ -69,7 +69,7 @@ test("every relative link leads to a file, and every anchor to a heading", () =>
 
 test("every relative link leads to a file that the package contains", () => {
   const packed =
-    /^(docs|samples|scenarios)(\/|$)|(^|\/)README\.md$|^(CHANGELOG\.md|CONTRIBUTING\.md|LICENSE)$/;
+    /^(docs|samples|scenarios|schemas)(\/|$)|(^|\/)README\.md$|^(CHANGELOG\.md|CONTRIBUTING\.md|LICENSE)$/;
   const missing = pages.flatMap(({ file, text }) =>
     linksOf(text)
       .filter((link) => !link.startsWith("#"))

@@ -5,7 +5,7 @@
 #   orrery run sample-cluster --seed 2    run it with other random choices, such as boot times
 #   orrery check sample-cluster           run it with 100 seeds
 #
-# docs/reference/scenarios.md explains every key.
+# 'orrery list keys' explains every key.
 orrery: 1 # version of the file format
 name: sample-cluster
 duration: 20m # simulated time

@@ -2,33 +2,12 @@ import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { wholeProgram } from "../commands/program.js";
-import { catalogue } from "./catalogue.js";
-import { checksReference } from "./checks-reference.js";
-import { cliReference, helpOf } from "./cli-reference.js";
+import { helpOf, withCommands } from "./cli-reference.js";
 
-test("docs/reference/cli.md is current", async () => {
-  const written = readFileSync(new URL("../../docs/reference/cli.md", import.meta.url), "utf8");
-  const isCurrent = written === (await cliReference());
-  expect(
-    isCurrent,
-    "a --help text has changed: run `npm run docs:cli` and commit docs/reference/cli.md",
-  ).toBe(true);
-});
-
-test("docs/reference/invariants-and-facts.md is current", () => {
-  const written = readFileSync(
-    new URL("../../docs/reference/invariants-and-facts.md", import.meta.url),
-    "utf8",
-  );
-  expect(written === checksReference(), "run `npm run docs:cli`").toBe(true);
-});
-
-test("docs/reference/catalogue.md is current", () => {
-  const written = readFileSync(
-    new URL("../../docs/reference/catalogue.md", import.meta.url),
-    "utf8",
-  );
-  expect(written === catalogue(), "a scenario has changed: run `npm run docs:cli`").toBe(true);
+test("the commands in docs/reference/cli.md are current; `npm run docs:cli` writes them", async () => {
+  const page = readFileSync(new URL("../../docs/reference/cli.md", import.meta.url), "utf8");
+  expect(page).toContain("### orrery check");
+  expect(page).toBe(await withCommands(page));
 });
 
 test("every command and option has a short description in one style", async () => {

@@ -1,7 +1,3 @@
-/** The first line of a page that `npm run docs:cli` writes as a whole. */
-export const generatedFrom = (source: string): string =>
-  `<!-- Generated from ${source} by \`npm run docs:cli\`. Don't edit it. -->`;
-
 /** Text that Markdown shows as it is written. Spans in backticks stay code, and options become code. */
 export function plain(text: string): string {
   const escaped = (part: string): string =>
@@ -17,4 +13,11 @@ export function plain(text: string): string {
     .join("");
 }
 
-export const page = (paragraphs: readonly string[]): string => `${paragraphs.join("\n\n")}\n`;
+/** Returns the page with this text between the marks of the block `name`. @throws Error if the page lacks them */
+export function withBlock(page: string, name: string, text: string): string {
+  const mark = `<!-- npm run docs:cli writes ${name} -->`;
+  const start = page.indexOf(mark);
+  const end = page.indexOf("<!-- end -->", start);
+  if (start < 0 || end < 0) throw new Error(`the page lacks ${mark}, or its end`);
+  return `${page.slice(0, start)}${mark}\n\n${text}\n\n${page.slice(end)}`;
+}

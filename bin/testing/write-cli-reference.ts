@@ -1,19 +1,18 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { withApiTables } from "./api-tables.js";
-import { catalogue } from "./catalogue.js";
-import { checksReference } from "./checks-reference.js";
-import { cliReference } from "./cli-reference.js";
-import { jsonReference } from "./json-reference.js";
-import { KEY_PAGES, withKeyTables } from "./key-tables.js";
+import { withCommands } from "./cli-reference.js";
+import { withKeyIndex } from "./key-index.js";
+import { outputSchemas } from "./output-schemas.js";
 
 // npm run docs:cli
-const fileOf = (name: string): URL => new URL(`../../docs/reference/${name}`, import.meta.url);
-const rewrite = (name: string, change: (page: string) => string): void =>
-  writeFileSync(fileOf(name), change(readFileSync(fileOf(name), "utf8")));
+const fileOf = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 
-writeFileSync(fileOf("cli.md"), await cliReference());
-writeFileSync(fileOf("json.md"), jsonReference());
-writeFileSync(fileOf("catalogue.md"), catalogue());
-writeFileSync(fileOf("invariants-and-facts.md"), checksReference());
-rewrite("update-service-api.md", withApiTables);
-for (const name of KEY_PAGES) rewrite(name, withKeyTables);
+async function rewrite(name: string, change: (page: string) => string | Promise<string>) {
+  const file = fileOf(`docs/reference/${name}`);
+  writeFileSync(file, await change(readFileSync(file, "utf8")));
+}
+
+await rewrite("cli.md", withCommands);
+await rewrite("scenarios.md", withKeyIndex);
+await rewrite("update-service-api.md", withApiTables);
+for (const [name, text] of outputSchemas()) writeFileSync(fileOf(`schemas/${name}`), text);

@@ -6,7 +6,7 @@ import type { Finding } from "./finding.js";
 import type { ListedFinding } from "./listed.js";
 import { routeRows } from "./routes.js";
 
-// `npm run docs:cli` writes the comments of these types, and of the types within them, to docs/reference/json.md.
+// `npm run docs:cli` writes the comments of these types, and of the types within them, to schemas/check.schema.json.
 
 type Tally = CheckRow["tally"];
 type TrialsResult = NonNullable<Trials["result"]>;

@@ -109,7 +109,7 @@ function messageOf(row: Fields, path: Path, check: Check): Message {
       [...path, "fact"],
       fact,
       FACT_KINDS,
-      "a kind of fact of docs/reference/invariants-and-facts.md",
+      "a kind of fact that 'orrery list facts' shows",
     );
   if (has("data") && fieldsOf(row.data) !== row.data)
     check.fail(

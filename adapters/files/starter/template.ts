@@ -33,7 +33,7 @@ export function scenarioText(
 #   orrery run ${quoteWord(file)} --seed 2    run it with other random choices, such as boot times
 #   orrery check ${quoteWord(file)}           run it with 100 seeds
 #
-# docs/reference/scenarios.md explains every key.
+# 'orrery list keys' explains every key.
 orrery: 1 # version of the file format
 name: ${stringify(name).trim()}
 duration: ${minutes}m # simulated time${quietTimeLines(minutes * MINUTE)}

@@ -70,10 +70,11 @@ export function explainCluster(
       .flatMap((problem) => jsonOfProblem(timeline, problem, tests))
       .map((one): ProblemJson => ({ ...one, isEarlier: true }));
     printProblems(
-      [...all, ...earlier].map((one, i) =>
-        i === 0
-          ? { ...one, ...whatIf, ...(reading && { reading }), ...(moment && { moment }) }
-          : one,
+      [...all, ...earlier].map(
+        (one, i): ProblemJson =>
+          i === 0
+            ? { ...one, ...whatIf, ...(reading && { reading }), ...(moment && { moment }) }
+            : one,
       ),
       timeline.duration,
       flags,
@@ -200,6 +201,12 @@ interface ProblemJson
   readonly kind: Problem["kind"] | Story["rootCause"]["kind"];
   /** Present if the problem is an earlier one than those that were asked about. */
   readonly isEarlier?: boolean;
+  /** Of the first problem, with `--what-if`: what the changes that were tried have done. */
+  readonly whatIf?: object | null;
+  /** Of the first problem of real logs: how well the logs were read. */
+  readonly reading?: NonNullable<ReturnType<typeof readingOf>>;
+  /** Of the first problem, if real logs are asked about a time. */
+  readonly moment?: NonNullable<AnswerFlags["moment"]>;
 }
 
 function jsonOfNothing(timeline: Timeline, past: readonly Problem[]): ProblemJson {

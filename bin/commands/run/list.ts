@@ -1,8 +1,9 @@
 /** Lists the scenarios that come with the package. */
 import { dirname } from "node:path/posix";
-import { type Command, Help, type Option } from "commander";
+import type { Command, Option } from "commander";
 import { scenarioNames, scenarioSummary } from "../../input/scenarios.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { printRows } from "../../terminal/rows.js";
 
 /** The group of the scenarios that are in no folder. */
 const GENERAL = "general";
@@ -76,13 +77,6 @@ function typedOptions(command: Command): Option[] {
   return command.options.filter(
     (option) => command.getOptionValueSource(option.attributeName()) === "cli",
   );
-}
-
-function printRows(rows: readonly (readonly [name: string, text: string])[]): void {
-  const help = new Help();
-  help.prepareContext({ helpWidth: process.stdout.columns ?? 100 });
-  const width = Math.max(...rows.map(([name]) => name.length));
-  for (const [name, text] of rows) console.log(help.formatItem(name, width, text, help));
 }
 
 function printNextSteps(scenario: string): void {

@@ -1,10 +1,8 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { inflateSync } from "node:zlib";
-import type { Command } from "commander";
 import { type DefaultTreeAdapterTypes, parse } from "parse5";
 import type { NavigationElement } from "typedoc";
-import { anchorOf, commandsBelow, optionsOf, pathOf } from "../cli-reference.js";
 
 type Node = DefaultTreeAdapterTypes.Node;
 type Element = DefaultTreeAdapterTypes.Element;
@@ -53,11 +51,6 @@ export function elementsOf(html: string): Element[] {
 const attribute = ({ attrs }: Element, wanted: string): string | undefined =>
   attrs.find(({ name }) => name === wanted)?.value;
 
-function textOf(node: Node): string {
-  if ("value" in node) return node.value;
-  return "childNodes" in node ? node.childNodes.map(textOf).join("") : "";
-}
-
 /** Links and pictures that lead to no file or no anchor of the site. Links to other sites are not followed. */
 export function deadLinks({ files, pages, navigation }: Site): string[] {
   const anchors = new Map(
@@ -87,21 +80,4 @@ export function unlistedPages({ pages, navigation }: Site): string[] {
   return [...pages.keys()]
     .filter((file) => file.startsWith("documents/") && !navigation.includes(file))
     .map((file) => `${file}: not in the navigation`);
-}
-
-/** The options that have no cell of a table below the heading of their command. */
-export function missingOptions({ pages }: Site, program: Command): string[] {
-  const cells = new Set<string>();
-  for (const elements of pages.values()) {
-    let heading: string | undefined;
-    for (const element of elements) {
-      if (/^h\d$/.test(element.tagName)) heading = attribute(element, "id");
-      if (element.tagName === "td") cells.add(`${heading} ${textOf(element)}`);
-    }
-  }
-  return commandsBelow(program).flatMap((command) =>
-    optionsOf(command)
-      .filter(({ flags }) => !cells.has(`${anchorOf(command)} ${flags}`))
-      .map(({ flags }) => `${pathOf(command)}: the site lacks ${flags}`),
-  );
 }

@@ -1,6 +1,5 @@
-import { Command } from "commander";
 import { expect, test } from "vitest";
-import { deadLinks, elementsOf, missingOptions, type Site, unlistedPages } from "./flaws.js";
+import { deadLinks, elementsOf, type Site, unlistedPages } from "./flaws.js";
 import { navigationOf } from "./navigation.js";
 
 const siteOf = (pages: Record<string, string>, navigation: string[] = []): Site => ({
@@ -27,15 +26,6 @@ test("a link is dead without its file or its anchor", () => {
 test("a page must be in the navigation", () => {
   const site = siteOf({ "documents/a.html": "", "documents/b.html": "" }, ["documents/a.html"]);
   expect(unlistedPages(site)).toEqual(["documents/b.html: not in the navigation"]);
-});
-
-test("an option counts only below its own command", () => {
-  const program = new Command("orrery");
-  for (const name of ["run", "check"]) program.command(name).option("--seed <n>");
-  const html = `<h2 id="orrery-run"></h2><table><tr><td><code>--seed &lt;n></code></table><h2 id="orrery-check"></h2>`;
-  expect(missingOptions(siteOf({ "cli.html": html }), program)).toEqual([
-    "orrery check: the site lacks --seed <n>",
-  ]);
 });
 
 test("the navigation follows the index, and keeps a page that the index lacks", () => {

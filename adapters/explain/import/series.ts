@@ -1,5 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import type { Fields } from "../../../core/view/index.js";
+import { type Fields, textOf } from "../../../core/view/index.js";
 import type { Guess } from "./containers/index.js";
 import type { Entry } from "./entry.js";
 import type { Finding } from "./program.js";
@@ -31,19 +31,29 @@ export function keptOf(finding: Finding, guess: Guess): Kept {
 /** Facts of one file that differ only in their times, numbers and long texts. */
 interface Series {
   facts: Kept[];
-  /** A fact is dropped if its neighbours on both sides are at most this far away. */
+  /** A fact is dropped if its neighbours on both sides are at most this far away. Negative until the series is thinned. */
   gap: Micros;
+  readonly subject: Subject;
+}
+
+/** The series about one unit of a host, or about the host itself. */
+interface Subject {
+  readonly series: Series[];
+  /** The order of the latest fact of a series that was not thinned. */
+  lastRare: number;
 }
 
 /**
  * Keeps the facts of an import in bounded memory. A log of any size has few kinds of facts, some of them very often. Of these, only the
- * first and the last of each burst are kept. Rare facts, which explain an incident, are never dropped.
+ * first and the last of each burst are kept. Rare facts, which explain an incident, are never dropped. Neither are the facts next
+ * to them, because the next run of a job shows how long its one failure lasted.
  */
 export class FactStore {
   /** How many facts were dropped. */
   dropped = 0;
   readonly #all: Series[] = [];
   #open = new Map<string, Series>();
+  #subjects = new Map<string, Subject>();
   #size = 0;
   #max: number;
   #order = 0;
@@ -54,13 +64,15 @@ export class FactStore {
 
   add(finding: Finding, guess: Guess): void {
     const series = this.#seriesOf(finding);
-    const { facts, gap } = series;
+    const { facts, gap, subject } = series;
     const before = facts.at(-2);
     const last = facts.at(-1);
     const pause =
       last === undefined ? Number.MAX_VALUE : Math.abs(finding.at - last.finding.at) || 0;
     const kept = { finding, guess, order: this.#order++, repeats: 0, pause, isCopied: false };
-    if (before !== undefined && last !== undefined && last.pause <= gap && pause <= gap) {
+    if (gap < 0) subject.lastRare = kept.order;
+    const isCalm = before !== undefined && subject.lastRare <= before.order;
+    if (isCalm && last !== undefined && last.pause <= gap && pause <= gap) {
       this.#drop(last, before);
       facts[facts.length - 1] = kept;
     } else {
@@ -75,6 +87,7 @@ export class FactStore {
   endFile(): void {
     this.#copyLast();
     this.#open = new Map();
+    this.#subjects = new Map();
   }
 
   /** All facts in the order in which they were added. */
@@ -97,7 +110,10 @@ export class FactStore {
     else if (size < 2 * SERIES_MAX) key += details.replace(/[0-9a-f]*\d[0-9a-z]*/g, "0");
     let series = this.#open.get(key);
     if (series === undefined) {
-      series = { facts: [], gap: -1 };
+      const about = copied(`${host} ${textOf(data, "unit")}`);
+      const subject = this.#subjects.getOrInsert(about, { series: [], lastRare: -1 });
+      series = { facts: [], gap: -1, subject };
+      subject.series.push(series);
       this.#open.set(copied(key), series);
       this.#all.push(series);
     }
@@ -117,31 +133,42 @@ export class FactStore {
       // Many series of the same length are halved together, so that sorting stays rare.
       const half = (long.at(-1)?.facts.length ?? 0) / 2;
       const longest = long.filter(({ facts }) => facts.length > half);
-      for (const series of longest) this.#halve(series);
+      for (const series of longest) series.gap = Math.max(series.gap, 0);
+      const shortened = longest.filter((series) => this.#halve(series));
       long.splice(
         -longest.length,
         longest.length,
-        ...longest.filter(({ facts }) => facts.length > 4).slice(0, 10_000),
+        ...shortened.filter(({ facts }) => facts.length > 4).slice(0, 10_000),
       );
     }
     // Very many files can each have short series only.
     this.#max = Math.max(this.#max, 1.25 * this.#size);
   }
 
-  #halve(series: Series): void {
-    const { facts } = series;
-    const apart = facts.map(({ pause }, i) =>
-      Math.max(pause, facts[i + 1]?.pause ?? Number.MAX_VALUE),
-    );
-    const inner = apart.slice(1, -1).sort((a, b) => a - b);
+  /** Returns whether it has dropped a fact. */
+  #halve(series: Series): boolean {
+    const { facts, subject } = series;
+    const rare = subject.series
+      .flatMap((other) => (other.gap < 0 ? other.facts.map(({ order }) => order) : []))
+      .sort((a, b) => a - b);
+    subject.lastRare = rare.at(-1) ?? -1;
+    let next = 0;
+    const apart = facts.map(({ pause }, i) => {
+      const [before, after] = [facts[i - 1], facts[i + 1]];
+      if (before === undefined || after === undefined) return Infinity;
+      while ((rare[next] ?? Infinity) < before.order) next++;
+      const isNextToRare = (rare[next] ?? Infinity) < after.order;
+      return isNextToRare ? Infinity : Math.max(pause, after.pause);
+    });
+    const inner = apart.filter(Number.isFinite).sort((a, b) => a - b);
     series.gap = Math.max(series.gap, inner[inner.length >> 1] ?? 0);
     series.facts = [];
     for (const [i, fact] of facts.entries()) {
       const before = series.facts.at(-1);
-      const isInner = before !== undefined && i < facts.length - 1;
-      if (isInner && (apart[i] ?? 0) <= series.gap) this.#drop(fact, before);
+      if (before !== undefined && (apart[i] ?? 0) <= series.gap) this.#drop(fact, before);
       else series.facts.push(fact);
     }
+    return series.facts.length < facts.length;
   }
 
   #copyLast(): void {

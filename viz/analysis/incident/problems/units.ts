@@ -2,8 +2,10 @@ import { SECOND } from "../../../../core/kernel/index.js";
 import {
   compareNames,
   fieldsOf,
+  formatDuration,
   listNames,
   listOf,
+  numberOf,
   plural,
   textOf,
 } from "../../../../core/view/index.js";
@@ -376,7 +378,10 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
         to,
       }),
     );
-    const failures = all.reduce((sum, { failures }) => sum + failures.length, 0);
+    const kept = all.flatMap(({ failures }) => failures);
+    // The import of a large log keeps only the edges of a loop, which do not show how long the unit ran in between.
+    const dropped = kept.reduce((sum, { data }) => sum + numberOf(data, "repeats"), 0);
+    const failures = kept.length + dropped;
     const isNever = all.every(({ to, how }) => to === null && /job|skipped|starting/.test(how));
     const isBrief = isImported(timeline) && lengthOf(problem, timeline.duration) < SECOND;
     const isLoop = failures >= LOOP_MIN * hosts.length;
@@ -387,6 +392,9 @@ export function hostUnitProblems(timeline: Timeline): Problem[] {
     else if (stillDown.length > 0) {
       const where = stillDown.length < hosts.length ? ` on ${listNames(stillDown)}` : "";
       text = `${unit} failed${failures > 1 ? ` ${failures} times` : ""} on ${listNames(hosts)} and is still down${where}`;
+    } else if (dropped > 0) {
+      const during = formatDuration((kept.at(-1)?.at ?? 0) - problem.from);
+      text = `${unit} failed ${failures} times on ${listNames(hosts)} in ${during}`;
     } else if (isLoop) text = `${down}${forHowLong(timeline, spans)} and failed ${failures} times`;
     const to = loops.some((loop) => loop.to === null) ? null : problem.to;
     const rest = others.filter((loop) => !alike.includes(loop));

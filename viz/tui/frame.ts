@@ -8,6 +8,7 @@ import { eventLines } from "./panels/events.js";
 import { fileLines } from "./panels/file.js";
 import { footLine, helpLines } from "./panels/foot.js";
 import { headerLines } from "./panels/header.js";
+import { patternLines } from "./panels/patterns.js";
 import { pictureLines, pictureRows } from "./panels/picture.js";
 import type { Scene } from "./panels/scene.js";
 import { traceLines } from "./panels/trace.js";
@@ -34,10 +35,8 @@ export function frame(
 ): Line[] {
   if (columns < COLUMNS_MIN || rows < ROWS_MIN) return tooSmall(columns, rows);
   const scene = sceneOf(timeline, ui, matches);
-  if (ui.pager !== null) {
-    const lines = ui.help
-      ? helpLines(ui, columns, rows - 1)
-      : fileLines(ui.pager, columns, rows - 1);
+  if (ui.pager !== null || ui.patterns.isOpen) {
+    const lines = coveringLines(scene, columns, rows - 1);
     return [...padded(lines, columns, rows - 1), footLine(scene, columns)];
   }
   if (ui.trace?.isOpen) {
@@ -271,4 +270,13 @@ export function allot(rows: number, claims: readonly Claim[]): number[] {
     .sort((a, b) => b.claim.weight - a.claim.weight || a.place - b.place);
   for (const { claim, place } of order) give(place, claim.want);
   return shares;
+}
+
+/** The views of real logs that take the place of all panels. */
+function coveringLines(scene: Scene, width: number, height: number): Line[] {
+  const { ui } = scene;
+  if (ui.help) return helpLines(ui, width, height);
+  return ui.pager === null
+    ? patternLines(scene, width, height)
+    : fileLines(ui.pager, width, height);
 }

@@ -4,7 +4,7 @@
  *
  *     await openReplay({ header, records }, { path: "run.orlog", start: "@12.5s" });
  */
-export type { Excerpt, FilePlace, Hits, LogFiles } from "./log-files.js";
+export type { Excerpt, FilePlace, Hits, LogFiles, Pattern } from "./log-files.js";
 export type { LogTail } from "./log-tail.js";
 export type { NoteBook } from "./note-book.js";
 export {

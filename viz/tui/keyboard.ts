@@ -1,5 +1,5 @@
 import { useApp, useInput } from "ink";
-import { useCallback, useEffect, useSyncExternalStore } from "react";
+import { useCallback } from "react";
 import { actionOf, type KeyPress, pressesOf } from "./keys.js";
 import type { Player } from "./player.js";
 
@@ -19,13 +19,10 @@ export function Keyboard({ player }: KeyboardProps): null {
         const action = actionOf(one, modifiers, player.ui);
         if (action !== null) player.dispatch(action);
       }
+      if (player.ui.done) exit();
     },
-    [player],
+    [player, exit],
   );
   useInput(onInput);
-  const done = useSyncExternalStore(player.subscribe, () => player.ui.done);
-  useEffect(() => {
-    if (done) exit();
-  }, [done, exit]);
   return null;
 }

@@ -1,4 +1,5 @@
 import type { PagerAction } from "./pager.js";
+import type { PatternAction } from "./patterns.js";
 import type { Action } from "./state.js";
 import type { TraceAction } from "./trace-view.js";
 import type { UiState } from "./ui-state.js";
@@ -24,6 +25,8 @@ export interface KeyPress {
 
 const inTrace = (action: TraceAction): Action => ({ kind: "trace", action });
 
+const inPatterns = (action: PatternAction): Action => ({ kind: "patterns", action });
+
 const PLAIN: Readonly<Record<string, Action>> = {
   " ": { kind: "toggle-play" },
   "[": { kind: "step-host", direction: -1 },
@@ -31,6 +34,7 @@ const PLAIN: Readonly<Record<string, Action>> = {
   ",": { kind: "step-kind", direction: -1 },
   ".": { kind: "step-kind", direction: 1 },
   m: { kind: "merge-files" },
+  r: inPatterns({ kind: "toggle" }),
   t: inTrace({ kind: "toggle" }),
   w: { kind: "toggle-why" },
   p: { kind: "problem", direction: 1 },
@@ -80,6 +84,7 @@ const PLAIN_IN_FILE: Readonly<Record<string, Action>> = {
   E: inPager({ kind: "trouble", direction: -1 }),
   g: { kind: "prompt", of: "line" },
   m: { kind: "merge-files" },
+  r: inPatterns({ kind: "toggle" }),
   n: inPager({ kind: "hit", direction: 1 }),
   N: inPager({ kind: "hit", direction: -1 }),
   f: inPager({ kind: "hit-file", direction: 1 }),
@@ -111,8 +116,28 @@ const FILE_HELP: typeof KEY_HELP = [
   ["m", "the lines of all files around this one"],
   ["e E", "next, previous error or warning in all files"],
   ["&", "only the lines of all files with some words; !word hides lines"],
+  ["r", "the rates of all programs, and all kinds of lines"],
   ["enter", "back, to the event nearest to this line; after m, to its file"],
   ["esc q", "back"],
+];
+
+const PLAIN_IN_PATTERNS: Readonly<Record<string, Action>> = {
+  x: inPatterns({ kind: "hide" }),
+  r: inPatterns({ kind: "toggle" }),
+  m: { kind: "merge-files" },
+  "?": { kind: "toggle-help" },
+  q: { kind: "cancel" },
+};
+
+const PATTERN_HELP: typeof KEY_HELP = [
+  ["↑ ↓, PgUp PgDn", "select a row"],
+  ["tab", "the next list: what changed, each host and program, all kinds of lines"],
+  ["enter", "the lines of this row"],
+  ["x", "hide its lines among those of all files, or show them again"],
+  ["m", "the lines of all files"],
+  ["esc q r", "back"],
+  ["▁▄█ ·", "lines over the whole time, on the row's own scale; no line"],
+  ["!", "it has errors or warnings; their bars are yellow"],
 ];
 
 const PLAIN_IN_TRACE: Readonly<Record<string, Action>> = {
@@ -137,8 +162,9 @@ const TRACE_HELP: typeof KEY_HELP = [
 ];
 
 /** Describes the keys that work now. */
-export function keyHelp({ pager, trace, filesProblem, view }: UiState): typeof KEY_HELP {
+export function keyHelp({ pager, patterns, trace, filesProblem, view }: UiState): typeof KEY_HELP {
   if (pager !== null) return FILE_HELP;
+  if (patterns.isOpen) return PATTERN_HELP;
   if (trace !== null)
     return trace.isOpen ? TRACE_HELP : [["t", "the lanes of messages and file calls"], ...KEY_HELP];
   if (view === "daemons") return DAEMON_HELP;
@@ -146,6 +172,7 @@ export function keyHelp({ pager, trace, filesProblem, view }: UiState): typeof K
   return [
     ["enter", "open the file at this event's line; / there searches all files"],
     ["m", "the lines of all files at this moment"],
+    ["r", "what changed, the rates of all programs, and all kinds of lines"],
     ...KEY_HELP,
   ];
 }
@@ -202,6 +229,7 @@ export function actionOf(input: string, key: KeyPress, ui: UiState): Action | nu
   if (key.ctrl === true && input === "c") return { kind: "quit" };
   if (ui.prompt !== null) return promptAction(input, key);
   if (ui.pager !== null) return fileAction(input, key);
+  if (ui.patterns.isOpen) return patternAction(input, key);
   if (ui.trace?.isOpen) return traceAction(input, key);
   if (key.return === true) return { kind: ui.view === "daemons" ? "toggle-details" : "open-file" };
   const special = specialAction(key);
@@ -215,13 +243,26 @@ function fileAction(input: string, key: KeyPress): Action | null {
   return SPECIAL_IN_FILE.find(([name]) => key[name] === true)?.[1] ?? PLAIN_IN_FILE[input] ?? null;
 }
 
-function traceAction(input: string, key: KeyPress): Action | null {
+/** By how many rows a key moves in a list; null if it does not. */
+function scrollOf(key: KeyPress): number | null {
   const special = specialAction(key);
-  if (special?.kind === "move" || special?.kind === "step")
-    return inTrace({ kind: "scroll", by: special.by });
-  if (special?.kind === "edge")
-    return inTrace({ kind: "scroll", by: special.end ? Infinity : -Infinity });
-  if (special?.kind === "cancel") return special;
+  if (special?.kind === "edge") return special.end ? Infinity : -Infinity;
+  return special?.kind === "move" || special?.kind === "step" ? special.by : null;
+}
+
+function patternAction(input: string, key: KeyPress): Action | null {
+  const by = scrollOf(key);
+  if (by !== null) return inPatterns({ kind: "scroll", by });
+  if (key.escape === true) return { kind: "cancel" };
+  if (key.return === true) return inPatterns({ kind: "lines" });
+  if (key.tab === true) return inPatterns({ kind: "section" });
+  return key.ctrl === true ? null : (PLAIN_IN_PATTERNS[input] ?? null);
+}
+
+function traceAction(input: string, key: KeyPress): Action | null {
+  const by = scrollOf(key);
+  if (by !== null) return inTrace({ kind: "scroll", by });
+  if (key.escape === true) return { kind: "cancel" };
   if (key.return === true) return inTrace({ kind: "to-record" });
   return key.ctrl === true
     ? null

@@ -60,6 +60,32 @@ export interface Choice {
   readonly words?: string;
   /** Asks for the lines around the next or previous one that reports trouble, if there is one. */
   readonly seeks?: 1 | -1;
+  /** The key of the only pattern that is wanted; "" for all. */
+  readonly only?: string;
+  /** The keys of patterns that are left out, unless `only` is given. */
+  readonly hidden?: readonly string[];
+}
+
+/** The lines of one program on one host, or of one template on all hosts. */
+export interface Pattern {
+  readonly key: string;
+  readonly hosts: ReadonlySet<string>;
+  readonly program: string;
+  /** Of a template, one message. */
+  readonly example: string;
+  /** The lines in equal parts of the log's time, and those of them that report trouble. */
+  readonly counts: Uint32Array;
+  readonly troubles: Uint32Array;
+  /** Whether it has one of the marked lines. */
+  readonly isMarked: boolean;
+}
+
+/** All lines, counted twice. */
+export interface Patterns {
+  readonly writers: readonly Pattern[];
+  readonly templates: readonly Pattern[];
+  /** The lines that are missing in either list. */
+  readonly uncounted: number;
 }
 
 /** The files of real logs. All functions reject with a message for the user. */
@@ -69,4 +95,5 @@ export interface LogFiles {
   search(pattern: RegExp, signal: AbortSignal): Promise<Hits>;
   /** @param around - a time of the log, or a line */
   merge(around: Micros | FilePlace, signal: AbortSignal, choice?: Choice): Promise<Merged>;
+  count(duration: Micros, marks: readonly FilePlace[], signal: AbortSignal): Promise<Patterns>;
 }

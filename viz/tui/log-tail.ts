@@ -1,3 +1,4 @@
+import { interval, type Subscription, takeWhile, tap } from "rxjs";
 import type { LogRecord } from "../../core/kernel/index.js";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { Findings } from "./findings.js";
@@ -16,8 +17,8 @@ const READ_EVERY_MS = 200;
 const SEARCH_SHARE = 0.05;
 const SEARCH_EVERY_MS = 1_000;
 
-/** Adds the records of a growing log to the timeline of a player. Returns a function that stops it. */
-export function followLog(timeline: Timeline, player: Player, tail: LogTail): () => void {
+/** Adds the records of a growing log to the timeline of a player. */
+export function followLog(timeline: Timeline, player: Player, tail: LogTail): Subscription {
   let searchAt = 0;
   let hasNew = false;
   const read = (): void => {
@@ -33,8 +34,11 @@ export function followLog(timeline: Timeline, player: Player, tail: LogTail): ()
       const took = performance.now() - began;
       searchAt = began + Math.max(SEARCH_EVERY_MS, took / SEARCH_SHARE);
     } else if (records.length > 0 || isOver) player.dispatch({ kind: "grown", isOver });
-    if (isOver) clearInterval(timer);
   };
-  const timer = setInterval(read, READ_EVERY_MS);
-  return () => clearInterval(timer);
+  return interval(READ_EVERY_MS)
+    .pipe(
+      tap(read),
+      takeWhile(() => !tail.isOver),
+    )
+    .subscribe();
 }

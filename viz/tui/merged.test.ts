@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { stripVTControlCharacters } from "node:util";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { importLogs, type SettledLogs } from "../../adapters/explain/import/index.js";
 import { logFiles } from "../../adapters/explain/replay/index.js";
 import { Timeline } from "../analysis/timeline/index.js";
@@ -25,27 +26,29 @@ for (const [turn, host] of ["a", "b"].entries()) {
   writeFileSync(join(folder, `${host}.log`), lines.join(""));
 }
 
-async function merged() {
+async function merged(path = folder) {
   let settled = {} as SettledLogs;
-  const { header, records } = await importLogs([folder], {
+  const { header, records } = await importLogs([path], {
     onSettled(logs) {
       settled = logs;
     },
   });
   const player = new Player(Timeline.of(header, records), { ...initialUi(), filesProblem: null });
-  serveFiles(player, logFiles([folder], Infinity, settled));
+  serveFiles(player, logFiles([path], Infinity, settled));
   /** Returns the number in the selected line. */
   const press = async (keys: string, special: KeyPress = {}): Promise<number> => {
     for (const [input, key] of pressesOf(keys, special)) {
       const action = actionOf(input, key, player.ui);
       if (action !== null) player.dispatch(action);
     }
-    await vi.waitUntil(() => player.ui.pager?.excerpt, { timeout: 20_000, interval: 5 });
+    const isRead = () => (player.ui.pager ? player.ui.pager.excerpt : player.ui.patterns.rows);
+    await vi.waitUntil(isRead, { timeout: 20_000, interval: 5 });
     const { excerpt, line = 0 } = player.ui.pager ?? {};
     return Number(/(\d+)\.$/.exec(excerpt?.lines[line - 1]?.text ?? "")?.[1]);
   };
   await press("m");
-  return { press, screen: () => screenLines(player, { columns: 80, rows: 23 }, false).join("\n") };
+  const screen = () => screenLines(player, { columns: 80, rows: 23 }, false).join("\n");
+  return { press, screen: () => stripVTControlCharacters(screen()) };
 }
 
 test("the merged lines scroll to both ends of the logs, and skip none", async () => {
@@ -73,4 +76,43 @@ test("& filters all lines, and a filter that leaves none is dropped", async () =
   expect(screen()).not.toMatch(/tick \d/);
   expect(await press("& nosuch\r")).toBe(4_001);
   expect(screen()).toMatch(/tick 4000.*no line matches APP !tick nosuch/s);
+});
+
+test("r counts the lines of each writer and template, and enter shows those of a row", async () => {
+  const { press, screen } = await merged();
+  await press("r");
+  expect(screen()).toMatch(/program\n!3,000 █{30} a app *\n!3,000 █{30} b app\n/);
+  expect(screen()).toMatch(/kinds of lines\n 5,998 █{30} a, b app: tick 0/);
+  await press("", { end: true });
+  expect(screen()).toMatch(/! +2 █·{19}█·{9} a, b app: the disk failed/);
+  expect(await press("\r", { return: true })).toBe(10);
+  expect(await press("", { downArrow: true })).toBe(4_001);
+  expect(screen()).not.toContain("tick");
+});
+
+test("x hides the lines of a row among all others, and shows them again", async () => {
+  const { press, screen } = await merged();
+  await press("r");
+  expect([await press("xm"), await press("", { downArrow: true })]).toEqual([1, 3]);
+  expect(screen()).toContain("1 pattern hidden");
+  await press("r");
+  expect([await press("xm"), await press("", { downArrow: true })]).toEqual([0, 1]);
+});
+
+test("the list begins with what changed, keeps a status apart, and shows no secret", async () => {
+  const lines = Array.from({ length: 600 }, (_, i) => {
+    const text = `GET /a?password=hunter22 ${i < 400 ? 200 : 502} ${i}.`;
+    return `${1_700_000_000 + i}.000000 web app[1]: ${text}\n`;
+  });
+  const other = mkdtempSync(join(tmpdir(), "orrery-merged-"));
+  onTestFinished(() => rmSync(other, { recursive: true }));
+  writeFileSync(join(other, "web.log"), lines.join(""));
+  const { press, screen } = await merged(other);
+  await press("r");
+  expect(screen()).toMatch(/what changed\n! +200 ·{20}█{10} web app: GET/);
+  await press("", { tab: true });
+  await press("", { tab: true });
+  expect(await press("\r", { return: true })).toBe(0);
+  await press("r");
+  expect(screen()).not.toContain("hunter22");
 });

@@ -14,19 +14,23 @@ export function selectedPlace({ around, excerpt, file, line }: Pager): FilePlace
   return around === undefined ? { file, line } : excerpt?.lines[line - 1]?.place;
 }
 
+/** Null if the files can be read. */
+export const whyNoFiles = (ui: UiState, timeline: Timeline): string | null =>
+  isImported(timeline) ? ui.filesProblem : "only real logs have files";
+
 /** Asks for the lines around the selected line, or else around the present time. */
 export function openMerged(ui: UiState, timeline: Timeline, choice: Choice = {}): UiState {
-  if (!isImported(timeline)) return { ...ui, message: "only real logs have files" };
-  if (ui.filesProblem !== null) return { ...ui, message: ui.filesProblem };
+  const problem = whyNoFiles(ui, timeline);
+  if (problem !== null) return { ...ui, message: problem };
   const around = ui.pager === null ? ui.clock : selectedPlace(ui.pager);
   return around === undefined ? ui : mergedAt(ui, around, choice);
 }
 
 /** The filter stays unless `choice` has another. */
 function mergedAt(ui: UiState, around: Micros | FilePlace, choice: Choice = {}): UiState {
-  const { words = "", column = 0 } = ui.pager?.around === undefined ? {} : ui.pager;
+  const { words = "", only = "", column = 0 } = ui.pager?.around === undefined ? {} : ui.pager;
   const empty = { file: "", line: 1, excerpt: null, search: null };
-  const pager = { ...empty, around, column, words, ...choice };
+  const pager = { ...empty, around, column, words, only, hidden: ui.patterns.hidden, ...choice };
   return { ...ui, pager, playing: false, help: false, message: "" };
 }
 
@@ -57,11 +61,17 @@ export function toTrouble(ui: UiState, pager: Pager, seeks: 1 | -1, timeline: Ti
 
 export function withMerged(ui: UiState, pager: Pager, merged: Merged, timeline: Timeline): UiState {
   const { hasMore, index, untimed } = merged;
-  const { around = 0, seeks, words } = pager;
+  const { around = 0, seeks, words, hidden } = pager;
   if (merged.lines.length === 0)
     return words
       ? { ...mergedAt(ui, around, { words: "" }), message: `no line matches ${words}` }
-      : { ...ui, pager: null, message: "no line has a time" };
+      : {
+          ...ui,
+          pager: null,
+          message: hidden?.length
+            ? "all lines are hidden; r and x show them"
+            : "no line has a time",
+        };
   const clock = clockOf(timeline.header);
   const width = Math.min(HOST_WIDTH_MAX, Math.max(...merged.lines.map(({ host }) => host.length)));
   const lines = merged.lines.map(({ at, host, program, message, text, file, line, isTrouble }) => ({

@@ -1,3 +1,4 @@
+import type { Subscription } from "rxjs";
 import type { Player } from "./player.js";
 import type { Note } from "./ui-state.js";
 
@@ -17,10 +18,10 @@ export interface NoteBook {
   ): { readonly notes: readonly Note[] } | { readonly problem: string };
 }
 
-/** Saves each change of a player's notes. Returns a function that stops it. */
-export function keepNotes(player: Player, book: NoteBook): () => void {
+/** Saves each change of a player's notes. */
+export function keepNotes(player: Player, book: NoteBook): Subscription {
   let known = player.ui.notes;
-  return player.subscribe(() => {
+  return player.changes.subscribe(() => {
     const { notes } = player.ui;
     if (notes === known) return;
     const saved = book.save(known, notes);

@@ -3,12 +3,12 @@ import { counted } from "../../core/view/index.js";
 import { clockOf, Timeline } from "../analysis/timeline/index.js";
 import { formatReport, reportOf } from "../report/index.js";
 import { Findings } from "./findings.js";
+import { follow } from "./follow.js";
 import type { LogFiles } from "./log-files.js";
-import { followLog, type LogTail } from "./log-tail.js";
+import type { LogTail } from "./log-tail.js";
 import { selectedHost } from "./moves.js";
-import { keepNotes, type NoteBook } from "./note-book.js";
+import type { NoteBook } from "./note-book.js";
 import type { Player } from "./player.js";
-import { serveFiles } from "./serve-files.js";
 import { showLines } from "./show-lines.js";
 import type { Opening } from "./show-opening.js";
 import { initialUi, type UiState } from "./state.js";
@@ -164,18 +164,6 @@ function openAtStart(player: Player, { start, tail }: ReplayOptions, hasLines: b
   // What is said about the log itself stays on the screen.
   if (player.ui.message === "")
     player.dispatch({ kind: "notes", notes: player.ui.notes, problem: message });
-}
-
-/** Starts following the log, keeping notes and reading files. Returns a function that stops these. */
-function follow(player: Player, { tail, notes, files }: OptionsWithFiles): () => void {
-  const stops = [
-    tail === undefined ? null : followLog(player.timeline, player, tail),
-    notes === undefined ? null : keepNotes(player, notes),
-    typeof files === "object" ? serveFiles(player, files) : null,
-  ];
-  return () => {
-    for (const stop of stops) stop?.();
-  };
 }
 
 /** Decides whether to print lines: for screen readers, and for terminals that can't place text. */

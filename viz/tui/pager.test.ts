@@ -15,6 +15,7 @@ const TEXTS = new Map([
   ["b.log", ["other", "sshd[8] out"]],
 ]);
 const FILES: LogFiles = {
+  count: () => Promise.reject(new Error("not counted")),
   async read({ file }) {
     const lines = (TEXTS.get(file) ?? []).map((text) => ({ text, row: text }));
     return { file, first: 1, lines, reachesEnd: true, warning: "" };

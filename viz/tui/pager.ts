@@ -165,5 +165,6 @@ function toRecord(ui: UiState, pager: Pager, timeline: Timeline): UiState {
   }
   if (nearest.distance === Infinity)
     return { ...ui, message: "no event was read from this file; esc goes back" };
-  return jump({ ...ui, pager: null }, timeline, nearest.index, "");
+  const patterns = { ...ui.patterns, isOpen: false };
+  return jump({ ...ui, pager: null, patterns }, timeline, nearest.index, "");
 }

@@ -1,3 +1,4 @@
+import { type Observable, Subject } from "rxjs";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { Matches, parseFilter } from "./filter.js";
 import { Findings } from "./findings.js";
@@ -11,8 +12,9 @@ export class Player {
   readonly timeline: Timeline;
   #ui: UiState;
   #matches: Matches;
-  #version = 0;
-  readonly #listeners = new Set<() => void>();
+  readonly #changes = new Subject<void>();
+  /** Emits whenever the screen must be drawn again. */
+  readonly changes: Observable<void> = this.#changes;
 
   constructor(timeline: Timeline, ui: UiState) {
     this.timeline = timeline;
@@ -28,18 +30,13 @@ export class Player {
     return this.#matches;
   }
 
-  /** Increases with every change. The same version draws the same screen. */
-  get version(): number {
-    return this.#version;
-  }
-
   dispatch(action: Action): void {
     const next = reduceUi(this.#ui, action, this.timeline, this.#matches);
     if (next === this.#ui) return;
     if (next.filter !== this.#ui.filter) this.#matches = matchesOf(next.filter, this.timeline);
     this.#ui = next;
     this.#dropSlowFilter();
-    this.changed();
+    this.#changes.next();
   }
 
   /** True while something goes on without a key: the playback, the search for matches, or the making of lanes. */
@@ -59,11 +56,11 @@ export class Player {
     if (!this.#matches.complete || this.#matches.tooSlow) {
       this.#matches.advance(FILTER_SLICE);
       this.#dropSlowFilter();
-      this.changed();
+      this.#changes.next();
     }
     if (this.#lacksLanes) {
       Findings.of(this.timeline).renewLanes(this.#ui.problem);
-      this.changed();
+      this.#changes.next();
     }
     if (this.#ui.playing) this.dispatch({ kind: "tick", elapsed: elapsedMicros });
   }
@@ -73,20 +70,6 @@ export class Player {
     const message = `filter removed, because it takes too long: ${this.#ui.filter}`;
     this.#ui = { ...this.#ui, filter: "", message };
     this.#matches = matchesOf("", this.timeline);
-  }
-
-  /** Calls the listener after every change. Returns a function that stops this. */
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => {
-      this.#listeners.delete(listener);
-    };
-  };
-
-  /** Causes the screen to be drawn again, for instance after a change of its size. */
-  changed(): void {
-    this.#version++;
-    for (const listener of this.#listeners) listener();
   }
 }
 

@@ -1,6 +1,17 @@
 import { emitKeypressEvents, type Key } from "node:readline";
+import {
+  filter,
+  firstValueFrom,
+  fromEvent,
+  map,
+  type Observable,
+  pairwise,
+  startWith,
+  tap,
+} from "rxjs";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { actionOf, type KeyPress, pressesOf } from "./keys.js";
+import { passTime } from "./pass-time.js";
 import { Player } from "./player.js";
 import type { ShowOptions } from "./show-options.js";
 import { greeting, spoken } from "./speech.js";
@@ -22,44 +33,40 @@ export async function showLines(
   const print = (lines: readonly string[]): void => {
     if (lines.length > 0) stdout.write(`${lines.join("\n")}\n`);
   };
-  const stop = begin(player);
+  const running = begin(player);
   print(greeting(timeline, player.ui, player.matches));
-  let shown = player.ui;
-  const unsubscribe = player.subscribe(() => {
-    const { ui } = player;
-    const before = shown;
-    shown = ui;
-    print(spoken(before, ui, timeline, player.matches));
-  });
+  const steps = player.changes.pipe(
+    map(() => player.ui),
+    startWith(player.ui),
+    pairwise(),
+  );
+  running.add(
+    steps.subscribe(([before, ui]) => print(spoken(before, ui, timeline, player.matches))),
+  );
+  running.add(passTime(player, PERIOD_MS).subscribe());
+  const press = ([text, key]: readonly [string | undefined, Key]): void => {
+    for (const [input, modifiers] of pressesOf(inputOf(text, key), keyPress(key))) {
+      const action = actionOf(input, modifiers, player.ui);
+      if (action === null) continue;
+      if (action.kind === "type") stdout.write(action.text);
+      if (action.kind === "submit" || action.kind === "cancel") stdout.write("\n");
+      player.dispatch(action);
+    }
+  };
   stdin.setRawMode(true);
   emitKeypressEvents(stdin);
-  let last = performance.now();
-  const timer = setInterval(() => {
-    const now = performance.now();
-    if (player.busy) player.pass(Math.round((now - last) * 1_000));
-    last = now;
-  }, PERIOD_MS);
+  const keys = fromEvent(stdin, "keypress") as Observable<[string | undefined, Key]>;
+  const quit = firstValueFrom(
+    keys.pipe(
+      tap(press),
+      filter(() => player.ui.done),
+    ),
+  );
+  stdin.resume();
   try {
-    await new Promise<void>((resolve) => {
-      const onKey = (text: string | undefined, key: Key): void => {
-        for (const [input, press] of pressesOf(inputOf(text, key), keyPress(key))) {
-          const action = actionOf(input, press, player.ui);
-          if (action === null) continue;
-          if (action.kind === "type") stdout.write(action.text);
-          if (action.kind === "submit" || action.kind === "cancel") stdout.write("\n");
-          player.dispatch(action);
-        }
-        if (!player.ui.done) return;
-        stdin.off("keypress", onKey);
-        resolve();
-      };
-      stdin.on("keypress", onKey);
-      stdin.resume();
-    });
+    await quit;
   } finally {
-    clearInterval(timer);
-    unsubscribe();
-    stop();
+    running.unsubscribe();
     stdin.setRawMode(false);
     stdin.pause();
   }

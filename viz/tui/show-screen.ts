@@ -1,8 +1,10 @@
 import { type Instance, render } from "ink";
 import { createElement } from "react";
+import { asapScheduler, auditTime, fromEvent, merge, tap } from "rxjs";
 import type { Timeline } from "../analysis/timeline/index.js";
 import { frameWriter, modesOnly } from "./frame-writer.js";
 import { Keyboard } from "./keyboard.js";
+import { passTime } from "./pass-time.js";
 import { Player } from "./player.js";
 import { screenLines } from "./screen.js";
 import type { ShowOptions } from "./show-options.js";
@@ -23,7 +25,7 @@ export async function showScreen(
 ): Promise<UiState> {
   const { stdin, stdout, colour, begin } = options;
   const player = new Player(timeline, initial);
-  const end = begin(player);
+  const running = begin(player);
   // A crash can happen before the app is mounted.
   let app: Instance | null = null;
   const terminal = enterAlternateScreen(stdout, () => app?.unmount());
@@ -35,12 +37,10 @@ export async function showScreen(
       app?.unmount(error instanceof Error ? error : new Error(String(error)));
     }
   };
-  const resized = (): void => {
-    writer.reset();
-    draw();
-  };
-  const stopDrawing = player.subscribe(once(draw));
-  const stopTime = passTime(player);
+  const resizes = fromEvent(stdout, "resize").pipe(tap(() => writer.reset()));
+  // A pasted text has many keys, and gets one frame.
+  running.add(merge(player.changes.pipe(auditTime(0, asapScheduler)), resizes).subscribe(draw));
+  running.add(passTime(player, PERIOD_MS).subscribe());
   try {
     // In debug mode ink writes at once and leaves the cursor alone.
     app = render(createElement(Keyboard, { player }), {
@@ -51,58 +51,12 @@ export async function showScreen(
       patchConsole: false,
     });
     const exited = app.waitUntilExit();
-    stdout.on("resize", resized);
     draw();
     await exited;
   } finally {
-    end();
-    stopTime();
-    stopDrawing();
-    stdout.off("resize", resized);
+    running.unsubscribe();
     app?.unmount();
     terminal.leave();
   }
   return player.ui;
-}
-
-/** Delays calls until the current work is done, and then makes only one. A pasted text has many keys. */
-function once(work: () => void): () => void {
-  let waits = false;
-  return () => {
-    if (waits) return;
-    waits = true;
-    queueMicrotask(() => {
-      waits = false;
-      work();
-    });
-  };
-}
-
-/** Advances a player in real time while it is busy. Otherwise no timer runs. */
-function passTime(player: Player): () => void {
-  let timer: NodeJS.Timeout | null = null;
-  let last = 0;
-  const tick = (): void => {
-    const now = performance.now();
-    const elapsed = Math.round((now - last) * 1000);
-    last = now;
-    // `timer` stays set meanwhile, so that this change doesn't start a second one.
-    player.pass(elapsed);
-    // This runs after the frame was drawn. A frame that takes long is followed by a pause of the same length.
-    queueMicrotask(() => {
-      const worked = performance.now() - now;
-      timer = player.busy ? setTimeout(tick, Math.max(PERIOD_MS - worked, worked)) : null;
-    });
-  };
-  const wake = (): void => {
-    if (timer !== null || !player.busy) return;
-    last = performance.now();
-    timer = setTimeout(tick, PERIOD_MS);
-  };
-  const unsubscribe = player.subscribe(wake);
-  wake();
-  return () => {
-    unsubscribe();
-    if (timer !== null) clearTimeout(timer);
-  };
 }

@@ -1,5 +1,5 @@
 import type { HostView } from "../../core/view/index.js";
-import { formatDuration, printable } from "../../core/view/index.js";
+import { counted, formatDuration, printable } from "../../core/view/index.js";
 import { eventSentence, type Timeline } from "../analysis/timeline/index.js";
 import { textOfLine } from "./cells.js";
 import type { Matches } from "./filter.js";
@@ -8,6 +8,7 @@ import { keyHelp } from "./keys.js";
 import { copyLines } from "./panels/daemons.js";
 import { clusterState, nameAndSeed, quorumState } from "./panels/header.js";
 import { hostDetails } from "./panels/host-details.js";
+import { patternText } from "./panels/patterns.js";
 import type { Scene } from "./panels/scene.js";
 import { ABOUT, type Draw, panelsOf, VIEWS } from "./panels/views.js";
 import { noProblem, problemPlace } from "./story-steps.js";
@@ -57,7 +58,7 @@ export function spoken(
   if (after.prompt !== null && before.prompt === null) lines.push(PROMPTS[after.prompt.kind]);
   const line = fileText(after);
   if (line !== "" && line !== fileText(before)) lines.push(line);
-  if (after.pager === null && before.pager !== null) lines.push("events");
+  if (isCovered(before) && !isCovered(after)) lines.push("events");
   if (after.trace !== before.trace) lines.push(printable(selectedText(after)) || "events");
   if (after.problem !== before.problem) lines.push(...problemText(scene));
   if (after.about !== before.about) {
@@ -99,8 +100,13 @@ const PROMPTS = {
   line: "Line number, then enter:",
 } as const;
 
-/** The selected line of the open file; "" until it is read. */
-function fileText({ pager }: UiState): string {
+const isCovered = ({ pager, patterns }: UiState): boolean => pager !== null || patterns.isOpen;
+
+/** The selected line of the open file, or the selected pattern; "" until it is read. */
+function fileText({ pager, patterns }: UiState): string {
+  const row = pager === null && patterns.isOpen ? patterns.rows?.[patterns.row] : undefined;
+  if (row !== undefined)
+    return `${row.section}, ${counted(row.total, "line")}: ${patternText(row)}`;
   const line = pager?.excerpt?.lines[pager.line - pager.excerpt.first];
   const place = line?.place ?? pager;
   return place && line ? printable(`${place.file}:${place.line} ${line.row}`) : "";

@@ -33,6 +33,7 @@ import {
   searchFor,
 } from "./pager.js";
 import { workRows } from "./panels/work.js";
+import { type PatternAction, reducePatterns } from "./patterns.js";
 import { changeSpeed, tick, togglePlay } from "./playback.js";
 import {
   chooseWorst,
@@ -75,6 +76,7 @@ export type Action =
   | { readonly kind: "open-file" }
   | { readonly kind: "merge-files" }
   | { readonly kind: "pager"; readonly action: PagerAction }
+  | { readonly kind: "patterns"; readonly action: PatternAction }
   | { readonly kind: "trace"; readonly action: TraceAction }
   | { readonly kind: "go"; readonly to: string }
   /** The notes are those of the file now, or could not be saved. */
@@ -177,6 +179,8 @@ export function reduceUi(
       return openMerged(ui, timeline);
     case "pager":
       return reducePager(ui, action.action, timeline);
+    case "patterns":
+      return reducePatterns(ui, action.action, timeline);
     case "trace":
       return reduceTrace(ui, action.action, timeline);
     case "go":
@@ -223,6 +227,8 @@ function cancel(ui: UiState): UiState {
   if (ui.prompt !== null) return { ...ui, prompt: null, message: "" };
   if (ui.help) return { ...ui, help: false, message: "" };
   if (ui.pager !== null) return { ...ui, pager: null, message: "" };
+  if (ui.patterns.isOpen)
+    return { ...ui, patterns: { ...ui.patterns, isOpen: false }, message: "" };
   if (ui.trace?.isOpen) return { ...ui, trace: { ...ui.trace, isOpen: false }, message: "" };
   const keepsFocus = ui.about === "record" && ui.view !== "daemons" && ui.view !== "overview";
   const panel = keepsFocus ? ui.panel : usualPanel(ui);

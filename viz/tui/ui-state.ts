@@ -1,7 +1,7 @@
 import type { Micros } from "../../core/kernel/index.js";
 import type { TraceNote } from "../../core/view/index.js";
 import type { LaneRow, Problem } from "../analysis/incident/index.js";
-import type { Choice, Excerpt, FilePlace, Hits, Merged } from "./log-files.js";
+import type { Choice, Excerpt, FilePlace, Hits, Merged, Pattern } from "./log-files.js";
 
 export type Panel = "hosts" | "units" | "events" | "details";
 
@@ -50,6 +50,21 @@ export interface TraceView {
   readonly trail: readonly TraceNote[];
 }
 
+export interface PatternRow extends Pattern {
+  readonly section: "changes" | "rates" | "templates";
+  readonly total: number;
+}
+
+/** The list of what changed, of all writers and of all templates. */
+export interface PatternList {
+  readonly isOpen: boolean;
+  /** Null while the lines are counted. */
+  readonly rows: readonly PatternRow[] | null;
+  readonly row: number;
+  /** The keys of the patterns that the lines of all files leave out. */
+  readonly hidden: readonly string[];
+}
+
 /** What the user can be asked to type. */
 export type PromptKind = "filter" | "goto" | "note" | "search" | "line" | "words";
 
@@ -86,6 +101,8 @@ export interface UiState {
   readonly prompt: { readonly kind: PromptKind; readonly text: string } | null;
   /** The file that replaces the panels; null if none is open. */
   readonly pager: Pager | null;
+  /** An open file covers it. */
+  readonly patterns: PatternList;
   readonly trace: TraceView | null;
   /** Why no file can be opened; null if they can. */
   readonly filesProblem: string | null;
@@ -126,6 +143,7 @@ export function initialUi(bookmarks: readonly number[] = [], notes: readonly Not
     filter: "",
     prompt: null,
     pager: null,
+    patterns: { isOpen: false, rows: null, row: 0, hidden: [] },
     trace: null,
     filesProblem: "an imported log has only the events; replay the original files for all lines",
     hasShell: false,

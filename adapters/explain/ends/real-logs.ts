@@ -77,7 +77,8 @@ function glimpseOf(
   const read: { readonly timed: Timed; readonly log: HostLog }[] = [];
   const reader = new FileReader(name, {}, matchersOf([]), () => {}, {
     guesses: [],
-    lines: { end: Number.NEGATIVE_INFINITY, add: (timed, log) => void read.push({ timed, log }) },
+    end: Number.NEGATIVE_INFINITY,
+    take: (timed, log) => void read.push({ timed, log }),
   });
   for (const line of [...head, ...tail]) reader.push(line);
   reader.end();

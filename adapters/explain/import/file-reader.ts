@@ -39,18 +39,14 @@ const OTHER_HOSTS = "other-hosts";
 /** Receives a fact, with what was guessed for its time. */
 export type Found = (finding: Finding, guess: Guess) => void;
 
-/** Takes each message of a further reading. */
-export interface TimedLines {
-  /** Later messages give no facts. Since 1970. */
-  readonly end: Micros;
-  add(timed: Timed, log: HostLog): void;
-}
-
-/** What the second reading of a file needs to stop at a time. */
+/** What a further reading of a file needs. */
 export interface FileCut {
   /** The guesses of the first reading, as all files have settled them. */
   readonly guesses: readonly Guess[];
-  readonly lines: TimedLines;
+  /** Later messages give no facts. Since 1970. */
+  readonly end: Micros;
+  /** Gets each message. */
+  readonly take?: (timed: Timed, log: HostLog) => void;
 }
 
 /** Turns the lines of one file into facts. */
@@ -225,8 +221,8 @@ export class FileReader {
     const timed: Timed = { message, logged, at, guess, order: this.#order++ };
     const log = this.#logOf(timed);
     if (this.cut !== undefined) {
-      this.cut.lines.add(timed, log);
-      if (guess.corrected(at) > this.cut.lines.end) return;
+      this.cut.take?.(timed, log);
+      if (guess.corrected(at) > this.cut.end) return;
     }
     if (log.previous?.message.boot !== message.boot) {
       const entry = log.entryOf(timed);

@@ -23,7 +23,6 @@ import {
   withoutDuplicates,
 } from "./settle.js";
 import { type FileSink, type Name, uniqueName } from "./sources/index.js";
-import { UnusualLines } from "./unusual.js";
 
 export interface ImportOptions extends TimeOptions {
   /** Tables that are tried before the built-in ones. */
@@ -53,7 +52,7 @@ export class Importer implements FileSink<FileReader> {
   /** What was assumed about the times. */
   #settled: readonly string[] = [];
   /** Set in a second reading, which stops at a time. */
-  #cut: { readonly whole: Importer; readonly unusual: UnusualLines } | null = null;
+  #cut: { readonly whole: Importer; readonly end: Micros } | null = null;
 
   constructor(options: ImportOptions = {}) {
     const { programs = [] } = options;
@@ -65,7 +64,7 @@ export class Importer implements FileSink<FileReader> {
   /** After `finish`, an importer for the same files that leaves out the lines after `end`, which is since 1970. */
   until(end: Micros): Importer {
     const importer = new Importer(this.#options);
-    importer.#cut = { whole: this, unusual: new UnusualLines(end) };
+    importer.#cut = { whole: this, end };
     return importer;
   }
 
@@ -78,7 +77,7 @@ export class Importer implements FileSink<FileReader> {
       this.#options,
       this.#matchers,
       (finding, guess) => this.#store.add(finding, guess),
-      cut && guesses ? { guesses, lines: cut.unusual } : undefined,
+      cut && guesses ? { guesses, end: cut.end } : undefined,
       this.#room,
     );
   }
@@ -128,7 +127,7 @@ export class Importer implements FileSink<FileReader> {
     const whole = cut?.whole ?? this;
     if (cut === null) this.#settled = settleTimes(files, this.#options.asked);
     const assumed = [...whole.#settled];
-    if (this.#room.isFull || cut?.unusual.isPartial)
+    if (this.#room.isFull)
       assumed.push(
         "there are too many kinds of lines to count all, so unusual ones may be missing",
       );
@@ -147,7 +146,7 @@ export class Importer implements FileSink<FileReader> {
     const kept = [
       ...this.#store.facts(),
       ...this.#complaints.facts(),
-      ...changeFacts(logs, cut?.unusual.end),
+      ...changeFacts(logs, cut?.end),
     ];
     const facts = withoutDuplicates(settledFacts(files, kept, aliases));
     const named = facts.filter(({ kind }) => kind === "log.began").map(({ host }) => host);
@@ -159,7 +158,7 @@ export class Importer implements FileSink<FileReader> {
     let findings = read;
     for (const pass of passes) findings = pass(findings, listing);
     const zone = others.length === 0 ? offset : (this.#options.offset ?? 0);
-    const known = cut === null ? findings : withoutLaterStates(findings, cut.unusual.end);
+    const known = cut === null ? findings : withoutLaterStates(findings, cut.end);
     const imported = importedOf(
       known,
       this.#skipped,
@@ -168,13 +167,7 @@ export class Importer implements FileSink<FileReader> {
       this.#room.templates,
     );
     this.#settleHosts(findings.facts, startOf(imported));
-    if (cut === null) return imported;
-    const unusual = cut.unusual.rows().map((row) => {
-      const { host = row.host, shift = -startOf(imported) } =
-        this.#logs.get(row.file)?.hosts.get(row.host) ?? {};
-      return { ...row, at: row.at + shift, host };
-    });
-    return { ...imported, unusual };
+    return cut === null ? imported : { ...imported, isCut: true };
   }
 
   /** After `finish`. It does not keep the facts alive. */

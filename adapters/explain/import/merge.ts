@@ -1,14 +1,16 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { Guess, TimeOptions } from "./containers/index.js";
-import { FileReader } from "./file-reader.js";
+import { type FileCut, FileReader } from "./file-reader.js";
+import { hasTime } from "./host-log.js";
 import type { Matchers } from "./matcher.js";
 import {
   compare,
   type NearLine,
   NearLines,
+  nearLineOf,
   type Position,
   type SettledHost,
-  SettledLines,
+  writerOf,
 } from "./near-lines.js";
 import { type LineSink, sourcesAt, Unpacker, uniqueName } from "./sources/index.js";
 
@@ -29,6 +31,10 @@ interface Choice {
   readonly words?: string;
   /** Centres on the next or previous line that reports trouble, if there is one. */
   readonly seeks?: 1 | -1;
+  /** The key of the only pattern whose lines are wanted. */
+  readonly only?: string;
+  /** The keys of patterns whose lines are left out, unless `only` is given. */
+  readonly hidden?: readonly string[];
 }
 
 /**
@@ -41,9 +47,13 @@ export async function mergeLines(
   settled: SettledLogs,
   around: Centre,
   signal: AbortSignal,
-  { words = "", seeks }: Choice = {},
+  { words = "", seeks, only, hidden = [] }: Choice = {},
 ): Promise<ReturnType<NearLines["finish"]> & { readonly untimed: number }> {
-  const isChosen = chooser(words);
+  const hasWords = chooser(words);
+  const isOf = (line: NearLine, keys: readonly string[]): boolean =>
+    keys.length > 0 && (keys.includes(writerOf(line)) || keys.includes(line.template()));
+  const isChosen = (line: NearLine): boolean =>
+    hasWords(line) && (only ? isOf(line, [only]) : !isOf(line, hidden));
   const scanChosen = (take: (line: NearLine) => void): Promise<number> =>
     scan(
       paths,
@@ -92,22 +102,27 @@ async function positionOf(
   return found;
 }
 
-/** Returns the number of lines without a time. */
-async function scan(
+/** Reads imported logs again, and passes on each line that has a time. Returns the number of the others. */
+export async function scan(
   paths: readonly string[],
   { options, matchers, files }: SettledLogs,
   isWanted: (file: string) => boolean,
   take: (line: NearLine) => void,
 ): Promise<number> {
-  const lines = new SettledLines(({ file, host }) => files.get(file)?.hosts.get(host), take);
+  let untimed = 0;
+  const takeTimed: NonNullable<FileCut["take"]> = (timed, log) => {
+    const settled = files.get(log.file)?.hosts.get(log.host);
+    if (settled === undefined || !hasTime(timed)) untimed += timed.message.lines;
+    else take(nearLineOf(timed, log, settled));
+  };
   const names = new Set<string>();
   const unpacker = new Unpacker<LineSink & { end(): void }>({
     open(name) {
       const file = uniqueName(names, name.file);
       const guesses = isWanted(file) ? files.get(file)?.guesses : undefined;
-      const reader =
-        guesses &&
-        new FileReader({ ...name, file }, options, matchers, () => {}, { guesses, lines });
+      // No line has to become a fact again.
+      const cut = guesses && { guesses, end: -Infinity, take: takeTimed };
+      const reader = cut && new FileReader({ ...name, file }, options, matchers, () => {}, cut);
       return {
         push: (line) => reader?.push(line),
         pushPart: (text) => reader?.pushPart(text) ?? false,
@@ -122,5 +137,5 @@ async function scan(
     skip() {},
   });
   for (const source of sourcesAt(paths)) await unpacker.read(source);
-  return lines.untimed;
+  return untimed;
 }

@@ -1,7 +1,7 @@
 import type { Micros } from "../../../core/kernel/index.js";
-import { weightOf } from "./changes/index.js";
-import type { TimedLines } from "./file-reader.js";
-import { type HostLog, hasTime, type Timed } from "./host-log.js";
+import { templateOf, weightOf } from "./changes/index.js";
+import { readLogger } from "./containers/index.js";
+import { type HostLog, isStack, type Timed } from "./host-log.js";
 import { withError } from "./programs/said.js";
 
 /** Lines on each side of the wanted one. */
@@ -25,6 +25,8 @@ export interface NearLine extends Position {
   message(): string;
   /** Whether its level, its words or its status report trouble. */
   isTrouble(): boolean;
+  /** Equal for the lines of one program and level that differ only in their arguments, and for all lines of its stacks. */
+  template(): string;
 }
 
 /** What the whole import has made of one host in one file. */
@@ -34,41 +36,31 @@ export interface SettledHost {
   readonly shift: Micros;
 }
 
+/** Equal for the lines of one program on one host. */
+export const writerOf = ({ host, program }: NearLine): string => `${host}\n${program}`;
+
 export const compare = (a: Position, b: Position): number =>
   a.at - b.at || (a.file === b.file ? a.order - b.order : a.file < b.file ? -1 : 1);
 
-/** Passes on each line of a further reading, with the host and time that the first reading has settled. */
-export class SettledLines implements TimedLines {
-  /** No line has to become a fact again. */
-  readonly end = -Infinity;
-  /** The lines that were left out, because they have no time. */
-  untimed = 0;
-
-  constructor(
-    private readonly settled: (log: HostLog) => SettledHost | undefined,
-    private readonly take: (line: NearLine) => void,
-  ) {}
-
-  add(timed: Timed, log: HostLog): void {
-    const { line, lines, program, text } = timed.message;
-    const settled = this.settled(log);
-    if (settled === undefined || !hasTime(timed)) {
-      this.untimed += lines;
-      return;
-    }
-    const at = timed.guess.corrected(timed.at) + settled.shift;
-    this.take({
-      at,
-      file: log.file,
-      order: timed.order,
-      line,
-      host: settled.host,
-      program,
-      text,
-      message: () => withError(log.entryOf(timed)),
-      isTrouble: () => weightOf(log.entryOf(timed)) > 1,
-    });
-  }
+/** A message of a further reading, with the host and time that the first reading has settled. */
+export function nearLineOf(timed: Timed, log: HostLog, settled: SettledHost): NearLine {
+  const { line, program, text } = timed.message;
+  return {
+    at: timed.guess.corrected(timed.at) + settled.shift,
+    file: log.file,
+    order: timed.order,
+    line,
+    host: settled.host,
+    program,
+    text,
+    message: () => withError(log.entryOf(timed)),
+    isTrouble: () => weightOf(log.entryOf(timed)) > 1,
+    template() {
+      if (isStack(timed)) return `${program} stack`;
+      const { message, level } = timed.logged ?? readLogger(text) ?? { message: text, level: "" };
+      return `${program} ${level || timed.message.level} ${templateOf(message)}`;
+    },
+  };
 }
 
 /** Keeps the lines that are nearest to a position, of any number of them. */

@@ -49,21 +49,12 @@ export type ImportOrigin = {
   readonly redacted?: true;
 };
 
-/** The first of the lines of one template in the five minutes up to a time. */
-export interface UnusualLine extends Pick<Entry, "host" | "program" | "file" | "line"> {
-  readonly at: Micros;
-  readonly text: string;
-  /** How many such lines all hosts wrote in these minutes, and in the whole logs. */
-  readonly count: number;
-  readonly total: number;
-}
-
 /** Real logs as a log of Orrery. The data of each fact has `source: { file, line, text, original }`. */
 export interface Imported {
   readonly header: LogHeader & { readonly origin: ImportOrigin };
   readonly records: readonly LogRecord[];
-  /** Only if the logs were read up to a time. */
-  readonly unusual?: readonly UnusualLine[];
+  /** Set if the logs were read up to a time. */
+  readonly isCut?: true;
 }
 
 /** The time since 1970 from which the times of an import count. */

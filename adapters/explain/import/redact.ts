@@ -136,7 +136,8 @@ const SHAPES: Readonly<Record<string, (number: number) => string>> = {
  * Replaces the names of hosts, members, users, pods and files, addresses, IDs, keys of etcd, quoted literals and whatever looks like a secret. Equal names
  * get equal substitutes, so the explanation stays the same. A name in free text that nothing marks as one is not found.
  */
-export function redacted({ header, records, unusual }: Imported): Imported {
+export function redacted(imported: Imported): Imported {
+  const { header, records } = imported;
   const { origin } = header;
   const substitutes = new Substitutes();
   for (const host of new Set([...origin.hosts, ...records.map(({ host }) => host)])) {
@@ -164,20 +165,19 @@ export function redacted({ header, records, unusual }: Imported): Imported {
     return text;
   };
   for (const { data } of records) mapTexts(data, learn);
-  mapTexts(unusual, learn);
   const hide = hider(substitutes, files);
   const change = (text: string, key: string): string =>
     (key === "file" ? files.get(text) : undefined) ?? hide(text);
   const { hosts, skipped, assumed } = origin;
   const changed = mapTexts({ hosts, files: origin.files, skipped, assumed }, change);
   return {
+    ...imported,
     header: { ...header, origin: { ...origin, ...changed, redacted: true } },
     records: records.map((record) => ({
       ...record,
       host: hide(record.host),
       data: mapTexts(record.data, change),
     })),
-    ...(unusual && { unusual: mapTexts(unusual, change) }),
   };
 }
 

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { fieldsOf, shortened } from "../../../core/view/index.js";
 import { runWithin } from "../../../viz/analysis/timeline/index.js";
-import type { Excerpt, FilePlace, Hits, LogFiles } from "../../../viz/tui/index.js";
-import type { SettledLogs } from "../import/index.js";
+import type { Excerpt, FilePlace, Hits, LogFiles, Pattern } from "../../../viz/tui/index.js";
+import type { Counted, SettledLogs } from "../import/index.js";
 
 /** Lines on each side of the wanted one. */
 const AROUND = 1_000;
@@ -32,12 +32,8 @@ export function logFiles(
     read: (place, signal) => read(paths, place, importedMs, signal),
     search: (pattern, signal) => search(paths, pattern, signal),
     async merge(around, signal, choice) {
-      const { mergeLines, withoutSecrets, environmentMask } = await importer();
+      const [{ mergeLines }, shown] = [await importer(), await masking()];
       const merged = await mergeLines(paths, settled, around, signal, choice);
-      const shown = (text: string): string => {
-        const masked = text.slice(0, KEPT_CHARACTERS).split("\n").map(environmentMask());
-        return onOneLine(withoutSecrets(plain(masked.join("\n"))));
-      };
       const lines = merged.lines.map((line) => ({
         ...line,
         text: shown(line.text),
@@ -46,6 +42,21 @@ export function logFiles(
       }));
       return { ...merged, lines };
     },
+    async count(duration, marks, signal) {
+      const [{ countPatterns }, shown] = [await importer(), await masking()];
+      const counted = await countPatterns(paths, settled, duration, marks, signal);
+      const patternOf = (row: Counted): Pattern => ({ ...row, example: shown(row.example) });
+      return { ...counted, templates: counted.templates.map(patternOf) };
+    },
+  };
+}
+
+/** Returns what puts a message on one line, without its secrets. */
+async function masking(): Promise<(message: string) => string> {
+  const { withoutSecrets, environmentMask } = await importer();
+  return (message) => {
+    const masked = message.slice(0, KEPT_CHARACTERS).split("\n").map(environmentMask());
+    return onOneLine(withoutSecrets(plain(masked.join("\n"))));
   };
 }
 

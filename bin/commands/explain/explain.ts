@@ -129,7 +129,7 @@ async function explain(
       : (whole ?? (service ?? real)?.header ?? (isLog ? headerOf(path) : null));
   const at = place.time === null ? null : cutOf(header, place);
   const moment =
-    header?.origin.program === "import" ? momentOf(header, place, real?.unusual) : null;
+    header?.origin.program === "import" ? momentOf(header, place, real?.isCut === true) : null;
   const asked = (read: LogHeader): LogHeader =>
     moment === null || at === null ? read : askingAbout(read, at - moment.afterEnd);
   const { timeline, cut } =
@@ -137,7 +137,7 @@ async function explain(
       ? { timeline: service.timeline(at, seq), cut: null }
       : real !== null
         ? {
-            timeline: Timeline.of(asked(real.header), upTo(real.records, real.unusual ? null : at)),
+            timeline: Timeline.of(asked(real.header), upTo(real.records, real.isCut ? null : at)),
             cut: null,
           }
         : isLog

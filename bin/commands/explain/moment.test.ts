@@ -33,9 +33,9 @@ test("--at means the same as @, but not beside it", async () => {
 });
 
 test("rare lines are quoted without secrets, and steady or later ones are not", async () => {
-  const [{ moment }] = JSON.parse(await explain(`${log}@09:32`, "--json"));
-  expect(moment.unusual).toMatchObject([{ host: "billing-7", program: "guard", line: 24 }]);
   const out = await explain(`${log}@09:32`);
+  expect(out).toMatch(/billing-7.log:24 .*victim/);
+  expect(out).not.toMatch(/tick|attach/);
   for (const hidden of ["hunter22", "\u001b"]) expect(out).not.toContain(hidden);
   // Files that show different zones are asked in UTC.
   const later = file("payroll.log", "Mar  4 09:50:00 payroll cron[3]: tick\n");
@@ -54,7 +54,7 @@ test("a file is cut in the year and zone that the other files show", async () =>
     "web-1.log",
     "Mar  4 09:31:00 web-1 a[3]: before\nMar  4 09:58:00 web-1 a[3]: after\n",
   );
-  expect(await explain(`${log}@08:32`, bare)).toContain("web-1 a: before");
+  expect(await explain(`${log}@08:32`, bare)).toContain("web-1.log:1  before");
 });
 
 test("a saved import gives a burst its whole length", async () => {

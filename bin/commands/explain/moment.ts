@@ -1,15 +1,12 @@
-import type { Imported, UnusualLine } from "../../../adapters/explain/import/index.js";
 import { type LogHeader, MINUTE, type Micros } from "../../../core/kernel/index.js";
 import {
   fieldsOf,
-  formatCount,
   formatDuration,
   isServiceLog,
   listNames,
   listOf,
   numberOf,
   printable,
-  shortened,
 } from "../../../core/view/index.js";
 import {
   clockOf,
@@ -32,8 +29,8 @@ export interface Moment {
   readonly otherDays: readonly string[];
   /** How long before it the logs end; 0 if they reach it. */
   readonly afterEnd: Micros;
-  /** Null if the lines cannot be read again. */
-  readonly unusual: readonly UnusualLine[] | null;
+  /** False if the lines could not be read again up to that time, so that counts may include later ones. */
+  readonly isCut: boolean;
 }
 
 /** An alert may come this long after the last line. */
@@ -42,8 +39,6 @@ const LATE_MAX = 5 * MINUTE;
 /** An import has only times from 1970 to 2199, and a log may begin in the year before the asked one. */
 const ASKED_MIN = Date.UTC(1971, 0) * 1_000;
 const ASKED_MAX = Date.UTC(2199, 0) * 1_000;
-
-const QUOTE_MAX = 160;
 
 const endOf = ({ origin }: LogHeader): Micros =>
   listOf(origin, "files").reduce<Micros>(
@@ -89,7 +84,7 @@ function fullTime(header: LogHeader, at: Micros): string {
 }
 
 /** @param whole - the header of all lines, also the later ones */
-export function momentOf(whole: LogHeader, place: Place, unusual: Imported["unusual"]): Moment {
+export function momentOf(whole: LogHeader, place: Place, isCut: boolean): Moment {
   const { times, unit } = timesIn(whole, place);
   const [at, ...others] = times;
   return {
@@ -98,7 +93,7 @@ export function momentOf(whole: LogHeader, place: Place, unusual: Imported["unus
     ...(unit === null && { afterStart: at }),
     otherDays: others.map((other) => clockOf(whole).date(other).slice(0, 10)),
     afterEnd: Math.max(0, at - endOf(whole)),
-    unusual: unusual ?? null,
+    isCut,
   };
 }
 
@@ -115,26 +110,4 @@ export function printTime({ time, otherDays, afterEnd, afterStart, isWholeMinute
   if (otherDays.length === 0) return;
   const example = `@${otherDays[0]}T${time.split(" ")[1]?.slice(0, isWholeMinute ? 5 : undefined)}`;
   console.log(`  the logs also have that time on ${listNames(otherDays)}: ask with ${example}`);
-}
-
-/** Prints the time and its unusual lines. */
-export function printMoment(header: LogHeader, moment: Moment): void {
-  printTime(moment);
-  const { unusual } = moment;
-  if (unusual === null) {
-    console.log("  counts may include later lines; give the log files to see the unusual lines");
-    return;
-  }
-  console.log(
-    unusual.length === 0
-      ? "no unusual line in the five minutes before"
-      : "unusual in the five minutes before (quotes, not causes)",
-  );
-  for (const { at, count, total, host, program, file, line, text } of unusual) {
-    const writer = [...new Set([host, program])].filter(Boolean).join(" ");
-    const time = clockOf(header).format(at).padStart(14);
-    const often = `${formatCount(count)} of ${formatCount(total)} such lines`;
-    console.log(printable(`${time} " ${writer && `${writer}: `}${shortened(text, QUOTE_MAX)}`));
-    console.log(printable(`${" ".repeat(19)}${file}:${line}  ${often}`));
-  }
 }

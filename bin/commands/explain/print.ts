@@ -11,6 +11,7 @@ import {
   lineText,
   QUOTE_MAX,
   readingOf,
+  recentChanges,
   remarksOf,
   type Story,
   type StoryStep,
@@ -18,7 +19,7 @@ import {
 } from "../../../viz/analysis/incident/index.js";
 import { clockOf, factAt, type Timeline } from "../../../viz/analysis/timeline/index.js";
 import { daemonStateLines } from "../../../viz/analysis/violation/index.js";
-import { type Moment, printMoment } from "./moment.js";
+import { type Moment, printTime } from "./moment.js";
 
 /** A moment follows the first sentence, because a long story would push it off the screen. */
 export function printStory(timeline: Timeline, story: Story, moment?: Moment): void {
@@ -29,12 +30,9 @@ export function printStory(timeline: Timeline, story: Story, moment?: Moment): v
   );
   const lines = isTold ? (story.lines ?? []) : linesBesideSteps(story);
   console.log(`${printable(sentence)}.`);
-  if (moment !== undefined) printMoment(timeline.header, moment);
+  if (moment !== undefined) printMoment(timeline, moment, story);
   if (lines.length > 0) console.log("");
-  for (const line of lines) {
-    const text = lineText(line, (at) => timeIn(timeline, line.file, at));
-    console.log(printable(`${timeIn(timeline, line.file, line.from).padStart(14)} " ${text}`));
-  }
+  printLines(timeline, lines);
   if (!isTold) {
     console.log("");
     printSteps(
@@ -43,6 +41,27 @@ export function printStory(timeline: Timeline, story: Story, moment?: Moment): v
     );
   }
   for (const remark of remarksOf(story)) console.log(`  ${printable(remark)}`);
+}
+
+/** Prints the time, and the changes before it that the story does not quote. */
+function printMoment(timeline: Timeline, moment: Moment, { lines = [] }: Story): void {
+  printTime(moment);
+  if (!moment.isCut)
+    console.log(
+      "  counts may include later lines; give the log files to read them up to that time",
+    );
+  const others = recentChanges(timeline).filter(
+    (change) => !lines.some(({ file, line }) => file === change.file && line === change.line),
+  );
+  if (others.length > 0) console.log("changed in the five minutes before (quotes, not causes)");
+  printLines(timeline, others);
+}
+
+function printLines(timeline: Timeline, lines: NonNullable<Story["lines"]>): void {
+  for (const line of lines) {
+    const text = lineText(line, (at) => timeIn(timeline, line.file, at));
+    console.log(printable(`${timeIn(timeline, line.file, line.from).padStart(14)} " ${text}`));
+  }
 }
 
 /** An assumed time would pass for the line's own. */

@@ -25,8 +25,8 @@ export function startAtTime(header: LogHeader, place: Place): { readonly start?:
  */
 export function logsUpTo(logs: Imported, whole: LogHeader, place: Place): ReplayLog {
   const end = cutOf(whole, place);
-  const { afterEnd } = momentOf(whole, place, logs.unusual);
+  const { afterEnd } = momentOf(whole, place, logs.isCut === true);
   // A second reading has already stopped there, but a pipe is read only once.
-  const records = logs.unusual ? logs.records : logs.records.filter(({ at }) => at <= end);
+  const records = logs.isCut ? logs.records : logs.records.filter(({ at }) => at <= end);
   return { header: askingAbout(logs.header, end - afterEnd), records };
 }

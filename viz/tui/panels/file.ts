@@ -1,16 +1,15 @@
-import { printable } from "../../../core/view/index.js";
+import { counted, printable } from "../../../core/view/index.js";
 import { type Line, lineOf, restyle, span, wrapText } from "../cells.js";
 import type { Pager } from "../ui-state.js";
 
 /** The open file: its name, the lines around the selected one, and that line wrapped. */
 export function fileLines(pager: Pager, width: number, height: number): Line[] {
-  const { file, line, column, excerpt, search, words } = pager;
+  const { file, line, column, excerpt, search } = pager;
   const selected = excerpt?.lines[line - excerpt.first];
   const searched = search ? `  /${search.text}/${search.hits ? "" : " searching…"}` : "";
   const own = selected?.place ?? pager;
   const place = selected === undefined ? `${file}  reading…` : `${own.file}:${own.line}`;
-  const scope =
-    pager.around === undefined ? "" : `all files  ${words ? `&${printable(words)}  ` : ""}`;
+  const scope = pager.around === undefined ? "" : scopeOf(pager);
   // The end of a long path says most.
   const room = Math.max(30, width - scope.length - searched.length - 2);
   const name = place.length > room ? `…${place.slice(1 - room)}` : place;
@@ -43,4 +42,13 @@ export function fileLines(pager: Pager, width: number, height: number): Line[] {
     lineOf([span(rule.padEnd(width, "─"), "dim")], width),
     ...wrapped.slice(0, wrappedRows).map((text) => lineOf([span(` ${text}`)], width)),
   ];
+}
+
+/** Which of the lines of all files are shown. */
+function scopeOf({ words, only, hidden = [] }: Pager): string {
+  const parts = ["all files"];
+  if (only) parts.push("one pattern");
+  else if (hidden.length > 0) parts.push(`${counted(hidden.length, "pattern")} hidden`);
+  if (words) parts.push(`&${printable(words)}`);
+  return `${parts.join("  ")}  `;
 }

@@ -57,12 +57,13 @@ function applies({ timeline, ui, findings }: Scene, meaning: string): boolean {
   return conditions[meaning] ?? true;
 }
 
-function keysOf({ pager, trace, filesProblem, view }: UiState): typeof KEYS {
+function keysOf({ pager, patterns, trace, filesProblem, view }: UiState): typeof KEYS {
   if (trace !== null) return trace.isOpen ? TRACE_KEYS : KEYS.toSpliced(4, 0, ["t", "messages"]);
   if (pager !== null) return pager.around === undefined ? FILE_KEYS : MERGED_KEYS;
+  if (patterns.isOpen) return PATTERN_KEYS;
   if (view === "daemons") return DAEMON_KEYS;
   return filesProblem === null
-    ? [...KEYS.slice(0, 4), ["enter", "file"], ["m", "all files"], ...KEYS.slice(4)]
+    ? [...KEYS.slice(0, 4), ["enter", "file"], ["m", "all files"], ["r", "rates"], ...KEYS.slice(4)]
     : KEYS;
 }
 
@@ -94,12 +95,22 @@ const TRACE_KEYS: typeof KEYS = [
   ["t", "events"],
 ];
 
+const PATTERN_KEYS: typeof KEYS = [
+  ["?", "help"],
+  ["esc", "back"],
+  ["enter", "its lines"],
+  ["x", "hide"],
+  ["tab", "next list"],
+  ["m", "all files"],
+];
+
 const MERGED_KEYS: typeof KEYS = [
   ["?", "help"],
   ["esc", "back"],
   ["enter", "its file"],
   ["e", "next error"],
   ["&", "filter"],
+  ["r", "rates"],
   ["/", "search"],
   ["←→", "scroll"],
 ];
@@ -149,7 +160,8 @@ const KEYS: readonly (readonly [string, string])[] = [
 
 /** The help screen. `helpScroll` is the number of lines to skip, as far as there are more than fit. */
 export function helpLines(ui: UiState, width: number, height: number): Line[] {
-  const texts = [...keyHelp(ui), ...(ui.pager === null && !ui.trace?.isOpen ? SIGN_HELP : [])];
+  const hasPanels = ui.pager === null && !ui.patterns.isOpen && !ui.trace?.isOpen;
+  const texts = [...keyHelp(ui), ...(hasPanels ? SIGN_HELP : [])];
   const lines = texts.flatMap(([keys, meaning]) =>
     wrapText(meaning, width - 19).map((text, row) =>
       lineOf([span(` ${(row === 0 ? keys : "").padEnd(17)} `, "bold"), span(text)], width),

@@ -13,6 +13,9 @@ const SCORES = { strong: 1.5, shown: 0.5 };
 /** Only an episode that ended so shortly before the time of an alert is about that. */
 const BEFORE_ALERT: Micros = 10 * MINUTE;
 
+/** What changed in this time before an alert is shown, even if it makes no episode. */
+const UP_TO_ALERT: Micros = 5 * MINUTE;
+
 interface Episode {
   readonly from: Micros;
   to: Micros;
@@ -42,14 +45,15 @@ export function changeFacts(logs: readonly (readonly [string, Writers])[], asked
     .map((episode) => ({ ...episode, mass: massOf(episode) }))
     .sort((a, b) => isAlarming(b) - isAlarming(a) || b.mass - a.mass)
     .slice(0, EPISODES_MAX);
+  const spans = chosen.map(({ from, to }) => ({
+    from: from - extent.pause,
+    to: to + 5 * extent.pause,
+  }));
+  if (asked !== undefined) spans.push({ from: asked - UP_TO_ALERT, to: asked });
   const shown = new Set<Change["run"]>();
-  return chosen.flatMap(({ from, to }, episode) => {
+  return spans.flatMap(({ from, to }, episode) => {
     const near = changes.filter(
-      ({ at, score, run }) =>
-        at >= from - extent.pause &&
-        at <= to + 5 * extent.pause &&
-        score >= SCORES.shown &&
-        !shown.has(run),
+      ({ at, score, run }) => at >= from && at <= to && score >= SCORES.shown && !shown.has(run),
     );
     return bestOf(rowsOf(near, isAlarm), users).map((row, rank) => {
       shown.add(row.run);

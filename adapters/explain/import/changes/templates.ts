@@ -67,11 +67,18 @@ export const CRASH =
 
 const REQUEST = /\b(?:GET|HEAD|POST|PUT|PATCH|DELETE)\b/;
 
+/** The status in a line about a request of HTTP; "" for other lines. */
+const statusIn = (message: string): string =>
+  (REQUEST.test(message) && / ([1-5]\d\d) /.exec(message)?.[1]) || "";
+
+/** Equal for messages that differ only in their arguments. A status is no argument. */
+export const templateOf = (message: string): string =>
+  `${shapeOf(message, [])} ${statusIn(message)}`;
+
 /** 1 unless a line reports trouble. */
 export function weightOf({ level, message }: Entry): number {
   if (CRASH.test(message)) return 6;
-  const status = REQUEST.test(message) ? / ([1-5]\d\d) /.exec(message)?.[1] : undefined;
-  if (status?.startsWith("50")) return WEIGHT_OF_5XX;
+  if (statusIn(message).startsWith("50")) return WEIGHT_OF_5XX;
   return (
     WEIGHTS[level] ?? (level !== "debug" && (TROUBLE.test(message) || HARM.test(message)) ? 2 : 1)
   );

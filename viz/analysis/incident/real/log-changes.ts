@@ -10,6 +10,7 @@ import {
   type Timeline,
 } from "../../timeline/index.js";
 import type { Problem, StoryLine } from "../problems/problem.js";
+import { askedTime } from "./asked-time.js";
 import { quoteOf, sourceOf } from "./imported.js";
 
 type Changed = LoggedFact<"log.changed">;
@@ -110,19 +111,26 @@ export function changedLines(timeline: Timeline, during: Span | null): StoryLine
   const rows =
     [alarmingEpisode(timeline) ?? [], ...episodesOf(timeline)].find((each) => each.some(isThen)) ??
     [];
-  return rows
-    .toSorted((a, b) => a.fields.rank - b.fields.rank)
-    .flatMap((fact): StoryLine[] => {
-      const source = sourceOf(fact);
-      const { host, at, fields } = fact;
-      const line = source && {
-        ...source,
-        host,
-        count: fields.count,
-        from: at,
-        to: at + fields.lasted,
-      };
-      if (line === null) return [];
-      return [isSilence(fact) ? { ...line, count: 1, silent: writerOf(fact) } : line];
-    });
+  return rows.toSorted((a, b) => a.fields.rank - b.fields.rank).flatMap(storyLineOf);
+}
+
+/** An alert is about this time before it. */
+const BEFORE_ALERT: Micros = 5 * MINUTE;
+
+/** The changes just before the time that was asked about, in order of time. */
+export function recentChanges(timeline: Timeline): StoryLine[] {
+  const end = askedTime(timeline) ?? timeline.duration;
+  return episodesOf(timeline)
+    .flat()
+    .filter(({ at }) => at >= end - BEFORE_ALERT)
+    .sort((a, b) => a.at - b.at)
+    .flatMap(storyLineOf);
+}
+
+function storyLineOf(fact: Changed): StoryLine[] {
+  const source = sourceOf(fact);
+  if (source === null) return [];
+  const { host, at, fields } = fact;
+  const line = { ...source, host, count: fields.count, from: at, to: at + fields.lasted };
+  return [isSilence(fact) ? { ...line, count: 1, silent: writerOf(fact) } : line];
 }

@@ -1,6 +1,6 @@
 /**
  * `orrery/core` has the checker of transactions, and the `kernel`, which runs pure state machines without clock, randomness or I/O.
- * docs/guides/properties.md shows how to write one:
+ * docs/guides/reducer.md shows how to write one:
  *
  * ```ts
  * import { kernel } from "orrery/core";

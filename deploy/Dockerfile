@@ -1,5 +1,5 @@
 # Orrery with Docker's client and Compose, for checks on a Mac or in CI. The context is Orrery's own folder: a built checkout, or
-# the installed package. docs/guides/mac.md has the commands.
+# the installed package. docs/reference/containers.md has the commands.
 ARG BASE=node:26-slim
 ARG CLIENT=docker:28-cli
 FROM ${CLIENT} AS client

@@ -33,7 +33,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: worker
-          image: registry.example.com/orrery:0.8.0
+          image: registry.example.com/orrery
           # As many threads as the pod has CPUs.
           args: [worker, --workers, "2", --until-idle, 5m]
           env:

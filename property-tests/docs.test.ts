@@ -31,6 +31,7 @@ const pages = ["README.md", "CONTRIBUTING.md", ...filesIn("docs"), ...notes]
   .map((file) => ({ file, text: read(file) }));
 
 const FENCE = /^```(\w*)\n([\s\S]*?)^```$/gm;
+const SAVED_FILE = /[Ss]ave it as `.+`:\n\n```\w+\n[\s\S]*?^```$/gm;
 const prose = (text: string): string => text.replace(FENCE, "");
 
 /** Anchors of a page's headings, as GitHub makes them. */
@@ -83,6 +84,38 @@ test("the manual's index links to every page", () => {
   const linked = new Set(linksOf(read("docs/README.md")).map((link) => `docs/${link}`));
   const missing = filesIn("docs").filter((file) => file.endsWith(".md") && !linked.has(file));
   expect(missing).toEqual(["docs/README.md"]);
+});
+
+test("the manual has at most 50,000 words, so that a reader can finish it", () => {
+  const manual = pages.filter(({ file }) => file.startsWith("docs/"));
+  const words = manual.flatMap(({ text }) => text.match(/\S+/g) ?? []);
+  expect(words.length).toBeLessThanOrEqual(50_000);
+});
+
+test("the pages state the present, and leave dates and versions of Orrery to the changelog", () => {
+  const releases = new Set(read("CHANGELOG.md").match(/(?<=^## )\d+\.\d+\.\d+/gm));
+  // Other programs have such versions too, which follow their names: "raft-wal 0.4.0", or a cell of a table.
+  const version =
+    /(?:\b(?:Orrery|version|releases?|of|in|to|since|before|from|than|after) |orrery-)(\d+\.\d+\.\d+)/g;
+  // The day of a benchmark is part of its method.
+  const present = pages.filter(({ file }) => file !== "bench/README.md");
+  const history = present.flatMap(({ file, text }) => {
+    const versions = [...text.matchAll(version)].filter(([, number = ""]) => releases.has(number));
+    const dates = prose(text).matchAll(/\b20(?:2[6-9]|[3-9]\d)-\d\d-\d\d\b/g);
+    return [...versions, ...dates].map(([found]) => `${file}: ${found}`);
+  });
+  expect(releases).toContain("0.1.0");
+  expect(history).toEqual([]);
+});
+
+test("each guide has a whole file, and a command with its uncut output", () => {
+  const guides = pages.filter(({ file }) => file.startsWith("docs/guides/"));
+  const lacking = guides.filter(({ text }) => {
+    const hasOutput = /^```console\n(?:\$ .*\n)+[^`]/m.test(text);
+    return text.match(SAVED_FILE) === null || !hasOutput || /^ *…$/m.test(text);
+  });
+  expect(guides.length).toBeGreaterThan(0);
+  expect(lacking.map(({ file }) => file)).toEqual([]);
 });
 
 /** Code as written in a page: blocks, and spans within the text. */
@@ -208,7 +241,8 @@ function examples(): string[] {
 
 test("code in the pages is that of the tested examples", () => {
   const sources = examples();
-  const blocks = pages.flatMap(({ text }) => [...text.matchAll(FENCE)]);
+  // The files of Start and of the guides are run as they are printed, by .ci/manual.ts.
+  const blocks = pages.flatMap(({ text }) => [...text.replace(SAVED_FILE, "").matchAll(FENCE)]);
   const written = blocks.filter(([, language]) => language === "ts").map(([, , body = ""]) => body);
   expect(written.length).toBeGreaterThan(0);
   expect(read("docs/reference/daemons.md")).toContain(read("property-tests/examples/rebooter.mjs"));

@@ -29,13 +29,13 @@ function exportsOf(file: string): string[] {
   });
 }
 
-/** The names in the first column of the manual's tables, each after its entry point, such as `orrery/core kernel.SECOND`. */
+/** The names in the manual's lists, each after its entry point, such as `orrery/core kernel.SECOND`. */
 const documented = read("docs/reference/library.md")
   .split(/^## /m)
   .flatMap((section) => {
     const entry = /^`(.+)`/.exec(section)?.[1];
-    const cells = section.match(/^\|[^|]*/gm) ?? [];
-    return [...cells.join().matchAll(/`(.+?)`/g)].map(([, name]) => `${entry} ${name}`);
+    const items = section.match(/^- .*/gm) ?? [];
+    return [...items.join().matchAll(/`(.+?)`/g)].map(([, name]) => `${entry} ${name}`);
   });
 
 test("the package exports what docs/reference/library.md lists, and nothing else", () => {

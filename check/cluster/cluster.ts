@@ -113,13 +113,17 @@ const warned = new Set<string>();
 /** A violated property. The message tells what happened and how to repeat it. */
 export class PropertyViolation extends Error {
   override readonly name = "PropertyViolation";
+  /** Private, because a test runner prints each public field of an error below its message. */
+  readonly #report: PropertyReport;
 
-  constructor(
-    message: string,
-    /** What was violated, or what was not tested. */
-    readonly report: PropertyReport,
-  ) {
+  constructor(message: string, report: PropertyReport) {
     super(message);
+    this.#report = report;
+  }
+
+  /** What was violated, or what was not tested. */
+  get report(): PropertyReport {
+    return this.#report;
   }
 }
 
@@ -165,7 +169,7 @@ export class Cluster {
 
   /**
    * Runs a reducer of your own as a daemon, in copies on hosts of their own. Properties read its states with `now.states(definition)`.
-   * docs/guides/properties.md has an example.
+   * docs/guides/reducer.md has an example.
    *
    * @throws TypeError if the definition or an option is wrong
    */
@@ -199,7 +203,7 @@ export class Cluster {
   }
 
   /**
-   * Runs each container of a Compose file on a host of its own, without the simulated etcd. See docs/reference/compose.md.
+   * Runs each container of a Compose file on a host of its own, without the simulated etcd. See docs/reference/containers.md.
    *
    * @throws TypeError with the lines that cannot run
    */

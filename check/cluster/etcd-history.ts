@@ -10,7 +10,17 @@ const CLOCKS: ClockError = { drift: 0, jumps: SECOND };
 
 /**
  * The requests and responses of etcd's v3 API that programs say are linearizable, no lease ends early, and watches keep their
- * guarantees. docs/reference/properties.md has the values of the claims.
+ * guarantees. It judges a server that begins empty, every two seconds and at the end.
+ *
+ * - A request is `{ id, call, message }`, and optionally the `member` that is asked. `call` is `Range`, `Put`, `DeleteRange`,
+ *   `Txn`, `Compact`, `LeaseGrant`, `LeaseRevoke`, `LeaseKeepAlive` or `Watch`.
+ * - A response is `{ id, message }`, or `{ id, error }` with etcd's text. A watch has one for each of its responses.
+ * - A `message` has the fields of etcd's protobuf, with keys and values as text, enumerations by name, and large integers as
+ *   strings.
+ *
+ * No two requests may put the same value, and the client must not repeat requests by itself. Watches of all keys should cover
+ * every revision, or else too many outcomes stay unknown. Serializable reads, sorted or filtered ranges and nested transactions
+ * stop the check with an error. A lease may end one second early, and that it ends at all is not checked.
  */
 export function etcdHistory(request = "request", response = "response"): Predicate {
   needWords("etcdHistory", request, response);

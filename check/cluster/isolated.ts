@@ -22,7 +22,12 @@ const REPEATABLE_READ =
 
 /**
  * The transactions that programs, daemons or the built-in client say have no anomaly which this level forbids.
- * docs/guides/transactions.md has the values of `begin` and `end`.
+ *
+ * - `begin` is `{ id: 1, steps: [{ op: "append", key: "x", value: 7 }, { op: "read", key: "y" }] }`.
+ * - `end` is `{ id: 1, outcome: "committed", lists: [null, [3, 5]] }` or `{ id: 1, outcome: "aborted" }`. Leave it out if the
+ *   outcome is unknown.
+ *
+ * The order of a session's transactions is not judged, so a replica may lag, except with `strict-serializable`.
  */
 export function isolated(level: Isolation, begin = "begin", end = "end"): Predicate {
   needWords("isolated", begin, end);

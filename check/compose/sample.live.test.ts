@@ -1,4 +1,4 @@
-/** Follows docs/guides/compose.md. The images are made of this machine's Node and Redis, in place of those that Docker would get. */
+/** Checks samples/compose. The images are made of this machine's Node and Redis, in place of those that Docker would get. */
 
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";

@@ -1,4 +1,4 @@
-/** `--context` on a real API server, under the role of docs/reference/clusters.md. The pods run this machine's Redis. */
+/** `--context` on a real API server, under the role of docs/reference/containers.md. The pods run this machine's Redis. */
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -94,7 +94,7 @@ describe.skipIf(whyNot("kubernetes") ?? whyNot("databases"))("check --context", 
     for (const [name, value] of Object.entries(lab.env)) vi.stubEnv(name, value);
     for (const name of ["a1", "a2", "b1", "b2"])
       await lab.api.create(Object(node(name, { zone: name.charAt(0) })));
-    const page = readFileSync("docs/reference/clusters.md", "utf8");
+    const page = readFileSync("docs/reference/containers.md", "utf8");
     const [, role = ""] = /```yaml\n(apiVersion: rbac.*?)```/s.exec(page) ?? [];
     file("role.yaml", textOf(parseAllDocuments(role).map((each) => each.toJS())));
     file("shop.yaml", textOf(objectsOfShop()));

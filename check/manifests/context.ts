@@ -10,7 +10,7 @@ import { type Listed, type Scope, unlistedOf, withOperators } from "./cluster-op
 function adviceOn(failure: string, context: string): string {
   if (/not on the PATH/.test(failure)) return "Install kubectl, or pass a dump with --manifests.";
   if (/forbidden/i.test(failure))
-    return "Ask for a role that may list this kind, as docs/reference/clusters.md shows, or pass a dump with --manifests.";
+    return "Ask for a role that may list this kind, as docs/reference/containers.md shows, or pass a dump with --manifests.";
   return `Check that this works: kubectl --context ${quoteWord(context)} get nodes`;
 }
 

@@ -1,6 +1,6 @@
 /** Follows docs/guides/manifests.md. The image is made of this machine's Node, in place of the one that Docker would get. */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { scratch } from "../../bin/testing/program.js";
@@ -11,24 +11,16 @@ import { buildImage, layerOfMachine } from "../../sim/images/testing.js";
 
 const { folder, at, file } = scratch();
 
-const guide = readFileSync("docs/guides/manifests.md", "utf8");
+const GUIDE = "docs/guides/manifests.md";
+const guide = readFileSync(GUIDE, "utf8");
 const blocksOf = (kind: string) =>
   [...guide.matchAll(new RegExp(`\`\`\`${kind}\n(.*?)\`\`\``, "gs"))].map(([, text = ""]) => text);
 const [manifests = "", hook = ""] = blocksOf("yaml");
-const [failure = "", pass = ""] = blocksOf("text");
+const [example = ""] = blocksOf("console");
+const command = example.slice("$ ".length, example.indexOf("\n"));
 
-/** Runs the command of a block, and compares the output with the rest. */
-async function follow(block: string, code: number): Promise<void> {
-  const [command = "", ...shown] = block.slice("$ ".length).split("\n");
-  const result = await shellIn(folder, `${command} --image web=node.tar --seeds 1 --workers 1`);
-  const parts = shown
-    .flatMap((line) => line.split("…"))
-    .map((part) => part.trim().replace(/\W/g, "\\$&"));
-  expect([result.code, result.out]).toEqual([
-    code,
-    expect.stringMatching(new RegExp(parts.filter(Boolean).join(".*"), "s")),
-  ]);
-}
+/** The image differs between machines, and so do the counts and times. */
+const withoutNumbers = (text: string): string => text.replace(/\(\w{12}\)|\d[\d.,]*/g, "N");
 
 describe.skipIf(whyNot("databases"))("the guide on manifests", () => {
   beforeAll(async () => {
@@ -40,11 +32,24 @@ describe.skipIf(whyNot("databases"))("the guide on manifests", () => {
 
   test("a drain fails requests, and the check finds the hook that helps", async () => {
     file("app.yaml", manifests);
-    await follow(failure, 1);
+    const { code, out } = await shellIn(folder, command);
+    const shown = example.slice(example.indexOf("\n") + 1);
+    const printed = out.replace(/^ {2}.* run --manifests/m, "  npx orrery run --manifests");
+    expect(code).toBe(1);
+    // npm run docs:examples
+    if (process.env.ORRERY_REWRITE)
+      writeFileSync(
+        GUIDE,
+        guide.replace(shown, () => printed),
+      );
+    else expect(withoutNumbers(printed)).toBe(withoutNumbers(shown));
   });
 
   test.runIf(IS_FULL)("with that hook none fails", async () => {
     file("app.yaml", manifests.replace("---\n", `${hook}---\n`));
-    await follow(pass, 0);
+    expect(await shellIn(folder, command)).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/\b0 of \d+ requests failed/),
+    });
   });
 });

@@ -19,7 +19,7 @@ export function testLines({ runs, tests = [], leaks = [] }: Tested): string[] {
     ...leaks.map((text) => `warning: ${text}`),
     ...(runs > 1 && failed.some((test) => test.passed === 0)
       ? [
-          "A test that passes natively but in no seed may rely on a difference from Linux; docs/reference/go.md lists them.",
+          "A test that passes natively but in no seed may rely on a difference from Linux; docs/reference/programs.md lists them.",
         ]
       : []),
   ].map(printable);

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { assert, expect, test, vi } from "vitest";
 import { cluster } from "../../check/index.js";
 import { runCheck } from "../../check/search/index.js";
@@ -60,11 +59,4 @@ test("one pause replaces the faults of the guide's failure, in two runs", async 
   const { shrunk, first } = failure;
   expect(shrunk).toMatchObject({ runs: 2, replaced: true, plan: { faults: [{ kind: "pause" }] } });
   expect(runWatched({ scenario, seed: 3, plan: shrunk.plan }, list).broken).toEqual(first);
-});
-
-test("the guide shows the shipped example", () => {
-  const guide = readFileSync(new URL("../../docs/guides/programs.md", import.meta.url), "utf8");
-  for (const name of ["lock/wrong.mjs", "lock/properties.mjs"]) {
-    expect(guide).toContain(readFileSync(fileOf(name), "utf8"));
-  }
 });

@@ -15,7 +15,7 @@ describe.skipIf(isSkipped)("three hosts with ostree and the policy of the manual
     lab = new RolloutLab(await labUp(settings, 3, console.log, { etcd: true }));
     await labOstree(settings, lab.hosts);
     const manual = readFileSync(
-      new URL("../../docs/reference/update-systems.md", import.meta.url),
+      new URL("../../docs/reference/real-hosts.md", import.meta.url),
       "utf8",
     );
     writeFileSync(lab.path("policy.yaml"), /```yaml\n(.*?)```/s.exec(manual)?.[1] ?? "");

@@ -49,7 +49,7 @@ const whyNoNamespaces = (): string | null =>
 const whyNoKubelets = (): string | null =>
   whyNoNamespaces() ?? needs("micromamba", "apt-get", "etcd", "ip", "openssl")();
 
-/** No code of an operator is in this tree, so ORRERY_CNPG names a folder with these. docs/guides/patroni.md says how to get them. */
+/** No code of an operator is in this tree, so ORRERY_CNPG names a folder with these. samples/cloudnative-pg/db.yaml says how to get them. */
 const CNPG_FILES = ["operator.yaml", "operator.tar", "postgres.tar"];
 
 function whyNoCnpg(): string | null {

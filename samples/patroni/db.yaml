@@ -1,4 +1,15 @@
 # Three pods of PostgreSQL. Patroni elects the primary through the API of Kubernetes, and points the Service db at it.
+# In this folder, with Docker and the programs of Kubernetes (docs/reference/containers.md):
+#
+#   npm install pg && docker build -t patroni:1 . && docker save -o patroni.tar patroni:1
+#   orrery check --manifests db.yaml --image patroni:1=patroni.tar --client client.mjs --require outage=10s --seeds 2
+#
+# The settings under bootstrap.dcs decide how long writes fail:
+# - A drained primary gives up its lock at SIGTERM, and a standby takes it at once.
+# - With synchronous_mode, only a synchronous standby is promoted, and the primary chooses one every loop_wait. Without that
+#   mode, a failover may lose writes, which fails the check.
+# - The lock of a lost primary must expire. Its ttl must be at least loop_wait plus twice retry_timeout.
+# - While the API is down, the primary steps down, unless failsafe_mode is true and it reaches all members.
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: patroni }

@@ -35,7 +35,7 @@ const runOf = ({ etcd, member, halting }: HostState) =>
   etcd?.serving === true && halting === null ? (member?.run ?? null) : null;
 
 /**
- * Checks the promises of one driver (docs/reference/promises.md) against the true state of the hosts, and shares no code with
+ * Checks the promises of one driver (docs/reference/rollout.md) against the true state of the hosts, and shares no code with
  * its decisions. A driver can't know what has just happened, so only a state that has lasted counts against it.
  */
 export class Promises {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { adviceWithoutNative, containerCommands } from "./in-container.js";
 
 test("a Mac gets the commands of the guide, and is told what the socket allows", () => {
-  const guide = readFileSync("docs/guides/mac.md", "utf8");
+  const guide = readFileSync("docs/reference/containers.md", "utf8");
   for (const command of containerCommands("path/to/orrery"))
     expect(guide).toContain(`${command}\n`);
   expect(adviceWithoutNative("darwin")).toMatch(

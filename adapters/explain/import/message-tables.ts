@@ -10,7 +10,7 @@ import {
 import { FileTooLarge, readInput } from "../../files/input/index.js";
 import type { Message, Program } from "./program.js";
 
-/** Reads a file of `--messages`, which docs/guides/real-logs.md describes. */
+/** Reads a file of `--messages`, which docs/reference/real-logs.md describes. */
 export function readTables(file: string): Parsed<Program[]> {
   const text = textIn(file);
   if (!text.ok) return text;

@@ -46,10 +46,3 @@ const sampleText = (changes: Partial<Answers> = {}): string =>
 test("the shipped sample cluster is the one that init writes", () => {
   expect(readFileSync("scenarios/sample-cluster.yaml", "utf8")).toBe(sampleText());
 });
-
-test("the guide quotes the sample cluster as it is", () => {
-  const page = readFileSync("docs/guides/scenarios.md", "utf8");
-  const quotes = [...page.matchAll(/(?<!`cluster\.yaml`:\n\n)```yaml\n([^`]*)```/g)];
-  expect(quotes.length).toBeGreaterThan(0);
-  for (const [, quote] of quotes) expect(sampleText()).toContain(quote);
-});

@@ -67,7 +67,7 @@ const FLAGS: readonly (readonly [group: string, flags: readonly (readonly [strin
       "Output:",
       [
         ["--json", "print JSON"],
-        ["--compat", "reproduce the bugs of fleetctl; see docs/reference/fleet.md"],
+        ["--compat", "reproduce the bugs of fleetctl; see core/models/fleet/README.md"],
         ["--debug", "print every request to standard error"],
       ],
     ],

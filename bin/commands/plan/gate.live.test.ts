@@ -25,7 +25,7 @@ const SHUTS_WITHIN_MS = 20_000;
 
 /** Policies that refuse a dry run on an object for which a health check of the guide fails. */
 function guidePolicies(): object[] {
-  const guide = readFileSync(join(ROOT, "docs/guides/gate.md"), "utf8");
+  const guide = readFileSync(join(ROOT, "docs/guides/kubernetes.md"), "utf8");
   const checks: { kind: string; expr: string }[] = parse(
     /```yaml\n(spec:.*?)```/s.exec(guide)?.[1] as string,
   ).spec.healthChecks;

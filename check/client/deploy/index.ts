@@ -1,2 +1,2 @@
-/** The drills of an upgrade: the client replaces the servers' version, and judges what still works. `docs/reference/upgrades.md` has the rules. */
+/** The drills of an upgrade: the client replaces the servers' version, and judges what still works. */
 export { Deploy } from "./run.js";

@@ -82,26 +82,7 @@ const PODS = `{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { 
 { apiVersion: apps/v1, kind: Deployment, metadata: { name: web },
   spec: { template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: web, image: app }] } } } }`;
 
-const PAGE = `# Which phases a check has
-
-Beside its seeds, a check of servers has [drills](drills.md), trials of [steps](requests.md) or [routes](routes.md), [the sweep](programs.md#the-sweep) and [the moving outage](replicated-servers.md).
-A pass names each phase that has not run, and \`--json\` lists them under \`notRun\`:
-
-\`\`\`text
-not run: drills, the sweep and the moving outage, because the check has a rollout; trials, because no --step is given
-\`\`\`
-
-A cell of this table has the reason if the phase does not run. It assumes \`--write\` and \`--read\`, servers that change files and replicate, and \`--step\` where the input takes that option.
-A check of one seed runs only that seed and its steps, unless it checks a folder. With your own faults, a check has only seeds and trials.
-An [upgrade](upgrades.md) has drills of its own. The other drills, the routes and the steps then test [the next version](upgrades.md#the-next-version-alone). An upgrade of a Compose file has no other drills and no seeds, and one of manifests has nothing else.
-
-<!-- Written by: npm run test:one -- not-run --update -->
-
-| input | drills | trials | the sweep | the moving outage |
-|---|---|---|---|---|
-`;
-
-test("the manual says for each input whether each phase runs, or why not", async () => {
+test("each phase runs for each input, or has a reason", () => {
   const steps = { ...REQUESTS, steps: [REQUESTS.write], views: [REQUESTS.read] };
   const [program, next] = [file("web.mjs", ""), at("next")];
   mkdirSync(next);
@@ -132,7 +113,42 @@ test("the manual says for each input whether each phase runs, or why not", async
   };
   const rows = Object.entries(inputs).map(([input, scenario]) => {
     const reasons = reasonsOf(withRulesAndDate(scenario), { sweeps: true }, { peers: ["a", "b"] });
-    return `| ${[input, ...Object.values(reasons).map((why) => why ?? "**runs**")].join(" | ")} |\n`;
+    return [input, Object.fromEntries(Object.entries(reasons).filter(([, why]) => why !== null))];
   });
-  await expect(PAGE + rows.join("")).toMatchFileSnapshot("../../../docs/reference/phases.md");
+  expect(Object.fromEntries(rows)).toMatchInlineSnapshot(`
+    {
+      "\`--program\`": {
+        "drills": "they need a Procfile, a Compose file or a Butane config",
+      },
+      "a Butane config": {
+        "trials": "this kind of input takes no --step",
+      },
+      "a Butane config with \`--rollout\`": {
+        "drills": "the check has a rollout",
+        "the moving outage": "the check has a rollout",
+        "the sweep": "the check has a rollout",
+        "trials": "this kind of input takes no --step",
+      },
+      "a Compose file": {},
+      "a Compose file with \`--rollout\`": {
+        "drills": "the check has a rollout",
+        "the moving outage": "the check has a rollout",
+        "the sweep": "the check has a rollout",
+      },
+      "a Procfile": {},
+      "a Procfile with \`--rollout\`": {
+        "drills": "the check has a rollout",
+        "the moving outage": "the check has a rollout",
+        "the sweep": "the check has a rollout",
+      },
+      "a Procfile with \`--upgrade-to\`": {
+        "the moving outage": "the check has an upgrade",
+      },
+      "manifests": {
+        "the moving outage": "pods are only tested in drains and drills",
+        "the sweep": "pods are only tested in drains and drills",
+        "trials": "this kind of input takes no --step",
+      },
+    }
+  `);
 });

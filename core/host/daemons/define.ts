@@ -109,7 +109,7 @@ export type AnyDaemon = DaemonDefinition<unknown, unknown, unknown, unknown>;
 export type AnyStimulus = DaemonStimulus<unknown, unknown, unknown>;
 export type AnyEffect = DaemonEffect<unknown, unknown>;
 
-/** Defines a daemon, with the types of its state, its messages, its durable value and its requests. docs/guides/properties.md has an example. */
+/** Defines a daemon, with the types of its state, its messages, its durable value and its requests. docs/guides/reducer.md has an example. */
 export function defineDaemon<State, Message = never, Stored = never, Request = never>(
   definition: DaemonDefinition<State, Message, Stored, Request>,
 ): DaemonDefinition<State, Message, Stored, Request> {

@@ -13,7 +13,14 @@ export interface PlatformRow {
   readonly isParallel?: true;
 }
 
-/** A node with Karpenter's label is in no other pool. docs/reference/kubernetes.md has the sources. */
+/**
+ * A node with Karpenter's label is in no other pool. No real platform was run. The defaults are from these sources:
+ *
+ * - EKS: https://docs.aws.amazon.com/eks/latest/userguide/managed-node-update-behavior.html
+ * - AKS: https://learn.microsoft.com/en-us/dotnet/api/microsoft.azure.management.containerservice.models.agentpoolupgradesettings
+ * - GKE: https://cloud.google.com/kubernetes-engine/docs/concepts/cluster-upgrades
+ * - Karpenter: https://github.com/kubernetes-sigs/karpenter/blob/main/pkg/apis/v1/nodepool.go
+ */
 export const PLATFORMS: Readonly<Record<Platform, PlatformRow>> = {
   Karpenter: { label: "karpenter.sh/nodepool", atOnce: "10%", procedure: {}, isParallel: true },
   AKS: {

@@ -274,7 +274,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
       key: "reboot.strategy",
       means:
         "who reboots the hosts: `driver` (`orrery rollout`), `reboot` (each by itself), `etcd-lock` (locksmith) or `rolling` (a controller)",
-      usual: "[implied](#who-obeys-it)",
+      usual: "what the other keys imply",
       rollout: [
         ignored(
           "orrery rollout reboots the hosts itself",
@@ -336,7 +336,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "reboot.last",
       means:
-        "a command that succeeds on a host that [must go last](rollout.md#the-order-of-hosts), such as a primary",
+        "a command that succeeds on a host that [must go last](rollout.md#the-steps-of-a-host), such as a primary",
       ...COMMAND,
     },
     {
@@ -448,7 +448,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "reboot.controller",
       means:
-        "whose [defaults](kubernetes.md#controllers) apply: `rolling`, `kured`, `fluo`, `mco`, `system-upgrade-controller`, `talos`, `talos-legacy` or `omni`. A [rehearsal of pods](clusters.md#who-reboots-the-nodes) obeys it too",
+        "whose [defaults](kubernetes.md#controllers) apply: `rolling`, `kured`, `fluo`, `mco`, `system-upgrade-controller`, `talos`, `talos-legacy` or `omni`. A [rehearsal of pods](containers.md#your-own-cluster) obeys it too",
       usual: "`rolling`",
       ...PLAN_ONLY,
     },
@@ -475,7 +475,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "reboot.replace",
       means:
-        "with `true`, a new host with the same labels takes the place of the old one, after that is gone. It also decides whether the rollout is the [upgrade of a platform](kubernetes.md#platforms)",
+        "with `true`, a new host with the same labels takes the place of the old one, after that is gone. It also decides whether the rollout is the [upgrade of a platform](kubernetes.md#controllers)",
       usual: "`true` on a platform, else `false`",
       ...PLAN_ONLY,
       plan: [NO_PODS],
@@ -563,7 +563,7 @@ export const POLICY_KEYS: Readonly<Record<string, readonly KeyRow[]>> = {
     {
       key: "times.endpoints",
       means:
-        "until each node knows of a change of a Service's pods, in [a check of manifests](manifests.md#times)",
+        "until each node knows of a change of a Service's pods, in [a check of manifests](containers.md#manifests)",
       usual: "`100ms..1500ms`",
       plan: [ignored("a plan sends no requests")],
       predicted: [ignored("a plan sends no requests")],

@@ -431,8 +431,8 @@ const rareFields = {
     .boolean()
     .default(false)
     .describe("Whether addons of Node may use your real files and servers"),
-  skip_invariants: nameList.describe("Files of 0.8.0 and before have it. Use accept"),
-  allow_untested: nameList.describe("Files of 0.8.0 and before have it. Use accept"),
+  skip_invariants: nameList.describe("Only old files have it. Use accept"),
+  allow_untested: nameList.describe("Only old files have it. Use accept"),
   start: startSchema
     .optional()
     .describe("The state in which the run begins. Default: new hosts boot for the first time"),

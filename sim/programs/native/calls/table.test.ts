@@ -1,9 +1,6 @@
 import { expect, test } from "vitest";
 import { CPUS } from "../cpu/index.js";
 import { PASSED_CALLS } from "../trace/filter.js";
-import { MACHINE_FILES } from "../vfs/machine.js";
-import { PROCESS_FILES } from "../vfs/proc.js";
-import { SOCKET_TABLES } from "../vfs/proc-net.js";
 import { CALLS_BY_SUBJECT } from "./table.js";
 
 const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(" ");
@@ -15,35 +12,20 @@ test("each row names a call of Linux once", () => {
   expect(new Set(names).size).toBe(names.length);
 });
 
-test("the manual lists the calls and the made-up files; --update writes it", async () => {
-  const rows = Object.entries(CALLS_BY_SUBJECT).flatMap(([subject, calls]) => {
-    const groups = new Map<string, string[]>();
-    for (const [name, { support, note }] of Object.entries(calls)) {
-      const key = `${support} | ${note}`;
-      groups.set(key, [...(groups.get(key) ?? []), name]);
-    }
-    return [...groups].map(([key, names]) => `| ${subject} | ${listed(names)} | ${key} |`);
+test("the manual lists the calls that differ from Linux; --update writes it", async () => {
+  const sections = Object.entries(CALLS_BY_SUBJECT).map(([subject, calls]) => {
+    const differing = Object.entries(calls).filter(([, { support }]) => support !== "full");
+    const lines = [...Map.groupBy(differing, ([, { note }]) => note)].map(
+      ([note, alike]) => `- ${listed(alike.map(([name]) => name))}: ${note}.`,
+    );
+    return `## ${subject.charAt(0).toUpperCase()}${subject.slice(1)}\n\n${lines.join("\n")}`;
   });
   await expect(`# System calls
 
-This page is written from the tables that serve [native programs](native.md). A call that is not listed fails with ENOSYS and gives a warning.
-A flag that a call does not know gives EINVAL and a warning, unless Linux ignores unknown flags there.
-An *absent* call fails as on a Linux without that feature. A *milder* difference can hide a bug, and a *harsher* one can show a failure that Linux would not have.
+Orrery answers the system calls of [native programs](programs.md#native-programs). This page is written from the tables that serve them, and lists the calls that differ from Linux. A *milder* difference can hide a bug, and a *harsher* one can show a failure that Linux would not have. A *line* is the processes of one command or container.
 
-| subject | calls | support | difference |
-|---|---|---|---|
-${rows.join("\n")}
+A call that is not served fails with ENOSYS, and an unknown flag with EINVAL. Both give a warning. \`/dev\`, \`/proc\` and \`/sys\` have only the files that common programs read.
 
-The real kernel serves ${listed(PASSED_CALLS)} and an anonymous \`mmap\`, which only concern the caller.
-
-## Made-up files
-
-Apart from \`/dev/shm\`, and a \`/dev/console\` that drops what a container writes, nothing else exists in \`/dev\`, \`/proc\` and \`/sys\`.
-
-${listed(Object.keys(MACHINE_FILES))}
-
-In \`/proc/PID\`: ${listed(Object.keys(PROCESS_FILES))}, and on arm64 \`smaps\`
-
-In \`/proc/net\` and \`/proc/PID/net\`, for \`ss\`, \`netstat\` and \`lsof\`: ${listed(Object.keys(SOCKET_TABLES))}
+${sections.join("\n\n")}
 `).toMatchFileSnapshot("../../../../docs/reference/system-calls.md");
 });

@@ -1,4 +1,4 @@
-/** Follows docs/guides/patroni.md, with single runs in place of its check. */
+/** Follows the commands in samples/patroni/db.yaml, with single runs in place of its check. */
 
 import { cpSync, readFileSync, symlinkSync } from "node:fs";
 import { resolve } from "node:path";

@@ -1,9 +1,10 @@
 /** Runs seeds as `orrery check` does, and prints its usage after each. A byte on its input begins the next. */
+
 import { readSync, writeSync } from "node:fs";
 import { cluster } from "../check/index.js";
 import { runCampaign } from "../check/search/testing/campaign.js";
 import { usage } from "../sim/programs/native/testing/usage.js";
-import { allocateYoung } from "../sim/threads/index.js";
+import { tuneEngine } from "../sim/threads/index.js";
 
 export interface SeedJob {
   readonly procfile: string;
@@ -13,7 +14,7 @@ export interface SeedJob {
 
 const { procfile, workload, seeds }: SeedJob = JSON.parse(String(process.argv[2]));
 
-allocateYoung();
+tuneEngine();
 await runCampaign({
   scenario: cluster().procfile(procfile).workload(workload).scenario,
   from: 1,

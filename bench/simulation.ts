@@ -6,7 +6,8 @@ import { fileURLToPath } from "node:url";
 import { LogWriter } from "../adapters/files/orlog/index.js";
 import { DAY, HOUR, MINUTE, SECOND } from "../core/kernel/index.js";
 import { createSimulation, NO_FAULTS, parseScenario, type Scenario } from "../sim/index.js";
-import { keepHeapSmall, runHeader } from "../sim/runs/index.js";
+import { runHeader } from "../sim/runs/index.js";
+import { tuneEngine } from "../sim/threads/index.js";
 import { figure, print } from "./report.js";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -80,7 +81,7 @@ function thousandHosts(file: string): Scenario {
 
 /** Repeats a run, because the first ones include the time in which V8 compiles the program. */
 function simulate(scenario: Scenario, runs: number): void {
-  keepHeapSmall();
+  tuneEngine();
   const timed = Array.from({ length: runs }, () => {
     const before = process.cpuUsage();
     const simulation = createSimulation({ scenario, seed: 1, plan: NO_FAULTS });
@@ -102,7 +103,7 @@ function simulate(scenario: Scenario, runs: number): void {
 }
 
 function simulateDay(file: string): void {
-  keepHeapSmall();
+  tuneEngine();
   const folder = mkdtempSync(join(tmpdir(), "orrery-day-"));
   try {
     const path = join(folder, "day.orlog");

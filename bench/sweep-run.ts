@@ -1,10 +1,11 @@
 /** Sweeps servers for some CPU time, and prints what a fault has cost. */
+
 import { writeSync } from "node:fs";
 import { cluster } from "../check/index.js";
 import type { CheckLimits } from "../check/search/index.js";
 import { runCampaign } from "../check/search/testing/campaign.js";
 import { usage } from "../sim/programs/native/testing/usage.js";
-import { allocateYoung } from "../sim/threads/index.js";
+import { tuneEngine } from "../sim/threads/index.js";
 import type { SeedJob } from "./native-seeds.js";
 
 export interface SweepJob extends Omit<SeedJob, "seeds"> {
@@ -42,7 +43,7 @@ const limits: CheckLimits = {
   },
 };
 
-allocateYoung();
+tuneEngine();
 await runCampaign({
   ...Object(limits),
   scenario: cluster().procfile(procfile).workload(workload).scenario,

@@ -1,7 +1,4 @@
-/**
- * The first frame of `orrery replay`. The build bundles this file alone, with only the code that it uses, because loading
- * the command and its analysis takes several times as long as drawing.
- */
+/** The first frame of `orrery replay`. Loading the command and its analysis takes several times as long as drawing. */
 import { parseArgs } from "node:util";
 import { endsOfLog, endsOfRealLogs } from "../adapters/explain/ends/index.js";
 import {
@@ -11,7 +8,7 @@ import {
   wantsColour,
   wantsLines,
 } from "../viz/tui/index.js";
-import { startOf } from "./commands/replay/start.js";
+import { startOf } from "./commands/replay/address.js";
 import { logInFolder } from "./input/failure-folder.js";
 import { isPipe } from "./input/is-pipe.js";
 import { withSample } from "./input/samples.js";

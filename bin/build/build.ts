@@ -1,13 +1,14 @@
-import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { createHash } from "node:crypto";
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, posix } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { type BuildOptions, buildSync } from "esbuild";
+import { buildSync } from "esbuild";
+import { build, type OutputChunk } from "rolldown";
 import { thisProgram } from "../../adapters/files/orlog/index.js";
 import { bundleDashboard } from "../../viz/dashboard/index.js";
-import { bundleQuick } from "../quick/build.js";
-import { licencesOf, OPTIONAL_PARTS, packageOf, withCommonJs } from "./bundled-packages.js";
+import { licencesOf, OPTIONAL_PARTS, SHARED_PACKAGES } from "./bundled-packages.js";
 import { pruneDeclarations } from "./declarations.js";
-import { enclose } from "./enclose.js";
+import { Linker } from "./scripts.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -21,91 +22,103 @@ const STARTED = {
   "bench/alone": "bench/alone.ts",
 };
 
-/** The sources in which simulations spend their time. */
-const SIMULATING = /^(core|sim|check\/client)\//;
+const LOADER = "chunks/load.js";
 
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
   readonly bin: Readonly<Record<string, string>>;
   readonly exports: Readonly<
     Record<string, string | { readonly default: string; readonly types: string }>
   >;
-  readonly dependencies: Readonly<Record<string, string>>;
 };
 
 /**
- * Bundles the program and the modules that others import into a few files, because Node takes a second to load hundreds.
- * They are in `folder` where `package.json` expects them in `dist`. `npm run build` writes their types too.
+ * Bundles the program and the modules that others import. Their entries are in `folder` where `package.json` expects them in
+ * `dist`. `npm run build` writes their types too.
  *
- * @param packages - whether to bundle the `dependencies` too, which tests do to start the program faster
  * @param more - further files to start, by their names in `folder`
  */
-export function bundle(
+export async function bundle(
   folder: string,
-  packages: "bundle" | "external" = "external",
   more: Readonly<Record<string, string>> = {},
-): void {
+): Promise<void> {
+  const entries = { ...STARTED, ...publicFiles(), ...more };
+  const chunks = await chunksOf(entries);
+  const linker = new Linker(chunks);
+  const write = (file: string, text: string): void => {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  };
   rmSync(join(folder, "chunks"), { recursive: true, force: true });
-  const common: BuildOptions = {
+  const hash = createHash("sha256");
+  for (const [name, text] of linker.scripts()) {
+    write(`chunks/${name}`, text);
+    hash.update(text);
+  }
+  const plain = {
     absWorkingDir: ROOT,
     bundle: true,
-    external: [...OPTIONAL_PARTS],
-    platform: "node",
-    target: "node26",
-    jsx: "automatic",
-    define: {
-      // The development build of React keeps a measurement of every frame.
-      "process.env.NODE_ENV": '"production"',
-      ORRERY_PROGRAM: JSON.stringify(thisProgram()),
-      ORRERY_INCIDENT_SCRIPT: JSON.stringify(incidentScript()),
-      ORRERY_DASHBOARD: JSON.stringify(JSON.stringify(bundleDashboard())),
-    },
-    logLevel: "warning",
-  };
-  const { metafile } = buildSync({
-    ...common,
-    metafile: true,
-    entryPoints: { ...STARTED, ...publicFiles(), ...more },
-    outdir: folder,
-    chunkNames: "chunks/[name]-[hash]",
-    splitting: true,
-    external: [
-      ...OPTIONAL_PARTS,
-      ...(packages === "bundle" ? [] : Object.keys(MANIFEST.dependencies)),
-    ],
     format: "esm",
+    target: "node26",
+    logLevel: "warning",
+  } as const;
+  buildSync({
+    ...plain,
+    entryPoints: ["bin/start/load.ts"],
+    outfile: join(folder, LOADER),
+    platform: "node",
+    define: { ORRERY_SCRIPTS: JSON.stringify(hash.digest("hex").slice(0, 16)) },
   });
-  bundleOpening(folder, common);
-  const ofScript = bundleQuick(ROOT, folder, common);
-  for (const [file, { inputs }] of Object.entries(metafile.outputs)) {
-    const sources = Object.keys(inputs);
-    const path = resolve(ROOT, file);
-    const rewrite = (change: (text: string) => string): void =>
-      writeFileSync(path, change(readFileSync(path, "utf8")));
-    if (basename(file).startsWith("chunk-") && sources.some((each) => SIMULATING.test(each)))
-      rewrite(enclose);
-    if (sources.some(packageOf)) rewrite(withCommonJs);
-  }
-  writeFileSync(
-    join(folder, "THIRD-PARTY-LICENSES.txt"),
-    licencesOf(ROOT, [...Object.keys(metafile.inputs), ...ofScript]),
-  );
+  // For browsers and bundlers, which cannot run the loader.
+  buildSync({
+    ...plain,
+    entryPoints: ["core/index.ts"],
+    outfile: join(folder, "core/module.js"),
+    packages: "external",
+  });
+  for (const chunk of chunks.filter(({ isEntry }) => isEntry))
+    write(`${chunk.name}.js`, entryOf(chunk, linker));
+  write("THIRD-PARTY-LICENSES.txt", licencesOf(chunks.flatMap(({ moduleIds }) => moduleIds)));
   for (const name of Object.keys(MANIFEST.bin)) chmodSync(join(folder, "bin", `${name}.js`), 0o755);
 }
 
-/** A chunk has all that any command uses of its files, so the first frame of a replay has its own copy of the little it needs. */
-function bundleOpening(folder: string, common: BuildOptions): void {
-  buildSync({
-    ...common,
-    entryPoints: ["bin/opening.ts"],
-    outfile: join(folder, "bin", "opening.js"),
-    format: "esm",
-    packages: "external",
-    // A late import, even an unused one, would keep all that its module imports.
-    external: ["./show-screen.js"],
-    // The ends of a YAML file are no document, and its parser takes as long to load as all the rest.
-    alias: { yaml: "data:text/javascript,exports.parse = () => null" },
-    minifyWhitespace: true,
+/** A chunk has the files that the same entries and late imports need. Rolldown, unlike esbuild, looks through an `index.ts`. */
+async function chunksOf(input: Readonly<Record<string, string>>): Promise<OutputChunk[]> {
+  const { output } = await build({
+    cwd: ROOT,
+    input,
+    external: [...OPTIONAL_PARTS, ...SHARED_PACKAGES],
+    platform: "node",
+    preserveEntrySignatures: "strict",
+    transform: {
+      target: "node26",
+      define: {
+        // The development build of React keeps a measurement of every frame.
+        "process.env.NODE_ENV": '"production"',
+        ORRERY_PROGRAM: JSON.stringify(thisProgram()),
+        ORRERY_INCIDENT_SCRIPT: JSON.stringify(incidentScript()),
+        ORRERY_DASHBOARD: JSON.stringify(JSON.stringify(bundleDashboard())),
+      },
+    },
+    write: false,
+    output: { format: "esm", entryFileNames: "entry-[hash].js", comments: false },
   });
+  return output.filter((each) => each.type === "chunk");
+}
+
+/** The module that Node loads for an entry. */
+function entryOf({ name, fileName, exports }: OutputChunk, linker: Linker): string {
+  const packages = linker.awaitedBy(fileName).filter((each) => each !== `./${fileName}`);
+  if (!packages.every((each) => SHARED_PACKAGES.includes(each)))
+    throw new Error(`${name} must import ${packages.join(" and ")} late`);
+  const given = packages.map((each, i) => `"${each}": package${i}`).join(", ");
+  const job = exports.length > 0 ? "library" : posix.basename(name);
+  const call = `start("${fileName}", "${job}", {${given}});\n`;
+  return [
+    ...(name.startsWith("bin/") ? ["#!/usr/bin/env node"] : []),
+    ...packages.map((each, i) => `import * as package${i} from "${each}";`),
+    `import { start } from "./${posix.relative(posix.dirname(name), LOADER)}";`,
+    exports.length > 0 ? `export const { ${exports.join(", ")} } = ${call}` : `await ${call}`,
+  ].join("\n");
 }
 
 /** Bundles the script of an incident's page for browsers. */
@@ -144,7 +157,7 @@ function publicFiles(): Record<string, string> {
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
   const dist = join(ROOT, "dist");
-  bundle(dist);
+  await bundle(dist);
   if (process.argv.includes("--prune-types")) {
     const entries = Object.values(MANIFEST.exports).filter((target) => typeof target !== "string");
     pruneDeclarations(

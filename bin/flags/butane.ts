@@ -3,8 +3,9 @@ import type { Settings } from "../../check/cluster/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { fileKind } from "../input/file-kind.js";
 import { keepInput, statusOf } from "../output/index.js";
+import { accept } from "../terminal/refuse.js";
 import { hasClient, type Options, pairsOf, workloadOf } from "./options.js";
-import { accept, loadCode, withFlags } from "./scenario.js";
+import { loadCode, withFlags } from "./scenario.js";
 
 /** Moves a config that is the only argument of a command to `--butane`. Returns the arguments that are left. */
 export function withConfig<Given extends Options>(

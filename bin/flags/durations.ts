@@ -3,7 +3,7 @@ import type { MeasuredSpan, MeasuredTimes } from "../../sim/plan/index.js";
 import { measureTimes } from "../../sim/twin/index.js";
 import { checkLog, openLogFile } from "../input/open-log.js";
 import { keepInput } from "../output/index.js";
-import { refuseIn } from "./scenario.js";
+import { refuseIn } from "../terminal/refuse.js";
 
 /**
  * Reads the log of `--durations`. Ends the program if it is damaged, or shows no reboot.

@@ -6,8 +6,9 @@ import {
   type Scenario,
   WATCHED_GO_TESTS,
 } from "../../sim/scenario/index.js";
+import { accept, refuseIn } from "../terminal/refuse.js";
 import { type Options, pairsOf } from "./options.js";
-import { accept, refuseIn, withFlags } from "./scenario.js";
+import { withFlags } from "./scenario.js";
 
 /** Longer than any test sleeps. The time after the last test costs nothing. */
 const DURATION = "365d";

@@ -1,8 +1,9 @@
 /** The file in which `check --failures` keeps a failure, and which `run --failure` repeats. */
 import { z } from "zod";
+import { SEED_MAX } from "../../adapters/files/input/index.js";
 import type { Repetition } from "../../check/search/index.js";
 import { OLDEST_RULES, readChoices, readText } from "../../sim/scenario/index.js";
-import { accept, refuseIn, SEED_MAX } from "./scenario.js";
+import { accept, refuseIn } from "../terminal/refuse.js";
 
 /** A repetition whose plan is a text, because only its scenario knows the hosts. */
 export type KeptFailure = Omit<Repetition, "plan"> & { readonly faults: string };

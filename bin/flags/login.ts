@@ -13,8 +13,8 @@ import {
   type Scenario,
   secretsOfFiles,
 } from "../../sim/scenario/index.js";
+import { refuseIn } from "../terminal/refuse.js";
 import type { Options } from "./options.js";
-import { refuseIn } from "./scenario.js";
 
 const NAME = "LOGIN";
 const EXAMPLE = "Write it as in --login ann:PASSWORD, or give --login ann and set ORRERY_PASSWORD.";

@@ -5,7 +5,7 @@ import { runCommand } from "../commands/run/command.js";
 import { scratch } from "../testing/program.js";
 import { addOptions } from "./option-table.js";
 import { savedWords } from "./options-file.js";
-import { CHANGES } from "./scenario.js";
+import { CHANGES } from "./scenario-options.js";
 import { SEARCH } from "./search-options.js";
 import { CLIENT } from "./subject-options.js";
 

@@ -5,9 +5,9 @@ import { isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { printable } from "../../core/view/index.js";
 import { REAL_ADDONS, readText, withKeptValues } from "../../sim/scenario/index.js";
 import { projectFolder } from "../input/scenarios.js";
+import { accept, refuse, warnOfRetired } from "../terminal/refuse.js";
 import { collect, longOf, type Row } from "./option-table.js";
 import type { Options } from "./options.js";
-import { accept, refuse, warnOfRetired } from "./scenario.js";
 import { RESULT, SEARCH } from "./search-options.js";
 import { CLIENT, HOW_TO_RUN, OF_PROGRAM } from "./subject-options.js";
 

@@ -5,7 +5,7 @@ import { cluster } from "../../check/cluster/index.js";
 import { wordsOfChoices } from "../../sim/scenario/index.js";
 import { addOptions, pick, wordsOf } from "./option-table.js";
 import { addSubjectOptions, ROWS, readOptions, wordsOfPrograms } from "./options.js";
-import { CHANGES, scenarioOptions, VARIANTS } from "./scenario.js";
+import { CHANGES, scenarioOptions, VARIANTS } from "./scenario-options.js";
 import { EXEC, RESULT, SEARCH } from "./search-options.js";
 import { CHOICES, CLIENT, JUDGES, OF_PROGRAM, SOURCES } from "./subject-options.js";
 

@@ -9,6 +9,7 @@ import {
   type Scenario,
   StartSecrets,
 } from "../../sim/scenario/index.js";
+import { accept } from "../terminal/refuse.js";
 import {
   addOptions,
   longOf,
@@ -20,7 +21,7 @@ import {
   wordsOf,
 } from "./option-table.js";
 import { warnReplaced } from "./repeated.js";
-import { accept, type ScenarioFlags } from "./scenario.js";
+import type { ScenarioFlags } from "./scenario-options.js";
 import { EXEC, RESULT, SEARCH } from "./search-options.js";
 import {
   CHOICES,

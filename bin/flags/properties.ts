@@ -27,9 +27,9 @@ import {
   withBootTime,
 } from "../../sim/scenario/index.js";
 import { EXIT } from "../terminal/exit.js";
+import { accept, refuseIn } from "../terminal/refuse.js";
 import { inputOf } from "./inputs.js";
 import { hasClient, type Options } from "./options.js";
-import { accept, refuseIn } from "./scenario.js";
 
 interface LoadedModule extends PropertyModule {
   readonly faults: unknown;

@@ -6,7 +6,7 @@ import { fileKind } from "../input/file-kind.js";
 import { asTyped } from "../input/samples.js";
 import { statusOf } from "../output/index.js";
 import { shellLine } from "../terminal/invocation.js";
-import { refuseIn } from "./scenario.js";
+import { refuseIn } from "../terminal/refuse.js";
 
 interface StartFile {
   readonly name: string;

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { readHar, visitFileOf } from "../../check/client/index.js";
 import { commandLine } from "../terminal/invocation.js";
+import { refuseIn } from "../terminal/refuse.js";
 import type { Options } from "./options.js";
-import { refuseIn } from "./scenario.js";
 
 /** Finds the HAR file of `--tests` in the project's folder, or else in this one. Ends the program if it cannot be replayed. */
 export function checkVisit(options: Options): Pick<Options, "tests"> {

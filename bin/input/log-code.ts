@@ -14,8 +14,8 @@ import type { RunOrigin } from "../../sim/runs/index.js";
 import type { Scenario } from "../../sim/scenario/index.js";
 import { loadDotenvs, type PluginSpec, trialOf } from "../../sim/scenario/index.js";
 import { loadPlugins } from "../../sim/simulation/index.js";
-import { accept, orRefuse, refuseIn } from "../flags/scenario.js";
 import { keepInput } from "../output/index.js";
+import { accept, orRefuse, refuseIn } from "../terminal/refuse.js";
 import { packagedCopies } from "./samples.js";
 
 /**

@@ -4,8 +4,8 @@ import {
   logProblem,
   openLog,
 } from "../../adapters/files/orlog/index.js";
-import { accept, refuse } from "../flags/scenario.js";
 import { diagnosticText } from "../terminal/diagnostic.js";
+import { accept, refuse } from "../terminal/refuse.js";
 import { wrongKind } from "./file-kind.js";
 
 /** Opens a log file given by the user. If it isn't a log, ends the program with a message that names the file's type if known. */

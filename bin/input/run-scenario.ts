@@ -2,8 +2,9 @@ import { drawFaultPlan } from "../../sim/faults/index.js";
 import { createSimulation, runHeader } from "../../sim/runs/index.js";
 import { latestEndOf } from "../../sim/simulation/index.js";
 import { Timeline } from "../../viz/analysis/timeline/index.js";
-import { accept, openScenario } from "../flags/scenario.js";
+import { openScenario } from "../flags/scenario.js";
 import { simulateTo } from "../terminal/progress.js";
+import { accept } from "../terminal/refuse.js";
 import { findInPlaceOfLogs } from "./scenarios.js";
 
 /**

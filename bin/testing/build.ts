@@ -47,7 +47,7 @@ export default async function setup(project: TestProject): Promise<() => void> {
     project.onTestsRerun(() => compile(folder));
   }
   if (project.name === "program" || project.name.startsWith("live")) {
-    if (!existsSync(join(folder, "dist"))) buildProgram(folder);
+    if (!existsSync(join(folder, "dist"))) await buildProgram(folder);
     project.onTestsRerun(() => buildProgram(folder));
     project.provide("built", folder);
     project.provide("program", join(folder, "dist", "bin", "orrery.js"));
@@ -59,7 +59,7 @@ export default async function setup(project: TestProject): Promise<() => void> {
 export async function buildAhead(folder: string): Promise<void> {
   mkdirSync(folder);
   await buildModules(folder);
-  buildProgram(folder);
+  await buildProgram(folder);
   writeFileSync(join(folder, KEPT), "");
 }
 
@@ -72,8 +72,8 @@ async function buildModules(folder: string): Promise<void> {
   for (const path of [BROWSER, "samples", "sim/go/overlay", ...LAB_FILES]) link(path);
 }
 
-function buildProgram(folder: string): void {
-  bundle(join(folder, "dist"), "bundle", { "bin/reused-main": "bin/testing/reused-main.ts" });
+function buildProgram(folder: string): Promise<void> {
+  return bundle(join(folder, "dist"), { "bin/reused-main": "bin/testing/reused-main.ts" });
 }
 
 async function compile(folder: string): Promise<void> {

@@ -20,6 +20,7 @@ import {
   type Scenario,
   wordsOfChoices,
 } from "../../sim/scenario/index.js";
+import { keepCompiledCode } from "../../sim/threads/index.js";
 import { type ComposeOptions, readComposeVersions } from "../compose/index.js";
 import type { ProcfileOptions } from "../procfile/index.js";
 import type { StartOptions } from "../project/index.js";
@@ -339,6 +340,8 @@ export class Cluster {
       isUpdateImplied: file.isUpdateImplied,
       dropped: this.dropped(),
     });
+    // Vitest and Jest kill their workers.
+    keepCompiledCode();
     const { failure } = report;
     const errors = uncaughtLines(report.tested);
     if (failure === null && report.untested.length === 0) {

@@ -3,7 +3,7 @@
  * `sim/manifests/keys.ts` says of each kind and key whether it is served, harmless, untested or refused.
  */
 export { dumpCluster } from "./context.js";
+export { keepManifests, keepStandardInput } from "./kept.js";
 export { readManifests } from "./read.js";
 export { scenarioOfManifests } from "./scenario.js";
-export { keepManifests, keepStandardInput } from "./sources.js";
 export { readManifestVersions } from "./upgrade.js";

@@ -7,8 +7,10 @@ import { workerData } from "node:worker_threads";
 import { installRuntime } from "../../sim/programs/node/process/index.js";
 import { serve } from "../../sim/programs/serve.js";
 import type { ProgramThreadData } from "../../sim/simulation/index.js";
+import { keepCompiledCode } from "../../sim/threads/index.js";
 
 // Libraries keep the globals that they find, so these are replaced first.
 installRuntime();
 const { PARTS } = await import("./parts.js");
+keepCompiledCode();
 serve(workerData as ProgramThreadData, PARTS);

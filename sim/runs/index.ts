@@ -7,7 +7,6 @@
  * those for a queue and for real time.
  */
 
-export { allocateYoung, keepHeapSmall } from "../threads/index.js";
 export { ProgramCounter } from "./counts/count-programs.js";
 export { Excuses } from "./counts/excuses.js";
 export { LastWords } from "./counts/last-words.js";

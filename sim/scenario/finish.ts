@@ -1,10 +1,10 @@
 /** What each kind of input gets once its servers are read: the built-in client, and a rollout. */
 import type { Parsed } from "../../core/kernel/index.js";
-import { secretsOf } from "./dotenv/files.js";
-import { keepRequests } from "./dotenv/given.js";
-import { concealRequest, mapRequests } from "./dotenv/requests.js";
-import { readProgram, readText } from "./load.js";
+import { concealRequests } from "./dotenv/conceal.js";
+import type { secretsOf } from "./dotenv/files.js";
+import type { mapRequests } from "./dotenv/requests.js";
 import { plainHost } from "./plain-host.js";
+import { readProgram, readText } from "./read-files.js";
 import { withRehearsal } from "./rehearsal.js";
 import { pluginSpecOf } from "./resolve/plugins.js";
 import type { PluginSpec, Scenario } from "./scenario.js";
@@ -18,13 +18,6 @@ export function readClient(path: string | undefined): Parsed<PluginSpec | undefi
   const text = readProgram(path);
   return text.ok ? { ...text, value: pluginSpecOf(path, text.value) } : text;
 }
-
-/** Puts references in place of the known secrets in the requests of a workload, and keeps their other secrets. */
-export const concealRequests = <Requests extends object>(
-  workload: Requests,
-  known: Parameters<typeof secretsOf>[0],
-): Requests =>
-  keepRequests(mapRequests(workload, (text) => concealRequest(text, secretsOf(known))));
 
 /** Where the client runs. */
 interface ClientPlace {

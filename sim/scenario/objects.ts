@@ -15,7 +15,7 @@ import type { Diagnostic, Parsed, Position } from "../../core/kernel/index.js";
 import { lineBeyondDepth } from "../../core/models/cloudconfig/index.js";
 import { type Dump, readDump } from "./dumps.js";
 import { failedIn } from "./file-error.js";
-import { readText } from "./load.js";
+import { readText } from "./read-files.js";
 import { excerpt, hiddenCause, type Path } from "./yaml/document.js";
 
 /** The parser is recursive. The schemas of custom resources are the deepest. */

@@ -1,4 +1,5 @@
-/** Starts worker threads, and sets how V8 keeps their heaps. It loads nothing of the simulator. */
+/** Starts worker threads, and sets V8 up. It loads nothing of the simulator. */
 
-export { allocateYoung, keepHeapSmall } from "./heap.js";
+export { tuneEngine } from "./flags.js";
 export { startThread } from "./start.js";
+export { keepCompiledCode } from "./warm.js";

@@ -4,17 +4,17 @@
  *
  *     await openReplay({ header, records }, { path: "run.orlog", start: "@12.5s" });
  */
+
+export { parseAddress } from "./address.js";
 export type { Excerpt, FilePlace, Hits, LogFiles, Pattern } from "./log-files.js";
 export type { LogTail } from "./log-tail.js";
 export type { NoteBook } from "./note-book.js";
 export {
   openReplay,
   openReplayWithFiles,
-  parseAddress,
   type ReplayLog,
-  wantsColour,
-  wantsLines,
 } from "./open-replay.js";
 export type { FileGlimpse, Glimpse } from "./opening.js";
 export { type Opening, showOpening } from "./show-opening.js";
 export type { Note } from "./ui-state.js";
+export { wantsColour, wantsLines } from "./wishes.js";

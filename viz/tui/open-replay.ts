@@ -14,6 +14,7 @@ import type { Opening } from "./show-opening.js";
 import { initialUi, type UiState } from "./state.js";
 import { chooseWorst, opensWithDaemons, usualPanel } from "./story-steps.js";
 import { traceViewOf } from "./trace-view.js";
+import { wantsColour, wantsLines } from "./wishes.js";
 
 /** The log to show: its header and records, or an existing timeline. */
 export type ReplayLog =
@@ -164,29 +165,4 @@ function openAtStart(player: Player, { start, tail }: ReplayOptions, hasLines: b
   // What is said about the log itself stays on the screen.
   if (player.ui.message === "")
     player.dispatch({ kind: "notes", notes: player.ui.notes, problem: message });
-}
-
-/** Decides whether to print lines: for screen readers, and for terminals that can't place text. */
-export function wantsLines(
-  env: Readonly<Record<string, string | undefined>> = process.env,
-): boolean {
-  return env.INK_SCREEN_READER === "true" || env.TERM === "dumb";
-}
-
-/** Splits `run.orlog#1426` or `run.orlog#@12.5s` into the path and the place to start. */
-export function parseAddress(address: string): { readonly path: string; readonly start?: string } {
-  const [, path, place] = /^(.+)#(\d+|@[\w.:,+ -]+|\d+%)$/.exec(address) ?? [];
-  if (path === undefined || place === undefined) return { path: address };
-  return { path, start: /^\d+$/.test(place) ? `#${place}` : place };
-}
-
-/** Decides about colour: no with NO_COLOR or TERM=dumb, yes with FORCE_COLOR, else only for a terminal. */
-export function wantsColour(
-  stdout: { readonly isTTY?: boolean },
-  env: Readonly<Record<string, string | undefined>> = process.env,
-): boolean {
-  if ((env.NO_COLOR ?? "") !== "") return false;
-  const forced = env.FORCE_COLOR;
-  if (forced !== undefined) return forced !== "0" && forced !== "false";
-  return stdout.isTTY === true && env.TERM !== "dumb";
 }

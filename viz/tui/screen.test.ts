@@ -6,14 +6,16 @@ import { importTexts } from "../../adapters/explain/import/index.js";
 import { Timeline } from "../analysis/timeline/index.js";
 import { PLACED_ROW, withoutColour } from "../testing/ansi.js";
 import { fakeLog } from "../testing/fake-log.js";
+import { parseAddress } from "./address.js";
 import { Findings } from "./findings.js";
 import { frameWriter, modesOnly } from "./frame-writer.js";
 import { Keyboard } from "./keyboard.js";
 import { actionOf } from "./keys.js";
-import { openReplay, parseAddress, wantsColour } from "./open-replay.js";
+import { openReplay } from "./open-replay.js";
 import { Player } from "./player.js";
 import { screenLines } from "./screen.js";
 import { initialUi } from "./state.js";
+import { wantsColour } from "./wishes.js";
 
 afterEach(cleanup);
 

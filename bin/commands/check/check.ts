@@ -1,10 +1,10 @@
 import type { Command } from "commander";
-import { allocateYoung } from "../../../sim/runs/index.js";
-import { addOptions } from "../../flags/option-table.js";
+import { SEED_MAX } from "../../../adapters/files/input/index.js";
+import { addOptions, wholeNumber } from "../../flags/option-table.js";
 import { addSubjectOptions } from "../../flags/options.js";
 import { refuseMistake } from "../../flags/properties.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
-import { SCENARIO_ARGUMENT, SEED_MAX, scenarioOptions, wholeNumber } from "../../flags/scenario.js";
+import { SCENARIO_ARGUMENT, scenarioOptions } from "../../flags/scenario-options.js";
 import { EXEC, RESULT, SEARCH } from "../../flags/search-options.js";
 import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { declareOutputs } from "../../output/index.js";
@@ -59,7 +59,6 @@ Examples:
   orrery check etcd-863-replace-without-remove --counterfactual --keep-going`,
     )
     .action(async (given: readonly string[]) => {
-      allocateYoung();
       const request = await requestOf(command, given);
       if (request.isBesideProject) pointToProject("checks");
       await check(request).catch(refuseMistake);

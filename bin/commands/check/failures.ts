@@ -8,8 +8,8 @@ import { writeFaultPlan } from "../../../sim/faults/index.js";
 import type { RunVerdict } from "../../../sim/runs/index.js";
 import { parseFaultPlan, type Scenario, whyPassProvesNoFix } from "../../../sim/scenario/index.js";
 import { keptFailureText, readKeptFailure } from "../../flags/kept-failure.js";
-import { refuseIn } from "../../flags/scenario.js";
 import { statusOf } from "../../output/index.js";
+import { refuseIn } from "../../terminal/refuse.js";
 import { saveInFolders } from "./out.js";
 
 const NAME = /^seed-.*\.json$/;

@@ -12,7 +12,7 @@ import { addTested, NOTHING_TESTED } from "../../../sim/runs/index.js";
 import { loadPlugins } from "../../../sim/simulation/index.js";
 import { scenarioOfTests, testedPackages } from "../../flags/go-tests.js";
 import { type Options, withoutSecrets, wordsOfPrograms } from "../../flags/options.js";
-import { accept } from "../../flags/scenario.js";
+import { accept } from "../../terminal/refuse.js";
 import type { NamedSubject } from "./subjects.js";
 
 /** @param skipped - tests that are left out */

@@ -16,10 +16,11 @@ import { printable, TRACE_FILE } from "../../../core/view/index.js";
 import { writeFault } from "../../../sim/faults/index.js";
 import { type Broken, judge, type RunOrigin, runToEnd } from "../../../sim/runs/index.js";
 import { type Scenario, writeDuration } from "../../../sim/scenario/index.js";
-import { accept, choiceWords } from "../../flags/scenario.js";
+import { choiceWords } from "../../flags/scenario.js";
 import { failAfterResult, type Output, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine, shellLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
+import { accept } from "../../terminal/refuse.js";
 import type { ScenarioFile } from "./source.js";
 import type { NamedSubject } from "./subjects.js";
 

@@ -29,9 +29,9 @@ import { readText, type Scenario } from "../../../sim/scenario/index.js";
 import { longOf, wordsOf } from "../../flags/option-table.js";
 import { type Options, pairsOf, ROWS, withoutSecrets } from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
-import { refuseIn } from "../../flags/scenario.js";
 import { CLIENT, HOW_TO_RUN, JUDGES, OF_PROGRAM, SOURCES } from "../../flags/subject-options.js";
 import { shellLine } from "../../terminal/invocation.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 const say = (line: string): void => console.error(printable(line));
 

@@ -5,9 +5,9 @@ import { withConfig } from "../../flags/butane.js";
 import { type Input, inputOf, TWO_MINUTES } from "../../flags/inputs.js";
 import { isRehearsal, type Options, readOptions } from "../../flags/options.js";
 import { checkedOptions } from "../../flags/refusals.js";
-import { accept } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { findScenario, projectFolder } from "../../input/scenarios.js";
+import { accept } from "../../terminal/refuse.js";
 import { looksLikeProject, withProject } from "./project.js";
 
 const ARGUMENT =

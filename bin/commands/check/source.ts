@@ -8,8 +8,9 @@ import {
   variantOf,
   withRulesAndDate,
 } from "../../../sim/scenario/index.js";
-import { accept, type ScenarioFlags } from "../../flags/scenario.js";
+import type { ScenarioFlags } from "../../flags/scenario-options.js";
 import { findScenario } from "../../input/scenarios.js";
+import { accept } from "../../terminal/refuse.js";
 
 /** A scenario's file, whose text can be changed and read again with the same options. */
 export interface ScenarioFile extends ScenarioSource {

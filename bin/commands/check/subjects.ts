@@ -10,14 +10,8 @@ import { wordsOf } from "../../flags/option-table.js";
 import { type Options, withoutSecrets, wordsOfPrograms } from "../../flags/options.js";
 import { refusePrograms } from "../../flags/program.js";
 import { openWithProperties } from "../../flags/properties.js";
-import {
-  CHANGES,
-  changeWords,
-  loadCode,
-  readScenario,
-  type ScenarioFlags,
-  VARIANTS,
-} from "../../flags/scenario.js";
+import { changeWords, loadCode, readScenario } from "../../flags/scenario.js";
+import { CHANGES, type ScenarioFlags, VARIANTS } from "../../flags/scenario-options.js";
 import { asTyped } from "../../input/samples.js";
 import { scenarioNames, scenarioSize } from "../../input/scenarios.js";
 

@@ -3,10 +3,11 @@ import { modelOf } from "../../../adapters/explain/compare/index.js";
 import { originOf } from "../../../adapters/explain/rerun/index.js";
 import { compareWithModel } from "../../../core/checks/compare/index.js";
 import { formatModelComparison } from "../../../viz/status/index.js";
-import { accept, readScenario } from "../../flags/scenario.js";
+import { readScenario } from "../../flags/scenario.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
+import { accept } from "../../terminal/refuse.js";
 
 const VERDICTS = { same: "passed", different: "failed", unknown: "unknown" } as const;
 

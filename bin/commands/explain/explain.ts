@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import type { LogHeader, LogRecord } from "../../../core/kernel/index.js";
 import { createSimulation, runHeader } from "../../../sim/runs/index.js";
 import { latestEndOf } from "../../../sim/simulation/index.js";
@@ -13,18 +14,9 @@ import {
   verdictIn,
 } from "../../../viz/analysis/incident/index.js";
 import { cutShort, ServiceHistory, Timeline } from "../../../viz/analysis/timeline/index.js";
-import {
-  accept,
-  choosePlan,
-  openScenario,
-  type PlanFlags,
-  planOptions,
-  refuseIn,
-  type ScenarioFlags,
-  SEED_MAX,
-  scenarioOptions,
-  wholeNumber,
-} from "../../flags/scenario.js";
+import { wholeNumber } from "../../flags/option-table.js";
+import { choosePlan, openScenario, type PlanFlags } from "../../flags/scenario.js";
+import { planOptions, type ScenarioFlags, scenarioOptions } from "../../flags/scenario-options.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
@@ -36,6 +28,7 @@ import { declareOutputs, statusOf } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { simulateTo } from "../../terminal/progress.js";
+import { accept, refuseIn } from "../../terminal/refuse.js";
 import {
   openRealLogs,
   orStandardInput,

@@ -14,7 +14,7 @@ import {
   type TimesMeant,
   timesMeant,
 } from "../../../viz/analysis/timeline/index.js";
-import { refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../terminal/refuse.js";
 import type { Place } from "./place.js";
 
 /** The time in real logs that an answer is about. */

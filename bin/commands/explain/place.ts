@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { parseTime } from "../../../core/view/index.js";
-import { refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 /** What is explained, and when. */
 export interface Place {

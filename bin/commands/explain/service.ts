@@ -6,7 +6,7 @@ import {
   type Timeline,
 } from "../../../viz/analysis/timeline/index.js";
 import { serviceLines, serviceReport } from "../../../viz/report/index.js";
-import { refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../terminal/refuse.js";
 import { hostNamed, some } from "./place.js";
 import { printStory } from "./print.js";
 

@@ -6,8 +6,8 @@ import type {
 } from "../../../adapters/explain/what-if/index.js";
 import type { Micros, Parsed } from "../../../core/kernel/index.js";
 import { formatDuration, formatTime, printable } from "../../../core/view/index.js";
-import { accept } from "../../flags/scenario.js";
 import { liveScreen } from "../../terminal/live-screen.js";
+import { accept } from "../../terminal/refuse.js";
 
 /** Runs an engine of `adapters/explain/what-if` with its progress on a terminal. Ends the program if the log is not that of a run. */
 export function withProgress<T>(

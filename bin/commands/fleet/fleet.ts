@@ -33,7 +33,7 @@ import {
 } from "../../../adapters/serve/fleetctl/index.js";
 import { printableJson, printableLines } from "../../../adapters/terminal/index.js";
 import { guarded } from "../../flags/live.js";
-import { wholeNumber } from "../../flags/scenario.js";
+import { wholeNumber } from "../../flags/option-table.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { contextOf } from "./context.js";
 import { fdForward } from "./fd-forward.js";

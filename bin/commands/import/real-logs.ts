@@ -10,13 +10,14 @@ import type {
 import { startOfFile } from "../../../adapters/files/orlog/index.js";
 import { counted, offsetOfZone, printable } from "../../../core/view/index.js";
 import { errorIn } from "../../../sim/scenario/index.js";
-import { accept, collect, refuse } from "../../flags/scenario.js";
+import { collect } from "../../flags/option-table.js";
 import { fileKind } from "../../input/file-kind.js";
 import { isPipe } from "../../input/is-pipe.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { scenarioNames } from "../../input/scenarios.js";
 import { statusOf } from "../../output/index.js";
 import { liveScreen } from "../../terminal/live-screen.js";
+import { accept, refuse } from "../../terminal/refuse.js";
 
 /** Flags of the commands that read real logs. */
 export interface RealLogFlags {
@@ -140,8 +141,6 @@ async function read(
     );
   }
   const programs = messages.flatMap((file) => accept(readTables(file)));
-  // Otherwise V8 lets the heap grow with the time that the reading takes.
-  (await import("../../../sim/threads/index.js")).keepHeapSmall();
   const screen = liveScreen();
   try {
     return await importLogs(paths, {

@@ -8,11 +8,12 @@ import {
   scenarioText,
 } from "../../../adapters/files/starter/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
+import { wholeNumber } from "../../flags/option-table.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
-import { refuseIn, wholeNumber } from "../../flags/scenario.js";
 import { declareOutputs, isStream, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { PACKAGE_FOLDER } from "../../terminal/package.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 /** Larger clusters take minutes to simulate. */
 const HOSTS_MAX = 1_000;

@@ -1,5 +1,5 @@
 import { runWithin } from "../../../viz/analysis/timeline/index.js";
-import { refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 /** Lines tested at a time. */
 const BATCH = 1_000;

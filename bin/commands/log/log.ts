@@ -1,37 +1,16 @@
+import { Script } from "node:vm";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { describeVersions, isOfOtherVersion } from "../../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../../adapters/files/orlog/index.js";
-import { historyOfRecords } from "../../../core/clients/workload/index.js";
-import {
-  globMatches,
-  type LogHeader,
-  type LogRecord,
-  type Micros,
-} from "../../../core/kernel/index.js";
-import {
-  describe,
-  formatTime,
-  type HostNames,
-  PluginFacts,
-  parseTime,
-  printable,
-  type TraceNote,
-} from "../../../core/view/index.js";
-import { noteSentence, registerHistoryOf } from "../../../viz/analysis/incident/index.js";
+import type { LogRecord, Micros } from "../../../core/kernel/index.js";
+import { parseTime } from "../../../core/view/index.js";
+import type { Probe } from "../../../sim/runs/index.js";
+import { wholeNumber } from "../../flags/option-table.js";
 import { append } from "../../flags/repeated.js";
-import { refuseIn, wholeNumber } from "../../flags/scenario.js";
 import { logInFolder } from "../../input/failure-folder.js";
-import { loadCodeOf, rerunLog } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { openServiceLog } from "../../input/open-service.js";
-import { readTimeline } from "../../input/open-timeline.js";
-import { declareOutputs, saveOutput } from "../../output/index.js";
-import { conclude } from "../../terminal/exit.js";
-import { outputIsTaken } from "../../terminal/standard-output.js";
-import { Grep } from "./grep.js";
-import { writeTlaTrace } from "./tla-trace.js";
-import { probeList, type TraceFlags, traceOfLog } from "./trace.js";
-import { explainRecord } from "./why.js";
+import { declareOutputs } from "../../output/index.js";
+import { type LogFlags, Printer } from "./printer.js";
 
 const RECORD_TYPES: readonly LogRecord["type"][] = [
   "stimulus",
@@ -40,22 +19,6 @@ const RECORD_TYPES: readonly LogRecord["type"][] = [
   "checkpoint",
   "end",
 ];
-
-interface LogFlags extends TraceFlags {
-  readonly kind?: string;
-  readonly host?: string;
-  readonly type?: string;
-  readonly grep?: RegExp;
-  readonly since?: Micros;
-  readonly until?: Micros;
-  readonly maxRecords?: number;
-  readonly why?: number;
-  readonly stimuli?: true;
-  readonly json?: true;
-  readonly svg?: string;
-  readonly history?: string;
-  readonly tlaTrace?: string;
-}
 
 const NOT_WITH_TRACE = ["why", "stimuli", "svg", "history", "tlaTrace", "type"];
 
@@ -150,43 +113,21 @@ async function log(named: string, flags: LogFlags, command: Command): Promise<vo
   const path = logInFolder(named);
   const service = await openServiceLog([path], command, true);
   if (service !== null) {
-    if (flags.why !== undefined)
+    if (flags.why !== undefined) {
+      const { explainRecord } = await import("./why.js");
       return explainRecord(service.timeline(null, flags.why), path, flags.why);
+    }
     const printer = new Printer(service.header, flags, service.names);
     for (const record of service.records()) if (!printer.add(record)) break;
     return printer.end();
   }
   const reader = openLogFile(path);
-  if (flags.svg !== undefined) {
-    const { spaceTime } = await import("../../../viz/report/index.js");
-    saveOutput({
-      path: flags.svg,
-      kind: "picture",
-      content: spaceTime(readTimeline(path).timeline),
-    });
-  } else if (flags.history !== undefined) {
-    await drawHistory(reader, path, flags.history);
-  } else if (flags.tlaTrace !== undefined) {
-    checkLog(path, reader.verify());
-    await loadCodeOf(reader.header, path, flags.plugin);
-    writeTlaTrace(reader, path, flags.tlaTrace, flags);
-  } else if ((flags.trace ?? flags.follow ?? flags.probe) !== undefined) {
-    const printer = new Printer(reader.header, flags);
-    for (const note of await traceOfLog(path, flags)) if (!printer.add(note)) break;
-    printer.end();
-  } else if (flags.why !== undefined) {
-    explainRecord(readTimeline(path).timeline, path, flags.why);
-  } else if (flags.stimuli === true && reader.header.kind === "run") {
-    checkLog(path, reader.verify());
-    await loadCodeOf(reader.header, path, flags.plugin);
-    printRerun(reader, path, flags);
-  } else {
-    printRecords(reader, path, flags);
-  }
+  const { svg, history, tlaTrace, trace, follow, probe, why, stimuli } = flags;
+  const reruns = stimuli === true && reader.header.kind === "run";
+  if (reruns || (svg ?? history ?? tlaTrace ?? trace ?? follow ?? probe ?? why) !== undefined)
+    await (await import("./modes.js")).logInMode(reader, path, flags);
+  else printRecords(reader, path, flags);
 }
-
-/** Loaded only to draw, because the library that draws takes long to load. */
-const pictures = () => import("../../../viz/pictures/index.js");
 
 function printRecords(reader: LogReader, path: string, flags: LogFlags): void {
   const printer = new Printer(reader.header, flags);
@@ -197,122 +138,6 @@ function printRecords(reader: LogReader, path: string, flags: LogFlags): void {
   }
   printer.end();
   checkLog(path, reader.status);
-}
-
-/** Prints records with their stimuli, as long as the rerun gives the records of the log. */
-function printRerun(reader: LogReader, path: string, flags: LogFlags): void {
-  const printer = new Printer(reader.header, flags);
-  // A stimulus belongs to the run in the log only if the next record is the same, too.
-  let stimuli: LogRecord[] = [];
-  let more = true;
-  const print = (records: readonly LogRecord[]): void => {
-    for (const record of records) more = more && printer.add(record);
-  };
-  const { divergence, left } = rerunLog(reader, path, {
-    stimulus: (record) => void (more && stimuli.push(record)),
-    same(record) {
-      print([...stimuli, record]);
-      stimuli = [];
-    },
-    isDone: () => !more,
-    ...(flags.until === undefined ? {} : { until: flags.until }),
-  });
-  const first = divergence?.recorded ?? left;
-  // Only the end record differs if the run was interrupted, or if another version hashes the state differently.
-  if (first === null || first.type === "end") {
-    print(stimuli.filter(({ at }) => first === null || at <= first.at));
-    printer.end();
-    return;
-  }
-  printer.end();
-  const reason = isOfOtherVersion(reader)
-    ? `It was ${describeVersions(reader)}`
-    : "The log does not follow from its header";
-  console.error(
-    `${path}: stopped at ${formatTime(first.at)}, because this version produces different records after that. ${reason}.`,
-  );
-  conclude(isOfOtherVersion(reader) ? "unknown" : "failed");
-}
-
-async function drawHistory(reader: LogReader, path: string, file: string): Promise<void> {
-  const history = historyOfRecords(reader.records());
-  checkLog(path, reader.status);
-  if (history.calls.length + history.watches.length === 0) {
-    const operations = registerHistoryOf(readTimeline(path).timeline);
-    if (operations !== null)
-      return void saveOutput({
-        path: file,
-        kind: "picture",
-        content: (await pictures()).registersPicture(operations),
-      });
-    const found = "a log without clients of etcd";
-    const expected = "a run whose scenario has `clients:`";
-    const advice = "Use --svg to draw the hosts.";
-    refuseIn(path, found, expected, advice);
-  }
-  const notes = reader.status?.kind === "ended" ? [] : ["The log is cut short."];
-  const { clientsPicture } = await pictures();
-  saveOutput({ path: file, kind: "picture", content: clientsPicture(history, { notes }) });
-}
-
-/** Prints the records that pass the filters. */
-class Printer {
-  readonly #flags: LogFlags;
-  readonly #grep: Grep;
-  readonly #plugins: PluginFacts;
-  readonly #names: HostNames | undefined;
-  #printed = 0;
-
-  constructor(header: LogHeader, flags: LogFlags, names?: HostNames) {
-    this.#names = names;
-    this.#plugins = new PluginFacts(header);
-    this.#flags = flags;
-    this.#grep = new Grep(flags.grep ?? null, (line) => this.#print(line));
-  }
-
-  /** Takes the next record. Returns false if no later record can be printed. */
-  add(record: LogRecord | TraceNote): boolean {
-    const { until, json } = this.#flags;
-    if (until !== undefined && record.at > until) return false;
-    if (!passes(record, this.#flags)) return this.#wantsMore();
-    this.#grep.add(
-      json === true ? JSON.stringify(record) : lineOf(record, this.#plugins, this.#names),
-    );
-    return this.#wantsMore();
-  }
-
-  end(): void {
-    this.#grep.flush();
-  }
-
-  #print(line: string): void {
-    if (!this.#wantsMore()) return;
-    process.stdout.write(`${line}\n`);
-    this.#printed++;
-  }
-
-  #wantsMore(): boolean {
-    const { maxRecords } = this.#flags;
-    return outputIsTaken() && (maxRecords === undefined || this.#printed < maxRecords);
-  }
-}
-
-function passes(record: LogRecord | TraceNote, flags: LogFlags): boolean {
-  if (flags.since !== undefined && record.at < flags.since) return false;
-  if (flags.type !== undefined && "type" in record && record.type !== flags.type) return false;
-  if (flags.kind !== undefined && !globMatches(flags.kind, record.kind)) return false;
-  return flags.host === undefined || globMatches(flags.host, record.host);
-}
-
-function lineOf(record: LogRecord | TraceNote, plugins: PluginFacts, names?: HostNames): string {
-  if ("id" in record)
-    return `${formatTime(record.at).padStart(14)} ${String(record.id).padStart(8)} ${noteSentence(record)}${record.cause === undefined ? "" : `  <- ${record.cause}`}`;
-  const { seq, at, host, type, kind, data, cause } = record;
-  const mark = type === "fact" ? "" : `${type} `;
-  const from = cause === null ? "" : `  <- ${cause}`;
-  const where = (printable(host) || "-").padEnd(12);
-  const about = plugins.sentence(kind, host, data) ?? describe(kind, data, names);
-  return `${formatTime(at).padStart(14)} ${String(seq).padStart(8)} ${where} ${mark}${printable(kind).padEnd(24)} ${about}${from}`;
 }
 
 function time(text: string): Micros {
@@ -327,4 +152,21 @@ function regex(text: string): RegExp {
   } catch {
     throw new InvalidArgumentError("expected a regular expression.");
   }
+}
+
+function probeList(text: string, before: readonly Probe[] = []): readonly Probe[] {
+  const [, file, line, expression = ""] =
+    /^(.+?\.[cm]?[jt]s):([1-9]\d*)\s+(\S.*)$/.exec(text) ?? [];
+  if (file === undefined)
+    throw new InvalidArgumentError(
+      "Expected a line of a Node program and an expression, such as 'kv.mjs:88 log.length'.",
+    );
+  try {
+    new Script(`() => (${expression})`);
+  } catch (error) {
+    throw new InvalidArgumentError(
+      `Expected an expression after the line: ${Object(error).message}.`,
+    );
+  }
+  return [...before, { file, line: Number(line), expression }];
 }

@@ -5,10 +5,10 @@ import { type Diagnostic, globMatches, type Micros } from "../../../core/kernel/
 import { type TraceEvent, traceJson } from "../../../core/models/raft/index.js";
 import { formatTime } from "../../../core/view/index.js";
 import { errorIn } from "../../../sim/scenario/index.js";
-import { refuseIn } from "../../flags/scenario.js";
 import { rerunLog } from "../../input/log-code.js";
 import { saveOutput } from "../../output/index.js";
 import { conclude } from "../../terminal/exit.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 /** Which part of a run to trace. */
 export interface TraceFilter {

@@ -1,38 +1,19 @@
-import { Script } from "node:vm";
-import { InvalidArgumentError } from "commander";
 import { originOf } from "../../../adapters/explain/rerun/index.js";
 import type { LogRecord } from "../../../core/kernel/index.js";
 import { fieldsOf, formatTime, printable, type TraceNote } from "../../../core/view/index.js";
 import { evidenceFromThread, type Probe } from "../../../sim/runs/index.js";
 import { lostValueOf, verdictIn, withEvents } from "../../../viz/analysis/incident/index.js";
 import { facts } from "../../../viz/analysis/timeline/index.js";
-import { accept, refuseIn } from "../../flags/scenario.js";
 import { loadCodeOf } from "../../input/log-code.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { conclude } from "../../terminal/exit.js";
+import { accept, refuseIn } from "../../terminal/refuse.js";
 
 export interface TraceFlags {
   readonly trace?: true;
   readonly follow?: string;
   readonly plugin?: readonly string[];
   readonly probe?: readonly Probe[];
-}
-
-export function probeList(text: string, before: readonly Probe[] = []): readonly Probe[] {
-  const [, file, line, expression = ""] =
-    /^(.+?\.[cm]?[jt]s):([1-9]\d*)\s+(\S.*)$/.exec(text) ?? [];
-  if (file === undefined)
-    throw new InvalidArgumentError(
-      "Expected a line of a Node program and an expression, such as 'kv.mjs:88 log.length'.",
-    );
-  try {
-    new Script(`() => (${expression})`);
-  } catch (error) {
-    throw new InvalidArgumentError(
-      `Expected an expression after the line: ${Object(error).message}.`,
-    );
-  }
-  return [...before, { file, line: Number(line), expression }];
 }
 
 /** What shows that programs act as they did. A tapped run adds stacks to other facts. */

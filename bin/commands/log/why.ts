@@ -1,6 +1,6 @@
 import { formatTime, printable } from "../../../core/view/index.js";
 import type { Cause, Timeline } from "../../../viz/analysis/timeline/index.js";
-import { refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 /** Prints the chain of events that led to a record, and the faults at that time. */
 export function explainRecord(timeline: Timeline, path: string, seq: number): void {

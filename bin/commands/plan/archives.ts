@@ -8,7 +8,7 @@ import {
 import { readStart } from "../../../adapters/files/input/index.js";
 import type { Archives } from "../../../adapters/inventory/index.js";
 import type { Diagnostic } from "../../../core/kernel/index.js";
-import { refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 /** The files are held in memory, because only all their names tell which of them a plan needs. */
 const BYTES_MAX = 1e9;

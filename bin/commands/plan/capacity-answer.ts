@@ -24,9 +24,9 @@ import {
 } from "../../../core/operate/capacity/index.js";
 import { labelled, propertyRows } from "../../../core/view/index.js";
 import { capacityPage, capacityText, capacityVerdict, fitted } from "../../../viz/plan/index.js";
-import { accept } from "../../flags/scenario.js";
 import { saveOutput } from "../../output/index.js";
 import { type DataFlags, dataText } from "../../terminal/data.js";
+import { accept } from "../../terminal/refuse.js";
 import { outputWidth } from "../../terminal/width.js";
 import { cheapestRows } from "./capacity-cheapest.js";
 import { capacityProperties } from "./capacity-properties.js";

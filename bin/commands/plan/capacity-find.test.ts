@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { CapacityForecast } from "../../../core/operate/capacity/index.js";
-import { accept } from "../../flags/scenario.js";
+import { accept } from "../../terminal/refuse.js";
 import { readQuestion } from "./capacity-answer.js";
 import { budget, type Item, list, plan, pods } from "./testing/cluster.js";
 import {

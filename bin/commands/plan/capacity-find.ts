@@ -15,9 +15,9 @@ import {
 import { groupBy } from "../../../core/text/words/index.js";
 import { namesText } from "../../../core/view/index.js";
 import { foundText, nodeSizeText } from "../../../viz/plan/index.js";
-import { accept, orRefuse, refuseIn } from "../../flags/scenario.js";
 import { keepInput } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { accept, orRefuse, refuseIn } from "../../terminal/refuse.js";
 import {
   type Answer,
   answerOf,

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { PACKINGS } from "../../../core/operate/capacity/index.js";
-import { wholeNumber } from "../../flags/scenario.js";
+import { wholeNumber } from "../../flags/option-table.js";
 import { declareOutputs } from "../../output/index.js";
 import { formatOption } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";

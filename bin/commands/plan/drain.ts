@@ -26,12 +26,12 @@ import {
 import { judgementText, printable } from "../../../core/view/index.js";
 import { nearest } from "../../../sim/scenario/index.js";
 import { drainPage, drainText, fitted, type InputRemarks } from "../../../viz/plan/index.js";
-import { refuseIn } from "../../flags/scenario.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { dataText, formatOption } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
 import { shellLine } from "../../terminal/invocation.js";
 import { withProgress } from "../../terminal/progress.js";
+import { refuseIn } from "../../terminal/refuse.js";
 import { outputWidth } from "../../terminal/width.js";
 import {
   type DrainFlags,

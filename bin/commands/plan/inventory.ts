@@ -18,11 +18,11 @@ import { MILLISECOND } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { failedIn, readDuration } from "../../../sim/scenario/index.js";
 import { type ReadingFlags, readingOf, readingOptions } from "../../flags/inventory.js";
-import { accept, orRefuse, refuseIn } from "../../flags/scenario.js";
 import { readServiceAccount } from "../../flags/service-account.js";
 import { keepInput } from "../../output/index.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 import { packageVersion } from "../../terminal/package.js";
+import { accept, orRefuse, refuseIn } from "../../terminal/refuse.js";
 import { readArchives } from "./archives.js";
 import { refuseUnusedFlag } from "./unused-options.js";
 

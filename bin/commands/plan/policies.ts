@@ -18,7 +18,7 @@ import {
   readText,
   zoneTable,
 } from "../../../sim/scenario/index.js";
-import { accept } from "../../flags/scenario.js";
+import { accept } from "../../terminal/refuse.js";
 import { onPlatform } from "./platforms.js";
 import { chooseControllers, cordonDoubts, inventoryFor, releaseOf } from "./upgrades.js";
 

@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import { type JudgedProperty, judgeProperties } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import type { Limit, RolloutForecast } from "../../../core/operate/plan/index.js";
@@ -25,7 +26,7 @@ import {
 } from "../../../sim/scenario/index.js";
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { readMeasured } from "../../flags/durations.js";
-import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
+import { wholeNumber } from "../../flags/option-table.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { refuseIn } from "../../flags/scenario.js";
+import { refuseIn } from "../../terminal/refuse.js";
 
 /** Options that change nothing in some plans. */
 interface UnusedOptions {

@@ -17,7 +17,6 @@ import {
 } from "../../flags/options.js";
 import { OPTIONS_FILE } from "../../flags/options-file.js";
 import { checkedOptions } from "../../flags/refusals.js";
-import { refuseIn } from "../../flags/scenario.js";
 import {
   declareOutputs,
   failAfterResult,
@@ -29,6 +28,7 @@ import { conclude } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { packageVersion } from "../../terminal/package.js";
+import { refuseIn } from "../../terminal/refuse.js";
 import { nextCommandAfter, VISIT_FILE } from "../check/next-command.js";
 import { firstLineOf, optionsFileText, withProject } from "../check/project.js";
 import { lastRound } from "../check/rounds.js";

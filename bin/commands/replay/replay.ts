@@ -3,9 +3,10 @@ import { ReadStream } from "node:tty";
 import { Command } from "commander";
 import type { SettledLogs } from "../../../adapters/explain/import/index.js";
 import { logFiles, logTail } from "../../../adapters/explain/replay/index.js";
+import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import type { LogHeader, Micros } from "../../../core/kernel/index.js";
 import { type LogFiles, openReplayWithFiles } from "../../../viz/tui/index.js";
-import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
+import { wholeNumber } from "../../flags/option-table.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
@@ -26,8 +27,9 @@ import {
   type RealLogFlags,
   realLogOptions,
 } from "../import/real-logs.js";
+import { startOf } from "./address.js";
 import { shellKey } from "./shell-key.js";
-import { logsUpTo, startAtTime, startOf } from "./start.js";
+import { logsUpTo, startAtTime } from "./start.js";
 
 /** `orrery replay FILE`: steps through a log in the terminal. */
 export function replayCommand(): Command {

@@ -6,8 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type LogHeader, type Micros, SECOND } from "../../../core/kernel/index.js";
 import { fieldsOf, formatTime, printable } from "../../../core/view/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
-import { EXIT } from "../../flags/scenario.js";
-import { meansVerdict } from "../../terminal/exit.js";
+import { EXIT, meansVerdict } from "../../terminal/exit.js";
 import { consentWords } from "../shell/stored-run.js";
 
 type Shell = (host: string, at: Micros) => Promise<string>;

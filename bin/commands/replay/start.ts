@@ -3,15 +3,9 @@
 import type { Imported } from "../../../adapters/explain/import/index.js";
 import { type LogHeader, SECOND } from "../../../core/kernel/index.js";
 import { askingAbout } from "../../../viz/analysis/incident/index.js";
-import { parseAddress, type ReplayLog } from "../../../viz/tui/index.js";
+import type { ReplayLog } from "../../../viz/tui/index.js";
 import { cutOf, momentOf } from "../explain/moment.js";
-import { type Place, parsePlace } from "../explain/place.js";
-
-/** Splits the argument into its path and the place to start. It takes each form of `orrery explain`, and `LOG#50%`. */
-export function startOf(address: string): ReturnType<typeof parseAddress> {
-  const { path, time } = parsePlace(address);
-  return time === null ? parseAddress(address) : { path, start: `@${time}` };
-}
+import type { Place } from "../explain/place.js";
 
 /** The option of a replay that starts at the moment which `orrery explain` takes for a time. A time outside the log is refused. */
 export function startAtTime(header: LogHeader, place: Place): { readonly start?: string } {

@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { Command } from "commander";
+import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import { describeProgram } from "../../../adapters/files/orlog/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { printable } from "../../../core/view/index.js";
@@ -14,7 +15,7 @@ import {
   reportOf,
 } from "../../../viz/report/index.js";
 import { wantsColour } from "../../../viz/tui/index.js";
-import { SEED_MAX, wholeNumber } from "../../flags/scenario.js";
+import { wholeNumber } from "../../flags/option-table.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { fileKind } from "../../input/file-kind.js";
 import { openLogFile } from "../../input/open-log.js";

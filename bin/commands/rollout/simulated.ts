@@ -17,9 +17,9 @@ import {
 } from "../../../sim/twin/index.js";
 import type { Hosts } from "../../flags/hosts.js";
 import { refuse } from "../../flags/live.js";
-import { accept } from "../../flags/scenario.js";
 import { failAfterResult } from "../../output/index.js";
 import type { Ending } from "../../terminal/exit.js";
+import { accept } from "../../terminal/refuse.js";
 import { rehearseLive } from "./screen.js";
 import { endingOf, printEnd, printFact, printRehearsal, printSteps } from "./text.js";
 

@@ -1,17 +1,16 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import type { Micros } from "../../../core/kernel/index.js";
 import { readDuration } from "../../../sim/scenario/index.js";
-import { REPETITION } from "../../flags/option-table.js";
+import { REPETITION, wholeNumber } from "../../flags/option-table.js";
 import { addSubjectOptions } from "../../flags/options.js";
 import { warnIfRepeated } from "../../flags/repeated.js";
 import {
   logOptions,
   planOptions,
   SCENARIO_ARGUMENT,
-  SEED_MAX,
   scenarioOptions,
-  wholeNumber,
-} from "../../flags/scenario.js";
+} from "../../flags/scenario-options.js";
 import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { formatOption } from "../../terminal/data.js";
 import { SHORT_HELP } from "./short-help.js";

@@ -25,7 +25,6 @@ import {
   auditOfFact,
   type Broken,
   createSimulation,
-  keepHeapSmall,
   NOTHING_TESTED,
   type Property,
   type RunOrigin,
@@ -67,7 +66,7 @@ import { hasOnlyDrills, type Options, readOptions, withDefaults } from "../../fl
 import { openWithProperties, propertyLines, refuseMistake } from "../../flags/properties.js";
 import { checkedOptions } from "../../flags/refusals.js";
 import { noteOnDate, noteOnSavedCommand, whyCommandProvesNoFix } from "../../flags/rules.js";
-import { accept, choosePlan, openScenario, type PlanFlags } from "../../flags/scenario.js";
+import { choosePlan, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import { refuseStartFiles } from "../../flags/start-files.js";
 import { indexLog } from "../../input/open-timeline.js";
 import { failAfterResult, isStream } from "../../output/index.js";
@@ -75,6 +74,7 @@ import { type DataFlags, printData } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
 import { Interruption } from "../../terminal/interruption.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { accept } from "../../terminal/refuse.js";
 import { listGroups, listScenarios } from "./list.js";
 import { diallerOfApiIn, prepare } from "./prepare.js";
 import { Progress } from "./progress.js";
@@ -131,7 +131,6 @@ async function runAndReport(
   const flags = { ...withDefaults({ ...implied, ...typed }), ...found };
   if (path === undefined && !inputOf(flags).hasPrograms) return listGroups(command);
   warnOfAllowedAddons(flags);
-  keepHeapSmall();
   const { scenario: opened, properties: loaded } = await openWithProperties(path, flags);
   // As in a check, drills and trials test the next version.
   const whole = flags.auditAt !== undefined || hasTrials(opened) ? withNextOnly(opened) : opened;

@@ -2,9 +2,9 @@ import { basename } from "node:path";
 import type { Micros } from "../../../core/kernel/index.js";
 import { FILE_BYTES_MAX, loadScenario } from "../../../sim/scenario/index.js";
 import { scenarioFromCluster } from "../../../sim/twin/index.js";
-import { accept } from "../../flags/scenario.js";
 import { isStream, saveOutput } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { accept } from "../../terminal/refuse.js";
 import { openInventory } from "../plan/inventory.js";
 
 /** Writes the scenario of a Kubernetes cluster, and its snapshot beside it. `reject` ends the program. */

@@ -19,11 +19,11 @@ import {
   type ScenarioFromOptions,
   scenarioFrom,
 } from "../../../sim/twin/index.js";
-import { accept, refuse } from "../../flags/scenario.js";
 import { fileKind } from "../../input/file-kind.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { declareOutputs, isStream, keepInput, saveOutput, statusOf } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { accept, refuse } from "../../terminal/refuse.js";
 
 interface FromFlags {
   readonly at?: Micros;

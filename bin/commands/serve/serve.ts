@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Command, InvalidArgumentError } from "commander";
+import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import { LogWriter } from "../../../adapters/files/orlog/index.js";
 import { listenProblem, PortTaken, reservePorts } from "../../../adapters/protocols/etcd/index.js";
 import {
@@ -22,26 +23,21 @@ import { formatDiagnostic, type LogHeader, type LogRecord } from "../../../core/
 import { formatTime, printable } from "../../../core/view/index.js";
 import { type FaultPlan, runsEtcd, type Scenario } from "../../../sim/scenario/index.js";
 import { FlagError } from "../../flags/live.js";
+import { collect, wholeNumber } from "../../flags/option-table.js";
 import { refusePrograms } from "../../flags/program.js";
+import { choosePlan, openScenario, type PlanFlags } from "../../flags/scenario.js";
 import {
-  accept,
-  choosePlan,
-  collect,
-  EXIT,
   logOptions,
-  openScenario,
-  type PlanFlags,
   planOptions,
   SCENARIO_ARGUMENT,
   type ScenarioFlags,
-  SEED_MAX,
   scenarioOptions,
-  wholeNumber,
-} from "../../flags/scenario.js";
+} from "../../flags/scenario-options.js";
 import { CommandWithShortHelp } from "../../flags/short-help.js";
 import { openDashboard, type WebFlags, webOptions } from "../../flags/web.js";
-import { conclude, type Ending, endWith } from "../../terminal/exit.js";
+import { conclude, type Ending, EXIT, endWith } from "../../terminal/exit.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { accept } from "../../terminal/refuse.js";
 import { readPayloads } from "./payload-flag.js";
 import { saveLog } from "./save-log.js";
 import { SHORT_HELP } from "./short-help.js";

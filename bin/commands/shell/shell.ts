@@ -3,10 +3,11 @@ import type { Micros } from "../../../core/kernel/index.js";
 import { quoteWord } from "../../../core/models/shell/index.js";
 import { formatTime, HostNames, parseTime, printable } from "../../../core/view/index.js";
 import { type Arrival, CONTAINER_VIEW, pathsOf, TIME_FILE } from "../../../sim/simulation/index.js";
-import { collect, refuseIn } from "../../flags/scenario.js";
+import { collect } from "../../flags/option-table.js";
 import { logInFolder } from "../../input/failure-folder.js";
 import { loadCodeOfRun } from "../../input/log-code.js";
 import { commandLine } from "../../terminal/invocation.js";
+import { refuseIn } from "../../terminal/refuse.js";
 import { COMPARED } from "../log/trace.js";
 import { ask, attend, terminalSize } from "./session.js";
 import {

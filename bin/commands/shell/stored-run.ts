@@ -13,10 +13,10 @@ import { fieldsOf, formatTime, printable, textOf } from "../../../core/view/inde
 import type { RunOrigin } from "../../../sim/runs/index.js";
 import type { Scenario } from "../../../sim/scenario/index.js";
 import { type Arrival, programFilesOf } from "../../../sim/simulation/index.js";
-import { accept, EXIT, refuseIn } from "../../flags/scenario.js";
 import { commandOfRun, locateCode } from "../../input/log-code.js";
 import { checkLog } from "../../input/open-log.js";
-import { endWith } from "../../terminal/exit.js";
+import { EXIT, endWith } from "../../terminal/exit.js";
+import { accept, refuseIn } from "../../terminal/refuse.js";
 import { COMPARED, keyOf } from "../log/trace.js";
 
 /** More changed files than this are only counted. */

@@ -13,7 +13,7 @@ import { fieldsOf, textOf } from "../../../core/view/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
 import { readVerbatim } from "../../../sim/scenario/index.js";
 import { importUserModule, withPlugins } from "../../../sim/simulation/index.js";
-import { accept, refuseIn } from "../../flags/scenario.js";
+import { accept, refuseIn } from "../../terminal/refuse.js";
 
 type Origin = Required<RunOrigin>;
 

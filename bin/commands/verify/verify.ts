@@ -15,12 +15,13 @@ import { formatDiagnostic, type LogRecord } from "../../../core/kernel/index.js"
 import { formatTime, isDaemonLog, printable } from "../../../core/view/index.js";
 import { ARCHITECTURE, HAS_NATIVE_ENGINE } from "../../../sim/images/index.js";
 import type { RunOrigin } from "../../../sim/runs/index.js";
-import { accept, collect, orRefuse, refuseIn } from "../../flags/scenario.js";
+import { collect } from "../../flags/option-table.js";
 import { loadCodeOf, loadCodeOfRun } from "../../input/log-code.js";
 import { checkLog, openLogFile } from "../../input/open-log.js";
 import { type DataFlags, printData } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
 import { withProgress } from "../../terminal/progress.js";
+import { accept, orRefuse, refuseIn } from "../../terminal/refuse.js";
 import { definitionsFor, hasObjects, originsWithObjects } from "./definitions.js";
 
 /** `orrery verify FILE`: checks that a log is intact, and that executing it again gives the same records. */

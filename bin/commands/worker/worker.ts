@@ -15,14 +15,15 @@ import {
   QueueWorker,
 } from "../../../check/queue/index.js";
 import { printable } from "../../../core/view/index.js";
-import { allocateYoung, namedProperty } from "../../../sim/runs/index.js";
+import { namedProperty } from "../../../sim/runs/index.js";
 import { isGoProgram, pluginSpecOf, readProgram } from "../../../sim/scenario/index.js";
 import { programFilesOf } from "../../../sim/simulation/index.js";
 import { guarded, readDurationFlag, refuse } from "../../flags/live.js";
+import { collect, wholeNumber } from "../../flags/option-table.js";
 import { loadProperties } from "../../flags/properties.js";
 import { flagError, openQueue } from "../../flags/queue.js";
-import { accept, collect, wholeNumber } from "../../flags/scenario.js";
 import { type Ending, EXIT } from "../../terminal/exit.js";
+import { accept } from "../../terminal/refuse.js";
 
 /** Environment variable with the URL of the queue, which keeps its password out of the list of processes. */
 const QUEUE_VARIABLE = "ORRERY_QUEUE";
@@ -87,7 +88,6 @@ Examples:
   ${QUEUE_VARIABLE}=postgres://orrery:secret@db.example.com/orrery orrery worker --until-idle 5m`,
     )
     .action(async (url: string | undefined, flags: WorkerFlags) => {
-      allocateYoung();
       await guarded(() => work(url, flags));
       // Its threads are still there, some perhaps with runs that were given up.
       process.exit();

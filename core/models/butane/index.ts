@@ -9,4 +9,5 @@
  * Source: coreos/butane, v0.29.0.
  */
 export type { FilesDir, TreeEntry } from "./config.js";
-export { isButane, translateButane } from "./translate.js";
+export { isButane } from "./detect.js";
+export { translateButane } from "./translate.js";

@@ -2,6 +2,7 @@ import { Console } from "node:console";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Scenario } from "../../scenario/index.js";
 import { adoptProgramThread } from "../../simulation/index.js";
+import { keepCompiledCode } from "../../threads/index.js";
 import { verdictOfCrash } from "../judges/judge.js";
 import { PropertyMistake } from "../properties/property.js";
 import { importPropertySet } from "../properties/property-module.js";
@@ -35,5 +36,9 @@ async function replyTo(message: WorkerMessage): Promise<WorkerReply> {
   }
 }
 
-port.on("message", async (message: WorkerMessage) => port.postMessage(await replyTo(message)));
+port.on("message", async (message: WorkerMessage) => {
+  const reply = await replyTo(message);
+  keepCompiledCode();
+  port.postMessage(reply);
+});
 onProgress();

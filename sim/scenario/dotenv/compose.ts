@@ -1,6 +1,6 @@
 /** Variables as Compose reads them. See "Interpolation" and "Env_file format" in the Compose Specification. */
 import type { Parsed } from "../../../core/kernel/index.js";
-import { readText } from "../load.js";
+import { readText } from "../read-files.js";
 import type { Variables } from "./read.js";
 
 /** Its message says what was found, and has no value. */

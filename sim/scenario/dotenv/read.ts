@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import type { Diagnostic, Parsed } from "../../../core/kernel/index.js";
-import { readText } from "../load.js";
+import { readText } from "../read-files.js";
 
 export type Variables = Readonly<Record<string, string>>;
 

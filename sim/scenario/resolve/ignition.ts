@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { FLATCAR_UPDATE_CONF, unseenUnits } from "../../../core/host/index.js";
 import type { Diagnostic, Position } from "../../../core/kernel/index.js";
-import { isButane, translateButane } from "../../../core/models/butane/index.js";
+import { translateButane } from "../../../core/models/butane/index.js";
 import { formerFormat, utf8 } from "../../../core/models/cloudconfig/index.js";
 import {
   bootDoubts,
@@ -9,7 +9,6 @@ import {
   formatPath,
   type IgnitionConfig,
   isIgnition,
-  isOldIgnition,
   isRefusal,
   parseIgnition,
 } from "../../../core/models/ignition/index.js";
@@ -19,6 +18,7 @@ import type { HostSpec } from "../spec/host.js";
 import { excerpt, type Path, type SourceDocument } from "../yaml/document.js";
 import type { Includes } from "../yaml/include.js";
 import { filesDirOf, provisionHost, type Sources } from "./first-boot.js";
+import { type Format, ignitionFormat } from "./ignition-format.js";
 import { withQuadlets } from "./quadlet.js";
 import { describeTemplate, RENDER_FIRST, templateIn } from "./template.js";
 import { missingUnits, withAssumedUnits } from "./unseen-units.js";
@@ -26,14 +26,6 @@ import { HINDRANCES, hindranceOf } from "./user-services.js";
 
 /** The keys with which a group can give a config. Each also exists with `_file`. */
 const KEYS = ["butane", "ignition", "cloud_config"] as const;
-
-type Format = "butane" | "ignition";
-
-/** Returns the format of user data that is for Ignition; null for all other. */
-export function ignitionFormat(text: string): Format | null {
-  if (isIgnition(text)) return isOldIgnition(text) ? null : "ignition";
-  return isButane(text) ? "butane" : null;
-}
 
 /** Returns the key under which a group has its user data, for positions. */
 export function userDataKey(group: RawHostGroup): string {

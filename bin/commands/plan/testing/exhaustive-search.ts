@@ -8,7 +8,7 @@ import {
   forecastParts,
   type Inventory,
 } from "../../../../core/operate/capacity/index.js";
-import { accept } from "../../../flags/scenario.js";
+import { accept } from "../../../terminal/refuse.js";
 import { type CapacityFlags, readQuestion } from "../capacity-answer.js";
 import { capacityProperties } from "../capacity-properties.js";
 import { type GeneratedCluster, type Machine, pricesText } from "./generated-clusters.js";

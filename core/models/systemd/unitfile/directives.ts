@@ -371,14 +371,15 @@ const isGroup = (name: string): name is Group => Object.hasOwn(TABLES, name);
  * The directives of a section, each with the kind of its value. Empty if the section is unknown.
  */
 export function directivesOf(section: string): ReadonlyMap<string, ValueKind> {
-  return DIRECTIVES.get(section) ?? NONE;
+  const isKnown = isGroup(section) || Object.hasOwn(SHARED, section);
+  if (isKnown && !bySection.has(section)) bySection.set(section, readTables(section));
+  return bySection.get(section) ?? NONE;
 }
 
 const NONE: ReadonlyMap<string, ValueKind> = new Map();
 
-const DIRECTIVES: ReadonlyMap<string, ReadonlyMap<string, ValueKind>> = new Map(
-  Object.keys({ ...TABLES, ...SHARED }).map((section) => [section, readTables(section)]),
-);
+/** Reading all tables at once would slow the start of every command. */
+const bySection = new Map<string, ReadonlyMap<string, ValueKind>>();
 
 function readTables(section: string): ReadonlyMap<string, ValueKind> {
   const groups = [...(isGroup(section) ? [section] : []), ...(SHARED[section] ?? [])];

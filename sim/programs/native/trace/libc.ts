@@ -34,8 +34,10 @@ const SA_NOCLDSTOP = 1;
 let koffi: Koffi;
 let syscall: Foreign;
 let posixSpawn: Foreign;
+let pageBytes = 0;
+
 /** The size of a page on this machine. */
-export let realPageBytes = 0;
+export const realPageBytes = (): number => pageBytes;
 
 /** Memory of the tracer at a known address, for the arguments of its own calls. */
 export const scratch: { at: number; bytes: Buffer } = { at: 0, bytes: NO_BYTES };
@@ -47,7 +49,7 @@ export function loadLibc(): void {
   const libc = koffi.load(null);
   syscall = libc.func("long syscall(long, long, long, long, long, long, long)");
   posixSpawn = libc.func("int posix_spawn(void *, const char *, void *, void *, void *, void *)");
-  realPageBytes = libc.func("int getpagesize()")();
+  pageBytes = libc.func("int getpagesize()")();
   scratch.at = must(
     "mmap",
     0,

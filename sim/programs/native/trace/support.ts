@@ -22,8 +22,8 @@ function tryTracing(): string | null {
   } catch {
     return `the optional package ${CPU.koffi} cannot be loaded`;
   }
-  if (realPageBytes !== PAGE_BYTES)
-    return `this Linux has pages of ${realPageBytes / 1024} kB, and not of 4 kB`;
+  if (realPageBytes() !== PAGE_BYTES)
+    return `this Linux has pages of ${realPageBytes() / 1024} kB, and not of 4 kB`;
   try {
     const pages = new SharedPages();
     Tracee.kill([bootReal(pages).real]);

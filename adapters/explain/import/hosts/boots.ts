@@ -116,6 +116,7 @@ export const followBoots: HostPass = (facts) => {
         break;
       }
       case "host.started":
+        boot.isStopping = false;
         amend(boot.up, { startedIn: fact.at - (out[boot.up]?.at ?? fact.at) });
         break;
       case "update.marked-good":
@@ -129,7 +130,10 @@ export const followBoots: HostPass = (facts) => {
       default:
         if (kind === "update.status" && textOf(data, "status") !== "IDLE")
           boot.staged = textOf(data, "version") || boot.staged;
-        out.push(fact);
+        // At a shutdown, services also end because those that they need have gone.
+        out.push(
+          boot.isStopping && data.isSignalled ? amended(fact, { isSignalled: false }) : fact,
+        );
     }
     if (kind !== "log.began") last = fact;
   }

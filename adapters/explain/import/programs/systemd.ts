@@ -106,7 +106,10 @@ const CLEAN_END: Message = {
   says: (groups, entry, context) => {
     const who = subject(groups, entry);
     if (who === null) return null;
-    const signal = reportsSignal(groups.unit ?? "", entry, context) && { isSignalled: true };
+    const { unit = "" } = groups;
+    // A socket or a timer has the name of its service, but no process.
+    const isSignalled = unit.endsWith(".service") && reportsSignal(unit, entry, context);
+    const signal = isSignalled && { isSignalled };
     const data = { ...who, active: "inactive", sub: "dead", result: "success", ...signal };
     return { kind: "systemd.unit", data };
   },

@@ -189,6 +189,13 @@ test("a service that ends after a signal is no all-clear, unless systemd stopped
   expect(explained(BEGUN, ...SIGNALLED, LATER).sentence).toContain("shop.service on h1 ended");
   const stopped = explained(BEGUN, "06:00 Stopping shop.service - Shop...", ...SIGNALLED, LATER);
   expect(stopped.rootCause.kind).toBe("none");
+  const halted = explained(
+    BEGUN,
+    "06:00 Stopped target multi-user.target - Multi-User System.",
+    ...SIGNALLED,
+    LATER,
+  );
+  expect(halted.sentence).not.toContain("shop.service");
   const again = explained(BEGUN, ...SIGNALLED, "06:01 Started shop.service - Shop.", LATER);
   expect(again.rootCause.kind).toBe("none");
 });

@@ -11,8 +11,7 @@ const seconds = (micros) => `${(micros / 1e6).toFixed(1)} s`;
 const clock = (micros) => new Date(micros / 1e3).toISOString().slice(14, 19);
 
 makeProgram();
-// Skipping the heartbeats of quiet time halves the events.
-const words = ["run", "first-light", "--quiet-time", "skip", "--json", "--out", LOG, "--overwrite"];
+const words = ["run", "first-light", "--json", "--out", LOG, "--overwrite"];
 const { status, stdout } = spawnSync(process.execPath, [PROGRAM, ...words], {
   stdio: ["ignore", "pipe", "inherit"],
   encoding: "utf8",

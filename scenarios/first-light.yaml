@@ -12,6 +12,7 @@ about: >-
   off for 40 s, longer than fleet's agent_ttl. Then release 1010.0.0 is published and every host
   moves to it, the reboot lock letting one go at a time.
 duration: 30m
+quiet_time: skip # fast-forward etcd and fleet between faults
 
 etcd: { version: "3.4", heartbeat: 100ms, election: 1s, snapshot_count: 10000 }
 discovery: { url: "https://discovery.etcd.io/3e86b59982e49066c5d813af1c2e2579", size: 5 }

@@ -293,6 +293,7 @@ function rawOf(
     duration: hasFleet ? DURATION_WITH_FLEET : DURATION_WITHOUT_FLEET,
     ...(programs.length === 0 ? {} : { etcd: { version: "3.4" } }),
     faults: "default",
+    ...(hasOwnCode ? {} : { quiet_time: "skip" }),
     ...given,
     ...(changes.etcd === false ? { etcd: undefined, without_etcd: true } : {}),
     hosts: [

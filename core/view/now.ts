@@ -249,9 +249,12 @@ function activeUnits(host: HostView, pattern: string): string[] {
   if (!/[*?[]/.test(pattern)) {
     return isActive(host.units.get(pattern)?.active ?? "") ? [pattern] : [];
   }
-  return [...host.units].flatMap(([name, { active }]) =>
-    isActive(active) && nameMatches(pattern, name) ? [name] : [],
-  );
+  // Properties ask at every change, and most units fail at their first letters.
+  const prefix = pattern.slice(0, pattern.search(/[*?[\\]/));
+  const names: string[] = [];
+  for (const [name, { active }] of host.units)
+    if (name.startsWith(prefix) && isActive(active) && nameMatches(pattern, name)) names.push(name);
+  return names;
 }
 
 function hostNow(host: HostView): HostNow {

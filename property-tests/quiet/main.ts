@@ -1,9 +1,10 @@
 /**
- * `npm run quiet -- [shipped] [faults] [rollouts] [--seeds N] [--every N]` compares sleep with the full mode.
+ * `npm run quiet -- [shipped] [faults] [rollouts] [lockstep] [--seeds N] [--every N]` compares sleep with the full mode.
  *
  * - `shipped`: each shipped scenario that may sleep has the same verdict in both, and its audit finds nothing.
  * - `faults`: hours of eight hosts with random faults have the same verdicts too, and their audits find nothing.
  * - `rollouts`: the median times of a rollout of one hour differ by less than 5 %.
+ * - `lockstep`: over 200 seeds of the README's test, terms, times without a leader, updates and outages agree within their errors.
  */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -11,6 +12,7 @@ import { SECOND } from "../../core/kernel/index.js";
 import { loadScenario, type Scenario } from "../../sim/index.js";
 import { whyNeverQuiet } from "../../sim/quiet/index.js";
 import { goldenRuns } from "../golden/golden.js";
+import { agreement } from "./agreement.js";
 import { finishOf, outcomeOf } from "./compare.js";
 import { firstLightWith, rolloutOf } from "./scenarios.js";
 
@@ -23,7 +25,7 @@ const { values, positionals } = parseArgs({
 const seedsOf = (count: number) =>
   Array.from({ length: Number(values.seeds ?? count) }, (_, i) => i + 1);
 
-const PARTS: Readonly<Record<string, () => boolean>> = { shipped, faults, rollouts };
+const PARTS: Readonly<Record<string, () => boolean>> = { shipped, faults, rollouts, lockstep };
 
 function shipped(): boolean {
   const names = new Set([...goldenRuns().values()].map(({ scenario }) => scenario));
@@ -123,6 +125,12 @@ function rollouts(): boolean {
   const difference = (100 * Math.abs(skip - full)) / full;
   console.log(`the medians differ by ${difference.toFixed(1)} %`);
   return difference < 5;
+}
+
+function lockstep(): boolean {
+  const { agrees, lines } = agreement(seedsOf(200));
+  for (const line of lines) console.log(line);
+  return agrees;
 }
 
 for (const name of positionals.length === 0 ? Object.keys(PARTS) : positionals) {

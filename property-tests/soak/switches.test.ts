@@ -5,7 +5,7 @@ import { CAMPAIGNS } from "./campaigns.js";
 const at = (path: string) => new URL(`../../${path}`, import.meta.url);
 
 /** These change how a test runs, and it also runs without them. */
-const KNOBS = /_(RUNS|CASES|KILLS|REQUESTS|LAB_HOSTS|SCREENSHOTS|BUGS|NAME|PYTHONS)$/;
+const KNOBS = /_(RUNS|CASES|KILLS|REQUESTS|LAB_HOSTS|SCREENSHOTS|BUGS|NAME|PYTHONS|REWRITE)$/;
 
 test("CI or the soak sets each variable that a test waits for", () => {
   const variables = ["core", "sim", "adapters", "viz", "check", "property-tests", "bin"].flatMap(

@@ -138,6 +138,11 @@ export class QuietTime {
     return what === TIMER && this.#clocks?.holds(payload as TimerSlot) === true;
   }
 
+  /** Says that the event that is carried out is for etcd, although it is a task. */
+  ownEvent(): void {
+    this.#isOwnEvent = true;
+  }
+
   /** Call it before each step of a host. */
   beforeStep(node: NodeIndex): void {
     const host = this.#run.hosts[node] as HostState;

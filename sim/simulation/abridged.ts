@@ -1,4 +1,6 @@
 import type { HostFact, HostState } from "../../core/host/index.js";
+import { HOUR, type Micros } from "../../core/kernel/index.js";
+import type { Scenario } from "../scenario/index.js";
 
 /** The states of an updater that only look for an update. */
 const LOOKING: ReadonlySet<string> = new Set([
@@ -7,7 +9,14 @@ const LOOKING: ReadonlySet<string> = new Set([
   "IDLE",
 ]);
 
-/** Decides what the log of a long run leaves out, so that it grows with what changes. Checks still see everything. */
+/** Less than this, summed over all hosts, leaves few checks for updates and few checkpoints. */
+const LONG: Micros = 100 * HOUR;
+
+/** Null if the log has everything. */
+export const abridgedFor = ({ quietTime, duration, hosts }: Scenario): Abridged | null =>
+  quietTime === "skip" && duration * hosts.length > LONG ? new Abridged() : null;
+
+/** Decides what the log of a long run leaves out, so that it grows with what changes. Invariants still see everything. */
 export class Abridged {
   /** The hosts whose updater was last recorded as idle. */
   readonly #idle = new Set<string>();

@@ -13,6 +13,7 @@
 
 export { peersOf } from "./daemons.js";
 export { Journal } from "./journal.js";
+export { allowsLockstep } from "./lockstep.js";
 export { NO_ETCD } from "./no-etcd.js";
 export { latestEndOf, prolongationMaxOf } from "./overtime.js";
 export { loadPlugins, pluginsOf, withPlugins } from "./plugins.js";

@@ -2,7 +2,7 @@ import type { StepRecords } from "../../core/checks/guard/index.js";
 import type { HostFact, HostState, HostStimulus, Packet } from "../../core/host/index.js";
 import type { LogRecord, Micros, NodeIndex } from "../../core/kernel/index.js";
 import type { TraceEvent } from "../../core/models/raft/index.js";
-import { Abridged } from "./abridged.js";
+import type { Abridged } from "./abridged.js";
 import { Causes } from "./causes.js";
 import { checkpointOf } from "./checkpoint.js";
 import { Opening } from "./opening.js";
@@ -25,8 +25,8 @@ export class Journal {
   /** Present during a warm-up, whose events are neither numbered nor recorded. */
   #opening: Opening | null = null;
 
-  constructor(observer: RunObserver | undefined, isAbridged = false) {
-    this.#abridged = isAbridged ? new Abridged() : null;
+  constructor(observer: RunObserver | undefined, abridged: Abridged | null = null) {
+    this.#abridged = abridged;
     this.#observer = observer;
     this.#skipsHosts = observer === undefined || observer.skipsHosts === true;
     this.daemonStepRecords = this.#skipsHosts || observer?.skipsDaemonSteps ? "counted" : "whole";

@@ -32,6 +32,7 @@ import type { QuietTime } from "../quiet/index.js";
 import type { Clock, FaultInjector, World } from "../world/index.js";
 import type { Hardware } from "./hardware.js";
 import type { Journal } from "./journal.js";
+import type { Lockstep } from "./lockstep.js";
 import type { RunMonitor } from "./monitor.js";
 import { PeerNodes } from "./peer-nodes.js";
 
@@ -57,6 +58,8 @@ export interface StepParts {
 export class HostSteps {
   /** Number of steps so far. */
   count = 0;
+  /** Null unless the scenario allows it. */
+  lockstep: Lockstep | null = null;
 
   readonly #world: World;
   readonly #hosts: readonly HostState[];
@@ -107,6 +110,12 @@ export class HostSteps {
   fire(node: NodeIndex, timer: TimerSlot, cause: number): void {
     const host = this.#hosts[node] as HostState;
     const { stimulus } = timer;
+    if (
+      this.lockstep !== null &&
+      isTick(host, stimulus) &&
+      this.lockstep.tick(node, stimulus, cause)
+    )
+      return;
     const messages = tickIfQuiet(host, stimulus, this.#now(node), this.#wasQuiet[node] === 1);
     if (messages === null) {
       this.step(node, stimulus, cause);
@@ -132,6 +141,7 @@ export class HostSteps {
     const host = this.#hosts[node] as HostState;
     const { at } = this.#agenda;
     const now = this.#now(node);
+    if (this.lockstep?.isOn && packet.message.type !== "link-heartbeat") this.lockstep.end();
     const seq = this.#journal.packet(at, this.#world.name(node), from, packet, cause);
     const messages = receiveIfQuiet(host, packet, now, this.#wasQuiet[node] === 1);
     if (messages === null) {
@@ -162,6 +172,22 @@ export class HostSteps {
     this.#complete(node, host, syncAlone(host, token, this.#now(node)), seq);
   }
 
+  /** The time on the clock of a host's member. */
+  memberTime(node: NodeIndex): Micros {
+    return this.#now(node) - (this.#hosts[node]?.slept ?? 0);
+  }
+
+  /** Numbers and completes a step that a host's member has taken in lockstep. */
+  completeInStep(
+    node: NodeIndex,
+    stimulus: HostStimulus,
+    cause: number,
+    output: MemberOutput,
+  ): void {
+    const seq = this.#journal.stimulus(this.#agenda.at, this.#world.name(node), stimulus, cause);
+    this.#complete(node, this.#hosts[node] as HostState, output, seq);
+  }
+
   /** The time on a host's own clock. Every step asks for it, so this also sets the clocks that stop in quiet time. */
   #now(node: NodeIndex): Micros {
     if (this.#quiet !== null) this.#quiet.beforeStep(node);
@@ -179,6 +205,7 @@ export class HostSteps {
     this.count++;
     this.#wasQuiet[node] = 0;
     this.#invariants.afterStep(node, this.#agenda.at, seq);
+    this.lockstep?.afterStep(node, seq);
     const { first, rest } = output;
     if (first !== null) this.#performPlain(node, host, first, seq);
     if (rest !== null) for (const effect of rest) this.#performPlain(node, host, effect, seq);
@@ -224,6 +251,7 @@ export class HostSteps {
     if (facts.length > 0) this.#monitor.recordStep(node, facts, seq, this.#observe);
     this.#invariants.afterStep(node, this.#agenda.at, seq);
     for (const effect of effects) this.#hardware.perform(node, effect, seq);
+    this.lockstep?.afterStep(node, seq);
     this.#conclude();
   }
 
@@ -232,3 +260,6 @@ export class HostSteps {
     if (this.#faults.isAiming) this.#faults.aimAgain();
   }
 }
+
+const isTick = ({ member }: HostState, { owner, timer }: TimerSlot["stimulus"]): boolean =>
+  owner === "etcd" && timer === member?.run?.tickTimer.timer;

@@ -236,6 +236,7 @@ export class RehearsalModel {
       ...base,
       date: epoch,
       duration: 365 * DAY,
+      quietTime: "skip",
       hosts: base.hosts.map((host) => ({
         ...host,
         oemConfig: WORKLOAD_CONFIG,

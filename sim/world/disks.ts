@@ -12,6 +12,10 @@ export class Disks {
     return () => this.#slow.delete(slow);
   }
 
+  isSlow(node: NodeIndex): boolean {
+    return this.#slow.size > 0 && this.#slow.values().some((slow) => slow.node === node);
+  }
+
   /** Draws the time that faults add to a sync of this host. */
   syncDelay(node: NodeIndex): Micros {
     if (this.#slow.size === 0 && this.#last.size === 0) return 0;

@@ -41,7 +41,7 @@ interface Link {
 export class Network {
   /** Called before a link is cut, disturbed or restored. */
   onImpair: (() => void) | null = null;
-  /** Grows whenever `isDown` may have changed for a link. */
+  /** Grows whenever `isDown` may have changed for a link, or one is disturbed. */
   changes = 0;
 
   readonly #nodes: number;
@@ -142,9 +142,14 @@ export class Network {
     return ordersAll ? inOrder(link, arrival) - at : arrival - at;
   }
 
-  #latency(model: LinkModel): Micros {
+  /** Draws the latency of a link that is not disturbed, from a generator of the caller's. */
+  drawLatency(from: number, to: number, generator: Generator): Micros {
+    return this.#latency(this.#link(from, to).model, generator);
+  }
+
+  #latency(model: LinkModel, generator: Generator = this.#generator): Micros {
     const spread = model.latencyMax - model.latencyMin;
-    return model.latencyMin + (spread > 0 ? nextBelow(this.#generator, spread + 1) : 0);
+    return model.latencyMin + (spread > 0 ? nextBelow(generator, spread + 1) : 0);
   }
 
   /** Draws whether a packet arrives twice. */
@@ -178,6 +183,11 @@ export class Network {
   isDown(from: number, to: number): boolean {
     const link = this.#links[from]?.[this.#position(to)];
     return link !== undefined && (link.cuts > 0 || link.isStalled || link.isRefused);
+  }
+
+  /** Whether a link passes etcd's messages, and no fault disturbs it. */
+  isPlain(from: number, to: number): boolean {
+    return !this.isDown(from, to) && this.#link(from, to).disturbances === null;
   }
 
   /** The least time that a message of etcd would take if it were sent at `at`. It draws nothing. */
@@ -225,6 +235,7 @@ export class Network {
   disturb(from: number, to: number, disturbance: LinkDisturbance): void {
     this.onImpair?.();
     const link = this.#link(from, to);
+    this.changes++;
     link.disturbances = [...(link.disturbances ?? []), disturbance];
     this.#troubles++;
     if (disturbance.duplicatePpm > 0) this.#duplicating = true;

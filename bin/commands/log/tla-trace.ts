@@ -1,14 +1,21 @@
-import { describeVersions, isOfOtherVersion } from "../../../adapters/explain/rerun/index.js";
+import {
+  describeVersions,
+  isOfOtherVersion,
+  originOf,
+  type RerunOptions,
+} from "../../../adapters/explain/rerun/index.js";
 import type { LogReader } from "../../../adapters/files/orlog/index.js";
 import { clusterIdOf } from "../../../core/checks/cluster/index.js";
 import { type Diagnostic, globMatches, type Micros } from "../../../core/kernel/index.js";
 import { type TraceEvent, traceJson } from "../../../core/models/raft/index.js";
 import { formatTime } from "../../../core/view/index.js";
+import { type RunOrigin, simulateHosts } from "../../../sim/runs/index.js";
 import { errorIn } from "../../../sim/scenario/index.js";
+import { allowsLockstep, type Simulation } from "../../../sim/simulation/index.js";
 import { rerunLog } from "../../input/log-code.js";
 import { saveOutput } from "../../output/index.js";
 import { conclude } from "../../terminal/exit.js";
-import { refuseIn } from "../../terminal/refuse.js";
+import { accept, refuseIn } from "../../terminal/refuse.js";
 
 /** Which part of a run to trace. */
 export interface TraceFilter {
@@ -79,20 +86,47 @@ function trace(reader: LogReader, path: string, write: Write, filter: TraceFilte
   const lines = new Lines(write);
   const clusters = new Map<string, string>();
   let preVotes = false;
-  const { divergence } = rerunLog(reader, path, {
-    trace(simulation, node, event) {
-      const name = simulation.name(node);
-      if (filter.host !== undefined && !globMatches(filter.host, name)) return;
-      clusters.set(clusterIdOf(simulation.hosts[node]) ?? "", name);
-      preVotes ||= event.role === "pre-candidate";
-      lines.add(event);
-    },
-    ...(filter.until === undefined ? {} : { until: filter.until }),
-  });
+  const note: NonNullable<RerunOptions["trace"]> = (simulation, node, event) => {
+    const name = simulation.name(node);
+    if (filter.host !== undefined && !globMatches(filter.host, name)) return;
+    clusters.set(clusterIdOf(simulation.hosts[node]) ?? "", name);
+    preVotes ||= event.role === "pre-candidate";
+    lines.add(event);
+  };
+  const origin = accept(originOf(reader, path));
+  const { divergence } = allowsLockstep(origin.scenario)
+    ? traceInFull(origin, note, filter.until)
+    : rerunLog(reader, path, {
+        trace: note,
+        ...(filter.until === undefined ? {} : { until: filter.until }),
+      });
   lines.flush();
   const isEnd = divergence?.recorded.type === "end";
   const until = divergence === null || isEnd ? null : divergence.recorded.at;
   return { clusters, preVotes, events: lines.count, until };
+}
+
+/** The specification needs every message, and a run in lockstep has sent few. */
+function traceInFull(
+  origin: Required<RunOrigin>,
+  note: NonNullable<RerunOptions["trace"]>,
+  until: Micros = Infinity,
+): { divergence: null } {
+  console.error(
+    "This run skipped the messages of a healthy etcd, so the trace is that of its seed and faults with --quiet-time simulate.",
+  );
+  // A warm-up traces while the simulation is constructed.
+  let simulation: Simulation | undefined;
+  simulation = simulateHosts(
+    { ...origin, scenario: { ...origin.scenario, quietTime: "simulate" } },
+    {
+      skipsHosts: true,
+      record() {},
+      trace: (node, event) => simulation && note(simulation, node, event),
+    },
+  );
+  simulation.advance(Math.min(until, origin.scenario.duration));
+  return { divergence: null };
 }
 
 function notOneCluster(path: string, { clusters }: Traced): Diagnostic {

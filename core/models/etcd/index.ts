@@ -56,6 +56,16 @@ export {
   type WatchMessage,
   type WatchResponse,
 } from "./api/index.js";
+export {
+  commitInStep,
+  enterStep,
+  isAtRest,
+  isLevelWith,
+  leaveStep,
+  nextEntry,
+  proposeAgain,
+  tickInStep,
+} from "./lockstep.js";
 export { etcd } from "./member.js";
 export {
   answerHashKv,
@@ -89,12 +99,14 @@ export {
   type PeerMessage,
   peerUrlsOf,
   type RaftMessage,
+  type Running,
   reconfigureEtcd,
   timingRefusal,
   type V3Response,
   type V3Result,
 } from "./server/index.js";
 export { restoredMember } from "./start.js";
+export type { LogData } from "./storage/index.js";
 export {
   type BackendBucket,
   type BackendContent,

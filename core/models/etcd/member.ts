@@ -62,13 +62,17 @@ export const etcd: Machine<EtcdConfig, EtcdState, EtcdStimulus, EtcdFact, EtcdEf
     try {
       receive(state, stimulus, now, out);
     } catch (error) {
-      if (!(error instanceof RaftPanic || error instanceof ApplyPanic)) throw error;
-      // A Go panic ends the process; what it has written stays written.
-      end(state, error.message, out, { panic: true });
-      out.effects.push({ kind: "exit", code: 2, reason: error.message });
+      endInPanic(state, error, out);
     }
   },
 };
+
+/** A Go panic ends the process; what it has written stays written. Any other error is thrown again. */
+export function endInPanic(state: EtcdState, error: unknown, out: EtcdOut): void {
+  if (!(error instanceof RaftPanic || error instanceof ApplyPanic)) throw error;
+  end(state, error.message, out, { panic: true });
+  out.effects.push({ kind: "exit", code: 2, reason: error.message });
+}
 
 function receive(state: EtcdState, stimulus: EtcdStimulus, now: Micros, out: EtcdOut): void {
   const { run } = state;
@@ -241,7 +245,7 @@ function onPeerMessage(
 }
 
 /** Lets raft make progress, then serves the requests that waited for the member to be ready. */
-function settle(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void {
+export function settle(state: EtcdState, run: Running, now: Micros, out: EtcdOut): void {
   advance(state, run, now, out);
   while (resumeRequests(state, run, now, out)) advance(state, run, now, out);
   if (run.stopping?.successor === 0 && isDrained(run)) {

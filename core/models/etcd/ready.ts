@@ -182,7 +182,7 @@ function restore(
 }
 
 /** Begins a snapshot every `snapshotCount` applied entries, so that the log can be compacted. */
-function beginSnapshot(state: EtcdState, run: Running, out: EtcdOut): void {
+export function beginSnapshot(state: EtcdState, run: Running, out: EtcdOut): void {
   const { snapshotCount, catchUpEntries } = state.config;
   const index = run.stores.applied.index;
   if (index - run.snapshotIndex <= snapshotCount || run.snapshotting !== null) return;

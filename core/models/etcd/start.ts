@@ -220,6 +220,7 @@ function newRunning(state: EtcdState, identity: DiskIdentity, now: Micros, out: 
     removed: new Set([...stores.membership.removed].map(raftIdOf)),
     stopsAt: null,
     stopping: undefined,
+    inStep: undefined,
     nextDue: 0,
     ...(config.autoCompaction !== undefined && {
       compactor: createCompactor(config.autoCompaction, stores.mvcc.revision, now),

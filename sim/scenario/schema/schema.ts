@@ -467,7 +467,7 @@ const rareFields = {
     .enum(QUIET_TIMES)
     .optional()
     .describe(
-      "skip: etcd and fleet sleep while nothing happens, for long runs. audit: simulate all, and report what a sleep would miss. Default: simulate",
+      "skip: a healthy etcd commits without its messages, and etcd and fleet sleep while nothing happens. audit: simulate all, and report what a sleep would miss. Default: simulate, and skip in cluster()",
     ),
   butane: butaneAdditions,
   kubernetes: kubernetesSchema

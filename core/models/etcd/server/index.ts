@@ -55,6 +55,7 @@ export {
   keepConnected,
   messageBytes,
   recordContact,
+  SILENCE_MAX,
   sendMessages,
 } from "./messages.js";
 export {

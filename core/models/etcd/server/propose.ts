@@ -59,7 +59,9 @@ export function submit(run: Running, data: LogData, out: EtcdOut): StepError | n
   if (data.kind === "member-change") {
     return proposeConfChange(run.node, confChangeFor(data.change, data), out.facts);
   }
-  return propose(run.node, data, logDataBytes(data), out.facts);
+  if (run.inStep === undefined) return propose(run.node, data, logDataBytes(data), out.facts);
+  run.inStep.push(data);
+  return null;
 }
 
 /** Proposes the waiting entries whose requests have not timed out. */

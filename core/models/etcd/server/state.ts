@@ -184,6 +184,8 @@ export interface Running {
   stopsAt: Micros | null;
   /** Undefined until SIGTERM. */
   stopping?: Stopping | undefined;
+  /** Undefined unless the member is in lockstep: the proposals that the simulator has not taken yet. */
+  inStep?: LogData[] | undefined;
   /** Ids of other clusters whose members have tried to connect; undefined if there were none. */
   otherClusters?: string[] | undefined;
   /** When a tick next has to check deadlines. */

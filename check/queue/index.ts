@@ -8,6 +8,10 @@
  *
  * On each machine a `QueueWorker` takes chunks of seeds. The engine, BullMQ, returns the chunks of a lost worker to the
  * queue. Verdicts have their own table with one row for each seed, so that a seed counts once however often it runs.
+ *
+ * At SIGTERM a worker takes no more seeds, and returns those in progress to the queue after 10 seconds. It runs containers only if
+ * its own options give the same images and settings, so mounts never come from the queue. If no worker takes such seeds for 20 s,
+ * the check runs them itself. The first run and the trials depend on each other, so they stay with the check.
  */
 export { type CampaignSpec, QueueCampaign } from "./campaign.js";
 export { Crew } from "./crew.js";

@@ -4,6 +4,11 @@
  *
  * `world.ts` is the loop, `hosts.ts` starts and ends processes, and `faults.ts` begins and ends faults. `sites.ts` tells steps
  * apart, `nemesis.ts` chooses faults, and `deeds.ts` has what a fault at a step does.
+ *
+ * A small protocol gets further seeds until they have taken about 1.7 million steps. After the first 100 seeds, seven of eight end
+ * 3 s after their faults, because most mistakes show by then, and only the others judge `eventually`. A check runs its first seed
+ * twice, and stops if the first 20,000 steps and facts differ. A power loss is followed by a boot of 1 s, and a process that exits
+ * starts again after 100 ms.
  */
 export { layoutOf, needsNoOs } from "./layout.js";
 export { DaemonWorld } from "./world.js";

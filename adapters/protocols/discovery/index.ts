@@ -8,6 +8,9 @@
  *     console.log(`http://${server.address}/new?size=3`);
  *
  * `orrery discovery` and `orrery serve` show complete uses.
+ *
+ * Unlike the real service, it has no `/metrics` and redirects only its home page, and keys with a TTL expire only at the next
+ * request.
  */
 
 export { LocalRegistry, type Registry } from "./local.js";

@@ -9,6 +9,9 @@
  *     const registry = await client.ask({ op: "get", key: "/_coreos.com/fleet", recursive: true }, 5_000_000);
  *     const etcd: EtcdPort = new EtcdShadow(registry.ok ? registry.node : null, () => clock.now());
  *     new HostSession(host, { world, etcd, ...setting }, () => console.log("stopped"));
+ *
+ * The fence does not stop global units. A unit can still run twice if its host is suspended, if systemd hangs, if a real fleetd
+ * leads, or if its processes are outside its cgroup and its `ExecStop=` takes over 10 s. The gRPC registry is unsupported.
  */
 
 export { withChanges } from "./changes.js";

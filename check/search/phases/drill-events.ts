@@ -1,4 +1,11 @@
-/** The ordinary events that the drills of a service stage, in their order. */
+/**
+ * The ordinary events that the drills of a service stage, in their order.
+ *
+ * Your own server gets a kill only if it has no dependency. Replaced containers each start 3 s after those that they depend on. A
+ * database starts 40 s late because many drivers wait only 30 s. After a failover the service has 130 s, because a timeout of 60 s
+ * is a legitimate choice, and Linux gives up on a dead connection only after about 15 minutes. Connections within one host are not
+ * followed.
+ */
 import { MILLISECOND, type Micros, SECOND } from "../../../core/kernel/index.js";
 import type { Survey } from "../../../sim/runs/index.js";
 import {

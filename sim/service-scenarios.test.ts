@@ -3,7 +3,7 @@ import { counterfactual, judge, loadScenario, type Scenario, variantOf } from ".
 import { sampled, scenariosIn } from "./testing/sampled.js";
 
 /**
- * The classic service of scenarios/service/README.md: each scenario shows a failure, and its counterfactual and
+ * The classic service of scenarios/service: each scenario shows a failure, and its counterfactual and
  * variants what cures it. The table there is over 100 seeds; here is one.
  */
 const FOLDER = "scenarios/service";

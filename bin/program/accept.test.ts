@@ -20,7 +20,7 @@ test("a team accepts the known bug of its service, and still learns of the next 
   expect([known.code, known.out]).toEqual([
     0,
     expect.stringMatching(
-      /^Passed. Nothing failed except 4 .*: db is killed; db loses power.*not run: /s,
+      /^Passed. Nothing failed except 4 .*: db is killed; db loses power.*Not tested: /s,
     ),
   ]);
   expect(known.out).not.toContain("To go on despite");

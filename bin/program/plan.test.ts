@@ -49,12 +49,12 @@ describe.concurrent("orrery plan rollout", () => {
 times: { reboot: 50s..100s, warm_up: 4m }`;
     const { out } = await plan("--policy", file("kept.yaml", text));
     expect(out).toContain(
-      "downtime    fresh start: reboot 4.8 to 5.7 m, kexec 4.3 to 4.7 m, soft-",
+      "downtime    fresh start: reboot 4.8 to 5.7 min, kexec 4.3 to 4.7 min, soft-",
     );
     expect(out).toContain(
-      "checkpoint of 2 GB: reboot 1.2 to 2.1 m, kexec 44 to 64 s (planned), soft-reboot 26 to 34 s",
+      "checkpoint of 2 GB: reboot 1.2 to 2.1 min, kexec 44 to 64 s (planned), soft-reboot 26 to 34 s",
     );
-    expect(out).toMatch(/assumed .* reboot 44 s to 1 m 4 s/);
+    expect(out).toMatch(/assumed .* reboot 44 s to 1 min 4 s/);
   });
 
   test("prints the same with the same seed", async () => {

@@ -108,7 +108,7 @@ describe.skipIf(whyNot("databases"))("the routes of a command", () => {
     sampled([
       ["true", /has sent no request to localhost:5000/],
       ["echo broken; exit 3", /has ended with status 3\. Its last lines: "broken"/],
-      ["sleep 9999", /was stopped after 3 m 0 s without a request/],
+      ["sleep 9999", /was stopped after 3 min 0 s without a request/],
       ["curl -s localhost:5000/accounts/1", /no request has changed a row/],
     ]),
   )("the command %s gives no verdict", async (command, message) => {

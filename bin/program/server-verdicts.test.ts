@@ -26,7 +26,7 @@ test("a replica that serves old data for good fails the run, and its log repeats
   const { code, out } = await withReplica("9999");
   expect([code, out]).toEqual([
     1,
-    expect.stringMatching(/^Failed \(each replica catches up\): second never caught up.* 5 m /),
+    expect.stringMatching(/^Failed \(each replica catches up\): second never caught up.* 5 min /),
   ]);
   expect((await orrery("verify", at("run.orlog"))).code).toBe(0);
 });

@@ -93,7 +93,7 @@ test.each([
   [
     "caches",
     PAGE,
-    /^warning: "PUT \/pages\/\{key\}" was confirmed, but shows no effect, for up to 1\d m/m,
+    /^warning: "PUT \/pages\/\{key\}" was confirmed, but shows no effect, for up to 1\d min/m,
   ],
   ["drops", NOTE, /^warning: a request under way is dropped at SIGTERM/m],
 ])("the design %s gets a warning, whose trial tells more", async (bug, words, pattern) => {

@@ -77,7 +77,7 @@ describe.skipIf(whyNot("databases"))("the upgrade of a Procfile", () => {
     const { code, out } = await orrery(CHECK);
     expect([code, out]).toEqual([0, expect.stringMatching(/^ok +old comes back/m)]);
     expect(out).toMatch(/^The next version alone.*\nok +db is killed/m);
-    expect(out).toMatch(/not run: the seeds, because the check has only an upgrade/);
+    expect(out).toMatch(/Not tested: random faults, because the check has only an upgrade/);
   });
 });
 

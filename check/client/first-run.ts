@@ -215,7 +215,7 @@ export class FirstRun {
       .find((name) => name !== "key" && name !== "value" && session.names(name) === undefined);
     return lacking === undefined
       ? "check the setup and both requests"
-      : `no reply to the setup has {${lacking}}`;
+      : `no reply to the setup has {${lacking}}; use the name of a field in its reply`;
   }
 
   async #problemOfRequests(): Promise<string | null> {

@@ -43,6 +43,11 @@ export function testGaps(
   });
   const isExplained = open.some(({ isAccepted }) => !isAccepted);
   if (!isExplained && !hasOthers && tests.every(({ passed }) => passed === 0))
-    open.push(openProperty("tests", "no test has passed, because none ran or all were skipped"));
+    open.push(
+      openProperty(
+        "tests",
+        "no test has passed, because none ran or all were skipped; check the package and the filter",
+      ),
+    );
   return { open, warnings: [] };
 }

@@ -19,13 +19,26 @@ const FURTHER_STORIES_MAX = 2;
 
 const LIST = new Intl.ListFormat("en-GB");
 
+/** What a phase would have done to the user's system. Drills keep their name, because the report has a row for each. */
+const EVENTS: Readonly<Record<string, string>> = {
+  trials: "interrupted or overlapping requests",
+  "the further trials": "the remaining interrupted or overlapping requests",
+  "the sweep": "a fault at each file call",
+  "the moving outage": "repeated failovers",
+  "the seeds": "random faults",
+  "the later drills and phases": "the later drills and faults",
+};
+
+const eventsOf = (phase: string): string =>
+  EVENTS[phase] ?? phase.replace(/^the sweep(?= of )/, "a fault at each file call");
+
 /** Phases with the same reason are named together. */
 export function notRunLines({ notRun = [] }: Pick<CheckRow, "notRun">): string[] {
   const clauses = [...new Set(notRun.map(({ reason }) => reason))].map((reason) => {
     const phases = notRun.filter((each) => each.reason === reason).map(({ phase }) => phase);
-    return `${LIST.format(phases)}, because ${reason}`;
+    return `${LIST.format(phases.map(eventsOf))}, because ${reason}`;
   });
-  return clauses.length === 0 ? [] : [printable(`not run: ${clauses.join("; ")}`)];
+  return clauses.length === 0 ? [] : [printable(`Not tested: ${clauses.join("; ")}.`)];
 }
 
 /** The first line of a pass. It must not say that nothing was lost if an accepted finding is a lost write. */

@@ -17,12 +17,12 @@ export function modelZeros(scenario: Scenario, { unseenUnits, standIns }: Lacks)
   return [
     ...unseenUnits.map((unit) => ({
       name: unit,
-      text: `an expectation is about ${unit}, which no host had in any run`,
+      text: `an expectation is about ${unit}, which no host had in any run; check its spelling`,
       isOpen: !isOwn(unit),
     })),
     ...[...standIns].map((text) => ({
       name: "stand-ins",
-      text: `the cluster's health is unknown, because ${text}`,
+      text: `the cluster's health is unknown, because ${text}; give the scenario the real program or image`,
       isOpen: true,
     })),
   ];

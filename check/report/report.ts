@@ -366,7 +366,7 @@ function failureLines(
     `  ${main.reproduce}`,
     ...others.flatMap((other) => [
       "",
-      other.drill ? printable(`When ${other.drill}:`) : "The sweep also found:",
+      other.drill ? printable(`When ${other.drill}:`) : "A fault at another file call also fails:",
       ...storyLines(other),
       "",
       "reproduce:",
@@ -448,7 +448,7 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
       : uncaughtLines(tally.tested)),
     ...(sweep === undefined ? [] : sweepLines(sweep, failure !== null)),
     ...(failure === null ? dependenciesOf(tally.subject.scenario) : []).map(
-      (host) => `${host} is a dependency, so it got no faults at its calls, and no sweep`,
+      (host) => `${host} is a dependency, so it got no faults at its calls`,
     ),
     ...tally.measures.map(({ line, kind, least, median, most }) => {
       const [low, middle, high] = [least, median, most].map((value) => showValue(kind, value));
@@ -463,7 +463,7 @@ function totals(row: SubjectReport, report: CheckReport): string[] {
   ];
   const failed =
     failure !== null && tally.firstFailed === null
-      ? `${failure.drill ? "but a drill" : "then the sweep"} failed`
+      ? `${failure.drill ? "but a drill" : "then a fault at a file call"} failed`
       : failedText(report, tally.failedSeeds.length);
   return [
     `${name}: ${counted(tally.runs, "seed")} checked, ${failed}, ${work}`,

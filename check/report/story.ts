@@ -90,7 +90,7 @@ export function violationLines({ first, seed, violated, fileSystems }: Finding):
 function faultLines({ begun, faults, faultsDrawn, minimal, replaced, swept }: Finding): string[] {
   if (begun === null) return faults.length === 0 ? [] : ["Faults:", ...faults.map(indented)];
   if (begun.length === 0) return [faultsDrawn === 0 ? "No fault had begun." : "It needs no fault."];
-  if (swept) return ["Faults (one, from the sweep of file calls):", ...begun.map(timed)];
+  if (swept) return ["Faults (one, at a file call):", ...begun.map(timed)];
   const needed = replaced
     ? `the failing run had ${faultsDrawn}, but this simpler one is enough`
     : `${begun.length} of the seed's ${faultsDrawn} ${plural(begun.length, "is", "are")} needed`;

@@ -14,15 +14,14 @@ const WORDS: Readonly<Record<SweptKind, string>> = {
 export function sweepLines(sweep: Sweep, hasFailed: boolean): string[] {
   const { points, unvisited, faults } = sweep;
   const unknown =
-    unvisited.length === 0 ? [] : [`the file calls of ${unvisited.join(", ")} were not swept`];
+    unvisited.length === 0 ? [] : [`the file calls of ${unvisited.join(", ")} got no faults`];
   if (points.length === 0)
     return unvisited.length > 0
       ? unknown
-      : ["nothing was swept, because no file changed after a restart"];
+      : ["no file call got a fault, because no file changed after a restart"];
   const calls = counted(points.length, "file call");
   const isDone = points.every((point) => point.passed.length === kindsFor(point).length);
-  if (isDone)
-    return [`swept ${calls}: each survived a power loss, an error and a kill`, ...unknown];
+  if (isDone) return [`${calls} survived a power loss, an error and a kill each`, ...unknown];
   const needed = faultsFor(sweep);
   const kinds = SWEPT_KINDS.flatMap((kind) => {
     const passes = points.filter(({ passed }) => passed.includes(kind)).length;
@@ -39,7 +38,7 @@ export function sweepLines(sweep: Sweep, hasFailed: boolean): string[] {
   });
   const advice = faults < needed && !hasFailed ? "; --whole-sweep tries all" : "";
   return [
-    `the sweep tried ${faults} of ${needed} faults at ${calls}${advice}`,
+    `${faults} of ${needed} faults were tried at ${calls}${advice}`,
     ...kinds,
     ...unknown,
   ].map(printable);

@@ -13,7 +13,7 @@ const DROPPED = {
   upgrades: "no host was upgraded to the next version",
   faults: "the given faults were not injected",
   rollout: "the rollout did not run",
-  sweep: "no file call was swept",
+  sweep: "no file call got a fault",
 } as const;
 
 const UNSEEN_RACES =

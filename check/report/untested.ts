@@ -270,7 +270,7 @@ export const refusalsOf = ({ refused, outputLimit, ...program }: TestedProgram):
   ...(outputLimit === undefined
     ? []
     : [
-        `${titleOf(program)} printed beyond the limit of ${outputLimit} in a run, so only the last lines of its processes were kept`,
+        `${titleOf(program)} printed beyond the limit of ${outputLimit} in a run, so only the last lines of its processes were kept. Lower its log level`,
       ]),
 ];
 
@@ -354,7 +354,12 @@ function unreached(tally: Tally): Zero[] {
       ),
     ),
     ...[...sometimesOf(tally)].flatMap(([{ name }, count]) =>
-      count === 0 ? openZero(name, `"${name}" was never true in ${runs}`) : [],
+      count === 0
+        ? openZero(
+            name,
+            `"${name}" was never true in ${runs}; run more seeds, or add faults or work that lead there`,
+          )
+        : [],
     ),
   ];
 }

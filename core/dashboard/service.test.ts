@@ -61,14 +61,14 @@ test.each<[string, Partial<NebraskaPolicy>, Micros | null]>([
     { officeHours: true },
     9 * HOUR,
   ],
-  ["the group is at its limit of 1 update in 15 m", { maxUpdatesPerPeriod: 1 }, 15 * MINUTE],
+  ["the group is at its limit of 1 update in 15 min", { maxUpdatesPerPeriod: 1 }, 15 * MINUTE],
   [
     "the group is at its limit of 1 update at a time",
     { maxUpdatesPerPeriod: 1, periodInterval: 1 },
     null,
   ],
   [
-    "safe mode allows one update in 15 m until the release has worked on a host",
+    "safe mode allows one update in 15 min until the release has worked on a host",
     { safeMode: true },
     15 * MINUTE,
   ],

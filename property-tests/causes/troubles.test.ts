@@ -136,7 +136,9 @@ test("a hung process holds up a shutdown until its timeout", () => {
     timeline: [{ at: "1m", do: "reboot", hosts: "box" }],
   });
   const down = problemsIn(timeline).find(({ kind }) => kind === "host");
-  expect(storyOf(timeline, down).sentence).toMatch(/20 m .* shutdown for a\.service, which hung$/);
+  expect(storyOf(timeline, down).sentence).toMatch(
+    /20 min .* shutdown for a\.service, which hung$/,
+  );
 });
 
 test("a hung member is active but absent, until the operator restarts it", () => {

@@ -17,7 +17,7 @@ const hosts = (count: number): string => counted(count, "host");
 /** Writes a duration without a second unit of 0, and from ten minutes on without seconds. */
 function time(span: number): string {
   const rounded = span < 10 * MINUTE ? span : Math.round(span / MINUTE) * MINUTE;
-  return span === 0 ? "0 s" : formatDuration(rounded).replace(/ 0 \w$|\.0(?= s)/, "");
+  return span === 0 ? "0 s" : formatDuration(rounded).replace(/ 0 \w+$|\.0(?= s)/, "");
 }
 
 function between([low, high]: PlannedSpan, write: (value: number) => string = time): string {
@@ -109,9 +109,9 @@ export function limitsOf(
 }
 
 const CHECKS: Readonly<Record<Dialect, string>> = {
-  flatcar: "45 m (update_engine's interval)",
-  omaha: "45 m (assumed, as update_engine does)",
-  zincati: "5 m (Zincati's default)",
+  flatcar: "45 min (update_engine's interval)",
+  omaha: "45 min (assumed, as update_engine does)",
+  zincati: "5 min (Zincati's default)",
 };
 
 function checksText({ dialect, initial: { checks } }: ServiceCase): string {

@@ -24,11 +24,11 @@ const FATES: Readonly<Record<NonNullable<Ending["fate"]>, readonly [string, stri
 const UNITS = [
   [DAY, "days", 2 * DAY],
   [HOUR, "h", 3 * HOUR],
-  [MINUTE, "m", 2 * MINUTE],
+  [MINUTE, "min", 2 * MINUTE],
   [SECOND, "s", SECOND],
 ] as const;
 
-/** Writes a range such as `4 to 6 m` or `40 s to 3 m`. It is rounded outwards. */
+/** Writes a range such as `4 to 6 min` or `40 s to 3 min`. It is rounded outwards. */
 function rangeText({ low, high }: Span): string {
   const unitOf = (time: Micros) => UNITS.find(([, , from]) => time >= from) ?? [MILLISECOND, "ms"];
   const [size, unit] = unitOf(high);

@@ -99,12 +99,12 @@ export class MomentScript {
     const parts = [
       [days, "d"],
       [hours, "h"],
-      [days > 0 ? 0 : minutes, "m"],
+      [days > 0 ? 0 : minutes, "min"],
     ] as const;
     const span = parts.flatMap(([count, unit]) => (count > 0 ? [`${count} ${unit}`] : []));
     const date =
       this.clock.start === null ? "" : `, ${this.dateText(this.clock.start + at, "moment")}`;
-    return `${span.length === 0 ? "0 m" : span.join(" ")}${date}`;
+    return `${span.length === 0 ? "0 min" : span.join(" ")}${date}`;
   }
 
   /** Dates are written in UTC, and shown in the reader's time zone. */

@@ -15,7 +15,7 @@ export function downtimeRows({ downtime = [] }: RolloutForecast): (readonly [str
 }
 
 function wayText({ method, low, high, isPlanned }: Downtime): string {
-  const [size, unit] = high > 2 * MINUTE ? [MINUTE, "m"] : [SECOND, "s"];
+  const [size, unit] = high > 2 * MINUTE ? [MINUTE, "min"] : [SECOND, "s"];
   const values = [low, high].map((span) => Number((span / size).toFixed(span < 10 * size ? 1 : 0)));
   return `${method} ${[...new Set(values)].join(" to ")} ${unit}${isPlanned ? " (planned)" : ""}`;
 }

@@ -191,7 +191,10 @@ function downText({ away, quorum }: RolloutForecast): string {
   const parts = [`${rangeText(away.most, String)} at once`];
   const [worst] = [...away.zones].sort((a, b) => b.most.middle / b.hosts - a.most.middle / a.hosts);
   if (worst !== undefined && away.zones.length > 1 && worst.most.middle > 0) {
-    parts.push(`${worst.most.middle} of ${worst.hosts} in zone ${printable(worst.zone)}`);
+    const { hosts, most, zone } = worst;
+    const share =
+      most.middle === hosts ? "the whole of" : `${most.middle} of the ${hosts} hosts in`;
+    parts.push(`including ${share} zone ${printable(zone)}`);
   }
   if (quorum === null) return parts.join(", ");
   const { lostPpm, marginZero } = quorum;
@@ -200,7 +203,9 @@ function downText({ away, quorum }: RolloutForecast): string {
       ? "etcd keeps its quorum"
       : `etcd loses its quorum in ${percent(lostPpm)} of the runs`;
   const margin =
-    marginZero.middle > 0 ? `, and has no member to spare for ${spanText(marginZero.middle)}` : "";
+    marginZero.middle > 0
+      ? `; for ${spanText(marginZero.middle)}, the failure of one more member would stop etcd`
+      : "";
   const { down } = quorum;
   const dead = down.length === 0 ? "" : `; members that are down already: ${namesText(down)}`;
   return `${parts.join(", ")}; ${text}${margin}${dead}`;
@@ -251,7 +256,7 @@ function unitOf(span: Micros): Unit {
   if (span >= 2 * HOUR) return { name: "h", word: "hour", size: HOUR };
   return span > 0 && span < MINUTE
     ? { name: "s", word: "second", size: SECOND }
-    : { name: "m", word: "minute", size: MINUTE };
+    : { name: "min", word: "minute", size: MINUTE };
 }
 
 function inUnit(span: Micros, { size }: Unit): string {
@@ -260,7 +265,7 @@ function inUnit(span: Micros, { size }: Unit): string {
   return value % 1 === 0 || value >= 10 ? String(Math.round(value)) : value.toFixed(1);
 }
 
-/** Writes a forecast in one unit, so that it can be compared with its range: `38 m`, `5 h` or `17.0 d`. */
+/** Writes a forecast in one unit, so that it can be compared with its range: `38 min`, `5 h` or `17.0 d`. */
 export function spanText(span: Micros): string {
   const unit = unitOf(span);
   return `${inUnit(span, unit)} ${unit.name}`;

@@ -48,9 +48,12 @@ export function shortfallClause({ never: [first], unfinishedPpm }: RolloutForeca
   return `the rollout ${unfinishedPpm === CERTAIN ? "doesn't" : "may not"} reach all hosts${why}`;
 }
 
-/** Says how often etcd loses its quorum. */
-export function quorumClause({ down, lostPpm }: Quorum): string {
-  const why = down.length === 0 ? "" : `, because it is down on ${namesText(down)}`;
+/** Says how often etcd loses its quorum, and why. */
+export function quorumClause({ down, lostPpm }: Quorum, { away }: RolloutForecast): string {
+  let why = "";
+  if (down.length > 0) why = `, because it is down on ${namesText(down)}`;
+  else if (away.most.high > 1)
+    why = ", and several hosts are down at once. Limit them with reboot.max_reboots in a policy";
   return `etcd loses its quorum in ${percent(lostPpm)} of the runs${why}`;
 }
 

@@ -9,7 +9,7 @@ test("the Markdown of an incident begins with the sentence, and names stay text"
   const timeline = Timeline.of({ ...header, origin: { scenario, seed: 7 } }, records);
   const text = formatMarkdown(timeline, { path: "run.orlog" });
   expect(text).toMatch(/^\*\*.+\.\*\*\n\n\| time \| what happened \|\n/);
-  expect(text).toContain("a \\| b \\<img src=x\\> @\u2060everyone, seed 7: 10 m");
+  expect(text).toContain("a \\| b \\<img src=x\\> @\u2060everyone, seed 7: 10 min");
   expect(text).toContain("```sh\norrery replay run.orlog#");
   expect(text.split("\n").filter((line) => line.startsWith("| ")).length).toBeGreaterThan(3);
 });

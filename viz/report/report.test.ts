@@ -143,7 +143,7 @@ test("a cluster without quorum at the end is unhealthy, whatever the scenario ex
     ],
   });
   expect(formatReport(lost, { colour: false })).toContain(
-    "etcd: no quorum for 6 m 0 s in total (2 times",
+    "etcd: no quorum for 6 min 0 s in total (2 times",
   );
   const restored = reportOfFacts([UP, change("lost", 100), change("held", 160)]);
   expect(restored.cluster.state).toBe("recovered");

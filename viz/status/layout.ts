@@ -3,7 +3,7 @@ import { aligned, columnWidths, printable } from "../../core/view/index.js";
 export const WIDTH = 80;
 
 /** A number stays with its unit. */
-const WORD = /\S*\d (?:ms|s|m|h)\b\S*|\S+/g;
+const WORD = /\S*\d (?:ms|s|min|h)\b\S*|\S+/g;
 
 /** Breaks a text between words. A word that is too long, such as an ID, stays whole. */
 export function paragraph(text: string, first = "", rest = " ".repeat(first.length)): string[] {

@@ -97,7 +97,7 @@ test("a full disk and a reboot for an update explain a lost quorum together", ()
   const { sentence, steps, rootCause, next } = storyOf(read(JOURNALS));
   expect([sentence, ...steps.map(({ text }) => text), next]).toMatchInlineSnapshot(`
     [
-      "etcd had no quorum for 20.0 s, because cp-2 had a full disk, and cp-3 rebooted for an update: 1 of 3 members ran, and 2 are needed; the outage ended 9 m 38 s before the end of the logs",
+      "etcd had no quorum for 20.0 s, because cp-2 had a full disk, and cp-3 rebooted for an update: 1 of 3 members ran, and 2 are needed; the outage ended 9 min 38 s before the end of the logs",
       "cp-2 had a full disk",
       "systemd gave up on etcd.service on cp-2 after 5 failures",
       "cp-3 began to reboot: update to 4152.2.0",

@@ -46,7 +46,7 @@ test("rare lines are quoted without secrets, and steady or later ones are not", 
 
 test("later lines are not counted, in either order of a file", async () => {
   for (const path of [log, file("reversed.log", lines.toReversed().join(""))])
-    expect(await explain(`${path}@09:45`)).toContain("(6 times in 5 m");
+    expect(await explain(`${path}@09:45`)).toContain("(6 times in 5 min");
 });
 
 test("a file is cut in the year and zone that the other files show", async () => {
@@ -61,7 +61,7 @@ test("a saved import gives a burst its whole length", async () => {
   await inProcess("import", log, "--out", at("x.orlog"));
   const out = await explain(`${at("x.orlog")}@09:45`);
   expect(out).toContain("until 03-04 09:59:00");
-  expect(out).toContain("(20 times in 19 m");
+  expect(out).toContain("(20 times in 19 min");
   expect(out).toContain("counts may include later lines");
 });
 
@@ -128,7 +128,7 @@ test.each([
 
 test("a bare number counts from the first line, and the answer says so", async () => {
   expect(await explain(`${kills}@1404`)).toContain(
-    "08:23:24 UTC+1 (23 m 24 s after the first line)",
+    "08:23:24 UTC+1 (23 min 24 s after the first line)",
   );
 });
 

@@ -30,7 +30,7 @@ const SLOW = [250, 240, 260];
 
 test("a drain says how long it takes, by the fastest pod of a workload", async () => {
   const { code, text } = await plan("drain", cluster(SLOW));
-  expect(text).toMatch(/takes +n1: at least 8 m; .*shop.web, whose fastest pod took 4 m to/);
+  expect(text).toMatch(/takes +n1: at least 8 min; .*shop.web, whose fastest pod took 4 min to/);
   expect(code).toBe(0);
 });
 
@@ -40,7 +40,7 @@ test("probes and hooks are named as the source of a time", async () => {
     lifecycle: { preStop: { sleep: { seconds: 10 } } },
   };
   const { text } = await plan("drain", cluster(SLOW, container, 1));
-  expect(text).toMatch(/at least 2 m 10 s; .*probes delay each new pod by 1 m; .*sleeps 10 s/s);
+  expect(text).toMatch(/at least 2 min 10 s; .*probes delay each new pod by 1 min; .*sleeps 10 s/s);
 });
 
 test.each([
@@ -65,6 +65,6 @@ test.each([
 
 test("a rollout is in doubt if earlier starts would use up its controller's time", async () => {
   const words = "rollout --policy talos -n 2 -w 1";
-  expect((await plan(words, cluster(SLOW))).text).toMatch(/shop.web-2 again take 4 m/);
+  expect((await plan(words, cluster(SLOW))).text).toMatch(/shop.web-2 again take 4 min/);
   expect((await plan(words, cluster([70, 70, 70]))).code).toBe(0);
 });

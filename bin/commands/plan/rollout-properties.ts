@@ -43,7 +43,7 @@ export function rolloutProperties(
   if (isIncomplete)
     properties.push({ name: "all-hosts", state: "broken", detail: shortfallClause(forecast) });
   if (quorum !== null && !limits.some(({ limit }) => limit.kind === "quorum")) {
-    const harm = quorum.lostPpm > 0 ? quorumClause(quorum) : undefined;
+    const harm = quorum.lostPpm > 0 ? quorumClause(quorum, forecast) : undefined;
     properties.push(property("quorum", { harm, doubt, claim: CLAIMS.quorum }));
   }
   return [
@@ -87,7 +87,9 @@ function limitProperty(
   if (holds) return { name, state: "held", detail: limitText(limit) };
   if (!isUnknown) {
     const isQuorum = name === "quorum" && quorum !== null;
-    const detail = isQuorum ? quorumClause(quorum) : `the limit "${limitText(limit)}" is not met`;
+    const detail = isQuorum
+      ? quorumClause(quorum, forecast)
+      : `the limit "${limitText(limit)}" is not met`;
     return { name, state: "broken", detail };
   }
   if (name === "quorum" && quorum === null) return { name, state: "open", detail: NO_MEMBERS };

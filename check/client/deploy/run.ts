@@ -241,7 +241,9 @@ export class Deploy {
           ? "the new version refuses the requests, so its API may have changed: "
           : "";
       this.#rows.push({ name, outcome: "unknown", text: "no verdict" });
-      throw new NoVerdict(why + problem.what);
+      throw new NoVerdict(
+        why + problem.what + (why && ". Choose requests that both versions take"),
+      );
     }
     const ofTraffic = traffic && judgeTraffic(client, traffic, change.overlaps);
     const failure = problem ?? (ofTraffic === undefined ? undefined : { what: ofTraffic });

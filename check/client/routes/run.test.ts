@@ -175,7 +175,7 @@ describe("a difference", () => {
     const { outcome, warnings } = await tried({ routes: SPLIT, timer: [600, mendOrders] });
     expect(outcome).toBe("right");
     expect(warnings).toMatchObject([
-      { trial: "POST /orders: half-done", what: expect.stringMatching(/, for up to 8 m /) },
+      { trial: "POST /orders: half-done", what: expect.stringMatching(/, for up to 8 min /) },
     ]);
   });
 

@@ -91,7 +91,7 @@ test.each([
   ["web loses power", { staysDown: true }, false],
   ["POST /a took effect twice", {}, true],
 ])("%j covers a trial with %j: %s", (name, fields, covers) => {
-  const what = '"POST /a" took effect twice, for up to 3 m';
+  const what = '"POST /a" took effect twice, for up to 3 min';
   const finding = { trial: "1", what, cause: "", rows: [], evidence: [], ...Object(fields) };
   expect(accepting(name).nameFor(scenario, finding)).toBe(covers ? name : undefined);
 });

@@ -41,7 +41,7 @@ test("a limit has its figures if the policy is known", () => {
     timezone: "UTC",
     isUntried: false,
   };
-  expect(waitCause({ rule, policy })).toBe("the group is at its limit of 2 updates in 1 h 30 m");
+  expect(waitCause({ rule, policy })).toBe("the group is at its limit of 2 updates in 1 h 30 min");
   expect(waitCause({ rule, policy: { ...policy, isUntried: true } })).toMatch(
     /^safe mode allows one/,
   );

@@ -6,6 +6,7 @@ const UNITS: Readonly<Record<string, number>> = {
   ms: MILLISECOND,
   s: SECOND,
   m: MINUTE,
+  min: MINUTE,
   h: HOUR,
   d: DAY,
 };
@@ -24,16 +25,16 @@ function two(value: number): string {
   return value < 10 ? `0${value}` : String(value);
 }
 
-/** Formats a duration in its two largest units, such as `850 ms`, `4.2 s`, `3 m 20 s` or `2 d 4 h`. */
+/** Formats a duration in its two largest units, such as `850 ms`, `4.2 s`, `3 min 20 s` or `2 d 4 h`. */
 export function formatDuration(duration: Micros): string {
   const value = Math.max(0, duration);
   if (value < 1_000) return `${Math.floor(value)} µs`;
   if (value < SECOND) return `${Math.floor(value / 1_000)} ms`;
   if (value < MINUTE) return `${(Math.floor(value / 100_000) / 10).toFixed(1)} s`;
   const seconds = Math.floor(value / SECOND);
-  if (seconds < 3_600) return `${Math.floor(seconds / 60)} m ${seconds % 60} s`;
+  if (seconds < 3_600) return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
   const minutes = Math.floor(seconds / 60);
-  if (minutes < 1_440) return `${Math.floor(minutes / 60)} h ${minutes % 60} m`;
+  if (minutes < 1_440) return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
   const hours = Math.floor(minutes / 60);
   return `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
@@ -41,11 +42,11 @@ export function formatDuration(duration: Micros): string {
 const PARTS = [
   [DAY, "d"],
   [HOUR, "h"],
-  [MINUTE, "m"],
+  [MINUTE, "min"],
   [SECOND, "s"],
 ] as const;
 
-/** Formats a setting or another round duration without loss, and without parts that are zero: `10 m`, `1 d 30 m`, `1.5 s`. */
+/** Formats a setting or another round duration without loss, and without parts that are zero: `10 min`, `1 d 30 min`, `1.5 s`. */
 export function exactDuration(duration: Micros): string {
   let rest = duration;
   const parts = PARTS.flatMap(([size, unit]) => {
@@ -56,7 +57,7 @@ export function exactDuration(duration: Micros): string {
   return parts.join(" ") || "0 s";
 }
 
-/** Formats an estimate, rounded to what matters at its length: `40 s`, `3 h 20 m`, `2 d 4 h`. */
+/** Formats an estimate, rounded to what matters at its length: `40 s`, `3 h 20 min`, `2 d 4 h`. */
 export function roughDuration(duration: Micros): string {
   const step = duration >= DAY ? HOUR : duration >= MINUTE ? MINUTE : SECOND;
   return exactDuration(Math.round(duration / step) * step);
@@ -69,9 +70,9 @@ export function roughDuration(duration: Micros): string {
 export function parseTime(text: string): Micros | null {
   if (/^\d+(:[0-5]?\d){1,3}(\.\d+)?$/.test(text)) return parseClock(text);
   if (/^\d+(\.\d+)?$/.test(text)) return Math.round(Number(text) * SECOND);
-  if (!/^(\d+(\.\d+)?(us|µs|ms|s|m|h|d))+$/.test(text)) return null;
+  if (!/^(\d+(\.\d+)?(us|µs|ms|s|min|m|h|d))+$/.test(text)) return null;
   let total = 0;
-  for (const part of text.matchAll(/(\d+(?:\.\d+)?)(us|µs|ms|s|m|h|d)/g)) {
+  for (const part of text.matchAll(/(\d+(?:\.\d+)?)(us|µs|ms|s|min|m|h|d)/g)) {
     total += Number(part[1]) * (UNITS[part[2] ?? ""] ?? 0);
   }
   return Math.round(total);

@@ -20,9 +20,9 @@ import {
 
 test("a setting is written without parts that are zero, and an estimate is rounded", () => {
   const settings = [0, 1.5 * SECOND, 10 * MINUTE, DAY + 30 * MINUTE];
-  expect(settings.map(exactDuration)).toEqual(["0 s", "1.5 s", "10 m", "1 d 30 m"]);
+  expect(settings.map(exactDuration)).toEqual(["0 s", "1.5 s", "10 min", "1 d 30 min"]);
   const estimates = [40.4 * SECOND, 200.2 * MINUTE, 52.4 * HOUR];
-  expect(estimates.map(roughDuration)).toEqual(["40 s", "3 h 20 m", "2 d 4 h"]);
+  expect(estimates.map(roughDuration)).toEqual(["40 s", "3 h 20 min", "2 d 4 h"]);
 });
 
 // Catches a form that changes a setting which nobody has touched.

@@ -101,7 +101,7 @@ test("a clock that is behind does not change the order of two ends", () => {
     n2: [b, loses(10, A, "unexpected EOF"), ...wins(11.5, B, C), [40, "request stats"]],
     n3: late([c, ...votes(11.5, C, B), stops(20)]),
   });
-  expect(found.assumed.join()).toMatch(/clock of n\d is 1 m 30 s/);
+  expect(found.assumed.join()).toMatch(/clock of n\d is 1 min 30 s/);
   expect(found).toMatchObject({ cause: "majority-down n1,n3", outages: [1.5, null] });
 });
 

@@ -9,5 +9,9 @@
  * A mapping has zeros beyond the end of its file, where Linux sends SIGBUS. Changes of a writable one reach the file at a sync, a
  * read, a truncation, `munmap` or the end of the process. Those that lie behind 16 MB of untouched zeros are found only by the
  * first sync, by `munmap` and at the end.
+ *
+ * The hook `Control`, `setsockopt` and the sizes of buffers have no effect, and gRPC sets no `TCP_USER_TIMEOUT`. That is milder
+ * for buffers, and harsher for a dead peer. Raw and multicast sockets, `Dup`, /dev/urandom and signals to other processes are
+ * unsupported.
  */
 export { go } from "./part.js";

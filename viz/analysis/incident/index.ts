@@ -5,7 +5,7 @@
  * ```ts
  * const { sentence, steps } = storyOf(timeline);
  * console.log(`${sentence}.`);
- * // etcd had no quorum for 1 m 18 s, because core-1 and core-3 rebooted for the update to 1010.0.0, and …
+ * // etcd had no quorum for 1 min 18 s, because core-1 and core-3 rebooted for the update to 1010.0.0, and …
  * ```
  */
 export { chainOf } from "./chain.js";

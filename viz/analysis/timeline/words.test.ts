@@ -14,7 +14,7 @@ test("times are written as clocks and durations in two units", () => {
   expect(formatTime(90_000_000_000)).toBe("1:01:00:00.000");
   expect(
     [750, 12_345, 4_250_000, 200_000_000, 7_500_000_000, 100_000 * 1e6].map(formatDuration),
-  ).toEqual(["750 µs", "12 ms", "4.2 s", "3 m 20 s", "2 h 5 m", "1 d 3 h"]);
+  ).toEqual(["750 µs", "12 ms", "4.2 s", "3 min 20 s", "2 h 5 min", "1 d 3 h"]);
 });
 
 test("a time is read in each way people write it", () => {

@@ -34,10 +34,7 @@ export const roughly = (duration: Micros): string =>
 
 /** Reads `90m`, `1.5 h` or `1 h 30 min`. Null for anything else, also for a number without a unit, except 0. */
 export function readDuration(text: string): Micros | null {
-  const compact = text
-    .replace(/\s*([a-z]+)\s*/g, "$1")
-    .replaceAll("min", "m")
-    .trim();
+  const compact = text.replace(/\s*([a-z]+)\s*/g, "$1").trim();
   return /^0$|[a-z]$/.test(compact) ? parseTime(compact) : null;
 }
 

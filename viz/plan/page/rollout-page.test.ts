@@ -84,7 +84,7 @@ test.skipIf(isSkipped)(
     try {
       await page.press("ArrowRight");
       const told = await page.evaluate(`document.querySelector('[data-track="1"]').textContent`);
-      expect(told).toMatch(/^\d+ m, .*: \d+ of 50 hosts run it/);
+      expect(told).toMatch(/^\d+ min, .*: \d+ of 50 hosts run it/);
       expect(await page.evaluate("location.hash")).toMatch(/^#at=\d+$/);
       expect(await page.evaluate("document.images.length")).toBe(0);
       expect(page.errors).toEqual([]);

@@ -125,7 +125,7 @@ function openExisting(thread: Thread, named: Named, flags: number): Description 
     return new DiskFile(kernel, new OpenFile(kernel.owner, path, node, flags & O.ACCMODE), flags);
   if (kernel.host.pageCache.isSharedReal(node))
     kernel.giveUp(
-      `reached a limit: it changes ${subjectOfFile(named)}, which it has mapped as a real file`,
+      `reached a limit: it changes ${subjectOfFile(named)}, which it has mapped as a real file; remove that file, and let the program create it`,
     );
   return openOnDisk(thread, named, flags, 0);
 }

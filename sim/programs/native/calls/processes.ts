@@ -58,15 +58,17 @@ const countsOf = attached((_: Kernel) => ({ forks: 0 }));
 
 function checkRoom(kernel: Kernel, isThread: boolean): void {
   if (!isThread && ++countsOf(kernel).forks > LIMITS.forks)
-    kernel.giveUp(`reached the limit of ${LIMITS.forks} started processes`);
+    kernel.giveUp(
+      `reached the limit of ${LIMITS.forks} started processes; let its workers live longer`,
+    );
   if (
     !isThread &&
     kernel.tasks.size >= LIMITS.processes &&
     memoriesOf(kernel).length >= LIMITS.processes
   )
-    kernel.giveUp(`reached the limit of ${LIMITS.processes} processes`);
+    kernel.giveUp(`reached the limit of ${LIMITS.processes} processes; configure fewer workers`);
   if (threadsOf(kernel).length >= LIMITS.threads)
-    kernel.giveUp(`reached the limit of ${LIMITS.threads} threads`);
+    kernel.giveUp(`reached the limit of ${LIMITS.threads} threads; configure smaller pools`);
   if (!isThread && kernel.tasks.size > 2) checkMemory(kernel);
   if (!kernel.owner.isAlive) fail("EAGAIN");
 }
@@ -88,7 +90,9 @@ function clone(
   checkRoom(kernel, isThread);
   const real = cloneReal(thread.real, flags, stack, tls);
   if (typeof real === "number")
-    return kernel.giveUp("reached a limit of the real machine, which gave it no further thread");
+    return kernel.giveUp(
+      "reached a limit of the real machine, which gave it no further thread; lower --workers",
+    );
   const id = kernel.newId();
   const child = new Thread(kernel, isThread ? task : new Task(id, task, task.directory), id, real);
   kernel.tasks.set(child.task.pid, child.task);

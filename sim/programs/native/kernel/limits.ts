@@ -42,6 +42,8 @@ export function checkMemory(kernel: Kernel): number {
     memoriesOf(kernel).reduce((sum, memory) => sum + memory.residentBytes(counting), 0);
   const bytes = resident("whole");
   if (bytes > LIMITS.memoryBytes && resident("share") > LIMITS.memoryBytes)
-    kernel.giveUp(`reached the limit of ${gigabytes(LIMITS.memoryBytes)} of memory`);
+    kernel.giveUp(
+      `reached the limit of ${gigabytes(LIMITS.memoryBytes)} of memory; configure a smaller heap or cache`,
+    );
   return bytes;
 }

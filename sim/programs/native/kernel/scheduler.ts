@@ -163,7 +163,7 @@ export class Scheduler {
         } else if (!passesSpin(thread, info)) this.#fault(thread, info);
         else if (restsInSpin(thread)) return "resting";
       } else if (stop !== "tick")
-        kernel.giveUp("was killed on the real machine, which may lack memory");
+        kernel.giveUp("was killed on the real machine, which may lack memory; lower --workers");
       else if (ticks * TICK_MS >= LIMITS.computingMs) endSpin(thread, LIMITS.computingMs);
       else if (pausing >= PAUSING_TICKS) endSpin(thread, pausing * TICK_MS);
       else {
@@ -219,7 +219,9 @@ export class Scheduler {
     else if (result !== NO_RETURN) this.#return(thread, result ?? 0);
     if (++this.#calls % CALLS_PER_MEMORY_CHECK === 0) checkMemory(kernel);
     if (this.#calls === LIMITS.calls)
-      kernel.giveUp(`reached the limit of ${LIMITS.calls / 1e6} million system calls`);
+      kernel.giveUp(
+        `reached the limit of ${LIMITS.calls / 1e6} million system calls; look for polling, or prepare its data before the check`,
+      );
   }
 
   /** Whether the thread tries one descriptor after another, as programs do to close all. That loop has an end. */

@@ -53,7 +53,7 @@ export function armSpins(thread: Thread): void {
   const others = addresses.filter((at) => !hasCode(real, at, TRAP.code)).slice(0, BREAKPOINTS_MAX);
   if (others.length > 0 && !real.breakAt(others))
     kernel.giveUp(
-      "spins without a system call, and this machine has refused a breakpoint in that loop",
+      "spins without a system call, and this machine has refused a breakpoint in that loop; use one that allows breakpoints under ptrace",
     );
 }
 

@@ -20,7 +20,7 @@ function tryTracing(): string | null {
   try {
     loadLibc();
   } catch {
-    return `the optional package ${CPU.koffi} cannot be loaded`;
+    return `the optional package ${CPU.koffi} cannot be loaded; install Orrery again, without --omit=optional`;
   }
   if (realPageBytes() !== PAGE_BYTES)
     return `this Linux has pages of ${realPageBytes() / 1024} kB, and not of 4 kB`;

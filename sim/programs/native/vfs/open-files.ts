@@ -244,7 +244,9 @@ function checkDiskLimit(kernel: Kernel, count: number): void {
     const free = LIMITS.diskBytes - kernel.disk.bytesInUse() - count;
     allowance.bytes = Math.max(free, COUNTED_AFTER_BYTES);
     if (free < 0)
-      kernel.giveUp(`reached the limit of ${gigabytes(LIMITS.diskBytes)} of data in files`);
+      kernel.giveUp(
+        `reached the limit of ${gigabytes(LIMITS.diskBytes)} of data in files; configure smaller preallocated files`,
+      );
   }
   if (!kernel.owner.isAlive) fail("EFBIG");
 }

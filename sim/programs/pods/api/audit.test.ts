@@ -27,7 +27,7 @@ test.each([
   [
     "get pods/web-0/exec",
     500,
-    "operator asked the API to get pods/web-0/exec in shop, and Orrery's kubelets do not serve exec",
+    "operator asked the API to get pods/web-0/exec in shop, and Orrery's kubelets do not serve exec. Turn off the feature that needs it",
   ],
 ])("%s with the status %i", (request, code, sentence) => {
   expect(sentenceFor(request, code)).toBe(sentence);

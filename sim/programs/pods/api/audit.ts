@@ -42,5 +42,5 @@ export function sentenceOf(
   if (status === 403)
     return `the API forbade ${workload.name} to ${request}, because no role of the account ${workload.serviceAccount ?? "default"} allows that`;
   if (!OF_KUBELETS.test(`${resource}/${part}`)) return undefined;
-  return `${workload.name} asked the API to ${request}, and Orrery's kubelets do not serve ${part}`;
+  return `${workload.name} asked the API to ${request}, and Orrery's kubelets do not serve ${part}. Turn off the feature that needs it`;
 }

@@ -161,7 +161,7 @@ describe("the order of an answer", () => {
     times(count, 7_200 - 30 * count, 30, () => logrus(tag, "error", "no luck"));
 
   test("what lasts comes before what has passed, which says so", () => {
-    expect(storyOf(read(...QUIET, killed)).sentence).toMatch(/last seen 1 h 49 m before the end/);
+    expect(storyOf(read(...QUIET, killed)).sentence).toMatch(/last seen 1 h 49 min before the end/);
     expect(storyOf(read(...QUIET, killed, ...failing("kubelet", 9))).sentence).toMatch(
       /^kubelet .*\)$/,
     );

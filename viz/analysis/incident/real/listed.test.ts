@@ -56,7 +56,7 @@ test.each<[string, (items: object[]) => string]>([
 ])("a dead node stands for its pods in %s", (_, write) => {
   const timeline = read({ state: write([node(1), node(2, "Unknown"), pod("cart-a", OOM)]) });
   expect(problemsIn(timeline)).toMatchObject([
-    { text: "node n2 has not been ready for 2 h 0 m, with 1 pod", to: null },
+    { text: "node n2 has not been ready for 2 h 0 min, with 1 pod", to: null },
   ]);
 });
 

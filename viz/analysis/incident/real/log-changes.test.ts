@@ -81,7 +81,7 @@ test("a usual error that surges is a change", () => {
 test("a steady program that falls silent is named, unless its unit was stopped", () => {
   const beats = every(10, 0, 2_410, "h1", () => "patroni[3]: I am the leader");
   expect(story(...SERVING, ...beats).sentence).toBe(
-    "At 08:40:00 patroni on h1 fell silent, for the last 19 m 55 s of the logs",
+    "At 08:40:00 patroni on h1 fell silent, for the last 19 min 55 s of the logs",
   );
   const stop: Line = [2_401, "h1", "systemd[1]: Stopped patroni.service - Patroni."];
   expect(story(...SERVING, ...beats, stop).sentence).not.toContain("silent");

@@ -57,7 +57,7 @@ export function Choice({
 
 export function Duration({ initial, ...rest }: FieldProps & { initial: Micros }): ReactNode {
   const check = (input: HTMLInputElement) => {
-    const problem = `Found "${input.value}"; expected a duration such as 15 m, 2 h or 1 d.`;
+    const problem = `Found "${input.value}"; expected a duration such as 15 min, 2 h or 1 d.`;
     input.setCustomValidity(readDuration(input.value) === null ? problem : "");
   };
   return (

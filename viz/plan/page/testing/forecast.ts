@@ -64,7 +64,7 @@ export function evenForecast(
       down: times(2 * HOUR - 5 * MINUTE),
       up: times(2 * HOUR),
     },
-    assumptions: [{ what: "reboot", value: "5 m", flag: "--reboot" }],
+    assumptions: [{ what: "reboot", value: "5 min", flag: "--reboot" }],
     leftOut: [],
     warnings: [],
     rules: [{ what: "at once", value: "2 hosts" }],

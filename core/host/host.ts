@@ -394,6 +394,7 @@ function receivePacket(step: HostStep, from: number, packet: Packet): void {
       webAnswered(step, packet);
       return;
     case "omaha-request":
+    case "operator-request":
     case "graph-request":
     case "fleet-lock-request":
     case "manifest-request":

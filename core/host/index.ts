@@ -59,6 +59,7 @@ export {
   type AgentRequest,
   isClientTraffic,
   isNeverDuplicated,
+  type OperatorRequest,
   type Packet,
   packetBytes,
 } from "./packet.js";

@@ -15,6 +15,7 @@ import type {
 } from "../models/fleet/index.js";
 import type { RaftId } from "../models/raft/index.js";
 import type { bottlerocket, OmahaReply, OmahaRequest, zincati } from "../models/update/index.js";
+import type { Question } from "../operate/update-server/index.js";
 
 /** A message between the copies of a user's daemon, or a request to one. It is a datagram on any network. */
 export interface DaemonPacket {
@@ -78,6 +79,7 @@ export type Packet =
   /** From update_engine to the update service, and the reply. */
   | { readonly kind: "omaha-request"; readonly id: number; readonly request: OmahaRequest }
   | { readonly kind: "omaha-response"; readonly id: number; readonly reply: OmahaReply }
+  | OperatorRequest
   | AgentRequest
   | AgentReply
   /** From etcd's discovery client to the discovery service, and the reply. */
@@ -94,6 +96,12 @@ export type Packet =
   | { readonly kind: "web-response"; readonly call: number; readonly status: number }
   /** A defect on one host that ends the same process on other hosts. */
   | { readonly kind: "poison"; readonly process: string; readonly code: number };
+
+/** An operator's change of the update service, as its web interface sends it. */
+export interface OperatorRequest {
+  readonly kind: "operator-request";
+  readonly question: Question<"change">;
+}
 
 /**
  * From Zincati to the update graph's server or the FleetLock server, and from Bottlerocket's updater to its update

@@ -26,4 +26,5 @@ export { BANDWIDTH } from "./os-images.js";
 export { ProcessTable } from "./processes.js";
 export { ImageRegistry } from "./registry.js";
 export { Services } from "./services.js";
+export { simulatedRelease } from "./update-changes.js";
 export type { World } from "./world.js";

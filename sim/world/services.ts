@@ -2,6 +2,7 @@ import {
   type AgentRequest,
   APP_ID,
   type HostEffect,
+  type OperatorRequest,
   type Packet,
   packetBytes,
 } from "../../core/host/index.js";
@@ -20,9 +21,9 @@ import {
   type RegistryState,
 } from "../../core/models/discovery/index.js";
 import {
+  type Group,
   type OmahaReply,
   type ServiceEffect,
-  type ServiceFact,
   type ServiceState,
   type ServiceStimulus,
   stateForHash,
@@ -37,6 +38,7 @@ import {
 import { type AgentServerFact, AgentServers, isForAgents } from "./agent-servers.js";
 import { OsImages } from "./os-images.js";
 import { serviceConfig } from "./update-config.js";
+import { SimulatedServer, type SimulatedServerFact } from "./update-server.js";
 import type { World } from "./world.js";
 
 /** Time that a service needs to process a request. */
@@ -59,14 +61,10 @@ interface PendingRequest {
   readonly stream: boolean;
 }
 
-/** Sees each step of the update service. It must not change the run. */
-interface UpdateWatcher {
-  before(stimulus: ServiceStimulus): void;
-  after(stimulus: ServiceStimulus, facts: readonly ServiceFact[]): void;
-}
-
-/** The update service and the discovery service. */
+/** The update service and the discovery service. The former is Nebraska, or with the profile `fixed` `orrery update-service`. */
 export class Services {
+  /** @internal Null if the scenario has Nebraska, or no update service. */
+  readonly server: SimulatedServer | null;
   readonly #world: World;
   readonly #update: ServiceState | null;
   /** For hosts of other OS families; null without any. */
@@ -78,12 +76,17 @@ export class Services {
   /** Pending requests, by the number that the service uses. */
   readonly #requests = new Map<number, PendingRequest>();
   #nextRequest = 1;
-  #watcher: UpdateWatcher | null = null;
 
   constructor(world: World) {
     this.#world = world;
     const { scenario } = world;
-    this.#update = scenario.update === null ? null : updateService.create(serviceConfig(scenario));
+    const { update, safeguards } = scenario;
+    this.server =
+      update !== null && safeguards.updateProfile === "fixed"
+        ? new SimulatedServer(scenario, this.#now(update.node), () => this.isUp("update"))
+        : null;
+    this.#update =
+      this.server?.state.service ?? (update && updateService.create(serviceConfig(scenario)));
     const application = this.#update?.applications.get(APP_ID);
     this.#agents =
       application === undefined || world.hosts.every(({ config }) => config.agent === undefined)
@@ -106,7 +109,8 @@ export class Services {
     const { downloads } = this.#images;
     const shared = downloads.length === 0 ? {} : { downloads };
     const agents = this.#agents === null ? {} : { agents: this.#agents.state() };
-    return { update, registry: this.#registry, ...shared, ...agents };
+    const server = this.server === null ? {} : { activity: this.server.state.activity };
+    return { update, registry: this.#registry, ...shared, ...agents, ...server };
   }
 
   /** Whether the scenario has this service and no outage affects it. */
@@ -137,6 +141,8 @@ export class Services {
       if (this.#outages.update > 0) return;
       const id = this.#note(from, packet.id);
       this.#stepUpdate({ kind: "omaha-request", id, request: packet.request }, cause);
+    } else if (service === "update" && packet.kind === "operator-request") {
+      this.#stepUpdate(packet, cause);
     } else if (service === "update" && isForAgents(packet)) {
       if (this.#outages.update === 0) this.#answerAgent(from, packet, cause);
     } else if (service === "discovery" && packet.kind === "discovery-request") {
@@ -170,17 +176,14 @@ export class Services {
     if (update === null || this.#update === null) return;
     // The age of the first releases counts from now on.
     const start = { kind: "timer", timer: "start" } as const;
-    updateService.step(this.#update, start, this.#now(update.node), { facts: [], effects: [] });
+    if (this.server !== null) this.#world.schedule(0, () => this.#stepUpdate(start, -1));
+    else
+      updateService.step(this.#update, start, this.#now(update.node), { facts: [], effects: [] });
   }
 
   /** Points a channel at a release. */
   publish(channel: string, version: string): void {
     this.order({ kind: "set-channel", appId: APP_ID, channelId: channel, packageId: version }, -1);
-  }
-
-  /** @internal Shows the steps of the update service to one watcher. */
-  watchUpdates(watcher: UpdateWatcher): void {
-    this.#watcher = watcher;
   }
 
   /** @internal Delivers an operator's stimulus to the update service, if the scenario has one. */
@@ -222,7 +225,7 @@ export class Services {
     const changed = changedPolicy(group.policy, change, scenario.hosts);
     const groupId = group.id;
     // Enabling updates also ends a halt, which leaves them enabled.
-    const isHalted = [...group.trials.values()].some(({ halted }) => halted !== null);
+    const isHalted = this.#isHalted(group);
     this.#stepUpdate({ kind: "set-policy", appId: APP_ID, groupId, policy: changed }, -1);
     if (change.enabled === true && isHalted) {
       this.#stepUpdate({ kind: "set-updates", appId: APP_ID, groupId, enabled: true }, -1);
@@ -235,21 +238,26 @@ export class Services {
     if (group !== undefined) this.setPolicy({ ...NO_CHANGE, enabled: false }, group);
   }
 
+  #isHalted({ id, trials }: Group): boolean {
+    if (this.server === null) return [...trials.values()].some(({ halted }) => halted !== null);
+    const { apps, rollouts } = this.server.state;
+    return rollouts.get(apps.get(APP_ID)?.groups.get(id)?.rollout ?? 0)?.status === "halted";
+  }
+
   #note(node: NodeIndex, id: number, stream = false): number {
     const number = this.#nextRequest++;
     this.#requests.set(number, { node, id, stream });
     return number;
   }
 
-  #stepUpdate(stimulus: ServiceStimulus, cause: number): void {
+  #stepUpdate(stimulus: ServiceStimulus | OperatorRequest, cause: number): void {
     const state = this.#update;
     const node = this.#world.scenario.update?.node;
     if (state === null || node === undefined) return;
-    const out: Outcome<ServiceFact, ServiceEffect> = { facts: [], effects: [] };
+    const out: Outcome<SimulatedServerFact, ServiceEffect> = { facts: [], effects: [] };
     const now = this.#now(node);
-    this.#watcher?.before(stimulus);
-    updateService.step(state, stimulus, now, out);
-    this.#watcher?.after(stimulus, out.facts);
+    if (this.server !== null) this.server.step(stimulus, now, out);
+    else if (stimulus.kind !== "operator-request") updateService.step(state, stimulus, now, out);
     // The log has times of the run, not of the service's clock.
     const offset = now - this.#world.at;
     const facts = out.facts.map((fact) =>
@@ -343,7 +351,7 @@ export class Services {
 
   #record(
     host: string,
-    facts: readonly (ServiceFact | AgentServerFact | RegistryFact)[],
+    facts: readonly (SimulatedServerFact | AgentServerFact | RegistryFact)[],
     cause: number,
   ): void {
     for (const fact of facts) {

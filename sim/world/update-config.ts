@@ -2,12 +2,12 @@ import { APP_ID } from "../../core/host/index.js";
 import type { ServiceConfig } from "../../core/models/update/index.js";
 import { type Scenario, servicePolicy, updateGroups } from "../scenario/index.js";
 
-/** Returns the configuration of a scenario's update service. */
+/** Returns the configuration of a scenario's update service, for Nebraska's model. */
 export function serviceConfig(scenario: Scenario): ServiceConfig {
   const { update, releases } = scenario;
   if (update === null) throw new Error("no update service in this scenario");
   return {
-    profile: scenario.safeguards.updateProfile ?? "faithful",
+    profile: "faithful",
     grantLatency: update.grantDelay ?? 0,
     epoch: 0,
     zones: scenario.timeZones ?? [],

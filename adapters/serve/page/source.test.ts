@@ -1,108 +1,15 @@
-import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { servedAgain } from "../../../bin/testing/again.js";
-import { INVARIANTS } from "../../../core/checks/cluster/index.js";
-import type { GroupView, ReleaseView } from "../../../core/dashboard/index.js";
+import { expect, test, vi } from "vitest";
 import { APP_ID as appId } from "../../../core/host/index.js";
-import { type LogRecord, MINUTE } from "../../../core/kernel/index.js";
+import { MINUTE } from "../../../core/kernel/index.js";
 import { runs } from "../../../core/kernel/testing/sample.js";
-import type { NebraskaPolicy } from "../../../core/models/update/index.js";
-import type { Change, RolloutAction } from "../../../core/operate/update-server/index.js";
-import { NO_FAULTS, parseScenario } from "../../../sim/index.js";
-import { withoutEnd } from "../cluster/cluster.js";
-import { Control } from "../cluster/control.js";
 import { CONTROL_COMMANDS } from "../cluster/control-help.js";
-import { ServedWorld } from "../cluster/world.js";
-import { SimulatedSource } from "./source.js";
-
-const shipped = (name: string): string =>
-  readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), "utf8");
-
-const small = (profile = "fixed", os = ""): string => `orrery: 1
-name: small
-duration: 1h
-safeguards: { update_profile: ${profile} }
-reboot: { strategy: reboot }
-hosts: [{ group: web, count: 4, os: { version: 1.0.0${os} } }]
-releases: [{ version: 1.0.0 }, { version: 2.0.0 }, { version: 3.0.0, defects: [{ kind: panic-on-boot }] }]
-update:
-  first_check: 10s..40s
-  check_every: 1m..2m
-  groups: { stable: { channel: stable, version: 1.0.0 }, other: { channel: beta, version: 2.0.0 } }
-`;
-
-/** Serves a scenario without ports, on a clock that the test moves. */
-function serve(text: string, hasPlanner = false) {
-  const parsed = parseScenario(text, { file: "test", invariants: Object.keys(INVARIANTS) });
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.diagnostics));
-  const scenario = withoutEnd(parsed.value);
-  const records: LogRecord[] = [];
-  const [ignore, forbidden] = [(): void => {}, (why?: unknown) => expect.unreachable(String(why))];
-  const world = new ServedWorld({
-    scenario,
-    seed: 1,
-    plan: NO_FAULTS,
-    speed: 0,
-    urlOf: String,
-    changed: ignore,
-    silenceChanged: ignore,
-    fleetChanged: ignore,
-    serviceChanged: ignore,
-    onError: forbidden,
-    failed: forbidden,
-    observer: { record: (record) => records.push(JSON.parse(JSON.stringify(record))) },
-  });
-  const control = new Control({ world, addressOf: String, saveLog: forbidden, stop: forbidden }, 1);
-  const source = new SimulatedSource(world, control);
-  const { simulation } = world;
-  if (!hasPlanner) source.close();
-  onTestFinished(() => source.close());
-  world.start();
-  const change = (what: Change) => source.change(what, "ada");
-  const group = () =>
-    source.overview().apps[0]?.groups.find(({ id }) => id === "stable") as GroupView;
-  const rollout = () => source.rollout(group().rollout ?? 0);
-  return {
-    source,
-    records,
-    change,
-    group,
-    rollout,
-    cluster: () => source.overview().cluster,
-    hosts: () => source.hosts({ offset: 0, limit: 100 }).hosts,
-    wait: (minutes: number) => simulation.advance(simulation.at + minutes * MINUTE),
-    publish: (releaseId: string | null) =>
-      change({ kind: "publish", appId, channelId: "stable", releaseId }),
-    steer: (action: RolloutAction) =>
-      change({ kind: "steer-rollout", rollout: group().rollout ?? 0, action }),
-    setPolicy: (rules: Partial<NebraskaPolicy>) =>
-      change({
-        kind: "put-group",
-        appId,
-        group: { ...group(), policy: { ...group().policy, ...rules } },
-      }),
-    add(id: string, version: string) {
-      const like = source.overview().apps[0]?.releases[0] as ReleaseView;
-      const release = { ...like, id, version, url: "", sizeBytes: 0 };
-      return change({ kind: "put-release", appId, release, isApproved: true });
-    },
-    /** No check has failed, and the log alone gives the same run. */
-    verify(): void {
-      simulation.advance(simulation.at);
-      expect(simulation.invariants.violations).toEqual([]);
-      expect(servedAgain(scenario, records, simulation.at)).toEqual({
-        records,
-        stateHash: simulation.stateHash(),
-      });
-    },
-  };
-}
+import { serve, shipped, small } from "./testing/served.js";
 
 test("in the demonstration a bad release halts, is aborted, and a new one reaches all hosts", async () => {
   const { source, records, wait, hosts, rollout, publish, steer, add, verify } = serve(
     shipped("update/groups"),
-    true,
+    { hasPlanner: true },
   );
   wait(9);
   expect(rollout()).toMatchObject({
@@ -130,10 +37,9 @@ test("in the demonstration a bad release halts, is aborted, and a new one reache
   await publish("mine");
   wait(20);
   expect(rollout()).toMatchObject({ version: "1021.0.0", status: "done", counts: { done: 10 } });
-  expect(records.map(({ data }) => data)).toContainEqual({
-    do: "mark",
-    label: "ada aborted the rollout of 1020.0.0 to stable",
-  });
+  expect(records.map(({ data }) => data)).toContainEqual(
+    expect.objectContaining({ event: "aborted", version: "1020.0.0", author: "ada" }),
+  );
   verify();
 });
 
@@ -160,9 +66,7 @@ test("the checks know that a failed canary does not end safe mode", async () => 
 });
 
 test("a pause also holds back hosts that don't report, and the page says that it leaves them out", async () => {
-  const { source, wait, publish, steer, cluster } = serve(
-    small("fixed", ", family: fedora-coreos"),
-  );
+  const { source, wait, publish, steer, cluster } = serve(small(", family: fedora-coreos"));
   expect(source.overview().problems).toEqual([expect.stringContaining("web-1 to web-4")]);
   await publish("2.0.0");
   await steer("pause");
@@ -212,42 +116,69 @@ const move = fc.oneof(
 // Catches a change or a view that touches the simulation without a record, and an order that the checks don't know.
 test("whatever an operator does, the checks hold and the log gives the same run", async () => {
   const moves = fc.array(fc.tuple(move, fc.nat(4)), { maxLength: 20, size: "max" });
-  const property = fc.asyncProperty(
-    fc.constantFrom("fixed", "faithful"),
-    moves,
-    async (profile, all) => {
-      const served = serve(small(profile));
-      await served.add("mine", "4.0.0");
-      for (const [next, pause] of all) {
-        if ("publish" in next) await served.publish(next.publish);
-        else if ("steer" in next) await served.steer(next.steer);
-        else if ("rules" in next) await served.setPolicy(next.rules);
-        else if ("words" in next) await served.source.control(next.words.split(" "));
-        else
-          await served.change({ kind: "put-group", appId, group: { ...served.group(), ...next } });
-        if (pause > 0) served.wait(pause);
-        for (const said of [...served.hosts(), served.rollout()])
-          expect(said?.sentence ?? "").not.toMatch(/undefined|null|NaN|the rule /);
-      }
-      served.verify();
-    },
-  );
+  const property = fc.asyncProperty(moves, async (all) => {
+    const served = serve(small());
+    await served.add("mine", "4.0.0");
+    for (const [next, pause] of all) {
+      if ("publish" in next) await served.publish(next.publish);
+      else if ("steer" in next) await served.steer(next.steer);
+      else if ("rules" in next) await served.setPolicy(next.rules);
+      else if ("words" in next) await served.source.control(next.words.split(" "));
+      else await served.change({ kind: "put-group", appId, group: { ...served.group(), ...next } });
+      if (pause > 0) served.wait(pause);
+      for (const said of [...served.hosts(), served.rollout()])
+        expect(said?.sentence ?? "").not.toMatch(/undefined|null|NaN|the rule /);
+    }
+    served.verify();
+  });
   await fc.assert(property, { numRuns: runs(30) });
 });
 
 test("changes that a simulation cannot make are refused, and leave no record", async () => {
-  const { change, add, group, setPolicy, records } = serve(small());
+  const { change, add, records } = serve(small());
   const results = [
-    await change({ kind: "delete-group", appId, groupId: "stable" }),
-    await change({ kind: "put-group", appId, group: { ...group(), id: "new" } }),
-    await change({ kind: "put-group", appId, group: { ...group(), track: "new" } }),
-    await add("3.0.0", "5.0.0"),
-    await add("twin", "3.0.0"),
+    await change({ kind: "delete-app", appId }),
+    await change({ kind: "delete-reboot-group", name: "default" }),
     await add("early", "5.0.0-rc.1"),
-    await setPolicy({ officeHours: true, timezone: "Mars/Olympus" }),
   ];
   expect(results.filter(({ ok }) => ok)).toEqual([]);
   expect(records.filter(({ type }) => type === "stimulus")).toEqual([]);
+});
+
+test("hosts are not silent while the service is down", async () => {
+  const { source, wait, publish, rollout } = serve(small());
+  wait(2);
+  await publish("2.0.0");
+  while (rollout()?.counts.updating !== 2) wait(0.05);
+  await source.control(["update-down", "--for", "3h"]);
+  wait(240);
+  expect(rollout()).toMatchObject({ status: "done", counts: { done: 4 } });
+  expect(rollout()?.activity.map(({ kind }) => kind)).not.toContain("rollout-halted");
+});
+
+test.each([
+  ["skip, version: 2.0.0", "1.0.0"],
+  ["pin, version: 1.0.0", "1.0.0"],
+  ["set-policy, enabled: false", "1.0.0"],
+  ["set-policy, waves: [{ at: 0m, share: 100% }], throttle: { over: 9h }", "2.0.0"],
+])("the service obeys a timeline that publishes 2.0.0 and then does %s", (entry, version) => {
+  const timeline = `[{ at: 1s, do: publish, version: 2.0.0 }, { at: 2s, do: ${entry} }]`;
+  const { wait, hosts, records } = serve(`${small()}timeline: ${timeline}`);
+  wait(20);
+  expect(hosts().map((host) => host.version)).toEqual(Array(4).fill(version));
+  expect(records.filter(({ kind }) => kind === "operator.done")).toEqual([]);
+});
+
+test("a timeline ends a halt by enabling updates, and the log has an order that the service refuses", async () => {
+  const { source, wait, change, publish, rollout, records } = serve(small());
+  await publish("3.0.0");
+  wait(15);
+  expect(rollout()?.status).toBe("halted");
+  await source.control(["set-policy", "enabled=true"]);
+  expect(rollout()?.status).toBe("running");
+  await change({ kind: "delete-release", appId, releaseId: "1.0.0" });
+  await source.control(["publish", "1.0.0"]);
+  expect(records.at(-1)?.data).toEqual({ what: "publish", result: 'There is no release "1.0.0".' });
 });
 
 test("the page has all commands of ctl but those that touch files or end the program", async () => {

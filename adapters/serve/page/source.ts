@@ -16,24 +16,20 @@ import {
   type VersionView,
   versionView,
 } from "../../../core/dashboard/index.js";
-import { APP_ID } from "../../../core/host/index.js";
 import { DAY, type Micros, SECOND } from "../../../core/kernel/index.js";
 import {
   type Change,
   type ChangeResult,
-  MIRRORED_CHANGES,
   type Refusal,
-  type ServerFact,
   type ServerState,
-  ServiceMirror,
   updateServer,
 } from "../../../core/operate/update-server/index.js";
 import { listNames } from "../../../core/view/index.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
 import { type Scenario, START, zoneTable } from "../../../sim/scenario/index.js";
 import type { Simulation } from "../../../sim/simulation/index.js";
-import { BANDWIDTH } from "../../../sim/world/index.js";
-import type { DashboardSource } from "../../protocols/web/index.js";
+import { BANDWIDTH, simulatedRelease } from "../../../sim/world/index.js";
+import { type DashboardSource, OPERATOR_CHANGES } from "../../protocols/web/index.js";
 import type { Control, ControlAnswer, ServedWorld } from "../cluster/index.js";
 import { clusterView } from "../cluster/index.js";
 
@@ -61,34 +57,61 @@ const COMMANDS: readonly string[] = [
   "registry-down",
 ];
 
+/** Simulated hosts belong to one application, and get their reboot slots from the scenario's lock servers. */
+const FIXED_BY_SCENARIO: readonly Change["kind"][] = [
+  "put-app",
+  "delete-app",
+  "put-reboot-group",
+  "delete-reboot-group",
+  "free-slot",
+];
+
+const CHANGES: readonly Change["kind"][] = OPERATOR_CHANGES.filter(
+  (kind) => !FIXED_BY_SCENARIO.includes(kind),
+);
+
 /** For so long, a time zone that an operator names has the right offsets. */
 const ZONE_SPAN: Micros = 366 * DAY;
 
-/** A served cluster, for the web interface. Create it before the time starts. Its instants are times of the run. */
+/** Returns a scenario whose update service is `orrery update-service`, because the web interface shows no other. */
+export function withOwnService(scenario: Scenario): Scenario {
+  if (scenario.update === null) return scenario;
+  return { ...scenario, safeguards: { ...scenario.safeguards, updateProfile: "fixed" } };
+}
+
+/** A served cluster, for the web interface. Its scenario comes from `withOwnService`. Its instants are times of the run. */
 export class SimulatedSource implements DashboardSource {
   readonly #world: ServedWorld;
   readonly #control: Control;
-  /** Null without an update service. */
-  readonly #mirror: ServiceMirror | null;
+  readonly #hasService: boolean;
+  /** Without an update service it is empty. */
   readonly #state: ServerState;
   readonly #forecaster: ServiceForecaster;
   /** What the service's clock shows when the run begins. */
   readonly #date: Micros;
   /** Rollouts whose band is being computed. */
   readonly #planned = new Set<number>();
+  /** The service's answer to its last change. */
+  #result: ChangeResult = { ok: true };
 
   constructor(world: ServedWorld, control: Control) {
-    const { scenario } = world.simulation;
+    const { scenario, services } = world.simulation;
+    const { server } = services;
     const { date = START } = scenario;
     this.#world = world;
     this.#control = control;
     this.#date = date;
     this.#forecaster = new ServiceForecaster(habitsOf(scenario));
-    this.#mirror = mirrorOf(world.simulation, date, (fact) => {
-      if (fact.kind === "server.rollout" && fact.event === "started")
-        queueMicrotask(() => void this.#plan(fact.rollout));
-    });
-    this.#state = this.#mirror?.state ?? updateServer.create({ profile: "fixed", epoch: 0 });
+    this.#hasService = server !== null;
+    this.#state = server?.state ?? updateServer.create({ profile: "fixed", epoch: 0 });
+    if (server === null) return;
+    server.watcher = (facts, answer) => {
+      if (answer !== undefined && "ok" in answer) this.#result = answer as ChangeResult;
+      for (const fact of facts) {
+        if (fact.kind === "server.rollout" && fact.event === "started")
+          queueMicrotask(() => void this.#plan(fact.rollout));
+      }
+    };
   }
 
   get #now(): Micros {
@@ -97,27 +120,24 @@ export class SimulatedSource implements DashboardSource {
 
   overview(): Overview {
     const { simulation } = this.#world;
-    this.#mirror?.tick();
     return {
       mode: "simulation",
       title: simulation.scenario.name,
-      changes: this.#mirror === null ? [] : MIRRORED_CHANGES,
-      hasForecasts: this.#mirror !== null,
-      problems: this.#mirror === null ? [] : problemsOf(simulation),
+      changes: this.#hasService ? CHANGES : [],
+      hasForecasts: this.#hasService,
+      problems: this.#hasService ? problemsOf(simulation) : [],
       ...serviceOverview(this.#state, this.#now, -this.#date),
       cluster: clusterView(this.#world, this.#control),
     };
   }
 
   rollout(id: number): RolloutView | null {
-    this.#mirror?.tick();
     // The first rollouts of a scenario begin before the service knows any host.
     void this.#plan(id);
     return rolloutView(this.#state, id, this.#now, -this.#date);
   }
 
   release(appId: string, version: string): VersionView | null {
-    this.#mirror?.tick();
     return versionView(this.#state, appId, version, this.#now, -this.#date);
   }
 
@@ -130,31 +150,15 @@ export class SimulatedSource implements DashboardSource {
   }
 
   host(appId: string, id: string): HostView | null {
-    const host = hostView(this.#state, appId, id, this.#now, -this.#date);
-    return (
-      host && { ...host, actions: host.actions.filter((kind) => MIRRORED_CHANGES.includes(kind)) }
-    );
+    return hostView(this.#state, appId, id, this.#now, -this.#date);
   }
 
-  async change(change: Change, author: string): Promise<ChangeResult> {
-    const mirror = this.#mirror;
-    if (mirror === null)
-      return { ok: false, problem: "invalid", message: "This scenario has no update service." };
-    const policy = change.kind === "put-group" ? change.group.policy : null;
-    const zone = policy?.officeHours ? zoneTable(policy.timezone, this.#now, ZONE_SPAN) : null;
-    const result = this.#world.atOnce((simulation) => {
-      const { activity } = mirror.state;
-      const last = activity.at(-1)?.id ?? 0;
-      const made = mirror.change({ change, author, ...(zone && { zone }) });
-      // The orders are for the service. These are for readers of the log.
-      for (const { text } of activity.filter(({ id }) => id > last))
-        simulation.intervene({
-          kind: "action",
-          action: { kind: "mark", label: `${author} ${text}` },
-        });
-      return made;
-    });
-    return result ?? { ok: false, problem: "conflict", message: "The cluster is not running." };
+  async change(asked: Change, author: string): Promise<ChangeResult> {
+    if (!this.#hasService) return invalid("This scenario has no update service.");
+    if (!CHANGES.includes(asked.kind))
+      return invalid(`The change ${asked.kind} is not possible in a simulation.`);
+    const change = asked.kind === "put-release" ? this.#withPayload(asked) : asked;
+    return "ok" in change ? change : this.#send(change, author);
   }
 
   forecast(question: ForecastQuestion, signal: AbortSignal): Promise<ForecastAnswer | Refusal> {
@@ -172,13 +176,47 @@ export class SimulatedSource implements DashboardSource {
     this.#forecaster.close();
   }
 
+  /** The log gets the change, so that the run can be repeated. */
+  #send(change: Change, author: string): ChangeResult {
+    const policy = change.kind === "put-group" ? change.group.policy : null;
+    const zone = policy?.officeHours ? zoneTable(policy.timezone, this.#now, ZONE_SPAN) : null;
+    // The service gets exactly what the log will give it again.
+    const question = JSON.parse(
+      JSON.stringify({ kind: "change", change, author, ...(zone && { zone }) }),
+    );
+    const result = this.#world.atOnce((simulation) => {
+      const host = simulation.scenario.update?.node;
+      if (host === undefined) throw new Error("no update service in this scenario");
+      simulation.intervene({
+        kind: "packet",
+        host,
+        packet: { kind: "operator-request", question },
+      });
+      return this.#result;
+    });
+    return result ?? { ok: false, problem: "conflict", message: "The cluster is not running." };
+  }
+
+  /** Simulated hosts download nothing real, so a release gets the size of the scenario's first one. */
+  #withPayload(change: Extract<Change, { kind: "put-release" }>): Change | Refusal {
+    const { id, version, description, channelsBlacklist } = change.release;
+    const [first] = this.#world.simulation.scenario.releases;
+    if (/[-+]/.test(version))
+      return invalid(
+        `Found the version ${JSON.stringify(version)}; expected only numbers in a simulation, such as ${first?.version}.`,
+      );
+    const release = simulatedRelease({ id, version, description, sizeBytes: first?.size ?? 1 });
+    return { ...change, release: { ...release, channelsBlacklist } };
+  }
+
   /** Gives a rollout its forecast band, if it has none. */
   async #plan(id: number): Promise<void> {
     const rollout = this.#state.rollouts.get(id);
     if (rollout?.band !== null || this.#planned.has(id)) return;
     if ((rollout.progress.at(-1)?.waiting ?? 0) === 0) return;
     this.#planned.add(id);
-    rollout.band = await this.#forecaster.band(this.#state, this.#now, id);
+    const band = await this.#forecaster.band(this.#state, this.#now, id);
+    if (band !== null) this.#send({ kind: "set-forecast", rollout: id, band }, "orrery");
     this.#planned.delete(id);
   }
 }
@@ -204,35 +242,7 @@ function habitsOf({
   };
 }
 
-function mirrorOf(
-  simulation: Simulation,
-  date: Micros,
-  push: (fact: ServerFact) => void,
-): ServiceMirror | null {
-  const { services, scenario } = simulation;
-  const app = services.update?.applications.get(APP_ID);
-  if (services.update === null || app === undefined) return null;
-  const bad = scenario.releases.filter(({ defects }) => defects.length > 0);
-  const mirror = new ServiceMirror({
-    service: services.update,
-    app,
-    name: "Simulated OS",
-    contacts: new Map(
-      scenario.hosts.map(({ machineId, name, address }) => [machineId, { alias: name, address }]),
-    ),
-    descriptions: new Map(
-      bad.map(({ version, defects }) => [
-        version,
-        `Bad in this scenario: ${defects.map(({ kind }) => kind).join(", ")}`,
-      ]),
-    ),
-    facts: { push },
-    now: () => date + simulation.at,
-    order: (stimulus) => simulation.intervene({ kind: "update", stimulus }),
-  });
-  services.watchUpdates(mirror);
-  return mirror;
-}
+const invalid = (message: string): Refusal => ({ ok: false, problem: "invalid", message });
 
 function problemsOf({ hosts, services }: Simulation): string[] {
   const unseen = hosts.filter(({ config }) => config.agent ?? config.agentless);

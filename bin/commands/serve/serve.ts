@@ -131,8 +131,14 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
   refusePrograms(asked, path);
   checkFlags(asked, flags);
   const plan = choosePlan(asked, flags.seed, flags);
-  const scenario = withoutEnd(asked);
-  const showsUpdates = flags.web === true && scenario.update !== null;
+  const page = flags.web === true ? await import("../../../adapters/serve/page/index.js") : null;
+  const scenario = withoutEnd(page?.withOwnService(asked) ?? asked);
+  const showsUpdates = page !== null && scenario.update !== null;
+  if (scenario.safeguards.updateProfile !== asked.safeguards.updateProfile) {
+    console.error(
+      "note: with --web, orrery update-service takes the place of Nebraska, as with update_profile=fixed",
+    );
+  }
   const speed =
     showsUpdates && command.getOptionValueSource("speed") === "default" ? WEB_SPEED : flags.speed;
   if ((asked.quietTime ?? "simulate") !== "simulate") {
@@ -251,9 +257,8 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
   if (listed.length > 0)
     console.log(`  etcdctl --endpoints ${listed.map(({ index }) => addressOf(index)).join(",")}`);
   console.log(`  ${commandLine("ctl", "--socket", socket, "status")}`);
-  if (flags.web === true) {
-    const { SimulatedSource } = await import("../../../adapters/serve/page/index.js");
-    await openDashboard(new SimulatedSource(world, control), flags).catch((error: unknown) => {
+  if (page !== null) {
+    await openDashboard(new page.SimulatedSource(world, control), flags).catch((error: unknown) => {
       if (!(error instanceof FlagError)) throw error;
       console.error(error.message);
       return stop(EXIT.badInput);

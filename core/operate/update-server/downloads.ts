@@ -24,7 +24,7 @@ export function followDownload(
 ): void {
   const isReported = ARRIVED.includes(history.findLast(({ status }) => status)?.status ?? null);
   const hasArrived = ARRIVED.includes(event.status) || event.status === "Complete";
-  if (isReported || step.isSimulated || !isFixed(step.state)) return;
+  if (isReported || !isFixed(step.state)) return;
   if (!hasArrived && !isFailedDownload(event)) return;
   const release = releaseOf(scope, event.version);
   if (release === undefined) return;

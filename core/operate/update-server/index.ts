@@ -1,5 +1,5 @@
 /**
- * The machine of `orrery update-service`. The simulator's `updateService` decides who may update. This machine runs it, and
+ * The machine of `orrery update-service`, for real and for simulated hosts. `updateService` decides who may update. This machine runs it, and
  * adds what a service for real hosts needs: names, approvals, authors, rollouts, histories, Zincati and reboot slots.
  *
  *     const state = updateServer.create({ profile: "fixed", epoch });
@@ -52,7 +52,6 @@ export type {
   ServerFact,
   ServerStimulus,
 } from "./messages.js";
-export { MIRRORED_CHANGES, ServiceMirror } from "./mirror.js";
 export { earlierStages, evidenceOf, holdOf, trierLimit } from "./promotion.js";
 export {
   dueResidents,

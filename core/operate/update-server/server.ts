@@ -14,7 +14,7 @@ import { spread, stopFloor } from "./stops.js";
 import { tick } from "./tick.js";
 import { answerGraph } from "./zincati.js";
 
-/** The update service for real hosts. It answers each question in the same step. */
+/** The update service. It answers each question in the same step. */
 export const updateServer: Machine<
   ServerConfig,
   ServerState,

@@ -200,7 +200,7 @@ export interface HostEvent {
 export type RolloutStatus = "running" | "paused" | "halted" | "done" | "aborted" | "replaced";
 
 /**
- * A halt rule, a series of failed `downloads`, `nodes` that are not ready, or the halt of the same release in an `other-group`. Simulated services also halt
+ * A halt rule, a series of failed `downloads`, `nodes` that are not ready, or the halt of the same release in an `other-group`. With the profile `faithful`, a service also halts
  * without rules: at the `first-failure`, or in safe mode after updates that `timed-out`.
  */
 export type HaltReason =

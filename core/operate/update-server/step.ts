@@ -25,11 +25,9 @@ export interface Step {
   order(stimulus: ServiceStimulus): void;
   /** The facts of a step that is only recalled from a log. Then no rule may decide anything. See `recall`. */
   readonly decided?: readonly ServerFact[];
-  /** The hosts are simulated, and download nothing real. */
-  readonly isSimulated?: true;
 }
 
-/** Begins a step of a real service. */
+/** Begins a step. */
 export function newStep(state: ServerState, now: Micros, facts: Sink<ServerFact>): Step {
   // The facts of an order are dropped, because the change reports the same with names and an author.
   const order = (ordered: ServiceStimulus): void =>

@@ -84,7 +84,7 @@ export function obeyStops(step: Step, scope: AppScope, author: string): void {
   }
 }
 
-/** Applies what one fact of a real service means for other groups. That may add facts. */
+/** Applies what one fact means for other groups. That may add facts. */
 export function spread(step: Step, fact: ServerFact): void {
   if (fact.kind === "server.update-failed") judgeFailure(step, fact);
   if (fact.kind !== "server.rollout" || fact.event !== "halted") return;

@@ -38,7 +38,7 @@ export interface Safeguards {
   /** Raft's CheckQuorum, for which etcd has no flag. The default depends on `etcd.version`. */
   readonly checkQuorum: boolean;
   readonly fleetProfile: FleetProfile;
-  /** Nebraska without its bugs. Absent for the real one. */
+  /** The update service is `orrery update-service`. Absent for Nebraska. */
   readonly updateProfile?: "fixed" | undefined;
   /** Maximum number of hosts that hold the reboot lock at once. */
   readonly maxReboots: number;

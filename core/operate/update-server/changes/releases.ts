@@ -34,12 +34,8 @@ function checkRelease(dialect: Dialect, release: ReleaseSpec): void {
 }
 
 /** Refuses a release whose offer update_engine would reject with error 34 (omaha_request_action.cc), which halts nothing. */
-export function checkUsable(
-  { decided, isSimulated }: Step,
-  { app }: AppScope,
-  spec: ReleaseSpec,
-): void {
-  if (app.dialect !== "flatcar" || isSimulated || decided !== undefined) return;
+export function checkUsable({ decided }: Step, { app }: AppScope, spec: ReleaseSpec): void {
+  if (app.dialect !== "flatcar" || decided !== undefined) return;
   const { version, filename, sizeBytes, sha256 } = spec;
   const lacks = [
     filename === "" && "the name of its file",

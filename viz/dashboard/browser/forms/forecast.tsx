@@ -35,20 +35,15 @@ function figure(
   );
 }
 
-const rowsOf = (
-  { foundAfter }: Assumptions,
-  isReal: boolean,
-): Record<string, (outlook: Outlook) => ReactNode> => ({
+const rowsOf = ({ foundAfter }: Assumptions): Record<string, (outlook: Outlook) => ReactNode> => ({
   "Done after": ({ done, band }) =>
     done ? figure(done, roughly) : <strong>{band.hosts === 0 ? "nothing to do" : "never"}</strong>,
   [`Get a bad release that is noticed after ${roughly(foundAfter)}`]: ({ exposed }) =>
     figure(exposed, hostsText, formatCount),
   "Get a failing release before it halts": ({ exposedUntilHalt: hosts }) =>
     hosts ? figure(hosts, hostsText, formatCount) : <strong>nothing halts it</strong>,
-  ...(isReal && {
-    "Get a release that kills hosts after their first check": ({ exposedUntilMissed: hosts }) =>
-      hosts ? figure(hosts, hostsText, formatCount) : <strong>nothing halts it</strong>,
-  }),
+  "Get a release that kills hosts after their first check": ({ exposedUntilMissed: hosts }) =>
+    hosts ? figure(hosts, hostsText, formatCount) : <strong>nothing halts it</strong>,
   "Limited by": ({ limits }) => limits.map((limit) => <p key={limit}>{limit}</p>),
 });
 
@@ -109,7 +104,7 @@ function Outlooks({
 }: {
   answer: ForecastAnswer;
 }): ReactNode {
-  const { now, mode } = useSession().overview;
+  const { now } = useSession().overview;
   const outlooks = [
     { name: "Present policy", colour: proposed ? "var(--c7)" : "var(--c0)", ...present },
     ...(proposed ? [{ name: "New policy", colour: "var(--c0)", ...proposed }] : []),
@@ -129,7 +124,7 @@ function Outlooks({
           </tr>
         </thead>
         <tbody>
-          {Object.entries(rowsOf(assumed, mode === "service")).map(([heading, cell]) => (
+          {Object.entries(rowsOf(assumed)).map(([heading, cell]) => (
             <tr key={heading}>
               <th scope="row">{heading}</th>
               {outlooks.map((outlook) => (

@@ -9,7 +9,6 @@ import { addressOf } from "../address.js";
 import { Dialog } from "../parts/dialog.js";
 import { Choice, Field, newId, textIn } from "../parts/fields.js";
 import { Notice } from "../parts/layout.js";
-import { useSession } from "../session.js";
 import { channelName, versionOf } from "../words.js";
 import { Forecast } from "./forecast.js";
 
@@ -36,7 +35,6 @@ interface GroupProps {
 
 /** A group gets its processor from its channel, and matches no host without one. So a new group needs a channel. */
 export function GroupDialog({ app, group, wanted }: GroupProps): ReactNode {
-  const isReal = useSession().overview.mode === "service";
   const [id] = useState(group?.id ?? newId);
   const fitting = app.channels.filter(
     ({ arch }) => arch === "all" || arch === (wanted?.arch ?? arch),
@@ -51,7 +49,7 @@ export function GroupDialog({ app, group, wanted }: GroupProps): ReactNode {
   const channelId = chosen ?? (group ? group.channelId : suggested?.id) ?? "";
   const version = versionOf(app, channels.find((channel) => channel.id === channelId)?.releaseId);
   const starts = version !== undefined && channelId !== group?.channelId;
-  const mayHaveNone = group !== undefined && isReal;
+  const mayHaveNone = group !== undefined;
   const changes = (form: FormData): Change[] => [
     ...(added && added.id === channelId
       ? [{ kind: "put-channel", appId: app.id, channel: added, releaseId: null } as const]
@@ -85,7 +83,7 @@ export function GroupDialog({ app, group, wanted }: GroupProps): ReactNode {
         label="Track"
         name="track"
         required={!group}
-        readOnly={wanted !== undefined || !isReal}
+        readOnly={wanted !== undefined}
         defaultValue={group?.track ?? wanted?.track}
         hint="What its hosts send as GROUP, or as their stream."
       />

@@ -33,7 +33,7 @@ export function EditPolicy(props: PolicyProps): ReactNode {
 }
 
 function PolicyDialog({ appId, group, version }: PolicyProps): ReactNode {
-  const { can, overview } = useSession();
+  const { can } = useSession();
   const [initial] = useState(group.policy);
   /** A text says what is wrong with the form. */
   const [draft, setDraft] = useState<NebraskaPolicy | string>();
@@ -82,7 +82,7 @@ function PolicyDialog({ appId, group, version }: PolicyProps): ReactNode {
           <Order policy={initial} onEdit={onEdit} />
           <Limits policy={initial} />
           <HaltRules policy={initial} />
-          {overview.mode === "service" && <Promotion policy={initial} />}
+          <Promotion policy={initial} />
           <OfficeHours policy={initial} />
         </fieldset>
         <div className="panel">
@@ -235,7 +235,6 @@ function HaltRules({ policy }: { policy: NebraskaPolicy }): ReactNode {
   );
 }
 
-/** A simulated service knows none of these. */
 function Promotion({ policy }: { policy: NebraskaPolicy }): ReactNode {
   return (
     <>

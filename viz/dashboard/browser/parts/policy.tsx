@@ -2,15 +2,12 @@ import type { ReactNode } from "react";
 import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/models/update/index.js";
 import { needsSlowStart, soakOf } from "../../../../core/operate/update-server/index.js";
 import { counted, exactDuration } from "../../../../core/view/index.js";
-import { useSession } from "../session.js";
 import { hostsText, shareText } from "../words.js";
 import { Badge, Facts } from "./layout.js";
 
 /** A policy in words. */
 export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
   const { waves, throttle, halt = {}, maxUpdatesPerPeriod: max } = policy;
-  const isReal = useSession().overview.mode === "service";
-  const isExposed = isReal && needsSlowStart(policy);
   const rules = [
     halt.failures !== undefined && counted(halt.failures, "failed host"),
     halt.rate !== undefined && `${shareText(halt.rate)} failed updates`,
@@ -33,7 +30,7 @@ export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
           max < UNCOUNTED_UPDATES
             ? `at most ${hostsText(max)} at a time and per ${exactDuration(policy.periodInterval)}`
             : "no limit",
-        "Slow start": isExposed ? (
+        "Slow start": needsSlowStart(policy) ? (
           <>
             <Badge tone="warn">recommended</Badge> All hosts have a release before one is missed.
           </>
@@ -44,14 +41,13 @@ export function PolicyFacts({ policy }: { policy: NebraskaPolicy }): ReactNode {
         "Update timeout": exactDuration(policy.updateTimeout),
         "Safe mode": policy.safeMode && "one host at a time until the release has worked",
         Stage: policy.stage,
-        "Soak time": soakOf(policy)
-          ? exactDuration(soakOf(policy))
-          : isReal && (
-              <>
-                <Badge tone="warn">recommended</Badge> A release that fails late can reach every
-                host.
-              </>
-            ),
+        "Soak time": soakOf(policy) ? (
+          exactDuration(soakOf(policy))
+        ) : (
+          <>
+            <Badge tone="warn">recommended</Badge> A release that fails late can reach every host.
+          </>
+        ),
         "Silent hosts": policy.keepsPlaces && "keep their places",
         "Office hours":
           policy.officeHours && `Monday to Friday, 9:00 to 17:00 (${policy.timezone})`,

@@ -38,10 +38,9 @@ export function Strays({ strays }: { strays: readonly StrayView[] }): ReactNode 
 }
 
 function Fix({ stray }: { stray: StrayView }): ReactNode {
-  const { apps, mode } = useSession().overview;
+  const { apps } = useSession().overview;
   const { reason, appId, track, arch } = stray;
   const app = apps.find(({ id }) => id === appId);
-  if (mode !== "service") return null;
   if (reason === "full")
     return (
       <a href={addressOf("hosts", { sort: "heardAt", silentHours: 2 })}>

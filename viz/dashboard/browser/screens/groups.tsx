@@ -59,7 +59,7 @@ export function GroupCard({ app, group }: { app: AppView; group: GroupView }): R
 }
 
 export function GroupsScreen(): ReactNode {
-  const { apps, mode, strays } = useSession().overview;
+  const { apps, strays } = useSession().overview;
   const unmatched = strays.filter(({ reason }) => reason === undefined);
   return (
     <>
@@ -83,11 +83,9 @@ export function GroupsScreen(): ReactNode {
           key={app.id}
           title={app.name}
           actions={
-            mode === "service" && (
-              <Opener label="Add group" about={`to ${app.name}`} needs="put-group">
-                <GroupDialog app={app} />
-              </Opener>
-            )
+            <Opener label="Add group" about={`to ${app.name}`} needs="put-group">
+              <GroupDialog app={app} />
+            </Opener>
           }
         >
           <Table
@@ -159,7 +157,7 @@ export function GroupScreen(): ReactNode {
         <p className="answer">{summary(app, group)}.</p>
         <p className="faint">{group.description}</p>
       </Heading>
-      {group.channelId === null && mode === "service" && (
+      {group.channelId === null && mode !== "driver" && (
         <Notice tone="warn">
           The group has no channel, so no host's request matches it. Edit the group, and choose one.
         </Notice>

@@ -126,7 +126,7 @@ function Filters({ platforms }: { platforms: readonly string[] }): ReactNode {
             "platform",
             platforms.map((one) => [one, one]),
           )}
-        {mode === "service" &&
+        {mode !== "driver" &&
           choice("Silent for", "silentHours", [
             ["2", "2 hours or more"],
             ["24", "a day or more"],

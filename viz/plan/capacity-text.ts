@@ -359,7 +359,7 @@ function neededRows({ hosts, mostOfOthers }: NonNullable<Rolling["needed"]>): Ro
     .map((batch) => `${names(batch.hosts)} cannot be taken down: ${harmText(batch)}`);
   const more = hosts.slice(BATCHES_SHOWN).flatMap((batch) => batch.hosts);
   if (more.length > 0) lines.push(`${namesText(more)} cannot be taken down either`);
-  if (mostOfOthers > 0) lines.push(`of the others, ${counted(mostOfOthers, "host")} at once`);
+  if (mostOfOthers > 0) lines.push(`${mostOfOthers} of the other hosts can be down at once`);
   return lines.map((line) => ["update", line]);
 }
 
@@ -381,7 +381,7 @@ function fewestText({ fewest, hosts, resources }: CapacityForecast): string {
   // The rows below show what limits the pods' requests, but nothing else.
   const isEvident = bound === fewest.hosts && resources.some(({ name }) => name === resource);
   if (resource === null || isEvident || bound < 2) return text;
-  return `${text}; fewer than ${bound} never are (${printable(resource)})`;
+  return `${text}; at least ${bound} are needed for ${printable(resource)}`;
 }
 
 function strandedText({ resources, stranded }: CapacityForecast): string {

@@ -145,7 +145,7 @@ describe("an update is a drain", () => {
     "the host of the only replica with %j is named",
     async (spec) => {
       expect(await text("--down 1", hosts(3), templated(spec))).toMatch(
-        /^Failed \(update\).*\nA rolling update cannot take n1: ReplicaSet shop\/db would be down.*of the others, 2 hosts at once/s,
+        /^Failed \(update\).*\nA rolling update cannot take n1: ReplicaSet shop\/db would be down.*2 of the other hosts can be down at once/s,
       );
     },
   );

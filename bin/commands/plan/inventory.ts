@@ -19,6 +19,7 @@ import { quoteWord } from "../../../core/models/shell/index.js";
 import { failedIn, readDuration } from "../../../sim/scenario/index.js";
 import { type ReadingFlags, readingOf, readingOptions } from "../../flags/inventory.js";
 import { readServiceAccount } from "../../flags/service-account.js";
+import { asTyped } from "../../input/samples.js";
 import { keepInput } from "../../output/index.js";
 import { liveScreen } from "../../terminal/live-screen.js";
 import { packageVersion } from "../../terminal/package.js";
@@ -88,7 +89,7 @@ export function originRows(
 ): (readonly [name: string, text: string])[] {
   const workload = flags.workload === undefined ? [] : [flags.workload];
   return [
-    ["inventory", inventoryName([...paths, ...workload], flags)],
+    ["inventory", inventoryName([...paths, ...workload].map(asTyped), flags)],
     [
       "command",
       ["orrery", ...process.argv.slice(2).map(withoutCredential).map(quoteWord)].join(" "),

@@ -226,7 +226,7 @@ describe("capacity", () => {
   test("holds with replicas elsewhere, and needs a host for each", async () => {
     const { code } = await run(LOSE, THREE, NOTES);
     expect((await run("capacity", THREE, NOTES)).text).toContain(
-      "3 of 3 hosts are enough for the pods; fewer than 3 never are (the replicas of shop/notes)",
+      "3 of 3 hosts are enough for the pods; at least 3 are needed for the replicas of shop/notes",
     );
     expect(code).toBe(0);
   });

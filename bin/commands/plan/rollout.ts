@@ -27,6 +27,7 @@ import {
 import { rolloutPage, rolloutText } from "../../../viz/plan/index.js";
 import { readMeasured } from "../../flags/durations.js";
 import { wholeNumber } from "../../flags/option-table.js";
+import { asTyped } from "../../input/samples.js";
 import { declareOutputs, saveOutput } from "../../output/index.js";
 import { type DataFlags, formatOption, printData } from "../../terminal/data.js";
 import { conclude } from "../../terminal/exit.js";
@@ -39,6 +40,7 @@ import {
   inventoryName,
   inventoryOptions,
   openInventory,
+  withoutCredential,
 } from "./inventory.js";
 import { addLimit, LIMITS_HELP } from "./limits.js";
 import { BUILT_IN_POLICIES, type NamedPolicy, openPolicies } from "./policies.js";
@@ -249,7 +251,7 @@ async function rollout(paths: string[], flags: RolloutFlags, command: Command): 
   const judgement = judgeProperties(properties, flags.accept);
   if (flags.html !== undefined) {
     const origin = {
-      inventory: inventoryName(paths, flags),
+      inventory: inventoryName(paths.map(asTyped), flags),
       command: commandText(command.parent?.args ?? []),
       version: packageVersion(),
     };
@@ -299,7 +301,7 @@ function refuseUnusedTimes(
 /** Without `--html`, so that the page doesn't depend on its own name. */
 function commandText(words: readonly string[]): string {
   const kept = words.filter((word, i) => !/^--html(=|$)/.test(word) && words[i - 1] !== "--html");
-  return ["orrery", "plan", ...kept.map(quoteWord)].join(" ");
+  return ["orrery", "plan", ...kept.map(asTyped).map(withoutCredential).map(quoteWord)].join(" ");
 }
 
 /** Returns the fastest values within the limits; null if nobody asked, or there are none. */

@@ -42,7 +42,7 @@ test("an overflow leaves open whether the pods of a drain have a place", async (
 test("the fewest hosts hold what the pods use", async () => {
   const { text } = await run("capacity", ...HEAVY);
   expect(text).toContain(
-    "3 of 3 hosts are enough for the pods; fewer than 3 never are (the memory in use)",
+    "3 of 3 hosts are enough for the pods; at least 3 are needed for the memory in use",
   );
   expect(text).toContain(
     `18Gi of 24Gi of memory is used, and 0 is requested (one sample of ${AT})`,

@@ -4,7 +4,7 @@ import type {
   DomainLosses,
   Unplaced,
 } from "../../../core/operate/capacity/index.js";
-import { counted, namesText, propertyRows } from "../../../core/view/index.js";
+import { counted, namesText, plural, propertyRows } from "../../../core/view/index.js";
 import { type Html, page, plain, tag } from "../../page/index.js";
 import { capacityRows, capacityTitle, misfitRows, remarksOn } from "../capacity-text.js";
 import { capacityVerdict } from "../capacity-verdict.js";
@@ -13,6 +13,7 @@ import { why } from "../loss-text.js";
 import { poolCells } from "../sizing-text.js";
 import { hostUse, partsKey } from "./host-use.js";
 import { note, rowsList } from "./rows.js";
+import { table } from "./table.js";
 
 type Row = readonly [name: string, text: string];
 
@@ -23,14 +24,15 @@ export function capacityPage(
   origin: readonly Row[] = [],
 ): Html {
   const { hosts, losses } = forecast;
-  const known = losses.filter((each) => each.losses.length > 0);
+  const known = losses.filter((each) => each.losses.length > 0 && forecast.pods > 0);
+  const answer = capacityTitle(forecast);
   return page({
     title: capacityVerdict(forecast, judgement),
     lead:
-      tag("p", { class: "answer" }, plain(capacityTitle(forecast))) +
+      tag("p", { class: "answer" }, plain(answer)) +
       rowsList([
         ...propertyRows(judgement),
-        ...capacityRows(forecast, judgement.properties),
+        ...capacityRows(forecast, judgement.properties).filter(([, text]) => text !== answer),
         ...origin,
       ]),
     sections: [
@@ -44,7 +46,7 @@ export function capacityPage(
             },
             {
               id: "pools",
-              title: "Requested of allocatable, by pool and zone",
+              title: "Requests by pool and zone",
               body: poolTable(forecast),
             },
           ]),
@@ -59,10 +61,15 @@ export function capacityPage(
 }
 
 function poolTable(forecast: CapacityForecast): Html {
-  const rows = poolCells(forecast).map((cells, i) =>
-    tag("tr", {}, ...cells.map((cell) => tag(i === 0 ? "th" : "td", {}, plain(cell)))),
+  const [heads = [], ...rows] = poolCells(forecast);
+  // On a phone the first cell stands alone, without its heading.
+  const named = ([first = "", ...others]: readonly string[]): string[] => [
+    heads[0] === "hosts" ? counted(Number(first), "host") : `${heads[0]} ${first}`,
+    ...others,
+  ];
+  return (
+    note("What the pods request, of all that the hosts offer to pods.") + table(heads, rows, named)
   );
-  return tag("table", {}, ...rows);
 }
 
 /** So many rows of one list are shown, and so many names in each. */
@@ -78,7 +85,9 @@ function podRows({ losses, resize, rolling, waiting }: CapacityForecast): Row[] 
   const homeless = (unplaced: Unplaced): string[] =>
     unplaced.pods.length === 0
       ? []
-      : [`no place (${why(unplaced)}): ${namesText(unplaced.pods, NAMES_MAX)}`];
+      : [
+          `${namesText(unplaced.pods, NAMES_MAX)} ${plural(unplaced.pods.length, "has", "have")} no place: ${why(unplaced)}`,
+        ];
   const rows = (name: string, lines: readonly string[]): Row[] => lines.map((line) => [name, line]);
   const worst = rolling?.worst;
   return [
@@ -114,10 +123,8 @@ function lossBars({ domain, losses }: DomainLosses): Html {
   const bad = losses.filter(({ unplaced }) => unplaced.pods.length > 0);
   if (bad.length === 0) {
     const isPlain = losses.every((loss) => remarksOn(loss).length === 0);
-    const text = isPlain
-      ? `All listed pods have another place, whichever ${domain} is lost.`
-      : "Some losses have other consequences: see the pods by name.";
-    return `${title}${note(text)}`;
+    const others = isPlain ? "" : ' The section "Pods by name" has the other consequences.';
+    return `${title}${note(`Each listed pod has another place, whichever ${domain} is lost.${others}`)}`;
   }
   const most = Math.max(...bad.map(({ moved }) => moved));
   const share = (pods: number): string => `width:${((pods / most) * 100).toFixed(1)}%`;
@@ -134,11 +141,15 @@ function lossBars({ domain, losses }: DomainLosses): Html {
       tag("span", {}, plain(`${unplaced.pods.length} of ${counted(moved, "pod")}`)),
     ]);
   const more = bad.length - LOSSES_MAX;
+  const harmless = losses.length - bad.length;
   const others = [
-    ...(more > 0 ? [`${more} more leave pods without a place.`] : []),
-    ...(losses.length > bad.length
-      ? [`${losses.length - bad.length} leave none without one.`]
+    ...(more > 0 ? [`Pods also lack a place without ${counted(more, `other ${domain}`)}.`] : []),
+    ...(harmless > 0
+      ? [
+          `Each pod has a place without ${harmless === 1 ? `the remaining ${domain}` : `any one of the remaining ${harmless} ${domain}s`}.`,
+        ]
       : []),
   ];
-  return `${title}${tag("div", { class: "bars" }, ...rows)}${others.map(note).join("")}`;
+  const key = note(`The pods that have no place, of all that must leave the ${domain}.`);
+  return `${title}${key}${tag("div", { class: "bars" }, ...rows)}${others.map(note).join("")}`;
 }

@@ -1,9 +1,11 @@
 import { scaleLinear } from "d3";
 import type { Micros } from "../../../core/kernel/index.js";
 import type { Example, Quorum, RolloutForecast } from "../../../core/operate/plan/index.js";
+import { counted, plural } from "../../../core/view/index.js";
 import { type Html, PLOT_WIDTH, plain, plot, tag, timeTicks } from "../../page/index.js";
 import { element } from "../../pictures/index.js";
 import { rangeText, spanWords } from "../rollout-text.js";
+import { percent } from "../verdict-text.js";
 import { limitKey, limitLine } from "./limit.js";
 import { hostTicks } from "./states.js";
 
@@ -68,7 +70,9 @@ export function zoneBars({ away }: RolloutForecast): Html {
   if (away.zones.length === 0) {
     return tag("p", { class: "faint" }, "The inventory names no zones.");
   }
-  const zones = [...away.zones].sort((a, b) => b.most.middle - a.most.middle);
+  const zones = [...away.zones].sort(
+    (a, b) => b.most.high - a.most.high || b.most.middle - a.most.middle,
+  );
   const most = Math.max(1, away.most.high);
   const share = (hosts: number): string => `${((hosts / most) * 100).toFixed(1)}%`;
   const rows = zones
@@ -90,17 +94,21 @@ export function zoneBars({ away }: RolloutForecast): Html {
 
 const MEMBERS_MAX = 15;
 
-/** Draws the members of etcd at the worst moment: those that are up against those that are needed. */
-export function quorumPicture({ margin, marginZero, members, needed }: Quorum): Html {
-  const up = needed + margin.middle;
-  const isLost = up < needed;
+/** Draws the members of etcd that are up against those that are needed, at the worst moment of the runs that go worst. */
+export function quorumPicture({ lostPpm, margin, marginZero, members, needed }: Quorum): Html {
+  const isLost = lostPpm > 0;
+  // The range of the margin leaves out a loss in fewer than 5 % of the runs.
+  const up = isLost ? needed - 1 : needed + margin.low;
   const dots = Array.from({ length: Math.min(members, MEMBERS_MAX) }, (_, i) => {
     const colour = i < up ? "var(--new)" : i < needed ? "var(--bad)" : "var(--old)";
     return tag("b", { style: `background:${colour}` });
   });
-  const words = `${Math.max(0, up)} of ${members} members are up at the worst moment, ${needed} are needed.`;
+  const state = `${up} of ${counted(members, "member")} ${plural(up, "is", "are")} up at the worst moment, and a quorum needs ${needed}.`;
+  const words = isLost
+    ? `Etcd loses its quorum in ${percent(lostPpm)} of the runs. Then ${up === 0 ? "" : "at most "}${state}`
+    : state;
   const zero =
-    marginZero.middle === 0
+    isLost || marginZero.middle === 0
       ? ""
       : ` For ${spanWords(marginZero.middle)} no further member may fail.`;
   return tag(
@@ -109,6 +117,6 @@ export function quorumPicture({ margin, marginZero, members, needed }: Quorum): 
     ...dots,
     " ",
     tag("span", { class: isLost ? "bad" : undefined }, plain(words)),
-    plain(isLost ? "" : zero),
+    plain(zero),
   );
 }

@@ -10,6 +10,9 @@ const HEIGHT = 130;
 /** Narrower hosts are drawn together. */
 const COLUMNS = 300;
 
+/** So many of the fullest hosts are named. */
+const NAMED_MAX = 12;
+
 /** Parts of a host's capacity, from 0 to 1. */
 interface Use {
   readonly used: number;
@@ -29,24 +32,47 @@ export function partsKey(): Html {
 export function hostUse({ hosts, resources, stranded }: CapacityForecast): Html {
   return resources
     .flatMap(({ name, unit }, i) => {
-      const uses = hosts.flatMap(({ capacity, stranded: lost, used }): Use[] => {
+      const uses = hosts.flatMap(({ capacity, name: host, stranded: lost, used }) => {
         const all = capacity[i] ?? 0;
-        return all === 0 ? [] : [{ used: (used[i] ?? 0) / all, stranded: (lost[i] ?? 0) / all }];
+        return all === 0
+          ? []
+          : { host, used: (used[i] ?? 0) / all, stranded: (lost[i] ?? 0) / all };
       });
       if (uses.length === 0 || name === "pods") return [];
+      uses.sort((a, b) => b.used - a.used || b.stranded - a.stranded);
       const sum = stranded[i];
       const write = (amount: number): string => amountText(amount, unit);
       const words =
         sum === undefined
           ? ""
-          : `${write(sum.free)} of ${write(sum.capacity)} are free, ${write(sum.stranded)} of it stranded.`;
-      return [tag("h3", {}, plain(name)), note(words), resourcePlot(name, uses)];
+          : `Free: ${write(sum.free)} of ${write(sum.capacity)}${name === "cpu" ? " cores" : ""}. Stranded: ${sum.stranded === 0 ? "none" : write(sum.stranded)}.`;
+      const all =
+        uses.length > NAMED_MAX
+          ? resourcePlot(name, uses) + note(`The ${NAMED_MAX} fullest hosts:`)
+          : "";
+      const named = tag("div", { class: "bars" }, ...uses.slice(0, NAMED_MAX).flatMap(hostBar));
+      return [tag("h3", {}, plain(name)), note(words), all, named];
     })
     .join("");
 }
 
-function resourcePlot(resource: string, uses: readonly Use[]): Html {
-  const sorted = [...uses].sort((a, b) => b.used - a.used || b.stranded - a.stranded);
+function hostBar({ host, stranded, used }: Use & { readonly host: string }): Html[] {
+  const part = (share: number, colour: string): Html =>
+    tag("b", { style: `width:${(100 * Math.min(1, share)).toFixed(1)}%;background:${colour}` });
+  const parts = [
+    part(1, COLOURS.free),
+    part(used + stranded, COLOURS.stranded),
+    part(used, COLOURS.used),
+  ];
+  return [
+    tag("span", {}, plain(host)),
+    tag("div", { class: "bar" }, ...parts),
+    tag("span", {}, `${Math.round(100 * used)} % used`),
+  ];
+}
+
+/** @param sorted - the fullest first */
+function resourcePlot(resource: string, sorted: readonly Use[]): Html {
   const columns = together(sorted);
   const width = PLOT_WIDTH / columns.length;
   const points = [...columns, columns.at(-1) ?? { used: 0, stranded: 0 }];

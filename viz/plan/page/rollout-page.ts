@@ -142,7 +142,9 @@ function policyPictures(forecast: RolloutForecast, i: number): Html {
     note(`In the run of seed ${seed}, one of ${futures}.${before}`),
     heatMap(forecast, end),
     tag("h3", {}, "Hosts down at the same time"),
-    note("Over time in the same run, then the most in each zone in all runs."),
+    note(
+      "Over time in the same run, so other runs may have more. Then the most in each zone: a bar is the median of all runs, and its thin line spans 90 % of them.",
+    ),
     downPlot(forecast, end),
     zoneBars(forecast),
     quorum === null ? "" : `${tag("h3", {}, "Members of etcd")}${quorumPicture(quorum)}`,

@@ -1,11 +1,9 @@
 import type { Micros } from "../../../core/kernel/index.js";
 import type { RolloutForecast } from "../../../core/operate/plan/index.js";
-import { type Html, plain, tag } from "../../page/index.js";
+import { type Html, tag } from "../../page/index.js";
 import { percent, TROUBLES, whyText } from "../verdict-text.js";
 import { note } from "./rows.js";
-
-/** More rows make a page too large to attach. */
-const ROWS_MAX = 1_000;
+import { table } from "./table.js";
 
 /** Lists the pods that block a drain, have no place or are lost; "" if there are none. */
 export function troublesTable({ hangs, troubles }: RolloutForecast): Html {
@@ -13,7 +11,7 @@ export function troublesTable({ hangs, troubles }: RolloutForecast): Html {
     pods.map((each) => [host, TROUBLES[kind], percent(ppm), each.pod, whyText(each)]),
   );
   if (rows.length === 0) return "";
-  const heads = ["Host", "Drain", "Futures", "Pod", "Why"];
+  const heads = ["Host", "Drain", "Runs", "Pod", "Why"];
   return `${tag("h3", {}, "Pods that block or have no place")}${table(heads, rows, (row) => row)}`;
 }
 
@@ -45,22 +43,4 @@ export function scheduleTable(forecast: RolloutForecast): Html {
   ]);
   const about = `Times are in ${timezone}, and those of seed ${example.seed}, one of ${futures} runs.`;
   return `${tag("h3", {}, "Schedule")}${note(about)}${rows}`;
-}
-
-function table<Row>(
-  heads: readonly string[],
-  rows: readonly Row[],
-  cellsOf: (row: Row) => readonly string[],
-): Html {
-  const head = tag("tr", {}, ...heads.map((name) => tag("th", { scope: "col" }, name)));
-  const body = rows.slice(0, ROWS_MAX).map((row) => {
-    const [first = "", ...others] = cellsOf(row);
-    const cells = others.map((cell, i) =>
-      tag("td", { "data-label": heads[i + 1] }, tag("span", {}, plain(cell))),
-    );
-    return tag("tr", {}, tag("th", { scope: "row" }, plain(first)), ...cells);
-  });
-  const more = rows.length - ROWS_MAX;
-  const rest = more > 0 ? note(`The output of --json has ${more} more.`) : "";
-  return `${tag("table", { class: "wordy" }, tag("thead", {}, head), tag("tbody", {}, ...body))}${rest}`;
 }

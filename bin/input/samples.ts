@@ -134,7 +134,13 @@ export function packagedCopies(path: string): string[] {
 const typed = new Map<string, string>();
 
 /** Undoes `withSample`, so that output has the word that the user typed. */
-export const asTyped = (word: string): string => typed.get(word) ?? word;
+export function asTyped(word: string): string {
+  for (const [path, name] of typed) {
+    if (word.startsWith(path) && /^(?:$|[@#/])/.test(word.slice(path.length)))
+      return name + word.slice(path.length);
+  }
+  return word;
+}
 
 /** Replaces the name of a sample in a word of the command line. Other words stay, since `sample:1` may be an image or a host. */
 export function withSample(word: string, warn: (text: string) => void = console.error): string {

@@ -5,7 +5,10 @@
 export interface Browser {
   readonly document: PageElement;
   readonly location: { hash: string; replace(address: string): void };
-  readonly history: { replaceState(state: null, unused: "", address: string): void };
+  readonly history: {
+    readonly state: unknown;
+    replaceState(state: string | null, unused: "", address: string): void;
+  };
   addEventListener(
     type: "hashchange" | "keydown" | "resize" | "beforeprint" | "afterprint",
     listener: (event: PageEvent) => void,

@@ -6,6 +6,8 @@ export interface ReportContext {
   readonly notes?: readonly { readonly seq: number; readonly text: string }[];
   /** Path of the log. */
   readonly path?: string;
+  /** The options with which real logs were read. Another command needs them to find the same records. */
+  readonly readWith?: readonly string[];
   /** Real time that the run took, in µs. */
   readonly wall?: Micros;
   /** Checksum of the last line of the log, which depends on all lines. */

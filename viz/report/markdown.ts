@@ -15,7 +15,7 @@ import type { Timeline } from "../analysis/timeline/index.js";
 import { clockText, datedText, dayText, startOf } from "./clock.js";
 import type { ReportContext } from "./data.js";
 import { noteSubject } from "./notes.js";
-import { reportOf } from "./report.js";
+import { reportOf, titleOf } from "./report.js";
 import { serviceLists } from "./service.js";
 
 /** Problems and faults before the others are only counted. */
@@ -88,7 +88,7 @@ export function formatMarkdown(
           faults.map((row) => row.map(escaped)),
           ROWS_MAX,
         )),
-    `${escaped(report.scenario)}${seed}: ${length}${day}.${report.sum === null ? "" : ` Log hash \`${code(report.sum)}\`.`}`,
+    `${escaped(titleOf(timeline, report))}${seed}: ${length}${day}.${report.sum === null ? "" : ` Log hash \`${code(report.sum)}\`.`}`,
     ...(report.replay === null ? [] : ["", "```sh", code(report.replay), "```"]),
     "",
   ].join("\n");

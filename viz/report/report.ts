@@ -8,6 +8,7 @@ import {
   type FoldRecord,
   fieldsOf,
   isTerminated,
+  listNames,
   listOf,
   printable,
   roleLabel,
@@ -306,10 +307,22 @@ function event(notice: Notice): ReportEvent {
   return { seq, at, host, kind, text, hosts: notice.hosts };
 }
 
-/** Returns the command that replays the log, from the first violation if there is one. */
-function replayCommand(timeline: Timeline, { path, commandLine }: ReportContext): string | null {
+/** Returns the command that replays the log from a record; by default from the first violation, if there is one. */
+export function replayCommand(
+  timeline: Timeline,
+  { path, readWith = [], commandLine = orreryLine }: ReportContext,
+  seq: number | undefined = timeline.chronicle.violations[0]?.seq,
+): string | null {
   if (path === undefined) return null;
-  const violation = timeline.chronicle.violations[0];
-  const address = violation === undefined ? path : `${path}#${violation.seq}`;
-  return commandLine?.("replay", address) ?? `orrery replay ${quoteWord(address)}`;
+  return commandLine("replay", seq === undefined ? path : `${path}#${seq}`, ...readWith);
+}
+
+/** A command for people who start the program in their own way. */
+export const orreryLine = (...words: readonly string[]): string =>
+  ["orrery", ...words.map(quoteWord)].join(" ");
+
+/** What a log is called. Real logs have no name, but their hosts have. */
+export function titleOf(timeline: Timeline, { hosts, scenario }: Report): string {
+  if (!isImported(timeline)) return scenario;
+  return hosts.length === 0 ? "Logs" : `Logs of ${listNames(hosts.map(({ host }) => host))}`;
 }

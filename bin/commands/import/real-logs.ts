@@ -223,13 +223,18 @@ function printSkipped(skipped: readonly Skipped[]): void {
     console.error(`skipped ${counted(skipped.length - NAMED_MAX, "more file")}`);
 }
 
-/** The path by which another command can open the same logs; none if there are several, or if it must not be shown. */
+/** The path and the options by which another command opens the same logs; none if there are several, or if it must not be shown. */
 export function pathToShow(
   paths: readonly string[],
-  { redact }: RealLogFlags,
-): { readonly path?: string } {
+  { messages = [], redact, year, zone }: RealLogFlags,
+): { readonly path?: string; readonly readWith?: readonly string[] } {
+  const readWith = [
+    ...(year === undefined ? [] : [`--year=${year}`]),
+    ...(zone === undefined ? [] : [`--zone=${zone}`]),
+    ...messages.map((file) => `--messages=${file}`),
+  ];
   const [path = "-", other] = paths;
   return isPipe(path) || other !== undefined || redact === true
     ? {}
-    : { path: path.replace(/(.)\/+$/, "$1") };
+    : { path: path.replace(/(.)\/+$/, "$1"), readWith };
 }

@@ -1,4 +1,3 @@
-import { basename } from "node:path";
 import { Command } from "commander";
 import { SEED_MAX } from "../../../adapters/files/input/index.js";
 import { describeProgram } from "../../../adapters/files/orlog/index.js";
@@ -24,6 +23,7 @@ import { openServiceLog } from "../../input/open-service.js";
 import { readTimeline } from "../../input/open-timeline.js";
 import { openTrace } from "../../input/open-trace.js";
 import { timelineOfScenario } from "../../input/run-scenario.js";
+import { asTyped } from "../../input/samples.js";
 import { declareOutputs, saveOutput, standardStream } from "../../output/index.js";
 import { commandLine } from "../../terminal/invocation.js";
 import { testerOf, timeOption } from "../explain/test-causes.js";
@@ -103,7 +103,7 @@ async function report(
   if (flags.html !== undefined) {
     const whatIf = flags.whatIf === true ? whatIfRuns(timeline, path, flags.for) : null;
     const page = incidentPage(timeline, {
-      ...context,
+      ...forOthers(context),
       tests,
       ...(whatIf && { whatIf }),
     });
@@ -119,10 +119,7 @@ async function report(
   }
   if (flags.json === true) console.log(JSON.stringify(reportOf(timeline, context), null, 2));
   else if (flags.markdown === true) {
-    // Others read it, who start the program in their own way.
-    const { commandLine: _, path: file, ...rest } = context;
-    const name = file === undefined ? {} : { path: basename(file) };
-    process.stdout.write(formatMarkdown(timeline, { ...rest, ...name }, tests));
+    process.stdout.write(formatMarkdown(timeline, forOthers(context), tests));
   } else if ((flags.html ?? flags.asciicast) !== undefined) {
     const cut = cutShort(timeline);
     // It must not become part of a file that goes to standard output.
@@ -137,6 +134,16 @@ async function report(
     const time = clockOf(timeline.header).format;
     process.stdout.write(formatReport(reportOf(timeline, context), { colour, time }));
   }
+}
+
+/** Others read a page or an issue. They start the program in their own way, and have its samples in another folder. */
+function forOthers({
+  commandLine: _,
+  path,
+  run,
+  ...rest
+}: IncidentPageContext): IncidentPageContext {
+  return { ...rest, ...(path && { path: asTyped(path) }), ...(run && { run: run.map(asTyped) }) };
 }
 
 async function open(

@@ -30,7 +30,7 @@ test("the page of a long log has less than 1 MB, and says what it leaves out", (
   const html = incidentPage(Timeline.of(log.header, log.records));
   // The script, which only the built program has, takes less than 100 kB.
   expect(Buffer.byteLength(html)).toBeLessThan(900_000);
-  expect(html).toMatch(/The page lacks [\d,]+ others, which are in the log/);
+  expect(html).toMatch(/It lacks [\d,]+ others, which are in the log/);
 });
 
 test("a failure in the last line of a log is within the picture", () => {

@@ -1,5 +1,4 @@
 import { DAY, SECOND } from "../../../core/kernel/index.js";
-import { quoteWord } from "../../../core/models/shell/index.js";
 import {
   capitalised,
   counted,
@@ -22,7 +21,7 @@ import { type Html, json, type PageSection, page, plain, tag } from "../../page/
 import { clockText, datedText, dayText } from "../clock.js";
 import type { Report, ReportContext } from "../data.js";
 import { noteSubject } from "../notes.js";
-import { reportOf } from "../report.js";
+import { orreryLine, replayCommand, reportOf, titleOf } from "../report.js";
 import { serviceLists } from "../service.js";
 import type { Incident } from "./incident.js";
 import { incidentOf, type TimelineIncident } from "./of-timeline.js";
@@ -115,10 +114,10 @@ export function incidentPage(timeline: Timeline, context: IncidentPageContext = 
           },
         ]),
     { id: "notes", title: "Notes", body: savedNotes(report, incident) + notes(now) },
-    { id: "again", title: "See it yourself", body: again(report, context, moment.seq) },
+    { id: "again", title: "See it yourself", body: again(timeline, report, context, moment.seq) },
   ];
   return page({
-    title: report.scenario,
+    title: titleOf(timeline, report),
     lead: lead(stories[0], report, incident),
     sections,
     style: INCIDENT_STYLE,
@@ -239,19 +238,28 @@ function storySection({ earlier, incident, others, stories }: TimelineIncident):
   );
   const more = others > 0 ? tag("p", { class: "faint" }, `and ${others} more`) : "";
   return [
-    ...(worst === undefined ? [] : linesBesideSteps(worst)).map((line) =>
-      tag("p", {}, tag("samp", {}, plain(lineText(line, (at) => clockText(incident.start, at))))),
-    ),
     worst === undefined ? "" : stepsList(worst.steps, incident),
     ...(worst === undefined ? [] : remarksOf(worst)).map((remark) =>
       tag("p", {}, plain(`${capitalised(remark)}.`)),
     ),
+    worst === undefined ? "" : furtherLines(worst, incident),
     list.length === 0 ? "" : tag("h3", {}, "Other problems"),
     ...list,
     more,
     earlier.length === 0 ? "" : tag("h3", {}, "Earlier"),
     ...earlier.map((sentence) => tag("p", {}, plain(`${sentence}.`))),
   ].join("");
+}
+
+/** These are often effects, so they come after the steps, each with its time. */
+function furtherLines(story: Story, { start }: Incident): Html {
+  const time = (at: number): string => clockText(start, at);
+  const lines = linesBesideSteps(story)
+    .toSorted((a, b) => a.from - b.from)
+    .map((line) =>
+      tag("p", {}, tag("samp", {}, plain(`${time(line.from)} ${lineText(line, time)}`))),
+    );
+  return lines.length === 0 ? "" : [tag("h3", {}, "More lines of the logs"), ...lines].join("");
 }
 
 function stepsList(steps: readonly StoryStep[], { start, end }: Incident): Html {
@@ -304,9 +312,9 @@ function versionsKey({ versions }: Incident): Html {
 function recordsNote({ incident, leftOut }: TimelineIncident, { service }: Report): string {
   const count = formatCount(incident.records.length);
   if (leftOut === 0)
-    return `All ${count} records of the log, without ${service ? "routine requests and replies" : "its periodic checkpoints"}.`;
+    return `The page has all ${count} records of the log, without ${service ? "routine requests and replies" : "its periodic checkpoints"}.`;
   const rest = formatCount(leftOut);
-  return `The ${count} records nearest to the moments above. The page lacks ${rest} others, which are in the log.`;
+  return `The page has the ${count} records nearest to the moments above. It lacks ${rest} others, which are in the log.`;
 }
 
 /** The notes from the replay. They are part of the file, while those of its reader are in the address. */
@@ -330,17 +338,21 @@ function notes(now: Html): Html {
   ].join("");
 }
 
-/** Commands for those who have the log, wherever it is on their machine. */
-function again(report: Report, { program, run }: IncidentPageContext, seq: number | null): Html {
-  const log = report.path === null ? null : (report.path.split(/[\\/]/).at(-1) ?? "");
-  const place = seq === null ? log : `${log}#${seq}`;
+/** Commands for the folder in which the page was made. */
+function again(
+  timeline: Timeline,
+  report: Report,
+  context: IncidentPageContext,
+  seq: number | null,
+): Html {
+  const { path: log = null, program, run } = context;
   const rows: [string, string | null][] = [
-    ["run it", run === undefined ? null : `orrery ${run.map(quoteWord).join(" ")}`],
-    ["step through it", place === null ? null : `orrery replay ${quoteWord(place)}`],
+    ["run it", run === undefined ? null : orreryLine(...run)],
     [
-      "run it again",
-      log === null || report.log !== "run" ? null : `orrery verify ${quoteWord(log)}`,
+      "step through it",
+      replayCommand(timeline, { ...context, commandLine: orreryLine }, seq ?? undefined),
     ],
+    ["run it again", log === null || report.log !== "run" ? null : orreryLine("verify", log)],
     ["log", log],
     ["log hash", report.sum],
     ["state hash", report.state],

@@ -1,4 +1,5 @@
 import type { Micros } from "../../../core/kernel/index.js";
+import { formatCount } from "../../../core/view/index.js";
 import { type Html, plain, tag } from "../../page/index.js";
 import { clockText } from "../clock.js";
 import type { Incident, PageRecord } from "./incident.js";
@@ -58,9 +59,12 @@ export function recordTable(incident: Incident, moment: Moment, word = "", aroun
     );
   });
   const heads = ["Time", "Host", "Kind", "What"].map((name) => tag("th", { scope: "col" }, name));
+  const all = records.filter((record, i) => i === selected || isWanted(record)).length;
+  const part = `${formatCount(rows.length)} of ${formatCount(all)} are listed, around the selected moment. Select the first or the last to see more.`;
   return tag(
     "table",
     { class: "records" },
+    rows.length < all ? tag("caption", {}, part) : "",
     tag("thead", {}, tag("tr", {}, ...heads)),
     tag("tbody", {}, ...rows),
   );

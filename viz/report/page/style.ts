@@ -77,6 +77,7 @@ svg text { font-family: inherit; }
 #state dd.bad { color: var(--bad); }
 #record-list { max-height: 26rem; overflow: auto; position: relative; border: 1px solid var(--rule); border-radius: 4px; }
 .records { font-size: .8rem; }
+.records caption { position: sticky; bottom: 0; caption-side: bottom; padding: .3rem .6rem; background: var(--panel); text-align: left; }
 .records th, .records td { padding: .2rem .6rem; border: 0; }
 .records thead th { position: sticky; top: 0; background: var(--panel); }
 .records th, .records td { white-space: nowrap; }

@@ -13,6 +13,12 @@ import { panned, showing, zoomed } from "../view.js";
 /** Width of a printed picture, in pixels: a sheet of A4 without its margins. */
 const PRINTED = 700;
 
+/** The list has so many records on each side of the selected one. It is written anew at each key. */
+const RECORDS_AROUND = 300;
+
+/** Marks the entries of the browser's history that the script has written. */
+const WRITTEN = "written";
+
 /** A pointer that moves less than this selects a moment instead of moving the picture, in pixels. */
 const CLICK_MAX = 4;
 
@@ -74,12 +80,17 @@ export class IncidentScript {
     this.one("#filter").addEventListener("input", () => this.showRecords());
     const note = this.one("#note");
     note.addEventListener("input", () => this.write(note.value));
-    browser.addEventListener("hashchange", () => this.readAddress());
+    browser.addEventListener("hashchange", () => {
+      // After Back, the address has the notes of an earlier time.
+      this.readAddress(browser.history.state !== WRITTEN);
+      // A link to a section has replaced the moment and the notes.
+      this.writeAddress();
+    });
     browser.addEventListener("keydown", (event) => this.key(event));
     browser.addEventListener("resize", () => this.draw());
     browser.addEventListener("beforeprint", () => this.print(true));
     browser.addEventListener("afterprint", () => this.print(false));
-    this.readAddress();
+    this.readAddress(true);
     this.show();
   }
 
@@ -134,9 +145,9 @@ export class IncidentScript {
     this.draw();
   }
 
-  private readAddress(): void {
+  private readAddress(takesNotes: boolean): void {
     const { moment, notes } = readAddress(this.browser.location.hash);
-    if (notes.size > 0) this.notes = new Map(notes);
+    if (takesNotes && notes.size > 0) this.notes = new Map(notes);
     if (moment === null) return;
     const found = this.find(moment);
     const isTold = (i: number) => {
@@ -162,7 +173,7 @@ export class IncidentScript {
   }
 
   private writeAddress(): void {
-    this.browser.history.replaceState(null, "", writeAddress(this.moment, this.notes));
+    this.browser.history.replaceState(WRITTEN, "", writeAddress(this.moment, this.notes));
   }
 
   private write(text: string): void {
@@ -204,7 +215,7 @@ export class IncidentScript {
 
   private showRecords(): void {
     const list = this.one("#record-list");
-    const around = this.printedWidth === null ? 30 : 10;
+    const around = this.printedWidth === null ? RECORDS_AROUND : 10;
     const word = this.one("#filter").value;
     list.innerHTML = recordTable(this.incident, this.moment, word, around);
     const row = list.querySelector("[aria-current]");

@@ -1,6 +1,11 @@
 import { createHash } from "node:crypto";
-import { expect, test } from "vitest";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { createServer, request } from "node:http";
+import type { AddressInfo } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
 import { addToken, TokenFolder } from "../../adapters/protocols/web/index.js";
+import { certificateIn, HAS_OPENSSL } from "../../adapters/protocols/web/testing/certificate.js";
 import {
   PAGE_ROUTES,
   routesOf,
@@ -12,11 +17,12 @@ import { memoryPort } from "../../adapters/update-service/testing/memory-port.js
 import { mockPeer, PATIENT } from "../../adapters/update-service/testing/mock-peer.js";
 import { APP, GROUP, haltRollout } from "../../adapters/update-service/testing/served.js";
 import { FCOS_APP_ID } from "../../core/operate/update-server/index.js";
+import { FLATCAR } from "../../core/operate/update-server/testing/questions.js";
 import { check, GRAPH, RECORDED } from "../testing/clients/requests.js";
 import { scratch } from "../testing/program.js";
 import { serviceForTest, serviceWithRelease } from "../testing/service-with-release.js";
 
-const { at } = scratch();
+const { at, folder } = scratch();
 
 /** Nebraska's numbers. */
 const [GRANTED, COMPLETE, INSTALLED, DOWNLOADED, DOWNLOADING] = [2, 4, 5, 6, 7];
@@ -170,3 +176,60 @@ test("a halt reaches the webhook after a crash, and another service finds the re
     .poll(() => api(`GET ${APP}/packages`), PATIENT)
     .toMatchObject({ packages: [{ version: "2.0.0", approved: false }] });
 });
+
+test.runIf(HAS_OPENSSL)(
+  "over TLS a host gets its offer and its payload, and a reload renews the certificate",
+  async () => {
+    const { cert: ca } = certificateIn(folder);
+    const tls = ["--tls-cert", at("cert"), "--tls-key", at("key")];
+    const { url, token, child, output } = await serviceForTest(at("tls"), ...tls);
+    expect(output()).toContain(`SERVER=https://127.0.0.1:`);
+    writeFileSync(at("tls/payloads/update.gz"), "CrAU");
+    const { json: payload } = await send(url, "GET /ui/payloads?path=update.gz", { token, ca });
+    for (const body of [FLATCAR.release("1010.0.0", payload), FLATCAR.publish("1010.0.0")])
+      expect((await send(url, "POST /ui/change", { token, ca, body })).status).toBe(200);
+    const offer = await send(url, "POST /v1/update/", { ca, body: check("a") });
+    expect(offer.text).toContain(`codebase="${url}/payloads/"`);
+    expect((await send(url, "GET /payloads/update.gz", { ca })).text).toBe("CrAU");
+    await expect(send(url.replace("https", "http"), "GET /health")).rejects.toThrow();
+
+    const { cert: renewed } = certificateIn(folder);
+    child.kill("SIGHUP");
+    await expect.poll(output, PATIENT).toContain("read the certificate");
+    expect((await send(url, "GET /health", { ca: renewed })).status).toBe(200);
+    await expect(send(url, "GET /health", { ca })).rejects.toThrow("self-signed");
+  },
+);
+
+/** A reverse proxy on a second address of loopback, which has signed one user in. Returns its URL. */
+async function proxyFor(user: string, target: string): Promise<string> {
+  const proxy = createServer((asked, response) => {
+    const { method, url: path } = asked;
+    const headers = { ...asked.headers, "x-user": user };
+    const passed = request(target, { method, path, headers, localAddress: "127.0.0.2" }, (reply) =>
+      reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers)),
+    );
+    asked.pipe(passed);
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void proxy.close());
+  return `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+}
+
+test.runIf(process.platform === "linux")(
+  "users sign in through a proxy, and its header counts from no other address",
+  async () => {
+    const flags = "--proxy 127.0.0.2 --proxy-user-header X-User --proxy-admin bea".split(" ");
+    const { url, api } = await serviceForTest(at("proxy"), ...flags);
+    const [bea, vic] = [await proxyFor("bea", url), await proxyFor("vic", url)];
+    expect((await send(vic, "GET /ui/identity")).json).toEqual({ name: "vic", role: "viewer" });
+    const body = FLATCAR.policy({ maxUpdatesPerPeriod: 7 });
+    const replies = [
+      await send(url, "POST /ui/change", { body, headers: { "x-user": "bea" } }),
+      await send(vic, "POST /ui/change", { body }),
+      await send(bea, "POST /ui/change", { body }),
+    ];
+    expect(replies.map(({ status }) => status)).toEqual([401, 403, 200]);
+    expect((await api("GET /ui/overview")).activity[0]).toMatchObject({ author: "bea" });
+  },
+);

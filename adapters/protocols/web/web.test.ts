@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +5,8 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { HttpProblem } from "./problem.js";
 import { clientAddress, Networks, type TrustedProxy } from "./proxy.js";
 import { RecentViews } from "./recent.js";
-import type { Certificate, WebOptions } from "./server.js";
+import type { WebOptions } from "./server.js";
+import { certificateIn, HAS_OPENSSL } from "./testing/certificate.js";
 import { ADMIN, NO_SOURCE, type Sent, send, serveForTest, VIEWER } from "./testing/client.js";
 import { addToken, TokenFolder } from "./tokens.js";
 
@@ -179,18 +179,10 @@ test("viewers share a projection until it is old, or something was changed", () 
   expect(view()).toBe("3");
 });
 
-function certificate(): Certificate {
-  const path = folder();
-  const kind = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web";
-  const words = `${kind} -addext subjectAltName=IP:127.0.0.1 -keyout key -out cert`;
-  spawnSync("openssl", words.split(" "), { cwd: path });
-  return { cert: readFileSync(join(path, "cert")), key: readFileSync(join(path, "key")) };
-}
-
-test.runIf(spawnSync("openssl", ["version"]).status === 0)(
+test.runIf(HAS_OPENSSL)(
   "with a certificate it speaks only TLS, and takes a new one while it runs",
   async () => {
-    const [first, second] = [certificate(), certificate()];
+    const [first, second] = [certificateIn(folder()), certificateIn(folder())];
     const { server, who } = await start({ tls: first });
     expect((await who({ ...VIEWER, ca: first.cert })).status).toBe(200);
     await expect(send(server.url.replace("https", "http"), "GET /")).rejects.toThrow();

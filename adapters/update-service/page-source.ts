@@ -13,6 +13,7 @@ import { type DashboardSource, OPERATOR_CHANGES } from "../protocols/web/index.j
 import type { BackgroundTask } from "./background.js";
 import { type PayloadFolder, refusingUnusable } from "./hosts/index.js";
 import { type ServicePort, Unavailable } from "./port.js";
+import { ProxiedClient, verifyDownloads } from "./upstream/index.js";
 
 /** The parts of a running service. */
 export interface Service {
@@ -50,6 +51,7 @@ export function troublesOf({ port, tasks, policyProblems = [] }: Service): strin
 export function sourceOf(service: Service): DashboardSource {
   const { port, forecaster, payloads } = service;
   const checked = refusingUnusable(port, payloads);
+  const client = new ProxiedClient();
   return {
     overview: () => ({
       mode: "service",
@@ -66,6 +68,10 @@ export function sourceOf(service: Service): DashboardSource {
     host: (appId, id) => hostView(port.state, appId, id, port.now()),
     change: (change, author) => checked.ask({ kind: "change", change, author }),
     forecast: (question, signal) => forecaster.forecast(port.state, port.now(), question, signal),
+    verify: async (appId, releaseId, signal) => {
+      const release = port.state.apps.get(appId)?.releases.get(releaseId);
+      return release === undefined ? null : verifyDownloads(release.spec, client, signal);
+    },
     ...(payloads && { payloads }),
   };
 }

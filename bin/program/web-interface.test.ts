@@ -10,7 +10,7 @@ import { ERROR_CODE, type OmahaEvent } from "../../core/models/update/index.js";
 import { FLATCAR, omaha } from "../../core/operate/update-server/testing/questions.js";
 import { Operator } from "../../viz/dashboard/testing/operator.js";
 import { BrowserPage, findChromium } from "../../viz/page/testing/browser.js";
-import { orrery, PROGRAM, scratch, start } from "../testing/program.js";
+import { orrery, PROGRAM, scratch, spawned, start } from "../testing/program.js";
 
 const { at, file } = scratch();
 const chromium = findChromium();
@@ -184,20 +184,23 @@ describe.skipIf(isSkipped)("with the keyboard alone", () => {
     await ada.activates("1×");
     await ada.activates("Cut power");
     await ada.reaches("Power on");
+    // Each button names its command.
+    const command = String(await ada.page.evaluate("document.activeElement.title"));
+    expect(await spawned("sh", ["-c", command]).ended).toMatchObject({ code: 0 });
+    await ada.finds(`!front.innerText.includes("Power on")`);
     await ada.review("cluster");
 
-    // The page offers only what a simulated service can do.
+    // The page offers all but applications, which the scenario fixes.
     await ada.types("ge");
-    await ada.reaches("Publish");
-    expect(String(await ada.buttons())).not.toMatch(/Edit|Delete|Add (application|channel)/);
+    await ada.reaches("Add channel");
+    expect(String(await ada.buttons())).not.toContain("application");
     await ada.types("gg");
     await ada.types("j");
     await ada.page.press("Enter");
     await ada.activates("Edit policy");
-    await ada.fills({ "Failed hosts": "3" });
-    expect(await ada.text()).not.toMatch(/Stage|Soak time|keep their places/);
+    await ada.fills({ "Failed hosts": "3", Stage: "1" });
     await ada.activates("Save policy");
-    await ada.sees("Halt rules 3 failed hosts");
+    await ada.sees(/Halt rules 3 failed hosts.*Stage 1/);
     expect([...ada.findings, ...ada.page.errors]).toEqual([]);
   });
 });

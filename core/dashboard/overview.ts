@@ -42,6 +42,8 @@ export interface Overview {
   /** The newest first, as is the activity. `at` is an `Instant` in both. */
   readonly strays: readonly StrayView[];
   readonly activity: readonly Activity[];
+  /** Only in a simulation: the beginning of a command of `orrery ctl` for it, quoted for a shell. */
+  readonly ctl?: string;
   /** Only in a simulation. */
   readonly cluster?: SimulatedCluster;
 }

@@ -84,6 +84,8 @@ export const DASHBOARD_ROUTES = {
   host: "host",
   /** GET → paths of the payloads in the service's folder; with `?path=` → `FoundPayload` */
   payloads: "payloads",
+  /** POST `{ appId, releaseId }` → `{}` if the service can download and verify the files of the release */
+  verify: "verify",
   /** POST `ForecastQuestion` → `ForecastAnswer`; also for viewers */
   forecast: "forecast",
   /** POST `Change` → `{}` */

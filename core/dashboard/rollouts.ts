@@ -112,7 +112,7 @@ export function rolloutView(
   };
 }
 
-/** Counts the hosts of a rollout by wave, in one walk. `failed` has the first of those on which its release has failed. */
+/** Counts the hosts of a rollout by wave, in one walk. `failed` has the first of those on which its release has failed, or that fell silent with it. */
 function countHosts(
   { state: { service }, now, epoch }: Moment,
   { app, group }: GroupScope,
@@ -127,18 +127,28 @@ function countHosts(
   const isStopped = rollout.status === "paused" || rollout.status === "halted";
   const waves = planned.map(({ at, share }) => ({
     share,
-    opensAt: isStopped && since + at > rollout.statusAt ? null : epoch + since + at,
+    opensAt:
+      isStopped && since + at > rollout.statusAt
+        ? null
+        : epoch + since + at - delayAfter(rollout, at),
     counts: noHosts(),
   }));
   for (const instance of app.instances.values()) {
     if (instance.groupId !== group.id) continue;
     const standing = standingOf(service, app, instance, now);
     counts[standing] += 1;
-    if (standing === "failed" && failed.length < FAILURES_MAX) failed.push(instance.host);
+    const isLost = instance.isLost === true && instance.lastGranted >= rollout.startedAt;
+    if ((standing === "failed" || isLost) && failed.length < FAILURES_MAX)
+      failed.push(instance.host);
     const wave = waves.length === 0 ? undefined : waves[waveOf(instance.host)];
     if (wave !== undefined) wave.counts[standing] += 1;
   }
   return { counts, waves, failed };
+}
+
+/** By how much the waves were moved after the one at `at` had opened. */
+function delayAfter({ standstills = [] }: Rollout, at: Micros): Micros {
+  return standstills.reduce((sum, { age, lasted }) => (age >= at ? sum + lasted : sum), 0);
 }
 
 /** The row of a host that has gone on since says what happened in this rollout. */
@@ -146,7 +156,7 @@ function failureRow(moment: Moment, inGroup: GroupScope, rollout: Rollout, id: s
   const scope = hostScope(inGroup, id);
   if (scope === undefined) return [];
   const row = hostRow(moment, scope);
-  if (isOffered(rollout) && row.standing === "failed") return [row];
+  if (isOffered(rollout) && (row.standing === "failed" || scope.instance.isLost)) return [row];
   const entry = moment.state.activity.findLast(
     (each) => isFailure(each) && each.rollout === rollout.id && each.host === id,
   );

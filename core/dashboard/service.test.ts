@@ -76,8 +76,8 @@ test.each<[string, Partial<NebraskaPolicy>, Micros | null]>([
     "it is in wave 2 of 2, which is not open yet",
     {
       waves: [
-        { at: HOUR, share: 1e6 },
         { at: 0, share: 0 },
+        { at: HOUR, share: 1e6 },
       ],
     },
     HOUR,
@@ -272,4 +272,26 @@ test("views agree with each other, and a service that is watched decides as one 
     }),
     { numRuns: runs(30) },
   );
+});
+
+test("a limit of 0 lets no canary through in safe mode", () => {
+  const { step, host } = service({ maxUpdatesPerPeriod: 0, safeMode: true });
+  step(omaha("a", "1.0.0"));
+  expect(host("a")).toMatchObject({
+    standing: "waiting",
+    sentence: expect.stringContaining("at its limit of 0 updates"),
+  });
+});
+
+test("pauses move only the waves that have not opened", () => {
+  const waves = [0, 1, 2].map((hours) => ({ at: hours * HOUR, share: 1_000_000 }));
+  const { steer, wait, rollout } = service({ waves });
+  for (const runs of [30 * MINUTE, HOUR]) {
+    wait(runs);
+    steer("pause");
+    wait(10 * HOUR);
+    steer("resume");
+  }
+  const hours = rollout()?.waves.map(({ opensAt }) => ((opensAt ?? NaN) - EPOCH) / HOUR);
+  expect(hours).toEqual([0, 11, 22]);
 });

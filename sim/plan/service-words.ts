@@ -1,7 +1,7 @@
 import { MINUTE } from "../../core/kernel/index.js";
 import type { Dialect, NebraskaPolicy } from "../../core/models/update/index.js";
 import type { Range, Rule, WithoutRule } from "../../core/operate/plan/index.js";
-import { counted, formatDuration } from "../../core/view/index.js";
+import { counted, formatCount, formatDuration, roughDuration } from "../../core/view/index.js";
 import type { HostWait } from "./course.js";
 import type { PlannedSpan } from "./rollout-plan.js";
 import type { ServiceCase } from "./service-case.js";
@@ -43,11 +43,15 @@ export function sentenceOf(
     (stopped === null ? "" : `, if the ${stopped} rollout is resumed now`) +
     (isLater ? ", plus the time that it waits for earlier stages" : "");
   if (done === null) {
-    return `${between([missing.low, missing.high], String)} of ${hosts(counts.needing)} will not get ${release} within a year.`;
+    const { low, high } = missing;
+    const who = low === 0 ? `Up to ${formatCount(high)}` : between([low, high], formatCount);
+    return `${who} of ${hosts(counts.needing)} ${low === 0 ? "may" : "will"} not get ${release} within a year.`;
   }
   const who = counted(counts.needing, counts.done > 0 ? "more host" : "host");
-  const band = time(done.low) === time(done.high) ? "" : ` (${between([done.low, done.high])})`;
-  return `${who} will run ${release} in about ${time(done.middle)}${band}${condition}.`;
+  // The page's table rounds the same figures in the same way.
+  const range = between([done.low, done.high], roughDuration);
+  const band = roughDuration(done.low) === roughDuration(done.high) ? "" : ` (${range})`;
+  return `${who} will run ${release} in about ${roughDuration(done.middle)}${band}${condition}.`;
 }
 
 function capText({ maxUpdatesPerPeriod: cap, periodInterval }: NebraskaPolicy): string {
@@ -96,7 +100,8 @@ export function limitsOf(
       longest > policy.updateTimeout &&
       `An update can take longer than the timeout of ${time(policy.updateTimeout)}, so a good release may be halted.`,
     ...costly.map(
-      ({ all, rule }) => `Without ${names[rule] ?? `the ${rule}`}, it would take ${time(all)}.`,
+      ({ all, rule }) =>
+        `Without ${names[rule] ?? `the ${rule}`}, it would take ${roughDuration(all)}.`,
     ),
     policy.slowStart === true &&
       "The slow start lets about four times as many hosts update every two and a half hours.",

@@ -119,10 +119,19 @@ function putGroup(group: GroupSpec): Change {
   return { kind: "put-group", appId, group: { ...group, policy: withOnePace(group.policy) } };
 }
 
-/** A scenario may have waves and a throttle, and then the waves count. The service refuses such a policy. */
+/** A scenario may have waves in any order, and a throttle beside them. The service takes only the plain form of that. */
 function withOnePace(policy: NebraskaPolicy): NebraskaPolicy {
-  const { throttle: _, ...withoutThrottle } = policy;
-  return policy.waves === undefined ? policy : withoutThrottle;
+  const { waves, throttle: _, ...rest } = policy;
+  if (waves === undefined) return policy;
+  let reached = 0;
+  const ordered = waves
+    .toSorted((a, b) => a.at - b.at)
+    .map((wave) => {
+      if (wave.machines !== undefined) return wave;
+      reached = Math.max(reached, wave.share);
+      return { ...wave, share: reached };
+    });
+  return { ...rest, waves: ordered };
 }
 
 function putRelease(release: ReleaseSpec): Change {

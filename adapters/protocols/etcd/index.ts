@@ -31,6 +31,7 @@ export {
   digestIn,
   type Element,
   isKnown,
+  measureStream,
   type Payload,
   Payloads,
   parseXml,

@@ -12,7 +12,7 @@ export * as fields from "./fields.js";
 export { HttpProblem, problemOf } from "./problem.js";
 export { clientAddress, Networks, type TrustedProxy } from "./proxy.js";
 export { read } from "./read.js";
-export { forecastOf } from "./routes.js";
+export { forecastOf, verifyRelease } from "./routes.js";
 export { hostConditions, OPERATOR_CHANGES, rebootGroup } from "./schemas.js";
 export { type Certificate, serveWeb, type WebOptions, type WebServer } from "./server.js";
 export type { DashboardSource } from "./source.js";

@@ -17,13 +17,14 @@ import {
   oneHostQuery,
   payloadQuery,
   readChange,
+  releaseIds,
   releaseQuery,
   rolloutQuery,
 } from "./schemas.js";
 import type { DashboardSource } from "./source.js";
 
-/** The connection of a forecast is silent while it is computed. */
-const FORECAST_MS_MAX = 600_000;
+/** The connection is silent while a forecast is computed, or a release is downloaded. */
+const WORK_MS_MAX = 600_000;
 
 type Route = readonly [method: "get" | "post", handler: RequestHandler];
 
@@ -33,19 +34,36 @@ function missing(what: string): never {
 
 const identityOf = (response: Response): Identity => response.locals.identity;
 
+/** Returns a signal that aborts long work when nobody waits for the response any more. */
+function whileAwaited(response: Response): AbortSignal {
+  const gone = new AbortController();
+  response.setTimeout(WORK_MS_MAX).on("close", () => {
+    if (!response.writableEnded) gone.abort();
+  });
+  return gone.signal;
+}
+
 /** Asks for a forecast, and cancels it if nobody waits for the response any more. @throws HttpProblem */
 export async function forecastOf(
   source: Pick<DashboardSource, "forecast">,
   question: ForecastQuestion,
   response: Response,
 ): Promise<ForecastAnswer> {
-  const gone = new AbortController();
-  response.setTimeout(FORECAST_MS_MAX).on("close", () => {
-    if (!response.writableEnded) gone.abort();
-  });
-  const answer = await (source.forecast?.(question, gone.signal) ?? missing("planner here"));
+  const answer = await (source.forecast?.(question, whileAwaited(response)) ??
+    missing("planner here"));
   if ("ok" in answer) throw problemOf(answer);
   return answer;
+}
+
+/** Lets the service download and verify the files of a release. @throws HttpProblem if that fails */
+export async function verifyRelease(
+  source: Pick<DashboardSource, "verify">,
+  { appId, releaseId }: Readonly<Record<"appId" | "releaseId", string>>,
+  response: Response,
+): Promise<void> {
+  const found = await source.verify?.(appId, releaseId, whileAwaited(response));
+  const result = found ?? missing(`release ${JSON.stringify(releaseId)}`);
+  if (!result.ok) throw problemOf(result);
 }
 
 /** The routes of the page. They expect a guard before them, which puts an `Identity` into `locals.identity`. */
@@ -90,6 +108,10 @@ export function dashboardRoutes(source: DashboardSource, recent: RecentViews): R
     forecast: reply("post", ({ body }, response) =>
       forecastOf(source, read(forecastQuestion, body), response),
     ),
+    verify: reply("post", async ({ body }, response) => {
+      await verifyRelease(source, read(releaseIds, body), response);
+      return {};
+    }),
     change: reply("post", async ({ body }, response) => {
       const result = await source.change(readChange(body), identityOf(response).name);
       if (!result.ok) throw problemOf(result);

@@ -68,7 +68,8 @@ const release = z.object({
   arch,
   description,
   url: payloadFolder,
-  filename: text(256),
+  // It may end in the query of a signed URL.
+  filename: text(2_048),
   sizeBytes: bytes,
   sha1: text(128),
   sha256: text(128),
@@ -205,6 +206,7 @@ export const hostQuery: z.ZodType<HostQuery> = hostFilter.extend({
   limit: digits(whole(0, 1_000).default(100)),
 });
 
+export const releaseIds = z.object({ appId: id, releaseId: id });
 export const releaseQuery = z.object({ appId: id, version: name });
 export const rolloutQuery = z.object({ id: digits(count) });
 export const oneHostQuery = z.object({ appId: id, id });

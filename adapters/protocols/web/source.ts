@@ -25,6 +25,8 @@ export interface DashboardSource {
   change(change: Change, author: string): Promise<ChangeResult>;
   /** Runs in another thread. `signal` is aborted if the page no longer waits. */
   forecast?(question: ForecastQuestion, signal: AbortSignal): Promise<ForecastAnswer | Refusal>;
+  /** Downloads the files of a release as hosts would, and says what is wrong with them. */
+  verify?(appId: string, releaseId: string, signal: AbortSignal): Promise<ChangeResult | null>;
   readonly payloads?: {
     list(): Promise<readonly string[]>;
     describe(path: string): Promise<FoundPayload | null>;

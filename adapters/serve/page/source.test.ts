@@ -160,7 +160,10 @@ test.each([
   ["skip, version: 2.0.0", "1.0.0"],
   ["pin, version: 1.0.0", "1.0.0"],
   ["set-policy, enabled: false", "1.0.0"],
-  ["set-policy, waves: [{ at: 0m, share: 100% }], throttle: { over: 9h }", "2.0.0"],
+  [
+    "set-policy, waves: [{ at: 9h, share: 10% }, { at: 0m, share: 100% }], throttle: { over: 9h }",
+    "2.0.0",
+  ],
 ])("the service obeys a timeline that publishes 2.0.0 and then does %s", (entry, version) => {
   const timeline = `[{ at: 1s, do: publish, version: 2.0.0 }, { at: 2s, do: ${entry} }]`;
   const { wait, hosts, records } = serve(`${small()}timeline: ${timeline}`);

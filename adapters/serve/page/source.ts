@@ -83,6 +83,7 @@ export function withOwnService(scenario: Scenario): Scenario {
 export class SimulatedSource implements DashboardSource {
   readonly #world: ServedWorld;
   readonly #control: Control;
+  readonly #ctl: string;
   readonly #hasService: boolean;
   /** Without an update service it is empty. */
   readonly #state: ServerState;
@@ -94,12 +95,14 @@ export class SimulatedSource implements DashboardSource {
   /** The service's answer to its last change. */
   #result: ChangeResult = { ok: true };
 
-  constructor(world: ServedWorld, control: Control) {
+  /** @param ctl - see `Overview` */
+  constructor(world: ServedWorld, control: Control, ctl: string) {
     const { scenario, services } = world.simulation;
     const { server } = services;
     const { date = START } = scenario;
     this.#world = world;
     this.#control = control;
+    this.#ctl = ctl;
     this.#date = date;
     this.#forecaster = new ServiceForecaster(habitsOf(scenario));
     this.#hasService = server !== null;
@@ -127,6 +130,7 @@ export class SimulatedSource implements DashboardSource {
       hasForecasts: this.#hasService,
       problems: this.#hasService ? problemsOf(simulation) : [],
       ...serviceOverview(this.#state, this.#now, -this.#date),
+      ctl: this.#ctl,
       cluster: clusterView(this.#world, this.#control),
     };
   }

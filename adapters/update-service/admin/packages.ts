@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { Response } from "express";
 import * as z from "zod";
 import { compareNebraskaVersions } from "../../../core/models/update/index.js";
 import {
@@ -6,7 +7,7 @@ import {
   type ReleaseRecord,
   type ReleaseSpec,
 } from "../../../core/operate/update-server/index.js";
-import { fields, read } from "../../protocols/web/index.js";
+import { type DashboardSource, fields, read, verifyRelease } from "../../protocols/web/index.js";
 import { type App, type Call, type Json, lookUp, type Route } from "./call.js";
 import { anyText, arch, orEmpty } from "./values.js";
 
@@ -40,6 +41,8 @@ const config = z.object({
 
 const approval = z.object({ approved: fields.flag.optional() });
 
+const verification = z.object({ verify: fields.flag.optional() });
+
 const filter = z.object({ searchVersion: anyText, approved: z.enum(["true", "false"]).optional() });
 
 /** The path of a package. */
@@ -52,7 +55,6 @@ export const PACKAGES: readonly Route[] = [
   ["get", PACKAGE, (call) => packageJson(call, call.app(), releaseOf(call))],
   ["put", PACKAGE, (call) => put(call, releaseOf(call).spec)],
   ["delete", PACKAGE, (call) => call.change({ kind: "delete-release", ...idsOf(call) })],
-  ["post", `${PACKAGE}/approve`, approve],
 ];
 
 function idsOf(call: Call): { readonly appId: string; readonly releaseId: string } {
@@ -161,7 +163,13 @@ export function releaseFrom(json: unknown, id: string, old: ReleaseSpec | undefi
   };
 }
 
-async function approve(call: Call): Promise<Json> {
+/** With `verify`, the service first downloads the files that another server has. */
+export async function approve(
+  source: Pick<DashboardSource, "verify">,
+  call: Call,
+  response: Response,
+): Promise<Json> {
+  if (call.body(verification).verify) await verifyRelease(source, idsOf(call), response);
   await call.change({ kind: "approve-release", ...idsOf(call) });
   return packageJson(call, call.app(), releaseOf(call));
 }

@@ -1,8 +1,10 @@
+import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { DASHBOARD_ROUTES } from "../../../core/dashboard/index.js";
+import type { Change, ReleaseSpec } from "../../../core/operate/update-server/index.js";
 import { hostCount } from "../../../core/operate/update-server/index.js";
 import { byAda, FLATCAR, omaha } from "../../../core/operate/update-server/testing/questions.js";
 import { ServiceForecaster } from "../../../sim/plan/index.js";
@@ -14,6 +16,7 @@ import { PayloadFolder } from "../hosts/index.js";
 import { sourceOf } from "../page-source.js";
 import { haltedFleet, ODD_NAMES } from "../testing/halted-fleet.js";
 import type { MemoryPort } from "../testing/memory-port.js";
+import { mockPeer } from "../testing/mock-peer.js";
 import {
   APP,
   CHANNEL,
@@ -92,8 +95,22 @@ test.each(Object.entries(CHANGES))(
   },
 );
 
-/** The page's other two routes make the changes above, and steer a simulated cluster. */
-type Question = Exclude<keyof typeof DASHBOARD_ROUTES, "change" | "control">;
+test("a script can have a release downloaded and verified before its approval", async () => {
+  const { url } = await mockPeer(200, "payload");
+  const sha256 = createHash("sha256").update("payload").digest("hex");
+  const approve = async (fields: Partial<ReleaseSpec>) => {
+    const release = FLATCAR.release("6.0.0", { url, sizeBytes: 7, sha256, ...fields });
+    await port.ask(byAda({ ...release, isApproved: false } as Change));
+    return api(`POST ${PACKAGES}/6.0.0/approve`, { verify: true });
+  };
+  await expect(approve({ sha256: "ab".repeat(32) })).rejects.toThrow("has the SHA-256");
+  const extraFiles = [{ name: "oem.gz", sizeBytes: 8, sha1: "", sha256 }];
+  await expect(approve({ extraFiles })).rejects.toThrow("oem.gz, because it has 7 bytes");
+  expect(await approve({})).toMatchObject({ approved: true });
+});
+
+/** The page's other routes make the changes above, verify a release, and steer a simulated cluster. */
+type Question = Exclude<keyof typeof DASHBOARD_ROUTES, "change" | "verify" | "control">;
 
 /** Requests, and what their replies have. */
 const QUESTIONS: Record<Question, Readonly<Record<string, RegExp>>> = {

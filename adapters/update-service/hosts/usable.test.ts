@@ -41,12 +41,17 @@ test.each([
   ["drops the query", { url: "https://dl.test/?file=" }],
   ["without escaping it", { filename: "my update.gz" }],
 ])(
-  "a release is not published, made a floor or edited while offered if it %s",
+  "a release is not approved, published, made a floor or edited while offered if it %s",
   async (flaw, fields) => {
     const service = await start();
     await expect(publish(service, "2.0.0", fields)).rejects.toThrow(flaw);
     const [{ id }] = (await service.api(`GET ${APP}/packages`)).packages;
     await expect(service.api(`PUT ${FLOORS}/${id}`)).rejects.toThrow(flaw);
+    const waiting = await service.api(`POST ${APP}/packages`, {
+      ...packageOf("2.1.0", fields),
+      approved: false,
+    });
+    await expect(service.api(`POST ${APP}/packages/${waiting.id}/approve`)).rejects.toThrow(flaw);
     const good = await publish(service, "3.0.0", OWN);
     await expect(
       service.api(`PUT ${APP}/packages/${good}`, packageOf("3.0.0", fields)),

@@ -11,7 +11,7 @@ import type { OperatorPort } from "../port.js";
 import { type Downloads, filesOf, mismatchOf } from "./files.js";
 import { ownFolderOf, type PayloadFolder } from "./payload-folder.js";
 
-/** Returns a port that refuses to offer a release with flaws that the machine cannot see, because it reads no files and no URLs. */
+/** Returns a port that refuses to approve or offer a release with flaws that the machine cannot see, because it reads no files and no URLs. */
 export function refusingUnusable(
   port: OperatorPort,
   payloads: PayloadFolder | undefined,
@@ -19,7 +19,7 @@ export function refusingUnusable(
   const ask = async (question: Question): Promise<Answer> => {
     if (question.kind !== "change") return port.ask(question);
     const { change } = question;
-    const spec = newlyOffered(port.state, change);
+    const spec = toCheck(port.state, change);
     if (spec === undefined) return port.ask(question);
     const dialect = "appId" in change ? port.state.apps.get(change.appId)?.spec.dialect : undefined;
     const flaw =
@@ -33,7 +33,7 @@ export function refusingUnusable(
       return { ok: false, problem: "invalid", message };
     }
     // Somebody may have edited the release while its files were read.
-    return newlyOffered(port.state, change) === spec ? port.ask(question) : ask(question);
+    return toCheck(port.state, change) === spec ? port.ask(question) : ask(question);
   };
   return {
     get state() {
@@ -44,13 +44,17 @@ export function refusingUnusable(
   };
 }
 
-/** Returns the release whose files hosts would be sent to after a change, and are not now. */
-function newlyOffered({ apps, service }: ServerState, change: Change): ReleaseSpec | undefined {
+/** Returns the release that a change approves, or whose files hosts would be sent to after it, and are not now. */
+function toCheck({ apps, service }: ServerState, change: Change): ReleaseSpec | undefined {
   const app = "appId" in change ? apps.get(change.appId) : undefined;
   if (app === undefined) return undefined;
   const channels = service.applications.get(app.spec.id)?.channels;
   const specOf = (id: string | null): ReleaseSpec | undefined => app.releases.get(id ?? "")?.spec;
   switch (change.kind) {
+    case "approve-release": {
+      const release = app.releases.get(change.releaseId);
+      return release?.approvedBy === null ? release.spec : undefined;
+    }
     case "publish":
       return specOf(change.releaseId);
     case "put-channel": {

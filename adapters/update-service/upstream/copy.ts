@@ -12,7 +12,7 @@ import type { ProxiedClient } from "./client.js";
 const FILE_NAME = /^\w[\w.+~-]{0,200}$/;
 
 /** For a file of unknown size. Flatcar's payload has half a GiB. */
-const BYTES_MAX = 4 * 2 ** 30;
+export const BYTES_MAX = 4 * 2 ** 30;
 
 /** Downloads of one file in a row, as long as each gets further. */
 const ATTEMPTS_MAX = 5;
@@ -131,22 +131,39 @@ export class Copier {
       throw new NoSuchFile("found a web page; expected the file");
     }
     // A server that knows no ranges sends the whole file.
-    let bytes = statusCode === 206 ? first : 0;
-    const file = createWriteStream(part, { flags: bytes > 0 ? "a" : "w" });
-    async function* bounded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-      for await (const chunk of chunks) {
-        bytes += chunk.length;
-        if (bytes > bytesMax) throw new Error(`it has more than ${bytesMax} bytes`);
-        yield chunk;
-      }
-    }
+    const kept = statusCode === 206 ? first : 0;
+    const file = createWriteStream(part, { flags: kept > 0 ? "a" : "w" });
+    let isTooLarge = false;
     try {
-      await pipeline(body, bounded, file);
+      await pipeline(
+        body,
+        (chunks: AsyncIterable<Buffer>) => bounded(chunks, kept, bytesMax),
+        file,
+      );
+    } catch (error) {
+      isTooLarge = error instanceof TooLarge;
+      throw error;
     } finally {
       // A failed pipeline doesn't wait for the last write, and the next attempt begins at the file's end.
       if (!file.closed) await new Promise<void>((resolve) => file.once("close", resolve));
-      if (bytes > bytesMax) await rm(part);
+      if (isTooLarge) await rm(part);
     }
+  }
+}
+
+class TooLarge extends Error {}
+
+/** Passes on the rest of a file that begins at the byte `first`. @throws TooLarge */
+export async function* bounded(
+  chunks: AsyncIterable<Buffer>,
+  first: number,
+  bytesMax: number,
+): AsyncGenerator<Buffer> {
+  let bytes = first;
+  for await (const chunk of chunks) {
+    bytes += chunk.length;
+    if (bytes > bytesMax) throw new TooLarge(`it has more than ${bytesMax} bytes`);
+    yield chunk;
   }
 }
 

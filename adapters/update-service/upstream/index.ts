@@ -7,3 +7,4 @@
 export { loadUndici, ProxiedClient } from "./client.js";
 export { Copier } from "./copy.js";
 export { followUpstream } from "./follow.js";
+export { verifyDownloads } from "./verify.js";

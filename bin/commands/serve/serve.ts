@@ -256,13 +256,16 @@ async function serve(path: string, flags: ServeFlags, command: Command): Promise
   for (const { index, name } of listed) console.log(`  ${name}  http://${addressOf(index)}`);
   if (listed.length > 0)
     console.log(`  etcdctl --endpoints ${listed.map(({ index }) => addressOf(index)).join(",")}`);
-  console.log(`  ${commandLine("ctl", "--socket", socket, "status")}`);
+  const ctl = commandLine("ctl", "--socket", socket);
+  console.log(`  ${ctl} status`);
   if (page !== null) {
-    await openDashboard(new page.SimulatedSource(world, control), flags).catch((error: unknown) => {
-      if (!(error instanceof FlagError)) throw error;
-      console.error(error.message);
-      return stop(EXIT.badInput);
-    });
+    await openDashboard(new page.SimulatedSource(world, control, ctl), flags).catch(
+      (error: unknown) => {
+        if (!(error instanceof FlagError)) throw error;
+        console.error(error.message);
+        return stop(EXIT.badInput);
+      },
+    );
   }
   cluster.start();
 }

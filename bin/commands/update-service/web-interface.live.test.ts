@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -5,7 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test,
 import { readCsv } from "../../../adapters/inventory/table/csv.js";
 import type { WebServer } from "../../../adapters/protocols/web/index.js";
 import { ADMIN, send, serveForTest } from "../../../adapters/protocols/web/testing/client.js";
-import { PayloadFolder } from "../../../adapters/update-service/hosts/index.js";
+import { hostRoutes, PayloadFolder } from "../../../adapters/update-service/hosts/index.js";
 import { sourceOf } from "../../../adapters/update-service/index.js";
 import { type ServicePort, Unavailable } from "../../../adapters/update-service/port.js";
 import {
@@ -17,13 +18,16 @@ import {
   type MemoryPort,
   memoryPort,
 } from "../../../adapters/update-service/testing/memory-port.js";
+import { omahaXml } from "../../../adapters/update-service/testing/omaha-xml.js";
 import { HOUR } from "../../../core/kernel/index.js";
 import { IS_FULL, sampled } from "../../../core/kernel/testing/sample.js";
 import { ERROR_CODE } from "../../../core/models/update/index.js";
 import {
+  type Change,
   DEFAULT_SETTINGS,
   firstChanges,
   hostCount,
+  type ReleaseSpec,
 } from "../../../core/operate/update-server/index.js";
 import { runCrowd } from "../../../core/operate/update-server/testing/fleet/crowd.js";
 import { byAda, FLATCAR, omaha } from "../../../core/operate/update-server/testing/questions.js";
@@ -72,6 +76,7 @@ beforeAll(async () => {
   server = await serveForTest({
     source: sourceOf({ port, forecaster, payloads, tasks: {} }),
     assets: dashboardAssets(),
+    before: hostRoutes(port),
   });
   ada = new Operator(
     await BrowserPage.open(chromium ?? "chromium", `${server.url}/#token=${ADMIN.token}`),
@@ -234,6 +239,178 @@ describe.skipIf(isSkipped).each(sampled(WIDTHS))("with the keyboard alone, at %i
     await ada.sees(/fell silent, all on vmware.*Hosts that fell silent.*Slow start recommended/);
     await ada.sees(/Soak time recommended/);
     await ada.inspect("control-group", width);
+  });
+});
+
+const BYTES = "CrAU and the rest of a payload";
+const SHA256 = createHash("sha256").update(BYTES).digest("hex");
+
+/** A server of files on loopback. It has the payload at exactly these addresses. */
+async function serveFiles(...addresses: readonly string[]): Promise<string> {
+  const { url, close } = await serveForTest({
+    before: (request, response) =>
+      addresses.includes(request.url ?? "") ? response.end(BYTES) : response.writeHead(404).end(),
+  });
+  onTestFinished(close);
+  return url;
+}
+
+/** A service with the first catalog, no soak time, and so many hosts on 1.0.0. */
+async function plainFleet(hosts: number, ...changes: readonly Change[]): Promise<MemoryPort> {
+  const fleet = memoryPort({ profile: "fixed", epoch: Date.UTC(2026, 0, 5) * 1_000 });
+  for (const change of [...firstChanges(), FLATCAR.policy()]) await fleet.ask(byAda(change));
+  for (let index = 0; index < hosts; index++) await fleet.ask(omaha(`m${index}`, "1.0.0"));
+  for (const change of changes) expect(await fleet.ask(byAda(change))).toEqual({ ok: true });
+  return fleet;
+}
+
+async function addRelease(version: string, fields: Readonly<Record<string, string>>) {
+  await ada.activates("Add release");
+  await ada.fills({ Version: version, Size: `${BYTES.length}`, "SHA-256": SHA256, ...fields });
+}
+
+const GROUP = `#/group?${APP}&id=${FLATCAR.group.id}`;
+
+describe.skipIf(isSkipped).each(sampled(WIDTHS))("an operator at %i px", (width) => {
+  beforeAll(() => ada.page.resize(width));
+
+  test.each([
+    ["/os/2.0.0", "/os/2.0.0/flatcar_production_update.gz"],
+    ["/os/2.0.0/", "/os/2.0.0/flatcar_production_update.gz"],
+    ["/os/image.bin", "/os/image.bin"],
+    ["/os/image.bin?se=1&sig=a/b%3D", "/os/image.bin?se=1&sig=a/b%3D"],
+    ["/os/?sig=c", "/os/flatcar_production_update.gz?sig=c"],
+    ["/get?file=", "/get?file=flatcar_production_update.gz"],
+  ])("adds a release at %s, and a host fetches and verifies %s", async (entered, fetched) => {
+    const files = await serveFiles(fetched);
+    await visit(`#/releases?${APP}`, await plainFleet(1));
+    await addRelease("2.0.0", { URL: files + entered });
+    await ada.sees(`Hosts request ${files}${fetched}`);
+    await ada.inspect("release-url", width);
+    await ada.activates("Save release");
+    await ada.activates("Publish 2.0.0");
+    await ada.activates("Approve and start");
+    await ada.sees("Published 2.0.0");
+
+    const body = omahaXml(omaha("m0", "1.0.0"));
+    const { text } = await send(server?.url ?? "", "POST /v1/update/", { body });
+    const stated = (name: string): string =>
+      new RegExp(` ${name}="([^"]*)"`).exec(text)?.[1]?.replaceAll("&amp;", "&") ?? "";
+    // update_engine joins the two as they are.
+    const bytes = await (await fetch(stated("codebase") + stated("name"))).bytes();
+    expect(createHash("sha256").update(bytes).digest("base64")).toBe(stated("sha256"));
+  });
+
+  test("cannot approve a release that no host could fetch or verify, and reads why", async () => {
+    const files = await serveFiles("/update.gz");
+    const reasons: readonly (readonly [Partial<ReleaseSpec>, RegExp])[] = [
+      [{ url: `${files}/gone/` }, /cannot download \S+gone\/update\.gz: .* status 404/],
+      [{ sha256: "ab".repeat(32) }, /No host could verify \S+, because it has the SHA-256/],
+      [{ url: "/payloads/none/" }, /has no file payloads\/none\/update\.gz/],
+      [{ sha256: "" }, /lacks its SHA-256/],
+    ];
+    await visit(`#/releases?${APP}`, await plainFleet(1));
+    for (const [index, [flaw, reason]] of reasons.entries()) {
+      const version = `2.${index}.0`;
+      const fields = { url: `${files}/`, sizeBytes: BYTES.length, sha256: SHA256, ...flaw };
+      await service.ask(
+        byAda({ ...FLATCAR.release(version, fields), isApproved: false } as Change),
+      );
+      await ada.activates(`Approve ${version}`);
+      await ada.sees(`${fields.url}update.gz`);
+      await ada.activates("Approve");
+      await ada.sees(reason);
+      await ada.inspect(`approval-${index}`, width);
+      await ada.page.press("Escape");
+    }
+    await addRelease("3.0.0", { URL: `${files}/gone.gz`, "Approve it now": " " });
+    await ada.activates("Save release");
+    await ada.sees("status 404");
+    expect(activity().join()).not.toContain("approved");
+    await ada.fills({ URL: `${files}/update.gz` });
+    await ada.activates("Save release");
+    await ada.sees("Added the release");
+    expect(activity().at(-1)).toBe("approved the release 3.0.0");
+    await visit(`#/release?${APP}&version=3.0.0`);
+    await ada.sees(`${files}/update.gz Size ${BYTES.length} bytes SHA-256 `);
+    await ada.inspect("release-payload", width);
+  });
+
+  test("sets the limit to 0 in safe mode, and no host is granted", async () => {
+    await visit(GROUP, await plainFleet(3, FLATCAR.release("2.0.0"), FLATCAR.publish("2.0.0")));
+    await ada.activates("Edit policy");
+    await ada.fills({ "Updates at most": "0", "Safe mode": " " });
+    await ada.sees(/3 of 3 hosts will not get 2\.0\.0.* never .*The limit of updates is 0/);
+    await ada.activates("Save policy");
+    await ada.sees(/at most 0 hosts.*Safe mode/);
+    expect((await service.ask(omaha("m0", "1.0.0"))).updateCheck).toEqual({ status: "noupdate" });
+  });
+
+  test("pauses a rollout in its second wave, and only the third wave moves", async () => {
+    const waves = [10, 50, 100].map((percent, i) => ({ at: i * HOUR, share: percent * 10_000 }));
+    const changes = [FLATCAR.policy({ waves }), FLATCAR.release("2.0.0"), FLATCAR.publish("2.0.0")];
+    await visit("#/rollout?id=1", await plainFleet(9, ...changes));
+    const starts = async (): Promise<number[]> => {
+      await ada.sees("Wave 3");
+      const times = `[...document.querySelectorAll("td[data-name=Start] time")].map((one) => Date.parse(one.dateTime))`;
+      return (await ada.page.evaluate(times)) as number[];
+    };
+    const [first = 0] = await starts();
+    service.advance(1.5 * HOUR);
+    await ada.activates("Pause");
+    await ada.sees("not scheduled");
+    service.advance(5 * HOUR);
+    await ada.activates("Resume");
+    await ada.activates("Resume");
+    await ada.sees("Wave 3 of 3 opens in 30 min");
+    expect((await starts()).map((at) => (at - first) / 3_600_000)).toEqual([0, 1, 7]);
+    await ada.inspect("waves-after-pause", width);
+  });
+
+  test("is told in the form's words what is wrong with a policy, until it is mended", async () => {
+    await visit(GROUP, await plainFleet(9));
+    await ada.activates("Edit policy");
+    await ada.fills({ "Hosts get a release": "in" });
+    const mistakes: readonly (readonly [field: string, wrong: string, right: string, RegExp])[] = [
+      ["Wave 1 after", "5 h", "1 hour and 30 min", /Wave 2 begins after 4 h, but wave 1 only/],
+      ["Up to %", "101", "10", /Up to % of hosts: .*less than or equal to 100/],
+      ["Per period of", "0", "2 hours", /Per period of: Found "0"; expected a duration above/],
+      ["Update timeout", "9999 days", "1 Week", /Update timeout: .*at most 10 years/],
+      ["Failed hosts", "99999999999", "2", /Failed hosts: .*less than or equal/],
+    ];
+    for (const [field, wrong, right, message] of mistakes) {
+      await ada.fills({ [field]: wrong });
+      await ada.sees(message);
+      await ada.activates("Save policy");
+      await ada.finds(`document.activeElement.matches("input:invalid")`);
+      if (field === "Wave 1 after") await ada.inspect("waves-out-of-order", width);
+      await ada.fills({ [field]: right });
+      await ada.finds(`!${message}.test(front.innerText)`);
+    }
+    isDiskFull = true;
+    await ada.activates("Save policy");
+    await ada.sees(FULL_DISK);
+    isDiskFull = false;
+    await ada.fills({ "Updates at most": "4" });
+    await ada.finds(`!front.querySelector("[role=alert]")`);
+    // The sentence has the figures of the table's last column.
+    await ada.sees(
+      /With the new policy: 9 hosts will run a new release in about (.+?) \((.+?)\)\..* Done after .* \1 \2 Get a bad/,
+    );
+    await ada.inspect("policy-forecast", width);
+    await ada.activates("Save policy");
+    await ada.sees(/10 % after 1 h 30 min .* per 2 h .*Update timeout 7 d/);
+  });
+
+  test("goes back to the same place of a list, and gets the last page for an offset past the end", async () => {
+    await visit("#/hosts?offset=500", await plainFleet(120));
+    await ada.sees("101 to 120 of 120 hosts");
+    await ada.page.evaluate(`location.hash = "#/hosts?offset=-3"`);
+    await ada.sees("1 to 50 of 120 hosts");
+    await ada.page.evaluate(`scrollTo(0, 900); document.querySelectorAll("tbody a")[30].click()`);
+    await ada.finds(`front.innerText.includes("History") && scrollY === 0`);
+    await ada.page.evaluate("history.back()");
+    await ada.finds(`front.innerText.includes("1 to 50 of") && scrollY === 900`);
   });
 });
 

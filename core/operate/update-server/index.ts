@@ -105,3 +105,4 @@ export {
 export { releaseActions } from "./stops.js";
 export { type GroupSurvey, standingOf, surveyOf } from "./survey.js";
 export { TICK } from "./tick.js";
+export { waveProblemOf } from "./wave-order.js";

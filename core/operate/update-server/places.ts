@@ -66,7 +66,7 @@ export function hasFreePlace({ state, now }: Step, { scope, instance }: KnownHos
   const isCanary = safeMode && !hasWorkedIn([group], instance.lastUpdateVersion ?? "");
   const { inProgress } = updateStats(state.service, app, group, now);
   return (
-    inProgress < (isCanary ? 1 : maxUpdatesPerPeriod) &&
+    inProgress < Math.min(isCanary ? 1 : Infinity, maxUpdatesPerPeriod) &&
     holdOf(state, scope, instance, now) === null
   );
 }

@@ -74,16 +74,26 @@ export function syncRollouts(step: Step, scope: AppScope, author: string): void 
   }
 }
 
+/** A rollout remembers so many of its pauses and halts. */
+const STANDSTILLS_MAX = 100;
+
+/** The waves have stood still since `statusAt`, so that they don't all open at once. Returns the time from which they count now. */
+function endStandstill({ now }: Step, { app, group, rollout }: RolloutScope): Micros {
+  const since = wavesSince(app, group, now);
+  const standstill = { age: rollout.statusAt - since, lasted: now - rollout.statusAt };
+  rollout.standstills = [...(rollout.standstills ?? []), standstill].slice(-STANDSTILLS_MAX);
+  return since + standstill.lasted;
+}
+
 function markResumed(
   step: Step,
   scope: RolloutScope,
   author: string | null,
   evidence?: string,
 ): void {
-  const { app, group, rollout } = scope;
-  // The waves stood still, so that they don't all open at once now.
-  const since = wavesSince(app, group, step.now) + step.now - rollout.statusAt;
-  if (group.policy.waves ?? group.policy.throttle) steerGroup(step, scope, { since });
+  const { group, rollout } = scope;
+  if (group.policy.waves ?? group.policy.throttle)
+    steerGroup(step, scope, { since: endStandstill(step, scope) });
   rollout.haltReason = null;
   rollout.progressAt = step.now;
   report(step, scope, rollout, "resumed", author, evidence);
@@ -231,7 +241,7 @@ export function halted(step: Step, scope: GroupScope, reason: HaltReason, eviden
   if (rollout === undefined || rollout.status === "halted" || rollout.status === "aborted") return;
   if (rollout.status === "paused") {
     // `statusAt` is about to lose the beginning of the pause.
-    const since = wavesSince(scope.app, scope.group, step.now) + step.now - rollout.statusAt;
+    const since = endStandstill(step, { ...scope, rollout });
     steerGroup(step, scope, { isPaused: true, since });
     rollout.isAlsoPaused = true;
   }

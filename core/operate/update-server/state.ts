@@ -236,6 +236,8 @@ export interface Rollout {
   band: ForecastBand | null;
   /** With a soak time: the `at` of the last wave that may begin. Absent while only the first wave, or the first host, may. */
   openTurn?: Micros;
+  /** The pauses and halts that have moved its later waves: how old the waves were at each, and by how much it moved them. */
+  standstills?: readonly { readonly age: Micros; readonly lasted: Micros }[];
   /** The groups of later stages need not wait for it any more. */
   hasPassed?: true;
   /** With a slow start: how many more hosts may begin. */

@@ -58,7 +58,7 @@ export function useAddress(): Address {
   const [, screen = "", rest] = /^#?\/?([^?]*)(.*)/.exec(hash) ?? [];
   const query = Object.fromEntries(new URLSearchParams(rest));
   const amend = (changed: Query) => {
-    history.replaceState(null, "", `#/${screen}${queryText({ ...query, ...changed })}`);
+    history.replaceState(history.state, "", `#/${screen}${queryText({ ...query, ...changed })}`);
     dispatchEvent(new Event("hashchange"));
   };
   return { screen, query, amend };

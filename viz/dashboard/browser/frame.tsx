@@ -132,7 +132,7 @@ export function Frame({ overview, identity, lost }: FrameProps): ReactNode {
   );
 }
 
-/** Starts a screen at its top, and keeps a defect in it from emptying the whole page. */
+/** Gives a screen the focus, and keeps a defect in it from emptying the whole page. */
 class Screen extends Component<{ children: ReactNode }, { defect: string | null }> {
   override state = { defect: null };
 
@@ -141,7 +141,6 @@ class Screen extends Component<{ children: ReactNode }, { defect: string | null 
   }
 
   override componentDidMount(): void {
-    scrollTo(0, 0);
     focusScreen();
   }
 

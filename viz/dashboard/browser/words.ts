@@ -32,9 +32,25 @@ export const totalOf = (counts: Counts): number =>
 export const roughly = (duration: Micros): string =>
   roughDuration(duration).replaceAll(" ", "\u00a0");
 
-/** Reads `90m`, `1.5 h` or `1 h 30 min`. Null for anything else, also for a number without a unit, except 0. */
+/** The units of `parseTime`, by the words that people write for them. */
+const UNIT_WORDS: readonly (readonly [words: RegExp, unit: string])[] = [
+  [/^sec(?:ond)?s?$/, "s"],
+  [/^min(?:ute)?s?$/, "m"],
+  [/^h(?:ou)?rs?$/, "h"],
+  [/^days?$/, "d"],
+];
+
+/** Reads `90m`, `1.5 h`, `2 weeks` or `1 hour and 30 min`. Null for anything else, also for a number without a unit, except 0. */
 export function readDuration(text: string): Micros | null {
-  const compact = text.replace(/\s*([a-z]+)\s*/g, "$1").trim();
+  const compact = text
+    .toLowerCase()
+    .replace(/(\d+(?:\.\d+)?)\s*(?:weeks?|w)\b/g, (_, weeks) => `${7 * Number(weeks)}d`)
+    .replace(/,\s+(?:and\s+)?|\s+and\s+/g, " ")
+    .replace(
+      /\s*([a-z]+)\s*/g,
+      (_, word: string) => UNIT_WORDS.find(([words]) => words.test(word))?.[1] ?? word,
+    )
+    .trim();
   return /^0$|[a-z]$/.test(compact) ? parseTime(compact) : null;
 }
 

@@ -13,7 +13,7 @@ export { answerGraph } from "./graph.js";
 export { answerOmaha } from "./omaha.js";
 export { readOmahaRequest } from "./omaha-request.js";
 export { type AnsweredApp, isKnown, writeOmahaResponse, XML_HEADER } from "./omaha-response.js";
-export { type Payload, Payloads, payloadFrom } from "./payloads.js";
+export { measureStream, type Payload, Payloads, payloadFrom } from "./payloads.js";
 export { RebootSlots } from "./reboot-slots.js";
 export { type UpdatePort, UpdateServer } from "./server.js";
 export { type Element, parseXml, writeElement } from "./xml.js";

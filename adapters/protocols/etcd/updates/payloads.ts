@@ -34,14 +34,19 @@ function simulatedPayload(version: string): Promise<Payload> {
 }
 
 async function describe(read: Payload["read"]): Promise<Payload> {
+  return { ...(await measureStream(read(0, Number.POSITIVE_INFINITY))), read };
+}
+
+/** Reads a stream to its end, and returns its size and its hashes. */
+export async function measureStream(parts: AsyncIterable<Buffer>): Promise<Omit<Payload, "read">> {
   const [sha1, sha256] = [createHash("sha1"), createHash("sha256")];
   let sizeBytes = 0;
-  for await (const part of read(0, Number.POSITIVE_INFINITY)) {
+  for await (const part of parts) {
     sha1.update(part);
     sha256.update(part);
     sizeBytes += part.length;
   }
-  return { sizeBytes, sha1: sha1.digest("base64"), sha256: sha256.digest("base64"), read };
+  return { sizeBytes, sha1: sha1.digest("base64"), sha256: sha256.digest("base64") };
 }
 
 /** The payloads of an update service's releases. */

@@ -57,7 +57,7 @@ export function serve(text: string, { hasPlanner = false, seed = 1 } = {}) {
     },
   });
   const control = new Control({ world, addressOf: String, saveLog: forbidden, stop: forbidden }, 1);
-  const source = new SimulatedSource(world, control);
+  const source = new SimulatedSource(world, control, "orrery ctl");
   const { simulation } = world;
   if (!hasPlanner) source.close();
   onTestFinished(() => source.close());

@@ -57,13 +57,17 @@ export function rolloutPolicy(question: PolicyCase, now: Micros): PolicyVerdict 
   return ALLOWED;
 }
 
-/** Whether safe mode allows only one update. For Nebraska, a canary that has failed is enough to end that. */
+/**
+ * Whether safe mode allows only one update. For Nebraska, a canary that has failed is enough to end that, and a limit of 0 has
+ * a canary too.
+ */
 export function needsCanary(
   { profile }: ServiceConfig,
-  { safeMode }: NebraskaPolicy,
+  { safeMode, maxUpdatesPerPeriod }: NebraskaPolicy,
   { attempted, succeeded }: UpdateStats,
 ): boolean {
-  return safeMode && (profile === "fixed" ? succeeded : attempted) === 0;
+  if (profile !== "fixed") return safeMode && attempted === 0;
+  return safeMode && succeeded === 0 && maxUpdatesPerPeriod > 0;
 }
 
 function denied(rule: DenialReason, earliest: Micros | null): PolicyVerdict {

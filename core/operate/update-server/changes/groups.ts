@@ -19,6 +19,7 @@ import {
   rolloutOf,
   type Step,
 } from "../step.js";
+import { waveProblemOf } from "../wave-order.js";
 import { findChannel } from "./channels.js";
 import {
   admit,
@@ -34,7 +35,11 @@ import {
 const APPS_MAX = 50;
 const GROUPS_MAX = 200;
 
-function checkPolicy({ zone }: ChangeStep, policy: NebraskaPolicy): void {
+function checkPolicy(
+  { zone, decided }: ChangeStep,
+  policy: NebraskaPolicy,
+  before: NebraskaPolicy | undefined,
+): void {
   const { officeHours, timezone, waves, throttle, periodInterval, updateTimeout } = policy;
   const hasZone = !officeHours || timezone === "UTC" || zone !== undefined;
   expectValid(
@@ -48,6 +53,10 @@ function checkPolicy({ zone }: ChangeStep, policy: NebraskaPolicy): void {
   if (waves === undefined) return;
   expectValid(waves.length > 0, "waves", waves, "at least one wave, or no such field");
   expectValid(throttle === undefined, "throttle", throttle, "either waves or a throttle");
+  // A stored policy may have its waves in any order, and the rest of its group must stay editable.
+  const isNew = decided === undefined && JSON.stringify(waves) !== JSON.stringify(before?.waves);
+  const problem = isNew ? waveProblemOf(waves) : null;
+  if (problem !== null) refuse("invalid", problem.sentence);
 }
 
 /** Two groups must not claim the same hosts. */
@@ -186,7 +195,7 @@ export const GROUPS: Rows<"put-app" | "delete-app" | "put-group" | "delete-group
     const { channelId, policy, ...spec } = wanted;
     const { id } = spec;
     const verb = admit(records.groups, id, "groups", GROUPS_MAX);
-    checkPolicy(step, policy);
+    checkPolicy(step, policy, app.groups.get(id)?.policy);
     checkTrack(scope, wanted);
     if (step.zone !== undefined)
       step.order({ kind: "add-zone", name: policy.timezone, table: step.zone });

@@ -105,8 +105,10 @@ export const RELEASES: Rows<
   },
 
   "approve-release"(step, { appId, releaseId }) {
-    const release = findRelease(findApp(step, appId), releaseId);
+    const scope = findApp(step, appId);
+    const release = findRelease(scope, releaseId);
     if (release.approvedBy !== null) return null;
+    checkUsable(step, scope, release.spec);
     release.approvedBy = step.author;
     const { version } = release.spec;
     return { text: `approved the release ${version}`, version };

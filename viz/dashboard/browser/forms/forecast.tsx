@@ -35,9 +35,15 @@ function figure(
   );
 }
 
+/** For a forecast without an end. */
+function undoneText({ hosts, running }: Outlook["band"]): string {
+  if (hosts === 0) return "nothing to do";
+  return (running.at(-1)?.low ?? null) === null ? "never" : "perhaps never";
+}
+
 const rowsOf = ({ foundAfter }: Assumptions): Record<string, (outlook: Outlook) => ReactNode> => ({
   "Done after": ({ done, band }) =>
-    done ? figure(done, roughly) : <strong>{band.hosts === 0 ? "nothing to do" : "never"}</strong>,
+    done ? figure(done, roughly) : <strong>{undoneText(band)}</strong>,
   [`Get a bad release that is noticed after ${roughly(foundAfter)}`]: ({ exposed }) =>
     figure(exposed, hostsText, formatCount),
   "Get a failing release before it halts": ({ exposedUntilHalt: hosts }) =>
@@ -62,7 +68,9 @@ export function Forecast({ group, ...question }: ForecastProps): ReactNode {
   );
   if (!hasForecasts) return <Empty>This server makes no forecasts.</Empty>;
   if (!hasHosts) return <Empty>There is no forecast, because the group has no hosts yet.</Empty>;
-  const sentence = error === null && (value?.proposed ?? value?.present)?.sentence;
+  const sentence =
+    error === null &&
+    (value?.proposed ? `With the new policy: ${value.proposed.sentence}` : value?.present.sentence);
   return (
     <div className="forecast">
       <p role="status" className="answer">

@@ -2,9 +2,9 @@ import { type ReactNode, useEffect, useRef, useState } from "react";
 import type { GroupView } from "../../../../core/dashboard/index.js";
 import { HOUR } from "../../../../core/kernel/index.js";
 import { type NebraskaPolicy, UNCOUNTED_UPDATES } from "../../../../core/models/update/index.js";
-import { soakOf, withHalt } from "../../../../core/operate/update-server/index.js";
+import { soakOf, waveProblemOf, withHalt } from "../../../../core/operate/update-server/index.js";
 import { Dialog, Opener, type Submit } from "../parts/dialog.js";
-import { Choice, Duration, Field, textIn } from "../parts/fields.js";
+import { Choice, checkDuration, Duration, Field, textIn } from "../parts/fields.js";
 import { Empty, Notice } from "../parts/layout.js";
 import { useSession } from "../session.js";
 import { hostsText, PERCENT, readDuration } from "../words.js";
@@ -43,6 +43,7 @@ function PolicyDialog({ appId, group, version }: PolicyProps): ReactNode {
   useEffect(() => {
     const form = fields.current?.form;
     if (edits === 0 || !form) return;
+    checkWaves(form, initial);
     const wrong = fields.current?.querySelector<HTMLInputElement>("input:invalid");
     setDraft(
       wrong
@@ -101,6 +102,27 @@ function PolicyDialog({ appId, group, version }: PolicyProps): ReactNode {
     </Dialog>
   );
 }
+
+/** Marks the field of a wave that is out of order. The browser then shows the message, and submits nothing. */
+function checkWaves(form: HTMLFormElement, initial: NebraskaPolicy): void {
+  const data = new FormData(form);
+  const inputsOf = (id: FormDataEntryValue) => ({
+    at: form.elements.namedItem(`at${id}`) as HTMLInputElement,
+    share: form.elements.namedItem(`share${id}`) as HTMLInputElement,
+  });
+  const rows = data.getAll("wave").map(inputsOf);
+  for (const { at, share } of rows) {
+    checkDuration(at);
+    share.setCustomValidity("");
+  }
+  if (rows.some(({ at, share }) => !at.validity.valid || !share.validity.valid)) return;
+  const problem = waveProblemOf(policyIn(data, initial).waves ?? []);
+  if (problem !== null) rows[problem.index]?.[problem.field].setCustomValidity(problem.sentence);
+}
+
+/** The service's limits. */
+const COUNT_MAX = 2 ** 31 - 1;
+const WAVES_MAX = 100;
 
 const SHARE = { type: "number", min: 0, max: 100, step: "any" };
 
@@ -171,7 +193,11 @@ function Order({ policy, onEdit }: { policy: NebraskaPolicy; onEdit: () => void 
           </div>
         ))}
       {order === "waves" && (
-        <button type="button" onClick={() => replace([...rows, added])}>
+        <button
+          type="button"
+          disabled={rows.length >= WAVES_MAX}
+          onClick={() => replace([...rows, added])}
+        >
           Add wave
         </button>
       )}
@@ -187,13 +213,14 @@ function Limits({ policy }: { policy: NebraskaPolicy }): ReactNode {
         <Field
           type="number"
           min={0}
+          max={COUNT_MAX}
           placeholder="no limit"
           label="Updates at most"
           name="max"
           defaultValue={max < UNCOUNTED_UPDATES ? max : ""}
         />
-        <Duration label="Per period of" name="period" initial={policy.periodInterval} />
-        <Duration label="Update timeout" name="timeout" initial={policy.updateTimeout} />
+        <Duration label="Per period of" name="period" isPositive initial={policy.periodInterval} />
+        <Duration label="Update timeout" name="timeout" isPositive initial={policy.updateTimeout} />
       </div>
       <Field
         type="checkbox"
@@ -208,7 +235,7 @@ function Limits({ policy }: { policy: NebraskaPolicy }): ReactNode {
 
 function HaltRules({ policy }: { policy: NebraskaPolicy }): ReactNode {
   const { halt = {} } = withHalt(policy);
-  const count = { type: "number", min: 0, placeholder: "no rule" };
+  const count = { type: "number", min: 0, max: COUNT_MAX, placeholder: "no rule" };
   const check = (fieldset: HTMLFieldSetElement) => {
     const inputs = [...fieldset.querySelectorAll("input")];
     const hasRule = inputs.some(({ value }) => value !== "");

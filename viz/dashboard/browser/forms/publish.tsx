@@ -9,6 +9,7 @@ import { PolicyFacts } from "../parts/policy.js";
 import { useSession } from "../session.js";
 import { openRollouts } from "../verdict.js";
 import { channelName, hostsText, totalOf, versionOf } from "../words.js";
+import { Approval, approvalSteps } from "./approve.js";
 import { Forecast } from "./forecast.js";
 import { EditPolicy } from "./policy.js";
 
@@ -39,8 +40,8 @@ export function PublishDialog({ app, release }: { app: AppView; release: Release
     label: isApproved ? "Start rollout" : "Approve and start rollout",
     done: `Published ${release.version}.`,
     next: addressOf(""),
-    changes: () => [
-      ...(isApproved ? [] : [{ kind: "approve-release", ...ids } as const]),
+    changes: (form) => [
+      ...(isApproved ? [] : approvalSteps(app.id, release.id, form.has("verifies"))),
       { kind: "publish", channelId, ...ids },
     ],
   };
@@ -81,6 +82,7 @@ export function PublishDialog({ app, release }: { app: AppView; release: Release
         onChange={({ target }) => setChannelId(target.value)}
         options={[["", "Choose a channel"], ...options]}
       />
+      {!isApproved && <Approval app={app} release={release} />}
       {channels.length === 0 && (
         <Notice tone="warn">No channel may offer this release. Add one for {release.arch}.</Notice>
       )}

@@ -1,15 +1,17 @@
 import { type ReactNode, useState } from "react";
 import type { AppView, FoundPayload, ReleaseView } from "../../../../core/dashboard/index.js";
 import type { ExtraFile } from "../../../../core/models/update/index.js";
-import type { Arch, Change, ReleaseSpec } from "../../../../core/operate/update-server/index.js";
+import type { Arch, ReleaseSpec } from "../../../../core/operate/update-server/index.js";
 import { pathOf } from "../client.js";
-import { Dialog } from "../parts/dialog.js";
+import { Dialog, type Step } from "../parts/dialog.js";
 import { Choice, Field, Lines, linesIn, newId, textIn } from "../parts/fields.js";
 import { Notice } from "../parts/layout.js";
 import { useAnswer } from "../polling.js";
 import { useSession } from "../session.js";
 import { channelName } from "../words.js";
+import { approvalSteps } from "./approve.js";
 import { ArchChoice, archIn } from "./catalog.js";
+import { type Download, downloadOf, requestedBy } from "./download.js";
 
 /** The version in a path such as `amd64-usr/4152.2.0/update.gz`. Only the name of a folder can show where a suffix ends. */
 const VERSION = /(\d+\.\d+\.\d+(?:[-+][\w.+-]+(?=\/))?)/;
@@ -40,7 +42,7 @@ export function ReleaseDialog({
     setPath(chosen);
     if (release === undefined) setVersion(VERSION.exec(chosen)?.[1] ?? version);
   };
-  const changes = (form: FormData): Change[] => {
+  const changes = (form: FormData): Step[] => {
     if (form.has("payload") && !form.has("url"))
       throw new Error("The payload has not been read yet.");
     const spec: ReleaseSpec = {
@@ -55,14 +57,8 @@ export function ReleaseDialog({
       description: textIn(form, "description"),
       channelsBlacklist: form.getAll("barred").map(String),
     };
-    return [
-      {
-        kind: "put-release",
-        appId: app.id,
-        release: spec,
-        isApproved: form.has("approved") || !can("approve-release"),
-      },
-    ];
+    const approval = form.has("approved") ? approvalSteps(app.id, id, hasFiles) : [];
+    return [{ kind: "put-release", appId: app.id, release: spec, isApproved: false }, ...approval];
   };
   return (
     <Dialog
@@ -123,7 +119,18 @@ export function ReleaseDialog({
           />
         ))}
       </details>
-      {asksApproval && <Field type="checkbox" label="Approve it now" name="approved" />}
+      {asksApproval && (
+        <Field
+          type="checkbox"
+          label="Approve it now"
+          name="approved"
+          hint={
+            hasFiles
+              ? "The service first reads and verifies the files. If that fails, the release waits for approval."
+              : undefined
+          }
+        />
+      )}
     </Dialog>
   );
 }
@@ -151,17 +158,14 @@ function Payload({ app, release, path }: PayloadProps): ReactNode {
       )}
       {payload !== null && (
         <div key={path}>
-          <Field label="URL of the folder" name="url" required defaultValue={payload?.url} />
+          <DownloadFields
+            before={payload}
+            filename={isFlatcar ? "flatcar_production_update.gz" : ""}
+          />
           <div className="fields">
             <Field
-              label="File name"
-              name="filename"
-              required
-              defaultValue={payload?.filename ?? (isFlatcar ? "flatcar_production_update.gz" : "")}
-            />
-            <Field
               label="Size in bytes"
-              name="size"
+              name="sizeBytes"
               type="number"
               min={0}
               required
@@ -192,6 +196,50 @@ function Payload({ app, release, path }: PayloadProps): ReactNode {
   );
 }
 
+/** What a script has written stays as it is, unless it is edited. */
+function downloadAfter(entered: Download, before: Download | undefined): Download {
+  const isKept = entered.url === before?.url && entered.filename === before.filename;
+  return isKept ? entered : downloadOf(entered);
+}
+
+/** Shows what hosts will request, because a URL may be that of a file or of a folder. */
+function DownloadFields({
+  before,
+  filename,
+}: {
+  before: Download | undefined;
+  filename: string;
+}): ReactNode {
+  const [entered, setEntered] = useState({
+    url: before?.url ?? "",
+    filename: before?.filename ?? filename,
+  });
+  const download = downloadAfter(
+    { url: entered.url.trim(), filename: entered.filename.trim() },
+    before,
+  );
+  return (
+    <>
+      <Field
+        label="URL of the file or its folder"
+        name="url"
+        required
+        value={entered.url}
+        onChange={({ target }) => setEntered({ ...entered, url: target.value })}
+        hint={download.url && `Hosts request ${requestedBy(download)}`}
+      />
+      <Field
+        label="File name"
+        name="filename"
+        required={download.filename === ""}
+        value={entered.filename}
+        onChange={({ target }) => setEntered({ ...entered, filename: target.value })}
+        hint="Needed only if the URL is that of the folder."
+      />
+    </>
+  );
+}
+
 /** Hosts want base64, but `sha256sum` prints hex. */
 function inBase64(hash: string, bytes: number): string {
   if (hash.length === 2 * bytes && /^[\da-f]+$/i.test(hash)) {
@@ -217,10 +265,8 @@ function payloadIn(form: FormData, before: ReleaseSpec | undefined): FoundPayloa
   const hashIn = (name: "sha1" | "sha256", bytes: number): string =>
     textIn(form, name) === before?.[name] ? before[name] : inBase64(textIn(form, name), bytes);
   return {
-    // Hosts append the file's name without a slash.
-    url: textIn(form, "url").replace(/[^/]$/, "$&/"),
-    filename: textIn(form, "filename"),
-    sizeBytes: Number(textIn(form, "size")),
+    ...downloadAfter({ url: textIn(form, "url"), filename: textIn(form, "filename") }, before),
+    sizeBytes: Number(textIn(form, "sizeBytes")),
     sha1: hashIn("sha1", 20),
     sha256: hashIn("sha256", 32),
     extraFiles: linesIn(form, "extras").map(extraFile),

@@ -10,7 +10,7 @@ import {
 import { createPortal } from "react-dom";
 import type { Change } from "../../../../core/operate/update-server/index.js";
 import { go } from "../address.js";
-import { messageOf, pathOf } from "../client.js";
+import { messageOf, pathOf, request } from "../client.js";
 import { refresh } from "../polling.js";
 import { useSession, write } from "../session.js";
 import { Notice } from "./layout.js";
@@ -74,9 +74,13 @@ export function useAction(
   return [isBusy, run];
 }
 
+/** A change, or the download of a release's files, which may take minutes. */
+export type Step =
+  Change | { readonly kind: "verify"; readonly appId: string; readonly releaseId: string };
+
 export interface Submit extends Omit<ButtonProps, "about"> {
   /** They are made in their order, up to the first that is refused. @throws Error for the user */
-  changes(form: FormData): readonly Change[];
+  changes(form: FormData): readonly Step[];
   /** The sentence that reports the success. */
   readonly done: string;
   /** The address to go to afterwards. */
@@ -94,6 +98,15 @@ interface DialogProps {
   readonly children: ReactNode;
 }
 
+/** The server begins a complaint with the field of its API, such as `release.url: found`. People know the field by its label. */
+function inWordsOfForm(message: string, form: HTMLFormElement | null | undefined): string {
+  return message.replace(/(?<=^|\. )(?:[\w[\]]+\.)*([\w[\]]+): found /g, (_, name: string) => {
+    const control = form?.elements.namedItem(name) as HTMLInputElement | null | undefined;
+    const label = control?.labels?.[0]?.textContent;
+    return label ? `${label}: found ` : "Found ";
+  });
+}
+
 /** A modal form. The browser keeps the focus in it, closes it on Escape, and gives the focus back. */
 export function Dialog({
   name,
@@ -106,7 +119,11 @@ export function Dialog({
   const dialog = useRef<HTMLDialogElement>(null);
   const id = useId();
   const [problem, setProblem] = useState<string | null>(null);
-  const [isBusy, run] = useAction(setProblem);
+  const [isBusy, run] = useAction((message) =>
+    setProblem(inWordsOfForm(message, dialog.current?.querySelector("form"))),
+  );
+  /** Null unless the service is downloading a release. */
+  const [download, setDownload] = useState<AbortController | null>(null);
   useEffect(() => {
     dialog.current?.showModal();
   }, []);
@@ -115,9 +132,17 @@ export function Dialog({
     if (problem !== null)
       dialog.current?.querySelector(".end")?.scrollIntoView({ block: "nearest" });
   }, [problem]);
+  const verify = async (ids: object) => {
+    const cancelled = new AbortController();
+    setDownload(cancelled);
+    await request(pathOf("verify"), JSON.stringify(ids), cancelled.signal).finally(() =>
+      setDownload(null),
+    );
+  };
   const send = async ({ changes, done, next, onDone }: Submit, form: FormData) => {
     setProblem(null);
-    for (const change of changes(form)) await write("change", change);
+    for (const step of changes(form))
+      await (step.kind === "verify" ? verify(step) : write("change", step));
     // The next screen may show what was added, and this one what is gone now.
     if (next !== undefined) await refresh([pathOf("overview")]);
     dialog.current?.close();
@@ -132,7 +157,11 @@ export function Dialog({
       data-name={name}
       aria-labelledby={id}
       className={hasForecast ? "wide" : undefined}
-      onClose={({ target }) => target === dialog.current && onClose()}
+      onClose={({ target }) => {
+        if (target !== dialog.current) return;
+        download?.abort();
+        onClose();
+      }}
     >
       <form
         onSubmit={(event) => {
@@ -140,6 +169,7 @@ export function Dialog({
           event.stopPropagation();
           if (submit !== undefined) run(() => send(submit, new FormData(event.currentTarget)));
         }}
+        onChange={() => setProblem(null)}
         onKeyDown={(event) => {
           const isInField =
             event.target instanceof Element && event.target.matches("input, select");
@@ -150,6 +180,7 @@ export function Dialog({
         {children}
         <div className="actions end">
           {problem !== null && <Notice tone="bad">{problem}</Notice>}
+          {download !== null && <p role="status">Downloading and verifying the files…</p>}
           <button type="button" onClick={() => dialog.current?.close()}>
             {submit ? "Cancel" : "Close"}
           </button>

@@ -1,5 +1,5 @@
 import { type ComponentProps, type ReactNode, useId } from "react";
-import type { Micros } from "../../../../core/kernel/index.js";
+import { DAY, type Micros } from "../../../../core/kernel/index.js";
 import { exactDuration } from "../../../../core/view/index.js";
 import { readDuration } from "../words.js";
 
@@ -55,16 +55,27 @@ export function Choice({
   ));
 }
 
-export function Duration({ initial, ...rest }: FieldProps & { initial: Micros }): ReactNode {
-  const check = (input: HTMLInputElement) => {
-    const problem = `Found "${input.value}"; expected a duration such as 15 min, 2 h or 1 d.`;
-    input.setCustomValidity(readDuration(input.value) === null ? problem : "");
-  };
+/** The service takes no longer one. */
+const DURATION_MAX: Micros = 3_653 * DAY;
+
+/** Tells the browser what is wrong with the value of a `Duration`, if anything. */
+export function checkDuration(input: HTMLInputElement, isPositive = false): void {
+  const duration = readDuration(input.value);
+  let expected: string | null = null;
+  if (duration === null) expected = "a duration such as 15 min, 2 hours or 1 d";
+  else if (duration > DURATION_MAX) expected = "at most 10 years";
+  else if (duration === 0 && isPositive) expected = "a duration above zero";
+  input.setCustomValidity(expected === null ? "" : `Found "${input.value}"; expected ${expected}.`);
+}
+
+type DurationProps = FieldProps & { readonly initial: Micros; readonly isPositive?: boolean };
+
+export function Duration({ initial, isPositive, ...rest }: DurationProps): ReactNode {
   return (
     <Field
       required
       defaultValue={exactDuration(initial)}
-      onInput={({ currentTarget }) => check(currentTarget)}
+      onInput={({ currentTarget }) => checkDuration(currentTarget, isPositive)}
       {...rest}
     />
   );

@@ -15,14 +15,14 @@ function Control({
   about,
   isPressed,
 }: Button & { about?: string; isPressed?: boolean }): ReactNode {
-  const { identity } = useSession();
+  const { identity, overview } = useSession();
   const [, run] = useAction();
   if (identity.role !== "admin") return null;
   const send = async () => (await write<{ text: string }>("control", { words })).text;
   return (
     <button
       type="button"
-      title={`orrery ctl ${words.map(quoteWord).join(" ")}`}
+      title={`${overview.ctl} ${words.map(quoteWord).join(" ")}`}
       aria-label={about && `${label}: ${about}`}
       aria-pressed={isPressed}
       onClick={() => run(send)}

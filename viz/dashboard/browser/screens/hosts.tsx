@@ -1,4 +1,4 @@
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import {
   causeText,
   csvLines,
@@ -42,13 +42,26 @@ const LINKED: Readonly<Record<string, (value: string) => string>> = {
   cause: (cause) => (cause === "reported" ? "not silent" : causeText(cause)),
 };
 
+/** An address may be edited, or be older than a change of the fleet. No service has more hosts than this. */
+const OFFSET_MAX = 1e9;
+
+const offsetIn = ({ offset }: Query): number =>
+  Math.min(Math.max(Math.floor(Number(offset)) || 0, 0), OFFSET_MAX);
+
 export function HostsScreen(): ReactNode {
-  const { query } = useAddress();
-  const { offset, sort, order, ...conditions } = query;
+  const { query, amend } = useAddress();
+  const { offset: _, sort, order, ...conditions } = query;
+  const offset = offsetIn(query);
   const filter = hostFilterOf(conditions);
-  const reply = usePolled<HostPage>(
-    useSettled(pathOf("hosts", { ...filter, sort, order, offset, limit: PAGE_HOSTS })),
-  );
+  const path = pathOf("hosts", { ...filter, sort, order, offset, limit: PAGE_HOSTS });
+  const settled = useSettled(path);
+  const reply = usePolled<HostPage>(settled);
+  const isAnswered = settled === path && reply.isCurrent && reply.error === null;
+  const total = isAnswered ? (reply.value?.total ?? 0) : 0;
+  useEffect(() => {
+    if (total > 0 && offset >= total)
+      amend({ offset: total - 1 - ((total - 1) % PAGE_HOSTS) || "" });
+  });
   return (
     <>
       <Heading title="Hosts" />
@@ -163,7 +176,7 @@ function Matches({ page: { total, hosts }, filter }: { page: HostPage; filter: Q
   const { apps } = useSession().overview;
   const { query, amend } = useAddress();
   const { sort = "name", order = "ascending" } = query;
-  const offset = Number(query.offset) || 0;
+  const offset = offsetIn(query);
   /** The chosen rows of any pages, or all hosts that match. */
   const [chosen, setChosen] = useState<readonly HostRow[] | "all">([]);
   const count = chosen === "all" ? total : chosen.length;

@@ -4,6 +4,7 @@ import type { RolloutAction } from "../../../../core/operate/update-server/index
 import { exactDuration, plural } from "../../../../core/view/index.js";
 import { addressOf, useAddress } from "../address.js";
 import { pathOf } from "../client.js";
+import { PayloadFacts } from "../forms/approve.js";
 import { ComparisonTable } from "../parts/comparison.js";
 import { CountsBar } from "../parts/counts.js";
 import { ChangeButton, Confirm } from "../parts/dialog.js";
@@ -38,6 +39,7 @@ function Release({ app, release }: { app: AppView; release: VersionView }): Reac
     (one) =>
       one.appId === app.id && one.version === version && !rollouts.some(({ id }) => id === one.id),
   );
+  const payloads = app.releases.filter((one) => one.version === version);
   const stages = [...new Set(rollouts.map(({ stage }) => stage))];
   return (
     <>
@@ -88,7 +90,10 @@ function Release({ app, release }: { app: AppView; release: VersionView }): Reac
         </Section>
       ))}
       <Section title="Payloads">
-        <ReleaseTable app={app} releases={app.releases.filter((one) => one.version === version)} />
+        <ReleaseTable app={app} releases={payloads} />
+        {payloads.map((payload) => (
+          <PayloadFacts key={payload.id} app={app} release={payload} />
+        ))}
       </Section>
       {earlier.length > 0 && (
         <Section title="Earlier rollouts">

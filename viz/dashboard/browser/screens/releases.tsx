@@ -2,10 +2,11 @@ import { format, greatest, sum } from "d3";
 import { type ReactNode, useState } from "react";
 import type { AppView, ReleaseView } from "../../../../core/dashboard/index.js";
 import { addressOf, useAddress } from "../address.js";
+import { ApproveDialog } from "../forms/approve.js";
 import { AppDialog, ChannelDialog, FloorsDialog } from "../forms/catalog.js";
 import { PublishDialog } from "../forms/publish.js";
 import { ReleaseDialog } from "../forms/release.js";
-import { ChangeButton, Confirm, Opener } from "../parts/dialog.js";
+import { Confirm, Opener } from "../parts/dialog.js";
 import { Badge, Empty, Heading, Missing, Section, Table } from "../parts/layout.js";
 import { Time } from "../parts/time.js";
 import { useSession } from "../session.js";
@@ -48,7 +49,7 @@ export function ReleasesScreen(): ReactNode {
               key={id}
               type="button"
               aria-pressed={id === app?.id}
-              onClick={() => amend({ app: id })}
+              onClick={() => amend({ app: id, all: "" })}
             >
               {name}
             </button>
@@ -71,7 +72,8 @@ const channelsOf = (app: AppView, { id }: ReleaseView) =>
   app.channels.filter(({ releaseId }) => releaseId === id);
 
 function Releases({ app }: { app: AppView }): ReactNode {
-  const [showsAll, setShowsAll] = useState(false);
+  const { query, amend } = useAddress();
+  const showsAll = query.all !== undefined;
   const rows = app.releases.filter(
     (one, index) =>
       showsAll ||
@@ -91,7 +93,7 @@ function Releases({ app }: { app: AppView }): ReactNode {
       <ReleaseTable app={app} releases={rows} />
       {rows.length < app.releases.length && (
         <p>
-          <button type="button" onClick={() => setShowsAll(true)}>
+          <button type="button" onClick={() => amend({ all: 1 })}>
             Show all {app.releases.length} releases
           </button>
         </p>
@@ -162,12 +164,9 @@ function ReleaseActions({ app, release }: { app: AppView; release: ReleaseView }
   return (
     <>
       {release.approvedBy === null && (
-        <ChangeButton
-          label="Approve"
-          about={about}
-          change={{ kind: "approve-release", ...ids }}
-          done={`Approved ${about}. It can be published now.`}
-        />
+        <Opener label="Approve" about={about} needs="approve-release">
+          <ApproveDialog app={app} release={release} about={about} />
+        </Opener>
       )}
       <Opener label="Publish" about={about} needs="publish">
         <PublishDialog app={app} release={release} />

@@ -36,6 +36,8 @@ export type ServerWatcher = (facts: readonly ServerFact[], answer: Answer | unde
  */
 export class SimulatedServer {
   readonly state: ServerState = updateServer.create({ profile: "fixed", epoch: 0 });
+  /** Why the server has refused changes of the scenario and its timeline, without repeats. */
+  readonly refusals = new Set<string>();
   watcher: ServerWatcher | null = null;
   readonly #scenario: Scenario;
   readonly #isUp: () => boolean;
@@ -84,8 +86,9 @@ export class SimulatedServer {
     const timezone = change.kind === "put-group" ? change.group.policy.timezone : null;
     const zone = this.#scenario.timeZones?.find(({ name }) => name === timezone)?.table;
     const answer = this.#ask({ kind: "change", change, author, ...(zone && { zone }) }, now, out);
-    if (answer !== undefined && "problem" in answer)
-      out.facts.push({ kind: "operator.done", what: change.kind, result: answer.message });
+    if (answer === undefined || !("problem" in answer)) return;
+    this.refusals.add(answer.message);
+    out.facts.push({ kind: "operator.done", what: change.kind, result: answer.message });
   }
 
   #ask(stimulus: ServerStimulus, now: Micros, out: ServerOutcome): Answer | undefined {

@@ -184,6 +184,11 @@ test("a timeline ends a halt by enabling updates, and the log has an order that 
   expect(records.at(-1)?.data).toEqual({ what: "publish", result: 'There is no release "1.0.0".' });
 });
 
+test("the page says why the service lacks a release of the scenario", () => {
+  const { source } = serve(small().replaceAll("2.0.0", '"2.0"'));
+  expect(source.overview().problems).toEqual([expect.stringContaining('version: found "2.0"')]);
+});
+
 test("the page has all commands of ctl but those that touch files or end the program", async () => {
   const { source } = serve(small());
   const refused: string[] = [];

@@ -251,7 +251,9 @@ const invalid = (message: string): Refusal => ({ ok: false, problem: "invalid", 
 function problemsOf({ hosts, services }: Simulation): string[] {
   const unseen = hosts.filter(({ config }) => config.agent ?? config.agentless);
   const names = listNames(unseen.map(({ config }) => config.name));
+  const [refusal] = services.server?.refusals ?? [];
   return [
+    refusal !== undefined && `The update service has refused a part of the scenario: ${refusal}`,
     !services.isUp("update") && "The update service is down, so hosts get no reply.",
     unseen.length > 0 &&
       `Groups, rollouts and forecasts leave out ${names}, because only simulated hosts with update_engine report to the update service.`,

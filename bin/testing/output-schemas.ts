@@ -194,6 +194,8 @@ class SchemaWriter {
   private referenceTo(type: ts.Type, within: readonly ts.Type[]): Schema {
     const wanted = this.nameOf(type);
     if (wanted === undefined) return this.objectOf(type, within);
+    // JSON has none of the methods of a map or a set, whose names would also differ between compilations.
+    if (/^(?:Readonly)?(?:Map|Set)$/.test(wanted)) return { type: "object" };
     if (!this.named.has(type)) {
       if (this.depth > DEPTH_MAX) return { type: "object" };
       // Two folders may each have a type of one name.

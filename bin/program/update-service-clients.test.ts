@@ -18,7 +18,7 @@ import { mockPeer, PATIENT } from "../../adapters/update-service/testing/mock-pe
 import { APP, GROUP, haltRollout } from "../../adapters/update-service/testing/served.js";
 import { FCOS_APP_ID } from "../../core/operate/update-server/index.js";
 import { FLATCAR } from "../../core/operate/update-server/testing/questions.js";
-import { check, GRAPH, RECORDED } from "../testing/clients/requests.js";
+import { check, GRAPH, RECORDED, ZINCATI } from "../testing/clients/requests.js";
 import { scratch } from "../testing/program.js";
 import { serviceForTest, serviceWithRelease } from "../testing/service-with-release.js";
 
@@ -74,36 +74,43 @@ test("go-omaha and update_engine get from the check to completion, with the righ
   }
 });
 
-test("Zincati gets from the graph through FleetLock to completion", async () => {
+test("Zincati's recorded requests get from the graph through FleetLock to completion", async () => {
   const { url, api, edit } = await serviceForTest(at("zincati"));
   const app = `/api/apps/${FCOS_APP_ID}`;
   const [group] = (await api(`GET ${app}`)).groups;
-  const release = await api(`POST ${app}/packages`, {
-    version: "1010.0.0",
-    arch: 1,
-    type: 4,
-    url: "",
-    commit: "c0ffee",
-  });
+  const [version, commit] = ["41.20250117.3.0", "b2".repeat(32)];
+  const release = await api(`POST ${app}/packages`, { version, commit, arch: 1, type: 4, url: "" });
   await edit(`${app}/channels/${group.channel_id}`, { package_id: release.id });
-  const host = new URL(GRAPH, url).searchParams.get("node_uuid");
-  const lock = async (path: string, id = host): Promise<number> => {
-    const body = { client_params: { id, group: "default" } };
-    return (
-      await send(url, `POST /v1/${path}`, { body, headers: { "fleet-lock-protocol": "true" } })
-    ).status;
+  const requests = ZINCATI.values();
+  const next = async (expected: string): Promise<unknown> => {
+    const { line, headers, body } = requests.next().value ?? expect.unreachable();
+    const [method = "", path] = line.split(" ");
+    // Zincati names no type of its body, and fetch adds none for bytes.
+    const reply = await fetch(url + path, {
+      method,
+      headers,
+      body: body ? Buffer.from(body) : null,
+    });
+    expect([path, reply.status]).toEqual([expect.stringContaining(expected), 200]);
+    return method === "GET" ? reply.json() : reply.text();
   };
-  expect((await send(url, `GET ${GRAPH}`)).json).toMatchObject({
-    nodes: [{ payload: "d34db33f" }, { payload: "c0ffee" }],
+  const otherMayReboot = async (): Promise<boolean> => {
+    const body = { client_params: { id: "é", group: "default" } };
+    const headers = { "fleet-lock-protocol": "true" };
+    return (await send(url, "POST /v1/pre-reboot", { body, headers })).status === 200;
+  };
+  await next("steady-state");
+  expect(await next("graph")).toMatchObject({
+    nodes: [{ payload: "a1".repeat(32) }, { payload: commit }],
     edges: [[0, 1]],
   });
-  expect(await lock("pre-reboot")).toBe(200);
-  expect(await lock("pre-reboot", "é")).not.toBe(200);
-  expect([await lock("steady-state"), await lock("pre-reboot", "é")]).toEqual([200, 200]);
-  const rebooted = GRAPH.replace("1000.0.0", "1010.0.0").replace("d34db33f", "c0ffee");
-  expect((await send(url, `GET ${rebooted}`)).json.edges).toEqual([]);
-  const { application } = await api(`GET ${app}/groups/${group.id}/instances/${host}`);
-  expect(application).toMatchObject({ version: "1010.0.0", status: COMPLETE });
+  await next("pre-reboot");
+  expect(await otherMayReboot()).toBe(false);
+  await next("steady-state");
+  expect(await otherMayReboot()).toBe(true);
+  expect(await next("graph")).toMatchObject({ edges: [] });
+  const { instances } = await api(`GET ${app}/groups/${group.id}/instances`);
+  expect(instances).toMatchObject([{ application: { version, status: COMPLETE } }]);
 });
 
 test("each route refuses strangers and other origins, and each that writes refuses viewers", async () => {

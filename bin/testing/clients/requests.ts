@@ -8,6 +8,16 @@ export const RECORDED = readFileSync(new URL("go-omaha.txt", import.meta.url), "
   .trim()
   .split("\n\n");
 
+/**
+ * What Zincati 0.0.29 sent to `orrery update-service` with the strategy `fleet_lock`, while it updated from 41.20250105.3.0: its
+ * steady state, a check, the request for a reboot, and the first two again after the reboot. A script stood in for rpm-ostree.
+ */
+export const ZINCATI: readonly {
+  readonly line: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string;
+}[] = JSON.parse(readFileSync(new URL("zincati.json", import.meta.url), "utf8"));
+
 /** What update_engine 0.4.10 sends at each check. */
 export function check(machine: string, more = ""): string {
   return `<?xml version="1.0" encoding="UTF-8"?>

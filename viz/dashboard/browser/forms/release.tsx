@@ -126,7 +126,7 @@ export function ReleaseDialog({
           name="approved"
           hint={
             hasFiles
-              ? "The service first reads and verifies the files. If that fails, the release waits for approval."
+              ? "The service first reads and verifies the files. If that fails, it saves the release unapproved."
               : undefined
           }
         />

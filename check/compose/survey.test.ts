@@ -57,6 +57,17 @@ test.each<[string, object, string[]]>([
   ],
   ["a helper of an image goes", { other, heal: { image: "autoheal", ...socket } }, ["heal"]],
   ["but not if it is needed", { web: { ...web, links: ["a"] }, a: { ...other, ...socket } }, []],
+  [
+    "a built runner of browser tests goes",
+    { web, db, e2e: { build: "e2e", ipc: "host", links: ["db"] } },
+    ["e2e"],
+  ],
+  [
+    "and any other built caller",
+    { web, crawl: { build: "c", ipc: "host", depends_on: ["web"] } },
+    ["crawl"],
+  ],
+  ["but no worker", { web, db, job: { build: ".", ipc: "host", depends_on: ["web", "db"] } }, []],
   ["a part of the application stays", { web, worker: { build: ".", privileged: true } }, []],
   ["an image that is the application stays", { db, other: { ...other, ...socket } }, []],
   [

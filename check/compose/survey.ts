@@ -79,6 +79,8 @@ function outlineOf(file: ComposeFile, name: string, written: unknown): Outline {
 const needs = (service: Outline, other: Outline): boolean =>
   service.dependencies.includes(other.name) || other.names.some((name) => service.words.has(name));
 
+const OF_TESTS = /(?<![a-z])(?:tests?|e2e|playwright|cypress|selenium|puppeteer)(?![a-z])/i;
+
 /** The services that cannot run, except the application's own, whose error the user must see. */
 function unableAmong(services: readonly Outline[]): Set<Outline> {
   const own = services.filter(({ role, name }) => role === "own" && !isNamedAsProxy(name));
@@ -93,8 +95,16 @@ function unableAmong(services: readonly Outline[]): Set<Outline> {
   const isRivalled = (service: Outline): boolean =>
     able.every(({ image }) => image !== service.image) &&
     able.some((other) => other.isPublished && weightOf(other) >= weightOf(service));
-  const application = own.filter((service) =>
-    hasBuilt ? service.isBuilt : weightOf(service) > 0 && !isRivalled(service),
+  // A runner of tests is built from the project too, but only calls the application.
+  const isCaller = (service: Outline): boolean =>
+    !service.isPublished &&
+    !services.some((other) => other !== service && needs(other, service)) &&
+    (OF_TESTS.test(`${service.name} ${service.image}`) ||
+      (!usesStore(service) && able.some((other) => needs(service, other))));
+  const application = own.filter(
+    (service) =>
+      !isCaller(service) &&
+      (hasBuilt ? service.isBuilt : weightOf(service) > 0 && !isRivalled(service)),
   );
   const others = services.filter((service) => !application.includes(service));
   // Traefik may reach Docker's socket through another container.
